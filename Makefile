@@ -9,8 +9,10 @@ SHELL := /bin/bash
 # A Node.js of another origin brings its npm with it, and does not go with Debian's.
 NODE_PACKAGES  := $(shell command -v npm >/dev/null || echo nodejs npm)
 RUN_PACKAGES   := cmake pkg-config espeak-ng sox libsox-fmt-mp3 $(NODE_PACKAGES)
-TEST_PACKAGES  := $(RUN_PACKAGES) sip-tester baresip-core opus-tools prometheus iproute2 iptables libfaketime chromium \
-                  procps xz-utils openssl pebble kamailio kamailio-websocket-modules rtpengine-daemon
+TEST_PACKAGES  := $(RUN_PACKAGES) sip-tester baresip-core opus-tools prometheus prometheus-alertmanager \
+                  iproute2 iptables libfaketime chromium procps xz-utils mmdebstrap systemd openssl pebble \
+                  kamailio kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql
+PACK_PACKAGES  := $(RUN_PACKAGES) binutils xz-utils
 BENCH_PACKAGES := $(TEST_PACKAGES) etcd-server
 DRILL_PACKAGES := $(RUN_PACKAGES) iproute2 iptables libfaketime
 
@@ -33,11 +35,13 @@ DESK_SOURCES := $(shell find web -type f -not -path '*/node_modules/*' -not -pat
 NEW_ENOUGH   := const [major, minor] = process.versions.node.split("."); process.exit(major * 100 + +minor < 2019 ? 1 : 0)
 NPM          = $$(node -e '$(NEW_ENOUGH)' && echo npm || echo npm exec --yes --package=node@22 -- npm)
 
-.PHONY: help run test lint screenshots bench drill drill-long fuzz
+.PHONY: help run package test generated lint screenshots bench drill drill-long fuzz
 
 help:
 	@echo "make run    build and start a complete single node on loopback"
 	@echo "make test   every check: format, lints, unit tests, simulation, real peers"
+	@echo "make package  a Debian package and an archive in target/package"
+	@echo "make generated  write schemas, clients and the configuration's reference from the types"
 	@echo "make bench  measure, print the table, write target/bench/results.json"
 	@echo "make drill  kill, freeze and cut off nodes of a real cluster, ten rounds of each kind; the"
 	@echo "            table and the report are in target/drills"
@@ -56,6 +60,19 @@ $(DESK): $(DESK_SOURCES)
 	$(NPM) --prefix web/desk ci --no-audit --no-fund
 	$(NPM) --prefix web/desk run build
 
+package:
+	$(call install,$(PACK_PACKAGES))
+	$(MAKE) --no-print-directory $(DESK)
+	cargo build --release --locked
+	packaging/build $${CARGO_TARGET_DIR:-target}/release/tandem target/package
+
+# Each of these tests compares a file with the types that it is made of, or writes it.
+generated:
+	TANDEM_WRITE_DOCS=1 cargo test --workspace --locked --lib -- openapi:: config::tests
+	TANDEM_WRITE_DOCS=1 cargo test --workspace --locked --test protocol
+	$(NPM) --prefix web/client ci --no-audit --no-fund
+	$(NPM) --prefix web/client run generate
+
 lint:
 	cargo fmt --all -- --check
 	cargo clippy --workspace --all-targets --locked -- -D warnings
@@ -63,7 +80,8 @@ lint:
 test:
 	$(call install,$(TEST_PACKAGES))
 	$(MAKE) lint
-	cargo test --workspace --locked
+	tests/lanes
+	cargo test --workspace --locked --doc
 	cargo build --locked
 	$(MAKE) --no-print-directory $(DESK)
 	$(NPM) --prefix web/desk test
@@ -82,6 +100,7 @@ bench:
 	cargo bench --locked --bench commits
 	cargo bench --locked --bench rtp_load
 	cargo bench --locked -p chaos-tests --bench simulation
+	cargo bench --locked --bench records
 	cargo bench --locked --bench calls
 	cargo bench --locked --bench supervision
 	TANDEM_DESKS=2000 cargo bench --locked --bench supervision

@@ -19,7 +19,7 @@ use std::time::{Duration, Instant};
 use rustix::event::{Timespec, epoll};
 use rustix::io::Errno;
 use rustix::net::{AddressFamily, RecvFlags, SendFlags, SocketFlags, SocketType};
-use tandem::media_engine::{
+use tandem_audio::media_engine::{
     Clip, CodecKind, CodecSpec, Engine, EngineConfig, PortKey, PortPlan, RecordTap, Source,
 };
 

@@ -17,9 +17,9 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use rand::Rng as _;
 use serde_json::{Value, json};
-use tandem::api::token::{Claims, TokenKey};
-use tandem::api::words::Role;
-use tandem::cli::client::{Cti, Server};
+use tandem_api::client::{Cti, Server};
+use tandem_protocol::token::{Claims, TokenKey};
+use tandem_protocol::words::Role;
 use tokio::sync::{broadcast, mpsc};
 use tokio::time::{sleep, timeout};
 

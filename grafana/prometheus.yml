@@ -1,4 +1,4 @@
-# Scrapes a Tandem cluster and evaluates its alert rules.
+# Scrapes a Tandem cluster, evaluates its alert rules, and sends what fires to the Alertmanager.
 #
 # prometheus --config.file=grafana/prometheus.yml
 
@@ -10,9 +10,16 @@ global:
 rule_files:
   - alerts.yml
 
+alerting:
+  alertmanagers:
+    - static_configs:
+        - targets:
+            - 127.0.0.1:9093
+
 scrape_configs:
   - job_name: tandem
-    # Every node of the cluster: its [http] listen address.
+    # Every node of the cluster: its [http] listen address. Of several clusters each has an entry of its own, with
+    # `labels: { cluster: NAME }` beside its targets.
     static_configs:
       - targets:
           - 127.0.0.1:8080

@@ -1,41 +1,24 @@
-//! The node: the only place with tokio, sockets, files and clocks.
+//! The program: its command line, and how a node starts.
+//!
+//! The rooms, from the ground up; each uses those before it only:
+//!
+//! | room | what is in it |
+//! |---|---|
+//! | `sip`, `media` | SIP and audio as values and bytes, without sockets |
+//! | `center` | the call centre: one pure function of commands |
+//! | `cluster` | Raft, the log, and what is kept on the disk |
+//! | `settings` | what people configure, and the machine's addresses |
+//! | `protocol` | what is told to people and programs outside |
+//! | `replica` | a node's copy of log and state |
+//! | `records` | calls, customers, reports, the audit |
+//! | `history` | a copy of the records in PostgreSQL |
+//! | `audio` | ports, voices, recordings |
+//! | `node` | the actors of a running node |
+//! | `api` | HTTP, desks, phones in browsers |
+//! | `drill` | simulated callers, for proofs and demonstrations |
 
-pub mod actors;
-pub mod address;
-pub mod alarms;
-pub mod api;
-pub mod audit;
-pub mod backend;
-pub mod browser_phone;
+pub mod backup;
 pub mod cli;
-pub mod config;
-pub mod customers;
-pub mod drain;
-mod drill;
-pub mod flows;
-pub mod https;
-pub mod in_force;
-pub mod ivr_http;
 pub mod log_lines;
-pub mod measure;
-pub mod media_engine;
-pub mod metrics;
-pub mod node;
-pub mod private;
-pub mod publishing;
-pub mod recordings;
-pub mod records;
-pub mod registrations;
-pub mod replica;
-pub mod retention;
-pub mod routes;
-pub mod services;
 pub mod shared;
-pub mod sounds;
-pub mod speech;
 pub mod start;
-pub mod stations;
-pub mod trunks;
-mod uploaded_prompts;
-mod webhook;
-pub mod zones;

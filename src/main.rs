@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use clap::Parser as _;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tandem::cli::Cli;
-use tandem::private;
+use tandem_settings::private;
 
 /// A call makes hundreds of small allocations that end on other threads than they began on. On
 /// the system's allocator they took a seventh of the node's time and left its memory in pieces.

@@ -1,83 +1,51 @@
-//! Starting a node from its configuration, and ending it.
-//!
-//! Owns the order: nothing is opened to callers before the state is there, and nothing is closed
-//! before calls had their time to end.
+//! A node with its API, from the start of the process to its end.
 
-use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, AtomicU8, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, Weak};
-use std::time::Duration;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
-use sha2::{Digest as _, Sha256};
-use tandem_center::version::OLDEST;
-use tandem_center::{CallId, Directory, HomeId, NodeId};
+use tandem_api::ApiConfig;
+use tandem_api::backend::{Backend as _, Readiness};
+use tandem_api::browser_phone::BrowserPhones;
+use tandem_api::https::front::Front;
+use tandem_api::https::keeper;
+use tandem_api::https::shared::Office;
+use tandem_api::invitation::Host;
+use tandem_api::of_node::NodeBackend;
+use tandem_audio::speech::{EspeakConfig, EspeakNg, NoVoice, SpeechSynthesizer};
 use tandem_cluster::shared::directory::SharedDirectory;
-use tandem_sip::leg::{SessionTimer, Settings};
-use tandem_sip::sdp::{Capabilities, PTIME_MS_USUAL};
+use tandem_node::lacks;
+use tandem_node::notify;
+use tandem_node::ports;
+use tandem_node::running::Running;
+use tandem_protocol::metrics::Metrics;
+use tandem_protocol::token::TokenKey;
+use tandem_replica::directory_lease::DirectoryLease;
+use tandem_settings::config::Config;
 use tokio::signal::unix::{SignalKind, signal};
 
-use crate::actors::call;
-use crate::actors::registrar::authenticator;
-use crate::actors::replica::CenterMachine;
-use crate::actors::sip_sockets::SipSockets;
-use crate::actors::supervisor::Supervisor;
-use crate::address::names::Names;
-use crate::address::settings::TakeoverMode;
-use crate::address::{AddressBackend, advice, machine};
-use crate::alarms;
-use crate::api::events::EventLog;
-use crate::api::token::TokenKey;
-use crate::api::{ApiConfig, ApiHandle};
-use crate::audit::journal::Journal;
-use crate::backend::NodeBackend;
-use crate::browser_phone::BrowserPhones;
-use crate::config::{Config, Origin};
-use crate::drain;
-use crate::flows::{self, FlowFolder};
-use crate::https::front::Front;
-use crate::https::keeper;
-use crate::https::shared::Office;
-use crate::in_force::{self, InForce, around};
-use crate::measure;
-use crate::media_engine::{Engine, EngineConfig, PortEvent};
-use crate::metrics::Metrics;
-use crate::node::Node;
-use crate::private;
-use crate::recordings::Recordings;
-use crate::records::{self, CallRecords};
-use crate::replica::{Lease, Replica, ReplicaConfig};
-use crate::retention;
-use crate::shared::{self, DirectoryLease, Holder};
-use crate::sounds;
-use crate::speech::{DiskCache, EspeakConfig, EspeakNg, NoVoice, PromptStore, SpeechSynthesizer};
-use crate::stations::{self, ServiceAddress, Station, Stations};
-use crate::trunks::{self, Prober};
-use crate::uploaded_prompts;
+use crate::shared;
+use crate::shared::Holder;
 
-/// A node that runs.
-#[derive(Debug)]
-pub struct Running {
-    /// What its actors share.
-    pub node: Arc<Node>,
-    replica: Replica,
-}
-
-/// How often the space on the disk is looked at.
-const DISK_LOOKED_AT_EVERY: Duration = Duration::from_secs(1);
+/// How long whoever started the node waits at most until it has its calls. Without a majority it has none.
+const READY_WITHIN: Duration = Duration::from_secs(30);
 
 /// Runs a node until it is told to end (SIGTERM or SIGINT); then drains it.
 ///
 /// # Errors
 /// What stands in the way of starting, and what to do about it.
 pub async fn run(config: Config) -> anyhow::Result<()> {
+    let starting = notify::TakesTime::begin();
+    // Before anything is opened: a node that finds a port taken later has its calls, and serves none.
+    ports::check(&config)?;
+    lacks::of(&config).iter().for_each(|lack| tracing::warn!("{lack}"));
     let metrics = Arc::new(Metrics::new());
     // Before a standby is waited for: it is to take over without looking for voices.
     let voice = voice(&config).await;
     let Some((config, holder)) = hold(config, &metrics).await? else { return Ok(()) };
     let lease = holder.as_ref().map_or_else(DirectoryLease::alone, Holder::lease);
-    let running = Running::start_with(config, metrics, lease, voice).await?;
+    let https = keeper::at_start(&config)?;
+    let running = Running::start(config, metrics, lease, voice, https).await?;
     let config = &running.node.config;
     let listen = config.http.listen;
     let browser_phones = if config.is_witness() {
@@ -87,13 +55,15 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
     };
     let office = Arc::new(Office::new(config, Arc::clone(&running.node.https)));
     tokio::spawn(keeper::keep(Arc::downgrade(&running.node), Arc::clone(&office)));
-    let front = Front::new(config, Arc::clone(&running.node.https), office);
+    let mut front = Front::new(config, Arc::clone(&running.node.https), office);
+    let key = token_key(config);
+    front.host = Some(Arc::new(Host::new(Arc::clone(&running.node), key.clone())));
     let api = ApiConfig { numbering: config.numbering.clone(), ..ApiConfig::from(&config.http) };
     let api = api.serve_behind(
         front,
-        Arc::new(running.backend().with_browser_phones(browser_phones)),
+        Arc::new(NodeBackend::new(&running.node).with_browser_phones(browser_phones)),
         (*running.node.metrics).clone(),
-        token_key(config),
+        key,
     );
     let api = api.with_context(|| format!("HTTP cannot listen on {listen}"))?;
     if config.is_witness() {
@@ -102,6 +72,7 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
         let sip = &running.node.stations.own().host;
         tracing::info!(%sip, http = %api.address, "the node is up");
     }
+    tokio::spawn(tell_ready(NodeBackend::new(&running.node), starting));
     let mut desks_go = running.node.desks_go.subscribe();
     let told = async {
         while desks_go.changed().await.is_ok() {
@@ -113,12 +84,26 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
         told = told_to_end() => told?,
         () = told => (),
     }
+    notify::stopping();
+    let _ending = notify::TakesTime::begin();
     api.drain(true);
-    running.drain(api).await;
+    running.drain(api.stop()).await;
     if let Some(holder) = holder {
         tokio::task::spawn_blocking(|| holder.release()).await?;
     }
     Ok(())
+}
+
+/// Whoever starts one node after the other waits for this: the next one may be stopped when this one has its calls
+/// again. A node that waits to be added, or for others to be started, is ready all the same.
+async fn tell_ready(backend: NodeBackend, starting: notify::TakesTime) {
+    let begun = Instant::now();
+    let is_member = || backend.cluster().members.iter().any(|member| member.node == backend.node());
+    while begun.elapsed() < READY_WITHIN && is_member() && backend.readiness() != Readiness::Ready {
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+    drop(starting);
+    notify::ready(&backend.readiness().to_string());
 }
 
 /// The data directory: at once, or when the other machine gives it up. None if this process was
@@ -134,6 +119,8 @@ async fn hold(
         }
         return Ok(Some((config, None)));
     }
+    // It may be for months.
+    notify::ready("stands by");
     let (folder, holder) = tokio::select! {
         taken = shared::take(&config, metrics) => taken?,
         told = told_to_end() => return told.map(|()| None).map_err(Into::into),
@@ -144,9 +131,14 @@ async fn hold(
 
 /// Tokens of one node hold at the others.
 fn token_key(config: &Config) -> TokenKey {
-    config
-        .cluster_secret()
-        .map_or_else(TokenKey::random, |secret| TokenKey::from_secret(secret.reveal().as_bytes()))
+    match config.cluster.token_secrets()[..] {
+        [] => TokenKey::kept(&config.node.data).unwrap_or_else(|error| {
+            tracing::warn!(%error, "the key of tokens is not kept: people log in again after a restart");
+            TokenKey::random()
+        }),
+        [own] => TokenKey::from_secret(own),
+        [own, other, ..] => TokenKey::from_secret(own).or(other),
+    }
 }
 
 async fn told_to_end() -> std::io::Result<()> {
@@ -159,268 +151,13 @@ async fn told_to_end() -> std::io::Result<()> {
     Ok(())
 }
 
-impl Running {
-    /// Starts everything but the API.
-    ///
-    /// # Errors
-    /// What stands in the way, and what to do about it.
-    pub async fn start(config: Config) -> anyhow::Result<Self> {
-        let voice = voice(&config).await;
-        Self::start_with(config, Arc::new(Metrics::new()), DirectoryLease::alone(), voice).await
-    }
-
-    /// The same, in a data directory that is held for as long as the lease.
-    ///
-    /// # Errors
-    /// What stands in the way, and what to do about it.
-    pub async fn start_with(
-        config: Config,
-        metrics: Arc<Metrics>,
-        directory_lease: DirectoryLease,
-        voice: Arc<dyn SpeechSynthesizer>,
-    ) -> anyhow::Result<Self> {
-        let data = data_directory(&config)?;
-        let https = keeper::at_start(&config)?;
-        let id = NodeId(config.node.id.get().into());
-        let outlet = Arc::new(OnceLock::new());
-        let events = Arc::new(EventLog::default());
-        let Place { backend, sockets, home, own } = place(&config, id)?;
-        // Before anything is recorded: what lies there is what a former life left.
-        let (recordings, chores) = Recordings::of_config(&config, &data)?;
-        let machine = CenterMachine::new(id, Arc::clone(&events), Arc::clone(&outlet));
-        let replica_config = replica_config(&config, &metrics, &directory_lease)?;
-        let (handle, replica) = Replica::start(replica_config, machine)?;
-        let leases = (handle.lease(), directory_lease.clone());
-        let engine = start_engine(&config, leases, Arc::clone(&outlet), Arc::clone(&recordings))?;
-        let prompts = Arc::new(prompts(&config, voice)?);
-        let (folder, directory) = directory(&config, &prompts);
-        let nonce_key = nonce_key(&config);
-        let node = Arc::new(Node {
-            id,
-            lease: handle.lease(),
-            stations: Stations::new(own),
-            https,
-            address: backend.map(Arc::new),
-            home,
-            replica: handle,
-            router: Default::default(),
-            actors: Default::default(),
-            engine,
-            prompts,
-            web: Arc::new(crate::ivr_http::IvrHttp::new().context("no HTTP client for flows")?),
-            in_force: RwLock::new(Arc::new(InForce::of_files(&config, &directory, &metrics)?)),
-            metrics,
-            events,
-            journal: journal(directory_lease, &data, id)?,
-            prober: Prober::new(in_force::paces(&config)),
-            capabilities: capabilities(&config),
-            in_band_dtmf: config.media.in_band_dtmf,
-            recordings: Arc::clone(&recordings),
-            music: sounds::music(&config)?,
-            ringback: sounds::ringback(),
-            alarms: Default::default(),
-            lag: Default::default(),
-            leaseless: Default::default(),
-            draining: AtomicBool::new(false),
-            desks_go: tokio::sync::watch::Sender::new(false),
-            disk_full: AtomicBool::new(false),
-            settings: Arc::new(settings(&config)),
-            dispatcher: OnceLock::new(),
-            arrivals_uncommitted: AtomicUsize::new(0),
-            call_counter: Default::default(),
-            writes: AtomicU8::new(OLDEST),
-            announced: AtomicBool::new(false),
-            prompts_changed: Default::default(),
-            dial_out: Mutex::new(authenticator(&config.sip, &nonce_key)),
-            nonce_key,
-            directory: Mutex::new(directory),
-            sockets,
-            config,
-        });
-        let _ = outlet.set(Arc::downgrade(&node));
-        // From here on it follows what is applied.
-        node.replica.read_local(|machine| machine.tell_version(&node));
-        Supervisor::start(&node).await?;
-        tokio::spawn(recordings.keep(chores));
-        watch(&node);
-        if !node.config.is_witness() {
-            follow_flows(&node, folder);
-        }
-        Ok(Self { node, replica })
-    }
-
-    /// The API's view of the node.
-    pub fn backend(&self) -> NodeBackend {
-        NodeBackend::new(
-            Arc::clone(&self.node),
-            records::Reader::of_node(&self.node.config.node.data),
-        )
-    }
-
-    /// Hands the address with its calls, and the leadership, to other nodes. Where nobody takes
-    /// them, refuses new calls and waits until those in progress have ended, at most as long as is
-    /// configured. Then stops.
-    pub async fn drain(self, api: ApiHandle) {
-        match drain::hand_over(&self.node).await {
-            Ok(()) => tracing::info!("everything is handed over"),
-            Err(error) => tracing::warn!("calls are not handed over: {error}"),
-        }
-        self.node.draining.store(true, Ordering::Relaxed);
-        // Providers with which this node is registered would send callers to nobody.
-        self.node.prober.sign_off().await;
-        let patience = Duration::from_secs(self.node.config.node.drain_seconds.get().into());
-        let drained = async {
-            while self.node.router.calls_active() > 0 {
-                tokio::time::sleep(Duration::from_millis(50)).await;
-            }
-        };
-        tracing::info!(calls = self.node.router.calls_active(), "draining");
-        if tokio::time::timeout(patience, drained).await.is_err() {
-            let calls = self.node.router.calls_active();
-            tracing::warn!(calls, "stopping with calls in progress");
-        }
-        // Desks saw their calls end; now they may go.
-        api.stop().await;
-        self.node.replica.shutdown();
-        let Self { node, replica } = self;
-        let stop = move || {
-            replica.join();
-            node.journal.stop();
-        };
-        let _ = tokio::task::spawn_blocking(stop).await;
-    }
-}
-
-/// Looks after what has no actor, for as long as the node is there.
-fn watch(node: &Arc<Node>) {
-    tokio::spawn(watch_disk(Arc::downgrade(node)));
-    tokio::spawn(measure::watch_invariants(Arc::downgrade(node)));
-    tokio::spawn(alarms::watch(Arc::downgrade(node)));
-    if !node.config.is_witness() {
-        tokio::spawn(stations::follow::watch(Arc::downgrade(node)));
-        tokio::spawn(trunks::watch(Arc::downgrade(node)));
-        tokio::spawn(retention::watch(Arc::downgrade(node)));
-        tokio::spawn(uploaded_prompts::follow(Arc::downgrade(node)));
-    }
-}
-
-/// Where a node is on the network.
-struct Place {
-    /// How its address goes to another node when it dies, if it does.
-    backend: Option<AddressBackend>,
-    sockets: Arc<SipSockets>,
-    home: Option<(HomeId, ServiceAddress)>,
-    own: Station,
-}
-
-/// Opens the sockets. An address that moves may be another node's until the cluster knows of this
-/// one, so it is not opened yet.
-fn place(config: &Config, id: NodeId) -> anyhow::Result<Place> {
-    if config.is_witness() {
-        return nowhere(config);
-    }
-    let backend = config.takeover.backend()?.filter(|_| config.moves_addresses());
-    let machine = machine::addresses().context("the addresses of this machine are not known")?;
-    advice::advice(config, &machine).iter().for_each(|advice| tracing::warn!("{advice}"));
-    let mut address = ServiceAddress::of_config(config, &machine);
-    let sockets = SipSockets::new(shares_addresses(config));
-    if backend.is_none() {
-        // Port 0 is any that is free.
-        address.sip = sockets
-            .open(&address.sip)
-            .with_context(|| format!("SIP cannot listen on {:?}", address.sip))?;
-    }
-    let home = backend.is_some().then(|| HomeId::first_of(id));
-    let own = Station::new(home, &address).context("[sip] udp or tcp needs an address")?;
-    Ok(Place { backend, sockets, home: home.map(|home| (home, address)), own })
-}
-
-/// A witness cannot be called. What its unused parts say of themselves is its address among nodes.
-fn nowhere(config: &Config) -> anyhow::Result<Place> {
-    let listen = config.cluster.listen.context("members need cluster.listen")?;
-    let address = ServiceAddress { sip: vec![listen], media: None, names: Names::default() };
-    let own = Station::new(None, &address).context("members need cluster.listen")?;
-    Ok(Place { backend: None, sockets: SipSockets::new(false), home: None, own })
-}
-
-/// Nodes on one machine can bind each other's addresses, even those of a process that is stopped.
-fn shares_addresses(config: &Config) -> bool {
-    config.takeover.mode == TakeoverMode::Loopback && config.moves_addresses()
-}
-
-fn start_engine(
-    config: &Config,
-    (lease, directory): (Lease, DirectoryLease),
-    outlet: Arc<OnceLock<Weak<Node>>>,
-    recordings: Arc<Recordings>,
-) -> anyhow::Result<Engine> {
-    let media = &config.media;
-    let settings = EngineConfig {
-        ports: media.rtp_port_min.get()..=media.rtp_port_max.get(),
-        threads: usize::from(media.threads.get()),
-        shared: shares_addresses(config),
-        lease,
-        node: config.node.id.get().into(),
-        directory,
-    };
-    Ok(Engine::start(settings, move |event| {
-        recordings.hear(&event);
-        let Some(node) = outlet.get().and_then(Weak::upgrade) else { return };
-        let key = match &event {
-            PortEvent::RecordingBegan { .. } | PortEvent::RecordingEnded { .. } => return,
-            PortEvent::Digit { key, .. }
-            | PortEvent::Played { key, .. }
-            | PortEvent::Quiet { key, .. }
-            | PortEvent::Died { key }
-            | PortEvent::Voice { key }
-            | PortEvent::RecordingFailed { key, .. } => *key,
-        };
-        if let Some(call) = node.router.call(CallId(key.call)) {
-            drop(call.send_message(call::Message::Media(event)));
-        }
-    })?)
-}
-
-fn replica_config(
-    config: &Config,
-    metrics: &Arc<Metrics>,
-    directory: &DirectoryLease,
-) -> anyhow::Result<ReplicaConfig> {
-    let cluster = &config.cluster;
-    let id = config.node.id.get();
-    let mut replica = ReplicaConfig::new(id.into(), config.node.data.join("replica"));
-    replica.members =
-        cluster.member.iter().map(|member| (member.id.get().into(), member.address)).collect();
-    replica.metrics = Arc::clone(metrics);
-    replica.directory = directory.clone();
-    replica.join = cluster.join;
-    replica.recovery = cluster.recovery.as_ref().map(|code| code.as_str().to_owned());
-    replica.witnesses = config.witnesses().collect();
-    replica.listen = cluster.listen;
-    if replica.members.len() > 1 {
-        let Some(secret) = config.cluster_secret() else {
-            bail!("a cluster needs [cluster] secret or secret_file, the same on every node");
-        };
-        replica.secret = secret.reveal().as_bytes().to_vec();
-    }
-    replica.tick = Duration::from_millis(cluster.tick_ms.get());
-    replica.election_ticks = cluster.election_ticks.get() as usize;
-    replica.snapshot_entries = cluster.snapshot_entries.get();
-    replica.records = Some(Box::new(CallRecords));
-    Ok(replica)
-}
-
-fn data_directory(config: &Config) -> anyhow::Result<PathBuf> {
-    let data = config.node.data.clone();
-    std::fs::create_dir_all(&data)
-        .with_context(|| format!("the data directory {} cannot be made", data.display()))?;
-    private::close_data(&data);
-    Ok(data)
-}
-
-fn journal(lease: DirectoryLease, data: &Path, id: NodeId) -> anyhow::Result<Journal> {
-    Journal::start_under(lease, &data.join("journal"), id.0)
-        .context("the journal of the wire cannot be written")
+/// Starts everything but the API.
+///
+/// # Errors
+/// What stands in the way, and what to do about it.
+pub async fn start(config: Config) -> anyhow::Result<Running> {
+    let (voice, https) = (voice(&config).await, keeper::at_start(&config)?);
+    Running::start(config, Arc::new(Metrics::new()), DirectoryLease::alone(), voice, https).await
 }
 
 /// The engine for prompts that are text. A node without it runs all the same; what it cannot say is
@@ -441,113 +178,6 @@ async fn voice(config: &Config) -> Arc<dyn SpeechSynthesizer> {
         Err(error) => {
             tracing::error!(%error, "no text is spoken; install espeak-ng or set [speech] command");
             Arc::new(NoVoice)
-        }
-    }
-}
-
-/// The voices: recorded prompts, and the engine for those that are text.
-fn prompts(config: &Config, engine: Arc<dyn SpeechSynthesizer>) -> anyhow::Result<PromptStore> {
-    let cache = config.node.data.join("speech");
-    let bytes_max = config.speech.cache_mb_max.get() << 20;
-    let disk = DiskCache::open(&cache, bytes_max)?;
-    let recorded = config.input(&config.prompts.directory);
-    let uploaded = uploaded_prompts::folder(&config.node.data);
-    Ok(PromptStore::new(recorded, engine, Some(disk)).with_uploaded(uploaded))
-}
-
-/// The directory with the flows that are good; what is wrong with the others is logged with its
-/// place, and their callers are told that the service is not there.
-fn directory(config: &Config, prompts: &PromptStore) -> (FlowFolder, Directory) {
-    let place = config.input(&config.flows.directory);
-    let built_in = config.origin == Origin::BuiltIn && !place.is_dir();
-    let mut folder = FlowFolder::new(place);
-    if config.is_witness() {
-        // It proposes no directory: it is not told of one.
-        return (folder, config.directory(BTreeMap::new()));
-    }
-    if built_in {
-        let texts = flows::BUILT_IN.map(|(name, text)| (name.into(), text.into()));
-        return (folder, config.directory(texts.into_iter().collect()));
-    }
-    match folder.look(&around(config, prompts)) {
-        Ok(look) => look.errors.iter().for_each(|error| tracing::error!("{error}")),
-        Err(error) => tracing::error!(%error, "no flows"),
-    }
-    let directory = config.directory(folder.texts());
-    (folder, directory)
-}
-
-/// Flows that change on this node's disk are proposed to all, as long as this node leads; a
-/// follower keeps them for the day that it does.
-fn follow_flows(node: &Arc<Node>, folder: FlowFolder) {
-    let every = Duration::from_secs(node.config.flows.reload_seconds.get().into());
-    let (asked, told) = (Arc::clone(node), Arc::clone(node));
-    tokio::spawn(flows::watch(
-        folder,
-        every,
-        move || around(&asked.config, &asked.prompts),
-        move |folder, _| {
-            let directory = told.config.directory(folder.texts());
-            *told.directory.lock().unwrap_or_else(PoisonError::into_inner) = directory;
-            if told.replica.status().role.leading {
-                told.configure();
-            }
-        },
-    ));
-}
-
-/// A node of a cluster knows its own nonces after a restart; a single node draws a new key at each
-/// start, and phones are challenged once more.
-fn nonce_key(config: &Config) -> [u8; 32] {
-    match config.cluster_secret() {
-        Some(secret) => {
-            let mut hash = Sha256::new();
-            hash.update(b"tandem sip nonce\0");
-            // The counts of used nonces are per node, so a nonce must not hold at another one: a
-            // REGISTER that was overheard here would be good there.
-            hash.update([config.node.id.get()]);
-            hash.update(secret.reveal().as_bytes());
-            hash.finalize().into()
-        }
-        None => rand::random(),
-    }
-}
-
-fn capabilities(config: &Config) -> Capabilities {
-    let codecs = config.media.codecs.iter().map(|codec| (*codec).into()).collect();
-    Capabilities { codecs, telephone_event: true, ptime_ms: PTIME_MS_USUAL }
-}
-
-fn settings(config: &Config) -> Settings {
-    let expires_seconds = config.sip.session_seconds.get();
-    Settings {
-        product: concat!("Tandem/", env!("CARGO_PKG_VERSION")).into(),
-        session_timer: Some(SessionTimer { expires_seconds, ..SessionTimer::default() }),
-        ..Settings::default()
-    }
-}
-
-/// Refuses new calls while there is too little room for what they would write. What is committed
-/// already stays committed; calls in progress go on.
-async fn watch_disk(node: Weak<Node>) {
-    loop {
-        tokio::time::sleep(DISK_LOOKED_AT_EVERY).await;
-        let Some(data) = node.upgrade().map(|node| node.config.node.data.clone()) else { return };
-        // A disk that hangs holds up this thread, and neither the runtime nor a node that ends.
-        let looked = tokio::task::spawn_blocking(move || rustix::fs::statvfs(&data)).await;
-        let Ok(Ok(disk)) = looked else { continue };
-        let Some(node) = node.upgrade() else { return };
-        let free = disk.f_bavail * disk.f_frsize;
-        node.metrics.disk_free_bytes.set(i64::try_from(free).unwrap_or(i64::MAX));
-        let least = node.config.limits.disk_free_mb_min.get() << 20;
-        let is_full = free < least;
-        node.recordings.set_full(is_full);
-        if node.disk_full.swap(is_full, Ordering::Relaxed) != is_full {
-            if is_full {
-                tracing::error!(free, least, "the disk is full: new calls are refused");
-            } else {
-                tracing::info!(free, "there is room on the disk again");
-            }
         }
     }
 }

@@ -9,18 +9,18 @@ use std::path::Path;
 use std::time::Duration;
 
 use support::{Sipp, fresh_directory, wait_until};
-use tandem::actors::supervisor::Serves;
-use tandem::config::Config;
-use tandem::media_engine::PortKey;
-use tandem::start::Running;
+use tandem::start::start;
+use tandem_audio::media_engine::PortKey;
 use tandem_center::{AgentId, QueueId};
+use tandem_node::actors::supervisor::Serves;
+use tandem_settings::config::Config;
 
 const PATIENCE: Duration = Duration::from_secs(20);
 
 #[test]
 fn a_call_outlives_the_death_of_any_actor() {
     let runtime = tokio::runtime::Runtime::new().unwrap();
-    let running = runtime.block_on(Running::start(config())).unwrap();
+    let running = runtime.block_on(start(config())).unwrap();
     let node = &running.node;
     wait_until("the directory holds", PATIENCE, || {
         node.replica.read_local(|machine| !machine.center().directory().numbers.is_empty())
@@ -60,16 +60,16 @@ fn a_call_outlives_the_death_of_any_actor() {
             && node.router.calls_active() == 0
     });
     let records =
-        tandem::records::Reader::new(&node.config.node.data.join("replica/records.sqlite"));
-    let all = tandem::api::backend::CdrQuery { limit: 10, ..Default::default() };
+        tandem_records::Reader::new(&node.config.node.data.join("replica/records.sqlite"));
+    let all = tandem_records::query::CdrQuery { limit: 10, ..Default::default() };
     wait_until("the call has one record", PATIENCE, || {
-        let rows = records.connect().and_then(|from| tandem::records::cdrs(&from, &all));
+        let rows = records.connect().and_then(|from| tandem_records::cdrs(&from, &all));
         rows.is_ok_and(|rows| rows.len() == 1)
     });
 }
 
 /// The call that two legs talk in.
-fn bridged(node: &tandem::node::Node) -> Option<tandem_center::CallId> {
+fn bridged(node: &tandem_node::node::Node) -> Option<tandem_center::CallId> {
     node.replica.read_local(|machine| {
         let talks = |call: &&std::sync::Arc<tandem_center::Call>| {
             matches!(call.phase, tandem_center::Phase::Bridged { .. })
@@ -78,7 +78,7 @@ fn bridged(node: &tandem::node::Node) -> Option<tandem_center::CallId> {
     })
 }
 
-fn restarts(node: &tandem::node::Node, kind: &str) -> u64 {
+fn restarts(node: &tandem_node::node::Node, kind: &str) -> u64 {
     node.metrics.actor_restarts_total.with_label_values(&[kind]).get()
 }
 

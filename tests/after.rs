@@ -150,6 +150,8 @@ fn a_message_is_left_though_its_node_dies_and_is_listed_played_and_handled() {
             request(cluster.http(node), "POST", "/api/v1/commands", Some(&token), &handled);
         let (status, body) = answer.unwrap();
         assert!(status == 200 && body.contains("\"is\":\"done\""), "{status} {body}");
+        // Whoever dealt with it does not see it again in the list that they ask for next.
+        assert_eq!(json(cluster.http(node), waiting, &token)["items"], json!([]));
     }
     wait_until("every node knows", HALF_A_MINUTE, || {
         let items = |node| json(cluster.http(node), waiting, &token)["items"].clone();

@@ -17,10 +17,10 @@ use sha2::Sha256;
 use support::cluster::{Cluster, others};
 use support::inside::Inside;
 use support::{get, wait_until};
-use tandem::api::frame::{ClientFrame, Hello, ServerFrame};
-use tandem::cli::client::Server;
+use tandem_api::client::Server;
+use tandem_protocol::frame::{ClientFrame, Hello, ServerFrame};
 
-/// A killed process is missed at once; the rest is a look and an HTTP request.
+/// A look and an HTTP request.
 const SOON: Duration = Duration::from_secs(5);
 
 const A_WHILE: Duration = Duration::from_secs(40);
@@ -39,7 +39,7 @@ fn a_killed_node_is_alarmed_everywhere_until_it_is_back() {
 
     let missed = r#"tandem_alarm{name="node-missed"}"#;
     for node in [leader, follower] {
-        wait_until("the alarm is on the metrics", SOON, || {
+        wait_until("the alarm is on the metrics", A_WHILE, || {
             cluster.metric(node, missed) == Some(1.0)
         });
         let alarm = alarms(&cluster, node).remove("node-missed").unwrap();

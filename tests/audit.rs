@@ -28,7 +28,7 @@ fn no_call_is_lost_and_a_doctored_record_is_found_out() {
     calls("uac_ivr_dtmf.xml", "ivr", &["-r", "10", "-m", "10"]);
     calls("uac_queue.xml", "queue", &["-r", "10", "-m", "10"]);
     somebody_is_refused_and_somebody_gives_up();
-    it_is_audited_amid_calls();
+    it_is_audited_amid_calls(&node.data);
 
     let queued = call_of(&node, "queue=queue&outcome=answered");
     it_is_replayed(&queued, &["--server", &server()]);
@@ -58,7 +58,7 @@ fn somebody_is_refused_and_somebody_gives_up() {
     line.hangs_up();
 }
 
-fn it_is_audited_amid_calls() {
+fn it_is_audited_amid_calls(data: &Path) {
     let caller = ["-p", "17061", "-cp", "17889"];
     let load = ["-r", "20", "-m", "60", "-d", "1500"];
     let arguments = [&[SIP, "-s", "service"][..], &caller, &load].concat();
@@ -67,6 +67,8 @@ fn it_is_audited_amid_calls() {
     wait_until("an audit amid calls", MINUTE, || {
         let output = audit(&["--server", &server(), "--json"]);
         assert_good(&output, "a running node");
+        // Its records move on while the log is read.
+        assert_good(&audit(&["--data", data.to_str().unwrap()]), "its directory");
         audits += 1;
         let report: Value = serde_json::from_slice(&output.stdout).unwrap();
         !report["covers"][0].as_str().unwrap().contains(": 0 calls alive")
@@ -88,7 +90,7 @@ fn it_is_replayed(call: &str, from: &[&str]) {
         "|-------->|         |         |  arrived at node 1",
         "|         |-------->|         |  entered queue queue, ",
         "offered to agent0",
-        "agents were ready; the strategy takes who is ready longest",
+        "agents were ready; the strategy takes the one who has been ready longest",
         "not agent0",
         "|<--------|         |         |  ended by",
         "at the end: over: answered since ",

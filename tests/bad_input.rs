@@ -293,12 +293,17 @@ fn whatever_is_too_long_is_answered_and_let_go_however_often_it_comes() {
 }
 
 #[test]
-fn a_call_for_which_there_is_no_room_is_refused_with_503_and_told_when_to_come_back() {
-    let (_node, address) = node_on("127.0.0.7", 1);
-    // The ACK is left out: the call is up all the same.
-    assert_eq!(Phone::new(address).invites("echo", &sdp("0")).0, 200);
-    let (code, response) = Phone::new(address).invites("echo", &sdp("0"));
-    assert_eq!(code, 503, "no room for a second call");
+fn a_call_for_which_there_is_no_room_is_refused_with_503_and_one_stranger_cannot_take_it_all() {
+    let (_node, address) = node_on("127.0.0.7", 3);
+    // The ACKs are left out: the calls are up all the same.
+    let mut stranger = Phone::new(address);
+    assert_eq!([(); 2].map(|()| stranger.invites("echo", &sdp("0")).0), [200, 200]);
+    assert_eq!(stranger.invites("echo", &sdp("0")).0, 503, "one is left, and not for this one");
+    let mut other = Phone::at("127.0.0.8:0".parse().unwrap(), address);
+    assert_eq!(other.invites("echo", &sdp("0")).0, 200);
+    let (code, response) =
+        Phone::at("127.0.0.9:0".parse().unwrap(), address).invites("echo", &sdp("0"));
+    assert_eq!(code, 503, "no room for a fourth call");
     assert!(response.contains("\r\nRetry-After: "), "{response}");
 }
 

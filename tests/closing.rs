@@ -41,7 +41,11 @@ fn who_waits_when_the_queue_closes_is_sent_on_though_the_leader_dies() {
 
     let closes = Duration::from_secs(closes);
     assert!(now() + AHEAD < closes, "the machine was too slow for this test");
-    std::thread::sleep(closes - AHEAD - now());
+    // Whoever waits and is not heard for a minute is let go, so she talks.
+    while now() + AHEAD < closes {
+        alice.speaks(ok.audio(), 0x20);
+        std::thread::sleep(Duration::from_millis(20).min((closes - AHEAD).saturating_sub(now())));
+    }
     cluster.nodes[leader - 1].kill();
     alice.hears_itself(ok.audio(), 0x21);
     assert!(now() > closes, "she was sent on before the queue closed");

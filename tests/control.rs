@@ -11,7 +11,7 @@ use std::time::Duration;
 use support::inside::Inside;
 use support::side::{Side, both_hear, is_kept_from, is_over, picks_up};
 use support::wait_until;
-use tandem_center::{AgentId, CallId, Command, CommandId, Reply};
+use tandem_center::{AgentId, CallId, Command, CommandId, Order, Reply};
 
 const PATIENCE: Duration = Duration::from_secs(10);
 
@@ -109,11 +109,11 @@ impl Talk {
 fn who_is_muted_hears_the_caller_and_is_not_heard() {
     let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.0.71");
-    talk.gives("ana", |agent, call, command| Command::Mute { agent, call, muted: true, command });
+    talk.gives("ana", |agent, call, command| Order::Mute { call, muted: true }.by(agent, command));
     is_kept_from(&mut talk.ana, &mut talk.caller);
     let Side { line, audio, voice } = &mut talk.caller;
     line.speaks_until(*audio, *voice, || talk.ana.line.has_heard(CALLER));
-    talk.gives("ana", |agent, call, command| Command::Mute { agent, call, muted: false, command });
+    talk.gives("ana", |agent, call, command| Order::Mute { call, muted: false }.by(agent, command));
     both_hear(&mut talk.caller, &mut talk.ana);
 }
 
@@ -123,7 +123,7 @@ fn keys_from_the_desk_reach_the_caller_as_telephone_events() {
     let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.0.72");
     let keys = "1#".into();
-    talk.gives("ana", |agent, call, command| Command::SendKeys { agent, call, keys, command });
+    talk.gives("ana", |agent, call, command| Order::SendKeys { call, keys }.by(agent, command));
     let mut pressed = Vec::new();
     wait_until("both keys have come", PATIENCE, || {
         while let Some(payload) = talk.caller.line.hears() {
@@ -141,7 +141,7 @@ fn what_is_said_during_a_pause_is_not_in_the_recording() {
     let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.0.73");
     let pause = |paused| {
-        move |agent, call, command| Command::PauseRecording { agent, call, paused, command }
+        move |agent, call, command| Order::PauseRecording { call, paused }.by(agent, command)
     };
     talk.gives("ana", pause(true));
     talk.recordings_are(0);
@@ -180,7 +180,7 @@ fn a_call_that_rings_is_deflected_to_a_colleague() {
     talk.ana.line.is_invited();
     talk.ana.line.answers(180, "", "");
     let to = "bob".into();
-    talk.gives("ana", |agent, call, command| Command::Deflect { agent, call, to, command });
+    talk.gives("ana", |agent, call, command| Order::Deflect { call, to }.by(agent, command));
     talk.ana.line.is_cancelled();
     let mut bob = talk.bob_picks_up();
     both_hear(&mut talk.caller, &mut bob);
@@ -191,11 +191,11 @@ fn a_call_that_rings_is_deflected_to_a_colleague() {
 fn a_parked_caller_is_picked_up_by_a_colleague() {
     let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let mut talk = Talk::begins("127.0.0.75");
-    let reply = talk.gives("ana", |agent, call, command| Command::Park { agent, call, command });
+    let reply = talk.gives("ana", |agent, call, command| Order::Park { call }.by(agent, command));
     assert_eq!(reply, Reply::Parked { slot: 1 });
     talk.ana.line.is_hung_up();
     wait_until("there is music", PATIENCE, || talk.caller.line.hears().is_some());
-    talk.gives("bob", |agent, _, command| Command::PickUp { agent, slot: 1, command });
+    talk.gives("bob", |agent, _, command| Order::PickUp { slot: 1 }.by(agent, command));
     let mut bob = talk.bob_picks_up();
     both_hear(&mut talk.caller, &mut bob);
     talk.ends(bob);

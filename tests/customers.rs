@@ -14,7 +14,7 @@ use support::cluster::{Cluster, PHONE, others};
 use support::line::Line;
 use support::side::picks_up;
 use support::{request, wait_until};
-use tandem::cli::client::{Cti, Server};
+use tandem_api::client::{Cti, Server};
 use tokio::runtime::Runtime;
 use tokio::time::timeout;
 
@@ -110,7 +110,7 @@ fn who_calls_is_on_the_screen_also_when_the_node_that_imported_them_is_dead() {
     let [first, second] = others(importer);
     let file = "account,name,phone\n42,Alice Smith,+49 30 123456\n43,Bob Jones,030 654321\n";
     let (status, done) = asks(&cluster, importer, "POST", "/api/v1/customers/import", file);
-    assert_eq!((status, done), (200, json!({ "added": 2, "changed": 0, "unchanged": 0 })));
+    assert_eq!((status, &done["added"], &done["refused"]), (200, &json!(2), &json!(0)), "{done}");
 
     let mut ana = Screen::at(&cluster, first);
     let known = calls(&cluster, importer, "030123456", &mut ana);

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use support::cluster::{Cluster, others};
 use support::line::Line;
-use support::{get, request, wait_until};
+use support::{Node, get, request, wait_until};
 
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
 
@@ -171,6 +171,29 @@ fn who_hangs_up_in_the_moment_of_a_drain_is_answered_by_whoever_has_the_address_
     let answer = |line: &mut Line| line.repeats_until(&[200, 481], HALF_A_MINUTE).status();
     let answers: Vec<_> = lines.iter_mut().map(answer).collect();
     assert_eq!(answers, vec![200; 60]);
+}
+
+/// As an upgrade of the package on all machines at once does it.
+#[test]
+fn nodes_that_are_all_restarted_at_the_same_moment_go_one_after_the_other() {
+    let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut cluster = Cluster::start("127.0.1.9", 15);
+    let mut line = Line::new("127.0.0.1", cluster.sip(2));
+    let audio = calls_echo(&mut line);
+    cluster.nodes.iter().for_each(Node::begin_end);
+    let mut waiting = vec![1, 2, 3];
+    let mut again = || {
+        // Whoever ends is started at once, and is ready later.
+        waiting.retain(|node| !cluster.starts_if_ended(*node));
+        waiting.is_empty()
+    };
+    let gap = line.talks_until((audio, VOICE), 2 * HALF_A_MINUTE, &mut again);
+    println!("the longest gap while all nodes are restarted: {} ms", gap.as_millis());
+    assert!(gap < GAP_MAX, "{gap:?}");
+    cluster.nodes.iter_mut().for_each(Node::wait_ready);
+    assert_eq!(line.unasked(), Vec::<String>::new());
+    line.hangs_up();
+    cluster.records_are(1, 1);
 }
 
 /// The token of the administrator.

@@ -19,7 +19,7 @@ use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use serde_json::json;
 use support::{Node, fresh_directory, program, wait_until};
-use tandem::https::authority::{Made, make};
+use tandem_api::https::authority::{Made, make};
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::{Connector, connect_async_tls_with_config};
 

@@ -7,11 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
-use tandem::audit::journal::{FILE_BYTES_MAX, FILES_MAX, Journal, hashed, names};
-use tandem::audit::wire::{Recorded, SETTLE_MS, Wire};
 use tandem_center::{
     CallId, CallResult, Cause, Cdr, Direction, LegNumber, Millis, NodeId, Party, Side,
 };
+use tandem_records::audit::journal::{FILE_BYTES_MAX, FILES_MAX, Journal, hashed, names};
+use tandem_records::audit::wire::{Recorded, SETTLE_MS, Wire};
 use tandem_sip::wire::{Message, Request};
 
 const BEGAN: u64 = 1_764_000_000_000;

@@ -14,8 +14,8 @@ use std::time::Duration;
 use support::inside::Inside;
 use support::line::Line;
 use support::wait_until;
-use tandem::actors::call::Message;
 use tandem_center::CallId;
+use tandem_node::actors::call::Message;
 
 const SOON: Duration = Duration::from_secs(10);
 

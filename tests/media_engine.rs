@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use std::sync::mpsc::{self, Receiver};
 use std::time::{Duration, Instant};
 
-use tandem::media_engine::{
+use tandem_audio::media_engine::{
     Clip, CodecKind, CodecSpec, Engine, EngineConfig, EventSpec, PortEvent, PortKey, PortPlan,
     PortState, RecordTap, ReserveError, Source,
 };

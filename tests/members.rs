@@ -75,6 +75,95 @@ fn a_node_joins_and_another_leaves_while_callers_come_and_go() {
     calls_echo(&mut phone(&cluster, other));
 }
 
+#[test]
+fn one_node_grows_to_three_and_back_while_somebody_talks() {
+    let mut cluster = Cluster::alone("127.0.6.1");
+    let mut line = phone(&cluster, 1);
+    let audio = calls_echo(&mut line);
+    let mut goes_on = |asked: &mut Child| {
+        let gap = line
+            .talks_until((audio, VOICE), 2 * HALF_A_MINUTE, || asked.try_wait().unwrap().is_some());
+        assert!(gap < GAP_MAX, "{gap:?}");
+    };
+    for _ in 0..2 {
+        let node = cluster.joins();
+        let address = cluster.http(node).to_string().replace(":8080", ":7000");
+        let http = cluster.http(node).to_string();
+        let number = node.to_string();
+        let add = ["members", "add", &number, &address, "--http", &http, "--yes"];
+        let mut asked = ctl(&cluster, 1, &add);
+        goes_on(&mut asked);
+        let said = done(asked);
+        assert!(said.lines().any(|line| line.starts_with(&format!("{node}     voter"))), "{said}");
+        cluster.nodes[node - 1].wait_ready();
+    }
+    for node in [3, 2] {
+        let mut asked = ctl(&cluster, 1, &["members", "remove", &node.to_string(), "--yes"]);
+        goes_on(&mut asked);
+        done(asked);
+        wait_until("the node knows it", HALF_A_MINUTE, || {
+            let answer = get(cluster.http(node), "/readyz", None);
+            answer.is_ok_and(|(status, why)| status == 503 && why.contains("was removed"))
+        });
+        let refused = ctl(&cluster, node, &["calls"]).wait_with_output().unwrap();
+        assert!(!refused.status.success() && words(refused).contains("was removed"));
+    }
+    assert_eq!(items(&cluster, 1, "members", "admin").len(), 1);
+    assert_eq!(line.unasked(), Vec::<String>::new());
+    line.hangs_up();
+    cluster.records_are(1, 1);
+}
+
+#[test]
+fn a_node_that_others_cannot_reach_takes_no_member_and_goes_on() {
+    let mut cluster = Cluster::alone("127.0.6.4");
+    cluster.edit(1, |text| {
+        let (own, cluster) = text.split_once("[cluster]").unwrap();
+        let (_, call_centre) = cluster.split_once("[flows]").unwrap();
+        format!("{own}[flows]{call_centre}")
+    });
+    cluster.nodes[0].end();
+    cluster.restart(1);
+    let add = ["members", "add", "2", "127.0.6.42:7000", "--yes"];
+    let refused = ctl(&cluster, 1, &add).wait_with_output().unwrap();
+    assert!(!refused.status.success() && words(refused).contains("[cluster] listen"));
+    calls_echo(&mut phone(&cluster, 1));
+}
+
+/// Whoever is asked says what is so: who is heard, that it cannot know passwords, and that nothing was lost.
+#[test]
+fn a_node_that_does_not_lead_or_has_no_leader_says_nothing_wrong() {
+    let mut cluster = Cluster::start("127.0.6.5", 15);
+    let first = cluster.leader();
+    let [asked, other] = support::cluster::others(first);
+    let all_are = |what, key: &str, node| {
+        items(&cluster, node, what, "admin").iter().filter(|item| item[key] == true).count()
+    };
+    assert_eq!((all_are("members", "reachable", asked), all_are("nodes", "up", asked)), (3, 3));
+    let token = cluster.log_in(asked, "admin").unwrap();
+    done(ctl(&cluster, asked, &["transfer", &asked.to_string()]));
+    wait_until("another one leads", HALF_A_MINUTE, || cluster.leader() == asked);
+    let data = cluster.nodes[other - 1].data.clone();
+    let audit =
+        Command::new(env!("CARGO_BIN_EXE_tandem")).args(["audit", "--data"]).arg(data).output();
+    let audit = audit.unwrap();
+    assert!(audit.status.success(), "{}", words(audit));
+
+    for node in [first, other] {
+        cluster.nodes[node - 1].kill();
+    }
+    let http = cluster.http(asked);
+    wait_until("it hears nobody else", HALF_A_MINUTE, || {
+        let (_, text) = get(http, "/api/v1/nodes", Some(&token)).unwrap_or_default();
+        let page: serde_json::Value = serde_json::from_str(&text).unwrap_or_default();
+        let up = |node: &&serde_json::Value| node["up"] == true;
+        page["items"].as_array().is_some_and(|nodes| nodes.iter().filter(up).count() == 1)
+    });
+    let login = r#"{"user":"admin","password":"changed a moment ago"}"#;
+    let (status, why) = support::request(http, "POST", "/api/v1/login", None, login).unwrap();
+    assert!(status == 503 && why.contains("no leader"), "{status} {why}");
+}
+
 /// Callers, one after the other, to these nodes in turn; each hears the echo and hangs up.
 struct Callers {
     enough: Arc<AtomicBool>,

@@ -10,9 +10,10 @@ use std::process::{Child, Command};
 use std::time::Duration;
 
 use support::cluster::{Cluster, others};
+use support::linphone::Linphone;
 use support::network::{Host, Network};
 use support::softphone::Softphone;
-use support::{Node, fresh_directory, wait_until};
+use support::{Node, fresh_directory, get, wait_until};
 
 const NODE: &str = "198.51.100.10";
 const CALLER: f64 = 700.0;
@@ -87,6 +88,34 @@ fn phones_at_home_are_called_after_a_pause_and_stay_in_the_call_until_it_is_hung
         caller.types("/hangup\n");
         wait_until("the phone is told", SOON, || agent.has_ended_a_call());
     }
+}
+
+/// It prefers Opus, sends its private address, and asks for GRUU and outbound.
+#[test]
+fn linphone_at_home_is_called_and_stays_in_the_call_until_it_is_hung_up() {
+    let mut net = Network::lay();
+    let machine = net.host(NODE);
+    let node = node_on(&machine);
+    let mut router = net.router("198.51.100.20", "192.168.1.1", 20);
+    let home = router.host("192.168.1.10");
+    let ben = Linphone::of_agent_on(&home, "ben", NODE, "tcp", 1_500.0);
+    wait_until("it is registered", SOON, || {
+        let metrics = get(node.http, "/metrics", None).unwrap().1;
+        metrics.lines().any(|line| line == "tandem_sip_registrations 1")
+    });
+    let outside = net.host("198.51.100.31");
+    let sip: SocketAddr = format!("{NODE}:5060").parse().unwrap();
+    let mut caller = Softphone::of_caller_on(&outside, "4711", sip, "udp", CALLER);
+    std::thread::sleep(Duration::from_secs(1));
+    caller.types(&format!("/dial sip:at-ben@{NODE}\n"));
+    for _ in 0..2 {
+        caller.hears(1_500.0, true);
+        ben.hears(CALLER, true);
+        assert!(!ben.said("ended"));
+        std::thread::sleep(Duration::from_secs(34));
+    }
+    caller.types("/hangup\n");
+    wait_until("the phone is told", SOON, || ben.said("ended"));
 }
 
 #[test]

@@ -14,8 +14,8 @@ use std::time::Duration;
 
 use support::line::Line;
 use support::{fresh_directory, wait_until};
-use tandem::config::Config;
-use tandem::start::Running;
+use tandem::start::start;
+use tandem_settings::config::Config;
 
 const ADDRESS: &str = "127.0.0.9";
 /// Well below Timer H.
@@ -24,7 +24,7 @@ const SOON: Duration = Duration::from_secs(8);
 #[test]
 fn refused_calls_that_nobody_acknowledges_hold_no_place_and_no_port() {
     let runtime = tokio::runtime::Runtime::new().unwrap();
-    let running = runtime.block_on(Running::start(config())).unwrap();
+    let running = runtime.block_on(start(config())).unwrap();
     let node = &running.node;
     wait_until("the directory holds", SOON, || {
         node.replica.read_local(|machine| !machine.center().directory().numbers.is_empty())
@@ -64,7 +64,7 @@ fn refused_calls_that_nobody_acknowledges_hold_no_place_and_no_port() {
 #[test]
 fn an_invite_that_has_no_hop_left_leaves_nothing_behind() {
     let runtime = tokio::runtime::Runtime::new().unwrap();
-    let running = runtime.block_on(Running::start(config_on("127.0.0.10"))).unwrap();
+    let running = runtime.block_on(start(config_on("127.0.0.10"))).unwrap();
     let node = &running.node;
     let sip: SocketAddr = "127.0.0.10:5060".parse().unwrap();
     let mut caller = Line::new("127.0.0.10", sip);

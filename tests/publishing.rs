@@ -16,6 +16,8 @@ use serde_json::{Value, json};
 use support::cluster::{Cluster, others};
 use support::softphone::Softphone;
 use support::{fresh_directory, get, program, request, wait_until};
+use tandem_settings::config::types::Secret;
+use tandem_settings::passwords::hash;
 
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
 
@@ -171,17 +173,21 @@ fn what_is_published_at_one_node_holds_on_all_until_it_is_withdrawn() {
     assert!(draft["text"].as_str().unwrap().contains("Eva Maria"));
 
     // A recorded prompt is uploaded here and heard at the other node.
-    let (voice, name) = (folder.join("jingle.wav"), "/api/v1/prompts/jingle.wav");
+    let voice = folder.join("jingle.wav");
+    let name = "/api/v1/prompts/%E6%AC%A2%E8%BF%8E%E8%AF%8D.wav";
     let tone = ["-n", "-r", "8000", "-c", "1", "-b", "16"];
     let made =
         Command::new("sox").args(tone).arg(&voice).args(["synth", "20", "sine", "1900"]).status();
     assert!(made.unwrap().success());
     assert_eq!(office.uploads(name, b"no sound"), 400);
-    assert_eq!(office.uploads(name, &fs::read(&voice).unwrap()), 204);
+    let sound = fs::read(&voice).unwrap();
+    assert_eq!(office.uploads(name, &sound), 204);
+    assert_eq!(office.uploads(&format!("{name}?replace=false"), &sound), 409);
+    assert_eq!(office.uploads(name, &sound), 204, "programs replace theirs");
     let mut draft = draft;
     draft["flows"]["jingle"] = json!(
         "start = \"a\"\n[steps.a]\ndo = \"answer\"\nnext = \"b\"\n[steps.b]\ndo = \"play\"\n\
-         prompts = { file = \"jingle.wav\" }\nnext = \"c\"\n[steps.c]\ndo = \"hang_up\"\n"
+         prompts = { file = \"欢迎词.wav\" }\nnext = \"c\"\n[steps.c]\ndo = \"hang_up\"\n"
     );
     let number = json!({ "number": "7002", "flow": "jingle" });
     let judged =
@@ -196,6 +202,28 @@ fn what_is_published_at_one_node_holds_on_all_until_it_is_withdrawn() {
         Softphone::of_caller("4712", "127.0.48.53", cluster.sip(elsewhere), CUSTOMER);
     listener.types(&format!("/dial sip:7002@{}\n", cluster.sip(elsewhere)));
     listener.hears(1_900.0, true);
+
+    // A large house comes, and its last one is known elsewhere. Too many new passwords are refused before any work.
+    let house = |people: usize, password: String| {
+        let person =
+            |number| format!("\n[[agent]]\nid = \"p{number}\"\n{password}\nqueues = [\"sales\"]\n");
+        let people: String = (0..people).map(person).collect();
+        let text = format!("{}{people}", edited["text"].as_str().unwrap());
+        json!({ "text": text, "flows": edited["flows"] })
+    };
+    let too_many = house(1_001, "password = \"new\"".to_owned());
+    let judged = office.edits(&too_many, &[]);
+    let said = judged["faults"][0]["message"].as_str().unwrap();
+    assert!(said.starts_with("1001 new passwords, at most 1000"), "{said}");
+    let (status, refused) = office.publishes(revision, &too_many, "");
+    assert!(status == 422 && refused["message"].as_str().unwrap().contains(said), "{refused}");
+    let hash = hash(&Secret::new("p4999"));
+    let large = house(5_000, format!("password_hash = \"{hash}\""));
+    let (status, answer) = office.publishes(revision, &large, "a large house");
+    assert_eq!(status, 200, "{answer}");
+    let revision = answer["revision"].as_u64().unwrap();
+    let is_known = || cluster.log_in(elsewhere, "p4999").is_some();
+    wait_until("the last of the house is known elsewhere", HALF_A_MINUTE, is_known);
 
     // The files hold again, and Eva is not in them.
     let (status, _) = office.asks("PUT", "", &json!({ "over": revision, "draft": null }));

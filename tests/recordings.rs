@@ -179,10 +179,7 @@ fn what_is_due_is_deleted_by_the_clock_and_what_is_held_stays() {
     node.kill();
 
     // Thirty-one days later, by the wall clock.
-    let library =
-        format!("/usr/lib/{}-linux-gnu/faketime/libfaketime.so.1", std::env::consts::ARCH);
-    let with = ["env", &format!("LD_PRELOAD={library}"), "FAKETIME=+31d", "DONT_FAKE_MONOTONIC=1"];
-    let with = with.map(str::to_owned);
+    let with = support::with_clock(31 * 86_400);
     let mut node = Node::start_under(&with, &config, &http.to_string(), &node.data.clone());
     node.wait_ready();
     wait_until("one is deleted", HALF_A_MINUTE, || recordings(&node.data).len() == 1);

@@ -16,6 +16,9 @@ use support::{Node, fresh_directory, get, request, wait_until};
 
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
 
+/// When the node of version 3 was killed, in Unix seconds.
+const KILLED_AT: i64 = 1_797_965_495;
+
 /// The rows of each table, each with the names of its columns.
 type Tables = BTreeMap<String, BTreeSet<String>>;
 
@@ -78,12 +81,27 @@ fn is_whole(data: &Path, (before, like): &(Tables, Connection)) {
 }
 
 #[test]
+fn each_command_of_version_3_is_read_and_written_as_it_was() {
+    for line in include_str!("released/3/commands.txt").lines() {
+        let (name, hex) = line.rsplit_once(' ').unwrap();
+        let byte = |at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap();
+        let bytes: Vec<u8> = (0..hex.len()).step_by(2).map(byte).collect();
+        let command = tandem_center::Command::decode(&bytes).unwrap();
+        let said = format!(" {command:?} ").replace('(', " ");
+        assert!(said.contains(&format!(" {name} ")), "{name} is read as {said}");
+        assert_eq!(command.encode(3).unwrap(), bytes, "{name}");
+    }
+}
+
+#[test]
 fn a_node_of_version_3_goes_on_with_its_calls_and_has_all_its_records() {
     let folder = unpacked(3, "node.tar.xz");
     let data = folder.join("data");
     let before = as_stored(&data);
     assert_eq!(before.0["cdr"].len(), 3, "the archive is what it is said to be");
-    let mut node = Node::start_in(&folder.join("node.toml"), "127.0.5.1:8080", &data);
+    // Days later the caller in the queue would have waited too long.
+    let then = support::with_clock(KILLED_AT - (tandem_settings::clock::unix_ms() / 1_000) as i64);
+    let mut node = Node::start_under(&then, &folder.join("node.toml"), "127.0.5.1:8080", &data);
     node.wait_ready();
     let login = r#"{"user": "admin", "password": "admin"}"#;
     let (status, answer) = request(node.http, "POST", "/api/v1/login", None, login).unwrap();

@@ -11,7 +11,7 @@ use std::time::Duration;
 use support::inside::Inside;
 use support::side::{Side, both_hear, is_over, picks_up};
 use support::wait_until;
-use tandem_center::{AgentId, Command, CommandId, SessionId, WantedState};
+use tandem_center::{AgentId, CommandId, Order, SessionId, WantedState};
 use tandem_sip::auth::{self, Credentials};
 use tandem_sip::wire::{Message, Method, Response, Uri};
 
@@ -80,7 +80,7 @@ fn a_number_leads_by_the_hour_and_the_caller() {
     });
     let said = |words: &str| assert!(story.iter().any(|said| said == words), "{story:?}");
     said("queue sales is closed");
-    said("no rule of number 100 fits, it leads to the echo");
+    said("no rule of number 100 matches, it leads to the echo");
     line.acks("");
     line.hangs_up();
 }
@@ -134,9 +134,9 @@ fn an_agent_sits_down_at_a_phone_that_is_nobodys() {
     let id = |number| CommandId::parse(&format!("c{number}")).unwrap();
     let (agent, session, phone) = (cyd.clone(), SessionId(7), AgentId::parse("desk-1").ok());
     for command in [
-        Command::SignIn { agent: agent.clone(), session, node: node.node().id, command: id(1) },
-        Command::UsePhone { agent: agent.clone(), phone, command: id(2) },
-        Command::SetState { agent, state: WantedState::Ready, command: id(3) },
+        Order::SignIn { session, node: node.node().id }.by(agent.clone(), id(1)),
+        Order::UsePhone { phone }.by(agent.clone(), id(2)),
+        Order::SetState { state: WantedState::Ready }.by(agent, id(3)),
     ] {
         let (sender, receiver) = std::sync::mpsc::channel();
         node.node().propose_then(&command, move |answer| drop(sender.send(answer)));

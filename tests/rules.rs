@@ -18,9 +18,9 @@ use support::desk::Desk;
 use support::line::Line;
 use support::softphone::Softphone;
 use support::{Sipp, get, wait_until};
-use tandem::node::unix_ms;
 use tandem_client::protocol::Do;
 use tandem_client::{Client, News, Options};
+use tandem_settings::clock::unix_ms;
 
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
 

@@ -26,7 +26,7 @@ use rustix::thread::{
     CapabilitySet, CapabilitySets, LinkNameSpaceType, capabilities, move_into_link_name_space,
     set_capabilities,
 };
-use tandem::address::{AddressBackend, AddressError, Interface};
+use tandem_settings::address::{AddressBackend, AddressError, Interface};
 
 const SERVICE_V4: &str = "10.77.0.101";
 const SERVICE_V6: &str = "fd00:77::101";

@@ -123,7 +123,7 @@ fn a_machine_that_wakes_up_after_a_takeover_writes_not_one_byte() {
     // Whoever notices first ends the process.
     let reasons = [
         "does not hold the shared directory any more",
-        "the lease of the shared directory is over",
+        "the lease of the shared directory has ended",
     ];
     assert!(reasons.iter().any(|reason| said.contains(reason)), "{said}");
     let after: Vec<_> = open.values().map(hash).collect();

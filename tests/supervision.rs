@@ -17,7 +17,9 @@ use support::side::{
     Side, both_hear, is_heard_by, is_over, only_is_heard_by, picks_up, talks_through_sales,
 };
 use support::{get, request, wait_until};
-use tandem_center::{AgentId, CallId, Command, CommandId, QueueId, Rejected, SupervisionMode};
+use tandem_center::{
+    AgentId, CallId, Command, CommandId, Order, QueueId, Rejected, SupervisionMode,
+};
 
 const PATIENCE: Duration = Duration::from_secs(10);
 
@@ -58,7 +60,7 @@ fn supervises(
     mode: SupervisionMode,
 ) -> Result<tandem_center::Reply, Rejected> {
     let (agent, of) = (agent(by), agent("ana"));
-    gives(node, |command| Command::Supervise { agent, of, mode, command })
+    gives(node, |command| Order::Supervise { of, mode }.by(agent, command))
 }
 
 /// A caller talks with ana through a recorded queue, and sue listens.
@@ -121,7 +123,7 @@ fn a_supervisor_takes_the_call_over() {
     let (node, call, sides) = sue_listens("127.0.0.62");
     let [mut caller, mut ana, mut sue] = sides;
     let (by, of) = (agent("sue"), agent("ana"));
-    gives(&node, |command| Command::TakeOver { agent: by, of, command }).unwrap();
+    gives(&node, |command| Order::TakeOver { of }.by(by, command)).unwrap();
     ana.line.is_hung_up();
     both_hear(&mut caller, &mut sue);
     caller.line.hangs_up();
@@ -169,7 +171,7 @@ fn a_caller_who_waits_is_moved_to_a_queue_with_somebody_free() {
     carol.acks("");
     let call = node.looks_at(|center| center.calls().last().unwrap().id);
     let (by, queue) = (agent("sue"), QueueId::parse("support").unwrap());
-    gives(&node, |command| Command::MoveToQueue { agent: by, call, queue, command }).unwrap();
+    gives(&node, |command| Order::MoveToQueue { call, queue }.by(by, command)).unwrap();
     let (audio, _) = picks_up(&mut bob);
     let mut carol = Side { line: carol, audio: answered.audio(), voice: 0x44 };
     let mut bob = Side { line: bob, audio, voice: 0x55 };

@@ -12,11 +12,11 @@ use std::thread::sleep;
 use std::time::Duration;
 
 use support::inside::Inside;
-use tandem::api::ApiHandle;
-use tandem::node::unix_ms;
-use tandem_center::{AgentId, Command, CommandId, SessionId, WantedState};
+use tandem_api::ApiHandle;
+use tandem_center::{AgentId, Command, CommandId, Order, SessionId, WantedState};
 use tandem_client::protocol::{EventView, State};
 use tandem_client::{Client, News, NewsOf, Options};
+use tandem_settings::clock::unix_ms;
 
 const AGENTS: usize = 1_000;
 
@@ -92,14 +92,14 @@ impl Centre {
         let node = self.node.node().id;
         self.give(agents.iter().zip(1..).map(|(agent, session)| {
             let (agent, session) = (agent.clone(), SessionId(session));
-            Command::SignIn { agent, session, node, command: CommandId::parse("in").unwrap() }
+            Order::SignIn { session, node }.by(agent, CommandId::parse("in").unwrap())
         }));
     }
 
     fn is_ready(&self, agent: &AgentId, number: usize) {
         let (agent, state) = (agent.clone(), WantedState::Ready);
         let command = CommandId::parse(&format!("ready-{number}")).unwrap();
-        self.give([Command::SetState { agent, state, command }].into_iter());
+        self.give([Order::SetState { state }.by(agent, command)].into_iter());
     }
 
     /// Her screen has all of them when this returns.

@@ -3,13 +3,20 @@
 
 #![expect(clippy::unwrap_used, reason = "a test fails by a panic, its helpers too")]
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use tandem::metrics::Metrics;
+use tandem_protocol::metrics::Metrics;
 
 /// Lines of a file, tests included. Past it, split it by layer or by machine.
 const LINES_MAX: usize = 600;
+
+/// The rooms below `src/`, from the ground up. Cargo refuses circles between them.
+const ROOMS: [&str; 13] = [
+    "sip", "media", "center", "cluster", "settings", "protocol", "replica", "records", "history",
+    "audio", "node", "api", "drill",
+];
 
 /// Made by a program from the schema, to be read by nobody.
 const MADE: &str = "web/rust/src/protocol.rs";
@@ -42,6 +49,18 @@ fn no_file_is_too_long_to_be_read_in_one_go() {
 }
 
 #[test]
+fn no_room_has_more_than_a_fifth_of_the_code() {
+    let mut rooms = BTreeMap::new();
+    for (name, text) in sources() {
+        let room = name.split('/').next().unwrap().to_owned();
+        *rooms.entry(room).or_insert(0) += text.lines().count();
+    }
+    let all: usize = rooms.values().sum();
+    rooms.retain(|_, lines| *lines * 5 > all);
+    assert!(rooms.is_empty(), "of {all} lines: {rooms:#?}");
+}
+
+#[test]
 fn dashboard_rules_and_documents_name_metrics_that_exist() {
     let mut unknown = Vec::new();
     for (file, text) in documents() {
@@ -52,7 +71,7 @@ fn dashboard_rules_and_documents_name_metrics_that_exist() {
             }
         }
     }
-    assert!(unknown.is_empty(), "not declared in src/metrics.rs: {unknown:#?}");
+    assert!(unknown.is_empty(), "not declared in protocol/src/metrics.rs: {unknown:#?}");
 }
 
 #[test]
@@ -69,7 +88,7 @@ fn every_metric_is_on_the_dashboard() {
 fn every_metric_is_set_somewhere() {
     let code: String = sources()
         .into_iter()
-        .filter(|(name, _)| name.starts_with("src/"))
+        .filter(|(name, _)| name.contains("src/"))
         .map(|(_, text)| text)
         .collect();
     // Giving a label its 0 is not setting it.
@@ -146,10 +165,10 @@ fn section_of<'a>(reference: &'a str, section: &str) -> Option<&'a str> {
 
 /// Every Rust file of the project: its path from the root, and its text.
 fn sources() -> Vec<(String, String)> {
-    let folders =
-        ["src", "tests", "benches", "sip", "media", "center", "cluster", "chaos-tests", "web/rust"];
     let mut found = Vec::new();
-    for folder in folders {
+    for folder in
+        ["src", "tests", "benches"].into_iter().chain(ROOMS).chain(["chaos-tests", "web/rust"])
+    {
         collect(&root().join(folder), &["rs"], &mut found);
     }
     found.retain(|(name, _)| name != MADE);

@@ -17,8 +17,8 @@ use serde_json::{Value, json};
 use support::line::Line;
 use support::side::picks_up;
 use support::{Node, fresh_directory, get, request, wait_until};
-use tandem::api::hash_password;
-use tandem::config::types::Secret;
+use tandem_settings::config::types::Secret;
+use tandem_settings::passwords::hash as hash_password;
 
 const A_MINUTE: Duration = Duration::from_secs(60);
 
@@ -33,15 +33,20 @@ struct Site {
 
 impl Site {
     fn open(ip: &str) -> Self {
+        Self::asking(ip, 1)
+    }
+
+    /// The same, where they are asked after so many seconds.
+    fn asking(ip: &str, seconds: u32) -> Self {
         let folder = fresh_directory("vanished");
         let config = folder.join("node.toml");
         let hash = hash_password(&Secret::new("admin"));
         let text = format!(
             "[node]\nid = 1\n[sip]\nudp = [\"{ip}:5060\"]\ntcp = [\"{ip}:5060\"]\n[http]\nlisten = \"{ip}:8080\"\n\
-             [media]\nsilence_waiting_seconds = 1\nsilence_talking_seconds = 1\n\
+             [media]\nsilence_waiting_seconds = {seconds}\nsilence_talking_seconds = {seconds}\n\
              [[number]]\nnumber = \"waiting\"\nqueue = \"waiting\"\n\
              [[number]]\nnumber = \"talking\"\nqueue = \"talking\"\n\
-             [[queue]]\nid = \"waiting\"\n[[queue]]\nid = \"talking\"\n\
+             [[queue]]\nid = \"waiting\"\n[[queue]]\nid = \"talking\"\nwrap_up_seconds = 0\n\
              [[agent]]\nid = \"ana\"\ndevice = \"sip:ana@{ip}:5070\"\nanswers_on = \"phone\"\n\
              always_ready = true\nqueues = [\"talking\"]\n\
              [[agent]]\nid = \"admin\"\npassword_hash = \"{hash}\"\nrole = \"administrator\"\n"
@@ -144,6 +149,25 @@ fn callers_who_vanished_are_let_go_and_who_is_only_mute_stays() {
     assert_eq!(answer.0, 200, "{answer:?}");
     mute.is_hung_up();
     assert_eq!(site.record_of("mute")["ended_by"], "system");
+}
+
+#[test]
+fn an_agent_is_given_who_is_there_and_not_who_vanished_before() {
+    let site = Site::asking("127.0.85.6", 60);
+    let mut ana = Line::at(SocketAddr::new(site.sip.ip(), 5070), site.sip);
+    let mut talking = site.caller("talking", "talking");
+    picks_up(&mut ana);
+    let _dead = site.caller("dead", "talking");
+    let mut behind = site.caller("behind", "talking");
+    // Who waits for an agent is asked after five seconds already.
+    agrees_again(&mut behind);
+    // Long before the question of the other one is given up.
+    std::thread::sleep(Duration::from_secs(3));
+    assert!(site.has_call_of("dead"));
+    talking.hangs_up();
+    ana.is_hung_up();
+    let (_, from) = picks_up(&mut ana);
+    assert!(from.contains("behind"), "{from}");
 }
 
 #[test]

@@ -4,7 +4,6 @@
 //! all. Whoever asks for another one is refused, and that is written down, too. Entries are
 //! committed to the log: when nobody leads for seconds, nothing is given.
 
-use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::Arc;
 
@@ -13,38 +12,33 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::recordings::{Action, Doing, Reading, Use};
 use tandem_center::{Cdr, Center, Command, Millis, RecordingId};
-use tokio::sync::Mutex;
+use tandem_protocol::error::Unavailable;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::{Role, word};
+use tandem_records::condition::{Condition, Said};
+use tandem_records::query::CdrQuery;
+use tandem_records::recordings::{AccessQuery, accesses, deleted_at};
 
-use super::backend::{CdrQuery, Freshness, Unavailable, read};
+use super::backend::{Freshness, read};
 use super::commands::require;
-use super::error::{ErrorBody, ErrorCode};
 use super::messages::may_hear;
 use super::page::{Page, rows};
+use super::records::reader;
 use super::routes::Who;
-use super::server::Api;
 use super::sessions::submit_patiently;
+use super::shared::Api;
 use super::subscription::reach;
-use super::token::Claims;
-use super::words::{Role, word};
-use crate::records::condition::{Condition, Said};
-use crate::records::recordings::{AccessQuery, accesses, deleted_at};
 
 /// For so long one entry stands for all that the same person asks of the same recording in the same
 /// way, from the same address and at this node: a player asks for many ranges.
 const ONE_ENTRY_MS: u64 = 15 * 60_000;
 
-/// Entries that are remembered for that, in so many places. Past it one more is made for somebody.
+/// Entries that are remembered for that in each place. Past it one more is made for somebody.
 const REMEMBERED_MAX: usize = 256;
-const PLACES: usize = 16;
 
 /// Bytes of a question in an entry; the rest is cut.
 const DETAIL_BYTES_MAX: usize = 500;
-
-/// The latest entries of this node: who, from where, what, of which recording or question.
-#[derive(Debug, Default)]
-pub(super) struct Entries([Mutex<BTreeMap<Entry, Millis>>; PLACES]);
-
-type Entry = (String, Arc<str>, Action, String);
 
 /// Somebody who asks for recordings, and from where.
 #[derive(Debug)]
@@ -84,7 +78,8 @@ impl<'a> Asker<'a> {
         let mut hasher = DefaultHasher::new();
         entry.hash(&mut hasher);
         // Held while it is committed: the next range waits for the entry of the first.
-        let mut known = self.api.entries.0[hasher.finish() as usize % PLACES].lock().await;
+        let places = &self.api.entries;
+        let mut known = places[hasher.finish() as usize % places.len()].lock().await;
         let now = self.api.backend.now();
         let is_fresh = |at: &Millis| now.since_ms(*at) < ONE_ENTRY_MS;
         if known.get(&entry).is_some_and(is_fresh) {
@@ -144,10 +139,13 @@ impl<'a> Asker<'a> {
     async fn refused(&self, action: Action, id: &RecordingId) -> ErrorBody {
         let what = Doing::Refused { action, recording: id.clone() };
         if let Err(error) = self.note(action, format!("refused {id}"), what).await {
-            tracing::warn!(by = %self.who.agent, recording = %id, %error, "refused, and not noted");
+            tracing::warn!(
+                by = %self.who.agent, recording = %id, %error,
+                "access to a recording was refused, but this could not be recorded"
+            );
         }
         let (who, role) = (&self.who.agent, word(&self.who.role));
-        let message = format!("recording {id} is not of what {who} may have as {role}");
+        let message = format!("{who} ({role}) may not access recording {id}");
         ErrorBody::new(ErrorCode::WrongRole, message)
     }
 
@@ -173,7 +171,7 @@ impl<'a> Asker<'a> {
     }
 }
 
-/// Which entries; every condition that is given holds. The newest come first.
+/// Which entries; they match all given conditions. The newest come first.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct AccessesQuery {
@@ -181,13 +179,13 @@ pub(super) struct AccessesQuery {
     from: Option<u64>,
     /// Before, in Unix milliseconds.
     to: Option<u64>,
-    /// Of this person.
+    /// By this person.
     agent: Option<String>,
     /// To this recording.
     recording: Option<String>,
-    /// How many rows, 1,000 at most; 100 if nothing is said.
+    /// The number of rows, 1,000 at most; 100 by default.
     limit: Option<usize>,
-    /// The `next` of the page before.
+    /// The `next` of the previous page.
     after: Option<String>,
 }
 
@@ -207,8 +205,7 @@ pub(super) async fn list(
     let limit = rows(limit);
     // One more tells whether there is a next page.
     let ask = AccessQuery { from, to, agent, recording, after, limit: limit + 1 };
-    let records = api.backend.records().ok_or(Unavailable::Store)?;
-    let found = records.ask(move |from| accesses(from, &ask)).await?;
+    let found = reader(&api).await?.ask(move |from| accesses(from, &ask)).await?;
     Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, |entry| {
         format!("{}-{}", entry.index, entry.recording.as_deref().unwrap_or_default())
     })))

@@ -7,11 +7,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use tandem_node::alarms::Alarms;
+use tandem_node::events::Scope;
+use tandem_protocol::frame::{AlarmCleared, ServerFrame};
 use tokio::sync::watch;
-
-use super::events::Scope;
-use super::frame::{AlarmCleared, ServerFrame};
-use crate::alarms::Alarms;
 
 /// See the file.
 #[derive(Debug)]
@@ -57,9 +56,9 @@ impl AlarmFeed {
 #[cfg(test)]
 mod tests {
     use tandem_center::AgentId;
+    use tandem_protocol::alarm::{Alarm, Severity};
 
     use super::*;
-    use crate::alarms::{Alarm, Severity};
 
     fn alarm(id: &str) -> Alarm {
         Alarm {

@@ -4,29 +4,30 @@
 //! gives it the log and the state. The node implements it over the replica; [`super::memory`]
 //! over a [`Center`] alone.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::pin::Pin;
 use std::sync::Arc;
+use std::time::Duration;
 
+use tandem_audio::recordings::{Download, NoRecording, Recordings};
 use tandem_center::{
-    AgentId, CallId, CallResult, Cdr, Center, Command, Index, Millis, NodeId, QueueId, RecordingId,
-    Rejected, Reply, SessionId,
+    CallId, Center, Command, Index, Millis, NodeId, RecordingId, Reply, SessionId,
 };
 use tandem_cluster::driver::MembershipChange;
-use thiserror::Error;
+use tandem_node::alarms::Alarms;
+use tandem_node::events::EventLog;
+use tandem_node::publishing::Publisher;
+use tandem_node::refused_phones::RefusedPhones;
+use tandem_protocol::error::{SubmitError, Unavailable};
+use tandem_records as records;
+use tandem_records::audit::report::Report;
+use tandem_records::audit::story::Story;
+use tandem_records::query::{CdrQuery, CdrRow};
+use tandem_replica::ChangeFailed;
 use tokio::sync::oneshot;
+use tokio::time::timeout;
 
-use super::events::EventLog;
-use crate::alarms::Alarms;
-use crate::audit::report::Report;
-use crate::audit::story::Story;
 use crate::browser_phone::BrowserPhones;
-use crate::publishing::Publisher;
-use crate::recordings::{Download, NoRecording, Recordings};
-use crate::records;
-use crate::records::condition::{Condition, Said};
-use crate::replica::ChangeFailed;
 
 /// A future of the backend. It may be awaited on any thread.
 pub type Answer<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
@@ -84,6 +85,11 @@ pub trait Backend: fmt::Debug + Send + Sync + 'static {
         None
     }
 
+    /// Phones that were refused here, where phones register.
+    fn refused_phones(&self) -> Option<Arc<RefusedPhones>> {
+        None
+    }
+
     /// Where administrators edit the configuration, if they can.
     fn publisher(&self) -> Option<Publisher> {
         None
@@ -100,6 +106,11 @@ pub trait Backend: fmt::Debug + Send + Sync + 'static {
 
     /// Whether this node should be sent new work.
     fn readiness(&self) -> Readiness;
+
+    /// What its machine lacks, in words; it serves what it can without.
+    fn lacks(&self) -> Vec<String> {
+        Vec::new()
+    }
 
     /// Whether this node has been cut off from the others for so long that its desks are better
     /// served elsewhere.
@@ -128,47 +139,6 @@ pub struct Applied {
     pub reply: Reply,
 }
 
-/// Why a command was not applied, or is not known to be.
-#[derive(Clone, Debug, PartialEq, Eq, Error)]
-pub enum SubmitError {
-    /// The centre rejected it; nothing changed. A repetition under the same id is decided anew.
-    #[error(transparent)]
-    Rejected(#[from] Rejected),
-    /// It was certainly not taken: too much waits, or nobody leads. Repeat later.
-    #[error(transparent)]
-    Unavailable(#[from] Unavailable),
-    /// It may or may not be applied: the leader was lost while it was under way. Repeat it under
-    /// the same id.
-    #[error("it is not known whether the command was applied; repeat it under the same id")]
-    Unknown,
-}
-
-/// Why the node cannot serve this now.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
-pub enum Unavailable {
-    /// No leader is known: an election, or no majority.
-    #[error("no node leads")]
-    NoLeader,
-    /// More waits than the node takes.
-    #[error("too much is waiting")]
-    Busy,
-    /// Not every node reads such a command yet.
-    #[error("the cluster is being upgraded: not every node reads this yet")]
-    Upgrading,
-    /// The node is ending.
-    #[error("the node is shutting down")]
-    Stopping,
-    /// The node votes and does nothing else.
-    #[error("this node is a witness and serves no desks; go to another one")]
-    Witness,
-    /// A question to the records took longer than it may.
-    #[error("the question took too long; ask for less at a time")]
-    Slow,
-    /// The store does not answer.
-    #[error("the records cannot be read")]
-    Store,
-}
-
 /// How recent a read has to be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Freshness {
@@ -190,75 +160,15 @@ pub async fn read<T: Send + 'static>(
     receiver.await.map_err(|_| Unavailable::Stopping)
 }
 
-/// Which call-detail records are asked for. Every condition that is given must hold.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct CdrQuery {
-    /// Arrived at or after.
-    pub from: Option<Millis>,
-    /// Arrived before.
-    pub to: Option<Millis>,
-    /// The calling or the called number, or its beginning if `number_is_prefix`.
-    pub number: Option<String>,
-    /// Whether `number` is a beginning.
-    pub number_is_prefix: bool,
-    /// The agent who talked last or dialled.
-    pub agent: Option<AgentId>,
-    /// The last queue.
-    pub queue: Option<QueueId>,
-    /// What it came to.
-    pub result: Option<CallResult>,
-    /// Only this call.
-    pub call: Option<CallId>,
-    /// What else must hold.
-    pub condition: Option<Condition>,
-    /// Continue behind this record: its time of arrival and call.
-    pub after: Option<(Millis, CallId)>,
-    /// How many at most.
-    pub limit: usize,
-}
+/// How long the records may take to have what was applied: usually a tenth of a second.
+pub(crate) const WRITTEN_WITHIN: Duration = Duration::from_secs(3);
 
-/// A call-detail record with what the agent said about it last.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct CdrRow {
-    /// The record.
-    pub cdr: Cdr,
-    /// The disposition and note.
-    pub disposition: Option<(Arc<str>, Option<Arc<str>>)>,
-    /// What the caller thinks of it: scores by question.
-    pub scores: BTreeMap<String, u8>,
-}
-
-impl CdrQuery {
-    /// Only records of this agent's calls are asked for.
-    pub fn only_of(&mut self, agent: &AgentId) {
-        self.only(Condition::Agent(agent.to_string()));
-    }
-
-    /// Only records of which this holds, too, are asked for.
-    pub fn only(&mut self, of: Condition) {
-        let all = [Some(of), self.condition.take()].into_iter().flatten().collect();
-        self.condition = Some(Condition::All(all));
-    }
-
-    /// Whether a record is asked for, of which this was said, the limit aside. The store in SQL must
-    /// agree with this.
-    #[must_use]
-    pub fn matches(&self, cdr: &Cdr, said: Said<'_>) -> bool {
-        let number = |number: &str| {
-            [&*cdr.from.number, &*cdr.to].iter().any(|of| {
-                if self.number_is_prefix { of.starts_with(number) } else { *of == number }
-            })
-        };
-        self.from.is_none_or(|from| cdr.arrived >= from)
-            && self.to.is_none_or(|to| cdr.arrived < to)
-            && self.number.as_deref().is_none_or(number)
-            && self.agent.as_ref().is_none_or(|agent| cdr.agent.as_ref() == Some(agent))
-            && self.queue.as_ref().is_none_or(|queue| cdr.queue.as_ref() == Some(queue))
-            && self.result.is_none_or(|result| cdr.result == result)
-            && self.call.is_none_or(|call| cdr.call == call)
-            && self.condition.as_ref().is_none_or(|condition| condition.holds(cdr, said))
-            && self.after.is_none_or(|after| (cdr.arrived, cdr.call) < after)
-    }
+/// Waits until the records have what this node has applied: whoever did something sees it in the list
+/// that they ask for next. Records that are far behind are read as they are.
+pub(crate) async fn catch_up(backend: &dyn Backend) -> Result<(), Unavailable> {
+    let applied = read(backend, Freshness::Local, Center::index).await?;
+    let _late = timeout(WRITTEN_WITHIN, backend.recorded(applied)).await;
+    Ok(())
 }
 
 /// The cluster as one node sees it.

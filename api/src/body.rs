@@ -19,12 +19,12 @@ use actix_web::web::{Bytes, BytesMut, Payload};
 use actix_web::{HttpMessage as _, HttpResponse};
 use futures_util::{StreamExt as _, stream};
 use serde::de::DeserializeOwned;
+use tandem_protocol::error::Unavailable;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::token::Claims;
 use tokio::time::timeout_at;
 
-use super::backend::Unavailable;
-use super::error::{ErrorBody, ErrorCode};
 use super::pace::Progress;
-use super::token::Claims;
 
 /// Bytes of long bodies that are held at a time, those included whose ends are awaited: of everybody, and of one
 /// person, who can so keep nobody else from uploading. Full: a body that wants more is refused as busy.

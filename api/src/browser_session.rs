@@ -7,11 +7,11 @@
 use actix_web::cookie::time::Duration;
 use actix_web::cookie::{Cookie, SameSite};
 use actix_web::{HttpRequest, HttpResponse, web};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::token::Claims;
 
-use super::error::{ErrorBody, ErrorCode};
 use super::rights::{Standing, holder, of_request};
-use super::server::Api;
-use super::token::Claims;
+use super::shared::Api;
 
 /// Its name, and where browsers send it.
 const COOKIE: &str = "tandem";
@@ -28,7 +28,7 @@ pub(super) async fn renew(
         Err(refusal) => by_cookie(&api, &request).await.ok_or(refusal)?,
     };
     if standing.is_leaving {
-        return Err(ErrorBody::new(ErrorCode::NotLoggedIn, "nobody has this name any more"));
+        return Err(ErrorBody::new(ErrorCode::NotLoggedIn, "this user no longer exists"));
     }
     let answer = standing.granted(&api, claims.agent);
     let age = Duration::seconds(api.config.token_seconds.into());

@@ -8,21 +8,20 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center as center;
 use tandem_center::record::{SegmentEnd, SegmentKind};
-
-use super::backend::CdrRow;
-use super::view::{Caller, pairs};
-use super::words::{CallDirection, Outcome, Party, Reason};
+use tandem_protocol::view::{Caller, pairs};
+use tandem_protocol::words::{CallDirection, Outcome, Party, Reason};
+use tandem_records::query::CdrRow;
 
 /// A call-detail record.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CdrView {
     /// The call.
     pub call: String,
-    /// Who began it.
+    /// The direction of the call.
     pub direction: CallDirection,
-    /// Who called.
+    /// The caller.
     pub from: Caller,
-    /// What was dialled.
+    /// The dialled number.
     pub to: String,
     /// The flow that it went through last.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -46,22 +45,22 @@ pub struct CdrView {
     pub talk_ms: u64,
     /// Milliseconds on hold.
     pub hold_ms: u64,
-    /// What it came to.
+    /// The outcome.
     pub outcome: Outcome,
-    /// Who ended it.
+    /// The side that ended it.
     pub ended_by: Party,
     /// Why.
     pub cause: Reason,
     /// The SIP status that the caller was refused with.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status: Option<u16>,
-    /// What the agent said about it.
+    /// The disposition that the agent gave.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disposition: Option<String>,
-    /// In the agent's words.
+    /// The agent's note.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
-    /// What the IVR collected.
+    /// The variables that the IVR collected.
     pub variables: BTreeMap<String, String>,
     /// The recording.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -71,20 +70,20 @@ pub struct CdrView {
     /// The trunk that it left by last.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trunk: Option<String>,
-    /// How many times somebody in a conversation left it to another one.
+    /// How many times it was transferred.
     pub transfers: u16,
     /// Parties in its largest conversation; above 2 in a conference.
     pub parties: u16,
-    /// The node that drove it at its end.
+    /// The node that handled it at its end.
     pub node: u64,
     /// How many times another node took it over.
     pub takeovers: u32,
-    /// What it spent its time with.
+    /// Its stretches of time: flows, queues, conversations.
     pub segments: Vec<SegmentView>,
-    /// Who supervised it.
+    /// The supervisors who were in it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub supervisors: Vec<String>,
-    /// What the caller thinks of it: scores from 0 to 10 by question.
+    /// The caller's scores from 0 to 10, by question.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub scores: BTreeMap<String, u8>,
 }
@@ -92,22 +91,27 @@ pub struct CdrView {
 /// A stretch of a call.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SegmentView {
-    /// What went on: `ivr`, `queue`, `ringing`, `talk`, `echo` or `park`.
+    /// The kind: `ivr`, `queue`, `ringing`, `talk`, `echo` or `park`.
     pub kind: String,
-    /// With which flow, queue or agent.
+    /// The flow, queue or agent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub with: Option<String>,
-    /// From then.
+    /// When it began.
     pub began: u64,
-    /// Until then.
+    /// When it ended.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ended: Option<u64>,
     /// Milliseconds of it on hold.
     pub held_ms: u64,
-    /// Milliseconds of it in which an agent was asked to take the call.
+    /// Milliseconds of it in which the call rang at an agent.
     pub rang_ms: u64,
-    /// What came of it: `answered`, `abandoned`, `flowed-out`, `refused` or `ended`.
+    /// The result: `answered`, `abandoned`, `flowed-out`, `refused` or `ended`.
     pub came_to: String,
+}
+
+/// A call can have a note of its agent alone.
+pub(super) fn given(disposition: &str) -> Option<String> {
+    (!disposition.is_empty()).then(|| disposition.to_owned())
 }
 
 impl CdrView {
@@ -116,7 +120,7 @@ impl CdrView {
     pub fn of(row: &CdrRow) -> Self {
         let CdrRow { cdr, disposition, scores } = row;
         let (disposition, note) = match disposition {
-            Some((code, note)) => (Some(code.to_string()), note.as_ref().map(ToString::to_string)),
+            Some((code, note)) => (given(code), note.as_ref().map(ToString::to_string)),
             None => (None, None),
         };
         Self {

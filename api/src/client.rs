@@ -1,8 +1,7 @@
-//! A client of a node: HTTP requests and the agents' WebSocket, with the types of [`crate::api`].
+//! A client of a node: HTTP requests and the agents' WebSocket, with the types of [`crate`].
 
 use std::fs::File;
 use std::io::Write as _;
-use std::path::PathBuf;
 use std::time::Duration;
 
 use futures_util::{SinkExt as _, StreamExt as _};
@@ -10,16 +9,16 @@ use reqwest::{Method, RequestBuilder, StatusCode};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::json;
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::frame::{ClientFrame, ServerFrame};
+use tandem_settings::config::types::Secret;
 use thiserror::Error;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_tungstenite::tungstenite::{self, Message};
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream};
 
-use crate::api::LoginAnswer;
-use crate::api::error::ErrorBody;
-use crate::api::frame::{ClientFrame, ServerFrame};
-use crate::config::types::Secret;
+use crate::LoginAnswer;
 
 /// How long a request may take, and a connection until it is there.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -155,6 +154,18 @@ impl Server {
         self.ask(self.request(Method::POST, path).json(body)).await
     }
 
+    /// Sends a file to a resource that takes its time to read it.
+    ///
+    /// # Errors
+    /// What stands in the way.
+    pub async fn post_file<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        file: Vec<u8>,
+    ) -> Result<T, ClientError> {
+        self.ask(self.request(Method::POST, path).timeout(LONG_PATIENCE).body(file)).await
+    }
+
     /// Puts `body` in the place of a resource.
     ///
     /// # Errors
@@ -222,51 +233,6 @@ impl Server {
             Err(_) => Err(lost("no answer".to_owned())),
         }
     }
-}
-
-/// The environment variable that holds a token, instead of logging in.
-const TOKEN_VARIABLE: &str = "TANDEM_TOKEN";
-
-/// Which node is asked, and as whom.
-#[derive(Debug, clap::Args)]
-pub struct Login {
-    /// The node.
-    #[arg(long, value_name = "URL", default_value = "http://127.0.0.1:8080", global = true)]
-    server: String,
-    /// The name to log in with, unless TANDEM_TOKEN holds a token. The password is asked for, or
-    /// taken from TANDEM_PASSWORD.
-    #[arg(long, value_name = "NAME", default_value = "admin", global = true)]
-    user: String,
-    /// A file that holds the password in its first line.
-    #[arg(long, value_name = "FILE", global = true)]
-    password_file: Option<PathBuf>,
-}
-
-impl Login {
-    /// The node, with a token.
-    ///
-    /// # Errors
-    /// What stands in the way.
-    pub async fn server(&self) -> anyhow::Result<Server> {
-        let mut server = Server::new(&self.server)?;
-        if let Ok(token) = std::env::var(TOKEN_VARIABLE) {
-            server.set_token(token);
-            return Ok(server);
-        }
-        let prompt = format!("Password of {}", self.user);
-        let password = super::screen::read_password(&prompt, self.password_file.as_deref())?;
-        server.log_in(&self.user, &password).await?;
-        Ok(server)
-    }
-}
-
-/// Runs a command that waits for a node.
-///
-/// # Errors
-/// What the command says.
-pub fn on_one_thread<T>(ask: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    runtime.block_on(ask)
 }
 
 fn unreachable(server: &str, error: &reqwest::Error) -> ClientError {

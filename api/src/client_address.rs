@@ -8,9 +8,9 @@ use std::sync::Once;
 
 use actix_web::HttpRequest;
 use actix_web::http::header::{FORWARDED, HeaderMap, HeaderName, X_FORWARDED_FOR};
+use tandem_settings::config::http::Network;
 
-use super::server::Api;
-use crate::config::http::Network;
+use super::shared::Api;
 
 /// Bits of an IPv6 address that are one customer's, who has too many of them to be counted by each.
 const CUSTOMER_BITS: u8 = 64;

@@ -9,43 +9,44 @@ use std::sync::LazyLock;
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::publication::Publication;
+use tandem_center::publication::{NOTE_BYTES_MAX, Publication};
 use tandem_center::{Center, Command, Rejected, Reply};
-use tandem_cluster::driver::PROPOSAL_BYTES_MAX;
+use tandem_node::publishing::{Draft, Fault, Judged, Publishable, Publisher};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words::Role;
+use tandem_records::revisions;
+use tandem_records::revisions::RevisionView;
+use tandem_settings::config::edits::{Edit, edited};
+use tandem_settings::config::published;
 
 use super::backend::{Freshness, read};
 use super::body::json;
 use super::commands::{command_id, require};
 use super::customers::reader;
-use super::error::{ErrorBody, ErrorCode};
 use super::page::{Page, rows};
 use super::routes::{Who, described, text_of};
-use super::server::Api;
 use super::sessions::submit_patiently;
-use super::words::Role;
-use crate::config::edits::{Edit, edited};
-use crate::config::published;
-use crate::publishing::{Draft, Fault, Judged, Publishable, Publisher};
-use crate::records::revisions::{self, RevisionView};
+use super::shared::Api;
 
-/// Bytes of a draft with its edits: all flows that fit into a publication, written as JSON.
-pub(super) const DRAFT_BYTES_MAX: usize = 4 << 20;
+/// Bytes of a draft with its edits: all texts that fit into a publication, written as JSON.
+pub(super) const DRAFT_BYTES_MAX: usize = 20 << 20;
 
-/// What holds.
+/// The configuration in force.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Edition {
-    /// Its number, to be given when another one is published; 0: the files of the nodes hold.
+    /// Its revision, to be sent when another one is published; 0: the files of the nodes are in
+    /// force.
     pub revision: u64,
-    /// What it says.
+    /// Its texts and entries.
     #[serde(flatten)]
     pub judged: Judged,
 }
 
-/// A draft, and what is to be changed in it.
+/// A draft, and changes to it.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Changes {
-    /// As it was.
+    /// The draft before the changes.
     pub draft: Draft,
     /// Made in this order.
     #[serde(default)]
@@ -56,32 +57,32 @@ pub struct Changes {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Change {
-    /// In this flow; in none: in the text.
+    /// The flow that changes; without it, the text.
     #[serde(default)]
     pub flow: Option<String>,
-    /// What.
+    /// The change.
     pub edit: Edit,
 }
 
-/// A draft that is to hold from now on.
+/// A draft to publish.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ToPublish {
-    /// The revision that it was made of.
+    /// The revision on which it is based.
     pub over: u64,
-    /// What is published. Without it: the files of the nodes are to hold again.
+    /// What to publish. Without it, the files of the nodes are used again.
     #[serde(default)]
     pub draft: Option<Draft>,
     /// Why, in a few words.
     #[serde(default)]
     pub note: String,
-    /// Different for each publication, 1 to 64 bytes: one that is repeated under the same id is not
+    /// Different for each publication, 1 to 64 bytes: one that is repeated with the same id is not
     /// done again.
     #[serde(default)]
     pub command: Option<String>,
 }
 
-/// What was published.
+/// The published revision.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct PublishedAs {
     /// Its number.
@@ -92,9 +93,9 @@ pub struct PublishedAs {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct RevisionsQuery {
-    /// How many rows, 1,000 at most; 100 if nothing is said.
+    /// The number of rows, 1,000 at most; 100 by default.
     limit: Option<usize>,
-    /// The `next` of the page before.
+    /// The `next` of the previous page.
     after: Option<u64>,
 }
 
@@ -143,6 +144,10 @@ pub(super) async fn publish(
     require(&who.0, Role::Administrator)?;
     let ToPublish { over, draft, note, command } =
         json(&who.0, payload, (DRAFT_BYTES_MAX, "a draft")).await?;
+    if note.len() > NOTE_BYTES_MAX {
+        let message = format!("a note has at most {NOTE_BYTES_MAX} bytes");
+        return Err(ErrorBody::new(ErrorCode::TooLarge, message));
+    }
     let prepared = at_publisher(&api, move |publisher| match draft {
         Some(draft) => publisher.prepare(&draft),
         None => Ok(publisher.of_files()),
@@ -156,13 +161,11 @@ pub(super) async fn publish(
     let (agent, note) = (who.0.agent_id(), note.as_str().into());
     let publication = Publication { agent, command, over, text, note, directory };
     let command = Command::Publish(Box::new(publication));
-    let bytes = command.encode(tandem_center::version::OLDEST).map_or(0, |bytes| bytes.len());
-    if bytes > PROPOSAL_BYTES_MAX {
-        let message = format!("it takes {bytes} bytes, at most {PROPOSAL_BYTES_MAX} are published");
-        return Err(ErrorBody::new(ErrorCode::TooLarge, message));
-    }
     let Reply::Recorded { index } = submit_patiently(&api, command).await?.reply else {
-        return Err(ErrorBody::new(ErrorCode::Conflict, "the id is of another command"));
+        return Err(ErrorBody::new(
+            ErrorCode::Conflict,
+            "this id was already used for another command",
+        ));
     };
     tracing::info!(by = %who.0.agent, revision = index, over, "a configuration was published");
     Ok(HttpResponse::Ok().json(PublishedAs { revision: index }))

@@ -13,30 +13,33 @@ use actix_web::http::header::AUTHORIZATION;
 use actix_web::{HttpRequest, HttpResponse, web};
 use actix_ws::{AggregatedMessageStream, CloseCode};
 use tandem_center::{Happened, Index};
+use tandem_node::events::{CannotResume, Follower, Logged, Scope};
+use tandem_protocol::error::Unavailable;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::frame::{
+    ClientFrame, CloseReason, Closing, ErrorFrame, Events, FRAME_BYTES_MAX, Hello, Pong,
+    ServerFrame, VERSION, Welcome,
+};
+use tandem_protocol::happened::EventView;
+use tandem_protocol::subscription::Subscription;
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::{Role, SessionEnded, word};
 use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 
 use super::alarm_feed::AlarmFeed;
-use super::backend::{Freshness, Unavailable, read};
+use super::backend::{Freshness, read};
 use super::callers::introduce;
 use super::commands;
 use super::desks::Seat;
-use super::error::{ErrorBody, ErrorCode};
-use super::events::{CannotResume, Follower, Logged, Scope};
-use super::frame::{
-    ClientFrame, CloseReason, Closing, ErrorFrame, Events, FRAME_BYTES_MAX, Hello, Pong,
-    ServerFrame, Snapshot, VERSION, Welcome,
-};
 use super::frames_in;
 use super::guests::Guest;
-use super::happened::EventView;
 use super::rights::{self, Lost, Standing, holder};
-use super::server::Api;
 use super::sessions::{report_lost, servers, sign_in};
+use super::shared::Api;
+use super::snapshot::snapshot;
 use super::socket::{End, Socket, close_code, next_frame};
-use super::subscription::{Subscription, Wanted};
-use super::token::Claims;
-use super::words::{Role, SessionEnded, word};
+use super::subscription::Wanted;
 
 /// Frames of a connection that may be wrong. One more ends it: a program that does not learn.
 const ERRORS_MAX: u32 = 20;
@@ -261,7 +264,7 @@ impl Conversation {
     async fn send_snapshot(&mut self, socket: &mut Socket) -> Result<(), End> {
         let (scope, wanted) = (self.scope.clone(), self.wanted.clone());
         let snapshot = read(&*self.api.backend, Freshness::Local, move |center| {
-            Snapshot::of(center, &scope, wanted.as_ref())
+            snapshot(center, &scope, wanted.as_ref())
         });
         let snapshot = snapshot.await.map_err(|_| End::Close(CloseReason::GoingAway))?;
         self.sent = snapshot.index;
@@ -401,8 +404,8 @@ impl Conversation {
         }
     }
 
-    /// With another directory the client may see less or more, others may be in the teams that are meant or supervised,
-    /// or whoever logged in may not do so any more.
+    /// With another directory there may be other queues, people and reasons, the client may see less or more, or whoever
+    /// logged in may not do so any more.
     async fn mind_rights(&mut self, socket: &mut Socket) -> Result<(), End> {
         let directory = *self.directories.borrow();
         if directory == self.directory {
@@ -410,13 +413,13 @@ impl Conversation {
         }
         self.directory = directory;
         self.check_rights(socket).await?;
-        let (who, before) = (self.who.clone(), self.wanted.take());
-        let said = before.as_ref().map(|wanted| wanted.said.clone()).unwrap_or_default();
+        let who = self.who.clone();
+        let said = self.wanted.take().map(|wanted| wanted.said).unwrap_or_default();
         let wanted =
             read(&*self.api.backend, Freshness::Local, move |c| Wanted::left_of(&said, &who, c));
         self.wanted = wanted.await.map_err(|_| End::Close(CloseReason::GoingAway))?;
-        let is_narrowed = before.is_some() || self.wanted.is_some();
-        self.sees_anew |= is_narrowed && (self.who.role != Role::Agent || before != self.wanted);
+        // Of programs it would be asked again what they are asked already.
+        self.sees_anew = self.who.role != Role::Service;
         Ok(())
     }
 
@@ -510,5 +513,6 @@ async fn resolve(
     subscription: Subscription,
 ) -> Result<Option<Wanted>, ErrorBody> {
     let who = who.clone();
-    read(&*api.backend, Freshness::Local, move |center| subscription.resolve(&who, center)).await?
+    read(&*api.backend, Freshness::Local, move |center| Wanted::of(subscription, &who, center))
+        .await?
 }

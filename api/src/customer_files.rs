@@ -8,20 +8,23 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::customer::{Customer, Edit, PART_BYTES_MAX, Reading};
 use tandem_center::{CustomerId, Index};
+use tandem_protocol::customer::CustomerBody;
+use tandem_protocol::error::Unavailable;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words::Role;
+use tandem_records::customers::export;
+use tandem_records::customers::import;
+use tandem_records::customers::import::{CUSTOMERS_MAX, ColumnSaid, FirstRow};
+use tandem_records::customers::store;
+use tandem_records::customers::store::{Done, Kept, Wanted};
 use tokio::time::timeout;
 
-use super::backend::Unavailable;
 use super::body::whole;
 use super::commands::require;
 use super::customers::{done, note, reader, submit};
-use super::error::{ErrorBody, ErrorCode};
-use super::records::{FileFormat, not_written};
+use super::records::{FileFormat, beside, not_written};
 use super::routes::Who;
-use super::server::Api;
-use super::words::Role;
-use crate::customers::export;
-use crate::customers::import::{self, CUSTOMERS_MAX, ImportError};
-use crate::customers::store::{self, Done, Kept, Wanted};
+use super::shared::Api;
 
 /// Bytes of a file. A hundred thousand customers have about ten million.
 const FILE_BYTES_MAX: usize = 32 << 20;
@@ -36,25 +39,61 @@ static ONE_FILE: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
 const EXPORTED_BYTES_MAX: usize = 256 << 20;
 const READ_AT_ONCE: usize = 1_000;
 
-/// What a file is.
+/// How to import a file.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct ImportQuery {
-    /// The encoding by its name, such as `windows-1252`, where it is neither Unicode nor GB18030.
+    /// The name of the encoding, such as `windows-1250`, if it cannot be detected.
     encoding: Option<String>,
+    /// Only shows what would be imported, and how each column would be used. Nothing is changed.
+    dry_run: bool,
+    /// If some rows have errors, imports the others and returns the bad ones. Without it, nothing
+    /// is imported then.
+    skip_bad: bool,
     /// As for an edit.
     command: Option<String>,
 }
 
-/// What an import did.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+/// The result of an import, or of a dry run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Imported {
     /// Customers that are new.
     pub added: u32,
-    /// Customers that were there and are changed.
+    /// Existing customers that changed.
     pub changed: u32,
-    /// Customers that were as the file says.
+    /// Existing customers that are the same in the file.
     pub unchanged: u32,
+    /// How many existing customers were found by a telephone number, and not by id or account.
+    #[serde(default)]
+    pub by_number: u32,
+    /// How each column was used.
+    #[serde(default)]
+    pub columns: Vec<ColumnSaid>,
+    /// Rows with errors.
+    #[serde(default)]
+    pub refused: u32,
+    /// The first 20 errors.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub problems: Vec<String>,
+    /// The rows with errors as a CSV file, with the error in the first column: correct them and
+    /// import this file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to_mend: Option<String>,
+    /// In a dry run: the first customers of the file as they would be.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub first: Vec<FirstView>,
+}
+
+/// A customer as they would be after the import.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct FirstView {
+    /// The line of the file.
+    pub line: usize,
+    /// The present name of the customer, if they exist.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub before: Option<String>,
+    /// The customer after the import.
+    pub customer: CustomerBody,
 }
 
 pub(super) async fn imported(
@@ -67,15 +106,21 @@ pub(super) async fn imported(
     let bytes = whole(&who.0, payload, (FILE_BYTES_MAX, "a file")).await?;
     // Not before: how long that takes is up to whoever sends it.
     let _alone = timeout(PATIENCE, ONE_FILE.lock()).await.map_err(|_| Unavailable::Busy)?;
-    let ImportQuery { encoding, command } = query.into_inner();
+    let ImportQuery { encoding, dry_run, skip_bad, command } = query.into_inner();
     // Compared with everything that is committed: else it would be refused in the end.
     let reader = reader(&api, true).await?;
-    let numbering = api.config.numbering.clone();
+    let numbering = api.config.numbering.rule();
     let plan = reader.ask_within(PATIENCE, move |from| {
         let file = (&*bytes, encoding.as_deref());
         import::plan(from, file, &numbering, || CustomerId(rand::random()))
     });
-    let import::Plan { customers, unchanged } = plan.await??;
+    let plan = plan.await??;
+    let mut told = Imported::of(&plan);
+    if dry_run {
+        told.first = plan.first.into_iter().map(Into::into).collect();
+        return Ok(HttpResponse::Ok().json(told));
+    }
+    let customers = if skip_bad { plan } else { plan.whole()? }.customers;
     let import: u64 = rand::random();
     let mut parts = 0;
     for customers in in_parts(customers) {
@@ -85,7 +130,33 @@ pub(super) async fn imported(
     }
     let edit = Edit::Import { import, parts };
     let (_, Done { added, changed }) = done(&api, &who.0, command, edit, PATIENCE).await?;
-    Ok(HttpResponse::Ok().json(Imported { added, changed, unchanged }))
+    (told.added, told.changed) = (added, changed);
+    Ok(HttpResponse::Ok().json(told))
+}
+
+impl Imported {
+    /// What a plan comes to, if nobody edits a customer meanwhile.
+    fn of(plan: &import::Plan) -> Self {
+        let count = |of: usize| u32::try_from(of).unwrap_or(u32::MAX);
+        let added = plan.customers.iter().filter(|(_, version)| *version == 0).count();
+        Self {
+            added: count(added),
+            changed: count(plan.customers.len() - added),
+            unchanged: plan.unchanged,
+            by_number: plan.by_number,
+            columns: plan.columns.clone(),
+            refused: count(plan.refused.len()),
+            problems: plan.problems(),
+            to_mend: (!plan.refused.is_empty()).then(|| plan.to_mend()),
+            first: Vec::new(),
+        }
+    }
+}
+
+impl From<FirstRow> for FirstView {
+    fn from(FirstRow { line, before, customer }: FirstRow) -> Self {
+        Self { line, before, customer: customer.into() }
+    }
 }
 
 /// As few parts as the centre takes.
@@ -102,11 +173,11 @@ fn in_parts(customers: Vec<(Customer, Index)>) -> Vec<Vec<(Customer, Index)>> {
     parts
 }
 
-/// What an exported file is.
+/// The kind of file to export.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct CustomersExportQuery {
-    /// CSV if nothing is said.
+    /// CSV by default.
     format: FileFormat,
 }
 
@@ -120,11 +191,12 @@ pub(super) async fn exported(
     note(&api, &who.0, Reading::Export, "").await?;
     let format = query.format;
     let reader = reader(&api, false).await?;
+    let folder = beside(&reader);
     let file = reader.ask_within(PATIENCE, move |from| {
         let customers = all(from)?;
         Ok(customers.map(|customers| match format {
             FileFormat::Csv => Ok(export::csv(&customers).into_bytes()),
-            FileFormat::Xlsx => export::xlsx(&customers),
+            FileFormat::Xlsx => export::xlsx(&customers, &folder),
         }))
     });
     let too_many = || {
@@ -151,18 +223,5 @@ fn all(from: &Connection) -> rusqlite::Result<Option<Vec<Kept>>> {
         if all.len() > CUSTOMERS_MAX || bytes > EXPORTED_BYTES_MAX {
             return Ok(None);
         }
-    }
-}
-
-impl From<ImportError> for ErrorBody {
-    fn from(error: ImportError) -> Self {
-        let code = match error {
-            ImportError::TooMany => ErrorCode::TooLarge,
-            ImportError::Sheet(_)
-            | ImportError::NoNames
-            | ImportError::Twice(_)
-            | ImportError::Rows(_) => ErrorCode::BadRequest,
-        };
-        Self::new(code, error.to_string())
     }
 }

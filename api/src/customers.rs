@@ -1,7 +1,7 @@
 //! Customers over HTTP: who is found, and edits.
 //!
 //! Owns who may do what, and the way of an edit: into the log under the client's id, and then to the
-//! records of this node, which say what came of it. See [`crate::customers::store`] for why. Who reads
+//! records of this node, which say what came of it. See [`tandem_records::customers::store`] for why. Who reads
 //! is written down before they are answered; when nobody leads, nothing is given.
 
 use std::time::Duration;
@@ -10,51 +10,84 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::customer::{CustomerEdit, Edit, QUESTION_BYTES_MAX, Reading};
+use tandem_center::numbering::digits;
 use tandem_center::{Center, Command, CustomerId, Reply};
+use tandem_protocol::customer::{CustomerBody, CustomerView};
+use tandem_protocol::error::Unavailable;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
+use tandem_records as records;
+use tandem_records::customers::json::written;
+use tandem_records::customers::store;
+use tandem_records::customers::store::{Done, Kept, Order, Wanted};
 use tokio::time::timeout;
 
-use super::backend::{Freshness, Unavailable, read};
+use super::backend::{Freshness, read};
 use super::commands::{command_id, require};
-use super::customer_view::{CustomerBody, CustomerView};
-use super::error::{ErrorBody, ErrorCode};
 use super::page::{Page, rows};
 use super::routes::Who;
-use super::server::Api;
 use super::sessions::submit_patiently;
-use super::token::Claims;
-use super::words::Role;
-use crate::customers::store::{self, Done, Refusal, Wanted};
-use crate::records;
+use super::shared::Api;
 
 /// How long somebody waits for the records to have what is committed. They are written ten times a
 /// second, but for a while after a large import.
 pub(super) const RECORDED_PATIENCE: Duration = Duration::from_secs(10);
 
-/// Who is looked for. The first of `number`, `account` and `q` that is given counts; without them
-/// everybody is, which supervisors may ask.
+/// Digits at the end of a number by which somebody is found.
+const LAST_DIGITS_MIN: usize = 3;
+
+/// Which customers to find. The first of `number`, `account` and `q` that is given counts. Without
+/// them all are listed, for supervisors only.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct CustomersQuery {
-    /// A telephone or fax number, in any writing.
+    /// A telephone or fax number, in any notation.
     number: Option<String>,
     /// An account number.
     account: Option<String>,
-    /// Parts of the words of name, account number and postal address, all of which are there.
+    /// Parts of words in the name, account number and postal address, all of which must match; or
+    /// at least the last three digits of a telephone or fax number.
     q: Option<String>,
-    /// Whether everything that was acknowledged anywhere is to be in it. Costs up to a tenth of a
-    /// second.
+    /// The order; the oldest first by default.
+    order: CustomerOrder,
+    /// Whether the answer must include every change that any node has acknowledged. This takes up
+    /// to a tenth of a second.
     linear: bool,
-    /// How many rows, 1,000 at most; 100 if nothing is said.
+    /// The number of rows, 1,000 at most; 100 by default.
     limit: Option<usize>,
-    /// The `next` of the page before.
+    /// The `next` of the previous page.
     after: Option<i64>,
+}
+
+/// In which order customers are listed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum CustomerOrder {
+    /// The oldest first.
+    #[default]
+    Added,
+    /// The newest first.
+    Newest,
+    /// By name.
+    Name,
+}
+
+impl From<CustomerOrder> for Order {
+    fn from(order: CustomerOrder) -> Self {
+        match order {
+            CustomerOrder::Added => Self::Added,
+            CustomerOrder::Newest => Self::Newest,
+            CustomerOrder::Name => Self::Name,
+        }
+    }
 }
 
 /// How a customer is read.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct CustomerQuery {
-    /// Whether everything that was acknowledged anywhere is to be in it.
+    /// Whether the answer must include every change that any node has acknowledged.
     linear: bool,
 }
 
@@ -62,7 +95,7 @@ pub(super) struct CustomerQuery {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct EditQuery {
-    /// Different for each edit, 1 to 64 bytes: one that is repeated under the same id, at any node,
+    /// Different for each edit, 1 to 64 bytes: one that is repeated with the same id, at any node,
     /// is not done again and gets the first result.
     command: Option<String>,
 }
@@ -71,7 +104,7 @@ pub(super) struct EditQuery {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct RemoveQuery {
-    /// The version that was seen.
+    /// The version that the client has read.
     version: u64,
     /// As for an edit.
     command: Option<String>,
@@ -109,11 +142,21 @@ pub(super) async fn found(
     let query = query.into_inner();
     let (wanted, question) = match (query.number, query.account, query.q) {
         (Some(number), ..) => {
-            let number = api.config.numbering.normal(&number);
+            let number = api.config.numbering.rule().normal(&number);
             (Wanted::Number(number.clone()), number)
         }
         (None, Some(account), _) => (Wanted::Account(account.clone()), account),
-        (None, None, Some(text)) => (Wanted::Words(text.clone()), text),
+        (None, None, Some(text)) => {
+            let last = digits(&text).filter(|last| last.len() >= LAST_DIGITS_MIN);
+            let wanted = match last {
+                Some(last) => {
+                    let normal = api.config.numbering.rule().normal(&text);
+                    Wanted::Digits { text: text.clone(), last, normal }
+                }
+                None => Wanted::Words(text.clone()),
+            };
+            (wanted, text)
+        }
         (None, None, None) => {
             require(&who.0, Role::Supervisor)?;
             (Wanted::All, String::new())
@@ -124,10 +167,15 @@ pub(super) async fn found(
     // One more tells whether there is a next page.
     let page = (after, limit + 1);
     let reader = reader(&api, query.linear).await?;
-    let mut found = reader.ask(move |from| store::find(from, &wanted, page)).await?;
+    let order = Order::from(query.order);
+    let mut found = reader.ask(move |from| store::list(from, &wanted, order, page)).await?;
     let is_more = found.len() > limit;
     found.truncate(limit);
-    let next = found.last().filter(|_| is_more).map(|last| last.number.to_string());
+    let place = |last: &Kept| match order {
+        Order::Added | Order::Newest => last.number,
+        Order::Name => after.saturating_add_unsigned(limit as u64),
+    };
+    let next = found.last().filter(|_| is_more).map(|last| place(last).to_string());
     let items: Vec<CustomerView> = found.into_iter().map(Into::into).collect();
     Ok(HttpResponse::Ok().json(Page { items, next }))
 }
@@ -158,7 +206,7 @@ pub(super) async fn put(
 ) -> Result<HttpResponse, ErrorBody> {
     let (id, body) = (CustomerId::parse(&id)?, body.into_inner());
     let over = body.version;
-    let customer = body.into_customer(id, &api.config.numbering)?;
+    let customer = written(body, id, &api.config.numbering.rule())?;
     let edit = Edit::Put { customer, over };
     let command = query.into_inner().command;
     let (reader, _) = done(&api, &who.0, command, edit, RECORDED_PATIENCE).await?;
@@ -200,23 +248,16 @@ pub(super) async fn done(
 ) -> Result<(records::Reader, Done), ErrorBody> {
     let command = command.unwrap_or_else(|| format!("{:032x}", rand::random::<u128>()));
     let unknown = || {
-        let message = "what came of it is not recorded yet; repeat it under the same id";
+        let message = "the result is not recorded yet; repeat the request with the same id";
         ErrorBody::new(ErrorCode::Unknown, message)
     };
     let Reply::Recorded { index } = submit(api, who, &command, edit).await? else {
-        return Err(ErrorBody::new(ErrorCode::Conflict, "the id is of another command"));
+        return Err(ErrorBody::new(
+            ErrorCode::Conflict,
+            "this id was already used for another command",
+        ));
     };
     let reader = timeout(patience, api.backend.recorded(index)).await.map_err(|_| unknown())??;
     let result = reader.ask(move |from| store::result(from, index)).await?;
     Ok((reader, result.ok_or_else(unknown)??))
-}
-
-impl From<Refusal> for ErrorBody {
-    fn from(refusal: Refusal) -> Self {
-        let code = match refusal {
-            Refusal::ChangedMeanwhile(_) | Refusal::AccountTaken(_) => ErrorCode::Conflict,
-            Refusal::Incomplete => ErrorCode::Unavailable,
-        };
-        Self::new(code, refusal.to_string())
-    }
 }

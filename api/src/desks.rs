@@ -11,7 +11,7 @@ use tandem_center::SessionId;
 use tokio::sync::Notify;
 
 use super::guests::Guests;
-use super::server::Api;
+use super::shared::Api;
 
 /// The sessions that connections of this node serve. Bounded by the places for connections.
 #[derive(Debug, Default)]

@@ -12,28 +12,28 @@ use tandem_center::flow::{
     self, Action, CALLED_NUMBER, CALLER_NUMBER, Context, Flow, IvrResult, Next, Position, Prompt,
     Variables,
 };
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words::Role;
 
 use super::body::json;
 use super::commands::require;
 use super::configuration::DRAFT_BYTES_MAX;
-use super::error::{ErrorBody, ErrorCode};
 use super::routes::Who;
-use super::server::Api;
-use super::words::Role;
+use super::shared::Api;
 
 /// Things that a caller does in one trial.
 const DEEDS_MAX: usize = 500;
 
-/// A flow, and what a caller did in it so far.
+/// A flow, and what the caller has done so far.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct FlowTrial {
     /// The flow, as TOML.
     pub(super) text: String,
-    /// Who calls.
+    /// The caller's number.
     #[serde(default)]
     pub(super) caller: String,
-    /// What was dialled.
+    /// The dialled number.
     #[serde(default)]
     pub(super) called: String,
     /// Whether all calendars are closed.
@@ -44,15 +44,15 @@ pub(super) struct FlowTrial {
     pub(super) deeds: Vec<Deed>,
 }
 
-/// What came at a place where a flow waits.
+/// What happened where a flow waited.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "deed", rename_all = "kebab-case", deny_unknown_fields)]
 pub(super) enum Deed {
     /// The caller listened to the end, said the message, or the program gave the call back.
     Listened,
-    /// These keys.
+    /// The caller pressed these keys.
     Pressed { keys: String },
-    /// Nothing came in time.
+    /// Nothing happened in time.
     Waited,
     /// The web service answered with these variables.
     Answered { fields: BTreeMap<String, String> },
@@ -60,7 +60,7 @@ pub(super) enum Deed {
     Failed,
 }
 
-/// What happens up to now.
+/// The course of the flow so far.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub(super) struct FlowTrialView {
     /// Each place where the flow waited, and where it waits now.
@@ -76,7 +76,7 @@ pub(super) struct FlowTrialView {
 pub(super) struct TrialPlace {
     /// The step.
     pub(super) step: String,
-    /// What is waited for.
+    /// What the flow waits for.
     pub(super) waits: Waits,
     /// What the caller hears.
     pub(super) hears: Vec<TrialPrompt>,
@@ -115,24 +115,24 @@ pub(super) struct TrialPrompt {
 pub(super) enum TrialEnd {
     /// The caller waits for an agent.
     Queue {
-        /// Of this queue.
+        /// The queue.
         queue: String,
-        /// What the agent is shown.
+        /// What the agent sees.
         data: BTreeMap<String, String>,
     },
     /// The caller is connected.
     Number {
-        /// To this number.
+        /// The number.
         number: String,
     },
-    /// The call is over.
+    /// The call has ended.
     HungUp {
-        /// The cause, as it stands in flows.
+        /// The cause, as in the step `hang_up`.
         cause: String,
     },
-    /// The caller is let go and called back.
+    /// The caller hangs up and is called back.
     CallBack {
-        /// At this number; at none: where they called from.
+        /// The number to call; without it, the caller's own.
         number: Option<String>,
     },
 }

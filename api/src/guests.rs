@@ -10,12 +10,12 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use tandem_protocol::error::Unavailable;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio::time::{sleep, timeout};
 
-use super::backend::Unavailable;
-use super::error::{ErrorBody, ErrorCode};
-use super::server::{Api, Place};
+use super::shared::{Api, Place};
 
 /// Connections of one name at this node: the desks and boards of a whole office that share a log-in, and the
 /// processes of a program. One more is refused.

@@ -1,52 +1,46 @@
 //! The recordings that there are: listing them, holding them for a dispute, deleting them.
 
-use std::time::Duration;
-
 use actix_web::{HttpRequest, HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::recordings::{Action, Doing, Reading};
 use tandem_center::{Center, Index, Millis, RecordingId};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::error::Unavailable;
+use tandem_protocol::words::Role;
+use tandem_records as records;
+use tandem_records::recordings::deleted_at;
+use tokio::time::timeout;
 
 use super::access::Asker;
-use super::backend::{Freshness, Unavailable, read};
+use super::backend::{Freshness, WRITTEN_WITHIN, read};
 use super::cdr_view::CdrView;
-use super::error::ErrorBody;
 use super::page::{CdrsQuery, Page};
 use super::recordings::named;
+use super::records::reader;
 use super::routes::Who;
-use super::server::Api;
-use super::words::Role;
-use crate::audit::rows::mark;
-use crate::records;
-use crate::records::recordings::deleted_at;
+use super::shared::Api;
 
-/// How long the records may take to have what was committed: usually a tenth of a second.
-const WRITTEN_WITHIN: Duration = Duration::from_secs(3);
-
-/// Between two looks at them.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
-
-/// A recording that is there.
+/// A recording.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Kept {
     /// Its name.
     pub recording: String,
-    /// Why it is not deleted, whatever the rules say.
+    /// The protection from deletion, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub held: Option<Held>,
-    /// The call that it is of.
+    /// Its call.
     pub call: CdrView,
 }
 
-/// A mark against deletion.
+/// A protection from deletion.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Held {
     /// Who set it.
     pub by: Option<String>,
     /// When.
     pub since: u64,
-    /// In their words.
+    /// The reason.
     pub reason: String,
 }
 
@@ -56,7 +50,7 @@ pub(super) async fn list(
     query: web::Query<CdrsQuery>,
     request: HttpRequest,
 ) -> Result<HttpResponse, ErrorBody> {
-    let mut wanted = query.to_query()?;
+    let mut wanted = query.to_query(&api.config.numbering.rule())?;
     let asker = Asker::new(&api, &who, &request);
     if let Some(scope) = asker.scope().await? {
         wanted.only(scope);
@@ -68,7 +62,7 @@ pub(super) async fn list(
     let asked: Vec<_> =
         asked.filter(|part| !part.starts_with("after=") && !part.starts_with("limit=")).collect();
     asker.reads(Reading::List, None, &asked.join("&")).await?;
-    let reader = api.backend.records().ok_or(Unavailable::Store)?;
+    let reader = reader(&api).await?;
     let rows = reader.ask(move |from| records::recorded(from, &wanted)).await?;
     let holds = read(&*api.backend, Freshness::Local, |center: &Center| center.holds().clone());
     let holds = holds.await?;
@@ -88,7 +82,7 @@ pub(super) async fn list(
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct Why {
-    /// In words, for the list of accesses.
+    /// The reason, for the list of accesses.
     reason: String,
 }
 
@@ -120,18 +114,13 @@ async fn deleted_by(
     index: Index,
     id: &RecordingId,
 ) -> Result<Option<Millis>, Unavailable> {
-    let Some(records) = api.backend.records() else { return Ok(None) };
-    let looks = async {
-        loop {
-            let name = id.0.clone();
-            let look = records.ask(move |from| Ok((mark(from)?, deleted_at(from, &name)?)));
-            match look.await? {
-                (written, deleted) if written >= index => return Ok(deleted),
-                _ => tokio::time::sleep(LOOK_EVERY).await,
-            }
-        }
-    };
-    tokio::time::timeout(WRITTEN_WITHIN, looks).await.unwrap_or(Err(Unavailable::Busy))
+    if api.backend.records().is_none() {
+        return Ok(None);
+    }
+    let written = timeout(WRITTEN_WITHIN, api.backend.recorded(index)).await;
+    let records = written.unwrap_or(Err(Unavailable::Busy))?;
+    let id = id.0.clone();
+    records.ask(move |from| deleted_at(from, &id)).await
 }
 
 pub(super) async fn release(

@@ -1,44 +1,44 @@
 //! HTTP and the agents' WebSocket: what people and programs outside may ask of the node.
 //!
-//! Read [`backend`] first: it is all that this module knows of the node. [`events`] is the
-//! memory that lets clients resume. [`frame`], [`happened`], [`view`] and [`words`] are the JSON.
-//! `server` starts it, `table` has the routes and `openapi` their description, `routes`, `records`, `recordings` and `kept`
-//! answer them, `access` says who may have which recording, `cti` is the WebSocket, `commands` turns wishes into
-//! commands, `configuration` publishes what administrators edit. `login` and [`token`] say who is there;
-//! `pages`, `browser_session`, `origins` and `phone_socket` are for browsers.
+//! Read [`backend`] first: it is all that handlers know of the node, and `shared` is what else they have.
+//! `server` starts, `router` leads requests to the routes of `table`, and `openapi` describes these. Each
+//! subject has a file of handlers. `login` and `rights` say who is there, `access` who may have which
+//! recording. `cti` is the WebSocket, and `commands` turns wishes into orders. `pages`, `browser_session`,
+//! `origins` and `phone_socket` are for browsers. The JSON is in [`tandem_protocol`].
 
 mod access;
 mod alarm_feed;
 pub mod backend;
 mod body;
+pub mod browser_phone;
 mod browser_session;
 mod callers;
 pub mod cdr_view;
+pub mod client;
 mod client_address;
 mod commands;
 mod configuration;
 mod connections;
 mod cti;
 mod customer_files;
-pub mod customer_view;
 mod customers;
+pub mod demo;
 mod desks;
-pub mod error;
-pub mod events;
 mod flow_trial;
-pub mod frame;
 mod frames_in;
 mod guests;
-pub mod happened;
-pub mod instructions;
+pub mod https;
+pub mod invitation;
 mod kept;
 mod login;
 mod members;
 pub mod memory;
 mod messages;
 mod nodes;
+pub mod of_node;
 mod openapi;
 mod origins;
+mod own_password;
 mod pace;
 pub mod page;
 mod pages;
@@ -48,32 +48,32 @@ mod plans;
 mod prompts;
 mod recordings;
 mod records;
+mod registrations;
+mod reports;
 mod rights;
+mod router;
 mod routes;
 mod scrape;
 mod server;
 mod sessions;
+mod shared;
 mod snapshot;
 mod socket;
 pub mod subscription;
 mod table;
 mod team;
-pub mod token;
 mod trunks;
-pub mod view;
-mod wishes;
-pub mod words;
 
-pub use callers::{KnownCaller, PastCall};
 pub use configuration::{Change, Changes, Edition, PublishedAs, ToPublish};
-pub use customer_files::Imported;
+pub use customer_files::{FirstView, Imported};
 pub use kept::{Held, Kept};
-pub use login::{hash as hash_password, is_password};
 pub use members::MemberView;
 pub use nodes::NodeView;
 pub use phones::PhoneView;
 pub use plans::{Trial, WayView};
 pub use recordings::{PartView, RecordingView};
+pub use registrations::RegistrationView;
 pub use routes::{LoginAnswer, Status};
-pub use server::{ApiConfig, ApiHandle, Patience, serve};
+pub use server::{ApiHandle, serve};
+pub use shared::{ApiConfig, Patience};
 pub use trunks::{Load, TrunkView};

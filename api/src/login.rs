@@ -9,16 +9,14 @@
 //! addresses together may fail only so often, but for those from which it has logged in before.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use argon2::password_hash::{PasswordHasher as _, PasswordVerifier as _};
-use argon2::{Argon2, PasswordHash};
 use tandem_center::{AgentId, Millis};
+use tandem_settings::config::http::Network;
+use tandem_settings::config::types::Secret;
+use tandem_settings::passwords::is_right;
 use thiserror::Error;
 use tokio::sync::Semaphore;
-
-use crate::config::http::Network;
-use crate::config::types::Secret;
 
 /// Passwords that are checked at once: no more than the cores that calls can spare.
 const CHECKED_AT_A_TIME: usize = 2;
@@ -36,9 +34,6 @@ const KEPT: usize = 10_000;
 
 /// How many times as many failures all unknown addresses together have as one of them.
 const STRANGERS_FAILURES: u32 = 10;
-
-/// Bytes of a password. A longer one is wrong without being tried.
-const PASSWORD_BYTES_MAX: usize = 256;
 
 /// Why a log-in failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
@@ -86,22 +81,6 @@ struct Failures {
     count: u32,
     /// Of those in a row the last one, of strangers the first.
     at: Millis,
-}
-
-/// What an unknown name is compared with.
-static NOBODY: LazyLock<String> = LazyLock::new(|| hash(&Secret::new("nobody has this password")));
-
-/// The Argon2 hash of a password, as the configuration takes it.
-#[must_use]
-pub fn hash(password: &Secret) -> String {
-    let hash = Argon2::default().hash_password(password.reveal().as_bytes());
-    hash.expect("the default parameters are valid and the system has randomness").to_string()
-}
-
-/// Whether this is the hash of a password.
-#[must_use]
-pub fn is_password(password: &Secret, hash: &str) -> bool {
-    is_right(password, Some(hash))
 }
 
 impl Logins {
@@ -216,18 +195,10 @@ impl Drop for Waiting<'_> {
     }
 }
 
-fn is_right(password: &Secret, stored: Option<&str>) -> bool {
-    let known = stored.and_then(|stored| PasswordHash::new(stored).ok());
-    let exists = known.is_some();
-    let Some(hash) = known.or_else(|| PasswordHash::new(&NOBODY).ok()) else { return false };
-    let password = password.reveal().as_bytes();
-    let tried = &password[..password.len().min(PASSWORD_BYTES_MAX)];
-    let right = Argon2::default().verify_password(tried, &hash).is_ok();
-    right && exists && password.len() <= PASSWORD_BYTES_MAX
-}
-
 #[cfg(test)]
 mod tests {
+    use tandem_settings::passwords::{PASSWORD_BYTES_MAX, hash};
+
     use super::*;
 
     const HERE: &str = "127.0.0.1";

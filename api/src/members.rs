@@ -10,22 +10,22 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::NodeId;
 use tandem_cluster::driver::{ChangeError, MembershipChange};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words::Role;
+use tandem_replica::{ChangeFailed, Place};
+use tandem_settings::config::types::NodeNumber;
 
 use super::backend::{Cluster, Freshness};
 use super::commands::require;
-use super::error::{ErrorBody, ErrorCode};
 use super::nodes::views;
 use super::page::Page;
 use super::routes::Who;
-use super::server::Api;
-use super::words::Role;
-use crate::config::types::NodeNumber;
-use crate::replica::{ChangeFailed, Place};
+use super::shared::Api;
 
 /// One member of the cluster.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct MemberView {
-    /// Which.
+    /// The node.
     pub node: u64,
     /// Where the others reach it.
     pub address: String,
@@ -33,14 +33,14 @@ pub struct MemberView {
     pub http: Option<String>,
     /// Whether it votes.
     pub voter: bool,
-    /// Whether it is there to vote and has no calls and desks.
+    /// Whether it only votes, without calls and desks.
     #[serde(default)]
     pub witness: bool,
     /// Whether it leads.
     pub leader: bool,
-    /// Whether the node that answers hears from it.
+    /// Whether the answering node is in contact with it.
     pub reachable: bool,
-    /// The last index that the leader knows it to have; only the leader knows.
+    /// The last index that it has confirmed to the leader; only the leader gives it.
     pub matched: Option<u64>,
 }
 
@@ -48,7 +48,7 @@ pub struct MemberView {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NewMember {
-    /// Its `node.id`, which no member has.
+    /// Its `node.id`, which no other member may have.
     node: NodeNumber,
     /// Its `cluster.listen`.
     address: SocketAddr,
@@ -138,26 +138,6 @@ fn check_majority(cluster: &Cluster, without: NodeId) -> Result<(), ErrorBody> {
     let message =
         format!("without node {without} no majority is left: {heard} of {left} voters are heard");
     Err(ErrorBody::new(ErrorCode::Unavailable, message))
-}
-
-impl From<ChangeFailed> for ErrorBody {
-    fn from(failed: ChangeFailed) -> Self {
-        let code = match &failed {
-            ChangeFailed::Refused(error) => match error {
-                ChangeError::NotLeader { .. }
-                | ChangeError::UnderWay
-                | ChangeError::Behind { .. } => ErrorCode::Unavailable,
-                ChangeError::Member { .. }
-                | ChangeError::NotLearner { .. }
-                | ChangeError::LastVoter { .. }
-                | ChangeError::Leads { .. } => ErrorCode::Conflict,
-                ChangeError::NotMember { .. } => ErrorCode::NotFound,
-            },
-            ChangeFailed::Unknown => ErrorCode::Unknown,
-            ChangeFailed::Stopped => ErrorCode::Unavailable,
-        };
-        Self::new(code, failed.to_string())
-    }
 }
 
 #[cfg(test)]

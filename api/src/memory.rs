@@ -9,6 +9,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
+use tandem_audio::recordings::{Download, NoRecording, Recordings};
 use tandem_center::record::Ended;
 use tandem_center::{
     CallId, Cdr, Center, Command, Directory, Index, Millis, NodeId, Outcome, Record, RecordingId,
@@ -17,19 +18,18 @@ use tandem_center::{
 use tandem_cluster::driver::{ChangeError, MembershipChange};
 use tandem_cluster::records::Records;
 use tandem_cluster::store::StoreError;
+use tandem_node::alarms::Alarms;
+use tandem_node::events::EventLog;
+use tandem_protocol::error::{SubmitError, Unavailable};
+use tandem_records as records;
+use tandem_records::audit::report::{Evidence, Finding, Report};
+use tandem_records::audit::story::Story;
+use tandem_records::condition::Said;
+use tandem_records::query::{CdrQuery, CdrRow};
+use tandem_records::{CallRecords, Row};
+use tandem_replica::ChangeFailed;
 
-use super::backend::{
-    Answer, Applied, Backend, CdrQuery, CdrRow, Cluster, Freshness, Member, Reader, Readiness,
-    SubmitError, Unavailable,
-};
-use super::events::EventLog;
-use crate::alarms::Alarms;
-use crate::audit::report::{Evidence, Finding, Report};
-use crate::audit::story::Story;
-use crate::recordings::{Download, NoRecording, Recordings};
-use crate::records::condition::Said;
-use crate::records::{self, CallRecords, Row};
-use crate::replica::ChangeFailed;
+use super::backend::{Answer, Applied, Backend, Cluster, Freshness, Member, Reader, Readiness};
 
 /// Where the clock of a new one stands: a round time in 2026.
 pub const START: Millis = Millis(1_780_000_000_000);
@@ -189,6 +189,8 @@ impl State {
             | Record::Published(_)
             | Record::Prompt(_)
             | Record::Forced(_)
+            | Record::Agreed { .. }
+            | Record::Expired(_)
             | Record::Customers(_) => {}
             Record::Timeline(ended) => drop(self.ended.insert(ended.call, *ended)),
         }

@@ -7,13 +7,14 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::{AgentId, Center, QueueId, RecordingId};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_records::messages::{MessageQuery, MessageView, messages, queue_of};
 
-use super::backend::{Freshness, Unavailable, read};
-use super::error::{ErrorBody, ErrorCode};
+use super::backend::{Freshness, read};
 use super::page::{Page, rows};
+use super::records::reader;
 use super::routes::Who;
-use super::server::Api;
-use crate::records::messages::{MessageQuery, MessageView, messages, queue_of};
+use super::shared::Api;
 
 /// Which messages.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
@@ -21,11 +22,11 @@ use crate::records::messages::{MessageQuery, MessageView, messages, queue_of};
 pub(super) struct MessagesQuery {
     /// For this queue only.
     queue: Option<String>,
-    /// Whether they still wait to be dealt with; both if nothing is said.
+    /// `true`: only unhandled ones; `false`: only handled ones; both by default.
     waiting: Option<bool>,
-    /// How many rows, 1,000 at most; 100 if nothing is said.
+    /// The number of rows, 1,000 at most; 100 by default.
     limit: Option<usize>,
-    /// The `next` of the page before.
+    /// The `next` of the previous page.
     after: Option<String>,
 }
 
@@ -46,7 +47,7 @@ pub(super) async fn list(
     let after = query.after.as_deref().map(read_cursor).transpose()?;
     // One more tells whether there is a next page.
     let ask = MessageQuery { queues, waiting: query.waiting, after, limit: limit + 1 };
-    let reader = api.backend.records().ok_or(Unavailable::Store)?;
+    let reader = reader(&api).await?;
     let found = reader.ask(move |from| messages(from, &ask)).await?;
     let cursor = |message: &MessageView| format!("{}-{}", message.left, message.id);
     Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, cursor)))
@@ -67,7 +68,7 @@ pub(super) async fn may_hear(
 }
 
 /// The queues whose messages somebody may hear; none: all.
-async fn heard_by(api: &Api, agent: AgentId) -> Result<Option<Vec<String>>, ErrorBody> {
+pub(super) async fn heard_by(api: &Api, agent: AgentId) -> Result<Option<Vec<String>>, ErrorBody> {
     let queues = read(&*api.backend, Freshness::Local, move |center: &Center| {
         let config = center.directory().agents.get(&agent)?;
         Some(
@@ -81,7 +82,7 @@ async fn heard_by(api: &Api, agent: AgentId) -> Result<Option<Vec<String>>, Erro
 }
 
 fn not_yours(queue: &str) -> ErrorBody {
-    let message = format!("messages for queue {queue} are for who serves or supervises it");
+    let message = format!("only agents and supervisors of queue {queue} may access its messages");
     ErrorBody::new(ErrorCode::WrongRole, message)
 }
 

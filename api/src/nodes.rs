@@ -7,28 +7,29 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::{Center, Command, NodeId, Reply};
+use tandem_node::drain::Left;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words::Role;
 
 use super::backend::{Freshness, read};
 use super::commands::require;
-use super::error::{ErrorBody, ErrorCode};
 use super::page::Page;
 use super::routes::Who;
-use super::server::Api;
-use super::words::Role;
-use crate::drain::Left;
+use super::shared::Api;
 
-/// A node, as calls see it.
+/// A node and its load.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct NodeView {
-    /// Which.
+    /// The node.
     pub node: u64,
-    /// Whether it is there, as the cluster has decided.
+    /// Whether it is up, as the cluster has decided; without a leader, whether the answering node
+    /// is in contact with it.
     pub up: bool,
-    /// Whether it votes and has no calls; it is never up then, and never lost.
+    /// Whether it only votes and has no calls; then it never counts as up, and never as lost.
     pub witness: bool,
-    /// Whether it is to be stopped: it gives away what it has, and gets nothing.
+    /// Whether it drains: its calls move to other nodes, and it gets no new ones.
     pub draining: bool,
-    /// Whether it leads, as the node that answers knows.
+    /// Whether it leads, as far as the answering node knows.
     pub leader: bool,
     /// Service addresses that it holds.
     pub homes: usize,
@@ -68,7 +69,13 @@ impl NodeView {
 pub(super) async fn views(api: &Api, freshness: Freshness) -> Result<Vec<NodeView>, ErrorBody> {
     let cluster = api.backend.cluster();
     let leader = cluster.leader;
-    let all = read(&*api.backend, freshness, move |center| NodeView::all(center, leader)).await?;
+    let mut all =
+        read(&*api.backend, freshness, move |center| NodeView::all(center, leader)).await?;
+    if leader.is_none() {
+        // Nobody decides that a node is lost. This one knows whom it hears.
+        let is_heard = |node| cluster.members.iter().any(|of| of.node.0 == node && of.reachable);
+        all.iter_mut().for_each(|view| view.up &= is_heard(view.node));
+    }
     let is_here = |view: &NodeView| view.up || cluster.has(NodeId(view.node));
     Ok(all.into_iter().filter(is_here).collect())
 }
@@ -78,15 +85,28 @@ pub(super) async fn nodes(api: web::Data<Api>, _: Who) -> Result<HttpResponse, E
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
 
+/// Why a node drains.
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct DrainQuery {
+    /// Whether it is to be removed from the cluster next, and votes until then. Otherwise it is to
+    /// be stopped, which is refused if the other nodes have no majority.
+    #[serde(default)]
+    leaves: bool,
+}
+
 pub(super) async fn drain(
     api: web::Data<Api>,
     who: Who,
     node: web::Path<u64>,
+    query: web::Query<DrainQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Administrator)?;
     let node = NodeId(*node);
     let views = views(&api, Freshness::Linear).await?;
-    check_majority(&api, &views, node)?;
+    if !query.leaves {
+        check_majority(&api, &views, node)?;
+    }
     let applied = api.backend.submit(Command::Drain { node }).await?;
     if applied.reply == Reply::Already {
         let message = format!("node {node} is draining already");

@@ -7,28 +7,32 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use tandem_audio::recordings::{Download, NoRecording, Recordings};
 use tandem_center::{CallId, Center, Command, Index, Millis, NodeId, RecordingId, SessionId};
 use tandem_cluster::driver::MembershipChange;
+use tandem_node::actors::supervisor::Serves;
+use tandem_node::alarms::Alarms;
+use tandem_node::events::EventLog;
+use tandem_node::lacks;
+use tandem_node::node::Node;
+use tandem_node::publishing::Publisher;
+use tandem_node::refused_phones::RefusedPhones;
+use tandem_protocol::error::{SubmitError, Unavailable};
+use tandem_records as records;
+use tandem_records::audit::offline::Places;
+use tandem_records::audit::online;
+use tandem_records::audit::report::Report;
+use tandem_records::audit::story::Story;
+use tandem_records::audit::wire::Wire;
+use tandem_records::query::{CdrQuery, CdrRow};
+use tandem_replica::{ChangeFailed, Place, ProposalError};
+use tandem_settings::clock::unix_ms;
+use tandem_settings::config::sections::MemberRole;
 
-use crate::actors::supervisor::Serves;
-use crate::alarms::Alarms;
-use crate::api::backend::{
-    Answer, Applied, Backend, CdrQuery, CdrRow, Cluster, Freshness, Member, Reader, Readiness,
-    SubmitError, Unavailable, read,
+use crate::backend::{
+    Answer, Applied, Backend, Cluster, Freshness, Member, Reader, Readiness, catch_up, read,
 };
-use crate::api::events::EventLog;
-use crate::audit::offline::Places;
-use crate::audit::online;
-use crate::audit::report::Report;
-use crate::audit::story::Story;
-use crate::audit::wire::Wire;
 use crate::browser_phone::BrowserPhones;
-use crate::config::sections::MemberRole;
-use crate::node::{Node, unix_ms};
-use crate::publishing::Publisher;
-use crate::recordings::{Download, NoRecording, Recordings};
-use crate::records;
-use crate::replica::{ChangeFailed, Place, ProposalError};
 
 /// A node without a lease for that long is cut off: no election takes as long. Its desks go on at
 /// another node while their sessions still wait for them.
@@ -43,9 +47,10 @@ pub struct NodeBackend {
 }
 
 impl NodeBackend {
-    /// For a running node; `records` reads what its replica writes.
-    pub fn new(node: Arc<Node>, records: records::Reader) -> Self {
-        Self { node, records, browser_phones: None }
+    /// For a running node.
+    pub fn new(node: &Arc<Node>) -> Self {
+        let records = records::Reader::of_node(&node.config.node.data);
+        Self { node: Arc::clone(node), records, browser_phones: None }
     }
 
     /// The same with phones in browsers.
@@ -120,6 +125,9 @@ impl Backend for NodeBackend {
 
     fn read(&self, freshness: Freshness, reader: Reader) -> Answer<'_, Result<(), Unavailable>> {
         Box::pin(async move {
+            if self.node.replica.is_removed() {
+                return Err(Unavailable::Removed);
+            }
             match freshness {
                 Freshness::Local => {
                     self.node.replica.read_local(|machine| reader(machine.center()));
@@ -128,8 +136,8 @@ impl Backend for NodeBackend {
                 Freshness::Linear => {
                     self.node.replica.read_linear(|machine| reader(machine.center())).await.map_err(
                         |error| match error {
-                            crate::replica::ReadError::NoLeader => Unavailable::NoLeader,
-                            crate::replica::ReadError::Stopped => Unavailable::Stopping,
+                            tandem_replica::ReadError::NoLeader => Unavailable::NoLeader,
+                            tandem_replica::ReadError::Stopped => Unavailable::Stopping,
                         },
                     )
                 }
@@ -154,8 +162,10 @@ impl Backend for NodeBackend {
     }
 
     fn cdrs(&self, query: CdrQuery) -> Answer<'_, Result<Vec<CdrRow>, Unavailable>> {
-        let records = self.records.clone();
-        Box::pin(async move { records.ask(move |from| records::cdrs(from, &query)).await })
+        Box::pin(async move {
+            catch_up(self).await?;
+            self.records.ask(move |from| records::cdrs(from, &query)).await
+        })
     }
 
     fn records(&self) -> Option<records::Reader> {
@@ -177,6 +187,7 @@ impl Backend for NodeBackend {
             if live.is_some() {
                 return Ok(live);
             }
+            catch_up(self).await?;
             let ended = blocking(move || records.ended(call)).await?;
             Ok(ended.and_then(|(cdr, ended)| Some(Story::of_ended(&cdr, &ended?.timeline))))
         })
@@ -204,6 +215,10 @@ impl Backend for NodeBackend {
             }
             Err(NoRecording::Nobody)
         })
+    }
+
+    fn refused_phones(&self) -> Option<Arc<RefusedPhones>> {
+        Some(Arc::clone(&self.node.refused_phones))
     }
 
     fn browser_phones(&self) -> Option<Arc<BrowserPhones>> {
@@ -237,7 +252,12 @@ impl Backend for NodeBackend {
                 http: http.map(|http| http.to_string()),
                 voter,
                 witness: known(id).is_some_and(|member| member.role == MemberRole::Witness),
-                reachable: id == self.node.id.0 || peer.is_some_and(|peer| peer.recently_active),
+                // The leader knows it by their answers, the others by the beats that all exchange.
+                reachable: match peer {
+                    _ if id == self.node.id.0 => true,
+                    Some(peer) => peer.recently_active,
+                    None => self.node.replica.hears(id),
+                },
                 matched: peer.map(|peer| peer.matched),
             }
         };
@@ -255,6 +275,10 @@ impl Backend for NodeBackend {
     }
 
     fn readiness(&self) -> Readiness {
+        // It was drained before.
+        if self.node.replica.is_removed() {
+            return Readiness::NotReady(vec![Unavailable::Removed.to_string()]);
+        }
         if self.node.draining.load(Ordering::Relaxed) || self.node.drains() {
             return Readiness::Draining;
         }
@@ -285,6 +309,10 @@ impl Backend for NodeBackend {
         if reasons.is_empty() { Readiness::Ready } else { Readiness::NotReady(reasons) }
     }
 
+    fn lacks(&self) -> Vec<String> {
+        lacks::of(&self.node.config)
+    }
+
     fn serves_desks(&self) -> bool {
         !self.node.is_witness()
     }
@@ -299,6 +327,11 @@ impl Backend for NodeBackend {
     }
 
     fn change_members(&self, change: MembershipChange) -> Answer<'_, Result<(), ChangeFailed>> {
+        let config = &self.node.config;
+        let is_alone = config.cluster.listen.is_none() || config.cluster_secret().is_none();
+        if is_alone && matches!(change, MembershipChange::AddLearner { .. }) {
+            return Box::pin(async { Err(ChangeFailed::Alone) });
+        }
         Box::pin(async { self.node.replica.change(change).await })
     }
 }

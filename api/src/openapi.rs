@@ -4,13 +4,18 @@
 //! that the handlers read and write. OpenAPI 3.1 takes JSON Schema as it is, so one derive serves the
 //! WebSocket, HTTP and the configuration.
 
+use std::sync::LazyLock;
+
+use actix_web::HttpResponse;
+use actix_web::web::Bytes;
 use schemars::generate::SchemaSettings;
 use schemars::{Schema, SchemaGenerator};
 use serde_json::{Map, Value, json};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::word;
 
-use super::error::ErrorBody;
+use super::routes::described;
 use super::table::{Content, Entry, Method, TABLE};
-use super::words::word;
 
 /// The description, as `docs/openapi.json` holds it.
 #[must_use]
@@ -95,10 +100,16 @@ fn success(answer: &Content, schemas: &mut SchemaGenerator) -> (&'static str, Va
     }
 }
 
+/// What stands in a path: numbers of nodes and revisions, else texts.
 fn path_parameters(path: &str) -> impl Iterator<Item = Value> {
     let names = path.split('/').filter_map(|part| part.strip_prefix('{')?.strip_suffix('}'));
-    names.map(|name| {
-        let schema = json!({ "type": "string" });
+    let is_revision = path.contains("/revisions/");
+    names.map(move |name| {
+        let schema = if is_revision || name == "node" {
+            json!({ "type": "integer", "minimum": 0 })
+        } else {
+            json!({ "type": "string" })
+        };
         json!({ "name": name, "in": "path", "required": true, "schema": schema })
     })
 }
@@ -117,30 +128,36 @@ fn query_parameters(query: &Schema, schemas: &SchemaGenerator) -> Vec<Value> {
     properties.into_iter().flatten().map(parameter).collect()
 }
 
+pub(super) async fn served() -> HttpResponse {
+    static MADE: LazyLock<Bytes> = LazyLock::new(|| text().into());
+    described(&MADE)
+}
+
 #[cfg(test)]
 mod tests {
     use std::{env, fs};
 
+    use tandem_protocol::frame;
+
     use super::*;
-    use crate::api::frame;
 
     fn is_current(file: &str, text: &str) {
         if env::var_os("TANDEM_WRITE_DOCS").is_some() {
             fs::write(file, text).unwrap();
         }
         let written = fs::read_to_string(file).unwrap_or_default();
-        assert!(written == text, "{file}: run TANDEM_WRITE_DOCS=1 cargo test -p tandem --lib api");
+        assert!(written == text, "{file}: run make generated");
     }
 
     #[test]
     fn the_description_is_current() {
-        is_current("docs/openapi.json", &text());
+        is_current("../docs/openapi.json", &text());
     }
 
     #[test]
     fn the_schema_of_the_websocket_is_current() {
         let text = serde_json::to_string_pretty(&frame::schema()).unwrap() + "\n";
-        is_current("docs/cti-schema.json", &text);
+        is_current("../docs/cti-schema.json", &text);
     }
 
     #[test]

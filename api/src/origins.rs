@@ -14,8 +14,8 @@ use actix_web::http::header::{
 use actix_web::middleware::Next;
 use actix_web::{HttpResponse, web};
 
-use super::server::Api;
 use super::sessions::servers;
+use super::shared::Api;
 
 /// Lets the pages of the cluster's nodes read the answers.
 pub(super) async fn admit<B: MessageBody>(

@@ -2,13 +2,15 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_center::numbering::Numbering;
 use tandem_center::{AgentId, CallId, Millis, QueueId};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words::Outcome;
+use tandem_records::condition::Condition;
+use tandem_records::query::CdrQuery;
 
-use super::backend::{CdrQuery, Freshness};
+use super::backend::Freshness;
 use super::cdr_view::CdrView;
-use super::error::{ErrorBody, ErrorCode};
-use super::words::Outcome;
-use crate::records::condition::Condition;
 
 /// Rows of one page.
 const ROWS_MAX: usize = 1_000;
@@ -21,7 +23,7 @@ const ROWS: usize = 100;
 pub struct Page<T> {
     /// The rows.
     pub items: Vec<T>,
-    /// What to give as `after` for the next page, if there is one.
+    /// The `after` of the next page, if there is one.
     pub next: Option<String>,
 }
 
@@ -40,7 +42,7 @@ impl<T> Page<T> {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct ReadQuery {
-    /// Whether everything that was acknowledged anywhere is to be in it. Costs a round of the
+    /// Whether the answer must include every change that any node has acknowledged. This asks the
     /// cluster; without it, the answer is what this node knows.
     linear: bool,
 }
@@ -55,13 +57,13 @@ impl ReadQuery {
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct CallsQuery {
-    /// Whether everything that was acknowledged anywhere is to be in it.
+    /// Whether the answer must include every change that any node has acknowledged.
     linear: bool,
-    /// How many rows, 1,000 at most; 100 if nothing is said.
+    /// The number of rows, 1,000 at most; 100 by default.
     limit: Option<usize>,
-    /// The `next` of the page before.
+    /// The `next` of the previous page.
     pub(super) after: Option<String>,
-    /// Whether only calls are wanted whose callers are to be called back.
+    /// Whether to list only calls whose callers are to be called back.
     pub(super) to_call_back: bool,
 }
 
@@ -75,7 +77,7 @@ impl CallsQuery {
     }
 }
 
-/// Which records; every condition that is given holds. The newest come first.
+/// Which records; they match all given conditions. The newest come first.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct CdrsQuery {
@@ -89,36 +91,40 @@ pub(super) struct CdrsQuery {
     agent: Option<String>,
     /// The last queue.
     queue: Option<String>,
-    /// What it came to.
+    /// The outcome.
     outcome: Option<Outcome>,
     /// One call.
     call: Option<String>,
-    /// What else must hold: a condition as JSON, see `docs/records.md`.
+    /// A further condition as JSON, see `docs/records.md`.
     #[serde(rename = "where")]
     condition: Option<String>,
-    /// How many rows, 1,000 at most; 100 if nothing is said.
+    /// The number of rows, 1,000 at most; 100 by default.
     limit: Option<usize>,
-    /// The `next` of the page before.
+    /// The `next` of the previous page.
     after: Option<String>,
 }
 
 impl CdrsQuery {
-    pub(super) fn to_query(&self) -> Result<CdrQuery, ErrorBody> {
-        let number = self.number.as_deref();
-        let beginning = number.and_then(|number| number.strip_suffix('*'));
-        Ok(CdrQuery {
+    pub(super) fn to_query(&self, numbering: &Numbering) -> Result<CdrQuery, ErrorBody> {
+        let beginning = self.number.as_deref().and_then(|number| number.strip_suffix('*'));
+        let condition = self.condition.as_deref().map(|text| read_condition(text, numbering));
+        let mut query = CdrQuery {
             from: self.from.map(Millis),
             to: self.to.map(Millis),
-            number: beginning.or(number).map(str::to_owned),
+            number: beginning.map(str::to_owned),
             number_is_prefix: beginning.is_some(),
             agent: self.agent.as_deref().map(AgentId::parse).transpose()?,
             queue: self.queue.as_deref().map(QueueId::parse).transpose()?,
             result: self.outcome.map(Into::into),
             call: self.call.as_deref().map(CallId::parse).transpose()?,
-            condition: self.condition.as_deref().map(read_condition).transpose()?,
+            condition: condition.transpose()?,
             after: self.after.as_deref().map(read_cursor).transpose()?,
             limit: rows(self.limit),
-        })
+        };
+        if let Some(number) = self.number.clone().filter(|_| beginning.is_none()) {
+            query.only(Condition::Number(number).in_any_writing(numbering));
+        }
+        Ok(query)
     }
 
     /// The place behind a record.
@@ -128,13 +134,13 @@ impl CdrsQuery {
 }
 
 /// A condition as JSON, if it is small enough to be asked.
-pub(super) fn read_condition(text: &str) -> Result<Condition, ErrorBody> {
+pub(super) fn read_condition(text: &str, numbering: &Numbering) -> Result<Condition, ErrorBody> {
     let wrong = |error: &dyn std::fmt::Display| {
         ErrorBody::new(ErrorCode::BadRequest, format!("`where` cannot be asked: {error}"))
     };
     let condition: Condition = serde_json::from_str(text).map_err(|error| wrong(&error))?;
     condition.check().map_err(|error| wrong(&error))?;
-    Ok(condition)
+    Ok(condition.in_any_writing(numbering))
 }
 
 fn read_cursor(text: &str) -> Result<(Millis, CallId), ErrorBody> {

@@ -9,15 +9,15 @@ use actix_web::http::header::{
 };
 use actix_web::{HttpResponse, web};
 use rust_embed::RustEmbed;
+use tandem_protocol::error::ErrorBody;
 
-use super::error::ErrorBody;
-use super::server::Api;
 use super::sessions::servers;
+use super::shared::Api;
 
 /// What `npm run build` made: each file compressed, since every browser takes that. Programs for
 /// development read it from the disk.
 #[derive(RustEmbed)]
-#[folder = "web/desk/dist/pages"]
+#[folder = "../web/desk/dist/pages"]
 #[allow_missing = true]
 struct Files;
 

@@ -7,17 +7,18 @@ use std::sync::Arc;
 
 use actix_web::{HttpRequest, HttpResponse, web};
 use actix_ws::{AggregatedMessage, AggregatedMessageStream, CloseCode, Session};
+use tandem_protocol::error::Unavailable;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
 use tokio::time::{Instant, interval, timeout};
 
-use super::backend::Unavailable;
 use super::commands::require;
-use super::error::{ErrorBody, ErrorCode};
 use super::frames_in::{self, Gauge};
 use super::guests::Guest;
 use super::rights::{self, Standing, holder};
-use super::server::Api;
-use super::token::Claims;
-use super::words::Role;
+use super::shared::Api;
+use super::socket::broken;
 use crate::browser_phone::frames::{FRAME_BYTES_MAX, PageSays, PhoneSays};
 use crate::browser_phone::{BrowserPhones, Opened};
 
@@ -48,20 +49,22 @@ async fn serve(
     mut frames: AggregatedMessageStream,
 ) {
     let hello = tokio::select! {
-        hello = timeout(api.config.patience.hello, next(&mut session, &mut frames)) => hello,
+        hello = timeout(api.config.patience.hello, next(&mut session, &gauge, &mut frames)) => hello,
         () = guest.gives_way() => return,
     };
+    let Ok(hello) = hello else { return };
     let opened = match hello {
-        Ok(Some(Ok(frame))) => open(&api, &mut guest, &phones, frame).await,
-        Ok(Some(Err(error))) => Err(error),
-        Ok(None) | Err(_) => return,
+        Ok(Ok(frame)) => Ok(open(&api, &mut guest, &phones, frame).await),
+        Ok(Err(error)) => Ok(Err(error)),
+        Err(code) => Err(code),
     };
     let code = match opened {
-        Ok((owner, phone)) => {
+        Err(code) => code,
+        Ok(Ok((owner, phone))) => {
             gauge.is_known();
-            converse(&api, &owner, phone, (&mut session, &mut frames)).await
+            converse(&api, &owner, phone, (&mut session, &gauge, &mut frames)).await
         }
-        Err(error) => {
+        Ok(Err(error)) => {
             let _gone = say(&api, &mut session, &PhoneSays::Refused { error }).await;
             CloseCode::Policy
         }
@@ -96,7 +99,7 @@ async fn converse(
     api: &Api,
     (who, standing): &Owner,
     mut phone: Opened,
-    (session, frames): (&mut Session, &mut AggregatedMessageStream),
+    (session, gauge, frames): (&mut Session, &Gauge, &mut AggregatedMessageStream),
 ) -> CloseCode {
     let patience = api.config.patience;
     let mut directories = api.backend.events().directories();
@@ -109,7 +112,8 @@ async fn converse(
                 heard = Instant::now();
                 let frame = match frame {
                     Some(Ok(message)) => read(session, message).await,
-                    Some(Err(_)) | None => return CloseCode::Normal,
+                    Some(Err(error)) => return broken(&error, gauge).unwrap_or(CloseCode::Normal),
+                    None => return CloseCode::Normal,
                 };
                 match frame {
                     Ok(Some(Ok(frame))) => {
@@ -154,15 +158,18 @@ async fn say(api: &Api, session: &mut Session, said: &PhoneSays) -> Result<(), G
     sent.ok().and_then(Result::ok).ok_or(Gone)
 }
 
-/// The next frame; none when the connection ends.
+/// The next frame, or how the connection ends.
 async fn next(
     session: &mut Session,
+    gauge: &Gauge,
     frames: &mut AggregatedMessageStream,
-) -> Option<Result<PageSays, ErrorBody>> {
+) -> Result<Result<PageSays, ErrorBody>, CloseCode> {
     loop {
-        let message = frames.recv().await?.ok()?;
-        if let Some(frame) = read(session, message).await.ok()? {
-            return Some(frame);
+        let message = frames.recv().await.ok_or(CloseCode::Normal)?;
+        let message =
+            message.map_err(|error| broken(&error, gauge).unwrap_or(CloseCode::Normal))?;
+        if let Some(frame) = read(session, message).await.map_err(|Gone| CloseCode::Normal)? {
+            return Ok(frame);
         }
     }
 }

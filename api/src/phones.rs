@@ -4,21 +4,21 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::{Center, Millis};
+use tandem_protocol::error::ErrorBody;
 
 use super::backend::{Freshness, read};
-use super::error::ErrorBody;
 use super::page::Page;
 use super::routes::Who;
-use super::server::Api;
+use super::shared::Api;
 
-/// A phone at which any agent may sit down.
+/// A shared phone.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct PhoneView {
-    /// Its name, to be given with `use-phone`.
+    /// Its name, for `use-phone`.
     pub name: String,
-    /// Whether it is registered. One with an address of its own need not be.
+    /// Whether it is registered. A phone with a configured address need not be.
     pub registered: bool,
-    /// Who sits there.
+    /// The agent who uses it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub agent: Option<String>,
 }

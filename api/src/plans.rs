@@ -12,22 +12,22 @@ use serde::{Deserialize, Serialize};
 use tandem_center::calendar::Zone;
 use tandem_center::directory::Asked;
 use tandem_center::{Center, Millis};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words::Role;
 
 use super::backend::{Freshness, read};
 use super::commands::require;
-use super::error::{ErrorBody, ErrorCode};
 use super::routes::Who;
-use super::server::Api;
-use super::words::Role;
+use super::shared::Api;
 
-/// A call that might come. In the body and not in the address, since servers in between write
-/// addresses down, and numbers are people's.
+/// A possible call. It is sent in the body and not in the address, since proxies log addresses, and
+/// telephone numbers are personal data.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Trial {
-    /// The number that calls; empty: one that is hidden.
+    /// The caller's number; empty: hidden.
     pub from: String,
-    /// The number that is dialled.
+    /// The dialled number.
     pub to: String,
     /// When: `2026-12-24T13:00+01:00`, or `2026-12-24 13:00` in the time of the calendars, if all are
     /// in one zone. Without it: now.
@@ -38,14 +38,14 @@ pub struct Trial {
     pub site: Option<String>,
 }
 
-/// Where a call would go. Who is there and who waits is not asked.
+/// Where a call would go. Present agents and waiting callers are not considered.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct WayView {
     /// Where it ends up.
     pub to: String,
-    /// For when this holds, in Unix milliseconds.
+    /// The time for which this is valid, in Unix milliseconds.
     pub at: u64,
-    /// What is decided on the way, in its order.
+    /// The decisions on the way, in their order.
     pub why: Vec<String>,
 }
 

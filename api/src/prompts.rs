@@ -4,20 +4,37 @@ use std::sync::Arc;
 
 use actix_web::http::header::CONTENT_TYPE;
 use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use tandem_center::publication::{PROMPT_BYTES_MAX, PROMPT_NAME_BYTES_MAX, PromptUpload};
 use tandem_center::{Command, Reply, Wire};
 use tandem_media::clip::Clip;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words::Role;
+use tandem_records::prompts;
 
 use super::body::whole;
 use super::commands::{command_id, require};
 use super::customers::reader;
-use super::error::{ErrorBody, ErrorCode};
 use super::page::Page;
 use super::routes::Who;
-use super::server::Api;
 use super::sessions::submit_patiently;
-use super::words::Role;
-use crate::records::prompts;
+use super::shared::Api;
+
+/// How a prompt is uploaded.
+#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub(super) struct PromptQuery {
+    /// Whether it replaces a prompt of the same name. With `false` the old one stays, and the
+    /// answer is `conflict`.
+    replace: bool,
+}
+
+impl Default for PromptQuery {
+    fn default() -> Self {
+        Self { replace: true }
+    }
+}
 
 pub(super) async fn list(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Administrator)?;
@@ -42,10 +59,19 @@ pub(super) async fn put(
     api: web::Data<Api>,
     who: Who,
     name: web::Path<String>,
+    query: web::Query<PromptQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Administrator)?;
     check(&name)?;
+    if !query.replace {
+        let known = reader(&api, true).await?.ask(prompts::list).await?;
+        if known.iter().any(|known| known.name == *name) {
+            let message =
+                format!("there is a prompt {name} already: replace it, or choose another name");
+            return Err(ErrorBody::new(ErrorCode::Conflict, message));
+        }
+    }
     let bytes = whole(&who.0, payload, (PROMPT_BYTES_MAX, "a prompt")).await?;
     let bytes = Arc::new(bytes);
     // What cannot be played is refused now and not when somebody listens.
@@ -82,17 +108,19 @@ async fn upload(
     Ok(HttpResponse::NoContent().finish())
 }
 
-/// A name that is a file's in one folder, everywhere.
+/// A name that is a file's in one folder, in any script.
 fn check(name: &str) -> Result<(), ErrorBody> {
-    let fits = |letter: char| letter.is_ascii_alphanumeric() || "._-".contains(letter);
-    let is_name = name.len() <= PROMPT_NAME_BYTES_MAX
-        && name.len() > ".wav".len()
-        && name.ends_with(".wav")
-        && !name.starts_with('.')
-        && name.chars().all(fits);
-    if is_name {
+    let wrong = |what: String| Err(ErrorBody::new(ErrorCode::BadRequest, what));
+    if name.len() > PROMPT_NAME_BYTES_MAX {
+        return wrong(format!(
+            "the name has {} bytes, at most {PROMPT_NAME_BYTES_MAX} are possible",
+            name.len()
+        ));
+    }
+    let is_name =
+        name.len() > ".wav".len() && name.ends_with(".wav") && !name.starts_with(['.', ' ']);
+    if is_name && !name.contains(|letter: char| letter.is_control() || "/\\".contains(letter)) {
         return Ok(());
     }
-    let message = format!("{name:?} is no name: letters, digits, '.', '_' and '-', then .wav");
-    Err(ErrorBody::new(ErrorCode::BadRequest, message))
+    wrong(format!("{name:?} is no name of a prompt: it ends with .wav, and has no slash in it"))
 }

@@ -15,31 +15,31 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use futures_util::stream;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_audio::recordings::{
+    Asked, Download, Format, Gap, Keeps, NoRecording, Part, PartId, Recordings,
+};
 use tandem_center::RecordingId;
 use tandem_center::recordings::{Action, Reading};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words::Role;
+use tandem_settings::clock::unix_ms;
+use tandem_settings::config::types::Name;
 
 use super::access::Asker;
-use super::error::{ErrorBody, ErrorCode};
 use super::routes::{Who, bad_request};
-use super::server::Api;
-use super::words::Role;
-use crate::config::types::Name;
-use crate::node::unix_ms;
-use crate::recordings::{
-    Asked, ConvertError, Download, Format, Gap, Keeps, NoRecording, Part, PartId, Recordings,
-};
+use super::shared::Api;
 
 /// Bytes of a recording that are read at a time.
 const CHUNK_BYTES: u64 = 64 << 10;
 
-/// In which form a recording is wanted.
+/// The form in which a recording is sent.
 #[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct RecordingQuery {
-    /// The format; `wav` if nothing is said.
+    /// The format; `wav` by default.
     format: Format,
-    /// Whether it is to be saved as a file rather than heard: browsers do so, and the list of
-    /// accesses says so.
+    /// Whether browsers save it as a file instead of playing it. The list of accesses shows it,
+    /// too.
     download: bool,
 }
 
@@ -52,9 +52,9 @@ pub struct RecordingView {
     pub bytes: u64,
     /// Samples a second of each of its two channels.
     pub rate_hz: u32,
-    /// The files that it is made of, in their order.
+    /// Its files, in their order.
     pub parts: Vec<PartView>,
-    /// Where silence stands for what was not recorded.
+    /// Gaps in the recording, which are filled with silence.
     pub gaps: Vec<Gap>,
 }
 
@@ -63,19 +63,19 @@ pub struct RecordingView {
 pub struct PartView {
     /// The name of the file in the folder of recordings.
     pub file: String,
-    /// The epoch of the call: how many nodes had it before.
+    /// The epoch of the call: how many nodes have handled it before.
     pub epoch: u32,
     /// The node that wrote it.
     pub node: u64,
-    /// When its first sample was heard.
+    /// The time of its first sample.
     pub began: u64,
     /// How long it is.
     pub length_ms: u64,
     /// Bytes of the file.
     pub bytes: u64,
-    /// The checksum of the file; none as long as it is written.
+    /// The checksum of the file; missing while it is being written.
     pub sha256: Option<String>,
-    /// The nodes that are known to have it.
+    /// The nodes that have it.
     pub places: Vec<u64>,
 }
 
@@ -91,37 +91,6 @@ impl PartView {
             sha256: part.sha256.clone(),
             places: part.places.iter().copied().collect(),
         }
-    }
-}
-
-impl From<NoRecording> for ErrorBody {
-    fn from(error: NoRecording) -> Self {
-        let code = match error {
-            NoRecording::Nobody => ErrorCode::NotFound,
-            NoRecording::Unsure(_) | NoRecording::Down { .. } | NoRecording::Index => {
-                ErrorCode::Unavailable
-            }
-        };
-        Self::new(code, error.to_string())
-    }
-}
-
-impl From<ConvertError> for ErrorBody {
-    fn from(error: ConvertError) -> Self {
-        let code = match &error {
-            ConvertError::Growing => ErrorCode::WrongPhase,
-            ConvertError::Busy | ConvertError::Slow(_) | ConvertError::NoProgram { .. } => {
-                ErrorCode::Unavailable
-            }
-            ConvertError::Io(error) if error.kind() == io::ErrorKind::NotFound => {
-                ErrorCode::NotFound
-            }
-            ConvertError::Failed { .. } | ConvertError::Encoder(_) | ConvertError::Io(_) => {
-                tracing::error!(%error, "a recording is not converted");
-                ErrorCode::Internal
-            }
-        };
-        Self::new(code, error.to_string())
     }
 }
 
@@ -349,3 +318,6 @@ mod tests {
         }
     }
 }
+
+#[cfg(test)]
+mod copies;

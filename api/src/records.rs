@@ -1,7 +1,8 @@
-//! Questions to the records beside the list of them: exports, callers to be called back, reports.
+//! Questions to the records beside the list of them: exports, and callers to be called back.
 //!
-//! Owns who may ask. What is answered, and its bounds, are in [`crate::records`].
+//! Owns who may ask. What is answered, and its bounds, are in [`tandem_records`].
 
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use actix_web::body::{MessageBody, SizedStream};
@@ -10,23 +11,24 @@ use actix_web::{HttpResponse, web};
 use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_center::Center;
+use tandem_protocol::error::Unavailable;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words::Role;
+use tandem_records as records;
+use tandem_records::export;
+use tandem_records::export::{ExportError, Form};
+use tandem_records::headings::Language;
+use tandem_records::query::CdrQuery;
 use tokio::sync::Semaphore;
 use tokio_util::io::ReaderStream;
 
-use super::backend::{CdrQuery, Freshness, Unavailable, read};
+use super::backend::catch_up;
 use super::commands::require;
-use super::error::{ErrorBody, ErrorCode};
+use super::messages::heard_by;
 use super::page::{Page, read_condition};
 use super::routes::Who;
-use super::server::Api;
+use super::shared::Api;
 use super::subscription::reach;
-use super::words::Role;
-use crate::records;
-use crate::records::adherence::{self, Schedule};
-use crate::records::export::{self, ExportError};
-use crate::records::reports::{self, Interval};
-use crate::records::staffing::{self, Plan, Unplanned};
 
 /// How long the writing of a file may take.
 const FILE_PATIENCE: Duration = Duration::from_secs(300);
@@ -35,21 +37,23 @@ const FILE_PATIENCE: Duration = Duration::from_secs(300);
 /// calls need.
 static FILES: Semaphore = Semaphore::const_new(1);
 
-/// Which records become a file, and how.
+/// Which records to export, and how.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct ExportQuery {
-    /// What must hold: a condition as JSON. All records if nothing is said.
+    /// A condition as JSON, see `docs/records.md`. All records by default.
     #[serde(rename = "where")]
     condition: Option<String>,
-    /// What the file is; CSV if nothing is said.
+    /// The kind of file; CSV by default.
     format: FileFormat,
-    /// The zone of the times by its name in the tz database, such as `Europe/Berlin`; UTC if
-    /// nothing is said.
+    /// The time zone by its name in the tz database, such as `Europe/Berlin`; UTC by default.
     zone: Option<String>,
+    /// For people: headings in this language, and times and durations with which spreadsheets compute; a CSV file opens
+    /// by a double click. Without it a file is for programs: times in RFC 3339, and seconds.
+    language: Option<Language>,
 }
 
-/// What a file is.
+/// A kind of file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum FileFormat {
@@ -70,8 +74,10 @@ pub(super) struct CallbacksQuery {
     to: Option<u64>,
 }
 
-fn reader(api: &Api) -> Result<records::Reader, ErrorBody> {
-    Ok(api.backend.records().ok_or(Unavailable::Store)?)
+/// The records of this node, with what it has applied.
+pub(super) async fn reader(api: &Api) -> Result<records::Reader, Unavailable> {
+    catch_up(&*api.backend).await?;
+    api.backend.records().ok_or(Unavailable::Store)
 }
 
 pub(super) async fn exported(
@@ -80,7 +86,9 @@ pub(super) async fn exported(
     query: web::Query<ExportQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Supervisor)?;
-    let condition = query.condition.as_deref().map(read_condition).transpose()?;
+    let numbering = api.config.numbering.rule();
+    let condition = query.condition.as_deref().map(|text| read_condition(text, &numbering));
+    let condition = condition.transpose()?;
     let zone = read_zone(query.zone.as_deref())?;
     // One more tells whether there are too many.
     let limit = export::ROWS_MAX + 1;
@@ -88,22 +96,24 @@ pub(super) async fn exported(
     if let Some(reach) = reach(&api, &who.0).await? {
         wanted.only(reach.condition());
     }
-    let format = query.format;
-    let write = match format {
-        FileFormat::Csv => export::csv,
-        FileFormat::Xlsx => export::xlsx,
-    };
+    let (format, language) = (query.format, query.language);
     let turn = FILES.acquire().await.map_err(|_| Unavailable::Stopping)?;
-    let reader = reader(&api)?;
+    let reader = reader(&api).await?;
+    let folder = beside(&reader);
     let file = reader.ask_within(FILE_PATIENCE, move |from| {
         let _turn = turn;
-        match records::each_cdr(from, &wanted, |rows| write(rows, &zone))? {
+        let form = Form { folder: &folder, zone: &zone, language };
+        match records::each_cdr(from, &wanted, |rows| match format {
+            FileFormat::Csv => export::csv(rows, form),
+            FileFormat::Xlsx => export::xlsx(rows, form),
+        })? {
             Err(ExportError::Records(error)) => Err(error),
             file => Ok(file),
         }
     });
     let file = file.await?.map_err(|error| match error {
         ExportError::TooMany => ErrorBody::new(ErrorCode::BadRequest, error.to_string()),
+        ExportError::NoRoom => ErrorBody::new(ErrorCode::Unavailable, error.to_string()),
         ExportError::Records(_) | ExportError::Disk(_) | ExportError::Workbook(_) => {
             not_written(&error)
         }
@@ -111,6 +121,11 @@ pub(super) async fn exported(
     let length = file.metadata().map_err(|error| not_written(&error))?.len();
     let file = ReaderStream::new(tokio::fs::File::from_std(file));
     Ok(format.answer("calls", SizedStream::new(length, file)))
+}
+
+/// Where files are written before they are sent: on the disk of the records.
+pub(super) fn beside(reader: &records::Reader) -> PathBuf {
+    reader.file().parent().map_or_else(PathBuf::new, Path::to_owned)
 }
 
 pub(super) fn not_written(error: &dyn std::fmt::Display) -> ErrorBody {
@@ -138,89 +153,18 @@ pub(super) async fn callbacks(
     who: Who,
     query: web::Query<CallbacksQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
     let between = (query.from.unwrap_or(0), query.to.unwrap_or(u64::MAX));
-    let mut items = reader(&api)?.ask(move |from| records::callbacks(from, between)).await?;
-    if let Some(reach) = reach(&api, &who.0).await? {
-        items.retain(|caller| reach.has_queue_named(&caller.queue));
-    }
-    Ok(HttpResponse::Ok().json(Page { items, next: None }))
-}
-
-pub(super) async fn queue_report(
-    api: web::Data<Api>,
-    who: Who,
-    query: web::Query<Interval>,
-) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
-    let over = query.into_inner();
-    let mut items = reader(&api)?.ask(move |from| reports::queues(from, &over)).await?;
-    if let Some(reach) = reach(&api, &who.0).await? {
-        items.retain(|report| reach.has_queue_named(&report.queue));
-    }
-    Ok(HttpResponse::Ok().json(Page { items, next: None }))
-}
-
-pub(super) async fn staffing(
-    api: web::Data<Api>,
-    who: Who,
-    query: web::Query<Plan>,
-) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
-    let (plan, now) = (query.into_inner(), api.backend.now().0);
-    let zone = read_zone(plan.zone.as_deref())?;
-    let records = reader(&api)?;
-    let planned = records.ask(move |from| Ok(staffing::plan(from, (&plan, &zone), now))).await?;
-    let mut items = planned.map_err(|error| match error {
-        Unplanned::Period | Unplanned::Target => {
-            ErrorBody::new(ErrorCode::BadRequest, error.to_string())
-        }
-        Unplanned::Records(_) => ErrorBody::from(Unavailable::Store),
-    })?;
-    if let Some(reach) = reach(&api, &who.0).await? {
-        items.retain(|slot| reach.has_queue_named(&slot.queue));
-    }
-    Ok(HttpResponse::Ok().json(Page { items, next: None }))
-}
-
-pub(super) async fn adherence(
-    api: web::Data<Api>,
-    who: Who,
-    query: web::Query<Schedule>,
-) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
-    let wrong = |what: String| ErrorBody::new(ErrorCode::BadRequest, what);
-    let (schedule, now) = (query.into_inner(), api.backend.now().0);
-    let name = schedule.calendar.clone();
-    let known = move |center: &Center| center.directory().calendars.get(&*name).cloned();
-    let calendar = read(&*api.backend, Freshness::Local, known).await?;
-    let calendar =
-        calendar.ok_or_else(|| wrong(format!("there is no calendar {:?}", schedule.calendar)))?;
-    let shifts = schedule.shifts(&calendar, now).map_err(|error| wrong(error.to_string()))?;
-    let mut items = reader(&api)?.ask(move |from| adherence::adherence(from, &shifts)).await?;
-    if let Some(reach) = reach(&api, &who.0).await? {
-        items.retain(|one| reach.has_agent_named(&one.agent));
+    let mut items = reader(&api).await?.ask(move |from| records::callbacks(from, between)).await?;
+    // Whoever hears what a queue's callers say may call them back.
+    if let Some(queues) = heard_by(&api, who.0.agent_id()).await? {
+        items.retain(|caller| queues.contains(&caller.queue));
     }
     Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }
 
 /// A zone by its name in the tz database; UTC if nothing is said.
-fn read_zone(name: Option<&str>) -> Result<TimeZone, ErrorBody> {
+pub(super) fn read_zone(name: Option<&str>) -> Result<TimeZone, ErrorBody> {
     let Some(name) = name else { return Ok(TimeZone::UTC) };
     let wrong = |_| ErrorBody::new(ErrorCode::BadRequest, format!("{name:?} is no time zone"));
     TimeZone::get(name).map_err(wrong)
-}
-
-pub(super) async fn agent_report(
-    api: web::Data<Api>,
-    who: Who,
-    query: web::Query<Interval>,
-) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
-    let over = query.into_inner();
-    let mut items = reader(&api)?.ask(move |from| reports::agents(from, &over)).await?;
-    if let Some(reach) = reach(&api, &who.0).await? {
-        items.retain(|report| reach.has_agent_named(&report.agent));
-    }
-    Ok(HttpResponse::Ok().json(Page { items, next: None }))
 }

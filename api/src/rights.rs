@@ -8,12 +8,13 @@ use std::sync::Arc;
 use actix_web::http::header::AUTHORIZATION;
 use actix_web::{HttpMessage as _, HttpRequest, web};
 use tandem_center::{AgentId, Center, ServiceId};
+use tandem_protocol::error::Unavailable;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
 
-use super::backend::{Freshness, Unavailable, read};
-use super::error::{ErrorBody, ErrorCode};
-use super::server::Api;
-use super::token::Claims;
-use super::words::Role;
+use super::backend::{Freshness, read};
+use super::shared::Api;
 
 /// What the directory says of somebody.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,7 +32,8 @@ impl Standing {
     pub(super) fn of(center: &Center, id: &AgentId) -> Option<Self> {
         let (directory, is_leaving) = (center.directory(), false);
         if let Some(config) = directory.agents.get(id) {
-            let (password, role) = (config.password.0.clone(), config.role.into());
+            let password = center.password_of(id).unwrap_or(&config.password).0.clone();
+            let role = config.role.into();
             return Some(Self { role, password, name: config.name.clone(), is_leaving });
         }
         let config = directory.services.get(&ServiceId::parse(id.as_str()).ok()?)?;
@@ -77,7 +79,7 @@ pub(super) async fn of_request(request: &HttpRequest) -> Result<(Claims, Standin
 /// Who has a token, with the role that they have now, and what it rests on.
 pub(super) async fn holder(api: &Api, token: &str) -> Result<(Claims, Standing), ErrorBody> {
     let (claims, mark) = api.key.read(token, api.backend.now()).map_err(not_logged_in)?;
-    let mut judged = Err(not_logged_in("nobody has this name any more"));
+    let mut judged = Err(not_logged_in("this user no longer exists"));
     // A node that is behind may not know yet who is new, or the new password.
     for freshness in [Freshness::Local, Freshness::Linear] {
         let id = claims.agent_id();
@@ -85,14 +87,21 @@ pub(super) async fn holder(api: &Api, token: &str) -> Result<(Claims, Standing),
             read(&*api.backend, freshness, move |center| Standing::of_guest(center, &id)).await?;
         let Some(standing) = standing else { continue };
         let is_same =
-            |mark: &String| standing.is_leaving || *mark == api.key.mark(&standing.password);
+            |mark: &String| standing.is_leaving || api.key.is_mark(mark, &standing.password);
         if mark.as_ref().is_none_or(is_same) {
             judged = Ok((Claims { role: standing.role, ..claims.clone() }, standing));
             break;
         }
         judged = Err(not_logged_in("the password has changed since; log in again"));
     }
-    judged
+    judged.map_err(|refused| unsure(api).unwrap_or(refused))
+}
+
+/// A node that has just started, or that has no leader, may not know who there is and which passwords hold: what it
+/// would refuse for that, another node may take.
+pub(super) fn unsure(api: &Api) -> Option<ErrorBody> {
+    let message = "this node has no leader and may not know the newest passwords: try again, or at another node";
+    api.backend.cluster().leader.is_none().then(|| ErrorBody::new(ErrorCode::Unavailable, message))
 }
 
 /// Why a connection ends before its client wants it to.
@@ -107,7 +116,7 @@ pub(super) enum Lost {
 impl From<Lost> for ErrorBody {
     fn from(lost: Lost) -> Self {
         match lost {
-            Lost::Everything => not_logged_in("nobody has this name any more"),
+            Lost::Everything => not_logged_in("this user no longer exists"),
             Lost::LogIn(error) => error,
         }
     }

@@ -1,108 +1,44 @@
-//! The HTTP requests: one table of routes, from which the server and its OpenAPI description are
-//! both made, and the handlers. What the nodes ask each other is in `recordings`.
+//! Who asks, and the requests about the node, its calls, agents and queues. Other subjects have files of
+//! their own; `table` lists them all.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use actix_web::body::MessageBody;
-use actix_web::dev::{Payload, ServiceRequest, ServiceResponse};
-use actix_web::error::JsonPayloadError;
+use actix_web::dev::Payload;
 use actix_web::http::header::ContentType;
-use actix_web::middleware::{Next, from_fn};
 use actix_web::web::Bytes;
 use actix_web::{FromRequest, HttpRequest, HttpResponse, web};
 use futures_util::future::{FutureExt as _, LocalBoxFuture};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::{AgentId, CallId, Center, NodeId};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::frame;
+use tandem_protocol::frame::CommandFrame;
+use tandem_protocol::token::Claims;
+use tandem_protocol::view::{Agent, CallDetail, CallView, QueueView};
+use tandem_protocol::words::{Role, word};
+use tandem_records::query::CdrQuery;
+use tandem_settings::config::types::Secret;
 use tokio::time::timeout;
 
-use super::backend::{CdrQuery, Freshness, Readiness, read};
-use super::body::in_time;
+use super::backend::{Freshness, Readiness, read};
 use super::cdr_view::CdrView;
 use super::client_address::neighbours;
 use super::commands::{self, require};
-use super::connections::attend;
-use super::error::{ErrorBody, ErrorCode};
-use super::frame::{self, CommandFrame};
 use super::login::LoginError;
-use super::openapi;
-use super::origins;
 use super::page::{CallsQuery, CdrsQuery, Page, ReadQuery};
-use super::pages;
-use super::recordings;
-use super::rights::{Standing, asker};
+use super::rights::{Standing, asker, unsure};
 use super::scrape;
-use super::server::Api;
+use super::shared::Api;
 use super::subscription::{Wanted, reach};
-use super::table::TABLE;
-use super::token::Claims;
-use super::view::{Agent, CallDetail, CallView, QueueView};
-use super::words::{Role, word};
-use crate::config::types::Secret;
-
-/// Bytes of a request's body. Commands and log-ins are a few hundred.
-const BODY_BYTES_MAX: usize = 16 << 10;
 
 /// How long `/metrics` waits for the state. After it, what was known before is answered.
 const SCRAPE_PATIENCE: Duration = Duration::from_secs(2);
 
-/// Registers the routes of the table.
-pub(super) fn configure(config: &mut web::ServiceConfig) {
-    let json = web::JsonConfig::default()
-        .limit(BODY_BYTES_MAX)
-        .error_handler(|error, _| bad_body(&error).into());
-    config.app_data(json);
-    config.app_data(web::QueryConfig::default().error_handler(|e, _| bad_request(&e).into()));
-    config.app_data(web::PathConfig::default().error_handler(|e, _| bad_request(&e).into()));
-    // The last one wraps all others.
-    let all = web::scope("").wrap(from_fn(in_time)).wrap(from_fn(origins::admit));
-    let mut all = all.wrap(from_fn(count)).wrap(from_fn(attend));
-    for entry in TABLE {
-        all = all.route(entry.path, (entry.handler)());
-    }
-    let all = all.configure(recordings::configure).configure(pages::configure);
-    config.service(all.default_service(web::to(nothing)));
-}
-
 pub(super) fn bad_request(error: &dyn std::error::Error) -> ErrorBody {
     ErrorBody::new(ErrorCode::BadRequest, error.to_string())
-}
-
-fn bad_body(error: &JsonPayloadError) -> ErrorBody {
-    let is_too_large = matches!(
-        error,
-        JsonPayloadError::Overflow { .. } | JsonPayloadError::OverflowKnownLength { .. }
-    );
-    let code = if is_too_large { ErrorCode::TooLarge } else { ErrorCode::BadRequest };
-    ErrorBody::new(code, error.to_string())
-}
-
-async fn nothing(request: HttpRequest) -> Result<HttpResponse, ErrorBody> {
-    let message = format!("there is no {} {}", request.method(), request.path());
-    Err(ErrorBody::not_found(message))
-}
-
-/// Counts requests by route and status, and measures them.
-async fn count(
-    request: ServiceRequest,
-    next: Next<impl MessageBody>,
-) -> Result<ServiceResponse<impl MessageBody>, actix_web::Error> {
-    let begun = Instant::now();
-    let api = request.app_data::<web::Data<Api>>().cloned();
-    let route = request.match_pattern().unwrap_or_else(|| "none".to_owned());
-    let response = next.call(request).await;
-    let status = match &response {
-        Ok(response) => response.status(),
-        Err(error) => error.as_response_error().status_code(),
-    };
-    if let Some(api) = api {
-        let seconds = begun.elapsed().as_secs_f64();
-        api.metrics.http_requests_total.with_label_values(&[&*route, status.as_str()]).inc();
-        api.metrics.http_seconds.with_label_values(&[&route]).observe(seconds);
-    }
-    response
 }
 
 /// Which person asks, by the token in `Authorization`.
@@ -146,12 +82,12 @@ pub(super) struct LoginRequest {
     password: Secret,
 }
 
-/// What a log-in gives.
+/// The answer to a log-in.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct LoginAnswer {
-    /// To be sent as `Authorization: Bearer …`, or in hello.
+    /// The token, to be sent as `Authorization: Bearer …`, or in `hello`.
     pub token: String,
-    /// Until when it holds, in Unix milliseconds.
+    /// When the token expires, in Unix milliseconds.
     pub expires: u64,
     /// The name.
     pub agent: String,
@@ -167,13 +103,24 @@ pub(super) async fn login(
     body: web::Json<LoginRequest>,
 ) -> Result<HttpResponse, ErrorBody> {
     let LoginRequest { user, password } = body.into_inner();
+    Ok(HttpResponse::Ok()
+        .json(known_by(&api, &request, &user, password).await?.granted(&api, user)))
+}
+
+/// Whose password this is. Wrong ones are counted.
+pub(super) async fn known_by(
+    api: &Api,
+    request: &HttpRequest,
+    user: &str,
+    password: Secret,
+) -> Result<Standing, ErrorBody> {
     let wrong = || ErrorBody::new(ErrorCode::WrongPassword, LoginError::Wrong.to_string());
-    let agent = AgentId::parse(&user).map_err(|_| wrong())?;
+    let agent = AgentId::parse(user).map_err(|_| wrong())?;
     let asked = agent.clone();
     let known = read(&*api.backend, Freshness::Local, move |center| Standing::of(center, &asked));
     let known = known.await?;
     // The address of a socket that is gone already: nobody reads the answer.
-    let from = api.client_of(&request).ok_or_else(wrong)?;
+    let from = api.client_of(request).ok_or_else(wrong)?;
     let now = api.backend.now();
     let stored = known.as_ref().map(|known| known.password.clone());
     let result = api.logins.check((&agent, neighbours(from)), password, stored, now).await;
@@ -186,10 +133,10 @@ pub(super) async fn login(
     api.metrics.logins_total.with_label_values(&[label]).inc();
     if let Some((code, error)) = error {
         tracing::info!(agent = %agent, %from, "log-in refused: {error}");
-        return Err(ErrorBody::new(code, error.to_string()));
+        let unsure = if error == LoginError::Wrong { unsure(api) } else { None };
+        return Err(unsure.unwrap_or_else(|| ErrorBody::new(code, error.to_string())));
     }
-    let known = known.ok_or_else(wrong)?;
-    Ok(HttpResponse::Ok().json(known.granted(&api, user)))
+    known.ok_or_else(wrong)
 }
 
 impl Standing {
@@ -220,9 +167,9 @@ pub struct Status {
     pub version: String,
     /// The version of commands and state that the cluster has agreed on.
     pub agreed: u8,
-    /// Whether it should be sent new work.
+    /// Whether it takes new calls and clients.
     pub ready: bool,
-    /// Why not.
+    /// Why it is not ready.
     pub reasons: Vec<String>,
     /// The node that leads, if one does.
     pub leader: Option<u64>,
@@ -284,7 +231,8 @@ pub(super) async fn calls(
     let page = read(&*api.backend, query.freshness(), move |center: &Center| {
         let reach = Wanted::reach(&who.0, center);
         let is_behind = |call: &CallId| after.is_none_or(|after| *call > after);
-        let behind = center.calls().filter(|call| is_behind(&call.id));
+        // Those that are over are kept for a while, for messages that are repeated.
+        let behind = center.calls().filter(|call| is_behind(&call.id) && !call.has_ended());
         let behind = behind.filter(|call| !to_call_back || call.call_back().is_some());
         let behind = behind.filter(|call| reach.as_ref().is_none_or(|reach| reach.has_call(call)));
         Page::of(behind.map(|call| CallView::of(call, center)), limit, |call| call.id.clone())
@@ -380,7 +328,7 @@ pub(super) async fn cdrs(
     who: Who,
     query: web::Query<CdrsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let mut wanted = query.to_query()?;
+    let mut wanted = query.to_query(&api.config.numbering.rule())?;
     if who.0.role == Role::Agent {
         // Agents see their own records only.
         if wanted.agent.as_ref().is_some_and(|agent| *agent != who.0.agent_id()) {
@@ -421,7 +369,8 @@ pub(super) async fn healthz() -> &'static str {
 
 pub(super) async fn readyz(api: web::Data<Api>) -> HttpResponse {
     let readiness = api.backend.readiness();
-    let text = format!("{readiness}\n");
+    let lacks = api.backend.lacks().into_iter().map(|lack| format!("{lack}\n"));
+    let text = format!("{readiness}\n") + &lacks.collect::<String>();
     match readiness {
         Readiness::Ready => HttpResponse::Ok().body(text),
         Readiness::NotReady(_) | Readiness::Draining => {
@@ -440,11 +389,6 @@ pub(super) async fn metrics(api: web::Data<Api>) -> HttpResponse {
     // The text format of Prometheus names its version in the type.
     let kind = "text/plain; version=0.0.4; charset=utf-8";
     HttpResponse::Ok().content_type(kind).body(api.metrics.render())
-}
-
-pub(super) async fn openapi_json() -> HttpResponse {
-    static MADE: LazyLock<Bytes> = LazyLock::new(|| openapi::text().into());
-    described(&MADE)
 }
 
 pub(super) async fn cti_schema_json() -> HttpResponse {

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use tandem_center::{Center, Millis, NodeId};
+use tandem_protocol::metrics::Metrics;
+use tandem_protocol::words::{Phase, State, word};
 
 use super::backend::Cluster;
-use super::words::{Phase, State, word};
-use crate::metrics::Metrics;
 
 /// The state in numbers.
 #[derive(Clone, Debug, Default)]
@@ -26,6 +26,7 @@ pub(super) struct QueueCounts {
     pub(super) waiting: usize,
     first_since: Option<Millis>,
     ready: usize,
+    available: u32,
     expected_wait_ms: Option<u64>,
     messages: usize,
     totals: [u64; 4],
@@ -81,6 +82,7 @@ impl Counts {
                 waiting: queue.length(),
                 first_since: queue.first_since(),
                 ready: queue.ready_count(),
+                available: queue.staff().available,
                 expected_wait_ms: queue.wait_of_next_ms(),
                 messages: center.message_count(&queue.id),
                 totals: [
@@ -116,6 +118,7 @@ impl Counts {
         metrics.queue_waiting.reset();
         metrics.queue_longest_wait_seconds.reset();
         metrics.queue_ready_agents.reset();
+        metrics.queue_available_agents.reset();
         metrics.queue_expected_wait_seconds.reset();
         metrics.queue_messages_waiting.reset();
         for queue in &self.queues {
@@ -131,6 +134,7 @@ impl QueueCounts {
         let wait = self.first_since.map_or(0, |since| now.since_ms(since));
         metrics.queue_longest_wait_seconds.with_label_values(&label).set(wait as f64 / 1000.0);
         metrics.queue_ready_agents.with_label_values(&label).set(self.ready as i64);
+        metrics.queue_available_agents.with_label_values(&label).set(self.available.into());
         if let Some(ms) = self.expected_wait_ms {
             let expected = &metrics.queue_expected_wait_seconds;
             expected.with_label_values(&label).set(ms as f64 / 1000.0);

@@ -5,14 +5,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_center::{AgentId, Command, SessionId};
+use tandem_center::{AgentId, Command, Order, SessionId};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::error::{SubmitError, Unavailable};
+use tandem_protocol::token::Claims;
 use tokio::time::{Instant, sleep};
 
-use super::backend::{Applied, Freshness, SubmitError, Unavailable, read};
+use super::backend::{Applied, Freshness, read};
 use super::commands::{command_id, is_passing};
-use super::error::ErrorBody;
-use super::server::Api;
-use super::token::Claims;
+use super::shared::Api;
 
 /// How long a sign-in is tried again while nobody leads. An election takes a third of a second.
 const SIGN_IN_PATIENCE: Duration = Duration::from_secs(5);
@@ -39,7 +40,7 @@ pub(super) async fn sign_in(
     }
     let session = api.backend.new_session();
     let command = command_id(api, &format!("sign-in-{session}"), None).await?;
-    submit_patiently(api, Command::SignIn { agent, session, node, command }).await?;
+    submit_patiently(api, Order::SignIn { session, node }.by(agent, command)).await?;
     Ok((session, false))
 }
 

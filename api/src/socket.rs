@@ -2,15 +2,18 @@
 //!
 //! Owns the patience with a client that does not read. Knows nothing of what is said.
 
+use std::io::ErrorKind;
 use std::sync::Arc;
 
 use actix_ws::{AggregatedMessage, AggregatedMessageStream, CloseCode, ProtocolError};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::frame::{
+    ClientFrame, CloseReason, ErrorFrame, ServerFrame, read_client_frame,
+};
 use tokio::time::{Instant, timeout};
 
-use super::error::{ErrorBody, ErrorCode};
-use super::frame::{ClientFrame, CloseReason, ErrorFrame, ServerFrame, read_client_frame};
 use super::frames_in::Gauge;
-use super::server::Api;
+use super::shared::Api;
 
 /// Why a conversation is over.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,7 +22,7 @@ pub(super) enum End {
     Gone,
     /// The node ends it.
     Close(CloseReason),
-    /// Too large a frame, or no WebSocket at all.
+    /// Too large a frame, no text, or no WebSocket at all.
     Broken(CloseCode),
 }
 
@@ -60,6 +63,21 @@ pub(super) fn close_code(why: CloseReason) -> CloseCode {
     }
 }
 
+/// Why a stream of frames cannot be read on (RFC 6455 §7.4.1); none: the client is gone.
+pub(super) fn broken(error: &ProtocolError, gauge: &Gauge) -> Option<CloseCode> {
+    let ProtocolError::Io(error) = error else {
+        let is_large = matches!(error, ProtocolError::Overflow);
+        return Some(if is_large { CloseCode::Size } else { CloseCode::Protocol });
+    };
+    if gauge.is_too_large() {
+        return Some(CloseCode::Size);
+    }
+    // The library has one kind of error for a text that is not UTF-8 and for bits that nobody agreed on.
+    let is_frame = error.to_string().contains("reserved bits");
+    let code = if is_frame { CloseCode::Protocol } else { CloseCode::Invalid };
+    (error.kind() == ErrorKind::InvalidData).then_some(code)
+}
+
 /// The next frame of a client; pings are answered on the way.
 pub(super) async fn next_frame(
     socket: &mut Socket,
@@ -68,12 +86,9 @@ pub(super) async fn next_frame(
     loop {
         let message = match frames.recv().await {
             None => return Err(End::Gone),
-            Some(Err(ProtocolError::Overflow)) => return Err(End::Broken(CloseCode::Size)),
-            Some(Err(ProtocolError::Io(_))) if socket.gauge.is_too_large() => {
-                return Err(End::Broken(CloseCode::Size));
+            Some(Err(error)) => {
+                return Err(broken(&error, &socket.gauge).map_or(End::Gone, End::Broken));
             }
-            Some(Err(ProtocolError::Io(_))) => return Err(End::Gone),
-            Some(Err(_)) => return Err(End::Broken(CloseCode::Protocol)),
             Some(Ok(message)) => message,
         };
         socket.heard = Instant::now();

@@ -5,35 +5,16 @@
 
 use std::collections::BTreeSet;
 
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 use tandem_center::{AgentId, Call, CallId, Center, Happened, QueueId};
+use tandem_protocol::error::Unavailable;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::subscription::Subscription;
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::{Role, word};
+use tandem_records::condition::{Condition, Supervised};
 
-use super::backend::{Freshness, Unavailable, read};
-use super::error::{ErrorBody, ErrorCode};
-use super::server::Api;
-use super::token::Claims;
-use super::words::{Role, word};
-use crate::records::condition::{Condition, Supervised};
-
-/// What to be told of: what concerns any of these. Nothing at all named: everything that the role
-/// sees.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct Subscription {
-    /// Agents by name; an agent can name nobody else.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub agents: Vec<String>,
-    /// Queues whose agents are meant, for supervisors.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub teams: Vec<String>,
-    /// Queues with their callers, for supervisors.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub queues: Vec<String>,
-    /// Calls by id.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub calls: Vec<String>,
-}
+use super::backend::{Freshness, read};
+use super::shared::Api;
 
 /// A subscription, resolved; or all that a supervisor may see who supervises only some queues.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -47,25 +28,25 @@ pub(super) struct Wanted {
     shown: BTreeSet<QueueId>,
 }
 
-impl Subscription {
+impl Wanted {
     /// What is meant by it now; none: everything.
     ///
     /// # Errors
     /// It names what `who` may not see, or what is not there.
-    pub(super) fn resolve(
-        self,
+    pub(super) fn of(
+        said: Subscription,
         who: &Claims,
         center: &Center,
-    ) -> Result<Option<Wanted>, ErrorBody> {
-        let reach = Wanted::reach(who, center);
-        if self == Self::default() {
+    ) -> Result<Option<Self>, ErrorBody> {
+        let reach = Self::reach(who, center);
+        if said == Subscription::default() {
             return Ok(reach);
         }
-        let agents = self.agents.iter().map(|agent| AgentId::parse(agent));
+        let agents = said.agents.iter().map(|agent| AgentId::parse(agent));
         let mut agents = agents.collect::<Result<BTreeSet<_>, _>>()?;
-        let queues = ids(&self.queues)?;
-        let teams = ids(&self.teams)?;
-        let calls = self.calls.iter().map(|call| CallId::parse(call)).collect::<Result<_, _>>()?;
+        let queues = ids(&said.queues)?;
+        let teams = ids(&said.teams)?;
+        let calls = said.calls.iter().map(|call| CallId::parse(call)).collect::<Result<_, _>>()?;
         let is_own = |agent: &AgentId| who.role == Role::Agent && agent.as_str() == who.agent;
         let is_about_others = agents.iter().any(|agent| !is_own(agent))
             || !queues.is_empty()
@@ -89,16 +70,14 @@ impl Subscription {
             .iter()
             .filter(|(_, config)| config.queues.iter().any(|queue| teams.contains(queue)));
         agents.extend(of_teams.map(|(agent, _)| agent.clone()));
-        let wanted = Wanted { said: self, agents, queues, calls, shown };
+        let wanted = Self { said, agents, queues, calls, shown };
         if reach.is_some_and(|reach| !reach.covers(&wanted, center)) {
             let message = format!("{} does not supervise all of that", who.agent);
             return Err(ErrorBody::new(ErrorCode::WrongRole, message));
         }
         Ok(Some(wanted))
     }
-}
 
-impl Wanted {
     /// What is left of a subscription under another directory: who or what is not there any more, or not to be seen, is
     /// not told of either. None: everything.
     pub(super) fn left_of(said: &Subscription, who: &Claims, center: &Center) -> Option<Self> {
@@ -128,7 +107,7 @@ impl Wanted {
         let wanted = match left == Subscription::default() {
             // With nothing named it would be everything.
             true => None,
-            false => left.resolve(who, center).ok().flatten(),
+            false => Self::of(left, who, center).ok().flatten(),
         };
         // Said as before: whoever is gone may come back.
         Some(Self { said: said.clone(), ..wanted.unwrap_or_default() })
@@ -241,7 +220,8 @@ impl Wanted {
             | Happened::RecordingPaused { agent: of, call: id, .. }
             | Happened::Parked { agent: of, call: id, .. } => agent(of) || call(id),
             Happened::CallBegan { call: screen } => call(&screen.call),
-            Happened::CallQueued { call: id, queue: of, .. } => call(id) || queue(of),
+            Happened::CallQueued { call: id, queue: of, .. }
+            | Happened::Prioritised { call: id, queue: of, .. } => call(id) || queue(of),
             Happened::CallEnded { call: id, agent: last, queue: of, .. } => {
                 call(id) || last.as_ref().is_some_and(agent) || of.as_ref().is_some_and(queue)
             }

@@ -1,49 +1,57 @@
 //! The table of routes: what the server registers, and who may ask what.
 //!
-//! [`super::openapi`] describes exactly what stands here.
+//! [`openapi`] describes exactly what stands here.
 
 use actix_web::{Route, web};
 use schemars::{Schema, SchemaGenerator};
+use tandem_node::publishing::Judged;
+use tandem_protocol::alarm::Alarm;
+use tandem_protocol::customer::KnownCaller;
+use tandem_protocol::customer::{CustomerBody, CustomerView};
+use tandem_protocol::frame::{CommandFrame, ReplyFrame};
+use tandem_protocol::view::{Agent, CallDetail, CallView, QueueView};
+use tandem_protocol::words::Role;
+use tandem_records::Callback;
+use tandem_records::adherence::{Adherence, Schedule};
+use tandem_records::audit::report::Report;
+use tandem_records::audit::story::Story;
+use tandem_records::messages::MessageView;
+use tandem_records::numbers::NumberReport;
+use tandem_records::prompts::PromptView;
+use tandem_records::recordings::AccessView;
+use tandem_records::reports::{AgentReport, Interval, QueueReport};
+use tandem_records::revisions::{RevisionText, RevisionView};
+use tandem_records::staffing::{Plan, Slot};
 
 use super::access::{self, AccessesQuery};
 use super::browser_session;
-use super::callers::{self, CallerQuery, KnownCaller};
+use super::callers;
+use super::callers::CallerQuery;
 use super::cdr_view::CdrView;
 use super::configuration::{self, Changes, Edition, PublishedAs, RevisionsQuery, ToPublish};
 use super::cti;
 use super::customer_files::{self, CustomersExportQuery, ImportQuery, Imported};
-use super::customer_view::{CustomerBody, CustomerView};
 use super::customers::{self, CustomerQuery, CustomersQuery, EditQuery, RemoveQuery};
+use super::demo::{self, DemoAt, DemoView, LostNode};
 use super::flow_trial::{self, FlowTrial, FlowTrialView};
-use super::frame::{CommandFrame, ReplyFrame};
 use super::kept::{self, Kept, Why};
 use super::members::{self, MemberView, NewMember};
 use super::messages::{self, MessagesQuery};
-use super::nodes::{self, NodeView};
+use super::nodes::{self, DrainQuery, NodeView};
+use super::openapi;
+use super::own_password::{self, NewPassword};
 use super::page::{CallsQuery, CdrsQuery, Page, ReadQuery};
 use super::phone_socket;
 use super::phones::{self, PhoneView};
 use super::plans::{self, Trial, WayView};
-use super::prompts;
+use super::prompts::{self, PromptQuery};
 use super::recordings::{self, RecordingQuery, RecordingView};
 use super::records::{self, CallbacksQuery, ExportQuery};
+use super::registrations::{self, RegistrationView};
+use super::reports::{self, NumbersQuery};
 use super::routes::{self, LeaderRequest, LoginAnswer, LoginRequest, Status};
-use super::team::{self, Colleague};
+use super::team::{self, Colleague, NumberView};
 use super::trunks::{self, TrunkView};
-use super::view::{Agent, CallDetail, CallView, QueueView};
-use super::words::Role;
-use crate::alarms::Alarm;
-use crate::audit::report::Report;
-use crate::audit::story::Story;
-use crate::publishing::Judged;
-use crate::records::Callback;
-use crate::records::adherence::{Adherence, Schedule};
-use crate::records::messages::MessageView;
-use crate::records::prompts::PromptView;
-use crate::records::recordings::AccessView;
-use crate::records::reports::{AgentReport, Interval, QueueReport};
-use crate::records::revisions::{RevisionText, RevisionView};
-use crate::records::staffing::{Plan, Slot};
 
 type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
 
@@ -122,7 +130,7 @@ pub(super) const TABLE: &[Entry] = &[
     get("/healthz", "Whether the process answers", || web::get().to(routes::healthz)),
     get(
         "/readyz",
-        "Whether the node should be sent new work: 200, or 503 with the reasons",
+        "Whether the node takes new calls and clients: 200, or 503 with the reasons",
         || web::get().to(routes::readyz),
     ),
     get("/metrics", "Figures in the text format of Prometheus", || web::get().to(routes::metrics)),
@@ -136,20 +144,46 @@ pub(super) const TABLE: &[Entry] = &[
     .gives(Content::WebSocket),
     get(
         "/api/v1/session",
-        "Another token for a page: by the one that it has, or after a reload by its cookie",
+        "A new token for a page: by its present token, or after a reload by its cookie",
         || web::get().to(browser_session::renew),
     )
     .gives(Content::Json(|schemas| schemas.subschema_for::<LoginAnswer>())),
-    delete("/api/v1/session", "Forgets who is logged in at this browser", || {
+    delete("/api/v1/session", "Ends the login of this browser", || {
         web::delete().to(browser_session::forget)
     })
     .gives(Content::Nothing),
-    post("/api/v1/login", "Logs in; the token that it gives holds on every node", || {
+    post("/api/v1/login", "Logs in; the token is valid on every node", || {
         web::post().to(routes::login)
     })
     .takes(|schemas| schemas.subschema_for::<LoginRequest>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<LoginAnswer>())),
-    post("/api/v1/commands", "Does what a command of the WebSocket does, whichever it is", || {
+    put("/api/v1/password", "Changes your own password; all your other tokens end", || {
+        web::put().to(own_password::change)
+    })
+    .of_role(Role::Agent)
+    .takes(|schemas| schemas.subschema_for::<NewPassword>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<LoginAnswer>())),
+    get(
+        "/api/v1/demo",
+        "Whether this is a demonstration, in which all callers are simulated",
+        || web::get().to(demo::view),
+    )
+    .gives(Content::Json(|schemas| schemas.subschema_for::<DemoView>())),
+    post(
+        "/api/v1/demo",
+        "Starts a demonstration beside this centre, if it has had no calls yet",
+        || web::post().to(demo::begin),
+    )
+    .of_role(Role::Administrator)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<DemoAt>())),
+    post(
+        "/api/v1/demo/lost-node",
+        "In a demonstration of three nodes: ends the node that has your call",
+        || web::post().to(demo::lose_node),
+    )
+    .of_role(Role::Agent)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<LostNode>())),
+    post("/api/v1/commands", "Does any command of the WebSocket", || {
         web::post().to(routes::command)
     })
     .of_role(Role::Service)
@@ -166,7 +200,7 @@ pub(super) const TABLE: &[Entry] = &[
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<MemberView>>())),
     post(
         "/api/v1/members",
-        "Adds a node that receives and does not vote yet; the leader takes it",
+        "Adds a node, which gets the state and does not vote yet; only the leader accepts this",
         || web::post().to(members::add),
     )
     .of_role(Role::Administrator)
@@ -174,29 +208,25 @@ pub(super) const TABLE: &[Entry] = &[
     .gives(Content::Nothing),
     post(
         "/api/v1/members/{node}/promote",
-        "Lets an added node vote, once it has caught up; the leader takes it",
+        "Lets an added node vote when it has caught up; only the leader accepts this",
         || web::post().to(members::promote),
     )
     .of_role(Role::Administrator)
     .gives(Content::Nothing),
     delete(
         "/api/v1/members/{node}",
-        "Removes a node that is drained or lost; the leader takes it",
+        "Removes a node that is drained or lost; only the leader accepts this",
         || web::delete().to(members::remove),
     )
     .of_role(Role::Administrator)
     .gives(Content::Nothing),
-    get("/api/v1/calls", "Calls that are there now, the oldest first", || {
-        web::get().to(routes::calls)
-    })
-    .of_role(Role::Supervisor)
-    .asks(|schemas| schemas.subschema_for::<CallsQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CallView>>())),
-    get("/api/v1/calls/{id}", "A call, and what was decided about it and why", || {
-        web::get().to(routes::call)
-    })
-    .of_role(Role::Supervisor)
-    .gives(Content::Json(|schemas| schemas.subschema_for::<CallDetail>())),
+    get("/api/v1/calls", "Calls in progress, the oldest first", || web::get().to(routes::calls))
+        .of_role(Role::Supervisor)
+        .asks(|schemas| schemas.subschema_for::<CallsQuery>())
+        .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CallView>>())),
+    get("/api/v1/calls/{id}", "A call with its timeline", || web::get().to(routes::call))
+        .of_role(Role::Supervisor)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<CallDetail>())),
     get("/api/v1/calls/{id}/story", "What happened to a call, live or ended, and why", || {
         web::get().to(routes::story)
     })
@@ -207,7 +237,7 @@ pub(super) const TABLE: &[Entry] = &[
     })
     .of_role(Role::Administrator)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Report>())),
-    get("/api/v1/agents", "Everybody and their states", || web::get().to(routes::agents))
+    get("/api/v1/agents", "Agents and their states", || web::get().to(routes::agents))
         .of_role(Role::Supervisor)
         .asks(|schemas| schemas.subschema_for::<ReadQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Agent>>())),
@@ -229,50 +259,57 @@ pub(super) const TABLE: &[Entry] = &[
     .gives(Content::Sheet),
     get(
         "/api/v1/callbacks",
-        "Callers who waited and were not served since, the newest first, 1,000 at most",
+        "Callers who left a queue unserved and have not been reached since, the newest first, \
+         1,000 at most",
         || web::get().to(records::callbacks),
     )
-    .of_role(Role::Supervisor)
+    .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<CallbacksQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Callback>>())),
     get("/api/v1/reports/queues", "The figures of queues over an interval", || {
-        web::get().to(records::queue_report)
+        web::get().to(reports::queues)
     })
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<Interval>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<QueueReport>>())),
     get("/api/v1/reports/agents", "The figures of agents over an interval", || {
-        web::get().to(records::agent_report)
+        web::get().to(reports::agents)
     })
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<Interval>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<AgentReport>>())),
-    get("/api/v1/reports/staffing", "How many agents queues need in each half hour of a week", || {
-        web::get().to(records::staffing)
+    get("/api/v1/reports/numbers", "The figures of numbers that called or were called", || {
+        web::get().to(reports::numbers)
     })
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<NumbersQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<NumberReport>>())),
+    get(
+        "/api/v1/reports/staffing",
+        "How many agents queues need in each half hour of a week",
+        || web::get().to(reports::staffing),
+    )
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<Plan>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Slot>>())),
     get(
         "/api/v1/reports/adherence",
-        "How far agents worked in the hours of a calendar that is their schedule",
-        || web::get().to(records::adherence),
+        "How far agents worked in their planned hours, which a calendar gives",
+        || web::get().to(reports::adherence),
     )
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<Schedule>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Adherence>>())),
-    get(
-        "/api/v1/messages",
-        "Messages that callers left for the queues that one serves or supervises, the newest first",
-        || web::get().to(messages::list),
-    )
+    get("/api/v1/messages", "Voicemail messages for your queues, the newest first", || {
+        web::get().to(messages::list)
+    })
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<MessagesQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<MessageView>>())),
     get(
         "/api/v1/recordings",
-        "The recordings that are there, with the records of their calls, the newest first; agents see \
-         their own, supervisors those of what they supervise",
+        "The recordings with the records of their calls, the newest first; agents see their own, \
+         supervisors those of their queues and agents",
         || web::get().to(kept::list),
     )
     .of_role(Role::Agent)
@@ -281,7 +318,7 @@ pub(super) const TABLE: &[Entry] = &[
     get(
         "/api/v1/recordings/{id}",
         "A recording, in one of several formats; ranges are served. Agents get their own and the \
-         messages of their queues, supervisors those of what they supervise",
+         messages of their queues, supervisors those of their queues and agents",
         || web::get().to(recordings::recording),
     )
     .of_role(Role::Agent)
@@ -289,14 +326,15 @@ pub(super) const TABLE: &[Entry] = &[
     .gives(Content::Wav),
     get(
         "/api/v1/recordings/{id}/parts",
-        "The files that a recording is made of, on which nodes they are, and the gaps between them",
+        "The files of a recording, the nodes that have them, and the gaps between them",
         || web::get().to(recordings::parts),
     )
     .of_role(Role::Agent)
     .gives(Content::Json(|schemas| schemas.subschema_for::<RecordingView>())),
     delete(
         "/api/v1/recordings/{id}",
-        "Deletes a recording on every node, unless it is held or its call goes on",
+        "Deletes a recording on every node, unless it is protected or its call is still in \
+         progress",
         || web::delete().to(kept::delete),
     )
     .of_role(Role::Administrator)
@@ -304,26 +342,26 @@ pub(super) const TABLE: &[Entry] = &[
     .gives(Content::Nothing),
     post(
         "/api/v1/recordings/{id}/hold",
-        "Holds a recording, for a dispute: nothing and nobody deletes it until it is released",
+        "Protects a recording from deletion until it is released",
         || web::post().to(kept::hold),
     )
     .of_role(Role::Supervisor)
     .takes(|schemas| schemas.subschema_for::<Why>())
     .gives(Content::Nothing),
-    delete("/api/v1/recordings/{id}/hold", "Releases a recording that is held", || {
-        web::delete().to(kept::release)
-    })
+    delete(
+        "/api/v1/recordings/{id}/hold",
+        "Ends the protection of a recording from deletion",
+        || web::delete().to(kept::release),
+    )
     .of_role(Role::Supervisor)
     .gives(Content::Nothing),
-    get(
-        "/api/v1/access",
-        "Who heard, took, listed, held or deleted which recording, and who was refused",
-        || web::get().to(access::list),
-    )
+    get("/api/v1/access", "Every access to recordings, refused ones included", || {
+        web::get().to(access::list)
+    })
     .of_role(Role::Administrator)
     .asks(|schemas| schemas.subschema_for::<AccessesQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<AccessView>>())),
-    get("/api/v1/alarms", "What an operator has to know now, as this node sees it", || {
+    get("/api/v1/alarms", "The active alarms, as this node sees them", || {
         web::get().to(routes::alarms)
     })
     .of_role(Role::Supervisor)
@@ -332,25 +370,33 @@ pub(super) const TABLE: &[Entry] = &[
         .of_role(Role::Administrator)
         .takes(|schemas| schemas.subschema_for::<LeaderRequest>())
         .gives(Content::Nothing),
-    get("/api/v1/nodes", "The nodes as calls see them", || web::get().to(nodes::nodes))
+    get("/api/v1/nodes", "The nodes and their load", || web::get().to(nodes::nodes))
         .of_role(Role::Agent)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<NodeView>>())),
-    get("/api/v1/trunks", "The trunks, their load and whom they answer", || {
+    get("/api/v1/trunks", "The trunks, their load, and which nodes reach them", || {
         web::get().to(trunks::trunks)
     })
     .of_role(Role::Supervisor)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<TrunkView>>())),
-    get("/api/v1/team", "Colleagues who could be asked, and whether they are free", || {
-        web::get().to(team::team)
+    get(
+        "/api/v1/registrations",
+        "The phones that have registered, and those that are refused",
+        || web::get().to(registrations::registrations),
+    )
+    .of_role(Role::Supervisor)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<RegistrationView>>())),
+    get("/api/v1/team", "Colleagues, and whether they are free", || web::get().to(team::team))
+        .of_role(Role::Agent)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Colleague>>())),
+    get("/api/v1/numbers", "Internal numbers, and whether somebody is free there", || {
+        web::get().to(team::numbers)
     })
     .of_role(Role::Agent)
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Colleague>>())),
-    get("/api/v1/phones", "The phones at which an agent can sit down", || {
-        web::get().to(phones::phones)
-    })
-    .of_role(Role::Agent)
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<PhoneView>>())),
-    post("/api/v1/route", "Where a call would go, and why; nobody is called", || {
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<NumberView>>())),
+    get("/api/v1/phones", "The shared phones", || web::get().to(phones::phones))
+        .of_role(Role::Agent)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<Page<PhoneView>>())),
+    post("/api/v1/route", "Where a call would go, and why; no call is made", || {
         web::post().to(plans::try_route)
     })
     .of_role(Role::Supervisor)
@@ -358,23 +404,24 @@ pub(super) const TABLE: &[Entry] = &[
     .gives(Content::Json(|schemas| schemas.subschema_for::<WayView>())),
     post(
         "/api/v1/nodes/{node}/drain",
-        "Hands what a node has to others, so that it can be stopped; see when in /api/v1/nodes",
+        "Moves a node's calls to other nodes, so that it can be stopped; /api/v1/nodes shows when",
         || web::post().to(nodes::drain),
     )
     .of_role(Role::Administrator)
+    .asks(|schemas| schemas.subschema_for::<DrainQuery>())
     .gives(Content::Nothing),
     post("/api/v1/nodes/{node}/resume", "Lets a node that drains take calls again", || {
         web::post().to(nodes::resume)
     })
     .of_role(Role::Administrator)
     .gives(Content::Nothing),
-    get("/api/v1/callers/{number}", "Who has this number, and the latest calls with it", || {
+    get("/api/v1/callers/{number}", "The customer with this number, and the latest calls", || {
         web::get().to(callers::caller)
     })
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<CallerQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnownCaller>())),
-    get("/api/v1/customers", "Customers by number, account number or parts of words", || {
+    get("/api/v1/customers", "Finds customers by number, account number or parts of words", || {
         web::get().to(customers::found)
     })
     .of_role(Role::Agent)
@@ -382,7 +429,7 @@ pub(super) const TABLE: &[Entry] = &[
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CustomerView>>())),
     post(
         "/api/v1/customers/import",
-        "Adds and changes the customers of a CSV or XLSX file, which is the body: all or none",
+        "Adds and changes the customers of a CSV, XLSX or vCard file, which is the body",
         || web::post().to(customer_files::imported),
     )
     .of_role(Role::Supervisor)
@@ -400,7 +447,8 @@ pub(super) const TABLE: &[Entry] = &[
         .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerView>())),
     put(
         "/api/v1/customers/{id}",
-        "Adds a customer under a new id of 16 random hexadecimal digits, or edits the one that has it",
+        "Adds a customer with a new id of 16 random hexadecimal digits, or edits the one with this \
+         id",
         || web::put().to(customers::put),
     )
     .of_role(Role::Agent)
@@ -413,14 +461,14 @@ pub(super) const TABLE: &[Entry] = &[
     .of_role(Role::Administrator)
     .asks(|schemas| schemas.subschema_for::<RemoveQuery>())
     .gives(Content::Nothing),
-    get("/api/v1/configuration", "What is configured, without passwords", || {
+    get("/api/v1/configuration", "The configuration in force, without passwords", || {
         web::get().to(configuration::present)
     })
     .of_role(Role::Administrator)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Edition>())),
     put(
         "/api/v1/configuration",
-        "Publishes a configuration for all nodes, or lets their files hold again",
+        "Publishes a configuration for all nodes, or withdraws it",
         || web::put().to(configuration::publish),
     )
     .of_role(Role::Administrator)
@@ -428,13 +476,13 @@ pub(super) const TABLE: &[Entry] = &[
     .gives(Content::Json(|schemas| schemas.subschema_for::<PublishedAs>())),
     post(
         "/api/v1/configuration/draft",
-        "Edits a draft, which the client keeps, and says everything that is wrong with it",
+        "Edits a draft, which the client keeps, and returns all errors in it",
         || web::post().to(configuration::judge),
     )
     .of_role(Role::Administrator)
     .takes(|schemas| schemas.subschema_for::<Changes>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Judged>())),
-    get("/api/v1/configuration/revisions", "What was published, the newest first", || {
+    get("/api/v1/configuration/revisions", "The published revisions, the newest first", || {
         web::get().to(configuration::history)
     })
     .of_role(Role::Administrator)
@@ -445,7 +493,7 @@ pub(super) const TABLE: &[Entry] = &[
     })
     .of_role(Role::Administrator)
     .gives(Content::Json(|schemas| schemas.subschema_for::<RevisionText>())),
-    get("/api/v1/configuration/schema", "What can be configured, in JSON Schema", || {
+    get("/api/v1/configuration/schema", "The schema of the configuration, in JSON Schema", || {
         web::get().to(configuration::schema)
     })
     .gives(Content::Document),
@@ -459,23 +507,24 @@ pub(super) const TABLE: &[Entry] = &[
         .gives(Content::Wav),
     put(
         "/api/v1/prompts/{id}",
-        "Uploads a recorded prompt, a WAV file of a minute at most, under the name that flows say",
+        "Uploads a recorded prompt, a WAV file of a minute at most, under the name that flows use",
         || web::put().to(prompts::put),
     )
     .of_role(Role::Administrator)
+    .asks(|schemas| schemas.subschema_for::<PromptQuery>())
     .gives(Content::Nothing),
-    delete("/api/v1/prompts/{id}", "Takes an uploaded prompt away", || {
+    delete("/api/v1/prompts/{id}", "Deletes an uploaded prompt", || {
         web::delete().to(prompts::remove)
     })
     .of_role(Role::Administrator)
     .gives(Content::Nothing),
-    post("/api/v1/flows/try", "What a caller would hear in a flow, for what they do", || {
+    post("/api/v1/flows/try", "A test of a flow: what a caller would hear", || {
         web::post().to(flow_trial::tried)
     })
     .of_role(Role::Administrator)
     .takes(|schemas| schemas.subschema_for::<FlowTrial>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<FlowTrialView>())),
-    get("/api/v1/openapi.json", "This description", || web::get().to(routes::openapi_json))
+    get("/api/v1/openapi.json", "This description", || web::get().to(openapi::served))
         .gives(Content::Document),
     get("/api/v1/cti-schema.json", "The frames of the WebSocket, in JSON Schema", || {
         web::get().to(routes::cti_schema_json)

@@ -6,21 +6,21 @@ use serde::{Deserialize, Serialize};
 use tandem_center::directory::Limits;
 use tandem_center::trunk::{Pace, Registered};
 use tandem_center::{Center, Millis};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::Role;
 
 use super::backend::{Freshness, read};
 use super::commands::require;
-use super::error::ErrorBody;
 use super::page::Page;
 use super::routes::Who;
-use super::server::Api;
-use super::words::Role;
+use super::shared::Api;
 
 /// A trunk, with its load on all nodes together.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct TrunkView {
     /// Its name.
     pub name: String,
-    /// What dialled numbers begin with that leave here.
+    /// The beginning of the dialled numbers that go out here.
     pub prefix: String,
     /// Which trunk of the prefix is tried first: the lowest.
     pub priority: u8,
@@ -30,28 +30,29 @@ pub struct TrunkView {
     pub incoming: Load,
     /// Calls that go out here.
     pub outgoing: Load,
-    /// Until when it takes no calls, as it said itself, in Unix milliseconds.
+    /// Until when it takes no calls, by its own `Retry-After`, in Unix milliseconds.
     pub rests_until: Option<u64>,
-    /// Nodes whose questions it does not answer: their calls leave by others, if those do.
+    /// Nodes whose checks (OPTIONS) it does not answer: their calls use other trunks, if those
+    /// answer.
     pub unreached_by: Vec<u64>,
-    /// The node that registers with its provider, if one is to.
+    /// The node that registers with its provider, if a registration is configured.
     pub registers: Option<u64>,
     /// Since when it is registered, or is not, in Unix milliseconds.
     pub registers_since: Option<u64>,
-    /// Why it is not registered. Absent: it is, or is not to be.
+    /// Why it is not registered. Missing if it is, or if no registration is configured.
     pub unregistered: Option<String>,
 }
 
-/// What a trunk carries in one direction.
+/// The load of a trunk in one direction.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Load {
     /// Calls now.
     pub calls: u32,
-    /// How many there may be; 0: any number.
+    /// The highest number of calls; 0: any number.
     pub calls_max: u32,
     /// Calls that began in the last whole second.
     pub per_second: u32,
-    /// How many may begin a second; 0: any number.
+    /// The highest number of new calls a second; 0: any number.
     pub per_second_max: u32,
     /// Calls that began since the trunk was configured.
     pub begun: u64,

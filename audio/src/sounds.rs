@@ -11,8 +11,7 @@ use anyhow::Context as _;
 use tandem_center::flow::BEEP_MS;
 use tandem_media::clip::Clip;
 use tandem_media::tone::{Country, Signal};
-
-use crate::config::Config;
+use tandem_settings::config::Config;
 
 /// Samples of a second of a clip.
 const RATE: f64 = 8_000.0;

@@ -1,6 +1,9 @@
 //! One member of the cluster under test: a process with a replica, told by lines on its input
 //! what to do.
 
+use tandem_cluster::{Committed, NodeId};
+use tandem_replica::{Applied, Machine, Replica, ReplicaConfig, ReplicaHandle, RestoreError};
+
 use crate::BYTES;
 use crate::report::Load;
 use std::collections::BTreeMap;
@@ -10,8 +13,6 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
-use tandem::replica::{Applied, Machine, Replica, ReplicaConfig, ReplicaHandle, RestoreError};
-use tandem_cluster::{Committed, NodeId};
 use tokio::task::JoinSet;
 
 /// A map from proposer to its last value.

@@ -11,7 +11,7 @@ use std::time::Duration;
 use tandem_center::directory::{AgentConfig, AnswersOn, PasswordHash, QueueConfig, Role};
 use tandem_center::{
     AgentId, Arrived, CallId, Cause, Center, Command, Directory, LegNumber, Millis, NodeId, Party,
-    QueueId, Route, Wire,
+    QueueId, Route, Seen, Wire,
 };
 
 const NODE: NodeId = NodeId(1);
@@ -61,11 +61,11 @@ impl Bench {
         let leg = LegNumber(1);
         let wires =
             vec![(leg, Wire::from(vec![7; 1_500])), (LegNumber::FIRST, Wire::from(vec![7; 1_500]))];
-        self.apply(Command::LegAnswered { call, leg, wires });
+        self.apply(Seen::LegAnswered { leg, wires }.of(call));
     }
 
     fn ends(&mut self, call: CallId, leg: u16) {
-        self.apply(Command::LegEnded { call, leg: LegNumber(leg), cause: Cause::HungUp });
+        self.apply(Seen::LegEnded { leg: LegNumber(leg), cause: Cause::HungUp }.of(call));
     }
 }
 

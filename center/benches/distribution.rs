@@ -17,7 +17,7 @@ use tandem_center::directory::{
 };
 use tandem_center::{
     Agent, AgentId, AgentState, Arrived, CallId, Cause, Center, Command, Directory, LegNumber,
-    Millis, NodeId, Party, QueueId, Route, Wire,
+    Millis, NodeId, Party, QueueId, Route, Seen, Wire,
 };
 
 const STRATEGIES: [Strategy; 8] = [
@@ -149,12 +149,12 @@ impl Bench {
     /// The first phone that rings for a call is picked up; how long that took.
     fn answers(&mut self, call: CallId) -> Option<f64> {
         let leg = self.center.call(call)?.offers().first()?.stage.leg()?;
-        Some(self.apply(Command::LegAnswered { call, leg, wires: Vec::new() }))
+        Some(self.apply(Seen::LegAnswered { leg, wires: Vec::new() }.of(call)))
     }
 
     fn ends(&mut self, call: CallId) -> f64 {
         let cause = Cause::HungUp;
-        self.apply(Command::LegEnded { call, leg: LegNumber::FIRST, cause })
+        self.apply(Seen::LegEnded { leg: LegNumber::FIRST, cause }.of(call))
     }
 }
 

@@ -10,6 +10,10 @@
 //! Before each command no caller who is offered to nobody has a ready agent who may take the
 //! call; so after it only agents who became ready and calls that came to be offered to nobody need
 //! a look: first the agents, each taking what is first for them, then the calls in their order.
+//!
+//! Callers whom the same agents may take stand in one line, and none of them is passed by another of
+//! that line. Callers who wait for the agent of last time, or in an earlier ring, can be passed by those
+//! of other lines, whom more agents may take.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;

@@ -1,7 +1,7 @@
 //! The one way in: applies a committed command, then lets the ACD match what became free.
 //!
 //! Every command is checked first and mutates after: an `Err` leaves the state as it was. What
-//! is late or repeated is no error but [`Reply::Already`]: nodes report what they see, and the
+//! is late or repeated is no error but [`crate::Reply::Already`]: nodes report what they see, and the
 //! state may have moved on.
 //!
 //! `arrive` begins calls and routes them, `ivr` walks them through flows, `offer` is about agents
@@ -25,6 +25,9 @@ mod control;
 mod customers;
 mod desk;
 mod dial;
+mod dialled;
+mod dispatch;
+mod elsewhere;
 mod end;
 mod hours;
 mod ivr;
@@ -54,11 +57,9 @@ use crate::call::{TEXT_BYTES_MAX, WIRE_BYTES_MAX, Wire};
 use crate::event::{Audience, Event, Happened, Screen};
 use crate::queue::Place;
 use crate::record::Ended;
-use crate::registration::Registration;
 use crate::timeline::What;
 use crate::{
     AgentId, Call, CallId, Center, Command, Index, Millis, Outcome, QueueId, Record, Rejected,
-    Reply,
 };
 
 /// One command on its way through the state: when and where it stands, and what it did so far.
@@ -141,6 +142,7 @@ impl Center {
             }
         }
         let mut turn = Turn::new(index, self.at.max(at));
+        let command = self.tidied(command);
         let reply = self.dispatch(&mut turn, command)?;
         self.at = turn.at;
         self.rehearse();
@@ -160,134 +162,6 @@ impl Center {
         Ok(turn.outcome)
     }
 
-    #[expect(clippy::too_many_lines, reason = "one arm for each command, each straight")]
-    fn dispatch(&mut self, turn: &mut Turn, command: Command) -> Result<Reply, Rejected> {
-        match command {
-            Command::Configure(directory) => self.configure_by_files(turn, *directory),
-            Command::Reconfigure { of, directory } => self.reconfigure(turn, of, *directory),
-            Command::Publish(publication) => self.publish(turn, *publication),
-            Command::UploadPrompt(upload) => self.upload_prompt(turn, *upload),
-            Command::Tick => Ok(self.tick(turn)),
-            Command::NodeUp { node, homes, sockets_are_lost } => {
-                self.node_up(turn, nodes::Arrival { node, homes, sockets_are_lost })
-            }
-            Command::NodeLost { node, silent_ms } => Ok(self.node_lost(turn, node, silent_ms)),
-            Command::Arrived(arrived) => self.arrived(turn, *arrived),
-            Command::LegRinging { call, leg } => self.leg_ringing(turn, call, leg),
-            Command::LegAnswered { call, leg, wires } => self.leg_answered(turn, call, leg, wires),
-            Command::LegFailed { call, leg, status } => {
-                let failure = trunks::Failure { status, relayed: status };
-                self.leg_failed(turn, (call, leg), failure)
-            }
-            Command::TrunkFailed { call, leg, status, relayed, retry_after_seconds } => {
-                let failure = trunks::Failure { status, relayed };
-                self.trunk_failed(turn, (call, leg), failure, retry_after_seconds)
-            }
-            Command::TrunkSeen { node, trunk, reached } => {
-                Ok(self.trunk_seen(turn, node, trunk, reached))
-            }
-            Command::TrunkRegistered { node, trunk, registered } => {
-                self.trunk_registered(turn, node, trunk, registered)
-            }
-            Command::LegElsewhere { call, leg, status, relayed, to } => {
-                let failure = trunks::Failure { status, relayed };
-                self.leg_elsewhere(turn, (call, leg), failure, to)
-            }
-            Command::LegEnded { call, leg, cause } => self.leg_ended(turn, call, leg, cause),
-            Command::LegEndedBefore { call, leg, cause, ago_ms } => {
-                turn.seen = Some(Millis(turn.at.0.saturating_sub(ago_ms.into())));
-                self.leg_ended(turn, call, leg, cause)
-            }
-            Command::LegHeld { call, leg, held } => self.leg_held(turn, call, leg, held),
-            Command::WireChanged { call, leg, wire } => self.wire_changed(turn, call, leg, wire),
-            Command::Ivr { call, seq, result } => self.ivr(turn, call, seq, result),
-            Command::IvrProgress { call, seq, offset_ms } => {
-                self.ivr_progress(turn, call, seq, offset_ms)
-            }
-            Command::Cleared { calls } => self.cleared(turn, calls),
-            Command::SignIn { agent, session, node, .. } => {
-                self.sign_in(turn, &agent, session, node)
-            }
-            Command::SignOut { agent, session, .. } => self.sign_out(turn, &agent, session),
-            Command::SessionLost { session, node } => Ok(self.session_lost(turn, session, node)),
-            Command::SessionBack { session, node } => self.session_back(turn, session, node),
-            Command::SetState { agent, state, .. } => self.set_state(turn, &agent, state),
-            Command::AcceptOffer { agent, call, .. } => self.accept_offer(turn, &agent, call),
-            Command::DeclineOffer { agent, call, .. } => self.decline_offer(turn, &agent, call),
-            Command::Hold { agent, call, .. } => self.hold(turn, &agent, call),
-            Command::Retrieve { agent, call, .. } => self.retrieve(turn, &agent, call),
-            Command::HangUp { agent, call, .. } => self.hang_up(turn, &agent, call),
-            Command::Dial(dial) => self.dial(turn, *dial),
-            Command::Consult { agent, call, to, .. } => self.consult(turn, &agent, call, to),
-            Command::Alternate { agent, call, .. } => self.alternate(turn, &agent, call),
-            Command::Reconnect { agent, call, .. } => self.reconnect(turn, &agent, call),
-            Command::Conference { agent, call, .. } => self.conference(turn, &agent, call),
-            Command::DropParty { agent, call, leg, .. } => {
-                self.drop_party(turn, (&agent, call), leg)
-            }
-            Command::Transfer { agent, call, to, .. } => self.transfer(turn, &agent, call, to),
-            Command::Dispose { agent, call, disposition, note, .. } => {
-                self.dispose(turn, desk::Words { agent, call, disposition, note })
-            }
-            Command::EndWrapUp { agent, .. } => self.end_wrap_up(turn, &agent),
-            Command::HomeYielded { home, epoch } => Ok(self.home_yielded(turn, home, epoch)),
-            Command::Drain { node } => self.drain(turn, node),
-            Command::Resume { node } => self.resume(turn, node),
-            Command::Reads { node, reads, witness } => self.reads(turn, (node, witness), reads),
-            Command::Agree { version, nodes } => Ok(self.agree(turn, version, &nodes)),
-            Command::Mute { agent, call, muted, .. } => self.mute(turn, &agent, call, muted),
-            Command::SendKeys { agent, call, keys, .. } => self.send_keys(turn, &agent, call, keys),
-            Command::PauseRecording { agent, call, paused, .. } => {
-                self.pause_recording(turn, &agent, call, paused)
-            }
-            Command::Deflect { agent, call, to, .. } => self.deflect(turn, &agent, call, to),
-            Command::Park { agent, call, .. } => self.park(turn, &agent, call),
-            Command::PickUp { agent, slot, .. } => self.pick_up(turn, &agent, slot),
-            Command::Referred { call, leg, to } => self.referred(turn, call, leg, to),
-            Command::ReferredWith { call, leg, other } => {
-                self.referred_with(turn, (call, leg), other)
-            }
-            Command::Supervise { agent, of, mode, .. } => self.supervise(turn, &agent, &of, mode),
-            Command::EndCall { agent, call, .. } => self.end_by_hand(turn, &agent, call),
-            Command::TakeOver { agent, of, .. } => self.take_over(turn, &agent, &of),
-            Command::ForceState { agent, of, state, .. } => {
-                self.force_state(turn, &agent, &of, state)
-            }
-            Command::ForceLogOut { agent, of, .. } => self.force_log_out(turn, &agent, &of),
-            Command::Prioritise { agent, call, priority, .. } => {
-                self.prioritise(turn, &agent, call, priority)
-            }
-            Command::MoveToQueue { agent, call, queue, .. } => {
-                self.move_to_queue(turn, &agent, call, &queue)
-            }
-            Command::Registered { agent, contacts, until } => {
-                self.registered(turn, agent, Registration { contacts, until })
-            }
-            Command::Owned { epoch, report } => self.owned(turn, epoch, *report),
-            Command::ExtendWrapUp { agent, seconds, .. } => {
-                self.extend_wrap_up(turn, &agent, seconds)
-            }
-            Command::UsePhone { agent, phone, .. } => self.use_phone(turn, &agent, phone),
-            Command::Spoken { call, seq } => self.spoken(turn, call, seq),
-            Command::Typed { call, seq, digits } => self.typed(turn, call, seq, &digits),
-            Command::HandleMessage { agent, message, .. } => {
-                self.handle_message(turn, agent, message)
-            }
-            Command::Recordings(used) => self.use_recordings(turn, *used),
-            Command::Instruct(instruct) => self.instruct(turn, *instruct),
-            Command::EditCustomers(edit) => self.edit_customers(turn, *edit),
-        }
-    }
-
-    /// A report of a call's owner, if it is the owner still.
-    fn owned(&mut self, turn: &mut Turn, epoch: u32, report: Command) -> Result<Reply, Rejected> {
-        let call = report.reported_call().ok_or(Rejected::NoReport)?;
-        if self.calls.get(&call).is_some_and(|call| call.epoch != epoch) {
-            return Err(Rejected::CallMoved { call });
-        }
-        self.dispatch(turn, report)
-    }
-
     /// The notes of this command get its index, and who ended leaves a timeline behind.
     fn stamp_timelines(&mut self, turn: &mut Turn) {
         for id in &turn.outcome.touched.calls {
@@ -296,19 +170,9 @@ impl Center {
             };
             Arc::make_mut(call).timeline.stamp(turn.index);
         }
-        let ended = turn.outcome.records.iter().filter_map(|record| match record {
-            Record::Cdr(cdr) => self.calls.get(&cdr.call),
-            Record::Disposition(_)
-            | Record::Timeline(_)
-            | Record::Stint(_)
-            | Record::Score(_)
-            | Record::Message(_)
-            | Record::Handled(_)
-            | Record::Access(_)
-            | Record::Published(_)
-            | Record::Prompt(_)
-            | Record::Forced(_)
-            | Record::Customers(_) => None,
+        let ended = turn.outcome.records.iter().filter_map(|record| {
+            let Record::Cdr(cdr) = record else { return None };
+            self.calls.get(&cdr.call)
         });
         let ended = ended.map(|call| Ended { call: call.id, timeline: call.timeline.clone() });
         let timelines: Vec<_> = ended.map(|ended| Record::Timeline(Box::new(ended))).collect();
@@ -327,6 +191,12 @@ impl Center {
     /// What a screen shows of a call.
     pub(crate) fn screen(&self, turn: &Turn, call: &Call) -> Box<Screen> {
         let config = call.queue.as_ref().and_then(|queue| self.directory.queues.get(queue));
+        let note = call
+            .variables
+            .iter()
+            .filter(|(name, _)| [control::NOTE, control::NOTE_BY].contains(name));
+        let mut shown = call.data.clone();
+        shown.extend(note.map(|(name, value)| (name.to_owned(), value.to_owned())));
         Box::new(Screen {
             call: call.id,
             direction: call.direction,
@@ -336,7 +206,7 @@ impl Center {
             queue_label: config.map(|config| config.label.clone()),
             arrived: call.arrived,
             wait_ms: call.wait_ms(turn.at),
-            variables: call.data.iter().map(|(k, v)| (k.clone(), v.clone())).collect(),
+            variables: shown.into_iter().collect(),
             priority: call.priority,
             call_back: call.call_back().map(|back| Arc::clone(&back.number)),
         })

@@ -4,6 +4,9 @@
 //! log; whether a customer is still the one that was edited is decided where the rows are written,
 //! which happens in the order of the log and so with the same result at every node. Who reads
 //! customers is written down in the same way.
+//!
+//! A hundred thousand customers in the replicated state would enlarge the memory and the snapshots of
+//! every node, only for the comparison of versions.
 
 use std::collections::BTreeMap;
 

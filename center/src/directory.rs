@@ -8,6 +8,7 @@
 mod check;
 mod distribution;
 mod mend;
+mod numbers;
 mod plan;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,11 +28,12 @@ use crate::appended;
 use crate::calendar::{Calendar, Zone};
 use crate::flow::FlowName;
 use crate::ids::{AgentId, NodeId, QueueId, ServiceId};
+use crate::numbering::Numbering;
 use crate::recordings::Retention;
 use crate::service::ServiceConfig;
 
-/// Bytes of an encoded directory. A larger one is refused.
-pub const DIRECTORY_BYTES_MAX: usize = 16 << 20;
+/// Bytes of an encoded directory: 20,000 agents with a number each. A larger one is refused.
+pub const DIRECTORY_BYTES_MAX: usize = 8 << 20;
 
 /// Queues that one person may serve. More are refused; the ACD's work grows with it.
 pub const QUEUES_PER_AGENT_MAX: usize = 64;
@@ -82,6 +84,10 @@ pub struct Directory {
     /// configuration.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "appended::read")]
     pub services: BTreeMap<ServiceId, ServiceConfig>,
+    /// By what numbers are compared; none: as they are written. Set by [`crate::Command::Number`], and stored
+    /// under a key of its own.
+    #[serde(skip)]
+    pub numbering: Option<Arc<Numbering>>,
 }
 
 /// Where a number leads.
@@ -456,21 +462,6 @@ impl Directory {
         self.agents.contains_key(name) || self.phones.contains_key(name)
     }
 
-    /// The class of a caller with this number who dialled that one.
-    #[must_use]
-    pub fn class_of(&self, caller: &str, called: &str) -> Option<&CallerClass> {
-        self.classes.iter().find(|class| class.is_of(caller, called))
-    }
-
-    /// Where a number of ours leads: its own route, else that of the longest number that stands for
-    /// all that begin like it.
-    #[must_use]
-    pub fn route_of(&self, number: &str) -> Option<&Route> {
-        let beginnings = number.char_indices().rev().map(|(end, _)| &number[..end]);
-        let range = || beginnings.into_iter().find(|beginning| self.ranges.contains(*beginning));
-        self.numbers.get(number).or_else(|| self.numbers.get(range()?))
-    }
-
     /// The flows to which numbers lead.
     #[must_use]
     pub fn called_flows(&self) -> BTreeSet<String> {
@@ -488,42 +479,6 @@ impl Directory {
         self.numbers.values().chain(planned).filter_map(leads).collect()
     }
 
-    /// Where a number leads that an agent or a flow dials: a number of ours, else the agent of that
-    /// name, whom nobody outside can call by it, else the longest matching outbound rule.
-    #[must_use]
-    pub fn destination(&self, number: &str) -> Option<Destination> {
-        if let Some(route) = self.route_of(number) {
-            return self.leads(route);
-        }
-        if let Ok(agent) = AgentId::parse(number)
-            && self.agents.contains_key(&agent)
-        {
-            return Some(Destination::Inside(Route::Agent(agent)));
-        }
-        self.outside(number).map(Destination::Outside)
-    }
-
-    /// The same, of a route that is known. Nothing if no trunk leads there.
-    pub(crate) fn leads(&self, route: &Route) -> Option<Destination> {
-        match route {
-            Route::Outside(number) => self.outside(number).map(Destination::Outside),
-            Route::Flow(_)
-            | Route::Queue(_)
-            | Route::Target(_)
-            | Route::Echo
-            | Route::Agent(_)
-            | Route::Plan(_)
-            | Route::Reject(_) => Some(Destination::Inside(route.clone())),
-        }
-    }
-
-    /// The way out to a number: the longest matching outbound rule.
-    pub(crate) fn outside(&self, number: &str) -> Option<Outside> {
-        let matching = self.outbound.iter().filter(|rule| number.starts_with(&*rule.prefix));
-        let rule = matching.max_by_key(|rule| rule.prefix.len())?;
-        Some(Outside { prefix: rule.prefix.clone(), number: number.into() })
-    }
-
     /// The trunks of a prefix, in the order of the configuration.
     pub fn ways(&self, prefix: &str) -> impl Iterator<Item = (&OutboundRule, &TrunkConfig)> {
         let rules = self.outbound.iter().filter(move |rule| &*rule.prefix == prefix);
@@ -537,34 +492,5 @@ impl OutboundRule {
     pub fn rewrite(&self, number: &str) -> Arc<str> {
         let kept: String = number.chars().skip(self.strip.into()).collect();
         format!("{}{kept}", self.add).into()
-    }
-}
-
-impl Screening {
-    /// What refused callers receive unless configured: Decline (RFC 3261 §21.6.2).
-    pub const STATUS_DEFAULT: u16 = 603;
-
-    /// The status to refuse `number` with, or None when the caller is let in.
-    #[must_use]
-    pub fn refuses(&self, number: &str) -> Option<u16> {
-        if self.allowed.iter().any(|pattern| pattern.matches(number)) {
-            return None;
-        }
-        let blocked = self.blocked.iter().find(|blocked| blocked.pattern.matches(number));
-        let others = if self.status == 0 { Self::STATUS_DEFAULT } else { self.status };
-        blocked.map(|blocked| blocked.status).or(self.allowed_only.then_some(others))
-    }
-}
-
-impl NumberPattern {
-    /// Whether this line speaks of `number`.
-    #[must_use]
-    pub fn matches(&self, number: &str) -> bool {
-        match self {
-            Self::Exact(exact) => number == &**exact,
-            Self::Prefix(prefix) => number.starts_with(&**prefix),
-            // RFC 3323 §4.1.1.3: callers who hide use this user part.
-            Self::Anonymous => number.is_empty() || number.eq_ignore_ascii_case("anonymous"),
-        }
     }
 }

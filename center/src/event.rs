@@ -372,6 +372,15 @@ pub enum Happened {
         /// It is over; else it goes on elsewhere.
         has_ended: bool,
     },
+    /// A supervisor gave one who waits another place in the queue.
+    Prioritised {
+        /// The call.
+        call: CallId,
+        /// Where it waits.
+        queue: QueueId,
+        /// Its priority now.
+        priority: u8,
+    },
 }
 
 /// Everything that a screen shows of a call.

@@ -4,6 +4,10 @@
 //! that live there are owned by that node; when it is lost, the address and its calls go to
 //! another node together. What the address is, is the nodes' business. A call without a home
 //! lives at its owner's own address and tells its far ends when that changes.
+//!
+//! An address moves with all its calls, since its packets reach one machine. It goes back to its own
+//! node in two steps: the holder lets go and says so in the log, and only then does the other take it,
+//! because two nodes apply one entry at different times and a far end would hear both.
 
 use serde::{Deserialize, Serialize};
 

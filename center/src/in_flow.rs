@@ -3,12 +3,14 @@
 //! A value of the replicated state, the same wherever a call goes through a flow: the node does the
 //! action once, another node that adopts the call goes on with it. What comes next is the
 //! interpreter's business ([`crate::flow`]).
+//!
+//! An adopter plays prompts on from where they should be by the leader's clock, less the silence of the
+//! lost node. Committing the position each second for every caller would hardly be more exact.
 
 use serde::{Deserialize, Serialize};
 
 use crate::flow::{Action, FlowName, FlowVersion, Position};
 use crate::ids::{Millis, ServiceId};
-use crate::meanwhile::Meanwhile;
 use crate::wants::Hears;
 use crate::{Call, Phase};
 
@@ -80,11 +82,9 @@ impl Call {
     #[must_use]
     pub fn in_flow(&self) -> Option<&InFlow> {
         match &self.phase {
-            Phase::Ivr(place) | Phase::Queued { meanwhile: Meanwhile::InFlow(place), .. } => {
-                Some(place)
-            }
+            Phase::Ivr(place) => Some(place),
+            Phase::Queued { meanwhile, .. } => meanwhile.in_flow(),
             Phase::Arriving
-            | Phase::Queued { .. }
             | Phase::Direct { .. }
             | Phase::Dialing { .. }
             | Phase::Bridged { .. }
@@ -97,11 +97,9 @@ impl Call {
     /// The same, to be changed.
     pub(crate) fn in_flow_mut(&mut self) -> Option<&mut InFlow> {
         match &mut self.phase {
-            Phase::Ivr(place) | Phase::Queued { meanwhile: Meanwhile::InFlow(place), .. } => {
-                Some(place)
-            }
+            Phase::Ivr(place) => Some(place),
+            Phase::Queued { meanwhile, .. } => meanwhile.in_flow_mut(),
             Phase::Arriving
-            | Phase::Queued { .. }
             | Phase::Direct { .. }
             | Phase::Dialing { .. }
             | Phase::Bridged { .. }

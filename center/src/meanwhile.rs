@@ -7,10 +7,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::apply::Turn;
 use crate::call::{Offer, Stage};
 use crate::ids::{LegNumber, Millis};
 use crate::in_flow::InFlow;
-use crate::{Call, Phase};
+use crate::{Call, CallId, Center, Phase, Rejected, Reply};
 
 /// What one who waits does.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,6 +23,9 @@ pub enum Meanwhile {
     InFlow(Box<InFlow>),
     /// Gone: nobody is on the line until an agent is, and then this number is called.
     Away(Box<CallBack>),
+    /// On the line as it says, as far as anybody knows: nothing is heard of them, and they do not answer. Offered
+    /// to nobody until they do. Of version 4.
+    Silent(Box<Self>),
 }
 
 /// A caller who was let go and is to be called back.
@@ -41,8 +45,59 @@ impl Meanwhile {
     pub fn call_back(&self) -> Option<&CallBack> {
         match self {
             Self::Away(call_back) => Some(call_back),
-            Self::Music | Self::InFlow(_) => None,
+            Self::Music | Self::InFlow(_) | Self::Silent(_) => None,
         }
+    }
+
+    /// The place in the queue's flow.
+    pub(crate) fn in_flow(&self) -> Option<&InFlow> {
+        match self {
+            Self::InFlow(place) => Some(place),
+            Self::Silent(as_before) => as_before.in_flow(),
+            Self::Music | Self::Away(_) => None,
+        }
+    }
+
+    /// The same, to be changed.
+    pub(crate) fn in_flow_mut(&mut self) -> Option<&mut InFlow> {
+        match self {
+            Self::InFlow(place) => Some(place),
+            Self::Silent(as_before) => as_before.in_flow_mut(),
+            Self::Music | Self::Away(_) => None,
+        }
+    }
+
+    /// Whether they hear nothing but music, or would.
+    pub(crate) fn is_music(&self) -> bool {
+        match self {
+            Self::Music => true,
+            Self::Silent(as_before) => as_before.is_music(),
+            Self::InFlow(_) | Self::Away(_) => false,
+        }
+    }
+
+    /// Somebody on the line does something else from now on.
+    pub(crate) fn becomes(&mut self, next: Self) {
+        match self {
+            Self::Silent(as_before) => **as_before = next,
+            Self::Music | Self::InFlow(_) | Self::Away(_) => *self = next,
+        }
+    }
+
+    /// Nothing is heard of them any more, or something again; whether that is news.
+    fn falls_silent(&mut self, silent: bool) -> bool {
+        match (&mut *self, silent) {
+            (Self::Music | Self::InFlow(_), true) => {
+                *self = Self::Silent(Box::new(std::mem::take(self)));
+            }
+            (Self::Silent(as_before), false) => *self = std::mem::take(&mut **as_before),
+            (Self::Silent(_), true)
+            | (Self::Music | Self::InFlow(_), false)
+            | (Self::Away(_), _) => {
+                return false;
+            }
+        }
+        true
     }
 }
 
@@ -65,14 +120,44 @@ impl Call {
         meanwhile.call_back()
     }
 
-    /// Its customer was just called back in vain: nobody is asked to take it for a while.
+    /// Nobody is asked to take it for a while: its customer was just called back in vain, or is silent.
     #[must_use]
     pub fn rests(&self) -> bool {
-        self.call_back().is_some_and(|back| back.rests_until.is_some())
+        self.is_silent() || self.call_back().is_some_and(|back| back.rests_until.is_some())
+    }
+
+    /// Whoever waits is not heard, and has not answered yet whether they are there.
+    #[must_use]
+    pub fn is_silent(&self) -> bool {
+        matches!(&self.phase, Phase::Queued { meanwhile: Meanwhile::Silent(_), .. })
     }
 
     /// The open offer whose agent waits for the customer on this leg to answer.
     pub(crate) fn offer_calling(&self, customer: LegNumber) -> Option<&Offer> {
         self.offers().iter().find(|offer| offer.stage.customer() == Some(customer))
+    }
+}
+
+impl Center {
+    /// A caller may have vanished, and an agent is not to be given somebody who is not there.
+    pub(crate) fn caller_silent(
+        &mut self,
+        turn: &mut Turn,
+        id: CallId,
+        silent: bool,
+    ) -> Result<Reply, Rejected> {
+        self.looked_up(id)?;
+        let is_news = self.edit_call(turn, id, |call| match &mut call.phase {
+            Phase::Queued { meanwhile, .. } => meanwhile.falls_silent(silent),
+            Phase::Arriving
+            | Phase::Ivr(_)
+            | Phase::Direct { .. }
+            | Phase::Dialing { .. }
+            | Phase::Bridged { .. }
+            | Phase::Parked { .. }
+            | Phase::Echo
+            | Phase::Ended { .. } => false,
+        });
+        Ok(if is_news { Reply::Done } else { Reply::Already })
     }
 }

@@ -84,6 +84,8 @@ pub struct Touched {
     pub messages: BTreeSet<(QueueId, RecordingId)>,
     /// Recordings that are held now, or are no more.
     pub holds: BTreeSet<RecordingId>,
+    /// People who have chosen a password, or have been given another.
+    pub own_passwords: BTreeSet<AgentId>,
 }
 
 impl Touched {
@@ -104,6 +106,7 @@ impl Touched {
         self.results.extend(more.results.iter().cloned());
         self.messages.extend(more.messages.iter().cloned());
         self.holds.extend(more.holds.iter().cloned());
+        self.own_passwords.extend(more.own_passwords.iter().cloned());
     }
 
     /// Whether nothing changed.
@@ -116,6 +119,9 @@ impl Touched {
 /// Why a command was rejected. It changed nothing.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Rejected {
+    /// The password that was said to be the present one is not, any more.
+    #[error("the password of {agent} has just been changed")]
+    PasswordChanged { agent: AgentId },
     /// No such call: it never was, or it is over and forgotten.
     #[error("there is no call {call}")]
     NoSuchCall { call: CallId },
@@ -136,7 +142,9 @@ pub enum Rejected {
     NotYourCall { call: CallId, agent: AgentId },
     /// Since its node read the command, 64 others of its agent were done: if it was one of them, or
     /// older, that is forgotten. Not for clients that have no more than 64 under way.
-    #[error("the command comes too late: whether agent {agent} gave it before is forgotten")]
+    #[error(
+        "the command comes too late: it is no longer known whether agent {agent} gave it before"
+    )]
     Late { agent: AgentId },
     /// The agent is in a state in which the command makes no sense.
     #[error("agent {agent} is {is}, the command needs {needs}")]
@@ -157,7 +165,7 @@ pub enum Rejected {
     #[error("no rule says how to dial {number:?}")]
     NoWayTo { number: Arc<str> },
     /// The number leads to a flow or a tone, where nobody can be asked.
-    #[error("{number:?} is nobody who could be asked")]
+    #[error("{number:?} cannot be consulted")]
     NotAPerson { number: Arc<str> },
     /// The agent has no phone configured.
     #[error("agent {agent} has no phone")]
@@ -175,10 +183,10 @@ pub enum Rejected {
     #[error("node {node} is the only one: its calls have nowhere to go")]
     OnlyNode { node: NodeId },
     /// All the others are lost.
-    #[error("node {node} is the last one: all others are lost")]
+    #[error("no other node can take over from node {node}: all others are lost")]
     LastNode { node: NodeId },
     /// The others that are up are to be stopped, too.
-    #[error("nobody takes over from node {node}: the others that are up are draining")]
+    #[error("no other node can take over from node {node}: the others that are up are draining")]
     NobodyTakesOver { node: NodeId },
     /// The address that an INVITE came to has moved meanwhile: it is whose it is now.
     #[error("home {home} has moved since the call came in")]
@@ -186,9 +194,6 @@ pub enum Rejected {
     /// The call has gone on at another node, or began anew at this one, since this was reported.
     #[error("call {call} has moved since this was reported")]
     CallMoved { call: CallId },
-    /// Said to be of a call's owner, and no report of a call.
-    #[error("the command is no report of a call")]
-    NoReport,
     /// The phone that asks for a transfer is no agent's.
     #[error("leg {leg} of call {call} may not transfer it")]
     MayNotRefer { call: CallId, leg: LegNumber },
@@ -217,7 +222,9 @@ pub enum Rejected {
     #[error("{agent} is no administrator")]
     NoAdministrator { agent: AgentId },
     /// Somebody else published one since this was begun.
-    #[error("a configuration was published meanwhile, as revision {revision}: look at it again")]
+    #[error(
+        "somebody else has published revision {revision} since you began: review your changes again"
+    )]
     PublishedMeanwhile { revision: Index },
     /// The directory contradicts itself.
     #[error("the directory is wrong: {0}")]
@@ -229,16 +236,16 @@ pub enum Rejected {
     #[error("no trunk to {number:?} takes a call now")]
     NoTrunkFree { number: Arc<str> },
     /// Nobody of the queue is ready to be asked.
-    #[error("nobody of queue {queue} is ready")]
+    #[error("no agent of queue {queue} is ready")]
     NobodyReady { queue: QueueId },
     /// The queue of the call wants to know what it came to, before the wrap-up ends.
-    #[error("agent {agent} has not said what call {call} came to")]
+    #[error("agent {agent} must first give a disposition for call {call}")]
     DispositionMissing { agent: AgentId, call: CallId },
     /// No such phone in the directory at which agents may sit down.
     #[error("there is no phone {phone}")]
     NoSuchPhone { phone: AgentId },
     /// Somebody sits there.
-    #[error("agent {by} sits at phone {phone}")]
+    #[error("agent {by} is using phone {phone}")]
     PhoneTaken { phone: AgentId, by: AgentId },
     /// The wrap-up is as long as its queue allows.
     #[error("the wrap-up of agent {agent} is extended by at most {max} s")]
@@ -259,7 +266,10 @@ pub enum Rejected {
     #[error("call {call} is not with service {service}")]
     NotWithService { call: CallId, service: ServiceId },
     /// As [`Self::Late`], of an instruction.
-    #[error("the instruction comes too late: whether it was given for call {call} is forgotten")]
+    #[error(
+        "the instruction comes too late: it is no longer known whether it was given for call \
+         {call} before"
+    )]
     LateInstruction { call: CallId },
     /// An instruction that cannot be done.
     #[error(transparent)]

@@ -3,6 +3,9 @@
 //! The centre does not read what they wrote. The node at which somebody publishes makes a
 //! [`Directory`] of it; here it is decided whether it was made of what still holds. What was published
 //! when and by whom stands in the records.
+//!
+//! One text and its directory are one command. Commands for single queues and agents would be a second
+//! definition of each section, and a change of several things could come into force in part.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -13,9 +16,17 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{AgentId, CommandId, Index, Millis};
 use crate::{Directory, Wire};
 
-/// Bytes of a published text, which has the queues, agents, numbers and what else is no flow. Some
-/// thousand agents: it stands in the log beside the directory that is made of it.
-pub const PUBLISHED_BYTES_MAX: usize = 512 << 10;
+/// Bytes of a published text, which has the queues, agents, numbers and what else is no flow: 20,000 agents with
+/// a number each. It stands in the log beside the directory that is made of it.
+pub const PUBLISHED_BYTES_MAX: usize = 8 << 20;
+
+/// The same in version 3, which some node may still apply.
+const PUBLISHED_BYTES_MAX_3: usize = 512 << 10;
+
+/// Bytes of a text that may be published in a version.
+pub(crate) fn published_bytes_max(version: u8) -> usize {
+    if version >= 4 { PUBLISHED_BYTES_MAX } else { PUBLISHED_BYTES_MAX_3 }
+}
 
 /// Bytes of what somebody says about a publication.
 pub const NOTE_BYTES_MAX: usize = 512;

@@ -49,6 +49,19 @@ pub enum Record {
     Prompt(Box<Uploaded>),
     /// A supervisor set another's state, or ended their session.
     Forced(Box<Forced>),
+    /// All nodes read this version: the rows that follow are of it, and its tables may be made.
+    Agreed { version: u8 },
+    /// The rows of this time are kept no longer.
+    Expired(Period),
+}
+
+/// A stretch of time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Period {
+    /// Its first moment.
+    pub from: Millis,
+    /// The first one after it.
+    pub before: Millis,
 }
 
 /// What a supervisor did to another's state.

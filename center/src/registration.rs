@@ -1,7 +1,8 @@
 //! Where agents' phones are: replicated, so that every node can call them.
 //!
-//! Owns one entry for each agent, and for each phone of a desk, that is registered. What is in it is the node's business; the
-//! centre keeps it, and forgets it when it has expired and another phone registers.
+//! Owns one entry for each agent, and for each phone of a desk, that is registered, or of which a node says that it is
+//! nowhere: who could be reached at no other phone is offered no calls then. What else is in it is the node's business;
+//! the centre keeps it, and forgets it when it has expired and another phone registers.
 
 use serde::{Deserialize, Serialize};
 
@@ -18,6 +19,14 @@ pub struct Registration {
     pub until: Millis,
 }
 
+impl Registration {
+    /// What a node says of a phone that is called where it registers, and has not registered.
+    #[must_use]
+    pub fn nowhere() -> Self {
+        Self { contacts: Wire::from(&[0][..]), until: Millis(0) }
+    }
+}
+
 impl Center {
     /// The registered phones of an agent. Some of them may have expired.
     #[must_use]
@@ -28,6 +37,15 @@ impl Center {
     /// All registrations by agent.
     pub fn registrations(&self) -> impl ExactSizeIterator<Item = (&AgentId, &Registration)> {
         self.registrations.iter()
+    }
+
+    /// Whether a phone of this agent could ring, as far as nodes have said.
+    #[must_use]
+    pub fn can_ring(&self, agent: &AgentId) -> bool {
+        let desk = self.agents.get(agent).and_then(|agent| agent.phone.as_ref());
+        let known = self.registrations.get(desk.unwrap_or(agent));
+        self.device_of(agent).is_some()
+            && known.is_none_or(|known| *known != Registration::nowhere())
     }
 
     pub(crate) fn registered(
@@ -44,11 +62,19 @@ impl Center {
             return Err(Rejected::NoSuchAgent { agent });
         }
         self.forget_expired(turn);
+        let lives = self.registrations.get(&agent).is_some_and(|known| known.until > turn.at);
+        if lives && registration == Registration::nowhere() {
+            // It has registered since this was found.
+            return Ok(Reply::Already);
+        }
         turn.outcome.touched.registrations.insert(agent.clone());
         if registration.contacts.0.is_empty() {
             self.registrations.remove(&agent);
         } else {
-            self.registrations.insert(agent, registration);
+            self.registrations.insert(agent.clone(), registration);
+        }
+        if let Some(user) = self.user_of(&agent).map(|(user, _)| user.clone()) {
+            self.move_agent(turn, &user);
         }
         Ok(Reply::Done)
     }
@@ -56,7 +82,7 @@ impl Center {
     fn forget_expired(&mut self, turn: &mut Turn) {
         let touched = &mut turn.outcome.touched.registrations;
         self.registrations.retain(|agent, registration| {
-            let lives = registration.until > turn.at;
+            let lives = registration.until > turn.at || *registration == Registration::nowhere();
             if !lives {
                 touched.insert(agent.clone());
             }
@@ -66,7 +92,7 @@ impl Center {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use std::sync::Arc;
 
     use super::*;
@@ -98,7 +124,7 @@ mod tests {
         center
     }
 
-    fn agent_config() -> AgentConfig {
+    pub(crate) fn agent_config() -> AgentConfig {
         AgentConfig {
             name: "".into(),
             role: crate::directory::Role::Agent,
@@ -121,6 +147,28 @@ mod tests {
         assert_eq!(Center::load(&center.save()).unwrap().state_hash(), center.state_hash());
         register(&mut center, 20, "ana", b"").unwrap();
         assert_eq!(center.registration(&ana), None);
+    }
+
+    #[test]
+    fn who_has_no_phone_is_offered_no_calls() {
+        let (mut center, ana) = (center(), AgentId::parse("ana").unwrap());
+        let mut directory = (**center.directory()).clone();
+        if let Some(config) = directory.agents.get_mut(&ana) {
+            (config.device, config.always_ready) = ("sip:ana@tandem".into(), true);
+        }
+        center.apply(2, Millis(2), Command::Configure(Box::new(directory))).unwrap();
+        assert!(center.can_ring(&ana), "nobody has said otherwise");
+        let nowhere = |center: &mut Center, at: u64| {
+            let Registration { contacts, until } = Registration::nowhere();
+            let command = Command::Registered { agent: ana.clone(), contacts, until };
+            center.apply(center.index() + 1, Millis(at), command).unwrap().reply
+        };
+        nowhere(&mut center, 10);
+        assert!(!center.can_be_offered(center.agent(&ana).unwrap()));
+        register(&mut center, 20, "ana", b"here").unwrap();
+        assert!(center.can_be_offered(center.agent(&ana).unwrap()));
+        assert_eq!(nowhere(&mut center, 30), Reply::Already, "it came meanwhile");
+        assert!(center.can_ring(&ana));
     }
 
     #[test]

@@ -228,6 +228,6 @@ impl Center {
             Some(session) => session.link == Link::Live,
             None => config.always_ready,
         };
-        is_there && self.device_of(&agent.id).is_some()
+        is_there && self.can_ring(&agent.id)
     }
 }

@@ -48,7 +48,9 @@ impl Center {
     /// The agent whom a caller who enters this queue waits for: who talked with them last, if that
     /// one serves the queue and is ready for calls, once nothing else holds them.
     pub(crate) fn last_agent(&self, number: &Arc<str>, queue: &crate::QueueId) -> Option<AgentId> {
-        let agent = &self.served.get(number)?.by;
+        let number = self.directory.number(number);
+        let known = number.writings().filter_map(|writing| self.served.get(writing));
+        let agent = &known.max_by_key(|served| served.at)?.by;
         let serves = self.config_of(agent)?.queues.contains(queue);
         // Who is on a break may come back in an hour.
         let presence = self.agent_marks.get(agent).map(|marks| marks.presence);

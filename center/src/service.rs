@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::directory::{NumberPattern, PasswordHash};
+use crate::directory::{Directory, NumberPattern, PasswordHash};
 use crate::flow::{
     Action, DIGITS_MAX, IvrResult, PROMPTS_MAX, Prompt, VALUE_BYTES_MAX, VARIABLES_MAX, Variables,
     is_key, is_variable_name,
@@ -166,6 +166,7 @@ impl ServiceConfig {
         &self,
         instruction: &Instruction,
         variables: &Variables,
+        directory: &Directory,
     ) -> Result<(), InstructionError> {
         match instruction {
             Instruction::Play { prompts, .. } => {
@@ -183,7 +184,8 @@ impl ServiceConfig {
                 check_variables(data, &Variables::default())
             }
             Instruction::Transfer { number } => {
-                if self.transfer_to.iter().any(|pattern| pattern.matches(number)) {
+                let asked = directory.number(number);
+                if self.transfer_to.iter().any(|pattern| pattern.matches(&asked)) {
                     return Ok(());
                 }
                 Err(InstructionError::MayNotTransfer { number: number.clone() })

@@ -15,6 +15,7 @@ use crate::call::FlowKey;
 use crate::directory::AgentConfig;
 use crate::flow::{Flow, FlowName, FlowVersion};
 use crate::marks::{Absent, CallMarks, QueuePlace};
+use crate::own_password::OwnPassword;
 use crate::publication::Published;
 use crate::queue::Waiting;
 use crate::queues::Queues;
@@ -56,6 +57,7 @@ pub struct Center {
     /// What callers said and nobody has dealt with. None is empty.
     pub(crate) messages: BTreeMap<QueueId, BTreeMap<RecordingId, Message>>,
     pub(crate) holds: BTreeMap<RecordingId, Hold>,
+    pub(crate) own_passwords: BTreeMap<AgentId, OwnPassword>,
     /// What is written, see [`Center::version`]; 0 before the first command.
     pub(crate) version: u8,
     /// Commands that were applied in version 5: what the rehearsal of an upgrade does differently.
@@ -105,8 +107,21 @@ pub struct Node {
     pub reads: Reads,
     /// It votes and has no calls, so that it is never up, and never lost either.
     pub witness: bool,
+    /// What its files say of the call centre.
+    pub files: Files,
     /// Index: the calls that it owns.
     pub calls: u32,
+}
+
+/// Marks of what the files of a node say: those of nodes with equal files are equal. All 0 if it has not said.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Files {
+    /// Of the directory that follows from them.
+    pub directory: u64,
+    /// Of the passwords that only nodes use: those of phones, trunks and services.
+    pub secrets: u64,
+    /// Of what they say of keeping records.
+    pub records: u64,
 }
 
 /// A version of a flow that is configured or that a call still goes through.

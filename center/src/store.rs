@@ -17,10 +17,11 @@ use crate::apply::Turn;
 use crate::call::FlowKey;
 use crate::flow::{Flow, FlowVersion};
 use crate::hash::Hash;
+use crate::numbering::Numbering;
 use crate::publication::PUBLISHED_BYTES_MAX;
 use crate::queue::{Memory, Totals};
 use crate::record::Message;
-use crate::state::{Counts, FlowEntry, Node};
+use crate::state::{Counts, Files, FlowEntry, Node};
 use crate::version::{self, Foreign};
 use crate::{
     Agent, AgentId, Call, CallId, Center, Directory, HomeId, Index, Millis, NodeId, Queue, QueueId,
@@ -92,8 +93,12 @@ mod tag {
     pub(super) const TRUNK: u8 = b'k';
     /// Of version 4.
     pub(super) const TRUNK_STANDING: u8 = b'K';
+    /// Of version 4, too.
+    pub(super) const NUMBERING: u8 = b'N';
     pub(super) const MESSAGE: u8 = b'g';
     pub(super) const HOLD: u8 = b'H';
+    /// Of version 4.
+    pub(super) const OWN_PASSWORD: u8 = b'w';
     pub(super) const PUBLISHED: u8 = b'P';
     /// Of version 5.
     #[cfg(feature = "next-version")]
@@ -148,6 +153,9 @@ impl Center {
         for recording in &touched.holds {
             pairs.push((key(tag::HOLD, &recording.0), self.holds.get(recording).map(encode)));
         }
+        pairs.extend(touched.own_passwords.iter().map(|id| {
+            (key(tag::OWN_PASSWORD, id.as_str()), self.own_passwords.get(id).map(encode))
+        }));
         for id in &touched.flows {
             let text = self.flows.get(id).map(|entry| entry.text.as_bytes().to_vec());
             pairs.push((flow_key(id), text));
@@ -156,12 +164,7 @@ impl Center {
             pairs.push((result_key(agent, *slot), self.stored_result(agent, *slot)));
         }
         if touched.directory {
-            for (tag, bytes, chunks_max) in self.in_chunks() {
-                let first = pairs.len();
-                push_chunks(&mut pairs, tag, &bytes);
-                let leftovers = pairs.len() - first..chunks_max;
-                pairs.extend(leftovers.map(|number| (chunk_key(tag, number), None)));
-            }
+            self.push_directory(&mut pairs);
         }
         pairs.push((vec![tag::COUNTS], Some(encode(&self.counts))));
         #[cfg(feature = "next-version")]
@@ -171,6 +174,16 @@ impl Center {
         let meta = Meta { version: self.version(), index: self.index, at: self.at };
         pairs.push((vec![tag::META], Some(encode(&meta))));
         pairs
+    }
+
+    fn push_directory(&self, pairs: &mut Vec<Change>) {
+        for (tag, bytes, chunks_max) in self.in_chunks() {
+            let first = pairs.len();
+            push_chunks(pairs, tag, &bytes);
+            let leftovers = pairs.len() - first..chunks_max;
+            pairs.extend(leftovers.map(|number| (chunk_key(tag, number), None)));
+        }
+        pairs.extend(self.numbering());
     }
 
     fn push_trunks(&self, pairs: &mut Vec<Change>, touched: &Touched) {
@@ -220,6 +233,7 @@ impl Center {
                 .flat_map(|(queue, of)| of.keys().map(|id| (queue.clone(), id.clone())))
                 .collect(),
             holds: self.holds.keys().cloned().collect(),
+            own_passwords: self.own_passwords.keys().cloned().collect(),
             directory: true,
             version: false,
             results: self
@@ -236,7 +250,14 @@ impl Center {
         for (tag, bytes, _) in self.in_chunks() {
             push_chunks(&mut pairs, tag, &bytes);
         }
+        pairs.extend(self.numbering());
         pairs
+    }
+
+    /// The rule for numbers, once there is one.
+    fn numbering(&self) -> Option<Change> {
+        let numbering = self.directory.numbering.as_deref()?;
+        Some((vec![tag::NUMBERING], Some(encode(numbering))))
     }
 
     /// The whole state as a snapshot.
@@ -302,6 +323,7 @@ struct Loader {
     center: Center,
     meta: Option<Meta>,
     counts: Option<Counts>,
+    numbering: Option<Arc<Numbering>>,
     /// By the kind of what they are a part of.
     chunks: BTreeMap<(u8, u32), (u32, Vec<u8>)>,
     results: BTreeMap<AgentId, BTreeMap<u64, Remembered>>,
@@ -358,6 +380,10 @@ impl Loader {
             tag::HOLD => {
                 center.holds.insert(RecordingId(text(id)?.into()), decode("hold", value)?);
             }
+            tag::OWN_PASSWORD => {
+                let id = AgentId::parse(text(id)?).map_err(|error| corrupt(&error.to_string()))?;
+                center.own_passwords.insert(id, decode("own password", value)?);
+            }
             tag::FLOW => self.take_flow(id, value)?,
             tag::DIRECTORY | tag::PUBLISHED => {
                 let id = id.try_into().map_err(|_| corrupt("a directory key"))?;
@@ -366,6 +392,7 @@ impl Loader {
             }
             tag::RESULT => self.take_result(id, value)?,
             tag::COUNTS => self.counts = Some(decode("counts", value)?),
+            tag::NUMBERING => self.numbering = Some(Arc::new(decode("numbering", value)?)),
             #[cfg(feature = "next-version")]
             tag::REHEARSED => center.rehearsed = decode("rehearsal", value)?,
             other => return Err(corrupt(&format!("a key of unknown kind {other:#04x}"))),
@@ -409,6 +436,7 @@ impl Loader {
         };
         (self.center.index, self.center.at) = (meta.index, meta.at);
         let directory: Directory = self.of_chunks(tag::DIRECTORY)?;
+        let directory = Directory { numbering: self.numbering.take(), ..directory };
         self.center.published = self.of_chunks(tag::PUBLISHED)?;
         self.center.directory_hash = directory.hash();
         self.center.directory = Arc::new(directory);
@@ -446,21 +474,26 @@ fn corrupt(what: &str) -> LoadError {
 fn encode_node(version: u8, node: &Node) -> Vec<u8> {
     match version {
         #[cfg(feature = "next-version")]
-        5.. => encode(&(node.reads, node.up, node.draining, node.witness)),
+        5.. => encode(&(node.files, node.reads, node.up, node.draining, node.witness)),
+        4 => encode(&(node.up, node.draining, node.reads, node.witness, node.files)),
         _ => encode(&(node.up, node.draining, node.reads, node.witness)),
     }
 }
 
 fn decode_node(version: u8, value: &[u8]) -> Result<Node, LoadError> {
-    let (up, draining, reads, witness) = match version {
+    let (up, draining, reads, witness, files) = match version {
         #[cfg(feature = "next-version")]
         5.. => {
-            let (reads, up, draining, witness) = decode("node", value)?;
-            (up, draining, reads, witness)
+            let (files, reads, up, draining, witness) = decode("node", value)?;
+            (up, draining, reads, witness, files)
         }
-        _ => decode("node", value)?,
+        4 => decode("node", value)?,
+        _ => {
+            let (up, draining, reads, witness) = decode("node", value)?;
+            (up, draining, reads, witness, Files::default())
+        }
     };
-    Ok(Node { up, draining, reads, witness, calls: 0 })
+    Ok(Node { up, draining, reads, witness, files, calls: 0 })
 }
 
 fn encode<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {

@@ -346,21 +346,25 @@ impl fmt::Display for What {
             Self::Ended { by, cause, result } => {
                 write!(f, "ended by the {}: {cause}, {}", by.name(), result.name())
             }
-            Self::Consults { leg, to } => write!(f, "leg {leg} asks {to}"),
-            Self::Alternates { leg, aside: true } => write!(f, "leg {leg} goes aside"),
-            Self::Alternates { leg, aside: false } => write!(f, "leg {leg} is back"),
-            Self::ConsultationEnded { leg } => write!(f, "leg {leg} has nobody to ask any more"),
-            Self::Dropped { leg, by } => write!(f, "{by} lets leg {leg} out of the conversation"),
+            Self::Consults { leg, to } => write!(f, "leg {leg} consults {to}"),
+            Self::Alternates { leg, aside: true } => {
+                write!(f, "leg {leg} talks with the consulted party")
+            }
+            Self::Alternates { leg, aside: false } => {
+                write!(f, "leg {leg} is back in the conversation")
+            }
+            Self::ConsultationEnded { leg } => write!(f, "leg {leg}: the consultation has ended"),
+            Self::Dropped { leg, by } => write!(f, "{by} removes leg {leg} from the conversation"),
             Self::EndedByHand { by } => write!(f, "{by} ends the call"),
             Self::Joins { leg } => write!(f, "leg {leg} joins the conversation"),
             Self::Leaves { leg, cause } => write!(f, "leg {leg} leaves the conversation: {cause}"),
             Self::Transfers { leg, to: Some(to) } => write!(f, "leg {leg} transfers to {to}"),
             Self::Transfers { leg, to: None } => {
-                write!(f, "leg {leg} leaves the call to the one who was asked")
+                write!(f, "leg {leg} transfers the call to the consulted party")
             }
             Self::WaitsFor { agent } => write!(f, "waits for {agent}, who talked with them last"),
             Self::Widened { queue, ring } => write!(f, "came to ring {ring} of queue {queue}"),
-            Self::NoAgents { queue } => write!(f, "nobody of queue {queue} is there to wait for"),
+            Self::NoAgents { queue } => write!(f, "no agent of queue {queue} is there"),
             Self::Classed { class } => write!(f, "the caller is of class {class}"),
             Self::Recalled { agent } => write!(f, "came back to {agent}, who transferred it"),
             Self::Muted { leg, muted: true } => write!(f, "leg {leg} is muted"),
@@ -374,12 +378,14 @@ impl fmt::Display for What {
             Self::Supervises { by, of, mode } => {
                 write!(f, "{by} supervises {of}: {}", mode.name())
             }
-            Self::SupervisionEnded { by, cause } => write!(f, "{by} supervises no more: {cause}"),
+            Self::SupervisionEnded { by, cause } => write!(f, "{by} no longer supervises: {cause}"),
             Self::SupervisorTakes { by, of } => write!(f, "{by} takes the call over from {of}"),
             Self::Prioritised { by, priority } => write!(f, "{by} gives it priority {priority}"),
             Self::Moved { by, queue } => write!(f, "{by} moves it to queue {queue}"),
             Self::GoesBy { leg, trunk } => write!(f, "leg {leg} leaves by trunk {trunk}"),
-            Self::TrunkFull { trunk } => write!(f, "trunk {trunk} has all calls that it may bring"),
+            Self::TrunkFull { trunk } => {
+                write!(f, "trunk {trunk} has reached its limit of incoming calls")
+            }
             Self::NoTrunkFree { number } => write!(f, "no trunk to {number} takes a call"),
             Self::CameFrom { leg, call } => write!(f, "leg {leg} came from call {call}"),
             Self::WentTo { call } => write!(f, "goes on in call {call}"),
@@ -387,7 +393,9 @@ impl fmt::Display for What {
             Self::QueueClosed { queue } => write!(f, "queue {queue} is closed"),
             Self::Rated { question, score } => write!(f, "the caller gives {question} {score}"),
             Self::LeftMessage { queue } => write!(f, "the caller left a message for queue {queue}"),
-            Self::ToBeCalledBack { to } => write!(f, "let go, to be called back at {to}"),
+            Self::ToBeCalledBack { to } => {
+                write!(f, "the caller leaves the line, to be called back at {to}")
+            }
             Self::TakesPlaceOf { call } => write!(f, "takes the place that call {call} kept"),
             Self::Instructed { service, what } => write!(f, "service {service} says: {what}"),
             Self::NotTakenBack { agent } => {
@@ -400,7 +408,7 @@ impl fmt::Display for What {
 fn planned(f: &mut fmt::Formatter<'_>, number: &str, rule: Option<u16>, to: &str) -> fmt::Result {
     match rule {
         Some(rule) => write!(f, "rule {rule} of number {number} leads to {to}"),
-        None => write!(f, "no rule of number {number} fits, it leads to {to}"),
+        None => write!(f, "no rule of number {number} matches, it leads to {to}"),
     }
 }
 
@@ -419,17 +427,17 @@ impl fmt::Display for Why {
                 write!(f, "became ready, and the call was first of {waiting} waiting")
             }
             Self::Called => f.write_str("the agent's number was dialled"),
-            Self::Consulted => f.write_str("another agent asks"),
+            Self::Consulted => f.write_str("another agent consults"),
             Self::Recalled => f.write_str("a transfer by this agent failed"),
             Self::RoundRobin { after: Some(after), ready } => {
                 write!(f, "next in turn after {after}, of {ready} ready")
             }
             Self::RoundRobin { after: None, ready } => write!(f, "first in turn, of {ready} ready"),
             Self::RingAll { agents, ready } => {
-                write!(f, "one of {agents} asked at once, of {ready} ready")
+                write!(f, "one of {agents} called at once, of {ready} ready")
             }
             Self::WeightedRandom { lot, total, ready } => {
-                write!(f, "drawn by lot {lot} of {total} among {ready} ready")
+                write!(f, "chosen at random with number {lot} of {total}, of {ready} ready")
             }
             Self::Best { by, penalty, ready, next } => {
                 write!(f, "{by}{}, of {ready} ready", Penalty(*penalty))?;

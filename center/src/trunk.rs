@@ -3,6 +3,10 @@
 //!
 //! Owns the limits' arithmetic, which is exact: replicas must agree on the last call of a second.
 //! Which trunk a call takes is decided in `apply`.
+//!
+//! A node commits which trunks it reaches, because `apply` chooses the trunk, and its way to one says
+//! nothing of another node's. If it kept that to itself, it would have to refuse the legs that `apply`
+//! chose, with one more commit for each call.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

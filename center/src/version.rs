@@ -5,6 +5,8 @@
 //! and rises by [`crate::Command::Agree`] once every voter has said that it reads the next one. So
 //! nobody writes what another node cannot read, and two builds in one cluster hold equal states:
 //! what a new version does differently begins at one place in the log, not with a program.
+//!
+//! Versions are not negotiated between two nodes: those would have to translate the log.
 
 use serde::{Deserialize, Serialize};
 

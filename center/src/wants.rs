@@ -3,13 +3,15 @@
 //! Pure: the same value always wants the same. The node compares it with the legs and media
 //! that it has and closes the difference, whether the call changed, an actor was restarted or
 //! the call was taken over from another node.
+//!
+//! `apply` gives no orders such as `Ring { call, agent }`: one that was half done, or done again after
+//! a takeover, would need an idempotence of its own. What must happen once has a number in the value.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::call::{
-    Act, Call, Cause, Consultation, Keys, Leg, LegState, Meanwhile, Party, Phase, Reach,
-    RecordingId, Role,
+    Act, Call, Cause, Consultation, Keys, Leg, LegState, Party, Phase, Reach, RecordingId, Role,
 };
 use crate::ids::LegNumber;
 
@@ -44,7 +46,7 @@ pub enum LegWant {
     /// on without a commit, and so is its answer once that is committed.
     RingWithPeer(LegNumber),
     /// In a call. An arriving leg whose answer is not committed yet is answered by committing
-    /// [`crate::Command::LegAnswered`] first and sending the 200 then, if [`Wants`] still say so.
+    /// [`crate::Seen::LegAnswered`] first and sending the 200 then, if [`Wants`] still say so.
     Answered,
     /// An arriving leg is refused with this status.
     Refused { status: u16 },
@@ -213,8 +215,10 @@ impl Call {
     /// What a leg hears, apart from a supervisor.
     pub(crate) fn hears_apart(&self, number: LegNumber) -> Hears {
         match &self.phase {
-            Phase::Ivr(place) | Phase::Queued { meanwhile: Meanwhile::InFlow(place), .. }
-                if number == self.served =>
+            Phase::Ivr(place) if number == self.served => place.hears(),
+            Phase::Queued { meanwhile, .. }
+                if number == self.served
+                    && let Some(place) = meanwhile.in_flow() =>
             {
                 place.hears()
             }

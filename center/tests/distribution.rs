@@ -14,7 +14,8 @@ use tandem_center::directory::{
 };
 use tandem_center::{
     AgentId, Arrived, Call, CallId, Cause, Center, Command, CommandId, Directory, Happened, Index,
-    LegNumber, Millis, NodeId, Outcome, Party, Phase, QueueId, Route, SessionId, WantedState, Wire,
+    LegNumber, Millis, NodeId, Order, Outcome, Party, Phase, QueueId, Route, Seen, SessionId,
+    WantedState, Wire,
 };
 
 /// Events of one strategy; what a test run has time for.
@@ -178,16 +179,16 @@ impl World {
             world.signs_in(number);
         }
         let (session, command) = (SessionId(1_000_000_000), world.command());
-        world.apply(Command::SignIn { agent: boss_id(), session, node: NodeId(1), command });
+        world.apply(Order::SignIn { session, node: NodeId(1) }.by(boss_id(), command));
         world
     }
 
     fn signs_in(&mut self, number: u64) {
         let session = SessionId(self.index + 1);
         let command = self.command();
-        self.apply(Command::SignIn { agent: agent(number), session, node: NodeId(1), command });
+        self.apply(Order::SignIn { session, node: NodeId(1) }.by(agent(number), command));
         let (agent, command) = (agent(number), self.command());
-        self.apply(Command::SetState { agent, state: WantedState::Ready, command });
+        self.apply(Order::SetState { state: WantedState::Ready }.by(agent, command));
     }
 
     fn command(&self) -> CommandId {
@@ -271,19 +272,19 @@ impl World {
             16 => {
                 let state = WantedState::NotReady { reason: "break".into() };
                 let command = self.command();
-                self.apply(Command::SetState { agent, state, command });
+                self.apply(Order::SetState { state }.by(agent, command));
             }
             17 if self.dice.below(4) == 0 => {
                 let session = self.center.agent(&agent).and_then(|agent| agent.session);
                 let command = self.command();
                 match session {
-                    Some(session) => self.apply(Command::SignOut { agent, session, command }),
+                    Some(session) => self.apply(Order::SignOut { session }.by(agent, command)),
                     None => self.signs_in(number),
                 }
             }
             _ => {
                 let command = self.command();
-                self.apply(Command::SetState { agent, state: WantedState::Ready, command });
+                self.apply(Order::SetState { state: WantedState::Ready }.by(agent, command));
             }
         }
     }
@@ -322,11 +323,11 @@ impl World {
         let Some(offer) = offer else { return };
         let command = self.command();
         match (offer.stage.leg(), self.dice.below(8)) {
-            (None, 0) => self.apply(Command::DeclineOffer { agent, call, command }),
-            (None, _) => self.apply(Command::AcceptOffer { agent, call, command }),
-            (Some(leg), 0) => self.apply(Command::LegFailed { call, leg, status: 486 }),
-            (Some(leg), 1) => self.apply(Command::LegRinging { call, leg }),
-            (Some(leg), _) => self.apply(Command::LegAnswered { call, leg, wires: Vec::new() }),
+            (None, 0) => self.apply(Order::DeclineOffer { call }.by(agent, command)),
+            (None, _) => self.apply(Order::AcceptOffer { call }.by(agent, command)),
+            (Some(leg), 0) => self.apply(Seen::LegFailed { leg, status: 486 }.of(call)),
+            (Some(leg), 1) => self.apply(Seen::LegRinging { leg }.of(call)),
+            (Some(leg), _) => self.apply(Seen::LegAnswered { leg, wires: Vec::new() }.of(call)),
         }
     }
 
@@ -342,14 +343,14 @@ impl World {
         let call = waiting[self.dice.below(waiting.len() as u64) as usize];
         let (agent, command) = (boss_id(), self.command());
         match self.dice.below(4) {
-            0 => self.apply(Command::Prioritise { agent, call, priority: None, command }),
+            0 => self.apply(Order::Prioritise { call, priority: None }.by(agent, command)),
             1 => {
                 let priority = Some(self.dice.below(8) as u8);
-                self.apply(Command::Prioritise { agent, call, priority, command });
+                self.apply(Order::Prioritise { call, priority }.by(agent, command));
             }
             _ => {
                 let queue = queue(QUEUES[self.dice.below(3) as usize]);
-                self.apply(Command::MoveToQueue { agent, call, queue, command });
+                self.apply(Order::MoveToQueue { call, queue }.by(agent, command));
             }
         }
     }
@@ -360,12 +361,12 @@ impl World {
         let command = self.command();
         if let Some(call) = self.rings.get(&agent).copied() {
             let to = QUEUES[self.dice.below(3) as usize].into();
-            return self.apply(Command::Deflect { agent, call, to, command });
+            return self.apply(Order::Deflect { call, to }.by(agent, command));
         }
         let call = self.center.agent(&agent).and_then(|agent| agent.state.call());
         match call {
-            Some(call) => self.apply(Command::Park { agent, call, command }),
-            None => self.apply(Command::PickUp { agent, slot: 1, command }),
+            Some(call) => self.apply(Order::Park { call }.by(agent, command)),
+            None => self.apply(Order::PickUp { slot: 1 }.by(agent, command)),
         }
     }
 
@@ -381,7 +382,7 @@ impl World {
             return;
         }
         let call = calls[self.dice.below(calls.len() as u64) as usize];
-        self.apply(Command::LegEnded { call, leg: LegNumber::FIRST, cause: Cause::HungUp });
+        self.apply(Seen::LegEnded { leg: LegNumber::FIRST, cause: Cause::HungUp }.of(call));
     }
 }
 

@@ -77,8 +77,9 @@ pub(crate) fn twist(
     match mutant {
         Some(Mutant::ReadsTheClock) => (Millis(clock), command),
         Some(Mutant::ForgetsCommands) => {
-            let id = CommandId::parse(&index.to_string()).expect("a number is a short id");
-            rename(&mut command, id);
+            if let Command::Desk { id, .. } = &mut command {
+                *id = CommandId::parse(&index.to_string()).expect("a number is a short id");
+            }
             (at, command)
         }
         Some(Mutant::KeepsTheHome) => {
@@ -88,18 +89,6 @@ pub(crate) fn twist(
             (at, command)
         }
         Some(_) | None => (at, command),
-    }
-}
-
-fn rename(of: &mut Command, id: CommandId) {
-    if let Command::SetState { command, .. }
-    | Command::Hold { command, .. }
-    | Command::Retrieve { command, .. }
-    | Command::Dispose { command, .. }
-    | Command::AcceptOffer { command, .. }
-    | Command::SignIn { command, .. } = of
-    {
-        *command = id;
     }
 }
 

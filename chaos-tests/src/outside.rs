@@ -7,7 +7,7 @@ use tandem_center::call::Act;
 use tandem_center::flow::{Action, IvrResult};
 use tandem_center::{
     Arrived, Call, CallId, Command, CommandId, HomeId, LegNumber, Link, NodeId, Party, Rejected,
-    Reply, SessionId,
+    Reply, Seen, SessionId,
 };
 use tandem_cluster::driver::Members;
 
@@ -283,7 +283,7 @@ impl World {
         };
         let after = random.about(2 * SECOND);
         if matches!(act.action, Action::Record { .. }) && result == IvrResult::Finished {
-            let command = Box::new(Command::Spoken { call, seq: act.seq });
+            let command = Box::new(Seen::Spoken { seq: act.seq }.of(call));
             self.plan_in(after / 2, Event::Again { node, start, call, command });
         }
         self.plan_in(after, Event::Acted { node, start, call, seq: act.seq, result });

@@ -1,14 +1,14 @@
 //! What serves a call on its owner's node: the stand-in for the node's call actor.
 //!
 //! Turns what far ends report into commands, and after each commit compares what the value wants
-//! with what is and closes the difference, by the same rules as `src/actors/call/`. Decides
+//! with what is and closes the difference, by the same rules as `node/src/actors/call/`. Decides
 //! nothing, so it is lost with its node and made again from the value.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use tandem_center::call::Act;
-use tandem_center::{Call, CallId, Cause, Command, LegNumber, LegState, LegWant, Role, Wire};
+use tandem_center::{Call, CallId, Cause, Command, LegNumber, LegState, LegWant, Role, Seen, Wire};
 
 use crate::ends::{Asks, EndId, Far, Order, Says};
 
@@ -213,7 +213,7 @@ impl Server {
             let Some(leg) = self.legs.get_mut(&number) else { return };
             if !std::mem::replace(&mut leg.answer_proposed, true) {
                 let wires = vec![(number, wire_of(leg.end))];
-                let command = Command::LegAnswered { call: self.id, leg: number, wires };
+                let command = Seen::LegAnswered { leg: number, wires }.of(self.id);
                 self.deeds.push(Deed::Propose(command));
             }
             return;
@@ -249,7 +249,7 @@ impl Server {
         let ending = call.legs.get(&number).is_some_and(|leg| !leg.state.is_alive());
         if ending && !call.has_ended() {
             let (call, cause) = (self.id, Cause::PeerGone);
-            self.deeds.push(Deed::Propose(Command::LegEnded { call, leg: number, cause }));
+            self.deeds.push(Deed::Propose(Seen::LegEnded { leg: number, cause }.of(call)));
         }
     }
 
@@ -259,9 +259,9 @@ impl Server {
         let Some((&leg, call)) = leg.map(|(number, _)| (number, self.id)) else { return };
         let report = match says {
             Says::Is(far) => return self.report(leg, far),
-            Says::Asks(Asks::Hold(held)) => Command::LegHeld { call, leg, held },
-            Says::Asks(Asks::Refer(to)) => Command::Referred { call, leg, to },
-            Says::Asks(Asks::ReferWith(other)) => Command::ReferredWith { call, leg, other },
+            Says::Asks(Asks::Hold(held)) => Seen::LegHeld { leg, held }.of(call),
+            Says::Asks(Asks::Refer(to)) => Seen::Referred { leg, to }.of(call),
+            Says::Asks(Asks::ReferWith(other)) => Seen::ReferredWith { leg, other }.of(call),
         };
         self.deeds.push(Deed::Propose(report));
     }
@@ -278,7 +278,7 @@ impl Server {
             Far::Talks if is_news => self.is_here(number),
             Far::Invites | Far::Waits | Far::Talks => (),
             Far::Rings if is_news && self.is_agent(number) && is_alive => {
-                self.deeds.push(Deed::Propose(Command::LegRinging { call, leg: number }));
+                self.deeds.push(Deed::Propose(Seen::LegRinging { leg: number }.of(call)));
             }
             Far::Rings => (),
             Far::Answers if state.is_some_and(LegState::is_answered) => {
@@ -306,10 +306,10 @@ impl Server {
     fn failure(&self, leg: LegNumber, status: u16) -> Command {
         let (call, value) = (self.id, self.call.as_ref().and_then(|call| call.legs.get(&leg)));
         if value.is_none_or(|leg| !matches!(leg.role, Role::Trunk(_))) {
-            return Command::LegFailed { call, leg, status };
+            return Seen::LegFailed { leg, status }.of(call);
         }
         let retry_after_seconds = (status == 503).then_some(2);
-        Command::TrunkFailed { call, leg, status, relayed: status, retry_after_seconds }
+        Seen::TrunkFailed { leg, status, relayed: status, retry_after_seconds }.of(call)
     }
 
     /// Who came from another call knows that its dialog is here now.
@@ -317,7 +317,7 @@ impl Server {
         let leg = self.call.as_ref().and_then(|call| call.legs.get(&number));
         if let Some(leg) = leg.filter(|leg| leg.lives_elsewhere > 0) {
             let (call, wire) = (self.id, leg.wire.clone());
-            self.deeds.push(Deed::Propose(Command::WireChanged { call, leg: number, wire }));
+            self.deeds.push(Deed::Propose(Seen::WireChanged { leg: number, wire }.of(call)));
         }
     }
 
@@ -333,7 +333,7 @@ impl Server {
         {
             wires.push((LegNumber::FIRST, wire_of(first.end)));
         }
-        self.deeds.push(Deed::Propose(Command::LegAnswered { call: self.id, leg: number, wires }));
+        self.deeds.push(Deed::Propose(Seen::LegAnswered { leg: number, wires }.of(self.id)));
     }
 
     fn is_agent(&self, number: LegNumber) -> bool {
@@ -342,7 +342,7 @@ impl Server {
     }
 
     fn ended(&mut self, number: LegNumber, cause: Cause) {
-        self.farewell(number, Command::LegEnded { call: self.id, leg: number, cause });
+        self.farewell(number, Seen::LegEnded { leg: number, cause }.of(self.id));
     }
 
     /// Reports the end of a leg once, and keeps the report until the value has it.

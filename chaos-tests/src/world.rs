@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 use std::sync::Arc;
 
-use tandem_center::{AgentId, Command, HomeId, NodeId};
+use tandem_center::{AgentId, HomeId, NodeId, Seen};
 use tandem_cluster::MemoryLog;
 use tandem_cluster::driver::{begin, genesis};
 use tandem_cluster::presence::Timing;
@@ -396,7 +396,7 @@ impl World {
                 self.report_arrives((node, at), call, end, says)
             }
             Event::Acted { node, start, call, seq, result } => {
-                self.propose_for(node, start, call, Command::Ivr { call, seq, result })
+                self.propose_for(node, start, call, Seen::Ivr { seq, result }.of(call))
             }
             Event::Again { node, start, call, command } => {
                 self.propose_for(node, start, call, *command)

@@ -9,6 +9,10 @@
 //! recorded does nothing.
 //!
 //! Owns no socket and no clock. Does not repeat, order or acknowledge anything: Raft does.
+//!
+//! Datagrams alone would not do: Raft repeats what is lost only with the next heartbeat, and long
+//! appends need a stream. A second connection for heartbeats stalls in the same way, and dialling anew
+//! takes three packets of which none may be lost.
 
 use crate::presence::Moment;
 use protobuf::Message as _;

@@ -39,6 +39,9 @@ use std::collections::BTreeMap;
 /// while the process is stopped (CLOCK_MONOTONIC).
 pub type Moment = u64;
 
+/// For how long the word of a leader that this node is no member counts, while others may lead.
+const DISMISSED_MS: u64 = 10_000;
+
 /// How presence is measured, in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Timing {
@@ -99,6 +102,8 @@ pub struct Presence {
     /// Since when this node has been leading with a lease, without a pause.
     watching_since: Option<Moment>,
     beat_due: Moment,
+    /// When a leader last said that this node is no member.
+    dismissed: Option<Moment>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -146,6 +151,7 @@ impl Presence {
             role_since: 0,
             watching_since: None,
             beat_due: 0,
+            dismissed: None,
         }
     }
 
@@ -222,9 +228,41 @@ impl Presence {
         if !newer {
             return;
         }
+        self.dismissed = None;
         let peer = Peer { last: beat, heard: Some(now), refused: None, ..peer };
         self.peers.insert(from, peer);
         self.renew(now);
+    }
+
+    /// What a leader answers to the beat of a node that is no member: one that was removed while it was down or cut
+    /// off would wait for a leader for ever.
+    pub fn dismisses(&self, now: Moment, from: NodeId, beat: &Beat) -> Option<Beat> {
+        let is_member = from == self.node || self.peers.contains_key(&from);
+        let decides = self.role.leading && now < self.lease_until && !is_member;
+        decides.then_some(Beat {
+            incarnation: self.incarnation,
+            sent: now,
+            echo: beat.sent,
+            echo_of: beat.incarnation,
+            term: self.role.term,
+            leader: self.node,
+            grants_ms: 0,
+        })
+    }
+
+    /// Such an answer came.
+    pub fn handle_dismissal(&mut self, now: Moment, answer: &Beat) {
+        let is_fresh = now.saturating_sub(answer.echo) < self.timing.loss_ms;
+        if answer.echo_of == self.incarnation && is_fresh {
+            self.dismissed = Some(now);
+        }
+    }
+
+    /// Whether a leader says that this node is no member: it was removed, or not added yet. Members beat to it again
+    /// as soon as it is one.
+    pub fn is_dismissed(&self, now: Moment) -> bool {
+        let lately = |at: Moment| now.saturating_sub(at) < DISMISSED_MS;
+        self.dismissed.is_some_and(lately)
     }
 
     /// It is applied here that this peer is there. It proposed that itself, so there was a process
@@ -321,6 +359,12 @@ impl Presence {
         missed
             .map(|(node, peer)| (*node, now.saturating_sub(peer.seen().unwrap_or(since))))
             .collect()
+    }
+
+    /// Whether this node hears beats of that one, whoever leads.
+    pub fn hears(&self, now: Moment, node: NodeId) -> bool {
+        let heard = self.peers.get(&node).and_then(|peer| peer.heard);
+        heard.is_some_and(|heard| now.saturating_sub(heard) < self.timing.loss_ms)
     }
 
     /// Whether a node that is no member has no lease any more, as this one, the leader, can tell:

@@ -5,9 +5,12 @@
 //! written exactly once however often the log is replayed. Transactions are not synced one by
 //! one, since the log has the rows; before the log is compacted, [`Records::sync`] is called.
 
+mod pages;
+
+pub use self::pages::{Pages, Source};
 use crate::entry::Index;
 use crate::store::StoreError;
-use rusqlite::{Connection, Transaction};
+use rusqlite::{Connection, Transaction, TransactionBehavior};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -32,6 +35,9 @@ pub type Rows = (Index, Vec<Vec<u8>>);
 /// Pages copied between two looks at whether something else wants the file: 40 MB.
 const PAGES_AT_ONCE: i32 = 10_000;
 
+/// Pages in the write-ahead log from which on they are moved into the file.
+const CHECKPOINT_PAGES: u32 = 4_000;
+
 /// The layout of our own table.
 const VERSION: u32 = 1;
 
@@ -52,11 +58,14 @@ impl Records {
         let mut connection = Connection::open(path).map_err(failed)?;
         connection
             .execute_batch(
-                // A reader never waits for us, nor we for a reader.
+                // A reader never waits for us, nor we for a reader. Somebody with a tool may write for a while.
                 "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;
-                 PRAGMA wal_autocheckpoint = 4000; PRAGMA busy_timeout = 5000;",
+                 PRAGMA journal_size_limit = 67108864; PRAGMA busy_timeout = 60000;",
             )
+            .and_then(|()| connection.pragma_update(None, "wal_autocheckpoint", CHECKPOINT_PAGES))
             .map_err(failed)?;
+        // One that reads first and writes then is refused at once if somebody else wrote in between; this one waits.
+        connection.set_transaction_behavior(TransactionBehavior::Immediate);
         let transaction = connection.transaction().map_err(failed)?;
         let (applied, received) = prepare(&transaction, path)?;
         sink.prepare(&transaction).map_err(failed)?;
@@ -109,30 +118,27 @@ impl Records {
         self.connection.pragma_update(None, "synchronous", "NORMAL").map_err(failed)
     }
 
-    /// Writes a consistent copy, synced, for a node that is far behind.
-    pub fn copy_to(&self, path: &Path) -> Result<(), StoreError> {
-        let disk = |error| StoreError::Disk { path: path.to_owned(), error };
-        if path.exists() {
-            std::fs::remove_file(path).map_err(disk)?;
+    /// Takes over a copy from another node if it has more, all or nothing, and removes it. Who reads
+    /// the records meanwhile goes on reading and then sees the new ones.
+    ///
+    /// Its pages pass through the write-ahead log, and into the file only when the copy is gone: the
+    /// disk has them twice at most.
+    pub fn take_in(&mut self, copy: &Path) -> Result<(), StoreError> {
+        let path = self.path.clone();
+        let run = |of: &Self, text: &str| {
+            of.connection.execute_batch(text).map_err(|error| failed(&path, error))
+        };
+        mark_received(copy).map_err(|error| failed(copy, error))?;
+        if Self::applied_at(copy)? > self.applied {
+            run(self, "PRAGMA wal_autocheckpoint = 0")?;
+            self.replace_by(copy)?;
         }
-        let copied = self
-            .connection
-            .execute("VACUUM INTO ?1", [path.to_string_lossy()])
-            .and_then(|_| mark_received(path))
-            .map_err(|error| failed(path, error))
-            .and_then(|()| {
-                std::fs::File::open(path).and_then(|file| file.sync_all()).map_err(disk)
-            });
-        if copied.is_err() {
-            // Half a copy is good for nothing, and the disk may be full because of it.
-            drop(std::fs::remove_file(path));
-        }
-        copied
+        std::fs::remove_file(copy)
+            .map_err(|error| StoreError::Disk { path: copy.to_owned(), error })?;
+        run(self, &format!("PRAGMA wal_autocheckpoint = {CHECKPOINT_PAGES}; PRAGMA wal_checkpoint"))
     }
 
-    /// Takes over a copy from another node, all or nothing, and synced. Who reads the records
-    /// meanwhile goes on reading and then sees the new ones.
-    pub fn replace_by(&mut self, copy: &Path) -> Result<(), StoreError> {
+    fn replace_by(&mut self, copy: &Path) -> Result<(), StoreError> {
         let source = Connection::open(copy).map_err(|error| failed(copy, error))?;
         let copied = rusqlite::backup::Backup::new(&source, &mut self.connection)
             .and_then(|backup| backup.run_to_completion(PAGES_AT_ONCE, Duration::ZERO, None));
@@ -204,8 +210,7 @@ fn prepare(transaction: &Transaction<'_>, path: &Path) -> Result<(Index, Index),
 fn mark_received(copy: &Path) -> rusqlite::Result<()> {
     let copy = Connection::open(copy)?;
     copy.execute_batch(
-        // It is synced as a whole afterwards, and removed if that is not reached.
-        "PRAGMA journal_mode = MEMORY; PRAGMA synchronous = OFF;
+        "PRAGMA journal_mode = DELETE;
          INSERT OR REPLACE INTO tandem_received SELECT 1, applied FROM tandem_mark;",
     )?;
     copy.close().map_err(|(_, error)| error)
@@ -278,6 +283,37 @@ mod tests {
         );
     }
 
+    /// Reads before it writes, and somebody with a tool writes in between if they can.
+    struct Disturbed(PathBuf);
+
+    impl RecordSink for Disturbed {
+        fn prepare(&mut self, transaction: &Transaction<'_>) -> rusqlite::Result<()> {
+            Lines.prepare(transaction)
+        }
+
+        fn write(
+            &mut self,
+            transaction: &Transaction<'_>,
+            index: Index,
+            row: &[u8],
+        ) -> rusqlite::Result<()> {
+            transaction.query_row("SELECT count(*) FROM lines", [], |_| Ok(()))?;
+            let tool = Connection::open(&self.0)?;
+            tool.busy_timeout(Duration::ZERO)?;
+            let _refused = tool.execute("INSERT INTO lines VALUES (0, 'tool')", []);
+            Lines.write(transaction, index, row)
+        }
+    }
+
+    #[test]
+    fn who_writes_there_with_a_tool_does_not_end_the_node() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("records.sqlite");
+        let mut records = Records::open(&path, Box::new(Disturbed(path.clone()))).unwrap();
+        records.write(&[row(3, "a")], 5).unwrap();
+        assert_eq!((lines(&records), records.applied()), (vec!["a".into()], 5));
+    }
+
     #[test]
     fn a_sync_reaches_the_disk_even_if_no_row_changed_since() {
         let folder = tempfile::tempdir().unwrap();
@@ -300,16 +336,17 @@ mod tests {
         let mut records = Records::open(&here, Box::new(Lines)).unwrap();
         records.write(&[row(3, "a")], 5).unwrap();
         let copy = folder.path().join("copy");
-        records.copy_to(&copy).unwrap();
-        assert_eq!(Records::applied_at(&copy).unwrap(), 5);
         let mut late = Records::open(&there, Box::new(Lines)).unwrap();
         late.write(&[row(1, "x")], 2).unwrap();
         let reader = Connection::open(&there).unwrap();
         let count = || reader.query_row("SELECT count(*) FROM lines", [], |row| row.get(0));
         assert_eq!(count(), Ok(1));
         records.write(&[row(6, "b")], 6).unwrap();
-        records.copy_to(&copy).unwrap();
-        late.replace_by(&copy).unwrap();
+        let mut pages = Source::new(&here).hold().unwrap();
+        records.write(&[row(7, "written while it is sent")], 7).unwrap();
+        std::io::copy(&mut pages, &mut std::fs::File::create(&copy).unwrap()).unwrap();
+        late.take_in(&copy).unwrap();
+        assert_eq!((late.applied(), copy.exists()), (6, false));
         assert_eq!(count(), Ok(2));
         assert_eq!((records.are_received(), late.are_received()), (false, true));
         drop(late);

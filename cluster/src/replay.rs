@@ -83,6 +83,12 @@ impl Replay {
         (self.snapshot, self.snapshot <= GENESIS_INDEX)
     }
 
+    /// The leader's clock at the snapshot.
+    #[must_use]
+    pub fn snapshot_at(&self) -> Millis {
+        self.snapshot_at
+    }
+
     /// The last entry of the log.
     #[must_use]
     pub fn last(&self) -> Index {

@@ -3,7 +3,7 @@
 mod world;
 
 use std::collections::BTreeSet;
-use tandem_cluster::driver::{ChangeError, Lost, ProposeError};
+use tandem_cluster::driver::{ChangeError, Lost, PROPOSAL_BYTES_MAX, ProposeError};
 use tandem_cluster::{
     Entry, MembershipChange, MemoryLog, Message, MessageType, Options, ProposalId,
 };
@@ -70,8 +70,8 @@ fn without_a_leader_a_proposal_is_refused() {
 fn too_large_a_proposal_is_refused() {
     let mut world = World::of(1);
     let proposal = ProposalId { node: 1, sequence: 0 };
-    let refused = world.driver(1).propose(0, proposal, vec![0; 1024 * 1024 + 1]);
-    assert_eq!(refused, Err(ProposeError::TooLarge { bytes: 1024 * 1024 + 1 }));
+    let refused = world.driver(1).propose(0, proposal, vec![0; PROPOSAL_BYTES_MAX + 1]);
+    assert_eq!(refused, Err(ProposeError::TooLarge { bytes: PROPOSAL_BYTES_MAX + 1 }));
 }
 
 #[test]

@@ -68,27 +68,29 @@ impl Cluster {
         addresses: Addresses,
         folder: &Path,
     ) -> anyhow::Result<Self> {
+        Self::begin_as(&std::env::current_exe()?, cast, addresses, folder).await
+    }
+
+    /// The same, with this program.
+    pub(crate) async fn begin_as(
+        program: &Path,
+        cast: &Cast,
+        addresses: Addresses,
+        folder: &Path,
+    ) -> anyhow::Result<Self> {
         let nobody = (addresses.web(), DISCARD).into();
         let configs = config::write(folder, (addresses, NODES), cast, nobody)?;
-        let mut cluster = Self::start(&configs, addresses, false)?;
+        let mut cluster = Self::start_in(program, (None, Vec::new()), &configs, addresses, false)?;
         for node in 0..NODES {
             cluster.wait_ready(node).await?;
         }
         Ok(cluster)
     }
 
-    /// Starts the nodes on this machine. `groups` sets their groups.
-    pub(crate) fn start(
-        configs: &[PathBuf],
-        addresses: Addresses,
-        groups: bool,
-    ) -> anyhow::Result<Self> {
-        Self::start_in((None, Vec::new()), configs, addresses, groups)
-    }
-
     /// Starts the nodes on machines of their own, if they have any, each with this in its
-    /// environment.
+    /// environment. `groups` sets their groups.
     pub(crate) fn start_in(
+        program: &Path,
         (machines, environments): (Option<Machines>, Environments),
         configs: &[PathBuf],
         addresses: Addresses,
@@ -104,8 +106,7 @@ impl Cluster {
             Self { nodes, addresses, client, with_calls, groups, environments, machines };
         for config in configs {
             let log = config.with_extension("log");
-            let program = std::env::current_exe()?;
-            let child = cluster.spawn(&program, (config, &log), cluster.nodes.len())?;
+            let child = cluster.spawn(program, (config, &log), cluster.nodes.len())?;
             cluster.nodes.push(Node { child, config: config.clone(), log });
         }
         Ok(cluster)

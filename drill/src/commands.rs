@@ -12,6 +12,12 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::bail;
+use tandem_api::client::{ClientError, Cti, Server};
+use tandem_protocol::error::ErrorCode;
+use tandem_protocol::frame::{
+    ClientFrame, CommandFrame, Do, Hello, NotReady, ReplyFrame, ServerFrame, VERSION,
+};
+use tandem_settings::config::types::Secret;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, sleep_until, timeout};
 
@@ -21,12 +27,6 @@ use super::config::PASSWORD;
 use super::fault::{self, STEP};
 use super::judge::{Claim, Figures, Judged};
 use super::watcher::{Counts, Watcher};
-use crate::api::error::ErrorCode;
-use crate::api::frame::{
-    ClientFrame, CommandFrame, Do, Hello, NotReady, ReplyFrame, ServerFrame, VERSION,
-};
-use crate::cli::client::{ClientError, Cti, Server};
-use crate::config::types::Secret;
 
 /// Commands for each call that is ordered.
 const COMMANDS: usize = 1_000;

@@ -7,12 +7,12 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use tandem_media::wav;
+use tandem_settings::config::types::Secret;
+use tandem_settings::passwords::hash as hash_password;
 
 use super::audio::rising_tone;
 use super::cast::{Addresses, Cast, NODES};
 use super::phases::{AT_HOME, KEYS, PATIENT, SUPERVISED, URGENT};
-use crate::api::hash_password;
-use crate::config::types::Secret;
 
 /// The password of everybody who logs in. The nodes are on loopback and end with the drill.
 pub(crate) const PASSWORD: &str = "drill";
@@ -203,9 +203,10 @@ fn shared(cast: &Cast, hash: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use tandem_settings::config::Config;
+
     use super::super::means::Means;
     use super::*;
-    use crate::config::Config;
 
     #[test]
     fn a_node_takes_what_is_written() {

@@ -8,16 +8,16 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use tandem_api::client::{ClientError, Cti, Server};
+use tandem_protocol::error::ErrorCode;
+use tandem_protocol::frame::{ClientFrame, CommandFrame, Do, Hello, Nothing, ServerFrame, VERSION};
+use tandem_protocol::happened::EventView;
+use tandem_settings::config::types::Secret;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::config::{PASSWORD, SUPERVISOR};
-use crate::api::error::ErrorCode;
-use crate::api::frame::{ClientFrame, CommandFrame, Do, Hello, Nothing, ServerFrame, VERSION};
-use crate::api::happened::EventView;
-use crate::cli::client::{ClientError, Cti, Server};
-use crate::config::types::Secret;
 
 /// Commands that wait to be sent. Full: the drill itself waits.
 const ORDERS_MAX: usize = 64;

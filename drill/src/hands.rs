@@ -1,11 +1,12 @@
 //! Desks that hand their calls to somebody else: what they do before the fault, so that it finds a
 //! call between two agents, and at the change that follows it.
 
+use tandem_protocol::frame::{Asked, Do, Left, NotReady, OfCall, Supervise};
+use tandem_protocol::happened::EventView;
+use tandem_protocol::words::SupervisionMode;
+
 use super::desks::{Desk, Log};
 use super::phases::Hands;
-use crate::api::frame::{Asked, Do, Left, NotReady, OfCall, Supervise};
-use crate::api::happened::EventView;
-use crate::api::words::SupervisionMode;
 
 /// A desk at work.
 #[derive(Debug)]

@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
-use super::message::{Message, host, parameter, uri};
+use super::message::{Message, host, parameter, uri, user};
 use super::repeat::{GIVE_UP, Repeat, T2};
 
 /// How long the far end of an INVITE may ring.
@@ -111,13 +111,24 @@ impl Leg {
     /// The same over another transport.
     pub(crate) fn call_over(
         transport: &'static str,
-        (here, audio): (SocketAddr, SocketAddr),
+        own: (SocketAddr, SocketAddr),
         node: SocketAddr,
         (from, number): (&str, &str),
         now: Instant,
     ) -> Self {
-        let call_id = format!("{from}-{:016x}@{}", rand::random::<u64>(), here.ip());
-        let us = format!("<sip:{from}@{here}>;tag=c{:08x}", rand::random::<u32>());
+        let us = format!("<sip:{from}@{}>", own.0);
+        Self::call_as(&us, (transport, own), (node, number), now)
+    }
+
+    /// The same as whom the header From says, with a name before the address.
+    pub(crate) fn call_as(
+        from: &str,
+        (transport, (here, audio)): (&'static str, (SocketAddr, SocketAddr)),
+        (node, number): (SocketAddr, &str),
+        now: Instant,
+    ) -> Self {
+        let call_id = format!("{}-{:016x}@{}", user(from), rand::random::<u64>(), here.ip());
+        let us = format!("{from};tag=c{:08x}", rand::random::<u32>());
         let them = format!("<sip:{number}@{node}>");
         let mut leg = Self::new((here, audio), node, call_id, us);
         leg.target = uri(&them).to_owned();

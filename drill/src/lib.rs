@@ -14,16 +14,17 @@ mod cast;
 mod cluster;
 mod commands;
 mod config;
+pub mod demo;
 mod desks;
 mod exchange;
 mod fault;
 mod hands;
 mod judge;
-mod leg;
+pub(crate) mod leg;
 mod line;
 mod machines;
 mod means;
-mod message;
+pub(crate) mod message;
 mod no_quorum;
 mod phases;
 mod queue;
@@ -50,7 +51,7 @@ use self::fault::{Fault, Place};
 use self::judge::Judged;
 use self::means::Means;
 use self::no_quorum::Survivor;
-pub(crate) use self::suite::{Order, SIDE_BY_SIDE_MAX, Wish, run};
+pub use self::suite::{Order, SIDE_BY_SIDE_MAX, Wish, run};
 use self::summary::{Bounds, Gap};
 use self::under::Under;
 
@@ -185,7 +186,7 @@ impl Drill {
             | Self::SharedStorage(_)
             | Self::NoQuorum(..) => None,
             Self::Upgrade => {
-                let none = order.other.is_none();
+                let none = order.other.is_none() && order.earlier.is_none();
                 none.then(|| "there is no other build; name its program with --other".to_owned())
             }
         }
@@ -272,23 +273,27 @@ impl Drill {
                 Ok(judge::no_quorum::judge(name, round, &outage))
             }
             Self::Upgrade => {
-                let other = order.other.as_deref().context("there is no other build")?;
-                upgrade::play(round, (other, addresses), folder).await
+                let own = std::env::current_exe()?;
+                let builds = match &order.earlier {
+                    Some(earlier) => [earlier, &own],
+                    None => [&own, order.other.as_ref().context("there is no other build")?],
+                };
+                upgrade::play(round, (builds.map(AsRef::as_ref), addresses), folder).await
             }
         }
     }
 }
 
 /// What stands for all drills that take less than a few minutes.
-pub(crate) const ALL: &str = "all";
+pub const ALL: &str = "all";
 
 /// The names of the drills.
-pub(crate) fn names() -> impl Iterator<Item = &'static str> {
+pub fn names() -> impl Iterator<Item = &'static str> {
     DRILLS.iter().map(|drill| drill.name())
 }
 
 /// The same program in namespaces of its own, where a drill needs them and they can be made.
-pub(crate) fn elsewhere(wishes: &[Wish]) -> anyhow::Result<Option<Command>> {
+pub fn elsewhere(wishes: &[Wish]) -> anyhow::Result<Option<Command>> {
     let needs = suite::chosen(wishes, 1)?.iter().any(|(drill, _)| drill.needs_namespace());
     Ok(needs.then(fault::cut_off::elsewhere).flatten())
 }

@@ -8,6 +8,12 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
+use tandem_api::cdr_view::CdrView;
+use tandem_api::client::Server;
+use tandem_api::page::Page;
+use tandem_protocol::frame::{Disposition, Do, OfCall, Whom};
+use tandem_protocol::happened::EventView;
+use tandem_settings::config::types::Secret;
 use tokio::time::sleep;
 
 use super::cast::{Addresses, Cast, NODES};
@@ -23,12 +29,6 @@ use super::phases::Phase;
 use super::tries::{Trier, Try};
 use super::under::{Set, Under};
 use super::web::Web;
-use crate::api::cdr_view::CdrView;
-use crate::api::frame::{Disposition, Do, OfCall, Whom};
-use crate::api::happened::EventView;
-use crate::api::page::Page;
-use crate::cli::client::Server;
-use crate::config::types::Secret;
 
 /// How long the calls may take until each is where the fault is to find it.
 const SETTLE_WITHIN: Duration = Duration::from_secs(40);
@@ -199,7 +199,8 @@ pub(crate) async fn play(
     let configs = config::write(folder, (addresses, with_calls), &cast, web.address)?;
     let groups = machines.is_none() && super::fault::cut_off::is_own_namespace();
     let environments = (0..NODES).map(|node| set.environment(node)).collect();
-    let mut cluster = Cluster::start_in((machines, environments), &configs, addresses, groups)?;
+    let (program, places) = (std::env::current_exe()?, (machines, environments));
+    let mut cluster = Cluster::start_in(&program, places, &configs, addresses, groups)?;
     cluster.with_calls = with_calls;
     for node in 0..NODES {
         cluster.wait_ready(node).await?;

@@ -25,30 +25,32 @@ const ADDRESSES: u8 = 20;
 const BLOCK: u8 = 13;
 
 /// Rounds side by side, at most: so many blocks of addresses are there.
-pub(crate) const SIDE_BY_SIDE_MAX: u8 = 8;
+pub const SIDE_BY_SIDE_MAX: u8 = 8;
 
 /// What is to be done.
 #[derive(Clone, Debug)]
-pub(crate) struct Order {
-    pub(crate) wishes: Vec<Wish>,
-    pub(crate) calls: usize,
-    pub(crate) rounds: usize,
-    pub(crate) side_by_side: u8,
+pub struct Order {
+    pub wishes: Vec<Wish>,
+    pub calls: usize,
+    pub rounds: usize,
+    pub side_by_side: u8,
     /// How long a machine is kept busy.
-    pub(crate) minutes: u64,
+    pub minutes: u64,
     /// The last byte of the first node's address.
-    pub(crate) first: u8,
+    pub first: u8,
     /// The folder for the report, the results and the drawings.
-    pub(crate) output: Option<PathBuf>,
+    pub output: Option<PathBuf>,
     /// The program of the build that follows this one, for upgrades.
-    pub(crate) other: Option<PathBuf>,
+    pub other: Option<PathBuf>,
+    /// That of the build before this one.
+    pub earlier: Option<PathBuf>,
     /// Keep the folder with configurations, logs and data.
-    pub(crate) keep: bool,
+    pub keep: bool,
 }
 
 /// A drill or all of them, and how often if not as often as the others.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Wish {
+pub struct Wish {
     name: String,
     rounds: Option<usize>,
 }
@@ -97,7 +99,7 @@ struct Job {
 ///
 /// # Errors
 /// A claim did not hold, or the drills could not be run.
-pub(crate) fn run(order: &Order, says: impl Fn(&str) + Sync) -> anyhow::Result<()> {
+pub fn run(order: &Order, says: impl Fn(&str) + Sync) -> anyhow::Result<()> {
     let chosen = chosen(&order.wishes, order.rounds)?;
     let last = u16::from(order.first) + u16::from(ADDRESSES) * u16::from(order.side_by_side - 1);
     if last + u16::from(BLOCK) > u16::from(u8::MAX) {

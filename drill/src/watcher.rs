@@ -6,15 +6,15 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use anyhow::bail;
+use tandem_api::client::{Cti, Server};
+use tandem_protocol::frame::{ClientFrame, Hello, ServerFrame, VERSION};
+use tandem_protocol::happened::EventView;
+use tandem_settings::config::types::Secret;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::commands::DESKS;
 use super::config::{PASSWORD, SUPERVISOR};
-use crate::api::frame::{ClientFrame, Hello, ServerFrame, VERSION};
-use crate::api::happened::EventView;
-use crate::cli::client::{Cti, Server};
-use crate::config::types::Secret;
 
 /// How long a node may say nothing. It gives a sign of life every four seconds, but commands come
 /// all the time.

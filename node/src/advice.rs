@@ -7,13 +7,12 @@ use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::Path;
 
+use tandem_settings::address::machine::Own;
+use tandem_settings::address::network::Reach;
+use tandem_settings::address::settings::TakeoverMode;
+use tandem_settings::config::Config;
+use tandem_settings::stations::{ServiceAddress, Station};
 use tandem_sip::wire::{Peer, Transport, Uri};
-
-use super::machine::Own;
-use super::network::Reach;
-use super::settings::TakeoverMode;
-use crate::config::Config;
-use crate::stations::{ServiceAddress, Station};
 
 /// An address outside that nobody has (RFC 5737): what is told there is told to all providers.
 const OUTSIDE: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
@@ -112,7 +111,7 @@ fn far_ends(config: &Config) -> Vec<FarEnd> {
         .iter()
         .filter_map(|agent| Some((format!("the phone of {}", agent.id), agent.device.as_ref()?)));
     let all = trunks.chain(targets).chain(phones);
-    let at = |(what, uri): (String, &crate::config::types::SipUri)| {
+    let at = |(what, uri): (String, &tandem_settings::config::types::SipUri)| {
         let uri = Uri::parse(uri.as_str().as_bytes()).ok()?;
         let at = uri.host_ip().or_else(|| is_outside(uri.host()).then_some(OUTSIDE))?;
         Some(FarEnd { what, at })
@@ -166,8 +165,9 @@ fn browsers(config: &Config, station: &Station) -> Option<Advice> {
 
 #[cfg(test)]
 mod tests {
+    use tandem_settings::address::network::Network;
+
     use super::*;
-    use crate::address::network::Network;
 
     const TRUNK: &str = "[[trunk]]\nname = \"carrier\"\naddress = \"sip:sip.carrier.example\"\n";
 

@@ -1,8 +1,10 @@
 //! What the node shows browsers: the certificate that holds now, and the answers that an authority
 //! wants to see.
 //!
-//! Owns neither files nor orders; [`super::keeper`] puts in here what it has. A connection that is open
+//! Owns neither files nor orders; [`tandem_api::https::keeper`] puts in here what it has. A connection that is open
 //! keeps the certificate that it began with.
+
+pub mod identity;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError, RwLock};
@@ -10,7 +12,7 @@ use std::sync::{Arc, Mutex, PoisonError, RwLock};
 use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
 
-use super::identity::Identity;
+use crate::certificate::identity::Identity;
 
 /// How long before its end a certificate is an alarm. One by ACME is replaced a month before, so that
 /// two weeks of failures have passed by then.
@@ -56,14 +58,14 @@ impl Shown {
         let names = identity.names.join(", ");
         Some(match identity.expires_ms.checked_sub(now_ms) {
             Some(left) => {
-                format!("the certificate for {names} is over in {} days", left / 86_400_000)
+                format!("the certificate for {names} expires in {} days", left / 86_400_000)
             }
-            None => format!("the certificate for {names} is over, and browsers refuse it"),
+            None => format!("the certificate for {names} has expired, and browsers refuse it"),
         })
     }
 
     /// The authority will ask for this.
-    pub(super) fn answer(&self, token: &str, answer: String) {
+    pub fn answer(&self, token: &str, answer: String) {
         let mut answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
         if answers.len() >= ANSWERS_MAX {
             answers.clear();
@@ -72,13 +74,13 @@ impl Shown {
     }
 
     /// What it is to see there.
-    pub(super) fn answer_of(&self, token: &str) -> Option<String> {
+    pub fn answer_of(&self, token: &str) -> Option<String> {
         let answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
         answers.get(token).cloned()
     }
 
     /// The order is over.
-    pub(super) fn forget_answers(&self) {
+    pub fn forget_answers(&self) {
         self.answers.lock().unwrap_or_else(PoisonError::into_inner).clear();
     }
 }

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use tandem_center::{Center, Command, NodeId};
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::node::Node;
 
@@ -19,6 +19,13 @@ const DECIDED_WITHIN: Duration = Duration::from_secs(3);
 /// How long everything may take to be with others. It takes a tenth of a second; a leader that is
 /// lost meanwhile adds one.
 const HANDED_OVER_WITHIN: Duration = Duration::from_secs(10);
+
+/// How long a node that was stopped by plan may take to be back before the next one goes: a package that is upgraded on
+/// all machines at once stops them all. Past it, it stays away.
+const BACK_WITHIN: Duration = Duration::from_secs(20);
+
+/// How long it takes until two nodes that drain at the same moment know of each other.
+const KNOWN_WITHIN: Duration = Duration::from_millis(200);
 
 /// Between two looks.
 const LOOK: Duration = Duration::from_millis(20);
@@ -50,7 +57,7 @@ impl Left {
 
 /// Why not everything is handed over.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum NotHandedOver {
+pub enum NotHandedOver {
     /// There is nobody.
     #[error("{0}")]
     Refused(String),
@@ -62,15 +69,25 @@ pub(crate) enum NotHandedOver {
     Left(Left),
 }
 
-/// Hands over what this node has, and waits until it is gone.
-pub(crate) async fn hand_over(node: &Node) -> Result<(), NotHandedOver> {
-    let drain = Command::Drain { node: node.id };
-    let decided = timeout(DECIDED_WITHIN, node.propose(&drain)).await;
-    match decided {
-        Ok(Ok(answer)) => {
-            answer.reply.map_err(|rejected| NotHandedOver::Refused(rejected.to_string()))?;
+/// Hands over what this node has, and waits until it is gone. Nodes that are stopped at the same time go one after the
+/// other, so that a majority stays.
+pub async fn hand_over(node: &Node) -> Result<(), NotHandedOver> {
+    let deadline = Instant::now() + BACK_WITHIN;
+    loop {
+        while !away(node).is_empty() && Instant::now() < deadline {
+            sleep(LOOK).await;
         }
-        Ok(Err(_)) | Err(_) => return Err(NotHandedOver::Undecided),
+        decide(node, &Command::Drain { node: node.id }).await?;
+        if node.replica.status().members.voters.len() < 2 {
+            break;
+        }
+        sleep(KNOWN_WITHIN).await;
+        let is_later = away(node).iter().any(|other| *other < node.id);
+        if !is_later || Instant::now() >= deadline {
+            break;
+        }
+        tracing::info!("another node is being stopped: this one waits until it is back");
+        decide(node, &Command::Resume { node: node.id }).await?;
     }
     let gone = async {
         while !left(node).is_nothing() || node.replica.status().role.leading {
@@ -79,6 +96,33 @@ pub(crate) async fn hand_over(node: &Node) -> Result<(), NotHandedOver> {
     };
     let gone = timeout(HANDED_OVER_WITHIN, gone).await;
     gone.map_err(|_| NotHandedOver::Left(left(node)))
+}
+
+async fn decide(node: &Node, command: &Command) -> Result<(), NotHandedOver> {
+    match timeout(DECIDED_WITHIN, node.propose(command)).await {
+        Ok(Ok(answer)) => match answer.reply {
+            Ok(_) => Ok(()),
+            Err(rejected) => Err(NotHandedOver::Refused(rejected.to_string())),
+        },
+        Ok(Err(_)) | Err(_) => Err(NotHandedOver::Undecided),
+    }
+}
+
+/// Nodes that were stopped by plan and are not back, if no majority is left without them and this one.
+fn away(node: &Node) -> Vec<NodeId> {
+    let voters = node.replica.status().members.voters;
+    node.replica.read_local(|machine| away_of(machine.center(), &voters, node.id))
+}
+
+fn away_of(center: &Center, voters: &[u64], own: NodeId) -> Vec<NodeId> {
+    let others = || voters.iter().map(|id| NodeId(*id)).filter(|id| *id != own);
+    let state = |id: &NodeId| center.node(*id);
+    let stay = others()
+        .filter(|id| state(id).is_none_or(|node| node.witness || node.up && !node.draining));
+    if stay.count() > voters.len() / 2 {
+        return Vec::new();
+    }
+    others().filter(|id| state(id).is_some_and(|node| node.draining)).collect()
 }
 
 fn left(node: &Node) -> Left {

@@ -15,8 +15,7 @@ use std::{
 };
 
 use tandem_center::flow::{FLOW_BYTES_MAX, Flow, FlowError, FlowName, FlowVersion, Surroundings};
-
-use crate::config::types::Name;
+use tandem_settings::config::types::Name;
 
 /// Flow files in the folder. More is another folder than that of the flows.
 const FLOWS_MAX: usize = 1_000;
@@ -27,10 +26,10 @@ const TIME_IS_COARSE: Duration = Duration::from_secs(3);
 
 /// The flows that come with the program, for a node that runs without a folder.
 pub const BUILT_IN: [(&str, &str); 4] = [
-    ("demo", include_str!("../config/flows/demo.toml")),
-    ("hold_on", include_str!("../config/flows/hold_on.toml")),
-    ("survey", include_str!("../config/flows/survey.toml")),
-    ("voicemail", include_str!("../config/flows/voicemail.toml")),
+    ("demo", include_str!("../../config/flows/demo.toml")),
+    ("hold_on", include_str!("../../config/flows/hold_on.toml")),
+    ("survey", include_str!("../../config/flows/survey.toml")),
+    ("voicemail", include_str!("../../config/flows/voicemail.toml")),
 ];
 
 /// A file is gone when so many looks in a row do not find it: editors that save replace a

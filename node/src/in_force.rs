@@ -10,19 +10,22 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use sha2::{Digest as _, Sha256};
+use tandem_audio::speech::PromptStore;
 use tandem_center::flow::{FlowName, Surroundings};
 use tandem_center::publication::Published;
 use tandem_center::{Directory, Index};
+use tandem_protocol::metrics::Metrics;
+use tandem_settings::address::source::Source;
+use tandem_settings::config;
+use tandem_settings::config::Config;
+use tandem_settings::config::types::{Secret, SipUri};
 use tandem_sip::auth::Credentials;
 use tandem_sip::wire::Uri;
 
-use crate::config::types::{Secret, SipUri};
-use crate::config::{self, Config};
-use crate::metrics::Metrics;
+use crate::apart;
 use crate::node::Node;
-use crate::routes::{Dns, Names, Routes, Source, Wanted};
+use crate::routes::{Dns, Names, Routes, Wanted};
 use crate::services::Services;
-use crate::speech::PromptStore;
 use crate::trunks::{Pace, Trunk};
 
 /// See the file.
@@ -109,14 +112,17 @@ impl Node {
                     self.prober.follow(paces(&in_force.config));
                     let in_force = Arc::new(in_force);
                     *self.in_force.write().unwrap_or_else(PoisonError::into_inner) = in_force;
-                    tracing::info!(revision, "another configuration holds; 0 is the node's file");
+                    tracing::info!(
+                        revision,
+                        "another configuration is in force; 0 is the node's file"
+                    );
                 }
                 Err(error) => {
                     let error = format!("{error:#}");
                     return tracing::error!(
                         revision,
                         error,
-                        "what was published is not understood"
+                        "the published configuration cannot be read"
                     );
                 }
             }
@@ -130,7 +136,7 @@ impl Node {
         let revision = published.revision;
         let names = Arc::clone(self.in_force().routes.names());
         if revision == 0 {
-            let flows = own_flows(&self.directory.lock().unwrap_or_else(PoisonError::into_inner));
+            let flows = own_flows(&self.own_files().directory);
             return InForce::new((revision, names), self.config.clone(), flows, &self.metrics);
         }
         let read = self.config.with_held(&published.text.0);
@@ -162,7 +168,15 @@ pub fn around(config: &Config, prompts: &PromptStore) -> Surroundings {
 }
 
 fn trunks(config: &Config) -> anyhow::Result<Vec<Trunk>> {
-    config.trunk.iter().map(|trunk| trunk_of(config, trunk)).collect()
+    let trunks = config.trunk.iter().map(|trunk| trunk_of(config, trunk));
+    let mut trunks: Vec<Trunk> = trunks.collect::<anyhow::Result<_>>()?;
+    if apart::is_apart(&config.node.data) {
+        let remove = apart::mark_of(&config.node.data);
+        let remove = remove.display();
+        tracing::warn!(%remove, "this node was restored and registers with no provider");
+        trunks.iter_mut().for_each(|trunk| trunk.registers = None);
+    }
+    Ok(trunks)
 }
 
 fn trunk_of(config: &Config, trunk: &config::trunk::Trunk) -> anyhow::Result<Trunk> {
@@ -175,10 +189,15 @@ fn trunk_of(config: &Config, trunk: &config::trunk::Trunk) -> anyhow::Result<Tru
             username,
             password: password.reveal().to_owned(),
         });
+    let secrets = config.cluster.node_secrets();
+    let none: &[&[u8]] = &[b""];
+    let secrets = if secrets.is_empty() { none } else { &secrets };
+    let mut contacts = secrets.iter().map(|secret| contact(secret, trunk));
     let answers_within = Duration::from_secs(trunk.response_seconds.get().into());
     Ok(Trunk {
         proxy: trunk.proxy.as_ref().map(read).transpose()?,
-        contact: contact(config, trunk),
+        contact: contacts.next().unwrap_or_default(),
+        other_contact: contacts.next(),
         credentials,
         sources: trunk.sources.iter().filter_map(|of| Source::parse(of.as_str())).collect(),
         from_user: trunk.from_user.as_ref().map(|user| user.as_str().to_owned()),
@@ -193,12 +212,12 @@ fn trunk_of(config: &Config, trunk: &config::trunk::Trunk) -> anyhow::Result<Tru
 
 /// The user of the Contact that is registered with a provider: the same on every node and after every
 /// start, and nobody else can guess it.
-fn contact(config: &Config, trunk: &config::trunk::Trunk) -> String {
-    let secrets = [config.cluster_secret(), trunk.password.as_ref()];
+fn contact(secret: &[u8], trunk: &config::trunk::Trunk) -> String {
+    let password = trunk.password.as_ref().map_or("", Secret::reveal);
     let mut hash = Sha256::new();
     hash.update(b"tandem trunk contact\0");
-    for secret in secrets {
-        hash.update(secret.map_or("", Secret::reveal).as_bytes());
+    for secret in [secret, password.as_bytes()] {
+        hash.update(secret);
         hash.update([0]);
     }
     hash.update(trunk.name.as_str().as_bytes());

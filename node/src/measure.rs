@@ -8,8 +8,9 @@ use std::time::Duration;
 
 use prometheus::IntCounter;
 use tandem_center::Record;
+use tandem_settings::clock::unix_ms;
 
-use crate::node::{Node, unix_ms};
+use crate::node::Node;
 
 /// How often the state is checked against its invariants. The check is linear in calls and agents
 /// and holds up applying for as long: about a microsecond each.
@@ -37,6 +38,9 @@ impl Node {
         let [disk, engine] = self.prompts.spoken();
         raise(&metrics.prompts_spoken_total.with_label_values(&["disk"]), disk);
         raise(&metrics.prompts_spoken_total.with_label_values(&["engine"]), engine);
+        if let Some(copier) = &self.history {
+            metrics.history_behind_seconds.set(copier.progress().behind().as_secs_f64());
+        }
         self.measure_media();
     }
 
@@ -94,7 +98,7 @@ fn raise(counter: &IntCounter, total: u64) {
 
 /// Looks now and then whether the state contradicts itself. A build for tests looks after every
 /// command instead.
-pub(crate) async fn watch_invariants(node: Weak<Node>) {
+pub async fn watch_invariants(node: Weak<Node>) {
     loop {
         tokio::time::sleep(INVARIANTS_CHECKED_EVERY).await;
         let Some(node) = node.upgrade() else { return };

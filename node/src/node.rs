@@ -5,15 +5,29 @@
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, RwLock};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::sync::{Arc, Mutex, RwLock};
+use std::time::Duration;
 
+use tandem_audio::media_engine::{Clip, Engine, PortKey, ReserveError};
+use tandem_audio::recordings::Recordings;
+use tandem_audio::speech::PromptStore;
 use tandem_center::flow::IvrResult;
 use tandem_center::flow::{HttpRequest, Prompt};
 use tandem_center::{
     AgentId, CallId, Center, Command, Directory, HomeId, Millis, NodeId, Party, Queue, QueueId,
     Rejected, Reply, Role,
 };
+use tandem_history::Copier;
+use tandem_protocol::instructions::WhatNext;
+use tandem_protocol::metrics::Metrics;
+use tandem_records::audit::journal::Journal;
+use tandem_replica::{Answer, Lease, Proposal, ProposalError, ReplicaHandle};
+use tandem_settings::address::AddressBackend;
+use tandem_settings::clock::unix_ms;
+use tandem_settings::config::Config;
+use tandem_settings::config::calendar::zones;
+use tandem_settings::stations::{ServiceAddress, Station, Stations};
+use tandem_settings::zones::HOLDS_MS_MIN;
 use tandem_sip::auth::Authenticator;
 use tandem_sip::leg::{Identity, Settings, answer_stray};
 use tandem_sip::registrar::Registered;
@@ -26,25 +40,17 @@ use crate::actors::router::Router;
 use crate::actors::sip_sockets::SipSockets;
 use crate::actors::sip_transport::{Dispatcher, Lag, Leaseless};
 use crate::actors::supervisor::Actors;
-use crate::address::AddressBackend;
 use crate::alarms::Alarms;
-use crate::api::events::EventLog;
-use crate::api::instructions::WhatNext;
-use crate::audit::journal::Journal;
-use crate::config::Config;
-use crate::https::Shown;
+use crate::certificate::Shown;
+use crate::events::EventLog;
 use crate::in_force::InForce;
 use crate::ivr_http::IvrHttp;
-use crate::media_engine::{Clip, Engine, PortKey, ReserveError};
-use crate::metrics::Metrics;
-use crate::recordings::Recordings;
+use crate::own_files::OwnFiles;
+use crate::refused_phones::RefusedPhones;
 use crate::registrations;
-use crate::replica::{Answer, Lease, Proposal, ProposalError, ReplicaHandle};
 use crate::routes::{RouteError, Way};
-use crate::speech::PromptStore;
-use crate::stations::{ServiceAddress, Station, Stations};
+use crate::strangers::{Strangers, StrangersPlace};
 use crate::trunks::Prober;
-use crate::zones::HOLDS_MS_MIN;
 
 /// Arrivals that wait for their commit. Past it callers are told to come again later: at 1,000
 /// calls/s this is a quarter of a second, beyond which the caller repeats the INVITE anyway.
@@ -112,6 +118,8 @@ pub struct Node {
     pub in_band_dtmf: bool,
     /// Recordings.
     pub recordings: Arc<Recordings>,
+    /// Copies the records to a database, if one is configured.
+    pub history: Option<Copier>,
     /// Music on hold, and the tone of a phone that rings far away.
     pub music: Clip,
     /// See `music`.
@@ -131,6 +139,7 @@ pub struct Node {
     pub(crate) settings: Arc<Settings>,
     pub(crate) dispatcher: std::sync::OnceLock<Arc<Dispatcher>>,
     pub(crate) arrivals_uncommitted: AtomicUsize,
+    pub(crate) strangers: Arc<Strangers>,
     pub(crate) call_counter: AtomicU64,
     /// The version that the cluster has agreed on, as far as this node knows: what it writes.
     pub(crate) writes: AtomicU8,
@@ -140,8 +149,12 @@ pub struct Node {
     pub(crate) prompts_changed: tokio::sync::Notify,
     /// See [`Self::in_force`].
     pub(crate) in_force: RwLock<Arc<InForce>>,
-    /// The directory that this node was configured with, with the flows as they are on its disk.
-    pub(crate) directory: Mutex<Directory>,
+    /// See [`Self::is_alone`].
+    pub(crate) alone: AtomicBool,
+    /// Phones whose registration was refused here.
+    pub refused_phones: Arc<RefusedPhones>,
+    /// See [`Self::own_files`].
+    pub(crate) files: Mutex<OwnFiles>,
 }
 
 /// Why a call finds no place.
@@ -151,6 +164,8 @@ pub enum NoPlace {
     Calls,
     /// Too many calls have ended whose callers do not acknowledge it.
     Unacknowledged,
+    /// As many calls of one address that is no trunk's as are left for all others.
+    OneAddress,
     /// More arrives than can be served in time.
     Overload,
     /// The node is about to stop.
@@ -167,6 +182,7 @@ impl NoPlace {
         match self {
             Self::Calls => "calls_max",
             Self::Unacknowledged => "unacknowledged",
+            Self::OneAddress => "one_address",
             Self::Overload => "overload",
             Self::Draining => "draining",
             Self::DiskFull => "disk_full",
@@ -177,7 +193,7 @@ impl NoPlace {
     /// The reason phrase.
     pub fn phrase(self) -> &'static str {
         match self {
-            Self::Calls | Self::Unacknowledged => "No Place For More Calls",
+            Self::Calls | Self::Unacknowledged | Self::OneAddress => "No Place For More Calls",
             Self::Overload => "Overloaded",
             Self::Draining => "Going Out Of Service",
             Self::DiskFull => "Disk Full",
@@ -204,7 +220,6 @@ impl Node {
     /// # Errors
     /// Why not.
     pub fn admit(&self) -> Result<(), NoPlace> {
-        let calls_max = self.config.limits.calls_max.get() as usize;
         let ended = self.router.calls_ended();
         if self.draining.load(Ordering::Relaxed) {
             Err(NoPlace::Draining)
@@ -212,7 +227,7 @@ impl Node {
             Err(NoPlace::CutOff)
         } else if self.has_no_room() {
             Err(NoPlace::DiskFull)
-        } else if self.router.calls_active().saturating_sub(ended) >= calls_max {
+        } else if self.places_free() == 0 {
             Err(NoPlace::Calls)
         } else if ended >= CALLS_ENDED_MAX {
             Err(NoPlace::Unacknowledged)
@@ -223,6 +238,24 @@ impl Node {
         } else {
             Ok(())
         }
+    }
+
+    fn places_free(&self) -> usize {
+        let calls = self.router.calls_active().saturating_sub(self.router.calls_ended());
+        (self.config.limits.calls_max.get() as usize).saturating_sub(calls)
+    }
+
+    /// The place of a call from there; none is needed for one by a trunk.
+    ///
+    /// # Errors
+    /// As for [`Self::admit`], or that address has its share.
+    pub fn admit_from(&self, sender: SocketAddr) -> Result<Option<StrangersPlace>, NoPlace> {
+        self.admit()?;
+        if self.in_force().routes.trunk_of(sender).is_some() {
+            return Ok(None);
+        }
+        let place = self.strangers.take(sender.ip(), self.places_free());
+        place.ok_or(NoPlace::OneAddress).map(Some)
     }
 
     /// Whether it has been without a lease for longer than an election takes.
@@ -444,13 +477,16 @@ impl Node {
         if in_force.revision != of {
             return; // It is being read, and this is done again when it is.
         }
-        let mut directory = if of == 0 {
-            self.directory.lock().unwrap_or_else(PoisonError::into_inner).clone()
-        } else {
-            in_force.directory.clone()
+        let mut directory = match of {
+            0 if held.numbers.is_empty() || self.agreed_files().is_some() => {
+                self.own_files().directory
+            }
+            0 => Directory::clone(&held),
+            _ => in_force.directory.clone(),
         };
-        directory.zones = in_force.config.zones();
+        directory.zones = zones(directory.calendars.values().map(|calendar| &*calendar.zone));
         directory.keep_zones(&held, Millis(unix_ms()), HOLDS_MS_MIN);
+        directory.numbering.clone_from(&held.numbering);
         if *held != directory {
             if held.numbers.is_empty() {
                 for flow in directory.do_without_missing_flows() {
@@ -557,10 +593,4 @@ impl Node {
 /// The Contact of a leg.
 pub fn contact(names: &LegNames, station: &Station) -> String {
     format!("sip:{}@{}", names.contact_user, station.host)
-}
-
-/// This machine's clock, Unix milliseconds.
-pub fn unix_ms() -> u64 {
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |now| now.as_millis());
-    u64::try_from(now).unwrap_or(u64::MAX)
 }

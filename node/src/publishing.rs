@@ -1,27 +1,49 @@
 //! Configurations that people edit at a desk: judged as they would be used at this node, and made ready to
 //! be published.
 //!
-//! Passwords never leave: a draft has [`crate::config::published::UNCHANGED`] in their place.
+//! Passwords never leave: a draft has [`tandem_settings::config::published::UNCHANGED`] in their place. New ones are
+//! hashed on a thread that gives way to calls. What is too much is refused before any work, by the same bounds when it
+//! is judged and when it is published.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::thread;
 
+use rustix::process::setpriority_process;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use tandem_center::directory::{DIRECTORY_BYTES_MAX, PasswordHash};
 use tandem_center::flow::{Flow, FlowError};
-use tandem_center::publication::Written;
+use tandem_center::publication::{PUBLISHED_BYTES_MAX, Written};
 use tandem_center::{AgentId, Directory, Index};
+use tandem_cluster::driver::PROPOSAL_BYTES_MAX;
+use tandem_settings::config::entries::Role;
+use tandem_settings::config::published::{completed, entries, hashed, shown};
+use tandem_settings::config::types::{Name, Secret};
+use tandem_settings::config::{Config, Problem};
+use tandem_settings::passwords::{HASH_BYTES, hash, is_password};
 
-use crate::api::is_password;
-use crate::config::entries::Role;
-use crate::config::published::{self, completed, entries, hashed, shown, with_held_hashes};
-use crate::config::types::{Name, Secret};
-use crate::config::{Config, Problem};
 use crate::in_force::{around, own_flows};
 use crate::node::Node;
 
-/// What is edited: the texts of everything that can be published.
+/// New passwords of one publication. A processor hashes them within half a minute if it has nothing else to do.
+pub const NEW_PASSWORDS_MAX: usize = 1_000;
+
+/// What a password takes more as a hash, with its key.
+const HASHED_BYTES: usize = HASH_BYTES + "_hash".len();
+
+/// How much the thread that hashes gives way to others (setpriority(2)): it gets a third of what one of them
+/// gets. At 19 that is a seventieth, and on a busy machine an administrator waits for minutes.
+const NICENESS: i32 = 5;
+
+/// Held by whoever hashes, so that two administrators take no second processor.
+static HASHING: Mutex<()> = Mutex::new(());
+
+/// A text and its directory stand in one entry of the log, with a note and names beside them.
+const _: () = assert!(PUBLISHED_BYTES_MAX + DIRECTORY_BYTES_MAX + (64 << 10) <= PROPOSAL_BYTES_MAX);
+
+/// The texts that can be edited and published.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Draft {
@@ -31,30 +53,30 @@ pub struct Draft {
     pub flows: BTreeMap<String, String>,
 }
 
-/// Something that is wrong with a draft.
+/// An error in a draft.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Fault {
-    /// The flow that it is in; in none: in the text.
+    /// The flow with the error; without it, the error is in the text.
     pub flow: Option<String>,
-    /// The line, from 1; none where the whole is wrong.
+    /// The line, from 1; missing if the error concerns the whole.
     pub line: Option<usize>,
     /// The character in the line, from 1.
     pub column: Option<usize>,
-    /// What is wrong.
+    /// The error.
     pub message: String,
 }
 
-/// A draft with what it says and what is wrong with it.
+/// A draft with its entries and errors.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Judged {
     /// As it was given, with the edits made.
     #[serde(flatten)]
     pub draft: Draft,
-    /// What the text says.
+    /// The entries of the text.
     pub entries: Value,
-    /// What the flows say, by name.
+    /// The steps of the flows, by name.
     pub steps: BTreeMap<String, Value>,
-    /// Everything that is wrong. Without any, it can be published.
+    /// All errors. Without any, it can be published.
     pub faults: Vec<Fault>,
 }
 
@@ -100,20 +122,16 @@ impl Publisher {
     /// Everything that is wrong with it.
     pub fn prepare(&self, draft: &Draft) -> Result<Publishable, Vec<Fault>> {
         let (whole, _) = self.read(draft)?;
-        let held = self.node.replica.read_local(|machine| Arc::clone(machine.center().directory()));
-        let text = hashed(&with_held_hashes(&whole, |id, password| {
-            let hash = &held.agents.get(&AgentId::parse(id).ok()?)?.password.0;
-            is_password(&Secret::new(password), hash).then(|| hash.to_string())
-        }));
+        let passwords = self.passwords();
+        let work = || hashed(&whole, |id, password| passwords.hash(id, password));
+        let text = behind_calls(work).map_err(|error| vec![fault(error.to_string())])?;
         let config = self.node.config.with_published(&text).map_err(of_text)?;
         Ok(Publishable { text: Written(text.into()), directory: config.directory(texts(draft)) })
     }
 
     /// What the files of this node say, for when they are to hold again.
     pub fn of_files(&self) -> Publishable {
-        let directory = self.node.directory.lock();
-        let directory = directory.unwrap_or_else(std::sync::PoisonError::into_inner).clone();
-        Publishable { text: Written::default(), directory }
+        Publishable { text: Written::default(), directory: self.node.own_files().directory }
     }
 
     /// What flows may name now.
@@ -137,7 +155,26 @@ impl Publisher {
         (published.revision, text, flows)
     }
 
+    fn passwords(&self) -> Passwords {
+        let (held, published, chosen) = self.node.replica.read_local(|machine| {
+            let center = machine.center();
+            let chosen = center.own_passwords().cloned().collect::<BTreeSet<_>>();
+            (Arc::clone(center.directory()), !center.published().is_none(), chosen)
+        });
+        // What is published has hashes: what is in clear was typed now, and is a reset also if it is the password that
+        // was given at first.
+        let reset = if published { chosen } else { BTreeSet::new() };
+        let own = self.node.own_files().directory;
+        let in_file = self.node.config.agent.iter().filter_map(|agent| {
+            let id = AgentId::parse(agent.id.as_str()).ok()?;
+            let hash = own.agents.get(&id)?.password.clone();
+            Some((id, (agent.password.clone()?, hash)))
+        });
+        Passwords { held, reset, in_file: in_file.collect() }
+    }
+
     fn read(&self, draft: &Draft) -> Result<(String, Config), Vec<Fault>> {
+        fits(draft.text.len())?;
         let (_, before, _) = self.held();
         let whole = completed(&draft.text, &before).map_err(of_text);
         let read = whole.and_then(|whole| {
@@ -164,6 +201,7 @@ impl Publisher {
         match read {
             Ok((whole, config)) if faults.is_empty() => {
                 together(&config, draft)?;
+                self.passwords().check(&config, whole.len())?;
                 return Ok((whole, config));
             }
             Ok(_) => (),
@@ -175,20 +213,90 @@ impl Publisher {
 
 /// What is wrong only with the whole.
 fn together(config: &Config, draft: &Draft) -> Result<(), Vec<Fault>> {
-    let mut config = config.clone();
     let mut administrators = config.agent.iter().filter(|agent| {
         let can_log_in = agent.password.is_some() || agent.password_hash.is_some();
         agent.role == Role::Administrator && can_log_in
     });
     if administrators.next().is_none() {
-        let message = "nobody could change this any more: an administrator needs a password";
+        let message = "this would lock you out: at least one administrator needs a password";
         return Err(vec![fault(message.to_owned())]);
     }
-    // Hashing takes time, and is done once.
-    for agent in &mut config.agent {
-        agent.password_hash = agent.password.take().map(|_| Secret::new(published::UNCHANGED));
+    let directory = config.with_hashes_to_come().directory(texts(draft));
+    directory.check().map_err(|error| vec![fault(error.to_string())])
+}
+
+fn fits(bytes: usize) -> Result<(), Vec<Fault>> {
+    if bytes <= PUBLISHED_BYTES_MAX {
+        return Ok(());
     }
-    config.directory(texts(draft)).check().map_err(|error| vec![fault(error.to_string())])
+    let message =
+        format!("the text has {bytes} bytes, at most {PUBLISHED_BYTES_MAX} are published");
+    Err(vec![fault(message)])
+}
+
+/// Does what takes the processor for long.
+fn behind_calls<T: Send>(work: impl FnOnce() -> T + Send) -> std::io::Result<T> {
+    let _turn = HASHING.lock().unwrap_or_else(PoisonError::into_inner);
+    thread::scope(|scope| {
+        // A thread of its own, since its low priority cannot be taken back.
+        let thread = thread::Builder::new().name("passwords".to_owned());
+        let thread = thread.spawn_scoped(scope, || {
+            // On Linux this is the priority of the thread alone.
+            let _refused = setpriority_process(None, NICENESS);
+            work()
+        })?;
+        Ok(thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+    })
+}
+
+/// What is known of passwords when some are given.
+struct Passwords {
+    held: Arc<Directory>,
+    /// Who chose a password that is over when the administrator gives one.
+    reset: BTreeSet<AgentId>,
+    /// Those in this node's file, with the hashes that were made of them when it started.
+    in_file: BTreeMap<AgentId, (Secret, PasswordHash)>,
+}
+
+impl Passwords {
+    /// Whether so many are hashed, and the text with the hashes is published.
+    fn check(&self, config: &Config, bytes: usize) -> Result<(), Vec<Fault>> {
+        let given = config.agent.iter().filter_map(|agent| {
+            Some((AgentId::parse(agent.id.as_str()).ok()?, agent.password.as_ref()?))
+        });
+        let (known, new): (Vec<_>, Vec<_>) =
+            given.partition(|(id, password)| self.known(id, password).is_some());
+        if new.len() > NEW_PASSWORDS_MAX {
+            let message = format!(
+                "{} new passwords, at most {NEW_PASSWORDS_MAX} are hashed at a time: publish some people after the \
+                 others, or give password_hash, which `tandem hash-password` makes",
+                new.len()
+            );
+            return Err(vec![fault(message)]);
+        }
+        fits(bytes + (known.len() + new.len()) * HASHED_BYTES)
+    }
+
+    /// The hash that holds, if it is known without work that it is of this password.
+    fn known(&self, id: &AgentId, password: &Secret) -> Option<&PasswordHash> {
+        let (in_file, hash) = self.in_file.get(id)?;
+        let holds = self.held.agents.get(id)?.password == *hash && !self.reset.contains(id);
+        (holds && in_file == password).then_some(hash)
+    }
+
+    /// The hash that holds, if it is of the same password: whoever has logged in with it goes on. Else a new one.
+    fn hash(&self, id: &str, password: &str) -> String {
+        let password = Secret::new(password);
+        let held = AgentId::parse(id).ok().and_then(|id| {
+            let by_work = || {
+                let held = &self.held.agents.get(&id)?.password;
+                let can_hold = !held.0.is_empty() && !self.reset.contains(&id);
+                (can_hold && is_password(&password, &held.0)).then_some(held)
+            };
+            self.known(&id, &password).or_else(by_work).map(|hash| hash.0.to_string())
+        });
+        held.unwrap_or_else(|| hash(&password))
+    }
 }
 
 fn texts(draft: &Draft) -> BTreeMap<Arc<str>, Arc<str>> {

@@ -4,8 +4,7 @@
 //! them, and the choice of the contacts that a call goes to.
 
 use serde::{Deserialize, Serialize};
-use tandem_center::Wire;
-use tandem_center::version;
+use tandem_center::{AgentId, Wire, version};
 use tandem_sip::registrar::{Binding, Registered};
 use tandem_sip::wire::{Peer, Uri};
 
@@ -41,6 +40,13 @@ pub fn encode(registered: &Registered) -> Wire {
         postcard::to_extend(&WithPaths { registered, paths }, vec![WITH_PATHS])
     };
     Wire::from(bytes.expect("a Vec takes all bytes, and every field has a postcard form"))
+}
+
+/// The name under which the phone registers that is called by this address; none if it is called where it stands.
+pub fn name_in(address: &str, realm: &str) -> Option<AgentId> {
+    let uri = Uri::parse(address.as_bytes()).ok()?;
+    let is_ours = uri.host().eq_ignore_ascii_case(realm);
+    AgentId::parse(uri.user().filter(|_| is_ours)?).ok()
 }
 
 /// Reads what [`encode`] wrote; none if another build wrote it differently: the phone registers

@@ -7,16 +7,19 @@
 //! wrong then deletes nothing by itself, since the one that chooses and the one that stamps the
 //! command both have to say that it is time.
 
+mod records;
+
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use tandem_center::recordings::{DELETED_MAX, Doing, Retention, Use};
 use tandem_center::{Center, Command, Directory, Millis, NodeId, RecordingId};
+use tandem_protocol::error::Unavailable;
+use tandem_records::Reader;
+use tandem_records::recordings::{Stop, overdue};
+use tandem_settings::clock::unix_ms;
 
-use crate::api::backend::Unavailable;
-use crate::node::{Node, unix_ms};
-use crate::records::Reader;
-use crate::records::recordings::{Stop, overdue};
+use crate::node::Node;
 
 /// How often it is looked whether there is something to do.
 const LOOK_EVERY: Duration = Duration::from_secs(10);
@@ -27,8 +30,9 @@ const TOUR_EVERY: Duration = Duration::from_secs(3_600);
 /// Between two questions of a tour, which other readers of the records may need.
 const STEP_EVERY: Duration = Duration::from_millis(100);
 
-/// Looks after recordings for as long as the node is there.
+/// Looks after recordings and [`records`] for as long as the node is there.
 pub async fn watch(node: Weak<Node>) {
+    tokio::spawn(records::watch(node.clone()));
     // By which directory all recordings were looked at last, and when.
     let mut toured: Option<(u64, Instant)> = None;
     if let Some(recordings) = node.upgrade().map(|node| Arc::clone(&node.recordings)) {

@@ -11,13 +11,13 @@ use std::time::Duration;
 use prometheus::IntCounterVec;
 use serde::Serialize;
 use tandem_center::ServiceId;
+use tandem_protocol::instructions::WhatNext;
+use tandem_protocol::metrics::Metrics;
+use tandem_settings::config::Config;
+use tandem_settings::config::sections::MemberRole;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep};
 
-use crate::api::instructions::WhatNext;
-use crate::config::Config;
-use crate::config::sections::MemberRole;
-use crate::metrics::Metrics;
 use crate::webhook::Receiver;
 
 /// Programs that are told at a time. Full: the program of one call more is not told; if it is not
@@ -79,7 +79,10 @@ impl Services {
         };
         let count = |result| self.results.with_label_values(&[result]);
         let Ok(place) = self.places.clone().try_acquire_owned() else {
-            tracing::warn!(asked.service, "too many programs are being told: one is not");
+            tracing::warn!(
+                asked.service,
+                "too many messages to programs are under way: one is not sent"
+            );
             return count("failed").inc();
         };
         let body = serde_json::to_vec(&Message { asked, servers: &self.servers });

@@ -2,6 +2,9 @@
 //!
 //! They come with the records, which every node has; here they are laid where prompts are read from. The
 //! folder is made anew from the records whenever they differ, so losing it loses nothing.
+//!
+//! They go through the log, unlike recordings: a prompt is a minute of sound at most and rare, and must
+//! be on every node before the first caller hears it, also on one that was down.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -10,17 +13,17 @@ use std::{fs, io};
 
 use rusqlite::Connection;
 use tandem_center::{Center, Index};
+use tandem_records::{Reader, prompts};
 
 use crate::node::Node;
-use crate::records::{Reader, prompts};
 
 /// Where they are, in a data directory.
-pub(crate) fn folder(data: &Path) -> PathBuf {
+pub fn folder(data: &Path) -> PathBuf {
     data.join("prompts")
 }
 
 /// Follows the records for as long as the node is there.
-pub(crate) async fn follow(node: Weak<Node>) {
+pub async fn follow(node: Weak<Node>) {
     let mut laid = BTreeMap::new();
     loop {
         let Some(known) = node.upgrade() else { return };

@@ -9,8 +9,8 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Client, redirect};
 use sha2::Sha256;
+use tandem_settings::config::types::{HttpUrl, Secret};
 
-use crate::config::types::{HttpUrl, Secret};
 use crate::routes::HostNames;
 
 /// The signature of the body: `sha256=` and the hexadecimal HMAC-SHA-256 (RFC 2104).

@@ -1,49 +1,32 @@
-//! Alarms: what an operator has to know now, each with since when, how bad it is, and what to do.
-//!
-//! Owns the list of what can be alarmed ([`Kind`]) and of what stands at this node ([`Alarms`]).
-//! Read `look` for where conditions come from, `board` for when a condition becomes an alarm and
-//! ends, `watch` for whom they are told: the log, the metrics, supervisors, and the `webhook`.
-//!
-//! What the log decides (a node is missed, an address is elsewhere) every node sees and shows;
-//! what one node has (its disk, its load) that node shows. Decides nothing about calls.
-
-mod board;
-mod clock;
-mod look;
-mod watch;
-mod webhook;
-
-use std::sync::{Arc, Mutex, PoisonError};
+//! What an operator can be alarmed of, each with how bad it is and what to do. When it is so is for the node to say.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tokio::sync::watch as changes;
 
-pub(crate) use clock::ClockWatch;
-pub(crate) use watch::watch;
-
-/// How soon somebody has to look.
+/// How urgent it is.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum Severity {
-    /// In the morning.
+    /// It can wait until the morning.
     Ticket,
-    /// Now.
+    /// It needs attention now.
     Page,
 }
 
 /// What can be alarmed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
-    /// A node is missed: its process is gone, or it is cut off.
+    /// A node is lost: its process is gone, or it is cut off.
     NodeMissed,
+    /// A node that was stopped on purpose does not come back.
+    NodeStopped,
     /// A node has much less of the log than the leader.
     NodeLagging,
-    /// The service address of a node, and its calls, are at another one.
+    /// The service address of a node that takes calls, and its calls, are at another one.
     TakenOver,
-    /// Nobody leads.
+    /// No node leads.
     NoLeader,
     /// This node may not act for its calls.
     LeaseLost,
@@ -65,8 +48,12 @@ pub enum Kind {
     TrunkUnreached,
     /// The provider of a trunk does not take this node's registration.
     TrunkUnregistered,
-    /// The certificate of HTTPS is over soon, or is over.
+    /// The HTTPS certificate expires soon, or has expired.
     CertificateExpires,
+    /// The files of this node differ from the configuration in force.
+    FilesDiffer,
+    /// The copy of the records in PostgreSQL does not go on.
+    HistoryStopped,
 }
 
 /// What holds for all alarms of a kind.
@@ -86,8 +73,9 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 15] = [
+    pub const ALL: [Self; 18] = [
         Self::NodeMissed,
+        Self::NodeStopped,
         Self::NodeLagging,
         Self::TakenOver,
         Self::NoLeader,
@@ -102,6 +90,8 @@ impl Kind {
         Self::TrunkUnreached,
         Self::TrunkUnregistered,
         Self::CertificateExpires,
+        Self::FilesDiffer,
+        Self::HistoryStopped,
     ];
 
     /// See [`Facts`].
@@ -114,15 +104,23 @@ impl Kind {
                 "node-missed",
                 page,
                 true,
-                0,
-                "Start the node again on its data directory, or mend its network. Until then one \
+                10_000, // A process that its supervisor starts again wakes nobody.
+                "Start the node again on its data directory, or repair its network. Until then one \
                  more failure may stop the cluster.",
+            ),
+            Self::NodeStopped => (
+                "node-stopped",
+                ticket,
+                true,
+                15 * 60_000,
+                "It was drained and stopped, as for an upgrade. Start it, or remove it from the cluster. \
+                 Until then one more failure may stop the cluster.",
             ),
             Self::NodeLagging => (
                 "node-lagging",
                 ticket,
                 true,
-                10_000,
+                60_000,
                 "Look at the node's processor, disk and network. It catches up by itself when it \
                  has time; until then it takes calls over late.",
             ),
@@ -130,33 +128,34 @@ impl Kind {
                 "taken-over",
                 ticket,
                 true,
-                0,
-                "Its calls go on at another node. See why the node was lost: the alarm node-missed \
-                 and its log. The address goes back when the node is back.",
+                60_000,
+                "The node is back, but another node still has its address and calls. See in the \
+                 logs of both why the address is not given back.",
             ),
             Self::NoLeader => (
                 "no-leader",
                 page,
                 false,
-                2_000,
+                10_000,
                 "If all nodes say so, a majority is missing: start those that are down. If only \
-                 this one does, mend its network ([cluster] listen).",
+                 this one does, repair its network ([cluster] listen).",
             ),
             Self::LeaseLost => (
                 "lease-lost",
                 page,
                 false,
-                1_000,
-                "The node hears no majority and leaves its calls to others. Look at the network \
-                 between the nodes, and for a machine that stands still.",
+                10_000,
+                "The node hears a leader but gets no UDP beats, so other nodes take its calls. \
+                 Open the port of [cluster] listen for UDP, and look for a machine that freezes.",
             ),
             Self::AddressMissing => (
                 "address-missing",
                 page,
                 false,
-                10_000,
+                15_000,
                 "Callers of this node's address reach another node or none. See in the log why it \
-                 cannot be taken: [takeover], the interface, or a holder that does not yield.",
+                 cannot be taken: [takeover], the interface, or another node that does not release \
+                 it.",
             ),
             Self::ClockOff => (
                 "clock-off",
@@ -177,7 +176,7 @@ impl Kind {
                 "disk-failing",
                 page,
                 false,
-                2_000,
+                5_000,
                 "Look at the disk in the kernel's log, and at what else writes to it. Move the \
                  leadership and the callers to another node before it is replaced.",
             ),
@@ -193,22 +192,22 @@ impl Kind {
                 "overload",
                 page,
                 false,
-                5_000,
+                15_000,
                 "Callers get 503. Look at what takes the processor; add a node if it is calls.",
             ),
             Self::CallsFull => (
                 "calls-full",
                 page,
                 false,
-                1_000,
-                "Callers get 503. Raise [limits] calls_max or add a node; if callers do not \
-                 acknowledge, see who they are.",
+                15_000,
+                "Callers get 503. Raise [limits] calls_max or add a node; if many callers do not \
+                 acknowledge (`unacknowledged`), find out which.",
             ),
             Self::TrunkUnreached => (
                 "trunk-unreached",
                 page,
                 false,
-                0,
+                10_000,
                 "Calls leave by other trunks of the prefix, if there are any. Ask the provider, or \
                  look at the network between it and this node; `tandem ctl trunks` says which nodes \
                  it answers.",
@@ -217,7 +216,7 @@ impl Kind {
                 "trunk-unregistered",
                 page,
                 false,
-                10_000,
+                30_000,
                 "The provider does not know where to send calls. `tandem ctl trunks` says why: look at \
                  the user and password in [[trunk]], and at the network between it and this node.",
             ),
@@ -226,8 +225,24 @@ impl Kind {
                 ticket,
                 false,
                 0,
-                "Put a new certificate into the place of the old one, or see in the log why the authority \
-                 gives none. When it is over, browsers refuse the desk.",
+                "Replace the certificate, or see in the log why the authority did not renew it. \
+                 When it has expired, browsers refuse the desk.",
+            ),
+            Self::FilesDiffer => (
+                "files-differ",
+                ticket,
+                false,
+                5 * 60_000,
+                "Callers notice nothing: the configuration in force stays. Make the files equal on \
+                 all nodes and restart this one, or publish the configuration.",
+            ),
+            Self::HistoryStopped => (
+                "history-stopped",
+                ticket,
+                false,
+                15 * 60_000,
+                "Callers notice nothing, and nothing is lost: the nodes keep the records. Look at the \
+                 database in [history]; the copy then goes on by itself.",
             ),
         };
         Facts { name, severity, of_cluster, raise_after_ms, action }
@@ -237,55 +252,23 @@ impl Kind {
 /// An alarm, for people and programs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Alarm {
-    /// Of this alarm alone, from its beginning to its end: who hears of it twice can tell.
+    /// The id of this one alarm, the same from its beginning to its end.
     pub id: String,
     /// The kind.
     pub name: String,
-    /// How soon somebody has to look.
+    /// How urgent it is.
     pub severity: Severity,
-    /// The node that it is about, where it is another one than the one that says so.
+    /// The node that the alarm is about, if it is not the reporting node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub about: Option<u64>,
-    /// The node that says so.
+    /// The node that reports it.
     pub node: u64,
     /// Since when, in Unix milliseconds of that node's clock.
     pub since: u64,
-    /// What is the matter, in words.
+    /// What is wrong, in words.
     pub detail: String,
     /// What to do.
     pub action: String,
-}
-
-/// What stands at this node, for everybody who asks.
-#[derive(Debug)]
-pub struct Alarms {
-    standing: Mutex<Arc<Vec<Alarm>>>,
-    changed: changes::Sender<u64>,
-}
-
-impl Default for Alarms {
-    fn default() -> Self {
-        let (changed, _) = changes::channel(0);
-        Self { standing: Mutex::default(), changed }
-    }
-}
-
-impl Alarms {
-    /// Those that stand now, by name.
-    pub fn standing(&self) -> Arc<Vec<Alarm>> {
-        Arc::clone(&self.standing.lock().unwrap_or_else(PoisonError::into_inner))
-    }
-
-    /// Tells when there are others.
-    pub fn follow(&self) -> changes::Receiver<u64> {
-        self.changed.subscribe()
-    }
-
-    /// From now on these stand.
-    pub fn stand(&self, alarms: Vec<Alarm>) {
-        *self.standing.lock().unwrap_or_else(PoisonError::into_inner) = Arc::new(alarms);
-        self.changed.send_modify(|changes| *changes += 1);
-    }
 }
 
 #[cfg(test)]
@@ -296,12 +279,15 @@ mod tests {
 
     #[test]
     fn the_rules_of_prometheus_page_for_what_pages() {
-        let root = env!("CARGO_MANIFEST_DIR");
+        let root = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
         let rules = std::fs::read_to_string(format!("{root}/grafana/alerts.yml")).unwrap();
         let lists: Vec<&str> = rules.split("tandem_alarm{name=~\"").skip(1).collect();
+        // They are the cluster's, and have a rule for all nodes together.
+        let of_all = ["node-missed", "no-leader"];
         let named = |severity| {
             let of = Kind::ALL.map(Kind::facts).into_iter().filter(|of| of.severity == severity);
-            of.map(|facts| facts.name.to_owned()).collect::<BTreeSet<String>>()
+            let names = of.map(|facts| facts.name).filter(|name| !of_all.contains(name));
+            names.map(str::to_owned).collect::<BTreeSet<String>>()
         };
         for (list, severity) in lists.iter().zip([Severity::Page, Severity::Ticket]) {
             let list = list.split('"').next().unwrap_or_default().split('|');
@@ -312,11 +298,11 @@ mod tests {
 
     #[test]
     fn every_alarm_has_a_name_of_its_own_and_stands_in_the_documents() {
-        let root = env!("CARGO_MANIFEST_DIR");
-        let text = std::fs::read_to_string(format!("{root}/docs/operations.md")).unwrap();
+        let root = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
+        let text = std::fs::read_to_string(format!("{root}/docs/runbook.md")).unwrap();
         let names = Kind::ALL.map(|kind| kind.facts().name);
         for name in names {
-            assert!(text.contains(&format!("| `{name}` |")), "{name} is not in operations.md");
+            assert!(text.contains(&format!("| `{name}` |")), "{name} is not in runbook.md");
         }
         let different: BTreeSet<_> = names.into_iter().collect();
         assert_eq!(different.len(), Kind::ALL.len());

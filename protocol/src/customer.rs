@@ -1,25 +1,21 @@
-//! Customers in JSON: as they are shown, and as clients write them.
+//! Customers and their calls in JSON: as they are shown, and as clients write them.
 
 use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::CustomerId;
 use tandem_center::customer::{self, Customer};
 
-use super::error::{ErrorBody, ErrorCode};
-use crate::customers::edge::{self, NotACustomer};
-use crate::customers::numbering::Numbering;
-use crate::customers::store::Kept;
+use crate::words::{CallDirection, Outcome};
 
 /// A customer as it is now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CustomerView {
     /// The id.
     pub id: String,
-    /// Which version this is: to be given with an edit that is made of it.
+    /// The version, to be sent with an edit that is based on it.
     pub version: u64,
-    /// The number by which the customer is known elsewhere; nobody else has it.
+    /// The customer's account number in other systems; it is unique.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub account: Option<String>,
     /// The name.
@@ -29,28 +25,28 @@ pub struct CustomerView {
     /// The postal address, in lines.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
-    /// What kind of customer it is, such as `gold`.
+    /// The class of the customer, such as `gold`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub class: Option<String>,
-    /// What else is known, by name.
+    /// Further fields by name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub fields: BTreeMap<String, String>,
-    /// In somebody's own words.
+    /// A free note.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
     /// When it was edited last.
     pub changed: u64,
-    /// By whom.
+    /// Who edited it last.
     pub changed_by: String,
 }
 
-/// What a customer is to be. What is left out is taken out.
+/// The new data of a customer. Fields that are left out are deleted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct CustomerBody {
     /// The version that was edited; 0 or nothing for a new customer.
     pub version: u64,
-    /// The number by which the customer is known elsewhere.
+    /// The customer's account number in other systems.
     pub account: Option<String>,
     /// The name.
     pub name: String,
@@ -58,11 +54,11 @@ pub struct CustomerBody {
     pub contacts: Vec<ContactView>,
     /// The postal address, in lines.
     pub address: Option<String>,
-    /// What kind of customer it is.
+    /// The class of the customer.
     pub class: Option<String>,
-    /// What else is known, by name; 32 at most.
+    /// Further fields by name, 32 at most.
     pub fields: BTreeMap<String, String>,
-    /// In one's own words.
+    /// A free note.
     pub note: Option<String>,
 }
 
@@ -70,13 +66,13 @@ pub struct CustomerBody {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ContactView {
-    /// By what.
+    /// The kind of number or address.
     pub channel: Channel,
     /// Numbers may be written in any way, and are kept with the country's code.
     pub address: String,
 }
 
-/// By what somebody is reached.
+/// The kind of a number or address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Channel {
@@ -112,16 +108,14 @@ impl From<Channel> for customer::Channel {
     }
 }
 
-impl From<Kept> for CustomerView {
-    fn from(kept: Kept) -> Self {
-        let Kept { customer, version, changed, by, .. } = kept;
+impl From<Customer> for CustomerBody {
+    fn from(customer: Customer) -> Self {
         let contacts = customer.contacts.into_iter().map(|contact| ContactView {
             channel: contact.channel.into(),
             address: contact.address,
         });
         Self {
-            id: customer.id.to_string(),
-            version,
+            version: 0,
             account: customer.account,
             name: customer.name,
             contacts: contacts.collect(),
@@ -129,44 +123,47 @@ impl From<Kept> for CustomerView {
             class: customer.class,
             fields: customer.fields,
             note: customer.note,
-            changed: changed.0,
-            changed_by: by,
         }
     }
 }
 
-impl CustomerBody {
-    /// The customer of this id, with its numbers in their normal form.
-    pub(super) fn into_customer(
-        self,
-        id: CustomerId,
-        numbering: &Numbering,
-    ) -> Result<Customer, ErrorBody> {
-        let contacts = self
-            .contacts
-            .iter()
-            .map(|contact| edge::contact(contact.channel.into(), &contact.address, numbering));
-        let customer = Customer {
-            id,
-            account: self.account,
-            name: self.name,
-            contacts: contacts.collect::<Result<_, _>>()?,
-            address: self.address,
-            class: self.class,
-            fields: self.fields,
-            note: self.note,
-        };
-        Ok(edge::customer(customer)?)
-    }
+/// What is known about a caller.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct KnownCaller {
+    /// The customer with this number, if there is exactly one; otherwise the one with the account
+    /// number that the flow collected as `account`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub customer: Option<CustomerView>,
+    /// The customers with this number, if there are several; ten at most.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub candidates: Vec<CustomerView>,
+    /// The latest calls from and to the number, the newest first.
+    pub history: Vec<PastCall>,
 }
 
-impl From<NotACustomer> for ErrorBody {
-    fn from(error: NotACustomer) -> Self {
-        match error {
-            NotACustomer::TooLarge(rejected) => rejected.into(),
-            NotACustomer::NoName | NotACustomer::NotANumber(_) | NotACustomer::NotAnEmail(_) => {
-                Self::new(ErrorCode::BadRequest, error.to_string())
-            }
-        }
-    }
+/// A call that has ended.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct PastCall {
+    /// The call.
+    pub call: String,
+    /// The direction of the call.
+    pub direction: CallDirection,
+    /// When.
+    pub arrived: u64,
+    /// The outcome.
+    pub outcome: Outcome,
+    /// Milliseconds of conversation.
+    pub talk_ms: u64,
+    /// The agent who talked last or dialled.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub agent: Option<String>,
+    /// The queue that it was in last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
+    /// The disposition that the agent gave.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disposition: Option<String>,
+    /// The agent's note.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
 }

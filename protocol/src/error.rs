@@ -10,8 +10,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::service::InstructionError;
 use tandem_center::{ParseIdError, Rejected};
+use thiserror::Error;
 
-use super::backend::{SubmitError, Unavailable};
 use super::words::word;
 
 /// Seconds after which a request that was refused for load or for want of a leader may be
@@ -40,9 +40,9 @@ pub enum ErrorCode {
     Locked,
     /// The role does not allow it.
     WrongRole,
-    /// No session: say hello, and sign in.
+    /// No session: send `hello`, and sign in.
     NotSignedIn,
-    /// Not there, or not any more.
+    /// It does not exist, or no longer.
     NotFound,
     /// The call is not with this agent.
     NotYourCall,
@@ -50,30 +50,30 @@ pub enum ErrorCode {
     WrongState,
     /// The call's phase does not allow it.
     WrongPhase,
-    /// Not one of the words that are configured.
+    /// Not one of the configured values.
     NotAllowed,
     /// No rule says how to dial this number, or the agent has no phone.
     CannotDial,
-    /// It is there already and is another one.
+    /// It exists already, with other contents.
     Conflict,
     /// The configuration is wrong.
     BadConfiguration,
-    /// Not now; repeat it, here or at another node.
+    /// Temporarily not possible; repeat it, here or at another node.
     Unavailable,
-    /// It may have been done; repeat it under the same id.
+    /// It may have been done; repeat it with the same id.
     Unknown,
-    /// A fault of the node.
+    /// An internal error of the node.
     Internal,
 }
 
-/// An error, as it stands in JSON.
+/// An error.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ErrorBody {
     /// What went wrong, for programs.
     pub code: ErrorCode,
     /// What went wrong, for people.
     pub message: String,
-    /// The state that was in the way.
+    /// The present state, which does not allow it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<String>,
     /// The state that was needed.
@@ -151,6 +151,54 @@ impl ResponseError for ErrorBody {
     }
 }
 
+/// Why a command was not applied, or is not known to be.
+#[derive(Clone, Debug, PartialEq, Eq, Error)]
+pub enum SubmitError {
+    /// The centre rejected it; nothing changed. A repetition under the same id is decided anew.
+    #[error(transparent)]
+    Rejected(#[from] Rejected),
+    /// It was certainly not taken: too much waits, or nobody leads. Repeat later.
+    #[error(transparent)]
+    Unavailable(#[from] Unavailable),
+    /// It may or may not be applied: the leader was lost while it was under way. Repeat it under
+    /// the same id.
+    #[error("it is not known whether the command was applied; repeat it under the same id")]
+    Unknown,
+}
+
+/// Why the node cannot serve this now.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
+pub enum Unavailable {
+    /// No leader is known: an election, or no majority.
+    #[error("no node leads")]
+    NoLeader,
+    /// More waits than the node takes.
+    #[error("too many commands are waiting")]
+    Busy,
+    /// Not every node reads such a command yet.
+    #[error("the cluster is being upgraded: not every node supports this yet")]
+    Upgrading,
+    /// The node is ending.
+    #[error("the node is shutting down")]
+    Stopping,
+    /// The node votes and does nothing else.
+    #[error("this node is a witness and serves no desks; go to another one")]
+    Witness,
+    /// The node is no member of its cluster any more.
+    #[error(
+        "this node was removed from its cluster, which has taken over its calls: stop it. It can \
+         come back only with a new data directory, [cluster] join = true and `tandem ctl members \
+         add`"
+    )]
+    Removed,
+    /// A question to the records took longer than it may.
+    #[error("the query took too long; ask for less at a time")]
+    Slow,
+    /// The store does not answer.
+    #[error("the records cannot be read")]
+    Store,
+}
+
 impl From<SubmitError> for ErrorBody {
     fn from(error: SubmitError) -> Self {
         match error {
@@ -191,7 +239,8 @@ impl From<Rejected> for ErrorBody {
             | Rejected::NotYourAgent { .. }
             | Rejected::NotYourQueue { .. }
             | Rejected::NotYourMessage { .. } => error(ErrorCode::WrongRole),
-            Rejected::CallExists { .. }
+            Rejected::PasswordChanged { .. }
+            | Rejected::CallExists { .. }
             | Rejected::PublishedMeanwhile { .. }
             | Rejected::Late { .. }
             | Rejected::Held { .. }
@@ -236,7 +285,6 @@ impl From<Rejected> for ErrorBody {
             | Rejected::NobodyReady { .. }
             | Rejected::AddressMoved { .. } => error(ErrorCode::Unavailable),
             // Nodes report, clients do not.
-            Rejected::NoReport => error(ErrorCode::Internal),
             Rejected::TooLarge { .. } => error(ErrorCode::TooLarge),
             Rejected::Directory(_) | Rejected::Flow { .. } => error(ErrorCode::BadConfiguration),
         }

@@ -5,6 +5,7 @@
 //! bad JSON, unknown frames and unknown commands apart.
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 use schemars::{JsonSchema, SchemaGenerator};
 use serde::{Deserialize, Serialize};
@@ -13,15 +14,12 @@ use tandem_center::Reply;
 
 use super::error::{ErrorBody, ErrorCode};
 use super::happened::EventView;
-use super::instructions::{Collect, Enqueue, Play, SetVariables, WhatNext};
+use super::instructions::WhatNext;
 use super::subscription::Subscription;
 use super::view::{Agent, CallView, QueueView};
-pub use super::wishes::{
-    Asked, Disposition, ExtendWrapUp, Left, MoveToQueue, NotReady, OfAgent, OfCall, OfMessage,
-    OfParty, Prioritise, SendKeys, Slot, Supervise, To, UsePhone, Whom,
-};
+pub use super::wishes::*;
 use super::words::SessionEnded;
-use crate::alarms::Alarm;
+use crate::alarm::Alarm;
 
 /// The version of the protocol that this program speaks.
 pub const VERSION: u32 = 1;
@@ -29,7 +27,7 @@ pub const VERSION: u32 = 1;
 /// Bytes of a frame from a client. A larger one ends the connection.
 pub const FRAME_BYTES_MAX: usize = 16 << 10;
 
-/// What a client sends.
+/// A frame from a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "type", rename_all = "kebab-case")]
 pub enum ClientFrame {
@@ -39,16 +37,11 @@ pub enum ClientFrame {
     Command(CommandFrame),
     /// Answered with `pong`, for clients that cannot send a ping of the WebSocket.
     Ping(Nothing),
-    /// Be told of something else than until now. A snapshot of it follows.
+    /// Change what this client receives. A snapshot of it follows.
     Subscribe(Subscription),
 }
 
-/// Nothing more than its type.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct Nothing {}
-
-/// The first frame of a connection: who is there, and from where to go on.
+/// The first frame of a connection: who connects, and from where to resume.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Hello {
@@ -57,19 +50,19 @@ pub struct Hello {
     /// The token of the log-in, unless the upgrade request had it in `Authorization`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token: Option<String>,
-    /// The session of an earlier connection, to take it up again: the agent's state stays.
+    /// The session of an earlier connection, to continue it: the agent's state stays.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub session: Option<String>,
-    /// The last index whose events were seen: those behind it follow. Without it, or when it is
-    /// too long ago, a snapshot comes first.
+    /// The last index whose events were received: later ones follow. Without it, or when it is too
+    /// long ago, a snapshot comes first.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resume_from: Option<u64>,
     /// Whether the agent signs in at this desk. Without it agents do, and those with another
     /// role only watch.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sign_in: Option<bool>,
-    /// What to be told of; without it everything that the role sees. When resuming, the same as
-    /// before: what was not told then does not follow.
+    /// What to receive; without it everything that the role may see. When resuming, the same as
+    /// before: events that were not subscribed then do not follow.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subscribe: Option<Subscription>,
 }
@@ -78,106 +71,21 @@ pub struct Hello {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CommandFrame {
-    /// Different for each command of an agent, 1 to 64 bytes; a random UUID is good. A command
-    /// that is repeated under the same id, here or at another node, is not done again and
-    /// receives the first result.
+    /// Different for each command of an agent, 1 to 64 bytes, such as a random UUID. A command that
+    /// is repeated with the same id, here or at another node, is not done again and gets the first
+    /// result.
     pub id: String,
-    /// The last index that the client knew of when it gave the command: of a reply, of events, a
-    /// snapshot or a pong. A node that was frozen or cut off may read the command much later, when
-    /// it has been repeated elsewhere, and 64 others after it: that the first is done already is
-    /// forgotten by then, and only this tells that it is late. Repeated unchanged.
+    /// The last index that the client had received when it gave the command: of a reply, events, a
+    /// snapshot or a pong. A node that was frozen or cut off may read the command much later, after
+    /// it was repeated elsewhere and 64 other commands followed. Its first result is no longer
+    /// known then, and only this field shows that it is late. Repeat it unchanged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<u64>,
     /// What to do.
     pub command: Do,
 }
 
-/// What a client can ask for.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(tag = "do", rename_all = "kebab-case")]
-pub enum Do {
-    /// Be offered calls. During a call: afterwards.
-    Ready(Whom),
-    /// Be offered none.
-    NotReady(NotReady),
-    /// Take the call that rings at this desk.
-    Accept(OfCall),
-    /// Do not take it.
-    Decline(OfCall),
-    /// Hold the other party.
-    Hold(OfCall),
-    /// Talk to the held party again.
-    Retrieve(OfCall),
-    /// End the call, or give up dialling.
-    HangUp(OfCall),
-    /// Call somebody: one's own phone rings first.
-    Dial(To),
-    /// Ask somebody else while the other party waits: an agent, a target, or a number outside.
-    Consult(Asked),
-    /// Go to and fro between the one who was asked and the others.
-    Alternate(OfCall),
-    /// Let the one who was asked, or who is being called, go, and talk to the others again.
-    Reconnect(OfCall),
-    /// Let the one who was asked join the conversation.
-    Conference(OfCall),
-    /// Let one of the others out of a conference. Two who talk hang up instead.
-    DropParty(OfParty),
-    /// Leave the call to the one who was asked or, with `to`, to any number. If nobody answers
-    /// there, it comes back.
-    Transfer(Left),
-    /// Say what a call came to, during it or after.
-    Dispose(Disposition),
-    /// End the wrap-up before its time.
-    EndWrapUp(Nothing),
-    /// Go home. Refused during a call. Supervisors send others home also during one, which goes on
-    /// at the phone.
-    SignOut(Whom),
-    /// For supervisors: listen to an agent's conversation with one's own phone, or be heard there in
-    /// another way. `hang-up` ends it.
-    Supervise(Supervise),
-    /// For supervisors: take the place of the agent whose conversation one supervises.
-    TakeOver(OfAgent),
-    /// For supervisors: change the priority of a call that waits.
-    Prioritise(Prioritise),
-    /// For supervisors: move a call that waits to another queue.
-    MoveToQueue(MoveToQueue),
-    /// Not be heard by anybody in the call.
-    Mute(OfCall),
-    /// Be heard again.
-    Unmute(OfCall),
-    /// Press keys for those who hear one.
-    SendKeys(SendKeys),
-    /// Interrupt the recording, as for a card number.
-    PauseRecording(OfCall),
-    /// Let it go on.
-    ResumeRecording(OfCall),
-    /// Send the call that rings here to another number.
-    Deflect(Asked),
-    /// Leave the other party in a slot, from which anybody may pick it up.
-    Park(OfCall),
-    /// Take the call in a slot: one's own phone is called.
-    PickUp(Slot),
-    /// Have a longer wrap-up, as far as the queue of the call allows.
-    ExtendWrapUp(ExtendWrapUp),
-    /// Sit down at a phone that is not one's own, until signing out.
-    UsePhone(UsePhone),
-    /// Say that a message that a caller left was dealt with.
-    HandleMessage(OfMessage),
-    /// For programs of services: play prompts to a caller.
-    Play(Play),
-    /// For programs of services: ask a caller for digits.
-    Collect(Collect),
-    /// For programs of services: let a caller wait for an agent.
-    Enqueue(Enqueue),
-    /// For programs of services: set variables of a call.
-    Set(SetVariables),
-    /// For programs of services: give a call back to its flow.
-    Continue(OfCall),
-    /// For supervisors: end any call that one sees, whatever it is doing, as one whose caller is dead.
-    EndCall(OfCall),
-}
-
-/// What a client receives.
+/// A frame to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "type", rename_all = "kebab-case")]
 pub enum ServerFrame {
@@ -189,15 +97,14 @@ pub enum ServerFrame {
     Events(Events),
     /// A command was done.
     Reply(ReplyFrame),
-    /// A command, or a frame that was none, was not done.
+    /// A command failed, or a frame was not valid.
     Error(ErrorFrame),
     /// The answer to ping, and a sign of life every few seconds. Everything up to its index has
     /// been sent, so the client can resume from there.
     Pong(Pong),
-    /// Something that an operator has to know begins; for supervisors. What stands already
-    /// follows the snapshot.
+    /// An alarm begins; for supervisors. Alarms that are already active follow the snapshot.
     AlarmRaised(Alarm),
-    /// It is over.
+    /// An alarm has ended.
     AlarmCleared(AlarmCleared),
     /// The connection ends after this.
     Closing(Closing),
@@ -210,16 +117,16 @@ pub struct Welcome {
     pub version: u32,
     /// The node that serves this connection.
     pub node: u64,
-    /// Who logged in.
+    /// The person who logged in.
     pub agent: String,
-    /// The session, to be given when connecting again; a secret of the client.
+    /// The session, to be sent when connecting again. The client has to keep it secret.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub session: Option<String>,
     /// Whether the session is the one that hello named.
     pub resumed: bool,
     /// How long the session waits for the client when the connection is lost.
     pub grace_seconds: u32,
-    /// Every node's address, to go on at another one.
+    /// The addresses of all nodes, to connect to another one if this one fails.
     pub servers: Vec<String>,
 }
 
@@ -230,15 +137,15 @@ pub struct Snapshot {
     pub index: u64,
     /// The leader's clock then.
     pub at: u64,
-    /// Agents: oneself, or for supervisors everybody.
+    /// Agents: only the own one, or for supervisors all.
     pub agents: Vec<Agent>,
-    /// Calls: one's own, or for supervisors all of them.
+    /// Calls: only the own ones, or for supervisors all.
     pub calls: Vec<CallView>,
-    /// Queues: those that one serves, or for supervisors all of them.
+    /// Queues: only those that the agent serves, or for supervisors all.
     pub queues: Vec<QueueView>,
     /// Why an agent can be not ready: code and name. Empty: anything.
     pub reasons: BTreeMap<String, String>,
-    /// For programs of services: what they are asked now, as the event `asked` says it.
+    /// For programs of services: their open questions, as in the event `asked`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub asked: Vec<WhatNext>,
 }
@@ -266,19 +173,19 @@ pub struct ReplyFrame {
     pub result: ResultView,
 }
 
-/// What a command did.
+/// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "is", rename_all = "kebab-case")]
 pub enum ResultView {
     /// Done.
     Done,
-    /// It was so already.
+    /// There was nothing to do.
     Already,
     /// The call that was begun.
     Dialing(OfCall),
     /// Signed in.
     SignedIn,
-    /// It holds when the present call and its wrap-up are over.
+    /// It takes effect after the present call and its wrap-up.
     Afterwards,
     /// The call waits in this slot.
     Parked(Slot),
@@ -303,7 +210,7 @@ pub struct ErrorFrame {
     /// The client's id of the command, if it could be read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
-    /// What was wrong.
+    /// The error.
     pub error: ErrorBody,
 }
 
@@ -314,7 +221,7 @@ pub struct Pong {
     pub index: u64,
 }
 
-/// An alarm is over.
+/// An alarm has ended.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AlarmCleared {
     /// The alarm's id.
@@ -334,15 +241,15 @@ pub struct Closing {
 pub enum CloseReason {
     /// The agent signed out.
     SignedOut,
-    /// The agent signed in elsewhere, or took up the session elsewhere: do not connect again.
+    /// The agent signed in, or continued the session, elsewhere: do not connect again.
     SignedInElsewhere,
-    /// The session ended while the client was not heard.
+    /// The session ended while the client was disconnected.
     ConnectionLost,
     /// The agent is not configured any more.
     Reconfigured,
-    /// A supervisor signed the agent out: do not connect again by yourself.
+    /// A supervisor signed the agent out: do not connect again automatically.
     ForcedOut,
-    /// The node is ending: go on at another one at once.
+    /// The node is stopping: connect to another one at once.
     GoingAway,
     /// The client did not read: connect again and resume.
     TooSlow,
@@ -367,49 +274,17 @@ impl From<SessionEnded> for CloseReason {
 }
 
 /// The types of frames that clients can send.
-const CLIENT_FRAMES: [&str; 4] = ["hello", "command", "ping", "subscribe"];
+static CLIENT_FRAMES: LazyLock<Vec<String>> = LazyLock::new(|| names::<ClientFrame>("type"));
 
 /// What commands can say in `do`.
-const COMMANDS: [&str; 38] = [
-    "ready",
-    "not-ready",
-    "accept",
-    "decline",
-    "hold",
-    "retrieve",
-    "hang-up",
-    "dial",
-    "consult",
-    "alternate",
-    "reconnect",
-    "conference",
-    "drop-party",
-    "transfer",
-    "dispose",
-    "end-wrap-up",
-    "sign-out",
-    "supervise",
-    "take-over",
-    "prioritise",
-    "move-to-queue",
-    "mute",
-    "unmute",
-    "send-keys",
-    "pause-recording",
-    "resume-recording",
-    "deflect",
-    "park",
-    "pick-up",
-    "extend-wrap-up",
-    "use-phone",
-    "handle-message",
-    "play",
-    "collect",
-    "enqueue",
-    "set",
-    "continue",
-    "end-call",
-];
+static COMMANDS: LazyLock<Vec<String>> = LazyLock::new(|| names::<Do>("do"));
+
+/// What the variants of an enum have under their tag.
+fn names<T: JsonSchema>(tag: &str) -> Vec<String> {
+    let schema = T::json_schema(&mut SchemaGenerator::default()).to_value();
+    let variants = schema["oneOf"].as_array().into_iter().flatten();
+    variants.filter_map(|of| of["properties"][tag]["const"].as_str().map(str::to_owned)).collect()
+}
 
 /// Reads a frame from a client. The error names the id of the command if it can be read.
 pub fn read_client_frame(text: &str) -> Result<ClientFrame, ErrorFrame> {
@@ -433,14 +308,14 @@ pub fn read_client_frame(text: &str) -> Result<ClientFrame, ErrorFrame> {
 /// What no version of this protocol has, told apart from what is only wrong in its fields.
 fn unknown(frame: &Map<String, Value>) -> Option<ErrorBody> {
     let kind = frame.get("type").and_then(Value::as_str).unwrap_or_default();
-    if !CLIENT_FRAMES.contains(&kind) {
+    if !CLIENT_FRAMES.iter().any(|known| known == kind) {
         let message =
             format!("no frame has the type {kind:?}; there are {}", CLIENT_FRAMES.join(", "));
         return Some(ErrorBody::new(ErrorCode::UnknownFrame, message));
     }
     let command = frame.get("command").filter(|_| kind == "command")?;
     let name = command.get("do").and_then(Value::as_str).unwrap_or_default();
-    if COMMANDS.contains(&name) {
+    if COMMANDS.iter().any(|known| known == name) {
         return None;
     }
     let message = format!("there is no command {name:?}; there are {}", COMMANDS.join(", "));
@@ -541,7 +416,7 @@ mod tests {
             let word = |of: &Value| of["properties"][tag]["const"].as_str().unwrap().to_owned();
             variants.iter().map(word).collect::<Vec<_>>()
         };
-        assert_eq!(words("ClientFrame", "type"), CLIENT_FRAMES);
-        assert_eq!(words("Do", "do"), COMMANDS);
+        assert_eq!(words("ClientFrame", "type"), *CLIENT_FRAMES);
+        assert_eq!(words("Do", "do"), *COMMANDS);
     }
 }

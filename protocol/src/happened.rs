@@ -4,10 +4,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::{Event, Happened};
 
-use super::callers::KnownCaller;
 use super::instructions::WhatNext;
 use super::view::{ScreenPop, StateChange, TalkerView};
 use super::words::{OfferEnded, Outcome, Party, Reason, SessionEnded, SupervisionMode};
+use crate::customer::KnownCaller;
 
 /// Something that happened.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -15,141 +15,144 @@ use super::words::{OfferEnded, Outcome, Party, Reason, SessionEnded, Supervision
 pub enum EventView {
     /// An agent's state changed.
     AgentState {
-        /// Whose.
+        /// The agent.
         agent: String,
-        /// To what.
+        /// The new state.
         #[serde(flatten)]
         change: StateChange,
     },
     /// A call rings at an agent: the screen pop.
     Offered {
-        /// Who is asked.
+        /// The agent to whom it is offered.
         agent: String,
-        /// What to show.
+        /// The call, as a screen shows it.
         call: ScreenPop,
-        /// The phone rings: lifting it accepts, the desk cannot.
+        /// The phone rings: it has to be answered there, not at the desk.
         at_phone: bool,
-        /// When it goes on to somebody else.
+        /// When the offer ends.
         until: u64,
-        /// What is known of the caller, for the agent who is asked. Nothing if it could not be said
-        /// at once: `GET /api/v1/callers/{number}` does.
+        /// What is known about the caller, for the agent to whom the call is offered. Missing if
+        /// the look-up took too long: `GET /api/v1/callers/{number}` gives it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         known: Option<Box<KnownCaller>>,
+        /// In a consultation: the colleague who calls, for the agent who is consulted.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        asked_by: Option<String>,
     },
-    /// The offer is over without a conversation.
+    /// An offer ended without a conversation.
     OfferEnded {
-        /// Who was asked.
+        /// The agent to whom it was offered.
         agent: String,
         /// The call.
         call: String,
         /// Why.
         why: OfferEnded,
     },
-    /// An agent dials: the own phone is called first.
+    /// An agent dials: the agent's own phone is called first.
     Dialing {
-        /// Who.
+        /// The agent.
         agent: String,
-        /// What to show.
+        /// The call, as a screen shows it.
         call: ScreenPop,
     },
     /// The agent's own phone is connected, and the other party is being called.
     Delivered {
-        /// Who dials.
+        /// The agent.
         agent: String,
         /// The call.
         call: String,
     },
     /// An agent talks.
     Established {
-        /// Who.
+        /// The agent.
         agent: String,
-        /// What to show.
+        /// The call, as a screen shows it.
         call: ScreenPop,
         /// The recording that began.
         #[serde(skip_serializing_if = "Option::is_none")]
         recording: Option<String>,
     },
-    /// One side holds the other.
+    /// One side puts the other on hold.
     Held {
         /// The agent in the call.
         agent: String,
         /// The call.
         call: String,
-        /// Who holds.
+        /// The side that holds.
         by: Party,
     },
-    /// The hold is over.
+    /// The hold has ended.
     Retrieved {
         /// The agent in the call.
         agent: String,
         /// The call.
         call: String,
-        /// Whose hold it was.
+        /// The side that held.
         by: Party,
     },
-    /// An agent asks somebody else, and the others wait.
+    /// An agent consults another party, and the others wait.
     Consulting {
-        /// Who asks.
+        /// The agent who consults.
         agent: String,
         /// The call.
         call: String,
-        /// Whom.
+        /// The consulted number.
         to: String,
     },
-    /// Who was asked has answered.
+    /// The consulted party has answered.
     ConsultationAnswered {
-        /// Who asks.
+        /// The agent who consults.
         agent: String,
         /// The call.
         call: String,
     },
-    /// Nobody is asked any more, and the agent is back in the conversation.
+    /// The consultation has ended, and the agent is back in the conversation.
     ConsultationEnded {
-        /// Who asked.
+        /// The agent who consulted.
         agent: String,
         /// The call.
         call: String,
         /// Why.
         cause: Reason,
     },
-    /// An agent went aside with the one who was asked, or back to the others.
+    /// An agent switched to the consulted party, or back to the others.
     Alternated {
-        /// Who.
+        /// The agent.
         agent: String,
         /// The call.
         call: String,
-        /// With the one who was asked.
+        /// Whether the agent now talks with the consulted party.
         aside: bool,
     },
-    /// Somebody joined the conversation, or left it to the others.
+    /// A party joined the conversation, or left it while the others continue.
     Conferenced {
-        /// An agent who is in it.
+        /// An agent in the conversation.
         agent: String,
         /// The call.
         call: String,
-        /// How many are in it now.
+        /// The number of parties now.
         parties: u32,
         /// All but this agent.
         #[serde(default)]
         others: Vec<TalkerView>,
     },
-    /// An agent left the call to somebody else.
+    /// An agent transferred the call.
     Transferred {
-        /// Who.
+        /// The agent.
         agent: String,
         /// The call.
         call: String,
-        /// The number; without it: to the one who was asked.
+        /// The number; without it: the consulted party.
         #[serde(skip_serializing_if = "Option::is_none")]
         to: Option<String>,
     },
-    /// An agent's call is over.
+    /// An agent's call has ended.
     Cleared {
-        /// Who was in it.
+        /// The agent.
         agent: String,
         /// The call.
         call: String,
-        /// Who ended it.
+        /// The side that ended it.
         by: Party,
         /// Why.
         cause: Reason,
@@ -157,9 +160,9 @@ pub enum EventView {
         #[serde(skip_serializing_if = "Option::is_none")]
         wrap_up_until: Option<u64>,
     },
-    /// What an agent said about a call was kept.
+    /// The disposition of a call was saved.
     Disposed {
-        /// Who.
+        /// The agent.
         agent: String,
         /// Which call.
         call: String,
@@ -168,19 +171,19 @@ pub enum EventView {
     },
     /// An agent signed in at a desk.
     SignedIn {
-        /// Who.
+        /// The agent.
         agent: String,
     },
     /// A session ended.
     SessionEnded {
-        /// Whose.
+        /// The agent.
         agent: String,
         /// Why.
         why: SessionEnded,
     },
     /// A call began.
     CallBegan {
-        /// What to show.
+        /// The call, as a screen shows it.
         call: ScreenPop,
     },
     /// A call entered a queue.
@@ -189,31 +192,31 @@ pub enum EventView {
         call: String,
         /// The queue.
         queue: String,
-        /// Callers who are served before it.
+        /// The number of callers ahead.
         ahead: u32,
     },
-    /// Another node drives the call.
+    /// Another node has taken over the call.
     CallTakenOver {
         /// The call.
         call: String,
         /// The node that was lost.
         from: u64,
-        /// The node that drives it now.
+        /// The node that handles it now.
         to: u64,
     },
-    /// A call is over.
+    /// A call has ended.
     CallEnded {
         /// The call.
         call: String,
-        /// The last queue that it came to.
+        /// The last queue that it was in.
         #[serde(skip_serializing_if = "Option::is_none")]
         queue: Option<String>,
         /// The agent who talked last or dialled.
         #[serde(skip_serializing_if = "Option::is_none")]
         agent: Option<String>,
-        /// What it came to.
+        /// The outcome.
         outcome: Outcome,
-        /// Who ended it.
+        /// The side that ended it.
         by: Party,
         /// Why.
         cause: Reason,
@@ -227,108 +230,119 @@ pub enum EventView {
         /// Since when the first of them waits.
         #[serde(skip_serializing_if = "Option::is_none")]
         first_since: Option<u64>,
-        /// Agents whom it could offer a call.
+        /// Agents who could get a call from it.
         ready: u32,
     },
-    /// A node came or went.
+    /// A node was lost or came back.
     NodeChanged {
         /// Which.
         node: u64,
         /// Whether it is up.
         up: bool,
     },
-    /// Another configuration holds.
+    /// Another configuration is in force.
     Reconfigured,
-    /// A supervisor is in another's call, or is heard there in another way. The other is not told.
+    /// A supervisor joined an agent's call, or changed who hears them there. The agent is not
+    /// informed.
     Supervising {
-        /// Who supervises.
+        /// The supervisor.
         agent: String,
-        /// Whose conversation.
+        /// The agent whose conversation it is.
         of: String,
-        /// What to show.
+        /// The call, as a screen shows it.
         call: ScreenPop,
         /// Who hears the supervisor.
         mode: SupervisionMode,
     },
-    /// An agent is not heard, or is heard again.
+    /// An agent was muted, or the mute ended.
     Muted {
-        /// Who.
+        /// The agent.
         agent: String,
         /// The call.
         call: String,
-        /// Whether they are not heard.
+        /// Whether the agent is muted.
         muted: bool,
     },
-    /// A recording is interrupted, or goes on.
+    /// A recording was paused or resumed.
     RecordingPaused {
-        /// Who asked for it.
+        /// The agent who did it.
         agent: String,
         /// The call.
         call: String,
-        /// Whether it is interrupted.
+        /// Whether it is paused.
         paused: bool,
     },
-    /// An agent left a call in a slot.
+    /// An agent parked a call.
     Parked {
-        /// Who.
+        /// The agent.
         agent: String,
         /// The call.
         call: String,
-        /// Where.
+        /// The slot.
         slot: u16,
     },
     /// A supervisor set an agent's state, or ended the session.
     StateForced {
-        /// Whose.
+        /// The agent.
         agent: String,
-        /// Who did.
+        /// The supervisor.
         by: String,
     },
-    /// A caller left a message for the agents of a queue. Everybody is told.
+    /// A caller left a voicemail message for a queue. All clients get this event.
     MessageLeft {
         /// Which.
         message: String,
-        /// For whose agents.
+        /// The queue.
         queue: String,
-        /// Messages of the queue that wait now.
+        /// Unhandled messages of the queue.
         waiting: u32,
     },
-    /// A message does not wait any more. Everybody is told.
+    /// A message was handled. All clients get this event.
     MessageHandled {
         /// Which.
         message: String,
-        /// For whose agents it was.
+        /// The queue.
         queue: String,
-        /// Who dealt with it; none: too many waited, and it was the oldest.
+        /// Who handled it; none if it was dropped as the oldest of too many.
         #[serde(skip_serializing_if = "Option::is_none")]
         by: Option<String>,
-        /// Messages of the queue that wait now.
+        /// Unhandled messages of the queue.
         waiting: u32,
     },
-    /// A caller was let go and waits to be called back, or was called in vain and waits again.
+    /// A caller left the line and waits to be called back, or did not answer a call-back and waits
+    /// again.
     ToBeCalledBack {
         /// The call, which keeps its place.
         call: String,
-        /// In this queue.
+        /// The queue.
         queue: String,
-        /// The number that is to be called.
+        /// The number to call.
         number: String,
-        /// How many times it was called in vain.
+        /// How many call-backs were not answered.
         tries: u8,
-        /// Before then nobody is asked to call.
+        /// The next call-back is not before this time.
         #[serde(skip_serializing_if = "Option::is_none")]
         rests_until: Option<u64>,
     },
     /// For programs of services: what is next for a call?
     Asked(WhatNext),
-    /// For programs of services: a call is with them no more.
+    /// For programs of services: a call has left the service.
     Released {
         /// The service.
         service: String,
         /// The call.
         call: String,
-        /// It is over; else it goes on elsewhere.
+        /// Whether it has ended; otherwise it continues elsewhere.
         has_ended: bool,
+    },
+    /// A supervisor changed the priority of a waiting call.
+    Prioritised {
+        /// The call.
+        call: String,
+        /// The queue.
+        queue: String,
+        /// Its priority now: the highest is served first.
+        priority: u8,
     },
 }
 
@@ -347,6 +361,7 @@ impl EventView {
                 at_phone: *at_phone,
                 until: until.0,
                 known: None,
+                asked_by: None,
             },
             Happened::OfferEnded { agent, call, why } => Self::OfferEnded {
                 agent: agent.to_string(),
@@ -489,6 +504,11 @@ impl EventView {
                 service: service.to_string(),
                 call: call.to_string(),
                 has_ended: *has_ended,
+            },
+            Happened::Prioritised { call, queue, priority } => Self::Prioritised {
+                call: call.to_string(),
+                queue: queue.to_string(),
+                priority: *priority,
             },
         }
     }

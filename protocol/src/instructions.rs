@@ -12,9 +12,9 @@ use tandem_center::service::{Ended, Instruct, Instruction, Question};
 use tandem_center::{CallId, Center, Command, CommandId, Happened, Millis, QueueId, ServiceId};
 
 use super::error::{ErrorBody, ErrorCode};
-use super::frame::{Do, Left, OfCall};
 use super::token::Claims;
 use super::view::ScreenPop;
+use super::wishes::{Do, Left, OfCall};
 
 /// What a caller hears: exactly one of `text`, `spell` and `file`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -34,7 +34,7 @@ pub struct Prompt {
     pub language: Option<String>,
 }
 
-/// What is played.
+/// Prompts to play.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Play {
@@ -47,16 +47,16 @@ pub struct Play {
     pub barge_in: Option<bool>,
 }
 
-/// What digits are asked for.
+/// Digits to ask for.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Collect {
     /// The call's id.
     pub call: String,
-    /// What to say first, at most 32.
+    /// Prompts to play first, at most 32.
     #[serde(default)]
     pub prompts: Vec<Prompt>,
-    /// The question is answered at so many digits, 1 to 64.
+    /// The answer is complete at this number of digits, 1 to 64.
     pub digits_max: u16,
     /// The key that ends the answer and is not part of it; without it `#`, empty: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -83,7 +83,7 @@ pub struct Enqueue {
     /// 0 to 9, higher is served first; without it 0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub priority: Option<u8>,
-    /// What the agent is shown: name and text.
+    /// What the agent sees: names and texts.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub data: BTreeMap<String, String>,
 }
@@ -98,20 +98,21 @@ pub struct SetVariables {
     pub variables: BTreeMap<String, String>,
 }
 
-/// A program is asked what is next for a call.
+/// A program has to say what is next for a call.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct WhatNext {
     /// The service.
     pub service: String,
     /// The call, with all its variables.
     pub call: ScreenPop,
-    /// Which question about the call it is. An answer whose id is made of the call and this number is
-    /// given once, whichever process of the program gives it, and how often.
+    /// The number of this question about the call. If the id of an instruction is made of the call
+    /// and this number, it takes effect once, even if several processes of the program send it, or
+    /// repeat it.
     pub turn: u32,
-    /// What was done last, and how it ended; missing for a call that has just come.
+    /// The last instruction, and how it ended; missing for a new call.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended: Option<InstructionEnded>,
-    /// When the call goes on without the program.
+    /// When the call continues without the program.
     pub until: u64,
 }
 
@@ -130,9 +131,9 @@ pub struct InstructionEnded {
 pub enum InstructionResult {
     /// The prompts are over, or a key ended them.
     Finished,
-    /// The caller pressed this, without the key that ends it; it may be nothing else.
+    /// The caller pressed these keys, without the terminator; they may be empty.
     Digits {
-        /// What was pressed.
+        /// The keys.
         digits: String,
     },
     /// The caller pressed nothing in time.
@@ -186,12 +187,13 @@ impl InstructionResult {
 }
 
 /// The command that a wish of a program stands for.
-pub(super) fn command(who: &Claims, wish: &Do, command: CommandId) -> Result<Command, ErrorBody> {
+pub fn command(who: &Claims, wish: &Do, command: CommandId) -> Result<Command, ErrorBody> {
     let (call, instruction) = instruction(wish)?;
     let (service, call) = (who.service_id(), CallId::parse(call)?);
     Ok(Command::Instruct(Box::new(Instruct { service, call, instruction, command })))
 }
 
+#[expect(clippy::wildcard_enum_match_arm, reason = "what is not named is refused")]
 fn instruction(wish: &Do) -> Result<(&str, Instruction), ErrorBody> {
     Ok(match wish {
         Do::Play(Play { call, prompts, barge_in }) => {
@@ -216,37 +218,7 @@ fn instruction(wish: &Do) -> Result<(&str, Instruction), ErrorBody> {
         Do::Transfer(Left { to: None, .. }) => {
             return Err(ErrorBody::new(ErrorCode::BadRequest, "a service transfers `to` a number"));
         }
-        Do::Ready(_)
-        | Do::NotReady(_)
-        | Do::Accept(_)
-        | Do::Decline(_)
-        | Do::Hold(_)
-        | Do::Retrieve(_)
-        | Do::Dial(_)
-        | Do::Consult(_)
-        | Do::Alternate(_)
-        | Do::Reconnect(_)
-        | Do::Conference(_)
-        | Do::DropParty(_)
-        | Do::Dispose(_)
-        | Do::EndWrapUp(_)
-        | Do::SignOut(_)
-        | Do::Supervise(_)
-        | Do::TakeOver(_)
-        | Do::Prioritise(_)
-        | Do::MoveToQueue(_)
-        | Do::Mute(_)
-        | Do::Unmute(_)
-        | Do::SendKeys(_)
-        | Do::PauseRecording(_)
-        | Do::ResumeRecording(_)
-        | Do::Deflect(_)
-        | Do::Park(_)
-        | Do::PickUp(_)
-        | Do::ExtendWrapUp(_)
-        | Do::UsePhone(_)
-        | Do::HandleMessage(_)
-        | Do::EndCall(_) => {
+        _ => {
             let message = "a service gives instructions only, this is an agent's command";
             return Err(ErrorBody::new(ErrorCode::WrongRole, message));
         }

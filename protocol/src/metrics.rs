@@ -12,7 +12,7 @@ use prometheus::{
     IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, TextEncoder,
 };
 
-use crate::alarms::Kind;
+use crate::alarm::Kind;
 
 /// Buckets of durations of signalling and commits, in seconds: 1 ms to 10 s.
 const LATENCY_BUCKETS: [f64; 13] =
@@ -59,13 +59,13 @@ metrics! {
     calls_refused_total: IntCounterVec, "tandem_calls_refused_total",
         "INVITEs refused before they were calls, by reason", ["reason"];
     call_results_total: IntCounterVec, "tandem_call_results_total",
-        "Calls that ended, by what they came to", ["result"];
+        "Calls that ended, by outcome", ["result"];
     calls_active: IntGaugeVec, "tandem_calls_active",
         "Calls of the cluster by phase", ["phase"];
     calls_owned: IntGauge, "tandem_calls_owned",
-        "Calls that this node drives";
+        "Calls that this node handles";
     calls_ending: IntGauge, "tandem_calls_ending",
-        "Calls of this node that are over, and of which somebody may still repeat a message";
+        "Ended calls of this node that may still get repeated SIP messages";
     answer_seconds: Histogram, "tandem_answer_seconds",
         "From an INVITE to its 200, for calls answered without a person";
     offer_seconds: Histogram, "tandem_offer_seconds",
@@ -79,7 +79,7 @@ metrics! {
     sip_malformed_total: IntCounter, "tandem_sip_malformed_total",
         "Datagrams and streams that were no SIP";
     sip_dropped_total: IntCounter, "tandem_sip_dropped_total",
-        "SIP messages that the system did not take";
+        "SIP messages that the operating system did not accept for sending";
     sip_registrations: IntGauge, "tandem_sip_registrations",
         "Agents with a registered phone, on all nodes";
     sip_connections: IntGauge, "tandem_sip_connections",
@@ -101,11 +101,13 @@ metrics! {
     recording_failures_total: IntCounter, "tandem_recording_failures_total",
         "Recordings that could not be written";
     recording_sync_seconds: Gauge, "tandem_recording_sync_seconds",
-        "How long it took lately to bring what was recorded to the disk";
+        "How long recent writes of recordings to the disk took";
     recording_copies_total: IntCounter, "tandem_recording_copies_total",
         "Parts of recordings that were copied to a second node";
     recording_parts_waiting: IntGauge, "tandem_recording_parts_waiting",
         "Complete parts of recordings that are on this node only";
+    history_behind_seconds: Gauge, "tandem_history_behind_seconds",
+        "How long ago the copy of the records in PostgreSQL was complete; 0 without one";
     prompts_spoken_total: IntCounterVec, "tandem_prompts_spoken_total",
         "Prompts given as text, by where they came from", ["source"];
     ivr_http_requests_total: IntCounterVec, "tandem_ivr_http_requests_total",
@@ -116,22 +118,24 @@ metrics! {
         "Calls that began on the trunk since it was configured, by direction, of all nodes",
         ["trunk", "direction"];
     trunk_reached: IntGaugeVec, "tandem_trunk_reached",
-        "1 if the trunk answers this node, 0 if it does not; of trunks that are asked", ["trunk"];
+        "1 if the trunk answers this node, 0 if it does not; only for trunks that are checked", ["trunk"];
     trunk_registered: IntGaugeVec, "tandem_trunk_registered",
-        "1 if this node is registered with the provider of the trunk, 0 if it is to be and is not",
+        "1 if this node is registered with the provider of the trunk, 0 if it should be but is not",
         ["trunk"];
     trunk_probes_total: IntCounterVec, "tandem_trunk_probes_total",
-        "Questions to the trunk (OPTIONS), by result", ["trunk", "result"];
+        "Checks of the trunk by OPTIONS, by result", ["trunk", "result"];
     queue_waiting: IntGaugeVec, "tandem_queue_waiting",
         "Callers in the queue", ["queue"];
     queue_longest_wait_seconds: GaugeVec, "tandem_queue_longest_wait_seconds",
         "How long the first caller has been waiting", ["queue"];
     queue_ready_agents: IntGaugeVec, "tandem_queue_ready_agents",
         "Agents whom the queue could offer a call", ["queue"];
+    queue_available_agents: IntGaugeVec, "tandem_queue_available_agents",
+        "Agents of the queue who are signed in and not on a break: ready, in a call or in wrap-up", ["queue"];
     queue_expected_wait_seconds: GaugeVec, "tandem_queue_expected_wait_seconds",
-        "How long a caller who enters now behind all others is expected to wait", ["queue"];
+        "Expected wait of a caller who enters the queue now", ["queue"];
     queue_messages_waiting: IntGaugeVec, "tandem_queue_messages_waiting",
-        "Messages for the agents of the queue that nobody has dealt with", ["queue"];
+        "Unhandled voicemail messages of the queue", ["queue"];
     queue_entered: IntGaugeVec, "tandem_queue_entered",
         "Calls that entered the queue since it was configured", ["queue"];
     queue_answered: IntGaugeVec, "tandem_queue_answered",
@@ -139,7 +143,7 @@ metrics! {
     queue_abandoned: IntGaugeVec, "tandem_queue_abandoned",
         "Callers who left the queue", ["queue"];
     queue_overflowed: IntGaugeVec, "tandem_queue_overflowed",
-        "Calls that the queue sent on or let go", ["queue"];
+        "Calls that overflowed or were ended by the queue", ["queue"];
     queue_wait_seconds: HistogramVec, "tandem_queue_wait_seconds",
         "How long callers waited, by queue", ["queue"];
     agents: IntGaugeVec, "tandem_agents",
@@ -177,15 +181,17 @@ metrics! {
     lease_held: IntGauge, "tandem_lease_held",
         "1 if this node may act for its calls";
     beat_gap_seconds: Histogram, "tandem_beat_gap_seconds",
-        "Between two beats of another node: it is missed after 1.1 s";
+        "Between two beats of another node: it counts as lost after 1.1 s";
     nodes_missed_total: IntCounter, "tandem_nodes_missed_total",
-        "Times that the cluster missed a node, as applied here";
+        "Times that the cluster lost a node, as applied at this node";
+    node_missed: IntGaugeVec, "tandem_node_missed",
+        "1 for a member about which the alarm node-missed is active at this node, 0 for the others", ["node"];
     takeovers_total: IntCounter, "tandem_takeovers_total",
         "Calls that came to this node from another one";
     service_addresses_held: IntGauge, "tandem_service_addresses_held",
         "Service addresses that this node serves";
     alarm: IntGaugeVec, "tandem_alarm",
-        "Alarms that stand at this node, by name", ["name"];
+        "Active alarms of this node, by name", ["name"];
     webhook_total: IntCounterVec, "tandem_webhook_total",
         "Messages to the webhook of alarms, by result", ["result"];
     raft_members_reachable: IntGauge, "tandem_raft_members_reachable",
@@ -219,11 +225,11 @@ metrics! {
     actor_restarts_total: IntCounterVec, "tandem_actor_restarts_total",
         "Actors started again after a panic", ["actor"];
     invariant_violations_total: IntCounter, "tandem_invariant_violations_total",
-        "Times that the state contradicted itself: wake somebody";
+        "Contradictions found in the state: report them as a bug";
     disk_free_bytes: IntGauge, "tandem_disk_free_bytes",
         "Space left for the data directory";
     certificate_expires_seconds: IntGauge, "tandem_certificate_expires_seconds",
-        "Until the certificate of HTTPS is over; 0 without HTTPS, below 0 when it is over";
+        "Time until the HTTPS certificate expires; 0 without HTTPS, below 0 when it has expired";
     resident_bytes: IntGauge, "tandem_resident_bytes",
         "Memory of the process";
     cpu_seconds: Gauge, "tandem_cpu_seconds",
@@ -293,7 +299,14 @@ impl Metrics {
             (&self.calls_total, &["inbound", "outbound"]),
             (
                 &self.calls_refused_total,
-                &["calls_max", "unacknowledged", "overload", "draining", "disk_full"],
+                &[
+                    "calls_max",
+                    "unacknowledged",
+                    "one_address",
+                    "overload",
+                    "draining",
+                    "disk_full",
+                ],
             ),
             (&self.proposals_total, &["applied", "refused", "unknown"]),
             (&self.snapshots_total, &["written", "failed", "sent", "installed"]),

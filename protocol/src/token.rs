@@ -5,7 +5,10 @@
 //! its own algorithm. A token says who somebody is until it expires; what they may is looked up each
 //! time, and whether their password is still the one that they logged in with (see `rights`).
 
-use std::fmt;
+use std::io::{self, Write as _};
+use std::os::unix::fs::OpenOptionsExt as _;
+use std::path::Path;
+use std::{fmt, fs};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -27,12 +30,18 @@ const PURPOSE: &[u8] = b"tandem api token 1";
 /// Bytes of the mark of a password: enough that no two of one person are alike.
 const MARK_BYTES: usize = 9;
 
+/// Bytes of the secret that a node without one keeps for itself.
+const KEPT_BYTES: usize = 32;
+
 /// Bytes of a token. A longer one is refused before anything is computed.
 const TOKEN_BYTES_MAX: usize = 1024;
 
-/// The key that signs tokens.
+/// The key that signs tokens, and another one whose tokens are good, too, while the secret is changed.
 #[derive(Clone)]
-pub struct TokenKey([u8; 32]);
+pub struct TokenKey {
+    own: [u8; 32],
+    other: Option<[u8; 32]>,
+}
 
 impl fmt::Debug for TokenKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -78,13 +87,27 @@ impl TokenKey {
     /// The key of a cluster.
     #[must_use]
     pub fn from_secret(secret: &[u8]) -> Self {
-        Self(mac(secret, PURPOSE).finalize().into_bytes().into())
+        Self { own: mac(secret, PURPOSE).finalize().into_bytes().into(), other: None }
+    }
+
+    /// What was signed with this secret is good, too.
+    #[must_use]
+    pub fn or(self, secret: &[u8]) -> Self {
+        Self { other: Some(Self::from_secret(secret).own), ..self }
+    }
+
+    /// The key of a node without a secret: people stay logged in when it is started again.
+    ///
+    /// # Errors
+    /// As [`kept_secret`].
+    pub fn kept(data: &Path) -> io::Result<Self> {
+        kept_secret(data).map(|secret| Self::from_secret(&secret))
     }
 
     /// A key of this process alone: tokens end with it.
     #[must_use]
     pub fn random() -> Self {
-        Self(rand::rng().random())
+        Self { own: rand::rng().random(), other: None }
     }
 
     /// A token for somebody, whatever becomes of their password.
@@ -94,20 +117,23 @@ impl TokenKey {
     }
 
     /// A token that ends with the password of which this is the hash.
-    pub(super) fn sign_for(&self, claims: &Claims, hash: &str) -> String {
-        self.sign_said(&Said { claims: claims.clone(), password: Some(self.mark(hash)) })
+    pub fn sign_for(&self, claims: &Claims, hash: &str) -> String {
+        self.sign_said(&Said { claims: claims.clone(), password: Some(mark_by(&self.own, hash)) })
     }
 
-    /// What tells a password's hash from others, and says nothing else of it.
-    pub(super) fn mark(&self, hash: &str) -> String {
-        let mark = mac(&self.0, b"password").chain_update(hash).finalize().into_bytes();
-        URL_SAFE_NO_PAD.encode(&mark[..MARK_BYTES])
+    /// Whether a token's mark is that of this password's hash.
+    pub fn is_mark(&self, mark: &str, hash: &str) -> bool {
+        self.keys().any(|key| mark_by(key, hash) == mark)
+    }
+
+    fn keys(&self) -> impl Iterator<Item = &[u8; 32]> {
+        std::iter::once(&self.own).chain(&self.other)
     }
 
     fn sign_said(&self, said: &Said) -> String {
         let claims = serde_json::to_vec(said).expect("claims are text and numbers");
         let signed = format!("{HEADER}.{}", URL_SAFE_NO_PAD.encode(claims));
-        let signature = mac(&self.0, signed.as_bytes()).finalize().into_bytes();
+        let signature = mac(&self.own, signed.as_bytes()).finalize().into_bytes();
         format!("{signed}.{}", URL_SAFE_NO_PAD.encode(signature))
     }
 
@@ -117,19 +143,15 @@ impl TokenKey {
     }
 
     /// The same, with the mark of the password if it has one.
-    pub(super) fn read(
-        &self,
-        token: &str,
-        now: Millis,
-    ) -> Result<(Claims, Option<String>), TokenError> {
+    pub fn read(&self, token: &str, now: Millis) -> Result<(Claims, Option<String>), TokenError> {
         if token.len() > TOKEN_BYTES_MAX {
             return Err(TokenError::Wrong);
         }
         let (signed, signature) = token.rsplit_once('.').ok_or(TokenError::Wrong)?;
         let (header, claims) = signed.split_once('.').ok_or(TokenError::Wrong)?;
         let signature = URL_SAFE_NO_PAD.decode(signature).map_err(|_| TokenError::Wrong)?;
-        mac(&self.0, signed.as_bytes()).verify_slice(&signature).map_err(|_| TokenError::Wrong)?;
-        if header != HEADER {
+        let by = |key: &[u8; 32]| mac(key, signed.as_bytes()).verify_slice(&signature).is_ok();
+        if header != HEADER || !self.keys().any(by) {
             return Err(TokenError::Wrong);
         }
         let claims = URL_SAFE_NO_PAD.decode(claims).map_err(|_| TokenError::Wrong)?;
@@ -157,6 +179,32 @@ impl Claims {
     }
 }
 
+/// What a node without a secret keeps in its data directory in place of one, for what people's pages must find again
+/// when it is started anew: who is logged in, and the call of the page's phone.
+///
+/// # Errors
+/// The file cannot be read or written.
+pub fn kept_secret(data: &Path) -> io::Result<Vec<u8>> {
+    let file = data.join("token-key");
+    match fs::read(&file) {
+        Ok(secret) if secret.len() == KEPT_BYTES => return Ok(secret),
+        // A power cut may have left part of one, which nobody has a token of.
+        Ok(_) => fs::remove_file(&file)?,
+        Err(error) if error.kind() == io::ErrorKind::NotFound => (),
+        Err(error) => return Err(error),
+    }
+    let secret: [u8; KEPT_BYTES] = rand::rng().random();
+    let mut to = fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(&file)?;
+    to.write_all(&secret)?;
+    Ok(secret.to_vec())
+}
+
+/// What tells a password's hash from others, and says nothing else of it.
+fn mark_by(key: &[u8], hash: &str) -> String {
+    let mark = mac(key, b"password").chain_update(hash).finalize().into_bytes();
+    URL_SAFE_NO_PAD.encode(&mark[..MARK_BYTES])
+}
+
 fn mac(key: &[u8], message: &[u8]) -> Hmac<Sha256> {
     let mac = Hmac::new_from_slice(key).expect("HMAC takes keys of any length");
     mac.chain_update(message)
@@ -176,6 +224,8 @@ mod tests {
         let other_node = TokenKey::from_secret(b"secret of the cluster");
         assert_eq!(other_node.verify(&token, Millis(999_999)), Ok(claims()));
         assert_eq!(other_node.verify(&token, Millis(1_000_000)), Err(TokenError::Expired));
+        let changed = TokenKey::from_secret(b"new").or(b"secret of the cluster");
+        assert_eq!(changed.verify(&token, Millis(999_000)), Ok(claims()));
         let other_cluster = TokenKey::from_secret(b"secret of another");
         assert_eq!(other_cluster.verify(&token, Millis(0)), Err(TokenError::Wrong));
     }

@@ -21,7 +21,7 @@ pub struct Agent {
     pub name: String,
     /// What the person may do.
     pub role: Role,
-    /// Free for what.
+    /// The state.
     pub state: State,
     /// Since when.
     pub since: u64,
@@ -43,7 +43,7 @@ pub struct Agent {
     pub signed_in: bool,
     /// Calls taken.
     pub calls: u32,
-    /// The phone of the desk at which they sit; else their own.
+    /// The shared phone that the agent uses; missing for their own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub phone: Option<String>,
 }
@@ -51,7 +51,7 @@ pub struct Agent {
 /// A state that an agent changed to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StateChange {
-    /// Free for what.
+    /// The state.
     pub state: State,
     /// Since when.
     pub since: u64,
@@ -118,7 +118,7 @@ impl Agent {
     }
 }
 
-/// Somebody outside.
+/// An outside party.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Caller {
     /// The number, empty or `anonymous` when hidden.
@@ -129,7 +129,7 @@ pub struct Caller {
 }
 
 impl Caller {
-    pub(super) fn of(party: &center::Party) -> Self {
+    pub fn of(party: &center::Party) -> Self {
         let name = party.name.as_ref().map(ToString::to_string);
         Self { number: party.number.to_string(), name }
     }
@@ -140,13 +140,13 @@ impl Caller {
 pub struct CallView {
     /// Its id.
     pub id: String,
-    /// Who began it.
+    /// The direction of the call.
     pub direction: CallDirection,
-    /// Who calls.
+    /// The caller.
     pub caller: Caller,
-    /// What was dialled.
+    /// The dialled number.
     pub called: String,
-    /// What it is doing.
+    /// The phase of the call.
     pub phase: Phase,
     /// The queue that it is or was in last.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -154,13 +154,13 @@ pub struct CallView {
     /// The agent who talks or talked last.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub agent: Option<String>,
-    /// The agents who are asked to take it: several where a queue rings all at once.
+    /// The agents to whom it is offered: several if a queue rings all at once.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub offered_to: Vec<String>,
     /// Its place in the queue, from 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub position: Option<usize>,
-    /// How long it is expected to wait from now on, in milliseconds, where that can be said.
+    /// The expected further wait in milliseconds, if it can be estimated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expected_wait_ms: Option<u64>,
     /// When it began.
@@ -168,9 +168,9 @@ pub struct CallView {
     /// When it was answered.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answered: Option<u64>,
-    /// The node that drives it.
+    /// The node that handles it.
     pub owner: u64,
-    /// Served first when higher.
+    /// The priority; a higher one is served first.
     pub priority: u8,
     /// What the IVR collected and looked up.
     pub variables: BTreeMap<String, String>,
@@ -183,16 +183,17 @@ pub struct CallView {
     /// Whether an agent has interrupted the recording.
     #[serde(default)]
     pub recording_paused: bool,
-    /// The legs of those who talk.
+    /// The legs in the conversation.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub parties: Vec<u16>,
-    /// Who is asked by one of them meanwhile.
+    /// The consultation of one of them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub consultation: Option<ConsultationView>,
     /// The supervisor in it; for supervisors.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub supervision: Option<SupervisionView>,
-    /// Its caller was let go, keeps the place in the queue, and is to be called back.
+    /// Present if the caller has left the line, keeps the place in the queue, and is to be called
+    /// back.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub call_back: Option<CallBackView>,
     /// Its parties.
@@ -202,11 +203,11 @@ pub struct CallView {
 /// A caller who waits to be called back.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CallBackView {
-    /// The number that is to be called.
+    /// The number to call.
     pub number: String,
-    /// How many times it was called in vain.
+    /// How many call-backs were not answered.
     pub tries: u8,
-    /// Before then nobody is asked to call.
+    /// The next call-back is not before this time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rests_until: Option<u64>,
 }
@@ -214,9 +215,9 @@ pub struct CallBackView {
 /// A supervisor in an agent's conversation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct SupervisionView {
-    /// Who.
+    /// The supervisor.
     pub by: String,
-    /// Of whom.
+    /// The agent.
     pub of: String,
     /// Who hears the supervisor.
     pub mode: SupervisionMode,
@@ -229,28 +230,28 @@ pub struct SupervisionView {
 pub struct LegView {
     /// Its number in the call.
     pub number: u16,
-    /// Whose it is.
+    /// The kind of party.
     pub role: LegRole,
-    /// Which agent's.
+    /// The agent, if it is an agent's phone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub agent: Option<String>,
-    /// What was invited; empty for the caller.
+    /// The called address; empty for the caller.
     pub target: String,
-    /// How far it is.
+    /// The state of the leg.
     pub state: LegPhase,
-    /// Whether its phone holds.
+    /// Whether its phone holds the call.
     pub held: bool,
-    /// Whether its agent is heard by nobody.
+    /// Whether its agent is muted.
     #[serde(default)]
     pub muted: bool,
 }
 
-/// One of those who talk in a call.
+/// One party of a conversation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TalkerView {
     /// The leg.
     pub leg: u16,
-    /// Whose phone it is, if it is an agent's.
+    /// The agent, if it is an agent's phone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub agent: Option<String>,
     /// The number, or the address that was called.
@@ -267,26 +268,27 @@ impl TalkerView {
     }
 }
 
-/// One who is asked during a conversation.
+/// A consultation during a conversation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ConsultationView {
-    /// The leg of who asks.
+    /// The leg of the agent who consults.
     pub by: u16,
-    /// The leg of who is asked, if there is one yet.
+    /// The leg of the consulted party, if there is one yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub with: Option<u16>,
-    /// Whether who is asked has answered.
+    /// Whether the consulted party has answered.
     pub answered: bool,
-    /// Whether who asks is aside; else they are with the others, and who is asked waits.
+    /// Whether the agent talks with the consulted party now; otherwise with the others, while the
+    /// consulted party waits.
     pub aside: bool,
 }
 
-/// A call with all that was decided about it.
+/// A call with its timeline.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CallDetail {
     /// The call.
     pub call: CallView,
-    /// What was decided, when and why, the oldest first.
+    /// What happened, when and why, the oldest first.
     pub timeline: Vec<Note>,
     /// Notes that were dropped from the middle.
     pub notes_dropped: u32,
@@ -297,7 +299,7 @@ pub struct CallDetail {
 pub struct Note {
     /// When.
     pub at: u64,
-    /// What, in words.
+    /// What happened, in words.
     pub what: String,
 }
 
@@ -400,20 +402,19 @@ pub struct QueueView {
     pub name: String,
     /// Callers in it.
     pub waiting: usize,
-    /// Of them, those who are not on the line but to be called back.
+    /// Of them, those who have left the line and are to be called back.
     #[serde(default)]
     pub to_call_back: usize,
     /// Since when the first of them waits.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub first_since: Option<u64>,
-    /// Agents whom it could offer a call.
+    /// Agents who could get a call from it.
     pub ready: usize,
     /// Agents who serve it and are signed in.
     pub signed_in: u32,
-    /// Of them, those who are not set not ready: ready, in a call or in wrap-up.
+    /// Of them, those who are ready, in a call or in wrap-up.
     pub available: u32,
-    /// How long a caller who enters now behind all others is expected to wait, in milliseconds,
-    /// where that can be said.
+    /// The expected wait of a new caller in milliseconds, if it can be estimated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expected_wait_ms: Option<u64>,
     /// Calls that entered since it was configured.
@@ -422,13 +423,13 @@ pub struct QueueView {
     pub answered: u64,
     /// Of them, given up by the caller.
     pub abandoned: u64,
-    /// Of them, sent on or let go.
+    /// Of them, overflowed or ended by the queue.
     pub overflowed: u64,
-    /// How long those who were answered waited on average, in milliseconds.
+    /// The average wait of answered callers in milliseconds.
     pub answered_wait_ms: u64,
-    /// What an agent can say of the outcome of a call: code and name. Empty: anything.
+    /// The dispositions that an agent can give: code and name. Empty: anything.
     pub dispositions: BTreeMap<String, String>,
-    /// Messages for its agents that nobody has dealt with.
+    /// Unhandled voicemail messages.
     #[serde(default)]
     pub messages: usize,
 }
@@ -462,16 +463,16 @@ impl QueueView {
     }
 }
 
-/// What a screen shows of a call that rings or is connected.
+/// A ringing or connected call, as a screen shows it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ScreenPop {
     /// The call.
     pub id: String,
-    /// Who began it.
+    /// The direction of the call.
     pub direction: CallDirection,
-    /// Who calls.
+    /// The caller.
     pub caller: Caller,
-    /// What was dialled.
+    /// The dialled number.
     pub called: String,
     /// The queue that it came through.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -487,8 +488,8 @@ pub struct ScreenPop {
     pub variables: BTreeMap<String, String>,
     /// Its priority.
     pub priority: u8,
-    /// Nobody is on the line yet: who takes the call has this number called, with their own phone
-    /// in hand.
+    /// For a call-back: the number that is called when an agent accepts. There is no caller on the
+    /// line yet.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub call_back: Option<String>,
 }
@@ -513,7 +514,7 @@ impl ScreenPop {
     }
 }
 
-pub(super) fn pairs<K: ToString, V: ToString>(
+pub fn pairs<K: ToString, V: ToString>(
     pairs: impl Iterator<Item = (K, V)>,
 ) -> BTreeMap<String, String> {
     pairs.map(|(name, value)| (name.to_string(), value.to_string())).collect()

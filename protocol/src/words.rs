@@ -25,9 +25,9 @@ macro_rules! words {
 }
 
 words!(
-    /// What somebody may do. Each role of a person may also do what those before it may.
+    /// The permissions of a person or program. Each role of a person includes those before it.
     Role {
-        /// A program: says what is next for the calls that it has, and sees nothing else.
+        /// A program: controls the calls of its service, and sees nothing else.
         Service,
         /// Takes and makes calls.
         Agent,
@@ -39,7 +39,7 @@ words!(
 );
 
 words!(
-    /// Who began a call.
+    /// The direction of a call.
     CallDirection {
         /// It came in.
         Inbound,
@@ -49,15 +49,15 @@ words!(
 );
 
 words!(
-    /// What an agent is free for.
+    /// The state of an agent.
     State {
-        /// Not here.
+        /// Logged out.
         LoggedOut,
-        /// Here, and not offered calls.
+        /// Logged in, but not offered calls.
         NotReady,
         /// Offered calls.
         Ready,
-        /// Bound to a call while the phone is being reached.
+        /// Reserved for a call while the phone is being reached.
         Reserved,
         /// A call rings.
         Ringing,
@@ -71,21 +71,21 @@ words!(
 );
 
 words!(
-    /// What a call is doing.
+    /// The phase of a call.
     Phase {
-        /// It came in, and where it goes is being found out.
+        /// It came in, and its destination is being determined.
         Arriving,
         /// In a flow.
         Ivr,
         /// In a queue.
         Queued,
-        /// An agent is asked to take it, without a queue.
+        /// It is offered to an agent without a queue.
         Offered,
-        /// Somebody is called.
+        /// A number is being called.
         Dialing,
         /// Two parties talk.
         Bridged,
-        /// One of them asks somebody else.
+        /// One of them consults another party.
         Consulting,
         /// Three or more talk.
         Conference,
@@ -121,9 +121,9 @@ words!(
 );
 
 words!(
-    /// Whose leg it is.
+    /// The kind of a party.
     LegRole {
-        /// The one who called.
+        /// The caller.
         Caller,
         /// An agent's phone.
         Agent,
@@ -135,19 +135,19 @@ words!(
 );
 
 words!(
-    /// What a call came to.
+    /// The outcome of a call.
     Outcome {
         /// Two parties talked.
         Answered,
         /// The caller left before.
         Abandoned,
-        /// Not wanted: screening, no such number, a number that refuses.
+        /// Refused: by screening, as there is no such number, or because the number refuses calls.
         Rejected,
-        /// The called is busy.
+        /// The called party is busy.
         Busy,
-        /// The called did not answer in time.
+        /// The called party did not answer in time.
         NoAnswer,
-        /// The flow did all that there was to do.
+        /// The flow served the caller completely.
         IvrCompleted,
         /// The caller waited longer than the queue allows.
         WaitedTooLong,
@@ -157,9 +157,9 @@ words!(
         Failed,
         /// The queue was closed.
         Closed,
-        /// The caller was to be called back, and was not reached.
+        /// The caller could not be reached for a call-back.
         NotReached,
-        /// The caller left a message, and talked to nobody.
+        /// The caller left a message and did not talk to an agent.
         LeftMessage,
     }
 );
@@ -167,11 +167,11 @@ words!(
 words!(
     /// One side of a call.
     Party {
-        /// The one who called.
+        /// The caller.
         Caller,
         /// The agent.
         Agent,
-        /// The called.
+        /// The called party.
         Called,
         /// The centre.
         System,
@@ -189,7 +189,7 @@ words!(
         Refused,
         /// No answer in time.
         NoAnswer,
-        /// Nothing was heard any more.
+        /// The connection was lost.
         Lost,
         /// The other party left.
         PeerGone,
@@ -199,17 +199,17 @@ words!(
         FlowEnded,
         /// Waited too long.
         WaitedTooLong,
-        /// What it stood on is not configured any more.
+        /// What the call needs is no longer configured, such as its queue.
         Reconfigured,
         /// A failure here.
         Failed,
-        /// The agent left the call to somebody else.
+        /// The agent transferred the call.
         Transferred,
     }
 );
 
 words!(
-    /// Why an offer is over without a conversation.
+    /// Why an offer ended without a conversation.
     OfferEnded {
         /// Not answered in time: the agent is not ready now.
         NoAnswer,
@@ -219,13 +219,13 @@ words!(
         PhoneRefused,
         /// The agent signed out or was lost.
         SignedOut,
-        /// Not configured any more.
+        /// No longer configured.
         Reconfigured,
         /// The caller left.
         CallerLeft,
         /// The call ended otherwise.
         CallEnded,
-        /// Another agent who was asked at the same time accepted it or sent it on first.
+        /// Another agent to whom it was offered at the same time accepted or deflected it first.
         TakenByAnother,
         /// The agent sent it to another number.
         Deflected,
@@ -241,9 +241,9 @@ words!(
         SignedOut,
         /// The agent signed in elsewhere.
         SignedInElsewhere,
-        /// The client was gone for longer than the grace.
+        /// The client was disconnected for longer than the grace period.
         ConnectionLost,
-        /// The agent is not configured any more.
+        /// The agent is no longer configured.
         Reconfigured,
         /// A supervisor ended it.
         ForcedOut,
@@ -251,13 +251,13 @@ words!(
 );
 
 words!(
-    /// Who hears a supervisor, who hears everybody in the agent's conversation.
+    /// Who hears the supervisor. The supervisor always hears the whole conversation.
     SupervisionMode {
-        /// Nobody.
+        /// Nobody hears the supervisor.
         Listen,
-        /// The agent only.
+        /// Only the agent hears the supervisor.
         Whisper,
-        /// Everybody.
+        /// Everybody hears the supervisor.
         Barge,
     }
 );

@@ -22,11 +22,11 @@ use super::staffing::DAYS_MAX;
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Schedule {
-    /// The calendar whose hours the agents were to work.
+    /// The calendar with the planned hours.
     pub calendar: String,
-    /// From then, in Unix milliseconds; four weeks before `to` if nothing is said.
+    /// The beginning, in Unix milliseconds; four weeks before `to` by default.
     pub from: Option<u64>,
-    /// Until before then, in Unix milliseconds; now if nothing is said.
+    /// The end, in Unix milliseconds; now by default.
     pub to: Option<u64>,
 }
 
@@ -37,7 +37,7 @@ pub struct Adherence {
     pub agent: String,
     /// Milliseconds of the schedule in the period.
     pub planned_ms: u64,
-    /// Of that, signed in and not set not ready.
+    /// Of that, milliseconds in which the agent was ready, in a call or in wrap-up.
     pub worked_ms: u64,
     /// 100 × worked ÷ planned. None if nothing was planned.
     pub adherence_percent: Option<f64>,
@@ -204,7 +204,7 @@ mod tests {
         let [ana, ben] = &adherence(&from, &shifts).unwrap()[..] else { panic!("two agents") };
         assert_eq!((ana.planned_ms, ana.worked_ms), (480 * MINUTE, 456 * MINUTE));
         assert_eq!((ana.adherence_percent, ben.adherence_percent), (Some(95.0), Some(0.0)));
-        let text = std::fs::read_to_string("docs/reports.md").unwrap();
+        let text = std::fs::read_to_string("../docs/reports.md").unwrap();
         assert!(text.contains("100 × 456 ÷ 480 = 95.0 %"));
         assert_eq!(adherence(&from, &[]).unwrap(), []);
     }

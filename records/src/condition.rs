@@ -10,10 +10,12 @@ use rusqlite::types::Value;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::Cdr;
+use tandem_center::numbering::{Numbering, digits};
 use tandem_center::record::{Segment, SegmentKind};
+use tandem_protocol::words::{CallDirection, Outcome};
 
 use super::schema::direction_name;
-use crate::api::words::{CallDirection, Outcome};
+use super::ways;
 
 /// Conditions in one question, the combining ones among them.
 pub const CONDITIONS_MAX: usize = 64;
@@ -106,6 +108,26 @@ pub enum TooMuch {
 }
 
 impl Condition {
+    /// The same of calls with these numbers in any writing.
+    #[must_use]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "the others have no numbers")]
+    pub fn in_any_writing(self, numbering: &Numbering) -> Self {
+        let each = |of: Vec<Self>| of.into_iter().map(|of| of.in_any_writing(numbering)).collect();
+        match self {
+            Self::All(of) => Self::All(each(of)),
+            Self::Any(of) => Self::Any(each(of)),
+            Self::Not(of) => Self::Not(Box::new(of.in_any_writing(numbering))),
+            Self::Number(written) if digits(&written).is_some() => {
+                let mut writings = numbering.writings(&numbering.normal(&written));
+                if !writings.contains(&written) {
+                    writings.push(written);
+                }
+                Self::Any(writings.into_iter().map(Self::Number).collect())
+            }
+            other => other,
+        }
+    }
+
     /// Whether it is small enough to be asked.
     ///
     /// # Errors
@@ -220,15 +242,10 @@ impl Condition {
             Self::ShorterMs(ms) => ("(cdr.ended_ms - cdr.arrived_ms < ?)", number(*ms)),
             Self::TalkAtLeastMs(ms) => ("(cdr.talk_ms >= ?)", number(*ms)),
             Self::WaitAtLeastMs(ms) => ("(cdr.wait_ms >= ?)", number(*ms)),
-            Self::Number(text) => match text.strip_suffix('*') {
-                // substr and not LIKE: a number with % or _ in it is just a number.
-                Some(start) => (
-                    "(substr(cdr.from_number, 1, length(?)) = ?
-                      OR substr(cdr.to_number, 1, length(?)) = ?)",
-                    start.to_owned().into(),
-                ),
-                None => ("(cdr.from_number = ? OR cdr.to_number = ?)", text.clone().into()),
-            },
+            Self::Number(text) => {
+                let (text, is_prefix) = ways::beginning(text);
+                return ways::has_number(text, is_prefix, values);
+            }
             Self::Agent(agent) => (
                 "(cdr.agent IS ? OR EXISTS (SELECT 1 FROM segment WHERE segment.call = cdr.call
                   AND segment.kind = 'talk' AND segment.agent = ?))",

@@ -2,7 +2,7 @@
 //!
 //! [`schema`] owns the tables, which are stable and documented in `docs/records.md`; here are the
 //! reader and its search by [`condition`], [`reports`] has the figures, [`staffing`] what follows from them, [`export`] the files,
-//! [`messages`] what callers left, [`recordings`] what became of recordings, [`revisions`] and [`prompts`] what was configured. Rows
+//! [`numbers`] those of numbers, [`messages`] what callers left, [`recordings`] what became of recordings, [`revisions`] and [`prompts`] what was configured. Rows
 //! come from the log through [`tandem_cluster::records`], which writes each exactly once.
 
 use std::collections::BTreeSet;
@@ -18,21 +18,31 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tandem_center::record::Ended;
 use tandem_center::{CallId, Cdr};
+use tandem_protocol::error::Unavailable;
 use tokio::sync::oneshot;
 
 pub use self::schema::{CallRecords, Row};
-use crate::api::backend::{CdrQuery, CdrRow, Unavailable};
+use crate::query::{CdrQuery, CdrRow};
+use crate::ways::Way;
 
 pub mod adherence;
+pub mod audit;
 pub mod condition;
+pub mod customers;
 pub mod export;
+pub mod grain;
+pub mod headings;
 pub mod messages;
+pub mod numbers;
 pub mod prompts;
+pub mod query;
 pub mod recordings;
 pub mod reports;
+pub mod retention;
 pub mod revisions;
 pub mod schema;
 pub mod staffing;
+mod ways;
 
 /// Rows that one query returns at most; the next page begins after the last of them.
 pub const PAGE_ROWS_MAX: usize = 1_000;
@@ -186,17 +196,44 @@ fn each<T>(
 ) -> rusqlite::Result<T> {
     let (conditions, values) = conditions(query);
     let limit = query.limit.min(export::ROWS_MAX + 1);
-    let text = format!(
-        "SELECT whole, said.disposition, said.note,
+    let text = |from: &str, end: &str| {
+        format!(
+            "SELECT whole, said.disposition, said.note,
              (SELECT json_group_object(question, score) FROM score WHERE score.call = cdr.call)
-             FROM cdr
+             FROM cdr {from}
              LEFT JOIN disposition AS said ON said.log_index =
                (SELECT max(log_index) FROM disposition WHERE disposition.call = cdr.call)
-             WHERE {conditions} AND {more} ORDER BY arrived_ms DESC, cdr.call DESC LIMIT {limit}"
-    );
-    let mut statement = connection.prepare(&text)?;
-    let mut rows = statement.query_map(params_from_iter(values), read_row)?;
-    Ok(take(&mut rows))
+             WHERE {conditions} AND {more} {end}"
+        )
+    };
+    let own = values.len() + 1;
+    // One after the other, until there are enough. Then those that no index has, from the latest on.
+    let mut one = connection.prepare_cached(&text("", &format!("AND cdr.call = ?{own}")))?;
+    let rest = format!("AND arrived_ms < ?{own} ORDER BY arrived_ms DESC, cdr.call DESC");
+    let mut rest = connection.prepare_cached(&text("INDEXED BY cdr_by_arrival", &rest))?;
+    let mut tagged = connection.prepare_cached(ways::TAGGED)?;
+    let (calls, before): (Box<dyn Iterator<Item = _>>, i64) = match ways::way(connection, query)? {
+        Way::All => (Box::new(std::iter::empty()), i64::MAX),
+        Way::Calls(calls) => (Box::new(calls.into_iter().map(Ok)), 0),
+        Way::Tagged(values, before) => {
+            (Box::new(tagged.query_map(values, |row| row.get::<_, String>(0))?), before)
+        }
+    };
+    let values_of = |own: Value| values.iter().cloned().chain([own]);
+    let rest = rest.query_map(params_from_iter(values_of(before.into())), read_row)?;
+    let found = calls.filter_map(|call| {
+        let values = call.map(|call| params_from_iter(values_of(call.into())));
+        values.and_then(|values| one.query_row(values, read_row).optional()).transpose()
+    });
+    Ok(take(&mut found.chain(rest).take(limit)))
+}
+
+/// Whether any call has ended. Blocks on the disk.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn has_calls(connection: &Connection) -> rusqlite::Result<bool> {
+    connection.query_row("SELECT EXISTS (SELECT 1 FROM cdr)", [], |row| row.get(0))
 }
 
 /// The latest calls from or to a number, given in all its writings, the newest first. Blocks on the
@@ -229,16 +266,16 @@ pub fn calls_with(
     rows.collect::<rusqlite::Result<Vec<_>>>().map(|rows| rows.into_iter().flatten().collect())
 }
 
-/// A caller who was not served, to be called back.
+/// A caller who left a queue unserved, to be called back.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Callback {
     /// The call.
     pub call: String,
-    /// Who called.
+    /// The caller's number.
     pub number: String,
     /// The name that came with it.
     pub name: Option<String>,
-    /// Where they waited.
+    /// The queue.
     pub queue: String,
     /// When they entered it, in Unix milliseconds.
     pub entered: u64,
@@ -301,13 +338,10 @@ fn conditions(query: &CdrQuery) -> (String, Vec<Value>) {
     let mut all = Conditions { texts: vec!["1".into()], values: Vec::new() };
     all.add("arrived_ms >= ?", query.from.map(|at| at.0 as i64));
     all.add("arrived_ms < ?", query.to.map(|at| at.0 as i64));
-    // substr and not LIKE: a number with % or _ in it is just a number.
-    let number = if query.number_is_prefix {
-        "(substr(from_number, 1, length(?)) = ? OR substr(to_number, 1, length(?)) = ?)"
-    } else {
-        "(from_number = ? OR to_number = ?)"
-    };
-    all.add(number, query.number.clone());
+    if let Some(number) = &query.number {
+        let text = ways::has_number(number, query.number_is_prefix, &mut all.values);
+        all.texts.push(text);
+    }
     all.add("cdr.agent = ?", query.agent.as_ref().map(ToString::to_string));
     all.add("cdr.queue = ?", query.queue.as_ref().map(ToString::to_string));
     all.add("outcome = ?", query.result.map(|result| result.name().to_owned()));
@@ -348,5 +382,7 @@ pub fn unpack<T: DeserializeOwned>(whole: &[u8]) -> rusqlite::Result<T> {
 
 #[cfg(test)]
 mod older;
+#[cfg(test)]
+mod sums;
 #[cfg(test)]
 pub(crate) mod tests;

@@ -10,16 +10,16 @@ use serde::{Deserialize, Serialize};
 
 use super::{Conditions, sql_time};
 
-/// A message that a caller left.
+/// A voicemail message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MessageView {
-    /// Its name, which is that of its recording.
+    /// Its id, which is also that of its recording.
     pub id: String,
     /// The call in which it was left.
     pub call: String,
-    /// Whose agents are to hear it.
+    /// The queue.
     pub queue: String,
-    /// Who called; empty or `anonymous` when hidden.
+    /// The caller's number; empty or `anonymous` when hidden.
     pub number: String,
     /// The name that came with it.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -28,10 +28,10 @@ pub struct MessageView {
     pub left: u64,
     /// How long it is.
     pub length_ms: u64,
-    /// When it was dealt with, in Unix milliseconds; none: it waits.
+    /// When it was handled, in Unix milliseconds; missing while it is unhandled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub handled: Option<u64>,
-    /// Who dealt with it; none though it is handled: too many waited, and it was the oldest.
+    /// Who handled it; missing for a handled message that was dropped as the oldest of too many.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub handled_by: Option<String>,
 }

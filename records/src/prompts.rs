@@ -9,13 +9,13 @@ use tandem_center::publication::Uploaded;
 /// An uploaded prompt, as people see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PromptView {
-    /// What flows call it.
+    /// Its name in flows.
     pub name: String,
     /// Where in the log it was uploaded.
     pub index: u64,
     /// When, in Unix milliseconds.
     pub at: u64,
-    /// By whom.
+    /// Who uploaded it.
     pub by: String,
     /// How large it is.
     pub bytes: u64,

@@ -137,18 +137,18 @@ pub fn overdue(
     Ok(found)
 }
 
-/// Who did what with which recording.
+/// An access to recordings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AccessView {
     /// When, in Unix milliseconds.
     pub at: u64,
-    /// Who; none if a rule did it.
+    /// The person; missing if a retention rule did it.
     pub agent: Option<String>,
-    /// The network address that it was asked from.
+    /// The network address of the request.
     pub address: Option<String>,
     /// `listen`, `download`, `list`, `hold`, `release` or `delete`.
     pub action: String,
-    /// They were not let.
+    /// Whether it was refused.
     pub refused: bool,
     /// The recording; none for lists.
     pub recording: Option<String>,

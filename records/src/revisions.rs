@@ -7,25 +7,24 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::Index;
 use tandem_center::publication::Revision;
+use tandem_settings::config::published;
 
-use crate::config::published;
-
-/// A publication, as people see it.
+/// A published revision.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RevisionView {
-    /// Its number: where in the log it stands.
+    /// Its number: its place in the log.
     pub revision: u64,
     /// When, in Unix milliseconds.
     pub at: u64,
     /// Who published it.
     pub by: String,
-    /// Why, in their words.
+    /// The note of the person who published it.
     pub note: String,
-    /// Whether the files of the nodes hold since then.
+    /// Whether the files of the nodes are in force since then.
     pub is_of_files: bool,
 }
 
-/// What was published, without passwords.
+/// The published texts, without passwords.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RevisionText {
     /// Queues, agents, numbers and the like, as TOML.

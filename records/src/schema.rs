@@ -1,8 +1,10 @@
 //! The tables of the records, and how a record becomes their rows.
 //!
-//! Owns the schema's version, in the file's `user_version`. A file of an older version is converted
-//! when it is opened, in one transaction; one of a newer version is refused. `docs/records.md` says
-//! what the columns mean.
+//! Owns the schema's version, in the file's `user_version`. It rises where the cluster agrees on a new
+//! version in the log, not with a new program: until then a node can go back to the old one. A file of
+//! a newer version is refused. `docs/records.md` says what the columns mean.
+
+use std::time::{Duration, Instant};
 
 use rusqlite::{Transaction, params};
 use tandem_center::record::{
@@ -14,11 +16,17 @@ use tandem_center::{
 };
 use tandem_cluster::records::RecordSink;
 
-use super::{prompts, revisions};
+use super::{prompts, retention, revisions};
 use crate::customers;
 
-/// Version of the tables, in `PRAGMA user_version`.
+/// The version of the tables that every file begins with, in `PRAGMA user_version`.
 pub const VERSION: u32 = 5;
+
+/// The steps from there, one version each, with the version of the cluster that brings them.
+const RISES: [(u8, &str); 1] = [(4, include_str!("schema_6.sql"))];
+
+/// The newest version that is read.
+pub const NEWEST: u32 = VERSION + RISES.len() as u32;
 
 /// The oldest version that is converted. What was before it had no number, and no program wrote it
 /// whose log this one reads.
@@ -26,6 +34,19 @@ pub const OLDEST: u32 = 2;
 
 /// The tables, the indices for the queries, and the views. What is there already stays.
 pub const SCHEMA: &str = include_str!("schema.sql");
+
+/// Sums of these rows, and what keeps them. A file of this version may lack them, and a program that does not know them writes
+/// them all the same: nodes can go back to it.
+const SUMS: &str = include_str!("sums.sql");
+
+/// The sums of rows that are there without them.
+const SUM: &str = include_str!("sum.sql");
+
+/// SQLite's cache meanwhile, in KiB below zero.
+const SUMMING_CACHE: i64 = -(128 << 10);
+
+/// Past it, it is told how long the sums took.
+const SUMMED_SOON: Duration = Duration::from_secs(5);
 
 /// What a file of an older version lacks, once it has all tables: recordings had no rows of their own
 /// before version 3, and nodes delete by these. Harmless where they are there. Who gives a table
@@ -54,21 +75,27 @@ pub struct CallRecords;
 impl RecordSink for CallRecords {
     fn prepare(&mut self, transaction: &Transaction<'_>) -> rusqlite::Result<()> {
         let is_new = !transaction.table_exists(None, "cdr")?;
-        let version = |row: &rusqlite::Row<'_>| row.get::<_, u32>(0);
-        let found = transaction.query_row("PRAGMA user_version", [], version)?;
-        if !is_new && !(OLDEST..=VERSION).contains(&found) {
+        let found = version(transaction)?;
+        if !is_new && !(OLDEST..=NEWEST).contains(&found) {
             let code = rusqlite::ffi::Error::new(rusqlite::ffi::SQLITE_SCHEMA);
             let what = format!(
-                "the records are of version {found}, this program reads {OLDEST} to {VERSION}"
+                "the records are of version {found}, this program reads {OLDEST} to {NEWEST}"
             );
             return Err(rusqlite::Error::SqliteFailure(code, Some(what)));
         }
+        let has_sums = is_new || transaction.table_exists(None, "queue_sum")?;
         transaction.execute_batch(SCHEMA)?;
+        transaction.execute_batch(SUMS)?;
+        if !has_sums {
+            sum_up(transaction)?;
+        } else if is_new {
+            transaction.execute("INSERT OR IGNORE INTO summed VALUES (1, 0)", [])?;
+        }
         if !is_new && found < VERSION {
             transaction.execute_batch(CONVERSION)?;
             tracing::info!(from = found, to = VERSION, "the records were converted");
         }
-        transaction.pragma_update(None, "user_version", VERSION)
+        transaction.pragma_update(None, "user_version", found.max(VERSION))
     }
 
     fn write(&mut self, to: &Transaction<'_>, index: u64, row: &[u8]) -> rusqlite::Result<()> {
@@ -85,12 +112,44 @@ impl RecordSink for CallRecords {
             Ok(Record::Published(revision)) => revisions::write(to, index, &revision),
             Ok(Record::Prompt(uploaded)) => prompts::write(to, index, &uploaded),
             Ok(Record::Forced(forced)) => write_forced(to, index, &forced),
+            Ok(Record::Agreed { version }) => rise(to, index, version),
+            Ok(Record::Expired(period)) => retention::delete(to, period),
             Err(_) => to
                 .prepare_cached("INSERT INTO unread VALUES (?1, ?2)")?
                 .execute(params![index as i64, row])
                 .map(drop),
         }
     }
+}
+
+fn version(of: &Transaction<'_>) -> rusqlite::Result<u32> {
+    of.query_row("PRAGMA user_version", [], |row| row.get(0))
+}
+
+/// Takes the steps that all nodes can follow now.
+fn rise(to: &Transaction<'_>, index: u64, agreed: u8) -> rusqlite::Result<()> {
+    for (next, (needs, step)) in (VERSION + 1..).zip(RISES) {
+        if needs <= agreed && version(to)? < next {
+            to.execute_batch(step)?;
+            to.pragma_update(None, "user_version", next)?;
+        }
+    }
+    to.execute("INSERT OR IGNORE INTO agreed VALUES (?1, ?2)", params![agreed, index as i64])
+        .map(drop)
+}
+
+/// Sums up what is there, the latest calls only if they are many: a node is not to start for minutes.
+fn sum_up(of: &Transaction<'_>) -> rusqlite::Result<()> {
+    let began = Instant::now();
+    let kept: i64 = of.query_row("PRAGMA cache_size", [], |row| row.get(0))?;
+    of.pragma_update(None, "cache_size", SUMMING_CACHE)?;
+    of.execute_batch(SUM)?;
+    of.pragma_update(None, "cache_size", kept)?;
+    if began.elapsed() > SUMMED_SOON {
+        let seconds = began.elapsed().as_secs();
+        tracing::warn!(seconds, "the records were summed up for reports, which is done once");
+    }
+    Ok(())
 }
 
 fn write_cdr(to: &Transaction<'_>, index: u64, cdr: &Cdr) -> rusqlite::Result<()> {
@@ -278,7 +337,11 @@ fn write_stint(to: &Transaction<'_>, index: u64, stint: &Stint) -> rusqlite::Res
 }
 
 fn write_disposition(to: &Transaction<'_>, index: u64, said: &Disposition) -> rusqlite::Result<()> {
-    to.prepare_cached("INSERT OR REPLACE INTO disposition VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)")?
+    // Who only writes a note leaves what the call came to as it was.
+    let text = "INSERT OR REPLACE INTO disposition VALUES (?1, ?2, ?3, ?4, coalesce(nullif(?5, ''),
+         (SELECT disposition FROM disposition WHERE call = ?2 AND log_index < ?1
+          ORDER BY log_index DESC LIMIT 1), ''), ?6, ?7)";
+    to.prepare_cached(text)?
         .execute(params![
             index as i64,
             said.call.to_string(),

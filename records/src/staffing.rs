@@ -26,19 +26,19 @@ pub const DAYS_MAX: i64 = 400;
 /// The most agents that are computed. Who needs more needs no formula.
 const AGENTS_MAX: u32 = 10_000;
 
-/// Of which past period, and how well callers are to be served.
+/// The past period to plan from, and the target.
 #[derive(Clone, Debug, PartialEq, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Plan {
-    /// From then, in Unix milliseconds; four weeks before `to` if nothing is said.
+    /// The beginning, in Unix milliseconds; four weeks before `to` by default.
     pub from: Option<u64>,
-    /// Until before then, in Unix milliseconds; now if nothing is said.
+    /// The end, in Unix milliseconds; now by default.
     pub to: Option<u64>,
-    /// The zone of the times by its name in the tz database; UTC if nothing is said.
+    /// The time zone by its name in the tz database; UTC by default.
     pub zone: Option<String>,
-    /// So many in a hundred callers are to be answered within the threshold; 80 if nothing is said.
+    /// The percentage of callers to answer within the threshold; 80 by default.
     pub target_percent: u8,
-    /// The threshold in seconds; 20 if nothing is said.
+    /// The threshold in seconds; 20 by default.
     pub threshold_seconds: u32,
 }
 
@@ -63,7 +63,7 @@ pub struct Slot {
     pub aht_seconds: f64,
     /// The least number of agents who reach the target.
     pub agents: u32,
-    /// What they reach: callers answered within the threshold, in a hundred.
+    /// The percentage of callers whom they answer within the threshold.
     pub service_level_percent: f64,
 }
 

@@ -13,7 +13,9 @@ use tandem_center::{
 use tandem_cluster::records::Records;
 
 use super::condition::{CONDITIONS_MAX, Condition, Said, Supervised, TooMuch};
+use super::grain::Grain;
 use super::messages::{MessageQuery, messages, queue_of};
+use super::numbers::{NumbersOf, numbers};
 use super::recordings::{
     AccessQuery, Overdue, Stop, accesses, deleted_at, deleted_behind, last_deletion, overdue,
 };
@@ -62,7 +64,7 @@ fn agent(name: &str) -> AgentId {
 }
 
 /// Adds so many seconds of something to a call.
-fn then(mut cdr: Cdr, kind: SegmentKind, seconds: u64) -> Cdr {
+pub(crate) fn then(mut cdr: Cdr, kind: SegmentKind, seconds: u64) -> Cdr {
     let (began, ms) = (cdr.ended, seconds * 1_000);
     cdr.ended = Millis(began.0 + ms);
     match &kind {
@@ -184,7 +186,7 @@ fn the_report_of_queues_is_the_worked_example_and_its_sums_are_what_entered() {
     assert_eq!(figures, documented.map(|figure| Some(figure.to_owned())));
     assert_eq!((sales.longest_wait_ms, sales.scores, rest.scores), (60_000, 3, 0));
     // The document says the same.
-    let text = std::fs::read_to_string("docs/reports.md").unwrap();
+    let text = std::fs::read_to_string("../docs/reports.md").unwrap();
     for figure in
         ["= 33.3 %", "= 16.7 %", "= 20.0 s", "= 210.0 s", "= 82.5 %", "= 7.7 of 3", "= 6.5 of 2"]
     {
@@ -192,6 +194,41 @@ fn the_report_of_queues_is_the_worked_example_and_its_sums_are_what_entered() {
     }
     let earlier = Interval { to: Some(NOON), ..Interval::default() };
     assert_eq!(queues(&from, &earlier).unwrap(), []);
+}
+
+#[test]
+fn parts_of_an_interval_have_the_figures_of_the_whole_between_them() {
+    let (_folder, path) = kept(&example());
+    let from = Reader::new(&path).connect().unwrap();
+    let (zone, hour) = (jiff::tz::TimeZone::UTC, 3_600_000);
+    let grain = Some(Grain::Hour);
+    let over =
+        Interval { from: NOON - hour, to: Some(NOON + 2 * hour), grain, ..Interval::default() };
+    let parts = over.parts(&zone, 0).unwrap();
+    let reports: Vec<_> = parts.iter().flat_map(|part| queues(&from, part).unwrap()).collect();
+    let sales = reports.iter().filter(|report| report.queue == "sales");
+    let sales: Vec<_> = sales.map(|report| (report.begins, report.offered)).collect();
+    assert_eq!((parts.len(), sales), (3, vec![(Some(NOON), 7)]));
+}
+
+#[test]
+fn the_report_of_numbers_counts_each_call_once() {
+    let menu = Cdr { result: CallResult::IvrCompleted, ..cdr(8) };
+    let out = Cdr { direction: Direction::Outbound, to: "4711".into(), ..cdr(9) };
+    let more = [menu, out].map(|cdr| Record::Cdr(Box::new(cdr)));
+    let (_folder, path) = kept(&[example(), more.into()].concat());
+    let from = Reader::new(&path).connect().unwrap();
+    let [dialled] = &numbers(&from, CdrQuery::default(), NumbersOf::Dialled).unwrap()[..] else {
+        panic!("one number was dialled");
+    };
+    assert_eq!((&*dialled.number, dialled.calls, dialled.answered), ("sales", 8, 3));
+    assert_eq!((dialled.abandoned, dialled.served, dialled.unserved), (3, 1, 1));
+    assert_eq!(dialled.talk_seconds, Some(200.0));
+    assert_eq!(numbers(&from, CdrQuery::default(), NumbersOf::Callers).unwrap().len(), 8);
+    let [called] = &numbers(&from, CdrQuery::default(), NumbersOf::Called).unwrap()[..] else {
+        panic!("one number was called");
+    };
+    assert_eq!(called.number, "4711");
 }
 
 #[test]
@@ -274,8 +311,8 @@ fn a_condition_means_the_same_in_memory_and_in_the_tables() {
         Condition::Agent(text("ana")),
         Condition::Queue(text("rest")),
         Condition::Queue(text("' OR 1 --")),
-        Condition::Direction(crate::api::words::CallDirection::Inbound),
-        Condition::Outcome(crate::api::words::Outcome::Abandoned),
+        Condition::Direction(tandem_protocol::words::CallDirection::Inbound),
+        Condition::Outcome(tandem_protocol::words::Outcome::Abandoned),
         Condition::Disposition(text("sold")),
         Condition::Trunk(text("carrier")),
         Condition::Recorded(true),
@@ -324,12 +361,33 @@ fn a_condition_means_the_same_in_memory_and_in_the_tables() {
             | Record::Published(_)
             | Record::Prompt(_)
             | Record::Forced(_)
+            | Record::Agreed { .. }
+            | Record::Expired(_)
             | Record::Customers(_) => None,
         });
         assert_eq!(found, meant.collect::<Vec<_>>(), "{condition:?}");
         sizes.insert(found.len());
     }
     assert!(sizes.len() > 4, "the conditions tell records apart: {sizes:?}");
+}
+
+#[test]
+fn a_note_alone_leaves_what_the_call_came_to() {
+    let said = |disposition: &str, note: Option<&str>| {
+        Record::Disposition(Disposition {
+            call: CallId(2),
+            agent: agent("ana"),
+            queue: None,
+            disposition: disposition.into(),
+            note: note.map(Into::into),
+            at: Millis(NOON),
+        })
+    };
+    let (_folder, path) = kept(&[said("sold", None), said("", Some("in blue"))]);
+    let from = Reader::new(&path).connect().unwrap();
+    let last = "SELECT disposition || ': ' || note FROM disposition ORDER BY log_index DESC";
+    let last: String = from.query_row(last, [], |row| row.get(0)).unwrap();
+    assert_eq!(last, "sold: in blue");
 }
 
 #[test]

@@ -8,10 +8,12 @@ use std::time::Duration;
 use tandem_cluster::presence::Timing;
 use tandem_cluster::records::RecordSink;
 use tandem_cluster::store::StoreError;
+use tandem_cluster::wire::Secret;
 use tandem_cluster::{Millis, NodeId};
 
-use crate::metrics::Metrics;
-use crate::shared::DirectoryLease;
+use tandem_protocol::metrics::Metrics;
+
+use crate::directory_lease::DirectoryLease;
 
 /// How a replica is set up.
 pub struct ReplicaConfig {
@@ -33,6 +35,8 @@ pub struct ReplicaConfig {
     pub listen: Option<SocketAddr>,
     /// What the members know and others do not.
     pub secret: Vec<u8>,
+    /// Another secret: who knows that is believed as well, while the secret is changed.
+    pub other_secret: Option<Vec<u8>>,
     /// Log, snapshots, cache and records live here. One process at a time.
     pub data: PathBuf,
     /// One step of Raft's clock. 25 ms × 12 by default: see `docs/cluster.md` for what other
@@ -82,6 +86,7 @@ impl ReplicaConfig {
             recovery: None,
             listen: None,
             secret: Vec::new(),
+            other_secret: None,
             data,
             tick: Duration::from_millis(25),
             election_ticks: 12,
@@ -96,6 +101,18 @@ impl ReplicaConfig {
             metrics: Arc::default(),
             directory: DirectoryLease::alone(),
             fatal: Arc::new(abort),
+        }
+    }
+
+    /// What the members prove to each other that they know. It is not kept here.
+    pub(super) fn take_secret(&mut self) -> Secret {
+        let mut secret = Secret::new(std::mem::take(&mut self.secret));
+        if let Some(other) = self.other_secret.take() {
+            secret = secret.or(other);
+        }
+        match &self.recovery {
+            Some(code) => secret.since_recovery(code),
+            None => secret,
         }
     }
 }

@@ -3,6 +3,10 @@
 //! Clones are cheap. Nothing here blocks: a full replica answers [`ProposalError::Full`] at once.
 //! Futures need no particular runtime.
 
+use tandem_cluster::driver::{ChangeError, MembershipChange, Status};
+use tandem_cluster::{Index, Message, Millis, NodeId};
+use tandem_protocol::metrics::Metrics;
+
 use super::machine::Machine;
 use super::presence::{Lease, Present};
 use std::future::Future;
@@ -11,11 +15,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc::{SyncSender, TrySendError};
 use std::sync::{Arc, PoisonError, RwLock};
 use std::task::{Context, Poll};
-use tandem_cluster::driver::{ChangeError, MembershipChange, Status};
-use tandem_cluster::{Index, Message, Millis, NodeId};
 use tokio::sync::{oneshot, watch};
-
-use crate::metrics::Metrics;
 
 /// Proposals of this node that wait for their commit. At 20,000 commits/s this is three seconds'
 /// worth; past it [`ProposalError::Full`] is answered, and who proposes sheds load.
@@ -137,6 +137,12 @@ pub enum ChangeFailed {
     /// It was refused; nothing changed.
     #[error(transparent)]
     Refused(#[from] ChangeError),
+    /// Nobody could join: this node does not listen for others.
+    #[error(
+        "no other node could reach this one: give its file [cluster] listen and secret_file, start it \
+         again, and add the other one then"
+    )]
+    Alone,
     /// It was proposed and not seen applied in time: look at the status.
     #[error("the change was not confirmed in time; look at the members before trying again")]
     Unknown,
@@ -279,6 +285,16 @@ impl<M: Machine> ReplicaHandle<M> {
     /// process; and for how many milliseconds each has been silent. None anywhere else.
     pub fn missed(&self) -> Vec<(NodeId, u64)> {
         self.shared.present.missed()
+    }
+
+    /// Whether this node was a member, and its cluster says that it is none any more.
+    pub fn is_removed(&self) -> bool {
+        self.shared.present.is_dismissed() && self.status().applied > 0
+    }
+
+    /// Whether this node hears that one, whoever leads.
+    pub fn hears(&self, node: NodeId) -> bool {
+        self.shared.present.hears(node)
     }
 
     /// It is applied that this node is there: it is missed only when it falls silent after that.

@@ -8,21 +8,21 @@
 //! Goes on without a cache and without a new snapshot, since the log has what they lack; never
 //! without the records, nor after a panic.
 
-use super::config::Fatal;
-use super::run_or_fail;
-use super::thread::LEASE_OVER;
-use crate::shared::DirectoryLease;
-use std::path::PathBuf;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
-use std::thread::JoinHandle;
 use tandem_cluster::cache::{Cache, Change, Mark};
 use tandem_cluster::log::Purger;
 use tandem_cluster::records::{Records, Rows};
 use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::store::StoreError;
 use tandem_cluster::{Index, Snapshot};
+
+use super::config::Fatal;
+use super::run_or_fail;
+use super::thread::LEASE_OVER;
+use crate::directory_lease::DirectoryLease;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::thread::JoinHandle;
 use tokio::sync::watch;
 
 /// Jobs that wait. The Raft thread gives the next changes only when none is left, so that few
@@ -39,8 +39,6 @@ pub(super) enum Job {
     Compacted { snapshot: Index },
     /// The state was replaced by a snapshot from another node.
     Restored { snapshot: Index },
-    /// Copy the records for another node; answers whether there are any.
-    CopyRecords { to: PathBuf, done: SyncSender<Result<bool, String>> },
     /// End.
     Stop,
 }
@@ -95,13 +93,6 @@ impl Keeper {
                 Job::Snapshot { snapshot, state } => done(self.snapshot(snapshot, &state)?),
                 Job::Compacted { snapshot } => self.compacted(snapshot)?,
                 Job::Restored { snapshot } => self.restored(snapshot)?,
-                Job::CopyRecords { to, done } => {
-                    let copied = match &self.records {
-                        Some(records) => records.copy_to(&to).map(|()| true),
-                        None => Ok(false),
-                    };
-                    drop(done.send(copied.map_err(|error| error.to_string())));
-                }
                 Job::Stop => break,
             }
             waiting.fetch_sub(1, Ordering::Release);
@@ -187,13 +178,7 @@ pub(super) fn take_in_records(
     snapshot: Index,
 ) -> Result<(), StoreError> {
     let copy = files.records_path(snapshot);
-    if copy.exists() {
-        if Records::applied_at(&copy)? > records.applied() {
-            records.replace_by(&copy)?;
-        }
-        files.remove_records(snapshot)?;
-    }
-    Ok(())
+    if copy.exists() { records.take_in(&copy) } else { Ok(()) }
 }
 
 fn text(error: StoreError) -> String {
@@ -211,11 +196,6 @@ impl KeeperHandle {
         self.waiting.fetch_add(1, Ordering::Relaxed);
         // A keeper that is gone has called fatal.
         drop(self.jobs.send(job));
-    }
-
-    /// Lets others give it jobs.
-    pub(super) fn jobs(&self) -> (SyncSender<Job>, Arc<AtomicUsize>) {
-        (self.jobs.clone(), Arc::clone(&self.waiting))
     }
 
     /// Ends it after all jobs.

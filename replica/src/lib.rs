@@ -5,7 +5,9 @@
 //! hold), `start` (what is believed of the disk), `thread` (the loop), `keeper` (what is written
 //! later than the log), `links` (the sockets).
 
+mod catching_up;
 mod config;
+pub mod directory_lease;
 mod handle;
 mod keeper;
 mod links;
@@ -15,6 +17,7 @@ mod pending;
 mod place;
 mod presence;
 mod recovery;
+mod refusal;
 mod start;
 mod state;
 mod thread;
@@ -42,8 +45,7 @@ use std::sync::mpsc::sync_channel;
 use std::sync::{Arc, Mutex, PoisonError, RwLock};
 use tandem_cluster::Log;
 use tandem_cluster::presence::Presence;
-use tandem_cluster::records::Records;
-use tandem_cluster::wire::Secret;
+use tandem_cluster::records::{Records, Source};
 use thread::RaftThread;
 use tokio::sync::watch;
 
@@ -88,17 +90,14 @@ impl Replica {
             recorded: written,
         });
         let inbox: Arc<dyn Inbox> = Arc::<Shared<M>>::clone(&shared);
-        let secret = Secret::new(std::mem::take(&mut config.secret));
-        let secret = match &config.recovery {
-            Some(code) => secret.since_recovery(code),
-            None => secret,
-        };
+        let secret = config.take_secret();
         let gaps = config.metrics.beat_gap_seconds.clone();
         let own = Arc::clone(&present);
         let common = Arc::new(Common::new(config.node, secret, files.clone(), inbox, own));
         let beats = presence::start(Arc::clone(&common), config.listen, gaps)
             .map_err(StartError::Thread)?;
         let links = Links::start(common, listener).map_err(StartError::Thread)?;
+        let source = records.as_ref().map(|_| Arc::new(Source::new(&store.records())));
         let keeper = Keeper {
             cache,
             records,
@@ -110,11 +109,8 @@ impl Replica {
         };
         let snapshotted: Arc<Mutex<Vec<_>>> = Arc::default();
         let made = Arc::clone(&snapshotted);
-        let keeper = keeper
-            .start(Box::new(move |snapshot| {
-                made.lock().unwrap_or_else(PoisonError::into_inner).push(snapshot);
-            }))
-            .map_err(StartError::Thread)?;
+        let done = move |it| made.lock().unwrap_or_else(PoisonError::into_inner).push(it);
+        let keeper = keeper.start(Box::new(done)).map_err(StartError::Thread)?;
         let snapshot = driver.log().snapshot().map_or(0, |s| s.get_metadata().index);
         let pending = Pending::new(config.node, incarnation, config.proposal_timeout);
         let fatal = Arc::clone(&config.fatal);
@@ -129,6 +125,7 @@ impl Replica {
             links,
             files,
             keeper,
+            records: source,
             snapshotted,
             pending,
             state,

@@ -9,6 +9,7 @@ mod copies;
 mod dial;
 mod interrupted;
 mod snapshots;
+mod strangers;
 
 use super::handle::{Input, Shared};
 use super::machine::Machine;
@@ -21,13 +22,14 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::{SyncSender, TrySendError, sync_channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
+use strangers::Strangers;
+
+pub(super) use snapshots::SendSnapshot;
 use tandem_cluster::copies::BatchId;
 use tandem_cluster::presence::Moment;
 use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::wire::Secret;
 use tandem_cluster::{Message, NodeId};
-
-pub(super) use snapshots::SendSnapshot;
 
 /// Batches of messages that wait for one peer. Each is what one turn of the Raft thread
 /// produced; past it the peer is slower than its heartbeats, the batch is dropped and Raft told.
@@ -100,6 +102,7 @@ pub(super) struct Common {
     opened: AtomicU64,
     /// Snapshots that arrived in part.
     interrupted: Mutex<Interrupted>,
+    strangers: Strangers,
 }
 
 /// The links of a node.
@@ -143,6 +146,7 @@ impl Common {
             open: Mutex::default(),
             opened: AtomicU64::new(0),
             interrupted: Mutex::default(),
+            strangers: Strangers::default(),
         }
     }
 

@@ -1,9 +1,10 @@
 //! Proposals of this node that wait for their commit.
 
+use tandem_cluster::{Index, Millis, NodeId, ProposalId};
+
 use super::handle::{Answer, ProposalError, Waiter};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
-use tandem_cluster::{Index, Millis, NodeId, ProposalId};
 
 /// Proposals under way, in the order in which they were made.
 pub(super) struct Pending<R> {

@@ -14,8 +14,8 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use prometheus::Histogram;
-use tandem_cluster::presence::{Moment, Presence};
-use tandem_cluster::wire::{COPY_BYTES_MAX, open_beat, seal_beat};
+use tandem_cluster::presence::{Beat, Moment, Presence};
+use tandem_cluster::wire::{COPY_BYTES_MAX, Says, open_beat, seal_beat};
 use tandem_cluster::{NodeId, Role};
 
 use super::links::Common;
@@ -97,8 +97,7 @@ impl Lease {
     }
 
     /// Ends it, or confirms a new one: what a test wants of a cluster.
-    #[cfg(test)]
-    pub(crate) fn set(&self, holds: bool) {
+    pub fn set(&self, holds: bool) {
         if holds {
             self.0.confirmed.fetch_add(1, Ordering::Release);
         }
@@ -106,8 +105,7 @@ impl Lease {
     }
 
     /// There is a new one to be confirmed.
-    #[cfg(test)]
-    pub(crate) fn wait(&self) {
+    pub fn wait(&self) {
         self.publish(0);
     }
 
@@ -142,6 +140,14 @@ impl Present {
     /// The nodes that the leader misses; none anywhere else.
     pub(super) fn missed(&self) -> Vec<(NodeId, u64)> {
         self.machine().missed(moment())
+    }
+
+    pub(super) fn is_dismissed(&self) -> bool {
+        self.machine().is_dismissed(moment())
+    }
+
+    pub(super) fn hears(&self, node: NodeId) -> bool {
+        self.machine().hears(moment(), node)
     }
 
     pub(super) fn set_role(&self, role: Role) {
@@ -258,18 +264,20 @@ impl Beats {
             // A zero time-out is refused, and `wait` is never zero.
             let _ = self.socket.set_read_timeout(Some(wait));
             match self.socket.recv_from(&mut buffer) {
-                Ok((length, _)) => {
+                Ok((length, from)) => {
                     let me = self.present.machine().node();
-                    if let Some((from, beat)) =
-                        open_beat(&self.common.secret, me, &buffer[..length])
-                    {
-                        let now = moment();
-                        self.present.with(|machine| machine.handle_beat(now, from, beat));
-                        if let Some(before) = heard.insert(from, now) {
-                            self.gaps.observe((now - before) as f64 / 1000.0);
+                    let now = moment();
+                    match open_beat(&self.common.secret, me, &buffer[..length]) {
+                        Some((Says::Beat, node, beat)) => {
+                            self.handle_beat(now, (node, from), beat);
+                            if let Some(before) = heard.insert(node, now) {
+                                self.gaps.observe((now - before) as f64 / 1000.0);
+                            }
                         }
-                    } else {
-                        self.common.handle_datagram(&buffer[..length]);
+                        Some((Says::NoMember, leader, answer)) => {
+                            self.handle_dismissal(now, leader, &answer);
+                        }
+                        None => self.common.handle_datagram(&buffer[..length]),
                     }
                 }
                 Err(error) if is_usual(&error) => (),
@@ -285,13 +293,38 @@ impl Beats {
         }
     }
 
+    fn handle_beat(&self, now: Moment, (node, from): (NodeId, SocketAddr), beat: Beat) {
+        let answer = self.present.with(|machine| {
+            machine.handle_beat(now, node, beat);
+            machine.dismisses(now, node, &beat).map(|answer| (machine.node(), answer))
+        });
+        if let Some((me, answer)) = answer {
+            let bytes = seal_beat(&self.common.secret, Says::NoMember, (me, node), &answer);
+            let _ = self.socket.send_to(&bytes, from);
+        }
+    }
+
+    fn handle_dismissal(&self, now: Moment, leader: NodeId, answer: &Beat) {
+        let (before, after) = self.present.with(|machine| {
+            let before = machine.is_dismissed(now);
+            machine.handle_dismissal(now, answer);
+            (before, machine.is_dismissed(now))
+        });
+        if after && !before {
+            tracing::warn!(
+                leader,
+                "this node is no member of the cluster: it was removed, or waits to be added"
+            );
+        }
+    }
+
     fn send(&self) {
         let due = self.present.with(|machine| machine.poll_beats(moment()));
         let me = self.present.machine().node();
         let addresses = self.present.addresses.lock().unwrap_or_else(PoisonError::into_inner);
         for due in due {
             if let Some(address) = addresses.get(&due.to) {
-                let bytes = seal_beat(&self.common.secret, me, due.to, &due.beat);
+                let bytes = seal_beat(&self.common.secret, Says::Beat, (me, due.to), &due.beat);
                 // Lost, as the network would lose it: the next one comes soon.
                 let _ = self.socket.send_to(&bytes, address);
             }

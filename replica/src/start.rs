@@ -3,12 +3,6 @@
 //! The log decides. The cache is used if it fits to it, and thrown away otherwise; whatever else
 //! does not fit is an error that says what to do (`docs/cluster.md`).
 
-use super::config::{ReplicaConfig, StartError};
-use super::keeper::take_in_records;
-use super::logger::logger;
-use super::machine::Machine;
-use std::collections::BTreeMap;
-use std::net::SocketAddr;
 use tandem_cluster::cache::{Cache, Mark};
 use tandem_cluster::driver::{begin, genesis};
 use tandem_cluster::records::Records;
@@ -17,6 +11,13 @@ use tandem_cluster::store::{Store, StoreError};
 use tandem_cluster::{
     Driver, EngineLog, Index, Log, Millis, NodeId, Options, SnapshotData, StartError as DriverError,
 };
+
+use super::config::{ReplicaConfig, StartError};
+use super::keeper::take_in_records;
+use super::logger::logger;
+use super::machine::Machine;
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
 
 /// What the Raft thread begins with.
 pub(super) struct Recovered<M> {

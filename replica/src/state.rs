@@ -13,6 +13,7 @@ use tandem_cluster::records::Rows;
 use tandem_cluster::{Committed, Index, Message, NodeId, ReadId};
 use tokio::sync::oneshot;
 
+use super::catching_up::CatchingUp;
 use super::handle::{ChangeFailed, Input, Reading};
 use super::machine::Machine;
 
@@ -34,6 +35,7 @@ pub(super) struct State<M: Machine> {
     pub(super) snapshot_under_way: bool,
     /// No snapshot before this, after one failed.
     pub(super) snapshot_pause: Option<Instant>,
+    pub(super) catching_up: CatchingUp,
     pub(super) tick_at: Instant,
     pub(super) clock: LogClock,
     /// What is applied from now on was committed since this process began.
@@ -71,6 +73,7 @@ impl<M: Machine> State<M> {
             snapshot_index,
             snapshot_under_way: false,
             snapshot_pause: None,
+            catching_up: CatchingUp::default(),
             tick_at: now,
             clock: LogClock::default(),
             is_caught_up: false,

@@ -3,6 +3,16 @@
 //! Owns the driver and everything around it that must happen in its order. While it syncs, what
 //! comes in gathers, and shares the next sync: that is the group commit.
 
+use tandem_cluster::cache::Mark;
+use tandem_cluster::driver::{Members, MembershipChange};
+use tandem_cluster::records::Source;
+use tandem_cluster::snapshot::SnapshotFiles;
+use tandem_cluster::store::{FREE_BYTES_LOW, Store};
+use tandem_cluster::{
+    Driver, EngineLog, Log, Message, MessageType, Millis, NodeId, Output, ProposeError, ReadId,
+    Snapshot, SnapshotData,
+};
+
 use super::config::ReplicaConfig;
 use super::handle::{ChangeFailed, Input, ProposalError, Proposed, ReadError, Shared, Waiter};
 use super::keeper::{Job, KeeperHandle};
@@ -18,14 +28,6 @@ use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
-use tandem_cluster::cache::Mark;
-use tandem_cluster::driver::{Members, MembershipChange};
-use tandem_cluster::snapshot::SnapshotFiles;
-use tandem_cluster::store::{FREE_BYTES_LOW, Store};
-use tandem_cluster::{
-    Driver, EngineLog, Log, Message, MessageType, Millis, NodeId, Output, ProposeError, ReadId,
-    Snapshot, SnapshotData,
-};
 use tokio::sync::oneshot;
 
 /// The first read of all, of this thread's own.
@@ -50,7 +52,7 @@ const DISK_EVERY: Duration = Duration::from_secs(1);
 const SNAPSHOT_AGAIN: Duration = Duration::from_secs(10);
 
 /// Why a thread ends that would write.
-pub(super) const LEASE_OVER: &str = "the lease of the shared directory is over";
+pub(super) const LEASE_OVER: &str = "the lease of the shared directory has ended";
 
 /// Everything that the thread owns.
 pub(super) struct RaftThread<M: Machine> {
@@ -62,6 +64,8 @@ pub(super) struct RaftThread<M: Machine> {
     pub(super) links: Links,
     pub(super) files: SnapshotFiles,
     pub(super) keeper: KeeperHandle,
+    /// For other nodes. Outlives the keeper, whose locks end with it.
+    pub(super) records: Option<Arc<Source>>,
     /// Snapshots that the keeper has made durable; `None` for one that it could not write. Not an
     /// input: the keeper must never wait for this thread, which may wait for it.
     pub(super) snapshotted: Arc<Mutex<Vec<Option<Snapshot>>>>,
@@ -158,6 +162,7 @@ impl<M: Machine> RaftThread<M> {
                 if arrived {
                     self.count_snapshot("sent");
                 }
+                self.state.catching_up.sent(to, arrived, Instant::now());
                 self.driver.report_snapshot(to, arrived);
             }
             Input::Snapshot => self.snapshot(),
@@ -362,11 +367,12 @@ impl<M: Machine> RaftThread<M> {
             return;
         }
         let to = message.to;
+        self.state.catching_up.sending(to, message.get_snapshot().get_metadata().index);
         match self.links.address(to) {
             Some(address) => self.links.send_snapshot(SendSnapshot {
                 message,
                 address,
-                keeper: self.keeper.jobs(),
+                records: self.records.clone(),
             }),
             None => self.state.later.push(Input::SnapshotSent { to, arrived: false }),
         }
@@ -453,7 +459,11 @@ impl<M: Machine> RaftThread<M> {
         self.state.snapshot_under_way = false;
         let index = snapshot.get_metadata().index;
         self.state.snapshot_index = self.state.snapshot_index.max(index);
-        let through = index.saturating_sub(self.config.kept_entries);
+        let mut through = index.saturating_sub(self.config.kept_entries);
+        if !self.shared.disk_low.load(Ordering::Relaxed) {
+            let peers = self.driver.status().peers;
+            through = self.state.catching_up.through(through, &peers, Instant::now());
+        }
         if let Err(error) = self.driver.compact(snapshot, through) {
             return self.state.failed = Some(error.to_string());
         }

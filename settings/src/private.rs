@@ -17,8 +17,16 @@ const OTHERS: u32 = 0o077;
 const STICKY: u32 = 0o1000;
 
 /// What a node has in its folder. Other things that are there are somebody's, and are only behind its door.
-const OURS: [&str; 7] =
-    ["replica", "journal", "speech", "prompts", "recordings", "converted", "certificates"];
+const OURS: [&str; 8] = [
+    "replica",
+    "journal",
+    "speech",
+    "prompts",
+    "recordings",
+    "converted",
+    "certificates",
+    "token-key",
+];
 
 /// From here on no file or folder that this process makes can be read by others.
 pub fn only_ours() {

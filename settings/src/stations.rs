@@ -3,12 +3,10 @@
 //! Owns the encoding of a service address, which [`tandem_center`] carries without looking into
 //! it, what a peer is told of it, and the table of those that are open here. Who holds which is
 //! decided by the replicated state; opening and closing them is the work of
-//! [`crate::actors::homes`]. [`configured`] reads the node's own from its file, and
+//! [`tandem_node::actors::homes`]. [`configured`] reads the node's own from its file, and
 //! [`follow`] keeps up with addresses that come and go.
 
 mod configured;
-pub mod follow;
-mod machine_itself;
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
@@ -248,7 +246,7 @@ impl Stations {
     }
 
     /// Calls that begin from now on say what this says of the same address.
-    fn described(&self, station: Station) {
+    pub fn described(&self, station: Station) {
         let Some(home) = station.home else {
             *self.own.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(station);
             return;

@@ -3,6 +3,9 @@
 //! Owns the choice of time-zone data: the system's or those that came with the program, whichever are
 //! of the later release. Gives the centre the changes of some years, and nothing that would need a
 //! database there.
+//!
+//! Whoever proposes a directory keeps the changes that are replicated, unless its own data is of a later
+//! release: two nodes with unequal data would else replace each other's with every change of leaders.
 
 use std::fs;
 use std::io::{BufRead as _, BufReader};

@@ -7,10 +7,10 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
+use tandem_settings::address::{AddressBackend, Hook, Interface, Present};
 
 use super::screen;
 use super::table::Table;
-use crate::address::{AddressBackend, Hook, Interface, Present};
 
 #[derive(Debug, Args)]
 pub(super) struct Arguments {

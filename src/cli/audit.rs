@@ -4,11 +4,11 @@ use std::path::PathBuf;
 
 use anyhow::bail;
 use clap::Args;
+use tandem_records::audit::offline;
+use tandem_records::audit::report::Report;
 
-use super::client::{Login, on_one_thread};
+use super::login::{Login, on_one_thread};
 use super::screen;
-use crate::audit::offline;
-use crate::audit::report::Report;
 
 #[derive(Debug, Args)]
 pub(super) struct Arguments {

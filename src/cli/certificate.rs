@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use clap::Args;
+use tandem_api::https::authority::{make, names_of};
 
 use super::screen;
-use crate::https::authority::{make, names_of};
 
 #[derive(Debug, Args)]
 pub(super) struct Arguments {
@@ -42,14 +42,15 @@ impl Arguments {
         ));
         let authority = authority.display();
         screen::say(&format!(
-            "Browsers warn until their machine trusts {authority}:\n\
-             \x20 Debian, Ubuntu  cp {authority} /usr/local/share/ca-certificates/tandem.crt && update-ca-certificates\n\
-             \x20 Windows         certutil -addstore Root authority.pem\n\
-             \x20 macOS           security add-trusted-cert -d -k /Library/Keychains/System.keychain authority.pem\n\
-             \x20 Firefox         Settings, Certificates, Authorities, Import\n\
-             \x20 Chromium, Linux certutil -d sql:$HOME/.pki/nssdb -A -t C,, -n tandem -i {authority}\n\
-             \x20 tandem          SSL_CERT_FILE={authority} tandem ctl --server https://…\n\n\
-             Keep authority.key to yourself: who has it can pretend to be any site before these machines."
+            "Browsers warn until their machine trusts {authority}:\n\x20 Debian, Ubuntu  cp \
+             {authority} /usr/local/share/ca-certificates/tandem.crt && \
+             update-ca-certificates\n\x20 Windows         certutil -addstore Root \
+             authority.pem\n\x20 macOS           security add-trusted-cert -d -k \
+             /Library/Keychains/System.keychain authority.pem\n\x20 Firefox         Settings, \
+             Certificates, Authorities, Import\n\x20 Chromium, Linux certutil -d \
+             sql:$HOME/.pki/nssdb -A -t C,, -n tandem -i {authority}\n\x20 tandem          \
+             SSL_CERT_FILE={authority} tandem ctl --server https://…\n\nKeep authority.key secret: \
+             anybody who has it can pretend to be any website to these machines."
         ));
         Ok(())
     }

@@ -7,13 +7,13 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, bail};
 use clap::Subcommand;
 use serde_json::{Value, json};
+use tandem_api::client::Server;
+use tandem_api::page::Page;
+use tandem_api::{Changes, Edition, PublishedAs, ToPublish};
+use tandem_node::publishing::{Draft, Fault, Judged};
+use tandem_records::revisions::RevisionView;
 
-use super::client::Server;
 use super::table::{Table, ago};
-use crate::api::page::Page;
-use crate::api::{Changes, Edition, PublishedAs, ToPublish};
-use crate::publishing::{Draft, Fault, Judged};
-use crate::records::revisions::RevisionView;
 
 /// The file with everything that is no flow, beside the folder `flows`.
 const TEXT: &str = "call-centre.toml";
@@ -24,12 +24,13 @@ const PATH: &str = "/api/v1/configuration";
 pub(super) enum Publishing {
     /// What was published, the newest first.
     History,
-    /// Write what holds into a folder: call-centre.toml and flows/*.toml, without passwords.
+    /// Export the configuration in force into a folder: call-centre.toml and flows/*.toml, without
+    /// passwords.
     Export {
-        /// The folder; it is made if it is not there.
+        /// The folder; it is created if it does not exist.
         folder: PathBuf,
     },
-    /// Let the files of such a folder hold on all nodes, if nothing is wrong with them.
+    /// Publish the files of such a folder for all nodes, if they have no errors.
     Publish {
         /// The folder.
         folder: PathBuf,
@@ -37,7 +38,7 @@ pub(super) enum Publishing {
         #[arg(long, default_value = "")]
         note: String,
     },
-    /// Let the nodes' own files hold again.
+    /// Use the nodes' own files again.
     Withdraw {
         /// Why, for the history.
         #[arg(long, default_value = "")]
@@ -75,12 +76,14 @@ impl Publishing {
     pub(super) fn show(&self, answer: Value, now: u64) -> Result<Vec<String>, serde_json::Error> {
         Ok(match self {
             Self::History => history(&serde_json::from_value(answer)?, now),
-            Self::Export { folder } => vec![format!("it is in {}", folder.display())],
+            Self::Export { folder } => {
+                vec![format!("the configuration is in {}", folder.display())]
+            }
             Self::Publish { .. } => {
                 let published: PublishedAs = serde_json::from_value(answer)?;
-                vec![format!("it holds on all nodes, as revision {}", published.revision)]
+                vec![format!("published for all nodes as revision {}", published.revision)]
             }
-            Self::Withdraw { .. } => vec!["the files of the nodes hold".to_owned()],
+            Self::Withdraw { .. } => vec!["the files of the nodes are in force".to_owned()],
         })
     }
 }

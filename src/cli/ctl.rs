@@ -1,30 +1,40 @@
 //! `tandem ctl`: asks a node and prints the answer, as a table or as JSON.
 
+use std::collections::BTreeMap;
+use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, bail};
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use tandem_center::flow::Surroundings;
+use tandem_api::client::Server;
+use tandem_api::https::keeper;
+use tandem_api::page::Page;
+use tandem_api::{Load, MemberView, NodeView, Status, Trial, TrunkView, WayView};
+use tandem_audio::speech;
+use tandem_center::flow::{FlowName, Surroundings};
+use tandem_media::clip::Clip;
+use tandem_node::advice;
+use tandem_node::flows::FlowFolder;
+use tandem_node::{lacks, ports};
+use tandem_protocol::view::{Agent, CallView, QueueView};
+use tandem_protocol::words::word;
+use tandem_settings::address::machine;
+use tandem_settings::config::Config;
 use tokio::time::sleep;
 
-use super::client::{Login, Server, on_one_thread};
 use super::configuration::Publishing;
+use super::customers::Files;
 use super::end_call;
+use super::health;
+use super::login::{Login, on_one_thread};
 use super::members::Change;
+use super::phones;
 use super::recordings::{self, Deed};
 use super::screen;
 use super::table::{Table, ago};
-use crate::address::{advice, machine};
-use crate::api::page::Page;
-use crate::api::view::{Agent, CallView, QueueView};
-use crate::api::words::word;
-use crate::api::{Load, MemberView, NodeView, Status, Trial, TrunkView, WayView};
-use crate::config::Config;
-use crate::flows::FlowFolder;
-use crate::https::keeper;
-use crate::speech;
 
 /// Between two looks at a node that drains.
 const LOOK: Duration = Duration::from_millis(100);
@@ -33,7 +43,7 @@ const LOOK: Duration = Duration::from_millis(100);
 pub(super) struct Arguments {
     #[command(flatten)]
     login: Login,
-    /// Print what the node answered, as JSON.
+    /// Print the node's answer as JSON.
     #[arg(long, global = true)]
     json: bool,
     #[command(subcommand)]
@@ -44,19 +54,19 @@ pub(super) struct Arguments {
 enum What {
     /// The node and its cluster in a few numbers.
     Status,
-    /// The nodes of the cluster, and changing who they are.
+    /// List, add and remove members of the cluster.
     Members {
         #[command(subcommand)]
         change: Option<Change>,
     },
-    /// Calls that are there now.
+    /// Calls in progress.
     Calls,
-    /// End a call, whatever it is doing: one whose caller is dead, say.
+    /// End a call in any state, for example one that hangs.
     End {
-        /// The call, as `calls` names it.
+        /// The id of the call, as `calls` shows it.
         call: String,
     },
-    /// Everybody and their states.
+    /// Agents and their states.
     Agents,
     /// The queues.
     Queues,
@@ -65,20 +75,30 @@ enum What {
         /// The node's number.
         node: u64,
     },
-    /// The nodes as calls see them: who takes calls, who drains, and what is left on each.
+    /// The nodes: which take calls, which drain, and what is left on each.
     Nodes,
-    /// Hand everything that a node has to others, and wait until nothing is left on it: then it
-    /// can be stopped without losing a call.
+    /// Move all calls of a node to other nodes, and wait until none is left: then it can be stopped
+    /// without losing a call.
     Drain {
         /// The node's number.
         node: u64,
-        /// How long to wait. The node goes on draining afterwards.
+        /// How long to wait. The node continues to drain afterwards.
         #[arg(long, value_name = "SECONDS", default_value_t = 30)]
         within: u64,
     },
     /// The trunks: what each carries and may carry, in and out, and whether it answers.
     Trunks,
-    /// Say where a call would go and why, by screening, rules and calendars. Nobody is called.
+    /// The phones that have registered, and those that are refused, with the reason.
+    Registrations,
+    /// What is wrong now, and what to do.
+    Alarms,
+    /// Wait until all nodes take calls and no urgent alarm is active.
+    Wait {
+        /// How long to wait. After that the command fails and gives the reason.
+        #[arg(long, value_name = "SECONDS", default_value_t = 60)]
+        within: u64,
+    },
+    /// Show where a call would go and why, by screening, rules and calendars. No call is made.
     Route {
         /// The number that calls.
         #[arg(long, value_name = "NUMBER")]
@@ -94,27 +114,32 @@ enum What {
         #[arg(long, value_name = "SITE")]
         site: Option<String>,
     },
-    /// The newest recordings, and what is done with one.
+    /// List the newest recordings; save, protect or release one.
     Recordings {
-        /// What must hold of their calls: a condition as JSON, see docs/records.md.
+        /// Only those whose calls match this condition (JSON, see docs/records.md).
         #[arg(long = "where", value_name = "CONDITION")]
         condition: Option<String>,
         #[command(subcommand)]
         deed: Option<Deed>,
     },
-    /// What is configured for all nodes: as files, out and in, and its history.
+    /// Export and publish the configuration of all nodes, and show its history.
     Configuration {
         #[command(subcommand)]
         publishing: Publishing,
+    },
+    /// Import and export customers.
+    Customers {
+        #[command(subcommand)]
+        files: Files,
     },
     /// Let a node that drains take calls again.
     Resume {
         /// The node's number.
         node: u64,
     },
-    /// Say everything that is wrong with a configuration and its flows, without starting.
+    /// Check a configuration and its flows, without starting a node.
     CheckConfig {
-        /// The file; without one, the configuration that is compiled in.
+        /// The file; without one, the built-in configuration.
         file: Option<PathBuf>,
     },
 }
@@ -130,6 +155,10 @@ impl Arguments {
     }
 
     async fn ask(&self) -> anyhow::Result<Vec<String>> {
+        if let What::Wait { within } = &self.what {
+            health::wait(&self.login, *within).await?;
+            return Ok(vec!["all nodes take calls, and no urgent alarm is active".to_owned()]);
+        }
         let server = self.login.server().await?;
         let answer: Value = match &self.what {
             What::Status => server.get("/api/v1/status?linear=false").await?,
@@ -144,6 +173,8 @@ impl Arguments {
             }
             What::Nodes => server.get("/api/v1/nodes").await?,
             What::Trunks => server.get("/api/v1/trunks").await?,
+            What::Registrations => server.get("/api/v1/registrations").await?,
+            What::Alarms => server.get("/api/v1/alarms").await?,
             What::Route { from, to, at, site } => {
                 let (from, to, at, site) = (from.clone(), to.clone(), at.clone(), site.clone());
                 server.post("/api/v1/route", &Trial { from, to, at, site }).await?
@@ -153,11 +184,12 @@ impl Arguments {
                 recordings::list(&server, condition.as_deref()).await?
             }
             What::Configuration { publishing } => publishing.make(&server).await?,
+            What::Customers { files } => files.make(&server).await?,
             What::Drain { node, within } => drain(&server, *node, *within).await?,
             What::Resume { node } => {
                 server.post(&format!("/api/v1/nodes/{node}/resume"), &json!({})).await?
             }
-            What::CheckConfig { .. } => Value::Null,
+            What::CheckConfig { .. } | What::Wait { .. } => Value::Null,
         };
         if self.json {
             return Ok(vec![serde_json::to_string_pretty(&answer)?]);
@@ -178,17 +210,20 @@ impl Arguments {
             What::Transfer { node } => vec![format!("node {node} was asked to lead")],
             What::Nodes => nodes(&serde_json::from_value(answer)?),
             What::Trunks => trunks(&serde_json::from_value(answer)?, now),
+            What::Registrations => phones::table(&serde_json::from_value(answer)?, now),
+            What::Alarms => health::alarms(&serde_json::from_value(answer)?, now),
             What::Route { .. } => way(serde_json::from_value(answer)?),
             What::Recordings { deed: Some(deed), .. } => vec![deed.done()],
             What::Recordings { .. } => recordings::table(&serde_json::from_value(answer)?, now),
             What::Configuration { publishing } => publishing.show(answer, now)?,
+            What::Customers { files } => files.show(answer)?,
             What::Drain { node, .. } => {
                 vec![format!(
-                    "node {node} is drained: it has no address and no call, and can be stopped"
+                    "node {node} is drained: it has no address and no call left, and can be stopped"
                 )]
             }
             What::Resume { node } => vec![format!("node {node} takes calls again")],
-            What::CheckConfig { .. } => Vec::new(),
+            What::CheckConfig { .. } | What::Wait { .. } => Vec::new(),
         })
     }
 }
@@ -208,7 +243,7 @@ async fn all_calls(server: &Server) -> anyhow::Result<Value> {
 }
 
 /// Orders the drain, and waits until the node has nothing any more.
-pub(super) async fn drain(server: &Server, node: u64, within: u64) -> anyhow::Result<Value> {
+async fn drain(server: &Server, node: u64, within: u64) -> anyhow::Result<Value> {
     let () = server.post(&format!("/api/v1/nodes/{node}/drain"), &json!({})).await?;
     wait_drained(server, node, within).await
 }
@@ -407,20 +442,40 @@ fn queues(page: &Page<QueueView>, now: u64) -> Vec<String> {
 }
 
 /// Checks a configuration and the flows that it names.
-fn check(file: Option<&PathBuf>) -> anyhow::Result<()> {
+pub(super) fn check(file: Option<&PathBuf>) -> anyhow::Result<()> {
     let config = super::load(file)?;
     keeper::at_start(&config)?;
     let machine = machine::addresses().context("the addresses of this machine are not known")?;
     let silent = advice::advice(&config, &machine);
-    silent.iter().for_each(|advice| screen::say(&format!("on this machine: {advice}")));
+    let here = silent.iter().map(ToString::to_string);
+    let here = here.chain(lacks::of(&config)).chain(ports::of_others(&config));
+    here.for_each(|advice| screen::say(&format!("on this machine: {advice}")));
     let folder = config.input(&config.flows.directory);
     let problems = if folder.is_dir() { check_flows(&config, &folder)? } else { Vec::new() };
     problems.iter().for_each(|problem| screen::say(problem));
     if !problems.is_empty() {
         bail!("{} problems in the flows", problems.len());
     }
-    screen::say("the configuration and its flows are good");
+    screen::say("the configuration and its flows are valid");
     Ok(())
+}
+
+/// Recorded prompts that flows name and that cannot be played: their callers would hear nothing.
+fn silent_prompts(
+    folder: &Path,
+    around: &Surroundings,
+    flows: &BTreeMap<FlowName, Arc<str>>,
+) -> Vec<String> {
+    let is_named = |name: &&String| flows.values().any(|text| text.contains(name.as_str()));
+    let named = around.prompts.iter().flatten().filter(is_named);
+    let wrong = named.filter_map(|name| {
+        let file = folder.join(name);
+        let read = fs::read(&file).map_err(|error| error.to_string());
+        let played =
+            read.and_then(|bytes| Clip::from_wav(&bytes).map_err(|error| error.to_string()));
+        played.err().map(|error| format!("{}: {error}", file.display()))
+    });
+    wrong.collect()
 }
 
 fn check_flows(config: &Config, folder: &Path) -> anyhow::Result<Vec<String>> {
@@ -436,6 +491,7 @@ fn check_flows(config: &Config, folder: &Path) -> anyhow::Result<Vec<String>> {
     flows.look(&around)?;
     let mut problems: Vec<String> = flows.errors().iter().map(ToString::to_string).collect();
     let names = flows.texts();
+    problems.extend(silent_prompts(&config.input(&config.prompts.directory), &around, &names));
     let numbers = config.number.iter().flat_map(|entry| {
         let flows = entry.all_answers().filter_map(|answers| answers.flow);
         flows.map(|flow| (format!("number {}", entry.number), flow))
@@ -447,7 +503,10 @@ fn check_flows(config: &Config, folder: &Path) -> anyhow::Result<Vec<String>> {
     for (from, flow) in numbers.chain(queues).filter(|(_, flow)| !names.contains_key(flow.as_str()))
     {
         let folder = folder.display();
-        problems.push(format!("{from} leads to flow {flow}, which is not good or not in {folder}"));
+        problems
+            .push(format!("{from} leads to flow {flow}, which has errors or is not in {folder}"));
     }
+    let whole = config.with_hashes_to_come().directory(names);
+    problems.extend(whole.check_size().err().map(|error| error.to_string()));
     Ok(problems)
 }

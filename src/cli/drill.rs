@@ -4,9 +4,10 @@ use std::path::PathBuf;
 
 use anyhow::bail;
 use clap::Args;
+use tandem_drill as drill;
+use tandem_drill::{Order, Wish};
 
 use super::screen;
-use crate::drill::{self, Order, Wish};
 
 /// Calls of a round. More than that need more than one machine to be judged.
 const CALLS: std::ops::RangeInclusive<u16> = 1..=400;
@@ -43,6 +44,9 @@ pub(super) struct Arguments {
     /// it, what TANDEM_OTHER names.
     #[arg(long, value_name = "FILE")]
     other: Option<PathBuf>,
+    /// The program of an earlier build, from which rolling-upgrade upgrades to this one.
+    #[arg(long, value_name = "FILE", conflicts_with = "other")]
+    earlier: Option<PathBuf>,
     /// Keep configurations, logs and data of the nodes.
     #[arg(long)]
     keep: bool,
@@ -74,6 +78,7 @@ impl Arguments {
             minutes: self.minutes,
             first: self.first,
             output: self.output,
+            earlier: self.earlier,
             other: self.other.or_else(|| std::env::var_os("TANDEM_OTHER").map(PathBuf::from)),
             keep: self.keep,
         };

@@ -3,9 +3,8 @@
 //! Only asks: whether the one who asks may, the node decides.
 
 use serde_json::Value;
-
-use super::client::{ClientError, Server};
-use crate::api::frame::{CommandFrame, Do, OfCall};
+use tandem_api::client::{ClientError, Server};
+use tandem_protocol::frame::{CommandFrame, Do, OfCall};
 
 /// Ends the call with this id.
 ///

@@ -9,21 +9,20 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use clap::Subcommand;
 use serde_json::{Value, json};
+use tandem_api::client::{ClientError, Server};
+use tandem_api::page::Page;
+use tandem_api::{MemberView, NodeView};
+use tandem_protocol::error::ErrorCode;
 use tokio::time::sleep;
 
-use super::client::{ClientError, Server};
 use super::{ctl, screen};
-use crate::api::error::ErrorCode;
-use crate::api::page::Page;
-use crate::api::{MemberView, NodeView};
 
 /// Between two questions.
 const LOOK: Duration = Duration::from_millis(100);
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Change {
-    /// Make a node a member that was started with `join`: it gets the state, and votes when it has
-    /// caught up.
+    /// Add a node that was started with `join`: it gets the state, and votes when it has caught up.
     Add {
         /// The node's number.
         node: u8,
@@ -32,18 +31,18 @@ pub(super) enum Change {
         /// Its `http.listen`.
         #[arg(long, value_name = "ADDRESS")]
         http: Option<SocketAddr>,
-        /// How long to wait until it has caught up. It goes on doing so afterwards.
+        /// How long to wait until it has caught up. It continues afterwards.
         #[arg(long, value_name = "SECONDS", default_value_t = 120)]
         within: u64,
         /// Do not ask.
         #[arg(long)]
         yes: bool,
     },
-    /// Hand everything that a node has to others, and let it be a member no more.
+    /// Drain a node and remove it from the cluster.
     Remove {
         /// The node's number.
         node: u64,
-        /// How long to wait until nothing is left on it. It goes on draining afterwards.
+        /// How long to wait until nothing is left on it. It continues to drain afterwards.
         #[arg(long, value_name = "SECONDS", default_value_t = 30)]
         within: u64,
         /// Do not ask.
@@ -151,7 +150,11 @@ async fn drain(server: &Server, node: u64, within: u64) -> anyhow::Result<()> {
     let view = page.items.into_iter().find(|view| view.node == node);
     match view.filter(|view| view.up) {
         Some(view) if view.draining => ctl::wait_drained(server, node, within).await.map(drop),
-        Some(_) => ctl::drain(server, node, within).await.map(drop),
+        Some(_) => {
+            let path = format!("/api/v1/nodes/{node}/drain?leaves=true");
+            let () = server.post(&path, &json!({})).await?;
+            ctl::wait_drained(server, node, within).await.map(drop)
+        }
         None => Ok(()),
     }
 }
@@ -171,8 +174,8 @@ fn confirm(yes: bool, node: u64, text: &str) -> anyhow::Result<()> {
 fn added(members: &[MemberView], node: u64, address: SocketAddr) -> String {
     let voters = members.iter().filter(|member| member.voter).count() + 1;
     format!(
-        "Node {node} at {address} becomes a member: it gets everything that the others have, and \
-         is one of {voters} that decide, of which {} are needed.",
+        "Node {node} at {address} becomes a member and gets all data. The cluster then has \
+         {voters} voters, of which {} are needed.",
         voters / 2 + 1
     )
 }
@@ -180,8 +183,9 @@ fn added(members: &[MemberView], node: u64, address: SocketAddr) -> String {
 fn removed(members: &[MemberView], node: u64) -> String {
     let voters = members.iter().filter(|member| member.voter && member.node != node).count();
     format!(
-        "Node {node} gives its calls and addresses to the others and is a member no more; it comes \
-         back with a new data directory only. {voters} are left that decide, of which {} are needed.",
+        "Node {node} gives its calls and addresses to the others and is removed. It can come back \
+         only with a new data directory. The cluster then has {voters} voters, of which {} are \
+         needed.",
         voters / 2 + 1
     )
 }
@@ -204,8 +208,8 @@ mod tests {
         };
         let members: Vec<_> = (1..=3).map(member).collect();
         let text = added(&members, 4, "192.0.2.4:7000".parse().unwrap());
-        assert!(text.contains("one of 4 that decide, of which 3 are needed"), "{text}");
+        assert!(text.contains("The cluster then has 4 voters, of which 3 are needed"), "{text}");
         let text = removed(&members, 3);
-        assert!(text.contains("2 are left that decide, of which 2 are needed"), "{text}");
+        assert!(text.contains("The cluster then has 2 voters, of which 2 are needed"), "{text}");
     }
 }

@@ -6,13 +6,19 @@
 mod address;
 mod agent;
 mod audit;
+mod backup;
 mod certificate;
-pub mod client;
 mod configuration;
 mod ctl;
+mod customers;
 mod drill;
 mod end_call;
+mod health;
+mod init;
+pub mod login;
+mod manual;
 mod members;
+mod phones;
 mod recordings;
 mod recover;
 mod replay;
@@ -24,14 +30,13 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-
-use crate::api::hash_password;
-use crate::config::types::Secret;
-use crate::config::{Config, ConfigError};
+use tandem_settings::config::types::Secret;
+use tandem_settings::config::{Config, ConfigError};
+use tandem_settings::passwords::hash as hash_password;
 
 /// A call centre that keeps its calls when a machine dies.
 #[derive(Debug, Parser)]
-#[command(name = "tandem", version)]
+#[command(name = "tandem", version = env!("TANDEM_VERSION"))]
 pub struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -41,27 +46,46 @@ pub struct Cli {
 enum Command {
     /// Run a node. Without a file: a complete call centre on this machine.
     Run(run::Arguments),
+    /// Configure this machine as a first node, or as one more, and start it.
+    Init(init::Arguments),
+    /// Print what another machine needs to become a further node.
+    Invite(init::Invite),
+    /// Check a configuration, its flows and this machine, without starting a node.
+    Check {
+        /// The file; without one, that of the installed service, else the built-in one.
+        file: Option<PathBuf>,
+    },
     /// Ask a node, or check a configuration.
     Ctl(ctl::Arguments),
     /// A desk in the terminal.
     Agent(agent::Arguments),
     /// Move a service address by hand, as a node does it when it adopts calls.
     Address(address::Arguments),
-    /// Prove that no call is lost or double. Fails, and names the calls, if one is.
+    /// Prove that no call is lost or counted twice. Fails, and names the calls, if one is.
     Audit(audit::Arguments),
-    /// Tell what happened to one call, step by step.
+    /// Show what happened to one call, step by step.
     Replay(replay::Arguments),
     /// Make a certificate for trying HTTPS, with an authority of your own.
     Certificate(certificate::Arguments),
-    /// Force the node that is left to be the cluster, when the others are lost for good.
+    /// Back up a node's data, whether it runs or not.
+    Backup(backup::Arguments),
+    /// Restore a backup into a new data folder.
+    Restore(backup::RestoreArguments),
+    /// Make the remaining node the cluster, when the others are lost for ever.
     Recover(recover::Arguments),
-    /// Try on real processes that no call is lost when a node dies.
+    /// Test with real processes that no call is lost when a node dies.
     Drill(drill::Arguments),
     /// Read a password and print its hash, for `password_hash` in the configuration.
     HashPassword {
         /// Read the password from this file's first line instead of asking.
         #[arg(long, value_name = "FILE")]
         password_file: Option<PathBuf>,
+    },
+    /// Write the manual's pages and the completions of shells into a folder, for packages.
+    #[command(hide = true)]
+    Manual {
+        /// The folder.
+        folder: PathBuf,
     },
 }
 
@@ -71,17 +95,23 @@ impl Cli {
     pub fn run(self) -> ExitCode {
         let result = match self.command {
             Command::Run(arguments) => arguments.run(),
+            Command::Init(arguments) => arguments.run(),
+            Command::Invite(arguments) => arguments.run(),
+            Command::Check { file } => ctl::check(file.or_else(init::installed).as_ref()),
             Command::Ctl(arguments) => arguments.run(),
             Command::Agent(arguments) => arguments.run(),
             Command::Address(arguments) => arguments.run(),
             Command::Audit(arguments) => arguments.run(),
             Command::Replay(arguments) => arguments.run(),
             Command::Certificate(arguments) => arguments.run(),
+            Command::Backup(arguments) => arguments.run(),
+            Command::Restore(arguments) => arguments.run(),
             Command::Recover(arguments) => arguments.run(),
             Command::Drill(arguments) => arguments.run(),
             Command::HashPassword { password_file } => {
                 hash(screen::read_password("Password", password_file.as_deref()))
             }
+            Command::Manual { folder } => manual::write(&folder),
         };
         match result {
             Ok(()) => ExitCode::SUCCESS,

@@ -6,11 +6,11 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Subcommand;
 use serde_json::{Value, json};
+use tandem_api::Kept;
+use tandem_api::client::Server;
+use tandem_api::page::Page;
 
-use super::client::Server;
 use super::table::{Table, ago};
-use crate::api::Kept;
-use crate::api::page::Page;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Deed {
@@ -24,7 +24,7 @@ pub(super) enum Deed {
         #[arg(long, default_value = "wav")]
         format: String,
     },
-    /// Keep a recording whatever the rules say, until it is released.
+    /// Protect a recording from deletion until it is released.
     Hold {
         /// Its name.
         recording: String,
@@ -32,7 +32,7 @@ pub(super) enum Deed {
         #[arg(long, default_value = "")]
         reason: String,
     },
-    /// Let the rules hold of it again.
+    /// Release it: retention rules apply again.
     Release {
         /// Its name.
         recording: String,
@@ -66,8 +66,10 @@ impl Deed {
     pub(super) fn done(&self) -> String {
         match self {
             Self::Save { recording, file, .. } => format!("{recording} is in {}", file.display()),
-            Self::Hold { recording, .. } => format!("{recording} is held"),
-            Self::Release { recording } => format!("{recording} is released"),
+            Self::Hold { recording, .. } => format!("{recording} is protected from deletion"),
+            Self::Release { recording } => {
+                format!("{recording} is released: retention rules apply again")
+            }
         }
     }
 }

@@ -9,12 +9,12 @@ use std::path::PathBuf;
 use anyhow::bail;
 use clap::Args;
 use tandem_cluster::recovery::Found;
+use tandem_records::audit::offline::Places;
+use tandem_replica::Recovery;
+use tandem_settings::clock::unix_ms;
+use tandem_settings::config::types::Name;
 
 use super::screen;
-use crate::audit::offline::Places;
-use crate::config::types::Name;
-use crate::node::unix_ms;
-use crate::replica::Recovery;
 
 #[derive(Debug, Args)]
 pub(super) struct Arguments {

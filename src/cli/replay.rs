@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Args;
 use tandem_center::CallId;
+use tandem_records::audit::offline;
+use tandem_records::audit::story::{Instant, Lane, Step, Story};
 
-use super::client::{Login, on_one_thread};
+use super::login::{Login, on_one_thread};
 use super::screen;
-use crate::audit::offline;
-use crate::audit::story::{Instant, Lane, Step, Story};
 
 /// Columns of the ladder, and the characters between two of them.
 const LANES: [(Lane, &str); 4] = [

@@ -1,15 +1,19 @@
 //! `tandem run`: a node in the foreground, until SIGTERM or SIGINT.
 
+use std::net::Ipv4Addr;
 use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
+use tandem_drill::demo;
+use tandem_drill::demo::Order;
+use tandem_settings::address::machine;
+use tandem_settings::config::entries::Role;
+use tandem_settings::config::sections::{Log, LogFormat};
+use tandem_settings::config::{Config, Origin};
 use tracing_subscriber::EnvFilter;
 
 use super::screen;
-use crate::address::machine;
-use crate::config::sections::{Log, LogFormat};
-use crate::config::{Config, Origin};
 use crate::{log_lines, start};
 
 /// The environment variable that replaces `log.filter`.
@@ -23,6 +27,22 @@ pub(super) struct Arguments {
     /// The folder of the node's data, instead of the configuration's.
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
+    /// Show a small call centre at work, with simulated customers and colleagues. It has data of its own, which are
+    /// deleted at the end.
+    #[arg(long)]
+    demo: bool,
+    /// The demonstration on three nodes, of which one can be ended during a call.
+    #[arg(long, requires = "demo")]
+    cluster: bool,
+    /// Where the demonstration is, on the loopback; a cluster has the two addresses behind it, too.
+    #[arg(long, value_name = "ADDRESS", requires = "demo", default_value = "127.0.0.1")]
+    at: Ipv4Addr,
+    /// A node of a demonstration, which ends with its standard input.
+    #[arg(long, hide = true)]
+    staged: bool,
+    /// A demonstration that was begun at a desk, which ends with its standard input.
+    #[arg(long, hide = true, requires = "demo")]
+    beside: bool,
 }
 
 impl Arguments {
@@ -32,6 +52,20 @@ impl Arguments {
             config.node.data = data;
         }
         begin_log(&config.log)?;
+        if self.demo {
+            if !self.beside {
+                demo::check(&config.node.data)?;
+            }
+            let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
+            let order = Order { at: self.at, cluster: self.cluster, beside: self.beside };
+            return runtime.block_on(demo::play(order, |servers| {
+                let lines = if self.beside { servers[..1].to_vec() } else { shows(&servers[0]) };
+                lines.iter().for_each(|line| screen::say(line));
+            }));
+        }
+        if self.staged {
+            tandem_api::demo::staged::begin(config.folder().to_owned());
+        }
         for line in welcome(&config) {
             screen::say(&line);
         }
@@ -44,6 +78,11 @@ fn begin_log(log: &Log) -> anyhow::Result<()> {
     let text = std::env::var(LOG_VARIABLE).unwrap_or_else(|_| log.filter.clone());
     let filter = EnvFilter::try_new(&text)
         .with_context(|| format!("{text:?} is no filter for [log] or {LOG_VARIABLE}"))?;
+    // It calls the end that every killed process leaves an error. What is one, the replica says itself.
+    let filter = match text.contains("raft_engine") {
+        true => filter,
+        false => filter.add_directive("raft_engine=off".parse()?),
+    };
     let ansi = log.format == LogFormat::Text && screen::is_terminal();
     let to = log_lines::Stderr { ansi };
     let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(to);
@@ -54,12 +93,36 @@ fn begin_log(log: &Log) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// What a person does first with a node.
+/// What a person does first with a demonstration, whose desk is here.
+fn shows(desk: &str) -> Vec<String> {
+    [
+        "A demonstration of Tandem with simulated callers",
+        &format!("  open         {desk}"),
+        "  take calls   go in as Ana; customers call as soon as you are ready",
+        "  watch        go in as Sue, the supervisor, or as the administrator",
+        "  end it       Ctrl-C; nothing is left of it",
+    ]
+    .map(str::to_owned)
+    .to_vec()
+}
+
+/// What a person does first with a node, in the order in which they need it.
 fn welcome(config: &Config) -> Vec<String> {
     let mut lines =
         vec![format!("Tandem {} as node {}", env!("CARGO_PKG_VERSION"), config.node.id.get())];
     let machine = machine::addresses().unwrap_or_default();
     let here = |at| machine::spread(&[at], &machine).first().copied();
+    let scheme = if config.https.is_on() { "https" } else { "http" };
+    let at = here(config.http.listen).unwrap_or(config.http.listen);
+    let server = match config.https.names.first() {
+        Some(name) => format!("{scheme}://{name}:{}", at.port()),
+        None => format!("{scheme}://{at}"),
+    };
+    let is_built_in = config.origin == Origin::BuiltIn;
+    if !config.is_witness() {
+        lines.push(format!("  open         {server}"));
+        lines.extend(people(config, is_built_in));
+    }
     if let Some(sip) = config.sip.listens().first().copied().and_then(here) {
         let example = config.number.first().map_or("NUMBER", |entry| entry.number.as_str());
         lines.push(format!("  call it      any SIP phone to sip:{example}@{sip} (UDP or TCP)"));
@@ -68,26 +131,30 @@ fn welcome(config: &Config) -> Vec<String> {
         let numbers: Vec<&str> = config.number.iter().map(|entry| entry.number.as_str()).collect();
         lines.push(format!("  numbers      {}", numbers.join(", ")));
     }
-    let scheme = if config.https.is_on() { "https" } else { "http" };
-    let at = here(config.http.listen).unwrap_or(config.http.listen);
-    let server = match config.https.names.first() {
-        Some(name) => format!("{scheme}://{name}:{}", at.port()),
-        None => format!("{scheme}://{at}"),
-    };
-    if let Some(person) = config.agent.first() {
-        lines.push(format!("  be an agent  tandem agent --server {server} --user {}", person.id));
+    if is_built_in {
+        lines.push(
+            "  see it busy  tandem run --demo, with simulated customers who speak".to_owned(),
+        );
     }
     lines.push(format!("  watch it     {server}/metrics, {server}/readyz"));
     lines.push(format!("  data         {}", config.node.data.display()));
-    if config.origin == Origin::BuiltIn {
-        let phones = config.agent.iter().filter(|agent| agent.phone_password.is_some());
-        let phones: Vec<&str> = phones.map(|agent| agent.id.as_str()).collect();
-        lines.push(format!(
-            "  for trying   {} register phones and log in with their name as password",
-            phones.join(", ")
-        ));
-    }
     lines
+}
+
+/// The first agent, supervisor and administrator. The passwords of the compiled-in configuration are the
+/// names; others are nobody's business.
+fn people(config: &Config, is_built_in: bool) -> impl Iterator<Item = String> {
+    let does = [
+        (Role::Agent, "take calls   ", "; press Phone, then Ready"),
+        (Role::Supervisor, "supervise    ", ""),
+        (Role::Administrator, "administer   ", ""),
+    ];
+    let line = move |(role, what, next): (Role, &str, &str)| {
+        let who = config.agent.iter().find(|agent| agent.role == role)?.id.as_str();
+        let password = if is_built_in { format!(", password {who}") } else { String::new() };
+        Some(format!("  {what}log in as {who}{password}{next}"))
+    };
+    does.into_iter().filter_map(line)
 }
 
 #[cfg(test)]
@@ -95,11 +162,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_welcome_of_the_built_in_configuration_says_how_to_call() {
+    fn the_welcome_leads_a_newcomer_to_the_first_call() {
         let text = welcome(&Config::built_in()).join("\n");
-        assert!(text.contains("sip:1000@127.0.0.1:5060"), "{text}");
-        assert!(text.contains("tandem agent --server http://127.0.0.1:8080 --user ana"), "{text}");
-        assert!(text.contains("ana, ben register phones"), "{text}");
+        let steps = [
+            "open         http://127.0.0.1:8080",
+            "log in as ana, password ana; press Phone, then Ready",
+            "log in as sue, password sue",
+            "log in as admin, password admin",
+            "sip:1000@127.0.0.1:5060",
+            "tandem run --demo",
+        ];
+        let places: Vec<_> = steps.map(|step| text.find(step).expect(step)).into();
+        assert!(places.is_sorted(), "{text}");
         assert!(!text.contains("Secret"), "{text}");
+    }
+
+    #[test]
+    fn passwords_of_a_file_are_not_printed() {
+        let config = Config { origin: Origin::File("node.toml".into()), ..Config::built_in() };
+        assert!(!welcome(&config).join("\n").contains("password"));
     }
 }

@@ -6,8 +6,8 @@ use std::path::Path;
 
 use anyhow::{Context as _, bail};
 use rustix::termios::{LocalModes, OptionalActions, tcgetattr, tcsetattr};
+use tandem_settings::config::types::Secret;
 
-use crate::config::types::Secret;
 use crate::log_lines;
 
 /// The environment variable that holds a password for programs that log in.
@@ -48,7 +48,12 @@ pub(super) fn is_terminal() -> bool {
 
 /// The password of the file, else of the environment, else asked for without showing it.
 pub(super) fn read_password(prompt: &str, file: Option<&Path>) -> anyhow::Result<Secret> {
-    let line = match (file, std::env::var(PASSWORD_VARIABLE)) {
+    secret(prompt, PASSWORD_VARIABLE, file)
+}
+
+/// The same of another secret, which another variable holds.
+pub(super) fn secret(prompt: &str, variable: &str, file: Option<&Path>) -> anyhow::Result<Secret> {
+    let line = match (file, std::env::var(variable)) {
         (Some(file), _) => fs::read_to_string(file)
             .with_context(|| format!("{} cannot be read", file.display()))?,
         (None, Ok(password)) => password,

@@ -20,9 +20,8 @@ use tandem_cluster::shared::active::Active;
 use tandem_cluster::shared::directory::Held;
 use tandem_cluster::shared::lease::Lease;
 use tandem_cluster::shared::{Moment, Timing};
-
-use super::{DirectoryLease, lock, moment};
-use crate::metrics::Metrics;
+use tandem_protocol::metrics::Metrics;
+use tandem_replica::directory_lease::{DirectoryLease, lock, moment};
 
 /// From the end of the lease until the kernel kills the process: time for the watchdog to say
 /// why. Well below [`Timing::MARGIN_MS`].
@@ -52,7 +51,7 @@ impl Holder {
         let watched = Arc::clone(&active);
         std::thread::Builder::new().name("lease-watch".into()).spawn(move || watch(&watched))?;
         let every = Duration::from_millis(timing.heartbeat_ms);
-        let lease = DirectoryLease(Some(Arc::clone(&active)));
+        let lease = DirectoryLease::of(Arc::clone(&active));
         let beats = Beats { held, block, active, metrics };
         let beats = std::thread::Builder::new()
             .name("lease-beat".into())

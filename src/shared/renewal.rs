@@ -8,10 +8,9 @@
 use std::io;
 use std::path::Path;
 
+use tandem_audio::recordings;
 use tandem_cluster::shared::renewal::{Durable, Renewal};
-
-use crate::audit::journal;
-use crate::recordings;
+use tandem_records::audit::journal;
 
 /// Files that are larger stay what they are, and are guarded by lease and fencing alone: copying
 /// them would take longer than a takeover may. Only records become that large, with about a

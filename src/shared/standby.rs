@@ -13,15 +13,16 @@ use tandem_cluster::shared::Moment;
 use tandem_cluster::shared::directory::{Held, SharedDirectory, SharedError};
 use tandem_cluster::shared::lease::Lease;
 use tandem_cluster::shared::standby::{Process, Seen, Standby, Step};
+use tandem_protocol::metrics::Metrics;
+use tandem_replica::directory_lease::moment;
+use tandem_settings::config::Config;
 use tokio::sync::mpsc;
 use tokio::time::{MissedTickBehavior, interval};
 
 use super::fence::{FenceError, fence};
 use super::holder::Holder;
 use super::renewal::renew_data;
-use super::{moment, web};
-use crate::config::Config;
-use crate::metrics::Metrics;
+use super::web;
 
 /// Takes the shared directory, now or when its holder is gone; the folder of the data, and what
 /// holds it.

@@ -8,8 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use actix_web::dev::ServerHandle;
 use actix_web::{App, HttpResponse, HttpServer, web};
-
-use crate::metrics::Metrics;
+use tandem_protocol::metrics::Metrics;
 
 /// Requests in progress are short; whoever asks again is answered by the API.
 const STOP_SECONDS: u64 = 1;

@@ -2,8 +2,8 @@
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use tandem::customers::numbering::Numbering;
-use tandem::records::Reader;
+use tandem_records::Reader;
+use tandem_settings::config::numbering::Numbering;
 use tempfile::TempDir;
 
 use crate::http::is_described;
@@ -132,7 +132,9 @@ async fn supervisors_import_what_a_chinese_spreadsheet_saved() {
     assert_eq!(office.asks("ana", Method::POST, import, &*file).await.0, 403);
     let (status, done) = office.asks("sue", Method::POST, import, &*file).await;
     let done: Value = serde_json::from_str(&done).unwrap();
-    assert_eq!((status, &done), (200, &json!({ "added": 2, "changed": 0, "unchanged": 0 })));
+    let counts = json!([done["added"], done["changed"], done["unchanged"]]);
+    assert_eq!((status, counts), (200, json!([2, 0, 0])));
+    assert_eq!(done["columns"][2], json!({ "heading": "电话", "becomes": "phone" }));
     is_described("/api/v1/customers/import", "post", "200", &done);
     let found = office.gets("ana", "customers?q=小明").await;
     assert_eq!(found["items"][0]["fields"]["生日"], "五月");
@@ -150,6 +152,55 @@ async fn supervisors_import_what_a_chinese_spreadsheet_saved() {
     let entries = office.entries();
     assert_eq!(entries.iter().filter(|entry| *entry == "sue exported").count(), 2, "{entries:?}");
     assert_eq!(entries.iter().filter(|entry| *entry == "ana searched").count(), 1, "{entries:?}");
+}
+
+#[tokio::test]
+async fn an_import_is_tried_first_and_gives_bad_rows_back() {
+    let office = Office::new();
+    office.has_alice().await;
+    let file = "name,Mobile Phone\nAlice Smith-Jones,0301 23 456\nBob,0301234567\nCy,x\n";
+    let asks = |how: &str| {
+        let path = format!("customers/import?{how}");
+        let office = &office;
+        async move {
+            let (status, text) = office.asks("sue", Method::POST, &path, file).await;
+            (status, serde_json::from_str::<Value>(&text).unwrap())
+        }
+    };
+    let (status, tried) = asks("dry_run=true").await;
+    is_described("/api/v1/customers/import", "post", "200", &tried);
+    assert_eq!(
+        (status, &tried["added"], &tried["changed"]),
+        (200, &json!(1), &json!(1)),
+        "{tried}"
+    );
+    assert_eq!((&tried["by_number"], &tried["refused"]), (&json!(1), &json!(1)));
+    assert_eq!(tried["first"][0]["before"], "Alice Smith");
+    assert_eq!(
+        office.gets("ana", "customers?q=bob").await["items"],
+        json!([]),
+        "nothing is changed"
+    );
+    assert_eq!(asks("").await.0, 400, "all or nothing, unless it is said");
+    let (status, done) = asks("skip_bad=true").await;
+    assert_eq!((status, &done["added"], &done["changed"]), (200, &json!(1), &json!(1)), "{done}");
+    assert!(done["to_mend"].as_str().unwrap().contains("is no telephone number"), "{done}");
+    // By the last digits, in small letters, and by name.
+    for (wanted, name) in
+        [("q=3456", "Alice Smith-Jones"), ("q=030 123 4567", "Bob"), ("q=BOB", "Bob")]
+    {
+        let found = office.gets("ana", &format!("customers?{wanted}")).await;
+        assert_eq!(found["items"][0]["name"], name, "{wanted}");
+    }
+    for (order, name) in [("newest", "Bob"), ("name", "Alice Smith-Jones")] {
+        let first = office.gets("sue", &format!("customers?order={order}&limit=1")).await;
+        assert_eq!(first["items"][0]["name"], name, "{order}");
+        let after = first["next"].as_str().unwrap();
+        let second =
+            office.gets("sue", &format!("customers?order={order}&limit=1&after={after}")).await;
+        assert_ne!(second["items"][0]["name"], name, "{order}");
+        assert_eq!(second["next"], json!(null));
+    }
 }
 
 #[tokio::test]

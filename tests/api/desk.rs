@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 use serde_json::json;
-use tandem::cli::client::Server;
+use tandem_api::client::Server;
 use tandem_center::AgentId;
 
 use crate::script::Script;

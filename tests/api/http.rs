@@ -6,13 +6,13 @@ use std::sync::Arc;
 use jsonschema::Validator;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
-use tandem::api::backend::Readiness;
-use tandem::api::token::Claims;
-use tandem::api::words::Role;
-use tandem::cli::client::{ClientError, Server};
-use tandem::config::types::Secret;
-use tandem::recordings::Recordings;
+use tandem_api::backend::Readiness;
+use tandem_api::client::{ClientError, Server};
+use tandem_audio::recordings::Recordings;
 use tandem_media::wav;
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
+use tandem_settings::config::types::Secret;
 
 use crate::script::Script;
 
@@ -93,6 +93,7 @@ async fn what_is_answered_is_what_is_described() {
     let _ana = script.ready_desk("ana").await;
     let first = script.alice_calls("sales");
     let second = script.alice_calls("sales");
+    let third = script.alice_calls("sales");
     script.leg_hangs_up(second, 0);
     let root = script.logged_in("root").await;
     let get = async |path: &str, asked: &str| {
@@ -103,14 +104,15 @@ async fn what_is_answered_is_what_is_described() {
     let status = get("/api/v1/status", "/api/v1/status?linear=true").await;
     assert_eq!((&status["node"], &status["leader"]), (&json!(1), &json!(1)));
     assert_eq!(status["agents"]["ringing"], 1);
-    assert_eq!(status["calls"]["queued"], 1);
+    assert_eq!((&status["calls"]["queued"], &status["calls"]["ended"]), (&json!(2), &json!(1)));
     assert_eq!(get("/api/v1/nodes", "/api/v1/nodes").await["items"][0]["reads"], json!([0, 0]));
     assert_eq!(get("/api/v1/members", "/api/v1/members").await["items"][0]["leader"], true);
     let calls = get("/api/v1/calls", "/api/v1/calls?limit=1").await;
     assert_eq!(calls["items"][0]["offered_to"][0], "ana");
     let next = calls["next"].as_str().unwrap();
     let rest = get("/api/v1/calls", &format!("/api/v1/calls?after={next}")).await;
-    assert_eq!(rest["items"][0]["phase"], "ended");
+    assert_eq!(rest["items"].as_array().unwrap().len(), 1, "who has hung up is not there");
+    assert_eq!(rest["items"][0]["id"], third.to_string());
     let detail = get("/api/v1/calls/{id}", &format!("/api/v1/calls/{first}")).await;
     let offered = |note: &Value| note["what"].as_str().unwrap().starts_with("offered to ana");
     assert!(detail["timeline"].as_array().unwrap().iter().any(offered), "{detail:#}");

@@ -1,9 +1,9 @@
 //! A message that a caller left: told to every desk, and for the agents of its queue only.
 
 use serde_json::{Value, json};
-use tandem::records::{CallRecords, Reader, Row};
-use tandem_center::{AgentId, CallId, Command, QueueId, Record, Route};
+use tandem_center::{AgentId, CallId, Command, QueueId, Record, Route, Seen};
 use tandem_cluster::records::Records;
+use tandem_records::{CallRecords, Reader, Row};
 use tempfile::TempDir;
 
 use crate::http::{is_described, refused};
@@ -38,7 +38,7 @@ fn with_voicemail() -> Script {
 fn leaves_a_message(script: &Script) -> CallId {
     let call = script.alice_calls("voicemail");
     let seq = script.backend.look(|center| center.call(call).unwrap().act().unwrap().seq);
-    script.gives(Command::Spoken { call, seq });
+    script.gives(Seen::Spoken { seq }.of(call));
     script.backend.advance(7_000);
     script.leg_hangs_up(call, 0);
     call

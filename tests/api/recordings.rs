@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use reqwest::StatusCode;
 use serde_json::{Value, json};
-use tandem::api::backend::Backend as _;
-use tandem::cli::client::Server;
-use tandem::media_engine::PortEvent;
-use tandem::recordings::Recordings;
+use tandem_api::backend::Backend as _;
+use tandem_api::client::Server;
+use tandem_audio::media_engine::PortEvent;
+use tandem_audio::recordings::Recordings;
 use tandem_center::directory::QueueConfig;
 use tandem_center::{AgentId, CallId, Command, Directory, QueueId, RecordingId};
 use tandem_media::port::PortKey;

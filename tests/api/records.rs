@@ -2,12 +2,13 @@
 //! ask them.
 
 use serde_json::{Value, json};
-use tandem::api::backend::{Backend as _, CdrQuery};
-use tandem::cli::client::Server;
-use tandem::records::{CallRecords, Reader, Row};
+use tandem_api::backend::Backend as _;
+use tandem_api::client::Server;
 use tandem_center::directory::QueueConfig;
-use tandem_center::{AgentId, CallId, Cause, Command, LegNumber, QueueId, Record};
+use tandem_center::{AgentId, CallId, Cause, LegNumber, QueueId, Record, Seen};
 use tandem_cluster::records::Records;
+use tandem_records::query::CdrQuery;
+use tandem_records::{CallRecords, Reader, Row};
 use tempfile::TempDir;
 
 use crate::http::{is_described, refused};
@@ -19,7 +20,7 @@ fn gives_up(script: &Script, name: &str, seconds: u64) -> CallId {
     let call = script.calls(name, "sales");
     script.backend.advance(seconds * 1_000);
     let (leg, cause) = (LegNumber(0), Cause::HungUp);
-    script.gives(Command::LegEnded { call, leg, cause });
+    script.gives(Seen::LegEnded { leg, cause }.of(call));
     call
 }
 

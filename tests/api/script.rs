@@ -8,18 +8,18 @@ use std::time::{Duration, Instant};
 
 use jsonschema::Validator;
 use serde_json::{Value, json};
-use tandem::api::backend::Backend as _;
-use tandem::api::memory::MemoryBackend;
-use tandem::api::token::TokenKey;
-use tandem::api::{ApiConfig, ApiHandle, serve};
-use tandem::cli::client::{Cti, Server};
-use tandem::config::Config;
-use tandem::config::http::Http;
-use tandem::config::types::Secret;
-use tandem::metrics::Metrics;
+use tandem_api::backend::Backend as _;
+use tandem_api::client::{Cti, Server};
+use tandem_api::memory::MemoryBackend;
+use tandem_api::{ApiConfig, ApiHandle, serve};
 use tandem_center::{
-    Arrived, CallId, Cause, Command, Index, LegNumber, NodeId, Outcome, Party, Wire,
+    Arrived, CallId, Cause, Command, Index, LegNumber, NodeId, Outcome, Party, Seen, Wire,
 };
+use tandem_protocol::metrics::Metrics;
+use tandem_protocol::token::TokenKey;
+use tandem_settings::config::Config;
+use tandem_settings::config::http::Http;
+use tandem_settings::config::types::Secret;
 
 /// The call centre of the conversations. Passwords are the names.
 const CENTRE: &str = r#"
@@ -212,16 +212,16 @@ impl Script {
     }
 
     pub(crate) fn phone_rings(&self, call: CallId, leg: u16) {
-        self.gives(Command::LegRinging { call, leg: LegNumber(leg) });
+        self.gives(Seen::LegRinging { leg: LegNumber(leg) }.of(call));
     }
 
     pub(crate) fn phone_answers(&self, call: CallId, leg: u16) {
-        self.gives(Command::LegAnswered { call, leg: LegNumber(leg), wires: Vec::new() });
+        self.gives(Seen::LegAnswered { leg: LegNumber(leg), wires: Vec::new() }.of(call));
     }
 
     pub(crate) fn leg_hangs_up(&self, call: CallId, leg: u16) {
         let (leg, cause) = (LegNumber(leg), Cause::HungUp);
-        self.gives(Command::LegEnded { call, leg, cause });
+        self.gives(Seen::LegEnded { leg, cause }.of(call));
     }
 
     /// Waits until the centre is as `it` says; for what clients cause without an answer.

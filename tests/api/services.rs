@@ -1,10 +1,10 @@
 //! Programs of services, and clients that want to be told of a part only.
 
 use serde_json::{Value, json};
-use tandem::cli::client::Server;
-use tandem::config::types::Secret;
+use tandem_api::client::Server;
 use tandem_center::flow::IvrResult;
-use tandem_center::{CallId, Command};
+use tandem_center::{CallId, Seen};
+use tandem_settings::config::types::Secret;
 
 use crate::http::{is_described, refused};
 use crate::script::{Desk, Script};
@@ -27,7 +27,7 @@ async fn program(script: &Script, more: Value) -> Desk {
 fn presses(script: &Script, call: CallId, digits: &str) {
     let seq = script.backend.look(|center| center.call(call).unwrap().act().unwrap().seq);
     let result = IvrResult::Digits { digits: digits.to_owned() };
-    script.gives(Command::Ivr { call, seq, result });
+    script.gives(Seen::Ivr { seq, result }.of(call));
 }
 
 fn collect(call: &Value) -> Value {

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use tandem::api::Patience;
-use tandem::api::backend::Backend as _;
+use tandem_api::Patience;
+use tandem_api::backend::Backend as _;
 use tandem_center::{AgentId, Center, Command};
 
 use crate::script::Script;

@@ -81,7 +81,7 @@ async fn an_agent_takes_a_call_at_the_terminal() {
     ana.types("retrieve").await;
     ana.says("* talking again").await;
     ana.types("hangup").await;
-    ana.says("* the call is over: hung-up by the agent").await;
+    ana.says("* the call has ended: hung-up by the agent").await;
     ana.types("disposition sold two of them").await;
     ana.says("* noted: sold").await;
     ana.types("done").await;
@@ -100,7 +100,7 @@ async fn a_script_waits_and_tells_by_its_exit_code_whether_it_went_well() {
     let call = script.alice_calls("sales");
     ana.says("* reserved").await;
     script.phone_answers(call, 1);
-    ana.says("* the call is over").await;
+    ana.says("* the call has ended").await;
     assert_eq!(ana.ends().await, 0);
 
     let mut ben = Terminal::start(&script.base(), "ben");
@@ -203,5 +203,5 @@ async fn a_password_is_hashed_for_the_configuration() {
     assert!(hash.starts_with("$argon2id$"), "{hash}");
     let entry = json!({ "agent": [{ "id": "x", "password_hash": hash.trim() }] });
     let text = toml::to_string(&entry).unwrap();
-    tandem::config::Config::parse(&text, "x.toml".as_ref()).unwrap();
+    tandem_settings::config::Config::parse(&text, "x.toml".as_ref()).unwrap();
 }

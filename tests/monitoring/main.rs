@@ -6,22 +6,30 @@
 
 #![expect(clippy::unwrap_used, reason = "a test fails by a panic, its helpers too")]
 
+mod pages;
+mod prometheus;
+mod runbook;
+#[path = "../support/mod.rs"]
 mod support;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
-use std::time::Duration;
+use std::process::Command;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use prometheus::{MINUTE, Prometheus, grafana};
 use serde_json::Value;
-use support::{Node, Sipp, fresh_directory, get, request, wait_until};
+use support::{Node, Sipp, fresh_directory, request, wait_until};
 
 const SIP: &str = "127.0.0.1:15060";
 const HTTP: &str = "127.0.0.1:18080";
-const PROMETHEUS: &str = "127.0.0.1:19090";
 
-const MINUTE: Duration = Duration::from_secs(60);
+/// A machine with too much to do raises alarms that are no fault.
+fn alone() -> MutexGuard<'static, ()> {
+    static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
+    ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner)
+}
 
 /// Expressions that rightly have no data on a healthy node with a little traffic. None has a
 /// reason to be here: counters begin at 0.
@@ -29,8 +37,9 @@ const EMPTY: [&str; 0] = [];
 
 #[test]
 fn every_panel_shows_the_calls_of_a_node() {
+    let _alone = alone();
     let node = Node::start(&configuration(), HTTP);
-    let prometheus = Prometheus::start();
+    let prometheus = Prometheus::start(&[HTTP.to_owned()]);
     prometheus.waits_for("tandem_start_time_seconds", "the first scrape");
     somebody_logs_in(&node);
     calls_are_made();
@@ -127,7 +136,7 @@ fn rules_are_evaluated(prometheus: &Prometheus) {
     });
     assert!(rules().len() >= 15, "the rules are loaded");
     for rule in rules() {
-        for wanted in ["summary", "description", "action"] {
+        for wanted in ["summary", "description", "action", "runbook_url"] {
             let text = rule["annotations"][wanted].as_str().unwrap_or_default();
             assert!(!text.is_empty(), "{} has no {wanted}", rule["name"]);
         }
@@ -221,10 +230,6 @@ role = "administrator"
     file
 }
 
-fn grafana() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("grafana")
-}
-
 fn promtool(arguments: &[&str]) {
     let output = Command::new("promtool").current_dir(grafana()).args(arguments).output();
     let output = output.expect("prometheus is installed (make test installs it)");
@@ -232,85 +237,21 @@ fn promtool(arguments: &[&str]) {
     assert!(output.status.success(), "{arguments:?}\n{}", String::from_utf8_lossy(&said));
 }
 
-/// The distribution's Prometheus with the shipped configuration, but for this test's node and a
-/// scrape every second.
-struct Prometheus {
-    child: Child,
-    http: SocketAddr,
+#[test]
+fn no_panel_has_two_units_on_one_axis() {
+    let mut panels: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for (panel, expression) in expressions() {
+        panels.entry(panel).or_default().insert(unit_of(&expression));
+    }
+    let mixed: Vec<_> = panels.iter().filter(|(_, units)| units.len() > 1).collect();
+    assert!(mixed.is_empty(), "{mixed:#?}");
 }
 
-impl Prometheus {
-    fn start() -> Self {
-        let directory = fresh_directory("prometheus");
-        let mut config = fs::read_to_string(grafana().join("prometheus.yml")).unwrap();
-        let alerts = grafana().join("alerts.yml").display().to_string();
-        for (shipped, ours) in [
-            ("scrape_interval: 5s", "scrape_interval: 1s"),
-            ("evaluation_interval: 5s", "evaluation_interval: 1s"),
-            ("127.0.0.1:8080", HTTP),
-            ("- alerts.yml", &format!("- {alerts}")),
-        ] {
-            assert!(config.contains(shipped), "{shipped}");
-            config = config.replace(shipped, ours);
-        }
-        let file = directory.join("prometheus.yml");
-        fs::write(&file, config).unwrap();
-        let log = fs::File::create(directory.join("log")).unwrap();
-        let child = Command::new("prometheus")
-            .arg(format!("--config.file={}", file.display()))
-            .arg(format!("--storage.tsdb.path={}", directory.join("data").display()))
-            .arg(format!("--web.listen-address={PROMETHEUS}"))
-            .stdin(Stdio::null())
-            .stdout(log.try_clone().unwrap())
-            .stderr(log)
-            .spawn()
-            .expect("prometheus is installed (make test installs it)");
-        let mut started = Self { child, http: PROMETHEUS.parse().unwrap() };
-        wait_until("prometheus is ready", MINUTE, || {
-            if let Ok(Some(status)) = started.child.try_wait() {
-                let said = fs::read_to_string(directory.join("log")).unwrap();
-                panic!("prometheus ended with {status}:\n{said}");
-            }
-            matches!(get(started.http, "/-/ready", None), Ok((200, _)))
-        });
-        started
-    }
-
-    fn waits_for(&self, expression: &str, what: &str) {
-        wait_until(what, MINUTE, || !self.ask(expression).is_empty());
-    }
-
-    /// The series that an instant query answers.
-    fn ask(&self, expression: &str) -> Vec<Value> {
-        let answer = self.get(&format!("/api/v1/query?query={}", escape(expression)));
-        assert_eq!(answer["status"], "success", "{expression}: {answer}");
-        answer["data"]["result"].as_array().expect("an instant vector").clone()
-    }
-
-    fn get(&self, path: &str) -> Value {
-        let (_, body) = get(self.http, path, None).unwrap();
-        serde_json::from_str(&body).unwrap_or_else(|error| panic!("{path}: {error}\n{body}"))
-    }
-
-    fn all_figures(&self) -> String {
-        let series = self.ask(r#"{__name__=~"tandem_.*",le=""}"#);
-        let line = |one: &Value| format!("{} {}", one["metric"], one["value"][1]);
-        series.iter().map(line).collect::<Vec<_>>().join("\n")
-    }
-}
-
-impl Drop for Prometheus {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
-}
-
-/// Percent-encodes a query (RFC 3986 §2.1).
-fn escape(text: &str) -> String {
-    let byte = |byte: u8| match byte {
-        b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' => char::from(byte).to_string(),
-        other => format!("%{other:02X}"),
-    };
-    text.bytes().map(byte).collect()
+/// What an expression measures, by the name of its first metric and whether it is a rate.
+fn unit_of(expression: &str) -> String {
+    let from = expression.find("tandem_").unwrap_or(expression.len());
+    let name = expression[from..].split(['{', '[', ')', ' ']).next().unwrap_or_default();
+    let of = ["_seconds", "_bytes"].into_iter().find(|unit| name.contains(unit)).unwrap_or("");
+    let is_rate = expression.contains("rate(") && !expression.contains("histogram_quantile(");
+    format!("{of}{}", if is_rate { " a second" } else { "" })
 }

@@ -50,6 +50,35 @@ async fn a_frame_that_says_that_it_is_large_ends_the_connection_before_it_comes(
 }
 
 #[tokio::test]
+async fn what_is_no_text_or_no_websocket_ends_with_the_code_that_says_so() {
+    const MASK: [u8; 4] = [0; 4];
+    let masked = |first: u8, payload: &[u8]| {
+        [&[first, 0x80 | payload.len() as u8][..], &MASK, payload].concat()
+    };
+    let script = Script::new();
+    // RFC 6455 §7.4.1: 1007 is a text that is not UTF-8, 1002 everything else that no frame may be.
+    for (what, frames, code) in [
+        ("no text", masked(0x81, b"\xff\xfe"), 1007_u16),
+        ("no text in two frames", [masked(0x01, b"\xff"), masked(0x80, b"")].concat(), 1007),
+        ("bits that nobody agreed on", masked(0xf1, b"{}"), 1002),
+        ("a frame without a mask", vec![0x81, 2, b'{', b'}'], 1002),
+        ("a kind that does not exist", masked(0x83, b"{}"), 1002),
+        ("the rest of nothing", masked(0x80, b"{}"), 1002),
+    ] {
+        let mut stream = connected(&script, UPGRADE).await;
+        stream.write_all(&frames).await.unwrap();
+        let answer = answer(&mut stream, Duration::from_secs(8)).await.expect(what);
+        let body = answer.windows(4).position(|end| end == b"\r\n\r\n").unwrap() + 4;
+        // A close frame: its kind, its length, the code.
+        assert_eq!(
+            (answer[body], &answer[body + 2..][..2]),
+            (0x88, &code.to_be_bytes()[..]),
+            "{what}"
+        );
+    }
+}
+
+#[tokio::test]
 async fn strangers_take_no_place_from_who_logs_in() {
     let script = Script::with(|api| api.sessions_max = 3);
     let mut strangers = Vec::new();

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use tandem::cli::client::{Cti, Server};
-use tandem::config::types::Secret;
+use tandem_api::client::{Cti, Server};
 use tandem_center::directory::{PasswordHash, Role};
 use tandem_center::{AgentId, Command, Directory, QueueId};
+use tandem_settings::config::types::Secret;
 use tokio::time::timeout;
 
 use crate::script::Script;
@@ -159,6 +159,23 @@ async fn who_supervises_less_than_before_sees_less_at_once() {
 }
 
 #[tokio::test]
+async fn a_queue_that_is_published_is_seen_at_once_by_everybody_who_looks() {
+    let script = Script::new();
+    let mut desks = [script.desk("sue").await, script.desk("ana").await];
+    configure(&script, |directory| {
+        let new = QueueId::parse("new").unwrap();
+        let config = directory.queues[&QueueId::parse("sales").unwrap()].clone();
+        directory.queues.insert(new.clone(), config);
+        directory.agents.get_mut(&id("ana")).unwrap().queues.push(new);
+    });
+    for desk in &mut desks {
+        let snapshot = desk.receives("snapshot").await;
+        let mut queues = snapshot["queues"].as_array().unwrap().iter();
+        assert!(queues.any(|queue| queue["id"] == "new"), "{snapshot:#}");
+    }
+}
+
+#[tokio::test]
 async fn a_connection_outlives_its_token_and_nothing_else_does() {
     let script = Script::with(|api| api.token_seconds = 60);
     let mut ana = script.desk("ana").await;
@@ -167,5 +184,6 @@ async fn a_connection_outlives_its_token_and_nothing_else_does() {
     assert_eq!(status(&script, &token).await, 401);
     // Another directory, in which nothing is different for Ana.
     configure(&script, |directory| drop(directory.agents.remove(&id("root"))));
+    ana.receives("snapshot").await;
     ana.does(json!({ "do": "ready" })).await;
 }

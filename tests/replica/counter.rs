@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
 use std::time::{Duration, Instant};
-use tandem::replica::{
-    Applied, Machine, Replica, ReplicaConfig, ReplicaHandle, RestoreError, StartError,
-};
 use tandem_cluster::records::RecordSink;
 use tandem_cluster::rusqlite::{self, Connection, Transaction};
 use tandem_cluster::{Committed, Millis, NodeId, Role};
+use tandem_replica::{
+    Applied, Machine, Replica, ReplicaConfig, ReplicaHandle, RestoreError, StartError,
+};
 
 /// `name` is counted up by each entry that says it; `at` is when it last was.
 #[derive(Debug, Default)]

@@ -4,6 +4,13 @@
 //! The node is a process of its own, in a mount namespace where one part of its directory is on a
 //! disk that is too small. Needs root.
 
+use tandem_cluster::log::Write as LogWrite;
+use tandem_cluster::records::{RecordSink, Records};
+use tandem_cluster::rusqlite::{self, Transaction};
+use tandem_cluster::snapshot::SnapshotFiles;
+use tandem_cluster::{EngineLog, HardState, Log, Snapshot, SnapshotData};
+use tandem_replica::ReplicaConfig;
+
 use crate::counter::{Node, Steps, count, counted, start, steps, stop, wait_for};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, BufReader, Write};
@@ -11,12 +18,6 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
-use tandem::replica::ReplicaConfig;
-use tandem_cluster::log::Write as LogWrite;
-use tandem_cluster::records::{RecordSink, Records};
-use tandem_cluster::rusqlite::{self, Transaction};
-use tandem_cluster::snapshot::SnapshotFiles;
-use tandem_cluster::{EngineLog, HardState, Log, Snapshot, SnapshotData};
 
 const CHILD: &str = "TANDEM_TEST_DISK_CHILD";
 const FROM: &str = "TANDEM_TEST_DISK_FROM";
@@ -150,7 +151,8 @@ fn a_node_that_dies_between_its_snapshot_and_the_entries_starts_again() {
     let records = Records::open(&data.path().join("node1/records.sqlite"), Box::new(Steps));
     let records = records.unwrap();
     assert!(records.applied() > 10);
-    records.copy_to(&files.records_path(10)).unwrap();
+    drop(records);
+    std::fs::copy(data.path().join("node1/records.sqlite"), files.records_path(10)).unwrap();
     let (mut log, _) = EngineLog::open(&data.path().join("node2/log")).unwrap();
     let hard_state = HardState { term: 2, commit: 10, ..HardState::default() };
     let write = LogWrite { hard_state: Some(hard_state), ..LogWrite::default() };

@@ -5,6 +5,7 @@
 mod counter;
 mod failing;
 mod killed;
+mod large;
 mod recovery;
 mod stalled;
 
@@ -12,8 +13,8 @@ use counter::{addresses, count, counted, leader, start, steps, stop, wait_for};
 use std::collections::BTreeMap;
 use std::sync::mpsc;
 use std::time::Duration;
-use tandem::replica::{ProposalError, StartError};
 use tandem_cluster::MembershipChange;
+use tandem_replica::{ProposalError, StartError};
 
 #[test]
 fn a_single_node_needs_no_configuration_and_keeps_its_state() {
@@ -141,7 +142,7 @@ fn a_leader_that_is_stopped_hands_over_first() {
 fn without_a_majority_nothing_is_promised() {
     let data = tempfile::tempdir().unwrap();
     let members = addresses(3);
-    let quick = |config: &mut tandem::replica::ReplicaConfig| {
+    let quick = |config: &mut tandem_replica::ReplicaConfig| {
         config.proposal_timeout = Duration::from_millis(300);
     };
     let mut nodes: Vec<_> =
@@ -196,7 +197,7 @@ fn a_node_that_joins_gets_state_and_records_by_snapshot() {
 fn the_log_is_compacted_and_a_late_node_catches_up() {
     let data = tempfile::tempdir().unwrap();
     let members = addresses(3);
-    let often = |config: &mut tandem::replica::ReplicaConfig| {
+    let often = |config: &mut tandem_replica::ReplicaConfig| {
         config.snapshot_entries = 50;
         config.kept_entries = 5;
         config.cache_every = Duration::from_millis(5);
@@ -238,7 +239,7 @@ fn the_leader_says_when_a_deadline_has_come() {
 fn strangers_are_not_listened_to() {
     let data = tempfile::tempdir().unwrap();
     let members = addresses(3);
-    let stranger = |config: &mut tandem::replica::ReplicaConfig| {
+    let stranger = |config: &mut tandem_replica::ReplicaConfig| {
         config.secret = b"another secret".to_vec();
     };
     let first = start(1, data.path(), &members, |_| ()).unwrap();

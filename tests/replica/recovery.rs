@@ -1,13 +1,14 @@
 //! A minority is made the cluster by an operator, and nobody of before gets in.
 
+use tandem_cluster::{MembershipChange, NodeId};
+use tandem_replica::{ReplicaConfig, StartError};
+
 use crate::counter::{Node, addresses, count, counted, start, steps, stop, wait_for};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 use std::time::Duration;
-use tandem::replica::{ReplicaConfig, StartError};
-use tandem_cluster::{MembershipChange, NodeId};
 
 type Members = BTreeMap<NodeId, SocketAddr>;
 

@@ -1,5 +1,7 @@
 //! Two nodes whose connections stand still while datagrams pass.
 
+use tandem_cluster::wire::COPY_BYTES_MAX;
+
 use crate::counter::{addresses, count, counted, start, stop, wait_for};
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
@@ -7,7 +9,6 @@ use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
-use tandem_cluster::wire::COPY_BYTES_MAX;
 
 /// How often a thread of the relay looks whether it is over.
 const LOOK: Duration = Duration::from_millis(20);

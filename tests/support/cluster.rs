@@ -55,6 +55,23 @@ impl Cluster {
         Self { nodes, configs, prefix: prefix.to_owned() }
     }
 
+    /// A single node that others can join.
+    pub fn alone(prefix: &str) -> Self {
+        let text = config(1, prefix, 15);
+        let (own, others) = text.split_once("[[cluster.member]]\nid = 2").unwrap();
+        let (_, call_centre) = others.split_once("[flows]").unwrap();
+        let file = fresh_directory("cluster").join("node1.toml");
+        fs::write(&file, format!("{own}[flows]{call_centre}")).unwrap();
+        let node = Node::start(&file, &format!("{prefix}1:8080"));
+        Self { nodes: vec![node], configs: vec![file], prefix: prefix.to_owned() }
+    }
+
+    /// Changes the file of a node, which reads it when it starts next.
+    pub fn edit(&self, node: usize, change: impl Fn(String) -> String) {
+        let file = &self.configs[node - 1];
+        fs::write(file, change(fs::read_to_string(file).unwrap())).unwrap();
+    }
+
     /// One node more, with the next number and a new data directory, which waits to be added. It has
     /// the configuration of node 1 on addresses of its own.
     pub fn joins(&mut self) -> usize {
@@ -94,10 +111,36 @@ impl Cluster {
     }
 
     pub fn restart(&mut self, node: usize) {
+        self.starts(node);
+        self.nodes[node - 1].wait_ready();
+    }
+
+    /// The same without waiting.
+    pub fn starts(&mut self, node: usize) {
+        self.starts_under(&[], node);
+    }
+
+    /// The same, by a program that begins with these words.
+    pub fn starts_under(&mut self, with: &[String], node: usize) {
         let data = self.nodes[node - 1].data.clone();
         let config = &self.configs[node - 1];
-        self.nodes[node - 1] = Node::start_in(config, &self.http(node).to_string(), &data);
-        self.nodes[node - 1].wait_ready();
+        self.nodes[node - 1] = Node::start_under(with, config, &self.http(node).to_string(), &data);
+    }
+
+    /// Another configuration, which holds from its next start.
+    pub fn changes(&self, node: usize, change: impl Fn(&str) -> String) {
+        let file = &self.configs[node - 1];
+        fs::write(file, change(&fs::read_to_string(file).unwrap())).unwrap();
+    }
+
+    /// Starts a node again that has ended; whether it had.
+    pub fn starts_if_ended(&mut self, node: usize) -> bool {
+        let has_ended = self.nodes[node - 1].has_ended();
+        if has_ended {
+            let (data, http) = (self.nodes[node - 1].data.clone(), self.http(node).to_string());
+            self.nodes[node - 1] = Node::start_in(&self.configs[node - 1], &http, &data);
+        }
+        has_ended
     }
 
     /// `tandem recover` of a stopped node, and its code in the configuration.

@@ -8,11 +8,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem::api::token::TokenKey;
-use tandem::api::{ApiConfig, ApiHandle, serve};
-use tandem::config::Config;
-use tandem::node::Node;
-use tandem::start::Running;
+use tandem::start::start;
+use tandem_api::of_node::NodeBackend;
+use tandem_api::{ApiConfig, ApiHandle, serve};
+use tandem_node::node::Node;
+use tandem_node::running::Running;
+use tandem_protocol::token::TokenKey;
+use tandem_settings::config::Config;
 
 use super::line::Line;
 use super::{fresh_directory, wait_until};
@@ -53,7 +55,7 @@ impl Inside {
         // A test that holds up applying also holds up whoever wants to look: some must be left.
         let mut runtime = tokio::runtime::Builder::new_multi_thread();
         let runtime = runtime.worker_threads(8).enable_all().build().unwrap();
-        let running = runtime.block_on(Running::start(config)).unwrap();
+        let running = runtime.block_on(start(config)).unwrap();
         let inside = Self { running, flows: place, ip: ip.into(), runtime };
         wait_until("the directory holds", Duration::from_secs(10), || {
             inside.looks_at(|center| !center.directory().numbers.is_empty())
@@ -69,7 +71,7 @@ impl Inside {
     pub fn serves_http(&self) -> ApiHandle {
         let _inside = self.runtime.enter();
         let (config, metrics) = (&self.node().config.http, (*self.node().metrics).clone());
-        let backend = Arc::new(self.running.backend());
+        let backend = Arc::new(NodeBackend::new(&self.running.node));
         serve(ApiConfig::from(config), backend, metrics, TokenKey::random()).unwrap()
     }
 

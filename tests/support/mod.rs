@@ -14,6 +14,7 @@ pub mod cluster;
 pub mod desk;
 pub mod inside;
 pub mod line;
+pub mod linphone;
 pub mod network;
 pub mod side;
 pub mod socket;
@@ -196,6 +197,18 @@ impl Drop for Sipp {
 /// names.
 pub fn program() -> PathBuf {
     std::env::var_os("TANDEM_BIN").unwrap_or_else(|| env!("CARGO_BIN_EXE_tandem").into()).into()
+}
+
+/// The words before a program whose clock is to be so many seconds ahead.
+pub fn with_clock(seconds: i64) -> Vec<String> {
+    let kind = std::env::consts::ARCH;
+    let library = format!("LD_PRELOAD=/usr/lib/{kind}-linux-gnu/faketime/libfaketime.so.1");
+    vec![
+        "env".into(),
+        library,
+        format!("FAKETIME={seconds:+}"),
+        "FAKETIME_DONT_FAKE_MONOTONIC=1".into(),
+    ]
 }
 
 /// A new, empty directory under `target/tests`.

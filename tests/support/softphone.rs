@@ -77,13 +77,7 @@ impl Softphone {
         hertz: f64,
     ) -> Self {
         let home = fresh_directory(name);
-        let voice = home.join("voice.wav");
-        let made = Command::new("sox")
-            .args(["-n", "-r", "8000", "-c", "1", "-b", "16"])
-            .arg(&voice)
-            .args(["synth", "180", "sine", &hertz.to_string(), "vol", "0.4"])
-            .status();
-        assert!(made.unwrap().success());
+        let voice = voice(&home, hertz);
         let config = format!(
             "module_path /usr/lib/baresip/modules\nsip_listen {address}:5060\n\
              net_interface {address}\naudio_source aufile,{}\naudio_alert aufile,/dev/null\n\
@@ -119,20 +113,18 @@ impl Softphone {
     /// Waits until the tone is, or is not, in what comes from now on. Who is sent nothing for a second does
     /// not hear it either.
     pub fn hears(&self, hertz: f64, is_there: bool) {
+        until_heard(&self.home, || self.heard(), hertz, is_there);
+    }
+
+    /// Waits until somebody speaks in what comes from now on.
+    pub fn hears_a_voice(&self) {
         let mut since = self.heard().len();
-        let begun = Instant::now();
-        let what = format!("{} hears {hertz} Hz: {is_there}", self.home.display());
-        wait_until(&what, Duration::from_secs(20), || {
+        wait_until("the phone hears a voice", Duration::from_secs(40), || {
             let heard = self.heard();
-            // The phone may have begun another file.
             since = since.min(heard.len());
-            if heard.len() < since + LATELY_BYTES {
-                return !is_there && begun.elapsed() > Duration::from_secs(1);
-            }
-            let lately = &heard[(heard.len() - LATELY_BYTES) & !1..];
-            let samples = lately.chunks_exact(2);
-            let samples = samples.map(|two| f64::from(i16::from_le_bytes([two[0], two[1]])));
-            (share(&samples.collect::<Vec<_>>(), hertz) > HEARD_SHARE) == is_there
+            let samples = heard[since & !1..].chunks_exact(2);
+            let loud = samples.filter(|two| i16::from_le_bytes([two[0], two[1]]).abs() > 2_000);
+            loud.count() > 1_000
         });
     }
 
@@ -158,6 +150,37 @@ impl Drop for Softphone {
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
+}
+
+/// Three minutes of a tone, which a phone says instead of a voice.
+pub fn voice(home: &Path, hertz: f64) -> PathBuf {
+    let voice = home.join("voice.wav");
+    let made = Command::new("sox")
+        .args(["-n", "-r", "8000", "-c", "1", "-b", "16"])
+        .arg(&voice)
+        .args(["synth", "180", "sine", &hertz.to_string(), "vol", "0.4"])
+        .status();
+    assert!(made.unwrap().success());
+    voice
+}
+
+/// Waits until the tone is, or is not, in what a phone keeps of its call: samples of 16 bits, 8,000 a second.
+pub fn until_heard(phone: &Path, heard: impl Fn() -> Vec<u8>, hertz: f64, is_there: bool) {
+    let mut since = heard().len();
+    let begun = Instant::now();
+    let what = format!("{} hears {hertz} Hz: {is_there}", phone.display());
+    wait_until(&what, Duration::from_secs(20), || {
+        let heard = heard();
+        // The phone may have begun another file.
+        since = since.min(heard.len());
+        if heard.len() < since + LATELY_BYTES {
+            return !is_there && begun.elapsed() > Duration::from_secs(1);
+        }
+        let lately = &heard[(heard.len() - LATELY_BYTES) & !1..];
+        let samples = lately.chunks_exact(2);
+        let samples = samples.map(|two| f64::from(i16::from_le_bytes([two[0], two[1]])));
+        (share(&samples.collect::<Vec<_>>(), hertz) > HEARD_SHARE) == is_there
+    });
 }
 
 /// How much of the signal's power is at this frequency, in windows of 20 ms (Goertzel 1958).

@@ -1,8 +1,7 @@
 //! What a page and its phone say to each other: one JSON object a text frame, over `GET /phone`.
 
 use serde::{Deserialize, Serialize};
-
-use crate::api::error::ErrorBody;
+use tandem_protocol::error::ErrorBody;
 
 /// Bytes of a frame from a page. A browser's offer has 2,000 to 8,000.
 pub(crate) const FRAME_BYTES_MAX: usize = 48 << 10;

@@ -21,9 +21,9 @@ const HOLDS_MS: u64 = 60_000;
 /// Bytes of the seal.
 const SEAL: usize = 32;
 
-/// The key that closes and opens.
+/// The key that closes and opens, and those that only open, while the secret is changed.
 #[derive(Clone)]
-pub(super) struct Seal([u8; SEAL]);
+pub(super) struct Seal(Vec<[u8; SEAL]>);
 
 impl std::fmt::Debug for Seal {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -41,16 +41,19 @@ struct Kept<L> {
 
 impl Seal {
     /// Of a cluster; without a secret, of this process.
-    pub(super) fn new(secret: Option<&[u8]>) -> Self {
+    pub(super) fn new(secrets: &[&[u8]]) -> Self {
         let random: [u8; SEAL] = rand::random();
-        Self(mac(secret.unwrap_or(&random), PURPOSE).finalize().into_bytes().into())
+        let own: &[&[u8]] = &[&random];
+        let secrets = if secrets.is_empty() { own } else { secrets };
+        let key = |secret: &&[u8]| mac(secret, PURPOSE).finalize().into_bytes().into();
+        Self(secrets.iter().map(key).collect())
     }
 
     /// For the page. It is said anew before it is too old.
     pub(super) fn close(&self, agent: &AgentId, now_ms: u64, line: &KeptLine) -> Option<String> {
         let (agent, until_ms) = (agent.to_string(), now_ms + HOLDS_MS);
         let mut bytes = postcard::to_stdvec(&Kept { agent, until_ms, line }).ok()?;
-        let seal = mac(&self.0, &bytes).finalize().into_bytes();
+        let seal = mac(self.0.first()?, &bytes).finalize().into_bytes();
         bytes.extend_from_slice(&seal);
         Some(URL_SAFE_NO_PAD.encode(bytes))
     }
@@ -59,7 +62,8 @@ impl Seal {
     pub(super) fn open(&self, agent: &AgentId, now_ms: u64, text: &str) -> Option<KeptLine> {
         let bytes = URL_SAFE_NO_PAD.decode(text).ok()?;
         let (bytes, seal) = bytes.split_at_checked(bytes.len().checked_sub(SEAL)?)?;
-        mac(&self.0, bytes).verify_slice(seal).ok()?;
+        let by = |key: &[u8; SEAL]| mac(key, bytes).verify_slice(seal).is_ok();
+        self.0.iter().any(by).then_some(())?;
         let kept: Kept<KeptLine> = postcard::from_bytes(bytes).ok()?;
         (kept.agent == agent.as_str() && now_ms < kept.until_ms).then_some(kept.line)
     }

@@ -8,6 +8,10 @@
 //! Owns the socket to which all browsers send, and who is behind which of them. Read in this order:
 //! `frames` (what page and phone say), `session` (one phone), `peer` and `line` (its two sides),
 //! `kept`, `registering`, `seam`.
+//!
+//! WebRTC in the media engine would be a second kind of leg, which every takeover would have to restore
+//! with keys that may not be used twice. SIP in the page (RFC 7118) would need a registration that
+//! follows the page from node to node.
 
 pub(crate) mod frames;
 mod kept;
@@ -23,6 +27,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
 use tandem_center::AgentId;
+use tandem_node::node::Node;
+use tandem_protocol::token::kept_secret;
 use tandem_sip::sdp::CodecKind;
 use thiserror::Error;
 use tokio::net::UdpSocket;
@@ -33,7 +39,6 @@ use self::kept::Seal;
 pub use self::peer::PeerError;
 use self::peer::{Peer, Ways};
 use self::session::Session;
-use crate::node::Node;
 
 /// Datagrams that wait for one phone: a second and more of audio. Full: the newest is lost, as on any
 /// network.
@@ -129,10 +134,14 @@ impl BrowserPhones {
         let socket =
             UdpSocket::bind(at).await.map_err(|source| StartError::Socket { at, source })?;
         let codec = CodecKind::from(config.browser_phone.codec);
-        let secret = config.cluster_secret().map(|secret| secret.reveal().as_bytes().to_vec());
+        // A node of its own keeps one, or the calls of its pages would end with each restart.
+        let is_alone = config.cluster.token_secrets().is_empty();
+        let kept = is_alone.then(|| kept_secret(&config.node.data).ok()).flatten();
+        let secrets =
+            kept.as_deref().map_or_else(|| config.cluster.token_secrets(), |own| vec![own]);
         let phones = Arc::new(Self {
             ways: Ways::new(codec)?,
-            seal: Seal::new(secret.as_deref()),
+            seal: Seal::new(&secrets),
             socket: Arc::new(socket),
             open: Mutex::default(),
             node,

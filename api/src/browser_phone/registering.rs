@@ -7,12 +7,13 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use tandem_center::{AgentId, Command, Millis};
+use tandem_node::node::Node;
+use tandem_node::registrations;
+use tandem_settings::clock::unix_ms;
 use tandem_sip::registrar::{Arrival, Registered, Registrar, Rules};
 use tandem_sip::wire::{Message, Request};
 
 use super::line::hop;
-use crate::node::{Node, unix_ms};
-use crate::registrations;
 
 /// How long a binding holds. A page whose node died has another one at once; this is for pages that
 /// went with theirs.

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use tandem_center::AgentId;
 use tandem_media::rtp::Header;
+use tandem_settings::clock::unix_ms;
 use tandem_sip::wire::Message;
 use tokio::net::UdpSocket;
 use tokio::sync::mpsc;
@@ -20,7 +21,6 @@ use super::line::{self, Line, Place, answer_to_stranger, hop, new_call};
 use super::peer::{self, Peer, datagram};
 use super::registering::register;
 use super::{BrowserPhones, DATAGRAM_BYTES_MAX, Datagram};
-use crate::node::unix_ms;
 
 /// How long a phone waits for its page: a person reloads it, or it goes to another node and the call
 /// learns that. Then the phone hangs up.

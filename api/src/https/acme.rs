@@ -10,11 +10,10 @@ use instant_acme::{
 };
 use rcgen::{CertificateParams, DistinguishedName, KeyPair};
 use serde::{Deserialize, Serialize};
+use tandem_node::certificate::Shown;
+use tandem_node::certificate::identity::IdentityError;
+use tandem_settings::config::https::Https;
 use thiserror::Error;
-
-use super::Shown;
-use super::identity::IdentityError;
-use crate::config::https::Https;
 
 /// How long the authority may take to ask for the answers, and then to make the certificate.
 const PATIENCE: Duration = Duration::from_secs(120);
@@ -49,12 +48,12 @@ pub enum AcmeError {
     #[error("the authority {0}: {1}")]
     Authority(String, instant_acme::Error),
     /// It has no proof that can be given here.
-    #[error("the authority wants another proof for {0} than an answer over HTTP")]
+    #[error("the authority does not offer the check by HTTP for {0}")]
     NoProof(String),
     /// It did not get the answers that it wanted.
     #[error(
-        "the authority does not believe that {names} lead here: {why}. It asks by plain HTTP at port \
-         80 of each name, which has to reach [https] redirect, or [http] listen, of a node"
+        "the authority could not verify {names}: {why}. It connects by plain HTTP to port 80 of \
+         each name, which has to reach [https] redirect, or [http] listen, of a node"
     )]
     NotProved {
         /// The names of the order.
@@ -129,7 +128,7 @@ async fn reason(order: &mut instant_acme::Order) -> String {
             return format!("{}: {problem}", authorization.identifier());
         }
     }
-    "it does not say why".to_owned()
+    "it gives no reason".to_owned()
 }
 
 /// The account of before, or a new one.

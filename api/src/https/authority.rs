@@ -18,12 +18,11 @@ use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa,
     Issuer, KeyPair, KeyUsagePurpose,
 };
+use tandem_settings::address::machine;
+use tandem_settings::address::names::Advertised;
+use tandem_settings::address::network::Reach;
+use tandem_settings::config::Config;
 use thiserror::Error;
-
-use crate::address::machine;
-use crate::address::names::Advertised;
-use crate::address::network::Reach;
-use crate::config::Config;
 
 /// What browsers take from an authority that a person has added: 825 days at most.
 const CERTIFICATE_DAYS: i64 = 820;
@@ -173,8 +172,9 @@ pub fn names_of(config: &Config) -> BTreeSet<String> {
 
 #[cfg(test)]
 mod tests {
+    use tandem_node::certificate::identity::Identity;
+
     use super::*;
-    use crate::https::identity::Identity;
 
     #[test]
     fn the_second_certificate_is_of_the_same_authority_and_for_its_names() {

@@ -11,14 +11,13 @@ use std::time::Duration;
 
 use rustls::ServerConfig;
 use rustls::crypto::ring;
+use tandem_node::certificate::Shown;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
-
-use super::Shown;
 
 /// What a TLS connection begins with: a record of the handshake (RFC 8446 §5.1). No method of HTTP does.
 const HANDSHAKE: u8 = 22;

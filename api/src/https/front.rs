@@ -7,12 +7,13 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use actix_web::web;
+use tandem_node::certificate::Shown;
+use tandem_settings::config::Config;
 
-use super::Shown;
 use super::door::Door;
 use super::guard::Rules;
 use super::shared::{self, Office};
-use crate::config::Config;
+use crate::invitation::Host;
 
 /// See the file. By default everything is in clear.
 #[derive(Clone, Debug, Default)]
@@ -21,6 +22,8 @@ pub struct Front {
     pub door: Option<Arc<Door>>,
     /// Where plain HTTP is served too, to lead to HTTPS.
     pub redirect: Option<SocketAddr>,
+    /// Answers machines that are to be further nodes.
+    pub host: Option<Arc<Host>>,
     rules: Option<Rules>,
     office: Option<Arc<Office>>,
 }
@@ -35,6 +38,7 @@ impl Front {
         Self {
             door: Some(Arc::new(Door::new(shown))),
             redirect: config.https.redirect,
+            host: None,
             rules: Some(Rules::new(&config.https, &config.http)),
             office: Some(office),
         }
@@ -42,6 +46,9 @@ impl Front {
 
     /// Registers what is asked here.
     pub fn configure(&self, config: &mut web::ServiceConfig) {
+        if let Some(host) = &self.host {
+            Arc::clone(host).configure(config);
+        }
         if let Some((rules, office)) = self.rules.as_ref().zip(self.office.as_ref()) {
             config.app_data(web::Data::new(rules.clone()));
             config.app_data(web::Data::from(Arc::clone(office)));

@@ -13,11 +13,11 @@ use actix_web::http::header::{
 };
 use actix_web::middleware::Next;
 use actix_web::{HttpResponse, web};
+use tandem_settings::config::http::{Http, Network};
+use tandem_settings::config::https::Https;
 
 use super::door::IsSecured;
 use super::shared::ANSWERS;
-use crate::config::http::{Http, Network};
-use crate::config::https::Https;
 
 /// What needs no secret and is asked by machines.
 const FOR_MACHINES: [&str; 3] = ["/metrics", "/healthz", "/readyz"];
@@ -139,7 +139,8 @@ pub async fn guard<B: MessageBody>(
         }
         Verdict::Refuse => HttpResponse::Forbidden().json(serde_json::json!({
             "code": "forbidden",
-            "message": "this node speaks HTTPS: what came in clear was read on the way; use https",
+            "message": "this node requires HTTPS: this request was sent unencrypted, so that \
+                        others could read it. Use https",
         })),
     };
     Ok(request.into_response(answer).map_into_right_body())

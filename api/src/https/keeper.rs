@@ -9,14 +9,15 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
+use tandem_node::certificate::Shown;
+use tandem_node::certificate::identity::Identity;
+use tandem_node::node::Node;
+use tandem_settings::clock::unix_ms;
+use tandem_settings::config::Config;
+use tandem_settings::config::https::Https;
 
-use super::Shown;
 use super::acme;
-use super::identity::Identity;
 use super::shared::Office;
-use crate::config::Config;
-use crate::config::https::Https;
-use crate::node::{Node, unix_ms};
 
 /// How soon a changed file is seen.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
@@ -107,7 +108,7 @@ async fn follow(node: &Weak<Node>, mut files: Files) {
             Err(error) => {
                 let error = format!("{error:#}");
                 if complained != error {
-                    tracing::error!(error, "the certificate of before goes on");
+                    tracing::error!(error, "the previous certificate stays in use");
                     complained = error;
                 }
             }
@@ -129,7 +130,10 @@ async fn renew(node: &Weak<Node>, https: &Https, office: &Office) {
         if asked.is_none_or(|at| at.elapsed() >= ASK_EVERY) {
             asked = Some(Instant::now());
             if let Some(kept) = office.ask_others().await {
-                taken(office.take(kept).map_err(Into::into), "another node gave its certificate");
+                taken(
+                    office.take(kept).map_err(Into::into),
+                    "got the certificate from another node",
+                );
                 continue;
             }
         }
@@ -140,7 +144,7 @@ async fn renew(node: &Weak<Node>, https: &Https, office: &Office) {
         match ordered.and_then(|kept| office.take(kept).map_err(Into::into)) {
             Ok(()) => {
                 pause = AGAIN_FIRST;
-                taken(Ok(()), "the authority gave a certificate");
+                taken(Ok(()), "the authority issued a certificate");
             }
             Err(error) => {
                 let seconds = pause.as_secs();

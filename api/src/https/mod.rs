@@ -14,9 +14,5 @@ pub mod authority;
 pub mod door;
 pub mod front;
 pub mod guard;
-pub mod identity;
 pub mod keeper;
 pub mod shared;
-pub mod shown;
-
-pub use shown::Shown;

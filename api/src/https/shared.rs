@@ -18,13 +18,13 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use sha2::Sha256;
+use tandem_audio::recordings::{Asked, PeerKey};
+use tandem_node::certificate::Shown;
+use tandem_node::certificate::identity::{Identity, IdentityError};
+use tandem_settings::clock::unix_ms;
+use tandem_settings::config::Config;
 
-use super::Shown;
 use super::acme::Kept;
-use super::identity::{Identity, IdentityError};
-use crate::config::Config;
-use crate::node::unix_ms;
-use crate::recordings::{Asked, PeerKey};
 
 /// Where an authority asks (RFC 8555 §8.3).
 pub const ANSWERS: &str = "/.well-known/acme-challenge/";
@@ -54,7 +54,9 @@ pub struct Office {
     file: PathBuf,
     me: u64,
     others: Vec<SocketAddr>,
-    secret: Option<(PeerKey, LessSafeKey)>,
+    signer: Option<PeerKey>,
+    /// What a certificate's key is sealed with, then what it may be sealed with, too.
+    seals: Vec<LessSafeKey>,
     client: reqwest::Client,
     passed_on: tokio::sync::Semaphore,
 }
@@ -70,21 +72,22 @@ impl Office {
     pub fn new(config: &Config, shown: Arc<Shown>) -> Self {
         let me = config.node.id;
         let others = config.cluster.member.iter().filter(|member| member.id != me);
-        let secret = config.cluster_secret().map(|secret| {
-            let secret = secret.reveal().as_bytes();
+        let secrets = config.cluster.node_secrets();
+        let seal_of = |secret: &&[u8]| {
             let mac =
                 Hmac::<Sha256>::new_from_slice(secret).expect("HMAC takes keys of any length");
             let key = mac.chain_update(PURPOSE).finalize().into_bytes();
             let key = UnboundKey::new(&AES_256_GCM, &key).expect("a SHA-256 has 32 bytes");
-            (PeerKey::from_secret(secret), LessSafeKey::new(key))
-        });
+            LessSafeKey::new(key)
+        };
         let office = Self {
             shown,
             kept: Mutex::default(),
             file: config.node.data.join("certificates").join("acme.json"),
             me: me.get().into(),
             others: others.filter_map(|member| member.http).collect(),
-            secret,
+            signer: PeerKey::from_secrets(&secrets),
+            seals: secrets.iter().map(seal_of).collect(),
             client: reqwest::Client::builder()
                 .timeout(PATIENCE)
                 .tls_certs_only([])
@@ -108,7 +111,7 @@ impl Office {
         let taken = kept.and_then(|kept| self.show(kept).map_err(|error| error.to_string()));
         if let Err(error) = taken {
             let file = self.file.display();
-            tracing::warn!(%file, error, "the certificate of before cannot be used");
+            tracing::warn!(%file, error, "the previous certificate cannot be used");
         }
     }
 
@@ -151,14 +154,16 @@ impl Office {
     }
 
     async fn ask(&self, other: SocketAddr) -> Option<Kept> {
-        let mut sealed = self.get(other, IDENTITY).await?;
-        let (_, key) = self.secret.as_ref()?;
-        serde_json::from_slice(open(key, &mut sealed)?).ok()
+        let sealed = self.get(other, IDENTITY).await?;
+        self.seals.iter().find_map(|key| {
+            let mut sealed = sealed.clone();
+            serde_json::from_slice(open(key, &mut sealed)?).ok()
+        })
     }
 
     /// A signed request to another node; none if it has nothing.
     async fn get(&self, other: SocketAddr, target: &str) -> Option<Vec<u8>> {
-        let (signer, _) = self.secret.as_ref()?;
+        let signer = self.signer.as_ref()?;
         let asked = Asked { method: "GET", target, body: &[] };
         let request = self.client.get(format!("http://{other}{target}"));
         let request =
@@ -178,8 +183,8 @@ impl Office {
     fn is_of_a_node(&self, request: &HttpRequest) -> bool {
         let said = request.headers().get(AUTHORIZATION).and_then(|value| value.to_str().ok());
         let asked = Asked { method: request.method().as_str(), target: request.path(), body: &[] };
-        let by = |(key, _): &(PeerKey, _)| key.verify(said?, unix_ms(), &asked);
-        self.secret.as_ref().and_then(by).is_some()
+        let by = |key: &PeerKey| key.verify(said?, unix_ms(), &asked);
+        self.signer.as_ref().and_then(by).is_some()
     }
 }
 
@@ -250,7 +255,7 @@ async fn identity(office: web::Data<Office>, request: HttpRequest) -> HttpRespon
     if !office.is_of_a_node(&request) {
         return HttpResponse::Forbidden().finish();
     }
-    let sealed = office.kept().zip(office.secret.as_ref()).and_then(|(kept, (_, key))| {
+    let sealed = office.kept().zip(office.seals.first()).and_then(|(kept, key)| {
         let text = serde_json::to_vec(&kept).ok()?;
         seal(key, &text)
     });
@@ -263,14 +268,14 @@ async fn identity(office: web::Data<Office>, request: HttpRequest) -> HttpRespon
 #[cfg(test)]
 mod tests {
     use tandem_center::Directory;
+    use tandem_protocol::metrics::Metrics;
+    use tandem_protocol::token::TokenKey;
 
     use super::*;
-    use crate::api::memory::MemoryBackend;
-    use crate::api::token::TokenKey;
-    use crate::api::{ApiConfig, ApiHandle};
     use crate::https::authority;
     use crate::https::front::Front;
-    use crate::metrics::Metrics;
+    use crate::memory::MemoryBackend;
+    use crate::{ApiConfig, ApiHandle};
 
     /// A node of two, with its server.
     fn node(id: u8, folder: &Path) -> (Arc<Office>, ApiHandle) {

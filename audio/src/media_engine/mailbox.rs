@@ -3,6 +3,9 @@
 //! Requests for one port merge: of two plans the later one counts, and a close undoes what came
 //! before it. So the mailbox holds at most one entry for each port, is bounded by the number of
 //! ports, and nobody who posts ever waits.
+//!
+//! A thread that sleeps is woken for a plan, and not for what can wait until it looks by itself: waking it for each
+//! port that opens or closes costs more than the port.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -80,14 +83,24 @@ impl fmt::Debug for Request {
 #[derive(Debug)]
 pub(super) struct Mailbox {
     inner: Mutex<Inner>,
-    /// Readable while there is something in the mailbox.
+    /// Readable while the thread is to look.
     waker: OwnedFd,
 }
 
 #[derive(Debug, Default)]
 struct Inner {
     requests: BTreeMap<PortKey, Request>,
+    /// The thread was woken since it last looked.
+    woken: bool,
     stop: bool,
+}
+
+/// How soon the thread is to look.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Look {
+    Now,
+    /// With what comes next, or when it keeps house.
+    Soon,
 }
 
 /// What the thread took out.
@@ -104,24 +117,26 @@ impl Mailbox {
     }
 
     pub(super) fn attach(&self, key: PortKey, reservation: Reservation) {
-        self.post(key, |request| request.attach = Some(reservation));
+        // Sockets without a plan do nothing.
+        self.post(key, Look::Soon, |request| request.attach = Some(reservation));
     }
 
     pub(super) fn hold(&self, key: PortKey, hold: Hold) {
-        self.post(key, |request| request.hold = Some(hold));
+        self.post(key, Look::Now, |request| request.hold = Some(hold));
     }
 
     pub(super) fn apply(&self, key: PortKey, plan: PortPlan, confirmed: u64) {
-        self.post(key, |request| request.plan = Some(Described { plan, confirmed }));
+        self.post(key, Look::Now, |request| request.plan = Some(Described { plan, confirmed }));
     }
 
     pub(super) fn resume(&self, key: PortKey, state: PortState) {
-        self.post(key, |request| request.resume = Some(state));
+        self.post(key, Look::Now, |request| request.resume = Some(state));
     }
 
     pub(super) fn close(&self, key: PortKey, how: Close) {
         let mut before = Request { close: Some(how), ..Request::default() };
-        self.post(key, |request| mem::swap(request, &mut before));
+        let look = if how == Close::Told { Look::Soon } else { Look::Now };
+        self.post(key, look, |request| mem::swap(request, &mut before));
         if let Some(reply) = before.export {
             reply(None);
         }
@@ -129,14 +144,14 @@ impl Mailbox {
 
     pub(super) fn export(&self, key: PortKey, reply: ExportReply) {
         let mut before = Some(reply);
-        self.post(key, |request| mem::swap(&mut request.export, &mut before));
+        self.post(key, Look::Now, |request| mem::swap(&mut request.export, &mut before));
         if let Some(overtaken) = before {
             overtaken(None);
         }
     }
 
     pub(super) fn hear_key(&self, key: PortKey, digit: char) {
-        self.post(key, |request| {
+        self.post(key, Look::Now, |request| {
             if request.keys.len() < KEYS_MAX {
                 request.keys.push(digit);
             }
@@ -144,13 +159,14 @@ impl Mailbox {
     }
 
     pub(super) fn panic_port(&self, key: PortKey) {
-        self.post(key, |request| request.panic = true);
+        self.post(key, Look::Now, |request| request.panic = true);
     }
 
     /// Ends the thread after it has done what was asked before.
     pub(super) fn stop(&self) {
-        self.lock().stop = true;
-        self.wake();
+        let mut inner = self.lock();
+        inner.stop = true;
+        self.wake(&mut inner);
     }
 
     /// Becomes readable when something is asked.
@@ -158,30 +174,30 @@ impl Mailbox {
         &self.waker
     }
 
-    /// Takes everything; called when the waker is readable.
+    /// Takes everything; called when the waker is readable, and when the thread keeps house.
     pub(super) fn take(&self) -> Taken {
-        // First the waker, so that what is posted from now on wakes the thread again.
-        let mut count = [0; 8];
-        let _ = rustix::io::read(&self.waker, &mut count);
         let mut inner = self.lock();
+        if mem::take(&mut inner.woken) {
+            let mut count = [0; 8];
+            let _ = rustix::io::read(&self.waker, &mut count);
+        }
         Taken { requests: mem::take(&mut inner.requests), stop: inner.stop }
     }
 
-    fn post(&self, key: PortKey, change: impl FnOnce(&mut Request)) {
-        let first = {
-            let requests = &mut self.lock().requests;
-            let first = requests.is_empty();
-            change(requests.entry(key).or_default());
-            first
-        };
-        if first {
-            self.wake();
+    fn post(&self, key: PortKey, look: Look, change: impl FnOnce(&mut Request)) {
+        let mut inner = self.lock();
+        change(inner.requests.entry(key).or_default());
+        if look == Look::Now {
+            self.wake(&mut inner);
         }
     }
 
-    fn wake(&self) {
-        // It cannot fail but by overflow, and then the thread is woken already.
-        let _ = rustix::io::write(&self.waker, &1_u64.to_ne_bytes());
+    /// Under the lock, so that the waker is readable just as long as `woken` says so.
+    fn wake(&self, inner: &mut Inner) {
+        if !mem::replace(&mut inner.woken, true) {
+            // It fails by overflow only, and then the thread is woken already.
+            let _ = rustix::io::write(&self.waker, &1_u64.to_ne_bytes());
+        }
     }
 
     fn lock(&self) -> MutexGuard<'_, Inner> {

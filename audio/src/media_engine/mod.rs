@@ -30,16 +30,17 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
 
-use thiserror::Error;
-
 pub use tandem_media::clip::Clip;
 pub use tandem_media::codec::CodecKind;
 pub use tandem_media::port::{
     CodecSpec, Direction, EventSpec, Format, PortKey, PortPlan, PortState, RecordTap, SendDigits,
     Source,
 };
+use tandem_replica::Lease;
+use tandem_replica::directory_lease::DirectoryLease;
+use thiserror::Error;
 
-pub use self::ports::{Reservation, ReserveError};
+pub use self::ports::{DESCRIPTORS_LEFT, Reservation, ReserveError};
 
 use self::counters::Counters;
 use self::mailbox::{Close, Hold, Mailbox};
@@ -47,8 +48,6 @@ use self::ports::PortPool;
 use self::preparer::Preparer;
 use self::recorder::Recorder;
 use self::worker::Worker;
-use crate::replica::Lease;
-use crate::shared::DirectoryLease;
 
 /// Packet threads at most. One relays more calls than the rest of a node can set up.
 const THREADS_MAX: usize = 2;

@@ -32,8 +32,8 @@ const FREE_PAIRS_MAX: usize = 4_096;
 const TRIES_MAX: usize = 64;
 /// Local addresses with a pool of their own. Past it a reservation on a further one fails.
 const ADDRESSES_MAX: usize = 64;
-/// Descriptors that the sockets leave to the rest of the node: SIP, HTTP, files, the log.
-const DESCRIPTORS_LEFT: u64 = 2_048;
+/// Descriptors that the sockets leave to the rest of the node: SIP, HTTP, files, the log. Where few are allowed, half.
+pub const DESCRIPTORS_LEFT: u64 = 2_048;
 /// How long adopted calls have to ask for their ports; their actors do within a second, also when
 /// there are thousands.
 const PROMISED: Duration = Duration::from_secs(10);
@@ -381,11 +381,8 @@ fn raise_descriptors(sockets: usize) -> usize {
             Err(error) => tracing::warn!(%error, current, "cannot raise the descriptor limit"),
         }
     }
-    let left = current.saturating_sub(DESCRIPTORS_LEFT).min(sockets as u64) as usize;
-    if left < sockets {
-        tracing::warn!(sockets, left, "too few descriptors for all RTP ports");
-    }
-    left
+    let kept = DESCRIPTORS_LEFT.min(current / 2);
+    (current - kept).min(sockets as u64) as usize
 }
 
 fn socket(local: SocketAddr, shared: bool) -> Result<OwnedFd, Errno> {

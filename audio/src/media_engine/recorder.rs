@@ -23,10 +23,10 @@ use tandem_media::port::{Heard, RecordTap};
 use tandem_media::recording::{Recording, Side, Timestamp};
 use tandem_media::voice::VoiceDetector;
 use tandem_media::wav::Stamp;
+use tandem_replica::directory_lease::DirectoryLease;
 
 use super::counters::Counters;
 use super::{PortEvent, PortKey};
-use crate::shared::DirectoryLease;
 
 /// Batches that wait for the disk: several seconds of 1,000 recorded calls. Past it batches are
 /// dropped and leave a gap in their recordings.

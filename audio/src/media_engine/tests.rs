@@ -5,8 +5,9 @@
 use std::net::{IpAddr, Ipv4Addr, UdpSocket};
 use std::time::{Duration, Instant};
 
+use tandem_replica::Lease;
+
 use super::{CodecKind, CodecSpec, Engine, EngineConfig, PortKey, PortPlan, Source};
-use crate::replica::Lease;
 
 const HERE: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const CALLER: PortKey = PortKey { call: 1, leg: 0 };

@@ -105,11 +105,11 @@ impl Worker {
         });
     }
 
-    /// Visits some ports: reports, keep-alives, silent peers; and all that are recorded.
-    pub(super) fn keep_house(&mut self, buffers: &mut Buffers) {
+    /// Visits some ports: reports, keep-alives, silent peers; and all that are recorded. Whether it was time to.
+    pub(super) fn keep_house(&mut self, buffers: &mut Buffers) -> bool {
         self.flush_recordings();
         if self.visit_due > self.now {
-            return;
+            return false;
         }
         self.visit_due = self.now + HOUSEKEEPING / HOUSEKEEPING_STEPS;
         let slots = self.slots.len();
@@ -120,6 +120,7 @@ impl Worker {
                 self.guard(index, |worker| worker.visit(index, buffers));
             }
         }
+        true
     }
 
     /// Tells the peer's RTCP that the stream ends.

@@ -21,6 +21,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use rustix::event::{Timespec, epoll};
 use tandem_media::port::Output;
+use tandem_replica::Lease;
 
 use super::counters::{Counters, Round};
 use super::links::Links;
@@ -32,7 +33,6 @@ use super::slot::{Slot, new_port};
 use super::traffic::Buffers;
 use super::wheel::{Beat, Wheel};
 use super::{PortEvent, PortKey, PortPlan, PortState};
-use crate::replica::Lease;
 
 /// Ready sockets taken in one wait. The others are told in the next one, in turn.
 const READY_MAX: usize = 512;
@@ -175,8 +175,8 @@ impl Worker {
             let Ready { asked, traffic } = self.take_ready(&mut ready, &mut buffers);
             self.follow_lease();
             self.handle_beats(&mut buffers);
-            self.keep_house(&mut buffers);
-            let stop = asked && self.handle_mailbox();
+            let looks = self.keep_house(&mut buffers) || asked;
+            let stop = looks && self.handle_mailbox();
             self.hold_again();
             self.counters.add(&mem::take(&mut self.round));
             if stop {

@@ -57,7 +57,7 @@ const STDERR_BYTES_MAX: u64 = 1_024;
 /// Behind every process and thread that does something for calls (`nice`, 0 to 19).
 const NICENESS: i32 = 15;
 
-/// In which format a recording is given.
+/// The format of a recording.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Format {
@@ -117,9 +117,7 @@ impl Format {
 #[derive(Debug, Error)]
 pub enum ConvertError {
     /// It grows yet, and every moment of it would be another file.
-    #[error(
-        "the recording is still being written: until its call is over it is there as wav and alaw"
-    )]
+    #[error("the call is still in progress: until it ends, use wav or alaw")]
     Growing,
     /// Others are being converted.
     #[error("too many recordings are being converted; ask again")]
@@ -202,11 +200,11 @@ impl Converter {
             Ok(Ok(said)) => {
                 let said = String::from_utf8_lossy(&said.stdout);
                 if !said.split_whitespace().any(|word| word == "mp3") {
-                    tracing::warn!("no recording is given as MP3: install libsox-fmt-mp3");
+                    tracing::warn!("recordings are not available as MP3: install libsox-fmt-mp3");
                 }
             }
             Ok(Err(error)) => {
-                let what = "no recording is given as MP3, GSM or ADPCM: install sox";
+                let what = "recordings are not available as MP3, GSM or ADPCM: install sox";
                 tracing::warn!(program = %self.config.sox.display(), %error, "{what}");
             }
             Err(_) => tracing::warn!("sox does not answer; recordings are not converted by it"),

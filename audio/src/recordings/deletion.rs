@@ -13,10 +13,11 @@ use std::time::Duration;
 
 use rusqlite::Connection;
 use tandem_center::{Index, RecordingId};
+use tandem_records as records;
+use tandem_records::recordings as fates;
 use tokio::task::spawn_blocking;
 
 use super::{PartId, Recordings};
-use crate::records::{self, recordings as fates};
 
 /// How often deletions are looked for.
 const LOOK_EVERY: Duration = Duration::from_secs(1);

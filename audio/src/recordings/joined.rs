@@ -25,7 +25,7 @@ const AUDIO_BYTES_MAX: u64 = u32::MAX as u64 - (1 << 20);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum GapReason {
-    /// The node that wrote died, and another one took the call over.
+    /// The node that wrote it was lost, and another one took over the call.
     Takeover,
     /// The call was not recorded, or its node was restarted.
     Pause,
@@ -33,7 +33,7 @@ pub enum GapReason {
     Lost,
 }
 
-/// Silence that stands for what was not recorded.
+/// A gap in a recording, which is filled with silence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Gap {
     /// Where it begins in the joined file.

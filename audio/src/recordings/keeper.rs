@@ -126,7 +126,7 @@ impl Recordings {
 
     /// Nobody writes the part any more: repairs its file if a crash left it, and remembers its
     /// checksum. Blocks on the disk.
-    pub(super) fn seal(&self, id: &PartId) -> Option<Part> {
+    pub fn seal(&self, id: &PartId) -> Option<Part> {
         let path = self.path(id);
         let header = match repair(&path) {
             Ok(Some(header)) => header,
@@ -287,7 +287,7 @@ impl Recordings {
     }
 
     /// Fetches a file, or what is missing of it, and takes it in if it is the right one.
-    pub(super) async fn fetch(self: &Arc<Self>, from: u64, part: Part) -> io::Result<()> {
+    pub async fn fetch(self: &Arc<Self>, from: u64, part: Part) -> io::Result<()> {
         let peers = self.peers.as_ref().ok_or(io::ErrorKind::NotConnected)?;
         let path = self.incoming().join(part.id.to_string());
         let opened = path.clone();

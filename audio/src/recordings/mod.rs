@@ -6,6 +6,9 @@
 //! `peers` speaks to the other nodes. What has to be known about a part stands in its file, so the
 //! loss of everything else is repaired by a look at the folder. `convert` makes other formats of
 //! them. Deletes only what the records say is deleted: `deletion`.
+//!
+//! The log carries none of this: it would put into every replica what only the owner of a disk can know.
+//! The price: a part whose node died before it told the others is not missed until that node is back.
 
 mod convert;
 mod deletion;
@@ -15,6 +18,7 @@ mod joined;
 mod keeper;
 pub mod part;
 mod peers;
+mod refusal;
 mod settings;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,6 +31,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use tandem_center::RecordingId;
+use tandem_records as records;
 use thiserror::Error;
 use tokio::sync::mpsc;
 
@@ -41,7 +46,6 @@ use self::deletion::Fates;
 use self::index::Index;
 use self::peers::Peers;
 use crate::media_engine::PortEvent;
-use crate::records;
 
 /// Beginnings and ends of files that wait to be looked at. Past it the folder is looked through.
 const NEWS_MAX: usize = 4_096;
@@ -125,7 +129,7 @@ enum News {
 pub struct Chores {
     news: mpsc::Receiver<News>,
     /// Files that nobody writes any more and that are not known to be complete.
-    left: Vec<PartId>,
+    pub left: Vec<PartId>,
 }
 
 /// Why recordings cannot be kept.
@@ -218,6 +222,13 @@ impl Recordings {
         self.peers.as_ref().map(Peers::key)
     }
 
+    /// These are the members now, with the addresses that are known.
+    pub fn know(&self, members: Vec<(u64, Option<SocketAddr>)>) {
+        if let Some(peers) = &self.peers {
+            peers.know(members);
+        }
+    }
+
     /// The recorder has something to tell. Never waits.
     pub fn hear(&self, event: &PortEvent) {
         let (path, news): (_, fn(PartId) -> News) = match event {
@@ -244,7 +255,8 @@ impl Recordings {
 
     /// Parts that this node has copied to another since it started, and those that wait.
     pub fn copies(&self) -> (u64, u64) {
-        let waiting = if self.peers.is_some() { self.index.uncopied_count() } else { Ok(0) };
+        let has_others = self.peers.as_ref().is_some_and(|peers| !peers.ring().is_empty());
+        let waiting = if has_others { self.index.uncopied_count() } else { Ok(0) };
         (self.copied.load(Ordering::Relaxed), waiting.unwrap_or(0))
     }
 
@@ -333,7 +345,7 @@ impl Recordings {
                 let asked = tokio::time::timeout(ASKED_WITHIN, peers.parts(node, &id.0)).await;
                 (node, asked)
             };
-            for (node, answer) in join_all(peers.others().map(ask)).await {
+            for (node, answer) in join_all(peers.others().into_iter().map(ask)).await {
                 match answer {
                     Ok(Ok(parts)) => answers.push((node, parts)),
                     Ok(Err(error)) => {

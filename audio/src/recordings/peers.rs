@@ -6,9 +6,9 @@
 //! far; what it allows to repeat meanwhile changes nothing the second time. Nothing is encrypted: as
 //! with the cluster's own connections, the network between the nodes has to be yours.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::net::SocketAddr;
+use std::sync::{PoisonError, RwLock, RwLockReadGuard};
 use std::time::Duration;
 
 use hmac::{Hmac, KeyInit as _, Mac as _};
@@ -16,10 +16,10 @@ use reqwest::header::AUTHORIZATION;
 use reqwest::{Client, Method, RequestBuilder, StatusCode};
 use serde::de::DeserializeOwned;
 use sha2::{Digest as _, Sha256};
+use tandem_settings::clock::unix_ms;
 use thiserror::Error;
 
 use super::part::{Part, PartId};
-use crate::node::unix_ms;
 
 /// Bytes of a part that are asked for at a time.
 pub(super) const CHUNK_BYTES_MAX: u64 = 1 << 20;
@@ -39,9 +39,13 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 /// Bytes of an answer that is not audio.
 const ANSWER_BYTES_MAX: usize = 1 << 20;
 
-/// Signs and verifies requests between nodes.
+/// Signs and verifies requests between nodes; what is signed with the other key is good, too, while the
+/// secret is changed.
 #[derive(Clone)]
-pub struct PeerKey([u8; 32]);
+pub struct PeerKey {
+    own: [u8; 32],
+    other: Option<[u8; 32]>,
+}
 
 impl fmt::Debug for PeerKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -63,12 +67,19 @@ pub struct Asked<'a> {
 impl PeerKey {
     /// The key of a cluster.
     pub fn from_secret(secret: &[u8]) -> Self {
-        Self(mac(secret, PURPOSE).finalize().into_bytes().into())
+        Self { own: mac(secret, PURPOSE).finalize().into_bytes().into(), other: None }
+    }
+
+    /// The key of a cluster: of what it uses, then of what it believes as well. None without a secret.
+    pub fn from_secrets(secrets: &[&[u8]]) -> Option<Self> {
+        let (own, others) = secrets.split_first()?;
+        let other = others.first().map(|other| Self::from_secret(other).own);
+        Some(Self { other, ..Self::from_secret(own) })
     }
 
     /// The value of `Authorization` for a request of `node`.
     pub fn sign(&self, node: u64, at_ms: u64, asked: &Asked<'_>) -> String {
-        let mac = self.request(node, at_ms, asked);
+        let mac = request(&self.own, node, at_ms, asked);
         format!("Node {node}.{at_ms}.{}", hex(&mac.finalize().into_bytes()))
     }
 
@@ -78,16 +89,17 @@ impl PeerKey {
         let node = words.next()?.parse().ok()?;
         let at_ms: u64 = words.next()?.parse().ok()?;
         let signature = unhex(words.next()?)?;
-        self.request(node, at_ms, asked).verify_slice(&signature).ok()?;
+        let by = |key| request(key, node, at_ms, asked).verify_slice(&signature).is_ok();
+        std::iter::once(&self.own).chain(&self.other).any(by).then_some(())?;
         let apart = u128::from(at_ms.abs_diff(now_ms));
         (apart <= CLOCKS_APART_MAX.as_millis()).then_some(node)
     }
+}
 
-    fn request(&self, node: u64, at_ms: u64, asked: &Asked<'_>) -> Hmac<Sha256> {
-        let Asked { method, target, body } = asked;
-        let body = hex(&Sha256::digest(body));
-        mac(&self.0, format!("{node}\n{at_ms}\n{method}\n{target}\n{body}").as_bytes())
-    }
+fn request(key: &[u8; 32], node: u64, at_ms: u64, asked: &Asked<'_>) -> Hmac<Sha256> {
+    let Asked { method, target, body } = asked;
+    let body = hex(&Sha256::digest(body));
+    mac(key, format!("{node}\n{at_ms}\n{method}\n{target}\n{body}").as_bytes())
 }
 
 fn mac(key: &[u8], message: &[u8]) -> Hmac<Sha256> {
@@ -138,8 +150,8 @@ pub(super) enum Copied {
 #[derive(Debug)]
 pub(super) struct Peers {
     node: u64,
-    addresses: BTreeMap<u64, SocketAddr>,
-    members: Vec<u64>,
+    /// All members, this one too, with the addresses that are known. They come and go.
+    members: RwLock<Vec<(u64, Option<SocketAddr>)>>,
     key: PeerKey,
     client: Client,
 }
@@ -161,15 +173,18 @@ impl Peers {
             .timeout(ANSWER_WITHIN)
             .tcp_nodelay(true)
             .build()?;
-        let others = members.iter().filter(|(id, _)| *id != node);
-        let addresses = others.filter_map(|(id, address)| Some((*id, (*address)?))).collect();
-        Ok(Self {
-            node,
-            addresses,
-            members: members.iter().map(|(id, _)| *id).collect(),
-            key,
-            client,
-        })
+        Ok(Self { node, members: RwLock::new(members.to_vec()), key, client })
+    }
+
+    /// These are the members from now on.
+    pub(super) fn know(&self, members: Vec<(u64, Option<SocketAddr>)>) {
+        if *self.members() != members {
+            *self.members.write().unwrap_or_else(PoisonError::into_inner) = members;
+        }
+    }
+
+    fn members(&self) -> RwLockReadGuard<'_, Vec<(u64, Option<SocketAddr>)>> {
+        self.members.read().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(super) fn key(&self) -> &PeerKey {
@@ -177,19 +192,22 @@ impl Peers {
     }
 
     pub(super) fn is_member(&self, node: u64) -> bool {
-        self.members.contains(&node)
+        self.members().iter().any(|(id, _)| *id == node)
     }
 
     /// The other nodes with an address, beginning behind this one, so that each node copies to
     /// another one.
     pub(super) fn ring(&self) -> Vec<u64> {
-        let behind = self.addresses.range(self.node..).map(|(id, _)| *id);
-        behind.chain(self.addresses.range(..self.node).map(|(id, _)| *id)).collect()
+        let members = self.members();
+        let reached = members.iter().filter(|(id, http)| *id != self.node && http.is_some());
+        let mut ring: Vec<u64> = reached.map(|(id, _)| *id).collect();
+        ring.sort_by_key(|id| (*id < self.node, *id));
+        ring
     }
 
     /// The other nodes, with an address or without.
-    pub(super) fn others(&self) -> impl Iterator<Item = u64> {
-        self.members.iter().copied().filter(|id| *id != self.node)
+    pub(super) fn others(&self) -> Vec<u64> {
+        self.members().iter().map(|(id, _)| *id).filter(|id| *id != self.node).collect()
     }
 
     /// The parts of a recording that `node` knows.
@@ -250,7 +268,8 @@ impl Peers {
         target: &str,
         body: Vec<u8>,
     ) -> Result<RequestBuilder, PeerError> {
-        let address = self.addresses.get(&node).ok_or(PeerError::NoAddress(node))?;
+        let address = self.members().iter().find(|(id, _)| *id == node).and_then(|(_, http)| *http);
+        let address = address.ok_or(PeerError::NoAddress(node))?;
         let asked = Asked { method: method.as_str(), target, body: &body };
         let signature = self.key.sign(self.node, unix_ms(), &asked);
         let request = self.client.request(method, format!("http://{address}{target}"));
@@ -278,6 +297,16 @@ mod tests {
     use super::*;
 
     #[test]
+    fn whoever_joins_later_is_asked_and_gets_copies_in_the_same_order() {
+        let at = |node| Some(SocketAddr::from(([10, 0, 0, node], 8080)));
+        let peers = Peers::new(2, &[(2, at(2))], PeerKey::from_secret(b"secret")).unwrap();
+        assert_eq!((peers.ring(), peers.others()), (vec![], vec![]));
+        peers.know(vec![(2, at(2)), (1, at(1)), (3, at(3)), (4, None)]);
+        assert_eq!((peers.ring(), peers.others()), (vec![3, 1], vec![1, 3, 4]));
+        assert!(peers.is_member(4) && !peers.is_member(5));
+    }
+
+    #[test]
     fn only_a_node_that_knows_the_secret_is_believed_and_only_for_what_it_asked() {
         let key = PeerKey::from_secret(b"secret of the cluster");
         let asked = Asked { method: "POST", target: "/node/v1/told", body: b"{}" };
@@ -294,6 +323,8 @@ mod tests {
         assert_eq!(verify(&key, 1_000_000, "POST", target, b"{ }"), None);
         let other = PeerKey::from_secret(b"secret of another");
         assert_eq!(verify(&other, 1_000_000, "POST", target, b"{}"), None);
+        let changed = PeerKey::from_secrets(&[b"new", b"secret of the cluster"]).unwrap();
+        assert_eq!(verify(&changed, 1_000_000, "POST", target, b"{}"), Some(2));
         for wrong in ["", "Node", "Node 2", "Node 2.1000000.", "Node 2.1000000.0", "Node 2.1.zz"] {
             assert_eq!(key.verify(wrong, 1_000_000, &asked), None);
         }

@@ -3,10 +3,11 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use tandem_settings::config::Config;
+use tandem_settings::config::sections::{MemberRole, Recording};
+use tandem_settings::private;
+
 use super::{Chores, Cluster, Converting, OpenError, PartId, PeerKey, Recordings};
-use crate::config::Config;
-use crate::config::sections::{MemberRole, Recording};
-use crate::private;
 
 impl Recordings {
     /// Opens those of the node with this configuration. `data` is its data directory.
@@ -30,7 +31,11 @@ impl Recordings {
 fn peers(config: &Config) -> Option<Cluster> {
     let members = config.cluster.member.iter();
     let members: Vec<_> = members.filter(|member| member.role == MemberRole::Calls).collect();
-    let secret = config.cluster_secret().filter(|_| members.len() > 1 && !config.is_witness())?;
+    // One that is alone and has a secret may be joined.
+    if config.is_witness() {
+        return None;
+    }
+    let key = PeerKey::from_secrets(&config.cluster.recording_secrets())?;
     let members = members.iter().map(|member| (member.id.get().into(), member.http)).collect();
-    Some(Cluster { members, key: PeerKey::from_secret(secret.reveal().as_bytes()) })
+    Some(Cluster { members, key })
 }

@@ -110,7 +110,7 @@ impl Center {
             return Err(Rejected::AddressMoved { home });
         }
 
-        let blocked = self.directory.screening.refuses(&arrived.caller.number);
+        let blocked = self.directory.refuses(&arrived.caller.number);
         // Who is not let in anyway takes no place.
         let full = arrived.trunk.clone().filter(|_| blocked.is_none());
         let full = full.filter(|trunk| !self.take_one_in(turn, trunk));
@@ -403,6 +403,7 @@ impl Center {
         };
         let meanwhile = match meanwhile {
             Meanwhile::Away(_) => meanwhile.clone(),
+            Meanwhile::Silent(_) => Meanwhile::Silent(Box::default()),
             Meanwhile::Music | Meanwhile::InFlow(_) => Meanwhile::Music,
         };
         let (place, is_same) = ((*ticket, *since), queue == to);

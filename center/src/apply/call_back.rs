@@ -64,8 +64,9 @@ impl Center {
             call.recall = None;
             call.let_go(call.served, Cause::FlowEnded);
             call.timeline.note(at, What::ToBeCalledBack { to: Arc::clone(&number) });
-            if let Phase::Queued { until: ends, meanwhile, .. } = &mut call.phase {
-                *ends = Some(until);
+            if let Phase::Queued { until: ends, closes, meanwhile, .. } = &mut call.phase {
+                // Nobody is on the line whom a closed queue could send on.
+                (*ends, *closes) = (Some(until), None);
                 let call_back = CallBack { number, tries: 0, rests_until: None };
                 *meanwhile = Meanwhile::Away(Box::new(call_back));
             }
@@ -207,12 +208,11 @@ impl Center {
         if call.direction != Direction::Inbound || call.caller.is_hidden() {
             return None;
         }
-        let from = (queue.clone(), Arc::clone(&number), CallId(0));
-        let (_, _, kept) = self
-            .absent
-            .range(from..)
-            .next()
-            .filter(|(of, whose, kept)| of == queue && *whose == number && *kept != id)?;
+        let (_, _, kept) = self.directory.number(&number).writings().find_map(|writing| {
+            let from = (queue.clone(), writing.into(), CallId(0));
+            let first = self.absent.range(from..).next();
+            first.filter(|(of, whose, kept)| of == queue && **whose == *writing && *kept != id)
+        })?;
         let (kept, before) = (*kept, self.calls.get(kept)?);
         let Phase::Queued { ticket, since, offers, .. } = &before.phase else { return None };
         // Both call each other at this moment: the one who answers decides.

@@ -10,7 +10,7 @@ use crate::{AgentId, CallId, Cause, Center, LegNumber, Rejected, Reply};
 
 impl Center {
     /// One of the others has to leave a conference. Two who talk end their call instead, and who is
-    /// only asked is let go by [`crate::Command::Reconnect`].
+    /// only asked is let go by [`crate::Order::Reconnect`].
     pub(super) fn drop_party(
         &mut self,
         turn: &mut Turn,
@@ -23,7 +23,7 @@ impl Center {
             return Ok(Reply::Already);
         }
         if party == talk.leg || asked == Some(party) || talk.parties.len() < 3 {
-            let needs = "three who talk, and another one of them";
+            let needs = "a conference, and one of its other parties";
             return Err(Rejected::WrongPhase {
                 call: id,
                 is: self.looked_up(id)?.phase_name(),

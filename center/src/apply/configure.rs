@@ -13,6 +13,7 @@ use crate::agent::reasons;
 use crate::call::FlowKey;
 use crate::event::{Happened, SessionEnd};
 use crate::flow::{Flow, Surroundings};
+use crate::numbering::Numbering;
 use crate::state::{Due, FlowEntry};
 use crate::timeline::Returned;
 use crate::{
@@ -24,8 +25,9 @@ impl Center {
     pub(super) fn configure(
         &mut self,
         turn: &mut Turn,
-        directory: Directory,
+        mut directory: Directory,
     ) -> Result<Reply, Rejected> {
+        directory.numbering.clone_from(&self.directory.numbering);
         let hash = directory.hash();
         if hash == self.directory_hash {
             return Ok(Reply::Already);
@@ -45,6 +47,7 @@ impl Center {
         self.rebuild_indexes(turn);
         self.forget_unused_flows(turn);
         self.forget_unknown_registrations(turn);
+        self.forget_reset_passwords(turn);
         self.forget_unknown_trunks(turn);
         self.drain_queues(turn, &old);
         self.drain_agents(turn);
@@ -54,6 +57,16 @@ impl Center {
         turn.restaffed.extend(self.queues.keys().cloned());
         turn.outcome.touched.queues.extend(self.queues.keys().cloned());
         Ok(Reply::Done)
+    }
+
+    /// From here on numbers are compared by this rule.
+    pub(super) fn compare_by(&mut self, turn: &mut Turn, numbering: Numbering) -> Reply {
+        if self.directory.numbering.as_deref() == Some(&numbering) {
+            return Reply::Already;
+        }
+        Arc::make_mut(&mut self.directory).numbering = Some(Arc::new(numbering));
+        turn.outcome.touched.directory = true;
+        Reply::Done
     }
 
     /// The flows that are not here yet, parsed. All are checked against the new queues.

@@ -1,14 +1,19 @@
 //! What an agent does with a conversation without changing who is in it: mute, keys, a pause of
-//! the recording; and where a call goes that rings: deflection.
+//! the recording, a note; and where a call goes that rings: deflection.
 
 use std::sync::Arc;
 
 use super::offer::CONNECT_SECONDS;
-use super::{Turn, check_text};
+use super::{Turn, at_most, check_text};
 use crate::call::{KEYS_MAX, Keys, Stage};
 use crate::event::{Happened, OfferEnd};
+use crate::flow::{VALUE_BYTES_MAX, VARIABLES_MAX};
 use crate::timeline::What;
 use crate::{AgentId, CallId, Cause, Center, LegNumber, Phase, Rejected, Reply};
+
+/// The variables with the note for the next colleague, and who left it.
+pub(super) const NOTE: &str = "handover_note";
+pub(super) const NOTE_BY: &str = "handover_by";
 
 impl Center {
     /// The agent is not heard, or again.
@@ -54,7 +59,7 @@ impl Center {
             .filter(|leg| call.hears_apart(*leg).voices().any(|voice| voice == number))
             .collect();
         if hearers.is_empty() {
-            let (is, needs) = (call.phase_name(), "somebody who hears the agent");
+            let (is, needs) = (call.phase_name(), "another party who can hear the keys");
             return Err(Rejected::WrongPhase { call: id, is, needs });
         }
         let (at, seq, count) = (turn.at, turn.index, super::count(keys.len()));
@@ -67,6 +72,31 @@ impl Center {
             }
             call.timeline.note(at, What::Pressed { leg: number, count });
         });
+        Ok(Reply::Done)
+    }
+
+    /// The note goes with the call as one of its variables, to every screen that is offered it.
+    pub(super) fn leave_note(
+        &mut self,
+        turn: &mut Turn,
+        by: &AgentId,
+        id: CallId,
+        note: &str,
+    ) -> Result<Reply, Rejected> {
+        at_most("note", note.len(), VALUE_BYTES_MAX)?;
+        let call = self.looked_up(id)?;
+        if let Err(not_in_it) = self.talking_leg(by, id) {
+            self.check_reaches(by, call).map_err(|_| not_in_it)?;
+        }
+        if call.has_ended() {
+            let (is, needs) = (call.phase_name(), "a call that goes on");
+            return Err(Rejected::WrongPhase { call: id, is, needs });
+        }
+        let mut variables = call.variables.clone();
+        if !(variables.set(NOTE, note.trim()) && variables.set(NOTE_BY, by.as_str())) {
+            at_most("list of variables", VARIABLES_MAX + 1, VARIABLES_MAX)?;
+        }
+        self.edit_call(turn, id, |call| call.variables = variables);
         Ok(Reply::Done)
     }
 
@@ -110,7 +140,7 @@ impl Center {
         let call = self.looked_up(id)?;
         let is_accepted = matches!(offer.stage, Stage::Accepted(_) | Stage::CallsBack { .. });
         if is_accepted || call.conversation().is_some() || call.call_back().is_some() {
-            let needs = "a call that rings, with somebody on the line, and no consultation";
+            let needs = "a ringing call with a caller on the line, not a consultation";
             let is = call.phase_name();
             return Err(Rejected::WrongPhase { call: id, is, needs });
         }

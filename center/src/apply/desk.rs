@@ -21,6 +21,7 @@ pub(super) const GIVEN_UP: u16 = 487;
 pub(super) struct Words {
     pub(super) agent: AgentId,
     pub(super) call: CallId,
+    /// Empty: nothing yet but the note.
     pub(super) disposition: Arc<str>,
     pub(super) note: Option<Arc<str>>,
 }
@@ -190,7 +191,9 @@ impl Center {
         at_most("note", note.as_ref().map_or(0, |note| note.len()), WORDS_BYTES_MAX)?;
         let queue = last.queue.clone();
         let config = queue.as_ref().and_then(|queue| self.directory.queues.get(queue));
+        let is_note = disposition.is_empty() && note.is_some() && self.version() >= 4;
         if let (Some(queue), Some(config)) = (&queue, config)
+            && !is_note
             && !config.dispositions.is_empty()
             && !config.dispositions.contains_key(&disposition)
         {
@@ -201,7 +204,9 @@ impl Center {
         turn.tell(&id, Happened::Disposed { agent: id.clone(), call, disposition: said });
         let row = Disposition { call, agent: id.clone(), queue, disposition, note, at };
         turn.outcome.records.push(Record::Disposition(row));
-        self.disposed(turn, &id, call);
+        if !is_note {
+            self.disposed(turn, &id, call);
+        }
         Ok(Reply::Done)
     }
 }

@@ -1,5 +1,8 @@
 //! An agent dials: at the desk, where the own phone is invited first, then the number; or at the
 //! phone itself.
+//!
+//! In both cases the first leg is the agent's own, so that queues and colleagues find them in a call:
+//! an agent is in one call at a time, which everything else relies on.
 
 use std::sync::Arc;
 
@@ -12,7 +15,7 @@ use crate::event::Happened;
 use crate::record::SegmentKind;
 use crate::timeline::What;
 use crate::{
-    Agent, AgentId, AgentState, Arrived, Call, CallId, Center, Dial, Direction, LegNumber, Party,
+    Agent, AgentId, AgentState, Arrived, Call, CallId, Center, Direction, LegNumber, NodeId, Party,
     Phase, Rejected, Reply, Role, Wire,
 };
 
@@ -20,8 +23,13 @@ use crate::{
 pub(super) const OWN_RING_SECONDS: u32 = 30;
 
 impl Center {
-    pub(super) fn dial(&mut self, turn: &mut Turn, dial: Dial) -> Result<Reply, Rejected> {
-        let Dial { agent: id, call, salt, to, owner, .. } = dial;
+    pub(super) fn dial(
+        &mut self,
+        turn: &mut Turn,
+        id: AgentId,
+        (call, salt, owner): (CallId, u64, NodeId),
+        to: Arc<str>,
+    ) -> Result<Reply, Rejected> {
         check_text(&to)?;
         let config = self.config_of(&id).cloned();
         let config = config.ok_or_else(|| Rejected::NoSuchAgent { agent: id.clone() })?;

@@ -75,6 +75,8 @@ impl Center {
         let closing = self.calls.values().filter_map(|call| {
             let Phase::Queued { queue, closes, .. } = &call.phase else { return None };
             let now = directory.queues.get(queue)?.closes(&directory, turn.at);
+            // Who is to be called back is not on the line.
+            let now = now.filter(|_| call.call_back().is_none());
             (*closes != now).then_some((call.id, now))
         });
         let closing: Vec<_> = closing.collect();

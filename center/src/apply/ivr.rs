@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// How long an action of a flow may take, in seconds, counted anew with every
-/// [`crate::Command::IvrProgress`]. Longer than any prompt; past it the node has lost it, and the
+/// [`crate::Seen::IvrProgress`]. Longer than any prompt; past it the node has lost it, and the
 /// flow goes on as if it had failed.
 pub(super) const ACT_SECONDS_MAX: u32 = 900;
 

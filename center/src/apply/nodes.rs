@@ -1,12 +1,15 @@
 //! Nodes come and go: the service addresses of a lost one and the calls on them get new owners,
 //! its desks get their grace, and what was its own comes back with it.
+//!
+//! A drain is a command. If the node decided it alone, the others would go on giving it calls, and
+//! after a change of leaders nobody would know.
 
 use super::{Turn, at_most, check_wire};
 use crate::agent::Link;
 use crate::call::Wire;
 use crate::event::Happened;
 use crate::home::{HOMES_OF_NODE_MAX, Home};
-use crate::state::Node;
+use crate::state::{Files, Node};
 use crate::timeline::What;
 use crate::version::Reads;
 use crate::{CallId, Center, HomeId, NodeId, Rejected, Reply, SessionId};
@@ -238,6 +241,18 @@ impl Center {
         Ok(Reply::Done)
     }
 
+    pub(super) fn files_say(
+        &mut self,
+        turn: &mut Turn,
+        id: NodeId,
+        files: Files,
+    ) -> Result<Reply, Rejected> {
+        let node = self.nodes.get_mut(&id).ok_or(Rejected::NoSuchNode { node: id })?;
+        node.files = files;
+        turn.outcome.touched.nodes.insert(id);
+        Ok(Reply::Done)
+    }
+
     pub(super) fn agree(&mut self, turn: &mut Turn, version: u8, nodes: &[NodeId]) -> Reply {
         let reads = |node: &NodeId| {
             let known = self.nodes.get(node).filter(|node| node.up || node.witness);
@@ -248,6 +263,7 @@ impl Center {
         }
         self.version = version;
         turn.outcome.touched.version = true;
+        turn.outcome.records.push(crate::Record::Agreed { version });
         Reply::Done
     }
 

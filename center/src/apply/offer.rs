@@ -246,6 +246,10 @@ impl Center {
             self.release_agent(turn, id, None);
             return;
         }
+        if self.version() >= 4 && !self.can_ring(id) {
+            // Nothing rang. Calls come again with a phone.
+            return self.release_agent(turn, id, None);
+        }
         let reason = match why {
             Returned::NoAnswer => reasons::NO_ANSWER,
             Returned::Refused { status: 408 | 480 } => reasons::NO_ANSWER,
@@ -445,7 +449,7 @@ mod tests {
 
     use super::*;
     use crate::directory::{AgentConfig, PasswordHash, QueueConfig, Role as Duty};
-    use crate::{Arrived, Command, Directory, NodeId, Party, QueueId, Route, Wire};
+    use crate::{Arrived, Command, Directory, NodeId, Party, QueueId, Route, Seen, Wire};
 
     #[test]
     fn a_call_that_was_offered_too_often_is_given_up() {
@@ -486,7 +490,7 @@ mod tests {
         center.apply(2, Millis(2), Command::Arrived(Box::new(arrived))).unwrap();
         // As if it had been offered that often already.
         Arc::make_mut(center.calls.get_mut(&id).unwrap()).next_leg = LEG_NUMBERS_MAX;
-        let failed = Command::LegFailed { call: id, leg: LegNumber(1), status: 503 };
+        let failed = Seen::LegFailed { leg: LegNumber(1), status: 503 }.of(id);
         center.apply(3, Millis(3), failed).unwrap();
         assert!(!center.calls[&id].has_ended(), "the agent rests");
         let later = Millis(3).plus_seconds(ALWAYS_READY_PAUSE_SECONDS);

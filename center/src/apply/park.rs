@@ -23,7 +23,7 @@ impl Center {
             (others.collect::<Vec<LegNumber>>(), asked.is_some())
         });
         let Some(([served], false)) = others.as_ref().map(|(all, asked)| (&all[..], *asked)) else {
-            let needs = "two who talk, and nobody who is asked";
+            let needs = "a conversation of two without a consultation";
             return Err(Rejected::WrongPhase { call: id, is: call.phase_name(), needs });
         };
         let slot = (1..=PARK_SLOTS_MAX).find(|slot| !self.parked.contains_key(slot));

@@ -3,8 +3,8 @@
 use super::{Turn, at_most};
 use crate::directory::Role;
 use crate::publication::{
-    NOTE_BYTES_MAX, PROMPT_BYTES_MAX, PROMPT_NAME_BYTES_MAX, PUBLISHED_BYTES_MAX, PromptUpload,
-    Publication, Published, Revision, Uploaded,
+    NOTE_BYTES_MAX, PROMPT_BYTES_MAX, PROMPT_NAME_BYTES_MAX, PromptUpload, Publication, Published,
+    Revision, Uploaded, published_bytes_max,
 };
 use crate::{AgentId, Center, Directory, Index, Record, Rejected, Reply};
 
@@ -43,7 +43,7 @@ impl Center {
         if over != revision {
             return Err(Rejected::PublishedMeanwhile { revision });
         }
-        at_most("configuration", text.0.len(), PUBLISHED_BYTES_MAX)?;
+        at_most("configuration", text.0.len(), published_bytes_max(self.version()))?;
         at_most("note", note.len(), NOTE_BYTES_MAX)?;
         let (flows, written) = (directory.flows.clone(), text.clone());
         self.configure(turn, directory)?;

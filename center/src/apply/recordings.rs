@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::{Turn, at_most, check_text};
+use crate::record::Period;
 use crate::recordings::{Access, Action, Doing, HOLDS_MAX, Hold, Use};
 use crate::{Center, Millis, Record, RecordingId, Rejected, Reply};
 
@@ -114,6 +115,14 @@ impl Center {
 }
 
 impl Turn {
+    pub(super) fn expire(&mut self, period: Period, due: Millis) -> Reply {
+        if self.at < due {
+            return Reply::Already;
+        }
+        self.outcome.records.push(Record::Expired(period));
+        Reply::Done
+    }
+
     fn writes_down(&mut self, access: Access) {
         self.outcome.records.push(Record::Access(Box::new(access)));
     }

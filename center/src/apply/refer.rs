@@ -5,6 +5,9 @@
 //! a Replaces names is the node's business; whose call it is, and whether it can be taken over, is
 //! decided here. The leg of who was reached moves into the first call, with its dialog: one call, one
 //! owner and one record go on with the customer, and the other call ends. No moment has both.
+//!
+//! Joining the audio of two calls instead would need two owners who agree for as long as the
+//! conversation lasts.
 
 use std::sync::Arc;
 
@@ -105,7 +108,7 @@ impl Center {
                     (&[LegNumber::FIRST, asked], None) if is_answered(asked) => {
                         Ok(Reached::Somebody(asked))
                     }
-                    (_, _) => Err(wrong("two who talk, and nobody who is asked")),
+                    (_, _) => Err(wrong("a conversation of two without a consultation")),
                 }
             }
             Phase::Queued { queue, ticket, since, until, .. } => {

@@ -3,6 +3,9 @@
 //! The call stays at the step that gave it to the program. What is said to it, and what the caller
 //! presses, is done by the node as any step's action; after each the program is asked what is next,
 //! and has so many milliseconds to say it. Then the flow goes on as if the step had failed.
+//!
+//! Each question has a number, and an answer to that number is done once: two processes of one program
+//! can stand in for each other without knowing of each other.
 
 use super::Turn;
 use crate::call::{Act, FlowKey, InFlow, Meanwhile};
@@ -34,7 +37,7 @@ impl Center {
         let (Some(place), Some(config)) = (place, config) else {
             return Err(Rejected::NotWithService { call: id, service });
         };
-        config.allows(&instruction, &call.variables)?;
+        config.allows(&instruction, &call.variables, &self.directory)?;
         self.check_leads_on(&instruction)?;
 
         let (at, index) = (turn.at, turn.index);
@@ -217,7 +220,7 @@ impl Center {
             call.next_act += 1;
             let place = Box::new(InFlow { flow, position, act, heard_at: at, until });
             if let Phase::Queued { meanwhile, .. } = &mut call.phase {
-                *meanwhile = Meanwhile::InFlow(place);
+                meanwhile.becomes(Meanwhile::InFlow(place));
             } else {
                 call.phase = Phase::Ivr(place);
             }

@@ -58,7 +58,7 @@ impl Center {
 
     /// The same for a call: administrators reach all, supervisors those of the queues and agents that
     /// they supervise.
-    fn check_reaches(&self, by: &AgentId, call: &Call) -> Result<(), Rejected> {
+    pub(super) fn check_reaches(&self, by: &AgentId, call: &Call) -> Result<(), Rejected> {
         self.agent_of(by)?;
         let config = self.config_of(by).filter(|config| config.role > Duty::Agent);
         let reaches = config.is_some_and(|config| {
@@ -134,7 +134,7 @@ impl Center {
                 return Ok(self.change_mode(turn, id, mode));
             }
             Some(_) => {
-                let needs = "nobody else to supervise it";
+                let needs = "no other supervisor in the call";
                 return Err(Rejected::WrongPhase { call: id, is: "supervised", needs });
             }
             None => {}
@@ -252,7 +252,7 @@ impl Center {
         let call = self.looked_up(id)?;
         let own = call.supervised().filter(|one| one.by == *by && one.of == *of);
         let Some(Supervision { leg: supervisor, .. }) = own.cloned() else {
-            let (is, needs) = (call.phase_name(), "to be supervised by you, and your phone there");
+            let (is, needs) = (call.phase_name(), "to be supervised by you, with your phone");
             return Err(Rejected::WrongPhase { call: id, is, needs });
         };
         let (parties, consultation) = call.conversation().unwrap_or_default();
@@ -346,7 +346,7 @@ impl Center {
             | Phase::Parked { .. }
             | Phase::Echo
             | Phase::Ended { .. } => {
-                let needs = "to wait in a queue, and be offered to nobody";
+                let needs = "a call that waits in a queue and is not being offered";
                 Err(Rejected::WrongPhase { call: id, is: call.phase_name(), needs })
             }
         }
@@ -373,6 +373,7 @@ impl Center {
             call.priority = priority;
             call.timeline.note(at, What::Prioritised { by: by.clone(), priority });
         });
+        turn.announce(Happened::Prioritised { call: id, queue, priority });
         Ok(Reply::Done)
     }
 

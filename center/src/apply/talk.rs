@@ -56,7 +56,7 @@ impl Center {
                 Ok(Talk { leg, parties: parties.to_vec(), consultation: consultation.cloned() })
             }
             Some(_) | None => {
-                let needs = "to be in the conversation, not to be asked from it";
+                let needs = "you to be in the conversation, not only consulted";
                 Err(Rejected::WrongPhase { call: id, is: "a consultation", needs })
             }
         }
@@ -69,7 +69,7 @@ impl Center {
             Some(asked) => Ok((talk, asked)),
             None => {
                 let is = self.looked_up(id)?.phase_name();
-                let needs = "somebody who was asked and has answered";
+                let needs = "a consulted party who has answered";
                 Err(Rejected::WrongPhase { call: id, is, needs })
             }
         }
@@ -328,8 +328,10 @@ impl Center {
         match (others.next(), others.next(), &talk.consultation) {
             (Some(other), None, None) => Ok(*other),
             (_, _, _) => {
-                let (is, needs) =
-                    (self.looked_up(id)?.phase_name(), "two who talk, and nobody who is asked");
+                let (is, needs) = (
+                    self.looked_up(id)?.phase_name(),
+                    "a conversation of two without a consultation",
+                );
                 Err(Rejected::WrongPhase { call: id, is, needs })
             }
         }
@@ -367,7 +369,7 @@ impl Center {
         let own = talk.consultation.as_ref().filter(|consultation| consultation.by == talk.leg);
         let can = own.is_some_and(|own| own.reach.talking().is_some() || talk.parties.len() == 2);
         if !can {
-            let needs = "somebody who was asked, or a number";
+            let needs = "a consulted party, or a number";
             return Err(Rejected::WrongPhase { call: id, is: call.phase_name(), needs });
         }
         self.leave_to_asked(turn, id, talk.leg, Cause::Transferred);

@@ -19,7 +19,10 @@ impl Center {
     /// Lets a caller who has just come into a queue hear its flow, if it names one.
     pub(super) fn begin_waiting_flow(&mut self, turn: &mut Turn, id: CallId) {
         let Some(call) = self.calls.get(&id) else { return };
-        let Phase::Queued { queue, meanwhile: Meanwhile::Music, .. } = &call.phase else { return };
+        let Phase::Queued { queue, meanwhile, .. } = &call.phase else { return };
+        if !meanwhile.is_music() {
+            return;
+        }
         let config = self.directory.queues.get(queue);
         let Some(name) = config.and_then(|config| config.waiting_flow.clone()) else { return };
         let Some((key, flow)) = self.present_version(&name) else { return };
@@ -79,7 +82,7 @@ impl Center {
         self.edit_call(turn, id, |call| {
             call.timeline.note(at, What::ActionFailed { reason: why.into() });
             if let Phase::Queued { meanwhile, .. } = &mut call.phase {
-                *meanwhile = Meanwhile::Music;
+                meanwhile.becomes(Meanwhile::Music);
             }
         });
     }

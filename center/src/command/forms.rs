@@ -2,18 +2,31 @@
 //!
 //! Owns what is behind the version in a command's bytes. To change a command: see CONTRIBUTING.md.
 
-use super::Command;
-use crate::version::OLDEST;
+use super::{Command, version_3};
+
+/// A command that some node could not read: the version that the cluster has agreed on has none
+/// such. It can be given once that has risen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("version {version}, which all nodes read, has no such command, or none of that length")]
+pub struct NotYet {
+    pub(super) version: u8,
+}
 
 /// Appends the command as `version` writes it; false if that version has no such command.
 pub(super) fn write(command: &Command, version: u8, bytes: &mut Vec<u8>) -> bool {
     match version {
-        3..=4 if since(command) <= version => append(command, bytes),
+        3 => return version_3::write(command).map(|form| bytes.extend(form)).is_some(),
+        4 => append(command, bytes),
         #[cfg(feature = "next-version")]
         5 => append(&rehearsal::Form::of(command), bytes),
         _ => return false,
     }
     true
+}
+
+/// Bytes of a command that nodes of this version send each other. From version 4 on the log alone says how many.
+pub(super) fn bytes_max(version: u8) -> usize {
+    if version >= 4 { usize::MAX } else { 1 << 20 }
 }
 
 /// Reads what [`write`] has written.
@@ -22,23 +35,11 @@ pub(super) fn write(command: &Command, version: u8, bytes: &mut Vec<u8>) -> bool
 /// It has not.
 pub(super) fn read(version: u8, bytes: &[u8]) -> Result<Command, String> {
     match version {
-        // The enum only grows at its end: what version 3 wrote reads as it did.
-        3..=4 => whole(bytes),
+        3 => version_3::read(bytes),
+        4 => whole(bytes),
         #[cfg(feature = "next-version")]
         5 => whole::<rehearsal::Form<Command>>(bytes)?.command(),
         _ => Err(format!("there is no version {version}")),
-    }
-}
-
-/// The first version that has such a command. New ones stand at the end of the enum.
-#[expect(clippy::wildcard_enum_match_arm, reason = "what is not named is as old as can be")]
-fn since(command: &Command) -> u8 {
-    match command {
-        Command::Owned { report, .. } => since(report),
-        Command::LegElsewhere { .. }
-        | Command::TrunkRegistered { .. }
-        | Command::EndCall { .. } => 4,
-        _ => OLDEST,
     }
 }
 
@@ -47,7 +48,7 @@ fn append(form: &impl serde::Serialize, bytes: &mut Vec<u8>) {
         .expect("commands have no sequences of unknown length and a vector takes all bytes");
 }
 
-fn whole<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, String> {
+pub(super) fn whole<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, String> {
     match postcard::take_from_bytes(bytes) {
         Ok((form, [])) => Ok(form),
         Ok((_, rest)) => Err(format!("{} bytes too many", rest.len())),

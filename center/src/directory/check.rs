@@ -72,6 +72,12 @@ pub enum DirectoryError {
     /// A time-out out of bounds.
     #[error("{what} is {seconds} s; at most {SECONDS_MAX} are possible, and at least {min}")]
     Seconds { what: String, seconds: u32, min: u32 },
+    /// More than all nodes are told at a time.
+    #[error(
+        "{agents} agents, {numbers} numbers and what stands beside them take {bytes} bytes, at most \
+         {DIRECTORY_BYTES_MAX} are possible: 20,000 agents with a number each"
+    )]
+    TooLarge { agents: usize, numbers: usize, bytes: usize },
     /// More of something than its bound.
     #[error("{what} has {size}, at most {max} are possible")]
     TooMany { what: String, size: usize, max: usize },
@@ -83,18 +89,21 @@ pub enum DirectoryError {
     Amount { what: String, value: u16, max: u16 },
     /// The rings of a queue do not begin at once, or not one after the other.
     #[error(
-        "ring {ring} of queue {queue} begins after {seconds} s; the first begins after 0 s, \
-             and each later than the one before"
+        "ring {ring} of queue {queue} begins after {seconds} s; the first begins after 0 s, and \
+         each later than the one before"
     )]
     RingOrder { queue: QueueId, ring: usize, seconds: u32 },
     /// Nothing says what to compare.
     #[error("queue {queue} chooses by level, and its first ring asks for no skill")]
     NoLevel { queue: QueueId },
     /// Callers are to leave who have nobody to wait for, and nothing says where to.
-    #[error("queue {queue} sends callers on when agents are missing, and does not say where to")]
+    #[error(
+        "queue {queue} sends callers away when no agent is there, but has no number for them: set \
+         overflow_empty or overflow"
+    )]
     NowhereToGo { queue: QueueId },
     /// Who hears ringing cannot go through a flow.
-    #[error("queue {queue} has a flow for those who wait, and does not answer them")]
+    #[error("queue {queue} has a waiting_flow but does not answer its callers")]
     NobodyToHear { queue: QueueId },
     /// Recordings are to be kept for no time, or for longer than a century.
     #[error("{what} keeps recordings for {days} days; 1 to {RETENTION_DAYS_MAX} are possible")]
@@ -106,7 +115,7 @@ pub enum DirectoryError {
     #[error("{from} asks calendar {calendar}, which is not configured")]
     NoSuchCalendar { from: String, calendar: Arc<str> },
     /// A calendar goes by clocks of which nothing is known.
-    #[error("calendar {calendar} goes by the time of {zone:?}, of which nothing is known")]
+    #[error("calendar {calendar} has the time zone {zone:?}, which is not known")]
     NoSuchZone { calendar: Arc<str>, zone: Arc<str> },
     /// Hours of a calendar that end before they begin, or last longer than a day.
     #[error("calendar {calendar} has hours from minute {from} to {to} of a day")]
@@ -118,7 +127,7 @@ pub enum DirectoryError {
     #[error("phone {phone} has the name of an agent")]
     PhoneOfAgent { phone: AgentId },
     /// A route goes by a plan that is not there, or from one plan to another.
-    #[error("{from} leads to the plan of number {number}, which there is not")]
+    #[error("{from} leads to the plan of number {number}, which does not exist")]
     NoSuchPlan { from: String, number: Arc<str> },
     /// A route to a number outside to which no outbound rule leads.
     #[error("{from} leads to {number} outside, and no outbound rule does")]
@@ -132,10 +141,19 @@ pub enum DirectoryError {
 }
 
 impl Directory {
+    /// Whether it is small enough to be replicated.
+    pub fn check_size(&self) -> Result<(), DirectoryError> {
+        let bytes = postcard::experimental::serialized_size(self).unwrap_or(usize::MAX);
+        if bytes <= DIRECTORY_BYTES_MAX {
+            return Ok(());
+        }
+        let (agents, numbers) = (self.agents.len(), self.numbers.len());
+        Err(DirectoryError::TooLarge { agents, numbers, bytes })
+    }
+
     /// Finds the first thing that is wrong. Flows are parsed elsewhere.
     pub fn check(&self) -> Result<(), DirectoryError> {
-        let bytes = postcard::experimental::serialized_size(self).unwrap_or(usize::MAX);
-        at_most("the encoded directory", bytes, DIRECTORY_BYTES_MAX)?;
+        self.check_size()?;
         check_names("number", self.numbers.keys())?;
         check_names("flow", self.flows.keys())?;
         check_names("trunk", self.trunks.keys())?;

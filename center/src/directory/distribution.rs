@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{NumberPattern, Route};
 use crate::ids::{AgentId, Millis, QueueId};
+use crate::numbering::Number;
 
 /// Rings of one queue. Each is an ordered set of agents that every change of an agent's state
 /// keeps up to date; more are refused.
@@ -131,8 +132,8 @@ pub struct CallerClass {
 impl CallerClass {
     /// Whether such a call is of this class.
     #[must_use]
-    pub fn is_of(&self, caller: &str, called: &str) -> bool {
-        let any = |patterns: &[NumberPattern], number: &str| {
+    pub fn is_of(&self, caller: &Number<'_>, called: &Number<'_>) -> bool {
+        let any = |patterns: &[NumberPattern], number: &Number<'_>| {
             patterns.is_empty() || patterns.iter().any(|pattern| pattern.matches(number))
         };
         any(&self.callers, caller) && any(&self.called, called)

@@ -88,8 +88,11 @@ impl Rule {
         let open = self.open.as_deref().filter(|calendar| !directory.is_open(calendar, asked.at));
         let closed =
             self.closed.as_deref().filter(|calendar| directory.is_open(calendar, asked.at));
-        let is_theirs = |pattern: &NumberPattern| pattern.matches(asked.caller);
-        let is_other = !self.callers.is_empty() && !self.callers.iter().any(is_theirs);
+        let is_theirs = || {
+            let caller = directory.number(asked.caller);
+            self.callers.iter().any(|pattern| pattern.matches(&caller))
+        };
+        let is_other = !self.callers.is_empty() && !is_theirs();
         let is_elsewhere = self.site.as_deref().is_some_and(|site| asked.site != Some(site));
         open.map(Misfit::IsClosed)
             .or(closed.map(Misfit::IsOpen))
@@ -153,7 +156,7 @@ impl Directory {
     #[must_use]
     pub fn find_way(&self, called: &str, asked: &Asked<'_>) -> Finding {
         let mut why = Vec::new();
-        if let Some(status) = self.screening.refuses(asked.caller) {
+        if let Some(status) = self.refuses(asked.caller) {
             why.push("the screening refuses the caller".to_owned());
             return Finding { to: Route::Reject(status).to_string(), why };
         }
@@ -189,11 +192,13 @@ impl Directory {
         for (number, rule) in (1..).zip(&plan.rules) {
             let (route, share) = (&rule.route, rule.share.unwrap_or(100));
             if let Some(misfit) = rule.misfit(self, asked) {
-                why.push(format!("rule {number} does not fit: {misfit}"));
+                why.push(format!("rule {number} does not match: {misfit}"));
             } else if share < 100 {
-                why.push(format!("rule {number} fits, and sends {share} of 100 calls to {route}"));
+                why.push(format!(
+                    "rule {number} matches, and sends {share} of 100 calls to {route}"
+                ));
             } else {
-                return why.push(format!("rule {number} fits: {route}"));
+                return why.push(format!("rule {number} matches: {route}"));
             }
         }
         why.push(format!("otherwise: {}", plan.otherwise));
@@ -210,7 +215,7 @@ impl Directory {
         why.push(format!("queue {id} is closed by {calendar}"));
         let way = queue.distribution.detours.closed.as_ref().or(queue.overflow.as_ref());
         if way.is_none() {
-            why.push("nothing says where its callers go then: their call is ended".to_owned());
+            why.push("no overflow is set for its callers: their call is ended".to_owned());
         }
         way
     }

@@ -4,7 +4,8 @@ use tandem_center::flow::{Action, BEEP_MS, IvrResult};
 use tandem_center::record::{Handled, Message, Score, SegmentKind};
 use tandem_center::{
     Audience, CallId, CallResult, Cause, Command, Directory, Happened, Hears, LegWant,
-    MESSAGES_OF_QUEUE_MAX, NodeId, Party, Record, RecordingId, Rejected, Reply, Route, Side,
+    MESSAGES_OF_QUEUE_MAX, NodeId, Order, Party, Record, RecordingId, Rejected, Reply, Route, Seen,
+    Side,
 };
 
 use crate::script::{NODE, Script, agent, directory, leg, queue};
@@ -65,7 +66,7 @@ fn with_both() -> Directory {
 
 fn reports(script: &mut Script, call: CallId, result: IvrResult) -> Reply {
     let seq = script.call(call).wants().act.expect("the call is in a flow").seq;
-    script.gives(Command::Ivr { call, seq, result })
+    script.gives(Seen::Ivr { seq, result }.of(call))
 }
 
 fn presses(script: &mut Script, call: CallId, digit: &str) {
@@ -75,23 +76,12 @@ fn presses(script: &mut Script, call: CallId, digit: &str) {
 /// The caller begins to speak after the tone.
 fn speaks(script: &mut Script, call: CallId) -> Reply {
     let seq = script.call(call).wants().act.expect("the call is in a flow").seq;
-    script.gives(Command::Spoken { call, seq })
+    script.gives(Seen::Spoken { seq }.of(call))
 }
 
 fn scores(script: &Script) -> Vec<Score> {
-    let score = |record: &Record| match record {
-        Record::Score(score) => Some(score.clone()),
-        Record::Cdr(_)
-        | Record::Disposition(_)
-        | Record::Timeline(_)
-        | Record::Stint(_)
-        | Record::Message(_)
-        | Record::Handled(_)
-        | Record::Access(_)
-        | Record::Published(_)
-        | Record::Prompt(_)
-        | Record::Forced(_)
-        | Record::Customers(_) => None,
+    let score = |record: &Record| {
+        if let Record::Score(score) = record { Some(score.clone()) } else { None }
     };
     script.last.records.iter().filter_map(score).collect()
 }
@@ -137,7 +127,7 @@ fn an_agent_whose_phone_hangs_up_or_is_lost_leaves_the_customer_to_the_flow_too(
     for cause in [Cause::HungUp, Cause::Lost] {
         let mut script = Script::with(with_both());
         let call = script.talks_with("ana");
-        script.gives(Command::LegEnded { call, leg: leg(1), cause });
+        script.gives(Seen::LegEnded { leg: leg(1), cause }.of(call));
         assert!(script.call(call).act().is_some(), "{cause:?}");
         assert_eq!(script.state("ana"), "in wrap-up");
         reports(&mut script, call, IvrResult::NoInput);
@@ -191,7 +181,7 @@ fn a_supervisor_in_the_conversation_is_let_go_with_the_agent() {
     let call = script.talks_with("ana");
     let (mode, command) = (tandem_center::SupervisionMode::Listen, script.next_command());
     let (by, of) = (agent("bob"), agent("ana"));
-    script.gives(Command::Supervise { agent: by, of, mode, command });
+    script.gives(Order::Supervise { of, mode }.by(by, command));
     script.answers(call, 2);
     script.hangs_up("ana", call).unwrap();
     assert!(script.call(call).act().is_some());
@@ -298,10 +288,8 @@ fn an_agent_of_the_queue_deals_with_a_message_and_every_desk_is_told() {
     let left = script.last.events.iter().find(is_left).expect("it is told");
     assert_eq!(left.audience, Audience::Everybody);
 
-    let of = |script: &mut Script, name: &str, message: &RecordingId| Command::HandleMessage {
-        agent: agent(name),
-        message: message.clone(),
-        command: script.next_command(),
+    let of = |script: &mut Script, name: &str, message: &RecordingId| {
+        Order::HandleMessage { message: message.clone() }.by(agent(name), script.next_command())
     };
     let foreign = of(&mut script, "bot", &id);
     assert!(matches!(script.tries(foreign), Err(Rejected::NotYourMessage { .. })));

@@ -3,8 +3,8 @@
 use tandem_center::flow::IvrResult;
 use tandem_center::record::SegmentEnd;
 use tandem_center::{
-    CallId, CallResult, Cause, Command, Directory, Happened, Hears, LegWant, NodeId, Rejected,
-    Reply, Role,
+    CallId, CallResult, Cause, Command, Directory, Happened, Hears, LegWant, NodeId, Order,
+    Rejected, Reply, Role, Seen,
 };
 
 use crate::script::{NODE, Script, agent, directory, queue};
@@ -31,7 +31,7 @@ prompts = "Sorry."
 next = "keys"
 "#;
 
-fn with_call_backs() -> Directory {
+pub(crate) fn with_call_backs() -> Directory {
     let mut directory = directory();
     directory.flows.insert("hold".into(), HOLD.into());
     let sales = directory.queues.get_mut(&queue("sales")).expect("it is there");
@@ -42,13 +42,13 @@ fn with_call_backs() -> Directory {
 }
 
 /// The caller presses a key, and the BYE is over.
-fn lets_go(script: &mut Script, call: CallId) {
+pub(crate) fn lets_go(script: &mut Script, call: CallId) {
     let seq = script.call(call).wants().act.expect("the caller is in a flow").seq;
     let result = IvrResult::Digits { digits: "1".into() };
-    script.gives(Command::Ivr { call, seq, result });
+    script.gives(Seen::Ivr { seq, result }.of(call));
     assert_eq!(script.wants(call, 0), Some(LegWant::Gone { cause: Cause::FlowEnded }));
     let (leg, cause) = (tandem_center::LegNumber::FIRST, Cause::PeerGone);
-    assert_eq!(script.gives(Command::LegEnded { call, leg, cause }), Reply::Already);
+    assert_eq!(script.gives(Seen::LegEnded { leg, cause }.of(call)), Reply::Already);
     assert_eq!(script.wants(call, 0), None, "nobody is on the line");
     assert_eq!(script.call(call).phase_name(), "to be called back");
 }
@@ -185,7 +185,7 @@ fn who_cannot_be_called_goes_on_in_the_flow() {
     let call = script.dials("sales");
     let seq = script.call(call).wants().act.unwrap().seq;
     let result = IvrResult::Digits { digits: "2".into() };
-    script.gives(Command::Ivr { call, seq, result });
+    script.gives(Seen::Ivr { seq, result }.of(call));
     assert_eq!(script.wants(call, 0), Some(LegWant::Answered));
     assert_eq!(script.story(call).last().unwrap(), "came to step sorry");
 }
@@ -221,7 +221,7 @@ fn a_call_back_survives_its_node_at_every_moment() {
         let call = script.dials("sales");
         let seq = script.call(call).wants().act.unwrap().seq;
         let result = IvrResult::Digits { digits: "1".into() };
-        script.gives(Command::Ivr { call, seq, result });
+        script.gives(Seen::Ivr { seq, result }.of(call));
         if moment == 0 {
             lost(&mut script);
             let want = script.wants(call, 0);
@@ -281,12 +281,11 @@ fn a_call_back_can_be_moved_and_not_sent_elsewhere() {
     let ticket = script.ticket(call);
     lets_go(&mut script, call);
     let (by, command) = (agent("sue"), script.next_command());
-    script.gives(Command::MoveToQueue { agent: by, call, queue: queue("other"), command });
+    script.gives(Order::MoveToQueue { call, queue: queue("other") }.by(by, command));
     assert_eq!((script.ticket(call), script.call(call).call_back().is_some()), (ticket, true));
     script.is_ready("sue");
     let (by, command) = (agent("sue"), script.next_command());
-    let deflected =
-        script.tries(Command::Deflect { agent: by, call, to: "service".into(), command });
+    let deflected = script.tries(Order::Deflect { call, to: "service".into() }.by(by, command));
     assert!(matches!(deflected, Err(Rejected::WrongPhase { .. })), "nobody is on the line");
     // Its queue goes, and there is nowhere else to wait.
     directory.queues.remove(&queue("other"));

@@ -2,7 +2,7 @@
 
 use tandem_center::record::SegmentKind;
 use tandem_center::{
-    CallId, CallResult, Cause, Command, Happened, Hears, LegWant, Rejected, Reply,
+    CallId, CallResult, Cause, Command, Happened, Hears, LegWant, Order, Rejected, Reply,
 };
 
 use crate::script::{NODE, Script, agent, invited, leg, not_ready, queue};
@@ -10,32 +10,32 @@ use crate::script::{NODE, Script, agent, invited, leg, not_ready, queue};
 impl Script {
     fn mutes(&mut self, name: &str, call: CallId, muted: bool) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::Mute { agent: agent(name), call, muted, command })
+        self.tries(Order::Mute { call, muted }.by(agent(name), command))
     }
 
     fn presses(&mut self, name: &str, call: CallId, keys: &str) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::SendKeys { agent: agent(name), call, keys: keys.into(), command })
+        self.tries(Order::SendKeys { call, keys: keys.into() }.by(agent(name), command))
     }
 
     fn pauses(&mut self, name: &str, call: CallId, paused: bool) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::PauseRecording { agent: agent(name), call, paused, command })
+        self.tries(Order::PauseRecording { call, paused }.by(agent(name), command))
     }
 
     fn deflects(&mut self, name: &str, call: CallId, to: &str) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::Deflect { agent: agent(name), call, to: to.into(), command })
+        self.tries(Order::Deflect { call, to: to.into() }.by(agent(name), command))
     }
 
     fn parks(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::Park { agent: agent(name), call, command })
+        self.tries(Order::Park { call }.by(agent(name), command))
     }
 
     fn picks_up(&mut self, name: &str, slot: u16) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::PickUp { agent: agent(name), slot, command })
+        self.tries(Order::PickUp { slot }.by(agent(name), command))
     }
 }
 
@@ -212,4 +212,24 @@ fn slots_are_given_from_the_lowest_and_freed() {
     script.becomes("bob", not_ready("lunch"));
     let third = script.talks_with("ana");
     assert_eq!(script.parks("ana", third), Ok(Reply::Parked { slot: 1 }));
+}
+
+#[test]
+fn a_note_waits_with_the_call_and_is_on_the_screen_of_the_next_colleague() {
+    let mut script = Script::new();
+    let call = script.talks_with("ana");
+    let mut notes = |name: &str, note: &str| {
+        let command = script.next_command();
+        script.tries(Order::LeaveNote { call, note: note.into() }.by(agent(name), command))
+    };
+    assert!(notes("bob", "not his call").is_err());
+    let too_long = Rejected::TooLarge { what: "note", size: 1_026, max: 1_024 };
+    assert_eq!(notes("ana", &"长".repeat(342)), Err(too_long));
+    assert_eq!(notes("ana", " Wants a refund "), Ok(Reply::Done));
+    assert_eq!(script.transfers("ana", call, Some("sales")), Ok(Reply::Done));
+    script.is_ready("bob");
+    let told = script.told("bob");
+    let [Happened::Offered { call: screen, .. }] = told[..] else { panic!("{told:?}") };
+    let shown: Vec<_> = screen.variables.iter().map(|(name, is)| format!("{name}: {is}")).collect();
+    assert_eq!(shown, ["handover_by: ana", "handover_note: Wants a refund"]);
 }

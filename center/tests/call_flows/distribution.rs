@@ -7,7 +7,9 @@ use tandem_center::directory::{
     Strategy,
 };
 use tandem_center::event::OfferEnd;
-use tandem_center::{CallId, Cause, Command, Directory, Happened, LegWant, Route, WantedState};
+use tandem_center::{
+    CallId, Cause, Command, Directory, Happened, LegWant, Order, Route, WantedState,
+};
 
 use crate::script::{Script, agent, directory, not_ready, person, queue};
 
@@ -82,7 +84,7 @@ fn all_phones_ring_and_the_first_to_answer_takes_the_call() {
     let asked: Vec<String> =
         script.call(call).offers().iter().map(|offer| offer.agent.to_string()).collect();
     assert_eq!(asked, TEAM);
-    assert_eq!(why(&script, call), "offered to dot: one of 4 asked at once, of 4 ready");
+    assert_eq!(why(&script, call), "offered to dot: one of 4 called at once, of 4 ready");
     let later = script.dials("team");
     assert_eq!(script.offered_to(later), None, "nobody is asked twice");
 
@@ -157,7 +159,7 @@ fn one_of_several_who_ring_deflects_the_call_and_the_others_are_let_go() {
     let call = script.dials("team");
     let command = script.next_command();
     let (by, to) = (agent("ben"), "echo".into());
-    script.gives(Command::Deflect { agent: by, call, to, command });
+    script.gives(Order::Deflect { call, to }.by(by, command));
     assert_eq!(script.call(call).phase_name(), "in the echo");
     for name in TEAM {
         assert_eq!(script.state(name), "ready", "{name}");
@@ -237,8 +239,8 @@ fn linear_goes_by_rank_and_a_penalty_comes_before_everything() {
     assert_eq!(talks(&mut script, 1), "ben");
     assert_eq!(talks(&mut script, 1), "ben");
     let call = script.dials("team");
-    let expected = "offered to ben: rank 2, of 4 ready; then dot with rank 2, ann with rank 3, cem with \
-         rank 0 and penalty 1";
+    let expected = "offered to ben: rank 2, of 4 ready; then dot with rank 2, ann with rank 3, cem \
+                    with rank 0 and penalty 1";
     assert_eq!(why(&script, call), expected);
 }
 
@@ -260,7 +262,7 @@ fn lots_fall_by_weight_and_no_lot_on_who_has_a_penalty() {
     assert!((70..=130).contains(&count["ann"]), "a quarter: {count:?}");
     assert!(!count.contains_key("cem"), "{count:?}");
     let call = script.dials("team");
-    assert!(why(&script, call).contains(" of 4 among 3 ready"), "{}", why(&script, call));
+    assert!(why(&script, call).contains(" of 4, of 3 ready"), "{}", why(&script, call));
 }
 
 #[test]

@@ -2,7 +2,7 @@
 //! record says who did it.
 
 use tandem_center::timeline::NOTES_MAX;
-use tandem_center::{CallId, CallResult, Cause, Command, LegNumber, LegState, Side};
+use tandem_center::{CallId, CallResult, Cause, Command, LegNumber, LegState, Seen, Side};
 
 use crate::script::{Script, agent};
 
@@ -72,7 +72,7 @@ fn an_end_that_is_reported_late_is_recorded_as_when_it_was_seen() {
         script.after_seconds(2);
         let (now, leg) = (script.now, LegNumber::FIRST);
         let cause = Cause::HungUp;
-        script.gives(Command::LegEndedBefore { call, leg, cause, ago_ms: 1_500 });
+        script.gives(Seen::LegEndedBefore { leg, cause, ago_ms: 1_500 }.of(call));
         let cdr = script.cdr().clone();
         assert_eq!(cdr.ended.0, now.0 - 1_500, "{phase}");
         assert_eq!(tandem_center::audit::check_record(&cdr), [], "{phase}");
@@ -90,7 +90,7 @@ fn an_end_is_never_before_what_is_known_of_its_call() {
         let mut script = Script::new();
         let call = begins(&mut script);
         let (leg, cause) = (LegNumber::FIRST, Cause::Lost);
-        script.gives(Command::LegEndedBefore { call, leg, cause, ago_ms: u32::MAX });
+        script.gives(Seen::LegEndedBefore { leg, cause, ago_ms: u32::MAX }.of(call));
         let cdr = script.cdr().clone();
         assert_eq!(tandem_center::audit::check_record(&cdr), [], "{phase}");
         nobody_is_left(&script, call);
@@ -103,7 +103,7 @@ fn the_callers_line_is_lost_in_every_phase() {
         let mut script = Script::new();
         let call = begins(&mut script);
         let leg = LegNumber::FIRST;
-        script.gives(Command::LegEnded { call, leg, cause: Cause::Lost });
+        script.gives(Seen::LegEnded { leg, cause: Cause::Lost }.of(call));
         assert_eq!(script.cdr().cause, Cause::Lost);
         nobody_is_left(&script, call);
     }

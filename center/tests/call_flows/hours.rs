@@ -8,6 +8,7 @@ use tandem_center::directory::{
 };
 use tandem_center::{CallId, CallResult, Cause, Command, Directory, NodeId, Party, Route};
 
+use crate::call_back::{lets_go, with_call_backs};
 use crate::script::{NODE, START, Script, agent, directory, queue};
 
 /// Every script begins at 16:00 in London; the office is open until 18:00.
@@ -89,6 +90,26 @@ fn who_waits_is_sent_on_at_closing_time_if_the_queue_says_so() {
 }
 
 #[test]
+fn who_is_to_be_called_back_is_not_sent_on_at_closing_time() {
+    let (mut directory, office) = (with_call_backs(), office(Closing::SendOn));
+    let opening = office.queues[&queue("sales")].opening.clone();
+    let sales = directory.queues.get_mut(&queue("sales")).expect("it is there");
+    (sales.opening, sales.distribution.detours.closed) = (opening, Some(Route::Echo));
+    (directory.zones, directory.calendars) = (office.zones, office.calendars);
+    let mut script = Script::with(directory.clone());
+    let call = script.dials("sales");
+    lets_go(&mut script, call);
+    sales_rings_longer(&mut directory);
+    script.gives(Command::Configure(Box::new(directory)));
+    script.after_seconds(3 * 3_600);
+    assert_eq!(script.call(call).phase_name(), "to be called back");
+}
+
+fn sales_rings_longer(directory: &mut Directory) {
+    directory.queues.get_mut(&queue("sales")).expect("it is there").ring_seconds += 1;
+}
+
+#[test]
 fn other_hours_count_for_those_who_wait_already() {
     let directory = office(Closing::SendOn);
     let mut longer = directory.clone();
@@ -144,7 +165,7 @@ fn the_first_rule_that_fits_says_where_a_number_leads() {
     assert_eq!(calls(&mut script, "+8610", NODE), by(2, "agent cyd"));
     assert_eq!(calls(&mut script, "7", NODE), by(2, "agent cyd"));
     assert_eq!(calls(&mut script, "77", NodeId(2)), by(3, "the echo"));
-    let none = "no rule of number 100 fits, it leads to queue sales";
+    let none = "no rule of number 100 matches, it leads to queue sales";
     assert_eq!(calls(&mut script, "77", NODE), none);
     script.after_seconds(2 * 3_600);
     assert_eq!(calls(&mut script, "+8610", NODE), by(1, "queue quiet"));
@@ -210,15 +231,15 @@ fn an_operator_hears_beforehand_where_a_call_would_go_and_why() {
     let way = find("100", START);
     assert_eq!(way.to, "queue sales");
     let why = [
-        "rule 1 does not fit: office is open",
-        "rule 2 fits, and sends 30 of 100 calls to refusal with 486",
+        "rule 1 does not match: office is open",
+        "rule 2 matches, and sends 30 of 100 calls to refusal with 486",
         "otherwise: queue sales",
         "queue sales is open by office",
     ];
     assert_eq!(way.why, why);
     let way = find("100", START.plus_seconds(3 * 3_600));
     assert_eq!(way.to, "the echo");
-    assert_eq!(way.why, ["rule 1 fits: queue sales", "queue sales is closed by office"]);
+    assert_eq!(way.why, ["rule 1 matches: queue sales", "queue sales is closed by office"]);
     let way = find("101", START);
     assert_eq!((&*way.to, way.why.len()), ("refusal with 404", 1));
 }

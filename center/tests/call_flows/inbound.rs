@@ -2,7 +2,7 @@
 
 use tandem_center::directory::{Blocked, NumberPattern};
 use tandem_center::{
-    CallResult, Cause, Command, Hears, LegNumber, LegWant, Phase, Rejected, Reply, Side, Wire,
+    CallResult, Cause, Command, Hears, LegNumber, LegWant, Phase, Rejected, Reply, Seen, Side, Wire,
 };
 
 use crate::script::{NODE, Script, directory, invited, leg};
@@ -60,7 +60,7 @@ fn a_call_whose_answer_is_not_ready_waits_for_the_commit_of_it() {
     let call = arrived.call;
     script.gives(Command::Arrived(Box::new(arrived)));
     let wires = vec![(leg(1), Wire::default()), (leg(0), Wire::default())];
-    script.gives(Command::LegAnswered { call, leg: leg(1), wires });
+    script.gives(Seen::LegAnswered { leg: leg(1), wires }.of(call));
     assert_eq!(script.call(call).answered, Some(script.now));
 }
 
@@ -161,7 +161,7 @@ fn reports_about_a_forgotten_call_are_told_so() {
     let mut script = Script::new();
     let call = script.dials("closed");
     script.gives(Command::Cleared { calls: vec![call] });
-    let answered = Command::LegAnswered { call, leg: leg(1), wires: vec![] };
+    let answered = Seen::LegAnswered { leg: leg(1), wires: vec![] }.of(call);
     assert_eq!(script.tries(answered), Err(Rejected::NoSuchCall { call }));
 }
 
@@ -295,10 +295,7 @@ fn parts_that_are_too_large_are_rejected() {
 fn a_changed_dialog_is_kept() {
     let mut script = Script::new();
     let call = script.dials("service");
-    script.gives(Command::WireChanged {
-        call,
-        leg: LegNumber::FIRST,
-        wire: Wire::from(&b"new"[..]),
-    });
+    script
+        .gives(Seen::WireChanged { leg: LegNumber::FIRST, wire: Wire::from(&b"new"[..]) }.of(call));
     assert_eq!(&*script.call(call).legs[&LegNumber::FIRST].wire.0, b"new");
 }

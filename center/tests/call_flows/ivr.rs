@@ -6,7 +6,7 @@ use tandem_center::call::Act;
 use tandem_center::flow::{Action, IvrResult};
 use tandem_center::{
     CallId, CallResult, Cause, Command, Directory, Happened, Hears, LegWant, NodeId, Rejected,
-    Reply, Role, Route,
+    Reply, Role, Route, Seen,
 };
 
 use crate::script::{Script, directory, leg, queue};
@@ -99,7 +99,7 @@ fn act(script: &Script, call: CallId) -> Act {
 
 fn reports(script: &mut Script, call: CallId, result: IvrResult) -> Reply {
     let seq = act(script, call).seq;
-    script.gives(Command::Ivr { call, seq, result })
+    script.gives(Seen::Ivr { seq, result }.of(call))
 }
 
 fn presses(script: &mut Script, call: CallId, digits: &str) -> Reply {
@@ -145,14 +145,14 @@ fn a_repeated_or_late_report_of_an_action_does_nothing() {
     presses(&mut script, call, "2");
     let hash = script.center.state_hash();
     let digits = || IvrResult::Digits { digits: "1".into() };
-    let again = Command::Ivr { call, seq: first, result: digits() };
+    let again = Seen::Ivr { seq: first, result: digits() }.of(call);
     assert_eq!(script.gives(again), Reply::Already);
     assert_eq!(script.center.state_hash(), hash);
     presses(&mut script, call, "1234");
     let seq = first + 1;
-    assert_eq!(script.gives(Command::Ivr { call, seq, result: digits() }), Reply::Already);
+    assert_eq!(script.gives(Seen::Ivr { seq, result: digits() }.of(call)), Reply::Already);
     script.caller_hangs_up(call);
-    assert_eq!(script.gives(Command::Ivr { call, seq, result: digits() }), Reply::Already);
+    assert_eq!(script.gives(Seen::Ivr { seq, result: digits() }.of(call)), Reply::Already);
 }
 
 #[test]
@@ -259,8 +259,8 @@ fn playing_goes_on_elsewhere_where_it_was_heard_last() {
     let mut script = Script::with(with_flows());
     let call = script.dials("menu");
     let seq = act(&script, call).seq;
-    script.gives(Command::IvrProgress { call, seq, offset_ms: 1500 });
-    let late = Command::IvrProgress { call, seq, offset_ms: 1000 };
+    script.gives(Seen::IvrProgress { seq, offset_ms: 1500 }.of(call));
+    let late = Seen::IvrProgress { seq, offset_ms: 1000 }.of(call);
     assert_eq!(script.gives(late), Reply::Already);
     let place = script.call(call).in_flow().expect("it is in a flow");
     assert_eq!(place.position.offset_ms, 1500);
@@ -291,7 +291,7 @@ fn a_prompt_that_began_late_is_counted_from_when_it_began() {
     let call = script.dials("menu");
     let seq = act(&script, call).seq;
     script.now = script.now.plus_ms(2_000);
-    script.gives(Command::IvrProgress { call, seq, offset_ms: 0 });
+    script.gives(Seen::IvrProgress { seq, offset_ms: 0 }.of(call));
     script.now = script.now.plus_ms(300);
     script.gives(Command::NodeLost { node: crate::script::NODE, silent_ms: 100 });
     assert_eq!(offset_ms(&script, call), 200);
@@ -304,7 +304,7 @@ fn keys_that_are_pressed_when_the_call_moves_go_with_it() {
     let call = script.dials("menu");
     let seq = act(&script, call).seq;
     let typed =
-        |seq| Command::Typed { call, seq, digits: "1234567890123456789012345678901234".into() };
+        |seq| Seen::Typed { seq, digits: "1234567890123456789012345678901234".into() }.of(call);
     assert_eq!(script.gives(typed(seq + 1)), Reply::Already, "that is another question");
     assert_eq!(gathered(&script, call), "");
     script.gives(typed(seq));
@@ -334,7 +334,7 @@ fn an_action_whose_end_is_never_reported_counts_as_failed() {
     let call = script.dials("menu");
     let seq = act(&script, call).seq;
     script.after_seconds(600);
-    script.gives(Command::IvrProgress { call, seq, offset_ms: 600_000 });
+    script.gives(Seen::IvrProgress { seq, offset_ms: 600_000 }.of(call));
     script.after_seconds(899);
     assert_eq!(act(&script, call).seq, seq, "as long as it goes on it is left alone");
     script.after_seconds(1);

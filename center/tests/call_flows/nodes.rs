@@ -1,8 +1,8 @@
 //! Nodes come and go; calls and desks survive them.
 
 use tandem_center::{
-    Arrived, CallId, Cause, Command, Happened, HomeId, Link, NodeId, Rejected, Reply, SessionId,
-    Wire,
+    Arrived, CallId, Cause, Command, Happened, HomeId, Link, NodeId, Rejected, Reply, Seen,
+    SessionId, Wire,
 };
 
 use crate::script::{NODE, Script, directory, leg};
@@ -43,34 +43,33 @@ fn what_a_node_says_late_of_a_call_that_has_moved_is_refused_but_for_who_hung_up
     // The caller's arrival was refused at a node that did not know yet that it is committed; other
     // reports waited in a node that was frozen.
     let reports = [
-        Command::LegAnswered { call, leg: leg(1), wires: vec![(leg(1), Wire::from(&b"old"[..]))] },
-        Command::WireChanged { call, leg: leg(0), wire: Wire::from(&b"old"[..]) },
-        Command::LegEnded { call, leg: leg(0), cause: Cause::Lost },
-        Command::LegFailed { call, leg: leg(1), status: 408 },
-        Command::LegHeld { call, leg: leg(0), held: true },
+        Seen::LegAnswered { leg: leg(1), wires: vec![(leg(1), Wire::from(&b"old"[..]))] }.of(call),
+        Seen::WireChanged { leg: leg(0), wire: Wire::from(&b"old"[..]) }.of(call),
+        Seen::LegEnded { leg: leg(0), cause: Cause::Lost }.of(call),
+        Seen::LegFailed { leg: leg(1), status: 408 }.of(call),
+        Seen::LegHeld { leg: leg(0), held: true }.of(call),
     ];
-    let refused_there = Command::LegEnded { call, leg: leg(0), cause: Cause::Cancelled };
-    let refused_there = Command::Owned { epoch: 0, report: Box::new(refused_there) };
+    let seen = Seen::LegEnded { leg: leg(0), cause: Cause::Cancelled };
+    let refused_there = Command::Report { call, epoch: Some(0), seen };
     script.gives(lost(NODE));
     assert_eq!((script.call(call).owner, script.call(call).epoch), (SECOND, 1));
     for report in reports.map(|report| report.of_epoch(0)).into_iter().chain([refused_there]) {
         assert_eq!(script.tries(report), Err(Rejected::CallMoved { call }));
     }
-    let held = Command::LegHeld { call, leg: leg(0), held: true };
+    let held = Seen::LegHeld { leg: leg(0), held: true }.of(call);
     assert_eq!(script.gives(held.of_epoch(1)), Reply::Done);
-    let hung_up = Command::LegEnded { call, leg: leg(0), cause: Cause::HungUp };
+    let hung_up = Seen::LegEnded { leg: leg(0), cause: Cause::HungUp }.of(call);
     assert_eq!(script.gives(hung_up.of_epoch(0)), Reply::Done);
     assert!(script.call(call).has_ended(), "the caller has been let go, wherever that was");
 }
 
 #[test]
 fn a_command_that_is_no_report_has_no_owner() {
-    let mut script = Script::new();
     assert_eq!(Command::Tick.of_epoch(3), Command::Tick);
-    let owned = Command::Owned { epoch: 0, report: Box::new(Command::Tick) };
-    assert_eq!(script.tries(owned.clone()), Err(Rejected::NoReport));
-    let twice = Command::Owned { epoch: 0, report: Box::new(owned) };
-    assert_eq!(script.tries(twice), Err(Rejected::NoReport));
+    // Version 3 could say so: an epoch before a tick, and before another epoch.
+    for bytes in [&[3, 39, 0, 1][..], &[3, 39, 0, 39, 0, 1]] {
+        assert!(Command::decode(bytes).is_err(), "{bytes:?}");
+    }
 }
 
 #[test]

@@ -1,8 +1,9 @@
 //! Agents dial: their own phone first, then the number, through a trunk or inside.
 
+use tandem_center::numbering::Numbering;
 use tandem_center::{
-    Arrived, CallResult, Cause, Command, Direction, Happened, Hears, LegWant, Rejected, Reply,
-    Role, Route, Side, WantedState,
+    Arrived, CallResult, Cause, Center, Command, Direction, Directory, Happened, Hears, LegWant,
+    Order, Rejected, Reply, Role, Route, Side, WantedState,
 };
 
 use crate::script::{Script, agent, directory, invited, leg, not_ready};
@@ -67,7 +68,7 @@ fn a_number_that_does_not_answer_frees_the_agent() {
     assert_eq!(script.state("ana"), "in wrap-up", "there is something to note");
     let (disposition, command) = ("not there".into(), script.next_command());
     let agent = agent("ana");
-    let dispose = Command::Dispose { agent, call, disposition, note: None, command };
+    let dispose = Order::Dispose { call, disposition, note: None }.by(agent, command);
     assert_eq!(script.gives(dispose), Reply::Done);
     script.after_seconds(5);
     assert_eq!(script.reason("ana"), "calling back");
@@ -264,4 +265,22 @@ fn a_trunk_that_is_recorded_records_who_comes_by_it_too() {
         script.answers(call, 1);
         assert_eq!(script.call(call).wants().record.is_some(), is_recorded);
     }
+}
+
+#[test]
+fn numbers_are_dialled_and_kept_without_what_people_put_between_digits() {
+    let mut script = Script::new();
+    let (country, national) = ("49".to_owned(), "0".to_owned());
+    let numbering = Numbering { country, national, ..Numbering::default() };
+    assert_eq!(script.gives(Command::Number(Box::new(numbering.clone()))), Reply::Done);
+    assert_eq!(script.gives(Command::Number(Box::new(numbering))), Reply::Already);
+    script.signs_in("ana", 1);
+    let call = script.agent_dials("ana", "\u{202a}0 (711) 555-1601").unwrap();
+    assert_eq!(&*script.call(call).called, "07115551601");
+    // Another directory is compared by the same rule, and so is a state that is read again.
+    let directory = Directory { reasons: [("tea".into(), "Tea".into())].into(), ..directory() };
+    script.gives(Command::Configure(Box::new(directory)));
+    let again = Center::load(&script.center.save()).unwrap();
+    assert_eq!(again.state_hash(), script.center.state_hash());
+    assert_eq!(again.directory().number("0711 5551601").writings().nth(1), Some("+497115551601"));
 }

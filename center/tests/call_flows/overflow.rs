@@ -38,7 +38,7 @@ fn who_would_wait_for_nobody_goes_on_at_once() {
         let mut script = Script::with(directory);
         let call = script.dials("team");
         assert_eq!(script.call(call).queue, Some(queue("spare")), "nobody is signed in");
-        assert!(script.story(call).contains(&"nobody of queue team is there to wait for".into()));
+        assert!(script.story(call).contains(&"no agent of queue team is there".into()));
         script.is_ready("ann");
         script.becomes("ann", lunch());
         let call = script.dials("team");

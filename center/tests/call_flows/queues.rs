@@ -341,19 +341,12 @@ fn the_record_says_what_came_of_each_stay_in_a_queue_and_how_long_agents_rang() 
     let cdr = script.cdr();
     assert_eq!(cdr.ends(), [SegmentEnd::Answered, SegmentEnd::Ended]);
     assert_eq!((cdr.parties, cdr.transfers, &cdr.trunk), (2, 0, &None));
-    let talked = script.last.records.iter().find_map(|record| match record {
-        Record::Stint(stint) => Some((stint.agent.to_string(), stint.state.name(), stint.ended)),
-        Record::Cdr(_)
-        | Record::Disposition(_)
-        | Record::Timeline(_)
-        | Record::Score(_)
-        | Record::Message(_)
-        | Record::Handled(_)
-        | Record::Access(_)
-        | Record::Published(_)
-        | Record::Prompt(_)
-        | Record::Forced(_)
-        | Record::Customers(_) => None,
+    let talked = script.last.records.iter().find_map(|record| {
+        if let Record::Stint(stint) = record {
+            Some((stint.agent.to_string(), stint.state.name(), stint.ended))
+        } else {
+            None
+        }
     });
     assert_eq!(talked, Some(("ana".to_owned(), "talking", script.now)));
 }

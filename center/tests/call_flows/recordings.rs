@@ -35,20 +35,7 @@ impl Script {
 
     fn accesses(&self) -> Vec<&Access> {
         fn access(record: &Record) -> Option<&Access> {
-            match record {
-                Record::Access(access) => Some(&**access),
-                Record::Cdr(_)
-                | Record::Disposition(_)
-                | Record::Timeline(_)
-                | Record::Stint(_)
-                | Record::Score(_)
-                | Record::Message(_)
-                | Record::Handled(_)
-                | Record::Published(_)
-                | Record::Prompt(_)
-                | Record::Forced(_)
-                | Record::Customers(_) => None,
-            }
+            if let Record::Access(access) = record { Some(&**access) } else { None }
         }
         self.last.records.iter().filter_map(access).collect()
     }
@@ -170,4 +157,15 @@ fn a_retention_rule_names_what_there_is_and_a_time_that_is_meant() {
     assert!(!with(days(Some(0))) && !with(days(Some(36_501))));
     let of = |name| Retention { queue: Some(queue(name)), ..Retention::default() };
     assert!(with(of("sales")) && !with(of("nowhere")));
+}
+
+#[test]
+fn records_expire_only_when_the_leaders_clock_says_so_too() {
+    let mut script = Script::new();
+    let period = tandem_center::record::Period { from: Millis(0), before: script.now };
+    let expire = Command::Expire { period, due: script.now.plus_seconds(60) };
+    assert_eq!((script.gives(expire.clone()), script.of_calls()), (Reply::Already, vec![]));
+    script.after_seconds(60);
+    assert_eq!(script.gives(expire), Reply::Done);
+    assert_eq!(script.of_calls(), [&Record::Expired(period)]);
 }

@@ -4,18 +4,18 @@ use tandem_center::directory::{Ring, Skills};
 use tandem_center::record::SegmentKind;
 use tandem_center::{
     Arrived, CallId, CallResult, Cause, Command, Happened, Hears, LegWant, NodeId, Party, Phase,
-    Rejected, Reply, Role, Side, Wire,
+    Rejected, Reply, Role, Seen, Side, Wire,
 };
 
 use crate::script::{NODE, Script, agent, directory, leg, queue};
 
 impl Script {
     fn refers(&mut self, call: CallId, number: u16, to: &str) -> Result<Reply, Rejected> {
-        self.tries(Command::Referred { call, leg: leg(number), to: to.into() })
+        self.tries(Seen::Referred { leg: leg(number), to: to.into() }.of(call))
     }
 
     fn refers_with(&mut self, call: CallId, number: u16, other: CallId) -> Result<Reply, Rejected> {
-        self.tries(Command::ReferredWith { call, leg: leg(number), other })
+        self.tries(Seen::ReferredWith { leg: leg(number), other }.of(call))
     }
 
     /// The phone of an agent calls by itself.
@@ -110,13 +110,13 @@ fn whom_the_phone_has_reached_goes_on_with_the_caller_in_the_first_call() {
 fn who_does_not_follow_to_the_first_call_lets_it_come_back_to_the_agent() {
     let (mut script, call, other) = ana_has_reached_cyd();
     script.refers_with(call, 1, other).unwrap();
-    script.gives(Command::LegEnded { call, leg: leg(2), cause: Cause::Lost });
+    script.gives(Seen::LegEnded { leg: leg(2), cause: Cause::Lost }.of(call));
     assert_eq!(script.offered_to(call), Some("ana".into()));
     assert_eq!(script.hears(call, 0), Some(Hears::Ringback));
     // Who has followed and hangs up later ends it.
     let (mut script, call, other) = ana_has_reached_cyd();
     script.refers_with(call, 1, other).unwrap();
-    script.gives(Command::WireChanged { call, leg: leg(2), wire: Wire::from(&b"here"[..]) });
+    script.gives(Seen::WireChanged { leg: leg(2), wire: Wire::from(&b"here"[..]) }.of(call));
     assert_eq!(script.call(call).legs[&leg(2)].lives_elsewhere, 0);
     script.ends(call, 2);
     assert_eq!(script.cdr().result, CallResult::Answered);

@@ -9,8 +9,8 @@ use tandem_center::directory::{
 };
 use tandem_center::{
     Agent, AgentId, AgentState, Arrived, Call, CallId, Cause, Cdr, Center, Command, CommandId,
-    Dial, Directory, Happened, Hears, Index, LegNumber, LegWant, Millis, NodeId, Outcome, Party,
-    Phase, QueueId, Record, Rejected, Reply, Route, SessionId, WantedState, Wire,
+    Directory, Happened, Hears, Index, LegNumber, LegWant, Millis, NodeId, Order, Outcome, Party,
+    Phase, QueueId, Record, Rejected, Reply, Route, Seen, SessionId, WantedState, Wire,
 };
 
 /// When every script begins.
@@ -205,47 +205,47 @@ impl Script {
 
     pub(crate) fn caller_hangs_up(&mut self, call: CallId) {
         let leg = LegNumber::FIRST;
-        self.gives(Command::LegEnded { call, leg, cause: Cause::HungUp });
+        self.gives(Seen::LegEnded { leg, cause: Cause::HungUp }.of(call));
     }
 
     pub(crate) fn caller_cancels(&mut self, call: CallId) {
         let leg = LegNumber::FIRST;
-        self.gives(Command::LegEnded { call, leg, cause: Cause::Cancelled });
+        self.gives(Seen::LegEnded { leg, cause: Cause::Cancelled }.of(call));
     }
 
     // --- legs ---
 
     pub(crate) fn rings(&mut self, call: CallId, number: u16) -> Reply {
-        self.gives(Command::LegRinging { call, leg: leg(number) })
+        self.gives(Seen::LegRinging { leg: leg(number) }.of(call))
     }
 
     pub(crate) fn answers(&mut self, call: CallId, number: u16) -> Reply {
         let wires = vec![(leg(number), Wire::from(&b"answer"[..]))];
-        self.gives(Command::LegAnswered { call, leg: leg(number), wires })
+        self.gives(Seen::LegAnswered { leg: leg(number), wires }.of(call))
     }
 
     pub(crate) fn fails(&mut self, call: CallId, number: u16, status: u16) -> Reply {
-        self.gives(Command::LegFailed { call, leg: leg(number), status })
+        self.gives(Seen::LegFailed { leg: leg(number), status }.of(call))
     }
 
     pub(crate) fn ends(&mut self, call: CallId, number: u16) -> Reply {
-        self.gives(Command::LegEnded { call, leg: leg(number), cause: Cause::HungUp })
+        self.gives(Seen::LegEnded { leg: leg(number), cause: Cause::HungUp }.of(call))
     }
 
     pub(crate) fn phone_holds(&mut self, call: CallId, number: u16, held: bool) -> Reply {
-        self.gives(Command::LegHeld { call, leg: leg(number), held })
+        self.gives(Seen::LegHeld { leg: leg(number), held }.of(call))
     }
 
     // --- desks ---
 
     pub(crate) fn signs_in(&mut self, name: &str, session: u64) {
         let (session, command) = (SessionId(session), self.next_command());
-        self.gives(Command::SignIn { agent: agent(name), session, node: NODE, command });
+        self.gives(Order::SignIn { session, node: NODE }.by(agent(name), command));
     }
 
     pub(crate) fn becomes(&mut self, name: &str, state: WantedState) -> Reply {
         let command = self.next_command();
-        self.gives(Command::SetState { agent: agent(name), state, command })
+        self.gives(Order::SetState { state }.by(agent(name), command))
     }
 
     /// Signs in and becomes ready.
@@ -258,32 +258,32 @@ impl Script {
     pub(crate) fn signs_out(&mut self, name: &str) {
         let session = self.agent(name).session.expect("signed in");
         let command = self.next_command();
-        self.gives(Command::SignOut { agent: agent(name), session, command });
+        self.gives(Order::SignOut { session }.by(agent(name), command));
     }
 
     pub(crate) fn accepts(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::AcceptOffer { agent: agent(name), call, command })
+        self.tries(Order::AcceptOffer { call }.by(agent(name), command))
     }
 
     pub(crate) fn declines(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::DeclineOffer { agent: agent(name), call, command })
+        self.tries(Order::DeclineOffer { call }.by(agent(name), command))
     }
 
     pub(crate) fn holds(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::Hold { agent: agent(name), call, command })
+        self.tries(Order::Hold { call }.by(agent(name), command))
     }
 
     pub(crate) fn retrieves(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::Retrieve { agent: agent(name), call, command })
+        self.tries(Order::Retrieve { call }.by(agent(name), command))
     }
 
     pub(crate) fn hangs_up(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::HangUp { agent: agent(name), call, command })
+        self.tries(Order::HangUp { call }.by(agent(name), command))
     }
 
     pub(crate) fn consults(
@@ -293,27 +293,27 @@ impl Script {
         to: &str,
     ) -> Result<Reply, Rejected> {
         let (agent, to, command) = (agent(name), to.into(), self.next_command());
-        self.tries(Command::Consult { agent, call, to, command })
+        self.tries(Order::Consult { call, to }.by(agent, command))
     }
 
     pub(crate) fn alternates(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::Alternate { agent: agent(name), call, command })
+        self.tries(Order::Alternate { call }.by(agent(name), command))
     }
 
     pub(crate) fn reconnects(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::Reconnect { agent: agent(name), call, command })
+        self.tries(Order::Reconnect { call }.by(agent(name), command))
     }
 
     pub(crate) fn conferences(&mut self, name: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::Conference { agent: agent(name), call, command })
+        self.tries(Order::Conference { call }.by(agent(name), command))
     }
 
     pub(crate) fn drops(&mut self, name: &str, call: CallId, leg: u16) -> Result<Reply, Rejected> {
         let (agent, leg, command) = (agent(name), LegNumber(leg), self.next_command());
-        self.tries(Command::DropParty { agent, call, leg, command })
+        self.tries(Order::DropParty { call, leg }.by(agent, command))
     }
 
     pub(crate) fn transfers(
@@ -323,20 +323,13 @@ impl Script {
         to: Option<&str>,
     ) -> Result<Reply, Rejected> {
         let (agent, to, command) = (agent(name), to.map(Into::into), self.next_command());
-        self.tries(Command::Transfer { agent, call, to, command })
+        self.tries(Order::Transfer { call, to }.by(agent, command))
     }
 
     pub(crate) fn agent_dials(&mut self, name: &str, to: &str) -> Result<CallId, Rejected> {
         let (call, command) = (self.new_call(), self.next_command());
         let (agent, to) = (agent(name), to.into());
-        self.tries(Command::Dial(Box::new(Dial {
-            agent,
-            call,
-            salt: 9,
-            to,
-            owner: NODE,
-            command,
-        })))?;
+        self.tries(Order::Dial { call, salt: 9, to, owner: NODE }.by(agent, command))?;
         Ok(call)
     }
 

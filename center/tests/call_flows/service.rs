@@ -10,7 +10,7 @@ use tandem_center::service::{
 };
 use tandem_center::{
     Audience, CallId, CallResult, Cause, Command, CommandId, Directory, Happened, LegWant, NodeId,
-    Rejected, Reply, Route, ServiceId,
+    Rejected, Reply, Route, Seen, ServiceId,
 };
 
 use crate::script::{NODE, Script, directory, queue};
@@ -100,7 +100,7 @@ fn act(script: &Script, call: CallId) -> Act {
 
 fn reports(script: &mut Script, call: CallId, result: IvrResult) {
     let seq = act(script, call).seq;
-    script.gives(Command::Ivr { call, seq, result });
+    script.gives(Seen::Ivr { seq, result }.of(call));
 }
 
 /// What the last command asked the program: how its last instruction ended.

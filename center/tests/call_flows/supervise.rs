@@ -7,7 +7,7 @@ use tandem_center::event::SessionEnd;
 use tandem_center::record::SegmentKind;
 use tandem_center::supervision::{SupervisionMode, SupervisionMode::*};
 use tandem_center::{
-    CallId, CallResult, Cause, Command, Happened, Hears, LegWant, Rejected, Reply, Route, Side,
+    CallId, CallResult, Cause, Happened, Hears, LegWant, Order, Rejected, Reply, Route, Seen, Side,
     WantedState,
 };
 
@@ -35,22 +35,22 @@ fn script() -> Script {
 impl Script {
     fn supervises(&mut self, by: &str, of: &str, mode: SupervisionMode) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::Supervise { agent: agent(by), of: agent(of), mode, command })
+        self.tries(Order::Supervise { of: agent(of), mode }.by(agent(by), command))
     }
 
     fn takes_over(&mut self, by: &str, of: &str) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::TakeOver { agent: agent(by), of: agent(of), command })
+        self.tries(Order::TakeOver { of: agent(of) }.by(agent(by), command))
     }
 
     fn forces(&mut self, by: &str, of: &str, state: WantedState) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::ForceState { agent: agent(by), of: agent(of), state, command })
+        self.tries(Order::ForceState { of: agent(of), state }.by(agent(by), command))
     }
 
     fn forces_out(&mut self, by: &str, of: &str) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::ForceLogOut { agent: agent(by), of: agent(of), command })
+        self.tries(Order::ForceLogOut { of: agent(of) }.by(agent(by), command))
     }
 
     fn prioritises(
@@ -60,17 +60,17 @@ impl Script {
         priority: Option<u8>,
     ) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::Prioritise { agent: agent(by), call, priority, command })
+        self.tries(Order::Prioritise { call, priority }.by(agent(by), command))
     }
 
     fn moves(&mut self, by: &str, call: CallId, to: &str) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::MoveToQueue { agent: agent(by), call, queue: queue(to), command })
+        self.tries(Order::MoveToQueue { call, queue: queue(to) }.by(agent(by), command))
     }
 
     fn ends_call(&mut self, by: &str, call: CallId) -> Result<Reply, Rejected> {
         let command = self.next_command();
-        self.tries(Command::EndCall { agent: agent(by), call, command })
+        self.tries(Order::EndCall { call }.by(agent(by), command))
     }
 
     fn waiting(&self, of: &str) -> Vec<CallId> {
@@ -134,7 +134,7 @@ fn a_supervisor_listens_and_nobody_hears_or_is_told() {
     assert_eq!(script.cdr().supervisors, [agent("sue")]);
     let story = script.story(call);
     assert!(story.contains(&"sue supervises ana: listen".to_owned()), "{story:?}");
-    assert!(story.contains(&"sue supervises no more: hung up".to_owned()), "{story:?}");
+    assert!(story.contains(&"sue no longer supervises: hung up".to_owned()), "{story:?}");
 }
 
 #[test]
@@ -289,6 +289,9 @@ fn those_who_wait_are_put_first_and_into_another_queue() {
     let [a, b, c] = [(); 3].map(|()| script.dials("sales"));
     assert_eq!(script.prioritises("sue", c, None), Ok(Reply::Done));
     assert_eq!(script.waiting("sales"), [c, a, b]);
+    let priority = script.call(c).priority;
+    let first = Happened::Prioritised { call: c, queue: queue("sales"), priority };
+    assert!(script.last.events.iter().any(|event| event.what == first), "supervisors see it");
     assert_eq!(script.prioritises("sue", c, None), Ok(Reply::Already));
     assert_eq!(script.prioritises("sue", b, Some(9)), Ok(Reply::Done));
     assert_eq!(script.waiting("sales"), [b, c, a]);
@@ -393,7 +396,7 @@ fn only_who_sees_a_call_may_end_it() {
 /// Whose phone died is not heard again, and the node says so after it has asked.
 #[test]
 fn a_caller_who_vanished_is_recorded_as_lost_and_frees_the_agent() {
-    let lost = |call| Command::LegEnded { call, leg: leg(0), cause: Cause::Lost };
+    let lost = |call| Seen::LegEnded { leg: leg(0), cause: Cause::Lost }.of(call);
     let mut script = script();
     let waiting = script.dials("sales");
     script.gives(lost(waiting));

@@ -94,7 +94,7 @@ fn talk_together(
 #[test]
 fn an_agent_lets_somebody_out_of_a_conference() {
     let (mut script, call) = ana_asks_cyd();
-    let needs = "three who talk, and another one of them";
+    let needs = "a conference, and one of its other parties";
     let not_now = |is| Err(Rejected::WrongPhase { call, is, needs });
     assert_eq!(script.drops("ana", call, 2), not_now("consulting"));
     script.conferences("ana", call).unwrap();

@@ -7,8 +7,8 @@ use tandem_center::directory::{Limits, OutboundRule, TrunkConfig};
 use tandem_center::trunk::Registered;
 use tandem_center::version::Reads;
 use tandem_center::{
-    CallId, CallResult, Cause, Center, Command, Directory, Elsewhere, LegWant, NodeId, Rejected,
-    Reply, Role, Route,
+    CallId, CallResult, Cause, Center, Command, Directory, Elsewhere, LegWant, NodeId, Order,
+    Rejected, Reply, Role, Route, Seen,
 };
 
 use crate::script::{NODE, Script, agent, directory, leg};
@@ -61,7 +61,7 @@ fn goes_by(script: &Script, call: CallId, number: u16) -> Option<(Arc<str>, Arc<
 
 fn trunk_fails(script: &mut Script, call: CallId, number: u16, status: u16, retry: Option<u32>) {
     let (leg, relayed) = (leg(number), if status == 503 { 500 } else { status });
-    script.gives(Command::TrunkFailed { call, leg, status, relayed, retry_after_seconds: retry });
+    script.gives(Seen::TrunkFailed { leg, status, relayed, retry_after_seconds: retry }.of(call));
 }
 
 /// Ana dials 0123 and her own phone answers: leg 1 is on its way.
@@ -109,7 +109,7 @@ fn who_is_elsewhere_is_called_there_and_a_circle_ends() {
     let call = ana_calls(&mut script);
     let elsewhere = |script: &mut Script, number: u16, to| {
         let (leg, status, relayed) = (leg(number), 302, 480);
-        script.gives(Command::LegElsewhere { call, leg, status, relayed, to })
+        script.gives(Seen::LegElsewhere { leg, status, relayed, to }.of(call))
     };
     elsewhere(&mut script, 1, Elsewhere::Address);
     assert_eq!(goes_by(&script, call, 2), Some(("first".into(), "+123".into())));
@@ -197,7 +197,7 @@ fn who_is_consulted_is_reached_by_the_next_trunk_too() {
     let mut script = Script::with(trunks());
     let call = script.talks_with("ana");
     let command = script.next_command();
-    let consult = Command::Consult { agent: agent("ana"), call, to: "0123".into(), command };
+    let consult = Order::Consult { call, to: "0123".into() }.by(agent("ana"), command);
     assert_eq!(script.gives(consult), Reply::Done);
     let asked = script.call(call).next_leg - 1;
     assert_eq!(goes_by(&script, call, asked).unwrap().0, "first".into());
@@ -270,7 +270,7 @@ fn a_full_trunk_is_said_to_who_wants_to_consult() {
     let other = script.agent_dials("bob", "0123").unwrap();
     script.answers(other, 0);
     let command = script.next_command();
-    let consult = Command::Consult { agent: agent("ana"), call: talks, to: "0123".into(), command };
+    let consult = Order::Consult { call: talks, to: "0123".into() }.by(agent("ana"), command);
     assert_eq!(script.tries(consult), Err(Rejected::NoTrunkFree { number: "0123".into() }));
     assert_eq!(script.state("ana"), "talking");
 }
@@ -347,15 +347,9 @@ fn a_trunk_that_a_node_does_not_reach_is_passed_over_there_as_long_as_another_is
     // The other node has a network of its own, and its calls go on as they did.
     assert!(script.center.trunk_is_reached("first", other));
     let command = script.next_command();
-    let dial = tandem_center::Dial {
-        agent: agent("ana"),
-        call: CallId(900),
-        salt: 1,
-        to: "0123".into(),
-        owner: other,
-        command,
-    };
-    script.gives(Command::Dial(Box::new(dial)));
+    let dial = Order::Dial { call: CallId(900), salt: 1, to: "0123".into(), owner: other }
+        .by(agent("ana"), command);
+    script.gives(dial);
     script.answers(CallId(900), 0);
     assert_eq!(goes_by(&script, CallId(900), 1).unwrap().0, "first".into());
     script.hangs_up("ana", CallId(900)).unwrap();

@@ -5,7 +5,7 @@ use tandem_center::flow::{Action, IvrResult, Prompt};
 use tandem_center::record::SegmentEnd;
 use tandem_center::{
     CallId, CallResult, Cause, Command, Directory, Happened, Hears, LegWant, NodeId, Phase,
-    Rejected, Reply, Route,
+    Rejected, Reply, Route, Seen,
 };
 
 use crate::script::{NODE, Script, directory, queue};
@@ -61,7 +61,7 @@ fn act(script: &Script, call: CallId) -> Act {
 
 fn reports(script: &mut Script, call: CallId, result: IvrResult) -> Reply {
     let seq = act(script, call).seq;
-    script.gives(Command::Ivr { call, seq, result })
+    script.gives(Seen::Ivr { seq, result }.of(call))
 }
 
 fn presses(script: &mut Script, call: CallId, key: &str) -> Reply {
@@ -114,7 +114,7 @@ fn an_agent_rings_while_the_flow_is_heard_and_ends_it_by_answering() {
     script.answers(call, 1);
     assert_eq!(script.call(call).wants().act, None);
     assert_eq!(script.state("ana"), "talking");
-    let late = Command::Ivr { call, seq, result: IvrResult::Finished };
+    let late = Seen::Ivr { seq, result: IvrResult::Finished }.of(call);
     assert_eq!(script.gives(late), Reply::Already);
 }
 
@@ -243,7 +243,7 @@ fn a_flow_for_who_hears_ringing_and_one_that_is_not_there_are_refused() {
     nobody_hears.queues.get_mut(&queue("quiet")).unwrap().waiting_flow = Some("hold".into());
     let mut not_there = with_hold();
     not_there.queues.get_mut(&queue("sales")).unwrap().waiting_flow = Some("hold_on".into());
-    for (wrong, why) in [(nobody_hears, "does not answer them"), (not_there, "hold_on")] {
+    for (wrong, why) in [(nobody_hears, "does not answer its callers"), (not_there, "hold_on")] {
         let rejected = Script::new().tries(Command::Configure(Box::new(wrong))).unwrap_err();
         assert!(rejected.to_string().contains(why), "{rejected}");
     }
@@ -252,4 +252,20 @@ fn a_flow_for_who_hears_ringing_and_one_that_is_not_there_are_refused() {
     called.numbers.insert("hold".into(), Route::Flow("hold".into()));
     let rejected = Script::new().tries(Command::Configure(Box::new(called)));
     assert!(matches!(rejected, Err(Rejected::Flow { .. })), "{rejected:?}");
+}
+
+#[test]
+fn a_caller_of_whom_nothing_is_heard_is_passed_over_until_they_are_there() {
+    let mut script = Script::new();
+    let silent = script.dials("sales");
+    let behind = script.dials("sales");
+    script.gives(Seen::CallerSilent { silent: true }.of(silent));
+    let ticket = script.ticket(silent);
+    script.is_ready("ana");
+    assert_eq!((script.offered_to(silent), script.offered_to(behind)), (None, Some("ana".into())));
+    script.is_ready("bob");
+    assert_eq!(script.offered_to(silent), None);
+    assert_eq!(script.gives(Seen::CallerSilent { silent: false }.of(silent)), Reply::Done);
+    assert_eq!(script.offered_to(silent), Some("bob".into()));
+    assert_eq!(script.ticket(silent), ticket, "the place was kept");
 }

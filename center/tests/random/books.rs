@@ -67,6 +67,8 @@ impl Books {
             | Record::Published(_)
             | Record::Prompt(_)
             | Record::Forced(_)
+            | Record::Agreed { .. }
+            | Record::Expired(_)
             | Record::Customers(_) => {}
         }
     }

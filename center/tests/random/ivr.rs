@@ -2,7 +2,7 @@
 
 use tandem_center::flow::{Action, IvrResult, Prompt};
 use tandem_center::service::{Instruct, Instruction, Question};
-use tandem_center::{CallId, Command};
+use tandem_center::{CallId, Command, Seen};
 
 use crate::World;
 use crate::directory::service;
@@ -21,16 +21,16 @@ impl World {
         let seq = act.map_or(0, |act| act.seq) + u32::from(self.dice.one_in(10));
         let digits = || IvrResult::Digits { digits: "1".into() };
         let result = match self.dice.below(8) {
-            6 | 7 => return Command::Spoken { call, seq },
+            6 | 7 => return Seen::Spoken { seq }.of(call),
             0 => IvrResult::NoInput,
             1 => IvrResult::Failed { reason: "broken".into() },
             2 => IvrResult::Finished,
             3 => digits(),
             4 => IvrResult::Digits { digits: self.dice.below(6).to_string() },
-            5 if self.dice.one_in(2) => return Command::Typed { call, seq, digits: "12".into() },
-            _ => return Command::IvrProgress { call, seq, offset_ms: self.dice.below(9) as u32 },
+            5 if self.dice.one_in(2) => return Seen::Typed { seq, digits: "12".into() }.of(call),
+            _ => return Seen::IvrProgress { seq, offset_ms: self.dice.below(9) as u32 }.of(call),
         };
-        Command::Ivr { call, seq, result }
+        Seen::Ivr { seq, result }.of(call)
     }
 
     /// A call for which something is being done, most often: whoever has been served and is asked how

@@ -17,8 +17,8 @@ use tandem_center::audit::{Ledger, check_state};
 use tandem_center::recordings::Action;
 use tandem_center::version::{NEWEST, Reads};
 use tandem_center::{
-    AgentId, Arrived, CallId, Cause, Center, Command, CommandId, Dial, HomeId, LegNumber, Millis,
-    NodeId, Party, Record, RecordingId, Reply, SessionId, SupervisionMode, WantedState, Wire,
+    AgentId, Arrived, CallId, Cause, Center, Command, CommandId, HomeId, LegNumber, Millis, NodeId,
+    Order, Party, Record, RecordingId, Reply, Seen, SessionId, SupervisionMode, WantedState, Wire,
 };
 
 use books::Books;
@@ -26,7 +26,7 @@ use dice::Dice;
 use directory::{agent, directory, queue};
 
 /// Seeds of one run; `SEEDS=n` runs more.
-const SEEDS: u64 = 40;
+const SEEDS: u64 = 60;
 const STEPS: u64 = 1_500;
 
 /// The centre, a replica that reads the log, and what a store holds of it.
@@ -65,16 +65,22 @@ impl World {
     }
 
     fn apply(&mut self, command: Command) {
+        // Newer ones are given once the nodes have agreed on their version.
+        let Ok(bytes) = command.encode(self.center.version()) else { return };
         self.index += 1;
-        let bytes = command.encode(self.center.version()).expect("every version has them all");
         let read = Command::decode(&bytes).expect("what was written can be read");
         assert_eq!(read, command);
-        let begins = matches!(command, Command::Arrived(_) | Command::Dial(_));
-        let begun = command.call().filter(|_| begins);
+        let begun = if let Command::Arrived(arrived) = &command {
+            Some(arrived.call)
+        } else if let Command::Desk { order: Order::Dial { call, .. }, .. } = &command {
+            Some(*call)
+        } else {
+            None
+        };
         let was_there = begun.is_some_and(|call| self.taken.contains(&call));
         let before = self.dice.one_in(10).then(|| self.center.state_hash());
-        let picks_up = matches!(command, Command::PickUp { .. });
-        let joins = matches!(command, Command::ReferredWith { .. });
+        let picks_up = matches!(command, Command::Desk { order: Order::PickUp { .. }, .. });
+        let joins = matches!(command.seen(), Some(Seen::ReferredWith { .. }));
         let entered = Books::entered(&self.center);
         let outcome = self.center.apply(self.index, self.now, command);
         assert_eq!(self.replica.apply(self.index, self.now, read), outcome);
@@ -188,7 +194,7 @@ impl World {
         away.flat_map(|call| call.offers().iter().map(|offer| (call.id, offer.stage))).find_map(
             |(call, stage)| {
                 let leg = stage.customer().or(stage.leg())?;
-                Some(Command::LegAnswered { call, leg, wires: Vec::new() })
+                Some(Seen::LegAnswered { leg, wires: Vec::new() }.of(call))
             },
         )
     }
@@ -200,27 +206,30 @@ impl World {
         let call = self.any_call();
         let leg = self.any_leg(call);
         match self.dice.below(8) {
-            0 => Command::LegRinging { call, leg },
+            0 => Seen::LegRinging { leg }.of(call),
             1..=3 => {
                 let mut wires = vec![(leg, Wire::from(vec![self.index as u8; 20]))];
                 if self.dice.one_in(3) {
                     wires.push((LegNumber::FIRST, Wire::from(&b"first"[..])));
                 }
-                Command::LegAnswered { call, leg, wires }
+                Seen::LegAnswered { leg, wires }.of(call)
             }
             4 => {
                 let status = *self.dice.pick(&[404, 408, 480, 486, 487, 500, 503, 603]);
-                Command::LegFailed { call, leg, status }
+                Seen::LegFailed { leg, status }.of(call)
             }
             5 => {
                 let cause = *self.dice.pick(&[Cause::HungUp, Cause::Cancelled, Cause::Lost]);
                 match self.dice.one_in(4) {
-                    true => Command::LegEndedBefore { call, leg, cause, ago_ms: 2_500 },
-                    false => Command::LegEnded { call, leg, cause },
+                    true => Seen::LegEndedBefore { leg, cause, ago_ms: 2_500 }.of(call),
+                    false => Seen::LegEnded { leg, cause }.of(call),
                 }
             }
-            6 => Command::LegHeld { call, leg, held: self.dice.one_in(2) },
-            _ => Command::WireChanged { call, leg, wire: Wire::from(vec![1; 9]) },
+            6 => match self.dice.one_in(2) {
+                true => Seen::LegHeld { leg, held: self.dice.one_in(2) }.of(call),
+                false => Seen::CallerSilent { silent: self.dice.one_in(2) }.of(call),
+            },
+            _ => Seen::WireChanged { leg, wire: Wire::from(vec![1; 9]) }.of(call),
         }
     }
 
@@ -246,47 +255,41 @@ impl World {
             15 => {
                 let message = self.center.messages(&queue("sales")).next();
                 let message = message.map_or_else(|| RecordingId("x".into()), |it| it.id.clone());
-                Command::HandleMessage { agent, message, command }
+                Order::HandleMessage { message }.by(agent, command)
             }
-            13 => Command::Deflect {
-                agent,
-                call,
-                to: (*self.dice.pick(&["rest", "0123", "bob", "x"])).into(),
-                command,
-            },
-            14 => Command::PickUp {
-                agent: self.any_agent(),
-                slot: 1 + self.dice.below(3) as u16,
-                command,
-            },
-            0..=3 => Command::AcceptOffer { agent, call, command },
-            4 => Command::DeclineOffer { agent, call, command },
-            5 | 6 => Command::Hold { agent, call, command },
-            7 | 8 => Command::Retrieve { agent, call, command },
-            9 => Command::HangUp { agent, call, command },
+            13 => {
+                Order::Deflect { call, to: (*self.dice.pick(&["rest", "0123", "bob", "x"])).into() }
+                    .by(agent, command)
+            }
+            14 => {
+                let agent = self.any_agent();
+                Order::PickUp { slot: 1 + self.dice.below(3) as u16 }.by(agent, command)
+            }
+            0..=3 => Order::AcceptOffer { call }.by(agent, command),
+            4 => Order::DeclineOffer { call }.by(agent, command),
+            5 | 6 => Order::Hold { call }.by(agent, command),
+            7 | 8 => Order::Retrieve { call }.by(agent, command),
+            9 if self.dice.one_in(8) => Order::EndCall { call }.by(agent, command),
+            9 => Order::HangUp { call }.by(agent, command),
             10 => {
                 let (disposition, note) = ("done".into(), None);
-                Command::Dispose { agent, call, disposition, note, command }
+                Order::Dispose { call, disposition, note }.by(agent, command)
             }
             11 if self.dice.one_in(3) => {
                 let seconds = self.dice.below(5) as u32;
-                Command::ExtendWrapUp { agent: self.any_agent(), seconds, command }
+                Order::ExtendWrapUp { seconds }.by(self.any_agent(), command)
             }
             11 if self.dice.one_in(3) => {
                 let phone = *self.dice.pick(&[None, Some("desk"), Some("desk"), Some("door")]);
-                Command::UsePhone {
-                    agent: self.any_agent(),
-                    phone: phone.map(directory::agent),
-                    command,
-                }
+                Order::UsePhone { phone: phone.map(directory::agent) }.by(self.any_agent(), command)
             }
-            11 => Command::EndWrapUp { agent: self.any_agent(), command },
+            11 => Order::EndWrapUp.by(self.any_agent(), command),
             _ => {
                 let to =
                     (*self.dice.pick(&["0123", "service", "sales", "ana", "menu", "x"])).into();
                 let (call, owner) = (self.new_call(), self.any_node());
                 let agent = self.any_agent();
-                Command::Dial(Box::new(Dial { agent, call, salt: 3, to, owner, command }))
+                Order::Dial { call, salt: 3, to, owner }.by(agent, command)
             }
         }
     }
@@ -316,32 +319,32 @@ impl World {
             0..=2 => {
                 let to =
                     *self.dice.pick(&["0123", "service", "ana", "bob", "cyd", "planned", "sales"]);
-                Command::Consult { agent, call, to: to.into(), command }
+                Order::Consult { call, to: to.into() }.by(agent, command)
             }
-            3 => Command::Alternate { agent, call, command },
+            3 => Order::Alternate { call }.by(agent, command),
             4 if self.dice.one_in(4) => {
-                Command::DropParty { agent, call, leg: self.any_leg(call), command }
+                Order::DropParty { call, leg: self.any_leg(call) }.by(agent, command)
             }
-            4 => Command::Conference { agent, call, command },
-            5 if self.dice.one_in(2) => Command::Reconnect { agent, call, command },
-            5 => Command::Transfer { agent, call, to: None, command },
+            4 => Order::Conference { call }.by(agent, command),
+            5 if self.dice.one_in(2) => Order::Reconnect { call }.by(agent, command),
+            5 => Order::Transfer { call, to: None }.by(agent, command),
             6 => {
                 let to = *self.dice.pick(&["0123", "service", "rest", "ana", "echo", "closed"]);
-                Command::Transfer { agent, call, to: Some(to.into()), command }
+                Order::Transfer { call, to: Some(to.into()) }.by(agent, command)
             }
             10 => match self.dice.below(6) {
-                0 => Command::Mute { agent, call, muted: self.dice.one_in(2), command },
-                1 => Command::SendKeys { agent, call, keys: "12#".into(), command },
-                2 => Command::PauseRecording { agent, call, paused: self.dice.one_in(2), command },
+                0 => Order::Mute { call, muted: self.dice.one_in(2) }.by(agent, command),
+                1 => Order::SendKeys { call, keys: "12#".into() }.by(agent, command),
+                2 => Order::PauseRecording { call, paused: self.dice.one_in(2) }.by(agent, command),
                 3 => {
                     let (leg, to) = (self.any_leg(call), "0123".into());
-                    Command::Referred { call, leg, to }
+                    Seen::Referred { leg, to }.of(call)
                 }
-                _ => Command::Park { agent, call, command },
+                _ => Order::Park { call }.by(agent, command),
             },
             _ => {
                 let leg = asked.unwrap_or(LegNumber::FIRST);
-                Command::LegAnswered { call, leg, wires: Vec::new() }
+                Seen::LegAnswered { leg, wires: Vec::new() }.of(call)
             }
         }
     }
@@ -353,7 +356,7 @@ impl World {
             let agent = other.dialled_by.as_ref()?;
             let call = self.center.agent(agent)?.state.call()?;
             let leg = self.center.call(call)?.talking_leg_of(agent)?;
-            Some(Command::ReferredWith { call, leg, other: other.id })
+            Some(Seen::ReferredWith { leg, other: other.id }.of(call))
         })
     }
 
@@ -379,7 +382,7 @@ impl World {
             Some((call.id, supervision.leg))
         });
         if let Some((call, leg)) = called {
-            return Command::LegAnswered { call, leg, wires: Vec::new() };
+            return Seen::LegAnswered { leg, wires: Vec::new() }.of(call);
         }
         let talks = self.center.agents().filter(|agent| {
             let call = agent.state.call().and_then(|call| self.center.call(call));
@@ -400,19 +403,19 @@ impl World {
                 let modes =
                     [SupervisionMode::Listen, SupervisionMode::Whisper, SupervisionMode::Barge];
                 let mode = *self.dice.pick(&modes);
-                Command::Supervise { agent, of, mode, command }
+                Order::Supervise { of, mode }.by(agent, command)
             }
-            6 | 7 => Command::TakeOver { agent, of, command },
-            8 => Command::ForceState { agent, of, state: WantedState::Ready, command },
-            9 => Command::ForceLogOut { agent, of, command },
+            6 | 7 => Order::TakeOver { of }.by(agent, command),
+            8 => Order::ForceState { of, state: WantedState::Ready }.by(agent, command),
+            9 => Order::ForceLogOut { of }.by(agent, command),
             10 => {
                 let priority = self.dice.one_in(2).then(|| self.dice.below(300) as u8);
-                Command::Prioritise { agent, call, priority, command }
+                Order::Prioritise { call, priority }.by(agent, command)
             }
             _ => {
                 let name = *self.dice.pick(&["sales", "rest", "extra"]);
                 let queue = queue(name);
-                Command::MoveToQueue { agent, call, queue, command }
+                Order::MoveToQueue { call, queue }.by(agent, command)
             }
         }
     }
@@ -423,15 +426,15 @@ impl World {
         let node = self.any_node();
         let command = self.any_command_id();
         match self.dice.below(10) {
-            0..=2 => Command::SignIn { agent, session, node, command },
-            3 => Command::SignOut { agent, session, command },
+            0..=2 => Order::SignIn { session, node }.by(agent, command),
+            3 => Order::SignOut { session }.by(agent, command),
             4 => Command::SessionLost { session, node },
             5 => Command::SessionBack { session, node },
             6 => {
                 let state = WantedState::NotReady { reason: "tea".into() };
-                Command::SetState { agent, state, command }
+                Order::SetState { state }.by(agent, command)
             }
-            _ => Command::SetState { agent, state: WantedState::Ready, command },
+            _ => Order::SetState { state: WantedState::Ready }.by(agent, command),
         }
     }
 

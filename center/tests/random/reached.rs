@@ -45,6 +45,8 @@ impl World {
                 | Record::Published(_)
                 | Record::Prompt(_)
                 | Record::Forced(_)
+                | Record::Agreed { .. }
+                | Record::Expired(_)
                 | Record::Customers(_) => None,
             });
         }

@@ -36,6 +36,8 @@ impl Messages {
                 | Record::Published(_)
                 | Record::Prompt(_)
                 | Record::Forced(_)
+                | Record::Agreed { .. }
+                | Record::Expired(_)
                 | Record::Customers(_) => continue,
             };
             if !is_new {

@@ -2,7 +2,7 @@
 //! wait. What they do in another's conversation is in [`super::talk`].
 
 use tandem_center::directory::Role;
-use tandem_center::{Agent, AgentId, CallId, Command, SupervisionMode, WantedState};
+use tandem_center::{Agent, AgentId, CallId, Command, Order, SupervisionMode, WantedState};
 
 use super::{Desk, View};
 use crate::random::Random;
@@ -37,7 +37,7 @@ impl Desk {
                     let call = other.state.call().and_then(|call| view.center.call(call));
                     call.is_some_and(|call| call.talking_leg_of(&other.id).is_some())
                 })?;
-                Command::Supervise { agent, of, mode: mode(random), command }
+                Order::Supervise { of, mode: mode(random) }.by(agent, command)
             }
             Act::ForceState => {
                 let of = any_agent(view, random, Agent::is_signed_in)?;
@@ -45,22 +45,22 @@ impl Desk {
                     true => WantedState::Ready,
                     false => WantedState::NotReady { reason: "meeting".into() },
                 };
-                Command::ForceState { agent, of, state, command }
+                Order::ForceState { of, state }.by(agent, command)
             }
             Act::ForceLogOut => {
                 let of = any_agent(view, random, |other| other.session.is_some())?;
-                Command::ForceLogOut { agent, of, command }
+                Order::ForceLogOut { of }.by(agent, command)
             }
             Act::Prioritise => {
                 let call = any_caller(view, random)?;
                 let priority = random.percent(60).then(|| random.below(4) as u8);
-                Command::Prioritise { agent, call, priority, command }
+                Order::Prioritise { call, priority }.by(agent, command)
             }
             Act::Move => {
                 let call = any_caller(view, random)?;
                 let queues: Vec<_> = view.center.directory().queues.keys().collect();
                 let queue = (*random.of(&queues)).clone();
-                Command::MoveToQueue { agent, call, queue, command }
+                Order::MoveToQueue { call, queue }.by(agent, command)
             }
         })
     }

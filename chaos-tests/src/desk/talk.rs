@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use tandem_center::{Agent, AgentId, Call, CallId, Command, WantedState};
+use tandem_center::{Agent, AgentId, Call, CallId, Order, WantedState};
 
 use super::{Desk, View, Wish};
 use crate::ends::Asks;
@@ -146,32 +146,32 @@ impl Desk {
         let phone = value.leg_of(&self.agent).map(|leg| end_of(value, leg))?;
         let ((agent, command), call) = (self.signed(), id);
         let done = match act {
-            Act::HangUp => Command::HangUp { agent, call, command },
-            Act::Hold => Command::Hold { agent, call, command },
-            Act::Retrieve => Command::Retrieve { agent, call, command },
-            Act::SayReady => Command::SetState { agent, state: WantedState::Ready, command },
-            Act::Mute => Command::Mute { agent, call, muted: random.percent(50), command },
-            Act::SendKeys => Command::SendKeys { agent, call, keys: "12#".into(), command },
+            Act::HangUp => Order::HangUp { call }.by(agent, command),
+            Act::Hold => Order::Hold { call }.by(agent, command),
+            Act::Retrieve => Order::Retrieve { call }.by(agent, command),
+            Act::SayReady => Order::SetState { state: WantedState::Ready }.by(agent, command),
+            Act::Mute => Order::Mute { call, muted: random.percent(50) }.by(agent, command),
+            Act::SendKeys => Order::SendKeys { call, keys: "12#".into() }.by(agent, command),
             Act::PauseRecording => {
-                Command::PauseRecording { agent, call, paused: random.percent(50), command }
+                Order::PauseRecording { call, paused: random.percent(50) }.by(agent, command)
             }
-            Act::Park => Command::Park { agent, call, command },
+            Act::Park => Order::Park { call }.by(agent, command),
             Act::Consult => {
                 let to = somebody(view, &agent, random);
-                Command::Consult { agent, call, to, command }
+                Order::Consult { call, to }.by(agent, command)
             }
-            Act::Alternate => Command::Alternate { agent, call, command },
-            Act::Reconnect => Command::Reconnect { agent, call, command },
-            Act::Conference => Command::Conference { agent, call, command },
+            Act::Alternate => Order::Alternate { call }.by(agent, command),
+            Act::Reconnect => Order::Reconnect { call }.by(agent, command),
+            Act::Conference => Order::Conference { call }.by(agent, command),
             Act::DropParty => {
                 let (parties, _) = value.conversation()?;
-                Command::DropParty { agent, call, leg: *random.of(parties), command }
+                Order::DropParty { call, leg: *random.of(parties) }.by(agent, command)
             }
             Act::Transfer => {
                 let to = Some((*random.of(&TRANSFERS)).into());
-                Command::Transfer { agent, call, to, command }
+                Order::Transfer { call, to }.by(agent, command)
             }
-            Act::Leave => Command::Transfer { agent, call, to: None, command },
+            Act::Leave => Order::Transfer { call, to: None }.by(agent, command),
             Act::HoldAtPhone => return Some(Wish::Ask(phone, Asks::Hold(true))),
             Act::RetrieveAtPhone => return Some(Wish::Ask(phone, Asks::Hold(false))),
             Act::Refer => {
@@ -185,11 +185,11 @@ impl Desk {
             Act::ReferWith => return Some(Wish::Ask(phone, Asks::ReferWith(beside?.id))),
             Act::ChangeMode => {
                 let of = value.supervision.as_ref()?.of.clone();
-                Command::Supervise { agent, of, mode: super::supervisor::mode(random), command }
+                Order::Supervise { of, mode: super::supervisor::mode(random) }.by(agent, command)
             }
             Act::TakeOver => {
                 let of = value.supervision.as_ref()?.of.clone();
-                Command::TakeOver { agent, of, command }
+                Order::TakeOver { of }.by(agent, command)
             }
         };
         Some(self.give(view.now, done))

@@ -5,7 +5,7 @@ use tandem_center::call::Stage;
 use tandem_center::customer::{Customer, CustomerEdit, Edit};
 use tandem_center::recordings::{Doing, Reading, Use};
 use tandem_center::{
-    Agent, AgentState, CallId, Command, CustomerId, Dial, Millis, RecordingId, WantedState,
+    Agent, AgentState, CallId, Command, CustomerId, Millis, Order, RecordingId, WantedState,
 };
 
 use super::{Desk, Habit, View, Wish};
@@ -43,7 +43,7 @@ impl Desk {
         let done = match &agent.state {
             AgentState::NotReady { until: None, .. } if !is_busy || random.percent(15) => {
                 let (agent, command) = self.signed();
-                Some(Command::SetState { agent, state: WantedState::Ready, command })
+                Some(Order::SetState { state: WantedState::Ready }.by(agent, command))
             }
             AgentState::Ready { .. } if is_busy => {
                 self.supervise(view, random).or_else(|| self.pass_time(view, random))
@@ -72,25 +72,25 @@ impl Desk {
         Some(match random.one_of(&ACTS)? {
             Act::TakeABreak => {
                 let state = WantedState::NotReady { reason: "lunch".into() };
-                Command::SetState { agent, state, command }
+                Order::SetState { state }.by(agent, command)
             }
             Act::Dial => {
                 let to = (*random.of(&["0123", "service", "sales"])).into();
                 let (call, owner, salt) = (view.new_call, view.node, random.next());
-                Command::Dial(Box::new(Dial { agent, call, salt, to, owner, command }))
+                Order::Dial { call, salt, to, owner }.by(agent, command)
             }
             Act::PickUp => {
                 let slot = view.center.calls().find_map(|call| call.slot())?;
-                Command::PickUp { agent, slot, command }
+                Order::PickUp { slot }.by(agent, command)
             }
             Act::HandleMessage => {
                 let queues = &view.center.directory().agents.get(&agent)?.queues;
                 let message = queues.iter().find_map(|queue| view.center.messages(queue).next())?;
-                Command::HandleMessage { agent, message: message.id.clone(), command }
+                Order::HandleMessage { message: message.id.clone() }.by(agent, command)
             }
             Act::ChangePhone => {
                 let phone = random.percent(60).then(|| crate::directory::agent("desk"));
-                Command::UsePhone { agent, phone, command }
+                Order::UsePhone { phone }.by(agent, command)
             }
         })
     }
@@ -117,20 +117,20 @@ impl Desk {
             return None;
         }
         match random.below(20) {
-            0 if is_busy => Some(Command::DeclineOffer { agent, call: id, command }),
+            0 if is_busy => Some(Order::DeclineOffer { call: id }.by(agent, command)),
             1 if is_busy => {
                 self.decided = Some((id, view.now + 60 * SECOND));
                 None
             }
             2 if is_busy => Some(self.deflects(id, random)),
-            _ => Some(Command::AcceptOffer { agent, call: id, command }),
+            _ => Some(Order::AcceptOffer { call: id }.by(agent, command)),
         }
     }
 
     fn deflects(&self, call: CallId, random: &mut Random) -> Command {
         let (agent, command) = self.signed();
         let to = (*random.of(&["quiet", "service", "ana", "eve"])).into();
-        Command::Deflect { agent, call, to, command }
+        Order::Deflect { call, to }.by(agent, command)
     }
 
     /// After a call: what it came to, its recording, and perhaps a customer.
@@ -140,11 +140,11 @@ impl Desk {
         }
         let (agent, command) = self.signed();
         let done = if random.percent(10) {
-            Command::ExtendWrapUp { agent, seconds: 2, command }
+            Order::ExtendWrapUp { seconds: 2 }.by(agent, command)
         } else if self.disposed != Some(call) {
             self.disposed = Some(call);
             let (disposition, note) = ("sold".into(), None);
-            Command::Dispose { agent, call, disposition, note, command }
+            Order::Dispose { call, disposition, note }.by(agent, command)
         } else if random.percent(5) {
             let id = CustomerId(random.below(9));
             let customer = Customer { id, name: "Alice".to_owned(), ..Customer::default() };
@@ -158,7 +158,7 @@ impl Desk {
 
     fn ends_wrap_up(&self, random: &mut Random) -> Option<Command> {
         let (agent, command) = self.signed();
-        random.percent(10).then_some(Command::EndWrapUp { agent, command })
+        random.percent(10).then_some(Order::EndWrapUp.by(agent, command))
     }
 
     /// Hears, holds, releases or deletes the recording of the call before this wrap-up.

@@ -199,8 +199,9 @@ pub enum ChangeError {
     Leads { node: NodeId },
 }
 
-/// Bytes of one proposal. Far above any command; a larger one would hold up all others.
-pub const PROPOSAL_BYTES_MAX: usize = 1024 * 1024;
+/// Bytes of one proposal: a configuration of 20,000 people, which is rare. Others wait for it, on a slow network
+/// for as long as it takes to send it; heartbeats go beside it, as datagrams.
+pub const PROPOSAL_BYTES_MAX: usize = 17 << 20;
 
 /// Why the driver cannot start from what is on the disk.
 #[derive(Debug, thiserror::Error)]

@@ -256,6 +256,7 @@ fn a_process_that_is_gone_is_missed_at_once_and_its_successor_is_not() {
     assert_eq!(three.missed_by(1), []);
 }
 
+/// Missed again in that moment, its address would go back and forth, and prompts would jump by seconds.
 #[test]
 fn who_says_by_the_log_that_it_is_back_is_not_missed_before_its_first_beat() {
     let mut three = Script::new();
@@ -417,4 +418,27 @@ fn two_processes_are_acquainted_once_each_has_heard_the_other() {
     again.set_members(0, &[1, 2], [1]);
     first.handle_beat(130, 2, says(&mut again, 130));
     assert_eq!((first.incarnation_of(2), first.acquainted(2)), (Some(103), None));
+}
+
+#[test]
+fn a_node_that_did_not_see_its_removal_learns_it_from_whoever_leads() {
+    let mut script = Script::new();
+    script.runs_ms(2_000);
+    for (node, other) in [(1, 2), (2, 1)] {
+        let now = script.clock(node);
+        script.nodes.get_mut(&node).unwrap().set_members(now, &[1, 2], [other]);
+    }
+    let at = script.clock(3);
+    let beat = Beat { incarnation: 103, sent: at, ..Beat::default() };
+    let says = |node| script.nodes[&node].dismisses(script.clock(node), 3, &beat);
+    assert_eq!(says(2), None, "another one may not know the newest members");
+    let answer = says(1).unwrap();
+    let removed = script.nodes.get_mut(&3).unwrap();
+    removed.handle_dismissal(at + LOSS, &answer);
+    assert!(!removed.is_dismissed(at + LOSS), "an old answer may be somebody's recording");
+    removed.handle_dismissal(at, &answer);
+    assert!(removed.is_dismissed(at));
+    // It is added again: members beat to it.
+    removed.handle_beat(at, 1, Beat { incarnation: 101, sent: u64::MAX, ..Beat::default() });
+    assert!(!removed.is_dismissed(at));
 }

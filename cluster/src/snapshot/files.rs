@@ -26,12 +26,14 @@ const RAFT_BYTES_MAX: u32 = 1024 * 1024;
 /// Read at once when a file is checked, however large the state is.
 const CHECKED_BYTES: usize = 256 * 1024;
 
+/// What arrives is synced after so many bytes. Gigabytes at once would take longer than the sender waits.
+const SYNCED_BYTES: u64 = 16 << 20;
+
 /// The folder of the snapshots.
 #[derive(Clone, Debug)]
 pub struct SnapshotFiles {
     folder: PathBuf,
     received: Arc<AtomicU64>,
-    copied: Arc<AtomicU64>,
 }
 
 /// A snapshot that arrives from another node: its file, then a copy of the records.
@@ -55,7 +57,7 @@ impl SnapshotFiles {
     /// The snapshots in `folder`, which exists. What an earlier process left unfinished is
     /// removed.
     pub fn open(folder: PathBuf) -> Result<Self, StoreError> {
-        let files = Self { folder, received: Arc::default(), copied: Arc::default() };
+        let files = Self { folder, received: Arc::default() };
         files.remove(|name| name.ends_with(".tmp"))?;
         Ok(files)
     }
@@ -87,21 +89,9 @@ impl SnapshotFiles {
         self.folder.join(format!("{:020}-{:010}.snapshot", metadata.index, metadata.term))
     }
 
-    /// Where a copy of the records is made for a node, which is removed when it is sent.
-    pub fn copy_path(&self, to: u64) -> PathBuf {
-        let number = self.copied.fetch_add(1, Ordering::Relaxed);
-        self.folder.join(format!("to-{to}-{number}-records.tmp"))
-    }
-
     /// Where records that came with a snapshot wait until they are taken in.
     pub fn records_path(&self, snapshot: Index) -> PathBuf {
         self.folder.join(format!("{snapshot:020}-records.sqlite"))
-    }
-
-    /// They were taken in.
-    pub fn remove_records(&self, snapshot: Index) -> Result<(), StoreError> {
-        let path = self.records_path(snapshot);
-        std::fs::remove_file(&path).map_err(|error| StoreError::Disk { path, error })
     }
 
     /// Begins to receive one, of so many bytes of snapshot and of records.
@@ -170,10 +160,15 @@ impl SnapshotFiles {
 
 impl Part {
     fn write(&mut self, chunk: &[u8]) -> Result<(), StoreError> {
+        let before = self.missing / SYNCED_BYTES;
         self.missing -= chunk.len() as u64;
         self.file
             .write_all(chunk)
-            .map_err(|error| StoreError::Disk { path: self.path.clone(), error })
+            .map_err(|error| StoreError::Disk { path: self.path.clone(), error })?;
+        if self.missing / SYNCED_BYTES < before {
+            self.sync()?;
+        }
+        Ok(())
     }
 
     fn sync(&mut self) -> Result<PathBuf, StoreError> {
@@ -391,11 +386,9 @@ mod tests {
         for index in [7, 8, 9] {
             files.write(&snapshot(index), b"state").unwrap();
         }
-        // What is on its way to a node is its sender's to remove, at any moment.
-        let sent = files.copy_path(4);
-        std::fs::write(&sent, b"records").unwrap();
+        let _on_its_way = files.receive(4, 8, (5, 5)).unwrap();
         files.remove_before(9).unwrap();
-        assert!(sent.exists());
+        assert_eq!(names(folder.path()).len(), 3, "the newest, and both parts of what arrives");
         assert!(files.read(&snapshot(8)).is_err());
         files.read(&snapshot(9)).unwrap();
     }

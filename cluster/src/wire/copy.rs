@@ -66,7 +66,7 @@ pub fn open(secret: &Secret, to: NodeId, bytes: &[u8]) -> Option<Datagram> {
     }
     let (body, proof) = bytes.split_last_chunk::<PROOF_BYTES>()?;
     let (head, messages) = body.split_first_chunk::<HEAD_BYTES>()?;
-    secret.mac(b"copy", body, b"").verify_truncated_left(proof).ok()?;
+    secret.known([b"copy", body, b""], |mac| mac.verify_truncated_left(proof).is_ok())?;
     let mut words = head[8..].chunks_exact(8).map(|word| {
         u64::from_le_bytes(word.try_into().expect("chunks of eight bytes have eight bytes"))
     });
@@ -132,7 +132,12 @@ mod tests {
 
     #[test]
     fn a_beat_is_no_copy_and_a_copy_no_beat() {
-        let beat = super::super::seal_beat(&secret(), 1, 2, &crate::presence::Beat::default());
+        let beat = super::super::seal_beat(
+            &secret(),
+            super::super::Says::Beat,
+            (1, 2),
+            &crate::presence::Beat::default(),
+        );
         assert_eq!(open(&secret(), 2, &beat), None);
         let empty = seal(&secret(), (1, 2), 6, BATCH, &[]);
         assert_eq!(super::super::open_beat(&secret(), 2, &empty), None);

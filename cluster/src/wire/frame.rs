@@ -1,13 +1,17 @@
 //! Frames: a length, a kind, and what it says.
 
 use crate::copies::BatchId;
+use crate::driver::PROPOSAL_BYTES_MAX;
 use protobuf::Message as _;
 use raft::eraftpb::Message;
 use std::io::Read;
 
-/// Bytes of one frame. A Raft message has up to 512 kB of entries and one entry more, which has
-/// at most 1 MB; a longer frame is an error, and the connection is closed.
-pub const FRAME_BYTES_MAX: usize = 4 * 1024 * 1024;
+/// Bytes of one frame: those of the largest entry, and of [`SHORT_FRAME_BYTES`] beside it. A longer frame is an
+/// error, and the connection is closed.
+pub const FRAME_BYTES_MAX: usize = PROPOSAL_BYTES_MAX + 4 * SHORT_FRAME_BYTES;
+
+/// Bytes of a frame that no further message joins.
+pub const SHORT_FRAME_BYTES: usize = 1024 * 1024;
 
 /// Bytes of a snapshot in one frame: small, so that a slow receiver is noticed early.
 pub const CHUNK_BYTES: usize = 128 * 1024;

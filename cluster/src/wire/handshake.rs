@@ -20,9 +20,13 @@ const PROOF_BYTES: usize = 32;
 const HELLO_BYTES: usize = 8 + 8 + 8 + 1 + NONCE_BYTES;
 const ANSWER_BYTES: usize = 8 + NONCE_BYTES + PROOF_BYTES;
 
-/// What the members know and others do not.
+/// What the members know and others do not. While it is changed there are two: this member uses the
+/// first, and believes who knows either.
 #[derive(Clone)]
-pub struct Secret(Vec<u8>);
+pub struct Secret {
+    own: Vec<u8>,
+    other: Option<Vec<u8>>,
+}
 
 /// What a connection is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,25 +78,44 @@ pub enum HandshakeError {
 impl Secret {
     /// The secret in the configuration.
     pub fn new(bytes: Vec<u8>) -> Self {
-        Self(bytes)
+        Self { own: bytes, other: None }
+    }
+
+    /// Who knows this one is believed, too.
+    #[must_use]
+    pub fn or(self, other: Vec<u8>) -> Self {
+        Self { other: Some(other), ..self }
     }
 
     /// What the members know that were recovered, or joined since: those of before do not.
     #[must_use]
     pub fn since_recovery(mut self, code: &str) -> Self {
-        self.0.extend_from_slice(b"\0recovery\0");
-        self.0.extend_from_slice(code.as_bytes());
+        for secret in std::iter::once(&mut self.own).chain(&mut self.other) {
+            secret.extend_from_slice(b"\0recovery\0");
+            secret.extend_from_slice(code.as_bytes());
+        }
         self
     }
 
     pub(super) fn mac(&self, role: &[u8], hello: &[u8], nonce: &[u8]) -> Hmac<Sha256> {
-        let mut mac =
-            Hmac::<Sha256>::new_from_slice(&self.0).expect("HMAC takes keys of any length");
-        for part in [role, hello, nonce] {
-            mac.update(part);
-        }
-        mac
+        mac(&self.own, [role, hello, nonce])
     }
+
+    /// By which of the secrets the peer has proven something, if by any.
+    pub(super) fn known(
+        &self,
+        said: [&[u8]; 3],
+        proves: impl Fn(Hmac<Sha256>) -> bool,
+    ) -> Option<&[u8]> {
+        let mut secrets = std::iter::once(&self.own).chain(&self.other);
+        secrets.find(|secret| proves(mac(secret, said))).map(Vec::as_slice)
+    }
+}
+
+fn mac(secret: &[u8], said: [&[u8]; 3]) -> Hmac<Sha256> {
+    let mut mac = Hmac::<Sha256>::new_from_slice(secret).expect("HMAC takes keys of any length");
+    said.iter().for_each(|part| mac.update(part));
+    mac
 }
 
 impl std::fmt::Debug for Secret {
@@ -141,9 +164,11 @@ impl Dialing {
             return Err(HandshakeError::NotTandem);
         }
         let (nonce, proof) = answer[8..].split_at(NONCE_BYTES);
-        let expected = self.secret.mac(b"acceptor", &self.hello, nonce);
-        expected.verify_slice(proof).map_err(|_| HandshakeError::WrongSecret)?;
-        Ok(self.secret.mac(b"dialer", &self.hello, nonce).finalize().into_bytes().to_vec())
+        let said = [b"acceptor", &self.hello[..], nonce];
+        let known = self.secret.known(said, |mac| mac.verify_slice(proof).is_ok());
+        // By the acceptor's secret: it may not know ours yet.
+        let known = known.ok_or(HandshakeError::WrongSecret)?;
+        Ok(mac(known, [b"dialer", &self.hello, nonce]).finalize().into_bytes().to_vec())
     }
 }
 
@@ -179,8 +204,9 @@ impl Accepting {
 
     /// Checks the dialer's proof: who it is and what it wants.
     pub fn check(&self, proof: &[u8]) -> Result<(NodeId, Purpose), HandshakeError> {
-        let expected = self.secret.mac(b"dialer", &self.hello, &self.nonce);
-        expected.verify_slice(proof).map_err(|_| HandshakeError::WrongSecret)?;
+        let said = [b"dialer", &self.hello[..], &self.nonce];
+        let known = self.secret.known(said, |mac| mac.verify_slice(proof).is_ok());
+        known.ok_or(HandshakeError::WrongSecret)?;
         let purpose = self.purpose().ok_or(HandshakeError::NotTandem)?;
         Ok((self.word(8), purpose))
     }
@@ -223,9 +249,17 @@ mod tests {
         acceptor: &str,
         to: NodeId,
     ) -> Result<(NodeId, Purpose), HandshakeError> {
-        let dialing = Dialing::new(secret(dialer), 1, to, Purpose::Snapshot)?;
+        shake_with(secret(dialer), secret(acceptor), to)
+    }
+
+    fn shake_with(
+        dialer: Secret,
+        acceptor: Secret,
+        to: NodeId,
+    ) -> Result<(NodeId, Purpose), HandshakeError> {
+        let dialing = Dialing::new(dialer, 1, to, Purpose::Snapshot)?;
         let hello = dialing.hello().try_into().unwrap();
-        let accepting = Accepting::new(secret(acceptor), 2, hello)?;
+        let accepting = Accepting::new(acceptor, 2, hello)?;
         let proof = dialing.prove(accepting.answer().as_slice().try_into().unwrap())?;
         accepting.check(&proof)
     }
@@ -233,6 +267,22 @@ mod tests {
     #[test]
     fn members_recognise_each_other() {
         assert_eq!(shake("s", "s", 2), Ok((1, Purpose::Snapshot)));
+    }
+
+    #[test]
+    fn while_the_secret_is_changed_each_step_is_understood_by_the_next() {
+        let [old, new] = [secret("old"), secret("new")];
+        let both = [old.clone().or(b"new".to_vec()), new.clone().or(b"old".to_vec())];
+        let [old_first, new_first] = both;
+        let steps = [old, old_first, new_first, new];
+        for (before, after) in steps.iter().zip(&steps[1..]) {
+            for (dialer, acceptor) in [(before, after), (after, before)] {
+                let met = shake_with(dialer.clone(), acceptor.clone(), 2);
+                assert_eq!(met, Ok((1, Purpose::Snapshot)));
+            }
+        }
+        let met = shake_with(steps[0].clone(), steps[2].clone(), 2);
+        assert_eq!(met, Err(HandshakeError::WrongSecret), "a step was left out");
     }
 
     #[test]

@@ -8,7 +8,7 @@ mod copy;
 mod frame;
 mod handshake;
 
-pub use beat::{BEAT_BYTES, open as open_beat, seal as seal_beat};
+pub use beat::{BEAT_BYTES, Says, open as open_beat, seal as seal_beat};
 pub use copy::{COPY_BYTES_MAX, COPY_ROOM_BYTES, Datagram, open as open_copy, seal as seal_copy};
-pub use frame::{CHUNK_BYTES, FRAME_BYTES_MAX, Frame, SnapshotOffer, WireError};
+pub use frame::{CHUNK_BYTES, FRAME_BYTES_MAX, Frame, SHORT_FRAME_BYTES, SnapshotOffer, WireError};
 pub use handshake::{Accepting, Dialing, HandshakeError, Purpose, Secret};

@@ -1,12 +1,12 @@
 //! The leadership is moved to another node, as before maintenance.
 
 use serde_json::json;
+use tandem_api::client::Server;
+use tandem_settings::config::types::Secret;
 
 use super::super::cast::NODES;
 use super::super::cluster::Cluster;
 use super::super::config::{ADMINISTRATOR, PASSWORD};
-use crate::cli::client::Server;
-use crate::config::types::Secret;
 
 pub(super) async fn strike(cluster: &Cluster, node: usize) -> anyhow::Result<()> {
     let mut server = Server::new(&cluster.base(node))?;

@@ -7,11 +7,12 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use tandem_protocol::happened::EventView;
+
 use super::super::cast::{Call, Session};
 use super::super::phases::{Callee, Phase, URGENT};
 use super::super::round::Evidence;
 use super::{Claim, Figures, title, when};
-use crate::api::happened::EventView;
 
 /// How much later than it was decided a phone may ring: the longest gap that a lost node may make.
 const RINGS_WITHIN: Duration = Duration::from_millis(2_500);

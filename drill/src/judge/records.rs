@@ -3,14 +3,15 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use tandem_api::cdr_view::CdrView;
+use tandem_protocol::frame::Do;
+use tandem_protocol::happened::EventView;
+use tandem_protocol::words::word;
+
 use super::super::cast::Call;
 use super::super::desks::{Asked, Log};
 use super::super::round::{Evidence, Moments};
 use super::{Claim, title, when};
-use crate::api::cdr_view::CdrView;
-use crate::api::frame::Do;
-use crate::api::happened::EventView;
-use crate::api::words::word;
 
 /// How far a record's duration may be from what was seen on the wire.
 const DURATION_OFF_MAX: Duration = Duration::from_secs(1);
@@ -118,8 +119,9 @@ pub(super) fn commands_act_once(evidence: &Evidence) -> Claim {
 
 /// How often the observer saw a command act; nothing for those that leave no event of their own.
 fn effects(asked: &Asked, desk: &Log, observer: &Log) -> Option<usize> {
-    let by_agent =
-        |agent: &String, by: &crate::api::words::Party| *agent == desk.user && word(by) == "agent";
+    let by_agent = |agent: &String, by: &tandem_protocol::words::Party| {
+        *agent == desk.user && word(by) == "agent"
+    };
     let is_it = |event: &EventView| match (&asked.command, event) {
         (Do::Dispose(said), EventView::Disposed { agent, disposition, .. }) => {
             *agent == desk.user && *disposition == said.disposition
@@ -142,46 +144,16 @@ fn effects(asked: &Asked, desk: &Log, observer: &Log) -> Option<usize> {
         }
         _ => false,
     };
-    match asked.command {
+    let is_told = matches!(
+        asked.command,
         Do::Dispose(_)
-        | Do::Hold(_)
-        | Do::Retrieve(_)
-        | Do::Consult(_)
-        | Do::Conference(_)
-        | Do::Transfer(_) => Some(observer.events.iter().filter(|(_, event)| is_it(event)).count()),
-        Do::Ready(_)
-        | Do::NotReady(_)
-        | Do::Accept(_)
-        | Do::Decline(_)
-        | Do::HangUp(_)
-        | Do::Dial(_)
-        | Do::Alternate(_)
-        | Do::Reconnect(_)
-        | Do::DropParty(_)
-        | Do::EndWrapUp(_)
-        | Do::ExtendWrapUp(_)
-        | Do::UsePhone(_)
-        | Do::SignOut(_)
-        | Do::Supervise(_)
-        | Do::TakeOver(_)
-        | Do::Prioritise(_)
-        | Do::MoveToQueue(_)
-        | Do::Mute(_)
-        | Do::Unmute(_)
-        | Do::SendKeys(_)
-        | Do::PauseRecording(_)
-        | Do::ResumeRecording(_)
-        | Do::Deflect(_)
-        | Do::Park(_)
-        | Do::PickUp(_)
-        | Do::HandleMessage(_)
-        | Do::Play(_)
-        | Do::Collect(_)
-        | Do::Enqueue(_)
-        | Do::Set(_)
-        | Do::Continue(_)
-        | Do::EndCall(_) => None,
-    }
+            | Do::Hold(_)
+            | Do::Retrieve(_)
+            | Do::Consult(_)
+            | Do::Conference(_)
+            | Do::Transfer(_)
+    );
+    is_told.then(|| observer.events.iter().filter(|(_, event)| is_it(event)).count())
 }
 
 fn word_of(command: &Do) -> String {

@@ -8,16 +8,16 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use tandem_api::cdr_view::CdrView;
+use tandem_api::client::Server;
+use tandem_api::page::Page;
+use tandem_protocol::frame::{CommandFrame, Do, NotReady, ReplyFrame};
+use tandem_protocol::view::Agent;
+use tandem_settings::config::types::Secret;
 use tokio::time::sleep;
 
 use super::super::config::{PASSWORD, SUPERVISOR};
 use super::super::judge::Claim;
-use crate::api::cdr_view::CdrView;
-use crate::api::frame::{CommandFrame, Do, NotReady, ReplyFrame};
-use crate::api::page::Page;
-use crate::api::view::Agent;
-use crate::cli::client::Server;
-use crate::config::types::Secret;
 
 /// Clerks, and the agents of each.
 pub(super) const CLERKS: usize = 8;

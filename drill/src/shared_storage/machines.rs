@@ -12,6 +12,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
 use rustix::process::{Pid, Signal, kill_process};
+use tandem_settings::config::types::Secret;
+use tandem_settings::passwords::hash as hash_password;
 use tokio::time::sleep;
 
 use super::super::cast::Addresses;
@@ -19,8 +21,6 @@ use super::super::config::{HTTP_PORT, PASSWORD, SIP_PORT, SUPERVISOR};
 use super::super::judge::Claim;
 use super::LOOK;
 use super::clerks::{AGENTS, CLERKS};
-use crate::api::hash_password;
-use crate::config::types::Secret;
 
 /// How long a machine may take until it is active or stands by.
 const UP_WITHIN: Duration = Duration::from_secs(60);
@@ -201,9 +201,10 @@ fn write(folder: &Path, addresses: Addresses) -> std::io::Result<()> {
 
 #[cfg(test)]
 mod tests {
+    use tandem_settings::config::Config;
+
     use super::*;
-    use crate::config::Config;
-    use crate::drill::means::Means;
+    use crate::means::Means;
 
     #[test]
     fn both_machines_take_what_is_written() {

@@ -7,11 +7,18 @@
 mod load;
 
 use std::collections::BTreeMap;
+use std::fs;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
 use rustix::process::Signal;
+use tandem_api::Status;
+use tandem_api::cdr_view::CdrView;
+use tandem_api::client::Server;
+use tandem_api::page::Page;
+use tandem_records::audit::report::Report;
+use tandem_settings::config::types::Secret;
 use tokio::time::sleep;
 
 use self::load::{Call, Load, Played};
@@ -19,12 +26,6 @@ use super::cast::{Addresses, Cast, NODES};
 use super::cluster::Cluster;
 use super::config::{ADMINISTRATOR, PASSWORD};
 use super::judge::{Claim, Figures, Judged};
-use crate::api::Status;
-use crate::api::cdr_view::CdrView;
-use crate::api::page::Page;
-use crate::audit::report::Report;
-use crate::cli::client::Server;
-use crate::config::types::Secret;
 
 /// The name of the drill.
 pub(super) const NAME: &str = "rolling-upgrade";
@@ -65,26 +66,33 @@ struct Evidence {
     audits: Vec<Report>,
     /// The records of each node by the caller's number.
     records: Vec<BTreeMap<String, usize>>,
+    /// Alarms that would have woken somebody.
+    pages: Vec<String>,
 }
 
-/// Plays the drill in `folder`, with `other` as the build that follows, and judges it.
+/// Plays the drill in `folder`, from the `old` build to the `new` one, and judges it.
 pub(super) async fn play(
     round: usize,
-    (other, addresses): (&Path, Addresses),
+    ([old, new], addresses): ([&Path; 2], Addresses),
     folder: &Path,
 ) -> anyhow::Result<Judged> {
-    let mut cluster = Cluster::begin(&Cast::default(), addresses, folder).await?;
+    let mut cluster = Cluster::begin_as(old, &Cast::default(), addresses, folder).await?;
     let before = agreed(&cluster, 0).await?;
     let nodes = (0..NODES).map(|node| cluster.sip(node)).collect();
     let load = Load::start(addresses.callers(), nodes, LONG * NODES)?;
     sleep(BASELINE).await;
     let leader = cluster.leader().await?;
     let mut took = Vec::new();
+    // Until the last node has the new build, one that has worked with it can go back.
+    for build in [new, old] {
+        upgrade(&mut cluster, (leader + 1) % NODES, build).await?;
+        sleep(BASELINE).await;
+    }
     // The leader last, so that the leadership moves once.
     for step in 1..=NODES {
         let node = (leader + step) % NODES;
         let begun = Instant::now();
-        upgrade(&mut cluster, node, other).await?;
+        upgrade(&mut cluster, node, new).await?;
         took.push((node, begun.elapsed()));
     }
     let after = agree(&cluster, before).await?;
@@ -95,7 +103,24 @@ pub(super) async fn play(
     for node in 0..NODES {
         records.push(records_of(&cluster, node, played.calls.len()).await?);
     }
-    Ok(judge(round, &Evidence { played, before, after, took, audits, records }))
+    let pages = pages(folder)?;
+    Ok(judge(round, &Evidence { played, before, after, took, audits, records, pages }))
+}
+
+/// What the nodes' logs in this folder say at the level of a page.
+fn pages(folder: &Path) -> anyhow::Result<Vec<String>> {
+    let mut found = Vec::new();
+    for entry in fs::read_dir(folder)? {
+        let file = entry?.path();
+        if file.extension().is_some_and(|extension| extension == "log") {
+            let log = fs::read_to_string(&file)?;
+            let is_page = |line: &&str| line.contains(" ERROR ") && line.contains("alarm raised");
+            // The build of version 3 pages for every node that is stopped. No later one can mend that.
+            let lines = log.lines().filter(|line| !line.contains(" tandem::alarms::"));
+            found.extend(lines.filter(is_page).map(str::to_owned));
+        }
+    }
+    Ok(found)
 }
 
 /// Drains a node by `tandem ctl`, stops it, and starts it with the other build.
@@ -225,6 +250,7 @@ fn judge(round: usize, evidence: &Evidence) -> Judged {
         records_claim(evidence),
         version_claim(evidence),
         state_claim(evidence),
+        Claim::against("nobody is woken: no node raises an alarm that pages", evidence.pages.clone()),
     ];
     Judged {
         drill: NAME,
@@ -318,7 +344,7 @@ fn state_claim(evidence: &Evidence) -> Claim {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::drill::judge::Verdict;
+    use crate::judge::Verdict;
 
     fn evidence(heard_ms: &[u64], losses: &[&str], records: usize) -> Evidence {
         let begun = Instant::now();
@@ -342,6 +368,7 @@ mod tests {
             took: Vec::new(),
             audits: vec![Report { good: true, ..Report::default() }; NODES],
             records: (0..NODES).map(|_| of_node()).collect(),
+            pages: Vec::new(),
         }
     }
 
@@ -353,17 +380,23 @@ mod tests {
     #[test]
     fn each_claim_can_fail() {
         let good = [1_000, 3_400, 4_900];
-        assert_eq!(verdicts(&evidence(&good, &[], 1)), [true; 5]);
-        assert_eq!(verdicts(&evidence(&[1_000, 3_600], &[], 1)), [true, false, true, true, true]);
+        assert_eq!(verdicts(&evidence(&good, &[], 1)), [true; 6]);
+        assert_eq!(
+            verdicts(&evidence(&[1_000, 3_600], &[], 1)),
+            [true, false, true, true, true, true]
+        );
         let refused = ["its INVITE was refused with 503"];
-        assert_eq!(verdicts(&evidence(&good, &refused, 1)), [false, true, true, true, true]);
-        assert_eq!(verdicts(&evidence(&good, &[], 2)), [true, true, false, true, true]);
+        assert_eq!(verdicts(&evidence(&good, &refused, 1)), [false, true, true, true, true, true]);
+        assert_eq!(verdicts(&evidence(&good, &[], 2)), [true, true, false, true, true, true]);
         let mut stays = evidence(&good, &[], 1);
         stays.after[1] = 3;
-        assert_eq!(verdicts(&stays), [true, true, true, false, true]);
+        assert_eq!(verdicts(&stays), [true, true, true, false, true, true]);
         let mut differs = evidence(&good, &[], 1);
         differs.audits[2].state_hash = "other".to_owned();
-        assert_eq!(verdicts(&differs), [true, true, true, true, false]);
+        assert_eq!(verdicts(&differs), [true, true, true, true, false, true]);
+        let mut wakes = evidence(&good, &[], 1);
+        wakes.pages.push("ERROR alarm raised".to_owned());
+        assert_eq!(verdicts(&wakes), [true, true, true, true, true, false]);
     }
 
     #[test]

@@ -1,4 +1,5 @@
-//! Reading a WAV file that someone made somewhere: PCM, A-law and µ-law, any usual rate.
+//! Reading a WAV file that someone made somewhere: PCM, floating point, A-law and µ-law, any usual
+//! rate.
 //!
 //! Garbage is refused with a reason. A data chunk that claims more than the file holds, as
 //! players leave it after a crash, is read as far as it goes.
@@ -38,7 +39,8 @@ pub enum WavError {
     },
     /// A coding that is not read.
     #[error(
-        "format {tag:#06x} with {bits} bits is not read: PCM with 8, 16, 24 or 32, A-law, µ-law are"
+        "{} is not read: save it as PCM with 8, 16, 24 or 32 bits, floating point, \
+         A-law or µ-law", name_of(*.tag, *.bits)
     )]
     Format {
         /// The format tag.
@@ -78,8 +80,26 @@ enum Coding {
     S16,
     S24,
     S32,
+    F32,
+    F64,
     Alaw,
     Ulaw,
+}
+
+/// What tools call a coding (the registry of RFC 2361).
+fn name_of(tag: u16, bits: u16) -> String {
+    let name = match tag {
+        1 => return format!("PCM with {bits} bits"),
+        2 => "Microsoft ADPCM",
+        3 => return format!("floating point with {bits} bits"),
+        0x11 => "IMA ADPCM",
+        0x31 => "GSM 6.10",
+        0x40 => "G.721",
+        0x50 | 0x55 => "MP3",
+        0xFF | 0x1610 => "AAC",
+        _ => return format!("format {tag:#06x} with {bits} bits"),
+    };
+    name.to_owned()
 }
 
 impl Coding {
@@ -89,6 +109,8 @@ impl Coding {
             (1, 16) => Ok(Self::S16),
             (1, 24) => Ok(Self::S24),
             (1, 32) => Ok(Self::S32),
+            (3, 32) => Ok(Self::F32),
+            (3, 64) => Ok(Self::F64),
             (6, 8) => Ok(Self::Alaw),
             (7, 8) => Ok(Self::Ulaw),
             _ => Err(WavError::Format { tag, bits }),
@@ -100,7 +122,8 @@ impl Coding {
             Self::U8 | Self::Alaw | Self::Ulaw => 1,
             Self::S16 => 2,
             Self::S24 => 3,
-            Self::S32 => 4,
+            Self::S32 | Self::F32 => 4,
+            Self::F64 => 8,
         }
     }
 
@@ -110,12 +133,25 @@ impl Coding {
             Self::U8 => i16::from(bytes[0] ^ 0x80) << 8,
             Self::Alaw => g711::alaw_decode(bytes[0]),
             Self::Ulaw => g711::ulaw_decode(bytes[0]),
+            Self::F32 => {
+                let bytes = [bytes[0], bytes[1], bytes[2], bytes[3]];
+                of_float(f32::from_le_bytes(bytes).into())
+            }
+            Self::F64 => {
+                let [a, b, c, d, e, f, g, h] = bytes else { return 0 };
+                of_float(f64::from_le_bytes([*a, *b, *c, *d, *e, *f, *g, *h]))
+            }
             // The two most significant bytes come last.
             Self::S16 | Self::S24 | Self::S32 => {
                 i16::from_le_bytes([bytes[bytes.len() - 2], bytes[bytes.len() - 1]])
             }
         }
     }
+}
+
+/// From -1 to 1; what is louder is cut, and what is no number is silence.
+fn of_float(sample: f64) -> i16 {
+    (sample * 32_768.0).round() as i16
 }
 
 #[derive(Clone, Copy, Debug)]

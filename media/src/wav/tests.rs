@@ -74,6 +74,8 @@ fn every_coding_gives_the_same_audio() {
         (1, 16, wide(2)),
         (1, 24, wide(3)),
         (1, 32, wide(4)),
+        (3, 32, pcm.iter().flat_map(|of| (f32::from(*of) / 32_768.0).to_le_bytes()).collect()),
+        (3, 64, pcm.iter().flat_map(|of| (f64::from(*of) / 32_768.0).to_le_bytes()).collect()),
         (6, 8, pcm.iter().map(|sample| g711::alaw_encode(*sample)).collect::<Vec<u8>>()),
         (7, 8, pcm.iter().map(|sample| g711::ulaw_encode(*sample)).collect()),
     ];
@@ -134,7 +136,7 @@ fn garbage_is_refused_with_a_reason() {
         (data(File::new().chunk(b"fmt ", &[1, 0])), WavError::Missing { chunk: "fmt " }),
         (File::new().format(1, 1, 8_000, 16).bytes, WavError::Missing { chunk: "data" }),
         (data(File::new().format(2, 1, 8_000, 4)), WavError::Format { tag: 2, bits: 4 }),
-        (data(File::new().format(3, 1, 8_000, 32)), WavError::Format { tag: 3, bits: 32 }),
+        (data(File::new().format(3, 1, 8_000, 16)), WavError::Format { tag: 3, bits: 16 }),
         (data(File::new().format(1, 0, 8_000, 16)), WavError::Channels { channels: 0 }),
         (data(File::new().format(1, 99, 8_000, 16)), WavError::Channels { channels: 99 }),
         (data(File::new().format(1, 1, 0, 16)), WavError::Hz { hz: 0 }),

@@ -6,6 +6,10 @@
 //! the lease holds, addresses with a lifetime are renewed; a node that is frozen or cut off does
 //! not, and the kernel withdraws them. When this actor dies, addresses stay open, and its
 //! successor compares again.
+//!
+//! An INVITE, or a request of an unknown dialog, that arrives at an address before all its calls are
+//! served here is dropped, not refused: the far end repeats it, and the node that has the address by
+//! then knows the call.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -13,13 +17,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ractor::{Actor, ActorProcessingErr, ActorRef};
+use tandem_audio::media_engine::PortKey;
 use tandem_center::{Call, CallId, Command, Home, HomeId, Wire};
+use tandem_settings::address::{AddressBackend, AddressError};
+use tandem_settings::stations::{ServiceAddress, Station};
 
 use super::{call, replica, sip_transport};
-use crate::address::{AddressBackend, AddressError};
-use crate::media_engine::PortKey;
 use crate::node::Node;
-use crate::stations::{ServiceAddress, Station};
 
 /// How often an address that could not be opened is tried again.
 const TRY_AGAIN: Duration = Duration::from_millis(250);
@@ -66,6 +70,8 @@ pub struct State {
     me: ActorRef<Message>,
     /// Being taken on another thread.
     taking: BTreeSet<HomeId>,
+    /// Could not be taken, and rest until the next [`Message::TryAgain`], whatever else changes meanwhile.
+    failed: BTreeSet<HomeId>,
     /// Addresses that are given away: nothing is done for them in these epochs.
     yielded: BTreeMap<HomeId, u32>,
     /// A [`Message::TryAgain`] is on its way.
@@ -87,7 +93,14 @@ impl Actor for HomesActor {
             let every = node.config.takeover.lifetime() / RENEWALS;
             drop(me.send_interval(every, || Message::Renew));
         }
-        Ok(State { node, me, taking: BTreeSet::new(), yielded: BTreeMap::new(), again: false })
+        Ok(State {
+            node,
+            me,
+            taking: BTreeSet::new(),
+            failed: BTreeSet::new(),
+            yielded: BTreeMap::new(),
+            again: false,
+        })
     }
 
     async fn handle(
@@ -100,6 +113,7 @@ impl Actor for HomesActor {
             Message::Look => state.look(),
             Message::TryAgain => {
                 state.again = false;
+                state.failed.clear();
                 state.look();
             }
             Message::Taken(home, address, taken) => state.taken(home, &address, taken),
@@ -249,7 +263,7 @@ impl State {
                 self.taken(home, &address, taken);
             }
             AddressBackend::Interface(_) | AddressBackend::Hook(_) => {
-                if self.taking.insert(home) {
+                if !self.failed.contains(&home) && self.taking.insert(home) {
                     let (me, lifetime) = (self.me.clone(), self.node.config.takeover.lifetime());
                     tokio::task::spawn_blocking(move || {
                         let taken = backend.take(&address.ips(), Some(lifetime));
@@ -264,6 +278,7 @@ impl State {
         self.taking.remove(&home);
         if let Err(error) = taken {
             tracing::error!(%home, %error, "the service address is not taken");
+            self.failed.insert(home);
             return self.look_again();
         }
         let Some((epoch, _)) = self.wanted().remove(&home) else {
@@ -306,7 +321,7 @@ impl State {
         // Whoever reads a socket keeps it, and it could not be opened again.
         self.node.actors.tell_transport(sip_transport::Message::ReadAll);
         station.media_ips().into_iter().for_each(|ip| self.node.engine.forget(ip));
-        tracing::info!(%home, address = %station.sip, "this node lets go of the service address");
+        tracing::info!(%home, address = %station.sip, "this node released the service address");
         Some(station)
     }
 

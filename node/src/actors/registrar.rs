@@ -10,14 +10,15 @@ use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tandem_center::{AgentId, Command, Millis};
-use tandem_sip::auth::{Algorithm, Authenticator, Secret};
+use tandem_settings::config::sip::{Digest, Sip};
+use tandem_sip::auth::{Algorithm, Authenticator, Denied, Secret};
 use tandem_sip::registrar::{Arrival, Registered, Registrar, Rules};
-use tandem_sip::wire::{Peer, Request};
+use tandem_sip::wire::{Peer, Request, reason_phrase};
 
 use super::answered::{Answer, Answered, Asked};
 use super::sip_transport::{reply_to, tag_of};
-use crate::config::sip::{Digest, Sip};
 use crate::node::Node;
+use crate::refused_phones::Refusal;
 use crate::registrations;
 
 /// The shortest life of a binding, seconds: below it registrations cost more than calls.
@@ -123,6 +124,9 @@ impl State {
             Ok(user) => user,
             Err(denied) => {
                 let response = self.authenticator.deny(request, denied, now_ms, &to_tag);
+                if denied == Denied::Wrong {
+                    self.refused(request, peer, now_ms, "wrong password".to_owned());
+                }
                 // Not kept: it used no count, and anybody can ask for it.
                 self.node.send_sip(&reply_to(request, &peer), response.to_bytes());
                 return;
@@ -136,6 +140,12 @@ impl State {
         let arrival = Arrival { now_ms, peer, user: Some(&user), to_tag: &to_tag };
         let response = registrar.handle_register(request, arrival);
         let after: Vec<_> = registrar.export().flat_map(|registered| registered.bindings).collect();
+        if response.status() == 200 {
+            self.node.refused_phones.forget(&user);
+        } else {
+            let why = format!("{} {}", response.status(), reason_phrase(response.status()));
+            self.refused(request, peer, now_ms, why);
+        }
         if response.status() != 200
             || before.as_ref().is_some_and(|before| before.bindings == after)
         {
@@ -159,6 +169,15 @@ impl State {
             });
             drop(me.send_message(Message::Committed(asked, answer)));
         });
+    }
+
+    /// Whoever looks for the reason finds it. Strangers are not kept.
+    fn refused(&self, request: &Request, peer: Peer, at_ms: u64, why: String) {
+        let uri = request.to().uri();
+        let known = self.node.in_force();
+        if let Some(phone) = uri.user().filter(|user| known.phones.contains_key(*user)) {
+            self.node.refused_phones.note(phone, Refusal { at_ms, from: peer.remote, why });
+        }
     }
 
     /// The kept bindings under the name that this request uses: phones say the node's address or

@@ -15,18 +15,18 @@ use std::time::{Duration, Instant};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tandem_center::version::{self, OLDEST};
 use tandem_center::{
-    Call, CallId, Center, Command, DecodeError, Event, Happened, Millis, NodeId, Outcome, Record,
-    Rejected, Reply, Touched,
+    Call, CallId, Center, Command, DecodeError, Event, Files, Happened, Millis, NodeId, Outcome,
+    Record, Rejected, Reply, Touched,
 };
 use tandem_cluster::{Committed, Index, Role};
+use tandem_records::Row;
+use tandem_replica::{Applied, Machine, RestoreError};
 
 use super::version::Versions;
 use super::{agent, call, homes, queue, sip_transport, witness};
 use crate::alarms::ClockWatch;
-use crate::api::events::EventLog;
-use crate::node::{Node, unix_ms};
-use crate::records::Row;
-use crate::replica::{Applied, Machine, RestoreError};
+use crate::events::EventLog;
+use crate::node::Node;
 
 /// Calls of one `Cleared` command, and how long the first of them waits for company.
 const CLEARED_BATCH_MAX: usize = 512;
@@ -127,6 +127,9 @@ impl CenterMachine {
         }
         for phone in &touched.registrations {
             call::phone_registered(&node, &self.center, phone);
+            if let Some((user, _)) = self.center.user_of(phone) {
+                node.actors.tell_agent(user, || agent::Message::PhoneChanged);
+            }
         }
     }
 }
@@ -136,7 +139,7 @@ impl Machine for CenterMachine {
 
     fn apply(&mut self, entry: &Committed) -> Applied<Self::Reply> {
         if self.outlet.get().is_some() {
-            self.clock.note(unix_ms(), entry.at);
+            self.clock.note(entry.at);
         }
         let command = match Command::decode(&entry.data) {
             Ok(command) => command,
@@ -245,8 +248,10 @@ impl CenterMachine {
     /// Counts nodes that are missed, and the calls that come here for it. What is applied again
     /// after a restart was counted before.
     fn count_losses(&self, events: &[Event]) {
+        // Who was drained first was to be stopped.
+        let was_stopped = |id: NodeId| self.center.node(id).is_some_and(|node| node.draining);
         let is_loss = |event: &&Event| {
-            matches!(&event.what, Happened::NodeChanged { up: false, .. })
+            matches!(&event.what, Happened::NodeChanged { node, up: false } if !was_stopped(*node))
                 || matches!(&event.what, Happened::CallTakenOver { to, .. } if *to == self.node)
         };
         let losses: Vec<_> = events.iter().filter(is_loss).collect();
@@ -355,6 +360,8 @@ pub struct State {
     /// When another node was last asked to lead.
     led_on: Option<Instant>,
     versions: Versions,
+    /// The files that all nodes had at the last look, if this one leads.
+    agreed: Option<Files>,
 }
 
 impl Actor for ReplicaActor {
@@ -374,7 +381,15 @@ impl Actor for ReplicaActor {
         drop(me.send_interval(DIRECTORY_EVERY, || Message::LookAtDirectory));
         let (cleared, proposed) = (BTreeSet::new(), BTreeMap::new());
         let versions = Versions::of(&node);
-        Ok(State { node, cleared, timer_armed: false, proposed, led_on: None, versions })
+        Ok(State {
+            node,
+            cleared,
+            timer_armed: false,
+            proposed,
+            led_on: None,
+            versions,
+            agreed: None,
+        })
     }
 
     async fn handle(
@@ -477,9 +492,12 @@ impl State {
             let node = NodeId(node);
             if self.may_propose(node) {
                 if self.node.replica.is_gone(node.0) {
-                    tracing::info!(%node, "a node that was removed has no part any more");
+                    tracing::info!(%node, "a removed node no longer takes part");
                 } else {
-                    tracing::error!(%node, silent_ms, "a node is missed: others take its calls over");
+                    tracing::error!(
+                        %node, silent_ms,
+                        "a node is lost: other nodes take over its calls"
+                    );
                 }
                 self.propose_presence(Command::NodeLost { node, silent_ms });
             }
@@ -496,6 +514,19 @@ impl State {
         }
         if up {
             self.versions.look(&self.node);
+            self.look_at_files();
+        }
+    }
+
+    /// The leader lets the files hold that all nodes have.
+    fn look_at_files(&mut self) {
+        let leads = self.node.replica.status().role.leading;
+        if leads {
+            self.node.say_how_numbers_are_written();
+        }
+        let agreed = if leads { self.node.agreed_files() } else { None };
+        if agreed != std::mem::replace(&mut self.agreed, agreed) && agreed.is_some() {
+            self.node.configure();
         }
     }
 
@@ -517,7 +548,7 @@ impl State {
         let able = status.peers.iter().filter(|peer| peer.recently_active);
         let able = able.filter(|peer| voters.contains(&peer.node) && takes(peer.node));
         if let Some(next) = able.max_by_key(|peer| peer.matched) {
-            tracing::info!(to = next.node, "this node drains: another one is to lead");
+            tracing::info!(to = next.node, "this node drains: another one takes the lead");
             self.led_on = Some(Instant::now());
             self.node.replica.transfer_leader(next.node);
         }
@@ -546,7 +577,7 @@ impl State {
         if up {
             return self.node.propose_then(&self.node.is_up(false), confirm);
         }
-        tracing::warn!("this node was missed and is back");
+        tracing::warn!("this node was lost and is back");
         self.node.propose_caught_up(self.node.is_up(false), confirm);
     }
 

@@ -4,6 +4,9 @@
 //! that cannot be sent at once over UDP is dropped and counted, as the network would do;
 //! transactions repeat it. Over TCP they do not, so a request that cannot be sent, or whose
 //! connection ends, is told (RFC 3261 §18.4).
+//!
+//! One socket for all addresses of a machine would not know by which of them a packet came, and would
+//! answer from another.
 
 mod streams;
 mod stun;
@@ -16,7 +19,6 @@ use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard};
 use std::time::Duration;
 
 use super::sip_transport::MARK;
-use tandem_sip::wire::{Malformed, Message, Peer, Transport};
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
@@ -24,6 +26,7 @@ use tokio::task::JoinHandle;
 use tracing::{debug, warn};
 
 use streams::{bind_tcp, open_tcp, serve_stream};
+use tandem_sip::wire::{Malformed, Message, Peer, Transport};
 
 /// The largest datagram there is.
 const DATAGRAM_BYTES_MAX: usize = 65_535;

@@ -261,16 +261,18 @@ impl Dispatcher {
         if !self.node.serves_calls_at(peer.local) || self.is_coming(&invite) {
             return;
         }
-        if let Err(no_place) = self.node.admit() {
-            self.node.metrics.calls_refused_total.with_label_values(&[no_place.reason()]).inc();
-            return self.respond(&no_place_for(&invite, no_place).build(), &invite, &peer);
-        }
+        let place = match self.node.admit_from(peer.remote) {
+            Ok(place) => place,
+            Err(no_place) => {
+                self.node.metrics.calls_refused_total.with_label_values(&[no_place.reason()]).inc();
+                return self.respond(&no_place_for(&invite, no_place).build(), &invite, &peer);
+            }
+        };
         self.node.metrics.calls_total.with_label_values(&["inbound"]).inc();
         let id = self.node.new_call_id();
         self.node.router.bind(invite.call_id().as_bytes(), id);
-        let invite = Box::new(invite);
-        let arguments =
-            call::Arguments::Arriving { node: Arc::clone(&self.node), call: id, invite, peer };
+        let (node, invite) = (Arc::clone(&self.node), Box::new(invite));
+        let arguments = call::Arguments::Arriving { node, call: id, invite, peer, place };
         self.node.actors.start_call(&self.node, id, arguments);
     }
 

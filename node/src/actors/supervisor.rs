@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use ractor::{Actor, ActorId, ActorProcessingErr, ActorRef, SupervisionEvent};
-use tandem_center::{AgentId, CallId, Cause, Command, QueueId};
+use tandem_center::{AgentId, CallId, Cause, QueueId, Seen};
 
 use super::{agent, call, homes, queue, registrar, replica, sip_transport};
 use crate::node::Node;
@@ -344,7 +344,7 @@ impl State {
             tracing::error!(call = %id, "the call's actor cannot live; the call is ended");
             // All of them: a conversation goes on as long as two are in it.
             for &leg in call.legs.keys() {
-                let ended = Command::LegEnded { call: id, leg, cause: Cause::Failed };
+                let ended = Seen::LegEnded { leg, cause: Cause::Failed }.of(id);
                 self.node.propose_then(&ended, |_| ());
             }
             return;

@@ -47,7 +47,7 @@ impl Versions {
             machine.center().node(me).is_some_and(|node| node.reads == Reads::HERE)
         });
         let due = if said {
-            rise(node)
+            rise(node).or_else(|| node.files_to_tell().filter(|_| !node.is_witness()))
         } else {
             Some(Command::Reads { node: me, reads: Reads::HERE, witness: node.is_witness() })
         };
@@ -62,6 +62,10 @@ impl Versions {
         let version = node.version();
         if std::mem::replace(&mut self.written, version) != version {
             self.rose = Some(Instant::now());
+            recommit(node);
+        }
+        // What only this node knew of its calls, others are to know now.
+        if node.follow_members() {
             recommit(node);
         }
         if self.rose.take_if(|at| at.elapsed() >= SNAPSHOT_AFTER).is_some() {

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Alarm, Kind};
+use tandem_protocol::alarm::{Alarm, Kind};
 
 /// How long a condition is gone before its alarm ends, the first time and at most.
 const CLEAR_AFTER_MS: u64 = 3_000;
@@ -208,11 +208,13 @@ mod tests {
     }
 
     #[test]
-    fn a_missed_node_is_alarmed_at_once_and_cleared_when_it_is_back_for_a_while() {
+    fn a_missed_node_is_alarmed_in_a_while_and_cleared_when_it_is_back_for_a_while() {
         let mut script = Script::new();
         let missed = [condition(Kind::NodeMissed, Some(3), Some(17))];
         let id = vec!["node-missed-3-17".to_owned()];
-        assert_eq!(script.after_ms(0, &missed), (id.clone(), vec![]));
+        assert_eq!(script.after_ms(0, &missed), nothing());
+        assert_eq!(script.after_ms(9_999, &missed), nothing());
+        assert_eq!(script.after_ms(1, &missed), (id.clone(), vec![]));
         assert_eq!(script.after_ms(200, &missed), nothing());
         assert_eq!(script.after_ms(200, &[]), nothing());
         assert_eq!(script.after_ms(CLEAR_AFTER_MS - 1, &[]), nothing());
@@ -228,7 +230,7 @@ mod tests {
         assert_eq!(script.after_ms(600, &none), nothing());
         assert_eq!(script.after_ms(200, &[]), nothing());
         assert_eq!(script.after_ms(0, &none), nothing());
-        assert_eq!(script.after_ms(1_999, &none), nothing());
+        assert_eq!(script.after_ms(9_999, &none), nothing());
         let (raised, _) = script.after_ms(1, &none);
         let began = WALL + 1_800;
         assert_eq!(raised, [format!("no-leader-2-by-2-{began}")]);
@@ -265,8 +267,9 @@ mod tests {
     fn two_nodes_name_the_same_loss_alike_and_the_next_one_otherwise() {
         let seen_by = |node, mark| {
             let mut board = Board::new(node);
-            let changes =
-                board.observe((5, WALL), &[condition(Kind::NodeMissed, Some(3), Some(mark))]);
+            let missed = [condition(Kind::NodeMissed, Some(3), Some(mark))];
+            assert_eq!(board.observe((5, WALL), &missed), []);
+            let changes = board.observe((10_005, WALL), &missed);
             match &changes[..] {
                 [Change::Raised(_, alarm)] => alarm.id.clone(),
                 other => panic!("{other:?}"),

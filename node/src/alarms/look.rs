@@ -3,11 +3,15 @@
 //! Reads presence, the replicated state and the figures of other parts, and changes none of them.
 //! How long something has to be so before it matters is the board's business.
 
-use tandem_center::{Center, Home, NodeId};
+use std::time::Duration;
 
-use super::Kind;
+use tandem_center::{Center, Home, NodeId};
+use tandem_history::Copier;
+use tandem_protocol::alarm::Kind;
+use tandem_settings::clock::unix_ms;
+
 use super::board::Condition;
-use crate::node::{NoPlace, Node, unix_ms};
+use crate::node::{NoPlace, Node};
 
 /// Entries by which a node may be behind: half a second's worth at 2,000 commits/s.
 const LAG_ENTRIES_MAX: u64 = 1_000;
@@ -19,34 +23,47 @@ const CLOCK_MS_MAX: u64 = 1_000;
 /// call is answered after one or two.
 const SYNC_SECONDS_MAX: f64 = 0.5;
 
-/// For how many looks a failure counts: some seconds.
-const FAILURE_LOOKS: u32 = 50;
+/// Between two rounds of the copy of the records, if it goes on.
+const HISTORY_STILL_MAX: Duration = Duration::from_secs(60);
 
-/// Figures at the last look, for what is told by their change.
+/// The average is one of so many looks, some seconds: a single slow sync is no failing disk.
+const WINDOW_LOOKS: u32 = 50;
+
+/// Figures at an earlier look, for what is told by their change.
 #[derive(Debug, Default)]
 pub(super) struct Before {
+    disk: Disk,
+    /// Parts of recordings that were copied until the last look.
+    copied: u64,
+}
+
+/// Whether the disk fails, judged once in a window.
+#[derive(Debug, Default)]
+struct Disk {
+    looks: u32,
+    /// At the beginning of the window; nothing before the first.
+    began: Option<Written>,
+    /// What was wrong in the window before.
+    why: Option<String>,
+}
+
+/// What was written since the start.
+#[derive(Clone, Copy, Debug, Default)]
+struct Written {
     syncs: u64,
     sync_seconds: f64,
     recordings_failed: u64,
-    failing: u32,
-    why: String,
 }
 
 /// Everything that holds now.
 pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
+    // Nobody waits for it any more, and it has no part in anything.
+    if node.replica.is_removed() {
+        return Vec::new();
+    }
     let mut found = of_the_cluster(node);
+    found.extend(part_in_the_cluster(node));
     let own = |kind, detail: String| Condition { kind, about: None, detail, mark: None };
-    if node.replica.status().role.leader.is_none() {
-        found.push(own(Kind::NoLeader, "no node leads, as far as this one knows".into()));
-    }
-    if !node.lease.holds() {
-        let ms = node.lease.lapsed().as_millis();
-        found.push(own(Kind::LeaseLost, format!("this node has had no lease for {ms} ms")));
-    }
-    if node.stations.of(node.home.as_ref().map(|(home, _)| *home)).is_none() {
-        let detail = "the service address of this node is not open here".into();
-        found.push(own(Kind::AddressMissing, detail));
-    }
     let ahead = node.replica.read_local(|machine| machine.clock().ahead_ms(unix_ms()));
     if let Some(ahead) = ahead.filter(|ahead| ahead.unsigned_abs() > CLOCK_MS_MAX) {
         let detail = format!("the clock is {ahead} ms ahead of the leader's");
@@ -56,11 +73,13 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
         let free = node.metrics.disk_free_bytes.get() >> 20;
         found.push(own(Kind::DiskLow, format!("{free} MB are left on it")));
     }
-    if let Some(why) = before.failure(node) {
+    if let Some(why) = before.disk.failure(Written::of(node)) {
         found.push(own(Kind::DiskFailing, why));
     }
-    let (_, waiting) = node.recordings.copies();
-    if waiting > 0 && node.config.cluster.member.len() > 1 {
+    // Where there are many calls some part always waits: what matters is that none is copied.
+    let (copied, waiting) = node.recordings.copies();
+    let is_stuck = std::mem::replace(&mut before.copied, copied) == copied;
+    if waiting > 0 && is_stuck && !node.is_alone() {
         let detail = format!("{waiting} parts of recordings are on this node only");
         found.push(own(Kind::CopiesWaiting, detail));
     }
@@ -78,6 +97,20 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
         let detail = format!("not registered with {}", unregistered.join(", "));
         found.push(own(Kind::TrunkUnregistered, detail));
     }
+    let differ = node.files_differ();
+    if !differ.is_empty() {
+        let detail = format!(
+            "the files of this node differ from the configuration in force in {}",
+            differ.join(", ")
+        );
+        found.push(own(Kind::FilesDiffer, detail));
+    } else if node.agree_on_records() == Some(false) {
+        let detail = "the nodes' files differ in [records] or [history]: no records are deleted";
+        found.push(own(Kind::FilesDiffer, detail.to_owned()));
+    }
+    if let Some(detail) = node.history.as_ref().and_then(history_stopped) {
+        found.push(own(Kind::HistoryStopped, detail));
+    }
     if let Some(detail) = node.https.expires_soon(unix_ms()) {
         found.push(own(Kind::CertificateExpires, detail));
     }
@@ -89,7 +122,7 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
                 format!("new calls are refused; tasks run {ms} ms late"),
             ));
         }
-        Err(place @ (NoPlace::Calls | NoPlace::Unacknowledged)) => {
+        Err(place @ (NoPlace::Calls | NoPlace::Unacknowledged | NoPlace::OneAddress)) => {
             let detail = format!("new calls are refused: {}", place.reason());
             found.push(own(Kind::CallsFull, detail));
         }
@@ -97,6 +130,38 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
         Err(NoPlace::Draining | NoPlace::DiskFull | NoPlace::CutOff) | Ok(()) => (),
     }
     found
+}
+
+/// Why the records are not copied, if nothing was for some time.
+fn history_stopped(copier: &Copier) -> Option<String> {
+    let progress = copier.progress();
+    let why = || progress.trouble.clone().unwrap_or_else(|| "no node copies the records".into());
+    (progress.stands_still() > HISTORY_STILL_MAX).then(why)
+}
+
+/// The first thing that keeps this node from its calls. What follows from it is not alarmed, too.
+fn part_in_the_cluster(node: &Node) -> Option<Condition> {
+    let own = |kind, detail: String| Some(Condition { kind, about: None, detail, mark: None });
+    if node.replica.status().role.leader.is_none() {
+        return own(Kind::NoLeader, "no node leads, as far as this one knows".into());
+    }
+    if !node.lease.holds() {
+        let ms = node.lease.lapsed().as_millis();
+        return own(Kind::LeaseLost, format!("this node has had no lease for {ms} ms"));
+    }
+    let home = node.home.as_ref().map(|(home, _)| *home);
+    // While another node has it, or this one drains, it is not to be open here.
+    let is_to_be_here = node.replica.read_local(|machine| {
+        let center = machine.center();
+        let holder = home.and_then(|id| center.homes().find(|(other, _)| *other == id));
+        let drains = center.node(node.id).is_some_and(|node| node.draining);
+        !drains && holder.is_none_or(|(_, home)| home.holder == node.id)
+    });
+    if is_to_be_here && node.stations.of(home).is_none() {
+        let detail = "the service address of this node is not open here".into();
+        return own(Kind::AddressMissing, detail);
+    }
+    None
 }
 
 fn of_the_cluster(node: &Node) -> Vec<Condition> {
@@ -124,14 +189,24 @@ fn of_the_cluster(node: &Node) -> Vec<Condition> {
         found.extend(moved_homes(center, is_member));
         found
     });
-    for peer in status.peers.iter().filter(|peer| status.role.leading && peer.recently_active) {
+    let is_lost = |node: u64| {
+        let is_about = |lost: &Condition| lost.about == Some(node);
+        found.iter().any(|lost| is_about(lost) && lost.kind != Kind::TakenOver)
+    };
+    let mut lagging = Vec::new();
+    for peer in status.peers.iter().filter(|peer| status.role.leading && !is_lost(peer.node)) {
         let behind = status.commit.saturating_sub(peer.matched);
-        if behind > LAG_ENTRIES_MAX {
-            let detail = format!("node {} is {behind} entries behind", peer.node);
-            let (kind, about) = (Kind::NodeLagging, Some(peer.node));
-            found.push(Condition { kind, about, detail, mark: None });
-        }
+        let detail = if !peer.recently_active {
+            format!("node {} does not receive the log", peer.node)
+        } else if behind > LAG_ENTRIES_MAX {
+            format!("node {} is {behind} entries behind", peer.node)
+        } else {
+            continue;
+        };
+        let (kind, about) = (Kind::NodeLagging, Some(peer.node));
+        lagging.push(Condition { kind, about, detail, mark: None });
     }
+    found.extend(lagging);
     found
 }
 
@@ -141,20 +216,28 @@ fn lost_nodes(
     lost_at: impl Fn(NodeId) -> Option<u64>,
 ) -> Vec<Condition> {
     let lost = center.nodes().filter(|(id, node)| !node.up && !node.witness && is_member(*id));
-    let condition = |(id, _): (NodeId, _)| Condition {
-        kind: Kind::NodeMissed,
-        about: Some(id.0),
-        detail: format!("node {id} is missed; others have its calls"),
-        mark: lost_at(id),
+    // Who was drained first was to be stopped, by `ctl drain` or by SIGTERM.
+    let condition = |(id, node): (NodeId, &tandem_center::Node)| {
+        let (kind, detail) = if node.draining {
+            (Kind::NodeStopped, format!("node {id} was stopped and has not come back"))
+        } else {
+            (Kind::NodeMissed, format!("node {id} is lost; other nodes have its calls"))
+        };
+        Condition { kind, about: Some(id.0), detail, mark: lost_at(id) }
     };
     lost.map(condition).collect()
 }
 
+/// Addresses that are elsewhere although their node takes calls. That those of a lost or drained node
+/// are is as it should be.
 fn moved_homes(
     center: &Center,
     is_member: impl Fn(NodeId) -> bool,
 ) -> impl Iterator<Item = Condition> {
-    let is_moved = move |home: &Home| home.holder != home.natural && is_member(home.natural);
+    let takes_calls = |id| center.node(id).is_some_and(|node| node.up && !node.draining);
+    let is_moved = move |home: &Home| {
+        home.holder != home.natural && is_member(home.natural) && takes_calls(home.natural)
+    };
     let moved = center.homes().filter(move |(_, home)| is_moved(home));
     moved.map(|(_, home)| Condition {
         kind: Kind::TakenOver,
@@ -164,24 +247,55 @@ fn moved_homes(
     })
 }
 
-impl Before {
-    /// What fails on the disk, if anything did lately.
-    fn failure(&mut self, node: &Node) -> Option<String> {
-        let syncs = node.metrics.log_sync_seconds.get_sample_count();
-        let seconds = node.metrics.log_sync_seconds.get_sample_sum();
-        let failed = node.engine.stats().recordings_failed;
-        let new = syncs.saturating_sub(self.syncs);
-        let average = (seconds - self.sync_seconds) / new.max(1) as f64;
-        if failed > self.recordings_failed {
-            self.why = format!("{} recordings failed", failed - self.recordings_failed);
-            self.failing = FAILURE_LOOKS;
-        } else if self.syncs > 0 && new > 0 && average > SYNC_SECONDS_MAX {
-            self.why = format!("syncing the log takes {:.0} ms", average * 1_000.0);
-            self.failing = FAILURE_LOOKS;
-        } else {
-            self.failing = self.failing.saturating_sub(1);
+impl Written {
+    fn of(node: &Node) -> Self {
+        Self {
+            syncs: node.metrics.log_sync_seconds.get_sample_count(),
+            sync_seconds: node.metrics.log_sync_seconds.get_sample_sum(),
+            recordings_failed: node.engine.stats().recordings_failed,
         }
-        (self.syncs, self.sync_seconds, self.recordings_failed) = (syncs, seconds, failed);
-        (self.failing > 0).then(|| self.why.clone())
+    }
+}
+
+impl Disk {
+    /// What fails, if anything did in the last whole window.
+    fn failure(&mut self, now: Written) -> Option<String> {
+        let began = *self.began.get_or_insert(now);
+        self.looks += 1;
+        if self.looks >= WINDOW_LOOKS {
+            let syncs = now.syncs - began.syncs;
+            let average = (now.sync_seconds - began.sync_seconds) / syncs.max(1) as f64;
+            let failed = now.recordings_failed - began.recordings_failed;
+            self.why = if failed > 0 {
+                Some(format!("{failed} recordings failed"))
+            } else {
+                let ms = average * 1_000.0;
+                (average > SYNC_SECONDS_MAX).then(|| format!("syncing the log takes {ms:.0} ms"))
+            };
+            (self.looks, self.began) = (0, Some(now));
+        }
+        self.why.clone()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_disk_fails_when_it_is_slow_for_a_whole_window_and_not_for_one_sync() {
+        let mut disk = Disk::default();
+        let mut written = Written::default();
+        let mut window = |syncs: u64, seconds: f64, failed: u64| {
+            written.syncs += syncs;
+            written.sync_seconds += seconds;
+            written.recordings_failed += failed;
+            (0..WINDOW_LOOKS).map(|_| disk.failure(written)).last().flatten()
+        };
+        assert_eq!(window(0, 0.0, 0), None);
+        assert_eq!(window(100, 0.2 + 2.0, 0), None);
+        assert_eq!(window(10, 8.0, 0).as_deref(), Some("syncing the log takes 800 ms"));
+        assert_eq!(window(0, 0.0, 0), None);
+        assert_eq!(window(0, 0.0, 3).as_deref(), Some("3 recordings failed"));
     }
 }

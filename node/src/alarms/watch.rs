@@ -8,25 +8,27 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
+use tandem_protocol::alarm::{Alarm, Kind, Severity};
+use tandem_settings::clock::unix_ms;
 use tokio::time::MissedTickBehavior;
 
 use super::board::{Board, Change};
 use super::look::{Before, look};
 use super::webhook::{Status, Webhook};
-use super::{Alarm, Kind, Severity};
-use crate::node::{Node, unix_ms};
+use crate::node::Node;
 
 /// Between two looks.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
 /// Watches a node for as long as it is there.
-pub(crate) async fn watch(node: Weak<Node>) {
+pub async fn watch(node: Weak<Node>) {
     let Some(first) = node.upgrade() else { return };
     let mut watch = Watch {
         board: Board::new(first.id.0),
         before: Before::default(),
         webhook: Webhook::start(&first.config.alarms, &first.metrics),
         told: BTreeSet::new(),
+        members: BTreeSet::new(),
     };
     drop(first);
     let began = Instant::now();
@@ -46,6 +48,8 @@ struct Watch {
     webhook: Option<Webhook>,
     /// Alarms that this node has sent. They stand, so there are few.
     told: BTreeSet<String>,
+    /// Who is in the metrics.
+    members: BTreeSet<u64>,
 }
 
 impl Watch {
@@ -58,6 +62,7 @@ impl Watch {
         if !changes.is_empty() {
             self.show(node);
         }
+        self.show_members(node);
         self.send(node, &changes);
     }
 
@@ -67,6 +72,23 @@ impl Watch {
             node.metrics.alarm.with_label_values(&[kind.facts().name]).set(standing as i64);
         }
         node.alarms.stand(self.board.raised().map(|(_, alarm)| alarm.clone()).collect());
+    }
+
+    fn show_members(&mut self, node: &Node) {
+        let members = node.replica.status().members;
+        let now: BTreeSet<u64> = members.voters.iter().chain(&members.learners).copied().collect();
+        for member in &now {
+            let is_about = |(kind, alarm): (Kind, &Alarm)| {
+                kind == Kind::NodeMissed && alarm.about == Some(*member)
+            };
+            let is_missed = self.board.raised().any(is_about);
+            let gauge = node.metrics.node_missed.with_label_values(&[&member.to_string()]);
+            gauge.set(is_missed.into());
+        }
+        for gone in self.members.difference(&now) {
+            drop(node.metrics.node_missed.remove_label_values(&[&gone.to_string()]));
+        }
+        self.members = now;
     }
 
     fn send(&mut self, node: &Node, changes: &[Change]) {

@@ -10,11 +10,11 @@ use std::time::Duration;
 use prometheus::IntCounterVec;
 use rand::Rng as _;
 use serde::Serialize;
+use tandem_protocol::alarm::Alarm;
+use tandem_protocol::metrics::Metrics;
+use tandem_settings::config::sections::Alarms;
 use tokio::sync::mpsc;
 
-use super::Alarm;
-use crate::config::sections::Alarms;
-use crate::metrics::Metrics;
 use crate::webhook::Receiver;
 
 /// Messages that wait to be sent. Full: an alarm that begins is offered again, one that ends is
@@ -69,7 +69,10 @@ impl Webhook {
         let receiver = match Receiver::new(url, config.secret.clone(), timeout) {
             Ok(receiver) => receiver,
             Err(error) => {
-                tracing::error!(%error, "there is no HTTP client: no alarm is told by webhook");
+                tracing::error!(
+                    %error,
+                    "there is no HTTP client: alarms are not sent to the webhook"
+                );
                 return None;
             }
         };
@@ -84,7 +87,7 @@ impl Webhook {
     pub(super) fn send(&self, alarm: &Alarm, status: Status) -> bool {
         let queued = self.queue.try_send(Message { status, alarm: alarm.clone() }).is_ok();
         if !queued && status == Status::Cleared {
-            tracing::warn!(id = alarm.id, "too many alarms wait for the webhook: one is not told");
+            tracing::warn!(id = alarm.id, "too many alarms wait for the webhook: one is not sent");
             self.results.with_label_values(&["dropped"]).inc();
         }
         queued
@@ -113,7 +116,7 @@ impl Teller {
                     return;
                 }
                 Err(why) if tried == TRIES => {
-                    tracing::error!(delivery, why, "an alarm could not be told by webhook");
+                    tracing::error!(delivery, why, "an alarm could not be sent to the webhook");
                     self.results.with_label_values(&["failed"]).inc();
                 }
                 Err(why) => {

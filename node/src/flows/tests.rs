@@ -3,12 +3,12 @@
 
 use std::sync::Mutex;
 
+use tandem_audio::speech::files_below;
 use tandem_center::flow::{
     Action, Context, HangUpCause, IvrResult, Next, Prompt, Rated, Variables, resume, start,
 };
 
 use super::*;
-use crate::speech::files_below;
 
 const GOOD: &str = "start = \"end\"\nsteps.end = { do = \"hang_up\" }\n";
 const WRONG: &str = "start = \"end\"\nsteps.end = { do = \"hangup\" }\n";
@@ -264,7 +264,7 @@ fn framed(part: &str) -> String {
 }
 
 fn shipped(path: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(path)
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)
 }
 
 /// An administrator at work in a folder.

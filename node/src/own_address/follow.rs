@@ -8,10 +8,10 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use tandem_center::HomeId;
+use tandem_settings::address::machine;
+use tandem_settings::stations::{ServiceAddress, Station};
 
-use super::{ServiceAddress, Station};
 use crate::actors::sip_transport;
-use crate::address::machine;
 use crate::node::Node;
 
 /// How long a new address stays unheard. A look costs a tenth of a millisecond.

@@ -4,9 +4,10 @@
 
 use std::net::IpAddr;
 
-use crate::address::machine;
-use crate::address::names::Advertised;
-use crate::address::network::Reach;
+use tandem_settings::address::machine;
+use tandem_settings::address::names::Advertised;
+use tandem_settings::address::network::Reach;
+
 use crate::node::Node;
 
 impl Node {

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use tandem_center::trunk::Registered;
 use tandem_center::{Center, Command, HomeId, NodeId};
+use tandem_settings::stations::Station;
 use tandem_sip::wire::{Peer, Response, Uri, Via};
 
 use super::registration::{Account, Names, Registration, Standing};
@@ -19,7 +20,6 @@ use super::{REPORT_AGAIN, Trunk};
 use crate::in_force::InForce;
 use crate::node::Node;
 use crate::routes::{Hop, RouteError, Wanted};
-use crate::stations::Station;
 
 /// How often something is sent to a provider that has nothing to say, so that a router on the way lets its
 /// calls through. Routers forget after 30 s or more (RFC 4787 §4.3 asks for two minutes).
@@ -27,6 +27,9 @@ const ALIVE_EVERY: Duration = Duration::from_secs(20);
 
 /// RFC 5626 §3.5.1; over UDP nobody answers it, and routers do not look into it.
 const ALIVE: &[u8] = b"\r\n\r\n";
+
+/// How long a provider has to answer that a contact is gone.
+const LEAVES_WITHIN: Duration = Duration::from_secs(10);
 
 /// The registrations that this node is in charge of.
 #[derive(Debug)]
@@ -53,6 +56,10 @@ struct Live {
     /// A report is on its way to the log.
     reporting: Arc<AtomicBool>,
     reported: Option<Instant>,
+    /// The address that is registered.
+    station: Arc<Station>,
+    /// Since when it takes itself back: another node is in charge.
+    leaves: Option<Instant>,
 }
 
 /// The parts of the configuration that a registration is made of.
@@ -111,8 +118,8 @@ impl Accounts {
     /// The trunks with which this node is to be registered and is not, and why.
     pub(super) fn failed(&self) -> Vec<(Arc<str>, String)> {
         let failure = |(name, live): (&Arc<str>, &Live)| match live.registration.standing() {
-            Standing::Failed(why) => Some((name.clone(), why.clone())),
-            Standing::Unknown | Standing::Registered => None,
+            Standing::Failed(why) if live.leaves.is_none() => Some((name.clone(), why.clone())),
+            Standing::Failed(_) | Standing::Unknown | Standing::Registered => None,
         };
         self.locked().iter().filter_map(failure).collect()
     }
@@ -139,8 +146,12 @@ impl Accounts {
         });
         let wanted: Vec<_> = wanted.collect();
         let mut all = self.locked();
-        all.retain(|name, _| {
-            let stays = wanted.iter().any(|(trunk, ..)| trunk.name == *name);
+        all.retain(|name, live| {
+            let mut trunks = in_force.routes.trunks();
+            let stays = wanted.iter().any(|(trunk, ..)| trunk.name == *name)
+                || trunks
+                    .find(|of| of.name == *name)
+                    .is_some_and(|of| live.says_good_bye(node, of));
             if !stays {
                 let _may_be_unknown = node.metrics.trunk_registered.remove_label_values(&[name]);
             }
@@ -151,9 +162,9 @@ impl Accounts {
         let mut all = self.locked();
         for (trunk, registers, station) in wanted {
             let of = Of::new(&trunk, registers, &station);
-            if all.get(&trunk.name).is_none_or(|live| live.of != of) {
+            if all.get(&trunk.name).is_none_or(|live| live.of != of || live.leaves.is_some()) {
                 let call_id = format!("{}-{}", self.token, rand::random::<u32>());
-                all.insert(trunk.name.clone(), Live::new(of, call_id));
+                all.insert(trunk.name.clone(), Live::new(of, call_id, Arc::clone(&station)));
             }
             if let Some(live) = all.get_mut(&trunk.name) {
                 live.look(node, &trunk, &station);
@@ -187,7 +198,7 @@ impl Accounts {
 }
 
 impl Live {
-    fn new(of: Of, call_id: String) -> Self {
+    fn new(of: Of, call_id: String, station: Arc<Station>) -> Self {
         let now = Instant::now();
         let registration = Registration::new(now, of.registers);
         Self {
@@ -199,10 +210,30 @@ impl Live {
             spoke: now,
             reporting: Arc::default(),
             reported: None,
+            station,
+            leaves: None,
         }
     }
 
+    /// Another node is in charge from now on. Unless the registered address has gone there as well, the provider
+    /// would call both: it is told, and that takes a moment. Whether it is still to be done.
+    fn says_good_bye(&mut self, node: &Arc<Node>, trunk: &Trunk) -> bool {
+        let now = Instant::now();
+        let is_here = node.stations.of(self.station.home).is_some_and(|of| of.host == self.of.host);
+        let since = *self.leaves.get_or_insert(now);
+        let Some(account) = self.account.as_ref().filter(|_| is_here) else { return false };
+        self.registration.leave(now, &account.contact);
+        let station = Arc::clone(&self.station);
+        self.speak(node, trunk, &station);
+        !self.registration.has_left() && now < since + LEAVES_WITHIN
+    }
+
     fn look(&mut self, node: &Arc<Node>, trunk: &Trunk, station: &Station) {
+        self.speak(node, trunk, station);
+        self.report(node, &trunk.name, Instant::now());
+    }
+
+    fn speak(&mut self, node: &Arc<Node>, trunk: &Trunk, station: &Station) {
         let now = Instant::now();
         if self.registration.is_due(now) {
             self.ask(now, node, trunk, station);
@@ -210,7 +241,7 @@ impl Live {
         if self.registration.handle_timeout(now, trunk.answers_within) {
             self.is_silent(node, "no answer");
         }
-        let Some((peer, _)) = self.peer else { return self.report(node, &trunk.name, now) };
+        let Some((peer, _)) = self.peer else { return };
         if let Some(bytes) = self.registration.poll_transmit() {
             self.spoke = now;
             node.send_sip(&peer, bytes);
@@ -218,7 +249,6 @@ impl Live {
             self.spoke = now;
             node.send_sip(&peer, ALIVE.to_vec());
         }
-        self.report(node, &trunk.name, now);
     }
 
     fn ask(&mut self, now: Instant, node: &Node, trunk: &Trunk, station: &Station) {
@@ -272,7 +302,7 @@ impl Live {
         if is_known {
             return;
         }
-        tracing::info!(trunk = %name, ?registered, "the provider has another opinion of this node");
+        tracing::info!(trunk = %name, ?registered, "the registration with the provider has changed");
         self.reported = Some(now);
         self.reporting.store(true, Ordering::Relaxed);
         let reporting = Arc::clone(&self.reporting);

@@ -7,6 +7,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use tandem_center::Party;
+use tandem_center::names::tidied;
 use tandem_sip::b2bua::{called_of, caller_of};
 use tandem_sip::wire::Request;
 
@@ -36,13 +37,13 @@ impl Brought {
         // Nobody else knows that Contact, so whatever is called there comes from the provider, also when
         // it has more servers than anybody has written down.
         let registered = uri.user().and_then(|user| {
-            routes.trunks().find(|trunk| trunk.registers.is_some() && trunk.contact == user)
+            routes.trunks().find(|trunk| trunk.registers.is_some() && trunk.is_contact(user))
         });
         let trunk = registered.or_else(|| routes.trunk(&routes.trunk_of(sender)?));
         let trusted = trunk.is_some_and(|trunk| trunk.trusted);
         let dialled = called_of(invite, trusted || registered.is_some());
         let called = match registered {
-            Some(trunk) if dialled == trunk.contact => behind_contact(trunk, invite),
+            Some(trunk) if trunk.is_contact(&dialled) => behind_contact(trunk, invite),
             Some(_) | None => dialled,
         };
         let found = caller_of(invite, trusted);
@@ -50,7 +51,7 @@ impl Brought {
         let caller = if trusted && found.private {
             Party { number: "anonymous".into(), name: None }
         } else {
-            let name = Some(found.name).filter(|name| !name.is_empty());
+            let name = Some(tidied(&found.name)).filter(|name| !name.is_empty());
             Party { number: found.number.into(), name: name.map(Into::into) }
         };
         Self { trunk: trunk.map(|trunk| trunk.name.clone()), called, caller }
@@ -65,7 +66,7 @@ fn behind_contact(trunk: &Trunk, invite: &Request) -> String {
         .next()
         .unwrap_or_default()
         .to_owned();
-    if !to.is_empty() && to != trunk.contact {
+    if !to.is_empty() && !trunk.is_contact(&to) {
         return to;
     }
     let account = trunk.account();
@@ -76,10 +77,11 @@ fn behind_contact(trunk: &Trunk, invite: &Request) -> String {
 mod tests {
     use std::time::Duration;
 
+    use tandem_settings::address::source::Source;
     use tandem_sip::wire::{Message, Uri};
 
     use super::*;
-    use crate::routes::{Dns, Names, Source};
+    use crate::routes::{Dns, Names};
 
     fn brought(uri: &str, headers: &str, sender: &str) -> (Option<String>, String, String) {
         let address = Uri::parse(b"sip:provider.example").unwrap();
@@ -93,8 +95,11 @@ mod tests {
         let sources = vec![Source::parse("10.0.0.0/8").unwrap()];
         let trusted = Trunk { trusted: true, sources, ..new("carrier") };
         let names = Names::new(Dns::new(&[], "/dev/null"));
-        let routes =
-            Routes::new(vec![registered, trusted], names, &crate::config::sip::Sip::default());
+        let routes = Routes::new(
+            vec![registered, trusted],
+            names,
+            &tandem_settings::config::sip::Sip::default(),
+        );
         let text = format!(
             "INVITE {uri} SIP/2.0\r\nVia: SIP/2.0/UDP 192.0.2.1;branch=z9hG4bK1\r\n{headers}\
              From: \"Ana\" <sip:+49301@p.example>;tag=a\r\nCall-ID: c\r\nCSeq: 1 INVITE\r\n\

@@ -18,6 +18,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
 use tandem_center::Command;
+use tandem_settings::stations::Station;
 use tandem_sip::wire::{
     HeaderName, Method, NameAddr, Peer, RequestBuilder, RequestParts, Response, Uri, Via,
 };
@@ -25,13 +26,12 @@ use tokio::time::MissedTickBehavior;
 
 pub use brought::Brought;
 pub use probe::{Asked, Pace, Probe};
-pub use trunk::{Forwarded, Forwarding, Identity, Said, Trunk, is_hidden};
+pub use trunk::{Forwarding, Said, Trunk, is_hidden};
 
 use accounts::Accounts;
 
 use crate::node::Node;
 use crate::routes::{RouteError, Way};
-use crate::stations::Station;
 
 /// Between two looks at what is due: a fifth of the time after which a question is repeated.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
@@ -239,7 +239,7 @@ impl Probed {
         if held.is_none_or(|held| held == reached) {
             return;
         }
-        tracing::info!(trunk = %name, reached, "a trunk is seen otherwise than before");
+        tracing::info!(trunk = %name, reached, "whether this node reaches a trunk has changed");
         self.reported = Some(now);
         self.reporting.store(true, Ordering::Relaxed);
         let reporting = Arc::clone(&self.reporting);
@@ -280,7 +280,7 @@ fn request(way: &Way, station: &Station, call_id: &str) -> Option<(Peer, Vec<u8>
 }
 
 /// Probes the trunks of a node, registers with them and keeps their names, for as long as it is there.
-pub(crate) async fn watch(node: Weak<Node>) {
+pub async fn watch(node: Weak<Node>) {
     let mut ticks = tokio::time::interval(LOOK_EVERY);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut looks = 0;
@@ -297,7 +297,7 @@ pub(crate) async fn watch(node: Weak<Node>) {
             node.prober.accounts.look(&node);
         });
         if let Err(error) = looked.await {
-            tracing::error!(%error, "looking after the trunks failed");
+            tracing::error!(%error, "checking the trunks failed");
         }
     }
 }

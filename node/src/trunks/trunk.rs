@@ -6,14 +6,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 use tandem_center::Party;
+use tandem_settings::address::source::Source;
+use tandem_settings::config::trunk::{Forwarded, Identity};
 use tandem_sip::auth::Credentials;
 use tandem_sip::b2bua;
 use tandem_sip::wire::{NameAddr, Uri};
-
-use crate::routes::Source;
 
 /// See the file.
 #[derive(Debug, Clone)]
@@ -44,32 +42,8 @@ pub struct Trunk {
     pub registers: Option<Duration>,
     /// The user of the Contact that is registered. Who calls it comes by this trunk.
     pub contact: String,
-}
-
-/// Where a trunk is told the caller's number besides From.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum Identity {
-    /// Nowhere.
-    #[default]
-    From,
-    /// In P-Preferred-Identity: the provider checks it and asserts it to others.
-    Preferred,
-    /// In P-Asserted-Identity: the provider takes our word.
-    Asserted,
-}
-
-/// How a trunk is told who forwarded a call.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum Forwarded {
-    /// It is not.
-    #[default]
-    Unsaid,
-    /// By Diversion (RFC 5806).
-    Diversion,
-    /// By History-Info (RFC 7044).
-    HistoryInfo,
+    /// The same by another secret, while that is changed: the provider may have that one yet.
+    pub other_contact: Option<String>,
 }
 
 /// What an INVITE says of who calls.
@@ -109,7 +83,13 @@ impl Trunk {
             trusted: false,
             registers: None,
             contact: String::new(),
+            other_contact: None,
         }
+    }
+
+    /// Whether a provider calls this user because it is registered with.
+    pub fn is_contact(&self, user: &str) -> bool {
+        self.contact == user || self.other_contact.as_deref() == Some(user)
     }
 
     /// Whether a URI names the provider's domain or one of its addresses.
@@ -166,16 +146,6 @@ impl Trunk {
 
     fn domain<'a>(&'a self, usual: &'a str) -> &'a str {
         self.from_domain.as_deref().unwrap_or(usual)
-    }
-}
-
-impl Identity {
-    fn header(self) -> Option<&'static str> {
-        match self {
-            Self::From => None,
-            Self::Preferred => Some("P-Preferred-Identity"),
-            Self::Asserted => Some("P-Asserted-Identity"),
-        }
     }
 }
 

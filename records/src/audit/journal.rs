@@ -14,17 +14,21 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::thread::JoinHandle;
+use std::time::Duration;
 
 use sha2::{Digest as _, Sha256};
 use tandem_center::{CallId, LegNumber};
+use tandem_replica::directory_lease::DirectoryLease;
+use tandem_settings::clock::unix_ms;
 use tandem_sip::wire::{Method, Request};
-
-use crate::node::unix_ms;
-use crate::shared::DirectoryLease;
 
 /// Events that wait for the writer: a second of 1,000 calls/s. Past it they are dropped and
 /// counted.
 const EVENTS_WAITING_MAX: usize = 8_192;
+
+/// How long events are gathered, to be written together. Waking the writer for each would cost as much as the
+/// call's signalling.
+const GATHERED: Duration = Duration::from_millis(50);
 
 /// Bytes of one file. Past it the next one is begun.
 pub const FILE_BYTES_MAX: u64 = 8 << 20;
@@ -209,6 +213,7 @@ impl Writer {
             if stops {
                 return;
             }
+            std::thread::sleep(GATHERED);
         }
     }
 

@@ -17,12 +17,14 @@ pub mod wire;
 
 use std::collections::BTreeSet;
 
-use tandem_center::audit::{Ledger, check_state};
-use tandem_center::{CallId, Center, Counts, Index};
-
 use report::{Evidence, Finding, Report};
 use rows::{Answer, Question};
+use tandem_center::audit::{Ledger, check_state};
+use tandem_center::{CallId, Center, Counts, Index};
 use wire::Wire;
+
+/// The journal goes by its node's clock, the records by the leader's.
+const CLOCKS_APART_MS: u64 = 3_600_000;
 
 /// What is judged together.
 #[derive(Debug)]
@@ -76,9 +78,25 @@ impl Case<'_> {
         }
     }
 
+    /// The log and the journal may know calls whose records were old enough to be deleted.
+    fn excuse_expired(&mut self, answer: &mut Answer) {
+        let before = answer.expired.before;
+        let there: BTreeSet<_> = answer.whole.iter().map(|row| row.cdr.call).collect();
+        let ended = self.ledger.iter().flat_map(Ledger::ended);
+        let gone = ended.filter(|row| row.cdr.arrived < before && !there.contains(&row.cdr.call));
+        answer.whole.extend(gone.cloned());
+        if let Some(wire) = self.wire.as_mut().filter(|_| answer.expired.calls > 0) {
+            wire.calls.retain(|id, call| {
+                let is_old = call.accepted.is_some_and(|(at, _)| at < before.0 + CLOCKS_APART_MS);
+                !is_old || answer.recorded.contains_key(id)
+            });
+        }
+    }
+
     /// Judges all of it.
     #[must_use]
-    pub fn judge(mut self, answer: Answer) -> Report {
+    pub fn judge(mut self, mut answer: Answer) -> Report {
+        self.excuse_expired(&mut answer);
         let mut report = Report {
             node: self.node,
             index: self.center.index(),
@@ -139,6 +157,12 @@ fn records_covers(report: &mut Report, answer: &Answer, marked: &Marked) {
          has seen end since command {}",
         marked.index, answer.rows, marked.counts.since
     ));
+    if answer.expired.calls > 0 {
+        let (calls, before) = (answer.expired.calls, answer.expired.before);
+        report
+            .gaps
+            .push(format!("{calls} calls from before {before} have expired, and are only counted"));
+    }
     if answer.unread > 0 {
         report.gaps.push(format!("{} rows of another build could not be read", answer.unread));
     }

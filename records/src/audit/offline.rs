@@ -16,7 +16,7 @@ use super::rows;
 use super::story::Story;
 use super::wire::Wire;
 use super::{Case, Marked};
-use crate::records::Reader;
+use crate::Reader;
 
 /// The parts of a node's data directory.
 #[derive(Clone, Debug)]
@@ -45,6 +45,8 @@ struct Replayed {
     ledger: Ledger,
     /// The account at the records' mark.
     marked: Marked,
+    /// The last entry of the log. After the last command there may be others: of an election, say.
+    last: Index,
     notes: Vec<String>,
 }
 
@@ -62,15 +64,15 @@ pub fn audit(data: &Path) -> anyhow::Result<Report> {
     };
     let unreadable = || format!("{} cannot be read", places.records.display());
     let mut records = Reader::new(&places.records).connect().with_context(unreadable)?;
-    let Replayed { center, ledger, marked, notes } = replay(&places, Some(&records))?;
+    let ahead = rows::mark(&records)?;
+    let Replayed { center, ledger, marked, last, notes } = replay(&places, Some(&records))?;
     let node = wire.as_ref().map_or(0, |wire| wire.node);
     let case = Case { node, center: &center, ledger: Some(ledger), wire, marked };
-    let ahead = rows::mark(&records)?;
     let answer = rows::read(&mut records, &case.question()).with_context(unreadable)?;
     let mut report = case.judge(answer);
-    if ahead > center.index() {
-        let (last, what) = (center.index(), "are ahead of the log");
-        let finding = format!("the records, at command {ahead}, {what}, which ends at {last}");
+    if ahead > last {
+        let finding =
+            format!("the records, at command {ahead}, are ahead of the log, which ends at {last}");
         report.add([Finding::records(None, finding)]);
     }
     report.gaps.extend(notes);
@@ -135,7 +137,7 @@ fn replay(places: &Places, records: Option<&rusqlite::Connection>) -> anyhow::Re
     // Who is alive at the end has no row at the mark either.
     marked.alive = super::alive(&center);
     marked.index = marked.index.max(mark.min(center.index()));
-    Ok(Replayed { center, ledger, marked, notes })
+    Ok(Replayed { center, ledger, marked, last: replay.last(), notes })
 }
 
 fn uncommitted(through: Index, last: Index) -> String {

@@ -12,7 +12,7 @@ use super::report::Report;
 use super::rows;
 use super::wire::Wire;
 use super::{Case, Marked};
-use crate::records::Reader;
+use crate::Reader;
 
 /// How long the records may be behind the state. They are written every 100 ms.
 const RECORDS_LATE_MAX: Duration = Duration::from_secs(5);

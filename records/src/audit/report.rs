@@ -11,19 +11,19 @@ pub const FINDINGS_MAX: usize = 1_000;
 /// The result of an audit.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Report {
-    /// The node whose evidence it is; 0 if the evidence does not say.
+    /// The node whose data was audited; 0 if unknown.
     pub node: u64,
     /// The last command that the state has.
     pub index: u64,
     /// A hash of the state: equal on all nodes at equal commands.
     pub state_hash: String,
-    /// Nothing contradicts the claim that every call has exactly one end and one record.
+    /// Whether every call has exactly one end and one record.
     pub good: bool,
     /// What is wrong.
     pub findings: Vec<Finding>,
-    /// Findings that found no place.
+    /// The number of further findings.
     pub findings_more: u64,
-    /// What was proven from what, and over which range.
+    /// What was proven, from which evidence, and over which range.
     pub covers: Vec<String>,
     /// Where the evidence is incomplete.
     pub gaps: Vec<String>,
@@ -32,7 +32,7 @@ pub struct Report {
 /// Something that contradicts the claim.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Finding {
-    /// Which evidence says so.
+    /// The evidence that shows it.
     pub evidence: Evidence,
     /// The call that it is about.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -40,7 +40,7 @@ pub struct Finding {
     /// Where in the log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub index: Option<u64>,
-    /// What is missing, double or different.
+    /// The contradiction, in words.
     pub what: String,
 }
 
@@ -54,7 +54,7 @@ pub enum Evidence {
     Log,
     /// The records.
     Records,
-    /// What was on the wire.
+    /// The journal of SIP messages.
     Wire,
 }
 

@@ -9,7 +9,8 @@ use tandem_center::{CallId, Cdr, Counts, Index};
 
 use super::report::{Evidence, Finding};
 use super::wire::{Recorded, is_of};
-use crate::records::unpack;
+use crate::retention::{Expired, expired};
+use crate::unpack;
 
 /// What is asked of the records.
 #[derive(Debug)]
@@ -39,6 +40,8 @@ pub struct Answer {
     pub range: Option<(u64, u64)>,
     /// Rows that a newer build wrote.
     pub unread: u64,
+    /// What retention has deleted.
+    pub expired: Expired,
     /// What is wrong.
     pub findings: Vec<Finding>,
 }
@@ -59,8 +62,8 @@ pub fn mark(connection: &Connection) -> rusqlite::Result<Index> {
 /// The file cannot be read.
 pub fn read(connection: &mut Connection, ask: &Question<'_>) -> rusqlite::Result<Answer> {
     let transaction = connection.transaction()?;
-    let mut answer = Answer::default();
-    let mut counted = 0;
+    let mut answer = Answer { expired: expired(&transaction)?, ..Answer::default() };
+    let mut counted = answer.expired.calls;
     {
         let mut statement =
             transaction.prepare("SELECT * FROM cdr WHERE log_index <= ?1 ORDER BY log_index")?;

@@ -16,17 +16,17 @@ use tandem_center::{Call, CallId, Cdr, LegNumber, Party};
 pub struct Story {
     /// The call.
     pub call: String,
-    /// Who called.
+    /// The caller.
     pub from: String,
-    /// What was dialled.
+    /// The dialled number.
     pub to: String,
-    /// Whether it is over.
+    /// Whether the call has ended.
     pub ended: bool,
     /// What happened, the oldest first.
     pub steps: Vec<Step>,
-    /// Steps that are not kept, all of them behind step `dropped_behind`.
+    /// Steps that are not kept, all of them after step `dropped_behind`.
     pub dropped: u32,
-    /// How many steps stand before those that are not kept.
+    /// The number of steps before those that are not kept.
     pub dropped_behind: usize,
 }
 
@@ -35,15 +35,15 @@ pub struct Story {
 pub struct Step {
     /// When, in Unix milliseconds.
     pub at: u64,
-    /// The command that made it so.
+    /// The command in the log that caused it.
     pub index: u64,
-    /// Who acts.
+    /// The side that acts.
     pub from: Lane,
-    /// On whom.
+    /// The side that it concerns.
     pub to: Lane,
-    /// What, in words.
+    /// What happened, in words.
     pub what: String,
-    /// The call after it.
+    /// The state of the call after it.
     pub state: String,
     /// Why this agent was chosen, a reason in each line.
     pub why: Vec<String>,
@@ -55,13 +55,13 @@ pub struct Step {
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum Lane {
-    /// Who called.
+    /// The caller.
     Caller,
     /// The node that serves the call, and its flows.
     Node,
     /// The queue.
     Queue,
-    /// The agent, or whoever else is called.
+    /// The agent, or another called party.
     Agent,
 }
 
@@ -164,9 +164,9 @@ impl Fold {
             What::Invited { target, .. } if self.offered.is_none() => format!("calling {target}"),
             What::Offered { agent, .. } => return self.offered = Some(agent.to_string()),
             What::OfferReturned { .. } => return self.offered = None,
-            What::Consults { to, .. } => format!("asking {to}"),
+            What::Consults { to, .. } => format!("consulting {to}"),
             What::Transfers { to: Some(to), .. } => format!("on its way to {to}"),
-            What::Transfers { to: None, .. } => "left to the one who was asked".to_owned(),
+            What::Transfers { to: None, .. } => "transferred to the consulted party".to_owned(),
             What::Alternates { leg, aside: true } => format!("leg {leg} aside"),
             What::Joins { .. } => "in a conference".to_owned(),
             What::Alternates { .. } | What::ConsultationEnded { .. } | What::Leaves { .. } => {
@@ -320,7 +320,8 @@ fn reasons(why: &Why, at: u64) -> Vec<String> {
     match why {
         Why::LongestIdle { since, ready, next } => {
             let mut lines = vec![format!(
-                "{ready} agents were ready; the strategy takes who is ready longest, of equals the first name: {}, since {since}",
+                "{ready} agents were ready; the strategy takes the one who has been ready longest, \
+                 and among equals the first name: {}, since {since}",
                 idle(since.0)
             )];
             let next_ones = next.iter().map(|Candidate { agent, since }| {
@@ -337,24 +338,23 @@ fn reasons(why: &Why, at: u64) -> Vec<String> {
             "the only ready agent; of {waiting} waiting calls this one was first: highest \
              priority, then longest waiting"
         )],
-        Why::Consulted => vec!["another agent asked for this one by name".to_owned()],
-        Why::Recalled => vec!["this agent had transferred the call".to_owned()],
+        Why::Consulted => vec!["another agent consulted this one".to_owned()],
+        Why::Recalled => vec!["a transfer by this agent failed, so the call came back".to_owned()],
         Why::Called => vec!["the agent's own number was dialled".to_owned()],
         Why::LastAgent => vec!["this agent talked with the caller last".to_owned()],
         Why::RoundRobin { after: Some(after), ready } => vec![format!(
-            "{ready} agents were ready; {after} was asked before, and this one follows by rank and \
-             name"
+            "{ready} agents were ready; {after} had the call before, and this one is next by rank \
+             and name"
         )],
         Why::RoundRobin { after: None, ready } => {
             vec![format!("{ready} agents were ready; the first by rank and name begins the round")]
         }
         Why::RingAll { agents, ready } => vec![format!(
-            "{ready} agents were ready; the strategy asks {agents} of them at once, and the first to \
-             accept takes the call"
+            "{ready} agents were ready; the strategy calls {agents} of them at once, and the first \
+             to accept takes the call"
         )],
         Why::WeightedRandom { lot, total, ready } => vec![format!(
-            "{ready} agents were ready; with their weights laid end to end in the order of names, \
-             lot {lot} of {total} fell to this one"
+            "{ready} agents were ready; chosen at random by weight, with number {lot} of {total}"
         )],
         Why::Best { by, penalty, ready, next } => {
             let mut lines = vec![format!(

@@ -2,18 +2,23 @@
 
 use tandem_center::Rejected;
 use tandem_center::customer::{Channel, Contact, Customer};
+use tandem_center::numbering::{Numbering, is_number};
 
-use super::numbering::{Numbering, is_number};
+/// Digits of the longest number (ITU-T E.164 §6.2.1).
+const DIGITS_MAX: usize = 15;
 
 /// Why something is no customer.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotACustomer {
     /// The name is missing.
-    #[error("a customer has a name")]
+    #[error("a customer needs a name")]
     NoName,
     /// Not to be called.
     #[error("{0:?} is no telephone number")]
     NotANumber(String),
+    /// More than one, perhaps.
+    #[error("{0:?} has more than {DIGITS_MAX} digits: separate two numbers by a semicolon")]
+    TooManyDigits(String),
     /// Not to be written to.
     #[error("{0:?} is no e-mail address")]
     NotAnEmail(String),
@@ -33,7 +38,13 @@ pub fn contact(
 ) -> Result<Contact, NotACustomer> {
     let written = written.trim();
     let address = match channel {
-        Channel::Phone | Channel::Fax if is_number(written) => numbering.normal(written),
+        Channel::Phone | Channel::Fax if is_number(written) => {
+            let normal = numbering.normal(written);
+            if normal.trim_start_matches('+').len() > DIGITS_MAX {
+                return Err(NotACustomer::TooManyDigits(written.to_owned()));
+            }
+            normal
+        }
         Channel::Phone | Channel::Fax => return Err(NotACustomer::NotANumber(written.to_owned())),
         Channel::Email if is_email(written) => written.to_lowercase(),
         Channel::Email => return Err(NotACustomer::NotAnEmail(written.to_owned())),

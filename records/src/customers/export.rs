@@ -1,13 +1,16 @@
 //! Customers as a table that spreadsheets read and [`super::import`] takes back.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 use rust_xlsxwriter::XlsxError;
 use tandem_center::customer::Channel;
 
+use super::cells::BETWEEN;
+use super::headings::{self, Column};
 use super::store::Kept;
 use super::workbook;
-use crate::records::export::{harmless, quoted};
+use crate::export::{harmless, quoted};
 
 /// Columns before those of contacts and fields.
 const COLUMNS: [&str; 6] = ["id", "account", "name", "address", "class", "note"];
@@ -36,12 +39,12 @@ pub fn csv(customers: &[Kept]) -> String {
     file
 }
 
-/// The same as a workbook.
+/// The same as a workbook. Its rows pass through a file in `folder`.
 ///
 /// # Errors
-/// The temporary file cannot be written.
-pub fn xlsx(customers: &[Kept]) -> Result<Vec<u8>, XlsxError> {
-    workbook::of("Customers", rows(customers))
+/// That cannot be written.
+pub fn xlsx(customers: &[Kept], folder: &Path) -> Result<Vec<u8>, XlsxError> {
+    workbook::of("Customers", rows(customers), folder)
 }
 
 fn rows(customers: &[Kept]) -> impl Iterator<Item = Vec<String>> {
@@ -76,7 +79,7 @@ fn cells(Kept { customer, .. }: &Kept, names: &BTreeSet<&str>) -> Vec<String> {
     ];
     cells.extend(Channel::ALL.map(|channel| {
         let of = customer.contacts.iter().filter(|contact| contact.channel == channel);
-        of.map(|contact| contact.address.as_str()).collect::<Vec<_>>().join("; ")
+        of.map(|contact| contact.address.as_str()).collect::<Vec<_>>().join(BETWEEN)
     }));
     cells.extend(names.iter().map(|name| customer.fields.get(*name).cloned().unwrap_or_default()));
     cells
@@ -88,8 +91,33 @@ fn field_columns(customers: &[Kept]) -> (BTreeSet<&str>, bool) {
     for name in customers.iter().flat_map(|kept| kept.customer.fields.keys()) {
         *counts.entry(name).or_default() += 1;
     }
+    let all = counts.len();
     let mut names: Vec<_> = counts.into_iter().map(|(name, count)| (count, name)).collect();
     names.sort_by(|left, right| right.cmp(left));
-    let has_others = names.len() > FIELD_COLUMNS_MAX;
-    (names.into_iter().take(FIELD_COLUMNS_MAX).map(|(_, name)| name).collect(), has_others)
+    let most = names.into_iter().take(FIELD_COLUMNS_MAX).map(|(_, name)| name);
+    let names = read_back(most.collect());
+    let has_others = names.len() < all;
+    (names, has_others)
+}
+
+/// Those of the names that an import takes for fields of the same names, beside each other and our own columns:
+/// somebody may call a field `id`, or `Phone`.
+fn read_back(mut names: BTreeSet<&str>) -> BTreeSet<&str> {
+    let own = || COLUMNS.into_iter().chain(Channel::ALL.map(Channel::name));
+    let mut taken: BTreeSet<String> = own().map(str::to_owned).collect();
+    names.retain(|name| taken.insert(name.to_lowercase()));
+    // Without one of them another may be taken for what that was.
+    loop {
+        let head: Vec<String> = own().chain(names.iter().copied()).map(harmless).collect();
+        let columns = headings::columns(&head, true).unwrap_or_default();
+        let columns = columns.iter().skip(own().count());
+        let fields = names.iter().copied().zip(columns).filter(|(name, column)| {
+            matches!(column, Column::Field(of) | Column::Company(of) if of == name)
+        });
+        let fields: BTreeSet<&str> = fields.map(|(name, _)| name).collect();
+        if fields.len() == names.len() {
+            return fields;
+        }
+        names = fields;
+    }
 }

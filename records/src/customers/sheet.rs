@@ -2,7 +2,9 @@
 //! that occur. What could be read in two ways is refused, with its place. [`super::workbook`] has the
 //! same rows of other files.
 
-use encoding_rs::{Encoding, GB18030, UTF_8};
+use std::cmp::Reverse;
+
+use encoding_rs::{Encoding, GB18030, UTF_8, WINDOWS_1252};
 
 /// Columns of a table.
 pub const COLUMNS_MAX: usize = 256;
@@ -12,8 +14,8 @@ pub const COLUMNS_MAX: usize = 256;
 pub enum SheetError {
     /// Its letters cannot be told.
     #[error(
-        "the file is neither UTF-8 nor clearly GB18030: save it as UTF-8, or name its encoding, \
-         such as `encoding=windows-1252`"
+        "the file is neither UTF-8 nor clearly in another encoding: save it as UTF-8, or name its \
+         encoding, such as `encoding=windows-1250`"
     )]
     Unclear,
     /// Not a name of an encoding.
@@ -27,8 +29,8 @@ pub enum SheetError {
     Open { line: usize, column: usize },
     /// Something stands between a closing quote and the separator.
     #[error(
-        "line {line}, column {column}: text stands behind the closing quote; a quote in a text is \
-         written twice"
+        "line {line}, column {column}: text after a closing quote: write a quote inside a text \
+         twice"
     )]
     Behind { line: usize, column: usize },
     /// Nobody has so many columns, but a damaged file may.
@@ -37,12 +39,12 @@ pub enum SheetError {
     /// It is unpacked into more than is taken.
     #[error("the workbook is too large; save it in several, or as CSV")]
     TooLarge,
-    /// Damaged, or protected by a password.
+    /// Damaged.
     #[error("the workbook cannot be read: {0}")]
     Workbook(String),
-    /// Of Excel before 2007.
-    #[error("workbooks of this old kind are not read: save it as XLSX or CSV")]
-    Old,
+    /// Of another program or of Excel before 2007, a web page, or encrypted.
+    #[error("{0}")]
+    Other(&'static str),
     /// What a spreadsheet shows for a formula that fails.
     #[error("line {line}, column {column}: the cell has the error {error}")]
     Cell { line: usize, column: usize, error: String },
@@ -58,9 +60,7 @@ pub fn decode(bytes: &[u8], named: Option<&str>) -> Result<String, SheetError> {
         let (text, _, has_errors) = encoding.decode(bytes);
         if has_errors { Err(SheetError::Wrong(encoding.name())) } else { Ok(text.into_owned()) }
     };
-    if bytes.starts_with(b"\xd0\xcf\x11\xe0") {
-        return Err(SheetError::Old);
-    }
+    check_kind(bytes)?;
     if let Some(name) = named {
         let encoding = Encoding::for_label(name.as_bytes());
         return read(encoding.ok_or_else(|| SheetError::NoEncoding(name.to_owned()))?);
@@ -68,10 +68,73 @@ pub fn decode(bytes: &[u8], named: Option<&str>) -> Result<String, SheetError> {
     if Encoding::for_bom(bytes).is_some() || std::str::from_utf8(bytes).is_ok() {
         return read(UTF_8); // Which gives way to the mark at the beginning.
     }
-    // Common Chinese letters are two bytes above 127 each. Those of a western file stand alone, and
-    // would be read as rare Chinese ones without an error.
-    let is_pairs = bytes.split(u8::is_ascii).all(|between| between.len() % 2 == 0);
-    if is_pairs { read(GB18030) } else { Err(SheetError::Unclear) }
+    // Western letters would be read as rare Chinese ones without an error, where they stand in pairs.
+    if is_chinese(bytes) {
+        read(GB18030)
+    } else if is_western(bytes) {
+        read(WINDOWS_1252)
+    } else {
+        Err(SheetError::Unclear)
+    }
+}
+
+/// Says of what is no table what it is.
+fn check_kind(bytes: &[u8]) -> Result<(), SheetError> {
+    if bytes.starts_with(b"\xd0\xcf\x11\xe0") {
+        let name: Vec<u8> = "EncryptedPackage".encode_utf16().flat_map(u16::to_le_bytes).collect();
+        return Err(SheetError::Other(if bytes.windows(name.len()).any(|part| part == name) {
+            "the workbook has a password: save it without one"
+        } else {
+            "workbooks of this old kind are not read: save it as XLSX or CSV"
+        }));
+    }
+    let start = String::from_utf8_lossy(&bytes[..bytes.len().min(1_024)]).to_lowercase();
+    let start = start.trim_start_matches(['\u{feff}', ' ', '\r', '\n', '\t']);
+    if ["<html", "<!doctype html", "<table", "<meta", "<head"]
+        .iter()
+        .any(|tag| start.starts_with(tag))
+    {
+        let page =
+            "this is a web page, whatever its name says: open it in Excel and save it as XLSX";
+        return Err(SheetError::Other(page));
+    }
+    if start.starts_with("<?xml") {
+        return Err(SheetError::Other(
+            "this is XML and no table: open it in Excel and save it as XLSX",
+        ));
+    }
+    Ok(())
+}
+
+/// Whether it is GB18030 by what it says: most letters of a Chinese text are among the 3,755 that are
+/// used most, or have four bytes, which western ones never look like.
+fn is_chinese(bytes: &[u8]) -> bool {
+    let (mut common, mut rare, mut rest) = (0, 0, bytes);
+    while let [first, behind @ ..] = rest {
+        rest = behind;
+        if first.is_ascii() {
+            continue;
+        }
+        let (letters, width) = match behind {
+            [b'0'..=b'9', 0x81..=0xfe, b'0'..=b'9', ..] => (&mut common, 3),
+            [0xa1..=0xfe, ..] if matches!(first, 0xa1..=0xa3 | 0xb0..=0xd7) => (&mut common, 1),
+            [0x40..=0xfe, ..] => (&mut rare, 1),
+            _ => return false,
+        };
+        *letters += 1;
+        rest = &behind[width..];
+    }
+    common > rare
+}
+
+/// Whether it is windows-1252 by what it says: German, French, Italian or Spanish words have few letters
+/// with marks, and none that other encodings have in their place.
+fn is_western(bytes: &[u8]) -> bool {
+    const LETTERS: &str = "äöüÄÖÜßéèêëàâçîïôùœÉÈÀÇñÑáíóúÁÍÓÚ€„“”‘’–´°§«»";
+    let (text, _, _) = WINDOWS_1252.decode(bytes);
+    let marked = text.chars().filter(|letter| !letter.is_ascii()).count();
+    let plain = text.chars().filter(char::is_ascii_alphabetic).count();
+    marked * 3 < plain && text.chars().all(|letter| letter.is_ascii() || LETTERS.contains(letter))
 }
 
 /// One line of a table, which may be several of the file.
@@ -93,14 +156,21 @@ pub struct Rows<'a> {
 }
 
 impl<'a> Rows<'a> {
-    /// The separator is the one that the first line has most of.
+    /// The ways in which it can be read: by each separator, the one first that the first line has most
+    /// of. Programs that write for Excel name theirs in a line of its own.
     #[must_use]
-    pub fn of(text: &'a str) -> Self {
+    pub fn readings(text: &'a str) -> Vec<Self> {
         let first = text.lines().next().unwrap_or_default();
-        let count = |separator: &char| first.matches(*separator).count();
-        // The last of equal ones.
-        let separator = ['\t', ';', ','].into_iter().max_by_key(count).unwrap_or(',');
-        Self { rest: text, line: 1, separator, is_over: false }
+        let named = first.get(..4).filter(|start| start.eq_ignore_ascii_case("sep="));
+        if let Some(separator) = named.and_then(|_| first[4..].chars().next()) {
+            let rest = text[first.len()..].trim_start_matches('\r');
+            let rest = rest.strip_prefix('\n').unwrap_or(rest);
+            return vec![Self { rest, line: 2, separator, is_over: false }];
+        }
+        let mut separators = [',', ';', '\t', '|'];
+        separators.sort_by_key(|separator| Reverse(first.matches(*separator).count()));
+        let read = |separator| Self { rest: text, line: 1, separator, is_over: false };
+        separators.map(read).into()
     }
 
     fn row(&mut self) -> Result<Row, SheetError> {
@@ -170,8 +240,12 @@ impl Iterator for Rows<'_> {
 mod tests {
     use super::*;
 
+    fn first(text: &str) -> Rows<'_> {
+        Rows::readings(text).remove(0)
+    }
+
     fn rows(text: &str) -> Vec<(usize, Vec<String>)> {
-        Rows::of(text).map(|row| row.map(|row| (row.line, row.cells)).unwrap()).collect()
+        first(text).map(|row| row.map(|row| (row.line, row.cells)).unwrap()).collect()
     }
 
     fn cells(of: &[&str]) -> Vec<String> {
@@ -195,7 +269,7 @@ mod tests {
 
     #[test]
     fn a_quote_that_is_wrong_is_found_where_it_is() {
-        let error = |text: &str| Rows::of(text).find_map(Result::err).unwrap();
+        let error = |text: &str| first(text).find_map(Result::err).unwrap();
         assert_eq!(error("a,b\n1,\"2\n3,4\n"), SheetError::Open { line: 2, column: 2 });
         assert_eq!(error("a,b\n\"1\"x,2\n"), SheetError::Behind { line: 2, column: 1 });
     }
@@ -210,9 +284,22 @@ mod tests {
         let wide = text.encode_utf16().flat_map(u16::to_le_bytes);
         let wide: Vec<u8> = [0xff, 0xfe].into_iter().chain(wide).collect();
         assert_eq!(decode(&wide, None).as_deref(), Ok(text));
+        let rare = "姓名,电话\r\n𠮷野㐂,1";
+        assert_eq!(decode(&GB18030.encode(rare).0, None).as_deref(), Ok(rare));
+        for words in
+            ["name\r\nMüller", "Name;Ort\r\nPeter Süß;Bonn\r\nAnna Gößl;Köln\r\ncréée;Straße"]
+        {
+            let western = WINDOWS_1252.encode(words).0;
+            assert_eq!(decode(&western, None).as_deref(), Ok(words));
+            assert_eq!(decode(&western, Some("windows-1252")).as_deref(), Ok(words));
+        }
         let western = b"name\r\nM\xfcller";
-        assert_eq!(decode(western, None), Err(SheetError::Unclear));
-        assert_eq!(decode(western, Some("windows-1252")).as_deref(), Ok("name\r\nMüller"));
+        for (name, words) in
+            [("windows-1250", "name\r\nAntonín Dvořák"), ("windows-1251", "имя\r\nИван Петров")]
+        {
+            let encoding = Encoding::for_label(name.as_bytes()).unwrap();
+            assert_eq!(decode(&encoding.encode(words).0, None), Err(SheetError::Unclear), "{name}");
+        }
         assert_eq!(decode(western, Some("utf-8")), Err(SheetError::Wrong("UTF-8")));
         assert_eq!(decode(western, Some("x")), Err(SheetError::NoEncoding("x".to_owned())));
     }

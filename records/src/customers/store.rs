@@ -8,6 +8,7 @@
 
 use std::collections::BTreeMap;
 
+use rusqlite::types::Value;
 use rusqlite::{Connection, OptionalExtension as _, Transaction, params};
 use tandem_center::customer::{Channel, Contact, Customer, Edit, Edited, Reading};
 use tandem_center::{CustomerId, Index, Millis};
@@ -36,7 +37,7 @@ pub struct Done {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Refusal {
     /// The customer was edited or removed since, or is there already.
-    #[error("customer {0} was changed meanwhile: look at it again")]
+    #[error("customer {0} has just been changed by somebody else: review your changes again")]
     ChangedMeanwhile(CustomerId),
     /// An account has one customer.
     #[error("customer {0} has this account number already")]
@@ -72,8 +73,22 @@ pub enum Wanted {
     Number(String),
     /// By parts of the words of name, account and postal address.
     Words(String),
+    /// By the same, or by the last digits of a telephone or fax number, or all in its normal form.
+    Digits { text: String, last: String, normal: String },
     /// Everybody.
     All,
+}
+
+/// In which order customers are listed, and what the place behind the last one is counted by.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Order {
+    /// As they were added; by their numbers.
+    #[default]
+    Added,
+    /// Who was added last comes first; by their numbers.
+    Newest,
+    /// By name; by how many come before.
+    Name,
 }
 
 /// Where an edit stands.
@@ -329,8 +344,25 @@ fn put_staged(
 pub fn find(
     connection: &Connection,
     wanted: &Wanted,
+    page: (i64, usize),
+) -> rusqlite::Result<Vec<Kept>> {
+    list(connection, wanted, Order::Added, page)
+}
+
+/// The same in another order.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn list(
+    connection: &Connection,
+    wanted: &Wanted,
+    order: Order,
     (after, limit): (i64, usize),
 ) -> rusqlite::Result<Vec<Kept>> {
+    const WITH_WORDS: &str =
+        "number IN (SELECT rowid FROM customer_words WHERE customer_words MATCH ?1)";
+    let limit = i64::try_from(limit).unwrap_or(i64::MAX);
+    let mut values = vec![Value::Null, Value::from(after), Value::from(limit)];
     let (condition, value) = match wanted {
         Wanted::Id(id) => ("id = ?1", id.to_string()),
         Wanted::Account(account) => ("account = ?1", account.clone()),
@@ -340,21 +372,37 @@ pub fn find(
             number.clone(),
         ),
         Wanted::Words(text) => match words::question(text) {
-            Some(question) => (
+            // As soon as there are enough, the index is read no further.
+            Some(question) if order == Order::Added => (
                 "number IN (SELECT rowid FROM customer_words WHERE customer_words MATCH ?1
                             AND rowid > ?2 ORDER BY rowid LIMIT ?3)",
                 question,
             ),
+            Some(question) => (WITH_WORDS, question),
             None => return Ok(Vec::new()),
         },
+        Wanted::Digits { text, last, normal } => {
+            values.extend([Value::from(format!("%{last}")), Value::from(normal.clone())]);
+            (
+                "(number IN (SELECT rowid FROM customer_words WHERE customer_words MATCH ?1)
+                  OR number IN (SELECT customer FROM customer_contact WHERE channel IN ('phone', 'fax')
+                                AND (address LIKE ?4 OR address = ?5)))",
+                words::question(text).unwrap_or_default(),
+            )
+        }
         Wanted::All => ("?1 = ''", String::new()),
+    };
+    values[0] = Value::from(value);
+    let order = match order {
+        Order::Added => "AND number > ?2 ORDER BY number LIMIT ?3",
+        Order::Newest => "AND (?2 = 0 OR number < ?2) ORDER BY number DESC LIMIT ?3",
+        Order::Name => "ORDER BY name COLLATE NOCASE, number LIMIT ?3 OFFSET ?2",
     };
     let mut statement = connection.prepare_cached(&format!(
         "SELECT number, id, version, account, name, address, class, fields, note, changed_ms,
-           changed_by FROM customer WHERE {condition} AND number > ?2 ORDER BY number LIMIT ?3"
+           changed_by FROM customer WHERE {condition} {order}"
     ))?;
-    let limit = i64::try_from(limit).unwrap_or(i64::MAX);
-    let rows = statement.query_map(params![value, after, limit], read)?;
+    let rows = statement.query_map(rusqlite::params_from_iter(values), read)?;
     let mut found: Vec<Kept> = rows.collect::<Result<_, _>>()?;
     for kept in &mut found {
         kept.customer.contacts = contacts(connection, kept.number)?;

@@ -5,18 +5,19 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use tandem_center::customer::{Channel, Contact, Customer, Edit, Edited, Reading};
+use tandem_center::numbering::Numbering;
 use tandem_center::{AgentId, CustomerId, Index, Millis, Record};
 use tandem_cluster::records::Records;
 
 use super::export;
 use super::import::{ImportError, Plan, plan};
-use super::numbering::Numbering;
 use super::store::{self, Done, EditResult, Kept, Refusal, Wanted};
-use crate::records::{CallRecords, Reader, Row};
+use crate::{CallRecords, Reader, Row};
 
 /// The records of a node, and the log before them.
-struct Node {
+pub(super) struct Node {
     _folder: tempfile::TempDir,
+    numbering: Numbering,
     path: PathBuf,
     records: Records,
     index: Index,
@@ -27,7 +28,13 @@ impl Node {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("records.sqlite");
         let records = Records::open(&path, Box::new(CallRecords)).unwrap();
-        Self { _folder: folder, path, records, index: 0 }
+        Self { _folder: folder, numbering: germany(), path, records, index: 0 }
+    }
+
+    pub(super) fn in_china() -> Self {
+        let (country, national) = ("86".to_owned(), "0".to_owned());
+        let numbering = Numbering { country, national, digits: 11, ..Numbering::default() };
+        Self { numbering, ..Self::new() }
     }
 
     fn edits(&mut self, edit: Edit) -> Option<EditResult> {
@@ -60,16 +67,27 @@ impl Node {
     }
 
     fn plans_file(&self, file: &[u8]) -> Result<Plan, ImportError> {
+        self.plans_whatever(file)?.whole()
+    }
+
+    /// Also where some rows cannot be taken.
+    pub(super) fn plans_whatever(&self, file: &[u8]) -> Result<Plan, ImportError> {
         let mut id = self.index * 1_000;
         let next = || {
             id += 1;
             CustomerId(id)
         };
-        plan(&self.connection(), (file, None), &germany(), next).unwrap()
+        plan(&self.connection(), (file, None), &self.numbering, next).unwrap()
+    }
+
+    /// Who is to be written, and how many are as the file says.
+    fn compares(&self, file: &[u8]) -> (Vec<(Customer, Index)>, u32) {
+        let plan = self.plans_file(file).unwrap();
+        (plan.customers, plan.unchanged)
     }
 
     /// In parts of two customers.
-    fn imports(&mut self, plan: Plan) -> EditResult {
+    pub(super) fn imports(&mut self, plan: Plan) -> EditResult {
         let parts: Vec<_> = plan.customers.chunks(2).map(<[_]>::to_vec).collect();
         let count = parts.len() as u32;
         for (part, customers) in (0..).zip(parts) {
@@ -80,15 +98,15 @@ impl Node {
 }
 
 fn germany() -> Numbering {
-    let (country_code, national_prefix) = (Some("49".parse().unwrap()), "0".parse().ok());
-    Numbering { country_code, national_prefix, ..Numbering::default() }
+    let (country, national) = ("49".to_owned(), "0".to_owned());
+    Numbering { country, national, ..Numbering::default() }
 }
 
 fn customer(id: u64, name: &str) -> Customer {
     Customer { id: CustomerId(id), name: name.to_owned(), ..Customer::default() }
 }
 
-fn phone(number: &str) -> Contact {
+pub(super) fn phone(number: &str) -> Contact {
     Contact { channel: Channel::Phone, address: number.to_owned() }
 }
 
@@ -169,8 +187,7 @@ fn an_import_is_put_as_a_whole_or_not_at_all() {
     assert_eq!(node.names("smith"), ["Alice Smith"]);
     let bob = node.finds(Wanted::Number("+49301234567".into())).pop().unwrap().customer;
     assert_eq!((bob.name.as_str(), bob.fields["Birthday"].as_str()), ("Bob", "1 May"));
-    let again = node.plans(text).unwrap();
-    assert_eq!(again, Plan { customers: vec![], unchanged: 3 });
+    assert_eq!(node.compares(text.as_bytes()), (vec![], 3));
     // A part is missing: its node died, and another would complete it.
     let lost = node.edits(Edit::Import { import: 9, parts: 1 });
     assert_eq!(lost, Some(Err(Refusal::Incomplete)));
@@ -203,10 +220,47 @@ fn a_row_that_ends_early_says_nothing_of_the_rest_and_an_empty_cell_empties() {
         ..customer(1, "Alice")
     };
     node.puts(alice.clone(), 0).unwrap();
-    let short = node.plans("account,name,phone,note\n1,Alice\n");
-    assert_eq!(short, Ok(Plan { customers: vec![], unchanged: 1 }));
+    assert_eq!(node.compares(b"account,name,phone,note\n1,Alice\n"), (vec![], 1));
     let blank = node.plans("account,name,phone,note\n1,Alice,,kind\n").unwrap();
     assert_eq!(blank.customers, [(Customer { contacts: vec![], ..alice }, 1)]);
+}
+
+/// Whose fields are called like what a customer has anyway, and who says what others write for nothing.
+fn named_like_columns() -> Customer {
+    let names = [
+        "id",
+        "ID",
+        "name",
+        "Account",
+        "phone",
+        "Phone 2",
+        "E-Mail",
+        "手机",
+        "First Name",
+        "displayname",
+        "class",
+        "phone code",
+        "Phone-Code",
+        "Company",
+        "Home",
+        "Business",
+        "Business City",
+        "address1",
+        "Sensitivity",
+        "other fields",
+        "not imported because",
+        "born",
+        "E-mail Type",
+        "total",
+    ];
+    let wechat = |address: &str| Contact { channel: Channel::Wechat, address: address.to_owned() };
+    Customer {
+        account: Some("0".to_owned()),
+        contacts: vec![wechat("none"), wechat("a|b")],
+        note: Some("two\r\nlines, _x0041_ and 王小明".to_owned()),
+        fields: names.map(|name| (name.to_owned(), "Normal".to_owned())).into(),
+        ..customer(9, "Total")
+    }
 }
 
 #[test]
@@ -227,12 +281,14 @@ fn an_export_comes_back_as_it_was() {
         odd.fields = (0..30).map(|field| (format!("field {id} {field}"), "y".to_owned())).collect();
         node.puts(Customer { id: CustomerId(id), ..odd.clone() }, 0).unwrap();
     }
+    node.puts(named_like_columns(), 0).unwrap();
     let all = node.finds(Wanted::All);
     let file = export::csv(&all);
     assert!(file.contains("'=1+1") && file.contains("'+49301234567; '+49307654321"), "{file}");
     assert!(file.contains("'quoted' ;'=2+2;\n'-x; ''@y"), "{file}");
-    for file in [file.into_bytes(), export::xlsx(&all).unwrap()] {
-        assert_eq!(node.plans_file(&file), Ok(Plan { customers: vec![], unchanged: 7 }));
+    let folder = node.path.parent().unwrap();
+    for file in [file.into_bytes(), export::xlsx(&all, folder).unwrap()] {
+        assert_eq!(node.compares(&file), (vec![], 8));
         // Into another cluster, under the same ids.
         let restored = Node::new().plans_file(&file).unwrap().customers;
         let were: Vec<_> = all.iter().map(|kept| (kept.customer.clone(), 0)).collect();
@@ -247,7 +303,7 @@ fn what_is_wrong_in_a_file_is_told_with_its_place() {
     let text = "name,phone,email\nAlice,4.93E+10,a@b\n,030 1,\nBob,,bob\nCy,,,x\n";
     let lines = [
         "line 2, column 2: \"4.93E+10\" is no telephone number",
-        "line 3, column 1: a customer has a name",
+        "line 3, column 1: a customer needs a name",
         "line 4, column 3: \"bob\" is no e-mail address",
         "line 5: 4 columns, the first line names 3",
     ];
@@ -256,13 +312,15 @@ fn what_is_wrong_in_a_file_is_told_with_its_place() {
         told(&node, "account,name\n1,Alice\n1,Bob\n"),
         "line 3: the customer of line 2 again"
     );
-    assert_eq!(told(&node, "phone\n1\n"), "line 1: no column is called `name`");
+    let nameless = "line 1: no column is called `name`; it has \"phone\"";
+    assert_eq!(told(&node, "phone\n1\n"), nameless);
     assert_eq!(told(&node, "name,Name\na,b\n"), "line 1: two columns are called \"Name\"");
     assert!(told(&node, "name\n\"x\n").starts_with("line 2, column 1: the quote"));
     assert_eq!(told(&node, ""), "line 1: no column is called `name`");
     assert!(told(&node, &format!("name{}\n", ",".repeat(300))).contains("more than 256 columns"));
     // A spreadsheet took an id for a number: nobody is added a second time.
-    assert!(told(&node, "id,name\n17,Alice\n").starts_with("line 2, column 1: "));
+    let mixed = "id,name\n17,Alice\n5f0c3a9be2d14477,Bob\n";
+    assert!(told(&node, mixed).starts_with("line 2, column 1: "));
     for id in [1, 2] {
         let account = Some(id.to_string());
         node.puts(Customer { account, ..customer(id, "Alice") }, 0).unwrap();

@@ -1,15 +1,22 @@
-//! Workbooks (XLSX) as rows of text: the first sheet of one, and one of rows.
+//! Workbooks (XLSX) as rows of text: the sheet of one that has the table, and one of rows.
 //!
 //! A workbook is compressed, and only says how large it is. So it is unpacked into nothing first, and
 //! counted; and its cells are read one by one, since a sheet of two cells may claim a billion between
 //! them.
 
 use std::io::{self, Cursor, Read as _};
+use std::path::Path;
 
 use calamine::{DataRef, ExcelDateTime, Reader as _, Xlsx};
 use rust_xlsxwriter::{Format, Workbook, XlsxError};
 
 use super::sheet::{COLUMNS_MAX, Row, SheetError};
+
+/// What the file of another program begins with, behind the name of its first part.
+const OPEN_DOCUMENT: &[u8] = b"application/vnd.oasis.opendocument";
+
+/// Sheets in which the table is looked for.
+const SHEETS_MAX: usize = 20;
 
 /// Bytes of everything in a workbook. 32 MiB of usual ones have about 200.
 const UNPACKED_BYTES_MAX: u64 = 512 << 20;
@@ -23,16 +30,35 @@ pub fn is_one(bytes: &[u8]) -> bool {
     bytes.starts_with(b"PK\x03\x04")
 }
 
-/// The rows of the first sheet that have something in them, each at least as wide as the first.
+/// The rows that have something in them, of the first sheet that `is_it`; else the names of all sheets.
 ///
 /// # Errors
 /// It is no workbook, is too large or has an error in a cell.
-pub fn rows(bytes: &[u8]) -> Result<Vec<Row>, SheetError> {
-    let unreadable = |error: calamine::XlsxError| SheetError::Workbook(error.to_string());
+pub fn rows(
+    bytes: &[u8],
+    is_it: impl Fn(&[Row]) -> bool,
+) -> Result<Result<Vec<Row>, Vec<String>>, SheetError> {
+    if bytes.windows(OPEN_DOCUMENT.len()).take(256).any(|part| part == OPEN_DOCUMENT) {
+        return Err(SheetError::Other("this is a sheet of LibreOffice: save it as XLSX"));
+    }
     check_size(bytes, UNPACKED_BYTES_MAX)?;
     let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(unreadable)?;
-    let name = workbook.sheet_names().into_iter().next().unwrap_or_default();
-    let mut cells = workbook.worksheet_cells_reader(&name).map_err(unreadable)?;
+    let names = workbook.sheet_names();
+    for name in names.iter().take(SHEETS_MAX) {
+        let rows = rows_of(&mut workbook, name)?;
+        if is_it(&rows) {
+            return Ok(Ok(rows));
+        }
+    }
+    Ok(Err(names))
+}
+
+fn unreadable(error: calamine::XlsxError) -> SheetError {
+    SheetError::Workbook(error.to_string())
+}
+
+fn rows_of(workbook: &mut Xlsx<Cursor<&[u8]>>, name: &str) -> Result<Vec<Row>, SheetError> {
+    let mut cells = workbook.worksheet_cells_reader(name).map_err(unreadable)?;
     let (mut rows, mut room): (Vec<Row>, _) = (Vec::new(), CELLS_BYTES_MAX);
     while let Some(cell) = cells.next_cell().map_err(unreadable)? {
         let (line, column) = cell.get_position();
@@ -46,9 +72,7 @@ pub fn rows(bytes: &[u8]) -> Result<Vec<Row>, SheetError> {
             return Err(SheetError::TooWide { line });
         }
         if rows.last().is_none_or(|row| row.line != line) {
-            let width = rows.first().map_or(0, |head| head.cells.len());
-            room = take(room, width, 0)?;
-            rows.push(Row { line, cells: vec![String::new(); width] });
+            rows.push(Row { line, cells: Vec::new() });
         }
         let row = &mut rows.last_mut().expect("there is one now").cells;
         room = take(room, column.saturating_sub(row.len()), text.len())?;
@@ -102,16 +126,17 @@ fn time(at: &ExcelDateTime) -> String {
 }
 
 /// A workbook of one sheet in which every cell is a text, so that no number loses its zeros. The
-/// first row is its heading.
+/// first row is its heading. Rows go to a file without a name in `folder` as they come.
 ///
 /// # Errors
-/// The temporary file cannot be written.
+/// That file cannot be written.
 pub fn of(
     name: &str,
     rows: impl Iterator<Item = Vec<impl AsRef<str>>>,
+    folder: &Path,
 ) -> Result<Vec<u8>, XlsxError> {
     let mut workbook = Workbook::new();
-    // Rows go to a temporary file as they come.
+    workbook.set_tempdir(folder)?;
     let sheet = workbook.add_worksheet_with_constant_memory()?;
     sheet.set_name(name)?;
     sheet.set_freeze_panes(1, 0)?;
@@ -131,8 +156,12 @@ pub fn of(
 mod tests {
     use super::*;
 
+    fn first(bytes: &[u8]) -> Result<Vec<Row>, SheetError> {
+        rows(bytes, |_| true).map(|found| found.expect("it is looked for no further"))
+    }
+
     fn book(rows: &[&[&str]]) -> Vec<u8> {
-        of("Customers", rows.iter().map(|row| row.to_vec())).unwrap()
+        of("Customers", rows.iter().map(|row| row.to_vec()), Path::new(".")).unwrap()
     }
 
     #[test]
@@ -141,10 +170,13 @@ mod tests {
             book(&[&["name", "phone", "note"], &[], &["王小明", "0301", ""], &["", "", "x"]]);
         assert!(is_one(&bytes));
         let rows: Vec<_> =
-            rows(&bytes).unwrap().into_iter().map(|row| (row.line, row.cells)).collect();
+            first(&bytes).unwrap().into_iter().map(|row| (row.line, row.cells)).collect();
         let cells = |of: [&str; 3]| of.map(str::to_owned).to_vec();
         let head = (1, cells(["name", "phone", "note"]));
-        assert_eq!(rows, [head, (3, cells(["王小明", "0301", ""])), (4, cells(["", "", "x"]))]);
+        assert_eq!(
+            rows,
+            [head, (3, vec!["王小明".to_owned(), "0301".to_owned()]), (4, cells(["", "", "x"]))]
+        );
     }
 
     #[test]
@@ -155,7 +187,7 @@ mod tests {
         sheet.write_number(0, 0, 4_930_123_456_789.0).unwrap();
         sheet.write_number_with_format(0, 1, 45_778.0, &day).unwrap();
         sheet.write_boolean(0, 2, true).unwrap();
-        let rows = rows(&workbook.save_to_buffer().unwrap()).unwrap();
+        let rows = first(&workbook.save_to_buffer().unwrap()).unwrap();
         assert_eq!(rows[0].cells, ["4930123456789", "2025-05-01", "true"]);
     }
 
@@ -163,10 +195,10 @@ mod tests {
     fn what_is_no_workbook_or_claims_too_much_is_refused() {
         let mut bytes = book(&[&["name"]]);
         bytes.truncate(bytes.len() / 2);
-        assert!(matches!(rows(&bytes), Err(SheetError::Workbook(_))));
+        assert!(matches!(first(&bytes), Err(SheetError::Workbook(_))));
         let mut workbook = Workbook::new();
         workbook.add_worksheet().write_string(0, 16_383, "far out").unwrap();
-        let wide = rows(&workbook.save_to_buffer().unwrap());
+        let wide = first(&workbook.save_to_buffer().unwrap());
         assert_eq!(wide, Err(SheetError::TooWide { line: 1 }));
         let mut archive = zip::ZipWriter::new(Cursor::new(Vec::new()));
         let packed = zip::write::SimpleFileOptions::default();

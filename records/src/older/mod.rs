@@ -4,7 +4,7 @@ use rusqlite::Connection;
 use tandem_center::{Millis, Record, RecordingId};
 use tandem_cluster::records::Records;
 
-use super::schema::VERSION;
+use super::schema::{NEWEST, VERSION};
 use super::tests::{cdr, kept};
 use super::{CallRecords, CdrQuery, Reader, cdrs};
 
@@ -74,11 +74,24 @@ fn a_file_of_an_older_version_is_converted_with_all_that_is_in_it() {
 #[test]
 fn records_without_a_known_version_are_refused_and_left_alone() {
     let (_folder, path) = kept(&[]);
-    for unknown in [0, 1, VERSION + 1] {
+    for unknown in [0, 1, NEWEST + 1] {
         let other = Connection::open(&path).unwrap();
         other.pragma_update(None, "user_version", unknown).unwrap();
         let refused = Records::open(&path, Box::new(CallRecords)).unwrap_err();
         assert!(refused.to_string().contains(&format!("version {unknown}")), "{refused}");
         assert_eq!(version(&other), unknown);
     }
+}
+
+#[test]
+fn the_tables_stay_those_of_the_released_build_until_the_cluster_agrees() {
+    let call = Record::Cdr(Box::new(cdr(1)));
+    let (_folder, before) = kept(std::slice::from_ref(&call));
+    assert_eq!(version(&Connection::open(before).unwrap()), 5);
+    let (_folder, after) = kept(&[call, Record::Agreed { version: 4 }]);
+    drop(Records::open(&after, Box::new(CallRecords)).unwrap());
+    let after = Connection::open(after).unwrap();
+    let text = "SELECT group_concat(version || ' from ' || log_index, ', ') FROM agreed";
+    let agreed: String = after.query_row(text, [], |row| row.get(0)).unwrap();
+    assert_eq!((version(&after), agreed.as_str()), (6, "3 from 0, 4 from 2"));
 }

@@ -1,12 +1,13 @@
 //! The receiving side of all links: accept, check who it is, hand on what it says.
 
+use tandem_cluster::wire::{Accepting, Frame, HandshakeError, Purpose, WireError};
+use tandem_cluster::{Message, NodeId};
+
 use super::{Common, HANDSHAKE_TIMEOUT, Noted, WRITE_TIMEOUT, snapshots};
 use std::io::{BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::Arc;
-use std::time::Duration;
-use tandem_cluster::wire::{Accepting, Frame, Purpose, WireError};
-use tandem_cluster::{Message, NodeId};
+use std::time::{Duration, Instant};
 
 /// Read at once from a connection.
 const READ_BYTES: usize = 256 * 1024;
@@ -60,8 +61,11 @@ fn serve_connection(common: &Arc<Common>, mut stream: TcpStream) -> Result<(), W
 }
 
 fn shake(common: &Common, stream: &mut TcpStream) -> Result<(NodeId, Purpose), WireError> {
-    let refused = |error: tandem_cluster::wire::HandshakeError| {
-        tracing::warn!(%error, "a connection was refused");
+    let from = stream.peer_addr()?;
+    let refused = |error: HandshakeError| {
+        if common.strangers.is_news(from.ip(), Instant::now()) {
+            tracing::warn!(%from, %error, "a connection was refused; logged every ten minutes");
+        }
         WireError::Connection(std::io::Error::other(error))
     };
     let mut hello = [0; Accepting::HELLO_BYTES];
@@ -70,12 +74,15 @@ fn shake(common: &Common, stream: &mut TcpStream) -> Result<(NodeId, Purpose), W
     stream.write_all(&accepting.answer())?;
     let mut proof = [0; Accepting::PROOF_BYTES];
     stream.read_exact(&mut proof).inspect_err(|_| {
-        let node = accepting.from();
-        tracing::warn!(
-            node,
-            "a connection was ended by its dialler: it has another secret, or \
-            belongs to the cluster as it was before a recovery"
-        );
+        if common.strangers.is_news(from.ip(), Instant::now()) {
+            tracing::warn!(
+                %from,
+                node = accepting.from(),
+                "a node with another secret tries to connect, or one from before a recovery. If it \
+                 should be a member, give it the secret of this node, in [cluster]; if not, stop \
+                 it, or correct the addresses of its members. Logged every ten minutes"
+            );
+        }
     })?;
     accepting.check(&proof).map_err(refused)
 }

@@ -3,15 +3,16 @@
 //! Owns the sockets' side of [`tandem_cluster::copies`]. What cannot be sent or taken at once is
 //! lost, as the network would lose it.
 
+use tandem_cluster::copies::{BatchId, Copied, Taken, parts};
+use tandem_cluster::wire::{COPY_ROOM_BYTES, Datagram, open_copy, seal_copy};
+use tandem_cluster::{Message, NodeId};
+
 use super::super::presence::{Present, moment};
 use super::{Batch, Common, accept};
 use std::collections::BTreeMap;
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
 use std::sync::{Arc, Mutex, PoisonError};
-use tandem_cluster::copies::{BatchId, Copied, Taken, parts};
-use tandem_cluster::wire::{COPY_ROOM_BYTES, Datagram, open_copy, seal_copy};
-use tandem_cluster::{Message, NodeId};
 
 /// What is sent, on a socket of its own: what waits for a machine that is gone (its address is asked
 /// for, mostly) must not hold up beats to others.

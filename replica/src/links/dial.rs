@@ -1,5 +1,8 @@
 //! The sending side of a link: dial, prove who we are, send what comes; and again.
 
+use tandem_cluster::NodeId;
+use tandem_cluster::wire::{Dialing, Frame, Purpose, SHORT_FRAME_BYTES};
+
 use super::super::presence::moment;
 use super::{Batch, Common, HANDSHAKE_TIMEOUT, REDIAL, WRITE_TIMEOUT};
 use std::io::{Read, Write};
@@ -8,12 +11,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::Duration;
-use tandem_cluster::NodeId;
-use tandem_cluster::wire::{Dialing, FRAME_BYTES_MAX, Frame, Purpose};
 
-/// Bytes that are encoded before they are written: a quarter of a frame, so that a frame that
-/// another message joined is not too long.
-const WRITE_BYTES: usize = FRAME_BYTES_MAX / 4;
+/// Bytes that are encoded before they are written.
+const WRITE_BYTES: usize = SHORT_FRAME_BYTES;
 
 /// How often an idle link looks whether it is still wanted.
 const IDLE: Duration = Duration::from_millis(500);

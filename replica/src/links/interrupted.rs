@@ -60,10 +60,11 @@ impl Partial {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use std::path::Path;
     use tandem_cluster::Message;
     use tandem_cluster::snapshot::SnapshotFiles;
+
+    use super::*;
+    use std::path::Path;
 
     fn partial(files: &SnapshotFiles, from: NodeId, index: Index) -> Partial {
         let mut message = Message { from, ..Message::default() };

@@ -1,5 +1,6 @@
 //! Snapshots to and from members that are far behind, each on a connection of its own, so that
-//! heartbeats do not wait for it.
+//! heartbeats do not wait for it. The records go with it as they lie on the disk: the sender makes no
+//! copy of them, and goes on writing them.
 //!
 //! ```text
 //! sender                                     receiver
@@ -9,19 +10,20 @@
 //!   ◀─  received                               then its message goes to Raft
 //! ```
 
+use tandem_cluster::driver::GENESIS_INDEX;
+use tandem_cluster::records::Source;
+use tandem_cluster::wire::{CHUNK_BYTES, Frame, Purpose, SnapshotOffer, WireError};
+use tandem_cluster::{Message, MessageType, NodeId};
+
 use super::dial::dial;
 use super::interrupted::Partial;
 use super::{Common, HANDSHAKE_TIMEOUT, WRITE_TIMEOUT};
-use crate::replica::keeper::Job;
 use std::fs::File;
 use std::io::{BufReader, Read, Seek, SeekFrom, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::mpsc::{SyncSender, sync_channel};
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
-use tandem_cluster::wire::{CHUNK_BYTES, Frame, Purpose, SnapshotOffer, WireError};
-use tandem_cluster::{Message, MessageType, NodeId};
 
 /// Attempts to send one snapshot; each goes on where the last one ended. Then Raft is told that
 /// it failed, and asks again later.
@@ -32,12 +34,16 @@ const ATTEMPTS_MAX: usize = 5;
 const SILENCE: Duration = Duration::from_secs(30);
 
 /// A snapshot to be sent.
-pub(in crate::replica) struct SendSnapshot {
-    pub(in crate::replica) message: Message,
-    pub(in crate::replica) address: SocketAddr,
-    /// Copies the records.
-    pub(in crate::replica) keeper: (SyncSender<Job>, Arc<AtomicUsize>),
+pub(crate) struct SendSnapshot {
+    pub(crate) message: Message,
+    pub(crate) address: SocketAddr,
+    pub(crate) records: Option<Arc<Source>>,
 }
+
+/// The state, or the records.
+trait Part: Read + Seek {}
+
+impl<T: Read + Seek> Part for T {}
 
 pub(super) fn is_snapshot(message: &Message) -> bool {
     message.get_msg_type() == MessageType::MsgSnapshot
@@ -48,7 +54,7 @@ pub(super) fn start(common: Arc<Common>, send: SendSnapshot) {
     let inbox = Arc::clone(&common.inbox);
     let run = move || {
         let index = send.message.get_snapshot().get_metadata().index;
-        let sent = send_all(&common, &send);
+        let sent = records(&send, index).and_then(|records| send_all(&common, &send, records));
         match &sent {
             Ok(()) => tracing::info!(node = to, index, "snapshot sent"),
             Err(error) => tracing::warn!(node = to, index, %error, "snapshot not sent"),
@@ -61,25 +67,34 @@ pub(super) fn start(common: Arc<Common>, send: SendSnapshot) {
     }
 }
 
-fn send_all(common: &Arc<Common>, send: &SendSnapshot) -> Result<(), WireError> {
-    let other = |error: String| WireError::Connection(std::io::Error::other(error));
-    // What is open stays readable when a newer snapshot takes its place.
-    let mut parts = vec![File::open(common.files.path(send.message.get_snapshot()))?];
-    let copy = common.files.copy_path(send.message.to);
-    let (done, answer) = sync_channel(1);
-    send.keeper.1.fetch_add(1, Ordering::Relaxed);
-    let job = Job::CopyRecords { to: copy.clone(), done };
-    send.keeper.0.send(job).map_err(|_| other("the keeper has ended".to_owned()))?;
-    let has_records =
-        answer.recv().map_err(|_| other("the keeper has ended".to_owned()))?.map_err(other)?;
-    if has_records {
-        parts.push(File::open(&copy)?);
-        std::fs::remove_file(&copy)?;
+/// The records as they are now, which have everything up to the snapshot.
+fn records(send: &SendSnapshot, snapshot: u64) -> Result<Option<Box<dyn Part>>, WireError> {
+    let Some(source) = &send.records else { return Ok(None) };
+    let pages = source.hold()?;
+    if pages.applied() < snapshot && snapshot > GENESIS_INDEX {
+        std::thread::sleep(super::REDIAL.1);
+        return Err(std::io::Error::other("this node is still taking in records itself").into());
     }
-    let offer = offer(send, &parts)?;
+    Ok(Some(Box::new(pages)))
+}
+
+fn send_all(
+    common: &Arc<Common>,
+    send: &SendSnapshot,
+    records: Option<Box<dyn Part>>,
+) -> Result<(), WireError> {
+    // What is open stays readable when a newer snapshot takes its place.
+    let state: Box<dyn Part> =
+        Box::new(File::open(common.files.path(send.message.get_snapshot()))?);
+    let mut parts: Vec<_> = [state].into_iter().chain(records).collect();
+    let offer = offer(send, &mut parts)?;
+    // Both logs grow for as long as this takes. They must not fill the disk.
+    let has_room = || common.free_bytes.load(Ordering::Relaxed) > 0;
+    let had_room = has_room();
+    let may_go_on = || !had_room || has_room();
     let mut result = Ok(());
     for _ in 0..ATTEMPTS_MAX {
-        result = send_once(common, send, &offer, &parts);
+        result = send_once(common, send, &offer, &mut parts, &may_go_on);
         if result.is_ok() || common.is_stopped() {
             break;
         }
@@ -88,11 +103,11 @@ fn send_all(common: &Arc<Common>, send: &SendSnapshot) -> Result<(), WireError> 
     result
 }
 
-fn offer(send: &SendSnapshot, parts: &[File]) -> Result<SnapshotOffer, WireError> {
+fn offer(send: &SendSnapshot, parts: &mut [Box<dyn Part>]) -> Result<SnapshotOffer, WireError> {
     let mut checksum = crc32fast::Hasher::new();
     let mut lengths = [0_u64; 2];
     let mut buffer = vec![0; CHUNK_BYTES];
-    for (mut part, length) in parts.iter().zip(&mut lengths) {
+    for (part, length) in parts.iter_mut().zip(&mut lengths) {
         loop {
             let count = part.read(&mut buffer)?;
             if count == 0 {
@@ -114,7 +129,8 @@ fn send_once(
     common: &Arc<Common>,
     send: &SendSnapshot,
     offer: &SnapshotOffer,
-    parts: &[File],
+    parts: &mut [Box<dyn Part>],
+    may_go_on: &dyn Fn() -> bool,
 ) -> Result<(), WireError> {
     let mut stream =
         dial(common, (send.message.to, send.address), Purpose::Snapshot, HANDSHAKE_TIMEOUT)?;
@@ -127,10 +143,11 @@ fn send_once(
     let Frame::Resume { bytes: mut skip } = Frame::read(&mut stream, &mut buffer)? else {
         return Err(WireError::Malformed("no answer to an offer"));
     };
-    for (part, length) in parts.iter().zip([offer.state_bytes, offer.records_bytes]) {
+    for (part, length) in parts.iter_mut().zip([offer.state_bytes, offer.records_bytes]) {
         let skipped = skip.min(length);
         skip -= skipped;
-        send_part(&mut stream, part, skipped)?;
+        part.seek(SeekFrom::Start(skipped))?;
+        send_part(&mut stream, part, may_go_on)?;
     }
     bytes.clear();
     Frame::End { checksum: offer.checksum }.encode(&mut bytes);
@@ -146,20 +163,22 @@ fn send_once(
     }
 }
 
-fn send_part(stream: &mut TcpStream, mut file: &File, skip: u64) -> Result<(), WireError> {
-    file.seek(SeekFrom::Start(skip))?;
+fn send_part(
+    stream: &mut TcpStream,
+    part: &mut impl Read,
+    may_go_on: &dyn Fn() -> bool,
+) -> Result<(), WireError> {
     let mut bytes = Vec::new();
-    loop {
-        let mut chunk = vec![0; CHUNK_BYTES];
-        let count = file.read(&mut chunk)?;
-        if count == 0 {
+    while may_go_on() {
+        let mut chunk = Vec::with_capacity(CHUNK_BYTES);
+        if part.take(CHUNK_BYTES as u64).read_to_end(&mut chunk)? == 0 {
             return Ok(());
         }
-        chunk.truncate(count);
         bytes.clear();
         Frame::Chunk(chunk).encode(&mut bytes);
         stream.write_all(&bytes)?;
     }
+    Err(std::io::Error::other("the disk of this node is nearly full").into())
 }
 
 /// Receives one snapshot, and hands its message to Raft when it is on the disk.
@@ -209,13 +228,16 @@ fn begin(common: &Common, node: NodeId, offer: SnapshotOffer) -> Result<Partial,
     if !is_snapshot(message) || message.from != node || message.to != common.node {
         return Err(WireError::Malformed("an offer of another node"));
     }
-    let free = common.free_bytes.load(Ordering::Relaxed);
-    if offer.state_bytes.saturating_add(offer.records_bytes) > free {
-        tracing::error!(node, free, "a snapshot does not fit on the disk");
-        return Err(WireError::Malformed("a snapshot that does not fit on the disk"));
-    }
     if let Some(partial) = common.interrupted().take(node, &offer) {
         return Ok(partial);
+    }
+    let free = common.free_bytes.load(Ordering::Relaxed);
+    // The records are there twice while they are taken in, once with a header for each page.
+    let twice = offer.records_bytes.saturating_mul(2);
+    let needed = twice.saturating_add(twice / 100).saturating_add(offer.state_bytes);
+    if needed > free {
+        tracing::error!(node, free, needed, "a snapshot does not fit on the disk");
+        return Err(WireError::Malformed("a snapshot that does not fit on the disk"));
     }
     let index = message.get_snapshot().get_metadata().index;
     let lengths = (offer.state_bytes, offer.records_bytes);

@@ -6,6 +6,7 @@
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 
+use super::link::Link;
 use super::network::{Network, Reach};
 use super::route_socket::RouteSocket;
 
@@ -23,7 +24,7 @@ pub struct Own {
     /// The network that it stands in.
     pub network: Network,
     /// The number of its interface.
-    pub(super) interface: u32,
+    pub interface: u32,
 }
 
 /// All addresses that can be used: first those that lead outside, last those of the machine itself.
@@ -51,6 +52,13 @@ fn known() -> io::Result<Vec<Own>> {
         interface: present.interface,
     });
     Ok(own.collect())
+}
+
+/// The name of the interface that has this address.
+#[must_use]
+pub fn interface_of(ip: IpAddr) -> Option<String> {
+    let own = known().ok()?.into_iter().find(|own| own.ip == ip)?;
+    Link::all().ok()?.into_iter().find(|link| link.index == own.interface).map(|link| link.name)
 }
 
 fn is_of_a_cable(ip: IpAddr) -> bool {

@@ -12,7 +12,6 @@
 //! [`hook`], [`settings`]. What an address is called, and which one faces whom, is in [`network`],
 //! [`names`], [`machine`] and [`advice`].
 
-pub mod advice;
 mod announcement;
 mod announcer;
 mod hook;
@@ -24,6 +23,7 @@ mod netlink;
 pub mod network;
 mod route_socket;
 pub mod settings;
+pub mod source;
 
 use std::io;
 use std::net::{IpAddr, Ipv6Addr};

@@ -12,14 +12,14 @@ use thiserror::Error;
 use super::{AddressBackend, Hook, Interface};
 use crate::config::types::{AddressLifetimeMs, Name};
 
-/// What becomes of the calls of a node that is gone.
+/// How other nodes take over the calls of a lost node.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Takeover {
     /// How its calls reach the node that adopts them. `loopback` by default, which is right for
-    /// nodes on one machine and nowhere else: nodes on several need `interface` where they share
-    /// a network, `hook` where something else moves addresses, `reinvite` where nothing does.
-    /// All nodes of a cluster have the same. With a wrong one calls are adopted and stay silent.
+    /// nodes on one machine and nowhere else: nodes on several need `interface` where they share a
+    /// network, `hook` where something else moves addresses, `reinvite` where nothing does. All
+    /// nodes of a cluster have the same. With a wrong one calls are taken over but have no audio.
     pub mode: TakeoverMode,
     /// The network interface that gets the addresses, for `interface`: the one that faces phones
     /// and trunks. On another one, callers' packets do not arrive.

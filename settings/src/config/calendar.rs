@@ -14,7 +14,7 @@ use tandem_center::directory::{self, Opening};
 use super::Config;
 use super::entries::Queue;
 use super::types::{Dates, Name, OpenHours, Weekdays, ZoneName};
-use crate::node::unix_ms;
+use crate::clock::unix_ms;
 use crate::zones::Zones;
 
 /// Days that one entry such as `12-24..01-02` may stand for.
@@ -28,7 +28,7 @@ const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 pub struct Calendar {
     /// Its name.
     pub name: Name,
-    /// Whose time counts: a name of the IANA database, such as `Europe/Berlin`.
+    /// Its time zone: a name of the IANA database, such as `Europe/Berlin`.
     pub zone: ZoneName,
     /// The hours of each weekday, as in `{ mon-thu = ["08:00-12:00", "13:00-18:00"],
     /// fri = ["08:00-15:00"] }`. It is closed on those that are not named. `22:00-06:00` ends on the
@@ -46,14 +46,14 @@ pub struct Calendar {
     pub special: BTreeMap<Dates, Vec<OpenHours>>,
 }
 
-/// What becomes of callers who wait when their queue closes.
+/// What happens to waiting callers when their queue closes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Closing {
     /// They are served.
     #[default]
     Serve,
-    /// They go on to `overflow_closed`.
+    /// They go to `overflow_closed`.
     SendOn,
 }
 
@@ -145,14 +145,14 @@ impl Calendar {
         let mut seen = BTreeSet::new();
         for day in self.hours.keys().filter_map(|days| weekdays(days.as_str())).flatten() {
             if !seen.insert(day) {
-                problems.push(("hours", format!("{} is there already", WEEKDAYS[day])));
+                problems.push(("hours", format!("{} exists already", WEEKDAYS[day])));
             }
         }
         let mut seen = BTreeSet::new();
         let closed = self.closed.iter().map(|dates| ("closed", dates));
         for (key, dates) in closed.chain(self.special.keys().map(|dates| ("special", dates))) {
             if self::dates(dates.as_str()).into_iter().flatten().any(|day| !seen.insert(day)) {
-                problems.push((key, format!("a day of {dates} is there already")));
+                problems.push((key, format!("{dates} contains a day that is listed already")));
             }
         }
         problems
@@ -169,6 +169,12 @@ impl Queue {
     }
 }
 
+/// How the clocks of these places go, as this machine knows it now.
+pub fn zones<'a>(names: impl Iterator<Item = &'a str>) -> BTreeMap<Arc<str>, Zone> {
+    let (zones, now) = (Zones::latest(), Millis(unix_ms()));
+    names.map(|name| (name.into(), zones.zone(name, now))).collect()
+}
+
 impl Config {
     pub(super) fn calendars(&self) -> BTreeMap<Arc<str>, center::Calendar> {
         let named = |calendar: &Calendar| (calendar.name.as_str().into(), calendar.of_directory());
@@ -178,9 +184,7 @@ impl Config {
     /// How the clocks of the calendars' places go, as this machine knows it now.
     #[must_use]
     pub fn zones(&self) -> BTreeMap<Arc<str>, Zone> {
-        let (zones, now) = (Zones::latest(), Millis(unix_ms()));
-        let names = self.calendar.iter().map(|calendar| calendar.zone.as_str());
-        names.map(|name| (name.into(), zones.zone(name, now))).collect()
+        zones(self.calendar.iter().map(|calendar| calendar.zone.as_str()))
     }
 
     pub(super) fn has_calendar(&self, name: &Name) -> bool {

@@ -2,18 +2,16 @@
 //!
 //! Three passes: unknown keys (against the schema of the structs, so that the nearest valid key
 //! can be named and several are found at once), values (serde), and what only the whole file
-//! shows (references, duplicates, contradictions). Files of secrets are read here, so that a
-//! missing one stops the node and not the first call.
+//! shows (references, duplicates, contradictions). [`super::secret_files`] reads the secrets in it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::fs;
 use std::ops::Range;
 use std::path::Path;
 
-use argon2::PasswordHash;
 use serde::Deserialize;
 use serde_json::Value;
+use tandem_center::names::NAME_LETTERS_MAX;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
@@ -21,15 +19,11 @@ use super::document::schema;
 use super::entries::AgentRange;
 use super::published::SECTIONS;
 use super::sections::MemberRole;
-use super::types::{Name, Secret, SipUri};
+use super::types::{Name, SipUri};
 use super::{Config, spoken};
 use crate::address::settings::TakeoverMode;
-use crate::shared::settings::SettingsError;
+use crate::config::shared::SettingsError;
 
-/// A secret that several machines share must not be guessable: 16 bytes are 128 bits if random.
-const SECRET_BYTES_MIN: usize = 16;
-/// A file with a secret is one line; more is the wrong file.
-const SECRET_FILE_BYTES_MAX: usize = 4096;
 /// The sections that a witness has a use for.
 const OF_A_WITNESS: [&str; 6] = ["node", "http", "https", "cluster", "limits", "log"];
 /// With one there is nobody to take its calls over, and the witness is of no use.
@@ -65,9 +59,10 @@ impl fmt::Display for Problem {
 pub(super) fn read(text: &str, file: &Path) -> Result<Config, Vec<Problem>> {
     let table = parsed(text)?;
     let mut config = values(text, &table)?;
-    let mut whole = Whole { text, table: table.get_ref(), problems: Vec::new() };
+    let mut whole = Whole::of(text, &table);
     whole.read_secrets(&mut config, Some(file.parent().unwrap_or(Path::new(""))));
     whole.check_uris(&config);
+    whole.check_names(&config);
     whole.verdict(config)
 }
 
@@ -76,8 +71,9 @@ pub(super) fn read(text: &str, file: &Path) -> Result<Config, Vec<Problem>> {
 pub(super) fn read_published(text: &str, node: &Config) -> Result<Config, Vec<Problem>> {
     let config = read_held(text, node)?;
     let table = parsed(text)?;
-    let mut whole = Whole { text, table: table.get_ref(), problems: Vec::new() };
+    let mut whole = Whole::of(text, &table);
     whole.check_uris(&config);
+    whole.check_names(&config);
     if whole.problems.is_empty() { Ok(config) } else { Err(whole.problems) }
 }
 
@@ -85,12 +81,12 @@ pub(super) fn read_published(text: &str, node: &Config) -> Result<Config, Vec<Pr
 /// when a call needs it, and the rest holds.
 pub(super) fn read_held(text: &str, node: &Config) -> Result<Config, Vec<Problem>> {
     let table = parsed(text)?;
-    let mut whole = Whole { text, table: table.get_ref(), problems: Vec::new() };
+    let mut whole = Whole::of(text, &table);
     for (key, _) in table.get_ref() {
         let name = key.get_ref().as_ref();
         if !SECTIONS.contains(&name) && schema()["properties"].get(name).is_some() {
-            let message = format!("[{name}] is each node's own: it stands in the node's file");
-            let at = Some(position(text, key.span().start));
+            let message = format!("[{name}] is set for each node separately, in its own file");
+            let at = Some(whole.places.at(key.span().start));
             whole.problems.push(Problem { at, message });
         }
     }
@@ -108,7 +104,7 @@ fn parsed(text: &str) -> Result<Spanned<DeTable<'_>>, Vec<Problem>> {
 
 /// The first two passes.
 fn values(text: &str, table: &Spanned<DeTable<'_>>) -> Result<Config, Vec<Problem>> {
-    let mut keys = Keys { text, problems: Vec::new() };
+    let mut keys = Keys { places: Places::of(text), problems: Vec::new() };
     keys.table(table.get_ref(), &schema(), "");
     if !keys.problems.is_empty() {
         keys.problems.sort_by_key(|problem| problem.at);
@@ -120,19 +116,32 @@ fn values(text: &str, table: &Spanned<DeTable<'_>>) -> Result<Config, Vec<Proble
 
 fn of_toml(text: &str, error: &toml::de::Error) -> Problem {
     let message = error.message().trim().to_owned();
-    Problem { at: error.span().map(|span| position(text, span.start)), message }
+    Problem { at: error.span().map(|span| Places::of(text).at(span.start)), message }
 }
 
-/// Line and column of a byte, from 1; the column counts characters.
-fn position(text: &str, byte: usize) -> (usize, usize) {
-    let before = text.get(..byte).unwrap_or(text);
-    let line_start = before.rfind('\n').map_or(0, |newline| newline + 1);
-    (before.matches('\n').count() + 1, before[line_start..].chars().count() + 1)
+/// Where the lines of a text begin, so that each of many problems is found at once.
+struct Places<'a> {
+    text: &'a str,
+    lines: Vec<usize>,
+}
+
+impl<'a> Places<'a> {
+    fn of(text: &'a str) -> Self {
+        let ends = text.match_indices('\n').map(|(newline, _)| newline + 1);
+        Self { text, lines: std::iter::once(0).chain(ends).collect() }
+    }
+
+    /// Line and column of a byte, from 1; the column counts characters.
+    fn at(&self, byte: usize) -> (usize, usize) {
+        let line = self.lines.partition_point(|begins| *begins <= byte);
+        let before = self.lines.get(line - 1).and_then(|begins| self.text.get(*begins..byte));
+        (line, before.map_or(0, |before| before.chars().count()) + 1)
+    }
 }
 
 /// The first pass: keys that no struct has.
 struct Keys<'a> {
-    text: &'a str,
+    places: Places<'a>,
     problems: Vec<Problem>,
 }
 
@@ -154,7 +163,7 @@ impl Keys<'_> {
                 }
                 None => {
                     let message = unknown(name, section, properties.keys());
-                    let at = Some(position(self.text, key.span().start));
+                    let at = Some(self.places.at(key.span().start));
                     self.problems.push(Problem { at, message });
                 }
             }
@@ -192,17 +201,25 @@ fn unknown<'a>(key: &str, section: &str, valid: impl Iterator<Item = &'a String>
 }
 
 /// The third pass: what only the whole file shows.
-struct Whole<'a> {
-    text: &'a str,
+pub(super) struct Whole<'a> {
+    places: Places<'a>,
     table: &'a DeTable<'a>,
     problems: Vec<Problem>,
 }
 
-impl Whole<'_> {
+impl<'a> Whole<'a> {
+    fn of(text: &'a str, table: &'a Spanned<DeTable<'a>>) -> Self {
+        Self { places: Places::of(text), table: table.get_ref(), problems: Vec::new() }
+    }
+
     fn verdict(mut self, config: Config) -> Result<Config, Vec<Problem>> {
         self.check(&config);
         if self.problems.is_empty() {
-            return Ok(config);
+            let size = config.with_hashes_to_come().directory(BTreeMap::new()).check_size();
+            return match size {
+                Ok(()) => Ok(config),
+                Err(error) => Err(vec![Problem::of_file(error.to_string())]),
+            };
         }
         self.problems.sort_by_key(|problem| problem.at);
         Err(self.problems)
@@ -210,8 +227,12 @@ impl Whole<'_> {
 
     /// Notes a problem at `section`'s entry number `index`, at its key `key` if it is there. A key
     /// of an inner list is written as `when.0.queue`.
-    fn note(&mut self, (section, index, key): (&str, Option<usize>, &str), message: String) {
-        let at = self.span(section, index, key).map(|span| position(self.text, span.start));
+    pub(super) fn note(
+        &mut self,
+        (section, index, key): (&str, Option<usize>, &str),
+        message: String,
+    ) {
+        let at = self.span(section, index, key).map(|span| self.places.at(span.start));
         self.problems.push(Problem { at, message });
     }
 
@@ -246,83 +267,6 @@ impl Whole<'_> {
         place.map(Spanned::span)
     }
 
-    /// Without a folder, no secret may stand in a file.
-    fn read_secrets(&mut self, config: &mut Config, folder: Option<&Path>) {
-        let cluster = &mut config.cluster;
-        self.secret(
-            ("cluster", None, "secret_file"),
-            folder,
-            cluster.secret_file.as_deref(),
-            &mut cluster.secret,
-        );
-        let alarms = &mut config.alarms;
-        self.secret(
-            ("alarms", None, "secret_file"),
-            folder,
-            alarms.secret_file.as_deref(),
-            &mut alarms.secret,
-        );
-        for (index, agent) in config.agent.iter_mut().enumerate() {
-            let place = ("agent", Some(index), "phone_password_file");
-            self.secret(
-                place,
-                folder,
-                agent.phone_password_file.as_deref(),
-                &mut agent.phone_password,
-            );
-            if agent.password.is_some() && agent.password_hash.is_some() {
-                self.note(
-                    ("agent", Some(index), "password"),
-                    "both password and password_hash are given".to_owned(),
-                );
-            }
-            if let Some(hash) = &agent.password_hash
-                && PasswordHash::new(hash.reveal()).is_err()
-            {
-                let message = "no Argon2 hash; make one with `tandem hash-password`".to_owned();
-                self.note(("agent", Some(index), "password_hash"), message);
-            }
-        }
-        for (index, phone) in config.phone.iter_mut().enumerate() {
-            let place = ("phone", Some(index), "password_file");
-            self.secret(place, folder, phone.password_file.as_deref(), &mut phone.password);
-        }
-        for (index, service) in config.service.iter_mut().enumerate() {
-            let place = ("service", Some(index), "secret_file");
-            self.secret(place, folder, service.secret_file.as_deref(), &mut service.secret);
-        }
-        for (index, trunk) in config.trunk.iter_mut().enumerate() {
-            let place = ("trunk", Some(index), "password_file");
-            self.secret(place, folder, trunk.password_file.as_deref(), &mut trunk.password);
-        }
-    }
-
-    fn secret(
-        &mut self,
-        place: (&str, Option<usize>, &str),
-        folder: Option<&Path>,
-        file: Option<&Path>,
-        secret: &mut Option<Secret>,
-    ) {
-        let Some(file) = file else { return };
-        let Some(folder) = folder else {
-            let key = place.2.trim_end_matches("_file");
-            return self.note(place, format!("other nodes do not have this file: give {key}"));
-        };
-        if secret.is_some() {
-            let key = place.2.trim_end_matches("_file");
-            return self.note(place, format!("both {key} and {} are given", place.2));
-        }
-        let path = folder.join(file);
-        match fs::read_to_string(&path) {
-            Ok(text) if text.len() <= SECRET_FILE_BYTES_MAX && !text.trim().is_empty() => {
-                *secret = text.lines().next().map(|line| Secret::new(line.trim()));
-            }
-            Ok(_) => self.note(place, format!("{} is empty or no secret", path.display())),
-            Err(error) => self.note(place, format!("{} cannot be read: {error}", path.display())),
-        }
-    }
-
     fn check(&mut self, config: &Config) {
         self.check_node(config);
         self.check_cluster(config);
@@ -330,6 +274,9 @@ impl Whole<'_> {
         self.check_takeover(config);
         self.check_shared(config);
         self.check_duplicates(config);
+        for (key, message) in config.history.problems() {
+            self.note(("history", None, key), message);
+        }
         self.check_numbers(config);
         self.check_queues(config);
         self.check_retention(config);
@@ -349,8 +296,31 @@ impl Whole<'_> {
         }
         let (sip, mut refused) = (&config.sip, Vec::new());
         self.table.values().for_each(|value| spoken::refused(value, sip, &mut refused));
-        let problem = |(at, message)| Problem { at: Some(position(self.text, at)), message };
+        let problem = |(at, message)| Problem { at: Some(self.places.at(at)), message };
         self.problems.extend(refused.into_iter().map(problem));
+    }
+
+    /// Names that people read. What was published by an older build may have longer ones.
+    fn check_names(&mut self, config: &Config) {
+        let agents = config.agent.iter().enumerate();
+        let agents =
+            agents.filter_map(|(at, of)| Some(("agent", Some(at), "name", of.name.as_ref()?)));
+        let queues = config.queue.iter().enumerate();
+        let queues = queues.flat_map(|(at, of)| {
+            let results =
+                of.dispositions.values().map(move |name| ("queue", Some(at), "dispositions", name));
+            of.name.iter().map(move |name| ("queue", Some(at), "name", name)).chain(results)
+        });
+        let reasons =
+            config.reasons.iter().map(|(code, name)| ("reasons", None, code.as_str(), name));
+        for (section, entry, key, name) in agents.chain(queues).chain(reasons) {
+            let letters = name.chars().count();
+            if letters > NAME_LETTERS_MAX {
+                let message =
+                    format!("a name has at most {NAME_LETTERS_MAX} characters, this one {letters}");
+                self.note((section, entry, key), message);
+            }
+        }
     }
 
     fn check_node(&mut self, config: &Config) {
@@ -379,7 +349,7 @@ impl Whole<'_> {
                  [[cluster.member]]"
             );
             let at = self.table.get_key_value(section.as_str());
-            let at = at.map(|(key, _)| position(self.text, key.span().start));
+            let at = at.map(|(key, _)| self.places.at(key.span().start));
             self.problems.push(Problem { at, message });
         }
     }
@@ -391,8 +361,8 @@ impl Whole<'_> {
         if witnesses > 0 && with_calls < NODES_BESIDE_WITNESS_MIN {
             let role = config.cluster.member.iter().position(|m| m.role == MemberRole::Witness);
             let message = format!(
-                "{with_calls} of the members has calls: beside a witness at least \
-                 {NODES_BESIDE_WITNESS_MIN} must, or nobody can take them over"
+                "members with calls: {with_calls}. A cluster with a witness needs at least \
+                 {NODES_BESIDE_WITNESS_MIN}, so that one can take over"
             );
             self.note(("cluster.member", role, "role"), message);
         }
@@ -418,17 +388,9 @@ impl Whole<'_> {
             && config.takeover.mode != TakeoverMode::Reinvite
             && config.sip.is_everywhere()
         {
-            let message = "every address of a machine cannot move to another one: give the address \
-                           that moves, or set [takeover] mode to \"reinvite\"";
+            let message = "not every address of a machine can move to another one: set the address \
+                           that moves, or [takeover] mode to \"reinvite\"";
             self.note(("sip", None, "udp"), message.to_owned());
-        }
-    }
-
-    fn check_secret(&mut self, section: &str, secret: Option<&Secret>, from_file: bool) {
-        if secret.is_some_and(|secret| secret.reveal().len() < SECRET_BYTES_MIN) {
-            let key = if from_file { "secret_file" } else { "secret" };
-            let message = format!("the secret is shorter than {SECRET_BYTES_MIN} bytes");
-            self.note((section, None, key), message);
         }
     }
 
@@ -446,9 +408,6 @@ impl Whole<'_> {
 
     fn check_cluster(&mut self, config: &Config) {
         let cluster = &config.cluster;
-        self.check_secret("cluster", cluster.secret.as_ref(), cluster.secret_file.is_some());
-        let alarms = &config.alarms;
-        self.check_secret("alarms", alarms.secret.as_ref(), alarms.secret_file.is_some());
         if cluster.member.is_empty() {
             return;
         }
@@ -483,9 +442,9 @@ impl Whole<'_> {
         self.unique("trunk", "name", config.trunk.iter().map(|trunk| trunk.name.to_string()));
         self.unique("agent", "id", config.agent.iter().map(|agent| agent.id.to_string()));
         self.unique("phone", "name", config.phone.iter().map(|phone| phone.name.to_string()));
-        let people = config.people();
+        let people: BTreeSet<Name> = config.people().into_iter().map(|agent| agent.id).collect();
         for (index, phone) in config.phone.iter().enumerate() {
-            if people.iter().any(|agent| agent.id == phone.name) {
+            if people.contains(&phone.name) {
                 let message =
                     format!("an agent is called {}, and has a phone of that name", phone.name);
                 self.note(("phone", Some(index), "name"), message);
@@ -498,7 +457,7 @@ impl Whole<'_> {
                 if !seen.insert(id.clone()) {
                     self.note(
                         ("agent_range", Some(index), "prefix"),
-                        format!("agent {id} is there already"),
+                        format!("agent {id} exists already"),
                     );
                     break;
                 }
@@ -510,7 +469,7 @@ impl Whole<'_> {
         let mut seen = BTreeSet::new();
         for (index, value) in values.enumerate() {
             if !seen.insert(value.clone()) {
-                self.note((section, Some(index), key), format!("{key} {value:?} is there already"));
+                self.note((section, Some(index), key), format!("{key} {value:?} exists already"));
             }
         }
     }
@@ -550,8 +509,8 @@ impl Whole<'_> {
         for (index, queue) in config.queue.iter().enumerate() {
             if let (Some(flow), false) = (&queue.waiting_flow, queue.answer) {
                 let message = format!(
-                    "callers who are not answered hear ringing, not flow {flow}: leave out \
-                     waiting_flow, or answer = false"
+                    "unanswered callers hear ringing instead of flow {flow}: remove waiting_flow, \
+                     or answer = false"
                 );
                 self.note(("queue", Some(index), "waiting_flow"), message);
             }

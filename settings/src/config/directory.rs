@@ -16,6 +16,7 @@ use tandem_center::directory::{
     QueueConfig, Role, Screening, Strategy, TrunkConfig,
 };
 use tandem_center::flow::FlowName;
+use tandem_center::names::tidied;
 use tandem_center::recordings::Retention;
 use tandem_center::{AgentId, Directory, NodeId, QueueId, Route};
 
@@ -82,6 +83,7 @@ impl Config {
                 .iter()
                 .map(|service| (service.service_id(), service.config()))
                 .collect(),
+            numbering: Some(Arc::new(self.numbering.rule())),
         }
     }
 
@@ -106,7 +108,7 @@ impl Config {
 
     fn agent_config(&self, agent: &Agent) -> AgentConfig {
         AgentConfig {
-            name: agent.name.as_deref().unwrap_or(agent.id.as_str()).into(),
+            name: tidied(agent.name.as_deref().unwrap_or(agent.id.as_str())).into(),
             role: match agent.role {
                 entries::Role::Agent => Role::Agent,
                 entries::Role::Supervisor => Role::Supervisor,
@@ -159,7 +161,7 @@ fn retention(entry: &entries::Retention) -> Retention {
 
 fn config(queue: &Queue, numbers: &BTreeMap<Arc<str>, Route>) -> QueueConfig {
     QueueConfig {
-        label: queue.name.as_deref().unwrap_or(queue.id.as_str()).into(),
+        label: tidied(queue.name.as_deref().unwrap_or(queue.id.as_str())).into(),
         strategy: match queue.strategy {
             entries::Strategy::LongestIdle => Strategy::LongestIdle,
             entries::Strategy::RoundRobin => Strategy::RoundRobin,
@@ -245,7 +247,7 @@ pub(super) fn hash_for_trying(password: &str, id: &str) -> String {
 }
 
 fn labels(names: &BTreeMap<Name, String>) -> BTreeMap<Arc<str>, Arc<str>> {
-    names.iter().map(|(code, label)| (text(code), label.as_str().into())).collect()
+    names.iter().map(|(code, label)| (text(code), tidied(label).into())).collect()
 }
 
 fn text(name: &Name) -> Arc<str> {
@@ -277,7 +279,8 @@ mod tests {
 
     #[test]
     fn the_shipped_files_make_valid_directories() {
-        for file in ["config/node.toml", "config/bench.toml", "config/cluster/node1.toml"] {
+        for file in ["../config/node.toml", "../config/bench.toml", "../config/cluster/node1.toml"]
+        {
             let config = Config::load(Path::new(file)).unwrap();
             let flows = config.number.iter().filter_map(|entry| entry.flow.as_ref());
             let flows = flows.chain(config.queue.iter().filter_map(|q| q.waiting_flow.as_ref()));
@@ -305,16 +308,29 @@ mod tests {
              [[screen]]\npattern = \"+4930\"\naction = \"allow\"\n\
              [[screen]]\npattern = \"anonymous\"\naction = \"deny\"\nstatus = 433\n",
         );
-        assert_eq!(some.screening.refuses("+49171"), Some(603));
-        assert_eq!(some.screening.refuses("+4930"), None);
-        assert_eq!(some.screening.refuses(""), Some(433));
-        assert_eq!(some.screening.refuses("+1"), None);
+        assert_eq!(some.refuses("+49171"), Some(603));
+        assert_eq!(some.refuses("+4930"), None);
+        assert_eq!(some.refuses(""), Some(433));
+        assert_eq!(some.refuses("+1"), None);
         let only = parse(
             "[[screen]]\npattern = \"*\"\naction = \"deny\"\nstatus = 403\n\
              [[screen]]\npattern = \"7*\"\naction = \"allow\"\n",
         );
-        assert_eq!(only.screening.refuses("+1"), Some(403));
-        assert_eq!(only.screening.refuses("71"), None);
+        assert_eq!(only.refuses("+1"), Some(403));
+        assert_eq!(only.refuses("71"), None);
+    }
+
+    #[test]
+    fn numbers_are_written_as_people_do_it_and_compared_as_numbers() {
+        let some = parse(
+            "[numbering]\ncountry_code = \"49\"\nnational_prefix = \"0\"\n\
+             [[number]]\nnumber = \"+49 (0)30 5551600\"\necho = true\n\
+             [[screen]]\npattern = \"0711 555 16 01\"\naction = \"deny\"\n\
+             [[screen]]\npattern = \"+49 89*\"\naction = \"deny\"\n",
+        );
+        assert_eq!(some.route_of("0305551600"), Some(&Route::Echo));
+        assert_eq!(some.refuses("+497115551601"), Some(603));
+        assert_eq!((some.refuses("089 1234567"), some.refuses("+4930")), (Some(603), None));
     }
 
     #[test]

@@ -10,19 +10,20 @@ use serde::{Deserialize, Serialize};
 use tandem_center::directory::{
     self as center, CallerClass, Detours, Distribution, NumberPattern, Skills,
 };
+use tandem_center::numbering::digits;
 use tandem_center::{AgentId, QueueId, Route};
 
 use super::Config;
 use super::entries::Queue;
 use super::types::{Dialled, Level, Name, Pattern, Penalty, Priority, WaitSeconds, Weight};
 
-/// What is special about an agent in a queue.
+/// Special settings for an agent in a queue.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Member {
     /// The agent, whose `queues` name this queue.
     pub agent: Name,
-    /// Nobody with a higher penalty is asked while somebody with a lower one is ready.
+    /// Agents with a higher penalty get no call while an agent with a lower one is ready.
     #[serde(default)]
     pub penalty: Penalty,
     /// The place in the order of the strategies `linear` and `round_robin`; the lower number
@@ -38,27 +39,25 @@ pub struct Member {
     pub preference: Priority,
 }
 
-/// Who may take a caller from some time of waiting on.
+/// Which agents may take a caller after some time of waiting.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Ring {
-    /// From how many seconds of waiting on. The first ring's is 0, and each is later than the one
-    /// before.
+    /// After how many seconds of waiting. 0 for the first ring; each later one has a higher number.
     pub after_seconds: WaitSeconds,
-    /// What an agent must know, and how well at least.
+    /// The skills that an agent must have, with the lowest level.
     #[serde(default)]
     pub skills: BTreeMap<Name, Level>,
     /// Queues whose agents may take the caller as well.
     #[serde(default)]
     pub queues: Vec<Name>,
-    /// Whether the skills that the caller asks for in person, by class or flow, do not count any
-    /// more.
+    /// Whether the skills that the caller's class or flow asks for no longer count.
     #[serde(default)]
     pub waives_caller: bool,
 }
 
-/// A kind of callers, who are served first or by agents of their own. The first class that a
-/// caller belongs to counts.
+/// A class of callers who are served first, or by certain agents. The first class that matches a
+/// caller counts.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Class {
@@ -74,7 +73,8 @@ pub struct Class {
     /// Added to their priority in every queue.
     #[serde(default = "none")]
     pub priority: Priority,
-    /// What an agent must know for them, and how well at least, beside what the queue asks for.
+    /// The skills that an agent must have for them, with the lowest level, besides those that the
+    /// queue asks for.
     #[serde(default)]
     pub skills: BTreeMap<Name, Level>,
 }
@@ -96,22 +96,31 @@ pub(super) fn pattern(of: &Pattern) -> NumberPattern {
     match of.as_str() {
         "anonymous" => NumberPattern::Anonymous,
         text => match text.strip_suffix('*') {
-            Some(beginning) => NumberPattern::Prefix(beginning.into()),
-            None => NumberPattern::Exact(text.into()),
+            Some(beginning) => NumberPattern::Prefix(tidy(beginning)),
+            None => NumberPattern::Exact(tidy(text)),
         },
     }
 }
 
-/// Which of a queue's agents must be there.
+/// `030-12345` is the number 03012345; `a-1` and `1-2` are names.
+fn tidy(number: &str) -> Arc<str> {
+    let digits = digits(number).filter(|digits| digits.len() >= NAME_LIKE_BELOW);
+    digits.map_or_else(|| number.into(), Into::into)
+}
+
+/// Digits from which on nobody is called so.
+const NAME_LIKE_BELOW: usize = 5;
+
+/// The state that at least one agent of a queue must have.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Staffing {
-    /// Nobody.
+    /// No agent is needed.
     #[default]
     Nothing,
-    /// One who is signed in.
+    /// Signed in.
     SignedIn,
-    /// One who is signed in and not set not ready: ready, in a call or in wrap-up.
+    /// Signed in and not set to "not ready": ready, in a call or in wrap-up.
     Available,
 }
 
@@ -216,7 +225,7 @@ impl Config {
             let needs =
                 queue.join_needs != Staffing::Nothing || queue.stay_needs != Staffing::Nothing;
             if needs && queue.overflow_empty.is_none() && queue.overflow.is_none() {
-                let message = "nothing says where callers go when agents are missing: give \
+                let message = "callers have nowhere to go when no agent is there: set \
                                overflow_empty or overflow";
                 problems.push((number, "overflow_empty", message.to_owned()));
             }

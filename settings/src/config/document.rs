@@ -19,8 +19,8 @@ pub(super) fn schema() -> Value {
 
 const HEAD: &str = "# Configuration
 
-Made from the doc comments in `src/config/`; do not edit by hand. Run
-`TANDEM_WRITE_DOCS=1 cargo test -p tandem --lib config` after a change there.
+Made from the doc comments in `settings/src/config/`; do not edit by hand. Run
+`make generated` after a change there.
 
 `tandem run --config FILE` reads one TOML file. Without one, the call centre of
 `config/node.toml` runs on loopback. Every section and every key with a default may be left out.

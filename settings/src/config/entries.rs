@@ -31,15 +31,15 @@ pub struct Number {
     pub queue: Option<Name>,
     /// One agent's phone, past all queues.
     pub agent: Option<Name>,
-    /// Another SIP address, called as it stands.
+    /// Another SIP address, called as it is written.
     pub target: Option<SipUri>,
-    /// Sends the caller's own audio back, to try the way out.
+    /// Sends the caller's own audio back, as a test of both directions.
     #[serde(default)]
     pub echo: bool,
     /// Refuses with this SIP status.
     pub reject: Option<RefuseStatus>,
-    /// Whether it also stands for all numbers that begin like it and have no entry of their own, as
-    /// for the extensions of a line. Of several such, the longest counts.
+    /// Whether the entry is also valid for all numbers that begin with it and have no entry of
+    /// their own, such as the extensions of a line. If several match, the longest counts.
     #[serde(default)]
     pub prefix: bool,
     /// Where it leads at some times, or for some callers.
@@ -61,20 +61,20 @@ pub enum ScreenAction {
     Deny,
 }
 
-/// Screening of callers, before anything answers. An entry that allows wins over those that
-/// deny; of those that deny, the first counts. A caller whom none matches is let in. Denying `*`
-/// lets in only those who are allowed, and counts after all others.
+/// Screening of callers, before anything answers. "Allow" entries take precedence over "deny"
+/// entries; of those that deny, the first counts. Callers without a matching entry are accepted.
+/// Denying `*` accepts only callers who are allowed, and counts after all others.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Screen {
-    /// The caller's number, its beginning followed by `*`, or `*`; `anonymous` is every caller
-    /// who hides the number.
+    /// The caller's number, its beginning followed by `*`, or `*`; `anonymous` is every caller with
+    /// a hidden number.
     pub pattern: Pattern,
     /// What happens.
     pub action: ScreenAction,
-    /// The SIP status of a call that is refused. 603 says that the called person declines, and
-    /// nobody tries another way to reach us. 403 says that asking again is no use, 486 that the
-    /// line is busy, 404 that there is no such number.
+    /// The SIP status of a call that is refused. 603 says that the called person declines, so that
+    /// no other way is tried. 403 says that asking again is no use, 486 that the line is busy, 404
+    /// that there is no such number.
     #[serde(default = "screen_status")]
     pub status: RefuseStatus,
 }
@@ -86,7 +86,7 @@ pub enum Strategy {
     /// The agent who has been ready longest; the lowest id among equals.
     #[default]
     LongestIdle,
-    /// The one who follows the agent asked last, by rank and id, round and round.
+    /// The agents in turn, by rank and id.
     RoundRobin,
     /// Up to seven at once; the first to accept takes the call.
     RingAll,
@@ -96,7 +96,7 @@ pub enum Strategy {
     LeastTalkTime,
     /// The lowest rank; the lowest id among equals.
     Linear,
-    /// By lot, with chances as the members' weights.
+    /// At random, with the members' weights as chances.
     WeightedRandom,
     /// The highest sum of levels in the skills that the first ring asks for.
     HighestLevel,
@@ -156,7 +156,7 @@ const fn priority() -> Priority {
 pub struct Queue {
     /// Its name in commands, flows and records.
     pub id: Name,
-    /// Its name for people; without it, the id.
+    /// Its name for people, at most 200 characters; without it, the id.
     pub name: Option<String>,
     /// How it chooses an agent.
     #[serde(default)]
@@ -175,8 +175,8 @@ pub struct Queue {
     /// Callers who wait at a time; one more is refused.
     #[serde(default = "length_max")]
     pub length_max: LengthMax,
-    /// Where its callers stand among those of other queues that the same agents serve; the
-    /// higher number first.
+    /// Priority of this queue among other queues with the same agents; the higher number is served
+    /// first.
     #[serde(default = "priority")]
     pub priority: Priority,
     /// Whether waiting callers are answered and hear music; otherwise they hear ringing, and
@@ -186,77 +186,78 @@ pub struct Queue {
     /// Whether conversations are recorded, one side on each channel.
     #[serde(default)]
     pub record: bool,
-    /// The number to which callers go on who find the queue full or waited too long; without
-    /// it, their call is ended.
+    /// Overflow: the number to which callers are sent when the queue is full or closed, when it has
+    /// no agents, or when they have waited too long. Without it the call ends.
     pub overflow: Option<Dialled>,
-    /// What an agent can say of the outcome of a call: codes with their names for people.
-    /// Empty: anything.
+    /// The dispositions that an agent can give a call: codes with their names for people. Empty:
+    /// anything.
     #[serde(default)]
     pub dispositions: BTreeMap<Name, String>,
-    /// Which of its agents must be there for a caller to enter; else the caller goes on to
+    /// Callers can enter only if at least one agent is in this state; otherwise they go to
     /// `overflow_empty`.
     #[serde(default)]
     pub join_needs: Staffing,
-    /// Which of its agents must be there for callers to enter and to stay; when the last one
-    /// leaves, they go on to `overflow_empty`.
+    /// Callers can enter and stay only while at least one agent is in this state; when the last one
+    /// leaves it, they go to `overflow_empty`.
     #[serde(default)]
     pub stay_needs: Staffing,
-    /// The number to which callers go on who find the queue full, in place of `overflow`.
+    /// Overflow when the queue is full, in place of `overflow`.
     pub overflow_full: Option<Dialled>,
-    /// The number to which callers go on who waited too long, in place of `overflow`.
+    /// Overflow when the wait is too long, in place of `overflow`.
     pub overflow_wait: Option<Dialled>,
-    /// The number to which callers go on for whom agents are missing, in place of `overflow`.
+    /// Overflow when no agent is there, in place of `overflow`.
     pub overflow_empty: Option<Dialled>,
-    /// How many seconds of waiting are worth one step of priority, so that callers of low
-    /// priority are served in the end. 0: a higher priority always comes first.
+    /// How many seconds of waiting raise the priority by one, so that callers of low priority are
+    /// served in the end. 0: a higher priority always comes first.
     #[serde(default = "no_wait")]
     pub age_seconds: WaitSeconds,
-    /// How long a caller who returns waits for the agent who talked with them last, if that one
-    /// is signed in. 0: not at all.
+    /// How long a returning caller waits for their last agent, if that agent is signed in. 0: not
+    /// at all.
     #[serde(default = "no_wait")]
     pub last_agent_seconds: WaitSeconds,
     /// What is added to the penalty of an agent who does not answer, until they take a call or
     /// sign in anew. Without it such an agent is set not ready.
     pub no_answer_penalty: Option<Penalty>,
-    /// What is special about some of its agents.
+    /// Special settings for some of its agents.
     #[serde(default)]
     pub member: Vec<Member>,
-    /// Who may take a caller, by time of waiting. Without any: everybody who serves the queue.
+    /// Which agents may take a caller, by time of waiting. Without any: all agents of the queue.
     #[serde(default)]
     pub ring: Vec<Ring>,
     /// When it takes callers. Without it: always.
     pub calendar: Option<Name>,
-    /// What becomes of those who wait when it closes.
+    /// What happens to waiting callers when the queue closes.
     #[serde(default)]
     pub closing: Closing,
-    /// The number to which callers go on who find the queue closed, in place of `overflow`.
+    /// Overflow when the queue is closed, in place of `overflow`.
     pub overflow_closed: Option<Dialled>,
     /// By how much an agent may extend a wrap-up. 0: not at all.
     #[serde(default)]
     pub wrap_up_extension_seconds: WrapUpSeconds,
-    /// Whether a wrap-up lasts until the agent has said what the call came to.
+    /// Whether the agent must give a disposition before the wrap-up can end.
     #[serde(default)]
     pub disposition_required: bool,
-    /// How long that is waited for when the wrap-up is over. Then the agent is set not ready, so
-    /// that a supervisor sees it. Less than a minute disturbs those who write; more hides a desk that
-    /// was left.
+    /// How long the agent may still give it after the wrap-up. Then the agent is set not ready, so
+    /// that a supervisor sees it. Less than a minute interrupts agents who are still writing; a
+    /// long time hides an agent who has left the desk.
     #[serde(default = "disposition_seconds")]
     pub disposition_seconds: DispositionSeconds,
-    /// The flow into which a customer goes when the agent has left the conversation, to say how it
-    /// was. Without it, the call is ended.
+    /// The flow that a customer hears when the agent has left the conversation, such as a survey.
+    /// Without it the call ends.
     pub after_flow: Option<Name>,
-    /// The flow that callers go through while they wait: announcements, keys, music. Without it
-    /// they hear music.
+    /// The flow that callers hear while they wait: announcements, keys, music. Without it they hear
+    /// music.
     pub waiting_flow: Option<Name>,
-    /// How long a customer is left alone who was called back in vain. Below 5 minutes the line is
-    /// still busy with the same call; above 60 they have called somebody else.
+    /// How long to wait before calling back again a customer who did not answer. Below 5 minutes
+    /// the line is often still busy with the same call; above 60 the customer may have called
+    /// another company.
     #[serde(default = "call_back_retry_minutes")]
     pub call_back_retry_minutes: WaitMinutes,
-    /// How many times a customer is called back in vain before the call ends.
+    /// How many times a customer is called back without an answer before the call ends.
     #[serde(default = "call_back_tries")]
     pub call_back_tries: CallBackTries,
-    /// How long a customer waits for being called back before the call ends: a working day. Nobody
-    /// wants to be called at night for what was asked in the morning.
+    /// How long a customer waits to be called back before the call ends. The default is a working
+    /// day: a call at night about a question from the morning is not welcome.
     #[serde(default = "call_back_minutes_max")]
     pub call_back_minutes_max: WaitMinutes,
 }
@@ -268,7 +269,7 @@ pub enum Role {
     /// Takes and makes calls.
     #[default]
     Agent,
-    /// Also sees every agent, queue, call and record.
+    /// Also sees agents, queues, calls and records.
     Supervisor,
     /// Also sees and changes the cluster.
     Administrator,
@@ -278,23 +279,23 @@ pub enum Role {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum AnswersOn {
-    /// The phone rings, and lifting it takes the call.
+    /// The phone rings, and answering it takes the call.
     #[default]
     Phone,
     /// The desk rings; its answer command makes the phone pick up by itself.
     Desk,
-    /// The phone picks up by itself: who is ready has the caller on the line at once.
+    /// The phone picks up by itself: a ready agent is connected at once.
     Auto,
 }
 
-/// How long recordings are kept. For each recording the first entry counts that speaks of its call; a
-/// recording of which none speaks is kept.
+/// How long recordings are kept. The first entry that matches the call counts; without one the
+/// recording is kept.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Retention {
-    /// Calls that were in this queue at some time. Without it: any.
+    /// Calls that were in this queue at some time. Without it: all.
     pub queue: Option<Name>,
-    /// Calls of which an agent said last that they came to this. Without it: any.
+    /// Calls whose last disposition is this one. Without it: all.
     pub disposition: Option<String>,
     /// For how many days from the end of the call. Without it: for ever.
     pub keep_days: Option<KeepDays>,
@@ -306,7 +307,7 @@ pub struct Retention {
 pub struct Agent {
     /// The name to log in with; also the user under which the phone registers.
     pub id: Name,
-    /// The name for people; without it, the id.
+    /// The name for people, at most 200 characters; without it, the id.
     pub name: Option<String>,
     /// The Argon2 hash of the password, as `tandem hash-password` prints it. Without a
     /// password this person cannot log in.
@@ -329,15 +330,15 @@ pub struct Agent {
     pub queues: Vec<Name>,
     /// The phone's address; without it, the place from which `id` registered.
     pub device: Option<SipUri>,
-    /// The number shown to those whom this person calls; without it, the trunk's.
+    /// The number shown to people whom this person calls; without it, the trunk's.
     pub shows: Option<Dialled>,
     /// What takes an offered call.
     #[serde(default)]
     pub answers_on: AnswersOn,
-    /// Whether calls are offered without a log-in, as to a machine.
+    /// Whether calls are offered without a log-in, for automatic agents.
     #[serde(default)]
     pub always_ready: bool,
-    /// What the person knows, and how well: names with levels from 1 to 100.
+    /// The person's skills: names with levels from 1 to 100.
     #[serde(default)]
     pub skills: BTreeMap<Name, Level>,
     /// The queues whose agents and callers a supervisor supervises; empty: all.
@@ -345,12 +346,13 @@ pub struct Agent {
     pub supervises: Vec<Name>,
 }
 
-/// A phone of a desk, at which any agent may sit down who is signed in. It is theirs until they sign
-/// out, and rings for one agent at a time.
+/// A shared phone that any signed-in agent can use. It is theirs until they sign out, and rings for
+/// one agent at a time.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Phone {
-    /// Its name, by which agents ask for it, and under which it registers. No agent has it.
+    /// Its name, by which agents choose it, and under which it registers. No agent may have the
+    /// same name.
     pub name: Name,
     /// The password with which it registers.
     #[serde(skip_serializing)]
@@ -386,7 +388,7 @@ pub struct AgentRange {
     /// Whether calls are offered without a log-in.
     #[serde(default)]
     pub always_ready: bool,
-    /// What they know, and how well.
+    /// Their skills, with levels from 1 to 100.
     #[serde(default)]
     pub skills: BTreeMap<Name, Level>,
 }

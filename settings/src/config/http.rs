@@ -1,4 +1,4 @@
-//! `[http]`: where desks, programs and browsers are served, and who may speak for them.
+//! `[http]`: where desks, programs and browsers are served, and which proxies are trusted.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -20,27 +20,28 @@ pub struct Http {
     /// Where HTTP and WebSocket are served. In clear without a certificate in `[https]`: give it one, or
     /// put a proxy in front of it, before it leaves loopback.
     pub listen: SocketAddr,
-    /// Proxies that are believed when they say where a client is, as addresses or networks such as
+    /// Proxies that are trusted to give a client's address, as addresses or networks such as
     /// "10.0.0.0/8": the last address in `X-Forwarded-For` or `Forwarded` that is none of theirs
-    /// counts, for locked names and in the log. Those on this machine, if nothing is said. One too
-    /// many lets whoever is there pretend to be anywhere; one that is missing stands in the log in
-    /// place of its clients.
+    /// counts, for locked names and in the log. By default those on this machine. Anybody at an
+    /// address in this list can pretend to be any client; for a proxy that is missing here, the log
+    /// shows the proxy instead of its clients.
     pub trusted_proxies: Vec<Network>,
-    /// How long a token holds after a login. 900 s; a stolen token is good for that long, a
-    /// client logs in again that often. A WebSocket that is open stays open, unless the role or the
-    /// password of its owner changes.
+    /// How long a token is valid after a login. 900 s; a stolen token can be used for that long,
+    /// and clients log in again that often. A WebSocket that is open stays open, unless the role or
+    /// the password of its owner changes.
     pub token_seconds: TokenSeconds,
-    /// Wrong passwords in a row after which a name is locked for those who come from the same
-    /// address. Fewer lock people out who type badly; more help those who guess. Ten times as many
-    /// are forgiven a name for all addresses together from which it has not logged in before.
+    /// Wrong passwords in a row after which a name is locked for logins from the same address. A
+    /// lower number locks out people who mistype; a higher one helps attackers who guess. For all
+    /// addresses together from which the name has not logged in before, the limit is ten times as
+    /// high.
     pub login_failures_max: LoginFailures,
     /// How long a name stays locked.
     pub lock_seconds: LockSeconds,
     /// WebSocket clients of this node at a time; one more is refused with 503.
     pub sessions_max: SessionsMax,
-    /// How long an agent whose client vanished stays signed in, waiting for it to come back
-    /// here or on another node. 15 s covers a reload of a page and a fail-over; longer offers
-    /// calls to someone who is gone.
+    /// How long an agent whose client has disconnected stays signed in until it connects again,
+    /// here or to another node. 15 s covers a reload of a page and a fail-over; with a longer time,
+    /// calls are offered to agents who have left.
     pub session_grace_seconds: GraceSeconds,
 }
 

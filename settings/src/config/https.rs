@@ -9,36 +9,37 @@ use serde::{Deserialize, Serialize};
 use super::Config;
 use super::types::HttpUrl;
 
-/// HTTPS, at the address of `[http] listen`. It is spoken there as soon as there is a certificate: of
-/// `certificate` and `key`, or one that an authority gives for `names` by ACME.
+/// HTTPS, at the address of `[http] listen`. It is on as soon as there is a certificate: of
+/// `certificate` and `key`, or one that an authority issues for `names` by ACME.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Https {
-    /// A PEM file with the certificate, and behind it those that vouch for it. It is read again when
-    /// it changes, without losing a connection. `tandem certificate` makes one for trying.
+    /// A PEM file with the certificate, followed by its intermediate certificates. It is read again
+    /// when it changes, without losing a connection. `tandem certificate` makes one for trying.
     pub certificate: Option<PathBuf>,
     /// The PEM file of its key.
     pub key: Option<PathBuf>,
-    /// The names under which browsers open the desk, as `["calls.example.com"]`. An authority gives the
-    /// certificate for them by ACME, and again a month before it is over. It asks by plain HTTP at port
-    /// 80 of each name: see `redirect`. All nodes of a cluster share the account and the certificate.
+    /// The names under which browsers open the desk, as `["calls.example.com"]`. An authority
+    /// issues the certificate for them by ACME, and renews it a month before it expires. It checks
+    /// each name by plain HTTP at port 80: see `redirect`. All nodes of a cluster share the account
+    /// and the certificate.
     pub names: Vec<String>,
-    /// The directory of the authority, such as `https://acme-v02.api.letsencrypt.org/directory`. To
-    /// write it here is to agree to its terms.
+    /// The directory of the authority, such as `https://acme-v02.api.letsencrypt.org/directory`. By
+    /// setting it you agree to the authority's terms.
     pub acme: Option<HttpUrl>,
     /// Where the authority may write to, as `it@example.com`.
     pub email: Option<String>,
-    /// A PEM file with the authority's own root, where it is one that machines do not know: the
-    /// certificates of a company.
+    /// A PEM file with the authority's root certificate, if the machine does not trust it already,
+    /// as with a company's own authority.
     pub acme_root: Option<PathBuf>,
-    /// A further address, usually `0.0.0.0:80`, at which plain HTTP is answered with the way to HTTPS.
+    /// A further address, usually `0.0.0.0:80`, at which plain HTTP is redirected to HTTPS.
     pub redirect: Option<SocketAddr>,
-    /// Whether everything is served over plain HTTP, too. Without it only what needs no secret is
-    /// (metrics, readiness, recordings that nodes copy by signed requests), and whatever comes from
-    /// this machine or a trusted proxy. Passwords are otherwise read by everybody on the way.
+    /// Whether everything is served over plain HTTP, too. Without it, plain HTTP serves only what
+    /// needs no secret (metrics, readiness, recordings that nodes copy by signed requests), and
+    /// requests from this machine or a trusted proxy. With it, passwords can be read on the way.
     pub plain: bool,
-    /// For how many days a browser remembers to come by HTTPS only (HSTS); 0: it does not. Whoever goes
-    /// back to plain HTTP is not let in by these browsers for so long.
+    /// For how many days a browser remembers to use HTTPS only (HSTS); 0: it does not. If you go
+    /// back to plain HTTP, these browsers refuse the desk for that time.
     pub remembered_days: u16,
 }
 
@@ -75,7 +76,10 @@ impl Https {
             (Some(_), Some(_)) | (None, None) => (),
         }
         if self.certificate.is_some() && !self.names.is_empty() {
-            wrong("names", "the certificate is given: leave out names, or certificate and key");
+            wrong(
+                "names",
+                "both a certificate and names are set: remove names, or certificate and key",
+            );
         }
         if !self.names.is_empty() && self.acme.is_none() {
             let message = "names need acme, the directory of an authority, such as \
@@ -84,7 +88,8 @@ impl Https {
         }
         if let Some(name) = self.names.iter().find(|name| !is_host(name)) {
             let message = format!(
-                "{name:?} is no name that an authority certifies: give a host as calls.example.com"
+                "{name:?} is no name that an authority certifies: use a host name such as \
+                 calls.example.com"
             );
             wrong("names", &message);
         }
@@ -99,7 +104,10 @@ impl Https {
             wrong(key, "it is read with names only");
         }
         if self.redirect.is_some() && !self.is_on() {
-            wrong("redirect", "there is no HTTPS to lead to: give certificate and key, or names");
+            wrong(
+                "redirect",
+                "there is no HTTPS to redirect to: set certificate and key, or names",
+            );
         }
         problems
     }
@@ -124,15 +132,15 @@ impl Config {
     pub(super) fn https_problems(&self) -> Vec<(&'static str, String)> {
         let mut problems = self.https.problems();
         if self.https.redirect == Some(self.http.listen) {
-            let message = "[http] listen is there already, and leads to HTTPS by itself";
+            let message = "this is the address of [http] listen, which redirects to HTTPS by \
+                           itself";
             problems.push(("redirect", message.to_owned()));
         }
         if !self.https.names.is_empty()
             && self.cluster.member.len() > 1
             && self.cluster.member.iter().any(|member| member.http.is_none())
         {
-            let message =
-                "the nodes share the certificate over their http: give it for each member";
+            let message = "the nodes share the certificate by HTTP: set http for each member";
             problems.push(("names", message.to_owned()));
         }
         problems
@@ -155,7 +163,7 @@ mod tests {
         assert!(wrong("certificate = \"a.pem\"").contains(":2:15: a certificate needs its key"));
         assert!(wrong("names = [\"calls.example.com\"]").contains("names need acme"));
         assert!(wrong("email = \"it@example.com\"").contains("with names only"));
-        assert!(wrong("redirect = \"127.0.0.1:80\"").contains("there is no HTTPS to lead to"));
+        assert!(wrong("redirect = \"127.0.0.1:80\"").contains("there is no HTTPS to redirect to"));
         let acme = "acme = \"https://127.0.0.1:1/dir\"\n";
         assert_eq!(wrong(&format!("{acme}names = [\"calls.example.com\"]")), "");
         for name in ["10.0.0.5", "*.example.com", "localhost", "-a.example.com", "a..b"] {

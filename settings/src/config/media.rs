@@ -38,8 +38,8 @@ impl From<Codec> for CodecKind {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct BrowserPhone {
-    /// What browsers are told to send audio to, where it is another address than that of
-    /// `[http] listen`: behind a translating router, or where that is every address.
+    /// The address to which browsers send audio, if it is not that of `[http] listen`: behind a
+    /// router with NAT, or where `listen` is every address.
     pub address: Option<IpAddr>,
     /// The codec between browser and node. Opus conceals losses on the way to an agent's home, and is
     /// decoded for callers who speak another one; with `pcma` or `pcmu` most calls are relayed as they are.
@@ -73,15 +73,14 @@ pub struct Media {
     pub in_band_dtmf: bool,
     /// The WAV file that waiting and held callers hear; without it, a built-in melody.
     pub music: Option<PathBuf>,
-    /// After so much silence a phone that waits, or hears a flow, is asked whether it is still there:
-    /// by a re-INVITE that changes nothing. Who does not answer within 32 s, or cannot be reached, is
-    /// let go, and the call is recorded as lost. Silence is no audio and no RTCP: a phone that
-    /// suppresses silence, or is muted, answers and stays. 0: nobody is asked.
+    /// After this much silence the node checks that a phone that waits, or hears a flow, is still
+    /// there: by a re-INVITE that changes nothing. Without an answer within 32 s, or if the phone
+    /// cannot be reached, the call ends and is recorded as lost. Silence is no audio and no RTCP: a
+    /// phone that suppresses silence, or is muted, answers and stays. 0: no check.
     pub silence_waiting_seconds: WaitSeconds,
-    /// The same for a phone that talks with somebody.
+    /// The same for a phone in a conversation.
     pub silence_talking_seconds: WaitSeconds,
-    /// The same for a phone that holds, or was told not to send. Many send nothing then, for as long as
-    /// somebody looks something up.
+    /// The same for a phone that holds the call or is on hold. Many phones send nothing then.
     pub silence_held_seconds: WaitSeconds,
 }
 

@@ -13,13 +13,18 @@ pub mod distribution;
 mod document;
 pub mod edits;
 pub mod entries;
+pub mod history;
 pub mod http;
 pub mod https;
 pub mod media;
+pub mod numbering;
 pub mod plan;
 pub mod published;
+mod secret_files;
+pub mod secrets;
 pub mod sections;
 pub mod services;
+pub mod shared;
 pub mod sip;
 pub mod spoken;
 pub mod trunk;
@@ -39,21 +44,24 @@ pub use check::Problem;
 use distribution::Class;
 pub use document::markdown;
 use entries::{Agent, AgentRange, Number, Phone, Queue, Retention, Screen};
+use history::History;
 use http::Http;
 use https::Https;
 use media::{BrowserPhone, Media};
-use sections::{Alarms, Cluster, Flows, Limits, Log, MemberRole, Node, Prompts, Recording, Speech};
+use sections::{
+    Alarms, Cluster, Flows, Limits, Log, MemberRole, Node, Prompts, Recording, Records, Speech,
+};
 use services::Service;
 use sip::Sip;
 use trunk::Trunk;
 use types::{Name, Secret};
 
-use crate::address::settings::Takeover;
-use crate::customers::numbering::Numbering;
-use crate::shared::settings::Shared;
+use crate::address::settings::{Takeover, TakeoverMode};
+use crate::config::numbering::Numbering;
+use crate::config::shared::Shared;
 
 /// The configuration that `tandem run` uses without a file.
-const BUILT_IN: &str = include_str!("../../config/node.toml");
+const BUILT_IN: &str = include_str!("../../../config/node.toml");
 
 /// The name that messages give to the compiled-in configuration; its folder is where the inputs
 /// that it names are looked for.
@@ -77,13 +85,13 @@ pub struct Config {
     pub browser_phone: BrowserPhone,
     /// The other nodes.
     pub cluster: Cluster,
-    /// Who goes on with the calls of a node that is gone.
+    /// How other nodes take over the calls of a lost node.
     pub takeover: Takeover,
     /// Two machines over one directory.
     pub shared: Shared,
     /// When new calls are refused.
     pub limits: Limits,
-    /// Who is told alarms.
+    /// Where alarms are sent.
     pub alarms: Alarms,
     /// IVR flows.
     pub flows: Flows,
@@ -93,6 +101,10 @@ pub struct Config {
     pub speech: Speech,
     /// Recordings.
     pub recording: Recording,
+    /// How long records are kept.
+    pub records: Records,
+    /// A copy of the records in a database.
+    pub history: History,
     /// How telephone numbers are written here.
     pub numbering: Numbering,
     /// Logging.
@@ -107,15 +119,15 @@ pub struct Config {
     pub agent: Vec<Agent>,
     /// Agents with numbered names.
     pub agent_range: Vec<AgentRange>,
-    /// Ways out.
+    /// Providers and gateways.
     pub trunk: Vec<Trunk>,
     /// Programs outside that control calls.
     pub service: Vec<Service>,
-    /// Kinds of callers.
+    /// Classes of callers.
     pub class: Vec<Class>,
     /// When something is open.
     pub calendar: Vec<Calendar>,
-    /// Phones at which any agent may sit down.
+    /// Shared phones.
     pub phone: Vec<Phone>,
     /// How long recordings are kept.
     pub retention: Vec<Retention>,
@@ -173,9 +185,14 @@ impl Config {
 
     /// Reads and checks a file.
     pub fn load(file: &Path) -> Result<Self, ConfigError> {
-        let text = fs::read_to_string(file).map_err(|error| ConfigError {
-            file: file.to_owned(),
-            problems: vec![Problem::of_file(format!("cannot be read: {error}"))],
+        let wrong = |problem| ConfigError { file: file.to_owned(), problems: vec![problem] };
+        let bytes = fs::read(file)
+            .map_err(|error| wrong(Problem::of_file(format!("cannot be read: {error}"))))?;
+        let text = String::from_utf8(bytes).map_err(|error| {
+            let before = &error.as_bytes()[..error.utf8_error().valid_up_to()];
+            let line = before.iter().filter(|byte| **byte == b'\n').count() + 1;
+            let message = "this line is not UTF-8: save the file in that encoding".to_owned();
+            wrong(Problem { at: Some((line, 1)), message })
         })?;
         Self::parse(&text, file)
     }
@@ -233,10 +250,18 @@ impl Config {
             .collect()
     }
 
-    /// Whether the service address goes to another machine when this one dies.
+    /// Whether the service address goes to another machine when this one dies. A node that is alone and can be joined has
+    /// it from the beginning as one that moves, if `[takeover]` can move it.
     #[must_use]
     pub fn moves_addresses(&self) -> bool {
-        self.cluster.member.len() > 1 || self.shared.name.is_some()
+        let listens = self.sip.listens();
+        let can_move = match self.takeover.mode {
+            TakeoverMode::Loopback => listens.iter().all(|at| at.ip().is_loopback()),
+            TakeoverMode::Interface | TakeoverMode::Hook => !self.sip.is_everywhere(),
+            TakeoverMode::Reinvite => false,
+        };
+        let members = self.cluster.member.len();
+        members > 1 || members == 1 && can_move || self.shared.name.is_some()
     }
 
     /// Whether this node is a witness: it votes, and has no calls.

@@ -15,10 +15,9 @@ use super::entries::Number;
 use super::services::Service;
 use super::types::{Dialled, Name, Pattern, RefuseStatus, Share, SipUri};
 
-/// A rule about where a number leads at some times, or for some callers. Of a number's rules the
-/// first that fits counts, else what the number itself says. A rule fits if all that it says holds;
-/// what answers is exactly one of `flow`, `queue`, `agent`, `target`, `echo`, `reject`, `service` and
-/// `outside`.
+/// A rule about where a number leads at some times, or for some callers. The first matching rule
+/// counts, otherwise the number's own entry. A rule matches if all its keys do; what answers is
+/// exactly one of `flow`, `queue`, `agent`, `target`, `echo`, `reject`, `service` and `outside`.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct When {
@@ -31,8 +30,8 @@ pub struct When {
     pub callers: Vec<Pattern>,
     /// The site of the node that has the call.
     pub site: Option<Name>,
-    /// Of the calls that come to this rule, so many in a hundred, by lot. Two rules with 30 leave 40
-    /// for what follows.
+    /// The percentage of calls to which this rule applies, chosen at random. Rules with 30 and 30
+    /// leave 40 for the rest.
     pub share: Option<Share>,
     /// An IVR flow.
     pub flow: Option<Name>,
@@ -40,7 +39,7 @@ pub struct When {
     pub queue: Option<Name>,
     /// One agent's phone, past all queues.
     pub agent: Option<Name>,
-    /// Another SIP address, called as it stands.
+    /// Another SIP address, called as it is written.
     pub target: Option<SipUri>,
     /// Sends the caller's own audio back.
     #[serde(default)]
@@ -55,8 +54,8 @@ pub struct When {
 
 /// The keys that say what answers.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Answers<'a> {
-    pub(crate) flow: Option<&'a Name>,
+pub struct Answers<'a> {
+    pub flow: Option<&'a Name>,
     queue: Option<&'a Name>,
     agent: Option<&'a Name>,
     target: Option<&'a SipUri>,
@@ -148,7 +147,7 @@ impl Number {
     }
 
     /// All that may answer it.
-    pub(crate) fn all_answers(&self) -> impl Iterator<Item = Answers<'_>> {
+    pub fn all_answers(&self) -> impl Iterator<Item = Answers<'_>> {
         [self.answers()].into_iter().chain(self.when.iter().map(When::answers))
     }
 

@@ -9,7 +9,7 @@ use toml_edit::{DocumentMut, Item, TableLike};
 
 use super::types::Secret;
 use super::{Config, Problem, check};
-use crate::api::hash_password;
+use crate::passwords::HASH_BYTES;
 
 /// The sections of the call centre. All others are each node's own.
 pub const SECTIONS: [&str; 12] = [
@@ -69,6 +69,18 @@ impl Config {
             });
         }
         document.to_string()
+    }
+
+    /// The same with stand-ins for the hashes that its passwords will get, to see what follows from it before the work.
+    #[must_use]
+    pub fn with_hashes_to_come(&self) -> Self {
+        let mut config = self.clone();
+        for agent in &mut config.agent {
+            if agent.password.take().is_some() {
+                agent.password_hash = Some(Secret::new("-".repeat(HASH_BYTES)));
+            }
+        }
+        config
     }
 
     /// This node's configuration with those sections from a published text.
@@ -176,33 +188,17 @@ fn known(text: &str) -> Known {
     known
 }
 
-/// The same with the passwords of people as hashes, which is how they are kept. Each takes a hundredth
-/// of a second.
+/// The same with the passwords of people as hashes, which is how they are kept. `hash` makes them of a person's id and
+/// password.
 #[must_use]
-pub fn hashed(text: &str) -> String {
-    let Ok(mut document) = text.parse::<DocumentMut>() else { return text.to_owned() };
-    each(&mut document, "agent", |entry| {
-        let Some(password) = entry.remove("password") else { return };
-        if let Some(password) = password.as_str() {
-            let hash = hash_password(&Secret::new(password));
-            entry.insert("password_hash", toml_edit::value(hash));
-        }
-    });
-    document.to_string()
-}
-
-/// The same with the hashes that hold already, where they are of the same passwords: whoever has logged in with one goes
-/// on. `held` has them by a person's id and password.
-#[must_use]
-pub fn with_held_hashes(text: &str, held: impl Fn(&str, &str) -> Option<String>) -> String {
+pub fn hashed(text: &str, hash: impl Fn(&str, &str) -> String) -> String {
     let Ok(mut document) = text.parse::<DocumentMut>() else { return text.to_owned() };
     each(&mut document, "agent", |entry| {
         let said = |key: &str| entry.get(key).and_then(Item::as_str);
-        let hash = said("id").zip(said("password")).and_then(|(id, of)| held(id, of));
-        if let Some(hash) = hash {
-            entry.remove("password");
-            entry.insert("password_hash", toml_edit::value(hash));
-        }
+        let Some(password) = said("password") else { return };
+        let hash = hash(said("id").unwrap_or_default(), password);
+        entry.remove("password");
+        entry.insert("password_hash", toml_edit::value(hash));
     });
     document.to_string()
 }
@@ -237,7 +233,10 @@ pub fn schema() -> serde_json::Value {
 mod tests {
     use std::path::Path;
 
+    use tandem_center::publication::PUBLISHED_BYTES_MAX;
+
     use super::*;
+    use crate::passwords;
 
     const TEXT: &str = "\
 [node]
@@ -261,12 +260,50 @@ queues = [\"sales\"]
         Config::parse(TEXT, Path::new("test.toml")).unwrap()
     }
 
+    fn hash(_: &str, password: &str) -> String {
+        passwords::hash(&Secret::new(password))
+    }
+
+    /// So many people, each with a number and passwords.
+    fn house(people: usize) -> String {
+        let mut text = "[[queue]]\nid = \"sales\"\n[[queue]]\nid = \"support\"\n".to_owned();
+        for person in 0..people {
+            text += &format!(
+                "\n[[agent]]\nid = \"agent-{person}\"\nname = \"Wolfeschlegelstein, Maximilian {person}\"\n\
+                 password = \"a password\"\nphone_password = \"{person:020}\"\n\
+                 queues = [\"sales\", \"support\"]\n\n[[number]]\nnumber = \"{}\"\nagent = \"agent-{person}\"\n",
+                700_000 + person
+            );
+        }
+        text
+    }
+
+    #[test]
+    fn twenty_thousand_people_fit_and_what_does_not_is_refused_with_the_cause() {
+        let hash = hash("", "the same for all");
+        assert_eq!(hash.len(), HASH_BYTES);
+        let text = hashed(&house(20_000), |_, _| hash.clone());
+        assert!(text.len() <= PUBLISHED_BYTES_MAX, "{}", text.len());
+        let people = config().with_published(&text).map(|config| config.agent.len());
+        assert_eq!(people, Ok(20_000));
+        // A short file may say much.
+        let queues: Vec<String> =
+            (0..50).map(|queue| format!("queue-of-the-house-{queue}")).collect();
+        let entries: String = queues.iter().map(|id| format!("[[queue]]\nid = {id:?}\n")).collect();
+        let text = format!(
+            "{entries}[[agent_range]]\nprefix = \"a\"\ncount = 10_000\ndigits = 5\nqueues = {queues:?}\n"
+        );
+        let refused =
+            Config::parse(&text, Path::new("test.toml")).map(drop).unwrap_err().to_string();
+        assert!(refused.contains("10000 agents, 0 numbers"), "{refused}");
+    }
+
     #[test]
     fn a_file_becomes_a_text_that_every_node_reads() {
         let text = config().to_publish();
         assert!(text.contains("# Who answers.") && !text.contains("[sip]"), "{text}");
         assert!(text.contains("phone_password = \"1234\""), "{text}");
-        let kept = hashed(&text);
+        let kept = hashed(&text, hash);
         assert!(!kept.contains("\"secret\""), "{kept}");
         let read = config().with_published(&kept).unwrap();
         assert_eq!(read.agent[0].phone_password.as_ref().unwrap().reveal(), "1234");
@@ -283,7 +320,7 @@ queues = [\"sales\"]
         assert!(!seen.contains("1234") && !seen.contains("\"secret\""), "{seen}");
         assert_eq!(completed(&seen, &text).unwrap(), text);
         // What was edited before it was hashed is completed by the hash.
-        let kept = completed(&seen, &hashed(&text)).unwrap();
+        let kept = completed(&seen, &hashed(&text, hash)).unwrap();
         assert!(kept.contains("password_hash = \"$argon2id"), "{kept}");
         let other = completed(&seen.replace("\"ana\"", "\"eva\""), &text).unwrap_err();
         assert_eq!(other.len(), 2, "{other:?}");
@@ -295,7 +332,9 @@ queues = [\"sales\"]
     #[test]
     fn what_belongs_to_nodes_is_refused_with_its_line() {
         let wrong = |text: &str| config().with_published(text).unwrap_err()[0].to_string();
-        assert!(wrong("\n[sip]\nudp = []").starts_with("2:2: [sip] is each node's own"));
+        assert!(
+            wrong("\n[sip]\nudp = []").starts_with("2:2: [sip] is set for each node separately")
+        );
         let file = "[[phone]]\nname = \"p\"\npassword_file = \"p.txt\"";
         assert!(wrong(file).starts_with("3:"), "{}", wrong(file));
         assert!(wrong("[[agent]]\nid = \"x\"\nqueues = [\"no\"]").contains("no queue no"));

@@ -10,9 +10,10 @@ use std::path::PathBuf;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::secrets::Secrets;
 use super::types::{
-    AnswerSeconds, CallsMax, DrainSeconds, ElectionTicks, HttpUrl, Megabytes, Name, NodeNumber,
-    ReloadSeconds, Secret, SnapshotEntries, TickMs,
+    AnswerSeconds, CallsMax, DrainSeconds, ElectionTicks, HttpUrl, KeepDays, Megabytes, Name,
+    NodeNumber, RecordsMegabytes, ReloadSeconds, Secret, SnapshotEntries, TickMs,
 };
 
 /// This node.
@@ -45,16 +46,26 @@ impl Default for Node {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Cluster {
-    /// Where this node receives the others; needed with members. Until mutual TLS is
-    /// configured, on a network of your own only.
+    /// Where this node receives the others; needed with members. These connections are not
+    /// encrypted: use a network of your own.
     pub listen: Option<SocketAddr>,
-    /// What the nodes prove to each other that they know, and from which the keys of the
-    /// API's tokens are derived. The same on every node, 16 bytes at least. Prefer
-    /// `secret_file`.
+    /// The secret with which nodes identify themselves to each other; also used wherever no other
+    /// secret is set. The same on every node, 16 bytes at least. Prefer `secret_file`.
     #[serde(skip_serializing)]
     pub secret: Option<Secret>,
     /// A file that holds the secret in its first line.
     pub secret_file: Option<PathBuf>,
+    /// Another secret that is also accepted while not every node uses the same (docs/backup.md says
+    /// how to change one).
+    #[serde(skip_serializing)]
+    pub other_secret: Option<Secret>,
+    /// A file that holds that in its first line.
+    pub other_secret_file: Option<PathBuf>,
+    /// The secret from which the keys of people's and programs' tokens are derived.
+    pub tokens: Secrets,
+    /// The secret by which nodes hand each other recordings. Recordings themselves are not
+    /// encrypted with it.
+    pub recordings: Secrets,
     /// This node has a new data directory and waits to be added to the cluster of the members,
     /// instead of beginning one with them. Without effect once it has been added.
     pub join: bool,
@@ -80,6 +91,10 @@ impl Default for Cluster {
             listen: None,
             secret: None,
             secret_file: None,
+            other_secret: None,
+            other_secret_file: None,
+            tokens: Secrets::default(),
+            recordings: Secrets::default(),
             join: false,
             recovery: None,
             tick_ms: TickMs::of::<25>(),
@@ -98,18 +113,18 @@ pub struct Member {
     pub id: NodeNumber,
     /// Its `cluster.listen`.
     pub address: SocketAddr,
-    /// Its `http.listen`, told to clients so that they go on there when this node dies. The other
-    /// nodes copy recordings there; a node without it gets none and gives none.
+    /// Its `http.listen`, told to clients so that they can continue there when this node is lost.
+    /// The other nodes copy recordings there; a node without it gets none and gives none.
     pub http: Option<SocketAddr>,
-    /// Where it stands. The calls of a lost node go to a node of the same site as long as there is
-    /// one. The same on every node; all members without a site are together at one more.
+    /// The site of this node. The calls of a lost node go to a node of the same site as long as
+    /// there is one. The same on every node; all members without a site share one site.
     pub site: Option<Name>,
-    /// What it is there for. The same on every node.
+    /// What the node does. The same on every node.
     #[serde(default)]
     pub role: MemberRole,
 }
 
-/// What a node of the cluster is there for.
+/// What a node of the cluster does.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum MemberRole {
@@ -121,18 +136,18 @@ pub enum MemberRole {
     Witness,
 }
 
-/// How much is taken on before new calls are refused with 503 and Retry-After. Calls in progress
-/// are never touched by these. A node that falls behind refuses new calls by itself, whatever
-/// stands here.
+/// The load above which new calls are refused with 503 and Retry-After. Calls in progress are not
+/// affected. A node that falls behind refuses new calls by itself, whatever is set here.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Limits {
     /// Calls of this node at a time. 5,000 is 10,000 legs, what the default ports can carry.
-    /// A call that has ended does not count, even while its last response is repeated.
+    /// A call that has ended does not count, even while its last response is repeated. One address
+    /// that is no trunk's has as many at most as are left for all others.
     pub calls_max: CallsMax,
-    /// Space left on the disk of `node.data` below which new calls are refused, so that those
-    /// in progress can still be written down. Below 256 MB they are refused whatever stands here:
-    /// the log needs that.
+    /// Space left on the disk of `node.data` below which new calls are refused, so that those in
+    /// progress can still be written down. Below 256 MB they are refused whatever is set here: the
+    /// log needs that.
     pub disk_free_mb_min: Megabytes,
 }
 
@@ -142,13 +157,13 @@ impl Default for Limits {
     }
 }
 
-/// Who is told alarms, beside the log, the metrics and supervisors. What alarms there are stands in
-/// `docs/operations.md`.
+/// Where alarms are sent, besides the log, the metrics and supervisors. `docs/operations.md` lists
+/// all alarms.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Alarms {
-    /// A web service that gets a POST when an alarm begins and when it ends; without it none does.
-    /// It may hold a token, so it is not written to the log.
+    /// A web service that gets a POST when an alarm begins and when it ends; without it nothing is
+    /// sent. It may hold a token, so it is not written to the log.
     pub webhook: Option<HttpUrl>,
     /// What the messages are signed with, in the header `Tandem-Signature`; without it they are
     /// not. 16 bytes at least. Prefer `secret_file`.
@@ -280,4 +295,17 @@ impl Default for Log {
     fn default() -> Self {
         Self { format: LogFormat::Text, filter: "info".to_owned() }
     }
+}
+
+/// How long the records of calls, of agents' states and of accesses are kept: docs/records.md. Nothing
+/// is deleted unless the files of all nodes say the same here.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Records {
+    /// Older records are deleted on every node; a call stays for as long as its recording. Without it
+    /// nothing is deleted for its age.
+    pub keep_days: Option<KeepDays>,
+    /// How much the records may take on the disk. Past it the oldest are deleted, but never those of
+    /// the last 7 days. Without it nothing is deleted for want of room.
+    pub disk_mb_max: Option<RecordsMegabytes>,
 }

@@ -34,18 +34,18 @@ pub struct Service {
     /// The web address that is told of each call by a signed POST. A program that is always
     /// connected needs none.
     pub webhook: Option<HttpUrl>,
-    /// How long the program may take each time to say what is next for a call. The caller hears
-    /// nothing meanwhile, and goes to `fallback` after it: 3 s of silence is what callers bear.
+    /// How long the program may take for each of its answers. The caller hears nothing meanwhile,
+    /// and then goes to `fallback`. Callers tolerate about 3 s of silence.
     #[serde(default = "patience_ms")]
     pub patience_ms: PatienceMs,
-    /// The number to which callers go whom the program does not serve: it is dead, stalls, or has
-    /// too many calls. In a flow, `on_error` of the step takes its place.
+    /// The number to which callers go when the program does not answer or has too many calls. In a
+    /// flow, `on_error` of the step takes its place.
     pub fallback: Dialled,
-    /// What it may ask for besides going on and hanging up.
+    /// What it may do besides continuing and hanging up.
     #[serde(default = "everything")]
     pub may: Vec<May>,
-    /// Numbers that it may transfer to, or their beginnings followed by `*`. Empty: none. Who has
-    /// the secret can call these at your expense.
+    /// Numbers that it may transfer to, or their beginnings followed by `*`. Empty: none. Anybody
+    /// with the secret can call these numbers at your expense.
     #[serde(default)]
     pub transfer_to: Vec<Pattern>,
     /// Calls that it has at a time; without it, any number. One more goes to `fallback`.

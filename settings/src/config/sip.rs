@@ -1,4 +1,4 @@
-//! `[sip]`: where signalling is received, and what phones are asked.
+//! `[sip]`: where signalling is received, and how phones log in.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
@@ -22,27 +22,27 @@ pub struct Sip {
     pub udp: Vec<SocketAddr>,
     /// Addresses on which SIP is received over TCP.
     pub tcp: Vec<SocketAddr>,
-    /// What the node is called outside, where that is another address than the one listened on:
-    /// the public address of a cloud server or of a router that passes the ports on. It is written
-    /// into Contact, Via and SDP for peers outside; phones inside are told the address itself. With
-    /// several ways out, one for each address that is listened on: `{ "192.168.1.5" =
-    /// "203.0.113.7", "10.9.0.2" = "198.51.100.4" }`. A wrong one lets calls begin and then gives
-    /// silence.
+    /// The address of the node for peers outside, if it is not the one listened on: the public
+    /// address of a cloud server or of a router that passes the ports on. It is written into
+    /// Contact, Via and SDP for peers outside; phones inside are told the address itself. With
+    /// several networks, one for each address that is listened on: `{ "192.168.1.5" =
+    /// "203.0.113.7", "10.9.0.2" = "198.51.100.4" }`. With a wrong one calls begin, but without
+    /// audio.
     pub advertised: Option<Advertised>,
     /// The networks that are inside, as `["10.0.0.0/8"]`: their phones reach the node at its own
-    /// address, all others at the advertised one. Without it: the networks that the node stands
-    /// in and, where a public address is advertised, every private one.
+    /// address, all others at the advertised one. Without it: the networks of the node and, if a
+    /// public address is advertised, every private one.
     pub inside: Option<Vec<Network>>,
-    /// Servers that are asked for the names of trunks and phones. Without any, those of
-    /// `/etc/resolv.conf`. A name that `/etc/hosts` has is asked of nobody.
+    /// DNS servers for the names of trunks and phones. Without any, those of `/etc/resolv.conf`.
+    /// Names in `/etc/hosts` are not looked up.
     pub name_servers: Vec<SocketAddr>,
     /// The realm of digest authentication. Phones store passwords under it, so a change makes
     /// those that keep only a hash register anew.
     pub realm: String,
-    /// The algorithms of digest challenges, all of them in each challenge. `md5` alone by
-    /// default: many phones in use, baresip 1.0 among them, fail at a challenge that also names
-    /// SHA-256 instead of choosing what they know (RFC 8760 §2.4). Add `sha-256` when all phones
-    /// know it; leave `md5` out then, for whoever overhears a registration can guess passwords.
+    /// The algorithms of digest challenges, all of them in each challenge. `md5` alone by default:
+    /// many phones in use, baresip 1.0 among them, fail at a challenge that also names SHA-256
+    /// instead of choosing what they know (RFC 8760 §2.4). Add `sha-256` when all phones know it;
+    /// leave `md5` out then, because it lets anybody who intercepts a registration guess passwords.
     pub digest: Vec<Digest>,
     /// The longest registration that is granted. 300 s finds a phone that vanished within
     /// five minutes; 60 s costs every phone a message a minute.
@@ -73,7 +73,7 @@ impl Default for Sip {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Digest {
-    /// MD5 (RFC 2617): what every phone knows.
+    /// MD5 (RFC 2617), which every phone supports.
     Md5,
     /// SHA-256 (RFC 7616, RFC 8760).
     #[serde(rename = "sha-256")]
@@ -111,14 +111,14 @@ impl Sip {
     pub(super) fn problems(&self, media: Option<IpAddr>) -> Vec<(&'static str, String)> {
         let mut problems = Vec::new();
         if self.udp.is_empty() && self.tcp.is_empty() {
-            problems.push(("udp", "no address to receive SIP on: give udp or tcp".to_owned()));
+            problems.push(("udp", "no address to receive SIP on: set udp or tcp".to_owned()));
         }
         if self.digest.is_empty() {
-            let message = "no algorithm, so that no phone could prove who it is: give \"md5\"";
+            let message = "no algorithm: no phone could log in. Set \"md5\"";
             problems.push(("digest", message.to_owned()));
         }
         if self.inside.is_some() && self.advertised.is_none() {
-            let message = "everybody is told the address itself: it is read with advertised only";
+            let message = "this has no effect without advertised: remove it, or set advertised";
             problems.push(("inside", message.to_owned()));
         }
         let names: Vec<IpAddr> = match &self.advertised {
@@ -139,7 +139,8 @@ impl Sip {
             }
         };
         if let Some(name) = names.iter().find(|name| Reach::of(**name) == Reach::Nowhere) {
-            let message = format!("nobody can send to {name}: give the address that others reach");
+            let message =
+                format!("{name} cannot be reached: set the address that phones and providers use");
             problems.push(("advertised", message));
         }
         problems

@@ -37,7 +37,7 @@ fn an_empty_file_has_the_same_addresses_as_the_built_in_one() {
 
 #[test]
 fn the_bench_configuration_serves_the_numbers_of_the_scenarios() {
-    let config = Config::load(Path::new("config/bench.toml")).unwrap();
+    let config = Config::load(Path::new("../config/bench.toml")).unwrap();
     let number = |name: &str| config.number.iter().find(|n| n.number.as_str() == name).unwrap();
     assert_eq!(number("service").target.as_ref().unwrap().as_str(), "sip:x@127.0.0.1:5070");
     assert_eq!(number("b2b").target.as_ref().unwrap().as_str(), "sip:x@127.0.0.1:5171");
@@ -54,7 +54,7 @@ fn the_bench_configuration_serves_the_numbers_of_the_scenarios() {
 #[test]
 fn the_cluster_configurations_are_three_nodes_with_one_directory() {
     let nodes: Vec<_> = (1..=3)
-        .map(|id| Config::load(Path::new(&format!("config/cluster/node{id}.toml"))).unwrap())
+        .map(|id| Config::load(Path::new(&format!("../config/cluster/node{id}.toml"))).unwrap())
         .collect();
     for (node, id) in nodes.iter().zip(1..) {
         let own: std::net::IpAddr = format!("127.0.0.1{id}").parse().unwrap();
@@ -73,7 +73,7 @@ fn the_cluster_configurations_are_three_nodes_with_one_directory() {
 #[test]
 fn the_witness_configurations_are_two_nodes_and_one_without_calls() {
     let load =
-        |name: &str| Config::load(Path::new(&format!("config/witness/{name}.toml"))).unwrap();
+        |name: &str| Config::load(Path::new(&format!("../config/witness/{name}.toml"))).unwrap();
     let nodes = ["node1", "node2", "witness"].map(load);
     assert_eq!(nodes.each_ref().map(Config::is_witness), [false, false, true]);
     assert_eq!(nodes.each_ref().map(|node| node.node.id.get()), [1, 2, 3]);
@@ -125,14 +125,14 @@ fn a_witness_with_calls_is_a_contradiction() {
 fn beside_a_witness_two_nodes_have_calls() {
     for witnesses in [&[2, 3][..], &[1, 2, 3]] {
         let lines = problems(&members(3, witnesses, ""));
-        assert!(lines[0].contains("beside a witness at least 2 must"), "{lines:?}");
+        assert!(lines[0].contains("A cluster with a witness needs at least 2"), "{lines:?}");
     }
 }
 
 #[test]
 fn the_shared_configurations_are_two_machines_with_one_node() {
     let [alpha, beta] = ["alpha", "beta"]
-        .map(|name| Config::load(Path::new(&format!("config/shared/{name}.toml"))).unwrap());
+        .map(|name| Config::load(Path::new(&format!("../config/shared/{name}.toml"))).unwrap());
     assert_ne!(alpha.shared.name, beta.shared.name);
     assert_ne!(alpha.http.listen, beta.http.listen);
     let same = |config: &Config| {
@@ -229,7 +229,7 @@ device = "tel:{id}"
             "test.toml:4:16: rtp_port_max 50000 is not above rtp_port_min 50000",
             "test.toml:6:10: a number has exactly one of flow, queue, agent, target, echo, reject, \
              service, outside; this has flow and echo",
-            "test.toml:10:10: number \"1\" is there already",
+            "test.toml:10:10: number \"1\" exists already",
             "test.toml:11:9: there is no queue none",
             "test.toml:14:9: there is no agent none",
             "test.toml:17:10: there is no queue q",
@@ -242,11 +242,14 @@ device = "tel:{id}"
 fn trunks_that_cannot_do_what_they_are_to_are_refused() {
     let trunk = "[[trunk]]\nname = \"a\"\naddress = \"sip:x\"\n";
     let says = |text: &str| problems(text).join("\n");
-    assert!(says(&format!("{trunk}calls_in_max = 3\n")).contains("its limit needs sources"));
+    assert!(
+        says(&format!("{trunk}calls_in_max = 3\n"))
+            .contains("so no call would belong to it: add sources")
+    );
     let other = trunk.replace("\"a\"", "\"b\"");
     let source = "sources = [\"10.0.0.1\"]\n";
     let twice = says(&format!("{trunk}{source}{other}{source}"));
-    assert!(twice.contains("calls from 10.0.0.1 are another trunk's already"), "{twice}");
+    assert!(twice.contains("calls from 10.0.0.1 already belong to another trunk"), "{twice}");
     assert!(says(&format!("{trunk}sources = [\"ten\"]\n")).contains("is no address"));
     let many = (0..=16).map(|n| trunk.replace("\"a\"", &format!("\"t{n}\"")));
     assert!(says(&many.collect::<String>()).contains("at most 16 trunks share a prefix"));
@@ -275,12 +278,12 @@ fn secrets_are_printed_nowhere() {
 
 #[test]
 fn the_reference_is_current() {
-    let file = Path::new("docs/configuration.md");
+    let file = Path::new("../docs/configuration.md");
     if std::env::var_os("TANDEM_WRITE_DOCS").is_some() {
         fs::write(file, markdown()).unwrap();
     }
     let written = fs::read_to_string(file).unwrap_or_default();
-    assert!(written == markdown(), "run TANDEM_WRITE_DOCS=1 cargo test -p tandem --lib config");
+    assert!(written == markdown(), "run make generated");
 }
 
 #[test]
@@ -314,7 +317,7 @@ fn what_is_wrong_with_a_queue_is_said_with_its_line() {
         "there is no agent nobody",
         "ring 1 begins after 5 s",
         "there is no queue r",
-        "give overflow_empty or overflow",
+        "set overflow_empty or overflow",
         "test.toml:4:12: there is no level to choose by",
     ] {
         assert!(error.contains(said), "{said}: {error}");
@@ -390,8 +393,8 @@ name = "ana"
     assert_eq!(
         problems(text),
         [
-            "test.toml:5:9: tue is there already",
-            "test.toml:6:10: a day of 12-25 is there already",
+            "test.toml:5:9: tue exists already",
+            "test.toml:6:10: 12-25 contains a day that is listed already",
             "test.toml:13:1: a rule has exactly one of flow, queue, agent, target, echo, reject, \
              service, outside; this has queue and reject",
             "test.toml:14:10: there is no calendar shop",
@@ -409,13 +412,13 @@ name = "ana"
 
 #[test]
 fn the_schema_of_what_is_published_is_current() {
-    let file = "docs/configuration.schema.json";
+    let file = "../docs/configuration.schema.json";
     let text = serde_json::to_string_pretty(&published::schema()).unwrap() + "\n";
     if std::env::var_os("TANDEM_WRITE_DOCS").is_some() {
         fs::write(file, &text).unwrap();
     }
     let written = fs::read_to_string(file).unwrap_or_default();
-    assert!(written == text, "run TANDEM_WRITE_DOCS=1 cargo test -p tandem --lib config");
+    assert!(written == text, "run make generated");
 }
 
 #[test]
@@ -446,4 +449,22 @@ fn what_version_3_has_published_goes_on_without_the_way_that_is_not_spoken() {
     let node = Config::built_in();
     assert!(node.with_published(text).unwrap_err()[0].to_string().starts_with("3:11: "));
     assert_eq!(node.with_held(text).unwrap().trunk.len(), 2);
+}
+
+#[test]
+fn a_name_is_as_long_as_pages_show_it_and_nothing_unseen_is_in_it() {
+    let text = |name: &str| {
+        format!("[[queue]]\nid = \"q\"\nname = \"{name}\"\n[reasons]\nlunch = \"{name}\"\n")
+    };
+    let told = "a name has at most 200 characters, this one 500";
+    let refused = problems(&text(&"名".repeat(500)));
+    assert!(
+        refused.len() >= 2 && refused.iter().filter(|line| line.ends_with(told)).count() == 2,
+        "{refused:?}"
+    );
+    assert!(refused.iter().any(|line| line.contains(":3:8:")), "{refused:?}");
+    let config = Config::parse(&text("\u{202e}Sales"), Path::new("test.toml")).unwrap();
+    let directory = config.directory(Default::default());
+    assert!(directory.queues.values().all(|queue| &*queue.label == "Sales"));
+    assert!(directory.reasons.values().all(|label| &**label == "Sales"));
 }

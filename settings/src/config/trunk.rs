@@ -12,7 +12,42 @@ use super::types::{
     ResponseSeconds, RingSeconds, Secret, SipUri, Source, TrunkCallsMax, TrunkPriority, Weight,
     WrapUpSeconds,
 };
-use crate::trunks::{Forwarded, Identity};
+
+/// In which header besides From a trunk gets the caller's number.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Identity {
+    /// Nowhere.
+    #[default]
+    From,
+    /// In P-Preferred-Identity: the provider checks it and asserts it to others.
+    Preferred,
+    /// In P-Asserted-Identity: the provider takes our word.
+    Asserted,
+}
+
+impl Identity {
+    pub fn header(self) -> Option<&'static str> {
+        match self {
+            Self::From => None,
+            Self::Preferred => Some("P-Preferred-Identity"),
+            Self::Asserted => Some("P-Asserted-Identity"),
+        }
+    }
+}
+
+/// How a trunk is told which number forwarded a call.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Forwarded {
+    /// It is not.
+    #[default]
+    Unsaid,
+    /// By Diversion (RFC 5806).
+    Diversion,
+    /// By History-Info (RFC 7044).
+    HistoryInfo,
+}
 
 const fn trunk_priority() -> TrunkPriority {
     TrunkPriority::of::<10>()
@@ -38,9 +73,9 @@ const fn trunk_ring_seconds() -> RingSeconds {
     RingSeconds::of::<60>()
 }
 
-/// A provider or gateway through which calls leave, and come in. Of those whose prefix fits a
-/// dialled number, the ones with the longest prefix take the call: several trunks with the same
-/// prefix stand in for each other. Limits hold for all nodes together.
+/// A provider or gateway through which calls leave, and come in. Of the trunks whose prefix matches
+/// a dialled number, those with the longest prefix take the call: several trunks with the same
+/// prefix replace each other. Limits apply to all nodes together.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Trunk {
@@ -56,31 +91,31 @@ pub struct Trunk {
     /// What dialled numbers begin with to go this way. Empty: every number.
     #[serde(default)]
     pub prefix: String,
-    /// Which trunk of a prefix is tried first: that with the lowest number which has room and does
-    /// not rest. The next is tried when it fails.
+    /// Which trunk of a prefix is tried first: the one with the lowest number that is below its
+    /// limits and has not asked for a pause (Retry-After). The next is tried when it fails.
     #[serde(default = "trunk_priority")]
     pub priority: TrunkPriority,
     /// Its share of the calls among trunks of the same prefix and priority.
     #[serde(default = "trunk_weight")]
     pub weight: Weight,
-    /// After which SIP statuses the next trunk of the prefix is tried. 408 is also a trunk that says
-    /// nothing, 503 also one that cannot be reached. A status that speaks of who was called, as 486
-    /// does, makes one person's phone ring by way of every provider.
+    /// After which SIP statuses the next trunk of the prefix is tried. 408 is also a trunk that
+    /// does not answer, 503 also one that cannot be reached. With a status about the called party,
+    /// such as 486, the same phone would ring by way of every provider.
     #[serde(default = "failover")]
     pub failover: Vec<RefuseStatus>,
-    /// In how many seconds the trunk is to say something to a call, if only that it tries. An INVITE
-    /// is repeated after 0.5, 1.5 and 3.5 s: a shorter time gives up after less than four losses,
-    /// a longer one is silence for the caller.
+    /// In how many seconds the trunk has to respond to a call, at least with "100 Trying". An
+    /// INVITE is repeated after 0.5, 1.5 and 3.5 s: a shorter time gives up after less than four
+    /// losses, a longer one is silence for the caller.
     #[serde(default = "response_seconds")]
     pub response_seconds: ResponseSeconds,
-    /// How often each node asks the trunk by OPTIONS whether it is there. A call leaves by a trunk
-    /// that does not answer its node only if no other one of its prefix does. A dead trunk is passed
+    /// How often each node checks by OPTIONS that the trunk answers. A call leaves by a trunk that
+    /// does not answer its node only if no other one of its prefix does. A dead trunk is passed
     /// over after `probe_seconds` times `probe_misses`; until then each call waits for
-    /// `response_seconds`. Without it, the trunk is not asked: some providers answer no OPTIONS.
+    /// `response_seconds`. Without it, the trunk is not checked: some providers answer no OPTIONS.
     pub probe_seconds: Option<ProbeSeconds>,
-    /// After how many questions without an answer in `response_seconds`, or with 503 or 408, a node
-    /// does not count on the trunk. One answer makes up for it. 1 takes one lost packet for a dead
-    /// trunk where packets are not repeated in time.
+    /// After how many checks without an answer in `response_seconds`, or with 503 or 408, a node
+    /// passes over the trunk. One answer brings it back. With 1, a single lost packet can look like
+    /// a dead trunk.
     #[serde(default = "probe_misses")]
     pub probe_misses: ProbeMisses,
     /// How many calls go out here at a time. Without it, any number.
@@ -88,12 +123,13 @@ pub struct Trunk {
     /// How many calls go out here a second; a second's worth may go at once.
     pub calls_out_per_second: Option<CallsPerSecond>,
     /// Addresses from which its own calls come: one, one with a port, or a range as `192.0.2.0/24`;
-    /// the narrowest counts.
-    /// Only calls from there count as the trunk's, and those to the address that is registered with it.
+    /// the narrowest counts. Only calls from there belong to the trunk, and calls to the address
+    /// that is registered with it.
     #[serde(default)]
     pub sources: Vec<Source>,
-    /// Whether what it says of its callers is believed: P-Asserted-Identity, Privacy and P-Called-Party-ID.
-    /// Who can send from its addresses then chooses the number that agents see.
+    /// Whether its caller information is trusted: P-Asserted-Identity, Privacy and
+    /// P-Called-Party-ID. Anybody who can send from its addresses can then forge the number that
+    /// agents see.
     #[serde(default)]
     pub trusted: bool,
     /// How many calls may come in here at a time. One more is refused with 503.
@@ -103,11 +139,11 @@ pub struct Trunk {
     /// Whether the prefix is taken off before the number is sent.
     #[serde(default)]
     pub strip_prefix: bool,
-    /// What is put in front of the number after that, as `+`.
+    /// What is put in front of the number after that, such as `+`.
     #[serde(default)]
     pub add_prefix: String,
-    /// The number shown to those who are called, unless the agent has one; without either,
-    /// the agent's id.
+    /// The number shown to the called party, unless the agent has one; without either, the agent's
+    /// id.
     pub shows: Option<Dialled>,
     /// The user of From, and of the address that is registered, where the provider wants its account there
     /// and not the number that is shown. Without it, the number, and `user` for the registration.
@@ -115,17 +151,18 @@ pub struct Trunk {
     /// The domain of From. Without it, that of `address` where the trunk is registered with, else the
     /// address of this node.
     pub from_domain: Option<Host>,
-    /// Where the number that is shown stands besides From: `preferred` writes P-Preferred-Identity,
-    /// `asserted` P-Asserted-Identity, and both add Privacy for callers who hide. `from` writes none.
+    /// In which header besides From the shown number is sent: `preferred` writes
+    /// P-Preferred-Identity, `asserted` P-Asserted-Identity, and both add Privacy for hidden
+    /// numbers. `from` writes none.
     #[serde(default)]
     pub identity: Identity,
-    /// How the provider hears who forwarded a call that came in from outside: `diversion`,
-    /// `history-info`, or `unsaid`. Many show a foreign caller's number only with it.
+    /// How the provider is told which number forwards a call from outside: `diversion`,
+    /// `history-info`, or `unsaid`. Many show the original caller's number only with it.
     #[serde(default)]
     pub forwarded: Forwarded,
-    /// Registers this node with the provider, so that it knows where to send calls, and for how long it is
-    /// asked to. One node of a cluster does it. Providers grant what they like; a shorter time finds a
-    /// connection that died sooner. Without it, the node is not registered.
+    /// Registers this node with the provider, so that it knows where to send calls, and asks for
+    /// this duration. One node of a cluster does it. The provider may grant another duration; with
+    /// a shorter one, a dead connection is noticed sooner. Without it, the node is not registered.
     pub register_seconds: Option<AccountSeconds>,
     /// How long the called number rings. 60 s is a dozen rings; a voice mailbox answers after
     /// 20 to 30.
@@ -164,7 +201,9 @@ impl Config {
             let is_limited = trunk.calls_in_max.is_some() || trunk.calls_in_per_second.is_some();
             let brings_calls = !trunk.sources.is_empty() || trunk.register_seconds.is_some();
             if is_limited && !brings_calls {
-                let message = "no call counts as this trunk's: its limit needs sources".to_owned();
+                let message = "this trunk has a limit for incoming calls but no sources, so no \
+                               call would belong to it: add sources"
+                    .to_owned();
                 problems.push((index, "sources", message));
             }
             let equals = |of: &&Trunk| of.prefix == trunk.prefix;
@@ -174,12 +213,14 @@ impl Config {
             }
             if trunk.trusted && !brings_calls {
                 let message =
-                    "no call counts as this trunk's: whom it trusts needs sources".to_owned();
+                    "this trunk is trusted but has no sources, so no call would belong to it: add \
+                     sources"
+                        .to_owned();
                 problems.push((index, "trusted", message));
             }
             for source in &trunk.sources {
                 if before.iter().any(|of| of.sources.contains(source)) {
-                    let message = format!("calls from {source} are another trunk's already");
+                    let message = format!("calls from {source} already belong to another trunk");
                     problems.push((index, "sources", message));
                 }
             }

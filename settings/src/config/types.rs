@@ -9,6 +9,7 @@ use std::str::FromStr;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
+use tandem_center::numbering::digits;
 use thiserror::Error;
 
 use super::calendar;
@@ -232,7 +233,10 @@ bounded!(
     /// Megabytes of disk.
     Megabytes: u64, 0..=100_000_000, " MB");
 bounded!(
-    /// Days for which a recording is kept.
+    /// Megabytes of records. Not 0, which people write for no limit.
+    RecordsMegabytes: u64, 1..=100_000_000, " MB");
+bounded!(
+    /// Days for which something is kept.
     KeepDays: u32, 1..=36_500, " days");
 bounded!(
     /// Seconds between two looks at the files of flows.
@@ -328,9 +332,9 @@ bounded!(
     /// Digits of a telephone number within its country.
     NationalDigits: u8, 5..=14, " digits");
 
-/// Declares a text with a rule as a type.
+/// Declares a text with a rule as a type, and how it is read where people write it in many ways.
 macro_rules! text {
-    ($(#[$doc:meta])* $name:ident, $pattern:literal, $check:expr, $error:ident) => {
+    ($(#[$doc:meta])* $name:ident, $pattern:literal, $check:expr, $error:ident $(, $read:expr)?) => {
         $(#[$doc])*
         #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize, Serialize)]
         #[serde(try_from = "String", into = "String")]
@@ -349,6 +353,7 @@ macro_rules! text {
 
             fn try_from(value: String) -> Result<Self, ValueError> {
                 let check: fn(&str) -> bool = $check;
+                $(let value = $read(value);)?
                 if check(&value) { Ok(Self(value)) } else { Err(ValueError::$error { value }) }
             }
         }
@@ -403,11 +408,18 @@ impl Name {
 
 text!(
     /// What callers dial: the user part of the URI that they invite.
-    Dialled, "^[A-Za-z0-9+*#._-]{1,64}$", is_dialled, NotANumber);
+    Dialled, "^[A-Za-z0-9+*#._-]{1,64}$", is_dialled, NotANumber, without_spaces);
 
 impl Dialled {
     /// E.164 has 15 digits; service names and trunk prefixes are longer.
     pub const BYTES_MAX: usize = 64;
+}
+
+/// `+49 (0)30 5551601` and `030 555*` as they are dialled. What is written without spaces stays.
+fn without_spaces(value: String) -> String {
+    let (number, star) = value.strip_suffix('*').map_or((&*value, ""), |number| (number, "*"));
+    let digits = digits(number).filter(|_| !is_dialled(number));
+    digits.map_or_else(|| value.clone(), |digits| format!("{digits}{star}"))
 }
 
 fn is_dialled(value: &str) -> bool {
@@ -421,7 +433,7 @@ text!(
         let beginning = value.strip_suffix('*').unwrap_or(value);
         !value.is_empty() && !beginning.contains('*')
             && (beginning.is_empty() || is_dialled(beginning))
-    }, NotAPattern);
+    }, NotAPattern, without_spaces);
 
 text!(
     /// What stands before numbers: a country's code, or what is dialled before one.
@@ -442,7 +454,7 @@ text!(
 
 text!(
     /// Where requests come from: an IP address, one with a port, or a range of them.
-    Source, "^[0-9a-fA-F:./\\[\\]]{2,48}$", |value| crate::routes::Source::parse(value).is_some(),
+    Source, "^[0-9a-fA-F:./\\[\\]]{2,48}$", |value| crate::address::source::Source::parse(value).is_some(),
     NotASource);
 
 text!(

@@ -4,8 +4,7 @@ use std::fmt::Write as _;
 
 use jiff::Timestamp;
 use tandem_client::protocol::{CustomerView, KnownCaller, PastCall};
-
-use crate::api::words::word;
+use tandem_protocol::words::word;
 
 /// Lines that follow the one of the call.
 pub(super) fn known(caller: &KnownCaller) -> String {

@@ -8,10 +8,10 @@ use tandem_client::protocol::{
     TalkerView,
 };
 use tandem_client::{Answer, Ended, News, NotDone};
+use tandem_protocol::words::word;
 
 use super::caller;
 use super::line::{HELP, Line, LineError};
-use crate::api::words::word;
 
 /// What happened and was not waited for by the script. Full: the oldest is forgotten.
 const NEWS_MAX: usize = 1024;
@@ -226,7 +226,7 @@ impl Desk {
                 step.says.push(format!("! alarm {}: {}", alarm.name, alarm.detail));
             }
             News::AlarmCleared(cleared) => {
-                step.says.push(format!("* alarm {} is over", cleared.id));
+                step.says.push(format!("* alarm {} has ended", cleared.id));
             }
             News::Over { why } => step.ends = Some(why),
         }
@@ -273,8 +273,7 @@ impl Desk {
             }
             EventView::Offered { agent, call, at_phone, known, .. } => {
                 self.own(agent, "offered", |desk| {
-                    let how =
-                        if *at_phone { "lift the phone to answer" } else { "`answer` takes it" };
+                    let how = if *at_phone { "answer at the phone" } else { "`answer` takes it" };
                     let what = if call.call_back.is_some() { "is to be called" } else { "rings" };
                     let known = known.as_ref().map(caller::known).unwrap_or_default();
                     format!("* {} {what}; {how}{known}", desk.meet(call))
@@ -300,7 +299,7 @@ impl Desk {
                 self.own(agent, "retrieved", |_| "* talking again".to_owned())
             }
             EventView::Consulting { agent, to, .. } => {
-                self.own(agent, "consulting", |_| format!("* asking {to}"))
+                self.own(agent, "consulting", |_| format!("* consulting {to}"))
             }
             EventView::ConsultationAnswered { agent, .. } => {
                 self.own(agent, "consultation-answered", |_| "* they have answered".to_owned())
@@ -311,18 +310,18 @@ impl Desk {
                 })
             }
             EventView::Alternated { agent, aside, .. } => self.own(agent, "alternated", |_| {
-                let with = if *aside { "the one who was asked" } else { "the others" };
+                let with = if *aside { "the consulted party" } else { "the others" };
                 format!("* with {with}")
             }),
             EventView::Conferenced { agent, others, .. } => {
                 self.own(agent, "conferenced", |_| format!("* you talk with {}", names(others)))
             }
             EventView::Transferred { agent, to, .. } => self.own(agent, "transferred", |_| {
-                format!("* left to {}", to.as_deref().unwrap_or("the one who was asked"))
+                format!("* transferred to {}", to.as_deref().unwrap_or("the consulted party"))
             }),
             EventView::Cleared { agent, by, cause, .. } => self.own(agent, "cleared", |desk| {
                 desk.leave();
-                format!("* the call is over: {} by the {}", word(cause), word(by))
+                format!("* the call has ended: {} by the {}", word(cause), word(by))
             }),
             EventView::Disposed { agent, disposition, .. } => {
                 self.own(agent, "disposed", |_| format!("* noted: {disposition}"))
@@ -336,7 +335,7 @@ impl Desk {
                 })
             }
             EventView::Muted { agent, muted, .. } => self.own(agent, "muted", |_| {
-                if *muted { "* nobody hears you" } else { "* you are heard" }.to_owned()
+                if *muted { "* you are muted" } else { "* you are no longer muted" }.to_owned()
             }),
             EventView::RecordingPaused { agent, paused, .. } => {
                 self.own(agent, "recording-paused", |_| {
@@ -357,7 +356,7 @@ impl Desk {
             }
             EventView::MessageHandled { message, by, .. } => {
                 let own = by.as_ref().filter(|by| **by == self.user);
-                own.map(|_| format!("* message {message} is dealt with"))
+                own.map(|_| format!("* message {message} is handled"))
             }
             EventView::SignedIn { .. }
             | EventView::CallBegan { .. }
@@ -368,6 +367,7 @@ impl Desk {
             | EventView::NodeChanged { .. }
             | EventView::ToBeCalledBack { .. }
             | EventView::Reconfigured
+            | EventView::Prioritised { .. }
             | EventView::Asked(_)
             | EventView::Released { .. }
             | EventView::Unknown => None,
@@ -482,7 +482,7 @@ mod tests {
         assert_eq!(desk.sends("hangup"), json!({ "do": "hang-up", "call": call }));
         let cleared = json!({ "event": "cleared", "agent": "ana", "call": call, "by": "agent",
             "cause": "hung-up" });
-        assert_eq!(desk.says(cleared), ["* the call is over: hung-up by the agent"]);
+        assert_eq!(desk.says(cleared), ["* the call has ended: hung-up by the agent"]);
         let disposed = json!({ "do": "dispose", "call": call, "disposition": "sold" });
         assert_eq!(desk.sends("disposition sold"), disposed);
         assert_eq!(desk.sends("done"), json!({ "do": "end-wrap-up" }));

@@ -25,7 +25,7 @@ export type Agent = {
    */
   name: string;
   /**
-   * The phone of the desk at which they sit; else their own.
+   * The shared phone that the agent uses; missing for their own.
    */
   phone?: string | null;
   /**
@@ -49,7 +49,7 @@ export type Agent = {
    */
   since: number;
   /**
-   * Free for what.
+   * The state.
    */
   state: State;
   /**
@@ -63,7 +63,7 @@ export type Agent = {
  */
 export type Alarm = {
   /**
-   * The node that it is about, where it is another one than the one that says so.
+   * The node that the alarm is about, if it is not the reporting node.
    */
   about?: number | null;
   /**
@@ -71,11 +71,11 @@ export type Alarm = {
    */
   action: string;
   /**
-   * What is the matter, in words.
+   * What is wrong, in words.
    */
   detail: string;
   /**
-   * Of this alarm alone, from its beginning to its end: who hears of it twice can tell.
+   * The id of this one alarm, the same from its beginning to its end.
    */
   id: string;
   /**
@@ -83,11 +83,11 @@ export type Alarm = {
    */
   name: string;
   /**
-   * The node that says so.
+   * The node that reports it.
    */
   node: number;
   /**
-   * How soon somebody has to look.
+   * How urgent it is.
    */
   severity: Severity;
   /**
@@ -97,7 +97,7 @@ export type Alarm = {
 };
 
 /**
- * An alarm is over.
+ * An alarm has ended.
  */
 export type AlarmCleared = {
   /**
@@ -111,21 +111,21 @@ export type AlarmCleared = {
  */
 export type CallBackView = {
   /**
-   * The number that is to be called.
+   * The number to call.
    */
   number: string;
   /**
-   * Before then nobody is asked to call.
+   * The next call-back is not before this time.
    */
   rests_until?: number | null;
   /**
-   * How many times it was called in vain.
+   * How many call-backs were not answered.
    */
   tries: number;
 };
 
 /**
- * Who began a call.
+ * The direction of a call.
  */
 export type CallDirection = "inbound" | "outbound";
 
@@ -146,27 +146,28 @@ export type CallView = {
    */
   arrived: number;
   /**
-   * Its caller was let go, keeps the place in the queue, and is to be called back.
+   * Present if the caller has left the line, keeps the place in the queue, and is to be called
+   * back.
    */
   call_back?: CallBackView | null;
   /**
-   * What was dialled.
+   * The dialled number.
    */
   called: string;
   /**
-   * Who calls.
+   * The caller.
    */
   caller: Caller;
   /**
-   * Who is asked by one of them meanwhile.
+   * The consultation of one of them.
    */
   consultation?: ConsultationView | null;
   /**
-   * Who began it.
+   * The direction of the call.
    */
   direction: CallDirection;
   /**
-   * How long it is expected to wait from now on, in milliseconds, where that can be said.
+   * The expected further wait in milliseconds, if it can be estimated.
    */
   expected_wait_ms?: number | null;
   /**
@@ -178,19 +179,19 @@ export type CallView = {
    */
   legs: Array<LegView>;
   /**
-   * The agents who are asked to take it: several where a queue rings all at once.
+   * The agents to whom it is offered: several if a queue rings all at once.
    */
   offered_to?: Array<string>;
   /**
-   * The node that drives it.
+   * The node that handles it.
    */
   owner: number;
   /**
-   * The legs of those who talk.
+   * The legs in the conversation.
    */
   parties?: Array<number>;
   /**
-   * What it is doing.
+   * The phase of the call.
    */
   phase: Phase;
   /**
@@ -198,7 +199,7 @@ export type CallView = {
    */
   position?: number | null;
   /**
-   * Served first when higher.
+   * The priority; a higher one is served first.
    */
   priority: number;
   /**
@@ -228,7 +229,7 @@ export type CallView = {
 };
 
 /**
- * Somebody outside.
+ * An outside party.
  */
 export type Caller = {
   /**
@@ -242,21 +243,21 @@ export type Caller = {
 };
 
 /**
- * By what somebody is reached.
+ * The kind of a number or address.
  */
 export type Channel = "phone" | "fax" | "email" | "wechat";
 
 /**
- * What a client sends.
+ * A frame from a client.
  */
 export type ClientFrame = {
   /**
-   * The last index whose events were seen: those behind it follow. Without it, or when it is
-   * too long ago, a snapshot comes first.
+   * The last index whose events were received: later ones follow. Without it, or when it is too
+   * long ago, a snapshot comes first.
    */
   resume_from?: number | null;
   /**
-   * The session of an earlier connection, to take it up again: the agent's state stays.
+   * The session of an earlier connection, to continue it: the agent's state stays.
    */
   session?: string | null;
   /**
@@ -265,8 +266,8 @@ export type ClientFrame = {
    */
   sign_in?: boolean | null;
   /**
-   * What to be told of; without it everything that the role sees. When resuming, the same as
-   * before: what was not told then does not follow.
+   * What to receive; without it everything that the role may see. When resuming, the same as
+   * before: events that were not subscribed then do not follow.
    */
   subscribe?: Subscription | null;
   /**
@@ -280,10 +281,10 @@ export type ClientFrame = {
   version: number;
 } | {
   /**
-   * The last index that the client knew of when it gave the command: of a reply, of events, a
-   * snapshot or a pong. A node that was frozen or cut off may read the command much later, when
-   * it has been repeated elsewhere, and 64 others after it: that the first is done already is
-   * forgotten by then, and only this tells that it is late. Repeated unchanged.
+   * The last index that the client had received when it gave the command: of a reply, events, a
+   * snapshot or a pong. A node that was frozen or cut off may read the command much later, after
+   * it was repeated elsewhere and 64 other commands followed. Its first result is no longer
+   * known then, and only this field shows that it is late. Repeat it unchanged.
    */
   after?: number | null;
   /**
@@ -291,9 +292,9 @@ export type ClientFrame = {
    */
   command: Do;
   /**
-   * Different for each command of an agent, 1 to 64 bytes; a random UUID is good. A command
-   * that is repeated under the same id, here or at another node, is not done again and
-   * receives the first result.
+   * Different for each command of an agent, 1 to 64 bytes, such as a random UUID. A command that
+   * is repeated with the same id, here or at another node, is not done again and gets the first
+   * result.
    */
   id: string;
   type: "command";
@@ -301,7 +302,7 @@ export type ClientFrame = {
   type: "ping";
 } | {
   /**
-   * Agents by name; an agent can name nobody else.
+   * Agents by name; agents can name only themselves.
    */
   agents?: Array<string>;
   /**
@@ -313,7 +314,7 @@ export type ClientFrame = {
    */
   queues?: Array<string>;
   /**
-   * Queues whose agents are meant, for supervisors.
+   * All agents of these queues, for supervisors.
    */
   teams?: Array<string>;
   type: "subscribe";
@@ -335,23 +336,24 @@ export type Closing = {
 };
 
 /**
- * One who is asked during a conversation.
+ * A consultation during a conversation.
  */
 export type ConsultationView = {
   /**
-   * Whether who is asked has answered.
+   * Whether the consulted party has answered.
    */
   answered: boolean;
   /**
-   * Whether who asks is aside; else they are with the others, and who is asked waits.
+   * Whether the agent talks with the consulted party now; otherwise with the others, while the
+   * consulted party waits.
    */
   aside: boolean;
   /**
-   * The leg of who asks.
+   * The leg of the agent who consults.
    */
   by: number;
   /**
-   * The leg of who is asked, if there is one yet.
+   * The leg of the consulted party, if there is one yet.
    */
   with?: number | null;
 };
@@ -365,7 +367,7 @@ export type ContactView = {
    */
   address: string;
   /**
-   * By what.
+   * The kind of number or address.
    */
   channel: Channel;
 };
@@ -375,7 +377,7 @@ export type ContactView = {
  */
 export type CustomerView = {
   /**
-   * The number by which the customer is known elsewhere; nobody else has it.
+   * The customer's account number in other systems; it is unique.
    */
   account?: string | null;
   /**
@@ -387,11 +389,11 @@ export type CustomerView = {
    */
   changed: number;
   /**
-   * By whom.
+   * Who edited it last.
    */
   changed_by: string;
   /**
-   * What kind of customer it is, such as `gold`.
+   * The class of the customer, such as `gold`.
    */
   class?: string | null;
   /**
@@ -399,7 +401,7 @@ export type CustomerView = {
    */
   contacts: Array<ContactView>;
   /**
-   * What else is known, by name.
+   * Further fields by name.
    */
   fields?: Record<string, string>;
   /**
@@ -411,17 +413,17 @@ export type CustomerView = {
    */
   name: string;
   /**
-   * In somebody's own words.
+   * A free note.
    */
   note?: string | null;
   /**
-   * Which version this is: to be given with an edit that is made of it.
+   * The version, to be sent with an edit that is based on it.
    */
   version: number;
 };
 
 /**
- * What a client can ask for.
+ * A command.
  */
 export type Do = {
   /**
@@ -510,7 +512,7 @@ export type Do = {
   call: string;
   do: "drop-party";
   /**
-   * The leg, as `conferenced` and the call's `parties` say it.
+   * The leg, as in `conferenced` and the call's `parties`.
    */
   leg: number;
 } | {
@@ -520,7 +522,7 @@ export type Do = {
   call: string;
   do: "transfer";
   /**
-   * The number; without it: the one who was asked.
+   * The number; without it: the consulted party.
    */
   to?: string | null;
 } | {
@@ -529,12 +531,13 @@ export type Do = {
    */
   call: string;
   /**
-   * A code of the queue's dispositions, or anything if it lists none.
+   * A code of the queue's dispositions, or anything if it lists none. Empty: only the note is
+   * saved, and the earlier disposition stays.
    */
   disposition: string;
   do: "dispose";
   /**
-   * In one's own words.
+   * A free note.
    */
   note?: string | null;
 } | {
@@ -568,7 +571,7 @@ export type Do = {
   call: string;
   do: "prioritise";
   /**
-   * Higher is served first; without it: as high as it takes to be the first who waits.
+   * Higher is served first; without it: high enough to be the first.
    */
   priority?: number | null;
 } | {
@@ -640,13 +643,13 @@ export type Do = {
 } | {
   do: "extend-wrap-up";
   /**
-   * Seconds more. What is over the queue's bound is left out.
+   * Additional seconds, up to the queue's limit.
    */
   seconds: number;
 } | {
   do: "use-phone";
   /**
-   * Its name, as `/api/v1/phones` lists it; without it: one's own.
+   * Its name, as `/api/v1/phones` lists it; without it: the agent's own phone.
    */
   phone?: string | null;
 } | {
@@ -683,7 +686,7 @@ export type Do = {
    */
   call: string;
   /**
-   * The question is answered at so many digits, 1 to 64.
+   * The answer is complete at this number of digits, 1 to 64.
    */
   digits_max: number;
   do: "collect";
@@ -692,7 +695,7 @@ export type Do = {
    */
   first_digit_ms?: number | null;
   /**
-   * What to say first, at most 32.
+   * Prompts to play first, at most 32.
    */
   prompts?: Array<Prompt>;
   /**
@@ -705,7 +708,7 @@ export type Do = {
    */
   call: string;
   /**
-   * What the agent is shown: name and text.
+   * What the agent sees: names and texts.
    */
   data?: Record<string, string>;
   do: "enqueue";
@@ -739,10 +742,20 @@ export type Do = {
    */
   call: string;
   do: "end-call";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "leave-note";
+  /**
+   * At most 1,024 bytes. It replaces an earlier note; an empty one removes it.
+   */
+  note: string;
 };
 
 /**
- * An error, as it stands in JSON.
+ * An error.
  */
 export type ErrorBody = {
   /**
@@ -758,7 +771,7 @@ export type ErrorBody = {
    */
   needed?: string | null;
   /**
-   * The state that was in the way.
+   * The present state, which does not allow it.
    */
   state?: string | null;
 };
@@ -773,7 +786,7 @@ export type ErrorCode = "bad-request" | "unknown-frame" | "unknown-command" | "w
  */
 export type ErrorFrame = {
   /**
-   * What was wrong.
+   * The error.
    */
   error: ErrorBody;
   /**
@@ -787,7 +800,7 @@ export type ErrorFrame = {
  */
 export type EventView = {
   /**
-   * Whose.
+   * The agent.
    */
   agent: string;
   /**
@@ -804,7 +817,7 @@ export type EventView = {
    */
   since: number;
   /**
-   * Free for what.
+   * The state.
    */
   state: State;
   /**
@@ -813,30 +826,34 @@ export type EventView = {
   until?: number | null;
 } | {
   /**
-   * Who is asked.
+   * The agent to whom it is offered.
    */
   agent: string;
   /**
-   * The phone rings: lifting it accepts, the desk cannot.
+   * In a consultation: the colleague who calls, for the agent who is consulted.
+   */
+  asked_by?: string | null;
+  /**
+   * The phone rings: it has to be answered there, not at the desk.
    */
   at_phone: boolean;
   /**
-   * What to show.
+   * The call, as a screen shows it.
    */
   call: ScreenPop;
   event: "offered";
   /**
-   * What is known of the caller, for the agent who is asked. Nothing if it could not be said
-   * at once: `GET /api/v1/callers/{number}` does.
+   * What is known about the caller, for the agent to whom the call is offered. Missing if
+   * the look-up took too long: `GET /api/v1/callers/{number}` gives it.
    */
   known?: KnownCaller | null;
   /**
-   * When it goes on to somebody else.
+   * When the offer ends.
    */
   until: number;
 } | {
   /**
-   * Who was asked.
+   * The agent to whom it was offered.
    */
   agent: string;
   /**
@@ -850,17 +867,17 @@ export type EventView = {
   why: OfferEnded;
 } | {
   /**
-   * Who.
+   * The agent.
    */
   agent: string;
   /**
-   * What to show.
+   * The call, as a screen shows it.
    */
   call: ScreenPop;
   event: "dialing";
 } | {
   /**
-   * Who dials.
+   * The agent.
    */
   agent: string;
   /**
@@ -870,11 +887,11 @@ export type EventView = {
   event: "delivered";
 } | {
   /**
-   * Who.
+   * The agent.
    */
   agent: string;
   /**
-   * What to show.
+   * The call, as a screen shows it.
    */
   call: ScreenPop;
   event: "established";
@@ -888,7 +905,7 @@ export type EventView = {
    */
   agent: string;
   /**
-   * Who holds.
+   * The side that holds.
    */
   by: Party;
   /**
@@ -902,7 +919,7 @@ export type EventView = {
    */
   agent: string;
   /**
-   * Whose hold it was.
+   * The side that held.
    */
   by: Party;
   /**
@@ -912,7 +929,7 @@ export type EventView = {
   event: "retrieved";
 } | {
   /**
-   * Who asks.
+   * The agent who consults.
    */
   agent: string;
   /**
@@ -921,12 +938,12 @@ export type EventView = {
   call: string;
   event: "consulting";
   /**
-   * Whom.
+   * The consulted number.
    */
   to: string;
 } | {
   /**
-   * Who asks.
+   * The agent who consults.
    */
   agent: string;
   /**
@@ -936,7 +953,7 @@ export type EventView = {
   event: "consultation-answered";
 } | {
   /**
-   * Who asked.
+   * The agent who consulted.
    */
   agent: string;
   /**
@@ -950,11 +967,11 @@ export type EventView = {
   event: "consultation-ended";
 } | {
   /**
-   * Who.
+   * The agent.
    */
   agent: string;
   /**
-   * With the one who was asked.
+   * Whether the agent now talks with the consulted party.
    */
   aside: boolean;
   /**
@@ -964,7 +981,7 @@ export type EventView = {
   event: "alternated";
 } | {
   /**
-   * An agent who is in it.
+   * An agent in the conversation.
    */
   agent: string;
   /**
@@ -977,12 +994,12 @@ export type EventView = {
    */
   others?: Array<TalkerView>;
   /**
-   * How many are in it now.
+   * The number of parties now.
    */
   parties: number;
 } | {
   /**
-   * Who.
+   * The agent.
    */
   agent: string;
   /**
@@ -991,16 +1008,16 @@ export type EventView = {
   call: string;
   event: "transferred";
   /**
-   * The number; without it: to the one who was asked.
+   * The number; without it: the consulted party.
    */
   to?: string | null;
 } | {
   /**
-   * Who was in it.
+   * The agent.
    */
   agent: string;
   /**
-   * Who ended it.
+   * The side that ended it.
    */
   by: Party;
   /**
@@ -1018,7 +1035,7 @@ export type EventView = {
   wrap_up_until?: number | null;
 } | {
   /**
-   * Who.
+   * The agent.
    */
   agent: string;
   /**
@@ -1032,13 +1049,13 @@ export type EventView = {
   event: "disposed";
 } | {
   /**
-   * Who.
+   * The agent.
    */
   agent: string;
   event: "signed-in";
 } | {
   /**
-   * Whose.
+   * The agent.
    */
   agent: string;
   event: "session-ended";
@@ -1048,13 +1065,13 @@ export type EventView = {
   why: SessionEnded;
 } | {
   /**
-   * What to show.
+   * The call, as a screen shows it.
    */
   call: ScreenPop;
   event: "call-began";
 } | {
   /**
-   * Callers who are served before it.
+   * The number of callers ahead.
    */
   ahead: number;
   /**
@@ -1077,7 +1094,7 @@ export type EventView = {
    */
   from: number;
   /**
-   * The node that drives it now.
+   * The node that handles it now.
    */
   to: number;
 } | {
@@ -1086,7 +1103,7 @@ export type EventView = {
    */
   agent?: string | null;
   /**
-   * Who ended it.
+   * The side that ended it.
    */
   by: Party;
   /**
@@ -1099,11 +1116,11 @@ export type EventView = {
   cause: Reason;
   event: "call-ended";
   /**
-   * What it came to.
+   * The outcome.
    */
   outcome: Outcome;
   /**
-   * The last queue that it came to.
+   * The last queue that it was in.
    */
   queue?: string | null;
 } | {
@@ -1117,7 +1134,7 @@ export type EventView = {
    */
   queue: string;
   /**
-   * Agents whom it could offer a call.
+   * Agents who could get a call from it.
    */
   ready: number;
   /**
@@ -1138,11 +1155,11 @@ export type EventView = {
   event: "reconfigured";
 } | {
   /**
-   * Who supervises.
+   * The supervisor.
    */
   agent: string;
   /**
-   * What to show.
+   * The call, as a screen shows it.
    */
   call: ScreenPop;
   event: "supervising";
@@ -1151,12 +1168,12 @@ export type EventView = {
    */
   mode: SupervisionMode;
   /**
-   * Whose conversation.
+   * The agent whose conversation it is.
    */
   of: string;
 } | {
   /**
-   * Who.
+   * The agent.
    */
   agent: string;
   /**
@@ -1165,12 +1182,12 @@ export type EventView = {
   call: string;
   event: "muted";
   /**
-   * Whether they are not heard.
+   * Whether the agent is muted.
    */
   muted: boolean;
 } | {
   /**
-   * Who asked for it.
+   * The agent who did it.
    */
   agent: string;
   /**
@@ -1179,12 +1196,12 @@ export type EventView = {
   call: string;
   event: "recording-paused";
   /**
-   * Whether it is interrupted.
+   * Whether it is paused.
    */
   paused: boolean;
 } | {
   /**
-   * Who.
+   * The agent.
    */
   agent: string;
   /**
@@ -1193,16 +1210,16 @@ export type EventView = {
   call: string;
   event: "parked";
   /**
-   * Where.
+   * The slot.
    */
   slot: number;
 } | {
   /**
-   * Whose.
+   * The agent.
    */
   agent: string;
   /**
-   * Who did.
+   * The supervisor.
    */
   by: string;
   event: "state-forced";
@@ -1213,16 +1230,16 @@ export type EventView = {
    */
   message: string;
   /**
-   * For whose agents.
+   * The queue.
    */
   queue: string;
   /**
-   * Messages of the queue that wait now.
+   * Unhandled messages of the queue.
    */
   waiting: number;
 } | {
   /**
-   * Who dealt with it; none: too many waited, and it was the oldest.
+   * Who handled it; none if it was dropped as the oldest of too many.
    */
   by?: string | null;
   event: "message-handled";
@@ -1231,11 +1248,11 @@ export type EventView = {
    */
   message: string;
   /**
-   * For whose agents it was.
+   * The queue.
    */
   queue: string;
   /**
-   * Messages of the queue that wait now.
+   * Unhandled messages of the queue.
    */
   waiting: number;
 } | {
@@ -1245,19 +1262,19 @@ export type EventView = {
   call: string;
   event: "to-be-called-back";
   /**
-   * The number that is to be called.
+   * The number to call.
    */
   number: string;
   /**
-   * In this queue.
+   * The queue.
    */
   queue: string;
   /**
-   * Before then nobody is asked to call.
+   * The next call-back is not before this time.
    */
   rests_until?: number | null;
   /**
-   * How many times it was called in vain.
+   * How many call-backs were not answered.
    */
   tries: number;
 } | WhatNext & {
@@ -1269,13 +1286,27 @@ export type EventView = {
   call: string;
   event: "released";
   /**
-   * It is over; else it goes on elsewhere.
+   * Whether it has ended; otherwise it continues elsewhere.
    */
   has_ended: boolean;
   /**
    * The service.
    */
   service: string;
+} | {
+  /**
+   * The call.
+   */
+  call: string;
+  event: "prioritised";
+  /**
+   * Its priority now: the highest is served first.
+   */
+  priority: number;
+  /**
+   * The queue.
+   */
+  queue: string;
 };
 
 /**
@@ -1317,7 +1348,7 @@ export type InstructionResult = {
   is: "finished";
 } | {
   /**
-   * What was pressed.
+   * The keys.
    */
   digits: string;
   is: "digits";
@@ -1332,7 +1363,7 @@ export type InstructionResult = {
 };
 
 /**
- * What is known of a caller.
+ * What is known about a caller.
  */
 export type KnownCaller = {
   /**
@@ -1340,7 +1371,7 @@ export type KnownCaller = {
    */
   candidates?: Array<CustomerView>;
   /**
-   * The customer with this number, if there is one and no other; else the one with the account
+   * The customer with this number, if there is exactly one; otherwise the one with the account
    * number that the flow collected as `account`.
    */
   customer?: CustomerView | null;
@@ -1356,7 +1387,7 @@ export type KnownCaller = {
 export type LegPhase = "arriving" | "answering" | "dialing" | "ringing" | "answered" | "refusing" | "ending" | "ended";
 
 /**
- * Whose leg it is.
+ * The kind of a party.
  */
 export type LegRole = "caller" | "agent" | "trunk" | "target";
 
@@ -1365,15 +1396,15 @@ export type LegRole = "caller" | "agent" | "trunk" | "target";
  */
 export type LegView = {
   /**
-   * Which agent's.
+   * The agent, if it is an agent's phone.
    */
   agent?: string | null;
   /**
-   * Whether its phone holds.
+   * Whether its phone holds the call.
    */
   held: boolean;
   /**
-   * Whether its agent is heard by nobody.
+   * Whether its agent is muted.
    */
   muted?: boolean;
   /**
@@ -1381,26 +1412,26 @@ export type LegView = {
    */
   number: number;
   /**
-   * Whose it is.
+   * The kind of party.
    */
   role: LegRole;
   /**
-   * How far it is.
+   * The state of the leg.
    */
   state: LegPhase;
   /**
-   * What was invited; empty for the caller.
+   * The called address; empty for the caller.
    */
   target: string;
 };
 
 /**
- * Why an offer is over without a conversation.
+ * Why an offer ended without a conversation.
  */
 export type OfferEnded = "no-answer" | "declined" | "phone-refused" | "signed-out" | "reconfigured" | "caller-left" | "call-ended" | "taken-by-another" | "deflected" | "not-reached";
 
 /**
- * What a call came to.
+ * The outcome of a call.
  */
 export type Outcome = "answered" | "abandoned" | "rejected" | "busy" | "no-answer" | "ivr-completed" | "waited-too-long" | "queue-full" | "failed" | "closed" | "not-reached" | "left-message";
 
@@ -1410,7 +1441,7 @@ export type Outcome = "answered" | "abandoned" | "rejected" | "busy" | "no-answe
 export type Party = "caller" | "agent" | "called" | "system";
 
 /**
- * A call that is over.
+ * A call that has ended.
  */
 export type PastCall = {
   /**
@@ -1426,19 +1457,19 @@ export type PastCall = {
    */
   call: string;
   /**
-   * Who began it.
+   * The direction of the call.
    */
   direction: CallDirection;
   /**
-   * What the agent said about it.
+   * The disposition that the agent gave.
    */
   disposition?: string | null;
   /**
-   * In the agent's words.
+   * The agent's note.
    */
   note?: string | null;
   /**
-   * What it came to.
+   * The outcome.
    */
   outcome: Outcome;
   /**
@@ -1452,7 +1483,7 @@ export type PastCall = {
 };
 
 /**
- * What a call is doing.
+ * The phase of a call.
  */
 export type Phase = "arriving" | "ivr" | "queued" | "offered" | "dialing" | "bridged" | "consulting" | "conference" | "echo" | "ended" | "parked";
 
@@ -1501,15 +1532,15 @@ export type QueueView = {
    */
   answered: number;
   /**
-   * How long those who were answered waited on average, in milliseconds.
+   * The average wait of answered callers in milliseconds.
    */
   answered_wait_ms: number;
   /**
-   * Of them, those who are not set not ready: ready, in a call or in wrap-up.
+   * Of them, those who are ready, in a call or in wrap-up.
    */
   available: number;
   /**
-   * What an agent can say of the outcome of a call: code and name. Empty: anything.
+   * The dispositions that an agent can give: code and name. Empty: anything.
    */
   dispositions: Record<string, string>;
   /**
@@ -1517,8 +1548,7 @@ export type QueueView = {
    */
   entered: number;
   /**
-   * How long a caller who enters now behind all others is expected to wait, in milliseconds,
-   * where that can be said.
+   * The expected wait of a new caller in milliseconds, if it can be estimated.
    */
   expected_wait_ms?: number | null;
   /**
@@ -1530,7 +1560,7 @@ export type QueueView = {
    */
   id: string;
   /**
-   * Messages for its agents that nobody has dealt with.
+   * Unhandled voicemail messages.
    */
   messages?: number;
   /**
@@ -1538,11 +1568,11 @@ export type QueueView = {
    */
   name: string;
   /**
-   * Of them, sent on or let go.
+   * Of them, overflowed or ended by the queue.
    */
   overflowed: number;
   /**
-   * Agents whom it could offer a call.
+   * Agents who could get a call from it.
    */
   ready: number;
   /**
@@ -1550,7 +1580,7 @@ export type QueueView = {
    */
   signed_in: number;
   /**
-   * Of them, those who are not on the line but to be called back.
+   * Of them, those who have left the line and are to be called back.
    */
   to_call_back?: number;
   /**
@@ -1584,7 +1614,7 @@ export type ReplyFrame = {
 };
 
 /**
- * What a command did.
+ * The result of a command.
  */
 export type ResultView = {
   is: "done";
@@ -1609,12 +1639,12 @@ export type ResultView = {
 };
 
 /**
- * What somebody may do. Each role of a person may also do what those before it may.
+ * The permissions of a person or program. Each role of a person includes those before it.
  */
 export type Role = "service" | "agent" | "supervisor" | "administrator";
 
 /**
- * What a screen shows of a call that rings or is connected.
+ * A ringing or connected call, as a screen shows it.
  */
 export type ScreenPop = {
   /**
@@ -1622,20 +1652,20 @@ export type ScreenPop = {
    */
   arrived: number;
   /**
-   * Nobody is on the line yet: who takes the call has this number called, with their own phone
-   * in hand.
+   * For a call-back: the number that is called when an agent accepts. There is no caller on the
+   * line yet.
    */
   call_back?: string | null;
   /**
-   * What was dialled.
+   * The dialled number.
    */
   called: string;
   /**
-   * Who calls.
+   * The caller.
    */
   caller: Caller;
   /**
-   * Who began it.
+   * The direction of the call.
    */
   direction: CallDirection;
   /**
@@ -1665,7 +1695,7 @@ export type ScreenPop = {
 };
 
 /**
- * What a client receives.
+ * A frame to a client.
  */
 export type ServerFrame = Welcome & {
   type: "welcome";
@@ -1693,7 +1723,7 @@ export type ServerFrame = Welcome & {
 export type SessionEnded = "signed-out" | "signed-in-elsewhere" | "connection-lost" | "reconfigured" | "forced-out";
 
 /**
- * How soon somebody has to look.
+ * How urgent it is.
  */
 export type Severity = "ticket" | "page";
 
@@ -1702,11 +1732,11 @@ export type Severity = "ticket" | "page";
  */
 export type Snapshot = {
   /**
-   * Agents: oneself, or for supervisors everybody.
+   * Agents: only the own one, or for supervisors all.
    */
   agents: Array<Agent>;
   /**
-   * For programs of services: what they are asked now, as the event `asked` says it.
+   * For programs of services: their open questions, as in the event `asked`.
    */
   asked?: Array<WhatNext>;
   /**
@@ -1714,7 +1744,7 @@ export type Snapshot = {
    */
   at: number;
   /**
-   * Calls: one's own, or for supervisors all of them.
+   * Calls: only the own ones, or for supervisors all.
    */
   calls: Array<CallView>;
   /**
@@ -1722,7 +1752,7 @@ export type Snapshot = {
    */
   index: number;
   /**
-   * Queues: those that one serves, or for supervisors all of them.
+   * Queues: only those that the agent serves, or for supervisors all.
    */
   queues: Array<QueueView>;
   /**
@@ -1732,17 +1762,17 @@ export type Snapshot = {
 };
 
 /**
- * What an agent is free for.
+ * The state of an agent.
  */
 export type State = "logged-out" | "not-ready" | "ready" | "reserved" | "ringing" | "talking" | "held" | "wrap-up";
 
 /**
- * What to be told of: what concerns any of these. Nothing at all named: everything that the role
- * sees.
+ * What to receive: everything about any of these. If all are empty: everything that the role may
+ * see.
  */
 export type Subscription = {
   /**
-   * Agents by name; an agent can name nobody else.
+   * Agents by name; agents can name only themselves.
    */
   agents?: Array<string>;
   /**
@@ -1754,13 +1784,13 @@ export type Subscription = {
    */
   queues?: Array<string>;
   /**
-   * Queues whose agents are meant, for supervisors.
+   * All agents of these queues, for supervisors.
    */
   teams?: Array<string>;
 };
 
 /**
- * Who hears a supervisor, who hears everybody in the agent's conversation.
+ * Who hears the supervisor. The supervisor always hears the whole conversation.
  */
 export type SupervisionMode = "listen" | "whisper" | "barge";
 
@@ -1769,7 +1799,7 @@ export type SupervisionMode = "listen" | "whisper" | "barge";
  */
 export type SupervisionView = {
   /**
-   * Who.
+   * The supervisor.
    */
   by: string;
   /**
@@ -1781,17 +1811,17 @@ export type SupervisionView = {
    */
   mode: SupervisionMode;
   /**
-   * Of whom.
+   * The agent.
    */
   of: string;
 };
 
 /**
- * One of those who talk in a call.
+ * One party of a conversation.
  */
 export type TalkerView = {
   /**
-   * Whose phone it is, if it is an agent's.
+   * The agent, if it is an agent's phone.
    */
   agent?: string | null;
   /**
@@ -1809,7 +1839,7 @@ export type TalkerView = {
  */
 export type Welcome = {
   /**
-   * Who logged in.
+   * The person who logged in.
    */
   agent: string;
   /**
@@ -1825,11 +1855,11 @@ export type Welcome = {
    */
   resumed: boolean;
   /**
-   * Every node's address, to go on at another one.
+   * The addresses of all nodes, to connect to another one if this one fails.
    */
   servers: Array<string>;
   /**
-   * The session, to be given when connecting again; a secret of the client.
+   * The session, to be sent when connecting again. The client has to keep it secret.
    */
   session?: string | null;
   /**
@@ -1839,7 +1869,7 @@ export type Welcome = {
 };
 
 /**
- * A program is asked what is next for a call.
+ * A program has to say what is next for a call.
  */
 export type WhatNext = {
   /**
@@ -1847,7 +1877,7 @@ export type WhatNext = {
    */
   call: ScreenPop;
   /**
-   * What was done last, and how it ended; missing for a call that has just come.
+   * The last instruction, and how it ended; missing for a new call.
    */
   ended?: InstructionEnded | null;
   /**
@@ -1855,12 +1885,13 @@ export type WhatNext = {
    */
   service: string;
   /**
-   * Which question about the call it is. An answer whose id is made of the call and this number is
-   * given once, whichever process of the program gives it, and how often.
+   * The number of this question about the call. If the id of an instruction is made of the call
+   * and this number, it takes effect once, even if several processes of the program send it, or
+   * repeat it.
    */
   turn: number;
   /**
-   * When the call goes on without the program.
+   * When the call continues without the program.
    */
   until: number;
 };

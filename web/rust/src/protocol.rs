@@ -1,7 +1,7 @@
 //! The frames of the WebSocket, as the node's schema has them.
 //!
 //! Made from `docs/cti-schema.json`: do not edit by hand. Run
-//! `TANDEM_WRITE_DOCS=1 cargo test -p tandem-client --test protocol` when that has changed.
+//! `make generated` when that has changed.
 
 #![allow(clippy::large_enum_variant, reason = "a frame is read, handled and dropped")]
 
@@ -24,7 +24,7 @@ pub struct Agent {
     pub last_call: Option<String>,
     /// The name for people.
     pub name: String,
-    /// The phone of the desk at which they sit; else their own.
+    /// The shared phone that the agent uses; missing for their own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub phone: Option<String>,
     /// The queues served.
@@ -38,7 +38,7 @@ pub struct Agent {
     pub signed_in: bool,
     /// Since when.
     pub since: u64,
-    /// Free for what.
+    /// The state.
     pub state: State,
     /// When the state ends by itself: of a wrap-up, and of some that are not ready.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -48,26 +48,26 @@ pub struct Agent {
 /// An alarm, for people and programs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Alarm {
-    /// The node that it is about, where it is another one than the one that says so.
+    /// The node that the alarm is about, if it is not the reporting node.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub about: Option<u64>,
     /// What to do.
     pub action: String,
-    /// What is the matter, in words.
+    /// What is wrong, in words.
     pub detail: String,
-    /// Of this alarm alone, from its beginning to its end: who hears of it twice can tell.
+    /// The id of this one alarm, the same from its beginning to its end.
     pub id: String,
     /// The kind.
     pub name: String,
-    /// The node that says so.
+    /// The node that reports it.
     pub node: u64,
-    /// How soon somebody has to look.
+    /// How urgent it is.
     pub severity: Severity,
     /// Since when, in Unix milliseconds of that node's clock.
     pub since: u64,
 }
 
-/// An alarm is over.
+/// An alarm has ended.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AlarmCleared {
     /// The alarm's id.
@@ -77,16 +77,16 @@ pub struct AlarmCleared {
 /// A caller who waits to be called back.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CallBackView {
-    /// The number that is to be called.
+    /// The number to call.
     pub number: String,
-    /// Before then nobody is asked to call.
+    /// The next call-back is not before this time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rests_until: Option<u64>,
-    /// How many times it was called in vain.
+    /// How many call-backs were not answered.
     pub tries: u8,
 }
 
-/// Who began a call.
+/// The direction of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CallDirection {
@@ -107,39 +107,40 @@ pub struct CallView {
     pub answered: Option<u64>,
     /// When it began.
     pub arrived: u64,
-    /// Its caller was let go, keeps the place in the queue, and is to be called back.
+    /// Present if the caller has left the line, keeps the place in the queue, and is to be called
+    /// back.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub call_back: Option<CallBackView>,
-    /// What was dialled.
+    /// The dialled number.
     pub called: String,
-    /// Who calls.
+    /// The caller.
     pub caller: Caller,
-    /// Who is asked by one of them meanwhile.
+    /// The consultation of one of them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub consultation: Option<ConsultationView>,
-    /// Who began it.
+    /// The direction of the call.
     pub direction: CallDirection,
-    /// How long it is expected to wait from now on, in milliseconds, where that can be said.
+    /// The expected further wait in milliseconds, if it can be estimated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expected_wait_ms: Option<u64>,
     /// Its id.
     pub id: String,
     /// Its parties.
     pub legs: Vec<LegView>,
-    /// The agents who are asked to take it: several where a queue rings all at once.
+    /// The agents to whom it is offered: several if a queue rings all at once.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub offered_to: Vec<String>,
-    /// The node that drives it.
+    /// The node that handles it.
     pub owner: u64,
-    /// The legs of those who talk.
+    /// The legs in the conversation.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub parties: Vec<u16>,
-    /// What it is doing.
+    /// The phase of the call.
     pub phase: Phase,
     /// Its place in the queue, from 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub position: Option<u64>,
-    /// Served first when higher.
+    /// The priority; a higher one is served first.
     pub priority: u8,
     /// The queue that it is or was in last.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -160,7 +161,7 @@ pub struct CallView {
     pub variables: BTreeMap<String, String>,
 }
 
-/// Somebody outside.
+/// An outside party.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Caller {
     /// The name that came with it.
@@ -170,7 +171,7 @@ pub struct Caller {
     pub number: String,
 }
 
-/// By what somebody is reached.
+/// The kind of a number or address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Channel {
@@ -184,25 +185,25 @@ pub enum Channel {
     Wechat,
 }
 
-/// What a client sends.
+/// A frame from a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "kebab-case")]
 pub enum ClientFrame {
     /// The first frame of a connection.
     Hello {
-        /// The last index whose events were seen: those behind it follow. Without it, or when it is
-        /// too long ago, a snapshot comes first.
+        /// The last index whose events were received: later ones follow. Without it, or when it is too
+        /// long ago, a snapshot comes first.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         resume_from: Option<u64>,
-        /// The session of an earlier connection, to take it up again: the agent's state stays.
+        /// The session of an earlier connection, to continue it: the agent's state stays.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         session: Option<String>,
         /// Whether the agent signs in at this desk. Without it agents do, and those with another
         /// role only watch.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         sign_in: Option<bool>,
-        /// What to be told of; without it everything that the role sees. When resuming, the same as
-        /// before: what was not told then does not follow.
+        /// What to receive; without it everything that the role may see. When resuming, the same as
+        /// before: events that were not subscribed then do not follow.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         subscribe: Option<Subscription>,
         /// The token of the log-in, unless the upgrade request had it in `Authorization`.
@@ -213,24 +214,24 @@ pub enum ClientFrame {
     },
     /// Do something.
     Command {
-        /// The last index that the client knew of when it gave the command: of a reply, of events, a
-        /// snapshot or a pong. A node that was frozen or cut off may read the command much later, when
-        /// it has been repeated elsewhere, and 64 others after it: that the first is done already is
-        /// forgotten by then, and only this tells that it is late. Repeated unchanged.
+        /// The last index that the client had received when it gave the command: of a reply, events, a
+        /// snapshot or a pong. A node that was frozen or cut off may read the command much later, after
+        /// it was repeated elsewhere and 64 other commands followed. Its first result is no longer
+        /// known then, and only this field shows that it is late. Repeat it unchanged.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         after: Option<u64>,
         /// What to do.
         command: Do,
-        /// Different for each command of an agent, 1 to 64 bytes; a random UUID is good. A command
-        /// that is repeated under the same id, here or at another node, is not done again and
-        /// receives the first result.
+        /// Different for each command of an agent, 1 to 64 bytes, such as a random UUID. A command that
+        /// is repeated with the same id, here or at another node, is not done again and gets the first
+        /// result.
         id: String,
     },
     /// Answered with `pong`, for clients that cannot send a ping of the WebSocket.
     Ping,
-    /// Be told of something else than until now. A snapshot of it follows.
+    /// Change what this client receives. A snapshot of it follows.
     Subscribe {
-        /// Agents by name; an agent can name nobody else.
+        /// Agents by name; agents can name only themselves.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         agents: Vec<String>,
         /// Calls by id.
@@ -239,7 +240,7 @@ pub enum ClientFrame {
         /// Queues with their callers, for supervisors.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         queues: Vec<String>,
-        /// Queues whose agents are meant, for supervisors.
+        /// All agents of these queues, for supervisors.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         teams: Vec<String>,
     },
@@ -251,15 +252,15 @@ pub enum ClientFrame {
 pub enum CloseReason {
     /// The agent signed out.
     SignedOut,
-    /// The agent signed in elsewhere, or took up the session elsewhere: do not connect again.
+    /// The agent signed in, or continued the session, elsewhere: do not connect again.
     SignedInElsewhere,
-    /// The session ended while the client was not heard.
+    /// The session ended while the client was disconnected.
     ConnectionLost,
     /// The agent is not configured any more.
     Reconfigured,
-    /// A supervisor signed the agent out: do not connect again by yourself.
+    /// A supervisor signed the agent out: do not connect again automatically.
     ForcedOut,
-    /// The node is ending: go on at another one at once.
+    /// The node is stopping: connect to another one at once.
     GoingAway,
     /// The client did not read: connect again and resume.
     TooSlow,
@@ -278,16 +279,17 @@ pub struct Closing {
     pub why: CloseReason,
 }
 
-/// One who is asked during a conversation.
+/// A consultation during a conversation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConsultationView {
-    /// Whether who is asked has answered.
+    /// Whether the consulted party has answered.
     pub answered: bool,
-    /// Whether who asks is aside; else they are with the others, and who is asked waits.
+    /// Whether the agent talks with the consulted party now; otherwise with the others, while the
+    /// consulted party waits.
     pub aside: bool,
-    /// The leg of who asks.
+    /// The leg of the agent who consults.
     pub by: u16,
-    /// The leg of who is asked, if there is one yet.
+    /// The leg of the consulted party, if there is one yet.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub with: Option<u16>,
 }
@@ -297,14 +299,14 @@ pub struct ConsultationView {
 pub struct ContactView {
     /// Numbers may be written in any way, and are kept with the country's code.
     pub address: String,
-    /// By what.
+    /// The kind of number or address.
     pub channel: Channel,
 }
 
 /// A customer as it is now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CustomerView {
-    /// The number by which the customer is known elsewhere; nobody else has it.
+    /// The customer's account number in other systems; it is unique.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub account: Option<String>,
     /// The postal address, in lines.
@@ -312,38 +314,38 @@ pub struct CustomerView {
     pub address: Option<String>,
     /// When it was edited last.
     pub changed: u64,
-    /// By whom.
+    /// Who edited it last.
     pub changed_by: String,
-    /// What kind of customer it is, such as `gold`.
+    /// The class of the customer, such as `gold`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub class: Option<String>,
     /// Where to reach them, the preferred first.
     pub contacts: Vec<ContactView>,
-    /// What else is known, by name.
+    /// Further fields by name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub fields: BTreeMap<String, String>,
     /// The id.
     pub id: String,
     /// The name.
     pub name: String,
-    /// In somebody's own words.
+    /// A free note.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
-    /// Which version this is: to be given with an edit that is made of it.
+    /// The version, to be sent with an edit that is based on it.
     pub version: u64,
 }
 
-/// What a client can ask for.
+/// A command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "do", rename_all = "kebab-case")]
 pub enum Do {
-    /// Be offered calls. During a call: afterwards.
+    /// Get ready: be offered calls. During a call: afterwards.
     Ready {
         /// Another agent; for supervisors.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         agent: Option<String>,
     },
-    /// Be offered none.
+    /// Be not ready: be offered no calls.
     NotReady {
         /// Another agent; for supervisors.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -351,12 +353,12 @@ pub enum Do {
         /// A code of the snapshot's `reasons`, or anything if it lists none.
         reason: String,
     },
-    /// Take the call that rings at this desk.
+    /// Accept the call that rings at this desk.
     Accept {
         /// The call's id.
         call: String,
     },
-    /// Do not take it.
+    /// Decline the call that rings at this desk.
     Decline {
         /// The call's id.
         call: String,
@@ -376,152 +378,153 @@ pub enum Do {
         /// The call's id.
         call: String,
     },
-    /// Call somebody: one's own phone rings first.
+    /// Call a number: the agent's own phone rings first.
     Dial {
         /// The number.
         to: String,
     },
-    /// Ask somebody else while the other party waits: an agent, a target, or a number outside.
+    /// Consult an agent, a target or an outside number while the other party waits.
     Consult {
         /// The call's id.
         call: String,
         /// The number.
         to: String,
     },
-    /// Go to and fro between the one who was asked and the others.
+    /// Switch between the consulted party and the others.
     Alternate {
         /// The call's id.
         call: String,
     },
-    /// Let the one who was asked, or who is being called, go, and talk to the others again.
+    /// End the consultation, or the attempt to call, and talk to the others again.
     Reconnect {
         /// The call's id.
         call: String,
     },
-    /// Let the one who was asked join the conversation.
+    /// Add the consulted party to the conversation.
     Conference {
         /// The call's id.
         call: String,
     },
-    /// Let one of the others out of a conference. Two who talk hang up instead.
+    /// Remove one of the others from a conference. In a conversation of two, hang up instead.
     DropParty {
         /// The call's id.
         call: String,
-        /// The leg, as `conferenced` and the call's `parties` say it.
+        /// The leg, as in `conferenced` and the call's `parties`.
         leg: u16,
     },
-    /// Leave the call to the one who was asked or, with `to`, to any number. If nobody answers
-    /// there, it comes back.
+    /// Transfer the call to the consulted party or, with `to`, to any number. If there is no
+    /// answer, it comes back.
     Transfer {
         /// The call's id.
         call: String,
-        /// The number; without it: the one who was asked.
+        /// The number; without it: the consulted party.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         to: Option<String>,
     },
-    /// Say what a call came to, during it or after.
+    /// Give the disposition of a call, during it or after.
     Dispose {
         /// The call's id.
         call: String,
-        /// A code of the queue's dispositions, or anything if it lists none.
+        /// A code of the queue's dispositions, or anything if it lists none. Empty: only the note is
+        /// saved, and the earlier disposition stays.
         disposition: String,
-        /// In one's own words.
+        /// A free note.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         note: Option<String>,
     },
     /// End the wrap-up before its time.
     EndWrapUp,
-    /// Go home. Refused during a call. Supervisors send others home also during one, which goes on
-    /// at the phone.
+    /// Sign out. Refused during a call. Supervisors can sign out others also during a call, which
+    /// continues at the phone.
     SignOut {
         /// Another agent; for supervisors.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         agent: Option<String>,
     },
-    /// For supervisors: listen to an agent's conversation with one's own phone, or be heard there in
-    /// another way. `hang-up` ends it.
+    /// For supervisors: listen to an agent's conversation with your own phone, or change who hears
+    /// you there. `hang-up` ends it.
     Supervise {
         /// The agent's name.
         agent: String,
         /// Who hears the supervisor.
         mode: SupervisionMode,
     },
-    /// For supervisors: take the place of the agent whose conversation one supervises.
+    /// For supervisors: take over the conversation that you supervise from its agent.
     TakeOver {
         /// The agent's name.
         agent: String,
     },
-    /// For supervisors: change the priority of a call that waits.
+    /// For supervisors: change the priority of a waiting call.
     Prioritise {
         /// The call's id.
         call: String,
-        /// Higher is served first; without it: as high as it takes to be the first who waits.
+        /// Higher is served first; without it: high enough to be the first.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         priority: Option<u8>,
     },
-    /// For supervisors: move a call that waits to another queue.
+    /// For supervisors: move a waiting call to another queue.
     MoveToQueue {
         /// The call's id.
         call: String,
         /// The queue's id.
         queue: String,
     },
-    /// Not be heard by anybody in the call.
+    /// Mute the agent for everybody in the call.
     Mute {
         /// The call's id.
         call: String,
     },
-    /// Be heard again.
+    /// End the mute.
     Unmute {
         /// The call's id.
         call: String,
     },
-    /// Press keys for those who hear one.
+    /// Send key tones to the other parties.
     SendKeys {
         /// The call's id.
         call: String,
         /// `0`–`9`, `*`, `#`, `A`–`D`, at most 32.
         keys: String,
     },
-    /// Interrupt the recording, as for a card number.
+    /// Pause the recording, for example for a card number.
     PauseRecording {
         /// The call's id.
         call: String,
     },
-    /// Let it go on.
+    /// Resume the recording.
     ResumeRecording {
         /// The call's id.
         call: String,
     },
-    /// Send the call that rings here to another number.
+    /// Send the ringing call to another number.
     Deflect {
         /// The call's id.
         call: String,
         /// The number.
         to: String,
     },
-    /// Leave the other party in a slot, from which anybody may pick it up.
+    /// Park the other party in a slot, from which any agent can pick it up.
     Park {
         /// The call's id.
         call: String,
     },
-    /// Take the call in a slot: one's own phone is called.
+    /// Take the call in a slot: the agent's own phone is called.
     PickUp {
         /// 1 to 99.
         slot: u16,
     },
-    /// Have a longer wrap-up, as far as the queue of the call allows.
+    /// Extend the wrap-up, as far as the queue of the call allows.
     ExtendWrapUp {
-        /// Seconds more. What is over the queue's bound is left out.
+        /// Additional seconds, up to the queue's limit.
         seconds: u32,
     },
-    /// Sit down at a phone that is not one's own, until signing out.
+    /// Use a shared phone until signing out.
     UsePhone {
-        /// Its name, as `/api/v1/phones` lists it; without it: one's own.
+        /// Its name, as `/api/v1/phones` lists it; without it: the agent's own phone.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         phone: Option<String>,
     },
-    /// Say that a message that a caller left was dealt with.
+    /// Mark a voicemail message as handled.
     HandleMessage {
         /// The message's id.
         message: String,
@@ -546,12 +549,12 @@ pub enum Do {
         between_digits_ms: Option<u32>,
         /// The call's id.
         call: String,
-        /// The question is answered at so many digits, 1 to 64.
+        /// The answer is complete at this number of digits, 1 to 64.
         digits_max: u16,
         /// Milliseconds to the first key after the prompts, 100 to 60,000; without it 5,000.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         first_digit_ms: Option<u32>,
-        /// What to say first, at most 32.
+        /// Prompts to play first, at most 32.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         prompts: Vec<Prompt>,
         /// The key that ends the answer and is not part of it; without it `#`, empty: none.
@@ -562,7 +565,7 @@ pub enum Do {
     Enqueue {
         /// The call's id.
         call: String,
-        /// What the agent is shown: name and text.
+        /// What the agent sees: names and texts.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         data: BTreeMap<String, String>,
         /// 0 to 9, higher is served first; without it 0.
@@ -583,14 +586,22 @@ pub enum Do {
         /// The call's id.
         call: String,
     },
-    /// For supervisors: end any call that one sees, whatever it is doing, as one whose caller is dead.
+    /// For supervisors: end any call that you can see, in any state, for example one that hangs.
     EndCall {
         /// The call's id.
         call: String,
     },
+    /// Leave a note for the colleagues who get the call next: in your own conversation, or as a
+    /// supervisor on any call that you can see.
+    LeaveNote {
+        /// The call's id.
+        call: String,
+        /// At most 1,024 bytes. It replaces an earlier note; an empty one removes it.
+        note: String,
+    },
 }
 
-/// An error, as it stands in JSON.
+/// An error.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ErrorBody {
     /// What went wrong, for programs.
@@ -600,7 +611,7 @@ pub struct ErrorBody {
     /// The state that was needed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needed: Option<String>,
-    /// The state that was in the way.
+    /// The present state, which does not allow it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<String>,
 }
@@ -627,9 +638,9 @@ pub enum ErrorCode {
     Locked,
     /// The role does not allow it.
     WrongRole,
-    /// No session: say hello, and sign in.
+    /// No session: send `hello`, and sign in.
     NotSignedIn,
-    /// Not there, or not any more.
+    /// It does not exist, or no longer.
     NotFound,
     /// The call is not with this agent.
     NotYourCall,
@@ -637,26 +648,26 @@ pub enum ErrorCode {
     WrongState,
     /// The call's phase does not allow it.
     WrongPhase,
-    /// Not one of the words that are configured.
+    /// Not one of the configured values.
     NotAllowed,
     /// No rule says how to dial this number, or the agent has no phone.
     CannotDial,
-    /// It is there already and is another one.
+    /// It exists already, with other contents.
     Conflict,
     /// The configuration is wrong.
     BadConfiguration,
-    /// Not now; repeat it, here or at another node.
+    /// Temporarily not possible; repeat it, here or at another node.
     Unavailable,
-    /// It may have been done; repeat it under the same id.
+    /// It may have been done; repeat it with the same id.
     Unknown,
-    /// A fault of the node.
+    /// An internal error of the node.
     Internal,
 }
 
 /// Something was not done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ErrorFrame {
-    /// What was wrong.
+    /// The error.
     pub error: ErrorBody,
     /// The client's id of the command, if it could be read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -669,7 +680,7 @@ pub struct ErrorFrame {
 pub enum EventView {
     /// An agent's state changed.
     AgentState {
-        /// Whose.
+        /// The agent.
         agent: String,
         /// The call that the state is about.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -679,7 +690,7 @@ pub enum EventView {
         reason: Option<String>,
         /// Since when.
         since: u64,
-        /// Free for what.
+        /// The state.
         state: State,
         /// When the state ends by itself.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -687,131 +698,134 @@ pub enum EventView {
     },
     /// A call rings at an agent: the screen pop.
     Offered {
-        /// Who is asked.
+        /// The agent to whom it is offered.
         agent: String,
-        /// The phone rings: lifting it accepts, the desk cannot.
+        /// In a consultation: the colleague who calls, for the agent who is consulted.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        asked_by: Option<String>,
+        /// The phone rings: it has to be answered there, not at the desk.
         at_phone: bool,
-        /// What to show.
+        /// The call, as a screen shows it.
         call: ScreenPop,
-        /// What is known of the caller, for the agent who is asked. Nothing if it could not be said
-        /// at once: `GET /api/v1/callers/{number}` does.
+        /// What is known about the caller, for the agent to whom the call is offered. Missing if
+        /// the look-up took too long: `GET /api/v1/callers/{number}` gives it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         known: Option<KnownCaller>,
-        /// When it goes on to somebody else.
+        /// When the offer ends.
         until: u64,
     },
-    /// The offer is over without a conversation.
+    /// An offer ended without a conversation.
     OfferEnded {
-        /// Who was asked.
+        /// The agent to whom it was offered.
         agent: String,
         /// The call.
         call: String,
         /// Why.
         why: OfferEnded,
     },
-    /// An agent dials: the own phone is called first.
+    /// An agent dials: the agent's own phone is called first.
     Dialing {
-        /// Who.
+        /// The agent.
         agent: String,
-        /// What to show.
+        /// The call, as a screen shows it.
         call: ScreenPop,
     },
     /// The agent's own phone is connected, and the other party is being called.
     Delivered {
-        /// Who dials.
+        /// The agent.
         agent: String,
         /// The call.
         call: String,
     },
     /// An agent talks.
     Established {
-        /// Who.
+        /// The agent.
         agent: String,
-        /// What to show.
+        /// The call, as a screen shows it.
         call: ScreenPop,
         /// The recording that began.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         recording: Option<String>,
     },
-    /// One side holds the other.
+    /// One side puts the other on hold.
     Held {
         /// The agent in the call.
         agent: String,
-        /// Who holds.
+        /// The side that holds.
         by: Party,
         /// The call.
         call: String,
     },
-    /// The hold is over.
+    /// The hold has ended.
     Retrieved {
         /// The agent in the call.
         agent: String,
-        /// Whose hold it was.
+        /// The side that held.
         by: Party,
         /// The call.
         call: String,
     },
-    /// An agent asks somebody else, and the others wait.
+    /// An agent consults another party, and the others wait.
     Consulting {
-        /// Who asks.
+        /// The agent who consults.
         agent: String,
         /// The call.
         call: String,
-        /// Whom.
+        /// The consulted number.
         to: String,
     },
-    /// Who was asked has answered.
+    /// The consulted party has answered.
     ConsultationAnswered {
-        /// Who asks.
+        /// The agent who consults.
         agent: String,
         /// The call.
         call: String,
     },
-    /// Nobody is asked any more, and the agent is back in the conversation.
+    /// The consultation has ended, and the agent is back in the conversation.
     ConsultationEnded {
-        /// Who asked.
+        /// The agent who consulted.
         agent: String,
         /// The call.
         call: String,
         /// Why.
         cause: Reason,
     },
-    /// An agent went aside with the one who was asked, or back to the others.
+    /// An agent switched to the consulted party, or back to the others.
     Alternated {
-        /// Who.
+        /// The agent.
         agent: String,
-        /// With the one who was asked.
+        /// Whether the agent now talks with the consulted party.
         aside: bool,
         /// The call.
         call: String,
     },
-    /// Somebody joined the conversation, or left it to the others.
+    /// A party joined the conversation, or left it while the others continue.
     Conferenced {
-        /// An agent who is in it.
+        /// An agent in the conversation.
         agent: String,
         /// The call.
         call: String,
         /// All but this agent.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         others: Vec<TalkerView>,
-        /// How many are in it now.
+        /// The number of parties now.
         parties: u32,
     },
-    /// An agent left the call to somebody else.
+    /// An agent transferred the call.
     Transferred {
-        /// Who.
+        /// The agent.
         agent: String,
         /// The call.
         call: String,
-        /// The number; without it: to the one who was asked.
+        /// The number; without it: the consulted party.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         to: Option<String>,
     },
-    /// An agent's call is over.
+    /// An agent's call has ended.
     Cleared {
-        /// Who was in it.
+        /// The agent.
         agent: String,
-        /// Who ended it.
+        /// The side that ended it.
         by: Party,
         /// The call.
         call: String,
@@ -821,9 +835,9 @@ pub enum EventView {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         wrap_up_until: Option<u64>,
     },
-    /// What an agent said about a call was kept.
+    /// The disposition of a call was saved.
     Disposed {
-        /// Who.
+        /// The agent.
         agent: String,
         /// Which call.
         call: String,
@@ -832,53 +846,53 @@ pub enum EventView {
     },
     /// An agent signed in at a desk.
     SignedIn {
-        /// Who.
+        /// The agent.
         agent: String,
     },
     /// A session ended.
     SessionEnded {
-        /// Whose.
+        /// The agent.
         agent: String,
         /// Why.
         why: SessionEnded,
     },
     /// A call began.
     CallBegan {
-        /// What to show.
+        /// The call, as a screen shows it.
         call: ScreenPop,
     },
     /// A call entered a queue.
     CallQueued {
-        /// Callers who are served before it.
+        /// The number of callers ahead.
         ahead: u32,
         /// The call.
         call: String,
         /// The queue.
         queue: String,
     },
-    /// Another node drives the call.
+    /// Another node has taken over the call.
     CallTakenOver {
         /// The call.
         call: String,
         /// The node that was lost.
         from: u64,
-        /// The node that drives it now.
+        /// The node that handles it now.
         to: u64,
     },
-    /// A call is over.
+    /// A call has ended.
     CallEnded {
         /// The agent who talked last or dialled.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         agent: Option<String>,
-        /// Who ended it.
+        /// The side that ended it.
         by: Party,
         /// The call.
         call: String,
         /// Why.
         cause: Reason,
-        /// What it came to.
+        /// The outcome.
         outcome: Outcome,
-        /// The last queue that it came to.
+        /// The last queue that it was in.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         queue: Option<String>,
     },
@@ -889,110 +903,121 @@ pub enum EventView {
         first_since: Option<u64>,
         /// Which.
         queue: String,
-        /// Agents whom it could offer a call.
+        /// Agents who could get a call from it.
         ready: u32,
         /// Callers in it.
         waiting: u32,
     },
-    /// A node came or went.
+    /// A node was lost or came back.
     NodeChanged {
         /// Which.
         node: u64,
         /// Whether it is up.
         up: bool,
     },
-    /// Another configuration holds.
+    /// Another configuration is in force.
     Reconfigured,
-    /// A supervisor is in another's call, or is heard there in another way. The other is not told.
+    /// A supervisor joined an agent's call, or changed who hears them there. The agent is not
+    /// informed.
     Supervising {
-        /// Who supervises.
+        /// The supervisor.
         agent: String,
-        /// What to show.
+        /// The call, as a screen shows it.
         call: ScreenPop,
         /// Who hears the supervisor.
         mode: SupervisionMode,
-        /// Whose conversation.
+        /// The agent whose conversation it is.
         of: String,
     },
-    /// An agent is not heard, or is heard again.
+    /// An agent was muted, or the mute ended.
     Muted {
-        /// Who.
+        /// The agent.
         agent: String,
         /// The call.
         call: String,
-        /// Whether they are not heard.
+        /// Whether the agent is muted.
         muted: bool,
     },
-    /// A recording is interrupted, or goes on.
+    /// A recording was paused or resumed.
     RecordingPaused {
-        /// Who asked for it.
+        /// The agent who did it.
         agent: String,
         /// The call.
         call: String,
-        /// Whether it is interrupted.
+        /// Whether it is paused.
         paused: bool,
     },
-    /// An agent left a call in a slot.
+    /// An agent parked a call.
     Parked {
-        /// Who.
+        /// The agent.
         agent: String,
         /// The call.
         call: String,
-        /// Where.
+        /// The slot.
         slot: u16,
     },
     /// A supervisor set an agent's state, or ended the session.
     StateForced {
-        /// Whose.
+        /// The agent.
         agent: String,
-        /// Who did.
+        /// The supervisor.
         by: String,
     },
-    /// A caller left a message for the agents of a queue. Everybody is told.
+    /// A caller left a voicemail message for a queue. All clients get this event.
     MessageLeft {
         /// Which.
         message: String,
-        /// For whose agents.
+        /// The queue.
         queue: String,
-        /// Messages of the queue that wait now.
+        /// Unhandled messages of the queue.
         waiting: u32,
     },
-    /// A message does not wait any more. Everybody is told.
+    /// A message was handled. All clients get this event.
     MessageHandled {
-        /// Who dealt with it; none: too many waited, and it was the oldest.
+        /// Who handled it; none if it was dropped as the oldest of too many.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         by: Option<String>,
         /// Which.
         message: String,
-        /// For whose agents it was.
+        /// The queue.
         queue: String,
-        /// Messages of the queue that wait now.
+        /// Unhandled messages of the queue.
         waiting: u32,
     },
-    /// A caller was let go and waits to be called back, or was called in vain and waits again.
+    /// A caller left the line and waits to be called back, or did not answer a call-back and waits
+    /// again.
     ToBeCalledBack {
         /// The call, which keeps its place.
         call: String,
-        /// The number that is to be called.
+        /// The number to call.
         number: String,
-        /// In this queue.
+        /// The queue.
         queue: String,
-        /// Before then nobody is asked to call.
+        /// The next call-back is not before this time.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         rests_until: Option<u64>,
-        /// How many times it was called in vain.
+        /// How many call-backs were not answered.
         tries: u8,
     },
     /// For programs of services: what is next for a call?
     Asked(WhatNext),
-    /// For programs of services: a call is with them no more.
+    /// For programs of services: a call has left the service.
     Released {
         /// The call.
         call: String,
-        /// It is over; else it goes on elsewhere.
+        /// Whether it has ended; otherwise it continues elsewhere.
         has_ended: bool,
         /// The service.
         service: String,
+    },
+    /// A supervisor changed the priority of a waiting call.
+    Prioritised {
+        /// The call.
+        call: String,
+        /// Its priority now: the highest is served first.
+        priority: u8,
+        /// The queue.
+        queue: String,
     },
     /// Something that a newer node says.
     #[serde(other)]
@@ -1025,9 +1050,9 @@ pub struct InstructionEnded {
 pub enum InstructionResult {
     /// The prompts are over, or a key ended them.
     Finished,
-    /// The caller pressed this, without the key that ends it; it may be nothing else.
+    /// The caller pressed these keys, without the terminator; they may be empty.
     Digits {
-        /// What was pressed.
+        /// The keys.
         digits: String,
     },
     /// The caller pressed nothing in time.
@@ -1042,13 +1067,13 @@ pub enum InstructionResult {
     Unknown,
 }
 
-/// What is known of a caller.
+/// What is known about a caller.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KnownCaller {
     /// The customers with this number, if there are several; ten at most.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub candidates: Vec<CustomerView>,
-    /// The customer with this number, if there is one and no other; else the one with the account
+    /// The customer with this number, if there is exactly one; otherwise the one with the account
     /// number that the flow collected as `account`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub customer: Option<CustomerView>,
@@ -1078,11 +1103,11 @@ pub enum LegPhase {
     Ended,
 }
 
-/// Whose leg it is.
+/// The kind of a party.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum LegRole {
-    /// The one who called.
+    /// The caller.
     Caller,
     /// An agent's phone.
     Agent,
@@ -1095,25 +1120,25 @@ pub enum LegRole {
 /// One party of a call.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LegView {
-    /// Which agent's.
+    /// The agent, if it is an agent's phone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub agent: Option<String>,
-    /// Whether its phone holds.
+    /// Whether its phone holds the call.
     pub held: bool,
-    /// Whether its agent is heard by nobody.
+    /// Whether its agent is muted.
     #[serde(default)]
     pub muted: bool,
     /// Its number in the call.
     pub number: u16,
-    /// Whose it is.
+    /// The kind of party.
     pub role: LegRole,
-    /// How far it is.
+    /// The state of the leg.
     pub state: LegPhase,
-    /// What was invited; empty for the caller.
+    /// The called address; empty for the caller.
     pub target: String,
 }
 
-/// Why an offer is over without a conversation.
+/// Why an offer ended without a conversation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OfferEnded {
@@ -1125,13 +1150,13 @@ pub enum OfferEnded {
     PhoneRefused,
     /// The agent signed out or was lost.
     SignedOut,
-    /// Not configured any more.
+    /// No longer configured.
     Reconfigured,
     /// The caller left.
     CallerLeft,
     /// The call ended otherwise.
     CallEnded,
-    /// Another agent who was asked at the same time accepted it or sent it on first.
+    /// Another agent to whom it was offered at the same time accepted or deflected it first.
     TakenByAnother,
     /// The agent sent it to another number.
     Deflected,
@@ -1139,7 +1164,7 @@ pub enum OfferEnded {
     NotReached,
 }
 
-/// What a call came to.
+/// The outcome of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
@@ -1147,13 +1172,13 @@ pub enum Outcome {
     Answered,
     /// The caller left before.
     Abandoned,
-    /// Not wanted: screening, no such number, a number that refuses.
+    /// Refused: by screening, as there is no such number, or because the number refuses calls.
     Rejected,
-    /// The called is busy.
+    /// The called party is busy.
     Busy,
-    /// The called did not answer in time.
+    /// The called party did not answer in time.
     NoAnswer,
-    /// The flow did all that there was to do.
+    /// The flow served the caller completely.
     IvrCompleted,
     /// The caller waited longer than the queue allows.
     WaitedTooLong,
@@ -1163,9 +1188,9 @@ pub enum Outcome {
     Failed,
     /// The queue was closed.
     Closed,
-    /// The caller was to be called back, and was not reached.
+    /// The caller could not be reached for a call-back.
     NotReached,
-    /// The caller left a message, and talked to nobody.
+    /// The caller left a message and did not talk to an agent.
     LeftMessage,
 }
 
@@ -1173,17 +1198,17 @@ pub enum Outcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Party {
-    /// The one who called.
+    /// The caller.
     Caller,
     /// The agent.
     Agent,
-    /// The called.
+    /// The called party.
     Called,
     /// The centre.
     System,
 }
 
-/// A call that is over.
+/// A call that has ended.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PastCall {
     /// The agent who talked last or dialled.
@@ -1193,15 +1218,15 @@ pub struct PastCall {
     pub arrived: u64,
     /// The call.
     pub call: String,
-    /// Who began it.
+    /// The direction of the call.
     pub direction: CallDirection,
-    /// What the agent said about it.
+    /// The disposition that the agent gave.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disposition: Option<String>,
-    /// In the agent's words.
+    /// The agent's note.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
-    /// What it came to.
+    /// The outcome.
     pub outcome: Outcome,
     /// The queue that it was in last.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -1210,23 +1235,23 @@ pub struct PastCall {
     pub talk_ms: u64,
 }
 
-/// What a call is doing.
+/// The phase of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Phase {
-    /// It came in, and where it goes is being found out.
+    /// It came in, and its destination is being determined.
     Arriving,
     /// In a flow.
     Ivr,
     /// In a queue.
     Queued,
-    /// An agent is asked to take it, without a queue.
+    /// It is offered to an agent without a queue.
     Offered,
-    /// Somebody is called.
+    /// A number is being called.
     Dialing,
     /// Two parties talk.
     Bridged,
-    /// One of them asks somebody else.
+    /// One of them consults another party.
     Consulting,
     /// Three or more talk.
     Conference,
@@ -1269,16 +1294,15 @@ pub struct QueueView {
     pub abandoned: u64,
     /// Of them, answered by an agent.
     pub answered: u64,
-    /// How long those who were answered waited on average, in milliseconds.
+    /// The average wait of answered callers in milliseconds.
     pub answered_wait_ms: u64,
-    /// Of them, those who are not set not ready: ready, in a call or in wrap-up.
+    /// Of them, those who are ready, in a call or in wrap-up.
     pub available: u32,
-    /// What an agent can say of the outcome of a call: code and name. Empty: anything.
+    /// The dispositions that an agent can give: code and name. Empty: anything.
     pub dispositions: BTreeMap<String, String>,
     /// Calls that entered since it was configured.
     pub entered: u64,
-    /// How long a caller who enters now behind all others is expected to wait, in milliseconds,
-    /// where that can be said.
+    /// The expected wait of a new caller in milliseconds, if it can be estimated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expected_wait_ms: Option<u64>,
     /// Since when the first of them waits.
@@ -1286,18 +1310,18 @@ pub struct QueueView {
     pub first_since: Option<u64>,
     /// Its id.
     pub id: String,
-    /// Messages for its agents that nobody has dealt with.
+    /// Unhandled voicemail messages.
     #[serde(default)]
     pub messages: u64,
     /// The name for people.
     pub name: String,
-    /// Of them, sent on or let go.
+    /// Of them, overflowed or ended by the queue.
     pub overflowed: u64,
-    /// Agents whom it could offer a call.
+    /// Agents who could get a call from it.
     pub ready: u64,
     /// Agents who serve it and are signed in.
     pub signed_in: u32,
-    /// Of them, those who are not on the line but to be called back.
+    /// Of them, those who have left the line and are to be called back.
     #[serde(default)]
     pub to_call_back: u64,
     /// Callers in it.
@@ -1316,7 +1340,7 @@ pub enum Reason {
     Refused,
     /// No answer in time.
     NoAnswer,
-    /// Nothing was heard any more.
+    /// The connection was lost.
     Lost,
     /// The other party left.
     PeerGone,
@@ -1326,11 +1350,11 @@ pub enum Reason {
     FlowEnded,
     /// Waited too long.
     WaitedTooLong,
-    /// What it stood on is not configured any more.
+    /// What the call needs is no longer configured, such as its queue.
     Reconfigured,
     /// A failure here.
     Failed,
-    /// The agent left the call to somebody else.
+    /// The agent transferred the call.
     Transferred,
 }
 
@@ -1346,13 +1370,13 @@ pub struct ReplyFrame {
     pub result: ResultView,
 }
 
-/// What a command did.
+/// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", rename_all = "kebab-case")]
 pub enum ResultView {
     /// Done.
     Done,
-    /// It was so already.
+    /// There was nothing to do.
     Already,
     /// The call that was begun.
     Dialing {
@@ -1361,7 +1385,7 @@ pub enum ResultView {
     },
     /// Signed in.
     SignedIn,
-    /// It holds when the present call and its wrap-up are over.
+    /// It takes effect after the present call and its wrap-up.
     Afterwards,
     /// The call waits in this slot.
     Parked {
@@ -1373,11 +1397,11 @@ pub enum ResultView {
     Unknown,
 }
 
-/// What somebody may do. Each role of a person may also do what those before it may.
+/// The permissions of a person or program. Each role of a person includes those before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Role {
-    /// A program: says what is next for the calls that it has, and sees nothing else.
+    /// A program: controls the calls of its service, and sees nothing else.
     Service,
     /// Takes and makes calls.
     Agent,
@@ -1387,20 +1411,20 @@ pub enum Role {
     Administrator,
 }
 
-/// What a screen shows of a call that rings or is connected.
+/// A ringing or connected call, as a screen shows it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScreenPop {
     /// When it began.
     pub arrived: u64,
-    /// Nobody is on the line yet: who takes the call has this number called, with their own phone
-    /// in hand.
+    /// For a call-back: the number that is called when an agent accepts. There is no caller on the
+    /// line yet.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub call_back: Option<String>,
-    /// What was dialled.
+    /// The dialled number.
     pub called: String,
-    /// Who calls.
+    /// The caller.
     pub caller: Caller,
-    /// Who began it.
+    /// The direction of the call.
     pub direction: CallDirection,
     /// The call.
     pub id: String,
@@ -1418,7 +1442,7 @@ pub struct ScreenPop {
     pub wait_ms: u64,
 }
 
-/// What a client receives.
+/// A frame to a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "kebab-case")]
 pub enum ServerFrame {
@@ -1430,15 +1454,14 @@ pub enum ServerFrame {
     Events(Events),
     /// A command was done.
     Reply(ReplyFrame),
-    /// A command, or a frame that was none, was not done.
+    /// A command failed, or a frame was not valid.
     Error(ErrorFrame),
     /// The answer to ping, and a sign of life every few seconds. Everything up to its index has
     /// been sent, so the client can resume from there.
     Pong(Pong),
-    /// Something that an operator has to know begins; for supervisors. What stands already
-    /// follows the snapshot.
+    /// An alarm begins; for supervisors. Alarms that are already active follow the snapshot.
     AlarmRaised(Alarm),
-    /// It is over.
+    /// An alarm has ended.
     AlarmCleared(AlarmCleared),
     /// The connection ends after this.
     Closing(Closing),
@@ -1455,55 +1478,55 @@ pub enum SessionEnded {
     SignedOut,
     /// The agent signed in elsewhere.
     SignedInElsewhere,
-    /// The client was gone for longer than the grace.
+    /// The client was disconnected for longer than the grace period.
     ConnectionLost,
-    /// The agent is not configured any more.
+    /// The agent is no longer configured.
     Reconfigured,
     /// A supervisor ended it.
     ForcedOut,
 }
 
-/// How soon somebody has to look.
+/// How urgent it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Severity {
-    /// In the morning.
+    /// It can wait until the morning.
     Ticket,
-    /// Now.
+    /// It needs attention now.
     Page,
 }
 
 /// Everything that a client sees, as of an index.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Snapshot {
-    /// Agents: oneself, or for supervisors everybody.
+    /// Agents: only the own one, or for supervisors all.
     pub agents: Vec<Agent>,
-    /// For programs of services: what they are asked now, as the event `asked` says it.
+    /// For programs of services: their open questions, as in the event `asked`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub asked: Vec<WhatNext>,
     /// The leader's clock then.
     pub at: u64,
-    /// Calls: one's own, or for supervisors all of them.
+    /// Calls: only the own ones, or for supervisors all.
     pub calls: Vec<CallView>,
     /// The index.
     pub index: u64,
-    /// Queues: those that one serves, or for supervisors all of them.
+    /// Queues: only those that the agent serves, or for supervisors all.
     pub queues: Vec<QueueView>,
     /// Why an agent can be not ready: code and name. Empty: anything.
     pub reasons: BTreeMap<String, String>,
 }
 
-/// What an agent is free for.
+/// The state of an agent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum State {
-    /// Not here.
+    /// Logged out.
     LoggedOut,
-    /// Here, and not offered calls.
+    /// Logged in, but not offered calls.
     NotReady,
     /// Offered calls.
     Ready,
-    /// Bound to a call while the phone is being reached.
+    /// Reserved for a call while the phone is being reached.
     Reserved,
     /// A call rings.
     Ringing,
@@ -1515,11 +1538,11 @@ pub enum State {
     WrapUp,
 }
 
-/// What to be told of: what concerns any of these. Nothing at all named: everything that the role
-/// sees.
+/// What to receive: everything about any of these. If all are empty: everything that the role may
+/// see.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Subscription {
-    /// Agents by name; an agent can name nobody else.
+    /// Agents by name; agents can name only themselves.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub agents: Vec<String>,
     /// Calls by id.
@@ -1528,40 +1551,40 @@ pub struct Subscription {
     /// Queues with their callers, for supervisors.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub queues: Vec<String>,
-    /// Queues whose agents are meant, for supervisors.
+    /// All agents of these queues, for supervisors.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub teams: Vec<String>,
 }
 
-/// Who hears a supervisor, who hears everybody in the agent's conversation.
+/// Who hears the supervisor. The supervisor always hears the whole conversation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum SupervisionMode {
-    /// Nobody.
+    /// Nobody hears the supervisor.
     Listen,
-    /// The agent only.
+    /// Only the agent hears the supervisor.
     Whisper,
-    /// Everybody.
+    /// Everybody hears the supervisor.
     Barge,
 }
 
 /// A supervisor in an agent's conversation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SupervisionView {
-    /// Who.
+    /// The supervisor.
     pub by: String,
     /// The leg of the supervisor's phone.
     pub leg: u16,
     /// Who hears the supervisor.
     pub mode: SupervisionMode,
-    /// Of whom.
+    /// The agent.
     pub of: String,
 }
 
-/// One of those who talk in a call.
+/// One party of a conversation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TalkerView {
-    /// Whose phone it is, if it is an agent's.
+    /// The agent, if it is an agent's phone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub agent: Option<String>,
     /// The leg.
@@ -1573,7 +1596,7 @@ pub struct TalkerView {
 /// The answer to hello.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Welcome {
-    /// Who logged in.
+    /// The person who logged in.
     pub agent: String,
     /// How long the session waits for the client when the connection is lost.
     pub grace_seconds: u32,
@@ -1581,28 +1604,29 @@ pub struct Welcome {
     pub node: u64,
     /// Whether the session is the one that hello named.
     pub resumed: bool,
-    /// Every node's address, to go on at another one.
+    /// The addresses of all nodes, to connect to another one if this one fails.
     pub servers: Vec<String>,
-    /// The session, to be given when connecting again; a secret of the client.
+    /// The session, to be sent when connecting again. The client has to keep it secret.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub session: Option<String>,
     /// The version of the protocol.
     pub version: u32,
 }
 
-/// A program is asked what is next for a call.
+/// A program has to say what is next for a call.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WhatNext {
     /// The call, with all its variables.
     pub call: ScreenPop,
-    /// What was done last, and how it ended; missing for a call that has just come.
+    /// The last instruction, and how it ended; missing for a new call.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended: Option<InstructionEnded>,
     /// The service.
     pub service: String,
-    /// Which question about the call it is. An answer whose id is made of the call and this number is
-    /// given once, whichever process of the program gives it, and how often.
+    /// The number of this question about the call. If the id of an instruction is made of the call
+    /// and this number, it takes effect once, even if several processes of the program send it, or
+    /// repeat it.
     pub turn: u32,
-    /// When the call goes on without the program.
+    /// When the call continues without the program.
     pub until: u64,
 }

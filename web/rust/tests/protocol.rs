@@ -17,7 +17,7 @@ const SENT: [&str; 2] = ["ClientFrame", "Do"];
 const HEAD: &str = "//! The frames of the WebSocket, as the node's schema has them.
 //!
 //! Made from `docs/cti-schema.json`: do not edit by hand. Run
-//! `TANDEM_WRITE_DOCS=1 cargo test -p tandem-client --test protocol` when that has changed.
+//! `make generated` when that has changed.
 
 #![allow(clippy::large_enum_variant, reason = \"a frame is read, handled and dropped\")]
 

@@ -1,11 +1,12 @@
 //! Deletions, as the records tell of them: on every node, also on one that was down.
 
+use tandem_audio::media_engine::PortEvent;
 use tandem_center::Record;
 use tandem_center::recordings::{Access, Action};
 use tandem_cluster::records::Records;
+use tandem_records::{CallRecords, Reader, Row};
 
 use super::*;
-use crate::records::{CallRecords, Row};
 
 impl Site {
     /// The log says at this place that a recording is deleted, and this node has got so far.
@@ -19,7 +20,7 @@ impl Site {
             recording: Some(RecordingId(recording.into())),
             detail: "".into(),
         };
-        let file = records::Reader::of_node(&self.folder.path().join(node.to_string()));
+        let file = Reader::of_node(&self.folder.path().join(node.to_string()));
         fs::create_dir_all(file.file().parent().unwrap()).unwrap();
         let mut all = Records::open(file.file(), Box::new(CallRecords)).unwrap();
         let row = Row::encode(&Record::Access(Box::new(access)));
@@ -27,7 +28,7 @@ impl Site {
     }
 
     /// What a node has in its folders.
-    fn files(&self, node: u64) -> Vec<String> {
+    pub(super) fn files(&self, node: u64) -> Vec<String> {
         let data = self.folder.path().join(node.to_string());
         let folders = [self.place(node), self.place(node).join("incoming"), data.join("converted")];
         let entries = folders.iter().filter_map(|folder| fs::read_dir(folder).ok()).flatten();
@@ -91,24 +92,4 @@ async fn what_is_completed_after_the_deletion_goes_too() {
     one.hear(&PortEvent::RecordingEnded { key, path });
     until(|| site.files(1).is_empty()).await;
     assert_eq!(one.known("r").unwrap(), []);
-}
-
-#[tokio::test]
-async fn for_want_of_room_the_oldest_go_first_without_those_that_must_stay() {
-    let folder = tempfile::tempdir().unwrap();
-    for (name, began_ms) in [("c", BEGAN + 3), ("a", BEGAN + 1), ("b", BEGAN + 2), ("d", BEGAN + 4)]
-    {
-        let pcm = voice(8_000, 3);
-        part(&folder.path().join("r"), &format!("{name}.0.wav"), (1, began_ms), 8_000, &pcm);
-    }
-    let one = alone(folder.path()).await;
-    // Each has 32 kB.
-    let surplus = |kilobytes: u64, limit: usize, stays: &str| -> String {
-        let found = one.surplus((kilobytes << 10, limit), |id| &*id.0 == stays).unwrap();
-        found.iter().map(ToString::to_string).collect()
-    };
-    assert_eq!(surplus(200, 9, ""), "");
-    assert_eq!(surplus(100, 9, ""), "a");
-    assert_eq!(surplus(50, 9, "a"), "bcd");
-    assert_eq!(surplus(0, 2, ""), "ab");
 }

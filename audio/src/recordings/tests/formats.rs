@@ -149,7 +149,7 @@ async fn a_recording_that_grows_is_not_converted() {
     let folder = tempfile::tempdir().unwrap();
     let recordings = alone(folder.path()).await;
     part(&folder.path().join("r"), "r.0.wav", (1, BEGAN), 8_000, &tones(8_000));
-    let path = recordings.path(&part_id("r.0.wav"));
+    let path = recordings.path(&PartId::parse("r.0.wav").unwrap());
     let key = tandem_media::port::PortKey { call: 1, leg: 0 };
     recordings.hear(&PortEvent::RecordingBegan { key, path });
     until(|| recordings.known("r").unwrap().len() == 1).await;

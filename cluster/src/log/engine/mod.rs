@@ -8,6 +8,7 @@ mod careful;
 mod encoding;
 #[cfg(test)]
 mod faults;
+mod torn;
 
 use super::{Log, LogError, Membership, Write, entry_bytes};
 use crate::entry::Index;
@@ -25,6 +26,7 @@ use raft_engine::{Command, Config, Engine, LogBatch, MessageExt, ReadableSize, R
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use torn::{copy_aside, keep_if_torn};
 
 /// The one Raft group.
 const GROUP: u64 = 1;
@@ -117,8 +119,10 @@ impl<F: FileSystem> EngineLog<F> {
         let engine = match open(RecoveryMode::AbsoluteConsistency) {
             Ok(engine) => engine,
             Err(raft_engine::Error::Corruption(_) | raft_engine::Error::Codec(_)) => {
-                opened.torn = Some(copy_aside(directory)?);
-                open(RecoveryMode::TolerateTailCorruption).map_err(broken)?
+                let copy = copy_aside(directory)?;
+                let engine = open(RecoveryMode::TolerateTailCorruption).map_err(broken)?;
+                opened.torn = keep_if_torn(copy)?;
+                engine
             }
             Err(error) => return Err(broken(error)),
         };
@@ -440,22 +444,6 @@ fn open_engine<F: FileSystem>(
     Engine::open_with_file_system(config, system)
 }
 
-/// Copies the last file of the log, which is about to be truncated.
-fn copy_aside(directory: &Path) -> Result<PathBuf, LogError> {
-    let disk = |error: std::io::Error| LogError::Disk(format!("{}: {error}", directory.display()));
-    let mut files: Vec<_> = std::fs::read_dir(directory)
-        .map_err(disk)?
-        .filter_map(|file| Some(file.ok()?.path()))
-        .filter(|path| path.extension().is_some_and(|extension| extension == "raftlog"))
-        .collect();
-    files.sort();
-    let last = files.pop().ok_or_else(|| LogError::Corrupt("it has no files".to_owned()))?;
-    // Not the engine's extension, so that it does not read it; the newest copy is enough.
-    let copy = last.with_extension("torn");
-    std::fs::copy(&last, &copy).map_err(disk)?;
-    Ok(copy)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -553,6 +541,20 @@ mod tests {
         let (log, opened) = EngineLog::open(directory.path()).unwrap();
         assert_eq!(log.last_index(), 5);
         assert_eq!(std::fs::read(opened.torn.unwrap()).unwrap(), bytes[..end - 20]);
+    }
+
+    #[test]
+    fn room_that_a_killed_process_had_reserved_is_no_torn_end() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut log = open(directory.path());
+        log.append(entries(1..=5, 1), true).unwrap();
+        drop(log);
+        let file = last_file(directory.path());
+        let written = std::fs::read(&file).unwrap();
+        std::fs::write(&file, [&written[..], &[0; 4_096]].concat()).unwrap();
+        let (log, opened) = EngineLog::open(directory.path()).unwrap();
+        assert_eq!((log.last_index(), opened.torn), (5, None));
+        assert!(!file.with_extension("torn").exists());
     }
 
     #[test]

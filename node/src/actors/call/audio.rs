@@ -6,6 +6,11 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
+use tandem_audio::media_engine;
+use tandem_audio::media_engine::{
+    CodecSpec, EventSpec, Format, PortPlan, RecordTap, SendDigits, Source,
+};
+use tandem_audio::recordings::PartId;
 use tandem_center::call::Keys;
 use tandem_center::{Direction, Hears, LegNumber, RecordingId, Role, Wants};
 use tandem_sip::sdp::{self, Meaning, Negotiated};
@@ -13,10 +18,6 @@ use tandem_sip::sdp::{self, Meaning, Negotiated};
 use super::State;
 use super::leg::{LiveLeg, engine_codec};
 use super::reconcile::port_key;
-use crate::media_engine::{
-    self, CodecSpec, EventSpec, Format, PortPlan, RecordTap, SendDigits, Source,
-};
-use crate::recordings::PartId;
 
 /// Names the playing of music and of the ringing tone; actions of a flow count from below.
 const MUSIC: u64 = u64::MAX;

@@ -8,12 +8,12 @@ use std::sync::PoisonError;
 
 use tandem_center::AgentId;
 use tandem_center::directory::Destination;
+use tandem_settings::clock::unix_ms;
 use tandem_sip::auth::Secret;
 use tandem_sip::wire::{Peer, Request, Response};
 
 use super::State;
 use crate::actors::sip_transport::tag_of;
-use crate::node::unix_ms;
 
 impl State {
     /// The agent whose phone sends this INVITE, if it is one.

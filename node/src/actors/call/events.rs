@@ -8,7 +8,7 @@ mod vanished;
 
 use std::time::Instant;
 
-use tandem_center::{Cause, Command, LegNumber, LegWant, Role, Wire};
+use tandem_center::{Cause, Command, LegNumber, LegWant, Role, Seen, Wire};
 use tandem_sip::leg::{EndCause, LegEvent, Refused};
 
 use super::leg::{Far, Here, expected};
@@ -35,9 +35,10 @@ impl State {
                 if let Some(leg) = self.legs.get_mut(&number) {
                     leg.untold = None;
                 }
+                self.is_there(number);
                 self.late_answer(now, number, answer);
             }
-            LegEvent::ReofferAnswered { sdp: None } => (),
+            LegEvent::ReofferAnswered { sdp: None } => self.is_there(number),
             LegEvent::ReofferRefused { status } => {
                 if self.legs.get(&number).is_some_and(|leg| leg.untold.is_some()) {
                     self.reoffer_refused(now, number, status);
@@ -75,7 +76,7 @@ impl State {
         let Some(call) = &self.call else { return };
         let is_agent = call.legs.get(&number).is_some_and(|leg| matches!(leg.role, Role::Agent(_)));
         if is_agent && first {
-            self.propose(Command::LegRinging { call: self.id, leg: number });
+            self.propose(Seen::LegRinging { leg: number }.of(self.id));
         }
         // Who is answered already hears it without another response.
         let Some(waiting) = self.who_rings_with(number) else { return self.refresh_audio() };
@@ -120,13 +121,13 @@ impl State {
         };
         if !accepted {
             leg.dialog.hang_up(now);
-            return self.propose(Command::LegFailed { call, leg: number, status: 488 });
+            return self.propose(Seen::LegFailed { leg: number, status: 488 }.of(call));
         }
         leg.far = Far::Talking;
         let codec = leg.codec();
         let mut wires = vec![(number, leg.committed(now).encode(self.node.version()))];
         wires.extend(self.caller_prepared_for(now, number, codec));
-        let command = Command::LegAnswered { call, leg: number, wires };
+        let command = Seen::LegAnswered { leg: number, wires }.of(call);
         self.propose_then(command, Message::AnswerKept(number));
     }
 
@@ -176,7 +177,7 @@ impl State {
         let wire = leg.committed(now).encode(self.node.version());
         // A re-INVITE without a description is answered with an offer, and takes back by this answer.
         self.report_hold(number);
-        self.propose(Command::WireChanged { call: self.id, leg: number, wire });
+        self.propose(Seen::WireChanged { leg: number, wire }.of(self.id));
         self.refresh_audio();
     }
 
@@ -186,7 +187,7 @@ impl State {
         let held = agreed.is_some_and(|agreed| !agreed.direction.sends());
         let known = self.call.as_ref().and_then(|call| call.legs.get(&number));
         if known.is_some_and(|leg| leg.held) != held {
-            self.propose(Command::LegHeld { call: self.id, leg: number, held });
+            self.propose(Seen::LegHeld { leg: number, held }.of(self.id));
         }
     }
 
@@ -205,7 +206,7 @@ impl State {
         leg.audio.rounds += 1;
         let wire = leg.committed(now).encode(self.node.version());
         self.report_hold(number);
-        let command = Command::WireChanged { call: self.id, leg: number, wire };
+        let command = Seen::WireChanged { leg: number, wire }.of(self.id);
         self.propose_then(command, Message::Reanswer(number));
     }
 
@@ -272,7 +273,7 @@ impl State {
     pub(super) fn ended(&mut self, number: LegNumber, cause: Cause) {
         let call = self.id;
         self.ends.entry(number).or_insert_with(Instant::now);
-        self.farewell(number, Command::LegEnded { call, leg: number, cause });
+        self.farewell(number, Seen::LegEnded { leg: number, cause }.of(call));
     }
 
     /// An invited leg did not come about.

@@ -7,7 +7,8 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_center::{CallId, Command, Direction, Elsewhere, LegNumber, Party, Role};
+use tandem_audio::media_engine::{PortKey, ReserveError};
+use tandem_center::{CallId, Command, Direction, Elsewhere, LegNumber, Party, Role, Seen};
 use tandem_sip::b2bua::{relayed_headers, relayed_status};
 use tandem_sip::leg::{Leg, Outgoing, Refused};
 use tandem_sip::sdp::{self, Versions};
@@ -16,7 +17,7 @@ use tandem_sip::wire::{NameAddr, Peer, Request, Scheme, Transport, Uri};
 use super::leg::{Audio, Here, LiveLeg, local, prefer};
 use super::wire::LegNames;
 use super::{Message, State};
-use crate::media_engine::{PortKey, ReserveError};
+use crate::actors::agent::look_for_phone;
 use crate::node::Node;
 use crate::routes::{Hop, RouteError, Wanted, Way};
 use crate::trunks::{Forwarding, Said};
@@ -164,6 +165,9 @@ impl State {
             return names.when_known(name, call.0, move || look_again(&node, call));
         }
         tracing::info!(call = %self.id, leg = number.0, %error, "leg not invited");
+        if let (Some(Role::Agent(agent)), InviteError::Route(_)) = (self.role_of(number), error) {
+            look_for_phone(&self.node, agent);
+        }
         let (call, status) = (self.id, error.status());
         // A 503 says that we are overloaded (RFC 3261 §16.7), which we are only without a port.
         let relayed = match error {
@@ -173,10 +177,10 @@ impl State {
         self.propose(match self.role_of(number) {
             Some(Role::Trunk(_)) => {
                 let retry_after_seconds = None;
-                Command::TrunkFailed { call, leg: number, status, relayed, retry_after_seconds }
+                Seen::TrunkFailed { leg: number, status, relayed, retry_after_seconds }.of(call)
             }
             Some(Role::Caller | Role::Agent(_) | Role::Target) | None => {
-                Command::LegFailed { call, leg: number, status: relayed }
+                Seen::LegFailed { leg: number, status: relayed }.of(call)
             }
         });
     }
@@ -188,15 +192,15 @@ impl State {
         let relayed = relayed_status(status);
         // Version 3 has no such command, and its nodes go on with the next trunk.
         if let Some(to) = self.elsewhere(number, refused).filter(|_| self.node.version() >= 4) {
-            return Command::LegElsewhere { call, leg, status, relayed, to };
+            return Seen::LegElsewhere { leg, status, relayed, to }.of(call);
         }
         match self.role_of(number) {
             Some(Role::Trunk(_)) => {
                 let retry_after_seconds = refused.retry_after_seconds;
-                Command::TrunkFailed { call, leg, status, relayed, retry_after_seconds }
+                Seen::TrunkFailed { leg, status, relayed, retry_after_seconds }.of(call)
             }
             Some(Role::Caller | Role::Agent(_) | Role::Target) | None => {
-                Command::LegFailed { call, leg, status: relayed }
+                Seen::LegFailed { leg, status: relayed }.of(call)
             }
         }
     }

@@ -7,7 +7,9 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
+use tandem_audio::media_engine::{CodecKind, PortKey};
 use tandem_center::Command;
+use tandem_settings::stations::Station;
 use tandem_sip::leg::{Leg, LegStatus, WrongState, cseq_skip};
 use tandem_sip::sdp::{self, Capabilities, Local, Negotiated, SdpError, Versions};
 use tandem_sip::wire::{Message, Method, Peer, Request};
@@ -15,9 +17,7 @@ use tandem_sip::wire::{Message, Method, Peer, Request};
 use super::super::answered::{Answer, Asked};
 use super::invite::Onward;
 use super::wire::CommittedLeg;
-use crate::media_engine::{CodecKind, PortKey};
 use crate::node::Node;
-use crate::stations::Station;
 
 /// A leg that is served here.
 #[derive(Debug)]
@@ -33,6 +33,8 @@ pub(super) struct LiveLeg {
     pub(super) last_answer: Option<(Asked, Answer)>,
     /// A machine that is gone may have given the answer that is due.
     answered_before: bool,
+    /// Whether it was asked if it is still there, and what it said.
+    pub(super) asked: StillThere,
     /// While the far end does not know our address: how often it may still be told.
     pub(super) untold: Option<u8>,
     /// What was reported of its end. It is reported again as long as the value has the leg alive:
@@ -44,6 +46,17 @@ pub(super) struct LiveLeg {
     pub(super) unheard_until: Option<Instant>,
     /// What it passes on to who is called for it, and the way that it took itself.
     pub(super) onward: Onward,
+}
+
+/// Whether a far end that is not heard is there.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum StillThere {
+    /// Nobody has asked.
+    Never,
+    /// It was asked, and has not answered yet.
+    Now,
+    /// It has answered: it is only mute.
+    Answered,
 }
 
 /// What the far end of a leg is doing.
@@ -143,6 +156,7 @@ impl LiveLeg {
             audio,
             last_answer: None,
             answered_before: false,
+            asked: StillThere::Never,
             untold: None,
             farewell: None,
             unsaid: false,

@@ -30,15 +30,16 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ractor::{Actor, ActorProcessingErr, ActorRef};
+use tandem_audio::media_engine::{Clip, PortEvent};
 use tandem_center::flow::IvrResult;
-use tandem_center::{Call, CallId, Command, LegNumber, Rejected, Wire};
+use tandem_center::{Call, CallId, Command, LegNumber, Rejected, Seen, Wire};
+use tandem_replica::ProposalError;
+use tandem_settings::stations::Station;
 use tandem_sip::leg::Output;
 use tandem_sip::wire::{Method, Peer, Request, Response};
 
-use crate::media_engine::{Clip, PortEvent};
 use crate::node::{Arriving, Node};
-use crate::replica::ProposalError;
-use crate::stations::Station;
+use crate::strangers::StrangersPlace;
 
 use leg::{Far, LiveLeg};
 use performer::Performer;
@@ -81,6 +82,8 @@ pub enum Message {
     InviteKept(LegNumber),
     /// The answer to a re-INVITE on this leg is committed.
     Reanswer(LegNumber),
+    /// This leg was asked a while ago whether it is still there.
+    StillQuiet(LegNumber),
     /// A phone has registered that may be in this call.
     PhoneRegistered,
     /// A far end is to be told our address once more.
@@ -100,7 +103,13 @@ pub enum Message {
 #[derive(Debug)]
 pub enum Arguments {
     /// A new INVITE.
-    Arriving { node: Arc<Node>, call: CallId, invite: Box<Request>, peer: Peer },
+    Arriving {
+        node: Arc<Node>,
+        call: CallId,
+        invite: Box<Request>,
+        peer: Peer,
+        place: Option<StrangersPlace>,
+    },
     /// A committed value: the call was dialled by an agent, or its last actor is gone.
     Committed { node: Arc<Node>, call: Arc<Call> },
 }
@@ -127,6 +136,8 @@ pub struct State {
     remembered_until: Option<Instant>,
     /// Counts the call among those that wait for their first commit.
     arriving: Option<Arriving>,
+    /// What it takes of a stranger's share, until its end.
+    place: Option<StrangersPlace>,
     legs: BTreeMap<LegNumber, LiveLeg>,
     performer: Performer,
     /// When [`Message::Timer`] will come; an earlier need sets another one.
@@ -171,10 +182,11 @@ impl Actor for CallActor {
     ) -> Result<State, ActorProcessingErr> {
         let now = Instant::now();
         let mut state = match arguments {
-            Arguments::Arriving { node, call, invite, peer } => {
+            Arguments::Arriving { node, call, invite, peer, place } => {
                 let station = node.stations.at(peer.local);
                 let mut state = State::new(node, me, call, station);
                 state.invited = Some(now);
+                state.place = place;
                 state.arrived_in = state.life_served();
                 state.arrive(now, &invite, peer);
                 state
@@ -236,6 +248,7 @@ impl State {
             arrived_in: 0,
             remembered_until: None,
             arriving: None,
+            place: None,
             legs,
             performer,
             timer: None,
@@ -278,12 +291,13 @@ impl State {
             }
             Message::Rejected(command, why) => {
                 tracing::debug!(call = %self.id, %why, ?command, "the state has moved on");
-                if let Command::Referred { leg, .. } | Command::ReferredWith { leg, .. } = *command
+                if let Some(&(Seen::Referred { leg, .. } | Seen::ReferredWith { leg, .. })) =
+                    command.seen()
                 {
                     self.refuse_refer(now, leg, refer::refusal_of_refer(&why));
                 }
                 // It may have been committed by a proposal of which nobody heard again.
-                if let Command::LegAnswered { leg, .. } = *command {
+                if let Some(&Seen::LegAnswered { leg, .. }) = command.seen() {
                     self.answer_kept(leg);
                 }
             }
@@ -296,6 +310,7 @@ impl State {
             Message::Again(command, then) => {
                 self.propose_again(now, *command, then.map(|then| *then));
             }
+            Message::StillQuiet(number) => self.still_quiet(number),
             Message::Reanswer(number) => self.reanswer(now, number),
             Message::PhoneRegistered => self.find_phones(now),
             Message::TellAgain(number) => self.tell_again(now, number),
@@ -448,23 +463,21 @@ impl State {
     }
 
     /// What is reported late, with when it was seen or what has become of it.
-    fn dated(&self, command: Command) -> Command {
-        if let Command::IvrProgress { call, seq, offset_ms } = command {
-            let heard_ms = self.performer.progress(seq, Instant::now());
-            return Command::IvrProgress { call, seq, offset_ms: heard_ms.unwrap_or(offset_ms) };
+    fn dated(&self, mut command: Command) -> Command {
+        let Command::Report { seen, .. } = &mut command else { return command };
+        if let Seen::IvrProgress { seq, offset_ms } = seen {
+            *offset_ms = self.performer.progress(*seq, Instant::now()).unwrap_or(*offset_ms);
         }
-        let (Command::LegEnded { call, leg, cause }
-        | Command::LegEndedBefore { call, leg, cause, .. }) = command
-        else {
-            return command;
-        };
-        match self.ends.get(&leg).map(Instant::elapsed).filter(|ago| *ago >= LATE) {
-            Some(ago) => {
-                let ago_ms = u32::try_from(ago.as_millis()).unwrap_or(u32::MAX);
-                Command::LegEndedBefore { call, leg, cause, ago_ms }
-            }
-            None => Command::LegEnded { call, leg, cause },
+        if let Seen::LegEnded { leg, cause } | Seen::LegEndedBefore { leg, cause, .. } = *seen {
+            *seen = match self.ends.get(&leg).map(Instant::elapsed).filter(|ago| *ago >= LATE) {
+                Some(ago) => {
+                    let ago_ms = u32::try_from(ago.as_millis()).unwrap_or(u32::MAX);
+                    Seen::LegEndedBefore { leg, cause, ago_ms }
+                }
+                None => Seen::LegEnded { leg, cause },
+            };
         }
+        command
     }
 
     /// Proposes a command; when it is committed the changed value comes back as
@@ -532,14 +545,14 @@ impl State {
         if matches!(command, Command::Arrived { .. }) {
             return self.arrive_again(now, command);
         }
-        if let Command::WireChanged { call, leg, .. } = command
+        if let Command::Report { call, seen: Seen::WireChanged { leg, .. }, .. } = command
             && let Some(live) = self.legs.get(&leg)
         {
             let wire = live.committed(now).encode(self.node.version());
             // Who waits for the answer to a re-INVITE waits for this commit.
             let waits = live.dialog.awaits_reanswer();
             let then = then.or_else(|| waits.then_some(Message::Reanswer(leg)));
-            return self.propose_and(Command::WireChanged { call, leg, wire }, then);
+            return self.propose_and(Seen::WireChanged { leg, wire }.of(call), then);
         }
         self.propose_and(command, then);
     }

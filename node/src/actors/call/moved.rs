@@ -6,7 +6,7 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_center::{Call, Cause, Command, LegNumber, LegState};
+use tandem_center::{Call, Cause, LegNumber, LegState, Seen};
 use tandem_sip::leg::LegStatus;
 use tandem_sip::wire::Peer;
 
@@ -57,7 +57,7 @@ impl State {
             }
             // It was cancelled, and the call looks for another way.
             LegStatus::Calling => {
-                let failed = Command::LegFailed { call: self.id, leg: number, status: 503 };
+                let failed = Seen::LegFailed { leg: number, status: 503 }.of(self.id);
                 live.farewell = Some(failed.clone());
                 self.propose(failed);
             }

@@ -7,15 +7,15 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use tandem_audio::media_engine::{Clip, PortEvent, Source};
+use tandem_audio::sounds;
 use tandem_center::call::Act;
 use tandem_center::flow::IvrResult;
 use tandem_center::flow::{Action, Prompt};
-use tandem_center::{Command, LegNumber, Wants};
+use tandem_center::{LegNumber, Seen, Wants};
 
 use super::dictation::Dictation;
 use super::{Message, State};
-use crate::media_engine::{Clip, PortEvent, Source};
-use crate::sounds;
 
 /// Digits kept for the next action of the flow. More are dropped: nobody types that far ahead.
 const DIGITS_AHEAD_MAX: usize = 32;
@@ -218,7 +218,7 @@ impl State {
         if message.hears(Instant::now()) {
             // However the call ends now, there is a message.
             let (call, seq) = (self.id, self.performer.seq);
-            self.propose(Command::Spoken { call, seq });
+            self.propose(Seen::Spoken { seq }.of(call));
         }
     }
 
@@ -271,9 +271,9 @@ impl State {
     /// began later: their text had to be spoken first.
     fn note_late_beginning(&self, total_ms: u64) {
         let late = self.performer.began.is_some_and(|began| began.elapsed() > LATE);
-        if late && total_ms > 0 && self.node.config.cluster.member.len() > 1 {
+        if late && total_ms > 0 && !self.node.is_alone() {
             let (call, seq, offset_ms) = (self.id, self.performer.seq, self.performer.from_ms);
-            self.propose(Command::IvrProgress { call, seq, offset_ms });
+            self.propose(Seen::IvrProgress { seq, offset_ms }.of(call));
         }
     }
 
@@ -395,7 +395,7 @@ impl State {
         };
         if gathers && !self.performer.typed.is_empty() {
             let (seq, digits) = (self.performer.seq, self.performer.typed.as_str().into());
-            self.propose(Command::Typed { call: self.id, seq, digits });
+            self.propose(Seen::Typed { seq, digits }.of(self.id));
         }
     }
 
@@ -439,7 +439,7 @@ impl State {
         self.performer.stage = Stage::Idle;
         self.performer.generation += 1;
         let (call, seq) = (self.id, self.performer.seq);
-        self.propose(Command::Ivr { call, seq, result });
+        self.propose(Seen::Ivr { seq, result }.of(call));
     }
 }
 

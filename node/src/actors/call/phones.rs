@@ -1,21 +1,25 @@
 //! The phones of one person: which ring together, and where one is that has registered anew.
 //!
 //! Owns no phone: where they are is replicated, and what they do on the wire is one leg's.
+//!
+//! They are one leg with several INVITEs of one Call-ID, as a forking proxy sends them. With a leg for
+//! each phone, every strategy, state and record would have to know that several legs are one person.
 
 use std::time::Instant;
 
 use tandem_center::{AgentId, Center, LegNumber, Role};
+use tandem_settings::clock::unix_ms;
 use tandem_sip::leg::{Callee, LegStatus};
 use tandem_sip::registrar::Registered;
 use tandem_sip::sdp::{self, CodecKind};
-use tandem_sip::wire::{Peer, Uri};
+use tandem_sip::wire::Peer;
 
 use super::invite::Invitation;
 use super::leg::{LiveLeg, expected, local, prefer};
 use super::reconcile::port_key;
 use super::wire::LegNames;
 use super::{Message, State};
-use crate::node::{Node, contact, unix_ms};
+use crate::node::{Node, contact};
 use crate::registrations;
 
 /// A phone has registered, perhaps from elsewhere than before: the call that it may be in looks for
@@ -39,7 +43,7 @@ impl State {
         codec: Option<CodecKind>,
     ) {
         // An adopter of the version before could not go on with them.
-        let all_know = self.is_alone() || registrations::paths_are_kept(self.node.version());
+        let all_know = self.node.is_alone() || registrations::paths_are_kept(self.node.version());
         if invitation.auto_answer || !all_know {
             return;
         }
@@ -66,10 +70,7 @@ impl State {
 
     /// What has registered as the user that this URI names.
     fn phones_at(&self, target: &str) -> Option<Registered> {
-        let uri = Uri::parse(target.as_bytes()).ok()?;
-        let is_ours = uri.host().eq_ignore_ascii_case(&self.node.config.sip.realm);
-        let user = AgentId::parse(uri.user().filter(|_| is_ours)?).ok()?;
-        self.node.registrations(&user)
+        self.node.registrations(&registrations::name_in(target, &self.node.config.sip.realm)?)
     }
 
     /// What has registered as the phone of this leg.

@@ -6,8 +6,12 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use tandem_audio::media_engine::PortKey;
 use tandem_center::call::{Offer, Stage};
-use tandem_center::{Call, CallId, Cause, Command, Direction, Leg, LegNumber, LegState, LegWant};
+use tandem_center::{
+    Call, CallId, Cause, Command, Direction, Leg, LegNumber, LegState, LegWant, Seen,
+};
+use tandem_settings::clock::unix_ms;
 use tandem_sip::leg::LegStatus;
 
 use super::super::replica;
@@ -16,8 +20,6 @@ use super::invite::{self, Invitation};
 use super::leg::{Far, Here, LiveLeg};
 use super::wire::{CommittedLeg, LegNames};
 use super::{Message, State};
-use crate::media_engine::PortKey;
-use crate::node::unix_ms;
 
 impl State {
     pub(super) fn here(&self) -> Here<'_> {
@@ -28,20 +30,15 @@ impl State {
     /// it: who adopts the call in these milliseconds does with what was committed before. A node
     /// that is alone has nobody to go on.
     pub(super) fn commit_wires(&self, now: Instant, legs: &[LegNumber]) {
-        if self.is_alone() {
+        if self.node.is_alone() {
             return;
         }
         for number in legs {
             if let Some(leg) = self.legs.get(number) {
                 let wire = leg.committed(now).encode(self.node.version());
-                self.propose(Command::WireChanged { call: self.id, leg: *number, wire });
+                self.propose(Seen::WireChanged { leg: *number, wire }.of(self.id));
             }
         }
-    }
-
-    /// No other node could go on with the call.
-    pub(super) fn is_alone(&self) -> bool {
-        self.node.config.cluster.member.len() < 2
     }
 
     /// The description and the ports of an invitation are committed: it may leave. Were it sent
@@ -120,7 +117,7 @@ impl State {
                     self.node.router.leave(name.as_bytes(), self.id, None);
                 }
                 let call = self.id;
-                self.propose(Command::LegEnded { call, leg: number, cause: Cause::Failed });
+                self.propose(Seen::LegEnded { leg: number, cause: Cause::Failed }.of(call));
             }
         }
     }
@@ -204,7 +201,8 @@ impl State {
 
     /// The call is over: it takes no place and no port from another one, however long its legs
     /// still have to repeat their last response (Timer H is 32 s).
-    pub(super) fn give_up_place(&self) {
+    pub(super) fn give_up_place(&mut self) {
+        self.place = None;
         self.node.router.end(self.id);
         for &number in self.legs.keys() {
             self.node.engine.close(port_key(self.id, number));
@@ -255,7 +253,7 @@ impl State {
         let Some(call) = &self.call else { return };
         let ending = call.legs.get(&number).is_some_and(|leg| !leg.state.is_alive());
         if ending && !call.has_ended() {
-            self.propose(Command::LegEnded { call: self.id, leg: number, cause: Cause::PeerGone });
+            self.propose(Seen::LegEnded { leg: number, cause: Cause::PeerGone }.of(self.id));
         }
     }
 
@@ -267,7 +265,7 @@ impl State {
         match state {
             Some(LegState::Answering) => {
                 let wires = vec![(number, leg.committed(now).encode(self.node.version()))];
-                self.propose(Command::LegAnswered { call: self.id, leg: number, wires });
+                self.propose(Seen::LegAnswered { leg: number, wires }.of(self.id));
             }
             Some(_) | None => {
                 leg.answer(now);
@@ -293,10 +291,10 @@ impl State {
             Ok(mut live) => {
                 self.ring_others(now, &mut live, (number, invitation, &names), codec);
                 self.node.router.bind(live.sip_call_id.as_bytes(), self.id);
-                live.unsaid = !self.is_alone();
+                live.unsaid = !self.node.is_alone();
                 if live.unsaid {
                     let wire = live.committed(now).encode(self.node.version());
-                    let command = Command::WireChanged { call: self.id, leg: number, wire };
+                    let command = Seen::WireChanged { leg: number, wire }.of(self.id);
                     self.propose_then(command, Message::InviteKept(number));
                 }
                 let leaves = !live.unsaid;
@@ -392,8 +390,8 @@ impl State {
 /// The end of an arrival that was refused before it was committed, unless its caller has reached
 /// another node by now.
 pub(in crate::actors) fn end_of_refused(call: CallId) -> Command {
-    let ended = Command::LegEnded { call, leg: LegNumber::FIRST, cause: Cause::Cancelled };
-    Command::Owned { epoch: 0, report: Box::new(ended) }
+    let seen = Seen::LegEnded { leg: LegNumber::FIRST, cause: Cause::Cancelled };
+    Command::Report { call, epoch: Some(0), seen }
 }
 
 /// Whether an arriving leg has a 200, though that is not in what is committed of its dialog: it was

@@ -8,7 +8,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_center::{AgentId, CallId, Command, LegNumber, Rejected, Role, Wire};
+use tandem_center::{AgentId, CallId, LegNumber, Rejected, Role, Seen, Wire};
 use tandem_sip::leg::{Leg, Refer, Replaces};
 use tandem_sip::wire::{Peer, Request, Uri};
 
@@ -45,12 +45,12 @@ impl State {
         let call = self.id;
         if let Some(replaces) = &refer.replaces {
             return match self.call_replaced(number, replaces) {
-                Ok(other) => self.propose(Command::ReferredWith { call, leg: number, other }),
+                Ok(other) => self.propose(Seen::ReferredWith { leg: number, other }.of(call)),
                 Err(status) => self.refuse_refer(now, number, status),
             };
         }
         match called_number(&refer.target) {
-            Some(to) => self.propose(Command::Referred { call, leg: number, to }),
+            Some(to) => self.propose(Seen::Referred { leg: number, to }.of(call)),
             None => self.refuse_refer(now, number, 400),
         }
     }

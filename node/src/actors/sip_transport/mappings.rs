@@ -11,10 +11,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_center::{AgentId, Wire};
+use tandem_settings::clock::unix_ms;
 use tandem_sip::registrar::Binding;
 use tandem_sip::wire::Transport;
 
-use crate::node::{Node, unix_ms};
+use crate::node::Node;
 use crate::registrations;
 
 /// How often each phone is asked, seconds: one question may be lost within the 30 s.

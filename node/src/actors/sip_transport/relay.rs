@@ -13,10 +13,10 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
 use tandem_center::{CallId, Center, HomeId};
+use tandem_settings::stations::ServiceAddress;
 use tandem_sip::wire::{Message, Peer};
 
 use crate::node::Node;
-use crate::stations::ServiceAddress;
 
 /// How a datagram begins that is for a node and not for a phone. No SIP and no STUN does.
 pub(in crate::actors) const MARK: [u8; 4] = *b"\x07tdm";
@@ -65,13 +65,14 @@ pub(super) fn send_back(node: &Node, sip_call_id: &str, peer: &Peer, bytes: &[u8
 
 /// Reads what another node has sent.
 pub(super) fn open(node: &Node, datagram: &[u8]) -> Option<Carried> {
-    let secret = node.config.cluster_secret()?;
-    unseal(secret.reveal().as_bytes(), datagram)
+    let secrets = node.config.cluster.node_secrets();
+    secrets.iter().find_map(|secret| unseal(secret, datagram))
 }
 
 fn give(node: &Node, to: SocketAddr, carried: &Carried) -> bool {
-    let Some(secret) = node.config.cluster_secret() else { return false };
-    let datagram = seal(secret.reveal().as_bytes(), carried);
+    let secrets = node.config.cluster.node_secrets();
+    let Some(secret) = secrets.first() else { return false };
+    let datagram = seal(secret, carried);
     node.sockets.send_datagram(node.stations.own().sip, to, &datagram);
     true
 }

@@ -1,6 +1,11 @@
 //! Snapshots over sockets that are cut and bent: between sender and receiver is a wire that does
 //! what the test says to each connection in turn.
 
+use tandem_cluster::presence::{Moment, Presence, Timing};
+use tandem_cluster::snapshot::SnapshotFiles;
+use tandem_cluster::wire::Secret;
+use tandem_cluster::{Index, Snapshot, SnapshotData};
+
 use super::super::super::presence::Present;
 use super::super::{Inbox, Links};
 use super::*;
@@ -8,10 +13,6 @@ use std::io::ErrorKind;
 use std::net::{Shutdown, TcpListener};
 use std::sync::Mutex;
 use std::time::Instant;
-use tandem_cluster::presence::{Moment, Presence, Timing};
-use tandem_cluster::snapshot::SnapshotFiles;
-use tandem_cluster::wire::Secret;
-use tandem_cluster::{Index, Snapshot, SnapshotData};
 
 /// Bytes of the handshake, the offer and the frames around the chunks: less than this.
 const OVERHEAD_BYTES: u64 = 1024;
@@ -65,7 +66,7 @@ fn a_snapshot_that_is_bent_each_time_is_given_up_and_leaves_nothing() {
     assert_eq!(wire.carried().len(), ATTEMPTS_MAX);
     assert_eq!(receiver.names(), [""; 0]);
     assert!(receiver.notes.messages.lock().unwrap().is_empty());
-    assert_eq!(sender.names().len(), 1, "the copy of the records is gone there, too");
+    assert_eq!(sender.names().len(), 1, "the sender has made no file");
 }
 
 #[test]
@@ -88,7 +89,9 @@ fn the_next_leaders_snapshot_takes_the_place_of_an_interrupted_one() {
 fn a_snapshot_that_does_not_fit_on_the_disk_is_not_begun() {
     let receiver = Node::listening(2);
     let sender = Node::holding(1, 7);
-    receiver.common.free_bytes.store(sender.file_bytes(7), Ordering::Relaxed);
+    // It would arrive, and the disk would fill while it is taken in.
+    let free = sender.file_bytes(7) + RECORDS_BYTES as u64 * 3 / 2;
+    receiver.common.free_bytes.store(free, Ordering::Relaxed);
     let wire = Wire::to(receiver.address, Vec::new());
     sender.common.stopped.store(true, Ordering::Relaxed);
     sender.sends(7, 2, wire.address).unwrap_err();
@@ -159,16 +162,9 @@ impl Node {
         let mut message = Message { from: self.common.node, to, ..Message::default() };
         message.set_msg_type(MessageType::MsgSnapshot);
         message.set_snapshot(snapshot(index));
-        let (jobs, asked) = sync_channel(1);
-        let keeper = std::thread::spawn(move || {
-            let Ok(Job::CopyRecords { to, done }) = asked.recv() else { panic!("another job") };
-            std::fs::write(to, bytes(index + 1, RECORDS_BYTES)).unwrap();
-            done.send(Ok(true)).unwrap();
-        });
-        let send = SendSnapshot { message, address, keeper: (jobs, Arc::default()) };
-        let sent = send_all(&self.common, &send);
-        keeper.join().unwrap();
-        sent
+        let records = std::io::Cursor::new(bytes(index + 1, RECORDS_BYTES));
+        let send = SendSnapshot { message, address, records: None };
+        send_all(&self.common, &send, Some(Box::new(records)))
     }
 
     fn file_bytes(&self, index: Index) -> u64 {

@@ -8,15 +8,22 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_center::{Cause, LegNumber, Phase};
+use tandem_audio::media_engine::PortEvent;
+use tandem_center::{Call, Cause, LegNumber, Phase, Seen};
+use tandem_settings::config::types::WaitSeconds;
 use tandem_sip::leg::LegStatus;
 use tandem_sip::sdp::Direction;
 
-use crate::actors::call::leg::{LiveLeg, expected};
+use crate::actors::call::leg::{LiveLeg, StillThere, expected};
 use crate::actors::call::reconcile::port_key;
 use crate::actors::call::{Message, State};
-use crate::config::types::WaitSeconds;
-use crate::media_engine::PortEvent;
+
+/// How long somebody who waits for an agent may be silent before they are asked the first time. An agent is
+/// not to be given a caller who is gone.
+const WAITS_FOR_AGENT: Duration = Duration::from_secs(5);
+
+/// Whoever is there answers in this time; nobody is offered to an agent meanwhile who does not.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(2);
 
 /// Nothing could be sent to it (RFC 3261 §8.1.3.1).
 const UNREACHABLE: u16 = 503;
@@ -40,7 +47,10 @@ impl State {
         } else {
             media.silence_waiting_seconds
         };
-        limit(seconds)
+        let patience = limit(seconds)?;
+        let waits_for_agent = matches!(phase, Some(Phase::Queued { .. })) && !is_held;
+        let is_first = leg.asked != StillThere::Answered;
+        Some(if waits_for_agent && is_first { patience.min(WAITS_FOR_AGENT) } else { patience })
     }
 
     /// A far end with which no audio could be agreed on has no port that listens: an INVITE without a
@@ -59,17 +69,54 @@ impl State {
         if leg.dialog.status() != LegStatus::Talking || leg.untold.is_some() {
             return;
         }
-        tracing::debug!(call = %self.id, leg = number.0, ms, "nothing is heard: still there?");
+        tracing::debug!(
+            call = %self.id, leg = number.0, ms,
+            "no audio from the far end: checking that it is still there"
+        );
         expected(leg.dialog.reoffer(Instant::now(), leg.audio.local.clone()));
+        leg.asked = StillThere::Now;
+        drop(self.me.send_after(ANSWERS_WITHIN, move || Message::StillQuiet(number)));
+    }
+
+    /// Who has not answered by now may be gone: no agent is given them until they do.
+    pub(in crate::actors::call) fn still_quiet(&self, number: LegNumber) {
+        if self.legs.get(&number).is_some_and(|leg| leg.asked == StillThere::Now) {
+            self.report_silence(number, true);
+        }
+    }
+
+    /// It has answered, whatever it said.
+    pub(super) fn is_there(&mut self, number: LegNumber) {
+        if let Some(leg) = self.legs.get_mut(&number) {
+            leg.asked = StillThere::Answered;
+        }
+        self.report_silence(number, false);
+    }
+
+    fn report_silence(&self, number: LegNumber, silent: bool) {
+        let waits = |call: &Call| {
+            call.served == number
+                && matches!(call.phase, Phase::Queued { .. })
+                && call.is_silent() != silent
+        };
+        let command = Seen::CallerSilent { silent }.of(self.id);
+        // A cluster that is being upgraded has no such command yet.
+        let is_known = command.encode(self.node.version()).is_ok();
+        if self.call.as_deref().is_some_and(waits) && is_known {
+            self.propose(command);
+        }
     }
 
     /// Who refuses is there, unless it is somebody on the way who says that nobody is.
     pub(super) fn question_refused(&mut self, now: Instant, number: LegNumber, status: u16) {
         if status != UNREACHABLE {
-            return;
+            return self.is_there(number);
         }
         if let Some(leg) = self.legs.get_mut(&number) {
-            tracing::info!(call = %self.id, leg = number.0, "nothing is heard, and nobody is reached");
+            tracing::info!(
+                call = %self.id, leg = number.0,
+                "no audio from the far end, and it cannot be reached: its leg ends"
+            );
             leg.dialog.hang_up(now);
             self.ended(number, Cause::Lost);
         }

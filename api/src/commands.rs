@@ -1,0 +1,197 @@
+//! What a client asks for, as commands of the centre: checks the role, makes the ids, submits.
+
+use std::sync::Arc;
+
+use tandem_center::{
+    AgentId, CallId, Center, CommandId, Index, LegNumber, Order, QueueId, RecordingId, Reply,
+    SessionId, WantedState,
+};
+use tandem_protocol::error::SubmitError;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::frame::{CommandFrame, Do, NotReady, ReplyFrame, Whom};
+use tandem_protocol::instructions;
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::{Role, word};
+
+use super::backend::{Applied, Freshness, read};
+use super::shared::Api;
+
+/// Does what the frame asks for, on behalf of `who`.
+pub(super) async fn run(
+    api: &Api,
+    who: &Claims,
+    frame: CommandFrame,
+) -> Result<ReplyFrame, ErrorBody> {
+    let result = try_run(api, who, &frame).await;
+    log_supervision(who, &frame.command, &frame.id, result.as_ref().copied());
+    let label = match &result {
+        Ok(_) => "done".to_owned(),
+        Err(error) => word(&error.code),
+    };
+    api.metrics.cti_commands_total.with_label_values(&[&label]).inc();
+    let (index, reply) = result?;
+    Ok(ReplyFrame { id: frame.id, index, result: reply.into() })
+}
+
+async fn try_run(
+    api: &Api,
+    who: &Claims,
+    frame: &CommandFrame,
+) -> Result<(Index, Reply), ErrorBody> {
+    let id = command_id(api, &frame.id, frame.after).await?;
+    let command = match who.role {
+        Role::Service => instructions::command(who, &frame.command, id)?,
+        Role::Agent | Role::Supervisor | Role::Administrator => {
+            order(api, who, &frame.command).await?.by(who.agent_id(), id)
+        }
+    };
+    let Applied { index, reply } = api.backend.submit(command).await?;
+    Ok((index, reply))
+}
+
+/// A command that has just come, and that its client gave when it knew of `after`.
+pub(super) async fn command_id(
+    api: &Api,
+    name: &str,
+    after: Option<Index>,
+) -> Result<CommandId, ErrorBody> {
+    let applied = read(&*api.backend, Freshness::Local, Center::index).await?;
+    Ok(CommandId::new(name, after.map_or(applied, |after| after.min(applied)))?)
+}
+
+/// The order that `wish` stands for.
+async fn order(api: &Api, who: &Claims, wish: &Do) -> Result<Order, ErrorBody> {
+    if supervised(who, wish).is_some() {
+        require(who, Role::Supervisor)?;
+    }
+    let id = CallId::parse;
+    let text = |text: &str| Arc::<str>::from(text);
+    Ok(match wish {
+        Do::Ready(_) => set_state(who, wish, WantedState::Ready)?,
+        Do::NotReady(why) => {
+            set_state(who, wish, WantedState::NotReady { reason: text(&why.reason) })?
+        }
+        Do::Accept(of) => Order::AcceptOffer { call: id(&of.call)? },
+        Do::Decline(of) => Order::DeclineOffer { call: id(&of.call)? },
+        Do::Hold(of) => Order::Hold { call: id(&of.call)? },
+        Do::Retrieve(of) => Order::Retrieve { call: id(&of.call)? },
+        Do::HangUp(of) => Order::HangUp { call: id(&of.call)? },
+        Do::Dial(number) => {
+            let (call, salt) = api.backend.new_call();
+            Order::Dial { call, salt, to: text(&number.to), owner: api.backend.node() }
+        }
+        Do::Consult(of) => Order::Consult { call: id(&of.call)?, to: text(&of.to) },
+        Do::Alternate(of) => Order::Alternate { call: id(&of.call)? },
+        Do::Reconnect(of) => Order::Reconnect { call: id(&of.call)? },
+        Do::Conference(of) => Order::Conference { call: id(&of.call)? },
+        Do::DropParty(of) => Order::DropParty { call: id(&of.call)?, leg: LegNumber(of.leg) },
+        Do::Transfer(of) => Order::Transfer { call: id(&of.call)?, to: of.to.as_deref().map(text) },
+        Do::Dispose(said) => Order::Dispose {
+            call: id(&said.call)?,
+            disposition: text(&said.disposition),
+            note: said.note.as_deref().map(text),
+        },
+        Do::EndWrapUp(_) => Order::EndWrapUp,
+        Do::ExtendWrapUp(by) => Order::ExtendWrapUp { seconds: by.seconds },
+        Do::UsePhone(of) => {
+            Order::UsePhone { phone: of.phone.as_deref().map(AgentId::parse).transpose()? }
+        }
+        Do::SignOut(_) => match supervised(who, wish) {
+            Some(of) => Order::ForceLogOut { of: AgentId::parse(of)? },
+            None => Order::SignOut { session: session_of(api, who.agent_id()).await? },
+        },
+        Do::Mute(of) => Order::Mute { call: id(&of.call)?, muted: true },
+        Do::Unmute(of) => Order::Mute { call: id(&of.call)?, muted: false },
+        Do::SendKeys(of) => Order::SendKeys { call: id(&of.call)?, keys: text(&of.keys) },
+        Do::PauseRecording(of) => Order::PauseRecording { call: id(&of.call)?, paused: true },
+        Do::ResumeRecording(of) => Order::PauseRecording { call: id(&of.call)?, paused: false },
+        Do::Deflect(of) => Order::Deflect { call: id(&of.call)?, to: text(&of.to) },
+        Do::LeaveNote(of) => Order::LeaveNote { call: id(&of.call)?, note: text(&of.note) },
+        Do::Park(of) => Order::Park { call: id(&of.call)? },
+        Do::PickUp(of) => Order::PickUp { slot: of.slot },
+        Do::HandleMessage(of) => Order::HandleMessage { message: RecordingId(text(&of.message)) },
+        Do::Supervise(of) => {
+            Order::Supervise { of: AgentId::parse(&of.agent)?, mode: of.mode.into() }
+        }
+        Do::TakeOver(of) => Order::TakeOver { of: AgentId::parse(&of.agent)? },
+        Do::EndCall(of) => Order::EndCall { call: id(&of.call)? },
+        Do::Prioritise(of) => Order::Prioritise { call: id(&of.call)?, priority: of.priority },
+        Do::MoveToQueue(of) => {
+            Order::MoveToQueue { call: id(&of.call)?, queue: QueueId::parse(&of.queue)? }
+        }
+        Do::Play(_) | Do::Collect(_) | Do::Enqueue(_) | Do::Set(_) | Do::Continue(_) => {
+            let message = "only a program of a service gives this instruction";
+            let error = ErrorBody::new(ErrorCode::WrongRole, message);
+            return Err(error.between(word(&who.role), word(&Role::Service)));
+        }
+    })
+}
+
+/// One's own state, or for supervisors another's.
+fn set_state(who: &Claims, wish: &Do, state: WantedState) -> Result<Order, ErrorBody> {
+    Ok(match supervised(who, wish) {
+        Some(of) => Order::ForceState { of: AgentId::parse(of)?, state },
+        None => Order::SetState { state },
+    })
+}
+
+/// The agent or call that a wish is about, if it is for supervisors only. The centre checks whom
+/// they supervise.
+#[expect(clippy::wildcard_enum_match_arm, reason = "the others are about one's own calls")]
+fn supervised<'a>(who: &Claims, wish: &'a Do) -> Option<&'a str> {
+    match wish {
+        Do::Ready(Whom { agent })
+        | Do::SignOut(Whom { agent })
+        | Do::NotReady(NotReady { agent, .. }) => {
+            agent.as_deref().filter(|agent| *agent != who.agent)
+        }
+        Do::Supervise(of) => Some(&of.agent),
+        Do::TakeOver(of) => Some(&of.agent),
+        Do::Prioritise(of) => Some(&of.call),
+        Do::MoveToQueue(of) => Some(&of.call),
+        Do::EndCall(of) => Some(&of.call),
+        _ => None,
+    }
+}
+
+/// What supervisors do to others, and what is tried by those who may not, stands in the log.
+fn log_supervision(who: &Claims, wish: &Do, id: &str, result: Result<(Index, Reply), &ErrorBody>) {
+    let Some(of) = supervised(who, wish) else { return };
+    let (by, wish) = (&who.agent, serde_json::to_string(wish).unwrap_or_default());
+    match result {
+        Ok((index, _)) => {
+            tracing::info!(%by, %of, %wish, command = id, index, "a supervisor's command was done");
+        }
+        Err(error) => {
+            let code = word(&error.code);
+            tracing::warn!(%by, %of, %wish, command = id, %code, "a supervisor's command was refused");
+        }
+    }
+}
+
+/// The session of an agent. One who has none gets one that does not exist: the centre refuses
+/// it, or knows the command already and repeats its first result.
+async fn session_of(api: &Api, agent: AgentId) -> Result<SessionId, ErrorBody> {
+    let session = read(&*api.backend, Freshness::Local, move |center| {
+        center.agent(&agent).and_then(|agent| agent.session)
+    });
+    Ok(session.await?.unwrap_or(SessionId(0)))
+}
+
+/// Refuses those whose role does not reach `needed`.
+pub(super) fn require(who: &Claims, needed: Role) -> Result<(), ErrorBody> {
+    if who.role >= needed {
+        return Ok(());
+    }
+    let (is, needs) = (word(&who.role), word(&needed));
+    let message = format!("{} has the role {is}, this needs {needs}", who.agent);
+    Err(ErrorBody::new(ErrorCode::WrongRole, message).between(is, needs))
+}
+
+/// Whether a repetition, here or elsewhere, may have another result.
+pub(super) fn is_passing(error: &SubmitError) -> bool {
+    match error {
+        SubmitError::Rejected(_) => false,
+        SubmitError::Unavailable(_) | SubmitError::Unknown => true,
+    }
+}

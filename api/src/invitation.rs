@@ -1,0 +1,356 @@
+//! How a further node gets what the others have: their configuration, and the secret in it.
+//!
+//! `tandem invite` prints an invitation that is made of the cluster's secret and holds for some time; `tandem init
+//! --join` asks any node with it. Owns the invitation, the question and the answer, which is sealed, since the network
+//! may be in clear: with a key that both draw for it, so that who recorded it learns nothing from an invitation that is
+//! found later. Adds no member, and keeps nothing.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::net::IpAddr;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use actix_web::http::header::AUTHORIZATION;
+use actix_web::{HttpRequest, HttpResponse, web};
+use anyhow::{Context as _, bail};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use hmac::{Hmac, KeyInit as _, Mac as _};
+use ring::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
+use ring::agreement::{EphemeralPrivateKey, UnparsedPublicKey, X25519, agree_ephemeral};
+use ring::rand::SystemRandom;
+use serde::{Deserialize, Serialize};
+use sha2::Sha256;
+use tandem_audio::recordings::{Asked, PeerKey};
+use tandem_node::node::Node;
+use tandem_protocol::token::{Claims, TokenKey};
+use tandem_protocol::words::Role;
+use tandem_replica::Place;
+use tandem_settings::clock::unix_ms;
+use tandem_settings::config::Config;
+use tandem_settings::config::sections::{Member, MemberRole};
+use tandem_settings::config::types::{NodeNumber, Secret};
+
+/// Where a node is asked.
+pub const TARGET: &str = "/nodes/join";
+
+/// What the keys are for, so that no other use of the secret has the same.
+const INVITATION: &[u8] = b"tandem invitation 1";
+const ANSWER: &[u8] = b"tandem invitation answer 1";
+
+/// Bytes of an invitation that cannot be guessed.
+const KEY_BYTES: usize = 16;
+
+/// Of X25519.
+const PUBLIC_BYTES: usize = 32;
+
+/// How long an answer may take, which has files in it.
+const ANSWER_WITHIN: Duration = Duration::from_secs(60);
+
+/// Folders within each other that are looked into: a link may lead back.
+const DEPTH_MAX: usize = 8;
+
+/// Bytes of files that are sent along. What is larger is named, to be copied by hand.
+const FILES_BYTES_MAX: u64 = 16 << 20;
+
+/// How long a new node may take until it votes.
+const TOKEN_SECONDS: u64 = 3_600;
+
+/// What a further node asks with.
+#[derive(Clone)]
+pub struct Invitation {
+    expires: u64,
+    key: [u8; KEY_BYTES],
+}
+
+impl std::fmt::Debug for Invitation {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Invitation").field("expires", &self.expires).finish_non_exhaustive()
+    }
+}
+
+/// Who asks.
+#[derive(Debug, Serialize, Deserialize)]
+struct Guest {
+    expires: u64,
+    ip: IpAddr,
+    /// Drawn for this answer.
+    public: String,
+}
+
+/// What a further node begins with.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Welcome {
+    /// Its number, which no node had before.
+    pub node: u8,
+    /// The configuration of the node that was asked.
+    pub text: String,
+    /// The files that it names, by their path from its folder, in Base64.
+    pub files: BTreeMap<PathBuf, String>,
+    /// Files that it names and that are not sent along.
+    pub left_out: Vec<PathBuf>,
+    /// The nodes that there are.
+    pub members: Vec<Member>,
+    /// With which the new node has itself added.
+    pub token: String,
+}
+
+impl Invitation {
+    /// One that holds until `expires`, in seconds of Unix time.
+    #[must_use]
+    pub fn new(secret: &Secret, expires: u64) -> Self {
+        let whole = mac(secret.reveal().as_bytes(), &[INVITATION, &expires.to_be_bytes()]);
+        let mut key = [0; KEY_BYTES];
+        key.copy_from_slice(&whole[..KEY_BYTES]);
+        Self { expires, key }
+    }
+
+    /// As it is printed and typed.
+    #[must_use]
+    pub fn text(&self) -> String {
+        format!("{:x}-{:032x}", self.expires, u128::from_be_bytes(self.key))
+    }
+
+    /// What [`Self::text`] made.
+    #[must_use]
+    pub fn read(text: &str) -> Option<Self> {
+        let (expires, key) = text.trim().split_once('-')?;
+        let expires = u64::from_str_radix(expires, 16).ok()?;
+        let key = u128::from_str_radix(key, 16).ok().filter(|_| key.len() == 2 * KEY_BYTES)?;
+        Some(Self { expires, key: key.to_be_bytes() })
+    }
+
+    /// Asks the node at `server` for what this machine at `ip` needs.
+    ///
+    /// # Errors
+    /// Why there is none, in words for whoever typed the invitation.
+    pub async fn ask(&self, server: &str, ip: IpAddr) -> anyhow::Result<Welcome> {
+        let drawn = EphemeralPrivateKey::generate(&X25519, &SystemRandom::new())?;
+        let public = STANDARD.encode(drawn.compute_public_key()?);
+        let body = serde_json::to_vec(&Guest { expires: self.expires, ip, public })?;
+        let asked = Asked { method: "POST", target: TARGET, body: &body };
+        let signed = PeerKey::from_secret(&self.key).sign(0, unix_ms(), &asked);
+        let answer = post(server, &signed, body).await?;
+        let (theirs, sealed) = answer.split_at_checked(PUBLIC_BYTES).unwrap_or_default();
+        let (key, mut sealed) = (self.shared(drawn, theirs), sealed.to_vec());
+        let text = key.and_then(|key| key.open_in_place(nonce(), Aad::empty(), &mut sealed).ok());
+        let text = text.with_context(|| format!("the answer of {server} cannot be opened"))?;
+        Ok(serde_json::from_slice(text)?)
+    }
+
+    /// The key of one answer.
+    fn shared(&self, drawn: EphemeralPrivateKey, theirs: &[u8]) -> Option<LessSafeKey> {
+        let theirs = UnparsedPublicKey::new(&X25519, theirs);
+        let key =
+            agree_ephemeral(drawn, &theirs, |agreed| mac(&self.key, &[ANSWER, agreed])).ok()?;
+        UnboundKey::new(&AES_256_GCM, &key).ok().map(LessSafeKey::new)
+    }
+}
+
+/// Each key seals one answer.
+fn nonce() -> Nonce {
+    Nonce::assume_unique_for_key([0; NONCE_LEN])
+}
+
+async fn post(server: &str, signed: &str, body: Vec<u8>) -> anyhow::Result<Vec<u8>> {
+    let _chosen = rustls::crypto::ring::default_provider().install_default();
+    let builder = || reqwest::Client::builder().timeout(ANSWER_WITHIN);
+    // A machine without certificate authorities can still speak http.
+    let client = builder().build().or_else(|_| builder().tls_certs_only([]).build())?;
+    let request = client.post(format!("{server}{TARGET}")).header(AUTHORIZATION.as_str(), signed);
+    let answer = request.body(body).send().await;
+    let answer = answer.with_context(|| format!("{server} does not answer"))?;
+    let is_good = answer.status().is_success();
+    let bytes = answer.bytes().await?.to_vec();
+    if !is_good {
+        bail!("{server} refuses: {}", String::from_utf8_lossy(&bytes));
+    }
+    Ok(bytes)
+}
+
+fn mac(key: &[u8], parts: &[&[u8]]) -> [u8; 32] {
+    let mut mac = Hmac::<Sha256>::new_from_slice(key).expect("HMAC takes keys of any length");
+    parts.iter().for_each(|part| mac.update(part));
+    mac.finalize().into_bytes().into()
+}
+
+/// What a node of the cluster answers with.
+pub struct Host {
+    node: Arc<Node>,
+    key: TokenKey,
+    /// Numbers that were given away: who asks again gets the same.
+    given: Mutex<BTreeMap<IpAddr, u8>>,
+}
+
+impl std::fmt::Debug for Host {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Host").finish_non_exhaustive()
+    }
+}
+
+impl Host {
+    /// Of this node, whose API takes tokens of `key`.
+    #[must_use]
+    pub fn new(node: Arc<Node>, key: TokenKey) -> Self {
+        Self { node, key, given: Mutex::default() }
+    }
+
+    /// Registers the route.
+    pub fn configure(self: Arc<Self>, config: &mut web::ServiceConfig) {
+        config.app_data(web::Data::from(self)).route(TARGET, web::post().to(answer));
+    }
+
+    /// The guest with the invitation, if it is ours and holds.
+    fn guest(&self, request: &HttpRequest, body: &[u8]) -> Option<(Guest, Invitation)> {
+        let guest: Guest = serde_json::from_slice(body).ok()?;
+        let now = unix_ms();
+        let secret = self.node.config.cluster_secret().filter(|_| now / 1_000 < guest.expires)?;
+        let invitation = Invitation::new(secret, guest.expires);
+        let signed = request.headers().get(AUTHORIZATION)?.to_str().ok()?;
+        let asked = Asked { method: "POST", target: TARGET, body };
+        PeerKey::from_secret(&invitation.key).verify(signed, now, &asked)?;
+        Some((guest, invitation))
+    }
+
+    fn welcome(&self, ip: IpAddr) -> Result<Welcome, String> {
+        let config = &self.node.config;
+        if config.cluster.listen.is_none() || config.cluster.member.is_empty() {
+            return Err(
+                "this node has no [cluster] listen and no [[cluster.member]]: it stays alone"
+                    .into(),
+            );
+        }
+        let members = self.members();
+        let node = self.number(ip, &members).ok_or("every node number has been used")?;
+        let (files, left_out) = files(config);
+        let token = self.token().ok_or("there is no administrator")?;
+        Ok(Welcome { node, text: config.text.0.to_string(), files, left_out, members, token })
+    }
+
+    fn members(&self) -> Vec<Member> {
+        let status = self.node.replica.status();
+        let known = &self.node.config.cluster.member;
+        let ids = status.members.voters.iter().chain(&status.members.learners);
+        let member = |id: &u64| {
+            let known = known.iter().find(|member| u64::from(member.id.get()) == *id);
+            known.cloned().or_else(|| {
+                let place = Place::decode(status.members.addresses.get(id)?)?;
+                let id = NodeNumber::try_from(i64::try_from(*id).ok()?).ok()?;
+                let (address, http, role) = (place.cluster, place.http, MemberRole::default());
+                Some(Member { id, address, http, site: None, role })
+            })
+        };
+        ids.filter_map(member).collect()
+    }
+
+    /// One that nobody has, nor had: a service address stays when its node is removed.
+    fn number(&self, ip: IpAddr, members: &[Member]) -> Option<u8> {
+        let mut given = self.given.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_free = |number: &u8| members.iter().all(|member| member.id.get() != *number);
+        if let Some(number) = given.get(&ip).copied().filter(is_free) {
+            return Some(number);
+        }
+        let had = self.node.replica.read_local(|machine| {
+            machine.center().homes().map(|(_, home)| home.natural.0).max().unwrap_or(0)
+        });
+        let has = members.iter().map(|member| member.id.get()).chain(given.values().copied()).max();
+        let number = u8::try_from(had.max(has.unwrap_or(0).into()) + 1).ok()?;
+        given.insert(ip, number);
+        Some(number)
+    }
+
+    /// The members are an administrator's to change, so it is done in the name of the first.
+    fn token(&self) -> Option<String> {
+        let agent = self.node.replica.read_local(|machine| {
+            let mut agents = machine.center().directory().agents.iter();
+            let is_one = |role| Role::from(role) == Role::Administrator;
+            agents.find(|(_, agent)| is_one(agent.role)).map(|(id, _)| id.as_str().to_owned())
+        })?;
+        let expires = unix_ms() / 1_000 + TOKEN_SECONDS;
+        Some(self.key.sign(&Claims { agent, role: Role::Administrator, expires }))
+    }
+}
+
+async fn answer(host: web::Data<Host>, request: HttpRequest, body: web::Bytes) -> HttpResponse {
+    let Some((guest, invitation)) = host.guest(&request, &body) else {
+        return HttpResponse::Forbidden().body(
+            "the invitation is from another cluster or has expired, or the clocks differ: `tandem \
+             invite` prints a new one",
+        );
+    };
+    let ip = guest.ip;
+    let welcome = web::block(move || host.welcome(ip)).await;
+    let welcome = match welcome {
+        Ok(Ok(welcome)) => welcome,
+        Ok(Err(why)) => return HttpResponse::Conflict().body(why),
+        Err(_) => return HttpResponse::ServiceUnavailable().finish(),
+    };
+    tracing::warn!(
+        node = welcome.node, %ip,
+        "a machine got the configuration and the secret with an invitation"
+    );
+    let sealed = || {
+        let drawn = EphemeralPrivateKey::generate(&X25519, &SystemRandom::new()).ok()?;
+        let mut answer = drawn.compute_public_key().ok()?.as_ref().to_vec();
+        let key = invitation.shared(drawn, &STANDARD.decode(&guest.public).ok()?)?;
+        let mut sealed = serde_json::to_vec(&welcome).ok()?;
+        key.seal_in_place_append_tag(nonce(), Aad::empty(), &mut sealed).ok()?;
+        answer.extend(sealed);
+        Some(answer)
+    };
+    match sealed() {
+        Some(answer) => HttpResponse::Ok().content_type("application/octet-stream").body(answer),
+        None => HttpResponse::BadRequest().finish(),
+    }
+}
+
+/// What the configuration names in its own folder, and what there was no room for.
+fn files(config: &Config) -> (BTreeMap<PathBuf, String>, Vec<PathBuf>) {
+    let folder = config.folder();
+    let mut named = vec![config.flows.directory.clone(), config.prompts.directory.clone()];
+    if let Ok(mut text) = config.text.0.parse::<toml::Table>() {
+        // What a node writes is its own.
+        for section in ["node", "recording", "shared"] {
+            text.remove(section);
+        }
+        strings(&toml::Value::Table(text), &mut named);
+    }
+    let (mut files, mut left_out, mut room) = (BTreeMap::new(), Vec::new(), FILES_BYTES_MAX);
+    while let Some(name) = named.pop() {
+        let path = folder.join(&name);
+        let Ok(within) = path.strip_prefix(folder) else { continue };
+        let is_deep = within.components().count() > DEPTH_MAX;
+        if within.as_os_str().is_empty() || is_deep || files.contains_key(within) {
+            continue;
+        }
+        if path.is_dir() {
+            let entries = fs::read_dir(&path).into_iter().flatten().flatten();
+            named.extend(entries.map(|entry| within.join(entry.file_name())));
+            continue;
+        }
+        let Ok(found) = path.metadata() else { continue };
+        let bytes = if found.len() <= room { fs::read(&path).ok() } else { None };
+        match bytes {
+            Some(bytes) => {
+                room = room.saturating_sub(bytes.len() as u64);
+                files.insert(within.to_owned(), STANDARD.encode(bytes));
+            }
+            None => left_out.push(within.to_owned()),
+        }
+    }
+    (files, left_out)
+}
+
+/// Every text of a configuration may be the name of a file. One that leads out of the folder is not followed.
+fn strings(value: &toml::Value, found: &mut Vec<PathBuf>) {
+    if let Some(text) = value.as_str() {
+        let leads_out = Path::new(text).components().any(|part| part.as_os_str() == "..");
+        if !text.is_empty() && !leads_out {
+            found.push(text.into());
+        }
+    }
+    value.as_array().into_iter().flatten().for_each(|value| strings(value, found));
+    value.as_table().into_iter().flatten().for_each(|(_, value)| strings(value, found));
+}

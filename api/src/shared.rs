@@ -1,0 +1,122 @@
+//! What all handlers share, and how it is set up. Knows no route and no handler.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+
+use tandem_center::Millis;
+use tandem_center::recordings::Action;
+use tandem_protocol::metrics::Metrics;
+use tandem_protocol::token::TokenKey;
+use tandem_settings::config::http::{Http, Network};
+use tandem_settings::config::numbering::Numbering;
+use tokio::sync::{Mutex, watch};
+
+use super::backend::Backend;
+use super::desks::Desks;
+use super::login::Logins;
+
+/// How the server is set up.
+#[derive(Clone, Debug)]
+pub struct ApiConfig {
+    /// Where it listens; port 0 takes a free one.
+    pub listen: SocketAddr,
+    /// How long a token holds.
+    pub token_seconds: u32,
+    /// Wrong passwords in a row before a name is locked.
+    pub login_failures_max: u32,
+    /// How long it is locked.
+    pub lock_seconds: u32,
+    /// WebSocket clients at a time.
+    pub sessions_max: usize,
+    /// How patient it is with WebSocket clients.
+    pub patience: Patience,
+    /// How telephone numbers are written.
+    pub numbering: Numbering,
+    /// Proxies whose word on where a client is counts.
+    pub trusted_proxies: Vec<Network>,
+}
+
+/// How patient the server is with WebSocket clients.
+#[derive(Clone, Copy, Debug)]
+pub struct Patience {
+    /// From the upgrade to hello.
+    pub hello: Duration,
+    /// Between two signs of life that the server gives.
+    pub beat: Duration,
+    /// Without a sign of life from the client. Clients answer each ping, so it is a few beats.
+    pub silence: Duration,
+    /// For a frame to find room on its way out.
+    pub send: Duration,
+}
+
+impl Default for Patience {
+    fn default() -> Self {
+        Self {
+            hello: Duration::from_secs(10),
+            beat: Duration::from_secs(4),
+            silence: Duration::from_secs(13),
+            send: Duration::from_secs(8),
+        }
+    }
+}
+
+impl From<&Http> for ApiConfig {
+    fn from(http: &Http) -> Self {
+        Self {
+            listen: http.listen,
+            token_seconds: http.token_seconds.get(),
+            login_failures_max: http.login_failures_max.get(),
+            lock_seconds: http.lock_seconds.get(),
+            sessions_max: http.sessions_max.get() as usize,
+            patience: Patience::default(),
+            numbering: Numbering::default(),
+            trusted_proxies: http.trusted_proxies.clone(),
+        }
+    }
+}
+
+/// What every handler shares.
+#[derive(Debug)]
+pub(super) struct Api {
+    pub(super) backend: Arc<dyn Backend>,
+    pub(super) metrics: Metrics,
+    pub(super) key: TokenKey,
+    pub(super) logins: Logins,
+    pub(super) desks: Desks,
+    pub(super) entries: Entries,
+    pub(super) config: ApiConfig,
+    pub(super) connections: AtomicUsize,
+    /// Becomes true when clients are to go elsewhere.
+    pub(super) draining: watch::Receiver<bool>,
+}
+
+impl Api {
+    /// A place for one more WebSocket client, if there is one; it is free again when dropped.
+    pub(super) fn admit(self: &Arc<Self>) -> Option<Place> {
+        let max = self.config.sessions_max;
+        let taken = self.connections.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |count| {
+            (count < max).then_some(count + 1)
+        });
+        taken.ok()?;
+        self.metrics.cti_connections.inc();
+        Some(Place(self.clone()))
+    }
+}
+
+/// The place of one WebSocket client.
+#[derive(Debug)]
+pub(super) struct Place(Arc<Api>);
+
+impl Drop for Place {
+    fn drop(&mut self) {
+        self.0.connections.fetch_sub(1, Ordering::Relaxed);
+        self.0.metrics.cti_connections.dec();
+    }
+}
+
+/// The latest accesses to recordings that this node has written down: who, from where, what, of which
+/// recording or question. In several places, so that few wait for each other.
+pub(super) type Entries = [Mutex<BTreeMap<(String, Arc<str>, Action, String), Millis>>; 16];

@@ -1,0 +1,80 @@
+//! What a client sees of the whole centre: taken in one read, as of one index.
+
+use std::collections::BTreeMap;
+
+use tandem_center::{AgentId, Call, Center, LegNumber, Role, ServiceId};
+use tandem_node::events::Scope;
+use tandem_protocol::frame::Snapshot;
+use tandem_protocol::instructions::WhatNext;
+use tandem_protocol::view::{Agent, CallView, QueueView};
+
+use super::subscription::Wanted;
+
+/// Calls in a snapshot. More are left out, the latest ones; `GET /api/v1/calls` pages through
+/// all of them.
+const CALLS_MAX: usize = 2_000;
+
+/// What `scope` sees of the centre.
+#[must_use]
+pub(super) fn snapshot(center: &Center, scope: &Scope, wanted: Option<&Wanted>) -> Snapshot {
+    let own = match scope {
+        Scope::Agent(agent) => Some(agent),
+        Scope::Everything => None,
+        Scope::Service(service) => return of_service(center, service),
+    };
+    let agents = center.agents().filter(|agent| {
+        own.is_none_or(|own| agent.id == *own)
+            && wanted.is_none_or(|wanted| wanted.has_agent(&agent.id))
+    });
+    let calls = center.calls().filter(|call| {
+        !call.has_ended()
+            && own.is_none_or(|own| concerns(call, own))
+            && wanted.is_none_or(|wanted| wanted.has_call(call))
+    });
+    let config = own.and_then(|own| center.directory().agents.get(own));
+    let queues = center.queues().filter(|queue| {
+        (own.is_none() || config.is_some_and(|config| config.queues.contains(&queue.id)))
+            && wanted.is_none_or(|wanted| wanted.has_queue(&queue.id))
+    });
+    let reasons = center.directory().reasons.iter();
+    Snapshot {
+        index: center.index(),
+        at: center.at().0,
+        agents: agents.map(|agent| Agent::of(agent, center)).collect(),
+        calls: calls
+            .take(CALLS_MAX)
+            .map(|call| match own {
+                Some(own) => CallView::of_own(call, own, center),
+                None => CallView::of(call, center),
+            })
+            .collect(),
+        queues: queues.map(|queue| QueueView::of(queue, center)).collect(),
+        reasons: reasons.map(|(code, name)| (code.to_string(), name.to_string())).collect(),
+        asked: Vec::new(),
+    }
+}
+
+/// A program sees the calls that it has, without how they are made, and what it is asked.
+fn of_service(center: &Center, service: &ServiceId) -> Snapshot {
+    let calls = center.calls_of_service(service).filter_map(|id| center.call(id));
+    let without_legs = |call: &Call| CallView { legs: Vec::new(), ..CallView::of(call, center) };
+    let asked = |id| WhatNext::of_call(center, id);
+    Snapshot {
+        index: center.index(),
+        at: center.at().0,
+        agents: Vec::new(),
+        calls: calls.take(CALLS_MAX).map(|call| without_legs(call)).collect(),
+        queues: Vec::new(),
+        reasons: BTreeMap::new(),
+        asked: center.calls_of_service(service).filter_map(asked).take(CALLS_MAX).collect(),
+    }
+}
+
+/// Whether a call is offered to an agent or has the agent's phone in it.
+fn concerns(call: &Call, agent: &AgentId) -> bool {
+    let dials = call
+        .legs
+        .get(&LegNumber::FIRST)
+        .is_some_and(|leg| matches!(&leg.role, Role::Agent(of) if of == agent));
+    dials || call.offer_to(agent).is_some() || call.leg_of(agent).is_some()
+}

@@ -1,0 +1,98 @@
+//! Whom an agent can call inside over HTTP: colleagues and the numbers of the house, and whether anybody is free there.
+
+use std::sync::Arc;
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_center::{Center, Queue, Route};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::view::Agent;
+use tandem_protocol::words::State;
+
+use super::backend::{Freshness, read};
+use super::page::Page;
+use super::routes::Who;
+use super::shared::Api;
+
+/// Numbers that are answered. Who has more looks them up elsewhere.
+const NUMBERS_MAX: usize = 5_000;
+
+/// A colleague. Supervisors find more in `/api/v1/agents`.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+pub(super) struct Colleague {
+    /// The name to use for a consultation.
+    pub(super) agent: String,
+    /// The name for people.
+    pub(super) name: String,
+    /// The state.
+    pub(super) state: State,
+    /// Whether they have no phone that could ring, so that they are offered no calls.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) no_phone: bool,
+}
+
+/// An internal number. Numbers that only refuse calls are left out.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+pub(super) struct NumberView {
+    /// The number to dial.
+    pub(super) number: String,
+    /// Where it leads, for people: the name of a queue, an agent or a flow. Empty where it depends.
+    pub(super) name: String,
+    /// The queue to which it leads.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) queue: Option<String>,
+    /// Agents who could get a call from that queue now.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) ready: Option<usize>,
+    /// Callers who are waiting there.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) waiting: Option<usize>,
+}
+
+impl NumberView {
+    fn of(center: &Center, number: &str, route: &Route) -> Option<Self> {
+        let directory = center.directory();
+        let (name, queue) = match route {
+            Route::Queue(id) => {
+                let label = directory.queues.get(id).map(|queue| queue.label.to_string());
+                (label.unwrap_or_else(|| id.to_string()), center.queue(id))
+            }
+            Route::Agent(id) => {
+                (directory.agents.get(id).map_or_else(String::new, |of| of.name.to_string()), None)
+            }
+            Route::Flow(name) | Route::Outside(name) => (name.to_string(), None),
+            Route::Echo | Route::Plan(_) | Route::Target(_) => (String::new(), None),
+            Route::Reject(_) => return None,
+        };
+        Some(Self {
+            number: number.to_owned(),
+            name,
+            queue: queue.map(|queue| queue.id.to_string()),
+            ready: queue.map(Queue::ready_count),
+            waiting: queue.map(Queue::length),
+        })
+    }
+}
+
+/// `GET /api/v1/team`.
+pub(super) async fn team(api: web::Data<Api>, _: Who) -> Result<HttpResponse, ErrorBody> {
+    let colleagues = read(&*api.backend, Freshness::Local, |center| {
+        let colleague = |agent: &Arc<tandem_center::Agent>| {
+            let Agent { id, name, state, .. } = Agent::of(agent, center);
+            let no_phone = !center.can_ring(&agent.id);
+            Colleague { agent: id, name, state, no_phone }
+        };
+        center.agents().map(colleague).collect()
+    });
+    Ok(HttpResponse::Ok().json(Page { items: colleagues.await?, next: None }))
+}
+
+/// `GET /api/v1/numbers`.
+pub(super) async fn numbers(api: web::Data<Api>, _: Who) -> Result<HttpResponse, ErrorBody> {
+    let numbers = read(&*api.backend, Freshness::Local, |center| {
+        let all = center.directory().numbers.iter().take(NUMBERS_MAX);
+        all.filter_map(|(number, route)| NumberView::of(center, number, route)).collect()
+    });
+    Ok(HttpResponse::Ok().json(Page::<NumberView> { items: numbers.await?, next: None }))
+}

@@ -1,0 +1,145 @@
+//! Which function does which command. Decides nothing but that a report is of the call's owner.
+
+use super::{Turn, desk, nodes, trunks};
+use crate::{AgentId, CallId, Center, Command, Millis, Order, Registration, Rejected, Reply, Seen};
+
+impl Center {
+    pub(super) fn dispatch(
+        &mut self,
+        turn: &mut Turn,
+        command: Command,
+    ) -> Result<Reply, Rejected> {
+        match command {
+            Command::Desk { agent, order, .. } => self.follow_order(turn, agent, order),
+            Command::Report { call, epoch, seen } => {
+                let present = self.calls.get(&call).map(|call| call.epoch);
+                if epoch.zip(present).is_some_and(|(then, now)| then != now) {
+                    return Err(Rejected::CallMoved { call });
+                }
+                self.take_report(turn, call, seen)
+            }
+            Command::Arrived(arrived) => self.arrived(turn, *arrived),
+            Command::Instruct(instruct) => self.instruct(turn, *instruct),
+            Command::Cleared { calls } => self.cleared(turn, calls),
+            Command::Tick => Ok(self.tick(turn)),
+            Command::NodeUp { node, homes, sockets_are_lost } => {
+                self.node_up(turn, nodes::Arrival { node, homes, sockets_are_lost })
+            }
+            Command::NodeLost { node, silent_ms } => Ok(self.node_lost(turn, node, silent_ms)),
+            Command::HomeYielded { home, epoch } => Ok(self.home_yielded(turn, home, epoch)),
+            Command::Drain { node } => self.drain(turn, node),
+            Command::Resume { node } => self.resume(turn, node),
+            Command::Reads { node, reads, witness } => self.reads(turn, (node, witness), reads),
+            Command::Agree { version, nodes } => Ok(self.agree(turn, version, &nodes)),
+            Command::SessionLost { session, node } => Ok(self.session_lost(turn, session, node)),
+            Command::SessionBack { session, node } => self.session_back(turn, session, node),
+            Command::Registered { agent, contacts, until } => {
+                self.registered(turn, agent, Registration { contacts, until })
+            }
+            Command::TrunkSeen { node, trunk, reached } => {
+                Ok(self.trunk_seen(turn, node, trunk, reached))
+            }
+            Command::TrunkRegistered { node, trunk, registered } => {
+                self.trunk_registered(turn, node, trunk, registered)
+            }
+            Command::Configure(directory) => self.configure_by_files(turn, *directory),
+            Command::Reconfigure { of, directory } => self.reconfigure(turn, of, *directory),
+            Command::Publish(publication) => self.publish(turn, *publication),
+            Command::FilesSay { node, files } => self.files_say(turn, node, files),
+            Command::Number(numbering) => Ok(self.compare_by(turn, *numbering)),
+            Command::Recordings(used) => self.use_recordings(turn, *used),
+            Command::EditCustomers(edit) => self.edit_customers(turn, *edit),
+            Command::Expire { period, due } => Ok(turn.expire(period, due)),
+            Command::UploadPrompt(upload) => self.upload_prompt(turn, *upload),
+        }
+    }
+
+    fn follow_order(
+        &mut self,
+        turn: &mut Turn,
+        agent: AgentId,
+        order: Order,
+    ) -> Result<Reply, Rejected> {
+        match order {
+            Order::SignIn { session, node } => self.sign_in(turn, &agent, session, node),
+            Order::SignOut { session } => self.sign_out(turn, &agent, session),
+            Order::SetState { state } => self.set_state(turn, &agent, state),
+            Order::UsePhone { phone } => self.use_phone(turn, &agent, phone),
+            Order::ChangePassword { change } => self.change_password(turn, agent, *change),
+            Order::AcceptOffer { call } => self.accept_offer(turn, &agent, call),
+            Order::DeclineOffer { call } => self.decline_offer(turn, &agent, call),
+            Order::Deflect { call, to } => self.deflect(turn, &agent, call, to),
+            Order::Dial { call, salt, to, owner } => {
+                self.dial(turn, agent, (call, salt, owner), to)
+            }
+            Order::PickUp { slot } => self.pick_up(turn, &agent, slot),
+            Order::Hold { call } => self.hold(turn, &agent, call),
+            Order::Retrieve { call } => self.retrieve(turn, &agent, call),
+            Order::HangUp { call } => self.hang_up(turn, &agent, call),
+            Order::Mute { call, muted } => self.mute(turn, &agent, call, muted),
+            Order::SendKeys { call, keys } => self.send_keys(turn, &agent, call, keys),
+            Order::PauseRecording { call, paused } => {
+                self.pause_recording(turn, &agent, call, paused)
+            }
+            Order::Consult { call, to } => self.consult(turn, &agent, call, to),
+            Order::Alternate { call } => self.alternate(turn, &agent, call),
+            Order::Reconnect { call } => self.reconnect(turn, &agent, call),
+            Order::Conference { call } => self.conference(turn, &agent, call),
+            Order::DropParty { call, leg } => self.drop_party(turn, (&agent, call), leg),
+            Order::Transfer { call, to } => self.transfer(turn, &agent, call, to),
+            Order::LeaveNote { call, note } => self.leave_note(turn, &agent, call, &note),
+            Order::Park { call } => self.park(turn, &agent, call),
+            Order::Dispose { call, disposition, note } => {
+                self.dispose(turn, desk::Words { agent, call, disposition, note })
+            }
+            Order::EndWrapUp => self.end_wrap_up(turn, &agent),
+            Order::ExtendWrapUp { seconds } => self.extend_wrap_up(turn, &agent, seconds),
+            Order::HandleMessage { message } => self.handle_message(turn, agent, message),
+            Order::Supervise { of, mode } => self.supervise(turn, &agent, &of, mode),
+            Order::TakeOver { of } => self.take_over(turn, &agent, &of),
+            Order::ForceState { of, state } => self.force_state(turn, &agent, &of, state),
+            Order::ForceLogOut { of } => self.force_log_out(turn, &agent, &of),
+            Order::Prioritise { call, priority } => self.prioritise(turn, &agent, call, priority),
+            Order::MoveToQueue { call, queue } => self.move_to_queue(turn, &agent, call, &queue),
+            Order::EndCall { call } => self.end_by_hand(turn, &agent, call),
+        }
+    }
+
+    fn take_report(
+        &mut self,
+        turn: &mut Turn,
+        call: CallId,
+        seen: Seen,
+    ) -> Result<Reply, Rejected> {
+        match seen {
+            Seen::LegRinging { leg } => self.leg_ringing(turn, call, leg),
+            Seen::LegAnswered { leg, wires } => self.leg_answered(turn, call, leg, wires),
+            Seen::LegFailed { leg, status } => {
+                let failure = trunks::Failure { status, relayed: status };
+                self.leg_failed(turn, (call, leg), failure)
+            }
+            Seen::TrunkFailed { leg, status, relayed, retry_after_seconds } => {
+                let failure = trunks::Failure { status, relayed };
+                self.trunk_failed(turn, (call, leg), failure, retry_after_seconds)
+            }
+            Seen::LegElsewhere { leg, status, relayed, to } => {
+                let failure = trunks::Failure { status, relayed };
+                self.leg_elsewhere(turn, (call, leg), failure, to)
+            }
+            Seen::LegEnded { leg, cause } => self.leg_ended(turn, call, leg, cause),
+            Seen::LegEndedBefore { leg, cause, ago_ms } => {
+                turn.seen = Some(Millis(turn.at.0.saturating_sub(ago_ms.into())));
+                self.leg_ended(turn, call, leg, cause)
+            }
+            Seen::LegHeld { leg, held } => self.leg_held(turn, call, leg, held),
+            Seen::WireChanged { leg, wire } => self.wire_changed(turn, call, leg, wire),
+            Seen::CallerSilent { silent } => self.caller_silent(turn, call, silent),
+            Seen::Referred { leg, to } => self.referred(turn, call, leg, to),
+            Seen::ReferredWith { leg, other } => self.referred_with(turn, (call, leg), other),
+            Seen::Ivr { seq, result } => self.ivr(turn, call, seq, result),
+            Seen::IvrProgress { seq, offset_ms } => self.ivr_progress(turn, call, seq, offset_ms),
+            Seen::Spoken { seq } => self.spoken(turn, call, seq),
+            Seen::Typed { seq, digits } => self.typed(turn, call, seq, &digits),
+        }
+    }
+}

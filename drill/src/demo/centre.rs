@@ -1,0 +1,141 @@
+//! The call centre of the demonstration as files in a folder of its own: one node, or three.
+//!
+//! Owns the addresses and the configuration. Everything that the nodes write is in that folder, too.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::io;
+use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
+use std::path::{Path, PathBuf};
+
+use super::people::{COLLEAGUES, marked};
+
+/// What is the same on every node.
+const SHARED: &str = include_str!("../../../config/demo/centre.toml");
+
+/// Where callers leave messages.
+const MESSAGE_FLOW: &str = include_str!("../../../config/demo/message.toml");
+
+const HTTP_PORT: u16 = 8080;
+const SIP_PORT: u16 = 5060;
+const CLUSTER_PORT: u16 = 7000;
+
+/// Where one node is.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Place {
+    pub(super) sip: SocketAddr,
+    pub(super) http: SocketAddr,
+    cluster: SocketAddr,
+}
+
+impl Place {
+    /// At this address, with the usual ports where nobody has them.
+    fn at(ip: Ipv4Addr) -> io::Result<Self> {
+        Ok(Self {
+            sip: free(ip, SIP_PORT)?,
+            http: free(ip, HTTP_PORT)?,
+            cluster: free(ip, CLUSTER_PORT)?,
+        })
+    }
+}
+
+/// The places of so many nodes, each at an address of its own from `first` on.
+pub(super) fn places(first: Ipv4Addr, count: u32) -> io::Result<Vec<Place>> {
+    (0..count).map(|more| Place::at(Ipv4Addr::from(u32::from(first) + more))).collect()
+}
+
+/// This port, or any other if somebody has it.
+fn free(ip: Ipv4Addr, port: u16) -> io::Result<SocketAddr> {
+    let is_free = |port| -> io::Result<SocketAddr> {
+        let tcp = TcpListener::bind((ip, port))?;
+        let at = tcp.local_addr()?;
+        UdpSocket::bind(at)?;
+        Ok(at)
+    };
+    is_free(port).or_else(|_| is_free(0))
+}
+
+/// Writes everything into `folder`; the file of each node. `phones` are those of the colleagues, in
+/// their order.
+pub(super) fn write(
+    folder: &Path,
+    places: &[Place],
+    phones: &[SocketAddr],
+) -> io::Result<Vec<PathBuf>> {
+    fs::create_dir_all(folder.join("flows"))?;
+    fs::write(folder.join("flows/message.toml"), MESSAGE_FLOW)?;
+    let colleagues = colleagues(phones);
+    let file = |node: usize| {
+        let file = folder.join(format!("node{}.toml", node + 1));
+        let own = own(folder, places, node);
+        fs::write(&file, format!("{own}{SHARED}\n{colleagues}")).map(|()| file)
+    };
+    (0..places.len()).map(file).collect()
+}
+
+/// The folder of a node's data.
+pub(super) fn data(folder: &Path, node: usize) -> PathBuf {
+    folder.join(format!("data{}", node + 1))
+}
+
+fn own(folder: &Path, places: &[Place], node: usize) -> String {
+    let Place { sip, http, cluster } = places[node];
+    let mut text = format!(
+        "[node]\nid = {}\ndata = {:?}\ndrain_seconds = 0\n\n[sip]\nudp = [\"{sip}\"]\n\
+         tcp = [\"{sip}\"]\n\n[http]\nlisten = \"{http}\"\n\n",
+        node + 1,
+        data(folder, node),
+    );
+    if places.len() == 1 {
+        return text;
+    }
+    let secret = "of a demonstration on loopback";
+    let _ = write!(text, "[cluster]\nlisten = \"{cluster}\"\nsecret = \"{secret}\"\n\n");
+    for (number, place) in places.iter().enumerate() {
+        let _ = write!(
+            text,
+            "[[cluster.member]]\nid = {}\naddress = \"{}\"\nhttp = \"{}\"\n\n",
+            number + 1,
+            place.cluster,
+            place.http,
+        );
+    }
+    text
+}
+
+fn colleagues(phones: &[SocketAddr]) -> String {
+    let mut text = String::new();
+    for (colleague, phone) in COLLEAGUES.iter().zip(phones) {
+        let id = colleague.id;
+        let _ = write!(
+            text,
+            "[[agent]]\nid = \"{id}\"\nname = {:?}\npassword = \"{id}\"\nqueues = {:?}\n\
+             device = \"sip:{id}@{phone}\"\nskills = {{ orders = {} }}\n\n",
+            marked(colleague.name),
+            colleague.queues,
+            colleague.orders,
+        );
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_settings::config::Config;
+
+    use super::*;
+
+    #[test]
+    fn nodes_take_what_is_written() {
+        let folder = tempfile::tempdir().unwrap();
+        let phones = vec!["127.0.0.1:9".parse().unwrap(); COLLEAGUES.len()];
+        for count in [1, 3] {
+            let places = places(Ipv4Addr::LOCALHOST, count).unwrap();
+            for file in write(folder.path(), &places, &phones).unwrap() {
+                let config = Config::load(&file).unwrap_or_else(|error| panic!("{error}"));
+                assert_eq!(config.agent.len(), COLLEAGUES.len() + 3);
+                assert_eq!(config.moves_addresses(), count > 1);
+            }
+        }
+    }
+}

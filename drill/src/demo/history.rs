@@ -1,0 +1,327 @@
+//! What the centre of the demonstration did before today: made up, for its reports and its callers'
+//! histories.
+//!
+//! Written into the records beside their node, by the product's own tables, under places before the first
+//! one of the log. The same seed gives the same days at every node. Is for nodes of a demonstration alone, whose
+//! folder is its own.
+
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use jiff::civil::Weekday;
+use jiff::{Timestamp, ToSpan as _, ZonedDateTime};
+use rand::rngs::StdRng;
+use rand::{Rng as _, SeedableRng as _};
+use rusqlite::{Connection, OpenFlags, Transaction, TransactionBehavior};
+use tandem_center::customer::{Channel, Contact, Customer, Edit, Edited};
+use tandem_center::record::{Disposition, Ended, Score, Segment, SegmentKind, Stint};
+use tandem_center::timeline::{Figure, Timeline, What, Why};
+use tandem_center::{
+    AgentId, AgentState, CallId, CallResult, Cause, Cdr, CustomerId, Direction, Millis, NodeId,
+    Party, QueueId, Record, Side,
+};
+use tandem_cluster::records::RecordSink as _;
+use tandem_records::{CallRecords, Reader, Row};
+
+use super::people::{COLLEAGUES, CUSTOMERS, marked};
+
+/// Days before today that are there, and from when: five weeks, and those of a year ago.
+const DAYS: [std::ops::RangeInclusive<i64>; 2] = [0..=35, 357..=371];
+
+/// When people work, in hours of the local day.
+const OPENS: i8 = 8;
+const CLOSES: i8 = 18;
+
+/// One caller in so many hangs up before somebody answers.
+const ABANDONS: u32 = 12;
+
+/// What Ana serves.
+const OF_ANA: &[&str] = &["orders"];
+
+const MINUTE: u64 = 60_000;
+
+/// How long a day waits for the node, which writes there, too.
+const BUSY_WAIT: Duration = Duration::from_secs(5);
+
+/// Between two days, for the node to have its turn: who waits for SQLite's lock looks each 100 ms.
+const PAUSE: Duration = Duration::from_millis(110);
+
+/// Adds to the records of the node with this data directory, which is new, until nobody wants it any more.
+///
+/// # Errors
+/// Nothing can be written there.
+pub(super) fn write(data: &Path, now: &ZonedDateTime, is_over: &AtomicBool) -> anyhow::Result<()> {
+    let reader = Reader::of_node(data);
+    let flags = OpenFlags::SQLITE_OPEN_READ_WRITE;
+    let mut connection = Connection::open_with_flags(reader.file(), flags)?;
+    connection.busy_timeout(BUSY_WAIT)?;
+    let mut lot = Lot { lot: StdRng::seed_from_u64(1), index: u64::MAX, calls: 0 };
+    // A day at a time: the node is not to wait for long.
+    for ago in DAYS.into_iter().flatten() {
+        if is_over.load(Ordering::Relaxed) {
+            break;
+        }
+        let transaction = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
+        let mut past = Past { to: &transaction, sink: CallRecords, lot };
+        if ago == 0 {
+            past.customers(now)?;
+        }
+        past.day(now, ago)?;
+        lot = past.lot;
+        transaction.commit()?;
+        std::thread::sleep(PAUSE);
+    }
+    Ok(())
+}
+
+/// What goes on from day to day.
+struct Lot {
+    lot: StdRng,
+    /// Behind every place that a log reaches, and before the first one as the tables sort them.
+    index: u64,
+    calls: u64,
+}
+
+struct Past<'a> {
+    to: &'a Transaction<'a>,
+    sink: CallRecords,
+    lot: Lot,
+}
+
+/// Somebody at work on one day.
+struct Shift {
+    agent: AgentId,
+    queues: Vec<QueueId>,
+    level: u8,
+}
+
+impl Past<'_> {
+    fn put(&mut self, record: &Record) -> rusqlite::Result<()> {
+        self.lot.index -= 1;
+        self.sink.write(self.to, self.lot.index, &Row::encode(record))
+    }
+
+    /// The customers, whose versions are counted from 1, since pages compute with them.
+    fn customers(&mut self, now: &ZonedDateTime) -> anyhow::Result<()> {
+        for (place, who) in (1_u32..).zip(&CUSTOMERS) {
+            let contact = Contact { channel: Channel::Phone, address: who.number.to_owned() };
+            let customer = Customer {
+                id: CustomerId(place.into()),
+                account: Some(format!("K-{}", 4_700 + place)),
+                name: marked(who.name),
+                contacts: vec![contact],
+                ..Customer::default()
+            };
+            let edit = Edit::Put { customer, over: 0 };
+            let at = millis(now.timestamp());
+            let put = Edited { at, by: AgentId::parse("admin")?, edit };
+            let row = Row::encode(&Record::Customers(Box::new(put)));
+            self.sink.write(self.to, place.into(), &row)?;
+        }
+        Ok(())
+    }
+
+    fn day(&mut self, now: &ZonedDateTime, ago: i64) -> anyhow::Result<()> {
+        let date = now.date().checked_sub(ago.days())?;
+        if matches!(date.weekday(), Weekday::Saturday | Weekday::Sunday) {
+            return Ok(());
+        }
+        let at = |hour| date.at(hour, 0, 0, 0).to_zoned_datetime(now.time_zone().clone());
+        let (opens, closes) = (millis(at(OPENS)?.timestamp()), millis(at(CLOSES)?.timestamp()));
+        // What happens now is not made up.
+        let ends = closes.min(Millis(millis(now.timestamp()).0.saturating_sub(10 * MINUTE)));
+        let colleagues =
+            COLLEAGUES.iter().map(|colleague| (colleague.id, colleague.queues, colleague.orders));
+        for (id, queues, level) in colleagues.chain([("ana", OF_ANA, 90)]) {
+            let queues =
+                queues.iter().map(|queue| QueueId::parse(queue)).collect::<Result<_, _>>()?;
+            self.shift(&Shift { agent: AgentId::parse(id)?, queues, level }, (opens, ends))?;
+        }
+        Ok(())
+    }
+
+    /// One person's day: ready, a call, its wrap-up, and a break now and then.
+    fn shift(&mut self, shift: &Shift, (opens, ends): (Millis, Millis)) -> anyhow::Result<()> {
+        let mut at = Millis(opens.0 + self.lot.lot.random_range(0..5 * MINUTE));
+        loop {
+            let ready = self.lot.lot.random_range(MINUTE..30 * MINUTE);
+            if at.0 + ready + 10 * MINUTE > ends.0 {
+                return Ok(());
+            }
+            at = self.stint(shift, AgentState::Ready { since: at }, (at, ready))?;
+            let queue = shift.queues[self.lot.lot.random_range(0..shift.queues.len())].clone();
+            if self.lot.lot.random_ratio(1, ABANDONS) {
+                self.abandoned(&queue, at)?;
+            }
+            at = self.call(shift, queue, at)?;
+            if self.lot.lot.random_ratio(1, 8) {
+                let (length, reason) =
+                    (self.lot.lot.random_range(5 * MINUTE..20 * MINUTE), "break");
+                let away = AgentState::NotReady { since: at, reason: reason.into(), until: None };
+                at = self.stint(shift, away, (at, length))?;
+            }
+        }
+    }
+
+    /// The end of so many milliseconds in a state.
+    fn stint(
+        &mut self,
+        shift: &Shift,
+        state: AgentState,
+        (began, length): (Millis, u64),
+    ) -> anyhow::Result<Millis> {
+        let ended = Millis(began.0 + length);
+        let stint = Stint { agent: shift.agent.clone(), state, began, ended };
+        self.put(&Record::Stint(Box::new(stint)))?;
+        Ok(ended)
+    }
+
+    /// The end of a call and its wrap-up.
+    fn call(&mut self, shift: &Shift, queue: QueueId, at: Millis) -> anyhow::Result<Millis> {
+        let (wait, talk) = (self.wait(), self.lot.lot.random_range(40_000..6 * MINUTE));
+        let mut cdr = self.cdr(&queue, at, wait);
+        let (call, talks) = (cdr.call, Millis(at.0 + wait));
+        let ended = Millis(talks.0 + talk);
+        let kind = SegmentKind::Talk(Some(shift.agent.clone()));
+        cdr.segments.push(segment(kind, talks, ended));
+        cdr.agent = Some(shift.agent.clone());
+        (cdr.ended, cdr.talk_ms, cdr.parties) = (ended, talk, 2);
+        cdr.result = CallResult::Answered;
+        let by = Figure::Level(shift.level.into());
+        let ready = self.lot.lot.random_range(1..4);
+        let why = Why::Best { by, penalty: 0, ready, next: Vec::new() };
+        let offered = What::Offered { agent: shift.agent.clone(), why };
+        self.end(cdr, Some((talks, offered)))?;
+        let at = self.stint(shift, AgentState::Talking { since: talks, call }, (talks, talk))?;
+        let wraps = self.lot.lot.random_range(5_000..25_000);
+        let until = Millis(at.0 + wraps);
+        let end = self.stint(shift, AgentState::WrapUp { since: at, until, call }, (at, wraps))?;
+        let results: &[&str] = match queue.as_str() {
+            "orders" => &["ordered", "delivered", "changed", "call-back"],
+            _ => &["solved", "solved", "returned", "call-back"],
+        };
+        let disposition = results[self.lot.lot.random_range(0..results.len())].into();
+        let (agent, queue) = (shift.agent.clone(), Some(queue));
+        if self.lot.lot.random_ratio(1, 5) {
+            let (score, question) = (self.lot.lot.random_range(5..=10), "service".into());
+            let (agent, queue) = (Some(agent.clone()), queue.clone());
+            self.put(&Record::Score(Score { call, question, queue, agent, score, at }))?;
+        }
+        let said = Disposition { call, agent, queue, disposition, note: None, at: end };
+        self.put(&Record::Disposition(said))?;
+        Ok(end)
+    }
+
+    fn abandoned(&mut self, queue: &QueueId, at: Millis) -> anyhow::Result<()> {
+        let wait = self.lot.lot.random_range(3_000..90_000);
+        let cdr = self.cdr(queue, at, wait);
+        self.end(cdr, None)
+    }
+
+    /// Most are served soon, some wait.
+    fn wait(&mut self) -> u64 {
+        let most = if self.lot.lot.random_ratio(1, 6) { 80_000 } else { 15_000 };
+        self.lot.lot.random_range(2_000..most)
+    }
+
+    /// A caller who waited so long in a queue, and nothing else.
+    fn cdr(&mut self, queue: &QueueId, arrived: Millis, wait: u64) -> Cdr {
+        self.lot.calls += 1;
+        let who = &CUSTOMERS[self.lot.lot.random_range(0..CUSTOMERS.len())];
+        let left = Millis(arrived.0 + wait);
+        Cdr {
+            call: CallId::new(NodeId(1), arrived, self.lot.calls as u16),
+            direction: Direction::Inbound,
+            from: Party { number: who.number.into(), name: Some(marked(who.name).into()) },
+            to: queue.as_str().into(),
+            flow: None,
+            queue: Some(queue.clone()),
+            agent: None,
+            arrived,
+            answered: Some(arrived),
+            ended: left,
+            wait_ms: wait,
+            talk_ms: 0,
+            hold_ms: 0,
+            result: CallResult::Abandoned,
+            ended_by: Side::Caller,
+            cause: Cause::HungUp,
+            status: None,
+            variables: Vec::new(),
+            recording: None,
+            redirects: 0,
+            node: NodeId(1),
+            takeovers: 0,
+            trunk: None,
+            transfers: 0,
+            parties: 0,
+            segments: vec![segment(SegmentKind::Queue(queue.clone()), arrived, left)],
+            supervisors: Vec::new(),
+        }
+    }
+
+    /// Writes the record of a call, with what it went through.
+    fn end(&mut self, cdr: Cdr, offered: Option<(Millis, What)>) -> anyhow::Result<()> {
+        let mut timeline = Timeline::default();
+        timeline.note(cdr.arrived, What::Arrived { node: cdr.node });
+        if let Some(queue) = cdr.queue.clone() {
+            timeline.note(cdr.arrived, What::Enqueued { queue, ahead: 0 });
+        }
+        if let Some((at, what)) = offered {
+            timeline.note(at, what);
+        }
+        let (by, cause, result) = (cdr.ended_by, cdr.cause, cdr.result);
+        timeline.note(cdr.ended, What::Ended { by, cause, result });
+        let ended = Ended { call: cdr.call, timeline };
+        self.put(&Record::Cdr(Box::new(cdr)))?;
+        self.put(&Record::Timeline(Box::new(ended)))?;
+        Ok(())
+    }
+}
+
+fn segment(kind: SegmentKind, began: Millis, ended: Millis) -> Segment {
+    Segment { kind, began, ended: Some(ended), held_ms: 0, rang_ms: 0 }
+}
+
+fn millis(at: Timestamp) -> Millis {
+    Millis(at.as_millisecond().unsigned_abs())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use tandem_cluster::records::Records;
+    use tandem_records::reports::{Interval, agents, queues};
+
+    use super::*;
+
+    #[test]
+    fn a_node_goes_on_with_the_made_up_past() {
+        let folder = tempfile::tempdir().unwrap();
+        let now: ZonedDateTime = "2026-03-04T15:00:00+01:00[Europe/Berlin]".parse().unwrap();
+        let reader = Reader::of_node(folder.path());
+        fs::create_dir_all(reader.file().parent().unwrap()).unwrap();
+        let records = Records::open(reader.file(), Box::new(CallRecords)).unwrap();
+        write(folder.path(), &now, &AtomicBool::new(false)).unwrap();
+        assert_eq!(records.applied(), 0, "the log begins behind it");
+        let connection = reader.connect().unwrap();
+        let day = 86_400_000;
+        let noon = millis(now.timestamp()).0;
+        for to in [noon, noon - 7 * day, noon - 364 * day] {
+            let week = Interval { from: to - 7 * day, to: Some(to), ..Interval::default() };
+            let of_queues = queues(&connection, &week).unwrap();
+            assert_eq!(of_queues.len(), 2, "{of_queues:?}");
+            assert!(of_queues.iter().all(|queue| queue.answered > 100), "{of_queues:?}");
+            let ana = agents(&connection, &week).unwrap();
+            let ana = ana.iter().find(|agent| agent.agent == "ana").unwrap();
+            assert!(ana.talks > 20 && ana.occupancy_percent > Some(5.0), "{ana:?}");
+        }
+        let count = |sql: &str| connection.query_row(sql, [], |row| row.get::<_, i64>(0)).unwrap();
+        assert_eq!(count("SELECT count(*) FROM cdr WHERE from_name NOT LIKE '%(simulated)'"), 0);
+        assert_eq!(count("SELECT count(*) FROM customer"), CUSTOMERS.len() as i64);
+        let unread = "SELECT count(*) FROM unread";
+        assert_eq!(count(unread) + count("SELECT count(*) FROM doubles"), 0);
+    }
+}

@@ -1,0 +1,20 @@
+//! A demonstration: a small call centre of its own with simulated customers and colleagues, who speak.
+//!
+//! `tandem run --demo` starts one node or three as processes beside this one, in a folder of their own
+//! that is deleted at the end. Nothing inside the centre knows of the people who are played here: they
+//! call by SIP and work at desks as everybody does. Read [`play`] for the order of events, then
+//! `callers` and `colleagues`, which use `phone`, `talk` and `voices`; `centre` and `nodes` are what
+//! they call, and `history` is what they did before. [`staged`] is what a node of a demonstration does more than others.
+
+mod callers;
+mod centre;
+mod colleagues;
+mod history;
+mod nodes;
+mod people;
+mod phone;
+mod play;
+mod talk;
+mod voices;
+
+pub use self::play::{Order, check, play};

@@ -1,0 +1,65 @@
+//! What simulated people say: short files in G.711 µ-law, spoken by speech models.
+//!
+//! Three voices of Piper (MIT): `en_GB-cori-high`, `en_US-john-medium` and
+//! `en_US-ljspeech-medium`, which learnt from recordings in the public domain. Nobody who exists
+//! speaks, and what is said is made up. Owns the files; [`super::talk`] says when one is played.
+
+use tandem_media::clip::Clip;
+
+/// What one person says in a conversation, in this order.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Lines {
+    pub(super) says: [&'static [u8]; 3],
+    /// When nobody answers.
+    pub(super) asks: &'static [u8],
+}
+
+macro_rules! voice {
+    ($($name:literal),+) => {
+        include_bytes!(concat!("voices/", $($name,)+ ".wav"))
+    };
+}
+
+macro_rules! lines {
+    ($what:literal, $voice:literal) => {
+        Lines {
+            says: [voice!($what, "-1"), voice!($what, "-2"), voice!($what, "-3")],
+            asks: voice!("there-", $voice),
+        }
+    };
+}
+
+pub(super) const LAMP: Lines = lines!("lamp", "cori");
+pub(super) const ADDRESS: Lines = lines!("address", "john");
+pub(super) const KETTLE: Lines = lines!("kettle", "lj");
+pub(super) const INVOICE: Lines = lines!("invoice", "cori");
+pub(super) const PRESENT: Lines = lines!("present", "john");
+
+/// Colleagues.
+pub(super) const SHE: Lines = lines!("agent-f", "lj");
+pub(super) const HE: Lines = lines!("agent-m", "john");
+
+/// What is left behind the tone.
+pub(super) const MESSAGE: &[u8] = voice!("message-1");
+
+/// The sound of a file.
+pub(super) fn clip(file: &[u8]) -> Clip {
+    Clip::from_wav(file).expect("a test reads every file")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_file_is_a_voice_of_a_few_seconds() {
+        let all = [LAMP, ADDRESS, KETTLE, INVOICE, PRESENT, SHE, HE];
+        let files = all.iter().flat_map(|lines| lines.says.into_iter().chain([lines.asks]));
+        for file in files.chain([MESSAGE]) {
+            let clip = clip(file);
+            assert!((1_000..7_000).contains(&clip.ms()), "{} ms", clip.ms());
+            let loudest = clip.pcm().iter().map(|sample| sample.unsigned_abs()).max();
+            assert!(loudest > Some(8_000), "{loudest:?}");
+        }
+    }
+}

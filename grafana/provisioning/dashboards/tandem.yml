@@ -1,0 +1,8 @@
+# Loads dashboard.json from where docs/operations.md puts it.
+apiVersion: 1
+providers:
+  - name: Tandem
+    type: file
+    allowUiUpdates: true
+    options:
+      path: /usr/share/doc/tandem/grafana

@@ -1,0 +1,274 @@
+//! The task that copies: in its turn all tables, batch after batch, and then what is new.
+//!
+//! Owns when that is: no faster than the database takes it, and after a failure ever more slowly.
+
+use std::path::Path;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use serde_json::Value;
+use tokio::task::JoinHandle;
+use tokio::time::{sleep, timeout};
+use tokio_postgres::Client;
+
+use crate::database::{self, Error, REMOVED, Standing, Target};
+use crate::rows::{self, Mark, Records};
+use crate::tables::{TABLES, Table};
+
+/// Between two looks for new rows.
+const LOOK_EVERY: Duration = Duration::from_secs(2);
+
+/// After the first failure. It doubles, up to the longest.
+const PAUSE: Duration = Duration::from_secs(1);
+const PAUSE_MAX: Duration = Duration::from_secs(10);
+
+/// One step: whoever does not answer for longer is asked anew, on another connection.
+const STEP_MAX: Duration = Duration::from_secs(180);
+
+/// After so long within a round, the turn is kept by a word.
+const KEEP_EVERY: Duration = Duration::from_secs(2);
+
+/// Tables whose rows are replaced or removed in the records, too: the last copied one may be gone.
+const CHANGING: [&str; 2] = ["score", "customer"];
+
+/// How far the copy is, as this node knows.
+#[derive(Clone, Debug)]
+pub struct Progress {
+    behind: Duration,
+    still: Duration,
+    known: Instant,
+    /// The place in the log up to which everything is copied.
+    pub copied: Option<u64>,
+    /// Whether this node copies.
+    pub is_ours: bool,
+    /// Why it does not go on, if it does not.
+    pub trouble: Option<String>,
+}
+
+impl Progress {
+    /// How long ago the copy had everything.
+    #[must_use]
+    pub fn behind(&self) -> Duration {
+        self.behind + self.known.elapsed()
+    }
+
+    /// How long nothing has been copied, although there may have been something.
+    #[must_use]
+    pub fn stands_still(&self) -> Duration {
+        self.still + self.known.elapsed()
+    }
+}
+
+/// Copies the records of a node for as long as it is there.
+#[derive(Debug)]
+pub struct Copier {
+    task: JoinHandle<()>,
+    progress: Arc<Mutex<Progress>>,
+}
+
+impl Drop for Copier {
+    fn drop(&mut self) {
+        self.task.abort();
+    }
+}
+
+impl Copier {
+    /// Starts it, within a Tokio runtime. `node` tells the nodes of a cluster apart.
+    #[must_use]
+    pub fn start(node: u64, records: &Path, target: Target) -> Self {
+        let progress = Arc::new(Mutex::new(Progress {
+            behind: Duration::ZERO,
+            still: Duration::ZERO,
+            known: Instant::now(),
+            copied: None,
+            is_ours: false,
+            trouble: None,
+        }));
+        let work = Work {
+            node: i64::try_from(node).unwrap_or(i64::MAX),
+            records: Records::new(records),
+            target,
+            progress: Arc::clone(&progress),
+            removals_seen: -1,
+        };
+        Self { task: tokio::spawn(work.run()), progress }
+    }
+
+    /// How far it is.
+    #[must_use]
+    pub fn progress(&self) -> Progress {
+        self.progress.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+}
+
+struct Work {
+    node: i64,
+    records: Records,
+    target: Target,
+    progress: Arc<Mutex<Progress>>,
+    /// Up to where removals of customers were looked for.
+    removals_seen: i64,
+}
+
+impl Work {
+    async fn run(mut self) {
+        let mut pause = PAUSE;
+        loop {
+            let began = Instant::now();
+            let Err(error) = self.follow().await;
+            self.report(&error);
+            if began.elapsed() > PAUSE_MAX {
+                pause = PAUSE;
+            }
+            sleep(pause).await;
+            pause = (pause * 2).min(PAUSE_MAX);
+        }
+    }
+
+    /// One warning for each trouble, not for each attempt.
+    fn report(&self, error: &Error) {
+        let mut progress = self.progress.lock().unwrap_or_else(PoisonError::into_inner);
+        let words = error.to_string();
+        if progress.trouble.as_ref() != Some(&words) {
+            tracing::warn!(error = words, "the records are not copied now");
+        }
+        progress.trouble = Some(words);
+        progress.is_ours = false;
+    }
+
+    /// On one connection, until something fails.
+    async fn follow(&mut self) -> Result<std::convert::Infallible, Error> {
+        let mut client = step(database::connect(&self.target)).await?;
+        step(database::prepare(&mut client)).await?;
+        let mut had_turn = false;
+        loop {
+            let applied = self.records.ask(rows::applied).await?;
+            let standing = step(database::turn(&client, self.node, applied)).await?;
+            if standing.is_ours && !had_turn {
+                self.records.index().await?;
+                self.compare(&client).await?;
+                tracing::info!(from = standing.copied, "this node copies the records");
+            }
+            self.note(&standing, applied);
+            if standing.is_ours {
+                self.round(&mut client, applied).await?;
+            }
+            had_turn = standing.is_ours;
+            sleep(LOOK_EVERY).await;
+        }
+    }
+
+    fn note(&self, standing: &Standing, applied: i64) {
+        let mut progress = self.progress.lock().unwrap_or_else(PoisonError::into_inner);
+        let seconds = |of: f64| Duration::try_from_secs_f64(of).unwrap_or_default();
+        if progress.trouble.is_some() {
+            tracing::info!("the database of the copy answers again");
+        }
+        // Another node may be ahead for a moment. All of them only after a restore.
+        let is_ahead = standing.index > applied;
+        *progress = Progress {
+            behind: seconds(standing.behind),
+            still: seconds(standing.still),
+            known: Instant::now(),
+            copied: u64::try_from(standing.copied).ok(),
+            is_ours: standing.is_ours,
+            trouble: is_ahead.then(|| {
+                let there = standing.index;
+                format!("the database is at place {there} of the log, this node at {applied}")
+            }),
+        };
+    }
+
+    /// Whether the database has the past of this call centre.
+    async fn compare(&self, client: &Client) -> Result<(), Error> {
+        for table in TABLES.iter().filter(|table| !CHANGING.contains(&table.name)) {
+            let mark = step(database::mark(client, table.name)).await?;
+            if mark == Mark::START {
+                continue;
+            }
+            let index = mark.index;
+            if !self.records.ask(move |records| rows::has(records, table, &mark)).await? {
+                let name = table.name;
+                return Err(Error::OtherHistory(format!(
+                    "the last row of {name}, of place {index} in the log, is not in the records here"
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    /// Everything that is new.
+    async fn round(&mut self, client: &mut Client, applied: i64) -> Result<(), Error> {
+        for table in &TABLES {
+            if !self.table(client, table).await? {
+                return Ok(());
+            }
+        }
+        self.messages(client).await?;
+        self.removals(client, applied).await?;
+        step(database::whole(client, self.node, applied)).await
+    }
+
+    /// All of one table. False if another node copies.
+    async fn table(&self, client: &mut Client, table: &'static Table) -> Result<bool, Error> {
+        let mut mark = step(database::mark(client, table.name)).await?;
+        let mut kept = Instant::now();
+        loop {
+            let from = mark.clone();
+            let read = move |records: &rusqlite::Connection| rows::behind(records, table, &from);
+            let Some(batch) = self.records.ask(read).await? else { return Ok(true) };
+            if !step(database::write(client, table, &mark, &batch)).await? {
+                return Ok(false);
+            }
+            mark = batch.mark;
+            if !batch.is_full {
+                return Ok(true);
+            }
+            if kept.elapsed() > KEEP_EVERY {
+                let applied = self.records.ask(rows::applied).await?;
+                let standing = step(database::turn(client, self.node, applied)).await?;
+                self.note(&standing, applied);
+                if !standing.is_ours {
+                    return Ok(false);
+                }
+                kept = Instant::now();
+            }
+        }
+    }
+
+    /// Who handled messages that were copied before.
+    async fn messages(&self, client: &Client) -> Result<(), Error> {
+        let waiting = step(database::waiting(client)).await?;
+        if waiting.is_empty() {
+            return Ok(());
+        }
+        let handled = self.records.ask(move |records| rows::handled(records, &waiting)).await?;
+        if handled.is_empty() {
+            return Ok(());
+        }
+        step(database::handled(client, &Value::Array(handled).to_string())).await
+    }
+
+    /// Customers whose data must not be kept there either.
+    async fn removals(&mut self, client: &mut Client, applied: i64) -> Result<(), Error> {
+        loop {
+            let from = step(database::mark(client, REMOVED)).await?;
+            let index = from.index.max(self.removals_seen);
+            let (gone, last) =
+                self.records.ask(move |records| rows::removed(records, index)).await?;
+            if last == index {
+                self.removals_seen = applied.max(index);
+                return Ok(());
+            }
+            let mark = Mark { index: last, place: String::new() };
+            if !step(database::remove(client, &gone, (&from, &mark))).await? {
+                return Ok(());
+            }
+        }
+    }
+}
+
+async fn step<T>(work: impl Future<Output = Result<T, Error>>) -> Result<T, Error> {
+    let late = || Error::Database(format!("has not answered for {} s", STEP_MAX.as_secs()));
+    timeout(STEP_MAX, work).await.unwrap_or_else(|_| Err(late()))
+}

@@ -1,0 +1,18 @@
+//! A copy of the records in PostgreSQL: the place of history, for as long as one likes.
+//!
+//! Every node starts a [`Copier`] with the path of its records and the address of the database. One of
+//! them copies, the others stand by: who does is a lease in the database, so it is always one that
+//! reaches it. Up to which row each table is copied stands there, too, and changes in the transaction
+//! that brings the rows. So nothing is lost or doubled, whoever dies, and two that both believe that it
+//! is their turn spoil nothing.
+//!
+//! [`tables`] owns what is copied and how it is called there, [`rows`] reads the records, [`database`]
+//! writes. Changes nothing in the records, and knows nothing of calls: nobody ever waits for the copy.
+
+pub mod copier;
+pub mod database;
+pub mod rows;
+pub mod tables;
+
+pub use copier::{Copier, Progress};
+pub use database::Target;

@@ -1,0 +1,373 @@
+//! What is copied: the tables with their columns, and where each is found in the records.
+//!
+//! A table that is added here is copied from its first row on, and one that gets another column is
+//! copied anew, over the rows that are there: raise [`LAYOUT`] for both. Nothing is ever removed or
+//! renamed. Left out is what follows from other tables, what only nodes can read, and uploaded prompts.
+
+/// Version of these tables. A node copies into older and equal ones.
+pub const LAYOUT: i32 = 1;
+
+/// What a column holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    /// Words.
+    Text,
+    /// A number, or a duration in milliseconds.
+    Number,
+    /// Yes or no, 1 or 0 in the records.
+    Truth,
+    /// A time, Unix milliseconds in the records.
+    Time,
+    /// JSON.
+    Json,
+}
+
+impl Kind {
+    /// Its type in the database.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Text => "text",
+            Self::Number => "bigint",
+            Self::Truth => "boolean",
+            Self::Time => "timestamptz",
+            Self::Json => "jsonb",
+        }
+    }
+}
+
+/// A column.
+#[derive(Clone, Copy, Debug)]
+pub struct Column {
+    /// Its name in the database.
+    pub name: &'static str,
+    /// What it holds.
+    pub kind: Kind,
+    /// The expression that gives it in the records.
+    pub from: &'static str,
+    /// What it means, for people who see the database only.
+    pub says: &'static str,
+}
+
+/// A table.
+#[derive(Clone, Copy, Debug)]
+pub struct Table {
+    /// Its name, the same on both sides.
+    pub name: &'static str,
+    /// What a row is.
+    pub says: &'static str,
+    /// Where the rows are in the records.
+    pub from: &'static str,
+    /// Where in the log a row was written last.
+    pub index: &'static str,
+    /// What tells rows of one place in the log apart, as a text.
+    pub place: &'static str,
+    /// The columns by which a row is replaced.
+    pub key: &'static str,
+    /// The columns of the index for questions about a time.
+    pub by_time: &'static str,
+    /// The columns, without `log_index`, which all have.
+    pub columns: &'static [Column],
+}
+
+const fn is(name: &'static str, kind: Kind, from: &'static str, says: &'static str) -> Column {
+    Column { name, kind, from, says }
+}
+
+use Kind::{Json, Number, Text, Time, Truth};
+
+const CDR: Table = Table {
+    name: "cdr",
+    says: "Calls that ended, one row for each",
+    from: "cdr",
+    index: "log_index",
+    place: "call",
+    key: "call",
+    by_time: "arrived_at",
+    columns: &[
+        is("call", Text, "call", "The id of the call"),
+        is("direction", Text, "direction", "inbound or outbound"),
+        is("from_number", Text, "from_number", "Who called"),
+        is("from_name", Text, "from_name", "The name that came with it"),
+        is("to_number", Text, "to_number", "What was dialled"),
+        is("flow", Text, "flow", "The last flow"),
+        is("queue", Text, "queue", "The last queue"),
+        is("agent", Text, "agent", "The last agent"),
+        is("arrived_at", Time, "arrived_ms", "When it came"),
+        is("answered_at", Time, "answered_ms", "When it was answered; null if it was not"),
+        is("ended_at", Time, "ended_ms", "When it ended"),
+        is("wait_ms", Number, "wait_ms", "Milliseconds in queues"),
+        is("ring_ms", Number, "ring_ms", "Milliseconds with ringing phones, also while waiting"),
+        is("talk_ms", Number, "talk_ms", "Milliseconds of conversation without hold"),
+        is("hold_ms", Number, "hold_ms", "Milliseconds on hold"),
+        is("outcome", Text, "outcome", "answered, abandoned, rejected, busy, no-answer and others"),
+        is("ended_by", Text, "ended_by", "caller, agent, called or system"),
+        is("cause", Text, "cause", "Why it ended"),
+        is("sip_status", Number, "sip_status", "The final SIP status, if it was refused"),
+        is("recording", Text, "recording", "The name of the recording"),
+        is("redirects", Number, "redirects", "Offers that agents did not take"),
+        is("trunk", Text, "trunk", "The last trunk that it left by"),
+        is("transfers", Number, "transfers", "How often it was transferred"),
+        is("parties", Number, "parties", "Parties of its largest conversation"),
+        is("node", Number, "node", "The node that had it at its end"),
+        is("takeovers", Number, "takeovers", "How often another node took it over"),
+        is("variables", Json, "variables", "What the flow collected"),
+    ],
+};
+
+const SEGMENT: Table = Table {
+    name: "segment",
+    says: "The parts of calls, one after the other without a gap",
+    from: "cdr CROSS JOIN segment USING (call)",
+    index: "cdr.log_index",
+    place: "printf('%s %03d', segment.call, segment.number)",
+    key: "call, number",
+    by_time: "began_at",
+    columns: &[
+        is("call", Text, "segment.call", "The id of the call"),
+        is("number", Number, "segment.number", "The place in the call, from 0"),
+        is("kind", Text, "segment.kind", "ivr, queue, ringing, talk, park or echo"),
+        is("flow", Text, "segment.flow", "Its flow"),
+        is("queue", Text, "segment.queue", "Its queue; of a conversation, the one before it"),
+        is("agent", Text, "segment.agent", "Who talked"),
+        is("began_at", Time, "segment.began_ms", "When it began"),
+        is("ended_at", Time, "segment.ended_ms", "When it ended"),
+        is("held_ms", Number, "segment.held_ms", "Milliseconds on hold"),
+        is("rang_ms", Number, "segment.rang_ms", "Milliseconds with ringing phones"),
+        is("came_to", Text, "segment.came_to", "answered, abandoned, flowed-out, refused or ended"),
+    ],
+};
+
+const TIMELINES: Table = Table {
+    name: "timelines",
+    says: "The steps of each call",
+    from: "timelines",
+    index: "log_index",
+    place: "call",
+    key: "call",
+    by_time: "log_index",
+    columns: &[
+        is("call", Text, "call", "The id of the call"),
+        is(
+            "notes",
+            Json,
+            "notes",
+            "[Unix milliseconds, place in the log, words], the oldest first",
+        ),
+        is("dropped", Number, "dropped", "Notes that were not kept"),
+    ],
+};
+
+const STINT: Table = Table {
+    name: "stint",
+    says: "States of agents, one row when an agent leaves one",
+    from: "stint",
+    index: "log_index",
+    place: "agent",
+    key: "log_index, agent",
+    by_time: "began_at",
+    columns: &[
+        is("agent", Text, "agent", "Who"),
+        is("state", Text, "state", "ready, not-ready, reserved, ringing, talking, held or wrap-up"),
+        is("reason", Text, "reason", "Why they were not ready"),
+        is("call", Text, "call", "The id of the call"),
+        is("began_at", Time, "began_ms", "From when"),
+        is("ended_at", Time, "ended_ms", "Until when"),
+    ],
+};
+
+const DISPOSITION: Table = Table {
+    name: "disposition",
+    says: "Results and notes of agents; the last one of a call is valid",
+    from: "disposition",
+    index: "log_index",
+    place: "''",
+    key: "log_index",
+    by_time: "at",
+    columns: &[
+        is("call", Text, "call", "The id of the call"),
+        is("agent", Text, "agent", "Who said it"),
+        is("queue", Text, "queue", "The queue of the call"),
+        is("disposition", Text, "disposition", "What the call came to"),
+        is("note", Text, "note", "Their note"),
+        is("at", Time, "at_ms", "When"),
+    ],
+};
+
+const SCORE: Table = Table {
+    name: "score",
+    says: "Ratings by callers, one row for each call and question",
+    from: "score",
+    index: "log_index",
+    place: "printf('%s %s', call, question)",
+    key: "call, question",
+    by_time: "at",
+    columns: &[
+        is("call", Text, "call", "The id of the call"),
+        is("question", Text, "question", "The question"),
+        is("queue", Text, "queue", "The last queue of the call by then"),
+        is("agent", Text, "agent", "Who talked last by then"),
+        is("score", Number, "score", "0 to 10"),
+        is("at", Time, "at_ms", "When"),
+    ],
+};
+
+/// Its last two columns are written later: see [`super::rows::handled`].
+const MESSAGE: Table = Table {
+    name: "message",
+    says: "Messages that callers left for the agents of queues",
+    from: "message",
+    index: "log_index",
+    place: "recording",
+    key: "recording",
+    by_time: "left_at",
+    columns: &[
+        is("recording", Text, "recording", "The name of the recording"),
+        is("call", Text, "call", "The id of the call"),
+        is("queue", Text, "queue", "Whose agents get it"),
+        is("number", Text, "number", "Who called"),
+        is("name", Text, "name", "The name that came with it"),
+        is("left_at", Time, "left_ms", "When it ended"),
+        is("length_ms", Number, "length_ms", "Its length in milliseconds"),
+        is("handled_at", Time, "handled_ms", "When it was handled; null while it waits"),
+        is("handled_by", Text, "handled_by", "Who handled it"),
+    ],
+};
+
+const ACCESS: Table = Table {
+    name: "access",
+    says: "Who did what with which recording",
+    from: "access",
+    index: "log_index",
+    place: "recording",
+    key: "log_index, recording",
+    by_time: "at",
+    columns: &[
+        is("recording", Text, "recording", "The name of the recording; empty for a list"),
+        is("at", Time, "at_ms", "When"),
+        is("agent", Text, "agent", "Who; null for a rule"),
+        is("address", Text, "address", "The network address that it was asked from"),
+        is("action", Text, "action", "listen, download, list, hold, release or delete"),
+        is("refused", Truth, "refused", "Whether it was refused"),
+        is("detail", Text, "detail", "The format, the search, the reason or the rule"),
+    ],
+};
+
+const FORCED: Table = Table {
+    name: "forced",
+    says: "States that supervisors set",
+    from: "forced",
+    index: "log_index",
+    place: "''",
+    key: "log_index",
+    by_time: "at",
+    columns: &[
+        is("at", Time, "at_ms", "When"),
+        is("agent", Text, "agent", "Whose state"),
+        is("by_agent", Text, "by_agent", "Who set it"),
+        is("state", Text, "state", "ready, not-ready or logged-out"),
+        is("reason", Text, "reason", "Why they are not ready"),
+    ],
+};
+
+const CUSTOMER: Table = Table {
+    name: "customer",
+    says: "Customers as they are now; who is removed at the centre is removed here",
+    from: "customer",
+    index: "version",
+    place: "id",
+    key: "id",
+    by_time: "changed_at",
+    columns: &[
+        is("id", Text, "id", "The id"),
+        is("account", Text, "account", "The account number"),
+        is("name", Text, "name", "The name"),
+        is("address", Text, "address", "The postal address, in lines"),
+        is("class", Text, "class", "The class"),
+        is("fields", Json, "fields", "Other data"),
+        is("note", Text, "note", "A note"),
+        is("changed_at", Time, "changed_ms", "The last edit"),
+        is("changed_by", Text, "changed_by", "Who made it"),
+        is(
+            "contacts",
+            Json,
+            "(SELECT json_group_array(json_object('channel', channel, 'address', address))
+              FROM (SELECT channel, customer_contact.address FROM customer_contact
+                    WHERE customer = customer.number ORDER BY place))",
+            "Numbers and addresses, the preferred one first",
+        ),
+    ],
+};
+
+const CUSTOMER_ACCESS: Table = Table {
+    name: "customer_access",
+    says: "Who did what with which customers",
+    from: "customer_access",
+    index: "log_index",
+    place: "''",
+    key: "log_index",
+    by_time: "at",
+    columns: &[
+        is("at", Time, "at_ms", "When"),
+        is("agent", Text, "agent", "Who"),
+        is("what", Text, "what", "put, removed, imported, searched, looked or exported"),
+        is("customer", Text, "customer", "The id of the customer"),
+        is("question", Text, "question", "What was searched for"),
+        is("came_to", Text, "came_to", "done, changed-meanwhile, account-taken or incomplete"),
+        is("added", Number, "added", "New customers"),
+        is("changed", Number, "changed", "Changed customers"),
+    ],
+};
+
+const REVISION: Table = Table {
+    name: "revision",
+    says: "Configurations that were published",
+    from: "revision",
+    index: "revision",
+    place: "''",
+    key: "log_index",
+    by_time: "at",
+    columns: &[
+        is("at", Time, "at_ms", "When"),
+        is("agent", Text, "agent", "Who"),
+        is("note", Text, "note", "Why"),
+        is(
+            "text",
+            Text,
+            "text",
+            "TOML without passwords; empty: the files of the nodes hold again",
+        ),
+        is("flows", Json, "flows", "The flows by name"),
+    ],
+};
+
+/// All tables, in the order in which they are copied.
+pub const TABLES: [Table; 12] = [
+    CDR,
+    SEGMENT,
+    TIMELINES,
+    STINT,
+    DISPOSITION,
+    SCORE,
+    MESSAGE,
+    ACCESS,
+    FORCED,
+    CUSTOMER,
+    CUSTOMER_ACCESS,
+    REVISION,
+];
+
+/// What follows from the tables, as people look for it.
+pub(crate) const VIEWS: &str = "
+CREATE OR REPLACE VIEW tandem.recording AS
+SELECT its.recording, its.call, its.ended_at, gone.at AS deleted_at
+FROM (SELECT recording, call, ended_at FROM tandem.cdr WHERE recording IS NOT NULL
+      UNION ALL SELECT recording, call, left_at FROM tandem.message) AS its
+LEFT JOIN (SELECT recording, min(at) AS at FROM tandem.access
+           WHERE action = 'delete' AND NOT refused GROUP BY recording) AS gone USING (recording);
+COMMENT ON VIEW tandem.recording IS 'Recordings; deleted_at is null if it exists';
+CREATE OR REPLACE VIEW tandem.customer_contact AS
+SELECT customer.id AS customer, place - 1 AS place, contact ->> 'channel' AS channel,
+       contact ->> 'address' AS address
+FROM tandem.customer, jsonb_array_elements(contacts) WITH ORDINALITY AS its (contact, place);
+COMMENT ON VIEW tandem.customer_contact IS 'Numbers and addresses of customers; place 0 is preferred';
+";

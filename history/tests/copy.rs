@@ -1,0 +1,220 @@
+//! The copy has every row of the records once, whatever became of either side meanwhile.
+
+#![expect(clippy::unwrap_used, reason = "a test fails by a panic, its helpers too")]
+
+mod support;
+
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use rusqlite::Connection;
+use rusqlite::types::ValueRef;
+use support::past::Past;
+use support::server::Server;
+use tandem_history::tables::{Kind, TABLES, Table};
+use tandem_history::{Copier, Target};
+use tokio_postgres::Client;
+
+fn target(address: String) -> Target {
+    Target { address, password: None, authority: None }
+}
+
+/// The rows of a table as a person sees them, in the order of their texts.
+fn kept(records: &Connection, table: &Table) -> Vec<String> {
+    let columns: Vec<&str> = table.columns.iter().map(|column| column.from).collect();
+    let text = format!("SELECT {}, {} FROM {}", table.index, columns.join(", "), table.from);
+    let mut statement = records.prepare(&text).unwrap();
+    let rows = statement.query_map([], |row| {
+        let mut cells = vec![row.get::<_, i64>(0)?.to_string()];
+        for (number, column) in table.columns.iter().enumerate() {
+            cells.push(match row.get_ref(number + 1)? {
+                ValueRef::Null => "-".to_owned(),
+                ValueRef::Integer(number) => number.to_string(),
+                ValueRef::Text(text) => shown(std::str::from_utf8(text).unwrap(), column.kind),
+                other @ (ValueRef::Real(_) | ValueRef::Blob(_)) => panic!("{other:?}"),
+            });
+        }
+        Ok(cells.join("|"))
+    });
+    let mut rows: Vec<String> = rows.unwrap().map(Result::unwrap).collect();
+    rows.sort();
+    rows
+}
+
+async fn copied(client: &Client, table: &Table) -> Vec<String> {
+    let column = |column: &tandem_history::tables::Column| match column.kind {
+        Kind::Time => format!("(extract(epoch FROM {}) * 1000)::bigint::text", column.name),
+        Kind::Truth => format!("{}::int::text", column.name),
+        Kind::Text | Kind::Number | Kind::Json => format!("{}::text", column.name),
+    };
+    let columns: Vec<String> = table.columns.iter().map(column).collect();
+    let text = format!("SELECT log_index::text, {} FROM tandem.{}", columns.join(", "), table.name);
+    let rows = client.query(&text, &[]).await.unwrap();
+    let mut rows: Vec<String> = rows
+        .iter()
+        .map(|row| {
+            let mut cells = vec![row.get::<_, String>(0)];
+            for (number, column) in table.columns.iter().enumerate() {
+                let cell: Option<String> = row.get(number + 1);
+                cells.push(cell.map_or("-".to_owned(), |cell| shown(&cell, column.kind)));
+            }
+            cells.join("|")
+        })
+        .collect();
+    rows.sort();
+    rows
+}
+
+/// JSON in one order and without spaces; texts without what PostgreSQL cannot have.
+fn shown(text: &str, kind: Kind) -> String {
+    match kind {
+        Kind::Json => {
+            let value: serde_json::Value = serde_json::from_str(text).unwrap();
+            value.to_string().replace("\\u0000", "")
+        }
+        Kind::Text | Kind::Number | Kind::Truth | Kind::Time => text.replace('\0', ""),
+    }
+}
+
+async fn compare(server: &Server, file: &Path) {
+    let (records, client) = (Connection::open(file).unwrap(), server.ask().await);
+    for table in &TABLES {
+        let here = kept(&records, table);
+        let there = copied(&client, table).await;
+        let counted = format!("SELECT count(*) FROM {}", table.name);
+        let count: i64 = records.query_row(&counted, [], |row| row.get(0)).unwrap();
+        assert!(count > 0 && here.len() as i64 == count, "{}: {count}", table.name);
+        let differ = here.iter().zip(&there).find(|(here, there)| here != there);
+        assert_eq!((here.len(), None), (there.len(), differ), "{}", table.name);
+    }
+}
+
+/// Until a condition holds.
+async fn until(what: &str, copiers: &[&Copier], mut holds: impl FnMut() -> bool) {
+    let began = Instant::now();
+    while !holds() {
+        let progress = || copiers.iter().map(|copier| copier.progress()).collect::<Vec<_>>();
+        assert!(began.elapsed() < Duration::from_secs(60), "{what}: {:?}", progress());
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+}
+
+fn applied(file: &Path) -> u64 {
+    tandem_cluster::records::Records::applied_at(file).unwrap()
+}
+
+fn is_whole(copier: &Copier, file: &Path) -> bool {
+    copier.progress().copied == Some(applied(file))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_row_is_copied_once_over_crashes_of_the_database_and_changes_of_the_copier() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut past = Past::new(folder.path(), 2);
+    past.go_on(3_000);
+    let files = past.files.clone();
+    let mut server = Server::start(&[]).await;
+    let start =
+        |node: u64| Copier::start(node, &files[node as usize - 1], target(server.address()));
+    // What was there before the copy was configured comes first; the database dies in the middle.
+    let first = start(1);
+    until("some is copied", &[&first], || first.progress().is_ours).await;
+    let second = start(2);
+    server.crash();
+    past.go_on(1_000);
+    until("the trouble is told", &[&first], || first.progress().trouble.is_some()).await;
+    server.go_on().await;
+    until("it goes on", &[&first, &second], || {
+        first.progress().is_ours || second.progress().is_ours
+    })
+    .await;
+    // Who copies dies while there is more to copy, and the other one goes on.
+    past.go_on(1_000);
+    let (gone, left, file) = if first.progress().is_ours {
+        (first, second, &files[1])
+    } else {
+        (second, first, &files[0])
+    };
+    drop(gone);
+    past.settle();
+    until("the other one copies all", &[&left], || is_whole(&left, file)).await;
+    compare(&server, file).await;
+    let forgotten = "SELECT count(*) FROM tandem.customer WHERE id = '000000000000000a'";
+    let client = server.ask().await;
+    assert_eq!(client.query_one(forgotten, &[]).await.unwrap().get::<_, i64>(0), 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_server_is_believed_as_the_address_says_and_a_refusal_names_its_cause() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut past = Past::new(folder.path(), 1);
+    past.go_on(20);
+    let mut server = Server::start(&[]).await;
+    let made = rcgen::generate_simple_self_signed(vec!["localhost".to_owned()]).unwrap();
+    let certificate = server.put("server.pem", &made.cert.pem());
+    let key = server.put("server.key", &made.signing_key.serialize_pem());
+    server.crash();
+    server.set("ssl=on".to_owned());
+    server.set(format!("ssl_cert_file={}", certificate.display()));
+    server.set(format!("ssl_key_file={}", key.display()));
+    server.go_on().await;
+    let start = |node, target| Copier::start(node, &past.files[0], target);
+    let trouble = |copier: &Copier| copier.progress().trouble.unwrap_or_default();
+
+    // Encrypted, since the server can.
+    let copier = start(1, target(server.address()));
+    until("all is copied", &[&copier], || is_whole(&copier, &past.files[0])).await;
+    let text = "SELECT bool_and(ssl) FROM pg_stat_ssl JOIN pg_stat_activity USING (pid)
+                WHERE application_name = 'tandem'";
+    let client = server.ask().await;
+    assert!(client.query_one(text, &[]).await.unwrap().get::<_, bool>(0));
+    compare(&server, &past.files[0]).await;
+
+    // Nobody vouches for it, except the authority that is given.
+    let demanding = format!("{}?sslmode=require", server.address());
+    let refused = start(2, target(demanding.clone()));
+    until("the certificate is refused", &[&refused], || trouble(&refused).contains("certificate"))
+        .await;
+    let authority = Some(certificate.clone());
+    let believed = start(3, Target { address: demanding, password: None, authority });
+    until("it is believed", &[&believed], || believed.progress().copied.is_some()).await;
+
+    // A wrong password is named, and not shown.
+    let wrong = server.address().replace("p%40ss%3Aword%2F1", "hidden");
+    let wrong = start(4, target(wrong));
+    until("the password is refused", &[&wrong], || trouble(&wrong).contains("password")).await;
+    assert!(!trouble(&wrong).contains("hidden"), "{}", trouble(&wrong));
+
+    // After a restore the log goes on from an earlier place, with other calls.
+    let elsewhere = tempfile::tempdir().unwrap();
+    let mut restored = Past::new(elsewhere.path(), 1);
+    restored.go_on(10);
+    drop((copier, believed));
+    let behind = Copier::start(5, &restored.files[0], target(server.address()));
+    until("it is not believed", &[&behind], || {
+        trouble(&behind).contains("the database is at place")
+    })
+    .await;
+    drop(behind);
+    let change =
+        "UPDATE stint SET agent = 'eve' WHERE log_index = (SELECT max(log_index) FROM stint)";
+    Connection::open(&past.files[0]).unwrap().execute(change, []).unwrap();
+    let other = start(6, target(server.address()));
+    until("another past is seen", &[&other], || trouble(&other).contains("another history")).await;
+    assert!(!copied(&client, &TABLES[3]).await.iter().any(|row| row.contains("eve")));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_has_expired_here_stays_there_and_the_copy_goes_on() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut past = Past::new(folder.path(), 1);
+    let (file, server) = (past.files[0].clone(), Server::start(&[]).await);
+    for calls in [50, 100] {
+        past.go_on(50);
+        let copier = Copier::start(1, &file, target(server.address()));
+        until("all is copied", &[&copier], || is_whole(&copier, &file)).await;
+        past.expire();
+        let there = server.ask().await.query_one("SELECT count(*) FROM tandem.cdr", &[]).await;
+        assert_eq!(there.unwrap().get::<_, i64>(0), calls);
+    }
+}

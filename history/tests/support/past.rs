@@ -1,0 +1,208 @@
+//! A past with rows in every table, written into the records of several nodes as their logs do it.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use tandem_center::customer::{Channel, Contact, Customer, Edit, Edited, Reading};
+use tandem_center::publication::{Revision, Written};
+use tandem_center::record::{
+    Disposition, Ended, Forced, Handled, Message, Score, Segment, SegmentKind, Stint,
+};
+use tandem_center::recordings::{Access, Action};
+use tandem_center::{
+    AgentId, AgentState, CallId, CallResult, Cause, Cdr, CustomerId, Direction, Millis, NodeId,
+    Party, QueueId, Record, RecordingId, Side,
+};
+use tandem_cluster::records::{Records, Rows};
+use tandem_records::{CallRecords, Row};
+
+const NOON: u64 = 1_763_985_600_000;
+
+/// The records of nodes, equal as far as each has the log.
+pub(crate) struct Past {
+    pub(crate) files: Vec<PathBuf>,
+    records: Vec<Records>,
+    at: u64,
+}
+
+impl Past {
+    pub(crate) fn new(folder: &Path, nodes: usize) -> Self {
+        let files: Vec<_> = (1..=nodes).map(|id| folder.join(format!("{id}.sqlite"))).collect();
+        let open = |file: &PathBuf| Records::open(file, Box::new(CallRecords)).unwrap();
+        let records = files.iter().map(open).collect();
+        Self { files, records, at: 0 }
+    }
+
+    /// So many more calls, each with all that may come with one.
+    pub(crate) fn go_on(&mut self, calls: u64) {
+        let mut rows: Vec<Rows> = Vec::new();
+        for call in self.at + 1..=self.at + calls {
+            // Several rows of one place in the log, and many places.
+            let records = of_call(call);
+            for (step, some) in (1..).zip(records.chunks(3)) {
+                rows.push((call * 10 + step, some.iter().map(Row::encode).collect()));
+            }
+        }
+        self.at += calls;
+        for records in &mut self.records {
+            records.write(&rows, self.at * 10 + 9).unwrap();
+        }
+    }
+
+    /// Customer 1 wants to be forgotten, and message 1 was heard.
+    pub(crate) fn settle(&mut self) {
+        let at = Millis(NOON + self.at * 1_000);
+        let remove = Edit::Remove { customer: CustomerId(10), over: 103 };
+        let records = [
+            Record::Customers(Box::new(Edited { at, by: agent("boss"), edit: remove })),
+            Record::Handled(Handled { message: message(10), by: Some(agent("ana")), at }),
+        ];
+        self.write(&records);
+    }
+
+    /// Everything is too old to be kept.
+    pub(crate) fn expire(&mut self) {
+        let all = tandem_center::record::Period { from: Millis(0), before: Millis(2 * NOON) };
+        self.write(&[Record::Agreed { version: 4 }, Record::Expired(all)]);
+    }
+
+    fn write(&mut self, records: &[Record]) {
+        self.at += 1;
+        let index = self.at * 10;
+        let rows = [(index, records.iter().map(Row::encode).collect::<Vec<_>>())];
+        self.records.iter_mut().for_each(|records| records.write(&rows, index + 9).unwrap());
+    }
+}
+
+fn agent(name: &str) -> AgentId {
+    AgentId::parse(name).unwrap()
+}
+
+fn queue() -> QueueId {
+    QueueId::parse("sales").unwrap()
+}
+
+fn message(call: u64) -> RecordingId {
+    RecordingId(format!("{}-1", CallId(call)).into())
+}
+
+fn of_call(number: u64) -> Vec<Record> {
+    let (call, at) = (CallId(number), Millis(NOON + number * 1_000));
+    let who = agent(["ana", "ben"][number as usize % 2]);
+    let party = Party { number: format!("0100{number}").into(), name: Some("Zoë 王\0".into()) };
+    let cdr = cdr(number, at, &who, party.clone());
+    let state = AgentState::Talking { since: at, call };
+    let ended = Millis(at.0 + 7_001);
+    let mut all = vec![
+        Record::Cdr(Box::new(cdr)),
+        Record::Timeline(Box::new(Ended { call, timeline: Default::default() })),
+        Record::Stint(Box::new(Stint { agent: who.clone(), state, began: at, ended })),
+        Record::Disposition(Disposition {
+            call,
+            agent: who.clone(),
+            queue: Some(queue()),
+            disposition: "sold".into(),
+            note: Some("a \"note\"\nof \\u0000 two lines".into()),
+            at,
+        }),
+    ];
+    if number.is_multiple_of(10) {
+        all.extend(now_and_then(number, at, &who, party));
+    }
+    all
+}
+
+fn cdr(number: u64, arrived: Millis, who: &AgentId, from: Party) -> Cdr {
+    let later = |ms: u64| Some(Millis(arrived.0 + ms));
+    let part = |kind, from: u64, to: u64| Segment {
+        kind,
+        began: Millis(arrived.0 + from),
+        ended: later(to),
+        held_ms: 0,
+        rang_ms: 5,
+    };
+    Cdr {
+        supervisors: Vec::new(),
+        call: CallId(number),
+        direction: Direction::Inbound,
+        from,
+        to: "sales".into(),
+        flow: None,
+        queue: Some(queue()),
+        agent: Some(who.clone()),
+        arrived,
+        answered: later(1),
+        ended: Millis(arrived.0 + 7_001),
+        wait_ms: 2_000,
+        talk_ms: 5_001,
+        hold_ms: 0,
+        result: CallResult::Answered,
+        ended_by: Side::Caller,
+        cause: Cause::HungUp,
+        status: None,
+        variables: vec![("language".into(), "de\0".into())],
+        recording: Some(RecordingId(CallId(number).to_string().into())),
+        redirects: 0,
+        node: NodeId(1),
+        takeovers: 0,
+        trunk: None,
+        transfers: 0,
+        parties: 2,
+        segments: vec![
+            part(SegmentKind::Queue(queue()), 0, 2_000),
+            part(SegmentKind::Talk(Some(who.clone())), 2_000, 7_001),
+        ],
+    }
+}
+
+fn now_and_then(number: u64, at: Millis, who: &AgentId, from: Party) -> Vec<Record> {
+    let call = CallId(number);
+    let score = |call, score| {
+        let question = "friendly".into();
+        Record::Score(Score { call, queue: None, agent: None, question, score, at })
+    };
+    let customer = Customer {
+        id: CustomerId(number),
+        account: Some(format!("A{number}")),
+        name: "Zoë".into(),
+        contacts: vec![Contact { channel: Channel::Phone, address: "+49301".into() }],
+        address: None,
+        class: Some("gold".into()),
+        fields: BTreeMap::from([("born".into(), "1970".into())]),
+        note: None,
+    };
+    let edited = |edit| Record::Customers(Box::new(Edited { at, by: who.clone(), edit }));
+    let recording = Some(RecordingId(CallId(number - 5).to_string().into()));
+    vec![
+        score(call, 7),
+        // Written anew, over an answer that may be copied already.
+        score(CallId(number.max(20) - 10), 3),
+        edited(Edit::Put { customer, over: 0 }),
+        edited(Edit::Read { how: Reading::Search, question: "zoë".into() }),
+        Record::Access(Box::new(Access {
+            at,
+            by: None,
+            from: "".into(),
+            action: Action::Delete,
+            refused: false,
+            recording,
+            detail: "retention rule 1: 30 days".into(),
+        })),
+        Record::Forced(Box::new(Forced { agent: who.clone(), by: agent("boss"), state: None, at })),
+        Record::Message(Box::new(Message {
+            id: message(number),
+            call,
+            queue: queue(),
+            from,
+            left: at,
+            length_ms: 9,
+        })),
+        Record::Published(Box::new(Revision {
+            at,
+            by: agent("boss"),
+            note: "why".into(),
+            text: Written("".into()),
+            flows: BTreeMap::from([("main".into(), "title = \"x\"".into())]),
+        })),
+    ]
+}

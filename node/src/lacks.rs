@@ -1,0 +1,94 @@
+//! What this machine lacks for what is configured: programs, and room for open files.
+//!
+//! Owns the list that the start of a node, `/readyz` and `tandem check` show. Refuses nothing: a node serves what it
+//! can without them. Time zones need nothing, as the program has them.
+
+use std::env;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::Path;
+
+use rustix::process::{Resource, getrlimit};
+use tandem_audio::media_engine::DESCRIPTORS_LEFT;
+use tandem_settings::config::Config;
+
+/// RTP and RTCP, for the caller and for whom they talk to.
+const DESCRIPTORS_OF_A_CALL: u64 = 4;
+
+/// In words: what is missing, what does not work without it, and what to do.
+#[must_use]
+pub fn of(config: &Config) -> Vec<String> {
+    if config.is_witness() {
+        return Vec::new();
+    }
+    let missing = |program: &Path, costs: &str, package: &str| {
+        let name = program.display();
+        (!is_there(program)).then(|| format!("{name} is not installed: {costs}; install {package}"))
+    };
+    let speech = &config.speech.command;
+    let sox = &config.recording.sox;
+    [
+        missing(speech, "text prompts are not spoken", "espeak-ng"),
+        missing(sox, "recordings are not available as MP3, GSM or ADPCM", "sox and libsox-fmt-mp3"),
+        few_files(getrlimit(Resource::Nofile).maximum, config.limits.calls_max.get().into()),
+    ]
+    .into_iter()
+    .flatten()
+    .collect()
+}
+
+/// The soft limit is raised to the hard one when the program begins.
+fn few_files(hard: Option<u64>, calls_max: u64) -> Option<String> {
+    let hard = hard?;
+    let needed = DESCRIPTORS_LEFT + DESCRIPTORS_OF_A_CALL * calls_max;
+    (hard < needed).then(|| {
+        let calls = (hard - DESCRIPTORS_LEFT.min(hard / 2)) / DESCRIPTORS_OF_A_CALL;
+        format!(
+            "{hard} open files are allowed, which is enough for about {calls} calls at a time and not for \
+             [limits] calls_max = {calls_max}: allow {needed} (LimitNOFILE= in a systemd unit, ulimit -Hn)"
+        )
+    })
+}
+
+/// As the system looks for a program: in PATH, unless it has a folder.
+fn is_there(program: &Path) -> bool {
+    let is_one = |path: &Path| {
+        path.metadata()
+            .is_ok_and(|found| found.is_file() && found.permissions().mode() & 0o111 != 0)
+    };
+    if program.components().count() > 1 {
+        return is_one(program);
+    }
+    let folders = env::var_os("PATH").unwrap_or_default();
+    env::split_paths(&folders).any(|folder| is_one(&folder.join(program)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_missing_is_named_with_what_it_costs() {
+        let mut config = Config::built_in();
+        config.speech.command = "no-such-voice".into();
+        config.recording.sox = "/no/such/sox".into();
+        let lacks = of(&config);
+        assert!(
+            lacks[0].starts_with("no-such-voice is not installed: text prompts are not spoken"),
+            "{lacks:?}"
+        );
+        assert!(
+            lacks[1].starts_with("/no/such/sox is not installed: recordings are not available"),
+            "{lacks:?}"
+        );
+        config.speech.command = "sh".into();
+        assert!(!of(&config).iter().any(|lack| lack.starts_with("sh ")));
+    }
+
+    #[test]
+    fn too_few_files_are_counted_in_calls() {
+        assert_eq!(few_files(None, 5_000), None);
+        assert_eq!(few_files(Some(22_048), 5_000), None);
+        let few = few_files(Some(1_024), 5_000).unwrap();
+        assert!(few.contains("about 128 calls") && few.contains("allow 22048"), "{few}");
+    }
+}

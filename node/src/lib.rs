@@ -1,0 +1,36 @@
+//! A running node: its actors, and what they share.
+//!
+//! Read [`node`] first, then [`actors`]: they drive the calls of this node as the replicated state has decided.
+//! [`routes`], [`trunks`] and [`registrations`] say where a target is, [`own_address`] where this node is, [`flows`] and
+//! [`in_force`] what is configured, [`alarms`] what an operator has to know. Answers nobody but callers: that is the
+//! API's.
+
+pub mod actors;
+pub mod advice;
+pub mod alarms;
+pub mod apart;
+pub mod certificate;
+pub mod drain;
+pub mod events;
+pub mod flows;
+pub mod in_force;
+pub mod ivr_http;
+pub mod lacks;
+pub mod measure;
+pub mod node;
+pub mod notify;
+pub mod others;
+pub mod own_address;
+pub mod own_files;
+pub mod ports;
+pub mod publishing;
+pub mod refused_phones;
+pub mod registrations;
+pub mod retention;
+pub mod routes;
+pub mod running;
+pub mod services;
+pub mod strangers;
+pub mod trunks;
+pub mod uploaded_prompts;
+mod webhook;

@@ -1,0 +1,108 @@
+//! When records expire: by `[records]`, if the files of all nodes say the same.
+//!
+//! Proposes one short period after the other, from the oldest on, and keeps nothing: whoever is in
+//! charge next finds what is left. Proposes nothing that the copy in PostgreSQL may lack.
+
+use std::sync::Weak;
+use std::time::{Duration, Instant};
+
+use tandem_center::record::Period;
+use tandem_center::{Command, Millis, NodeId, Reply};
+use tandem_records::Reader;
+use tandem_records::retention::{bytes_used, first_part};
+use tandem_settings::clock::unix_ms;
+use tandem_settings::config::sections::Records;
+
+use super::{LOOK_EVERY, STEP_EVERY, TOUR_EVERY, looks_for_them};
+use crate::node::Node;
+
+/// Days that are never deleted for want of room: a limit that is far too small must not take today's.
+const DAYS_MIN: u32 = 7;
+
+/// How old the copy may be. What expires is a day old at least.
+const COPY_BEHIND_MAX: Duration = Duration::from_secs(600);
+
+/// Looks after the records for as long as the node is there.
+pub(super) async fn watch(node: Weak<Node>) {
+    let (mut from, mut next_tour, mut differed) = (None, Instant::now(), false);
+    loop {
+        tokio::time::sleep(if from.is_some() { STEP_EVERY } else { LOOK_EVERY }).await;
+        let Some(node) = node.upgrade() else { return };
+        let differ = node.agree_on_records() == Some(false);
+        if !std::mem::replace(&mut differed, differ) && differ {
+            tracing::warn!(
+                "the nodes' files differ in [records] or [history]: no records are deleted"
+            );
+        }
+        let begins = from.take().unwrap_or_default();
+        if Instant::now() < next_tour || !is_in_charge(&node) {
+            continue;
+        }
+        match step(&node, begins).await {
+            Ok(Some(next)) => from = Some(next),
+            Ok(None) => next_tour = Instant::now() + TOUR_EVERY,
+            Err(error) => tracing::warn!(%error, "old records are not deleted now"),
+        }
+    }
+}
+
+fn is_in_charge(node: &Node) -> bool {
+    let leader = node.replica.status().role.leader.map(NodeId);
+    let chosen = node.replica.read_local(|machine| looks_for_them(machine.center(), leader));
+    let copy = node.history.as_ref().map(|copier| copier.progress());
+    let is_copied =
+        copy.is_none_or(|copy| copy.copied.is_some() && copy.behind() < COPY_BEHIND_MAX);
+    chosen == Some(node.id) && is_copied && node.agree_on_records() == Some(true)
+}
+
+/// Lets one period expire. Answers where the next begins, if there is one.
+async fn step(node: &Node, from: Millis) -> anyhow::Result<Option<Millis>> {
+    let reader = Reader::of_node(&node.config.node.data);
+    let Some(days) = days_kept(&node.config.records, reader.ask(bytes_used).await?) else {
+        return Ok(None);
+    };
+    let kept_ms = u64::from(days) * 86_400_000;
+    // A minute later than allowed, which the leader's clock may be behind.
+    let before = Millis(unix_ms().saturating_sub(kept_ms + 60_000));
+    if before <= from {
+        return Ok(None);
+    }
+    let (period, has_any) = reader.ask(move |of| first_part(of, Period { from, before })).await?;
+    if has_any {
+        let due = period.before.plus_ms(kept_ms);
+        let answer = node.propose(&Command::Expire { period, due }).await?;
+        if answer.reply != Ok(Reply::Done) {
+            tracing::warn!("old records are not deleted: the leader's clock is behind this node's");
+            return Ok(None);
+        }
+        node.replica.recorded(answer.index).await?;
+        tracing::debug!(before = %period.before, "old records were deleted");
+    }
+    Ok(Some(period.before).filter(|next| *next < before))
+}
+
+/// The days that stay of records of this size; nothing if all do.
+fn days_kept(rule: &Records, bytes: u64) -> Option<u32> {
+    let for_room = rule.disk_mb_max.filter(|max| bytes > max.get() << 20).map(|_| DAYS_MIN);
+    rule.keep_days.map(|days| days.get()).into_iter().chain(for_room).min()
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_settings::config::Config;
+
+    use super::*;
+
+    #[test]
+    fn records_that_take_too_much_room_are_kept_for_a_week_at_least() {
+        let kept = |keys: &str| {
+            let config =
+                Config::parse(&format!("[records]\n{keys}"), "test.toml".as_ref()).unwrap();
+            [10, 11].map(|megabytes| days_kept(&config.records, megabytes << 20))
+        };
+        assert_eq!(kept(""), [None, None]);
+        assert_eq!(kept("disk_mb_max = 10"), [None, Some(7)]);
+        assert_eq!(kept("disk_mb_max = 10\nkeep_days = 400"), [Some(400), Some(7)]);
+        assert_eq!(kept("disk_mb_max = 10\nkeep_days = 2"), [Some(2), Some(2)]);
+    }
+}

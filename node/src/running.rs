@@ -1,0 +1,444 @@
+//! Starting a node from its configuration, and ending it.
+//!
+//! Owns the order: nothing is opened to callers before the state is there, and nothing is closed
+//! before calls had their time to end. Answers no desk.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, AtomicU8, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, OnceLock, RwLock, Weak};
+use std::time::Duration;
+
+use anyhow::{Context as _, bail};
+use sha2::{Digest as _, Sha256};
+use tandem_audio::media_engine::{Engine, EngineConfig, PortEvent};
+use tandem_audio::recordings::Recordings;
+use tandem_audio::sounds;
+use tandem_audio::speech::{DiskCache, PromptStore, SpeechSynthesizer};
+use tandem_center::version::OLDEST;
+use tandem_center::{CallId, Directory, HomeId, NodeId};
+use tandem_history::{Copier, Target};
+use tandem_protocol::metrics::Metrics;
+use tandem_records::audit::journal::Journal;
+use tandem_records::{CallRecords, Reader};
+use tandem_replica::directory_lease::DirectoryLease;
+use tandem_replica::{Lease, Replica, ReplicaConfig};
+use tandem_settings::address::names::Names;
+use tandem_settings::address::settings::TakeoverMode;
+use tandem_settings::address::{AddressBackend, machine};
+use tandem_settings::config::{Config, Origin};
+use tandem_settings::private;
+use tandem_settings::stations::{ServiceAddress, Station, Stations};
+use tandem_sip::leg::{SessionTimer, Settings};
+use tandem_sip::sdp::{Capabilities, PTIME_MS_USUAL};
+
+use crate::actors::call;
+use crate::actors::registrar::authenticator;
+use crate::actors::replica::CenterMachine;
+use crate::actors::sip_sockets::SipSockets;
+use crate::actors::supervisor::Supervisor;
+use crate::advice;
+use crate::alarms;
+use crate::certificate::Shown;
+use crate::drain;
+use crate::events::EventLog;
+use crate::flows;
+use crate::flows::FlowFolder;
+use crate::in_force;
+use crate::in_force::{InForce, around};
+use crate::ivr_http::IvrHttp;
+use crate::measure;
+use crate::node::Node;
+use crate::own_address;
+use crate::own_files::OwnFiles;
+use crate::retention;
+use crate::trunks;
+use crate::trunks::Prober;
+use crate::uploaded_prompts;
+
+/// A node that runs.
+#[derive(Debug)]
+pub struct Running {
+    /// What its actors share.
+    pub node: Arc<Node>,
+    replica: Replica,
+}
+
+/// How long a node that ends waits for answers to the last messages of calls that are over.
+const ANSWERED_WITHIN: Duration = Duration::from_secs(2);
+
+/// How often the space on the disk is looked at.
+const DISK_LOOKED_AT_EVERY: Duration = Duration::from_secs(1);
+
+impl Running {
+    /// Starts it, in a data directory that is held for as long as the lease.
+    ///
+    /// # Errors
+    /// What stands in the way, and what to do about it.
+    pub async fn start(
+        config: Config,
+        metrics: Arc<Metrics>,
+        directory_lease: DirectoryLease,
+        voice: Arc<dyn SpeechSynthesizer>,
+        https: Arc<Shown>,
+    ) -> anyhow::Result<Self> {
+        let data = data_directory(&config)?;
+        let id = NodeId(config.node.id.get().into());
+        let outlet = Arc::new(OnceLock::new());
+        let events = Arc::new(EventLog::default());
+        let Place { backend, sockets, home, own } = place(&config, id)?;
+        // Before anything is recorded: what lies there is what a former life left.
+        let (recordings, chores) = Recordings::of_config(&config, &data)?;
+        let machine = CenterMachine::new(id, Arc::clone(&events), Arc::clone(&outlet));
+        let replica_config = replica_config(&config, &metrics, &directory_lease)?;
+        let (handle, replica) = Replica::start(replica_config, machine)?;
+        let leases = (handle.lease(), directory_lease.clone());
+        let engine = start_engine(&config, leases, Arc::clone(&outlet), Arc::clone(&recordings))?;
+        let prompts = Arc::new(prompts(&config, voice)?);
+        let (folder, directory) = directory(&config, &prompts);
+        let nonce_key = nonce_key(&config);
+        let node = Arc::new(Node {
+            id,
+            lease: handle.lease(),
+            stations: Stations::new(own),
+            https,
+            address: backend.map(Arc::new),
+            home,
+            replica: handle,
+            router: Default::default(),
+            actors: Default::default(),
+            engine,
+            prompts,
+            web: Arc::new(IvrHttp::new().context("no HTTP client for flows")?),
+            in_force: RwLock::new(Arc::new(InForce::of_files(&config, &directory, &metrics)?)),
+            metrics,
+            events,
+            journal: journal(directory_lease, &data, id)?,
+            prober: Prober::new(in_force::paces(&config)),
+            capabilities: capabilities(&config),
+            in_band_dtmf: config.media.in_band_dtmf,
+            recordings: Arc::clone(&recordings),
+            history: copier(&config),
+            music: sounds::music(&config)?,
+            ringback: sounds::ringback(),
+            alarms: Default::default(),
+            lag: Default::default(),
+            leaseless: Default::default(),
+            draining: AtomicBool::new(false),
+            desks_go: tokio::sync::watch::Sender::new(false),
+            disk_full: AtomicBool::new(false),
+            settings: Arc::new(settings(&config)),
+            dispatcher: OnceLock::new(),
+            arrivals_uncommitted: AtomicUsize::new(0),
+            strangers: Arc::default(),
+            call_counter: Default::default(),
+            writes: AtomicU8::new(OLDEST),
+            announced: AtomicBool::new(false),
+            prompts_changed: Default::default(),
+            dial_out: Mutex::new(authenticator(&config.sip, &nonce_key)),
+            nonce_key,
+            alone: AtomicBool::new(config.cluster.member.len() < 2 && !config.cluster.join),
+            refused_phones: Arc::default(),
+            files: Mutex::new(OwnFiles::new(&config, directory)),
+            sockets,
+            config,
+        });
+        let _ = outlet.set(Arc::downgrade(&node));
+        // From here on it follows what is applied.
+        node.replica.read_local(|machine| machine.tell_version(&node));
+        Supervisor::start(&node).await?;
+        tokio::spawn(recordings.keep(chores));
+        watch(&node);
+        follow_flows(&node, folder);
+        Ok(Self { node, replica })
+    }
+
+    /// Hands the address with its calls, and the leadership, to other nodes. Where nobody takes
+    /// them, refuses new calls and waits until those in progress have ended, at most as long as is
+    /// configured. Then stops, when its desks are gone.
+    pub async fn drain(self, desks_gone: impl Future<Output = ()>) {
+        match drain::hand_over(&self.node).await {
+            Ok(()) => tracing::info!("everything is handed over"),
+            Err(error) => tracing::warn!("calls are not handed over: {error}"),
+        }
+        self.node.draining.store(true, Ordering::Relaxed);
+        // Providers with which this node is registered would send callers to nobody.
+        self.node.prober.sign_off().await;
+        let patience = Duration::from_secs(self.node.config.node.drain_seconds.get().into());
+        let router = &self.node.router;
+        let drained = until(|| router.calls_active() <= router.calls_ended());
+        tracing::info!(calls = self.node.router.calls_active(), "draining");
+        if tokio::time::timeout(patience, drained).await.is_err() {
+            let calls = self.node.router.calls_active();
+            tracing::warn!(calls, "stopping with calls in progress");
+        }
+        // Of a call that is over, the last message may be repeated, and nobody may be there to answer it.
+        let answered = until(|| router.calls_active() == 0);
+        let _unanswered = tokio::time::timeout(ANSWERED_WITHIN, answered).await;
+        // Desks saw their calls end; now they may go.
+        desks_gone.await;
+        self.node.replica.shutdown();
+        let Self { node, replica } = self;
+        let stop = move || {
+            replica.join();
+            node.journal.stop();
+        };
+        let _ = tokio::task::spawn_blocking(stop).await;
+    }
+}
+
+async fn until(is_so: impl Fn() -> bool) {
+    while !is_so() {
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+}
+
+/// Looks after what has no actor, for as long as the node is there.
+fn watch(node: &Arc<Node>) {
+    tokio::spawn(watch_disk(Arc::downgrade(node)));
+    tokio::spawn(measure::watch_invariants(Arc::downgrade(node)));
+    tokio::spawn(alarms::watch(Arc::downgrade(node)));
+    if !node.config.is_witness() {
+        tokio::spawn(own_address::follow::watch(Arc::downgrade(node)));
+        tokio::spawn(trunks::watch(Arc::downgrade(node)));
+        tokio::spawn(retention::watch(Arc::downgrade(node)));
+        tokio::spawn(uploaded_prompts::follow(Arc::downgrade(node)));
+    }
+}
+
+/// Where a node is on the network.
+struct Place {
+    /// How its address goes to another node when it dies, if it does.
+    backend: Option<AddressBackend>,
+    sockets: Arc<SipSockets>,
+    home: Option<(HomeId, ServiceAddress)>,
+    own: Station,
+}
+
+/// Opens the sockets. An address that moves may be another node's until the cluster knows of this
+/// one, so it is not opened yet.
+fn place(config: &Config, id: NodeId) -> anyhow::Result<Place> {
+    if config.is_witness() {
+        return nowhere(config);
+    }
+    let backend = config.takeover.backend()?.filter(|_| config.moves_addresses());
+    let machine = machine::addresses().context("the addresses of this machine are not known")?;
+    advice::advice(config, &machine).iter().for_each(|advice| tracing::warn!("{advice}"));
+    let mut address = ServiceAddress::of_config(config, &machine);
+    let sockets = SipSockets::new(shares_addresses(config));
+    if backend.is_none() {
+        // Port 0 is any that is free.
+        address.sip = sockets
+            .open(&address.sip)
+            .with_context(|| format!("SIP cannot listen on {:?}", address.sip))?;
+    }
+    let home = backend.is_some().then(|| HomeId::first_of(id));
+    let own = Station::new(home, &address).context("[sip] udp or tcp needs an address")?;
+    Ok(Place { backend, sockets, home: home.map(|home| (home, address)), own })
+}
+
+/// A witness cannot be called. What its unused parts say of themselves is its address among nodes.
+fn nowhere(config: &Config) -> anyhow::Result<Place> {
+    let listen = config.cluster.listen.context("members need cluster.listen")?;
+    let address = ServiceAddress { sip: vec![listen], media: None, names: Names::default() };
+    let own = Station::new(None, &address).context("members need cluster.listen")?;
+    Ok(Place { backend: None, sockets: SipSockets::new(false), home: None, own })
+}
+
+/// Nodes on one machine can bind each other's addresses, even those of a process that is stopped.
+fn shares_addresses(config: &Config) -> bool {
+    config.takeover.mode == TakeoverMode::Loopback && config.moves_addresses()
+}
+
+fn start_engine(
+    config: &Config,
+    (lease, directory): (Lease, DirectoryLease),
+    outlet: Arc<OnceLock<Weak<Node>>>,
+    recordings: Arc<Recordings>,
+) -> anyhow::Result<Engine> {
+    let media = &config.media;
+    let settings = EngineConfig {
+        ports: media.rtp_port_min.get()..=media.rtp_port_max.get(),
+        threads: usize::from(media.threads.get()),
+        shared: shares_addresses(config),
+        lease,
+        node: config.node.id.get().into(),
+        directory,
+    };
+    Ok(Engine::start(settings, move |event| {
+        recordings.hear(&event);
+        let Some(node) = outlet.get().and_then(Weak::upgrade) else { return };
+        let key = match &event {
+            PortEvent::RecordingBegan { .. } | PortEvent::RecordingEnded { .. } => return,
+            PortEvent::Digit { key, .. }
+            | PortEvent::Played { key, .. }
+            | PortEvent::Quiet { key, .. }
+            | PortEvent::Died { key }
+            | PortEvent::Voice { key }
+            | PortEvent::RecordingFailed { key, .. } => *key,
+        };
+        if let Some(call) = node.router.call(CallId(key.call)) {
+            drop(call.send_message(call::Message::Media(event)));
+        }
+    })?)
+}
+
+fn replica_config(
+    config: &Config,
+    metrics: &Arc<Metrics>,
+    directory: &DirectoryLease,
+) -> anyhow::Result<ReplicaConfig> {
+    let cluster = &config.cluster;
+    let id = config.node.id.get();
+    let mut replica = ReplicaConfig::new(id.into(), config.node.data.join("replica"));
+    replica.members =
+        cluster.member.iter().map(|member| (member.id.get().into(), member.address)).collect();
+    replica.metrics = Arc::clone(metrics);
+    replica.directory = directory.clone();
+    replica.join = cluster.join;
+    replica.recovery = cluster.recovery.as_ref().map(|code| code.as_str().to_owned());
+    replica.witnesses = config.witnesses().collect();
+    replica.listen = cluster.listen;
+    let mut secrets = config.cluster.node_secrets().into_iter().map(<[u8]>::to_vec);
+    match secrets.next() {
+        // A node that is alone has one if others are to join it.
+        Some(secret) => (replica.secret, replica.other_secret) = (secret, secrets.next()),
+        None if replica.members.len() < 2 => (),
+        None => bail!("a cluster needs [cluster] secret or secret_file, the same on every node"),
+    }
+    replica.tick = Duration::from_millis(cluster.tick_ms.get());
+    replica.election_ticks = cluster.election_ticks.get() as usize;
+    replica.snapshot_entries = cluster.snapshot_entries.get();
+    replica.records = Some(Box::new(CallRecords));
+    Ok(replica)
+}
+
+/// Copies the records, if there is somewhere to.
+fn copier(config: &Config) -> Option<Copier> {
+    let history = &config.history;
+    let target = Target {
+        address: history.address.as_ref()?.reveal().to_owned(),
+        password: history.password.as_ref().map(|password| password.reveal().to_owned()),
+        authority: history.authority.as_ref().map(|path| config.input(path)),
+    };
+    let records = Reader::of_node(&config.node.data);
+    Some(Copier::start(config.node.id.get().into(), records.file(), target))
+}
+
+fn data_directory(config: &Config) -> anyhow::Result<PathBuf> {
+    let data = config.node.data.clone();
+    std::fs::create_dir_all(&data)
+        .with_context(|| format!("the data directory {} cannot be made", data.display()))?;
+    private::close_data(&data);
+    Ok(data)
+}
+
+fn journal(lease: DirectoryLease, data: &Path, id: NodeId) -> anyhow::Result<Journal> {
+    Journal::start_under(lease, &data.join("journal"), id.0)
+        .context("the journal of the wire cannot be written")
+}
+
+/// The voices: recorded prompts, and the engine for those that are text.
+fn prompts(config: &Config, engine: Arc<dyn SpeechSynthesizer>) -> anyhow::Result<PromptStore> {
+    let cache = config.node.data.join("speech");
+    let bytes_max = config.speech.cache_mb_max.get() << 20;
+    let disk = DiskCache::open(&cache, bytes_max)?;
+    let recorded = config.input(&config.prompts.directory);
+    let uploaded = uploaded_prompts::folder(&config.node.data);
+    Ok(PromptStore::new(recorded, engine, Some(disk)).with_uploaded(uploaded))
+}
+
+/// The directory with the flows that are good; what is wrong with the others is logged with its
+/// place, and their callers are told that the service is not there.
+fn directory(config: &Config, prompts: &PromptStore) -> (FlowFolder, Directory) {
+    let place = config.input(&config.flows.directory);
+    let built_in = config.origin == Origin::BuiltIn && !place.is_dir();
+    let mut folder = FlowFolder::new(place);
+    if config.is_witness() {
+        // It proposes no directory: it is not told of one.
+        return (folder, config.directory(BTreeMap::new()));
+    }
+    if built_in {
+        let texts = flows::BUILT_IN.map(|(name, text)| (name.into(), text.into()));
+        return (folder, config.directory(texts.into_iter().collect()));
+    }
+    match folder.look(&around(config, prompts)) {
+        Ok(look) => look.errors.iter().for_each(|error| tracing::error!("{error}")),
+        Err(error) => tracing::error!(%error, "no flows"),
+    }
+    let directory = config.directory(folder.texts());
+    (folder, directory)
+}
+
+/// Flows that change on the disk hold when all nodes have them.
+fn follow_flows(node: &Arc<Node>, folder: FlowFolder) {
+    if node.config.is_witness() {
+        return;
+    }
+    let every = Duration::from_secs(node.config.flows.reload_seconds.get().into());
+    let (asked, told) = (Arc::clone(node), Arc::clone(node));
+    tokio::spawn(flows::watch(
+        folder,
+        every,
+        move || around(&asked.config, &asked.prompts),
+        move |folder, _| {
+            told.take_files(told.config.directory(folder.texts()));
+        },
+    ));
+}
+
+/// A node of a cluster knows its own nonces after a restart; a single node draws a new key at each
+/// start, and phones are challenged once more.
+fn nonce_key(config: &Config) -> [u8; 32] {
+    match config.cluster_secret() {
+        Some(secret) => {
+            let mut hash = Sha256::new();
+            hash.update(b"tandem sip nonce\0");
+            // The counts of used nonces are per node, so a nonce must not hold at another one: a
+            // REGISTER that was overheard here would be good there.
+            hash.update([config.node.id.get()]);
+            hash.update(secret.reveal().as_bytes());
+            hash.finalize().into()
+        }
+        None => rand::random(),
+    }
+}
+
+fn capabilities(config: &Config) -> Capabilities {
+    let codecs = config.media.codecs.iter().map(|codec| (*codec).into()).collect();
+    Capabilities { codecs, telephone_event: true, ptime_ms: PTIME_MS_USUAL }
+}
+
+fn settings(config: &Config) -> Settings {
+    let expires_seconds = config.sip.session_seconds.get();
+    Settings {
+        product: concat!("Tandem/", env!("CARGO_PKG_VERSION")).into(),
+        session_timer: Some(SessionTimer { expires_seconds, ..SessionTimer::default() }),
+        ..Settings::default()
+    }
+}
+
+/// Refuses new calls while there is too little room for what they would write. What is committed
+/// already stays committed; calls in progress go on.
+async fn watch_disk(node: Weak<Node>) {
+    loop {
+        tokio::time::sleep(DISK_LOOKED_AT_EVERY).await;
+        let Some(data) = node.upgrade().map(|node| node.config.node.data.clone()) else { return };
+        // A disk that hangs holds up this thread, and neither the runtime nor a node that ends.
+        let looked = tokio::task::spawn_blocking(move || rustix::fs::statvfs(&data)).await;
+        let Ok(Ok(disk)) = looked else { continue };
+        let Some(node) = node.upgrade() else { return };
+        let free = disk.f_bavail * disk.f_frsize;
+        node.metrics.disk_free_bytes.set(i64::try_from(free).unwrap_or(i64::MAX));
+        let least = node.config.limits.disk_free_mb_min.get() << 20;
+        let is_full = free < least;
+        node.recordings.set_full(is_full);
+        if node.disk_full.swap(is_full, Ordering::Relaxed) != is_full {
+            if is_full {
+                tracing::error!(free, least, "the disk is full: new calls are refused");
+            } else {
+                tracing::info!(free, "there is room on the disk again");
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+//! Customers between their rows and what programs read and write.
+
+use tandem_center::CustomerId;
+use tandem_center::customer::Customer;
+use tandem_center::numbering::Numbering;
+use tandem_protocol::customer::{ContactView, CustomerBody, CustomerView};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+
+use super::edge::{self, NotACustomer};
+use super::import::ImportError;
+use super::store::{Kept, Refusal};
+
+impl From<Kept> for CustomerView {
+    fn from(kept: Kept) -> Self {
+        let Kept { customer, version, changed, by, .. } = kept;
+        let contacts = customer.contacts.into_iter().map(|contact| ContactView {
+            channel: contact.channel.into(),
+            address: contact.address,
+        });
+        Self {
+            id: customer.id.to_string(),
+            version,
+            account: customer.account,
+            name: customer.name,
+            contacts: contacts.collect(),
+            address: customer.address,
+            class: customer.class,
+            fields: customer.fields,
+            note: customer.note,
+            changed: changed.0,
+            changed_by: by,
+        }
+    }
+}
+
+/// The customer that a client wrote, with its numbers in their normal form.
+///
+/// # Errors
+/// It names what a customer may not have.
+pub fn written(
+    body: CustomerBody,
+    id: CustomerId,
+    numbering: &Numbering,
+) -> Result<Customer, ErrorBody> {
+    let contacts = body
+        .contacts
+        .iter()
+        .map(|contact| edge::contact(contact.channel.into(), &contact.address, numbering));
+    let customer = Customer {
+        id,
+        account: body.account,
+        name: body.name,
+        contacts: contacts.collect::<Result<_, _>>()?,
+        address: body.address,
+        class: body.class,
+        fields: body.fields,
+        note: body.note,
+    };
+    Ok(edge::customer(customer)?)
+}
+
+impl From<NotACustomer> for ErrorBody {
+    fn from(error: NotACustomer) -> Self {
+        match error {
+            NotACustomer::TooLarge(rejected) => rejected.into(),
+            NotACustomer::NoName
+            | NotACustomer::NotANumber(_)
+            | NotACustomer::TooManyDigits(_)
+            | NotACustomer::NotAnEmail(_) => Self::new(ErrorCode::BadRequest, error.to_string()),
+        }
+    }
+}
+
+impl From<Refusal> for ErrorBody {
+    fn from(refusal: Refusal) -> Self {
+        let code = match refusal {
+            Refusal::ChangedMeanwhile(_) | Refusal::AccountTaken(_) => ErrorCode::Conflict,
+            Refusal::Incomplete => ErrorCode::Unavailable,
+        };
+        Self::new(code, refusal.to_string())
+    }
+}
+
+impl From<ImportError> for ErrorBody {
+    fn from(error: ImportError) -> Self {
+        let code = match error {
+            ImportError::TooMany => ErrorCode::TooLarge,
+            ImportError::Sheet(_)
+            | ImportError::NoNames { .. }
+            | ImportError::NoSheet(_)
+            | ImportError::Twice { .. }
+            | ImportError::Rows(_) => ErrorCode::BadRequest,
+        };
+        Self::new(code, error.to_string())
+    }
+}

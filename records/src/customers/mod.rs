@@ -1,0 +1,25 @@
+//! Customers: their rows in the records, and the files that they come from and go to.
+//!
+//! [`store`] writes edits of the log and finds customers by id, account, number or [`words`].
+//! [`numbering`] is how numbers are written here, and [`edge`] says what a customer may be made of.
+//! [`sheet`] reads CSV, [`workbook`] XLSX and `vcard` the cards of telephones; `reading` finds the table in them,
+//! and [`headings`] say what its columns are. [`import`] makes edits of its rows, [`export`] files of customers. What an edit is stands in [`tandem_center::customer`]; who may make it is the API's.
+
+mod cells;
+pub mod edge;
+pub mod export;
+pub mod headings;
+pub mod import;
+pub mod json;
+mod reading;
+mod row;
+pub mod sheet;
+pub mod store;
+mod vcard;
+pub mod words;
+pub mod workbook;
+
+#[cfg(test)]
+mod brought;
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,79 @@
+//! Which calls are asked for, and what is answered.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use tandem_center::{AgentId, CallId, CallResult, Cdr, Millis, QueueId};
+
+use super::condition::{Condition, Said};
+
+/// Which call-detail records are asked for. Every condition that is given must hold.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct CdrQuery {
+    /// Arrived at or after.
+    pub from: Option<Millis>,
+    /// Arrived before.
+    pub to: Option<Millis>,
+    /// The calling or the called number, or its beginning if `number_is_prefix`.
+    pub number: Option<String>,
+    /// Whether `number` is a beginning.
+    pub number_is_prefix: bool,
+    /// The agent who talked last or dialled.
+    pub agent: Option<AgentId>,
+    /// The last queue.
+    pub queue: Option<QueueId>,
+    /// What it came to.
+    pub result: Option<CallResult>,
+    /// Only this call.
+    pub call: Option<CallId>,
+    /// What else must hold.
+    pub condition: Option<Condition>,
+    /// Continue behind this record: its time of arrival and call.
+    pub after: Option<(Millis, CallId)>,
+    /// How many at most.
+    pub limit: usize,
+}
+
+/// A call-detail record with what the agent said about it last.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CdrRow {
+    /// The record.
+    pub cdr: Cdr,
+    /// The disposition and note.
+    pub disposition: Option<(Arc<str>, Option<Arc<str>>)>,
+    /// What the caller thinks of it: scores by question.
+    pub scores: BTreeMap<String, u8>,
+}
+
+impl CdrQuery {
+    /// Only records of this agent's calls are asked for.
+    pub fn only_of(&mut self, agent: &AgentId) {
+        self.only(Condition::Agent(agent.to_string()));
+    }
+
+    /// Only records of which this holds, too, are asked for.
+    pub fn only(&mut self, of: Condition) {
+        let all = [Some(of), self.condition.take()].into_iter().flatten().collect();
+        self.condition = Some(Condition::All(all));
+    }
+
+    /// Whether a record is asked for, of which this was said, the limit aside. The store in SQL must
+    /// agree with this.
+    #[must_use]
+    pub fn matches(&self, cdr: &Cdr, said: Said<'_>) -> bool {
+        let number = |number: &str| {
+            [&*cdr.from.number, &*cdr.to].iter().any(|of| {
+                if self.number_is_prefix { of.starts_with(number) } else { *of == number }
+            })
+        };
+        self.from.is_none_or(|from| cdr.arrived >= from)
+            && self.to.is_none_or(|to| cdr.arrived < to)
+            && self.number.as_deref().is_none_or(number)
+            && self.agent.as_ref().is_none_or(|agent| cdr.agent.as_ref() == Some(agent))
+            && self.queue.as_ref().is_none_or(|queue| cdr.queue.as_ref() == Some(queue))
+            && self.result.is_none_or(|result| cdr.result == result)
+            && self.call.is_none_or(|call| cdr.call == call)
+            && self.condition.as_ref().is_none_or(|condition| condition.holds(cdr, said))
+            && self.after.is_none_or(|after| (cdr.arrived, cdr.call) < after)
+    }
+}

@@ -1,0 +1,278 @@
+//! Old rows go: which belong to a period, and which of them must stay.
+//!
+//! A period expires by an entry of the log, so all nodes delete the same. Periods are short, since new
+//! rows wait meanwhile. Does not say when it is time, and never deletes what people maintain:
+//! customers, prompts, the newest configuration.
+
+use rusqlite::{Connection, OptionalExtension as _, Transaction};
+use tandem_center::Millis;
+use tandem_center::record::Period;
+
+use crate::sql_time;
+
+/// Rows of one table in a period, but for more of the same moment.
+const ROWS_MAX: usize = 200;
+
+const QUARTER_MS: u64 = 900_000;
+
+/// A table whose rows grow old.
+struct Ageing {
+    table: &'static str,
+    /// The column by which they do, which has an index, and its unit.
+    time: &'static str,
+    unit_ms: u64,
+    /// Where in the log a row is from.
+    index: &'static str,
+    /// Which rows stay however old.
+    stays: &'static str,
+}
+
+const fn by(table: &'static str, time: &'static str) -> Ageing {
+    Ageing { table, time, unit_ms: 1, index: "log_index", stays: "0" }
+}
+
+/// Without its call nobody would find a recording, and no rule would delete it.
+const CALLS: Ageing = Ageing {
+    stays: "EXISTS (SELECT 1 FROM recording WHERE recording.call = cdr.call AND deleted_ms IS NULL)",
+    ..by("cdr", "arrived_ms")
+};
+
+/// What goes with its call, and has a place of its own in the log.
+const OF_CALLS: [&str; 3] = ["timelines", "disposition", "score"];
+
+const AGEING: [Ageing; 9] = [
+    CALLS,
+    by("stint", "ended_ms"),
+    by("forced", "at_ms"),
+    by("customer_access", "at_ms"),
+    Ageing {
+        stays: "handled_ms IS NULL OR EXISTS (SELECT 1 FROM recording AS its
+                WHERE its.recording = message.recording AND deleted_ms IS NULL)",
+        ..by("message", "left_ms")
+    },
+    Ageing {
+        stays: "EXISTS (SELECT 1 FROM recording AS its
+                WHERE its.recording = access.recording AND deleted_ms IS NULL)",
+        ..by("access", "at_ms")
+    },
+    Ageing {
+        index: "revision",
+        stays: "revision = (SELECT max(revision) FROM revision)",
+        ..by("revision", "at_ms")
+    },
+    Ageing { unit_ms: QUARTER_MS, index: "0", ..by("queue_sum", "quarter") },
+    Ageing { unit_ms: QUARTER_MS, index: "0", ..by("agent_sum", "quarter") },
+];
+
+impl Ageing {
+    /// `FROM … WHERE …` of the rows that go with the period from `?1` until before `?2`.
+    fn going(&self) -> String {
+        let Self { table, time, unit_ms, stays, .. } = self;
+        format!(
+            "FROM {table} WHERE {time} >= ?1 / {unit_ms} AND {time} < ?2 / {unit_ms} AND NOT ({stays})"
+        )
+    }
+}
+
+/// What has been deleted so far.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Expired {
+    /// Nothing from then on.
+    pub before: Millis,
+    /// So many calls.
+    pub calls: u64,
+}
+
+/// The beginning of a long period that can expire at once, and whether anything would go with it.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn first_part(of: &Connection, mut period: Period) -> rusqlite::Result<(Period, bool)> {
+    for Ageing { table, time, unit_ms, .. } in &AGEING {
+        let text = format!(
+            "SELECT ({time} + 1) * {unit_ms} FROM {table} WHERE {time} >= ?1 / {unit_ms}
+             ORDER BY {time} LIMIT 1 OFFSET {ROWS_MAX} - 1"
+        );
+        let full = of.query_row(&text, [sql_time(period.from.0)], |row| row.get::<_, i64>(0));
+        if let Some(full) = full.optional()? {
+            period.before = period.before.min(Millis(full as u64));
+        }
+    }
+    let any = AGEING.map(|rows| format!("EXISTS (SELECT 1 {})", rows.going())).join(" OR ");
+    Ok((period, of.query_row(&format!("SELECT {any}"), bounds(period), |row| row.get(0))?))
+}
+
+/// The bytes of the file that are in use. It does not shrink: new rows take the room of deleted ones.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn bytes_used(of: &Connection) -> rusqlite::Result<u64> {
+    let text = "SELECT (page_count - freelist_count) * page_size
+                FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
+    of.query_row(text, [], |row| row.get::<_, i64>(0)).map(|bytes| bytes as u64)
+}
+
+pub(crate) fn expired(of: &Connection) -> rusqlite::Result<Expired> {
+    if !of.table_exists(None, "expired")? {
+        return Ok(Expired::default());
+    }
+    of.query_row("SELECT before_ms, calls FROM expired", [], |row| {
+        let number = |column| row.get::<_, i64>(column).map(|number| number as u64);
+        Ok(Expired { before: Millis(number(0)?), calls: number(1)? })
+    })
+}
+
+/// Does an entry of the log. A second one for the same period deletes nothing more.
+pub(crate) fn delete(to: &Transaction<'_>, period: Period) -> rusqlite::Result<()> {
+    let run = |text: String| to.execute(&text, bounds(period)).map(drop);
+    let delete = |rows: String, index: &str| {
+        run(format!(
+            "UPDATE expired SET log_index = max(log_index, (SELECT coalesce(max({index}), 0) {rows}))"
+        ))?;
+        run(format!("DELETE {rows}"))
+    };
+    let calls = CALLS.going();
+    run(format!(
+        "UPDATE expired SET before_ms = max(before_ms, ?2), calls = calls + (SELECT count(*) {calls})"
+    ))?;
+    // What triggers have made of the calls is found by the rows that it was made of.
+    let old = format!(
+        "WITH old AS MATERIALIZED (SELECT call, agent, arrived_ms, ended_ms, from_number {calls})"
+    );
+    for (what, name, beside) in [
+        ("agent", "old.agent", ""),
+        ("agent", "segment.agent", "CROSS JOIN segment USING (call)"),
+        ("queue", "queue", "CROSS JOIN segment USING (call)"),
+        ("disposition", "disposition", "CROSS JOIN disposition USING (call)"),
+    ] {
+        run(format!(
+            "{old} DELETE FROM call_by WHERE what = '{what}' AND (name, arrived_ms, call) IN
+             (SELECT {name}, arrived_ms, call FROM old {beside})"
+        ))?;
+    }
+    run(format!(
+        "{old} DELETE FROM helped WHERE (queue, number, ended_ms, call) IN
+         (SELECT queue, from_number, old.ended_ms, call FROM old CROSS JOIN segment USING (call))"
+    ))?;
+    run(format!("DELETE FROM segment WHERE call IN (SELECT call {calls})"))?;
+    for table in OF_CALLS {
+        delete(format!("FROM {table} WHERE call IN (SELECT call {calls})"), "log_index")?;
+    }
+    AGEING.iter().try_for_each(|rows| delete(rows.going(), rows.index))
+}
+
+fn bounds(period: Period) -> [i64; 2] {
+    [sql_time(period.from.0), sql_time(period.before.0)]
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use tandem_center::recordings::{Access, Action};
+    use tandem_center::{Record, RecordingId};
+    use tandem_cluster::records::Records;
+
+    use super::*;
+    use crate::sums::{Lot, call};
+    use crate::tests::{NOON, cdr, kept};
+    use crate::{CallRecords, Row};
+
+    const AGREED: Record = Record::Agreed { version: 4 };
+    const DAY: u64 = 86_400_000;
+
+    #[test]
+    fn what_is_old_goes_in_parts_from_every_table_and_what_is_new_stays() {
+        let mut lot = Lot(7);
+        let calls = (0..900).flat_map(|number| call(&mut lot, number));
+        let (_folder, path) = kept(&calls.chain([AGREED]).collect::<Vec<_>>());
+        let (file, before) = (Connection::open(&path).unwrap(), NOON + 5 * DAY);
+        let of_calls = ["cdr", "segment", "disposition", "score", "call_by", "helped"];
+        let is_new = format!("WHERE call IN (SELECT call FROM cdr WHERE arrived_ms >= {before})");
+        let new = of_calls.map(|table| count(&file, &format!("{table} {is_new}")));
+        let since = crate::reports::Interval { from: before, ..Default::default() };
+        let report = crate::reports::queues(&file, &since).unwrap();
+        assert!(expire(&path, before) > 1);
+        assert_eq!(of_calls.map(|table| count(&file, table)), new);
+        assert_eq!(crate::reports::queues(&file, &since).unwrap(), report);
+        assert_eq!(expired(&file).unwrap().calls, 900 - new[0]);
+        assert_eq!(expire(&path, before), 0, "nothing is proposed again");
+
+        let used = bytes_used(&file).unwrap();
+        expire(&path, NOON + 99 * DAY);
+        for table in of_calls.into_iter().chain(AGEING.map(|rows| rows.table)) {
+            assert_eq!(count(&file, table), 0, "{table}");
+        }
+        assert!(bytes_used(&file).unwrap() < used / 2);
+    }
+
+    #[test]
+    fn a_call_and_who_heard_it_stay_for_as_long_as_its_recording() {
+        let recording = Some(RecordingId("kept".into()));
+        let access = |action| {
+            let (from, detail, recording) = ("".into(), "".into(), recording.clone());
+            let at = Millis(NOON + DAY);
+            Record::Access(Box::new(Access {
+                at,
+                by: None,
+                from,
+                action,
+                recording,
+                refused: false,
+                detail,
+            }))
+        };
+        let recorded = tandem_center::Cdr { recording: recording.clone(), ..cdr(1) };
+        let [recorded, plain] = [recorded, cdr(2)].map(|call| Record::Cdr(Box::new(call)));
+        let (_folder, path) = kept(&[AGREED, recorded, plain, access(Action::Listen)]);
+        let file = Connection::open(&path).unwrap();
+        let left = || ["cdr", "access", "recording"].map(|table| count(&file, table));
+        expire(&path, NOON + 9 * DAY);
+        assert_eq!(left(), [1, 1, 1]);
+        write(&path, &access(Action::Delete));
+        expire(&path, NOON + 9 * DAY);
+        assert_eq!(left(), [0, 0, 1], "a node that was away still learns of the deletion");
+    }
+
+    #[test]
+    fn every_table_has_a_rule_or_a_reason() {
+        let (_folder, path) = kept(&[AGREED]);
+        let with_calls = ["segment", "call_by", "helped"];
+        let maintained = ["customer", "customer_contact", "customer_staged", "prompt"];
+        let evidence = ["recording", "doubles", "unread", "summed", "agreed", "expired"];
+        let ageing = AGEING.map(|rows| rows.table);
+        let known =
+            [&ageing[..], &OF_CALLS, &with_calls, &maintained, &evidence].concat().join("', '");
+        let others = format!(
+            "pragma_table_list WHERE type = 'table' AND name NOT IN ('{known}')
+             AND name NOT LIKE 'tandem%' AND name NOT LIKE 'sqlite%'"
+        );
+        assert_eq!(count(&Connection::open(path).unwrap(), &others), 0);
+    }
+
+    /// As a node does it. Answers how many entries that takes.
+    fn expire(path: &Path, before: u64) -> usize {
+        let file = Connection::open(path).unwrap();
+        let (mut rest, mut entries) = (Period { from: Millis(0), before: Millis(before) }, 0);
+        while rest.from < rest.before {
+            let (part, has_any) = first_part(&file, rest).unwrap();
+            if has_any {
+                write(path, &Record::Expired(part));
+                entries += 1;
+            }
+            rest.from = part.before;
+        }
+        entries
+    }
+
+    fn write(path: &Path, record: &Record) {
+        let mut records = Records::open(path, Box::new(CallRecords)).unwrap();
+        let index = records.applied() + 1;
+        records.write(&[(index, vec![Row::encode(record)])], index).unwrap();
+    }
+
+    fn count(of: &Connection, rows: &str) -> u64 {
+        let text = format!("SELECT count(*) FROM {rows}");
+        of.query_row(&text, [], |row| row.get::<_, i64>(0)).unwrap() as u64
+    }
+}

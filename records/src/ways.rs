@@ -1,0 +1,166 @@
+//! Where a search of calls begins: at those of a number, an agent, a disposition or a queue, which indices know.
+//!
+//! Owns the choice. What is found is in the order of arrival, the latest first, and has to be looked at still. Without a way, a
+//! search goes through all calls until it has enough.
+
+use rusqlite::types::Value;
+use rusqlite::{Connection, params};
+
+use super::condition::Condition;
+use super::query::CdrQuery;
+use super::reports::summed_from;
+use super::sql_time;
+
+/// Calls of a number that are sorted at most. Who has more is soon found among all calls.
+const SORTED_MAX: usize = 10_000;
+
+/// Calls that [`TAGGED`] lists: one value of something that is asked for.
+pub(super) const TAGGED: &str = "SELECT call FROM call_by WHERE what = ?1 AND name = ?2
+     AND arrived_ms >= ?3 AND arrived_ms <= ?4 ORDER BY arrived_ms DESC, call DESC";
+
+/// Calls from numbers in a range, and those to them.
+pub(super) const NUMBERED: [&str; 2] = [
+    "SELECT arrived_ms, call FROM cdr INDEXED BY cdr_by_caller WHERE from_number >= ?1
+     AND from_number < ?2 AND arrived_ms >= ?3 AND arrived_ms <= ?4 LIMIT ?5",
+    "SELECT arrived_ms, call FROM cdr INDEXED BY cdr_by_called WHERE to_number >= ?1
+     AND to_number < ?2 AND arrived_ms >= ?3 AND arrived_ms <= ?4 LIMIT ?5",
+];
+
+/// A way to calls.
+#[derive(Debug)]
+pub(super) enum Way {
+    /// No index helps.
+    All,
+    /// These, in their order.
+    Calls(Vec<String>),
+    /// What [`TAGGED`] lists with these values, and those that arrived before then.
+    Tagged([Value; 4], i64),
+}
+
+/// The best way to what is asked for.
+pub(super) fn way(of: &Connection, query: &CdrQuery) -> rusqlite::Result<Way> {
+    if let Some(call) = query.call {
+        return Ok(Way::Calls(vec![call.to_string()]));
+    }
+    let mut all = Vec::new();
+    if let Some(condition) = &query.condition {
+        flatten(condition, &mut all);
+    }
+    let between = between(query, &all);
+    let asked = query.number.as_ref().map(|number| vec![range(number, query.number_is_prefix)]);
+    for ranges in asked.into_iter().chain(all.iter().filter_map(|of| numbers(of))) {
+        if let Some(calls) = numbered(of, &ranges, between)? {
+            return Ok(Way::Calls(calls));
+        }
+    }
+    let mut tags: Vec<(&str, String)> = all.iter().filter_map(|of| tag(of)).collect();
+    tags.extend(query.agent.iter().map(|agent| ("agent", agent.to_string())));
+    tags.extend(query.queue.iter().map(|queue| ("queue", queue.to_string())));
+    // An agent has fewer calls than a result, and a result fewer than a queue: as in the alphabet.
+    let Some((what, name)) = tags.into_iter().min() else { return Ok(Way::All) };
+    let (from, before) = (between.0, summed_from(of)?);
+    let values = [what.to_owned().into(), name.into(), from.max(before).into(), between.1.into()];
+    Ok(Way::Tagged(values, before))
+}
+
+/// The conditions that must all hold.
+fn flatten<'a>(condition: &'a Condition, all: &mut Vec<&'a Condition>) {
+    if let Condition::All(of) = condition {
+        of.iter().for_each(|condition| flatten(condition, all));
+    } else {
+        all.push(condition);
+    }
+}
+
+/// When the first and the last can have arrived.
+fn between(query: &CdrQuery, all: &[&Condition]) -> (i64, i64) {
+    let mut from = query.from.map_or(0, |at| at.0);
+    let mut to = query.to.map_or(u64::MAX, |at| at.0.saturating_sub(1));
+    to = to.min(query.after.map_or(u64::MAX, |(at, _)| at.0));
+    for condition in all {
+        if let Condition::From(at) = condition {
+            from = from.max(*at);
+        } else if let Condition::To(at) = condition {
+            to = to.min(at.saturating_sub(1));
+        }
+    }
+    (sql_time(from), sql_time(to))
+}
+
+#[expect(clippy::wildcard_enum_match_arm, reason = "no index has the others")]
+fn tag(condition: &Condition) -> Option<(&'static str, String)> {
+    match condition {
+        Condition::Agent(name) => Some(("agent", name.clone())),
+        Condition::Disposition(name) => Some(("disposition", name.clone())),
+        Condition::Queue(name) => Some(("queue", name.clone())),
+        _ => None,
+    }
+}
+
+/// From which text on, and before which.
+type Range = (String, String);
+
+/// The texts that begin so, or this one alone. Every character counts for itself.
+fn range(text: &str, is_prefix: bool) -> Range {
+    // Unicode has no character behind the one, which no text has, and none before the other.
+    (text.to_owned(), format!("{text}{}", if is_prefix { char::MAX } else { '\0' }))
+}
+
+/// What stands before the `*` of a condition, and whether there is one.
+pub(super) fn beginning(number: &str) -> (&str, bool) {
+    number.strip_suffix('*').map_or((number, false), |start| (start, true))
+}
+
+/// Whether a call has such a number, in SQL, with its values appended to those that are there.
+pub(super) fn has_number(text: &str, is_prefix: bool, values: &mut Vec<Value>) -> String {
+    let (first, end) = range(text, is_prefix);
+    values.extend([first.into(), end.into()]);
+    let (first, end) = (values.len() - 1, values.len());
+    format!(
+        "(cdr.from_number >= ?{first} AND cdr.from_number < ?{end}
+          OR cdr.to_number >= ?{first} AND cdr.to_number < ?{end})"
+    )
+}
+
+/// The numbers that this asks for, if it asks for nothing else.
+#[expect(clippy::wildcard_enum_match_arm, reason = "the others have no numbers")]
+fn numbers(condition: &Condition) -> Option<Vec<Range>> {
+    match condition {
+        Condition::Number(number) => {
+            let (text, is_prefix) = beginning(number);
+            Some(vec![range(text, is_prefix)])
+        }
+        Condition::Any(of) => {
+            let of: Option<Vec<_>> = of.iter().map(numbers).collect();
+            of.map(|of| of.into_iter().flatten().collect())
+        }
+        _ => None,
+    }
+}
+
+/// The calls with these numbers, unless they are many.
+fn numbered(
+    of: &Connection,
+    ranges: &[Range],
+    (from, to): (i64, i64),
+) -> rusqlite::Result<Option<Vec<String>>> {
+    let mut found: Vec<(i64, String)> = Vec::new();
+    for (text, (first, end)) in
+        NUMBERED.iter().flat_map(|text| ranges.iter().map(move |range| (text, range)))
+    {
+        let mut statement = of.prepare_cached(text)?;
+        let limit = (SORTED_MAX + 1 - found.len()) as i64;
+        let rows = statement.query_map(params![first, end, from, to, limit], |row| {
+            Ok((row.get(0)?, row.get(1)?))
+        })?;
+        for row in rows {
+            found.push(row?);
+        }
+        if found.len() > SORTED_MAX {
+            return Ok(None);
+        }
+    }
+    found.sort_unstable_by(|one, other| other.cmp(one));
+    found.dedup();
+    Ok(Some(found.into_iter().map(|(_, call)| call).collect()))
+}

@@ -1,0 +1,45 @@
+//! Whether this process may write into its data directory, where another machine may take that.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use rustix::time::{ClockId, clock_gettime};
+use tandem_cluster::shared::Moment;
+use tandem_cluster::shared::active::Active;
+
+/// Whether this process may write into its data directory. Cheap to ask before every write.
+#[derive(Clone, Debug)]
+pub struct DirectoryLease(Option<Arc<Mutex<Active>>>);
+
+impl DirectoryLease {
+    /// Of a directory that nobody else uses.
+    #[must_use]
+    pub fn alone() -> Self {
+        Self(None)
+    }
+
+    /// Of a directory that this machine holds, while it does.
+    #[must_use]
+    pub fn of(active: Arc<Mutex<Active>>) -> Self {
+        Self(Some(active))
+    }
+
+    /// Whether it holds now. Once it does not, it never does again.
+    #[must_use]
+    pub fn holds(&self) -> bool {
+        self.0.as_ref().is_none_or(|active| lock(active).holds(moment()))
+    }
+}
+
+/// What is known of the lease.
+pub fn lock(active: &Mutex<Active>) -> MutexGuard<'_, Active> {
+    // No code that holds the lock panics half-way through a change.
+    active.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// This machine's clock, which goes on while a process is stopped or the machine is suspended.
+#[must_use]
+pub fn moment() -> Moment {
+    let now = clock_gettime(ClockId::Boottime);
+    let millis = now.tv_sec.saturating_mul(1_000).saturating_add(now.tv_nsec / 1_000_000);
+    Moment::try_from(millis).unwrap_or(0)
+}

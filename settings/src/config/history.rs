@@ -1,0 +1,133 @@
+//! `[history]`: the database that gets a copy of the records.
+//!
+//! Owns what an address of it looks like. Connects to nothing.
+
+use std::path::PathBuf;
+
+use reqwest::Url;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::types::Secret;
+
+/// A copy of the records in PostgreSQL, for as long as one likes and for one's own reports:
+/// docs/records.md. The same on every node, which may all copy.
+#[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct History {
+    /// The database, as `postgres://user@host/database`; without it there is no copy. With `?sslmode=`
+    /// behind it: `prefer` encrypts if the server can (the default), `require` also checks its
+    /// certificate, `disable` does not encrypt.
+    #[serde(skip_serializing)]
+    pub address: Option<Secret>,
+    /// The password of the user, where it is not in the address. Prefer `password_file`.
+    #[serde(skip_serializing)]
+    pub password: Option<Secret>,
+    /// A file that holds the password in its first line.
+    pub password_file: Option<PathBuf>,
+    /// A PEM file with the authority that vouches for the server, where it is one that machines do not
+    /// know. With it, the server must show a certificate.
+    pub authority: Option<PathBuf>,
+}
+
+impl History {
+    /// What is wrong with the section: the key, and why. Never says the address, which may have a
+    /// password.
+    pub(super) fn problems(&self) -> Vec<(&'static str, String)> {
+        let Some(address) = &self.address else {
+            let others = [
+                ("password", self.password.is_some() && self.password_file.is_none()),
+                ("password_file", self.password_file.is_some()),
+                ("authority", self.authority.is_some()),
+            ];
+            let given = others.into_iter().filter(|(_, is_given)| *is_given);
+            return given.map(|(key, _)| (key, "it is read with address only".into())).collect();
+        };
+        let url = match of_database(address.reveal()) {
+            Ok(url) => url,
+            Err(message) => return vec![("address", message)],
+        };
+        let mut problems = Vec::new();
+        if url.password().is_some() && self.password.is_some() {
+            let key = if self.password_file.is_some() { "password_file" } else { "password" };
+            problems.push((key, "the address has a password, too".into()));
+        }
+        let is_plain = url.query() == Some("sslmode=disable");
+        if is_plain && self.authority.is_some() {
+            problems.push(("authority", "the address says sslmode=disable".into()));
+        }
+        problems
+    }
+}
+
+fn of_database(address: &str) -> Result<Url, String> {
+    const FORM: &str = "write postgres://user@host/database";
+    // `host` and the like without a scheme are no URL at all.
+    let url =
+        Url::parse(address).map_err(|error| format!("this is no address ({error}): {FORM}"))?;
+    let says = |what: &str| Err(format!("{what}: {FORM}"));
+    match url.scheme() {
+        "postgres" | "postgresql" => (),
+        other => return says(&format!("{other}: is not PostgreSQL")),
+    }
+    if url.host_str().is_none_or(str::is_empty) {
+        return says("the host is missing");
+    }
+    if url.username().is_empty() {
+        return says("the user is missing");
+    }
+    if url.path().trim_matches('/').is_empty() {
+        return says("the database is missing");
+    }
+    for (key, value) in url.query_pairs() {
+        let is_known = key == "sslmode" && ["disable", "prefer", "require"].contains(&&*value);
+        if !is_known {
+            return Err(format!(
+                "{key}={value} is not understood: only sslmode=disable, prefer or require"
+            ));
+        }
+    }
+    Ok(url)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use super::super::Config;
+
+    fn refused(history: &str) -> String {
+        let read = Config::parse(&format!("[history]\n{history}"), Path::new("node.toml"));
+        read.map(drop).map_err(|error| error.to_string()).unwrap_err()
+    }
+
+    #[test]
+    fn an_address_is_taken_as_others_write_it_and_its_password_is_not_shown() {
+        let address = "postgresql://bi:s%40cret@[::1]:5433/calls?sslmode=require";
+        let text = format!("[history]\naddress = \"{address}\"\n");
+        let config = Config::parse(&text, Path::new("node.toml")).unwrap();
+        assert_eq!(config.history.address.as_ref().unwrap().reveal(), address);
+        let shown = format!("{:?} {}", config.history, toml::to_string(&config.history).unwrap());
+        assert!(!shown.contains("%40"), "{shown}");
+    }
+
+    #[test]
+    fn what_is_wrong_is_named_without_the_password() {
+        for (text, said) in [
+            ("address = \"db.example\"", ":2:11: this is no address"),
+            ("address = \"mysql://u:hidden@db/x\"", "mysql: is not PostgreSQL"),
+            ("address = \"postgres://db/x\"", "the user is missing"),
+            ("address = \"postgres://u:hidden@db\"", "the database is missing"),
+            ("address = \"postgres://u:hidden@db/x?sslmode=maybe\"", "sslmode=maybe is not"),
+            (
+                "address = \"postgres://u:hidden@db/x\"\npassword = \"hidden\"",
+                "has a password, too",
+            ),
+            ("password_file = \"none\"", "cannot be read"),
+            ("authority = \"ca.pem\"", "it is read with address only"),
+        ] {
+            let refused = refused(text);
+            assert!(refused.contains(said) && !refused.contains("hidden"), "{refused}");
+        }
+    }
+}

@@ -1,0 +1,142 @@
+//! The secrets of a configuration: those in files of their own are read, and none may be guessable.
+//!
+//! A missing file stops the node when it starts, and not the first call.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use argon2::PasswordHash;
+
+use super::Config;
+use super::check::Whole;
+use super::sections::Cluster;
+use super::types::Secret;
+
+/// A secret that several machines share must not be guessable: 16 bytes are 128 bits if random.
+const SECRET_BYTES_MIN: usize = 16;
+
+/// A file with a secret is one line; more is the wrong file.
+const SECRET_FILE_BYTES_MAX: usize = 4096;
+
+/// Where a secret may stand: in the configuration, or in a file.
+type Given<'a> = (&'a mut Option<Secret>, &'a Option<PathBuf>);
+
+impl Whole<'_> {
+    /// Without a folder, no secret may stand in a file.
+    pub(super) fn read_secrets(&mut self, config: &mut Config, folder: Option<&Path>) {
+        self.read_secrets_of_cluster(&mut config.cluster, folder);
+        let alarms = &mut config.alarms;
+        self.secret(
+            ("alarms", None, "secret_file"),
+            folder,
+            alarms.secret_file.as_deref(),
+            &mut alarms.secret,
+        );
+        let key = if alarms.secret_file.is_some() { "secret_file" } else { "secret" };
+        self.check_secret(("alarms", None, key), alarms.secret.as_ref());
+        let history = &mut config.history;
+        let file = history.password_file.as_deref();
+        self.secret(("history", None, "password_file"), folder, file, &mut history.password);
+        for (index, agent) in config.agent.iter_mut().enumerate() {
+            let place = ("agent", Some(index), "phone_password_file");
+            self.secret(
+                place,
+                folder,
+                agent.phone_password_file.as_deref(),
+                &mut agent.phone_password,
+            );
+            if agent.password.is_some() && agent.password_hash.is_some() {
+                self.note(
+                    ("agent", Some(index), "password"),
+                    "both password and password_hash are given".to_owned(),
+                );
+            }
+            if let Some(hash) = &agent.password_hash
+                && PasswordHash::new(hash.reveal()).is_err()
+            {
+                let message = "no Argon2 hash; make one with `tandem hash-password`".to_owned();
+                self.note(("agent", Some(index), "password_hash"), message);
+            }
+        }
+        for (index, phone) in config.phone.iter_mut().enumerate() {
+            let place = ("phone", Some(index), "password_file");
+            self.secret(place, folder, phone.password_file.as_deref(), &mut phone.password);
+        }
+        for (index, service) in config.service.iter_mut().enumerate() {
+            let place = ("service", Some(index), "secret_file");
+            self.secret(place, folder, service.secret_file.as_deref(), &mut service.secret);
+        }
+        for (index, trunk) in config.trunk.iter_mut().enumerate() {
+            let place = ("trunk", Some(index), "password_file");
+            self.secret(place, folder, trunk.password_file.as_deref(), &mut trunk.password);
+        }
+    }
+
+    fn secret(
+        &mut self,
+        place: (&str, Option<usize>, &str),
+        folder: Option<&Path>,
+        file: Option<&Path>,
+        secret: &mut Option<Secret>,
+    ) {
+        let Some(file) = file else { return };
+        let Some(folder) = folder else {
+            let key = place.2.trim_end_matches("_file");
+            return self.note(place, format!("other nodes do not have this file: give {key}"));
+        };
+        if secret.is_some() {
+            let key = place.2.trim_end_matches("_file");
+            return self.note(place, format!("both {key} and {} are given", place.2));
+        }
+        let path = folder.join(file);
+        match fs::read_to_string(&path) {
+            Ok(text) if text.len() <= SECRET_FILE_BYTES_MAX && !text.trim().is_empty() => {
+                *secret = text.lines().next().map(|line| Secret::new(line.trim()));
+            }
+            Ok(_) => self.note(place, format!("{} is empty or no secret", path.display())),
+            Err(error) => self.note(place, format!("{} cannot be read: {error}", path.display())),
+        }
+    }
+
+    fn read_secrets_of_cluster(&mut self, cluster: &mut Cluster, folder: Option<&Path>) {
+        let Cluster { secret, secret_file, other_secret, other_secret_file, .. } = cluster;
+        let other = (other_secret, &*other_secret_file);
+        self.read_pair(("cluster", folder), (secret, secret_file), other);
+        let sections = [
+            ("cluster.tokens", &mut cluster.tokens),
+            ("cluster.recordings", &mut cluster.recordings),
+        ];
+        for (section, of) in sections {
+            let other = (&mut of.other_secret, &of.other_secret_file);
+            self.read_pair((section, folder), (&mut of.secret, &of.secret_file), other);
+        }
+    }
+
+    /// What is used, and what is believed beside it.
+    fn read_pair(
+        &mut self,
+        (section, folder): (&str, Option<&Path>),
+        own: Given<'_>,
+        other: Given<'_>,
+    ) {
+        for (key, secret, file) in
+            [("secret", &mut *own.0, own.1), ("other_secret", &mut *other.0, other.1)]
+        {
+            let key_of_file = format!("{key}_file");
+            self.secret((section, None, &key_of_file), folder, file.as_deref(), secret);
+            let given = if file.is_some() { &key_of_file } else { key };
+            self.check_secret((section, None, given), secret.as_ref());
+        }
+        if other.0.is_some() && own.0.is_none() {
+            let message = "this secret is believed beside `secret`, which is missing";
+            self.note((section, None, "other_secret"), message.to_owned());
+        }
+    }
+
+    fn check_secret(&mut self, place: (&str, Option<usize>, &str), secret: Option<&Secret>) {
+        if secret.is_some_and(|secret| secret.reveal().len() < SECRET_BYTES_MIN) {
+            let message = format!("the secret is shorter than {SECRET_BYTES_MIN} bytes");
+            self.note(place, message);
+        }
+    }
+}

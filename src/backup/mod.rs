@@ -1,0 +1,87 @@
+//! Backups of a node's data folder, and what is made of them elsewhere.
+//!
+//! A backup is the state at an entry of the log, the log behind it, the records and the recordings, in
+//! a folder that keeps equal bytes once ([`folder`]). [`take`] makes one beside the node, whether that
+//! runs or not, and changes nothing of what it reads; [`points`] says to which moments a folder leads
+//! back; [`restore`] makes a data folder of it; [`check`] reads everything back. Decides nothing about
+//! calls: that they end with the restore is [`tandem_center`]'s.
+
+pub mod check;
+pub mod folder;
+pub mod points;
+pub mod restore;
+pub mod take;
+
+use serde::{Deserialize, Serialize};
+
+/// The layout of what follows.
+const FORMAT: u32 = 1;
+
+/// Bytes that are kept together as one object. Records change in few places between two backups:
+/// smaller pieces would copy less of them, and be more files.
+const PIECE_BYTES: usize = 1024 * 1024;
+
+/// Something that was kept: its pieces, each by the hash of its bytes.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Kept {
+    /// All of it.
+    pub bytes: u64,
+    /// SHA-256 in hexadecimal.
+    pub pieces: Vec<String>,
+}
+
+/// A file of a folder.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Filed {
+    /// Its name there.
+    pub name: String,
+    /// When it was written last, in Unix nanoseconds: with the length, whether it has to be read again.
+    pub written_ns: u64,
+    /// What is in it.
+    pub kept: Kept,
+}
+
+/// An entry of the log, and the leader's clock there in Unix milliseconds.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Point {
+    /// Its index.
+    pub index: u64,
+    /// Its time.
+    pub at: u64,
+}
+
+/// One backup.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Backup {
+    /// [`FORMAT`] of the program that made it.
+    pub format: u32,
+    /// That program.
+    pub program: String,
+    /// Whose data it was.
+    pub node: u64,
+    /// When it was begun, in Unix milliseconds.
+    pub made_ms: u64,
+    /// Where the state is.
+    pub snapshot: Point,
+    /// Where the records are: not before the state.
+    pub records: Point,
+    /// Where the log ends.
+    pub last: Point,
+    /// The state, as the replicated machine saves it; nothing: the beginning of everything.
+    pub state: Kept,
+    /// The log behind the state, in parts.
+    pub log: Vec<Kept>,
+    /// The records.
+    pub sqlite: Kept,
+    /// Lists of recordings that this node had, by how their names begin. Each is JSON of [`Filed`].
+    pub recordings: Vec<(String, Kept)>,
+    /// Certificates and configuration, named by where they go in a new data folder.
+    pub files: Vec<Filed>,
+}
+
+/// A time for people.
+#[must_use]
+pub fn said(at_ms: u64) -> String {
+    let at = i64::try_from(at_ms).ok().and_then(|at| jiff::Timestamp::from_millisecond(at).ok());
+    at.map_or_else(|| "an unknown time".to_owned(), |at| at.strftime("%FT%TZ").to_string())
+}

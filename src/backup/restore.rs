@@ -1,0 +1,207 @@
+//! Makes a data folder of a backup, for a node that begins alone.
+//!
+//! What belongs to the old place ends with it: its calls get their records, and its nodes, addresses
+//! and registrations are forgotten ([`Center::begin_elsewhere`]). The folder gets its name when it is
+//! whole.
+//!
+//! [`Center::begin_elsewhere`]: tandem_center::Center::begin_elsewhere
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
+use std::io::{ErrorKind, Write as _};
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, bail};
+use tandem_center::{Center, Index};
+use tandem_cluster::records::{Records, Rows};
+use tandem_cluster::snapshot::SnapshotFiles;
+use tandem_cluster::store::Store;
+use tandem_cluster::{ConfState, EngineLog, HardState, Log as _, Snapshot, SnapshotData, Write};
+use tandem_node::apart::APART;
+use tandem_records::{CallRecords, Reader};
+
+use super::folder::Folder;
+use super::points::{Way, rows};
+use super::{Backup, Filed, Kept, Point, said};
+
+/// Rows that are written to the records at once.
+const ROWS_AT_ONCE: usize = 10_000;
+
+/// The term of the first entry that is not made by an election.
+const TERM: u64 = 1;
+
+/// What was restored.
+#[derive(Clone, Debug)]
+pub struct Restored {
+    /// The last entry of the old log in it.
+    pub point: Point,
+    /// The calls that were under way there and ended.
+    pub calls: usize,
+    /// Recordings that are there again.
+    pub recordings: usize,
+    /// Recordings that the records name and no backup of the folder has.
+    pub missing: usize,
+    /// What `[cluster] recovery` has to say, if the centre had several nodes: those that are left must
+    /// not take this one for one of theirs.
+    pub code: Option<String>,
+}
+
+/// Restores the newest backup, or the state of a moment (Unix milliseconds), into a folder that does
+/// not exist or is empty, as the data of this node.
+///
+/// # Errors
+/// There is nothing in the folder then.
+pub fn restore(
+    folder: &Folder,
+    data: &Path,
+    node: u8,
+    at: Option<u64>,
+) -> anyhow::Result<Restored> {
+    let is_taken = fs::read_dir(data).is_ok_and(|mut entries| entries.next().is_some());
+    if is_taken || data.is_file() {
+        bail!("{} is not empty: name a new folder", data.display());
+    }
+    let backups = folder.backups()?;
+    let way = Way::to(at, &backups)?;
+    let part = part_of(data)?;
+    // What an interrupted run has left.
+    match fs::remove_dir_all(&part) {
+        Err(error) if error.kind() != ErrorKind::NotFound => {
+            return Err(error).with_context(|| part.display().to_string());
+        }
+        Ok(()) | Err(_) => (),
+    }
+    let restored = fs::create_dir_all(&part)
+        .with_context(|| part.display().to_string())
+        .and_then(|()| fill(folder, &part, node, (&way, at), &backups))
+        .and_then(|restored| {
+            drop(fs::remove_dir(data));
+            fs::rename(&part, data).with_context(|| data.display().to_string())?;
+            Ok(restored)
+        });
+    if restored.is_err() {
+        // The disk may be full because of it.
+        drop(fs::remove_dir_all(&part));
+    }
+    restored
+}
+
+fn part_of(data: &Path) -> anyhow::Result<PathBuf> {
+    let name = data.file_name().with_context(|| format!("{} has no name", data.display()))?;
+    Ok(data.with_file_name(format!("{}.part", name.to_string_lossy())))
+}
+
+fn fill(
+    folder: &Folder,
+    part: &Path,
+    node: u8,
+    (way, at): (&Way<'_>, Option<u64>),
+    backups: &[Backup],
+) -> anyhow::Result<Restored> {
+    let replica = part.join("replica");
+    let store = Store::open(&replica, node.into())?;
+    write(folder, &way.base.sqlite, &store.records())?;
+    let mut records = Records::open(&store.records(), Box::new(CallRecords))?;
+    let mut waiting: Vec<Rows> = Vec::new();
+    let until = at.unwrap_or(u64::MAX);
+    let (mut center, point) = way.follow(folder, until, |index, rows| {
+        waiting.push((index, rows));
+        if waiting.len() >= ROWS_AT_ONCE {
+            records.write(&std::mem::take(&mut waiting), index)?;
+        }
+        Ok(())
+    })?;
+    let calls = center.calls().filter(|call| !call.has_ended()).count();
+    let index = point.index.max(way.base.records.index) + 1;
+    let had_others = center.nodes().len() > 1;
+    waiting.push((index, rows(&center.begin_elsewhere(index))));
+    records.write(&waiting, index)?;
+    records.sync()?;
+    drop(records);
+    begin_log(&store, &center, index, node.into())?;
+    let code = had_others.then(|| format!("{:016x}", rand::random::<u64>()));
+    if let Some(code) = &code {
+        store.recovered(code)?;
+    }
+    let (recordings, missing) = lay_recordings(folder, part, way.base, backups)?;
+    for file in &way.base.files {
+        write(folder, &file.kept, &part.join(&file.name))?;
+    }
+    let text = format!(
+        "This folder was restored from a backup of {}.\nIts node registers with no provider until \
+         this file is removed and the node is started again.\n",
+        said(point.at)
+    );
+    fs::write(part.join(APART), text).context(APART)?;
+    Ok(Restored { point, calls, recordings, missing, code })
+}
+
+/// A log that goes on from this state, with one voter.
+fn begin_log(store: &Store, center: &Center, index: Index, node: u64) -> anyhow::Result<()> {
+    let addresses = BTreeMap::from([(node, Vec::new())]);
+    let data = SnapshotData { at: center.at().0, addresses, state: Vec::new() };
+    let mut snapshot = Snapshot { data: data.encode().into(), ..Snapshot::default() };
+    let metadata = snapshot.mut_metadata();
+    (metadata.index, metadata.term) = (index, TERM);
+    metadata.set_conf_state(ConfState { voters: vec![node], ..ConfState::default() });
+    SnapshotFiles::open(store.snapshots())?.write(&snapshot, &center.save())?;
+    let (mut log, _) = EngineLog::open(&store.log())?;
+    let hard_state = HardState { term: TERM, commit: index, ..HardState::default() };
+    log.install(&snapshot, &Write { hard_state: Some(hard_state), ..Write::default() })?;
+    Ok(())
+}
+
+/// Every recording that the records name, from whichever node it was backed up; how many there are,
+/// and how many are nowhere.
+fn lay_recordings(
+    folder: &Folder,
+    part: &Path,
+    base: &Backup,
+    backups: &[Backup],
+) -> anyhow::Result<(usize, usize)> {
+    let mut wanted = known_recordings(part)?;
+    let all = wanted.len();
+    let mut found: BTreeSet<String> = BTreeSet::new();
+    let mut lists = BTreeSet::new();
+    let mut files: BTreeMap<String, Filed> = BTreeMap::new();
+    for (_, list) in std::iter::once(base).chain(backups).flat_map(|from| &from.recordings) {
+        if !lists.insert(&list.pieces) {
+            continue;
+        }
+        for file in folder.list(list)? {
+            let name = file.name.split('.').next().unwrap_or_default();
+            if !wanted.contains(name) {
+                continue;
+            }
+            found.insert(name.to_owned());
+            // One that was still written then is longer in a later backup.
+            let longer = files.get(&file.name).is_none_or(|had| had.kept.bytes < file.kept.bytes);
+            if longer {
+                files.insert(file.name.clone(), file);
+            }
+        }
+    }
+    for file in files.values() {
+        write(folder, &file.kept, &part.join("recordings").join(&file.name))?;
+    }
+    wanted.retain(|name| !found.contains(name));
+    Ok((all - wanted.len(), wanted.len()))
+}
+
+fn known_recordings(data: &Path) -> anyhow::Result<BTreeSet<String>> {
+    let records = Reader::of_node(data).connect()?;
+    let text = "SELECT recording FROM recording WHERE deleted_ms IS NULL";
+    let mut statement = records.prepare(text)?;
+    let names = statement.query_map([], |row| row.get(0))?;
+    names.collect::<Result<_, _>>().context("the records")
+}
+
+fn write(folder: &Folder, kept: &Kept, to: &Path) -> anyhow::Result<()> {
+    let named = || format!("{} cannot be written", to.display());
+    if let Some(parent) = to.parent() {
+        fs::create_dir_all(parent).with_context(named)?;
+    }
+    let mut file = File::create(to).with_context(named)?;
+    folder.give(kept, |piece| file.write_all(piece).with_context(named))?;
+    file.sync_all().with_context(named)
+}

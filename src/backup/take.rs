@@ -1,0 +1,281 @@
+//! Makes a backup of a data folder, beside the node that uses it.
+//!
+//! The records are read in one transaction, which holds nobody up, and the log is copied after that
+//! began: so it reaches at least as far as the records, and the state behind it lies before them. One
+//! entry of the log is then the end of both. Rests as long as it works: calls come first.
+
+use std::fs::{self, File};
+use std::io::Read;
+use std::path::{Path, PathBuf};
+use std::time::UNIX_EPOCH;
+
+use anyhow::{Context as _, bail};
+use tandem_center::Index;
+use tandem_cluster::records::{self, Pages};
+use tandem_cluster::replay::Replay;
+use tandem_records::audit::offline::Places;
+use tandem_settings::clock::unix_ms;
+
+use super::folder::Folder;
+use super::{Backup, FORMAT, Filed, Kept, Point, said};
+
+/// Entries of the log that are kept together, by their index, so that most are the same in the next
+/// backup and in those of other nodes.
+const ENTRIES: Index = 10_000;
+
+/// How often it is begun again because the log was compacted beyond the records meanwhile.
+const TRIES: u32 = 5;
+
+/// Characters of a recording's name by which they are listed together: those of about four hours.
+const GROUP: usize = 6;
+
+/// Where the configuration is in a restored data folder, for people: no node reads it there.
+pub const CONFIGURATION: &str = "configuration";
+
+/// What is backed up.
+#[derive(Clone, Debug)]
+pub struct Source {
+    /// What `tandem run --data` names.
+    pub data: PathBuf,
+    /// Where the recordings are.
+    pub recordings: PathBuf,
+    /// Whose it is.
+    pub node: u64,
+    /// Files and folders of the configuration, with where they go below [`CONFIGURATION`].
+    pub configuration: Vec<(&'static str, PathBuf)>,
+}
+
+/// What came of it.
+#[derive(Clone, Debug)]
+pub struct Taken {
+    /// The backup.
+    pub backup: Backup,
+    /// Recordings in it.
+    pub recordings: usize,
+    /// Bytes of all of it.
+    pub bytes: u64,
+    /// Bytes that the folder did not have.
+    pub new: u64,
+}
+
+impl Source {
+    /// Makes a backup in this folder.
+    ///
+    /// # Errors
+    /// The data cannot be read, or the folder cannot be written. There is no backup then.
+    pub fn back_up(&self, to: &Folder) -> anyhow::Result<Taken> {
+        let made_ms = unix_ms();
+        let backups = to.backups()?;
+        let newest = backups.iter().map(|backup| backup.last).max().unwrap_or_default();
+        let before = backups.into_iter().rev().find(|backup| backup.node == self.node);
+        let (records, log) = self.pin()?;
+        let mut tally = Tally { to, bytes: 0, new: 0 };
+        let log = tally.log(&log, records.applied(), newest)?;
+        let sqlite = tally.keep(records)?;
+        let (count, recordings) = tally.recordings(&self.recordings, before.as_ref())?;
+        let mut files = Vec::new();
+        tally.tree("certificates", &self.data.join("certificates"), &mut files)?;
+        for (place, path) in &self.configuration {
+            tally.tree(&format!("{CONFIGURATION}/{place}"), path, &mut files)?;
+        }
+        let backup = Backup {
+            format: FORMAT,
+            program: env!("CARGO_PKG_VERSION").to_owned(),
+            node: self.node,
+            made_ms,
+            snapshot: log.snapshot,
+            records: log.records,
+            last: log.last,
+            state: log.state,
+            log: log.parts,
+            sqlite,
+            recordings,
+            files,
+        };
+        let Tally { bytes, new, .. } = tally;
+        to.add(&backup)?;
+        Ok(Taken { backup, recordings: count, bytes, new })
+    }
+
+    /// The records of this moment, and a log that begins before it and does not end before it.
+    fn pin(&self) -> anyhow::Result<(Pages, Replay)> {
+        let places = Places::of(&self.data);
+        if !places.records.exists() {
+            bail!("{} is no data folder of a node: it has no records", self.data.display());
+        }
+        let own = tempfile::tempdir().context("no room for a copy of the log")?;
+        for _ in 0..TRIES {
+            let records = records::Source::new(&places.records).hold();
+            let records =
+                records.with_context(|| format!("{} cannot be read", places.records.display()))?;
+            let log = Replay::open(&places.replica, &own.path().join("log"))?;
+            if log.snapshot().0 <= records.applied().max(1) {
+                return Ok((records, log));
+            }
+        }
+        bail!("{}: the log is compacted faster than it can be copied", self.data.display())
+    }
+}
+
+fn open(path: &Path) -> anyhow::Result<File> {
+    File::open(path).with_context(|| path.display().to_string())
+}
+
+/// The log of a backup.
+struct Logged {
+    snapshot: Point,
+    records: Point,
+    last: Point,
+    state: Kept,
+    parts: Vec<Kept>,
+}
+
+/// Keeps things, and counts.
+struct Tally<'a> {
+    to: &'a Folder,
+    bytes: u64,
+    new: u64,
+}
+
+impl Tally<'_> {
+    fn keep(&mut self, from: impl Read) -> anyhow::Result<Kept> {
+        let (kept, new) = self.to.keep(from)?;
+        self.bytes += kept.bytes;
+        self.new += new;
+        Ok(kept)
+    }
+
+    /// The log behind `newest`, where the last backup ends, if it is the same one.
+    fn log(&mut self, log: &Replay, records: Index, newest: Point) -> anyhow::Result<Logged> {
+        let (snapshot, _) = log.snapshot();
+        // What is in the records was committed.
+        let through = log.committed().max(records).min(log.last());
+        let state = self.keep(log.state())?;
+        let snapshot = Point { index: snapshot, at: log.snapshot_at() };
+        let (mut at_records, mut last) = (Point { index: records, ..snapshot }, snapshot);
+        let (mut parts, mut part, mut failed) = (Vec::new(), Vec::new(), None);
+        let mut is_other = false;
+        log.entries(through, |entry| {
+            if entry.index / ENTRIES != last.index / ENTRIES && !part.is_empty() {
+                match self.keep(&*std::mem::take(&mut part)) {
+                    Ok(kept) => parts.push(kept),
+                    Err(error) => failed = failed.take().or(Some(error)),
+                }
+            }
+            last = Point { index: entry.index, at: entry.at };
+            is_other |= entry.index == newest.index && entry.at != newest.at;
+            if entry.index <= records {
+                at_records.at = entry.at;
+            }
+            write_entry(&mut part, last, &entry.data);
+        })?;
+        if let Some(error) = failed {
+            return Err(error);
+        }
+        if is_other || last.index < newest.index {
+            bail!(
+                "the folder has backups of a log that ended at entry {} ({}), and this one went \
+                 another way: a centre that was restored gets a new folder, and a node that was left \
+                 behind is backed up when it has caught up",
+                newest.index,
+                said(newest.at)
+            );
+        }
+        if !part.is_empty() {
+            parts.push(self.keep(&*part)?);
+        }
+        Ok(Logged { snapshot, records: at_records, last, state, parts })
+    }
+
+    /// The files of a folder; what is as it was before is not read again.
+    fn files(&mut self, folder: &Path, before: &[Filed]) -> anyhow::Result<Vec<Filed>> {
+        let mut files = Vec::new();
+        let entries = match fs::read_dir(folder) {
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(files),
+            entries => entries.with_context(|| folder.display().to_string())?,
+        };
+        for entry in entries {
+            let entry = entry?;
+            let Ok(name) = entry.file_name().into_string() else { continue };
+            // It may be deleted meanwhile.
+            let Ok(found) = entry.metadata() else { continue };
+            if !found.is_file() {
+                continue;
+            }
+            let written = found.modified()?.duration_since(UNIX_EPOCH).unwrap_or_default();
+            let written_ns = u64::try_from(written.as_nanos()).unwrap_or(u64::MAX);
+            let same = before.binary_search_by(|file| file.name.cmp(&name)).ok();
+            let same = same
+                .map(|at| &before[at])
+                .filter(|file| file.written_ns == written_ns && file.kept.bytes == found.len());
+            let kept = match same {
+                Some(file) => {
+                    self.bytes += file.kept.bytes;
+                    file.kept.clone()
+                }
+                None => match File::open(entry.path()) {
+                    Err(error) if error.kind() == std::io::ErrorKind::NotFound => continue,
+                    file => self.keep(file.with_context(|| entry.path().display().to_string())?)?,
+                },
+            };
+            files.push(Filed { name, written_ns, kept });
+        }
+        files.sort_by(|a, b| a.name.cmp(&b.name));
+        Ok(files)
+    }
+
+    /// A file, or all below a folder, which may be missing, as they are named in a new data folder.
+    fn tree(&mut self, place: &str, path: &Path, files: &mut Vec<Filed>) -> anyhow::Result<()> {
+        if path.is_dir() {
+            for entry in fs::read_dir(path).with_context(|| path.display().to_string())? {
+                let entry = entry?;
+                let name = entry.file_name().to_string_lossy().into_owned();
+                self.tree(&format!("{place}/{name}"), &entry.path(), files)?;
+            }
+        } else if path.is_file() {
+            let kept = self.keep(open(path)?)?;
+            files.push(Filed { name: place.to_owned(), written_ns: 0, kept });
+        }
+        Ok(())
+    }
+
+    fn recordings(
+        &mut self,
+        folder: &Path,
+        before: Option<&Backup>,
+    ) -> anyhow::Result<(usize, Vec<(String, Kept)>)> {
+        let mut known = Vec::new();
+        for (_, list) in before.iter().flat_map(|before| &before.recordings) {
+            known.extend(self.to.list(list)?);
+        }
+        let mut files = self.files(folder, &known)?;
+        files.retain(|file| tandem_audio::recordings::PartId::parse(&file.name).is_ok());
+        let group = |file: &Filed| file.name.get(..GROUP).unwrap_or_default().to_owned();
+        let mut lists = Vec::new();
+        for files in files.chunk_by(|a, b| group(a) == group(b)) {
+            lists.push((group(&files[0]), self.keep(&*serde_json::to_vec(files)?)?));
+        }
+        Ok((files.len(), lists))
+    }
+}
+
+/// Index, time and length, then the command.
+fn write_entry(part: &mut Vec<u8>, at: Point, command: &[u8]) {
+    part.extend_from_slice(&at.index.to_le_bytes());
+    part.extend_from_slice(&at.at.to_le_bytes());
+    part.extend_from_slice(&(command.len() as u64).to_le_bytes());
+    part.extend_from_slice(command);
+}
+
+/// Reads the entry that `part` begins with.
+pub(super) fn read_entry<'a>(part: &mut &'a [u8]) -> Option<(Point, &'a [u8])> {
+    let mut word = || {
+        let (word, rest) = part.split_first_chunk::<8>()?;
+        *part = rest;
+        Some(u64::from_le_bytes(*word))
+    };
+    let (index, at, length) = (word()?, word()?, word()?);
+    let (command, rest) = part.split_at_checked(usize::try_from(length).ok()?)?;
+    *part = rest;
+    Some((Point { index, at }, command))
+}

@@ -1,0 +1,128 @@
+//! `tandem init --join`: one more node of a cluster that runs.
+//!
+//! Owns the order: the files, the process, and then the member, which votes as soon as it has caught up. What an
+//! interruption leaves undone, `tandem ctl members add` does.
+
+use std::fs;
+use std::net::IpAddr;
+use std::path::Path;
+
+use anyhow::{Context as _, bail};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use tandem_api::client::Server;
+use tandem_api::invitation::{Invitation, Welcome};
+use tandem_settings::config::sections::Member;
+
+use super::super::login::on_one_thread;
+use super::{Arguments, FILE, text};
+use crate::cli::members::Change;
+use crate::cli::screen;
+
+/// The environment variable that holds an invitation.
+const VARIABLE: &str = "TANDEM_INVITATION";
+
+/// How long the new node may take to start and to catch up before the command ends.
+const CAUGHT_UP_WITHIN_SECONDS: u64 = 600;
+
+impl Arguments {
+    pub(super) fn joins(&self, join: &str, ip: IpAddr) -> anyhow::Result<()> {
+        let (data, state) = (self.data.display(), self.data.join("replica"));
+        if state.exists() {
+            bail!(
+                "{data} has the data of a node, but a new member starts without data: move it away \
+                 first"
+            );
+        }
+        let server = server_of(join);
+        let typed = screen::secret("The invitation", VARIABLE, self.invitation_file.as_deref())?;
+        let invitation = Invitation::read(typed.reveal());
+        let invitation =
+            invitation.context("this is not an invitation: `tandem invite` prints one")?;
+        let welcome = on_one_thread(invitation.ask(&server, ip))?;
+        let member = self.settles(&welcome, ip)?;
+        self.starts()?;
+        on_one_thread(added(&server, &welcome, &member)).with_context(|| {
+            let (node, address) = (member.id.get(), member.address);
+            format!(
+                "this node is not a full member yet; continue with `tandem ctl members add {node} \
+                 {address}`"
+            )
+        })?;
+        screen::say(&format!("This machine is node {} of the cluster, and votes.", welcome.node));
+        Ok(())
+    }
+
+    /// Writes what it was given; the configuration last, since that is what a second `init` looks for.
+    fn settles(&self, welcome: &Welcome, ip: IpAddr) -> anyhow::Result<Member> {
+        let (text, member, gone) = text::further(welcome, ip, self.service_address)?;
+        for (name, bytes) in &welcome.files {
+            let is_within =
+                name.components().all(|part| matches!(part, std::path::Component::Normal(_)));
+            if is_within && name != Path::new(FILE) {
+                // The cluster's holds, and this machine's of before stays beside it.
+                let path = self.folder.join(name);
+                if path.exists() {
+                    let mut before = path.clone().into_os_string();
+                    before.push(".before");
+                    fs::rename(&path, before)?;
+                }
+                self.write(name, &STANDARD.decode(bytes)?)?;
+            }
+        }
+        self.write(Path::new(FILE), text.as_bytes())?;
+        for key in gone {
+            screen::say(&format!("{key} is that node's own: write this one's into {FILE}."));
+        }
+        for file in &welcome.left_out {
+            screen::say(&format!("Copy {} yourself: it is too large to be sent.", file.display()));
+        }
+        self.loaded()?;
+        Ok(member)
+    }
+}
+
+/// An address may be given as people say it.
+fn server_of(join: &str) -> String {
+    let (scheme, host) = join.split_once("://").unwrap_or(("http", join));
+    let host = host.trim_end_matches('/');
+    let has_port = host.rsplit_once(':').is_some_and(|(before, port)| {
+        port.parse::<u16>().is_ok() && (!before.contains(':') || before.ends_with(']'))
+    });
+    match (has_port, host.contains(':') && !host.starts_with('[')) {
+        (true, _) => format!("{scheme}://{host}"),
+        (false, true) => format!("{scheme}://[{host}]:{}", text::HTTP),
+        (false, false) => format!("{scheme}://{host}:{}", text::HTTP),
+    }
+}
+
+async fn added(server: &str, welcome: &Welcome, member: &Member) -> anyhow::Result<()> {
+    let mut server = Server::new(server)?;
+    server.set_token(welcome.token.clone());
+    let change = Change::Add {
+        node: welcome.node,
+        address: member.address,
+        http: member.http,
+        within: CAUGHT_UP_WITHIN_SECONDS,
+        yes: true,
+    };
+    change.make(&server).await.map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_is_understood_as_people_say_it() {
+        for (said, meant) in [
+            ("10.0.0.1", "http://10.0.0.1:8080"),
+            ("10.0.0.1:80", "http://10.0.0.1:80"),
+            ("https://one.example:443/", "https://one.example:443"),
+            ("2001:db8::1", "http://[2001:db8::1]:8080"),
+            ("[2001:db8::1]:80", "http://[2001:db8::1]:80"),
+        ] {
+            assert_eq!(server_of(said), meant, "{said}");
+        }
+    }
+}

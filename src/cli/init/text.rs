@@ -1,0 +1,274 @@
+//! The configuration of a first node, and of one more that has the others' text.
+
+use std::net::{IpAddr, SocketAddr};
+use std::path::Path;
+
+use anyhow::Context as _;
+use rand::distr::{Alphanumeric, SampleString as _};
+use tandem_api::invitation::Welcome;
+use tandem_settings::address::machine;
+use tandem_settings::config::sections::{Member, MemberRole};
+use tandem_settings::config::types::Secret;
+use tandem_settings::passwords::hash as hash_password;
+use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, value};
+
+/// The file of the cluster's secret.
+pub(super) const SECRET: &str = "cluster.secret";
+
+/// The ports of a node.
+pub(super) const HTTP: u16 = 8080;
+const SIP: u16 = 5060;
+const CLUSTER: u16 = 7000;
+
+/// A complete call centre, of which a first node gets all but the people and the way out.
+const EXAMPLE: &str = include_str!("../../../config/node.toml");
+const FIRST_PART: &str = "# What callers dial.";
+const PEOPLE: &str = "# A phone registers as ana";
+
+/// Characters of a password that is drawn: 71 bits.
+const PASSWORD_LENGTH: usize = 12;
+
+/// Of the people that a first node has.
+pub(super) struct Passwords {
+    pub(super) admin: String,
+    pub(super) ana: String,
+}
+
+impl Passwords {
+    pub(super) fn drawn() -> Self {
+        let draw = || Alphanumeric.sample_string(&mut rand::rng(), PASSWORD_LENGTH);
+        Self { admin: draw(), ana: draw() }
+    }
+}
+
+/// A new secret of a cluster.
+pub(super) fn secret() -> String {
+    format!("{}\n", Alphanumeric.sample_string(&mut rand::rng(), 43))
+}
+
+pub(super) fn first(
+    ip: IpAddr,
+    service: Option<IpAddr>,
+    data: &Path,
+    passwords: &Passwords,
+) -> anyhow::Result<String> {
+    let at = |ip, port| SocketAddr::new(ip, port).to_string();
+    let sip = at(service.unwrap_or(ip), SIP);
+    let takeover = takeover(ip, service)?;
+    let (_, centre) = EXAMPLE.split_once(FIRST_PART).context("the example has no numbers")?;
+    let (centre, _) = centre.split_once(PEOPLE).context("the example has no people")?;
+    let hash = |password: &str| hash_password(&Secret::new(password));
+    Ok(format!(
+        r#"# Written by `tandem init`. Every key: tandem's docs/configuration.md. `tandem check` says what is wrong;
+# after a change, `systemctl restart tandem`. People, queues and numbers can be edited at the desk, too.
+
+[node]
+id = 1
+data = {data:?}
+
+[sip]
+udp = ["{sip}"]
+tcp = ["{sip}"]
+
+# Browsers give a page the microphone only over HTTPS: docs/networks.md.
+[http]
+listen = "{http}"
+
+# Where the other nodes reach this one: a network of your own.
+[cluster]
+listen = "{cluster}"
+secret_file = "{SECRET}"
+
+[[cluster.member]]
+id = 1
+address = "{cluster}"
+http = "{own_http}"
+
+# How calls go on at another node when this one dies.
+[takeover]
+{takeover}
+{FIRST_PART}{centre}# A phone registers as ana with the phone's password, and she logs in at the desk with the other.
+
+[[agent]]
+id = "ana"
+name = "Ana"
+password_hash = "{ana_hash}"
+phone_password = "{ana}"
+queues = ["sales", "support"]
+answers_on = "phone"
+
+[[agent]]
+id = "admin"
+name = "Administrator"
+password_hash = "{admin_hash}"
+role = "administrator"
+"#,
+        http = at(everywhere(ip), HTTP),
+        own_http = at(ip, HTTP),
+        cluster = at(ip, CLUSTER),
+        ana = passwords.ana,
+        ana_hash = hash(&passwords.ana),
+        admin_hash = hash(&passwords.admin),
+    ))
+}
+
+/// Programs of the machine ask at 127.0.0.1. On loopback several nodes share a port.
+fn everywhere(ip: IpAddr) -> IpAddr {
+    match ip {
+        _ if ip.is_loopback() => ip,
+        IpAddr::V4(_) => std::net::Ipv4Addr::UNSPECIFIED.into(),
+        IpAddr::V6(_) => std::net::Ipv6Addr::UNSPECIFIED.into(),
+    }
+}
+
+fn takeover(ip: IpAddr, service: Option<IpAddr>) -> anyhow::Result<String> {
+    if service.is_some() {
+        let interface = machine::interface_of(ip);
+        let interface = interface.with_context(|| format!("this machine has no address {ip}"))?;
+        return Ok(format!("mode = \"interface\"\ninterface = \"{interface}\"\n"));
+    }
+    Ok(format!("mode = {:?}\n", if ip.is_loopback() { "loopback" } else { "reinvite" }))
+}
+
+/// The text of the node that was asked, for one at `ip`: its own number and addresses, and itself among the members.
+/// What only that node has is left out, and named.
+pub(super) fn further(
+    welcome: &Welcome,
+    ip: IpAddr,
+    service: Option<IpAddr>,
+) -> anyhow::Result<(String, Member, Vec<&'static str>)> {
+    let mut text: DocumentMut = welcome.text.parse().context("its configuration is no TOML")?;
+    let listen: SocketAddr = text["cluster"]["listen"].as_str().unwrap_or_default().parse()?;
+    let before = listen.ip();
+    let number = i64::from(welcome.node);
+    text["node"]["id"] = value(number);
+    for (section, key) in [
+        ("sip", "udp"),
+        ("sip", "tcp"),
+        ("http", "listen"),
+        ("https", "redirect"),
+        ("cluster", "listen"),
+    ] {
+        let Some(item) = text.get_mut(section).and_then(|section| section.get_mut(key)) else {
+            continue;
+        };
+        let own = service.filter(|_| section == "sip").unwrap_or(ip);
+        moves(item, own, before);
+    }
+    if text.get("takeover").and_then(|takeover| takeover.get("interface")).is_some() {
+        service.context(
+            "the nodes of this cluster have service addresses: give a free one with \
+             --service-address",
+        )?;
+        let interface = machine::interface_of(ip);
+        text["takeover"]["interface"] =
+            value(interface.with_context(|| format!("this machine has no address {ip}"))?);
+    }
+    text["cluster"]["join"] = value(true);
+    let http = text.get("http").and_then(|http| http.get("listen")).and_then(Item::as_str);
+    let http: Option<SocketAddr> = http.and_then(|http| http.parse().ok());
+    let http = http.map_or(HTTP, |http| http.port());
+    let itself = Member {
+        id: number.try_into().map_err(|_| anyhow::anyhow!("{number} is no number of a node"))?,
+        address: SocketAddr::new(ip, listen.port()),
+        http: Some(SocketAddr::new(ip, http)),
+        site: None,
+        role: MemberRole::Calls,
+    };
+    let mut members = ArrayOfTables::new();
+    welcome.members.iter().chain([&itself]).for_each(|known| members.push(member(known)));
+    text["cluster"]["member"] = Item::ArrayOfTables(members);
+    let advertised =
+        text.get_mut("sip").and_then(|sip| sip.as_table_like_mut()?.remove("advertised"));
+    let gone = advertised.map(|_| "[sip] advertised").into_iter().collect();
+    Ok((text.to_string(), itself, gone))
+}
+
+/// Addresses of the machine before become this one's; those that stand for all stay.
+fn moves(item: &mut Item, own: IpAddr, before: IpAddr) {
+    let moved = |text: &str| {
+        let at: SocketAddr = text.parse().ok()?;
+        let stays = at.ip().is_unspecified() || (at.ip().is_loopback() && !before.is_loopback());
+        (!stays).then(|| SocketAddr::new(own, at.port()).to_string())
+    };
+    if let Some(new) = item.as_str().and_then(moved) {
+        *item = value(new);
+    } else if let Some(list) = item.as_array_mut() {
+        let all = list.iter().filter_map(toml_edit::Value::as_str);
+        let mut new: Vec<String> =
+            all.map(|at| moved(at).unwrap_or_else(|| at.to_owned())).collect();
+        new.dedup();
+        *list = new.into_iter().collect::<Array>();
+    }
+}
+
+fn member(of: &Member) -> Table {
+    let mut table = Table::new();
+    table["id"] = value(i64::from(of.id.get()));
+    table["address"] = value(of.address.to_string());
+    if let Some(http) = of.http {
+        table["http"] = value(http.to_string());
+    }
+    if let Some(site) = &of.site {
+        table["site"] = value(site.as_str());
+    }
+    if of.role == MemberRole::Witness {
+        table["role"] = value("witness");
+    }
+    table
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_settings::config::Config;
+
+    use super::*;
+
+    const ONE: &str = "10.0.0.1";
+
+    fn parsed(text: &str) -> Config {
+        let folder = tempfile::tempdir().unwrap();
+        std::fs::write(folder.path().join(SECRET), secret()).unwrap();
+        Config::parse(text, &folder.path().join("node.toml")).unwrap()
+    }
+
+    fn one() -> String {
+        let passwords = Passwords::drawn();
+        first(ONE.parse().unwrap(), None, Path::new("/var/lib/tandem"), &passwords).unwrap()
+    }
+
+    #[test]
+    fn a_first_node_can_be_called_and_joined() {
+        let config = parsed(&one());
+        assert_eq!(config.cluster.member.len(), 1);
+        assert!(config.number.iter().any(|entry| entry.number.as_str() == "1000"));
+        assert!(config.trunk.is_empty() && config.agent.len() == 2);
+        assert!(config.agent.iter().all(|agent| agent.password.is_none()));
+        let (a, b) = (Passwords::drawn(), Passwords::drawn());
+        assert!(a.admin != a.ana && a.admin != b.admin && secret() != secret());
+    }
+
+    #[test]
+    fn a_further_node_has_the_same_but_its_number_and_addresses() {
+        let text = one().replace("[http]", "advertised = \"198.51.100.7\"\n[http]");
+        let members = parsed(&text).cluster.member;
+        let welcome = Welcome {
+            node: 4,
+            text,
+            files: Default::default(),
+            left_out: Vec::new(),
+            members,
+            token: String::new(),
+        };
+        let (text, itself, gone) = further(&welcome, "10.0.0.4".parse().unwrap(), None).unwrap();
+        let config = parsed(&text);
+        assert_eq!((config.node.id.get(), config.cluster.join), (4, true));
+        assert_eq!(config.sip.udp, ["10.0.0.4:5060".parse().unwrap()]);
+        assert_eq!(config.http.listen, "0.0.0.0:8080".parse().unwrap());
+        assert_eq!(config.cluster.listen, Some(itself.address));
+        assert_eq!(itself.http, Some("10.0.0.4:8080".parse().unwrap()));
+        assert_eq!(config.cluster.member.len(), 2);
+        assert_eq!(gone, ["[sip] advertised"]);
+        assert!(config.sip.advertised.is_none());
+    }
+}

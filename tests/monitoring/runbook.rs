@@ -1,0 +1,203 @@
+//! `docs/runbook.md`, held against what it speaks of: each alarm and rule has a section, each command exists, and
+//! whoever types the commands of a procedure as they stand there gets what it promises.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::os::unix::fs::symlink;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::sync::Mutex;
+use std::time::Duration;
+
+use clap::Parser as _;
+use tandem::cli::Cli;
+use tandem_protocol::alarm::Kind;
+
+use crate::alone;
+use crate::prometheus::grafana;
+use crate::support::cluster::Cluster;
+use crate::support::line::Line;
+use crate::support::{Node, fresh_directory, program};
+
+/// Sections below this title are procedures, not alarms.
+const PROCEDURES: &str = "# What has more than one step";
+
+pub(crate) struct Runbook(String);
+
+impl Runbook {
+    pub(crate) fn read() -> Self {
+        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/runbook.md");
+        Self(fs::read_to_string(file).unwrap())
+    }
+
+    /// The sections with their anchors, as GitHub makes them.
+    fn sections(&self) -> impl Iterator<Item = (String, &str)> {
+        self.0.split("\n## ").skip(1).map(|section| {
+            let (title, text) = section.split_once('\n').unwrap();
+            (title.to_lowercase().replace(' ', "-"), text)
+        })
+    }
+
+    fn section(&self, anchor: &str) -> &str {
+        let found = self.sections().find(|(title, _)| title == anchor);
+        found.unwrap_or_else(|| panic!("docs/runbook.md has no section {anchor}")).1
+    }
+
+    /// Types the commands of a section about this node. What `systemctl` does, `service` does.
+    fn follow(
+        &self,
+        (section, cluster, node): (&str, &mut Cluster, usize),
+        mut service: impl FnMut(&mut Cluster, &str),
+    ) -> String {
+        let mut said = String::new();
+        for command in commands(self.section(section)) {
+            match command.strip_prefix("systemctl ") {
+                Some(what) => service(cluster, what),
+                None if command.starts_with("journalctl ") => (),
+                None => said += &types(&command, cluster, node),
+            }
+        }
+        said
+    }
+
+    /// Upgrades a node; whoever does it makes a pause before and after they stop it.
+    pub(crate) fn upgrades(&self, cluster: &mut Cluster, node: usize, pause: Duration) {
+        self.follow(("upgrade", cluster, node), |cluster, what| match what {
+            "stop tandem" => {
+                std::thread::sleep(pause);
+                cluster.nodes[node - 1].end();
+                std::thread::sleep(pause);
+            }
+            "start tandem" => cluster.restart(node),
+            other => panic!("{other}"),
+        });
+    }
+}
+
+/// The lines of the blocks of commands.
+fn commands(text: &str) -> Vec<String> {
+    let blocks = text.split("```sh\n").skip(1).map(|rest| rest.split("```").next().unwrap());
+    blocks
+        .flat_map(str::lines)
+        .map(|line| line.trim().to_owned())
+        .filter(|l| !l.is_empty())
+        .collect()
+}
+
+/// Types a command in a shell, about this node instead of node 2 and at the addresses of the test.
+fn types(command: &str, cluster: &Cluster, node: usize) -> String {
+    let prefix = cluster.http(1).ip().to_string();
+    let prefix = prefix.strip_suffix('1').unwrap();
+    let number = node.to_string();
+    let words = command.split(' ').map(|word| if word == "2" { &number } else { word });
+    let mut line =
+        words.collect::<Vec<_>>().join(" ").replace("10.0.0.2:", &format!("{prefix}{node}:"));
+    if line.starts_with("tandem ctl") {
+        line += &format!(" --server http://{}", cluster.http(node % 3 + 1));
+    }
+    if line.contains(" members add ") || line.contains(" members remove ") {
+        line += " --yes"; // Only who sits at a terminal is asked.
+    }
+    let folder = fresh_directory("path");
+    symlink(program(), folder.join("tandem")).unwrap();
+    let path = format!("{}:{}", folder.display(), std::env::var("PATH").unwrap());
+    let output = Command::new("bash")
+        .args(["-c", &line])
+        .env("PATH", path)
+        .env("TANDEM_PASSWORD", "admin")
+        .stdin(Stdio::null())
+        .output()
+        .unwrap();
+    let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert!(output.status.success(), "{line}\n{said}");
+    said
+}
+
+#[test]
+fn each_alarm_and_each_rule_has_a_section_that_says_three_things() {
+    let runbook = Runbook::read();
+    let rules = fs::read_to_string(grafana().join("alerts.yml")).unwrap();
+    let mut wanted: BTreeSet<String> = Kind::ALL.map(|kind| kind.facts().name.to_owned()).into();
+    for rule in rules.split("- alert: ").skip(1) {
+        let name = rule.lines().next().unwrap();
+        let url = rule.split("runbook_url: \"").nth(1).and_then(|rest| rest.split('"').next());
+        let anchor = url.and_then(|url| url.strip_prefix("docs/runbook.md#"));
+        let anchor = anchor.unwrap_or_else(|| panic!("{name} leads to no section"));
+        if anchor != "{{ $labels.name }}" {
+            assert!(runbook.section(anchor).contains(name), "{anchor} does not speak of {name}");
+            wanted.insert(anchor.to_owned());
+        }
+    }
+    for anchor in wanted {
+        let section = runbook.section(&anchor).split("\n# ").next().unwrap();
+        let places =
+            ["**Callers**", "**Look**", "**Type**", "```sh"].map(|part| section.find(part));
+        assert!(places.iter().all(Option::is_some) && places.is_sorted(), "{anchor}: {places:?}");
+    }
+    let (alarms, _) = runbook.0.split_once(PROCEDURES).unwrap();
+    let alarms = Runbook(alarms.to_owned());
+    for (anchor, text) in alarms.sections() {
+        let is_alarm = Kind::ALL.iter().any(|kind| kind.facts().name == anchor);
+        let is_of_rule = text.split('`').any(|word| rules.contains(&format!("alert: {word}\n")));
+        assert!(is_alarm || is_of_rule, "{anchor} is about nothing that can be alarmed");
+    }
+}
+
+#[test]
+fn each_command_in_it_exists() {
+    let runbook = Runbook::read();
+    let inline = runbook.0.split('`').filter(|text| text.starts_with("tandem ctl "));
+    let all: Vec<String> =
+        commands(&runbook.0).into_iter().chain(inline.map(str::to_owned)).collect();
+    let ours: Vec<_> = all.iter().filter(|line| line.starts_with("tandem ")).collect();
+    assert!(ours.len() > 20, "{all:?}");
+    for line in ours {
+        if let Err(error) = Cli::try_parse_from(line.split(' ')) {
+            panic!("{line}: {error}");
+        }
+    }
+}
+
+#[test]
+fn a_lost_node_comes_back_and_a_lost_machine_is_replaced_by_what_is_written_there() {
+    let _alone = alone();
+    let configs: Mutex<Vec<String>> = Mutex::default();
+    let mut cluster = Cluster::start_with("127.10.4.", 15, |_, text| {
+        configs.lock().unwrap().push(text.clone());
+        text
+    });
+    let runbook = Runbook::read();
+    cluster.nodes[1].kill();
+    let said = runbook.follow(("node-missed", &mut cluster, 2), |cluster, what| {
+        assert_eq!(what, "start tandem");
+        cluster.restart(2);
+    });
+    assert!(said.lines().any(|line| line.starts_with("2     yes")), "{said}");
+    calls_echo(&cluster, 2);
+
+    cluster.nodes[1].kill();
+    let text = configs.lock().unwrap()[1].replacen("[cluster]\n", "[cluster]\njoin = true\n", 1);
+    let config: PathBuf = fresh_directory("replaced").join("node2.toml");
+    fs::write(&config, text).unwrap();
+    let said = runbook.follow(("replace-a-machine", &mut cluster, 2), |cluster, what| {
+        assert_eq!(what, "start tandem");
+        let http = cluster.http(2).to_string();
+        cluster.nodes[1] = Node::start_in(&config, &http, &fresh_directory("replaced"));
+    });
+    assert!(said.lines().any(|line| line.starts_with("2     voter")), "{said}");
+    cluster.nodes[1].wait_ready();
+    calls_echo(&cluster, 2);
+    // It is one of three that decide: another one may be lost.
+    cluster.nodes[2].kill();
+    calls_echo(&cluster, 2);
+}
+
+fn calls_echo(cluster: &Cluster, node: usize) {
+    let mut line = Line::new("127.0.0.1", cluster.sip(node));
+    let offer = line.sdp("sendrecv");
+    line.calls("alice", "echo", &offer);
+    let answer = line.repeats_until(&[200], Duration::from_secs(30));
+    line.goes_on(&answer);
+    line.acks("");
+    line.hangs_up();
+}

@@ -1,0 +1,76 @@
+//! linphone as a person's phone, as it comes: it prefers Opus and answers by itself.
+//!
+//! Owns its process and its folder. It plays a tone for a voice, and keeps what it hears.
+
+use std::fs;
+use std::io::Write as _;
+use std::path::PathBuf;
+use std::process::{Child, Command, Stdio};
+
+use super::fresh_directory;
+use super::network::Host;
+use super::softphone::{until_heard, voice};
+
+pub struct Linphone {
+    child: Child,
+    home: PathBuf,
+}
+
+impl Linphone {
+    /// The phone of this agent, whose password is the name, on a machine of its own, over `udp` or `tcp`.
+    pub fn of_agent_on(host: &Host, name: &str, node: &str, transport: &str, hertz: f64) -> Self {
+        let home = fresh_directory(name);
+        // It does not start without the folder of its database.
+        fs::create_dir_all(home.join(".local/share/linphone")).unwrap();
+        let voice = voice(&home, hertz);
+        let config = format!(
+            "[sip]\nsip_port=5060\nsip_tcp_port=5060\ndefault_proxy=0\n\
+             [proxy_0]\nreg_proxy=<sip:{node};transport={transport}>\nreg_identity=<sip:{name}@{node}>\n\
+             reg_expires=60\nreg_sendregister=1\n\
+             [auth_info_0]\nusername={name}\npasswd={name}\ndomain={node}\n"
+        );
+        fs::write(home.join("config"), config).unwrap();
+        let log = fs::File::create(home.join("log")).unwrap();
+        let within = host.within();
+        let mut child = Command::new(&within[0])
+            .args(&within[1..])
+            .args(["linphonec", "-a", "-c"])
+            .arg(home.join("config"))
+            .env("HOME", &home)
+            .stdin(Stdio::piped())
+            .stdout(log.try_clone().unwrap())
+            .stderr(log)
+            .spawn()
+            .expect("linphone is installed (make test installs it)");
+        let (voice, heard) = (voice.display(), home.join("heard.wav"));
+        let files = format!("soundcard use files\nplay {voice}\nrecord {}\n", heard.display());
+        child.stdin.as_mut().expect("stdin is a pipe").write_all(files.as_bytes()).unwrap();
+        Self { child, home }
+    }
+
+    /// Waits until the tone is, or is not, in what comes from now on.
+    pub fn hears(&self, hertz: f64, is_there: bool) {
+        until_heard(&self.home, || self.heard(), hertz, is_there);
+    }
+
+    /// Whether its screen has shown this word.
+    pub fn said(&self, word: &str) -> bool {
+        fs::read_to_string(self.home.join("log")).unwrap().contains(word)
+    }
+
+    /// What the call brought, at 8,000 samples a second: it keeps as many as the codec has.
+    fn heard(&self) -> Vec<u8> {
+        let file = fs::read(self.home.join("heard.wav")).unwrap_or_default();
+        let Some((header, samples)) = file.split_at_checked(44) else { return Vec::new() };
+        let rate = u32::from_le_bytes(header[24..28].try_into().unwrap());
+        let every = usize::try_from(rate / 8_000).unwrap().max(1);
+        samples.chunks_exact(2).step_by(every).flatten().copied().collect()
+    }
+}
+
+impl Drop for Linphone {
+    fn drop(&mut self) {
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
