@@ -1,10 +1,10 @@
 // A browser is enough: agents and supervisors work in the pages of three real nodes.
 
-import type { Browser } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
-import { browser, Caller, cleanUp, pageHears, serious, signsIn, takesHeadset } from "./world";
+import { browser, Caller, cleanUp, pageHears, serious, signsIn } from "./world";
 
 const [ONE, TWO] = SERVERS as [string, string, string];
 
@@ -28,9 +28,10 @@ afterAll(async () => {
 test("an agent takes a call, holds it, loses the node, and says what it came to", async () => {
   const customer = new Caller("4711", "127.0.46.1", CUSTOMER);
   const ana = await signsIn(await anas.newContext(), TWO, "ana");
-  await takesHeadset(ana);
+  // Who has no phone gets that of the page with the first click.
   await ana.getByRole("button", { name: "Ready", exact: true }).click();
-  await ana.locator("[data-testid=state][data-state=ready]").waitFor();
+  await is(ana, "ready");
+  await ana.locator("[data-testid=phone][data-state=ready]").waitFor();
 
   customer.calls("sales", ONE);
   await ana.getByTestId("offer").getByText("4711").waitFor();
@@ -39,9 +40,9 @@ test("an agent takes a call, holds it, loses the node, and says what it came to"
   await Promise.all([pageHears(ana, CUSTOMER), customer.hears(ANA)]);
 
   await ana.getByRole("button", { name: "Hold", exact: true }).click();
-  await ana.getByRole("button", { name: "Take back" }).waitFor();
+  await ana.getByRole("button", { name: "Resume" }).waitFor();
   await customer.hears(ANA, false);
-  await ana.getByRole("button", { name: "Take back" }).click();
+  await ana.getByRole("button", { name: "Resume" }).click();
   await Promise.all([pageHears(ana, CUSTOMER), customer.hears(ANA)]);
 
   // The node of the page dies: the page goes on at another one, and so does the audio.
@@ -53,13 +54,33 @@ test("an agent takes a call, holds it, loses the node, and says what it came to"
   await Promise.all([pageHears(ana, CUSTOMER), customer.hears(ANA)]);
   console.log(`heard both ways ${Date.now() - killed} ms after the kill, half a second of listening included`);
 
+  // What is typed during the call is there after it.
+  await ana.getByLabel("Note").fill("Wants the blue one");
   await ana.getByRole("button", { name: "Hang up", exact: true }).click();
   await ana.getByTestId("wrap-up").waitFor();
-  await ana.getByLabel("Result").click();
-  await ana.getByTitle("Sold").click();
+  expect(await ana.getByLabel("Note").inputValue()).toBe("Wants the blue one");
+  await ana.getByRole("radio", { name: "Sold" }).check();
   await ana.getByRole("button", { name: "Done", exact: true }).click();
-  await ana.locator("[data-testid=state][data-state=ready]").waitFor();
+  await is(ana, "ready");
+  const first = ana.getByTestId("own-calls").getByRole("listitem").filter({ hasText: "Wants the blue one" });
+  await first.getByText("Sold").waitFor();
+
+  // The next call: a note without a result, and the wrap-up ends while it is being typed.
+  customer.calls("sales", ONE);
+  await ana.getByTestId("customer").getByText("Wants the blue one").waitFor();
+  await ana.getByRole("button", { name: /^Answer/ }).click();
+  await ana.getByTestId("call").waitFor();
+  customer.hangsUp();
+  await is(ana, "wrap-up");
+  await ana.getByLabel("Note").pressSequentially("Will call again ");
+  await is(ana, "ready");
+  await ana.getByLabel("Note").pressSequentially("on Friday");
+  await ana.getByTestId("own-calls").getByText("Will call again on Friday").waitFor();
   customer.end();
   expect(await serious(ana)).toEqual([]);
   await ana.close();
 });
+
+async function is(page: Page, state: string): Promise<void> {
+  await page.locator(`[data-testid=state][data-state=${state}]`).waitFor();
+}

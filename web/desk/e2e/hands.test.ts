@@ -43,20 +43,34 @@ test("ana asks ben and leaves the customer to him, a supervisor listens, and a r
   await sue.getByRole("menuitem", { name: "Listen" }).click();
   await Promise.all([pageHears(sue, CUSTOMER), pageHears(sue, ANA), customer.hears(SUE, false)]);
   expect(await serious(sue)).toEqual([]);
+  // Her own desk says whom she hears, who hears her, and how to stop.
+  await sue.goto(`http://${THREE}/#/desk`);
+  const listening = sue.getByTestId("supervising");
+  await listening.getByText("You hear Ana with 4712").waitFor();
+  await listening.getByText("Nobody hears you.").waitFor();
+  expect(await serious(sue)).toEqual([]);
+  await listening.getByRole("button", { name: "Stop" }).click();
+  await listening.waitFor({ state: "detached" });
+  expect(await sue.getByTestId("wrap-up").count(), "she has nothing to say about it").toBe(0);
 
   // Ana asks Ben aside, whose page speaks Chinese.
+  await ana.getByLabel("Message for the next agent").fill("Wants a <refund>");
   const asksBen = async () => {
-    await ana.getByRole("textbox", { name: "Name or number" }).fill("ben");
-    await ana.getByTestId("call").getByRole("button", { name: "Ask" }).click();
+    await ana.getByLabel("Name or number").fill("BEN");
+    await ana.getByTestId("call").getByRole("button", { name: "Consult", exact: true }).click();
+    // He sees who asks, and about whom.
+    await ben.getByTestId("offer").getByText("Ana 向您咨询以下客户").waitFor();
+    await ben.getByTestId("offer").getByText("4712").waitFor();
+    await ben.getByTestId("offer").getByText("Wants a <refund>").waitFor();
     await ben.getByRole("button", { name: /^接听/ }).click();
     await Promise.all([pageHears(ben, ANA), pageHears(ana, BEN), customer.hears(ANA, false)]);
   };
   await asksBen();
 
   // All three talk, until Ana lets him out.
-  await ana.getByRole("button", { name: "Talk together" }).click();
+  await ana.getByRole("button", { name: "Conference" }).click();
   await Promise.all([pageHears(ben, CUSTOMER), customer.hears(BEN), customer.hears(ANA)]);
-  await ana.getByRole("button", { name: "Let ben out" }).click();
+  await ana.getByRole("button", { name: "Remove Ben" }).click();
   await ben.getByTestId("call").waitFor({ state: "detached" });
   await customer.hears(BEN, false);
   await ana.getByTestId("others").waitFor({ state: "detached" });
@@ -69,6 +83,7 @@ test("ana asks ben and leaves the customer to him, a supervisor listens, and a r
 
   // Ben's page is loaded again, and he talks on.
   await ben.reload();
+  await ben.getByTestId("call").getByText("Wants a <refund>").waitFor();
   await ben.getByTestId("call").getByText("4712").waitFor();
   await Promise.all([pageHears(ben, CUSTOMER), customer.hears(BEN)]);
   expect(await serious(ben)).toEqual([]);

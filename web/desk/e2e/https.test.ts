@@ -1,18 +1,19 @@
-// The desk over HTTPS from the node itself, with the certificate that `tandem certificate` makes: the page,
-// its WebSockets and its phone.
+// The desk of a single node: over HTTPS with the certificate that `tandem certificate` makes, without a microphone, and
+// over a restart of its node in the middle of a call.
 
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Browser } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 
 import { until } from "../../client/dist/test/cluster.js";
-import { browser, Caller, cleanUp, pageHears, takesHeadset } from "./world";
+import { browser, Caller, cleanUp, pageHears } from "./world";
 
 const IP = "127.0.83.41";
+const PHONE = "127.0.83.42";
 const [ANA, CUSTOMER] = [600, 1_000] as const;
 
 const CONFIG = `
@@ -26,27 +27,58 @@ certificate = "https/certificate.pem"
 key = "https/key.pem"
 [[queue]]
 id = "sales"
+wrap_up_seconds = 120
 [[number]]
 number = "sales"
 queue = "sales"
+[[number]]
+number = "5551601"
+target = "sip:4712@${PHONE}"
+[[number]]
+number = "voicemail"
+flow = "voicemail"
+[flows]
+directory = "flows"
 [[agent]]
 id = "ana"
 password = "ana"
 queues = ["sales"]
 `;
 
+const VOICEMAIL = `
+title = "Voicemail"
+start = "pick_up"
+[steps.pick_up]
+do = "answer"
+next = "message"
+[steps.message]
+do = "record"
+queue = "sales"
+next = "end"
+on_failure = "end"
+[steps.end]
+do = "hang_up"
+`;
+
+/** What somebody says takes its time. */
+const SAYS_MS = 5_000;
+
 const program = process.env["TANDEM"] ?? "tandem";
 const folder = mkdtempSync(join(tmpdir(), "tandem-https-"));
 let node: ChildProcess;
 let chromium: Browser;
 
+async function starts(): Promise<void> {
+  node = spawn(program, ["run", "--config", join(folder, "node.toml"), "--data", join(folder, "data")], { stdio: "ignore" });
+  await until("the node is ready", () => fetch(`http://${IP}:8443/readyz`).then((answer) => answer.ok, () => false));
+}
+
 beforeAll(async () => {
   execFileSync(program, ["certificate", "--name", IP, "--folder", join(folder, "https")]);
-  const config = join(folder, "node.toml");
-  writeFileSync(config, CONFIG);
-  node = spawn(program, ["run", "--config", config, "--data", join(folder, "data")], { stdio: "ignore" });
-  await until("the node is ready", () =>
-    fetch(`http://${IP}:8443/readyz`).then((answer) => answer.ok, () => false));
+  writeFileSync(join(folder, "node.toml"), CONFIG);
+  mkdirSync(join(folder, "flows"));
+  writeFileSync(join(folder, "flows/voicemail.toml"), VOICEMAIL);
+  await starts();
   chromium = await browser(ANA);
 });
 afterAll(async () => {
@@ -56,20 +88,90 @@ afterAll(async () => {
   cleanUp();
 });
 
-test("an agent logs in, takes the headset and talks with a customer", async () => {
+async function opens(prepare?: () => void): Promise<Page> {
   // People's machines trust the authority; this browser is told to let it pass.
   const page = await (await chromium.newContext({ ignoreHTTPSErrors: true })).newPage();
   await page.addInitScript(() => localStorage.setItem("tandem.language", "en"));
+  if (prepare) await page.addInitScript(prepare);
   await page.goto(`https://${IP}:8443/`);
-  expect(await page.evaluate(() => isSecureContext)).toBe(true);
+  await logsIn(page, "ana");
+  return page;
+}
+
+async function logsIn(page: Page, password: string): Promise<void> {
   await page.locator("#user").fill("ana");
-  await page.locator("#password").fill("ana");
+  await page.locator("#password").fill(password);
   await page.locator("button[type=submit]").click();
-  await takesHeadset(page);
+}
+
+const state = (page: Page, is: string) => page.locator(`[data-testid=state][data-state=${is}]`).waitFor();
+
+test("an agent talks with a customer over a restart of the only node, hears a message, calls back, and changes the password", async () => {
+  // As over plain HTTP from another machine: such a page has no microphone, and says who can do what about it.
+  const without = await opens(() => Object.defineProperty(navigator, "mediaDevices", { value: undefined }));
+  await without.getByRole("button", { name: "Ready", exact: true }).click();
+  await without.getByTestId("no-phone").getByText("tandem certificate").waitFor();
+  await state(without, "not-ready");
+  await without.close();
+
+  const page = await opens();
+  expect(await page.evaluate(() => isSecureContext)).toBe(true);
   await page.getByRole("button", { name: "Ready", exact: true }).click();
-  await page.locator("[data-testid=state][data-state=ready]").waitFor();
-  const customer = new Caller("4712", "127.0.83.42", CUSTOMER);
+  await state(page, "ready");
+  const customer = new Caller("4712", PHONE, CUSTOMER);
   customer.calls("sales", `${IP}:8443`);
   await page.getByRole("button", { name: /^Answer/ }).click();
   await Promise.all([pageHears(page, CUSTOMER), customer.hears(ANA)]);
+
+  // The node dies and is started again: nobody has to do anything.
+  node.kill("SIGKILL");
+  await page.getByRole("alert").waitFor();
+  await starts();
+  await page.getByRole("alert").waitFor({ state: "detached" });
+  await Promise.all([pageHears(page, CUSTOMER), customer.hears(ANA)]);
+  await page.getByRole("button", { name: "Hang up", exact: true }).click();
+  await state(page, "wrap-up");
+  // What is being typed outlives the page.
+  await page.getByLabel("Note").fill("Will send the pap");
+  await page.reload();
+  await state(page, "wrap-up");
+  expect(await page.getByLabel("Note").inputValue()).toBe("Will send the pap");
+  // The key for ready ends the wrap-up, and sets no break.
+  await page.keyboard.press("Alt+KeyR");
+  await state(page, "ready");
+
+  // The customer leaves a message, which is played and dealt with.
+  customer.calls("voicemail", `${IP}:8443`);
+  await new Promise((then) => setTimeout(then, SAYS_MS));
+  customer.hangsUp();
+  await page.goto(`https://${IP}:8443/#/messages`);
+  const voicemail = page.getByTestId("voicemail");
+  await voicemail.getByRole("button", { name: "Play 4712" }).click();
+  await voicemail.getByTestId("wave").waitFor();
+  await voicemail.getByRole("button", { name: "Handled 4712" }).click();
+  await voicemail.getByText("No new messages.").waitFor();
+
+  await page.goto(`https://${IP}:8443/#/desk`);
+  // Whom one calls is the customer.
+  await page.getByLabel("Name or number").fill("5551601");
+  await page.getByRole("button", { name: "Call", exact: true }).click();
+  await page.getByTestId("call").getByText("5551601").first().waitFor();
+  await page.getByTestId("customer").getByRole("button", { name: "Add" }).click();
+  await until("the form has the customer's number", () =>
+    page.getByRole("dialog").locator("input").evaluateAll((all) => all.some((one) => (one as HTMLInputElement).value === "5551601")));
+  await page.keyboard.press("Escape");
+  await page.getByRole("button", { name: "Hang up", exact: true }).click();
+
+  await page.goto(`https://${IP}:8443/#/person`);
+  await page.getByLabel("Present password").fill("ana");
+  await page.getByLabel("New password", { exact: true }).fill("a longer one");
+  await page.getByLabel("New password again").fill("a longer one");
+  await page.getByRole("button", { name: "Change password" }).click();
+  await page.getByText("Your password is changed.").waitFor();
+  await page.getByTestId("person").click();
+  await page.getByRole("button", { name: "Sign out", exact: true }).click();
+  await logsIn(page, "ana");
+  await page.getByText("Wrong name or password").waitFor();
+  await logsIn(page, "a longer one");
+  await page.getByTestId("connection").waitFor();
 });

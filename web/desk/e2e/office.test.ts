@@ -1,14 +1,19 @@
-// An administrator makes a flow and a number for it; a moment later callers of every node hear it.
+// An administrator's day: a flow and a number for it, then a whole call centre set up by clicking what is on the
+// screen. A moment later callers of every node hear it.
 
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Browser, Page } from "playwright-core";
+import type { Browser, Locator, Page } from "playwright-core";
 
 import { Cluster, SERVERS } from "../../client/dist/test/cluster.js";
+import { wav } from "../src/admin/wav";
 import { browser, Caller, cleanUp, serious, signsIn } from "./world";
 
 const [ONE, TWO] = SERVERS as [string, string, string];
 
 const CUSTOMER = 1_000;
+
+/** More than that nobody should need who has read nothing. */
+const CLICKS_MAX = 25;
 
 const cluster = new Cluster();
 let admins: Browser;
@@ -28,69 +33,191 @@ async function isChanged(page: Page, count: number): Promise<void> {
 }
 
 /** Chooses in one of the lists that open. */
-async function chooses(page: Page, list: string, choice: string): Promise<void> {
-  await page.getByRole("combobox", { name: list, exact: true }).click();
-  await page.locator(".ant-select-dropdown:visible").getByTitle(choice, { exact: true }).click();
+async function chooses(page: Page, list: string, choice: string, click = (at: Locator) => at.click()): Promise<void> {
+  await click(page.getByRole("combobox", { name: list, exact: true }));
+  await click(page.locator(".ant-select-dropdown:visible").getByTitle(choice, { exact: true }));
+}
+
+/** Writes where the page expects it. */
+async function writes(page: Page, text: string): Promise<void> {
+  await page.locator("main input:focus").waitFor();
+  await page.keyboard.type(text);
 }
 
 test("a flow is drawn, tried, published and called", async () => {
   const page = await signsIn(await admins.newContext({ viewport: { width: 1600, height: 1000 } }), ONE, "admin");
-  await page.getByRole("menuitem", { name: "Flows" }).click();
-  await page.getByRole("textbox", { name: "New flow" }).fill("mirror");
+  await page.getByRole("link", { name: "Flows" }).click();
+  await page.getByRole("textbox", { name: "New flow" }).fill("Mirror");
   await page.getByRole("button", { name: "Add", exact: true }).click();
   await isChanged(page, 1);
 
-  // The caller is answered, and hears what they say.
+  // The first prompt of a new step is written at once, and is there when another step was looked at, and after a reload.
   const graph = page.getByTestId("graph");
-  await chooses(page, "New step", "Connect");
   const step = page.getByTestId("step");
-  await step.getByRole("textbox", { name: "Number" }).fill("echo");
-  await step.getByRole("button", { name: "Apply" }).click();
+  const prompt = step.getByRole("textbox", { name: "Prompts 1", exact: true });
+  await chooses(page, "New step", "Play");
+  await prompt.fill("You will hear yourself.");
   await graph.getByText("hello").click();
-  await chooses(page, "Next", "transfer");
-  await step.getByRole("button", { name: "Apply" }).click();
-  await page.getByText(/end.*never reached/).first().waitFor();
+  await graph.getByText("You will hear yourself.").click();
+  expect(await prompt.inputValue()).toBe("You will hear yourself.");
+  await prompt.fill("You will hear yourself now.");
+  // A recording is brought to where it is heard, and is not replaced unasked.
+  await step.getByRole("button", { name: "Add: Prompts" }).click();
+  await chooses(page, "Prompts 2: kind", "Play a recording");
+  const brings = () => step.locator("input[type=file]").setInputFiles({ name: "Ding.wav", mimeType: "audio/wav", buffer: Buffer.from(wav(new Float32Array(800))) });
+  await brings();
+  await step.getByTitle("Ding.wav").waitFor();
+  await brings();
+  await page.getByText("There is a prompt Ding.wav already. Replace it?").last().waitFor();
+  await page.getByRole("button", { name: "Cancel" }).click();
+  await page.reload();
+  await graph.getByText("You will hear yourself now.").click();
+
+  // What comes next is led to by the step that is open.
+  await chooses(page, "New step", "Connect");
+  await step.getByRole("textbox", { name: "Number" }).fill("echo");
+  await graph.getByText("hello").click();
+  await chooses(page, "Next", "play");
+  await page.getByText("Nothing leads to step end").first().waitFor();
   await graph.getByText("Hang up").click();
   await step.getByRole("button", { name: "Remove" }).click();
-  await page.getByTestId("trial").getByText("Connect: echo").waitFor();
+  const trial = page.getByTestId("trial");
+  await trial.getByRole("button", { name: "Listens to the end" }).click();
+  await trial.getByText("Connect: echo").waitFor();
   expect(await serious(page)).toEqual([]);
 
-  await page.getByRole("menuitem", { name: "Configuration" }).click();
-  await page.getByRole("menuitem", { name: "Numbers" }).click();
-  await page.getByTestId("section").getByRole("button", { name: "Add", exact: true }).click();
-  await page.getByRole("textbox", { name: "Number", exact: true }).fill("2000");
-  await chooses(page, "Flow", "mirror");
-  await page.getByRole("button", { name: "Apply" }).click();
+  await page.getByRole("link", { name: "Configuration" }).click();
+  await page.getByRole("link", { name: "Add number" }).click();
+  await writes(page, "2000");
+  await chooses(page, "Answered by", "Mirror");
+  // Whoever goes elsewhere without a word loses nothing.
+  await page.getByRole("link", { name: "Queues" }).click();
   await isChanged(page, 2);
-  expect(await serious(page)).toEqual([]);
 
   await page.getByRole("button", { name: "Publish" }).click();
   await page.getByRole("textbox", { name: /why/ }).fill("Callers try their line");
   await page.getByRole("dialog").getByText("+ number = \"2000\"").waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Publish" }).click();
-  await page.getByText(/Revision \d+ holds/).waitFor();
+  await page.getByText(/Revision \d+ is in force/).waitFor();
 
   const customer = new Caller("4713", "127.0.46.3", CUSTOMER);
   customer.calls("2000", TWO);
   await customer.hears(CUSTOMER);
   customer.end();
 
-  await page.getByRole("menuitem", { name: "Published before" }).click();
+  await page.getByRole("link", { name: "Version history" }).click();
   await page.getByRole("cell", { name: "Callers try their line" }).waitFor();
 });
 
-test("every page can be used by everybody, in the light and in the dark", async () => {
+test("customers come from a list that somebody typed, and are found", async () => {
+  const page = await signsIn(await admins.newContext({ viewport: { width: 1440, height: 900 } }), ONE, "admin");
+  await page.goto(`http://${ONE}/#/customers`);
+  await page.getByRole("button", { name: "Import" }).first().click();
+  const list = "Customers 2026,,\nCustomer name,Mobile,Town\nWanda Wolf,+49 (0)30 5551601,Bonn\nBen Bad,no idea,\n";
+  await page.locator("input[type=file]").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer: Buffer.from(list) });
+  await page.getByText("line 4, column 2").waitFor();
+  expect(await serious(page)).toEqual([]);
+  await page.getByRole("button", { name: "Import now (1)" }).click();
+  await page.getByRole("button", { name: "Wanda Wolf" }).waitFor();
+  const search = page.getByRole("searchbox", { name: "Search" });
+  await search.fill("wolfgang");
+  await search.press("Enter");
+  await page.getByText("No customer found").waitFor();
+  await search.fill("1601");
+  await search.press("Enter");
+  await page.getByRole("button", { name: "Wanda Wolf" }).waitFor();
+  expect(await serious(page)).toEqual([]);
+});
+
+test("queue, agent, number, hours and trunk are set up by clicking what is on the screen", async () => {
+  const page = await signsIn(await admins.newContext({ viewport: { width: 1440, height: 900 } }), ONE, "admin");
+  let clicks = 0;
+  const click = async (at: Locator) => {
+    clicks += 1;
+    await at.click();
+  };
+  const button = (name: string) => page.getByRole("button", { name, exact: true });
+  const link = (name: string) => page.getByRole("link", { name, exact: true });
+  await click(link("Configuration"));
+
+  await click(link("Add queue"));
+  await writes(page, "Returns");
+  await click(button("Done"));
+
+  await click(link("Add person"));
+  await writes(page, "Zoë Müller");
+  await click(button("Returns"));
+  await page.keyboard.press("Tab");
+  expect(await button("Returns").getAttribute("aria-pressed")).toBe("true");
+  const password = await page.getByRole("textbox", { name: "First password" }).inputValue();
+  await click(button("Done"));
+
+  await click(link("Add number"));
+  await writes(page, "3000");
+  await chooses(page, "Answered by", "Returns", click);
+  await click(button("Done"));
+
+  // Nine to five is there already; Friday ends at noon, Christmas is free.
+  await click(link("Add opening hours"));
+  const friday = (await page.locator("[data-day='4']").boundingBox())!;
+  const at = (hour: number) => [friday.x + (friday.width * (hour + 0.1)) / 24, friday.y + friday.height / 2] as const;
+  clicks += 1;
+  await page.mouse.move(...at(12));
+  await page.mouse.down();
+  await page.mouse.move(...at(16.5), { steps: 4 });
+  await page.mouse.up();
+  expect(await page.getByRole("combobox", { name: "Fri to" }).inputValue()).toBe("720");
+  await click(page.getByRole("button", { name: /^25 December/ }));
+  await click(button("Returns"));
+  await click(button("Done"));
+
+  await click(link("Add outside line"));
+  await chooses(page, "Provider", "Another one, with user and password", click);
+  for (const [field, text] of [["Domain or address", "127.0.46.9"], ["User", "4930123456"], ["Password", "their secret"]] as const) {
+    await click(page.getByRole("textbox", { name: field, exact: true }));
+    await writes(page, text);
+  }
+  await click(button("Done"));
+
+  await click(button("Publish"));
+  await click(page.getByRole("dialog").getByRole("button", { name: "Publish" }));
+  await page.getByText(/Revision \d+ is in force/).waitFor();
+  console.log(`set up with ${clicks} clicks`);
+  expect(clicks).toBeLessThanOrEqual(CLICKS_MAX);
+
+  // What is wrong is said in the language of the page.
+  await page.getByTestId("person").click();
+  await page.getByText("中文", { exact: true }).click();
+  await page.keyboard.press("Escape");
+  await page.getByRole("link", { name: "添加号码" }).click();
+  await writes(page, "3001");
+  await page.getByRole("alert").getByText("请选择由谁接听").first().waitFor();
+
+  // Who was added signs in at another node with the password that was handed over.
+  const zoe = await (await admins.newContext()).newPage();
+  await zoe.goto(`http://${TWO}/`);
+  await zoe.locator("#user").fill("zoe-muller");
+  await zoe.locator("#password").fill(password);
+  await zoe.locator("button[type=submit]").click();
+  await zoe.getByTestId("connection").waitFor();
+});
+
+test("every page can be used by everybody, in the light, in the dark, and on a phone", async () => {
   const page = await signsIn(await admins.newContext({ viewport: { width: 1440, height: 900 } }), TWO, "admin");
   const faults: string[] = [];
-  for (const light of ["Light", "Dark"]) {
+  const links = await page.locator("nav a").evaluateAll((all) => all.map((one) => one.getAttribute("href")!));
+  const paths = [...links, "#/person", "#/configuration/queue/0", "#/configuration/calendar/new"];
+  expect(paths.length).toBeGreaterThan(8);
+  for (const [light, width] of [["Light", 1_440], ["Dark", 390]] as const) {
     await page.getByTestId("person").click();
     await page.getByText(light, { exact: true }).click();
     await page.keyboard.press("Escape");
-    for (const path of ["desk", "floor", "calls", "customers", "cluster", "flows", "configuration"]) {
-      await page.goto(`http://${TWO}/#/${path}`);
-      await page.locator("main .ant-card").first().waitFor();
-      faults.push(...(await serious(page)).map((fault) => `${light} ${path}: ${fault}`));
+    await page.setViewportSize({ width, height: 900 });
+    for (const path of paths) {
+      await page.goto(`http://${TWO}/${path}`);
+      await page.locator("main").locator(".ant-card, .sheet, h1").first().waitFor();
+      faults.push(...(await serious(page)).map((fault) => `${light} ${width} ${path}: ${fault}`));
     }
   }
   expect(faults).toEqual([]);
-});
+}, 300_000);

@@ -1,79 +1,85 @@
-// Pictures of every page while people work, for the documentation: `make screenshots`.
+// Pictures of the pages while a demonstration goes on, for the documentation: `make screenshots`.
 
+import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 
 import { afterAll, beforeAll, test } from "vitest";
 import type { Browser, Page } from "playwright-core";
 
-import { Cluster, SERVERS } from "../../client/dist/test/cluster.js";
-import { browser, Caller, cleanUp, signsIn, takesHeadset } from "../e2e/world";
+import { browser, cleanUp } from "../e2e/world";
 
-const [ONE, TWO, THREE] = SERVERS as [string, string, string];
 const FOLDER = join(import.meta.dirname, "../../../docs/screens");
-const SIZE = { viewport: { width: 1360, height: 850 } };
-
-const cluster = new Cluster();
-let browsers: Browser[];
-
-beforeAll(async () => {
-  mkdirSync(FOLDER, { recursive: true });
-  await cluster.start();
-  browsers = await Promise.all([600, 1_450].map(browser));
-});
-afterAll(async () => {
-  await Promise.all((browsers ?? []).map((one) => one.close()));
-  cluster.end();
-  cleanUp();
-});
+const SIZE = { width: 1360, height: 850 };
 
 /** What moves has moved by then: charts grow, notes come in. */
 const STILL_MS = 1_500;
 
+/** By then colleagues talk and customers wait. */
+const BUSY_MS = 25_000;
+
+let demo: ChildProcess;
+let desk: string;
+let silent: Browser;
+
+beforeAll(async () => {
+  mkdirSync(FOLDER, { recursive: true });
+  demo = spawn(process.env["TANDEM"] ?? "tandem", ["run", "--demo", "--at", "127.0.48.1"], { stdio: ["ignore", "pipe", "inherit"] });
+  for await (const line of createInterface({ input: demo.stdout! })) {
+    const found = /open +(http:\S+)/.exec(line);
+    if (found) {
+      desk = found[1]!;
+      break;
+    }
+  }
+  silent = await browser(0);
+});
+afterAll(async () => {
+  await silent?.close();
+  demo.kill("SIGINT");
+  cleanUp();
+});
+
+const wait = (ms: number) => new Promise((then) => setTimeout(then, ms));
+
 async function shows(page: Page, name: string): Promise<void> {
-  await new Promise((then) => setTimeout(then, STILL_MS));
+  await wait(STILL_MS);
   await page.screenshot({ path: join(FOLDER, `${name}.png`) });
 }
 
-test("every page while callers talk and wait", async () => {
-  const [anas, offices] = browsers as [Browser, Browser];
-  const ana = await signsIn(await anas.newContext(SIZE), ONE, "ana");
-  await shows(ana, "agent-free");
-  await takesHeadset(ana);
+async function goesIn(as: RegExp, language: string, dark = false): Promise<Page> {
+  const page = await (await silent.newContext({ viewport: SIZE })).newPage();
+  await page.addInitScript(([language, dark]) => {
+    localStorage.setItem("tandem.language", language!);
+    localStorage.setItem("tandem.dark", dark!);
+  }, [language, String(dark)]);
+  await page.goto(desk);
+  await page.getByRole("button", { name: as }).click();
+  await page.getByTestId("connection").waitFor();
+  return page;
+}
+
+test("every page while simulated customers call", async () => {
+  const ana = await goesIn(/^Ana/, "en");
+  await ana.locator("[data-testid=phone][data-state=ready]").waitFor();
   await ana.getByRole("button", { name: "Ready", exact: true }).click();
-  const customers = ["+4930123456", "+4940765432", "+8613800138000"].map((number, place) => new Caller(number, `127.0.46.${10 + place}`, 1_000));
-  customers[0]!.calls("sales", ONE);
   await ana.getByTestId("offer").waitFor();
   await shows(ana, "agent-offer");
   await ana.getByRole("button", { name: /^Answer/ }).click();
   await ana.getByTestId("call").waitFor();
-  customers[1]!.calls("sales", TWO);
-  customers[2]!.calls("support", THREE);
+  await ana.getByLabel("Note").fill("Asked for the invoice of November");
   await shows(ana, "agent-call");
 
-  const admin = await signsIn(await offices.newContext(SIZE), TWO, "admin");
-  for (const [path, name] of [["floor", "supervisor"], ["customers", "customers"], ["cluster", "cluster"], ["flows", "flows"], ["configuration", "configuration"]] as const) {
-    await admin.goto(`http://${TWO}/#/${path}`);
+  const admin = await goesIn(/administrator/, "en");
+  await wait(BUSY_MS);
+  const pages = [
+    ["floor", "supervisor"], ["reports", "reports"], ["calls", "calls"], ["customers", "customers"], ["lines", "lines"],
+    ["cluster", "cluster"], ["flows", "flows"], ["configuration", "configuration"], ["configuration/calendar/new", "opening-hours"],
+  ] as const;
+  for (const [path, name] of pages) {
+    await admin.goto(`${new URL(desk).origin}/#/${path}`);
     await shows(admin, name);
   }
-  await ana.getByRole("button", { name: "Hang up", exact: true }).click();
-  await ana.getByTestId("wrap-up").waitFor();
-  await admin.getByRole("menuitem", { name: "Calls" }).click();
-  await admin.getByRole("button", { name: /^\d\d:\d\d$/ }).first().click();
-  await admin.getByRole("button", { name: "Play", exact: true }).click();
-  await admin.locator("[data-testid=wave][data-sides='2']").waitFor();
-  await shows(admin, "calls");
-  await admin.keyboard.press("Escape");
-  await shows(ana, "agent-wrap-up");
-  await ana.getByTestId("person").click();
-  await ana.getByText("中文").click();
-  await ana.keyboard.press("Escape");
-  await shows(ana, "agent-chinese");
-  await admin.getByTestId("person").click();
-  await admin.getByText("中文").click();
-  await admin.getByText("深色").click();
-  await admin.keyboard.press("Escape");
-  await admin.goto(`http://${TWO}/#/floor`);
-  await shows(admin, "supervisor-chinese-dark");
-  customers.forEach((customer) => customer.end());
+  await shows(await goesIn(/^班长/, "zh", true), "supervisor-chinese-dark");
 });

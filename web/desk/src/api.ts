@@ -18,6 +18,8 @@ interface Question {
   json?: unknown;
   /** In place of JSON. */
   body?: Blob;
+  /** Milliseconds until an answer, where it takes longer than usual. */
+  within?: number;
 }
 
 /** A question was refused, or nobody answered it. */
@@ -28,11 +30,15 @@ export class Refused extends Error {
 }
 
 const ANSWER_WITHIN_MS = 8_000;
+const SESSION = "/api/v1/session";
+const FILE_WITHIN_MS = 120_000;
 
 export class Api {
   person: Person | undefined;
   /** The node that gave out the page, then the others. */
   servers: string[] = [location.origin];
+  /** Told when somebody has to log in again. */
+  isOver: () => void = () => undefined;
   private renewing: Promise<string | undefined> | undefined;
 
   /** Who is logged in at this browser, if anybody is. */
@@ -49,9 +55,15 @@ export class Api {
     return this.person;
   }
 
+  /** Other tokens of this person end with the old password. */
+  async changePassword(old: string, own: string): Promise<void> {
+    this.person = await this.ask<Person>("/api/v1/password", { method: "PUT", json: { old, new: own } });
+    await this.renew();
+  }
+
   async logOut(): Promise<void> {
     this.person = undefined;
-    await this.ask("/api/v1/session", { method: "DELETE" }).catch(() => undefined);
+    await this.ask(SESSION, { method: "DELETE" }).catch(() => undefined);
   }
 
   /** A token that holds for a minute at least; nothing when somebody has to log in. */
@@ -62,19 +74,35 @@ export class Api {
 
   /** Another token, long before this one is over. */
   renew(): Promise<string | undefined> {
-    this.renewing ??= this.ask<Person>("/api/v1/session")
+    this.renewing ??= this.ask<Person>(SESSION)
       .then((person) => (this.person = person).token)
       .catch((error: unknown) => {
         const isOver = error instanceof Refused && error.body.code === "not-logged-in";
-        if (isOver) this.person = undefined;
+        if (isOver && this.person) {
+          this.person = undefined;
+          this.isOver();
+        }
         return this.person?.token;
       })
       .finally(() => (this.renewing = undefined));
     return this.renewing;
   }
 
-  /** Asks the nodes one after the other until one answers. */
+  /** Asks the nodes one after the other until one answers. A token that holds no more is renewed once. */
   async ask<T>(path: string, init: Question = {}): Promise<T> {
+    const { person } = this;
+    try {
+      return await this.askAll<T>(path, init);
+    } catch (error) {
+      const isRefused = error instanceof Refused && error.body.code === "not-logged-in";
+      if (!isRefused || !person || path === SESSION) throw error;
+      if (this.person === person) await this.renew();
+      if (!this.person) throw error;
+      return this.askAll<T>(path, init);
+    }
+  }
+
+  private async askAll<T>(path: string, init: Question): Promise<T> {
     let last = new Refused({ code: "unavailable", message: "no node answers" });
     for (const server of [...this.servers]) {
       try {
@@ -92,18 +120,18 @@ export class Api {
     throw last;
   }
 
-  /** The bytes of a recording or a workbook. */
+  /** The bytes of a recording or a workbook, which may take its time to be made. */
   async file(path: string): Promise<Blob> {
-    const answer = await this.fetch(this.servers[0] + path, {});
+    const answer = await this.fetch(this.servers[0] + path, { within: FILE_WITHIN_MS });
     if (!answer.ok) throw new Refused((await answer.json()) as ErrorBody);
     return answer.blob();
   }
 
-  private fetch(url: string, { method = "GET", json, body }: Question): Promise<Response> {
+  private fetch(url: string, { method = "GET", json, body, within = ANSWER_WITHIN_MS }: Question): Promise<Response> {
     const headers: Record<string, string> = {};
     if (this.person) headers["Authorization"] = `Bearer ${this.person.token}`;
     if (json !== undefined) headers["Content-Type"] = "application/json";
-    const signal = AbortSignal.timeout(ANSWER_WITHIN_MS);
+    const signal = AbortSignal.timeout(within);
     return fetch(url, { method, headers, signal, ...(json === undefined ? {} : { body: JSON.stringify(json) }), ...(body ? { body } : {}) });
   }
 }

@@ -1,15 +1,17 @@
 // What every component may ask for: the desk, the language, and the cluster's time.
 
 import { App } from "antd";
-import { createContext, useContext, useEffect, useState } from "react";
+import { createContext, useCallback, useContext, type ReactNode } from "react";
 import type { Do } from "tandem-client";
 
-import { useShown, wrong, type Desk } from "./desk";
+import { Shown, useShown, wrong, type Desk } from "./desk";
 import type { Key, Language } from "./text";
 
 export interface Text {
   language: Language;
   t: (key: Key, places?: Record<string, string | number>) => string;
+  /** Where the language and the light are chosen. */
+  choices: ReactNode;
 }
 
 export const DeskContext = createContext<Desk | undefined>(undefined);
@@ -27,22 +29,21 @@ export function useFloor() {
   return useShown(useDesk().floor);
 }
 
+/** One second for all times on the screen: hundreds of them go on together. */
+const second = new Shown(Date.now());
+setInterval(() => second.set(Date.now()), 1_000);
+
 /** The cluster's clock, each second. */
 export function useNow(): number {
-  const { clockOff } = useFloor();
-  const [now, setNow] = useState(Date.now);
-  useEffect(() => {
-    const timer = setInterval(() => setNow(Date.now()), 1_000);
-    return () => clearInterval(timer);
-  }, []);
-  return now + clockOff;
+  const { floor } = useDesk();
+  return useShown(second) + floor.get().clockOff;
 }
 
 /** Does something, and says what was wrong if it was not done. */
 export function useCommand(): (command: Do) => Promise<boolean> {
   const desk = useDesk();
   const { message } = App.useApp();
-  return async (command) => {
+  return useCallback(async (command) => {
     try {
       await desk.command(command);
       return true;
@@ -50,5 +51,5 @@ export function useCommand(): (command: Do) => Promise<boolean> {
       void message.error(wrong(error));
       return false;
     }
-  };
+  }, [desk, message]);
 }

@@ -1,12 +1,16 @@
 // The desk behind the pages: one connection to the cluster, the floor that it shows, and the phone.
 
-import { useSyncExternalStore } from "react";
 import { Client, NotDone, type Do, type News, type ResultView } from "tandem-client";
 
 import { Refused, type Api, type Person } from "./api";
-import { after, emptyFloor, type Floor } from "./floor";
+import { after, emptyFloor, type Floor, type Last } from "./floor";
+import { Directory } from "./house";
+import { Notes } from "./notes";
 import { BrowserPhone, type PhoneState } from "./phone";
+import { Shown } from "./shown";
 import { rings } from "./sound";
+
+export { Shown, useShown } from "./shown";
 
 /** Pages show what happened at most so much later: a screen's two frames. */
 const SHOW_WITHIN_MS = 33;
@@ -17,6 +21,11 @@ const LIFTS_WITHIN_MS = 5_000;
 
 const SESSION = "tandem.session";
 
+export const HAS_PHONE = "tandem.phone-on";
+
+/** The call that is over and still written about, for a page that is loaded again. */
+const LAST = "tandem.last";
+
 /** What is not on the floor: the connection, the phone, and what went wrong last. */
 export interface Lights {
   connection: "connecting" | "connected" | "lost" | "over";
@@ -26,41 +35,23 @@ export interface Lights {
   phone: PhoneState;
 }
 
-/** A value that components read, and are told of when it changes. */
-export class Shown<T> {
-  private readonly listeners = new Set<() => void>();
-
-  constructor(private value: T) {}
-
-  get = (): T => this.value;
-
-  set(value: T): void {
-    this.value = value;
-    this.listeners.forEach((listener) => listener());
-  }
-
-  listen = (listener: () => void): (() => void) => {
-    this.listeners.add(listener);
-    return () => this.listeners.delete(listener);
-  };
-}
-
-export function useShown<T>(shown: Shown<T>): T {
-  return useSyncExternalStore(shown.listen, shown.get);
-}
-
 export class Desk {
   readonly floor: Shown<Floor>;
   readonly lights = new Shown<Lights>({ connection: "connecting", phone: { is: "off" } });
   readonly phone: BrowserPhone;
   readonly speaker = new Audio();
+  readonly directory: Directory;
+  readonly notes: Notes;
   private readonly client: Client;
   private waiting: News[] = [];
   /** Until then a call that rings here is one that somebody asked for in this page. */
   private lifts = 0;
 
   constructor(readonly api: Api, readonly person: Person) {
-    this.floor = new Shown(emptyFloor(person.agent));
+    const last = sessionStorage.getItem(LAST);
+    this.floor = new Shown({ ...emptyFloor(person.agent), ...(last ? { last: JSON.parse(last) as Last } : {}) });
+    this.directory = new Directory(api);
+    this.notes = new Notes(person.agent, (command) => this.command(command), () => this.state === "wrap-up");
     const session = sessionStorage.getItem(SESSION);
     this.client = new Client({
       servers: [location.origin],
@@ -87,16 +78,20 @@ export class Desk {
   start(): void {
     // For whoever looks after a page from outside: support, and tests.
     Object.assign(window, { tandemSpeaker: this.speaker });
+    this.api.isOver = () => this.lights.set({ ...this.lights.get(), connection: "over" });
     this.client.listen((news) => this.hear(news));
     this.client.start();
+    this.directory.start();
     // Whoever closes the page and comes back within the grace finds everything as it was.
     setInterval(() => void this.api.renew(), 240_000);
   }
 
   async signOut(): Promise<void> {
     this.phone.stop();
+    await this.notes.save(true);
+    this.notes.tidy(undefined);
     await this.command({ do: "sign-out" }).catch(() => undefined);
-    sessionStorage.removeItem(SESSION);
+    [SESSION, LAST].forEach((kept) => sessionStorage.removeItem(kept));
     this.client.stop();
     await this.api.logOut();
   }
@@ -105,6 +100,46 @@ export class Desk {
   command(command: Do): Promise<ResultView> {
     if (BEGINS_AT_PHONE.includes(command.do)) this.lifts = Date.now() + LIFTS_WITHIN_MS;
     return this.client.command(command);
+  }
+
+  /** Whether a phone could ring for this person: that of the page, or another one. */
+  async hasPhone(): Promise<boolean> {
+    if (["ready", "ringing", "talking"].includes(this.lights.get().phone.is)) return true;
+    await this.directory.look();
+    return !this.directory.isWithoutPhone(this.person.agent);
+  }
+
+  /** Makes the page a phone; false if that did not work. */
+  takePhone(): Promise<boolean> {
+    sessionStorage.setItem(HAS_PHONE, "yes");
+    return new Promise((then) => {
+      const stop = this.lights.listen(() => {
+        const { is } = this.lights.get().phone;
+        if (is === "connecting") return;
+        stop();
+        then(["ready", "ringing", "talking"].includes(is));
+      });
+      void this.phone.start();
+    });
+  }
+
+  /** Who had the phone here before a reload has it again. */
+  resumePhone(): void {
+    if (sessionStorage.getItem(HAS_PHONE)) void this.phone.start();
+  }
+
+  leavePhone(): void {
+    sessionStorage.removeItem(HAS_PHONE);
+    this.phone.stop();
+  }
+
+  /** There is nothing more to be said about the last call. */
+  closeLast(): void {
+    this.showFloor({ ...this.floor.get(), last: undefined });
+  }
+
+  private get state() {
+    return this.floor.get().agents[this.person.agent]?.state;
   }
 
   private hear(news: News): void {
@@ -132,7 +167,20 @@ export class Desk {
   private show(): void {
     const news = this.waiting;
     this.waiting = [];
-    this.floor.set(news.reduce((floor, news) => after(floor, news), this.floor.get()));
+    const before = this.state;
+    this.showFloor(news.reduce((floor, news) => after(floor, news), this.floor.get()));
+    const floor = this.floor.get();
+    // Soon the cluster takes no more words about the call before.
+    if (floor.offer || (before === "wrap-up" && this.state !== before)) void this.notes.save();
+    if (news.some(({ is }) => is === "snapshot")) this.notes.tidy(floor.agents[this.person.agent]?.last_call ?? undefined);
+  }
+
+  private showFloor(floor: Floor): void {
+    if (floor.last !== this.floor.get().last) {
+      if (floor.last) sessionStorage.setItem(LAST, JSON.stringify(floor.last));
+      else sessionStorage.removeItem(LAST);
+    }
+    this.floor.set(floor);
   }
 
   private alert(events: (News & { is: "events" })["events"]["events"]): void {

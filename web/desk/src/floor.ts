@@ -36,7 +36,7 @@ export interface Call {
   /** Who else talks, for the person at this desk. */
   others: { leg: number; name: string }[];
   callBack?: string | undefined;
-  supervisedBy?: { agent: string; mode: SupervisionMode } | undefined;
+  supervisedBy?: { agent: string; of: string; mode: SupervisionMode } | undefined;
 }
 
 /** A call that rings for the person at this desk. */
@@ -47,6 +47,8 @@ export interface Offer {
   since: number;
   until: number;
   known?: KnownCaller | undefined;
+  /** The colleague who asks, if it is a consultation. */
+  askedBy?: string | undefined;
 }
 
 /** A call that is over, while something can still be said about it. */
@@ -84,6 +86,18 @@ export function ownCall(floor: Floor): Call | undefined {
   return state?.call ? floor.calls[state.call] : undefined;
 }
 
+/** Whom a call is about: who called, or who was called from here. */
+export function customerOf(call: Pick<Call, "direction" | "caller" | "called" | "callBack">): Caller {
+  if (call.callBack) return { ...call.caller, number: call.callBack };
+  return call.direction === "outbound" ? { number: call.called } : call.caller;
+}
+
+/** What a call came to, in the words of its queue. */
+export function resultOf(floor: Floor, call: { queue?: string | null; disposition?: string | null }): string | undefined {
+  const code = call.disposition;
+  return code ? ((call.queue && floor.queues[call.queue]?.dispositions[code]) || code) : undefined;
+}
+
 /** The floor after this news. */
 export function after(floor: Floor, news: News, now = Date.now()): Floor {
   switch (news.is) {
@@ -98,6 +112,7 @@ export function after(floor: Floor, news: News, now = Date.now()): Floor {
         since: agents[floor.me]?.since ?? snapshot.at,
         until: agents[floor.me]?.until ?? snapshot.at,
         known: floor.offer?.call === ringing.id ? floor.offer.known : undefined,
+        askedBy: ringing.legs.find((leg) => leg.number === ringing.consultation?.by)?.agent ?? undefined,
       };
       return {
         ...floor, agents, calls, offer,
@@ -105,7 +120,7 @@ export function after(floor: Floor, news: News, now = Date.now()): Floor {
         clockOff: snapshot.at - now,
         queues: byId(snapshot.queues),
         reasons: snapshot.reasons,
-        last: floor.last && calls[floor.last.call.id] ? undefined : floor.last,
+        last: floor.last?.call.id === agents[floor.me]?.last_call && !ownCall({ ...floor, agents, calls }) ? floor.last : undefined,
       };
     }
     case "events":
@@ -139,8 +154,8 @@ function happened(floor: Floor, event: EventView, at: number): Floor {
       const offeredTo = [...pop.offeredTo.filter((agent) => agent !== event.agent), event.agent];
       const told = withCall(floor, { ...pop, phase: "offered", offeredTo });
       if (event.agent !== floor.me) return told;
-      const { at_phone: atPhone, until, known } = event;
-      return { ...told, offer: { call: pop.id, atPhone, since: at, until, known: known ?? undefined } };
+      const { at_phone: atPhone, until, known, asked_by: askedBy } = event;
+      return { ...told, offer: { call: pop.id, atPhone, since: at, until, known: known ?? undefined, askedBy: askedBy ?? undefined } };
     }
     case "offer-ended": {
       const told = event.agent === floor.me ? { ...floor, offer: undefined } : floor;
@@ -186,10 +201,14 @@ function happened(floor: Floor, event: EventView, at: number): Floor {
       });
     case "cleared": {
       const call = floor.calls[event.call];
+      const listened = call?.supervisedBy?.agent === event.agent;
+      if (listened) floor = withCall(floor, { ...call, supervisedBy: undefined });
       if (event.agent !== floor.me || !call) return floor;
       // Who sees only the own work is not told when the call ends for the others.
       const seesAll = Object.keys(floor.agents).length > 1;
-      return { ...floor, last: { call }, calls: seesAll ? floor.calls : without(floor.calls, event.call) };
+      // Who only listened has nothing to say about it.
+      const last = listened ? floor.last : { call };
+      return { ...floor, last, calls: seesAll ? floor.calls : without(floor.calls, event.call) };
     }
     case "disposed": {
       const { last } = floor;
@@ -220,8 +239,9 @@ function happened(floor: Floor, event: EventView, at: number): Floor {
     case "node-changed":
       return { ...floor, nodes: { ...floor.nodes, [event.node]: event.up } };
     case "supervising": {
-      const supervisedBy = { agent: event.agent, mode: event.mode };
-      return edit(floor, event.call.id, (call) => ({ ...call, supervisedBy }));
+      const supervisedBy = { agent: event.agent, of: event.of, mode: event.mode };
+      const told = floor.calls[event.call.id] ? floor : withCall(floor, { ...ofPop(event.call, at), phase: "bridged", agent: event.of });
+      return edit(told, event.call.id, (call) => ({ ...call, supervisedBy }));
     }
     case "muted":
       return event.agent === floor.me ? edit(floor, event.call, (call) => ({ ...call, muted: event.muted })) : floor;
@@ -235,6 +255,8 @@ function happened(floor: Floor, event: EventView, at: number): Floor {
       const changed = known && { ...known, messages: event.waiting };
       return changed ? { ...floor, queues: { ...floor.queues, [event.queue]: changed } } : floor;
     }
+    case "prioritised":
+      return edit(floor, event.call, (call) => ({ ...call, priority: event.priority }));
     case "to-be-called-back":
       return edit(floor, event.call, (call) => ({ ...call, callBack: event.number }));
     case "delivered":
@@ -282,7 +304,7 @@ function ofView(view: CallView, agents: Record<string, Agent>, me: string): Call
       name: leg.agent ?? (leg.role === "caller" ? view.caller.number : leg.target),
     })),
     callBack: view.call_back?.number,
-    supervisedBy: view.supervision ? { agent: view.supervision.by, mode: view.supervision.mode } : undefined,
+    supervisedBy: view.supervision ? { agent: view.supervision.by, of: view.supervision.of, mode: view.supervision.mode } : undefined,
   };
 }
 

@@ -10,6 +10,8 @@ export type PhoneState =
   | { is: "ringing"; from: string }
   | { is: "talking" }
   | { is: "blocked" }
+  /** Browsers keep the microphone from pages that came without HTTPS. */
+  | { is: "insecure" }
   | { is: "taken" }
   | { is: "failed"; why: string };
 
@@ -62,7 +64,8 @@ export class BrowserPhone {
 
   /** Asks for the microphone, and connects. */
   async start(): Promise<void> {
-    if (this.isOn) return;
+    if (this.isOn) return this.tell(this.state);
+    if (!navigator.mediaDevices) return this.tell({ is: "insecure" });
     this.isOn = true;
     try {
       await this.openMicrophone();

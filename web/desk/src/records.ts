@@ -38,11 +38,82 @@ export interface Cdr {
   segments: Segment[];
 }
 
+/** What a caller has said to a queue. */
+export interface Message {
+  id: string;
+  queue: string;
+  number: string;
+  name?: string | null;
+  left: number;
+  length_ms: number;
+  handled?: number | null;
+  handled_by?: string | null;
+}
+
+/** A caller whom nobody has served. */
+export interface Callback {
+  call: string;
+  number: string;
+  name?: string | null;
+  queue: string;
+  entered: number;
+  waited_ms: number;
+  why: string;
+}
+
 export interface QueueReport {
   queue: string;
+  /** Of a part of the interval: from when. */
+  begins?: number;
   offered: number;
   answered: number;
   abandoned: number;
-  service_level_percent?: number | null;
+  flowed_out: number;
+  refused: number;
+  going_on: number;
+  answered_in_time: number;
+  abandoned_short: number;
   asa_seconds?: number | null;
+  aht_seconds?: number | null;
+  longest_wait_ms: number;
+  known_callers: number;
+  first_contact_percent?: number | null;
+  scores: number;
+  score_average?: number | null;
+}
+
+export interface AgentReport {
+  agent: string;
+  talks: number;
+  talk_ms: number;
+  hold_ms: number;
+  wrap_up_ms: number;
+  available_ms: number;
+  not_ready_ms: number;
+  occupancy_percent?: number | null;
+  scores: number;
+  score_average?: number | null;
+}
+
+export interface NumberReport {
+  number: string;
+  calls: number;
+  answered: number;
+  abandoned: number;
+  served: number;
+  unserved: number;
+  wait_seconds: number;
+  talk_seconds?: number | null;
+  latest: number;
+}
+
+/** Half an hour of the week. */
+export interface Slot {
+  queue: string;
+  weekday: number;
+  minute: number;
+  calls: number;
+  aht_seconds: number;
+  agents: number;
+  service_level_percent: number;
 }

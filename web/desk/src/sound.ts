@@ -1,34 +1,59 @@
-// The ring of this page: two tones, made here, so that nothing has to be loaded when it matters.
+// The ring of this page, made here, so that nothing has to be loaded when it matters. Each browser has its own choice.
 
-let context: AudioContext | undefined;
-let ringing: ReturnType<typeof setInterval> | undefined;
+export type Tone = "two" | "soft" | "bell";
 
-/** 425 Hz is heard through a headset and the noise of a room; the second tone tells it from a dial tone. */
-const TONES = [425, 640];
-const EVERY_MS = 2_000;
-
-export function rings(does: boolean): void {
-  clearInterval(ringing);
-  ringing = undefined;
-  if (!does) return;
-  ring();
-  ringing = setInterval(ring, EVERY_MS);
+interface Ringing {
+  tone: Tone;
+  percent: number;
 }
 
-function ring(): void {
+const KEPT = "tandem.ring";
+const USUAL: Ringing = { tone: "two", percent: 60 };
+
+/** Hertz, when it begins and how long it lasts in seconds. 425 Hz is heard through a headset and the noise of a room. */
+const TONES: Record<Tone, [number, number, number][]> = {
+  two: [[425, 0, 0.34], [640, 0.35, 0.34]],
+  soft: [[330, 0, 0.7], [415, 0.25, 0.7]],
+  bell: [[880, 0, 1.2], [1_320, 0, 0.8], [880, 0.4, 1.2]],
+};
+const EVERY_MS = 2_000;
+const LOUDEST = 0.4;
+
+let context: AudioContext | undefined;
+let timer: ReturnType<typeof setInterval> | undefined;
+
+export function ringing(): Ringing {
+  const kept = localStorage.getItem(KEPT);
+  return kept ? { ...USUAL, ...(JSON.parse(kept) as Ringing) } : USUAL;
+}
+
+export function setRinging(ringing: Ringing): void {
+  localStorage.setItem(KEPT, JSON.stringify(ringing));
+}
+
+export function rings(does: boolean): void {
+  clearInterval(timer);
+  timer = undefined;
+  if (!does) return;
+  ringsOnce();
+  timer = setInterval(ringsOnce, EVERY_MS);
+}
+
+export function ringsOnce(): void {
   context ??= new AudioContext();
   void context.resume();
-  const now = context.currentTime;
-  for (const [place, hertz] of TONES.entries()) {
-    const [tone, loudness] = [context.createOscillator(), context.createGain()];
-    const from = now + place * 0.35;
-    tone.frequency.value = hertz;
+  const { tone, percent } = ringing();
+  const loudest = (LOUDEST * percent) / 100;
+  for (const [hertz, begins, lasts] of TONES[tone] ?? TONES.two) {
+    const [source, loudness] = [context.createOscillator(), context.createGain()];
+    const from = context.currentTime + begins;
+    source.frequency.value = hertz;
     loudness.gain.setValueAtTime(0, from);
-    loudness.gain.linearRampToValueAtTime(0.25, from + 0.02);
-    loudness.gain.setValueAtTime(0.25, from + 0.3);
-    loudness.gain.linearRampToValueAtTime(0, from + 0.34);
-    tone.connect(loudness).connect(context.destination);
-    tone.start(from);
-    tone.stop(from + 0.35);
+    loudness.gain.linearRampToValueAtTime(loudest, from + 0.02);
+    if (tone === "two") loudness.gain.setValueAtTime(loudest, from + lasts - 0.04);
+    loudness.gain.linearRampToValueAtTime(0, from + lasts);
+    source.connect(loudness).connect(context.destination);
+    source.start(from);
+    source.stop(from + lasts);
   }
 }

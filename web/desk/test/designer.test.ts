@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 import type { FlowFile } from "../src/admin/drafts";
-import { connected, links, places, renamed } from "../src/designer/graph";
+import { connected, free, links, places, renamed } from "../src/designer/graph";
 import { STEPS } from "../src/designer/steps";
 
 const shop: FlowFile = {
@@ -47,6 +47,11 @@ test("columns follow the way of a caller", () => {
   const at = places(shop);
   const column = (name: string) => at[name]!.x / 300;
   expect(["pick_up", "menu", "sales", "lost"].map(column)).toEqual([0, 1, 2, 3]);
+});
+
+test("a new step covers no other one", () => {
+  expect(free({ x: 0, y: 0 }, [{ x: 300, y: 0 }])).toEqual({ x: 0, y: 0 });
+  expect(free({ x: 0, y: 0 }, [{ x: 20, y: 0 }, { x: 0, y: 170 }]).y).toBeGreaterThanOrEqual(310);
 });
 
 test("whoever led to a step leads to it by its new name", () => {

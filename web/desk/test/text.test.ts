@@ -5,27 +5,41 @@ import { join } from "node:path";
 
 import { expect, test } from "vitest";
 
-import { clock, keyOf, languages, say } from "../src/text";
+import { apart, clock, keyOf, say, texts } from "../src/text";
 
 const SOURCES = join(import.meta.dirname, "../src");
 const source = readdirSync(SOURCES, { recursive: true, encoding: "utf8" })
-  .filter((file) => /\.tsx?$/.test(file) && !file.endsWith("text.ts"))
+  .filter((file) => /\.tsx?$/.test(file) && !/(text|terms)\.ts$/.test(file))
   .map((file) => readFileSync(join(SOURCES, file), "utf8"))
   .join("\n");
 
 test("each text is used, and each has its places in both languages", () => {
   const places = (text: string) => [...text.matchAll(/\{\w+\}/g)].map(([place]) => place).sort();
-  for (const [key, text] of Object.entries(languages.en)) {
-    expect(places(languages.zh[key as keyof typeof languages.zh]), key).toEqual(places(text));
+  for (const [key, [english, chinese]] of Object.entries(texts)) {
+    expect(places(chinese), key).toEqual(places(english));
     // Those of states and phases are composed.
-    if (!/^[spo]_/.test(key)) expect(source.includes(`"${key}"`), `nobody says ${key}`).toBe(true);
+    if (!/^[spor]_/.test(key)) expect(source.includes(`"${key}"`), `nobody says ${key}`).toBe(true);
   }
+});
+
+test("a text of one page does not take the place of another's", () => {
+  const files = readdirSync(SOURCES, { recursive: true, encoding: "utf8" }).filter((file) => /(text|terms)\.ts$/.test(file));
+  const all = files.flatMap((file) => [...readFileSync(join(SOURCES, file), "utf8").matchAll(/^  (\w+): (\[".*"\]),$/gm)].map(([, key, text]) => [key!, text!] as const));
+  const said = new Map(all);
+  expect(all.filter(([key, text]) => said.get(key) !== text)).toEqual([]);
 });
 
 test("no page says anything that stands only in its source", () => {
   const between = [...source.matchAll(/>([^<>{}]*[A-Za-z\u4e00-\u9fff]{3,}[^<>{}]*)</g)].map(([, text]) => text!.trim());
   const spoken = between.filter((text) => /^[A-Z\u4e00-\u9fff]/.test(text) && !/[=;()]/.test(text));
   expect(spoken.filter((text) => !["Tandem", "Promise"].includes(text))).toEqual([]);
+});
+
+test("a name that is written from right to left stays in its place", () => {
+  expect(apart("Ana Müller")).toBe("Ana Müller");
+  expect(apart("שרה")).toBe("\u2068שרה\u2069");
+  expect(apart("\u202enafetS\u2069")).toBe("\u2068nafetS\u2069");
+  expect(say("en", "importWas", { name: "שרה" })).toContain("\u2068שרה\u2069");
 });
 
 test("places are filled, and times read", () => {

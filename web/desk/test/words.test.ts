@@ -1,15 +1,22 @@
-// Everything that can be configured has a name in both languages.
+// Everything that can be configured has a name and its use in both languages, and a place in its form.
 
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect, test } from "vitest";
 
 import { isHidden, type Schema } from "../src/admin/field";
+import { hasHelp } from "../src/admin/help";
+import { COLUMNS, FIRST, LAYOUTS, REST, TOGETHER } from "../src/admin/layout";
+import { MESSAGES, plain } from "../src/admin/messages";
+import { PROVIDERS } from "../src/admin/providers";
 import { isWord } from "../src/admin/words";
 import { STEPS } from "../src/designer/steps";
 
-const docs = join(import.meta.dirname, "../../../docs");
+const root = join(import.meta.dirname, "../../..");
+const docs = join(root, "docs");
+const schema = JSON.parse(readFileSync(join(docs, "configuration.schema.json"), "utf8")) as Schema;
+const SECTIONS = [...FIRST, ...REST];
 
 /** All words that a form of this schema says. */
 function said(schema: Schema): string[] {
@@ -23,10 +30,49 @@ function said(schema: Schema): string[] {
   ];
 }
 
+/** The forms of a section, with those within it. */
+function forms(name: string, { properties = {} }: Schema): [string, string[]][] {
+  const inner = Object.entries(properties).flatMap(([key, { items }]) => (items?.properties ? forms(key, items) : []));
+  return [[name, Object.keys(properties).filter((key) => !isHidden(key))], ...inner];
+}
+const all = SECTIONS.flatMap((name) => (schema.properties![name]!.items ? forms(name, schema.properties![name]!.items!) : []));
+
 test("each section, key, choice and unit has its word", () => {
-  const schema = JSON.parse(readFileSync(join(docs, "configuration.schema.json"), "utf8")) as Schema;
-  const sections = Object.entries(schema.properties!);
-  const words = sections.flatMap(([name, inner]) => [`section:${name}`, ...said(inner)]);
+  const words = SECTIONS.flatMap((name) => [`section:${name}`, ...said(schema.properties![name]!)]);
   const steps = Object.entries(STEPS).flatMap(([kind, inner]) => [`do:${kind}`, ...said(inner)]);
-  expect([...new Set([...words, ...steps])].filter((key) => !isWord(key))).toEqual([]);
+  const groups = Object.values(LAYOUTS).flatMap(({ more }) => Object.keys(more).map((group) => `group:${group}`));
+  expect([...new Set([...words, ...steps, ...groups])].filter((key) => !isWord(key))).toEqual([]);
+});
+
+test("each key stands once in its form, and says what it is for", () => {
+  for (const [name, keys] of [...all, ...Object.entries(STEPS).map(([kind, { properties }]) => [`do:${kind}`, Object.keys(properties!)] as [string, string[]])]) {
+    const layout = LAYOUTS[name];
+    if (!layout) continue;
+    const shown = [...layout.usual, ...Object.values(layout.more).flat()];
+    expect(shown.flatMap((key) => TOGETHER[key] ?? (key.startsWith("+") ? [] : [key])).sort(), name).toEqual([...keys].sort());
+    if (!name.startsWith("do:")) expect(shown.filter((key) => !hasHelp(`${name}.${key}`)), name).toEqual([]);
+  }
+  expect(all.map(([name]) => name).filter((name) => !LAYOUTS[name])).toEqual([]);
+  expect(SECTIONS.filter((name) => !hasHelp(`section:${name}`) || (name !== "reasons" && !COLUMNS[name]))).toEqual([]);
+});
+
+test("what nodes say is said in Chinese, and nothing that they do not say", () => {
+  const folders = ["settings/src/config", "node/src", "center/src/flow/parse", "center/src", "center/src/directory"];
+  const files = folders.flatMap((folder) => readdirSync(join(root, folder)).filter((file) => file.endsWith(".rs")).map((file) => readFileSync(join(root, folder, file), "utf8")));
+  const source = files.join("\n").replace(/\\\n\s*/g, "").replace(/\s+/g, " ");
+  // The parser of TOML says the first; the others have a part that is filled in.
+  const others = ["missing field `{}`", "{} has exactly one of {}; this has none", "{} of step `{}` has no choice"];
+  const unsaid = MESSAGES.map(([said]) => said).filter((said) => !others.includes(said) && !said.split("{}").every((part) => source.includes(part.trim())));
+  expect(unsaid).toEqual([]);
+  expect(plain("zh", "there is no queue sales")).toBe("没有队列 sales");
+  expect(plain("en", "step `end` is never reached")).toBe("Nothing leads to step end");
+  expect(plain("en", "number has exactly one of `flow` and `queue`; this has none")).toBe("Choose who answers");
+  expect(plain("zh", "something that is new")).toBe("Something that is new");
+});
+
+test("what is known of providers stands in the documents", () => {
+  const text = readFileSync(join(docs, "trunks.md"), "utf8");
+  const values = PROVIDERS.filter(({ name }) => name).flatMap(({ entry }) => Object.entries(entry));
+  const wanted = values.flatMap(([key, value]) => (Array.isArray(value) ? value.map((one) => `"${one}"`) : [`${key} = ${JSON.stringify(value)}`]));
+  expect(wanted.filter((line) => !text.includes(line))).toEqual([]);
 });

@@ -1,17 +1,22 @@
 // What becomes of a draft: what is wrong with it, what it changes, and its publication.
 
-import { Alert, App, Button, Flex, Input, Modal, Space, Typography } from "antd";
+import { Alert, App, Button, Input, Modal, Popconfirm } from "antd";
 import { diffLines } from "diff";
 import { useEffect, useState } from "react";
 
 import { useDesk, useText } from "../context";
 import { useShown, wrong } from "../desk";
 import { Mark } from "../parts";
-import { changed, draftsOf, type Draft, type Drafts, type Texts } from "./drafts";
+import type { Language } from "../text";
+import { changed, draftsOf, type Draft, type Drafts, type Fault, type Texts } from "./drafts";
+import { called, listOf, placeOf, touched } from "./entries";
+import { plain } from "./messages";
+import { word, wordOf } from "./words";
 
-/** The draft of this page, loaded when it is first asked for. */
+/** The draft of whoever is signed in, loaded when it is first asked for. */
 export function useDraft(): { drafts: Drafts; draft: Draft | undefined; tries: (work: Promise<unknown>) => Promise<boolean> } {
-  const drafts = draftsOf(useDesk().api);
+  const { language } = useText();
+  const drafts = draftsOf(useDesk());
   const draft = useShown(drafts.draft);
   const { message } = App.useApp();
   async function tries(work: Promise<unknown>): Promise<boolean> {
@@ -19,7 +24,7 @@ export function useDraft(): { drafts: Drafts; draft: Draft | undefined; tries: (
       await work;
       return true;
     } catch (error) {
-      void message.error(wrong(error));
+      void message.error(plain(language, wrong(error)), 8);
       return false;
     }
   }
@@ -29,57 +34,101 @@ export function useDraft(): { drafts: Drafts; draft: Draft | undefined; tries: (
   return { drafts, draft, tries };
 }
 
-export function DraftBar({ draft }: { draft: Draft }) {
-  const { t } = useText();
+const NOTE_MAX = 120;
+
+/** What was changed, in words: also what the history says where nobody gives a reason. */
+function summary(language: Language, draft: Draft): string {
+  const [colon, comma, end] = language === "zh" ? ["：", "、", "；"] : [": ", ", ", "; "];
+  const flows = changed(draft, draft.held).flatMap(([flow]) => (flow ? [draft.steps[flow]?.title || flow] : []));
+  const all = [...touched(draft.heldEntries, draft.entries).map(([section, names]) => [`section:${section}`, names] as const), ...(flows.length > 0 ? [["answer:flow", flows] as const] : [])];
+  return all.map(([key, names]) => word(language, key) + (names.length > 0 ? colon + names.join(comma) : "")).join(end);
+}
+
+/** Publishes or throws away: for the head of a page. */
+export function Publish({ draft }: { draft: Draft }) {
+  const { t, language } = useText();
   const { drafts, tries } = useDraft();
   const [isOpen, setOpen] = useState(false);
   const [note, setNote] = useState("");
   const count = changed(draft, draft.held).length;
+  const said = summary(language, draft);
+  useEffect(() => void drafts.refresh().catch(() => undefined), [drafts]);
 
   async function publish() {
-    if (await tries(drafts.publish(note))) {
+    if (await tries(drafts.publish(note || said.slice(0, NOTE_MAX)))) {
       setOpen(false);
       setNote("");
     }
   }
 
   return (
-    <Flex vertical gap={8} data-testid="draft" data-changed={count}>
-      <Space wrap>
-        <Button type="primary" disabled={count === 0 || draft.faults.length > 0} loading={draft.isBusy} onClick={() => setOpen(true)}>{t("publish")}</Button>
-        <Button disabled={count === 0} onClick={() => void tries(drafts.load())}>{t("discard")}</Button>
-        <Mark tone={count > 0 ? "orange" : "green"}>{count > 0 ? t("changedTexts", { count }) : draft.over === 0 ? t("filesHold") : t("holds", { revision: draft.over })}</Mark>
-      </Space>
-      {draft.faults.map(({ flow, line, message }, place) => (
-        <Alert key={place} type="error" showIcon title={`${flow ? `${flow}: ` : ""}${line ? `${t("line", { line })}: ` : ""}${message}`} />
-      ))}
-      <Modal open={isOpen} width={900} title={t("publish")} okText={t("publish")} cancelText={t("cancel")} onOk={() => void publish()} onCancel={() => setOpen(false)}>
-        <Flex vertical gap={12}>
-          <Input aria-label={t("why")} placeholder={t("why")} maxLength={120} value={note} onChange={(event) => setNote(event.target.value)} />
+    <div className="row" data-testid="draft" data-changed={count}>
+      {draft.faults.length > 0 ? (
+        <Button type="text" onClick={() => document.querySelector(".set-faults")?.scrollIntoView({ behavior: "smooth", block: "center" })}><Mark tone="talks">{t("toMend", { count: draft.faults.length })}</Mark></Button>
+      ) : (
+        <Mark tone={count > 0 ? "writes" : "free"}>{count > 0 ? t("changedTexts") : draft.over === 0 ? t("filesHold") : t("holds", { revision: draft.over })}</Mark>
+      )}
+      {count > 0 && (
+        <Popconfirm title={t("discardAsk")} okText={t("discard")} cancelText={t("cancel")} onConfirm={() => void tries(drafts.discard())}>
+          <Button type="text">{t("discard")}</Button>
+        </Popconfirm>
+      )}
+      <Button type="primary" disabled={count === 0 || draft.faults.length > 0} onClick={() => setOpen(true)}>{t("publish")}</Button>
+      <Modal open={isOpen} width={900} title={t("publish")} okText={t("publish")} cancelText={t("cancel")} confirmLoading={draft.isBusy} onOk={() => void publish()} onCancel={() => setOpen(false)}>
+        <div className="stack">
+          <Input aria-label={t("why")} placeholder={t("why")} maxLength={NOTE_MAX} value={note} onChange={(event) => setNote(event.target.value)} onPressEnter={() => void publish()} />
+          <div>{said}</div>
           <Difference before={draft.held} after={draft} />
-        </Flex>
+        </div>
       </Modal>
-    </Flex>
+    </div>
   );
+}
+
+/** What stands in the way of publishing, with the way to where it can be mended. */
+export function Faults({ draft }: { draft: Draft }) {
+  const { t, language } = useText();
+  const clashes = (draft.clashes ?? []).map((name) => name || t("theText")).join(", ");
+  if (draft.faults.length === 0 && !draft.isUnheard && !draft.refused && !clashes) return null;
+  return (
+    <div className="set-faults">
+      {draft.isUnheard && <Alert type="warning" showIcon title={t("unheard")} />}
+      {draft.refused && <Alert type="error" showIcon title={plain(language, draft.refused)} />}
+      {clashes && <Alert type="warning" showIcon title={t("clash", { what: clashes })} />}
+      {draft.faults.map((fault, number) => <FaultLine key={number} draft={draft} fault={fault} />)}
+    </div>
+  );
+}
+
+function FaultLine({ draft, fault }: { draft: Draft; fault: Fault }) {
+  const { language, t } = useText();
+  const place = fault.flow ? undefined : placeOf(draft.text, fault.line);
+  const entry = place?.entry === undefined ? undefined : listOf(draft.entries, place.section)[place.entry];
+  const to = fault.flow ? `#/flows/${encodeURIComponent(fault.flow)}` : entry ? `#/configuration/${place!.section}/${place!.entry}` : "#/configuration/text";
+  const named = entry && (called(place!.section, entry) || String(place!.entry! + 1));
+  const who = fault.flow ?? (entry ? `${word(language, `section:${place!.section}`)}: ${named}` : fault.line ? t("line", { line: fault.line }) : "");
+  const message = plain(language, fault.message, (key) => (place ? wordOf(language, place.section, key) : key));
+  return <Alert type="error" showIcon title={who ? `${who} · ${message}` : message} action={(who || fault.line) && <Button size="small" href={to}>{t("show")}</Button>} />;
 }
 
 /** Lines that came and went, with some around them. */
 export function Difference({ before, after }: { before: Texts; after: Texts }) {
   const { t } = useText();
   const files = changed(after, before);
-  if (files.length === 0) return <Typography.Text>{t("vacant")}</Typography.Text>;
+  if (files.length === 0) return <span className="soft">{t("vacant")}</span>;
   return (
-    <div style={{ maxHeight: "50vh", overflow: "auto" }}>
+    <div className="set-difference" role="region" aria-label={t("compareVersions")} tabIndex={0}>
       {files.map(([name, old, text]) => (
         <section key={name}>
           <strong>{name ? `${t("flow")} ${name}` : t("configuration")}</strong>
-          <pre style={{ fontSize: 12, margin: "4px 0 16px" }}>
-            {diffLines(old, text).map((part, place) => {
+          <pre>
+            {diffLines(old, text).map((part, place, all) => {
               const lines = part.value.replace(/\n$/, "").split("\n");
               const isSame = !part.added && !part.removed;
-              const shown = isSame && lines.length > 6 ? [...lines.slice(0, 3), "…", ...lines.slice(-3)] : lines;
-              const [sign, background] = part.added ? ["+", "#d9f7be"] : part.removed ? ["-", "#ffccc7"] : [" ", undefined];
-              return <div key={place} style={{ background, color: background && "#1f1f1f" }}>{shown.map((line) => `${sign} ${line}`).join("\n")}</div>;
+              const around = [...(place > 0 ? lines.slice(0, 3) : []), "…", ...(place < all.length - 1 ? lines.slice(-3) : [])];
+              const shown = isSame && lines.length > 6 ? around : lines;
+              const sign = part.added ? "+" : part.removed ? "-" : " ";
+              return <div key={place} className={part.added ? "set-came" : part.removed ? "set-went" : ""}>{shown.map((line) => `${sign} ${line}`).join("\n")}</div>;
             })}
           </pre>
         </section>

@@ -1,8 +1,14 @@
 // What an administrator edits: a copy of what holds, judged by the node at every step, and published in the
 // end.
+//
+// Nothing that was typed is lost before that: it outlives a reload of the tab, a node that is gone, and what others
+// publish meanwhile.
 
-import { Shown } from "../desk";
-import type { Api } from "../api";
+import { applyPatch, structuredPatch } from "diff";
+
+import { Refused } from "../api";
+import { Shown, type Desk } from "../desk";
+import { renaming, type Change } from "./entries";
 
 export interface Texts {
   /** Queues, agents, numbers and the like, as TOML. */
@@ -47,9 +53,26 @@ export interface Edit {
 export interface Draft extends Judged {
   /** The revision that it was made of; 0: the files of the nodes. */
   over: number;
-  /** What holds. */
+  /** What holds, and what its text says. */
   held: Texts;
+  heldEntries: Judged["entries"];
   isBusy: boolean;
+  /** Another one when it was loaded anew: what a form had read before is out of date. */
+  era: number;
+  /** The node has not heard yet what was typed. */
+  isUnheard?: boolean;
+  /** Why it did not take it. */
+  refused?: string;
+  /** What somebody else published meanwhile, and this changes in another way: a flow, or the text without a name. */
+  clashes?: string[];
+}
+
+/** As it is kept for a reload. */
+interface Kept {
+  over: number;
+  held: Texts;
+  texts: Texts;
+  typed: [string, Change][];
 }
 
 export interface Revision {
@@ -62,22 +85,97 @@ export interface Revision {
 
 const PATH = "/api/v1/configuration";
 
+/** After so long without a key the node is told what was typed. */
+const TELL_AFTER_MS = 400;
+const TELL_AGAIN_MS = 3_000;
+
 export class Drafts {
   readonly draft = new Shown<Draft | undefined>(undefined);
   /** One after the other: each is made of what the last one came to. */
   private last: Promise<unknown> = Promise.resolve();
+  /** What was typed and the node has not heard, by its place. */
+  private typed = new Map<string, Change>();
+  /** What it is being told. */
+  private sent = new Map<string, Change>();
+  private timer: ReturnType<typeof setTimeout> | undefined;
+  /** Where the entries of a section end with those that were only typed. */
+  private ends: Record<string, number> = {};
+  private readonly place: string;
 
-  constructor(private readonly api: Api) {}
+  constructor(private readonly desk: Desk) {
+    this.place = `tandem.draft.${desk.person.agent}`;
+  }
 
-  /** Begins anew with what holds. */
+  /** Goes on with what was being edited, over what holds now. */
   async load(): Promise<void> {
-    const { revision, ...judged } = await this.api.ask<Judged & { revision: number }>(PATH);
-    this.draft.set({ ...judged, over: revision, held: textsOf(judged), isBusy: false });
+    const { revision, ...present } = await this.desk.api.ask<Judged & { revision: number }>(PATH);
+    const held = textsOf(present);
+    const era = (this.draft.get()?.era ?? 0) + 1;
+    const next: Draft = { ...present, over: revision, held, heldEntries: present.entries, isBusy: false, era };
+    const kept = this.kept();
+    // Forms read an entry once: they see it only with what was typed.
+    this.draft.set(kept ? { ...next, ...(await this.resumed(kept, revision, held)) } : next);
+    this.keep();
+  }
+
+  private async resumed(kept: Kept, revision: number, held: Texts): Promise<Partial<Draft>> {
+    const { texts, clashes } = kept.over === revision ? { texts: kept.texts, clashes: [] } : moved(kept.texts, kept.held, held);
+    const typed = new Map([...kept.typed, ...this.typed]);
+    const judged = await this.judged(texts, [...typed.values()]).catch(async (error: unknown) => {
+      if (!isRefusal(error)) throw error;
+      return { ...(await this.judged(texts, [])), refused: error.message };
+    });
+    this.typed.clear();
+    return clashes.length > 0 ? { ...judged, clashes } : judged;
+  }
+
+  /** Looks whether somebody has published since, if nothing is being edited that would stand over it. */
+  async refresh(): Promise<void> {
+    const draft = this.draft.get();
+    if (draft && (this.typed.size > 0 || draft.isBusy || changed(draft, draft.held).length > 0)) return;
+    const last = (await this.history())[0];
+    const revision = last?.is_of_files ? 0 : last?.revision;
+    if (revision !== undefined && revision !== draft?.over) await this.load();
+  }
+
+  /** Throws away what was edited. */
+  async discard(): Promise<void> {
+    clearTimeout(this.timer);
+    await this.last;
+    this.typed.clear();
+    sessionStorage.removeItem(this.place);
+    await this.load();
+  }
+
+  /** The number of an entry that is to come. */
+  next(section: string): number {
+    const held = this.draft.get()?.entries[section];
+    return Math.max(Array.isArray(held) ? held.length : 0, this.ends[section] ?? 0);
+  }
+
+  /** Takes what is being typed; the node hears of it a moment later. */
+  type(edit: Edit, flow?: string): void {
+    if (typeof edit.entry === "number") this.ends[edit.key] = Math.max(this.next(edit.key), edit.entry + 1);
+    this.typed.set(JSON.stringify([flow, edit.key, edit.entry]), { edit, ...(flow ? { flow } : {}) });
+    this.keep();
+    this.tellIn(TELL_AFTER_MS);
+  }
+
+  /** Whether the node has not heard all yet that was typed in this flow. */
+  isTyped(flow: string): boolean {
+    return [...this.typed.values()].some((change) => change.flow === flow);
   }
 
   /** Changes entries, in the text or in a flow. */
   edit(edits: Edit[], flow?: string): Promise<void> {
-    return this.judge((texts) => texts, edits.map((edit) => ({ edit, ...(flow ? { flow } : {}) })));
+    return this.judge(undefined, edits.map((edit) => ({ edit, ...(flow ? { flow } : {}) })));
+  }
+
+  /** Whatever names this entry names it so from now on; without a name, lists do without it. */
+  async rename(section: string, from: string, to: string | undefined): Promise<void> {
+    await this.edit([]);
+    const { entries, steps } = this.draft.get()!;
+    await this.judge(undefined, renaming(entries, steps, section, from, to));
   }
 
   /** Takes this in place of a text. Without a text a flow is gone. */
@@ -94,47 +192,112 @@ export class Drafts {
     return this.judge(() => textsOf(texts));
   }
 
+  /** Publishes it. If somebody else did meanwhile, it stands over theirs from then on, to be looked at again. */
   async publish(note: string): Promise<void> {
+    await this.judge();
     const draft = this.draft.get();
     if (!draft) return;
     const command = crypto.randomUUID();
-    await this.api.ask(PATH, { method: "PUT", json: { over: draft.over, draft: textsOf(draft), note, command } });
-    await this.load();
+    try {
+      await this.desk.api.ask(PATH, { method: "PUT", json: { over: draft.over, draft: textsOf(draft), note, command } });
+    } catch (error) {
+      if (error instanceof Refused && error.body.code === "conflict") await this.load();
+      throw error;
+    }
+    await this.discard();
   }
 
   /** From now on the files of the nodes hold. */
   async withdraw(note: string): Promise<void> {
     const over = this.draft.get()?.over ?? 0;
-    await this.api.ask(PATH, { method: "PUT", json: { over, draft: null, note } });
+    await this.desk.api.ask(PATH, { method: "PUT", json: { over, draft: null, note } });
     await this.load();
   }
 
   async history(): Promise<Revision[]> {
-    return (await this.api.ask<{ items: Revision[] }>(`${PATH}/revisions`)).items;
+    return (await this.desk.api.ask<{ items: Revision[] }>(`${PATH}/revisions`)).items;
   }
 
   revision(revision: number): Promise<Texts> {
-    return this.api.ask<Texts>(`${PATH}/revisions/${revision}`);
+    return this.desk.api.ask<Texts>(`${PATH}/revisions/${revision}`);
   }
 
-  private judge(change: (texts: Texts) => Texts, edits: { flow?: string; edit: Edit }[] = []): Promise<void> {
+  private tellIn(ms: number): void {
+    clearTimeout(this.timer);
+    this.timer = setTimeout(() => {
+      // Whoever signs in again finds it there.
+      const isSignedIn = this.desk.api.person?.agent === this.desk.person.agent;
+      if (isSignedIn) void this.judge().catch(() => undefined);
+    }, ms);
+  }
+
+  /** What was typed before comes first. */
+  private judge(change?: (texts: Texts) => Texts, edits: Change[] = []): Promise<void> {
     const work = this.last.then(async () => {
       const before = this.draft.get();
-      if (!before) return;
+      const isMore = change !== undefined || edits.length > 0;
+      if (!before || (this.typed.size === 0 && !isMore)) return;
+      clearTimeout(this.timer);
+      const typed = this.typed;
+      [this.sent, this.typed] = [typed, new Map()];
       this.draft.set({ ...before, isBusy: true });
       try {
-        const json = { draft: change(textsOf(before)), edits };
-        const judged = await this.api.ask<Judged>(`${PATH}/draft`, { method: "POST", json });
-        this.draft.set({ ...before, ...judged, isBusy: false });
+        if (typed.size > 0) await this.ask(textsOf(before), [...typed.values()]);
+        const texts = textsOf(this.draft.get()!);
+        if (isMore) await this.ask(change ? change(texts) : texts, edits);
+        if (this.typed.size === 0) this.ends = {};
       } catch (error) {
-        this.draft.set({ ...before, isBusy: false });
+        // Nobody answered: it is told again. What a node refused would be refused again.
+        const isUnheard = !isRefusal(error);
+        if (isUnheard) this.typed = new Map([...typed, ...this.typed]);
+        if (isUnheard && this.typed.size > 0) this.tellIn(TELL_AGAIN_MS);
+        this.draft.set({ ...this.draft.get()!, isBusy: false, ...(isUnheard ? { isUnheard } : { refused: (error as Error).message }) });
         throw error;
+      } finally {
+        this.sent = new Map();
+        this.keep();
       }
     });
     this.last = work.catch(() => undefined);
     return work;
   }
+
+  private judged(draft: Texts, edits: Change[]): Promise<Judged> {
+    return this.desk.api.ask<Judged>(`${PATH}/draft`, { method: "POST", json: { draft, edits } });
+  }
+
+  private async ask(draft: Texts, edits: Change[]): Promise<void> {
+    const judged = await this.judged(draft, edits);
+    const { isUnheard: _heard, refused: _refused, ...before } = this.draft.get()!;
+    // Of a text with a slip in its notation nothing can be read: forms and graphs go on with what they had.
+    const isRead = (of: object, text: string) => Object.keys(of).length > 0 || text.trim() === "";
+    const entries = isRead(judged.entries, judged.text) ? judged.entries : before.entries;
+    const steps = Object.entries(judged.steps).map(([flow, file]) => [flow, isRead(file, judged.flows[flow] ?? "") ? file : (before.steps[flow] ?? file)]);
+    this.draft.set({ ...before, ...judged, entries, steps: Object.fromEntries(steps), isBusy: false });
+  }
+
+  private kept(): Kept | undefined {
+    const kept = sessionStorage.getItem(this.place);
+    return kept ? (JSON.parse(kept) as Kept) : undefined;
+  }
+
+  private keep(): void {
+    const draft = this.draft.get();
+    if (!draft) return;
+    const { over, held } = draft;
+    const kept: Kept = { over, held, texts: textsOf(draft), typed: [...this.sent, ...this.typed] };
+    sessionStorage.removeItem(this.place);
+    if (kept.typed.length === 0 && changed(draft, held).length === 0) return;
+    try {
+      sessionStorage.setItem(this.place, JSON.stringify(kept));
+    } catch {
+      // Of several megabytes nothing outlives a reload; the page itself goes on.
+    }
+  }
 }
+
+/** A node has looked at it and said no; all else may go well the next time. */
+const isRefusal = (error: unknown): error is Refused => error instanceof Refused && !["unavailable", "not-logged-in"].includes(error.body.code);
 
 function textsOf({ text, flows }: Texts): Texts {
   return { text, flows };
@@ -147,11 +310,27 @@ export function changed({ text, flows }: Texts, held: Texts): [string, string, s
   return all.filter(([, before, after]) => before !== after) as [string, string, string][];
 }
 
-const all = new WeakMap<Api, Drafts>();
+/** The changes that `mine` made of `before`, made of `now`. Where both changed the same lines, mine stay and are named. */
+export function moved(mine: Texts, before: Texts, now: Texts): { texts: Texts; clashes: string[] } {
+  const texts: Texts = { text: now.text, flows: { ...now.flows } };
+  const clashes: string[] = [];
+  for (const [name, old, wanted] of changed(mine, before)) {
+    const present = name ? (now.flows[name] ?? "") : now.text;
+    const patched = present === old ? wanted : applyPatch(present, structuredPatch(name, name, old, wanted));
+    if (patched === false) clashes.push(name);
+    const text = patched === false ? wanted : patched;
+    if (!name) texts.text = text;
+    else if (text === "" && mine.flows[name] === undefined) delete texts.flows[name];
+    else texts.flows[name] = text;
+  }
+  return { texts, clashes };
+}
 
-/** The draft of this page, whichever part of the page asks. */
-export function draftsOf(api: Api): Drafts {
-  const drafts = all.get(api) ?? new Drafts(api);
-  all.set(api, drafts);
+const all = new WeakMap<Desk, Drafts>();
+
+/** The draft of whoever is signed in, whichever part of the page asks. */
+export function draftsOf(desk: Desk): Drafts {
+  const drafts = all.get(desk) ?? new Drafts(desk);
+  all.set(desk, drafts);
   return drafts;
 }

@@ -1,13 +1,20 @@
 // A TOML text with its mistakes marked.
 
-import { StreamLanguage } from "@codemirror/language";
+import { HighlightStyle, StreamLanguage, syntaxHighlighting } from "@codemirror/language";
 import { toml } from "@codemirror/legacy-modes/mode/toml";
 import { lintGutter, setDiagnostics } from "@codemirror/lint";
 import { EditorState } from "@codemirror/state";
+import { tags } from "@lezer/highlight";
 import { basicSetup, EditorView } from "codemirror";
 import { useEffect, useRef } from "react";
 
 import type { Fault } from "./drafts";
+
+/** In the colours of the pages, which are readable in the light and in the dark. */
+const COLOURS = HighlightStyle.define([
+  { tag: tags.comment, color: "var(--soft)" }, { tag: tags.string, color: "var(--free)" }, { tag: tags.atom, color: "var(--rings)" },
+  { tag: tags.number, color: "var(--rings)" }, { tag: tags.bool, color: "var(--rings)" }, { tag: tags.propertyName, color: "var(--ink)" },
+]);
 
 /** After so long without a key the node is asked. */
 const ASK_AFTER_MS = 500;
@@ -19,19 +26,25 @@ export function Editor({ text, faults, write, label }: { text: string; faults: F
   tell.current = write;
 
   useEffect(() => {
-    let timer: ReturnType<typeof setTimeout>;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const say = () => {
+      timer = undefined;
+      tell.current(view.current!.state.doc.toString());
+    };
     const told = EditorView.updateListener.of((update) => {
       // What came from outside needs no answer.
       if (!update.docChanged || update.transactions.every((of) => !of.isUserEvent("input") && !of.isUserEvent("delete") && !of.isUserEvent("undo") && !of.isUserEvent("redo") && !of.isUserEvent("move"))) return;
       clearTimeout(timer);
-      timer = setTimeout(() => tell.current(update.state.doc.toString()), ASK_AFTER_MS);
+      timer = setTimeout(say, ASK_AFTER_MS);
     });
     const extensions = [
-      basicSetup, StreamLanguage.define(toml), lintGutter(), told, EditorView.contentAttributes.of({ "aria-label": label }),
-      EditorView.theme({ "&": { height: "64vh", fontSize: "13px", background: "#fff", color: "#1f1f1f" }, ".cm-scroller": { overflow: "auto" } }),
+      basicSetup, StreamLanguage.define(toml), syntaxHighlighting(COLOURS), lintGutter(), told, EditorView.contentAttributes.of({ "aria-label": label }),
+      EditorView.theme({ "&": { height: "64vh", fontSize: "13px", background: "var(--sheet)", color: "var(--ink)" }, ".cm-gutters": { background: "var(--sunk)", color: "var(--soft)", border: "0" }, ".cm-content": { caretColor: "var(--ink)" }, ".cm-activeLine, .cm-activeLineGutter": { background: "var(--wash)" }, ".cm-scroller": { overflow: "auto" } }),
     ];
     view.current = new EditorView({ parent: place.current!, state: EditorState.create({ doc: text, extensions }) });
     return () => {
+      // Whoever goes elsewhere at once has written it all the same.
+      if (timer) say();
       clearTimeout(timer);
       view.current?.destroy();
     };
@@ -53,5 +66,5 @@ export function Editor({ text, faults, write, label }: { text: string; faults: F
     editor.dispatch(setDiagnostics(editor.state, marks));
   }, [text, faults]);
 
-  return <div ref={place} style={{ border: "1px solid #d9d9d9" }} />;
+  return <div ref={place} style={{ border: "1px solid var(--line)" }} />;
 }

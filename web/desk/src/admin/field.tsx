@@ -1,11 +1,22 @@
-// A value of the configuration as a form, whatever its schema says that it is.
+// An entry of the configuration as a form: the usual fields, the others folded under a word, each with what it is for
+// and what is wrong with it.
+//
+// Which control a value has follows from its schema; special.tsx has those for which people and file speak differently.
 
-import { Button, Card, Flex, Input, InputNumber, Select, Space, Switch, Typography } from "antd";
-import { createContext, useContext, useState } from "react";
+import "./admin.css";
+
+import { Button, Input, InputNumber, Select, Switch } from "antd";
+import { createContext, useContext, type ReactNode } from "react";
 
 import { useText } from "../context";
 import { Prompts } from "../designer/prompts";
-import { word } from "./words";
+import { Address, Callers, Given, Handed, Json, Labels, List, Pairs, Refusal, TabLeaves } from "./controls";
+import type { Entry } from "./drafts";
+import type { Choice } from "./entries";
+import { help } from "./help";
+import { LAYOUTS, NEEDED, TOGETHER } from "./layout";
+import { SPECIAL } from "./special";
+import { wordOf, word } from "./words";
 
 /** As much of JSON Schema as the program gives out. */
 export interface Schema {
@@ -26,11 +37,8 @@ export interface Schema {
   word?: string;
 }
 
-/** Stands for a password that is kept as it is. */
-export const UNCHANGED = "(unchanged)";
-
 /** What is there to be chosen for a key, such as the queues. */
-export const Choices = createContext<(key: string) => string[] | undefined>(() => undefined);
+export const Choices = createContext<(key: string) => Choice[] | undefined>(() => undefined);
 
 /** Keys that are no part of a form: other nodes do not have the files, and hashes are made of passwords. */
 export const isHidden = (key: string) => key.endsWith("_file") || key === "password_hash";
@@ -38,6 +46,8 @@ export const isHidden = (key: string) => key.endsWith("_file") || key === "passw
 type Change = (value: unknown) => void;
 
 interface Props {
+  /** The section or kind of step that it is a part of. */
+  of: string;
   name: string;
   schema: Schema;
   value: unknown;
@@ -46,43 +56,87 @@ interface Props {
 
 const is = (schema: Schema, type: string) => [schema.type].flat().includes(type);
 
+/** Without what says nothing. */
+function without(value: Entry): Entry {
+  return Object.fromEntries(Object.entries(value).filter(([, of]) => !(of === undefined || of === "" || (Array.isArray(of) && of.length === 0))));
+}
+
+interface Form {
+  /** The section, as it is in layout.ts. */
+  of?: string;
+  schema: Schema;
+  value: Entry;
+  change: (value: Entry) => void;
+  /** What is wrong, by key. */
+  faults?: Record<string, string[]>;
+}
+
 /** A form of all keys of an object. */
-export function Fields({ schema, value, change }: { schema: Schema; value: Record<string, unknown>; change: (value: Record<string, unknown>) => void }) {
+export function Fields({ of = "", schema, value, change, faults = {} }: Form) {
   const { language } = useText();
-  // What is needed, then what is said, then what could be; not moving while somebody writes.
-  const [keys] = useState(() => {
-    const place = (key: string) => (schema.required?.includes(key) ? 0 : key === "name" ? 1 : value[key] !== undefined ? 2 : 3);
-    const keys = Object.keys(schema.properties ?? {}).filter((key) => !isHidden(key));
-    return keys.sort((a, b) => place(a) - place(b));
-  });
+  const all = Object.keys(schema.properties ?? {}).filter((key) => !isHidden(key));
+  const { usual, more } = LAYOUTS[of] ?? { usual: all, more: {} };
+  const needed = NEEDED[of] ?? schema.required ?? [];
 
-  function set(key: string, to: unknown) {
-    const { [key]: _before, ...others } = value;
+  function set(changes: Entry) {
+    const next = { ...value, ...changes };
     // A new password takes the place of the hash.
-    if (key === "password") delete others["password_hash"];
-    change(to === undefined || to === "" || (Array.isArray(to) && to.length === 0) ? others : { ...value, ...others, [key]: to });
+    if ("password" in changes) delete next["password_hash"];
+    change(without(next));
   }
-
+  const row = (key: string) => {
+    const inner = schema.properties?.[key];
+    const Special = of.startsWith("do:") ? undefined : SPECIAL[key];
+    const label = inner?.word ? word(language, inner.word) : wordOf(language, of, key);
+    const wrong = [key, ...(TOGETHER[key] ?? [])].flatMap((key) => faults[key] ?? []);
+    return (
+      <Row key={key} label={label} isNeeded={needed.includes(key)} help={help(language, `${of}.${key}`, inner?.description)} faults={wrong}>
+        {Special ? <Special of={of} label={label} entry={value} set={set} /> : inner && <Field of={of} name={key} schema={inner} value={value[key]} change={(to) => set({ [key]: to })} />}
+      </Row>
+    );
+  };
   return (
-    <Flex vertical gap={12}>
-      {keys.map((key) => (
-        <label key={key} style={{ display: "grid", gridTemplateColumns: "minmax(110px, 34%) 1fr", gap: 8, alignItems: "start" }}>
-          <span title={schema.properties![key]!.description} style={{ paddingTop: 4 }}>
-            {word(language, schema.properties![key]!.word ?? key)}{schema.required?.includes(key) && " *"}
-          </span>
-          <Field name={key} schema={schema.properties![key]!} value={value[key]} change={(to) => set(key, to)} />
-        </label>
-      ))}
-    </Flex>
+    <div className="set-fields">
+      {usual.map(row)}
+      {Object.entries(more).map(([group, keys]) => {
+        const said = keys.filter((key) => value[key] !== undefined);
+        const isWrong = keys.some((key) => faults[key]);
+        return (
+          <details key={group} {...(isWrong ? { open: true } : {})}>
+            <summary>{word(language, `group:${group}`)}{said.length > 0 && <span className="soft small"> · {said.map((key) => wordOf(language, of, key)).join(", ")}</span>}</summary>
+            <div className="set-fields">{keys.map(row)}</div>
+          </details>
+        );
+      })}
+    </div>
   );
 }
 
-export function Field({ name, schema, value, change }: Props) {
-  const { language, t } = useText();
+/** A field with its name, what it is for, and what is wrong with it. */
+export function Row({ label, help, isNeeded, faults = [], children }: { label: string; help?: string; isNeeded?: boolean; faults?: string[]; children: ReactNode }) {
+  return (
+    <div className="set-field">
+      <div className="set-label">{label}{isNeeded && <span aria-hidden> *</span>}</div>
+      <div>
+        {children}
+        {help && <div className="soft small">{help}</div>}
+        {faults.map((fault) => <div key={fault} role="alert" className="set-fault">{fault}</div>)}
+      </div>
+    </div>
+  );
+}
+
+/** Where the configuration wants SIP addresses. */
+const ADDRESSES: Record<string, string[]> = { address: ["trunk"], proxy: ["trunk"], device: ["agent", "phone", "agent_range"] };
+
+export function Field({ of, name, schema, value, change }: Props) {
+  const { language } = useText();
   const choices = useContext(Choices)(name);
-  const label = word(language, schema.word ?? name);
+  const inside = useContext(Choices)(`${name}:`);
+  const label = schema.word ? word(language, schema.word) : wordOf(language, of, name);
   const full = { width: "100%" };
   const options = (values: string[]) => values.map((value) => ({ value, label: word(language, `=${value}`) }));
+  const text = value as string | undefined;
 
   if (schema.format === "prompts") return <Prompts name={name} value={value} change={change} />;
   if (schema.format === "json") return <Json label={label} value={value} change={change} />;
@@ -91,113 +145,73 @@ export function Field({ name, schema, value, change }: Props) {
     return <Select aria-label={label} style={full} value={(value ?? schema.default ?? null) as string} onChange={change} options={options(known)} />;
   }
   if (schema.format === "password") {
-    const isKept = value === UNCHANGED;
-    return (
-      <Input.Password
-        aria-label={label} autoComplete="new-password" placeholder={isKept ? t("kept") : ""} value={isKept ? "" : ((value as string) ?? "")}
-        onChange={(event) => change(event.target.value || undefined)}
-      />
-    );
+    const isOurs = ["agent", "phone"].includes(of);
+    return isOurs ? <Handed label={label} value={text} change={change} /> : <Given label={label} value={text} change={change} />;
   }
+  if (ADDRESSES[name]?.includes(of)) return <Address label={label} value={text} change={change} />;
+  if (name === "pattern") return <Callers label={label} value={text} change={change} />;
+  if (name === "status") return <Refusal label={label} value={(value ?? schema.default) as number | undefined} change={change} />;
   if (is(schema, "boolean")) {
-    return <Switch aria-label={label} checked={(value ?? schema.default ?? false) as boolean} onChange={change} style={{ justifySelf: "start" }} />;
+    return <Switch aria-label={label} checked={(value ?? schema.default ?? false) as boolean} onChange={change} />;
   }
   if (is(schema, "integer") || is(schema, "number")) {
     const unit = schema["x-unit"] && word(language, `unit:${schema["x-unit"]}`);
     return (
-      <Space>
+      <span className="set-line">
         <InputNumber
           aria-label={label} value={(value ?? null) as number | null} placeholder={schema.default == null ? "" : String(schema.default)}
           {...(schema.minimum === undefined ? {} : { min: schema.minimum })} {...(schema.maximum === undefined ? {} : { max: schema.maximum })}
           onChange={(to) => change(to ?? undefined)}
         />
         {unit}
-      </Space>
+      </span>
     );
   }
-  if (schema.items?.properties) return <Entries name={name} schema={schema.items} value={(value ?? []) as Record<string, unknown>[]} change={change} />;
+  if (schema.items?.properties) return <Entries name={name} label={label} schema={schema.items} value={(value ?? []) as Entry[]} change={change} />;
   if (is(schema, "array")) {
     const known = schema.items?.oneOf?.map((choice) => choice.const);
     const toNumber = schema.items && is(schema.items, "integer");
+    const list = ((value ?? schema.default ?? []) as unknown[]).map(String);
     return (
-      <Select
-        mode="tags" aria-label={label} style={full} tokenSeparators={[",", " "]} value={((value ?? schema.default ?? []) as unknown[]).map(String)}
-        options={known ? options(known) : (choices ?? []).map((value) => ({ value, label: value }))}
-        onChange={(to: string[]) => change(toNumber ? to.map(Number).filter(Number.isInteger) : to)}
+      <List
+        label={label} value={list} choices={known ? options(known) : (choices ?? [])} isFree={!known && !choices}
+        change={(to) => change(toNumber ? to.map(Number).filter(Number.isInteger) : to)}
       />
     );
   }
-  if (schema.patternProperties) return <Pairs name={name} of={Object.values(schema.patternProperties)[0]!} value={(value ?? {}) as Record<string, unknown>} change={change} />;
+  if (schema.patternProperties) {
+    const values = Object.values(schema.patternProperties)[0]!;
+    const held = (value ?? {}) as Record<string, unknown>;
+    const put = (to: Record<string, unknown>) => change(Object.keys(to).length > 0 ? to : undefined);
+    if (["dispositions", "reasons"].includes(name)) return <Labels label={label} value={held as Record<string, string>} change={put} />;
+    const { minimum = 0, maximum = 1e9 } = values;
+    return <Pairs label={label} value={held} change={put} known={inside} values={{ isNumber: is(values, "integer"), isList: values.items !== undefined, minimum, maximum }} />;
+  }
   if (choices) {
     return (
-      <Select
-        showSearch allowClear aria-label={label} style={full} value={(value ?? null) as string | null} onChange={(to) => change(to ?? undefined)}
-        options={choices.map((value) => ({ value, label: value }))}
-      />
+      <TabLeaves>
+        <Select
+          showSearch={{ optionFilterProp: "label" }} allowClear aria-label={label} style={full} value={text ?? null} onChange={(to) => change(to ?? undefined)}
+          options={choices}
+        />
+      </TabLeaves>
     );
   }
-  return <Input aria-label={label} value={(value ?? "") as string} onChange={(event) => change(event.target.value)} />;
-}
-
-/** Whatever JSON; what is none yet is kept here until it is. */
-function Json({ label, value, change }: { label: string; value: unknown; change: Change }) {
-  const [text, setText] = useState(value === undefined ? "" : JSON.stringify(value, null, 2));
-  const [isWrong, setWrong] = useState(false);
-  function write(text: string) {
-    setText(text);
-    try {
-      change(text === "" ? undefined : JSON.parse(text));
-      setWrong(false);
-    } catch {
-      setWrong(true);
-    }
-  }
-  return <Input.TextArea autoSize aria-label={label} value={text} status={isWrong ? "error" : ""} onChange={(event) => write(event.target.value)} />;
-}
-
-/** Names with what belongs to each. */
-function Pairs({ name, of, value, change }: { name: string; of: Schema; value: Record<string, unknown>; change: Change }) {
-  const { language, t } = useText();
-  const pairs = Object.entries(value);
-  const put = (pairs: [string, unknown][]) => change(pairs.length > 0 ? Object.fromEntries(pairs) : undefined);
-  const at = (place: number, pair: [string, unknown]) => put(pairs.map((old, number) => (number === place ? pair : old)));
-  const isList = of.items !== undefined;
-  const known = useContext(Choices)(`${name}:`);
-  return (
-    <Flex vertical gap={4}>
-      {pairs.map(([key, held], place) => (
-        <Space.Compact key={place} style={{ width: "100%" }}>
-          <Input style={{ width: "38%" }} aria-label={`${word(language, name)} ${place + 1}`} value={key} onChange={(event) => at(place, [event.target.value, held])} />
-          {known ? (
-            <Select aria-label={key} style={{ width: "100%" }} value={(held as string) || null} onChange={(to) => at(place, [key, to])} options={known.map((value) => ({ value, label: value }))} />
-          ) : isList || !is(of, "integer") ? (
-            <Input
-              aria-label={key} value={isList ? (held as string[]).join(", ") : (held as string)}
-              onChange={(event) => at(place, [key, isList ? event.target.value.split(/, */) : event.target.value])}
-            />
-          ) : (
-            <InputNumber aria-label={key} value={held as number} min={of.minimum ?? 0} max={of.maximum ?? 1e9} onChange={(to) => at(place, [key, to ?? 0])} />
-          )}
-          <Button aria-label={`${t("remove")} ${key}`} onClick={() => put(pairs.filter((_, number) => number !== place))}>✕</Button>
-        </Space.Compact>
-      ))}
-      <Button size="small" style={{ alignSelf: "start" }} onClick={() => put([...pairs, ["", is(of, "integer") ? (of.minimum ?? 0) : isList ? [] : ""]])}>{t("add")}</Button>
-    </Flex>
-  );
+  return <Input aria-label={label} value={text ?? ""} onChange={(event) => change(event.target.value)} />;
 }
 
 /** A list of objects. */
-function Entries({ name, schema, value, change }: { name: string; schema: Schema; value: Record<string, unknown>[]; change: Change }) {
+function Entries({ name, label, schema, value, change }: { name: string; label: string; schema: Schema; value: Entry[]; change: Change }) {
   const { t } = useText();
-  const remove = (place: number) => change(value.filter((_, number) => number !== place));
   return (
-    <Flex vertical gap={8}>
+    <div className="set-rows">
       {value.map((entry, place) => (
-        <Card key={place} size="small" title={<Typography.Text type="secondary">{place + 1}</Typography.Text>} extra={<Button size="small" aria-label={`${t("remove")} ${name} ${place + 1}`} onClick={() => remove(place)}>✕</Button>}>
-          <Fields schema={schema} value={entry} change={(to) => change(value.map((old, number) => (number === place ? to : old)))} />
-        </Card>
+        <div key={place} className="set-inner">
+          <Button type="text" size="small" className="set-away" aria-label={`${t("remove")} ${label} ${place + 1}`} onClick={() => change(value.filter((_, number) => number !== place))}>✕</Button>
+          <Fields of={name} schema={schema} value={entry} change={(to) => change(value.map((old, number) => (number === place ? to : old)))} />
+        </div>
       ))}
-      <Button size="small" style={{ alignSelf: "start" }} onClick={() => change([...value, {}])}>{t("add")}</Button>
-    </Flex>
+      <Button size="small" aria-label={`${t("add")}: ${label}`} onClick={() => change([...value, {}])}>{t("add")}</Button>
+    </div>
   );
 }

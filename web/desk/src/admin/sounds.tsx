@@ -1,12 +1,15 @@
-// Recorded prompts for all nodes. They are there at once, and are no part of a draft.
+// Recorded prompts for all nodes: uploaded, spoken into the microphone, and heard again. They are there at once, and
+// are no part of a draft.
 
-import { Button, Card, Popconfirm, Space, Table, Upload } from "antd";
-import { useEffect, useState } from "react";
+import { App, Button, Popconfirm, Select, Table, Upload } from "antd";
+import { useEffect, useRef, useState } from "react";
 
+import { Refused } from "../api";
 import { useDesk, useText } from "../context";
-import { Hint, When } from "../parts";
+import { Sheet, Vacant, When } from "../parts";
 import type { Page } from "../records";
 import { useDraft } from "./bar";
+import { idFrom } from "./entries";
 import { toWav } from "./wav";
 
 interface Prompt {
@@ -18,50 +21,123 @@ interface Prompt {
 
 const PATH = "/api/v1/prompts";
 
-export function Sounds() {
+/** What is there, and how something comes there. */
+function useSounds() {
   const { api } = useDesk();
   const { t } = useText();
   const { tries } = useDraft();
+  const { modal } = App.useApp();
   const [prompts, setPrompts] = useState<Prompt[]>([]);
-  const [played, setPlayed] = useState<string>();
+  const player = useRef(new Audio()).current;
   const ask = () => api.ask<Page<Prompt>>(PATH).then((page) => setPrompts(page.items));
-  useEffect(() => void tries(ask()), [api]);
-  useEffect(() => () => (played ? URL.revokeObjectURL(played) : undefined), [played]);
+  useEffect(() => {
+    void tries(ask());
+    return () => player.pause();
+  }, [api]);
 
-  async function upload(file: File) {
-    const name = file.name.replace(/\.\w+$/, "").replace(/[^\w.-]+/g, "_") + ".wav";
-    await api.ask(`${PATH}/${encodeURIComponent(name)}`, { method: "PUT", body: await toWav(file) });
+  /** Answers its name; nothing if it is not wanted in place of another one. */
+  async function upload(sound: Blob, called: string): Promise<string | undefined> {
+    const name = called.replace(/\.\w+$/, "").replace(/[/\\\p{Cc}]+/gu, "_").trim() + ".wav";
+    const path = `${PATH}/${encodeURIComponent(name)}`;
+    const body = await toWav(sound);
+    const replaces = () => modal.confirm({ title: t("replaceAsk", { name }), okText: t("replace"), cancelText: t("cancel") });
+    const isKnown = prompts.some((prompt) => prompt.name === name);
+    if (isKnown && !(await replaces())) return undefined;
+    try {
+      await api.ask(isKnown ? path : `${path}?replace=false`, { method: "PUT", body });
+    } catch (error) {
+      // Somebody else has uploaded one of that name meanwhile.
+      if (isKnown || !(error instanceof Refused && error.body.code === "conflict")) throw error;
+      if (!(await replaces())) return undefined;
+      await api.ask(path, { method: "PUT", body });
+    }
     await ask();
+    return name;
   }
+  async function play(name: string) {
+    player.src = URL.createObjectURL(await api.file(`${PATH}/${encodeURIComponent(name)}`));
+    await player.play();
+  }
+  return { prompts, upload, play: (name: string) => void tries(play(name)), remove: (name: string) => void tries(api.ask(`${PATH}/${encodeURIComponent(name)}`, { method: "DELETE" }).then(ask)) };
+}
 
+/** Brings a sound from a file or the microphone. */
+function Bring({ upload, prompts, done }: { upload: (sound: Blob, called: string) => Promise<string | undefined>; prompts: Prompt[]; done: (name: string) => void }) {
+  const { t } = useText();
+  const { tries } = useDraft();
+  const [recorder, setRecorder] = useState<MediaRecorder>();
+  useEffect(() => () => recorder?.stream.getTracks().forEach((track) => track.stop()), [recorder]);
+  const bring = (sound: Blob, called: string) => void tries(upload(sound, called).then((name) => name && done(name)));
+
+  async function record() {
+    const stream = await navigator.mediaDevices.getUserMedia({ audio: true });
+    const next = new MediaRecorder(stream);
+    // It replaces none: whoever has spoken does not want to speak again.
+    const taken = prompts.map(({ name }) => name.replace(/\.wav$/, ""));
+    next.ondataavailable = ({ data }) => bring(data, idFrom("recording", taken, "recording"));
+    next.start();
+    setRecorder(next);
+  }
+  function stop() {
+    recorder?.stop();
+    setRecorder(undefined);
+  }
   return (
-    <Card
-      title={t("sounds")} data-testid="sounds" extra={
-        <Upload accept="audio/*" showUploadList={false} beforeUpload={(file) => {
-          void tries(upload(file));
-          return false;
-        }}>
-          <Button type="primary">{t("add")}</Button>
-        </Upload>
-      }
-    >
-      {played && <audio controls autoPlay src={played} aria-label={t("sounds")} style={{ width: "100%" }} />}
-      <Table<Prompt>
-        size="small" rowKey="name" dataSource={prompts} pagination={{ pageSize: 20, hideOnSinglePage: true }} locale={{ emptyText: <Hint>{t("vacant")}</Hint> }}
-        columns={[
-          { title: t("name"), dataIndex: "name" },
-          { title: t("time"), render: (_, { at }) => <When at={at} /> },
-          { title: t("user"), dataIndex: "by" },
-          { title: "", key: "actions", render: (_, { name }) => (
-            <Space>
-              <Button size="small" onClick={() => void tries(api.file(`${PATH}/${encodeURIComponent(name)}`).then((file) => setPlayed(URL.createObjectURL(file))))}>{t("play")}</Button>
-              <Popconfirm title={`${t("remove")}?`} okText={t("remove")} cancelText={t("cancel")} onConfirm={() => void tries(api.ask(`${PATH}/${encodeURIComponent(name)}`, { method: "DELETE" }).then(ask))}>
-                <Button size="small" danger>{t("remove")}</Button>
-              </Popconfirm>
-            </Space>
-          ) },
-        ]}
-      />
-    </Card>
+    <span className="row">
+      <Upload accept="audio/*" showUploadList={false} beforeUpload={(file) => {
+        bring(file, file.name);
+        return false;
+      }}>
+        <Button>{t("upload")}</Button>
+      </Upload>
+      {/* Browsers give pages a microphone over HTTPS only. */}
+      {navigator.mediaDevices && <Button danger={recorder !== undefined} onClick={() => (recorder ? stop() : void tries(record()))}>{t(recorder ? "stopRecording" : "record")}</Button>}
+    </span>
+  );
+}
+
+/** Chooses one where it is used, or brings it there. */
+export function Sound({ label, value, change }: { label: string; value: string; change: (name: string) => void }) {
+  const { t } = useText();
+  const { prompts, upload, play } = useSounds();
+  const names = [...new Set([...(value ? [value] : []), ...prompts.map((prompt) => prompt.name)])];
+  return (
+    <div className="set-rows">
+      <div className="set-line">
+        <Select aria-label={label} style={{ flex: 1 }} value={value || null} onChange={change} options={names.map((value) => ({ value, label: value }))} />
+        {value && prompts.some((prompt) => prompt.name === value) && <Button aria-label={`${t("play")} ${value}`} onClick={() => play(value)}>▶</Button>}
+      </div>
+      <Bring upload={upload} prompts={prompts} done={change} />
+    </div>
+  );
+}
+
+export function Sounds() {
+  const { t } = useText();
+  const { prompts, upload, play, remove } = useSounds();
+  const bring = <Bring upload={upload} prompts={prompts} done={play} />;
+  return (
+    <Sheet title={t("sounds")} data-testid="sounds" extra={prompts.length > 0 && bring}>
+      {prompts.length === 0 ? (
+        <Vacant title={t("vacant")} hint={t("soundsHint")}>{bring}</Vacant>
+      ) : (
+        <Table<Prompt>
+          size="small" rowKey="name" dataSource={prompts} pagination={{ pageSize: 50, hideOnSinglePage: true }} scroll={{ x: "max-content" }}
+          columns={[
+            { title: t("name"), dataIndex: "name" },
+            { title: t("time"), render: (_, { at }) => <When at={at} /> },
+            { title: t("user"), dataIndex: "by" },
+            { title: "", key: "actions", render: (_, { name }) => (
+              <span className="row">
+                <Button size="small" aria-label={`${t("play")} ${name}`} onClick={() => play(name)}>{t("play")}</Button>
+                <Popconfirm title={`${t("remove")}: ${name}?`} okText={t("remove")} cancelText={t("cancel")} onConfirm={() => remove(name)}>
+                  <Button size="small" type="text" danger aria-label={`${t("remove")} ${name}`}>{t("remove")}</Button>
+                </Popconfirm>
+              </span>
+            ) },
+          ]}
+        />
+      )}
+    </Sheet>
   );
 }

@@ -7,34 +7,62 @@ import type { Language } from "../text";
 /** Sections, then keys, then choices. */
 const WORDS: Record<string, [string, string]> = {
   "section:number": ["Numbers", "号码"], "section:screen": ["Blocked callers", "黑白名单"], "section:queue": ["Queues", "队列"],
-  "section:agent": ["People", "人员"], "section:agent_range": ["Numbered agents", "批量座席"], "section:trunk": ["Trunks", "中继"],
-  "section:service": ["Services", "外部服务"], "section:class": ["Kinds of callers", "来电分类"], "section:calendar": ["Calendars", "日历"],
-  "section:phone": ["Shared phones", "公用话机"], "section:retention": ["Keeping recordings", "录音保留"], "section:reasons": ["Reasons", "示忙原因"],
+  "section:agent": ["People", "人员"], "section:agent_range": ["Numbered agents", "批量坐席"], "section:trunk": ["Outside lines", "外线中继"],
+  "section:service": ["Services", "外部服务"], "section:class": ["Caller classes", "来电分类"], "section:calendar": ["Opening hours", "营业时间"],
+  "section:phone": ["Shared phones", "公用话机"], "section:retention": ["Keeping recordings", "录音保留"], "section:reasons": ["Break reasons", "示忙原因"],
+  // One of them.
+  "one:queue": ["queue", "队列"], "one:agent": ["person", "人员"], "one:number": ["number", "号码"], "one:calendar": ["opening hours", "营业时间"],
+  "one:trunk": ["outside line", "外线中继"], "one:screen": ["caller", "主叫"], "one:class": ["caller class", "来电分类"], "one:phone": ["phone", "话机"],
+  "one:retention": ["rule", "规则"], "one:service": ["service", "外部服务"], "one:agent_range": ["numbered agents", "批量坐席"],
+
+  // What several fields are folded under.
+  "group:agents": ["Who takes a call, and for how long it rings", "由谁接听、振铃多久"], "group:waiting": ["While callers wait", "等待期间"],
+  "group:elsewhere": ["When nobody can take the call", "无法接听时"], "group:after": ["After the call", "通话结束后"], "group:callBack": ["Calling back", "回拨"],
+  "group:names": ["Name for programs", "内部名称"], "group:phone": ["Desk phone", "桌面话机"], "group:skills": ["Skills", "技能"], "group:leads": ["Supervises", "督导范围"],
+  "group:sometimes": ["At some times, or for some callers", "按时间或来电者转到别处"], "group:rest": ["More", "更多"], "group:dialled": ["How numbers are dialled", "拨号规则"],
+  "group:account": ["Account and addresses", "账号与地址"], "group:incoming": ["Calls that come in", "呼入"], "group:outgoing": ["Calls that go out", "呼出"],
+  "group:several": ["Several lines that stand in for each other", "多条中继互为备用"], "group:listening": ["Wrong keys and silence", "按错键与无输入"],
+
+  // Where a number leads.
+  "+answer": ["Answered by", "接听者"], "answer:queue": ["Queues", "队列"], "answer:agent": ["People", "人员"], "answer:flow": ["Flows", "流程"], "answer:service": ["Services", "外部服务"],
+  "answer:others": ["Others", "其他"], "answer:outside": ["A number outside", "外线号码"], "answer:target": ["A SIP address", "SIP 地址"],
+  "answer:echo": ["An echo, to try the line", "回声测试"], "answer:reject": ["Nobody: the call is refused", "拒绝来电"],
+  "refuse:603": ["Declined", "拒接"], "refuse:486": ["Busy", "忙"], "refuse:404": ["No such number", "空号"], "refuse:403": ["Not allowed", "无权呼叫"],
+  "refuse:480": ["Nobody there", "暂时无人"], "refuse:503": ["Out of order", "暂停服务"],
+  "whom:one": ["One number", "一个号码"], "whom:beginning": ["All that begin with", "以此开头的号码"], "whom:hidden": ["Hidden numbers", "隐藏号码"], "whom:all": ["Everybody", "所有来电"],
+  "+crew": ["Served by", "接听坐席"], "+days": ["Holidays", "节假日"], "+keepers": ["Kept by", "适用队列"], "+provider": ["Provider", "运营商"],
+  "provider:account": ["Another one, with user and password", "其他运营商（用户名和密码）"], "provider:addresses": ["A gateway or exchange of ours", "自有网关或交换机"],
+
+  // Where a key means something of its own.
+  "queue.name": ["Name", "名称"], "queue.calendar": ["Opening hours", "营业时间"], "queue.id": ["Name for programs", "内部名称"], "agent.name": ["Name", "姓名"], "agent.id": ["Signs in as", "登录名"],
+  "agent.password": ["First password", "初始密码"], "agent.queues": ["Serves", "服务队列"], "calendar.name": ["Name", "名称"], "trunk.name": ["Name", "名称"],
+  "trunk.prefix": ["Dialled first", "外线前缀"], "trunk.address": ["Domain or address", "域名或地址"], "class.name": ["Name", "名称"], "phone.name": ["Name", "名称"],
+  "when.open": ["While open", "营业时"], "when.closed": ["While closed", "非营业时"], "screen.pattern": ["Caller", "主叫"], "service.id": ["Name", "名称"],
 
   action: ["Action", "处理"], add_prefix: ["Put in front", "添加前缀"], address: ["Address", "地址"], after_flow: ["Flow after the call", "通话后流程"],
-  after_seconds: ["After", "等待后"], age_seconds: ["Waiting worth one priority", "每级优先权的等待时间"], agent: ["Agent", "座席"],
+  after_seconds: ["After", "等待后"], age_seconds: ["Waiting worth one priority", "每级优先权的等待时间"], agent: ["Agent", "坐席"],
   always_ready: ["Always ready", "始终空闲"], answer: ["Answer while waiting", "排队时应答"], answers_on: ["Answers at", "接听方式"],
   call_back_minutes_max: ["Call back within", "回拨期限"], call_back_retry_minutes: ["Call back again after", "回拨间隔"],
   call_back_tries: ["Calls back at most", "回拨次数"], called: ["Dialled numbers", "被叫号码"], callers: ["Callers", "主叫号码"],
   calls_in_max: ["Calls in at a time", "最大呼入数"], calls_in_per_second: ["Calls in a second", "每秒呼入数"], calls_max: ["Calls at a time", "最大通话数"],
   calls_out_max: ["Calls out at a time", "最大呼出数"], calls_out_per_second: ["Calls out a second", "每秒呼出数"], calendar: ["Open by", "营业日历"],
-  closed: ["Closed", "关闭"], closing: ["Who waits at closing", "关闭时排队者"], count: ["How many", "数量"], device: ["Phone's address", "话机地址"],
-  digits: ["Digits", "位数"], disposition: ["Result", "小结"], disposition_required: ["Result required", "必须填写小结"],
-  disposition_seconds: ["Wait for the result", "小结等待时间"], dispositions: ["Results", "小结选项"], echo: ["Echo", "回声测试"],
+  closed: ["Closed", "关闭"], closing: ["Waiting callers at closing", "关闭时排队者"], count: ["How many", "数量"], device: ["Phone's address", "话机地址"],
+  digits: ["Digits", "位数"], disposition: ["Call result", "通话小结"], disposition_required: ["Call result required", "必须填写小结"],
+  disposition_seconds: ["Wait for the call result", "小结等待时间"], dispositions: ["Call results", "小结选项"], echo: ["Echo", "回声测试"],
   failover: ["Next trunk after", "切换中继的状态码"], fallback: ["Otherwise to", "备用号码"], first: ["First number", "起始编号"], flow: ["Flow", "流程"],
   hours: ["Hours", "时段"], id: ["Name", "标识"], join_needs: ["Enter only with", "入队条件"], keep_days: ["Keep for", "保留天数"],
-  last_agent_seconds: ["Wait for the last agent", "等待上次座席"], length_max: ["Callers at most", "最大排队数"], may: ["May", "权限"],
+  last_agent_seconds: ["Wait for the last agent", "等待上次坐席"], length_max: ["Callers at most", "最大排队数"], may: ["May", "权限"],
   member: ["Special members", "成员设置"], name: ["Shown as", "名称"], no_answer_penalty: ["Penalty without answer", "未接惩罚"], number: ["Number", "号码"],
   open: ["While open", "营业时"], overflow: ["Otherwise to", "溢出到"], overflow_closed: ["When closed to", "关闭时转到"],
-  overflow_empty: ["Without agents to", "无座席时转到"], overflow_full: ["When full to", "队列满时转到"], overflow_wait: ["After the longest wait to", "等待超时转到"],
+  overflow_empty: ["Without agents to", "无坐席时转到"], overflow_full: ["When full to", "队列满时转到"], overflow_wait: ["After the longest wait to", "等待超时转到"],
   password: ["Password", "密码"], patience_ms: ["Answers within", "响应时限"], pattern: ["Caller", "主叫"], penalty: ["Penalty", "惩罚值"],
   phone_password: ["Phone's password", "话机密码"], preference: ["Preference", "偏好"], prefix: ["Prefix", "前缀"], priority: ["Priority", "优先级"],
   probe_misses: ["Lost after misses", "探测失败次数"], probe_seconds: ["Probe every", "探测间隔"], queue: ["Queue", "队列"], queues: ["Queues", "队列"],
   outside: ["Number outside", "外线号码"],
   rank: ["Rank", "顺序"], record: ["Record", "录音"], reject: ["Refuse with", "拒绝状态码"], response_seconds: ["Answers within", "响应时限"],
-  ring: ["Who may answer when", "分级接听"], ring_seconds: ["Ring for", "振铃时间"], role: ["Role", "角色"], secret: ["Secret", "密钥"], service: ["Service", "外部服务"],
+  ring: ["Agents by waiting time", "分级接听"], ring_seconds: ["Ring for", "振铃时间"], role: ["Role", "角色"], secret: ["Secret", "密钥"], service: ["Service", "外部服务"],
   share: ["Share", "比例"], shows: ["Shows number", "外显号码"], site: ["Site", "站点"], skills: ["Skills", "技能"], sources: ["Calls come from", "来源地址"],
-  special: ["Special days", "特殊日期"], status: ["Refuse with", "拒绝状态码"], stay_needs: ["Stay only with", "留队条件"], strategy: ["Who is asked", "分配策略"],
+  special: ["Special days", "特殊日期"], status: ["Refuse with", "拒绝状态码"], stay_needs: ["Stay only with", "留队条件"], strategy: ["Distribution", "分配策略"],
   forwarded: ["Who forwarded the call", "转接信息"], from_domain: ["Domain of the caller", "主叫域名"], from_user: ["User of the caller", "主叫用户"],
   identity: ["Number besides From", "主叫号码标识"], proxy: ["Proxy", "代理服务器"], register_seconds: ["Register for", "注册时长"],
   trusted: ["Its word counts", "信任主叫信息"],
@@ -48,14 +76,18 @@ const WORDS: Record<string, [string, string]> = {
   "=longest_idle": ["Longest idle", "最长空闲"], "=round_robin": ["Round robin", "轮流"], "=ring_all": ["All at once", "同时振铃"],
   "=fewest_calls": ["Fewest calls", "接听最少"], "=least_talk_time": ["Least talk time", "通话最短"], "=linear": ["By rank", "按顺序"],
   "=weighted_random": ["By lot", "加权随机"], "=highest_level": ["Best skilled", "技能最高"],
-  "=agent": ["Agent", "座席"], "=supervisor": ["Supervisor", "班长"], "=administrator": ["Administrator", "管理员"],
-  "=phone": ["Phone", "话机"], "=auto": ["By itself", "自动应答"], "=desk": ["Desk", "座席台"], "=allow": ["Let in", "允许"], "=deny": ["Refuse", "拒绝"],
-  "=serve": ["Are served", "继续服务"], "=send_on": ["Go on", "转走"], "=nothing": ["Nobody", "无要求"], "=signed_in": ["Somebody signed in", "有人登录"],
+  "=agent": ["Agent", "坐席"], "=supervisor": ["Supervisor", "班长"], "=administrator": ["Administrator", "管理员"],
+  "=phone": ["Phone", "话机"], "=auto": ["By itself", "自动应答"], "=desk": ["Desk", "坐席台"], "=allow": ["Let in", "允许"], "=deny": ["Refuse", "拒绝"],
+  "=serve": ["Are served", "继续服务"], "=send_on": ["Go on", "转走"], "=nothing": ["No agent", "无要求"], "=signed_in": ["Somebody signed in", "有人登录"],
   "=available": ["Somebody available", "有人可用"], "=ready": ["Somebody ready", "有人空闲"],
   "=play": ["Play", "播放"], "=collect": ["Collect keys", "收号"], "=enqueue": ["Queue", "排队"],
 
   "unit:seconds": ["s", "秒"], "unit:minutes": ["min", "分钟"], "unit:days": ["days", "天"], "unit:ms": ["ms", "毫秒"], "unit:calls": ["calls", "路"],
   "unit:calls a second": ["calls/s", "路/秒"], "unit:percent": ["%", "%"], "unit:agents": ["agents", "人"], "unit:digits": ["digits", "位"],
+
+  "prompt:text": ["Speak a text", "朗读文字"], "prompt:file": ["Play a recording", "播放录音"], "prompt:spell": ["Read out, digit by digit", "逐字朗读"],
+  "day:mon": ["Mon", "周一"], "day:tue": ["Tue", "周二"], "day:wed": ["Wed", "周三"], "day:thu": ["Thu", "周四"], "day:fri": ["Fri", "周五"],
+  "day:sat": ["Sat", "周六"], "day:sun": ["Sun", "周日"],
 
   // Customers.
   "customer:name": ["Name", "姓名"], "customer:account": ["Account number", "客户号"], "customer:contacts": ["Numbers and addresses", "联系方式"],
@@ -69,7 +101,7 @@ const WORDS: Record<string, [string, string]> = {
   "do:transfer": ["Connect", "转接"], "do:rate": ["Score", "评分"], "do:record": ["Message", "留言"], "do:music": ["Music", "音乐"],
   "do:call_back": ["Call back", "回拨"], "do:hang_up": ["Hang up", "挂断"], "do:service": ["Service", "外部服务"],
   barge_in: ["Keys interrupt", "按键打断"], between_digits_ms: ["Between keys", "按键间隔"], cases: ["Cases", "条件"], cause: ["Cause", "原因"],
-  choices: ["Choices", "选项"], data: ["Shown to the agent", "座席可见数据"], digits_max: ["Digits at most", "最多位数"], digits_min: ["Digits at least", "最少位数"],
+  choices: ["Choices", "选项"], data: ["Shown to the agent", "坐席可见数据"], digits_max: ["Digits at most", "最多位数"], digits_min: ["Digits at least", "最少位数"],
   first_digit_ms: ["Wait for a key", "等待首键"], headers: ["Headers", "请求头"], invalid: ["After a wrong key", "输入错误提示"], json: ["Body", "请求体"],
   method: ["Method", "方法"], next: ["Next", "下一步"], no_input: ["After no key", "无输入提示"], on_error: ["On error", "出错时"], on_failure: ["On failure", "失败时"],
   on_ok: ["On success", "成功时"], otherwise: ["Otherwise", "否则"], prompts: ["Prompts", "提示音"], question: ["Question", "问题"], retries: ["Ask again", "重试次数"],
@@ -77,13 +109,18 @@ const WORDS: Record<string, [string, string]> = {
   silence_seconds: ["Ends after silence", "静音结束"], terminator: ["Ending key", "结束键"], timeout_ms: ["Answers within", "超时"], url: ["Address", "地址"],
   value: ["Value", "值"], variable: ["Variable", "变量"], variables: ["Variables", "变量"], equals: ["Equals", "等于"], matches: ["Like", "匹配"],
   below: ["Below", "小于"], at_most: ["At most", "不大于"], at_least: ["At least", "不小于"], above: ["Above", "大于"], is: ["Is", "状态"],
-  title: ["Title", "标题"], start: ["Begins with", "起始步骤"], language: ["Language", "语言"], text: ["Text", "文字"], spell: ["Read out digits", "逐字朗读"], file: ["File", "文件"],
+  title: ["Title", "标题"], start: ["Begins with", "起始步骤"], language: ["Language", "语言"],
   "=normal": ["Normal", "正常"], "=busy": ["Busy", "忙"], "=rejected": ["Rejected", "拒绝"], "=unavailable": ["Unavailable", "不可用"],
   "=no_such_number": ["No such number", "空号"], "=failure": ["Failure", "故障"], "=open": ["Open", "营业"], "=closed": ["Closed", "关闭"],
   "=GET": ["GET", "GET"], "=POST": ["POST", "POST"], "=PUT": ["PUT", "PUT"], "=PATCH": ["PATCH", "PATCH"], "=DELETE": ["DELETE", "DELETE"],
 };
 
 export const isWord = (key: string): boolean => key in WORDS;
+
+/** The word for a key of this section. */
+export function wordOf(language: Language, section: string, key: string): string {
+  return word(language, WORDS[`${section}.${key}`] ? `${section}.${key}` : key);
+}
 
 /** The word for a key, or the key itself where there is none: people invent steps and codes. */
 export function word(language: Language, key: string): string {

@@ -1,23 +1,27 @@
 // The call that the agent is in, and everything that can be done with it.
 
-import { App, Button, Card, Input, Space, Typography } from "antd";
+import { App, Button } from "antd";
 import { useEffect, useState } from "react";
-import type { Do } from "tandem-client";
+import type { Do, KnownCaller } from "tandem-client";
 
 import { useCommand, useDesk, useText } from "../context";
-import { wrong } from "../desk";
+import { useShown, wrong } from "../desk";
 import type { Call } from "../floor";
-import { Mark, Since, Who } from "../parts";
+import { nameIn } from "../house";
+import { Mark, Since } from "../parts";
 import { keyOf } from "../text";
+import { HandedOver, Handover } from "./handover";
+import { Whom } from "./whom";
+import { Title } from "./who";
 
 const KEYS = ["1", "2", "3", "4", "5", "6", "7", "8", "9", "*", "0", "#"];
 
-export function OwnCall({ call }: { call: Call }) {
+export function OwnCall({ call, known }: { call: Call; known: KnownCaller | undefined }) {
   const { t } = useText();
   const does = useCommand();
   const desk = useDesk();
+  const house = useShown(desk.directory.house);
   const { notification } = App.useApp();
-  const [to, setTo] = useState("");
   const [showsKeys, setShowsKeys] = useState(false);
   const of = { call: call.id };
   const { consultation } = call;
@@ -51,59 +55,67 @@ export function OwnCall({ call }: { call: Call }) {
   });
 
   return (
-    <Card title={<Who caller={call.caller} />} extra={<Since from={call.since} />} data-testid="call">
-      <Space wrap style={{ marginBottom: 12 }}>
-        <Mark tone="red">{t(call.held ? "held" : keyOf("p", call.phase))}</Mark>
-        {call.queueName && <Mark>{call.queueName}</Mark>}
-        {call.muted && <Mark tone="gold">{t("muted")}</Mark>}
-        {call.recording && <Mark>{t(call.recordingPaused ? "recordingPaused" : "recording")}</Mark>}
-      </Space>
-      <Space wrap>
-        <Button onClick={() => void does(shortcuts["KeyH"]!)}>{t(call.held ? "retrieve" : "hold")}</Button>
-        <Button onClick={() => void does(shortcuts["KeyM"]!)}>{t(call.muted ? "unmute" : "mute")}</Button>
-        <Button onClick={() => setShowsKeys(!showsKeys)} aria-expanded={showsKeys}>{t("keypad")}</Button>
+    <section className="sheet desk-now" data-testid="call">
+      <div className="desk-lead">
+        <Title call={call} known={known} />
+        <span className="number"><Since from={call.since} /></span>
+      </div>
+      <div className="desk-marks">
+        <Mark tone={call.held ? "held" : "talks"}>{t(call.held ? "held" : keyOf("p", call.phase))}</Mark>
+        {call.queueName && <span>{call.queueName}</span>}
+        {call.muted && <Mark tone="held">{t("muted")}</Mark>}
+        {call.recording && <Mark tone={call.recordingPaused ? "held" : "away"}>{t(call.recordingPaused ? "recordingPaused" : "recording")}</Mark>}
+      </div>
+      <HandedOver call={call} />
+      <div className="desk-deeds">
+        <Button size="large" title="Alt+H" onClick={() => void does(shortcuts["KeyH"]!)}>{t(call.held ? "retrieve" : "hold")}</Button>
+        <Button size="large" title="Alt+M" onClick={() => void does(shortcuts["KeyM"]!)}>{t(call.muted ? "unmute" : "mute")}</Button>
+        <Button size="large" onClick={() => setShowsKeys(!showsKeys)} aria-expanded={showsKeys}>{t("keypad")}</Button>
         {call.recording && (
-          <Button onClick={() => void does({ do: call.recordingPaused ? "resume-recording" : "pause-recording", ...of })}>
+          <Button size="large" onClick={() => void does({ do: call.recordingPaused ? "resume-recording" : "pause-recording", ...of })}>
             {t(call.recordingPaused ? "resumeRecording" : "pauseRecording")}
           </Button>
         )}
-        <Button onClick={() => void park()}>{t("park")}</Button>
-        <Button danger type="primary" onClick={() => void does(shortcuts["KeyE"]!)}>{t("end")}</Button>
-      </Space>
-      {call.others.length > 1 && (
-        <Space wrap style={{ marginTop: 12 }} data-testid="others">
-          {call.others.map(({ leg, name }) => (
-            <Button key={leg} size="small" aria-label={t("letOut", { who: name })} onClick={() => void does({ do: "drop-party", ...of, leg })}>
-              {name} ✕
-            </Button>
-          ))}
-        </Space>
-      )}
+        <Button size="large" onClick={() => void park()}>{t("park")}</Button>
+        <Button className="last" size="large" danger type="primary" title="Alt+E" onClick={() => void does(shortcuts["KeyE"]!)}>{t("end")}</Button>
+      </div>
       {showsKeys && (
-        <div style={{ display: "grid", gridTemplateColumns: "repeat(3, 56px)", gap: 6, marginTop: 12 }}>
+        <div className="desk-keys">
           {KEYS.map((key) => <Button key={key} onClick={() => void does({ do: "send-keys", ...of, keys: key })}>{key}</Button>)}
         </div>
       )}
-      {consultation ? (
-        <div style={{ marginTop: 16 }} data-testid="consultation">
-          <p>{t("asking", { who: consultation.to })}{consultation.answered ? "" : " …"}</p>
-          <Space wrap>
-            <Button disabled={!consultation.answered} onClick={() => void does(shortcuts["KeyS"]!)}>{t("alternate")}</Button>
-            <Button disabled={!consultation.answered} onClick={() => void does({ do: "conference", ...of })}>{t("conference")}</Button>
-            <Button type="primary" onClick={() => void does({ do: "transfer", ...of })}>{t("transfer")}</Button>
-            <Button onClick={() => void does({ do: "reconnect", ...of })}>{t("reconnect")}</Button>
-          </Space>
+      {call.others.length > 1 && (
+        <div className="row desk-apart" data-testid="others">
+          {call.others.map(({ leg, name }) => (
+            <Button key={leg} size="small" aria-label={t("letOut", { who: nameIn(house, name) })} onClick={() => void does({ do: "drop-party", ...of, leg })}>
+              {nameIn(house, name)} ✕
+            </Button>
+          ))}
         </div>
-      ) : (
-        <Space.Compact style={{ marginTop: 16, width: "100%" }}>
-          <Input aria-label={t("transferTo")} placeholder={t("transferTo")} value={to} onChange={(event) => setTo(event.target.value.trim())} />
-          <Button disabled={!to} onClick={() => void does({ do: "consult", ...of, to })}>{t("ask")}</Button>
-          <Button disabled={!to} onClick={() => void does({ do: "transfer", ...of, to })}>{t("transfer")}</Button>
-        </Space.Compact>
       )}
-      <Typography.Paragraph type="secondary" style={{ margin: "12px 0 0" }}>
-        {t("shortcuts", { keys: `Alt+H ${t("hold")}, Alt+M ${t("mute")}, Alt+S ${t("alternate")}, Alt+E ${t("end")}` })}
-      </Typography.Paragraph>
-    </Card>
+      <div className="desk-apart stack">
+        {!consultation && <Handover key={call.id} call={call.id} />}
+        {consultation ? (
+          <div className="stack" data-testid="consultation">
+            <strong>{t(consultation.answered ? "consulting" : "calling", { who: nameIn(house, consultation.to) })}</strong>
+            <div className="row">
+              <Button type="primary" onClick={() => void does({ do: "transfer", ...of })}>{t("transfer")}</Button>
+              <Button disabled={!consultation.answered} title="Alt+S" onClick={() => void does(shortcuts["KeyS"]!)}>{t("alternate")}</Button>
+              <Button disabled={!consultation.answered} onClick={() => void does({ do: "conference", ...of })}>{t("conference")}</Button>
+              <Button onClick={() => void does({ do: "reconnect", ...of })}>{t("reconnect")}</Button>
+            </div>
+          </div>
+        ) : (
+          <Whom name="transfer" act={(to) => void does({ do: "consult", ...of, to })}>
+            {(to, empty) => (
+              <>
+                <Button disabled={!to} onClick={() => void does({ do: "consult", ...of, to }).then((isDone) => isDone && empty())}>{t("ask")}</Button>
+                <Button disabled={!to} onClick={() => void does({ do: "transfer", ...of, to }).then((isDone) => isDone && empty())}>{t("transfer")}</Button>
+              </>
+            )}
+          </Whom>
+        )}
+      </div>
+    </section>
   );
 }

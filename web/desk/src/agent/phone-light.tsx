@@ -16,6 +16,7 @@ const LIGHTS: Record<PhoneState["is"], { status: "success" | "processing" | "err
   ringing: { status: "processing", text: "ringing" },
   talking: { status: "error", text: "talk" },
   blocked: { status: "error", text: "phoneOff" },
+  insecure: { status: "error", text: "phoneOff" },
   taken: { status: "default", text: "phoneTaken" },
   failed: { status: "error", text: "phoneOff" },
 };
@@ -27,7 +28,7 @@ export function PhoneLight() {
   const [needsClick, setNeedsClick] = useState(false);
   const { offer } = useFloor();
   const light = LIGHTS[phone.is];
-  const isOn = !["off", "blocked", "taken", "failed"].includes(phone.is);
+  const isOn = !["off", "blocked", "insecure", "taken", "failed"].includes(phone.is);
 
   // A page that was reloaded may make no sound before somebody has clicked in it.
   useEffect(() => {
@@ -37,20 +38,13 @@ export function PhoneLight() {
     return () => clearInterval(timer);
   }, [desk]);
   // Who had a phone before the reload has it again.
-  useEffect(() => {
-    if (sessionStorage.getItem("tandem.phone-on")) void desk.phone.start();
-  }, [desk]);
-
-  function start() {
-    sessionStorage.setItem("tandem.phone-on", "yes");
-    void desk.phone.start();
-  }
+  useEffect(() => desk.resumePhone(), [desk]);
 
   return (
     <Space>
       {needsClick && <Button danger onClick={() => void desk.speaker.play()}>{t("loud")}</Button>}
       {phone.is === "ringing" && !offer && <Rings from={phone.from} />}
-      {!isOn && <Button type="primary" onClick={start}>{t("browserPhone")}</Button>}
+      {!isOn && <Button type="primary" onClick={() => void desk.takePhone()}>{t("browserPhone")}</Button>}
       <Popover trigger="click" content={<Details />} title={t("browserPhone")} placement="bottomRight">
         <Button type="text" data-testid="phone" data-state={phone.is}>
           <Badge status={light.status} text={t(light.text)} />
@@ -97,6 +91,7 @@ function Details() {
   return (
     <Space orientation="vertical" style={{ width: 300 }}>
       {phone.is === "blocked" && <Alert type="error" title={t("microphoneBlocked")} />}
+      {phone.is === "insecure" && <Alert type="error" title={t("needsHttps")} description={<>{t("needsHttpsAdmin")} <code>tandem certificate</code></>} />}
       {phone.is === "failed" && <Alert type="error" title={t("phoneFailed", { why: phone.why })} />}
       <Select
         aria-label={t("microphone")} placeholder={t("microphone")} style={{ width: "100%" }}
@@ -115,10 +110,7 @@ function Details() {
         <Button disabled={phone.is !== "ready"} onClick={() => void does({ do: "dial", to: "echo" })}>{t("echo")}</Button>
         {phone.is !== "off" && (
           <Button
-            onClick={() => {
-              sessionStorage.removeItem("tandem.phone-on");
-              desk.phone.stop();
-            }}
+            onClick={() => desk.leavePhone()}
           >
             {t("leave")}
           </Button>

@@ -1,59 +1,83 @@
-// Colleagues who can be asked, and whether they are free.
+// Colleagues and queues, small: who is free, and how many wait.
 
-import { Badge, Button, Card, Input, List } from "antd";
+import { Button } from "antd";
 import { memo, useEffect, useState } from "react";
-import type { Agent } from "tandem-client";
+import type { QueueView } from "tandem-client";
 
-import { useCommand, useDesk, useText } from "../context";
-import { Hint } from "../parts";
+import { useCommand, useDesk, useFloor, useText } from "../context";
+import { useShown } from "../desk";
+import { Hint, Mark, Sheet, STATES } from "../parts";
 import type { Page } from "../records";
-import { keyOf } from "../text";
+import { clock, keyOf } from "../text";
 
-interface Colleague {
-  agent: string;
-  name: string;
-  state: Agent["state"];
-}
+/** Nobody reads more at a glance; the others are found by name in the box. */
+const SHOWN = 8;
 
-/** All desks ask, and everybody is in the answer; whoever has a call and may need a colleague asks at once. */
-const EVERY_MS = 30_000;
-
-/** Nobody reads more at a glance; the others are found by name. */
-const SHOWN = 12;
-
-/** `call`: the one about which somebody can be asked now. Drawn anew only when that or the team changes. */
-export const Team = memo(function Team({ call }: { call: string | undefined }) {
-  const { api, person } = useDesk();
+/** `call`: the one about which somebody can be asked now; `isFree`: somebody can be called. Drawn anew only when that or the team changes. */
+export const Team = memo(function Team({ call, isFree }: { call: string | undefined; isFree: boolean }) {
+  const { directory, person } = useDesk();
   const { t } = useText();
   const does = useCommand();
-  const [team, setTeam] = useState<Colleague[]>([]);
-  const [wanted, setWanted] = useState("");
+  const { team } = useShown(directory.house);
 
-  useEffect(() => {
-    const ask = () => api.ask<Page<Colleague>>("/api/v1/team").then((page) => setTeam(page.items), () => undefined);
-    void ask();
-    const timer = setInterval(ask, EVERY_MS);
-    return () => clearInterval(timer);
-  }, [api, call]);
+  // Whoever has a call may need a colleague.
+  useEffect(() => void directory.look(), [directory, call]);
 
-  const like = wanted.toLowerCase();
-  const others = team.filter(({ agent, name, state }) => agent !== person.agent && state !== "logged-out" && `${agent} ${name}`.toLowerCase().includes(like));
-  const isFree = (colleague: Colleague) => Number(colleague.state === "ready");
-  const shown = others.sort((a, b) => isFree(b) - isFree(a)).slice(0, SHOWN);
-  const isLong = wanted !== "" || others.length > SHOWN;
+  const first = ({ state }: { state: string }) => Number(state === "ready");
+  const others = team.filter(({ agent, state }) => agent !== person.agent && state !== "logged-out").sort((a, b) => first(b) - first(a));
   return (
-    <Card title={t("team")} extra={isLong ? <Input size="small" allowClear aria-label={t("search")} placeholder={t("search")} value={wanted} onChange={(event) => setWanted(event.target.value)} /> : undefined}>
-      <List
-        size="small" dataSource={shown} locale={{ emptyText: <Hint>{t("nobody")}</Hint> }}
-        renderItem={({ agent, name, state }) => (
-          <List.Item
-            key={agent}
-            actions={call ? [<Button key="ask" size="small" onClick={() => void does({ do: "consult", call, to: agent })}>{t("ask")}</Button>] : []}
-          >
-            <Badge status={state === "ready" ? "success" : state === "not-ready" ? "default" : "error"} text={`${name}: ${t(keyOf("s", state))}`} />
-          </List.Item>
-        )}
-      />
-    </Card>
+    <Sheet title={t("team")}>
+      {others.length === 0 && <Hint>{t("nobody")}</Hint>}
+      <ul className="desk-lines">
+        {others.slice(0, SHOWN).map(({ agent, name, state }) => (
+          <li key={agent} className="desk-line">
+            <span>{name}</span>
+            <span className="row">
+              <Mark tone={STATES[state]}>{t(keyOf("s", state))}</Mark>
+              {(call || isFree) && <Button
+                size="small" aria-label={t(call ? "consultWhom" : "callWhom", { who: name })}
+                onClick={() => void does(call ? { do: "consult", call, to: agent } : { do: "dial", to: agent })}
+              >
+                {t(call ? "ask" : "call")}
+              </Button>}
+            </span>
+          </li>
+        ))}
+      </ul>
+    </Sheet>
   );
 });
+
+/** Agents are told of their own work only, so that a busy queue costs a thousand desks nothing: they ask. */
+const QUEUES_EVERY_MS = 15_000;
+
+export function Queues() {
+  const { api } = useDesk();
+  const floor = useFloor();
+  const { t } = useText();
+  const own = Object.keys(floor.queues).join();
+  const [queues, setQueues] = useState<QueueView[]>(Object.values(floor.queues));
+  useEffect(() => {
+    const isOwn = (queue: QueueView) => own.split(",").includes(queue.id);
+    const ask = () => api.ask<Page<QueueView>>("/api/v1/queues").then((page) => setQueues(page.items.filter(isOwn)), () => undefined);
+    void ask();
+    const timer = setInterval(ask, QUEUES_EVERY_MS);
+    return () => clearInterval(timer);
+  }, [api, own]);
+  if (queues.length === 0) return null;
+  return (
+    <Sheet title={t("queues")}>
+      <ul className="desk-lines">
+        {queues.map((queue) => (
+          <li key={queue.id} className="desk-line">
+            <span>{queue.name}</span>
+            <span className="soft number">
+              {t("waitThere", { count: queue.waiting })}
+              {queue.waiting > 0 && queue.expected_wait_ms != null && ` · ${t("expected")} ${clock(queue.expected_wait_ms)}`}
+            </span>
+          </li>
+        ))}
+      </ul>
+    </Sheet>
+  );
+}

@@ -1,13 +1,14 @@
 // The nodes: which are there, who leads, who has how many calls. Administrators hand calls over here.
 
-import { App, Button, Card, Flex, Space, Table } from "antd";
+import { App, Button } from "antd";
 import { useCallback, useEffect, useState } from "react";
 import type { Alarm } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
-import { Hint, Mark, When } from "../parts";
+import { Figure, Head, Hint, Mark, Sheet, When } from "../parts";
 import type { Page } from "../records";
+import "./cluster.css";
 
 interface NodeView {
   node: number;
@@ -75,40 +76,45 @@ export default function ClusterPage() {
   const askDrill = (node: NodeView) =>
     modal.confirm({ title: t("drillAsk", { node: node.node }), okText: t("drill"), cancelText: t("cancel"), onOk: () => drill(node) });
 
+  const isCluster = nodes.length > 1;
+  const standing = nodes.filter((node) => node.up).length;
   return (
-    <Flex vertical gap={16}>
-      <Card title={t("nodes")} data-testid="nodes">
-        <Table<NodeView>
-          rowKey="node" dataSource={nodes} pagination={false}
-          columns={[
-            { title: t("node"), dataIndex: "node" },
-            { title: t("state"), render: (_, node) => (
-              <>
-                <Mark tone={node.up ? "green" : "red"}>{t(node.up ? "up" : "down")}</Mark>
-                {node.leader && <Mark tone="blue">{t("leader")}</Mark>}
-                {node.draining && <Mark tone="orange">{t("drain")}</Mark>}
-              </>
-            ) },
-            { title: t("calls"), dataIndex: "calls" },
-            { title: "", render: (_, node) => isAdministrator && !node.witness && (
-              node.draining
-                ? <Button onClick={() => void change(`/api/v1/nodes/${node.node}/resume`)}>{t("ready")}</Button>
-                : <Space><Button onClick={() => askDrill(node)}>{t("drill")}</Button><Button onClick={() => drain(node.node)}>{t("drain")}</Button></Space>
-            ) },
-          ]}
-        />
-      </Card>
-      <Card title={t("alarms")}>
-        <Table<Alarm>
-          rowKey="id" dataSource={alarms} pagination={false} locale={{ emptyText: <Hint>{t("alarmsNone")}</Hint> }}
-          columns={[
-            { title: t("since"), render: (_, alarm) => <When at={alarm.since} /> },
-            { title: t("node"), dataIndex: "node" },
-            { title: t("alarms"), dataIndex: "detail" },
-            { title: t("reason"), dataIndex: "action" },
-          ]}
-        />
-      </Card>
-    </Flex>
+    <>
+      <Head title={t("nodes")}><Mark tone={standing === nodes.length ? "free" : "talks"}>{t("nodesUp", { up: standing, count: nodes.length })}</Mark></Head>
+      <div className="stack">
+        {alarms.map((alarm) => (
+          <Sheet key={alarm.id}>
+            <Mark tone={alarm.severity === "page" ? "talks" : "held"}><b>{alarm.detail}</b></Mark>
+            <div>{alarm.action}</div>
+            <div className="soft small">{t("node")} {alarm.node} · <When at={alarm.since} /></div>
+          </Sheet>
+        ))}
+        <div className="nodes" data-testid="nodes">
+          {nodes.map((node) => {
+            const state = !node.up ? "down" : node.draining ? "drains" : "up";
+            return (
+              <Sheet key={node.node} title={`${t("node")} ${node.node}`} extra={<Mark tone={({ up: "free", drains: "held", down: "talks" } as const)[state]}>{t(state)}</Mark>}>
+                <div className="row soft">{t(node.witness ? "witness" : node.leader ? "leader" : "follower")}</div>
+                {!node.witness && <Figure title={t("callsNow")} value={node.calls} />}
+                {isAdministrator && isCluster && !node.witness && node.up && (
+                  <div className="row">
+                    {node.draining
+                      ? <Button type="primary" aria-label={`${t("takesCalls")}: ${node.node}`} onClick={() => void change(`/api/v1/nodes/${node.node}/resume`)}>{t("takesCalls")}</Button>
+                      : (
+                        <>
+                          <Button aria-label={`${t("drain")}: ${node.node}`} onClick={() => drain(node.node)}>{t("drain")}</Button>
+                          <Button aria-label={`${t("drill")}: ${node.node}`} onClick={() => askDrill(node)}>{t("drill")}</Button>
+                        </>
+                      )}
+                  </div>
+                )}
+              </Sheet>
+            );
+          })}
+        </div>
+        {nodes.length === 1 && <Hint>{t("oneNode")}</Hint>}
+        {alarms.length === 0 && nodes.length > 0 && <Mark tone="free">{t("alarmsNone")}</Mark>}
+      </div>
+    </>
   );
 }

@@ -28,15 +28,22 @@ export type Customer = Partial<CustomerView>;
 export default function CustomerForm({ customer, close }: { customer: Customer; close: (saved?: CustomerView) => void }) {
   const { api } = useDesk();
   const { t } = useText();
-  const { message } = App.useApp();
+  const { message, modal } = App.useApp();
   const [edited, setEdited] = useState<Record<string, unknown>>(customer);
   const [isBusy, setBusy] = useState(false);
+  // Who adds a customer chooses the id: a repetition is no second one.
+  const [id] = useState(() => customer.id ?? [...crypto.getRandomValues(new Uint8Array(8))].map((byte) => byte.toString(16).padStart(2, "0")).join(""));
+  const isChanged = JSON.stringify(edited) !== JSON.stringify(customer);
+
+  /** What is typed is thrown away on purpose only. */
+  function leave() {
+    if (!isChanged) return close();
+    modal.confirm({ title: t("customerLeave"), okText: t("customerDiscard"), okButtonProps: { danger: true }, cancelText: t("customerGoOn"), onOk: () => close() });
+  }
 
   async function save() {
     setBusy(true);
     const { id: _id, version, changed: _changed, changed_by: _by, ...body } = edited;
-    // Who adds a customer chooses the id: a repetition is no second one.
-    const id = customer.id ?? [...crypto.getRandomValues(new Uint8Array(8))].map((byte) => byte.toString(16).padStart(2, "0")).join("");
     try {
       close(await api.ask<CustomerView>(`/api/v1/customers/${id}`, { method: "PUT", json: { ...body, version: version ?? 0 } }));
     } catch (error) {
@@ -46,7 +53,7 @@ export default function CustomerForm({ customer, close }: { customer: Customer; 
   }
 
   return (
-    <Drawer open size={520} title={t("customer")} onClose={() => close()} extra={<Button type="primary" loading={isBusy} disabled={!edited["name"]} onClick={() => void save()}>{t("keep")}</Button>}>
+    <Drawer open size={520} title={t("customer")} onClose={leave} mask={{ closable: !isChanged }} extra={<Button type="primary" loading={isBusy} disabled={!edited["name"]} onClick={() => void save()}>{t("keep")}</Button>}>
       <Fields schema={CUSTOMER} value={edited} change={setEdited} />
     </Drawer>
   );

@@ -75,3 +75,11 @@ export function places(flow: FlowFile): Record<string, { x: number; y: number }>
     column.map((name, y) => [name, { x: x * WIDTH, y: (y + (tallest - column.length) / 2) * HEIGHT }] as const);
   return Object.fromEntries(columns.flatMap(at));
 }
+
+/** The nearest place below this one that covers no other step. */
+export function free(wanted: { x: number; y: number }, taken: { x: number; y: number }[]): { x: number; y: number } {
+  const isCovering = ({ x, y }: { x: number; y: number }) => taken.some((other) => Math.abs(other.x - x) < WIDTH - 60 && Math.abs(other.y - y) < HEIGHT - 30);
+  let place = wanted;
+  while (isCovering(place)) place = { x: place.x, y: place.y + HEIGHT / 2 };
+  return place;
+}

@@ -1,19 +1,25 @@
 // Flows as graphs: what a caller hears and where the keys lead, edited, tried and published.
+//
+// What is typed at a step is in the draft at once; another step can be opened without losing anything.
 
 import "@xyflow/react/dist/style.css";
+import "../admin/admin.css";
+import "./designer.css";
 
 import { Background, Controls, Handle, Position, ReactFlow, type Edge, type Node, type NodeProps, type ReactFlowInstance, useNodesState } from "@xyflow/react";
-import { Button, Card, Col, Flex, Input, Popconfirm, Row, Segmented, Select, Space, Spin } from "antd";
-import { useContext, useEffect, useMemo, useState } from "react";
+import { Button, Input, Popconfirm, Segmented, Select, Spin } from "antd";
+import { useContext, useEffect, useMemo, useRef, useState, type Dispatch, type SetStateAction } from "react";
 
-import { DraftBar, useDraft } from "../admin/bar";
+import { Faults, Publish, useDraft } from "../admin/bar";
 import type { Draft, Entry, FlowFile } from "../admin/drafts";
 import { Editor } from "../admin/editor";
-import { Choices, Fields } from "../admin/field";
-import { choicesOf } from "../admin/page";
+import { flowChoices, idFrom, type Choice } from "../admin/entries";
+import { Choices, Fields, Row } from "../admin/field";
+import { choicesOf, useRest } from "../admin/page";
 import { word } from "../admin/words";
 import { useText } from "../context";
-import { connected, links, places, renamed } from "./graph";
+import { Head, Sheet, Vacant } from "../parts";
+import { connected, free, links, places, renamed } from "./graph";
 import { STEPS, TARGETS } from "./steps";
 import { Trial } from "./trial";
 
@@ -27,77 +33,80 @@ interface Box extends Record<string, unknown> {
 
 const TYPES = { step: StepBox };
 
+/** How far from each other steps are that can be read at the same time. */
+const READABLE = 950;
+
 /** A name that no step has. */
-function unused(steps: Record<string, Entry>, kind: string): string {
-  const names = [kind, ...Array.from({ length: 1_000 }, (_, number) => `${kind}_${number + 2}`)];
-  return names.find((name) => !steps[name])!;
-}
+const unused = (steps: Record<string, Entry>, kind: string) => idFrom(kind, Object.keys(steps), "step").replaceAll("-", "_");
+
+const FIRST = 'start = "hello"\n\n[steps.hello]\ndo = "answer"\nnext = "end"\n\n[steps.end]\ndo = "hang_up"\n';
 
 export default function DesignerPage() {
-  const { t } = useText();
+  const { t, language } = useText();
   const { drafts, draft, tries } = useDraft();
-  const [chosen, setChosen] = useState<string>();
+  const [chosen] = useRest();
   const [isText, setText] = useState(false);
   const [selected, setSelected] = useState<string>();
   const [now, setNow] = useState<string>();
   const [name, setName] = useState("");
+  useEffect(() => setSelected(undefined), [chosen]);
   if (!draft) return <Spin />;
   const flows = Object.keys(draft.flows);
   const flow = chosen && draft.flows[chosen] !== undefined ? chosen : flows[0];
   const file = (flow && draft.steps[flow]) || {};
   const faults = draft.faults.filter((fault) => fault.flow === flow);
+  const id = idFrom(name, flows, "flow");
 
   async function begin() {
-    const first = 'title = ""\nstart = "hello"\n\n[steps.hello]\ndo = "answer"\nnext = "end"\n\n[steps.end]\ndo = "hang_up"\n';
-    if (await tries(drafts.write(first, name))) {
-      setChosen(name);
+    const title = `title = ${JSON.stringify(name)}\nlanguage = "${language}"\n`;
+    if (await tries(drafts.write(title + FIRST, id))) {
+      location.hash = `#/flows/${id}`;
       setName("");
     }
   }
 
   return (
     <Choices value={designed(draft, file)}>
-      <Flex vertical gap={16}>
-        <DraftBar draft={draft} />
-        <Space wrap>
-          <Select aria-label={t("flow")} style={{ width: 200 }} value={flow ?? null} onChange={(flow: string) => { setChosen(flow); setSelected(undefined); }} options={flows.map((value) => ({ value, label: value }))} />
-          <Segmented<boolean> value={isText} onChange={setText} options={[{ value: false, label: t("graph") }, { value: true, label: t("text") }]} />
-          <Space.Compact>
-            <Input aria-label={t("newFlow")} placeholder={t("newFlow")} style={{ width: 150 }} value={name} onChange={(event) => setName(event.target.value)} />
-            <Button disabled={!name || flows.includes(name)} onClick={() => void begin()}>{t("add")}</Button>
-          </Space.Compact>
-          {flow && (
-            <Popconfirm title={`${t("remove")} ${flow}?`} okText={t("remove")} cancelText={t("cancel")} onConfirm={() => void tries(drafts.write(undefined, flow))}>
-              <Button danger>{t("remove")}</Button>
-            </Popconfirm>
-          )}
-        </Space>
+      <Head title={t("flows")}><Publish draft={draft} /></Head>
+      <div className="row flow-flows">
+        <Select aria-label={t("flow")} style={{ width: 220 }} value={flow ?? null} onChange={(flow: string) => (location.hash = `#/flows/${encodeURIComponent(flow)}`)} options={flowChoices(draft)} />
+        <Segmented<boolean> value={isText} onChange={setText} options={[{ value: false, label: t("graph") }, { value: true, label: t("text") }]} />
         {flow && (
-          <Row gutter={[16, 16]}>
-            <Col xs={24} lg={16}>
-              {isText ? (
-                <Editor key={flow} label={flow} text={draft.flows[flow]!} faults={faults} write={(text) => void tries(drafts.write(text, flow))} />
-              ) : (
-                <Graph key={flow} flow={flow} file={file} now={now} wrong={faults.map(({ message }) => message)} select={setSelected} />
-              )}
-            </Col>
-            <Col xs={24} lg={8}>
-              <Flex vertical gap={16}>
-                {selected && file.steps?.[selected] && <StepForm key={`${flow} ${selected}`} flow={flow} file={file} name={selected} select={setSelected} />}
-                <Trial key={flow} text={draft.flows[flow]!} at={setNow} />
-              </Flex>
-            </Col>
-          </Row>
+          <Popconfirm title={`${t("remove")}: ${flow}?`} okText={t("remove")} cancelText={t("cancel")} onConfirm={() => void tries(drafts.write(undefined, flow))}>
+            <Button danger type="text">{t("remove")}</Button>
+          </Popconfirm>
         )}
-      </Flex>
+        <span className="set-line">
+          <Input aria-label={t("newFlow")} placeholder={t("newFlow")} style={{ width: 180 }} value={name} onChange={(event) => setName(event.target.value)} onPressEnter={() => name && void begin()} />
+          <Button disabled={!name} onClick={() => void begin()}>{t("add")}</Button>
+        </span>
+      </div>
+      {flow ? (
+        <div className="flow-designer">
+          <div>
+            {isText ? (
+              <Editor key={flow} label={flow} text={draft.flows[flow]!} faults={faults} write={(text) => void tries(drafts.write(text, flow))} />
+            ) : (
+              <Graph key={flow} flow={flow} file={file} now={now} wrong={faults.map(({ message }) => message)} selected={selected} select={setSelected} />
+            )}
+            <Faults draft={draft} />
+          </div>
+          <div className="stack">
+            {!isText && selected && file.steps?.[selected] && <StepForm key={`${flow} ${selected} ${draft.era}`} flow={flow} file={file} name={selected} select={setSelected} />}
+            <Trial key={flow} text={draft.flows[flow]!} at={setNow} />
+          </div>
+        </div>
+      ) : (
+        <Sheet><Vacant title={t("vacant")} hint={t("flowsHint")} /></Sheet>
+      )}
     </Choices>
   );
 }
 
 /** Steps lead to steps; all else is chosen among what is configured. */
-function designed(draft: Draft, file: FlowFile): (key: string) => string[] | undefined {
+function designed(draft: Draft, file: FlowFile): (key: string) => Choice[] | undefined {
   const configured = choicesOf(draft);
-  const steps = Object.keys(file.steps ?? {});
+  const steps = Object.keys(file.steps ?? {}).map((value) => ({ value, label: value }));
   return (key) => {
     if (TARGETS.includes(key) || key === "choices:") return steps;
     // A number may be in a variable.
@@ -105,23 +114,44 @@ function designed(draft: Draft, file: FlowFile): (key: string) => string[] | und
   };
 }
 
-function Graph({ flow, file, now, wrong, select }: { flow: string; file: FlowFile; now: string | undefined; wrong: string[]; select: (step: string | undefined) => void }) {
+function Graph({ flow, file, now, wrong, selected, select }: { flow: string; file: FlowFile; now: string | undefined; wrong: string[]; selected: string | undefined; select: (step: string | undefined) => void }) {
   const { t, language } = useText();
   const { drafts, tries } = useDraft();
   const steps = file.steps ?? {};
   const [nodes, setNodes, moved] = useNodesState<Node<Box>>([]);
   const [board, setBoard] = useState<ReactFlowInstance<Node<Box>>>();
-  // A step that is new is to be seen.
+  const frame = useRef<HTMLDivElement>(null);
+  const known = useRef<string[]>([]);
+  /** The step to which the board has gone. */
+  const followed = useRef<string>(undefined);
+  // At first the beginning is to be seen, then what is new: so near that it can be read.
   useEffect(() => {
-    const timer = setTimeout(() => void board?.fitView({ maxZoom: 1 }), 50);
+    const fresh = nodes.find(({ id }) => !known.current.includes(id) && known.current.length > 0);
+    known.current = nodes.map(({ id }) => id);
+    const middle = fresh ?? nodes.find(({ id }) => id === file.start) ?? nodes[0];
+    const near = nodes.filter(({ position }) => middle && Math.abs(position.x - middle.position.x) < READABLE);
+    const timer = setTimeout(() => void board?.fitView({ maxZoom: 1, nodes: near }), 50);
     return () => clearTimeout(timer);
   }, [board, nodes.length]);
+  // The board follows the caller of a trial.
+  useEffect(() => {
+    const node = nodes.find(({ id }) => id === now);
+    const { width = 0, height = 0 } = frame.current?.getBoundingClientRect() ?? {};
+    if (!board || !node || followed.current === now) return;
+    followed.current = now;
+    const { x, y, zoom } = board.getViewport();
+    const [left, top] = [node.position.x * zoom + x, node.position.y * zoom + y];
+    const isSeen = left >= 0 && left + 220 * zoom <= width && top >= 0 && top + 80 * zoom <= height;
+    if (!isSeen) void board.setCenter(node.position.x + 110, node.position.y + 40, { zoom, duration: 200 });
+  }, [board, nodes, now]);
   useEffect(() => {
     const at = places(file);
     setNodes((before) => {
-      const stands = Object.fromEntries(before.map((node) => [node.id, node.position]));
+      const stands = Object.fromEntries(before.filter(({ id }) => steps[id]).map((node) => [node.id, node.position]));
+      // What stands stays there; what is new finds room. At first all have theirs.
+      const place = (name: string) => stands[name] ?? (before.length > 0 ? (stands[name] = free(at[name]!, Object.values(stands))) : at[name]!);
       return Object.entries(steps).map(([name, step]) => ({
-        id: name, type: "step", position: stands[name] ?? at[name]!,
+        id: name, type: "step", position: place(name),
         data: { name, step, isStart: file.start === name, isNow: now === name, isWrong: wrong.some((message) => message.includes(name)) },
       }));
     });
@@ -134,27 +164,41 @@ function Graph({ flow, file, now, wrong, select }: { flow: string; file: FlowFil
     [file],
   );
 
+  /** The step that is open leads to the new one, if its first way leads nowhere yet. */
   async function add(kind: string) {
-    const name = unused(steps, kind);
-    if (await tries(drafts.edit([{ key: "steps", entry: name, value: { do: kind } }], flow))) select(name);
+    const present = await heard();
+    const name = unused(present, kind);
+    const open = selected && present[selected];
+    const way = open && links(open).find(({ to }) => !to);
+    const leads = way ? [{ key: "steps", entry: selected, value: connected(open, way.handle, name) }] : [];
+    if (await tries(drafts.edit([{ key: "steps", entry: name, value: { do: kind } }, ...leads], flow))) select(name);
+  }
+  async function connect(from: string, way: string, to: string) {
+    const value = connected((await heard())[from]!, way, to);
+    await tries(drafts.edit([{ key: "steps", entry: from, value }], flow));
+  }
+  /** The steps with all that was typed until now. */
+  async function heard(): Promise<Record<string, Entry>> {
+    await tries(drafts.edit([]));
+    return drafts.draft.get()?.steps[flow]?.steps ?? {};
   }
 
   return (
-    <Card size="small" styles={{ body: { padding: 0 } }} title={file.title || flow} data-testid="graph" extra={
-      <Select aria-label={t("newStep")} placeholder={t("newStep")} style={{ width: 160 }} value={null} onChange={(kind: string | null) => kind && void add(kind)} options={Object.keys(STEPS).map((value) => ({ value, label: word(language, `do:${value}`) }))} />
+    <Sheet title={file.title || flow} data-testid="graph" extra={
+      <Select aria-label={t("newStep")} placeholder={t("newStep")} style={{ width: 180 }} value={null} onChange={(kind: string | null) => kind && void add(kind)} options={Object.keys(STEPS).map((value) => ({ value, label: word(language, `do:${value}`) }))} />
     }>
-      <div style={{ height: "64vh" }}>
+      <div className="flow-board" ref={frame}>
         <ReactFlow
           nodes={nodes} edges={edges} nodeTypes={TYPES} onNodesChange={moved} onInit={setBoard} minZoom={0.1}
           onNodeClick={(_, node) => select(node.id)} onPaneClick={() => select(undefined)}
-          onConnect={({ source, sourceHandle, target }) => void tries(drafts.edit([{ key: "steps", entry: source, value: connected(steps[source]!, sourceHandle!, target) }], flow))}
+          onConnect={({ source, sourceHandle, target }) => void connect(source, sourceHandle!, target)}
           onNodesDelete={(gone) => void tries(drafts.edit(gone.map(({ id }) => ({ key: "steps", entry: id, value: null })), flow))}
         >
           <Background />
           <Controls showInteractive={false} />
         </ReactFlow>
       </div>
-    </Card>
+    </Sheet>
   );
 }
 
@@ -162,16 +206,13 @@ function StepBox({ data, selected }: NodeProps<Node<Box>>) {
   const { language } = useText();
   const { name, step, isStart, isNow, isWrong } = data;
   const kind = String(step["do"] ?? "");
-  const border = isWrong ? "#cf1322" : isNow ? "#237804" : selected ? "#0958d9" : "#bfbfbf";
   return (
-    <div style={{ width: 220, background: "#fff", color: "#1f1f1f", border: `2px solid ${border}`, borderRadius: 6, fontSize: 12 }}>
+    <div className={`flow-step ${isWrong ? "flow-wrong" : isNow ? "flow-now" : selected ? "flow-open" : ""}`}>
       <Handle type="target" position={Position.Left} isConnectable />
-      <div style={{ padding: "4px 8px", background: isStart ? "#d9f7be" : "#f0f5ff", borderRadius: "4px 4px 0 0" }}>
-        <strong>{name}</strong> · {word(language, `do:${kind}`)}
-      </div>
-      <div style={{ padding: "2px 8px", maxHeight: 34, overflow: "hidden" }}>{about(step)}</div>
+      <div className={isStart ? "flow-name flow-first" : "flow-name"}><strong>{name}</strong> · {word(language, `do:${kind}`)}</div>
+      <div className="flow-about">{about(step)}</div>
       {links(step).map(({ handle }) => (
-        <div key={handle} style={{ position: "relative", textAlign: "end", padding: "1px 10px", borderTop: "1px solid #f0f0f0" }}>
+        <div key={handle} className="flow-way">
           {label(step, handle, language)}
           <Handle type="source" id={handle} position={Position.Right} />
         </div>
@@ -195,37 +236,49 @@ function label(step: Entry, handle: string, language: "en" | "zh"): string {
   return `${String(variable ?? calendar ?? "")} ${Object.entries(test).map(([key, value]) => `${word(language, key)} ${String(value)}`).join(" ")}`;
 }
 
-function StepForm({ flow, file, name, select }: { flow: string; file: FlowFile; name: string; select: (step: string | undefined) => void }) {
+function StepForm({ flow, file, name, select }: { flow: string; file: FlowFile; name: string; select: Dispatch<SetStateAction<string | undefined>> }) {
   const { t, language } = useText();
-  const { drafts, draft, tries } = useDraft();
-  const held = file.steps![name]!;
-  const [step, setStep] = useState(held);
+  const { drafts, tries } = useDraft();
+  const [step, setStep] = useState(file.steps![name]!);
   const [newName, setNewName] = useState(name);
+  const [drawn, setDrawn] = useState(0);
   const choices = useContext(Choices);
-  useEffect(() => setStep(held), [held]);
+  const held = file.steps![name]!;
+  // A line that was drawn in the graph, or an edit of the text; what is being typed comes back as it is.
+  useEffect(() => {
+    const others = links(held).filter(({ handle, to }) => to !== links(step).find((link) => link.handle === handle)?.to);
+    if (others.length === 0 || drafts.isTyped(flow)) return;
+    setStep(held);
+    setDrawn((times) => times + 1);
+  }, [held]);
 
-  async function save() {
-    const isSame = newName === name || !newName;
+  function change(next: Entry) {
+    setStep(next);
+    drafts.type({ key: "steps", entry: name, value: next }, flow);
+  }
+  async function rename() {
+    const to = newName.trim();
+    if (!to || to === name) return setNewName(name);
     const changes = { ...file, steps: { ...file.steps, [name]: step } };
-    const edits = isSame ? [{ key: "steps", entry: name, value: step }] : renamed(changes, name, newName);
-    if ((await tries(drafts.edit(edits, flow))) && !isSame) select(newName);
+    if (file.steps![to] === undefined && (await tries(drafts.edit(renamed(changes, name, to), flow)))) {
+      // Another one may be open by now.
+      select((open) => (open === name ? to : open));
+    }
   }
 
-  const schema = STEPS[String(step["do"])];
+  const kind = String(step["do"]);
+  const schema = STEPS[kind];
   return (
-    <Card
-      size="small" title={word(language, `do:${String(step["do"])}`)} data-testid="step"
-      extra={
-        <Space>
-          <Button size="small" danger onClick={() => void tries(drafts.edit([{ key: "steps", entry: name, value: null }], flow)).then(() => select(undefined))}>{t("remove")}</Button>
-          <Button size="small" type="primary" loading={draft?.isBusy ?? false} onClick={() => void save()}>{t("save")}</Button>
-        </Space>
-      }
-    >
-      <Flex vertical gap={12}>
-        <Input aria-label={t("name")} value={newName} onChange={(event) => setNewName(event.target.value)} />
-        {schema && <Choices value={choices}><Fields schema={schema} value={step} change={setStep} /></Choices>}
-      </Flex>
-    </Card>
+    <Sheet title={word(language, `do:${kind}`)} data-testid="step" extra={<>
+      {file.start !== name && <Button type="text" onClick={() => void tries(drafts.edit([{ key: "start", value: name }], flow))}>{t("beginHere")}</Button>}
+      <Button danger type="text" onClick={() => void tries(drafts.edit([{ key: "steps", entry: name, value: null }], flow)).then(() => select(undefined))}>{t("remove")}</Button>
+    </>}>
+      <div className="flow-narrow set-fields">
+        <Row label={t("stepName")}>
+          <Input aria-label={t("stepName")} value={newName} onChange={(event) => setNewName(event.target.value)} onBlur={() => void rename()} onPressEnter={() => void rename()} />
+        </Row>
+        {schema && <Choices value={choices}><Fields key={drawn} of={`do:${kind}`} schema={schema} value={step} change={change} /></Choices>}
+      </div>
+    </Sheet>
   );
 }

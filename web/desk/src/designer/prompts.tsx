@@ -1,41 +1,75 @@
-// What a caller hears: texts, numbers read out, and files.
+// What a caller hears: texts that are spoken, numbers read out, and recordings.
 
-import { Button, Flex, Input, Select, Space } from "antd";
+import { AutoComplete, Button, Input, Select } from "antd";
+import { useState } from "react";
 
+import { Sound } from "../admin/sounds";
 import { word } from "../admin/words";
 import { useText } from "../context";
 
-type Kind = "text" | "spell" | "file";
+type Kind = "text" | "file" | "spell";
 type Prompt = string | ({ language?: string } & Partial<Record<Kind, string>>);
 
-const KINDS: Kind[] = ["text", "spell", "file"];
+/** Both are kept while somebody changes their mind. */
+interface Row {
+  kind: Kind;
+  text: string;
+  file: string;
+  language: string;
+}
 
+const EMPTY: Row = { kind: "text", text: "", file: "", language: "" };
+
+const KINDS: Kind[] = ["text", "file", "spell"];
+const LANGUAGES = ["en", "zh"];
+
+function rowOf(prompt: Prompt): Row {
+  if (typeof prompt === "string") return { ...EMPTY, text: prompt };
+  const kind = KINDS.find((kind) => prompt[kind] !== undefined) ?? "text";
+  return { ...EMPTY, kind, [kind === "file" ? "file" : "text"]: prompt[kind] ?? "", language: prompt.language ?? "" };
+}
+
+function promptOf({ kind, text, file, language }: Row): Prompt {
+  if (kind === "file") return { file };
+  return kind === "text" && !language ? text : { [kind]: text, ...(language ? { language } : {}) };
+}
+
+/** An empty one is there from the beginning; it is a prompt once something is in it. */
 export function Prompts({ name, value, change }: { name: string; value: unknown; change: (value: unknown) => void }) {
   const { language, t } = useText();
-  const prompts = (value === undefined || value === "" ? [] : Array.isArray(value) ? value : [value]) as Prompt[];
-  // One prompt stands by itself, as somebody would write it.
-  const put = (prompts: Prompt[]) => change(prompts.length === 1 ? prompts[0] : prompts);
-  const at = (place: number, prompt: Prompt) => put(prompts.map((old, number) => (number === place ? prompt : old)));
+  const label = word(language, name);
+  const isFirst = name === "prompts";
+  const [rows, setRows] = useState<Row[]>(() => {
+    const held = [value ?? []].flat() as Prompt[];
+    return held.length > 0 ? held.map(rowOf) : isFirst ? [EMPTY] : [];
+  });
+  function put(rows: Row[]) {
+    setRows(rows);
+    const said = rows.filter((row) => row[row.kind === "file" ? "file" : "text"] !== "").map(promptOf);
+    // One prompt stands by itself, as somebody would write it.
+    change(said.length === 1 ? said[0] : said.length === 0 ? undefined : said);
+  }
+  const at = (place: number, changes: Partial<Row>) => put(rows.map((row, number) => (number === place ? { ...row, ...changes } : row)));
   return (
-    <Flex vertical gap={6}>
-      {prompts.map((prompt, place) => {
-        const kind = typeof prompt === "string" ? "text" : (KINDS.find((kind) => prompt[kind] !== undefined) ?? "text");
-        const spoken = typeof prompt === "string" ? undefined : prompt.language;
-        const text = typeof prompt === "string" ? prompt : (prompt[kind] ?? "");
-        const made = (kind: Kind, text: string, language?: string): Prompt =>
-          kind === "text" && !language ? text : { [kind]: text, ...(language && kind !== "file" ? { language } : {}) };
+    <div className="set-rows">
+      {rows.map(({ kind, text, file, language: spoken }, place) => {
+        const which = `${label} ${place + 1}`;
         return (
-          <Flex key={place} vertical gap={2}>
-            <Space.Compact>
-              <Select size="small" aria-label={word(language, name)} value={kind} onChange={(kind: Kind) => at(place, made(kind, text, spoken))} options={KINDS.map((value) => ({ value, label: word(language, value) }))} style={{ width: 110 }} />
-              <Input size="small" aria-label={word(language, "language")} placeholder={word(language, "language")} disabled={kind === "file"} value={spoken ?? ""} onChange={(event) => at(place, made(kind, text, event.target.value))} />
-              <Button size="small" aria-label={`${t("remove")} ${place + 1}`} onClick={() => put(prompts.filter((_, number) => number !== place))}>✕</Button>
-            </Space.Compact>
-            <Input.TextArea autoSize aria-label={`${word(language, name)} ${place + 1}`} value={text} onChange={(event) => at(place, made(kind, event.target.value, spoken))} />
-          </Flex>
+          <div key={place} className="flow-prompt">
+            <div className="set-line">
+              <Select<Kind> size="small" aria-label={`${which}: ${t("promptKind")}`} value={kind} onChange={(kind) => at(place, { kind })} options={KINDS.map((value) => ({ value, label: word(language, `prompt:${value}`) }))} style={{ flex: 1 }} />
+              {kind !== "file" && <AutoComplete size="small" aria-label={`${which}: ${word(language, "language")}`} placeholder={word(language, "language")} value={spoken} onChange={(language: string) => at(place, { language })} options={LANGUAGES.map((value) => ({ value }))} style={{ width: 90 }} />}
+              <Button type="text" size="small" aria-label={`${t("remove")} ${which}`} onClick={() => put(rows.filter((_, number) => number !== place))}>✕</Button>
+            </div>
+            {kind === "file" ? (
+              <Sound label={which} value={file} change={(file) => at(place, { file })} />
+            ) : (
+              <Input.TextArea autoSize={{ minRows: 2 }} aria-label={which} value={text} onChange={(event) => at(place, { text: event.target.value })} />
+            )}
+          </div>
         );
       })}
-      <Button size="small" style={{ alignSelf: "start" }} onClick={() => put([...prompts, ""])}>{t("add")}</Button>
-    </Flex>
+      <Button size="small" aria-label={`${t("add")}: ${label}`} onClick={() => setRows([...rows, EMPTY])}>{t("add")}</Button>
+    </div>
   );
 }

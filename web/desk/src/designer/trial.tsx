@@ -1,11 +1,12 @@
 // A call through the flow as it is being edited, without a telephone.
 
-import { Button, Card, Flex, Input, Space, Typography } from "antd";
+import { Button, Input } from "antd";
 import { useEffect, useState } from "react";
 
 import { word } from "../admin/words";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
+import { Sheet } from "../parts";
 
 type Deed =
   | { deed: "listened" | "waited" | "failed" }
@@ -64,12 +65,12 @@ export function Trial({ text, at }: { text: string; at: (step: string | undefine
   }[end.end];
 
   return (
-    <Card size="small" title={t("tryOut")} data-testid="trial" extra={<Button size="small" onClick={() => setDeeds([])}>{t("startOver")}</Button>}>
-      <Flex vertical gap={8}>
-        {error && <Typography.Text type="danger">{error}</Typography.Text>}
+    <Sheet title={t("tryOut")} data-testid="trial" extra={<Button size="small" onClick={() => setDeeds([])}>{t("startOver")}</Button>}>
+      <div className="set-rows">
+        {error && <div role="alert" className="set-fault">{error}</div>}
         {view?.places.map((place, number) => (
           <div key={number}>
-            <Typography.Text type="secondary">{place.step}</Typography.Text>
+            <span className="soft small">{place.step}</span>
             {place.hears.map(({ text, language }, place) => <div key={place} lang={language ?? ""}>{text}</div>)}
             {place.url && <code>{place.url}</code>}
             {deeds[number] && <div style={{ textAlign: "end" }}>{said(deeds[number]!, t)}</div>}
@@ -77,7 +78,7 @@ export function Trial({ text, at }: { text: string; at: (step: string | undefine
         ))}
         {ends && <strong>{ends}</strong>}
         {waits && (
-          <Space wrap>
+          <div className="row">
             {(waits === "prompts" || waits === "keys") && (
               <Input.Search
                 aria-label={t("keypad")} placeholder={t("keypad")} enterButton={t("press")} style={{ width: 200 }} value={keys}
@@ -88,10 +89,10 @@ export function Trial({ text, at }: { text: string; at: (step: string | undefine
             {waits === "keys" && <Button onClick={() => does({ deed: "waited" })}>{t("pressesNothing")}</Button>}
             {waits === "web" && <Button onClick={() => does({ deed: "answered", fields: {} })}>{t("succeeds")}</Button>}
             {(waits === "web" || waits === "service") && <Button onClick={() => does({ deed: "failed" })}>{t("fails")}</Button>}
-          </Space>
+          </div>
         )}
-      </Flex>
-    </Card>
+      </div>
+    </Sheet>
   );
 }
 

@@ -1,9 +1,10 @@
 import { Alert, Button, Card, Form, Input, Space } from "antd";
 import { useState } from "react";
 
-import { Refused, type Api, type Person } from "./api";
-import { useText } from "./context";
-import { wrong } from "./desk";
+import { Refused, type Api, type Person } from "../api";
+import { useText } from "../context";
+import { People } from "../demo/people";
+import { wrong } from "../desk";
 
 export function Login({ api, enter, choices }: { api: Api; enter: (person: Person) => void; choices: React.ReactNode }) {
   const { t } = useText();
@@ -27,6 +28,7 @@ export function Login({ api, enter, choices }: { api: Api; enter: (person: Perso
     <main style={{ display: "grid", placeItems: "center", minHeight: "100vh" }}>
       <Card style={{ width: 360 }}>
         <h1 style={{ marginTop: 0 }}>Tandem</h1>
+        <People api={api} logIn={(who) => void logIn(who)} />
         <Form layout="vertical" onFinish={logIn} requiredMark={false}>
           <Form.Item label={t("user")} name="user" rules={[{ required: true, message: t("user") }]}>
             <Input autoFocus autoComplete="username" />

@@ -1,0 +1,75 @@
+// The first minute of a newcomer: one click to be Ana, one to be ready, a customer with a voice, and a node that
+// dies while they talk.
+
+import { type ChildProcess, spawn } from "node:child_process";
+import { createInterface } from "node:readline";
+
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Browser, Page } from "playwright-core";
+
+import { until } from "../../client/dist/test/cluster.js";
+import { browser, cleanUp, serious } from "./world";
+
+const program = process.env["TANDEM"] ?? "tandem";
+
+let demo: ChildProcess;
+let desk: string;
+let silent: Browser;
+
+beforeAll(async () => {
+  demo = spawn(program, ["run", "--demo", "--cluster", "--at", "127.0.49.1"], { stdio: ["ignore", "pipe", "inherit"] });
+  for await (const line of createInterface({ input: demo.stdout! })) {
+    const found = /open +(http:\S+)/.exec(line);
+    if (found) {
+      desk = found[1]!;
+      break;
+    }
+  }
+  // Customers speak when nobody else does.
+  silent = await browser(0);
+});
+afterAll(async () => {
+  await silent?.close();
+  demo.kill("SIGINT");
+  cleanUp();
+});
+
+/** How loud the page is, as the mean of squares. */
+function loudness(page: Page): Promise<number> {
+  return page.evaluate(async () => {
+    const speaker = (window as unknown as { tandemSpeaker?: HTMLAudioElement }).tandemSpeaker;
+    const stream = speaker?.srcObject as MediaStream | null;
+    if (!stream) return 0;
+    const context = new AudioContext();
+    const analyser = context.createAnalyser();
+    analyser.fftSize = 8192;
+    context.createMediaStreamSource(stream).connect(analyser);
+    await new Promise((then) => setTimeout(then, 200));
+    const samples = new Float32Array(analyser.fftSize);
+    analyser.getFloatTimeDomainData(samples);
+    await context.close();
+    return samples.reduce((sum, sample) => sum + sample * sample, 0) / samples.length;
+  });
+}
+
+test("a newcomer hears a customer half a minute after the start, and goes on talking when a node dies", async () => {
+  const begun = Date.now();
+  const page = await (await silent.newContext()).newPage();
+  await page.addInitScript(() => localStorage.setItem("tandem.language", "en"));
+  await page.goto(desk);
+  await page.getByRole("button", { name: "Ana, an agent" }).click();
+  await page.getByText("Demonstration: all callers are simulated").waitFor();
+  await page.locator("[data-testid=phone][data-state=ready]").waitFor();
+  await page.getByRole("button", { name: "Ready", exact: true }).click();
+  const offer = page.getByTestId("offer");
+  await offer.getByText("(simulated)").waitFor();
+  expect(Date.now() - begun).toBeLessThan(30_000);
+  await offer.getByRole("button", { name: /^Answer/ }).click();
+  await until("the customer speaks", async () => (await loudness(page)) > 1e-4);
+
+  await page.getByRole("button", { name: "End the node that has my call" }).click();
+  await page.getByText(/Node \d was ended/).waitFor();
+  await until("the customer speaks on", async () => (await loudness(page)) > 1e-4);
+  expect(await page.locator("[data-testid=state]").getAttribute("data-state")).toBe("talking");
+  expect(await serious(page)).toEqual([]);
+});

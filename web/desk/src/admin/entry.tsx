@@ -1,0 +1,117 @@
+// One entry as a form of its own. What is typed is in the draft at once: there is nothing to lose by leaving.
+
+import { Button, Popconfirm } from "antd";
+import { useEffect, useMemo, useRef, useState } from "react";
+
+import { useText } from "../context";
+import { Sheet } from "../parts";
+import { useDraft } from "./bar";
+import type { Draft, Entry } from "./drafts";
+import { called, listOf, nameKey, placeOf } from "./entries";
+import { Fields, type Schema } from "./field";
+import { fresh, idOf } from "./fresh";
+import { help } from "./help";
+import { NEEDED, TOGETHER } from "./layout";
+import { plain } from "./messages";
+import { Own } from "./special";
+import { word, wordOf } from "./words";
+
+interface Props {
+  section: string;
+  schema: Schema;
+  draft: Draft;
+  /** Its number; none: it is new. */
+  place: number | undefined;
+  /** Where whoever is done goes on. */
+  home: string;
+}
+
+export function EntryPage({ section, schema, draft, place, home }: Props) {
+  const { t, language } = useText();
+  const { drafts, tries } = useDraft();
+  const isNew = place === undefined;
+  const at = useRef(place ?? drafts.next(section)).current;
+  const before = useRef<Entry | undefined>(isNew ? undefined : listOf(draft.entries, section)[at]).current;
+  const [entry, setEntry] = useState<Entry>(() => before ?? fresh(draft, section));
+  const latest = useRef(entry);
+  /** A new entry's id follows its name until somebody goes on to another field. */
+  const follows = useRef(isNew && entry["id"] === undefined);
+  const [isTried, setTried] = useState(false);
+  const [undone, setUndone] = useState(0);
+  const name = nameKey(section);
+
+  // Whoever names it names it by its new name, once that is written.
+  useEffect(() => () => {
+    const [was, is] = [before?.[name], latest.current[name]];
+    if (was === undefined || !is || was === is) return;
+    void tries(drafts.rename(section, String(was), String(is)));
+  }, []);
+
+  function put(next: Entry) {
+    latest.current = next;
+    setEntry(next);
+    drafts.type({ key: section, entry: at, value: next });
+    // From now on it is one of the draft's: a reload finds it there.
+    if (isNew) history.replaceState(null, "", `#/configuration/${section}/${at}`);
+  }
+  function change(next: Entry) {
+    const isName = next["name"] !== latest.current["name"];
+    if (follows.current && isName) return put({ ...next, ...idOf(draft, section, next) });
+    if (next["id"] !== undefined) follows.current = false;
+    put(next);
+  }
+  /** Its name in the configuration, for others who are to name it now. */
+  function named(): string {
+    if (latest.current[name] === undefined) put({ ...latest.current, ...idOf(draft, section, latest.current) });
+    follows.current = false;
+    return String(latest.current[name] ?? "");
+  }
+
+  // Whoever adds something begins to write.
+  const form = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    const first = isNew ? form.current?.querySelector<HTMLInputElement>("input") : undefined;
+    first?.focus();
+    first?.select();
+  }, []);
+
+  const needed = (NEEDED[section] ?? schema.required ?? []).filter((key) => !(TOGETHER[key] ?? [key]).some((key) => entry[key] !== undefined && entry[key] !== ""));
+  const faults = useMemo(() => {
+    const all: Record<string, string[]> = isTried ? Object.fromEntries(needed.map((key) => [key, [t("isNeeded")]])) : {};
+    for (const { flow, line, message } of draft.faults) {
+      const found = flow ? undefined : placeOf(draft.text, line);
+      if (found?.section !== section || found.entry !== at || !found.key) continue;
+      all[found.key] = [...(all[found.key] ?? []), plain(language, message, (key) => wordOf(language, section, key))];
+    }
+    return all;
+  }, [draft.faults, isTried, needed.join(), language]);
+
+  const isThere = listOf(draft.entries, section)[at] !== undefined;
+  function done() {
+    setTried(true);
+    if (needed.length > 0) return;
+    if (!isThere) put(entry);
+    location.hash = `#/configuration${home && `/${home}`}`;
+  }
+  async function remove() {
+    const isGone = drafts.rename(section, String(entry[name]), undefined).then(() => drafts.edit([{ key: section, entry: at, value: null }]));
+    if (await tries(isGone)) location.hash = `#/configuration/${section}`;
+  }
+
+  const what = word(language, `one:${section}`);
+  const title = called(section, entry) || t("addOne", { what });
+  return (
+    <Sheet title={title} data-testid="entry" extra={<>
+      {before && JSON.stringify(before) !== JSON.stringify(entry) && <Button type="text" onClick={() => (put(before), setUndone(undone + 1))}>{t("undo")}</Button>}
+      {isThere && (
+        <Popconfirm title={`${t("remove")}: ${title}?`} okText={t("remove")} cancelText={t("cancel")} onConfirm={() => void remove()}>
+          <Button danger type="text">{t("remove")}</Button>
+        </Popconfirm>
+      )}
+      <Button type="primary" onClick={done}>{t("formDone")}</Button>
+    </>}>
+      <p className="soft">{help(language, `section:${section}`)}</p>
+      <div ref={form}><Own value={named}><Fields key={undone} of={section} schema={schema} value={entry} change={change} faults={faults} /></Own></div>
+    </Sheet>
+  );
+}

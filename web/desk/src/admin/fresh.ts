@@ -1,0 +1,25 @@
+// What a new entry begins with, so that most people can leave it as it is. Pure but for the passwords that it draws.
+
+import { readable } from "./controls";
+import type { Draft, Entry } from "./drafts";
+import { idFrom, listOf, nameKey } from "./entries";
+
+const taken = (draft: Draft, section: string) => listOf(draft.entries, section).map((entry) => String(entry[nameKey(section)]));
+
+export function fresh(draft: Draft, section: string): Entry {
+  const queues = taken(draft, "queue");
+  if (section === "agent") return { password: readable(), ...(queues.length === 1 ? { queues } : {}) };
+  if (section === "calendar") {
+    return { name: idFrom("office", taken(draft, section), "office"), zone: Intl.DateTimeFormat().resolvedOptions().timeZone, hours: { "mon-fri": ["09:00-17:00"] } };
+  }
+  if (section === "screen") return { action: "deny" };
+  if (section === "phone") return { name: idFrom("desk", taken(draft, section), "desk"), password: readable() };
+  if (section === "trunk") return { name: idFrom("provider", taken(draft, section), "provider") };
+  return {};
+}
+
+/** Its name for the configuration, from what people call it; nothing where both are one, or it has one of its own. */
+export function idOf(draft: Draft, section: string, entry: Entry): Entry {
+  if (!["queue", "agent"].includes(section)) return {};
+  return { id: idFrom(String(entry["name"] ?? ""), taken(draft, section), section) };
+}

@@ -1,0 +1,79 @@
+// Which fields of an entry are seen at once, in which order, and which stand folded under a word.
+//
+// test/words.test.ts finds a key of the schema that stands nowhere. Keys with a `+` are no keys of the configuration:
+// one field for several of them, or for what other entries say of this one.
+
+export interface Layout {
+  usual: string[];
+  /** Folded, by the word `group:…`. */
+  more: Record<string, string[]>;
+}
+
+const ANSWERS = ["flow", "queue", "agent", "target", "echo", "reject", "service", "outside"];
+
+/** Keys that one field says together. */
+export const TOGETHER: Record<string, string[]> = { "+answer": ANSWERS, "+days": ["closed", "special"] };
+
+export const LAYOUTS: Record<string, Layout> = {
+  queue: {
+    usual: ["name", "+crew", "calendar", "record", "dispositions", "wrap_up_seconds"],
+    more: {
+      agents: ["strategy", "ring_seconds", "no_answer_penalty", "ring", "member"],
+      waiting: ["answer", "waiting_flow", "wait_seconds_max", "length_max", "priority", "age_seconds", "last_agent_seconds"],
+      elsewhere: ["overflow", "overflow_wait", "overflow_full", "overflow_closed", "closing", "overflow_empty", "join_needs", "stay_needs"],
+      after: ["disposition_required", "disposition_seconds", "wrap_up_extension_seconds", "after_flow"],
+      callBack: ["call_back_retry_minutes", "call_back_tries", "call_back_minutes_max"],
+      names: ["id"],
+    },
+  },
+  agent: {
+    usual: ["name", "id", "password", "queues", "role"],
+    more: {
+      phone: ["phone_password", "answers_on", "device", "shows", "always_ready"],
+      skills: ["skills"],
+      leads: ["supervises"],
+    },
+  },
+  number: { usual: ["number", "+answer"], more: { sometimes: ["when"], rest: ["prefix"] } },
+  when: { usual: ["open", "closed", "callers", "+answer"], more: { rest: ["share", "site"] } },
+  calendar: { usual: ["name", "hours", "+days", "+keepers", "zone"], more: {} },
+  trunk: {
+    usual: ["+provider", "name", "address", "user", "password", "shows", "prefix"],
+    more: {
+      dialled: ["strip_prefix", "add_prefix"],
+      account: ["register_seconds", "proxy", "from_user", "from_domain", "identity", "forwarded"],
+      incoming: ["sources", "trusted", "calls_in_max", "calls_in_per_second"],
+      outgoing: ["calls_out_max", "calls_out_per_second", "ring_seconds", "record", "wrap_up_seconds"],
+      several: ["priority", "weight", "failover", "response_seconds", "probe_seconds", "probe_misses"],
+    },
+  },
+  screen: { usual: ["pattern", "action"], more: { rest: ["status"] } },
+  class: { usual: ["name", "callers", "called", "priority"], more: { skills: ["skills"] } },
+  phone: { usual: ["name", "password"], more: { rest: ["device"] } },
+  agent_range: { usual: ["prefix", "first", "count", "digits", "queues"], more: { phone: ["answers_on", "device", "always_ready"], skills: ["skills"] } },
+  retention: { usual: ["queue", "disposition", "keep_days"], more: {} },
+  service: { usual: ["id", "secret", "fallback", "webhook"], more: { rest: ["may", "transfer_to", "patience_ms", "calls_max"] } },
+  ring: { usual: ["after_seconds", "skills", "queues"], more: { rest: ["waives_caller"] } },
+  "do:menu": { usual: ["prompts", "choices", "on_failure"], more: { listening: ["retries", "invalid", "no_input", "first_digit_ms", "between_digits_ms", "barge_in"] } },
+  "do:collect": {
+    usual: ["prompts", "variable", "digits_max", "next", "on_failure"],
+    more: { listening: ["digits_min", "terminator", "retries", "invalid", "no_input", "first_digit_ms", "between_digits_ms", "barge_in"] },
+  },
+  "do:play": { usual: ["prompts", "next"], more: { listening: ["barge_in"] } },
+  "do:http": { usual: ["url", "save", "on_ok", "on_error"], more: { rest: ["method", "headers", "json", "timeout_ms"] } },
+  member: { usual: ["agent", "penalty"], more: { rest: ["rank", "weight", "preference"] } },
+};
+
+/** What a list shows beside the name of each entry. */
+export const COLUMNS: Record<string, string[]> = {
+  queue: ["+crew", "calendar", "record"], agent: ["id", "queues", "role"], number: ["+answer"], calendar: ["hours", "zone"],
+  trunk: ["address", "prefix", "shows"], screen: ["action"], class: ["callers", "priority"], phone: ["device"],
+  agent_range: ["first", "count", "queues"], retention: ["disposition", "keep_days"], service: ["fallback", "webhook"],
+};
+
+/** What one sets up first, in this order; then the rest. */
+export const FIRST = ["queue", "agent", "number", "calendar", "trunk"];
+export const REST = ["reasons", "screen", "class", "phone", "retention", "service", "agent_range"];
+
+/** Without them there is no entry. */
+export const NEEDED: Record<string, string[]> = { number: ["number", "+answer"], agent: ["id"], retention: [] };

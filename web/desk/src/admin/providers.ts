@@ -1,0 +1,32 @@
+// What is known of providers of telephone lines, to be chosen by name.
+//
+// From docs/trunks.md, which names the sources; test/words.test.ts holds them against it.
+
+import type { Entry } from "./drafts";
+
+export interface Provider {
+  id: string;
+  /** What it is called; without one, a word `provider:…`. */
+  name?: string;
+  entry: Entry;
+}
+
+const dialled = (prefix: string, add: string) => ({ prefix, strip_prefix: true, add_prefix: add });
+
+export const PROVIDERS: Provider[] = [
+  { id: "account", entry: { register_seconds: 600 } },
+  { id: "addresses", entry: {} },
+  {
+    id: "telnyx", name: "Telnyx",
+    entry: { name: "telnyx", address: "sip:sip.telnyx.eu", ...dialled("00", "+"), register_seconds: 600, sources: ["185.246.41.140", "185.246.41.141"], calls_out_per_second: 20 },
+  },
+  { id: "twilio", name: "Twilio Elastic SIP Trunking", entry: { name: "twilio", address: "sip:your-trunk.pstn.frankfurt.twilio.com", ...dialled("000", "+"), calls_out_per_second: 30 } },
+  {
+    id: "sinch", name: "Sinch Elastic SIP Trunking",
+    entry: {
+      name: "sinch", address: "sip:your-trunk.example", ...dialled("001", "+1"),
+      sources: ["131", "133", "134", "136", "137", "138", "139", "141"].map((net) => `206.146.${net}.0/28`),
+    },
+  },
+  { id: "aliyun", name: "Alibaba Cloud 语音 SIP", entry: { name: "aliyun", address: "sip:sh.siptrunk.aliyun.com:5060", ...dialled("9", "0000"), calls_out_per_second: 20 } },
+];

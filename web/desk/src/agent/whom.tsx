@@ -1,0 +1,92 @@
+// Whom to call, consult or transfer to: a box that takes names and numbers, and says who is free.
+
+import { AutoComplete } from "antd";
+import { useEffect, useState, type ReactNode } from "react";
+import type { CustomerView } from "tandem-client";
+
+import { useDesk, useText } from "../context";
+import { useShown } from "../desk";
+import { meant } from "../house";
+import { useKept } from "../kept";
+import { Mark, STATES } from "../parts";
+import type { Cdr, Page } from "../records";
+import { keyOf } from "../text";
+
+/** Nobody reads more of them. */
+const OFFERED = 12;
+
+/** Typing is over for a moment. */
+const PAUSE_MS = 250;
+
+interface Offered {
+  value: string;
+  name: string;
+  says: ReactNode;
+}
+
+/** `act` gets the number or the name that the cluster knows. `name`: under which the text is kept. */
+export function Whom({ name, act, children }: { name: string; act: (to: string) => void; children: (to: string, empty: () => void) => ReactNode }) {
+  const desk = useDesk();
+  const { t } = useText();
+  const house = useShown(desk.directory.house);
+  const [typed, setTyped] = useKept(name);
+  const outside = useCustomers(typed);
+  const [recent, lookAtRecent] = useRecent();
+
+  const inside: Offered[] = [
+    ...house.team
+      .filter(({ agent, state }) => agent !== desk.person.agent && state !== "logged-out")
+      .sort((a, b) => Number(b.state === "ready") - Number(a.state === "ready"))
+      .map(({ agent, name, state }) => ({ value: agent, name, says: <Mark tone={STATES[state]}>{t(keyOf("s", state))}</Mark> })),
+    ...house.numbers
+      .filter(({ name }) => name)
+      .map(({ number, name, ready }) => ({ value: number, name, says: ready === undefined ? number : <Mark tone={ready ? "free" : "away"}>{t("freeThere", { count: ready })}</Mark> })),
+  ];
+  const like = typed.trim().toLowerCase();
+  const fits = ({ value, name }: Offered) => `${value} ${name}`.toLowerCase().includes(like);
+  const known = new Set([...inside, ...outside].map(({ value }) => value));
+  const fitting = [...inside.filter(fits), ...outside, ...recent.filter((one) => fits(one) && !known.has(one.value))].slice(0, OFFERED);
+  const to = meant(house, typed);
+  return (
+    <div className="whom-box">
+      <AutoComplete
+        aria-label={t("transferTo")} placeholder={t("transferTo")} value={typed} onChange={(text: string) => setTyped(text ?? "")} defaultActiveFirstOption={false} allowClear
+        onFocus={() => void Promise.all([desk.directory.look(), lookAtRecent()])} onInputKeyDown={(event) => event.key === "Enter" && !event.nativeEvent.isComposing && !event.currentTarget.getAttribute("aria-activedescendant") && to && act(to)}
+        options={fitting.map(({ value, name, says }) => ({ value, label: <span className="desk-option"><span>{name}</span>{says}</span> }))}
+      />
+      {children(to, () => setTyped(""))}
+    </div>
+  );
+}
+
+/** With whom one has talked last. */
+function useRecent(): [Offered[], () => Promise<void>] {
+  const { api, person } = useDesk();
+  const { t } = useText();
+  const [recent, setRecent] = useState<Offered[]>([]);
+  const look = () => api.ask<Page<Cdr>>(`/api/v1/cdrs?limit=20&agent=${encodeURIComponent(person.agent)}`).then(({ items }) => {
+    const callers = items.map(({ direction, from, to }) => (direction === "inbound" ? from : { number: to }));
+    const numbers = new Map(callers.filter(({ number }) => /\d/.test(number)).map(({ number, name }) => [number, name ?? number]));
+    setRecent([...numbers].map(([value, name]) => ({ value, name, says: name === value ? t("recently") : value })));
+  }, () => undefined);
+  return [recent, look];
+}
+
+/** People outside with such a name. */
+function useCustomers(typed: string): Offered[] {
+  const { api } = useDesk();
+  const [found, setFound] = useState<Offered[]>([]);
+  const text = typed.trim();
+  useEffect(() => {
+    setFound([]);
+    if (!/\p{L}{2}/u.test(text)) return;
+    const timer = setTimeout(() => {
+      api.ask<Page<CustomerView>>(`/api/v1/customers?limit=5&q=${encodeURIComponent(text)}`).then(({ items }) => {
+        const phones = items.flatMap(({ name, contacts }) => contacts.filter(({ channel }) => channel === "phone").map(({ address }) => ({ value: address, name, says: address })));
+        setFound(phones);
+      }, () => undefined);
+    }, PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [api, text]);
+  return found;
+}

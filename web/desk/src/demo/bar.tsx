@@ -1,0 +1,91 @@
+// What stands above every page of a demonstration: that it is one, what to do next, and the button that ends the
+// node of one's call. Where nobody has ever called, it offers a demonstration to administrators.
+
+import { App, Button } from "antd";
+import { useEffect, useState } from "react";
+
+import { useDesk, useFloor, useText } from "../context";
+import { useShown, wrong } from "../desk";
+import { ownCall } from "../floor";
+import type { Page } from "../records";
+import { useDemo } from "./demo";
+
+/** A call centre of its own is started. */
+const BEGINS_WITHIN_MS = 70_000;
+
+export function DemoBar() {
+  const { api, person } = useDesk();
+  const demo = useDemo(api);
+  if (demo?.simulated) return <Simulated nodes={demo.nodes} />;
+  return demo && person.role === "administrator" ? <Offer /> : null;
+}
+
+function Simulated({ nodes }: { nodes: number }) {
+  const desk = useDesk();
+  const floor = useFloor();
+  const { t } = useText();
+  const { message } = App.useApp();
+  const { phone } = useShown(desk.lights);
+  const [isBusy, setBusy] = useState(false);
+  const isAgent = desk.person.role === "agent";
+  const state = floor.agents[desk.person.agent]?.state;
+
+  async function endNode() {
+    setBusy(true);
+    try {
+      const { node } = await desk.api.ask<{ node: number }>("/api/v1/demo/lost-node", { method: "POST" });
+      void message.info(t("demoNodeEnded", { node }), 10);
+    } catch (error) {
+      void message.error(wrong(error));
+    }
+    setBusy(false);
+  }
+
+  const next = phone.is === "off" ? t("demoNextPhone") : state === "not-ready" ? t("demoNextReady") : undefined;
+  return (
+    <div className="notice row" data-testid="simulated">
+      <b>{t("demoIs")}</b>
+      {isAgent && next && <span>{next}</span>}
+      {nodes > 1 && ownCall(floor) && (
+        <>
+          <Button danger size="small" loading={isBusy} onClick={() => void endNode()}>{t("demoEndNode")}</Button>
+          <span className="soft">{t("demoEndNodeHint")}</span>
+        </>
+      )}
+    </div>
+  );
+}
+
+/** A demonstration is reached at its own machine only, and begins only before the first call. */
+function Offer() {
+  const { api } = useDesk();
+  const { t } = useText();
+  const { message } = App.useApp();
+  const [isFresh, setFresh] = useState(false);
+  const [isBusy, setBusy] = useState(false);
+  const isHere = /^(localhost|127\.\d+\.\d+\.\d+)$/.test(location.hostname);
+
+  useEffect(() => {
+    if (!isHere) return;
+    void api.ask<Page<unknown>>("/api/v1/cdrs?limit=1").then((page) => setFresh(page.items.length === 0), () => undefined);
+  }, [api, isHere]);
+
+  async function begin() {
+    setBusy(true);
+    try {
+      const { server } = await api.ask<{ server: string }>("/api/v1/demo", { method: "POST", within: BEGINS_WITHIN_MS });
+      location.assign(server);
+    } catch (error) {
+      void message.error(wrong(error));
+      setBusy(false);
+    }
+  }
+
+  if (!isFresh) return null;
+  return (
+    <div className="notice row">
+      <span>{t("demoBeginHint")}</span>
+      <Button type="primary" size="small" loading={isBusy} onClick={() => void begin()}>{t("demoBegin")}</Button>
+    </div>
+  );
+}

@@ -1,0 +1,75 @@
+// Who is there, in which language and light.
+
+import { App as Notices, ConfigProvider, Segmented, Spin } from "antd";
+import en from "antd/locale/en_US";
+import zh from "antd/locale/zh_CN";
+import { useEffect, useState } from "react";
+
+import { Api, type Person } from "../api";
+import { DeskContext, TextContext } from "../context";
+import { Desk } from "../desk";
+import { firstLanguage, say, type Key, type Language } from "../text";
+import { Frame } from "./frame";
+import { Login } from "./login";
+import { paint, themeOf } from "./theme";
+
+const api = new Api();
+
+export function App() {
+  const [language, setLanguage] = useState<Language>(firstLanguage);
+  const [isDark, setDark] = useState(() => localStorage.getItem("tandem.dark") === "true");
+  const [desk, setDesk] = useState<Desk | undefined>();
+  const [isAsked, setAsked] = useState(false);
+
+  useEffect(() => {
+    localStorage.setItem("tandem.language", language);
+    document.documentElement.lang = language === "zh" ? "zh-CN" : "en";
+  }, [language]);
+  useEffect(() => {
+    localStorage.setItem("tandem.dark", String(isDark));
+    paint(isDark);
+  }, [isDark]);
+  useEffect(() => {
+    void api.resume().then((person) => {
+      if (person) enter(person);
+      setAsked(true);
+    });
+  }, []);
+
+  function enter(person: Person) {
+    const desk = new Desk(api, person);
+    desk.start();
+    setDesk(desk);
+  }
+
+  const t = (key: Key, places?: Record<string, string | number>) => say(language, key, places);
+  const choices = (
+    <>
+      <Segmented
+        size="small" value={language} aria-label="Language / 语言" onChange={setLanguage}
+        options={[{ label: "English", value: "en" }, { label: "中文", value: "zh" }]}
+      />
+      <Segmented
+        size="small" value={isDark} aria-label={t("dark")} onChange={setDark}
+        options={[{ label: t("light"), value: false }, { label: t("dark"), value: true }]}
+      />
+    </>
+  );
+  return (
+    <ConfigProvider locale={language === "zh" ? zh : en} button={{ autoInsertSpace: false }} theme={themeOf(isDark)}>
+      <Notices>
+        <TextContext value={{ language, t, choices }}>
+          {desk ? (
+            <DeskContext value={desk}>
+              <Frame choices={choices} leave={() => setDesk(undefined)} />
+            </DeskContext>
+          ) : isAsked ? (
+            <Login api={api} enter={enter} choices={choices} />
+          ) : (
+            <Spin fullscreen />
+          )}
+        </TextContext>
+      </Notices>
+    </ConfigProvider>
+  );
+}

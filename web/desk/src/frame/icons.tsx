@@ -1,0 +1,35 @@
+// The signs of the pages, drawn with one line of one width.
+
+const LINES = {
+  desk: "M4 12a8 8 0 0 1 16 0M4 12v4a2 2 0 0 0 2 2h1v-6H4m16 0v4a2 2 0 0 1-2 2h-1v-6h3M18 18c0 2-2 3-5 3",
+  messages: "M6 15a3.5 3.5 0 1 0 0-7 3.5 3.5 0 0 0 0 7m12 0a3.5 3.5 0 1 0 0-7 3.5 3.5 0 0 0 0 7M6 15h12",
+  customers: "M9 11a3.5 3.5 0 1 0 0-7 3.5 3.5 0 0 0 0 7M2.5 20c.5-4 3-6 6.5-6s6 2 6.5 6M16 4.500a3.5 3.5 0 0 1 0 6.500M18 14.500c2 .8 3.2 2.6 3.5 5.5",
+  calls: "M5 4h4l2 5-2.5 1.500a11 11 0 0 0 5 5L15 13l5 2v4a2 2 0 0 1-2 2A15 15 0 0 1 3 6a2 2 0 0 1 2-2",
+  floor: "M3 4h18v12H3zM8 20h8M12 16v4M7 12V9m5 3V7m5 5v-2",
+  reports: "M4 20V4M4 20h16M8 16v-4m4 4V8m4 8v-6",
+  flows: "M4 4h6v5H4zM14 15h6v5h-6zM7 9v4a4 4 0 0 0 4 4h3",
+  configuration: "M4 7h9m5 0h2M4 17h2m5 0h9M15.5 9.500a2.5 2.5 0 1 0 0-5 2.5 2.5 0 0 0 0 5M8.5 19.500a2.5 2.5 0 1 0 0-5 2.5 2.5 0 0 0 0 5",
+  lines: "M12 21V10M12 10a2 2 0 1 0 0-4 2 2 0 0 0 0 4M7.5 12.500a6 6 0 0 1 0-9M16.5 12.500a6 6 0 0 0 0-9",
+  cluster: "M4 4h16v6H4zM4 14h16v6H4zM8 7h.01M8 17h.01",
+  person: "M12 12a4 4 0 1 0 0-8 4 4 0 0 0 0 8M4 21c.6-4.5 3.5-6.5 8-6.500s7.4 2 8 6.5",
+} as const;
+
+export type IconName = keyof typeof LINES;
+
+export function Icon({ name, size = 20 }: { name: IconName; size?: number }) {
+  return (
+    <svg width={size} height={size} viewBox="0 0 24 24" fill="none" stroke="currentColor" strokeWidth="1.7" strokeLinecap="round" strokeLinejoin="round" aria-hidden="true">
+      <path d={LINES[name]} />
+    </svg>
+  );
+}
+
+/** Two that are one: the sign of the product. */
+export function Sign({ size = 26 }: { size?: number }) {
+  return (
+    <svg width={size} height={size} viewBox="0 0 32 32" aria-hidden="true">
+      <circle cx="11" cy="16" r="9" fill="var(--accent)" />
+      <circle cx="21" cy="16" r="9" fill="var(--held)" fillOpacity="0.75" />
+    </svg>
+  );
+}

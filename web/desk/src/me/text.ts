@@ -1,0 +1,20 @@
+// What the page of one's own settings says alone.
+
+export const me = {
+  settings: ["Settings", "个人设置"],
+  appearance: ["Appearance", "外观"],
+  ownPassword: ["Password", "密码"],
+  passwordOld: ["Present password", "当前密码"],
+  passwordNew: ["New password", "新密码"],
+  passwordAgain: ["New password again", "再次输入新密码"],
+  passwordRule: ["At least 8 characters.", "至少 8 个字符。"],
+  passwordDiffers: ["The two are not the same.", "两次输入不一致。"],
+  passwordChange: ["Change password", "修改密码"],
+  passwordChanged: ["Your password is changed. Other pages and programs ask for the new one.", "密码已修改。其他页面和程序需使用新密码登录。"],
+  ring: ["Ring", "铃声"],
+  ringTwo: ["Two tones", "双音"],
+  ringSoft: ["Soft", "柔和"],
+  ringBell: ["Bell", "铃铛"],
+  loudness: ["Loudness", "音量"],
+  listenOnce: ["Try it", "试听"],
+} as const;

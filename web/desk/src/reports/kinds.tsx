@@ -1,0 +1,235 @@
+// The reports of queues, agents and numbers: what is asked for each, what is drawn, and what is saved.
+
+import { Button, Segmented, Select, Spin } from "antd";
+import { useEffect, useMemo, useState, type ReactNode } from "react";
+
+import { useDesk, useFloor, useText } from "../context";
+import { wrong } from "../desk";
+import { Sheet, Vacant } from "../parts";
+import type { AgentReport, NumberReport, Page, QueueReport } from "../records";
+import type { Key } from "../text";
+import { Chart, type Series } from "./chart";
+import { AGENT_MEASURES, begins, earlier, MEASURES, NUMBER_MEASURES, sum, type Grain, type Period, type Sums } from "./figures";
+import type { Span } from "./page";
+import { FiguresTable, Formulas, Totals, written, type Figures, type Line } from "./table";
+import { save, workbook, type Table } from "./workbook";
+
+/** Bars beside each other that can still be read. */
+const BARS_MAX = 15;
+
+type Names<M> = Record<keyof M, Key>;
+
+const QUEUES: Figures<Sums, keyof typeof MEASURES> = {
+  measures: MEASURES,
+  titles: {
+    offered: "offered", answered: "answered", abandoned: "abandoned", flowedOut: "flowedOut", refused: "refused", goingOn: "goingOn", serviceLevel: "serviceLevel",
+    abandonment: "abandonment", asa: "asa", longest: "longest", aht: "aht", firstContact: "firstContact", score: "score",
+  } satisfies Names<typeof MEASURES>,
+  helps: {
+    offered: "offeredHelp", answered: "answeredHelp", abandoned: "abandonedHelp", flowedOut: "flowedOutHelp", refused: "refusedHelp", goingOn: "goingOnHelp",
+    serviceLevel: "serviceLevelHelp", abandonment: "abandonmentHelp", asa: "asaHelp", longest: "longestHelp", aht: "ahtHelp", firstContact: "firstContactHelp", score: "scoreHelp",
+  } satisfies Names<typeof MEASURES>,
+};
+
+const AGENTS: Figures<AgentReport[], keyof typeof AGENT_MEASURES> = {
+  measures: AGENT_MEASURES,
+  titles: {
+    talks: "calls", talkTotal: "talkTime", holdTotal: "s_held", wrapTotal: "s_wrapUp", availableTotal: "available", notReadyTotal: "s_notReady", occupancy: "occupancy", score: "score",
+  },
+  helps: {
+    talks: "talksHelp", talkTotal: "talkTotalHelp", holdTotal: "holdTotalHelp", wrapTotal: "wrapTotalHelp", availableTotal: "availableHelp", notReadyTotal: "notReadyHelp",
+    occupancy: "occupancyHelp", score: "scoreHelp",
+  },
+};
+
+const NUMBERS: Figures<NumberReport[], keyof typeof NUMBER_MEASURES> = {
+  measures: NUMBER_MEASURES,
+  titles: { callsAll: "calls", answered: "answered", abandoned: "abandoned", served: "served", unserved: "unserved", waitMean: "waitMean", talkMean: "talkMean" },
+  helps: {
+    callsAll: "callsAllHelp", answered: "answeredAllHelp", abandoned: "abandonedAllHelp", served: "servedHelp", unserved: "unservedHelp", waitMean: "waitMeanHelp", talkMean: "talkMeanHelp",
+  },
+};
+
+/** What the server says of a period, and why it does not. */
+function useReport<R>(path: string, period: Period | undefined): { rows?: R[]; error?: string } {
+  const { api } = useDesk();
+  const [answer, setAnswer] = useState<{ rows?: R[]; error?: string }>({});
+  const { from, to } = period ?? {};
+  useEffect(() => {
+    let isWanted = true;
+    setAnswer({});
+    if (from === undefined) return;
+    api.ask<Page<R>>(`${path}from=${from}&to=${to}`).then(
+      ({ items }) => isWanted && setAnswer({ rows: items }),
+      (error: unknown) => isWanted && setAnswer({ error: wrong(error) }),
+    );
+    return () => void (isWanted = false);
+  }, [api, path, from, to]);
+  return answer;
+}
+
+interface ReportProps<R, S, M extends string> {
+  of: Figures<S, M>;
+  title: string;
+  span: Span;
+  /** Where to ask, up to the period. */
+  path: string;
+  sums: (rows: R[]) => S;
+  /** Whom a row is about. */
+  by: (row: R) => string;
+  nameOf: (key: string) => string;
+  /** The figures above. */
+  first: M[];
+  controls?: ReactNode;
+  only?: (row: R) => boolean;
+  draws?: (rows: R[], before: R[] | undefined, measure: M) => ReactNode;
+  /** More sheets of the workbook. */
+  more?: (rows: R[]) => Table[];
+}
+
+/** What all reports have: totals, a drawing, a table, and the same as a file. */
+function Report<R, S, M extends string>({ of, title, span, path, sums, by: keyOf, nameOf, first, controls, only = () => true, draws, more }: ReportProps<R, S, M>) {
+  const { t } = useText();
+  const [measure, setMeasure] = useState<M>(first[0]!);
+  const then = useMemo(() => (span.compare ? earlier(span.period, span.compare) : undefined), [span]);
+  const [answer, before] = [useReport<R>(path, span.period), useReport<R>(path, then)];
+  const wanted = (rows: R[] | undefined) => rows?.filter(only);
+  const [rows, earlierRows] = [wanted(answer.rows), wanted(before.rows)];
+
+  if (answer.error) return <Sheet>{controls}<Vacant title={answer.error} /></Sheet>;
+  if (!rows) return <Spin />;
+  const lines = [...new Set(rows.map(keyOf))].map((key): Line<S> => ({ key, name: nameOf(key), sums: sums(rows.filter((row) => keyOf(row) === key)) }));
+  const names = Object.keys(of.measures) as M[];
+
+  async function toExcel() {
+    const columns = [{ title, kind: "text" as const }, ...names.map((name) => ({ title: t(of.titles[name]), kind: of.measures[name].kind }))];
+    const table = (name: string, rows: R[]): Table => ({
+      name, columns,
+      rows: [...new Set(rows.map(keyOf))].map((key) => {
+        const its = sums(rows.filter((row) => keyOf(row) === key));
+        return [nameOf(key), ...names.map((name) => of.measures[name].of(its))];
+      }),
+    });
+    const tables = [table(title, rows!), ...(earlierRows?.length ? [table(t("earlier"), earlierRows)] : []), ...(more?.(rows!) ?? [])];
+    save(await workbook(tables), `${title}.xlsx`);
+  }
+
+  return (
+    <div className="stack">
+      <Sheet title={title} extra={<>{controls}<Button onClick={() => void toExcel()} disabled={rows.length === 0}>{t("excel")}</Button></>} data-testid="report">
+        {rows.length === 0
+          ? <Vacant title={t("noCalls")} hint={t("noCallsHint")} />
+          : <Totals of={of} names={first} now={sums(rows)} before={earlierRows && sums(earlierRows)} chosen={measure} choose={setMeasure} />}
+        {rows.length > 0 && (draws ? draws(rows, earlierRows, measure) : <Bars of={of} lines={lines} measure={measure} before={(key) => earlierRows && sums(earlierRows.filter((row) => keyOf(row) === key))} />)}
+      </Sheet>
+      {rows.length > 0 && <Sheet><FiguresTable of={of} title={title} lines={lines} whole={sums(rows)} /><Formulas of={of} /></Sheet>}
+    </div>
+  );
+}
+
+interface BarsProps<S, M extends string> {
+  of: Figures<S, M>;
+  lines: Line<S>[];
+  measure: M;
+  before: (key: string) => S | undefined;
+}
+
+/** Those with the most of it. */
+function Bars<S, M extends string>({ of, lines, measure, before }: BarsProps<S, M>) {
+  const { t } = useText();
+  const { of: value, kind } = of.measures[measure];
+  const most = lines.filter(({ sums }) => value(sums)).sort((a, b) => value(b.sums)! - value(a.sums)!).slice(0, BARS_MAX);
+  const then = most.map(({ key }) => before(key));
+  const series: Series[] = [
+    { name: t(of.titles[measure]), tone: "accent", values: most.map(({ sums }) => value(sums)) },
+    ...(then.some(Boolean) ? [{ name: t("earlier"), tone: "away" as const, values: then.map((sums) => sums && value(sums)) }] : []),
+  ];
+  return <Chart label={t(of.titles[measure])} places={most.map(({ name }) => name)} series={series} lies height={60 + most.length * 30} counts={kind === "count"} written={(value) => written(value, kind)} />;
+}
+
+/** A part of the calendar on an axis. */
+function placeOf(begin: number, grain: Grain, isOneDay: boolean, language: string): string {
+  const date = new Date(begin);
+  if (grain === "hour" && isOneDay) return `${date.getHours()}:00`;
+  const options: Intl.DateTimeFormatOptions = grain === "month" ? { month: "short", year: "2-digit" } : grain === "hour" ? { day: "numeric", month: "short", hour: "numeric" } : { day: "numeric", month: "short" };
+  return date.toLocaleString(language === "zh" ? "zh-CN" : "en-GB", options);
+}
+
+const zone = () => encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone);
+
+export function Queues({ span }: { span: Span }) {
+  const { t, language } = useText();
+  const { queues } = useFloor();
+  const [only, setOnly] = useState<string[]>([]);
+  const { period, grain } = span;
+  const nameOf = (queue: string) => queues[queue]?.name ?? queue;
+
+  function course(rows: QueueReport[], before: QueueReport[] | undefined, measure: keyof typeof MEASURES) {
+    const parts = begins(period, grain);
+    const sums = parts.map((begin) => sum(rows.filter((row) => row.begins === begin)));
+    const { of, kind } = MEASURES[measure];
+    const then = before && span.compare && begins(earlier(period, span.compare), grain).slice(0, parts.length).map((begin) => sum(before.filter((row) => row.begins === begin)));
+    const ends: Series[] = [
+      { name: t("answered"), tone: "free", stacks: true, values: sums.map(({ answered }) => answered) },
+      { name: t("abandoned"), tone: "talks", stacks: true, values: sums.map(({ abandoned }) => abandoned) },
+      { name: t("otherEnds"), tone: "away", stacks: true, values: sums.map(({ flowedOut, refused }) => flowedOut + refused) },
+      { name: t("goingOn"), tone: "rings", stacks: true, values: sums.map(({ goingOn }) => goingOn) },
+    ];
+    const series: Series[] = [
+      ...(measure === "offered" ? ends : [{ name: t(QUEUES.titles[measure]), tone: "accent" as const, values: sums.map((sums) => (sums.offered > 0 ? of(sums) : undefined)), ...(kind === "count" ? {} : { line: "whole" as const }) }]),
+      ...(then ? [{ name: t("earlier"), tone: "held" as const, line: "dashed" as const, values: then.map((sums) => (sums.offered > 0 || kind === "count" ? of(sums) : undefined)) }] : []),
+    ];
+    const isOneDay = parts.length <= 25;
+    return <Chart label={t(QUEUES.titles[measure])} places={parts.map((begin) => placeOf(begin, grain, isOneDay, language))} series={series} height={300} counts={kind === "count"} written={(value) => written(value, kind)} />;
+  }
+
+  /** Every part of every queue, for who computes on. */
+  function parts(rows: QueueReport[]): Table[] {
+    const names = Object.keys(MEASURES) as (keyof typeof MEASURES)[];
+    return [{
+      name: t("course"),
+      columns: [{ title: t("time"), kind: grain === "hour" ? "time" : "date" }, { title: t("queue"), kind: "text" }, ...names.map((name) => ({ title: t(QUEUES.titles[name]), kind: MEASURES[name].kind }))],
+      rows: rows.map((row) => [row.begins, nameOf(row.queue), ...names.map((name) => MEASURES[name].of(sum([row])))]),
+    }];
+  }
+
+  return (
+    <Report<QueueReport, Sums, keyof typeof MEASURES>
+      of={QUEUES} title={t("queue")} span={span} path={`/api/v1/reports/queues?grain=${grain}&zone=${zone()}&`} sums={sum} by={(row) => row.queue} nameOf={nameOf}
+      first={["offered", "answered", "abandonment", "serviceLevel", "asa", "aht"]} only={({ queue }) => only.length === 0 || only.includes(queue)} draws={course} more={parts}
+      controls={
+        <Select
+          mode="multiple" allowClear showSearch={{ optionFilterProp: "label" }} maxTagCount="responsive" style={{ width: 240 }} aria-label={t("queues")} placeholder={t("allQueues")} value={only} onChange={setOnly}
+          options={Object.values(queues).map(({ id, name }) => ({ value: id, label: name }))}
+        />
+      }
+    />
+  );
+}
+
+const all = <R,>(rows: R[]) => rows;
+
+export function Agents({ span }: { span: Span }) {
+  const { t } = useText();
+  const { agents } = useFloor();
+  return (
+    <Report<AgentReport, AgentReport[], keyof typeof AGENT_MEASURES>
+      of={AGENTS} title={t("agent")} span={span} path="/api/v1/reports/agents?" sums={all} by={(row) => row.agent} nameOf={(agent) => agents[agent]?.name ?? agent}
+      // Supervisors are signed in, too, and serve nobody.
+      only={({ agent, talks }) => talks > 0 || (agents[agent]?.role ?? "agent") === "agent"}
+      first={["talks", "talkTotal", "wrapTotal", "availableTotal", "notReadyTotal", "occupancy"]}
+    />
+  );
+}
+
+export function Numbers({ span }: { span: Span }) {
+  const { t } = useText();
+  const [of, setOf] = useState<"dialled" | "callers" | "called">("dialled");
+  return (
+    <Report<NumberReport, NumberReport[], keyof typeof NUMBER_MEASURES>
+      of={NUMBERS} title={t("number")} span={span} path={`/api/v1/reports/numbers?of=${of}&`} sums={all} by={(row) => row.number} nameOf={(number) => number || t("hidden")}
+      first={["callsAll", "answered", "abandoned", "served", "unserved", "waitMean"]}
+      controls={<Segmented aria-label={t("numbers")} value={of} onChange={setOf} options={[{ value: "dialled", label: t("ofDialled") }, { value: "callers", label: t("ofCallers") }, { value: "called", label: t("ofCalled") }]} />}
+    />
+  );
+}

@@ -1,0 +1,95 @@
+// How many agents a queue needs in each half hour of the week, from the calls of the last weeks.
+
+import { Button, InputNumber, Select, Spin } from "antd";
+import { useEffect, useState } from "react";
+
+import { useDesk, useFloor, useText } from "../context";
+import { wrong } from "../desk";
+import { Hint, Sheet, Vacant } from "../parts";
+import type { Page, Slot } from "../records";
+import { save, workbook } from "./workbook";
+
+const WEEKS = [4, 8, 13, 26, 52];
+const DAYS = [1, 2, 3, 4, 5, 6, 7];
+
+const clockOf = (minute: number) => `${Math.floor(minute / 60)}:${String(minute % 60).padStart(2, "0")}`;
+
+export function Staffing() {
+  const { api } = useDesk();
+  const { t, language } = useText();
+  const { queues } = useFloor();
+  const [weeks, setWeeks] = useState(4);
+  const [target, setTarget] = useState(80);
+  const [threshold, setThreshold] = useState(20);
+  const [queue, setQueue] = useState<string>();
+  const [answer, setAnswer] = useState<{ slots?: Slot[]; error?: string }>({});
+
+  useEffect(() => {
+    let isWanted = true;
+    const [to, zone] = [Date.now(), encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone)];
+    const path = `/api/v1/reports/staffing?from=${to - weeks * 7 * 86_400_000}&to=${to}&zone=${zone}&target_percent=${target}&threshold_seconds=${threshold}`;
+    api.ask<Page<Slot>>(path).then(
+      ({ items }) => isWanted && setAnswer({ slots: items }),
+      (error: unknown) => isWanted && setAnswer({ error: wrong(error) }),
+    );
+    return () => void (isWanted = false);
+  }, [api, weeks, target, threshold]);
+
+  const { slots, error } = answer;
+  const known = [...new Set(slots?.map((slot) => slot.queue))];
+  const shown = queue ?? known[0];
+  const its = slots?.filter((slot) => slot.queue === shown) ?? [];
+  const most = Math.max(1, ...its.map(({ agents }) => agents));
+  const [first, last] = [Math.min(...its.map(({ minute }) => minute)), Math.max(...its.map(({ minute }) => minute))];
+  const minutes = its.length > 0 ? Array.from({ length: (last - first) / 30 + 1 }, (_, place) => first + place * 30) : [];
+  // 5 January 2026 was a Monday.
+  const day = (weekday: number) => new Date(2026, 0, 4 + weekday).toLocaleDateString(language === "zh" ? "zh-CN" : "en-GB", { weekday: "short" });
+
+  async function toExcel() {
+    const columns = [{ title: t("queue"), kind: "text" as const }, { title: t("weekday"), kind: "text" as const }, { title: t("time"), kind: "seconds" as const }, { title: t("calls"), kind: "score" as const }, { title: t("aht"), kind: "seconds" as const }, { title: t("agents"), kind: "count" as const }, { title: t("serviceLevel"), kind: "percent" as const }];
+    const rows = (slots ?? []).map((slot) => [queues[slot.queue]?.name ?? slot.queue, day(slot.weekday), slot.minute * 60, slot.calls, slot.aht_seconds, slot.agents, slot.service_level_percent / 100]);
+    save(await workbook([{ name: t("staffing"), columns, rows }]), `${t("staffing")}.xlsx`);
+  }
+
+  return (
+    <Sheet
+      title={t("staffing")} data-testid="report"
+      extra={
+        <>
+          <Select aria-label={t("queue")} value={shown ?? null} placeholder={t("queue")} onChange={(queue) => setQueue(queue ?? undefined)} style={{ width: 180 }} options={known.map((id) => ({ value: id, label: queues[id]?.name ?? id }))} />
+          <Select aria-label={t("period")} value={weeks} onChange={setWeeks} style={{ width: 150 }} options={WEEKS.map((count) => ({ value: count, label: t("lastWeeks", { count }) }))} />
+          <InputNumber aria-label={t("targetPercent")} suffix="%" min={1} max={99} value={target} onChange={(value) => value && setTarget(value)} style={{ width: 84 }} />
+          <InputNumber aria-label={t("targetSeconds")} suffix="s" min={1} max={600} value={threshold} onChange={(value) => value && setThreshold(value)} style={{ width: 84 }} />
+          <Button disabled={!slots?.length} onClick={() => void toExcel()}>{t("excel")}</Button>
+        </>
+      }
+    >
+      {error && <Vacant title={error} />}
+      {!slots && !error && <Spin />}
+      {slots?.length === 0 && <Vacant title={t("noCalls")} hint={t("staffingVacant")} />}
+      {its.length > 0 && (
+        <>
+          <Hint>{t("staffingHelp", { target, threshold })}</Hint>
+          <div className="wide" tabIndex={0} role="region" aria-label={t("staffing")}>
+            <table className="list half-hours">
+              <thead><tr><th>{t("time")}</th>{DAYS.map((weekday) => <th key={weekday} className="number">{day(weekday)}</th>)}</tr></thead>
+              <tbody>
+                {minutes.map((minute) => (
+                  <tr key={minute}>
+                    <th scope="row">{clockOf(minute)}</th>
+                    {DAYS.map((weekday) => {
+                      const slot = its.find((slot) => slot.weekday === weekday && slot.minute === minute);
+                      const share = slot ? Math.round((slot.agents / most) * 45) + 8 : 0;
+                      const title = slot && t("slotHelp", { calls: slot.calls.toFixed(1), level: Math.round(slot.service_level_percent) });
+                      return <td key={weekday} className="number" title={title} style={{ background: `color-mix(in srgb, var(--accent) ${share}%, var(--sheet))` }}>{slot?.agents ?? ""}</td>;
+                    })}
+                  </tr>
+                ))}
+              </tbody>
+            </table>
+          </div>
+        </>
+      )}
+    </Sheet>
+  );
+}
