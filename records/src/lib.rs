@@ -42,6 +42,7 @@ pub mod retention;
 pub mod revisions;
 pub mod schema;
 pub mod staffing;
+pub mod tables;
 mod ways;
 
 /// Rows that one query returns at most; the next page begins after the last of them.

@@ -9,8 +9,8 @@ use tandem_center::customer::Channel;
 use super::cells::BETWEEN;
 use super::headings::{self, Column};
 use super::store::Kept;
-use super::workbook;
 use crate::export::{harmless, quoted};
+use crate::tables::workbook;
 
 /// Columns before those of contacts and fields.
 const COLUMNS: [&str; 6] = ["id", "account", "name", "address", "class", "note"];

@@ -17,9 +17,9 @@ use tandem_center::{CustomerId, Index};
 use super::headings::{Becomes, PROBLEM};
 use super::reading::{self, Table};
 use super::row::Said;
-use super::sheet::{Row, SheetError};
 use super::store::{self, Kept, Wanted};
 use crate::export::{harmless, quoted};
+use crate::tables::sheet::{Row, SheetError};
 
 /// Customers of one file. Its rows are written in one transaction, and other records wait for it.
 pub const CUSTOMERS_MAX: usize = 100_000;

@@ -2,7 +2,7 @@
 //!
 //! [`store`] writes edits of the log and finds customers by id, account, number or [`words`].
 //! [`numbering`] is how numbers are written here, and [`edge`] says what a customer may be made of.
-//! [`sheet`] reads CSV, [`workbook`] XLSX and `vcard` the cards of telephones; `reading` finds the table in them,
+//! [`crate::tables`] reads CSV and XLSX, `vcard` the cards of telephones; `reading` finds the table in them,
 //! and [`headings`] say what its columns are. [`import`] makes edits of its rows, [`export`] files of customers. What an edit is stands in [`tandem_center::customer`]; who may make it is the API's.
 
 mod cells;
@@ -13,11 +13,9 @@ pub mod import;
 pub mod json;
 mod reading;
 mod row;
-pub mod sheet;
 pub mod store;
 mod vcard;
 pub mod words;
-pub mod workbook;
 
 #[cfg(test)]
 mod brought;

@@ -5,8 +5,9 @@ use tandem_center::CustomerId;
 
 use super::headings::{self, Column};
 use super::import::{ColumnSaid, ImportError};
-use super::sheet::{self, Row, Rows, SheetError};
-use super::{vcard, workbook};
+use super::vcard;
+use crate::tables::sheet::{self, Row, Rows, SheetError};
+use crate::tables::workbook;
 
 /// Rows among which the headings are: above them stand titles and notes.
 const TITLES_MAX: usize = 10;

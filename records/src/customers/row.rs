@@ -11,8 +11,8 @@ use super::edge;
 use super::headings::{Column, NamePart};
 use super::import::place;
 use super::reading::Table;
-use super::sheet::Row;
 use super::vcard::joined_name;
+use crate::tables::sheet::Row;
 
 /// The field of what is dialled when a number has answered.
 const EXTENSION: &str = "extension";

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use encoding_rs::Encoding;
 
-use super::sheet::Row;
+use crate::tables::sheet::Row;
 
 /// The properties that are kept, by the headings that they get.
 const PROPERTIES: [(&str, &str); 8] = [
