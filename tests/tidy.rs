@@ -49,6 +49,16 @@ fn no_file_is_too_long_to_be_read_in_one_go() {
 }
 
 #[test]
+fn every_file_of_tests_is_run() {
+    let listed = fs::read_to_string(root().join("tests/nodes/main.rs")).unwrap();
+    for (name, _) in sources() {
+        let Some(name) = name.strip_prefix("tests/nodes/") else { continue };
+        let line = format!("mod {};", name.trim_end_matches(".rs"));
+        assert!(name == "main.rs" || listed.contains(&line), "tests/nodes/main.rs lacks {line}");
+    }
+}
+
+#[test]
 fn no_room_has_more_than_a_fifth_of_the_code() {
     let mut rooms = BTreeMap::new();
     for (name, text) in sources() {

@@ -1,0 +1,118 @@
+//! Each strategy of distribution with callers at three nodes: who gets whom, as the records say.
+//!
+//! SIPp is all callers and all phones. Each queue has three agents of its own, who need no desk.
+
+use std::fmt::Write as _;
+use std::time::Duration;
+
+use serde_json::Value;
+
+use crate::support::cluster::{Cluster, PHONE};
+use crate::support::{Sipp, get};
+
+const A_MINUTE: Duration = Duration::from_secs(60);
+
+/// Two rounds of calls, each at another node.
+const ROUNDS: usize = 2;
+
+/// A queue of this name and strategy, what else it says, the calls of a round, and who takes them all.
+/// `?`: anybody.
+type Team = (&'static str, &'static str, &'static str, usize, &'static str);
+
+const TEAMS: [Team; 9] = [
+    ("idle", "longest_idle", "", 3, "abcabc"),
+    ("turns", "round_robin", "", 2, "abca"),
+    ("all", "ring_all", "", 2, "????"),
+    ("calls", "fewest_calls", "", 3, "abcabc"),
+    ("talk", "least_talk_time", "", 3, "abc???"),
+    ("ranks", "linear", "[[queue.member]]\nagent = \"ranks-a\"\nrank = 9\n", 2, "bbbb"),
+    (
+        "lots",
+        "weighted_random",
+        "[[queue.member]]\nagent = \"lots-c\"\nweight = 1000\n\
+         [[queue.member]]\nagent = \"lots-a\"\npenalty = 1\n\
+         [[queue.member]]\nagent = \"lots-b\"\npenalty = 1\n",
+        2,
+        "cccc",
+    ),
+    (
+        "levels",
+        "highest_level",
+        "[[queue.ring]]\nafter_seconds = 0\nskills = { tax = 1 }\n",
+        2,
+        "bbbb",
+    ),
+    // The same two callers in both rounds: in turn, the third agent would be next.
+    ("again", "round_robin", "last_agent_seconds = 20\n", 2, "abab"),
+];
+
+fn entries() -> String {
+    let mut text = String::new();
+    for (team, strategy, more, ..) in TEAMS {
+        let (head, tables) = if more.starts_with('[') { ("", more) } else { (more, "") };
+        write!(
+            text,
+            "\n[[number]]\nnumber = \"{team}\"\nqueue = \"{team}\"\n\
+             [[queue]]\nid = \"{team}\"\nstrategy = \"{strategy}\"\nwrap_up_seconds = 0\n{head}{tables}"
+        )
+        .unwrap();
+        for (agent, level) in [("a", 20), ("b", 90), ("c", 50)] {
+            write!(
+                text,
+                "\n[[agent]]\nid = \"{team}-{agent}\"\npassword = \"x\"\nqueues = [\"{team}\"]\n\
+                 device = \"sip:{team}-{agent}@{PHONE}\"\nalways_ready = true\n\
+                 skills = {{ tax = {level} }}\n"
+            )
+            .unwrap();
+        }
+    }
+    text
+}
+
+#[test]
+fn every_strategy_gives_callers_of_three_nodes_to_whom_it_says() {
+    let cluster = Cluster::start_with("127.0.46.1", 15, |_, text| text + &entries());
+    let _phones = Sipp::start("uas_agent.xml", &["-p", "5085", "-cp", "8895", "-d", "100"]);
+    for round in 0..ROUNDS {
+        let callers: Vec<Sipp> =
+            (0..TEAMS.len()).map(|team| calls(&cluster, team, round)).collect();
+        callers.into_iter().for_each(|callers| callers.finishes(A_MINUTE));
+    }
+    let all = TEAMS.iter().map(|(.., calls, _)| calls * ROUNDS).sum();
+    for node in 1..=3 {
+        cluster.records_are(node, all);
+    }
+    let taken = TEAMS.map(|(team, ..)| taken_by(&cluster, team));
+    for ((team, strategy, .., expected), taken) in TEAMS.iter().zip(&taken) {
+        let fits = |(one, other): (char, char)| other == '?' || one == other;
+        let is_right =
+            taken.len() == expected.len() && taken.chars().zip(expected.chars()).all(fits);
+        assert!(
+            is_right,
+            "{team}, {strategy}: {taken} took the calls, and not {expected}: {taken:?}"
+        );
+    }
+}
+
+/// One caller after the other, as long as the last one talks or waits.
+fn calls(cluster: &Cluster, team: usize, round: usize) -> Sipp {
+    let (name, _, _, count, _) = TEAMS[team];
+    let to = cluster.sip((team + round) % 3 + 1).to_string();
+    let [port, control, media] = [5_200, 8_700, 20_000].map(|base| (base + 10 * team).to_string());
+    let count = count.to_string();
+    let ports = ["-p", &port, "-cp", &control, "-mp", &media];
+    let one_by_one = ["-m", &count, "-l", "1", "-r", "50"];
+    let arguments = [&[to.as_str(), "-s", name][..], &ports, &one_by_one].concat();
+    Sipp::start("uac_queue.xml", &arguments)
+}
+
+/// The last letters of the agents, in the order of the calls.
+fn taken_by(cluster: &Cluster, team: &str) -> String {
+    let token = cluster.log_in(3, "sue").unwrap();
+    let path = format!("/api/v1/cdrs?limit=100&queue={team}");
+    let (_, body) = get(cluster.http(3), &path, Some(&token)).unwrap();
+    let body: Value = serde_json::from_str(&body).unwrap();
+    let newest_first = body["items"].as_array().unwrap();
+    let agents = newest_first.iter().rev().map(|cdr| cdr["agent"].as_str().unwrap_or("nobody: -"));
+    agents.filter_map(|agent| agent.chars().last()).collect()
+}
