@@ -19,7 +19,7 @@ const ROOMS: [&str; 13] = [
 ];
 
 /// Made by a program from the schema, to be read by nobody.
-const MADE: &str = "web/rust/src/protocol.rs";
+const MADE: [&str; 2] = ["web/rust/src/protocol.rs", "web/rust/src/subjects.rs"];
 
 /// Files that are longer, with their lines. This list only shrinks.
 const LONGER: [(&str, usize); 0] = [];
@@ -181,7 +181,7 @@ fn sources() -> Vec<(String, String)> {
     {
         collect(&root().join(folder), &["rs"], &mut found);
     }
-    found.retain(|(name, _)| name != MADE);
+    found.retain(|(name, _)| !MADE.contains(&&**name));
     assert!(found.len() > 100, "the sources were found: {}", found.len());
     found
 }

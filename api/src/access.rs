@@ -101,7 +101,9 @@ impl<'a> Asker<'a> {
     pub(super) async fn scope(&self) -> Result<Option<Condition>, ErrorBody> {
         match self.who.role {
             // A program has no calls of its own, so it finds none.
-            Role::Agent | Role::Service => Ok(Some(Condition::Agent(self.who.agent.clone()))),
+            Role::Agent | Role::Handler | Role::Service => {
+                Ok(Some(Condition::Agent(self.who.agent.clone())))
+            }
             Role::Administrator => Ok(None),
             Role::Supervisor => Ok(reach(self.api, self.who).await?.map(|reach| reach.condition())),
         }

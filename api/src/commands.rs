@@ -41,7 +41,8 @@ async fn try_run(
     let id = command_id(api, &frame.id, frame.after).await?;
     let command = match who.role {
         Role::Service => instructions::command(who, &frame.command, id)?,
-        Role::Agent | Role::Supervisor | Role::Administrator => {
+        Role::Handler | Role::Agent | Role::Supervisor | Role::Administrator => {
+            require(who, Role::Agent)?;
             order(api, who, &frame.command).await?.by(who.agent_id(), id)
         }
     };

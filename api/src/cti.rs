@@ -32,6 +32,7 @@ use super::backend::{Freshness, read};
 use super::callers::introduce;
 use super::commands;
 use super::desks::Seat;
+use super::following::Feed;
 use super::frames_in;
 use super::guests::Guest;
 use super::rights::{self, Lost, Standing, holder};
@@ -181,6 +182,7 @@ struct Conversation {
     wanted: Option<Wanted>,
     follower: Arc<Follower>,
     alarms: Option<AlarmFeed>,
+    changes: Option<Feed>,
     seat: Option<Seat>,
     /// Everything up to here has been sent.
     sent: Index,
@@ -206,7 +208,12 @@ impl Conversation {
         let (who, standing) = holder(api, &token).await?;
         guest.is(&who.agent)?;
         let wanted = resolve(api, &who, hello.subscribe.unwrap_or_default()).await?;
-        let signs_in = hello.sign_in.unwrap_or(who.role == Role::Agent);
+        let changes = match hello.changes_from {
+            Some(from) => Some(api.following.feed(from).await?),
+            None => None,
+        };
+        let signs_in =
+            hello.sign_in.unwrap_or(who.role == Role::Agent) && who.role != Role::Handler;
         let (seat, resumed) = if signs_in {
             let (session, resumed) = sign_in(api, &who, hello.session.as_deref()).await?;
             (Some(api.desks.take(session)), resumed)
@@ -215,7 +222,7 @@ impl Conversation {
         };
         let scope = match who.role {
             Role::Service => Scope::Service(who.service_id()),
-            Role::Agent => Scope::Agent(who.agent_id()),
+            Role::Handler | Role::Agent => Scope::Agent(who.agent_id()),
             Role::Supervisor | Role::Administrator => Scope::Everything,
         };
         let grace = read(&*api.backend, Freshness::Local, |center| {
@@ -243,6 +250,7 @@ impl Conversation {
             wanted,
             follower,
             alarms,
+            changes,
             seat,
             sent: 0,
             errors: 0,
@@ -314,6 +322,7 @@ impl Conversation {
                 () = follower.news() => self.send_news(socket).await,
                 _ = directories.wait_for(|now| *now != looked_at) => self.send_news(socket).await,
                 () = alarmed => self.send_alarms(socket).await,
+                () = Feed::stirs(self.changes.as_ref()) => self.send_changes(socket).await,
                 _ = beat.tick() => self.beat(socket).await,
                 _ = cut_off.tick() => match self.api.backend.is_cut_off() {
                     true => Err(End::Close(CloseReason::GoingAway)),
@@ -383,7 +392,7 @@ impl Conversation {
                 .map_err(|_| End::Close(CloseReason::TooSlow))?;
             for at_index in events.chunk_by(|left, right| left.index == right.index) {
                 let mut told = frame_of(at_index, self.wanted.as_ref());
-                if !told.events.is_empty() {
+                if !told.events.is_empty() && self.who.role != Role::Handler {
                     introduce(&self.api, &self.who.agent, &mut told.events).await;
                     socket.send(&self.api, &ServerFrame::Events(told)).await?;
                 }
@@ -431,6 +440,15 @@ impl Conversation {
                 socket.send(&self.api, &ServerFrame::Error(ErrorFrame { id: None, error })).await?;
                 Err(End::Close(CloseReason::Refused))
             }
+        }
+    }
+
+    /// Sends what happened to things in the records.
+    async fn send_changes(&mut self, socket: &mut Socket) -> Result<(), End> {
+        let Some(feed) = &mut self.changes else { return Ok(()) };
+        match feed.next(&self.who).await.map_err(|_| End::Close(CloseReason::GoingAway))? {
+            Some(changes) => socket.send(&self.api, &ServerFrame::Changes(changes)).await,
+            None => Ok(()),
         }
     }
 

@@ -6,22 +6,23 @@ use actix_web::{HttpResponse, web};
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::customer::{Customer, Edit, PART_BYTES_MAX, Reading};
 use tandem_center::{CustomerId, Index};
 use tandem_protocol::customer::CustomerBody;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
+use tandem_records::customers::entry::{Customer, Edit, PART_BYTES_MAX, Reading};
 use tandem_records::customers::export;
 use tandem_records::customers::import;
 use tandem_records::customers::import::{CUSTOMERS_MAX, ColumnSaid, FirstRow};
 use tandem_records::customers::store;
-use tandem_records::customers::store::{Done, Kept, Wanted};
+use tandem_records::customers::store::{Customers, Done, Kept, Wanted};
 use tokio::time::timeout;
 
 use super::body::whole;
 use super::commands::require;
-use super::customers::{done, note, reader, submit};
+use super::customers::note;
+use super::entries::{done, reader, submit};
 use super::records::{FileFormat, beside, not_written};
 use super::routes::Who;
 use super::shared::Api;
@@ -125,11 +126,11 @@ pub(super) async fn imported(
     let mut parts = 0;
     for customers in in_parts(customers) {
         let edit = Edit::Stage { import, part: parts, customers };
-        submit(&api, &who.0, "part", edit).await?;
+        submit::<Customers>(&api, Some(&who.0), None, &edit).await?;
         parts += 1;
     }
     let edit = Edit::Import { import, parts };
-    let (_, Done { added, changed }) = done(&api, &who.0, command, edit, PATIENCE).await?;
+    let Done { added, changed } = done::<Customers>(&api, Some(&who.0), command, &edit).await?;
     (told.added, told.changed) = (added, changed);
     Ok(HttpResponse::Ok().json(told))
 }

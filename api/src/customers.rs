@@ -1,38 +1,27 @@
 //! Customers over HTTP: who is found, and edits.
 //!
-//! Owns who may do what, and the way of an edit: into the log under the client's id, and then to the
-//! records of this node, which say what came of it. See [`tandem_records::customers::store`] for why. Who reads
-//! is written down before they are answered; when nobody leads, nothing is given.
-
-use std::time::Duration;
+//! Owns who may do what. Who reads is written down before they are answered; when nobody leads, nothing is given.
 
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_center::customer::{CustomerEdit, Edit, QUESTION_BYTES_MAX, Reading};
+use tandem_center::CustomerId;
 use tandem_center::numbering::digits;
-use tandem_center::{Center, Command, CustomerId, Reply};
 use tandem_protocol::customer::{CustomerBody, CustomerView};
-use tandem_protocol::error::Unavailable;
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::error::ErrorBody;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_records as records;
+use tandem_records::customers::entry::{Edit, QUESTION_BYTES_MAX, Reading};
 use tandem_records::customers::json::written;
 use tandem_records::customers::store;
-use tandem_records::customers::store::{Done, Kept, Order, Wanted};
-use tokio::time::timeout;
+use tandem_records::customers::store::{Customers, Kept, Order, Wanted};
 
-use super::backend::{Freshness, read};
-use super::commands::{command_id, require};
+use super::commands::require;
+use super::entries::{EditQuery, done, reader, submit};
 use super::page::{Page, rows};
 use super::routes::Who;
-use super::sessions::submit_patiently;
 use super::shared::Api;
-
-/// How long somebody waits for the records to have what is committed. They are written ten times a
-/// second, but for a while after a large import.
-pub(super) const RECORDED_PATIENCE: Duration = Duration::from_secs(10);
 
 /// Digits at the end of a number by which somebody is found.
 const LAST_DIGITS_MIN: usize = 3;
@@ -91,15 +80,6 @@ pub(super) struct CustomerQuery {
     linear: bool,
 }
 
-/// How an edit is made.
-#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub(super) struct EditQuery {
-    /// Different for each edit, 1 to 64 bytes: one that is repeated with the same id, at any node,
-    /// is not done again and gets the first result.
-    command: Option<String>,
-}
-
 /// How a customer is removed.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
@@ -121,17 +101,7 @@ pub(super) async fn note(
     let fits = |(at, letter): &(usize, char)| at + letter.len_utf8() <= QUESTION_BYTES_MAX;
     let question = question.char_indices().take_while(fits).map(|(_, letter)| letter).collect();
     let edit = Edit::Read { how, question };
-    submit(api, who, "read", edit).await.map(drop)
-}
-
-/// The records of this node; with everything that is committed by now, if that is asked for.
-pub(super) async fn reader(api: &Api, linear: bool) -> Result<records::Reader, ErrorBody> {
-    if !linear {
-        return Ok(api.backend.records().ok_or(Unavailable::Store)?);
-    }
-    let index = read(&*api.backend, Freshness::Linear, Center::index).await?;
-    let reader = timeout(RECORDED_PATIENCE, api.backend.recorded(index)).await;
-    Ok(reader.map_err(|_| Unavailable::Busy)??)
+    submit::<Customers>(api, Some(who), None, &edit).await.map(drop)
 }
 
 pub(super) async fn found(
@@ -209,8 +179,8 @@ pub(super) async fn put(
     let customer = written(body, id, &api.config.numbering.rule())?;
     let edit = Edit::Put { customer, over };
     let command = query.into_inner().command;
-    let (reader, _) = done(&api, &who.0, command, edit, RECORDED_PATIENCE).await?;
-    Ok(HttpResponse::Ok().json(by_id(&reader, id).await?))
+    done::<Customers>(&api, Some(&who.0), command, &edit).await?;
+    Ok(HttpResponse::Ok().json(by_id(&reader(&api, false).await?, id).await?))
 }
 
 pub(super) async fn remove(
@@ -222,42 +192,6 @@ pub(super) async fn remove(
     require(&who.0, Role::Administrator)?;
     let RemoveQuery { version, command } = query.into_inner();
     let edit = Edit::Remove { customer: CustomerId::parse(&id)?, over: version };
-    done(&api, &who.0, command, edit, RECORDED_PATIENCE).await?;
+    done::<Customers>(&api, Some(&who.0), command, &edit).await?;
     Ok(HttpResponse::NoContent().finish())
-}
-
-/// Proposes an edit until it is known to be in the log; answers its reply.
-pub(super) async fn submit(
-    api: &Api,
-    who: &Claims,
-    command: &str,
-    edit: Edit,
-) -> Result<Reply, ErrorBody> {
-    let command = command_id(api, command, None).await?;
-    let edit = CustomerEdit { agent: who.agent_id(), edit, command };
-    Ok(submit_patiently(api, Command::EditCustomers(Box::new(edit))).await?.reply)
-}
-
-/// Makes an edit and learns what came of it; answers the records, which have it.
-pub(super) async fn done(
-    api: &Api,
-    who: &Claims,
-    command: Option<String>,
-    edit: Edit,
-    patience: Duration,
-) -> Result<(records::Reader, Done), ErrorBody> {
-    let command = command.unwrap_or_else(|| format!("{:032x}", rand::random::<u128>()));
-    let unknown = || {
-        let message = "the result is not recorded yet; repeat the request with the same id";
-        ErrorBody::new(ErrorCode::Unknown, message)
-    };
-    let Reply::Recorded { index } = submit(api, who, &command, edit).await? else {
-        return Err(ErrorBody::new(
-            ErrorCode::Conflict,
-            "this id was already used for another command",
-        ));
-    };
-    let reader = timeout(patience, api.backend.recorded(index)).await.map_err(|_| unknown())??;
-    let result = reader.ask(move |from| store::result(from, index)).await?;
-    Ok((reader, result.ok_or_else(unknown)??))
 }

@@ -106,6 +106,9 @@ impl MemoryBackend {
                     tracing::error!(%error, "the records are not written");
                 }
             }
+            if outcome.records.iter().any(|record| matches!(record, Record::Entry(_))) {
+                self.events.entered();
+            }
             outcome.records.drain(..).for_each(|record| state.keep(record));
         }
         self.events.push(state.index, at, events);
@@ -187,11 +190,10 @@ impl State {
             | Record::Handled(_)
             | Record::Access(_)
             | Record::Published(_)
-            | Record::Prompt(_)
             | Record::Forced(_)
             | Record::Agreed { .. }
             | Record::Expired(_)
-            | Record::Customers(_) => {}
+            | Record::Entry(_) => {}
             Record::Timeline(ended) => drop(self.ended.insert(ended.call, *ended)),
         }
     }

@@ -229,6 +229,14 @@ impl Backend for NodeBackend {
         (!self.node.is_witness()).then(|| Publisher::new(Arc::clone(&self.node)))
     }
 
+    fn is_from_partner(&self, partner: &str, body: &[u8], signature: &str) -> bool {
+        self.node.is_from_partner(partner, body, signature)
+    }
+
+    fn has_no_room(&self) -> bool {
+        self.node.has_no_room()
+    }
+
     fn recordings(&self) -> Option<Arc<Recordings>> {
         Some(Arc::clone(&self.node.recordings))
     }

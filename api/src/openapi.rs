@@ -14,8 +14,9 @@ use serde_json::{Map, Value, json};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
 
+use super::route::{Content, Entry, Method};
 use super::routes::described;
-use super::table::{Content, Entry, Method, TABLE};
+use super::table;
 
 /// The description, as `docs/openapi.json` holds it.
 #[must_use]
@@ -30,7 +31,7 @@ fn description() -> Value {
     settings.meta_schema = None;
     let mut schemas = settings.into_generator();
     let mut paths: Map<String, Value> = Map::new();
-    for entry in TABLE {
+    for entry in table::all() {
         let method = match entry.method {
             Method::Get => "get",
             Method::Post => "post",
@@ -95,17 +96,18 @@ fn success(answer: &Content, schemas: &mut SchemaGenerator) -> (&'static str, Va
         Content::Text => ok("text/plain", json!({ "type": "string" })),
         Content::Sheet => ok("text/csv", json!({ "type": "string" })),
         Content::Wav => ok("audio/wav", json!({ "type": "string", "format": "binary" })),
+        Content::File => ok("*/*", json!({ "type": "string", "format": "binary" })),
         Content::Nothing => ("204", json!({ "description": "Done" })),
         Content::WebSocket => ("101", json!({ "description": "The connection is a WebSocket" })),
     }
 }
 
-/// What stands in a path: numbers of nodes and revisions, else texts.
+/// What stands in a path: numbers of nodes, orders and revisions, else texts.
 fn path_parameters(path: &str) -> impl Iterator<Item = Value> {
-    let names = path.split('/').filter_map(|part| part.strip_prefix('{')?.strip_suffix('}'));
+    let names = path.split('/').filter_map(|part| part.split_once('{')?.1.strip_suffix('}'));
     let is_revision = path.contains("/revisions/");
     names.map(move |name| {
-        let schema = if is_revision || name == "node" {
+        let schema = if is_revision || name == "node" || name == "order" {
             json!({ "type": "integer", "minimum": 0 })
         } else {
             json!({ "type": "string" })

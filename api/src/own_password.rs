@@ -15,7 +15,7 @@ use tandem_settings::passwords::PASSWORD_BYTES_MAX;
 
 use super::commands::command_id;
 use super::rights::Standing;
-use super::routes::{Who, known_by};
+use super::routes::{Person, known_by};
 use super::sessions::submit_patiently;
 use super::shared::Api;
 
@@ -35,7 +35,7 @@ pub(super) struct NewPassword {
 /// `PUT /api/v1/password`.
 pub(super) async fn change(
     api: web::Data<Api>,
-    Who(who): Who,
+    Person(who): Person,
     request: HttpRequest,
     body: web::Json<NewPassword>,
 ) -> Result<HttpResponse, ErrorBody> {

@@ -69,7 +69,7 @@ fn policy(api: &Api) -> String {
         .map(|at| format!(" http://{at} https://{at} ws://{at} wss://{at}"))
         .collect();
     format!(
-        "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; \
+        "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' blob: data:; \
          font-src 'self' data:; media-src 'self' blob: data:; worker-src 'self' blob:; \
          connect-src 'self'{nodes}; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
     )

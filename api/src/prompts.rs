@@ -6,19 +6,17 @@ use actix_web::http::header::CONTENT_TYPE;
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_center::publication::{PROMPT_BYTES_MAX, PROMPT_NAME_BYTES_MAX, PromptUpload};
-use tandem_center::{Command, Reply, Wire};
+use tandem_center::Wire;
 use tandem_media::clip::Clip;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
-use tandem_records::prompts;
+use tandem_records::prompts::{self, PROMPT_BYTES_MAX, PROMPT_NAME_BYTES_MAX, Prompts};
 
 use super::body::whole;
-use super::commands::{command_id, require};
-use super::customers::reader;
+use super::commands::require;
+use super::entries::{done, reader};
 use super::page::Page;
 use super::routes::Who;
-use super::sessions::submit_patiently;
 use super::shared::Api;
 
 /// How a prompt is uploaded.
@@ -97,14 +95,7 @@ async fn upload(
     name: String,
     file: Option<Wire>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let command = command_id(api, &format!("{:032x}", rand::random::<u128>()), None).await?;
-    let (agent, name) = (who.0.agent_id(), name.into());
-    let upload = PromptUpload { agent, command, name, file };
-    let reply = submit_patiently(api, Command::UploadPrompt(Box::new(upload))).await?.reply;
-    if let Reply::Recorded { index } = reply {
-        // Whoever asks next finds it.
-        drop(api.backend.recorded(index).await?);
-    }
+    done::<Prompts>(api, Some(&who.0), None, &(name, file)).await?;
     Ok(HttpResponse::NoContent().finish())
 }
 

@@ -15,7 +15,7 @@ use super::body::in_time;
 use super::connections::attend;
 use super::routes::bad_request;
 use super::shared::Api;
-use super::table::TABLE;
+use super::table;
 use super::{origins, pages, recordings};
 
 /// Bytes of a request's body. Commands and log-ins are a few hundred.
@@ -32,7 +32,7 @@ pub(super) fn configure(config: &mut web::ServiceConfig) {
     // The last one wraps all others.
     let all = web::scope("").wrap(from_fn(in_time)).wrap(from_fn(origins::admit));
     let mut all = all.wrap(from_fn(count)).wrap(from_fn(attend));
-    for entry in TABLE {
+    for entry in table::all() {
         all = all.route(entry.path, (entry.handler)());
     }
     let all = all.configure(recordings::configure).configure(pages::configure);

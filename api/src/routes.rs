@@ -41,7 +41,7 @@ pub(super) fn bad_request(error: &dyn std::error::Error) -> ErrorBody {
     ErrorBody::new(ErrorCode::BadRequest, error.to_string())
 }
 
-/// Which person asks, by the token in `Authorization`.
+/// Which person of the call centre asks, by the token in `Authorization`.
 pub(super) struct Who(pub(super) Claims);
 
 /// Who asks, be it a person or a program of a service.
@@ -59,6 +59,19 @@ impl FromRequest for Who {
             Ok(Self(claims))
         };
         who.boxed_local()
+    }
+}
+
+/// Which person asks, be it one who only works on orders.
+pub(super) struct Person(pub(super) Claims);
+
+impl FromRequest for Person {
+    type Error = ErrorBody;
+    type Future = LocalBoxFuture<'static, Result<Self, ErrorBody>>;
+
+    fn from_request(request: &HttpRequest, payload: &mut Payload) -> Self::Future {
+        let person = |Anybody(who)| require(&who, Role::Handler).map(|()| Self(who));
+        Anybody::from_request(request, payload).map(move |who| who.and_then(person)).boxed_local()
     }
 }
 

@@ -106,6 +106,7 @@ impl ApiConfig {
             .disable_signals()
             .shutdown_timeout(STOP_SECONDS);
         let shared = web::Data::new(Api {
+            following: super::following::Following::start(&backend),
             backend,
             metrics,
             key,

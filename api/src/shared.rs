@@ -16,6 +16,7 @@ use tokio::sync::{Mutex, watch};
 
 use super::backend::Backend;
 use super::desks::Desks;
+use super::following::Following;
 use super::login::Logins;
 
 /// How the server is set up.
@@ -87,6 +88,7 @@ pub(super) struct Api {
     pub(super) logins: Logins,
     pub(super) desks: Desks,
     pub(super) entries: Entries,
+    pub(super) following: Arc<Following>,
     pub(super) config: ApiConfig,
     pub(super) connections: AtomicUsize,
     /// Becomes true when clients are to go elsewhere.

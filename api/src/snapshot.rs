@@ -23,7 +23,7 @@ pub(super) fn snapshot(center: &Center, scope: &Scope, wanted: Option<&Wanted>) 
         Scope::Service(service) => return of_service(center, service),
     };
     let agents = center.agents().filter(|agent| {
-        own.is_none_or(|own| agent.id == *own)
+        own.map_or_else(|| takes_calls(center, &agent.id), |own| agent.id == *own)
             && wanted.is_none_or(|wanted| wanted.has_agent(&agent.id))
     });
     let calls = center.calls().filter(|call| {
@@ -52,6 +52,15 @@ pub(super) fn snapshot(center: &Center, scope: &Scope, wanted: Option<&Wanted>) 
         reasons: reasons.map(|(code, name)| (code.to_string(), name.to_string())).collect(),
         asked: Vec::new(),
     }
+}
+
+/// Handlers stand on no floor and in no team.
+pub(super) fn takes_calls(center: &Center, person: &AgentId) -> bool {
+    center
+        .directory()
+        .agents
+        .get(person)
+        .is_none_or(|of| of.role != tandem_center::directory::Role::Handler)
 }
 
 /// A program sees the calls that it has, without how they are made, and what it is asked.

@@ -2,8 +2,7 @@
 //!
 //! [`openapi`] describes exactly what stands here.
 
-use actix_web::{Route, web};
-use schemars::{Schema, SchemaGenerator};
+use actix_web::web;
 use tandem_node::publishing::Judged;
 use tandem_protocol::alarm::Alarm;
 use tandem_protocol::customer::KnownCaller;
@@ -17,6 +16,7 @@ use tandem_records::audit::report::Report;
 use tandem_records::audit::story::Story;
 use tandem_records::messages::MessageView;
 use tandem_records::numbers::NumberReport;
+use tandem_records::platform::files::StoredFile;
 use tandem_records::prompts::PromptView;
 use tandem_records::recordings::AccessView;
 use tandem_records::reports::{AgentReport, Interval, QueueReport};
@@ -31,8 +31,9 @@ use super::cdr_view::CdrView;
 use super::configuration::{self, Changes, Edition, PublishedAs, RevisionsQuery, ToPublish};
 use super::cti;
 use super::customer_files::{self, CustomersExportQuery, ImportQuery, Imported};
-use super::customers::{self, CustomerQuery, CustomersQuery, EditQuery, RemoveQuery};
+use super::customers::{self, CustomerQuery, CustomersQuery, RemoveQuery};
 use super::demo::{self, DemoAt, DemoView, LostNode};
+use super::entries::{self, EditQuery};
 use super::flow_trial::{self, FlowTrial, FlowTrialView};
 use super::kept::{self, Kept, Why};
 use super::members::{self, MemberView, NewMember};
@@ -49,84 +50,17 @@ use super::recordings::{self, RecordingQuery, RecordingView};
 use super::records::{self, CallbacksQuery, ExportQuery};
 use super::registrations::{self, RegistrationView};
 use super::reports::{self, NumbersQuery};
+use super::route::{Content, Entry, delete, get, post, put};
 use super::routes::{self, LeaderRequest, LoginAnswer, LoginRequest, Status};
 use super::team::{self, Colleague, NumberView};
 use super::trunks::{self, TrunkView};
 
-type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
-
-/// One route.
-pub(super) struct Entry {
-    pub(super) method: Method,
-    pub(super) path: &'static str,
-    pub(super) summary: &'static str,
-    /// The least role that is let in; nobody has to log in without one.
-    pub(super) role: Option<Role>,
-    pub(super) query: Option<SchemaOf>,
-    pub(super) body: Option<SchemaOf>,
-    pub(super) answer: Content,
-    pub(super) handler: fn() -> Route,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Method {
-    Get,
-    Post,
-    Delete,
-    Put,
-}
-
-/// What a success holds.
-pub(super) enum Content {
-    Json(SchemaOf),
-    /// JSON that is described elsewhere.
-    Document,
-    Text,
-    Wav,
-    /// Comma-separated values, or a workbook.
-    Sheet,
-    Nothing,
-    WebSocket,
-}
-
-const fn get(path: &'static str, summary: &'static str, handler: fn() -> Route) -> Entry {
-    let method = Method::Get;
-    let (role, query, body, answer) = (None, None, None, Content::Text);
-    Entry { method, path, summary, role, query, body, answer, handler }
-}
-
-const fn post(path: &'static str, summary: &'static str, handler: fn() -> Route) -> Entry {
-    Entry { method: Method::Post, ..get(path, summary, handler) }
-}
-
-const fn delete(path: &'static str, summary: &'static str, handler: fn() -> Route) -> Entry {
-    Entry { method: Method::Delete, ..get(path, summary, handler) }
-}
-
-const fn put(path: &'static str, summary: &'static str, handler: fn() -> Route) -> Entry {
-    Entry { method: Method::Put, ..get(path, summary, handler) }
-}
-
-impl Entry {
-    const fn of_role(self, role: Role) -> Self {
-        Self { role: Some(role), ..self }
-    }
-
-    const fn asks(self, query: SchemaOf) -> Self {
-        Self { query: Some(query), ..self }
-    }
-
-    const fn takes(self, body: SchemaOf) -> Self {
-        Self { body: Some(body), ..self }
-    }
-
-    const fn gives(self, answer: Content) -> Self {
-        Self { answer, ..self }
-    }
-}
-
 /// Every route of the server.
-pub(super) const TABLE: &[Entry] = &[
+pub(super) fn all() -> impl Iterator<Item = &'static Entry> {
+    [TABLE, super::order_files::ROUTES, super::orders::ROUTES].into_iter().flatten()
+}
+
+const TABLE: &[Entry] = &[
     get("/healthz", "Whether the process answers", || web::get().to(routes::healthz)),
     get(
         "/readyz",
@@ -160,7 +94,7 @@ pub(super) const TABLE: &[Entry] = &[
     put("/api/v1/password", "Changes your own password; all your other tokens end", || {
         web::put().to(own_password::change)
     })
-    .of_role(Role::Agent)
+    .of_role(Role::Handler)
     .takes(|schemas| schemas.subschema_for::<NewPassword>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<LoginAnswer>())),
     get(
@@ -524,6 +458,11 @@ pub(super) const TABLE: &[Entry] = &[
     .of_role(Role::Administrator)
     .takes(|schemas| schemas.subschema_for::<FlowTrial>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<FlowTrialView>())),
+    post("/api/v1/files", "Uploads a file of 25 MiB at most, to be attached within a day", || {
+        web::post().to(entries::upload)
+    })
+    .of_role(Role::Handler)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<StoredFile>())),
     get("/api/v1/openapi.json", "This description", || web::get().to(openapi::served))
         .gives(Content::Document),
     get("/api/v1/cti-schema.json", "The frames of the WebSocket, in JSON Schema", || {

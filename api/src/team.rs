@@ -14,6 +14,7 @@ use super::backend::{Freshness, read};
 use super::page::Page;
 use super::routes::Who;
 use super::shared::Api;
+use super::snapshot::takes_calls;
 
 /// Numbers that are answered. Who has more looks them up elsewhere.
 const NUMBERS_MAX: usize = 5_000;
@@ -83,7 +84,7 @@ pub(super) async fn team(api: web::Data<Api>, _: Who) -> Result<HttpResponse, Er
             let no_phone = !center.can_ring(&agent.id);
             Colleague { agent: id, name, state, no_phone }
         };
-        center.agents().map(colleague).collect()
+        center.agents().filter(|agent| takes_calls(center, &agent.id)).map(colleague).collect()
     });
     Ok(HttpResponse::Ok().json(Page { items: colleagues.await?, next: None }))
 }

@@ -12,8 +12,8 @@
 //! supervisors, `time` handles what is due, `hours` what depends on calendars, `nodes` and
 //! `configure` handle the world changing, `recall` takes back what did not arrive, `trunks` chooses
 //! ways out, `wait` is what callers in queues hear and can do, `call_back` lets them go and calls
-//! them when it is their turn, `recordings` says what becomes of recordings, `customers` hands on
-//! edits of customers.
+//! them when it is their turn, `recordings` says what becomes of recordings, `entries` hands on
+//! what is for the records.
 
 mod after;
 mod arrive;
@@ -22,13 +22,13 @@ mod call_back;
 mod conference;
 mod configure;
 mod control;
-mod customers;
 mod desk;
 mod dial;
 mod dialled;
 mod dispatch;
 mod elsewhere;
 mod end;
+mod entries;
 mod hours;
 mod ivr;
 mod legs;

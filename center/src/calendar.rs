@@ -127,6 +127,12 @@ impl Date {
         era * 146_097 + year * 365 + year / 4 - year / 100 + of_year - 719_468
     }
 
+    /// Its year.
+    #[must_use]
+    pub fn year(self) -> u16 {
+        self.year
+    }
+
     /// The same day of every year.
     #[must_use]
     pub fn yearly(self) -> Day {
@@ -134,7 +140,28 @@ impl Date {
     }
 }
 
+impl std::fmt::Display for Date {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{:04}-{:02}-{:02}", self.year, self.month, self.day)
+    }
+}
+
 impl Zone {
+    /// The first time at which a clock there shows this or more. The minute may be one of the next day.
+    #[must_use]
+    pub fn when(&self, Wall { day, minute }: Wall) -> Millis {
+        let shown = day * i64::from(DAY_MINUTES) + i64::from(minute);
+        let by =
+            |ahead: i16| Millis(u64::try_from(shown - i64::from(ahead)).unwrap_or(0) * MINUTE_MS);
+        let mut at = by(self.ahead);
+        for (change, ahead) in &self.changes {
+            if at >= *change {
+                at = by(*ahead).max(*change);
+            }
+        }
+        at
+    }
+
     /// Minutes ahead of UTC at that time.
     fn ahead_at(&self, at: Millis) -> i64 {
         let passed = self.changes.partition_point(|(change, _)| *change <= at);

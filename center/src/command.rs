@@ -4,6 +4,7 @@
 //! begins with a version; a replica that meets one that it does not read stops instead of
 //! guessing. [`forms`] has what is behind it: the enum here is the newest form.
 
+mod entries_3;
 mod forms;
 mod order;
 mod seen;
@@ -17,11 +18,11 @@ pub use self::forms::NotYet;
 pub use self::order::{Order, WantedState};
 pub use self::seen::{Arrived, Seen};
 use crate::call::Wire;
-use crate::customer::CustomerEdit;
 use crate::directory::Directory;
+use crate::entry::{Care, Entry};
 use crate::ids::{AgentId, CallId, CommandId, HomeId, Index, Millis, NodeId, SessionId};
 use crate::numbering::Numbering;
-use crate::publication::{PromptUpload, Publication};
+use crate::publication::Publication;
 use crate::record::Period;
 use crate::recordings::Use;
 use crate::service::Instruct;
@@ -110,10 +111,8 @@ pub enum Command {
     // The records.
     /// Somebody, or a rule, does something with recordings.
     Recordings(Box<Use>),
-    /// Somebody edits or reads customers, who are kept in the records alone.
-    EditCustomers(Box<CustomerEdit>),
-    /// Somebody gives all nodes a recorded prompt, or takes it away.
-    UploadPrompt(Box<PromptUpload>),
+    /// Something that is kept in the records alone.
+    Entry(Box<Entry>),
     /// The records of this period are kept no longer. Nothing unless it is `due` by the leader's
     /// clock, too: one wrong clock deletes nothing.
     Expire { period: Period, due: Millis },
@@ -177,9 +176,8 @@ impl Command {
     pub fn given_by(&self) -> Option<(&AgentId, &CommandId)> {
         match self {
             Self::Desk { agent, id, .. } => Some((agent, id)),
-            Self::EditCustomers(of) if of.edit.has_result() => Some((&of.agent, &of.command)),
+            Self::Entry(of) if of.care != Care::Repeatable => Some((of.by.as_ref()?, &of.id)),
             Self::Publish(of) => Some((&of.agent, &of.command)),
-            Self::UploadPrompt(of) => Some((&of.agent, &of.command)),
             _ => None,
         }
     }

@@ -357,6 +357,8 @@ pub enum Role {
     Supervisor,
     /// Also changes the configuration, and supervises supervisors.
     Administrator,
+    /// Only works on orders. Below all others, and last because version 3 numbers them.
+    Handler = -1,
 }
 
 /// A password's hash. Never shown by `Debug`.

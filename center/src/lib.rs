@@ -8,7 +8,7 @@
 //! (what a call is, and what it wants of its node), `agent`, `queue`, `command`, `outcome` and
 //! `event`, then `apply/`, which decides, `acd`, which chooses (among the
 //! `seats` of agents, in `ranked` sets of the `queues`), and `store`, which saves. `flow` is the
-//! IVR's language, `calendar` knows when something is open, `customer` is what is edited here and
+//! IVR's language, `calendar` knows when something is open, `entry` is what is
 //! kept in the records alone. `audit` judges what all of this did, from outside.
 
 mod acd;
@@ -19,8 +19,8 @@ pub mod audit;
 pub mod calendar;
 pub mod call;
 mod command;
-pub mod customer;
 pub mod directory;
+pub mod entry;
 pub mod event;
 pub mod flow;
 pub mod hash;

@@ -13,8 +13,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::Directory;
 use crate::ids::{AgentId, CommandId, Index, Millis};
-use crate::{Directory, Wire};
 
 /// Bytes of a published text, which has the queues, agents, numbers and what else is no flow: 20,000 agents with
 /// a number each. It stands in the log beside the directory that is made of it.
@@ -88,32 +88,4 @@ pub struct Revision {
     pub text: Written,
     /// The flows that were published with it.
     pub flows: BTreeMap<Arc<str>, Arc<str>>,
-}
-
-/// Bytes of a recorded prompt: a minute in the quality of a telephone. It stands in the log as a whole.
-pub const PROMPT_BYTES_MAX: usize = 960 << 10;
-
-/// Bytes of its name.
-pub const PROMPT_NAME_BYTES_MAX: usize = 64;
-
-/// An administrator gives all nodes a recorded prompt, or takes it away.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PromptUpload {
-    /// Who.
-    pub agent: AgentId,
-    /// The client's id of the command.
-    pub command: CommandId,
-    /// What flows call it.
-    pub name: Arc<str>,
-    /// The file; none: it is taken away.
-    pub file: Option<Wire>,
-}
-
-/// An upload on its way to the records, where nodes find it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Uploaded {
-    /// When.
-    pub at: Millis,
-    /// Who, what and how.
-    pub upload: PromptUpload,
 }

@@ -9,9 +9,9 @@ use serde::{Deserialize, Serialize};
 use crate::agent::AgentState;
 use crate::call::{Cause, Direction, Party, RecordingId};
 use crate::command::WantedState;
-use crate::customer::Edited;
+use crate::entry::Entered;
 use crate::ids::{AgentId, CallId, Millis, NodeId, QueueId};
-use crate::publication::{Revision, Uploaded};
+use crate::publication::Revision;
 use crate::recordings::Access;
 use crate::timeline::Timeline;
 
@@ -41,12 +41,10 @@ pub enum Record {
     Handled(Handled),
     /// Somebody, or a rule, did something with a recording, or was not let.
     Access(Box<Access>),
-    /// Somebody edited or read customers.
-    Customers(Box<Edited>),
+    /// Something for a subject of the records.
+    Entry(Box<Entered>),
     /// Somebody published a configuration.
     Published(Box<Revision>),
-    /// Somebody uploaded a recorded prompt, or took one away.
-    Prompt(Box<Uploaded>),
     /// A supervisor set another's state, or ended their session.
     Forced(Box<Forced>),
     /// All nodes read this version: the rows that follow are of it, and its tables may be made.

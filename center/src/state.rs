@@ -122,6 +122,8 @@ pub struct Files {
     pub secrets: u64,
     /// Of what they say of keeping records.
     pub records: u64,
+    /// Of what they say of work orders.
+    pub orders: u64,
 }
 
 /// A version of a flow that is configured or that a call still goes through.

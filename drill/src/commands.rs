@@ -192,6 +192,7 @@ impl Desk {
             resume_from: None,
             sign_in: None,
             subscribe: None,
+            changes_from: None,
         };
         cti.send(&ClientFrame::Hello(hello)).await.ok()?;
         loop {
@@ -207,6 +208,7 @@ impl Desk {
                 | ServerFrame::Error(_)
                 | ServerFrame::AlarmRaised(_)
                 | ServerFrame::AlarmCleared(_)
+                | ServerFrame::Changes(_)
                 | ServerFrame::Pong(_) => (),
             }
         }
@@ -286,6 +288,7 @@ impl Desk {
                     | ServerFrame::Events(_)
                     | ServerFrame::AlarmRaised(_)
                     | ServerFrame::AlarmCleared(_)
+                    | ServerFrame::Changes(_)
                     | ServerFrame::Pong(_),
                 ) => (),
             }

@@ -149,6 +149,7 @@ impl Client {
             resume_from: self.seen,
             sign_in: self.sits.then_some(true),
             subscribe: None,
+            changes_from: None,
         };
         cti.send(&ClientFrame::Hello(hello)).await.ok()?;
         for (command, due) in &mut self.unanswered {
@@ -246,7 +247,8 @@ impl Client {
             }
             ServerFrame::Closing(_)
             | ServerFrame::AlarmRaised(_)
-            | ServerFrame::AlarmCleared(_) => (),
+            | ServerFrame::AlarmCleared(_)
+            | ServerFrame::Changes(_) => (),
         }
         None
     }

@@ -32,6 +32,7 @@ mod repeat;
 mod report;
 mod round;
 mod shared_storage;
+pub mod solutions;
 mod suite;
 mod summary;
 mod tries;

@@ -150,6 +150,7 @@ impl Work {
             resume_from: self.seen,
             sign_in: Some(false),
             subscribe: None,
+            changes_from: None,
         };
         cti.send(&ClientFrame::Hello(hello)).await.ok()?;
         Some(cti)
@@ -184,6 +185,7 @@ impl Work {
             | ServerFrame::Error(_)
             | ServerFrame::AlarmRaised(_)
             | ServerFrame::AlarmCleared(_)
+            | ServerFrame::Changes(_)
             | ServerFrame::Closing(_) => (),
         }
     }

@@ -28,8 +28,9 @@ const STEP_MAX: Duration = Duration::from_secs(180);
 /// After so long within a round, the turn is kept by a word.
 const KEEP_EVERY: Duration = Duration::from_secs(2);
 
-/// Tables whose rows are replaced or removed in the records, too: the last copied one may be gone.
-const CHANGING: [&str; 2] = ["score", "customer"];
+/// Tables whose rows are replaced or removed in the records, too: the last copied one may be gone. A node that was upgraded
+/// later than another lacks the first entries.
+const CHANGING: [&str; 5] = ["score", "customer", "entry", "work_order", "order_step"];
 
 /// How far the copy is, as this node knows.
 #[derive(Clone, Debug)]

@@ -340,8 +340,66 @@ const REVISION: Table = Table {
     ],
 };
 
+const ENTRY: Table = Table {
+    name: "entry",
+    says: "Who did or read what of customers, prompts, files and work orders",
+    from: "entry",
+    index: "log_index",
+    place: "''",
+    key: "log_index",
+    by_time: "at",
+    columns: &[
+        is("at", Time, "at_ms", "When"),
+        is("agent", Text, "agent", "Who; null for a caller, a partner or the clock"),
+        is("subject", Text, "subject", "The kind of thing"),
+        is("verb", Text, "verb", "What"),
+        is("about", Text, "about", "Which one; of a search, the question"),
+        is("refused", Truth, "refused", "Whether it was refused"),
+        is("came_to", Json, "came_to", "The result, or the error"),
+    ],
+};
+
+const WORK_ORDER: Table = Table {
+    name: "work_order",
+    says: "Work orders as they are now",
+    from: "work_order",
+    index: "log_index",
+    place: "printf('%012d', number)",
+    key: "number",
+    by_time: "opened_at",
+    columns: &[
+        is("number", Number, "number", "Its number"),
+        is("type", Text, "type", "Its type"),
+        is("unit", Text, "unit", "The unit that has it, or had it at its end"),
+        is("ending", Text, "ending", "answered, refused, merged or finished; null while open"),
+        is("opened_at", Time, "opened_ms", "When it was opened"),
+        is("due_at", Time, "due_ms", "When the caller is to have an answer"),
+        is("answered_at", Time, "answered_ms", "When they had one"),
+        is("body", Json, "body", "All of it, as the API gives it"),
+    ],
+};
+
+const ORDER_STEP: Table = Table {
+    name: "order_step",
+    says: "The history of work orders",
+    from: "order_step",
+    index: "log_index",
+    place: "printf('%012d', number)",
+    key: "number",
+    by_time: "at",
+    columns: &[
+        is("number", Number, "number", "Its place among all steps"),
+        is("work_order", Number, "work_order", "The number of the order"),
+        is("at", Time, "at_ms", "When"),
+        is("agent", Text, "agent", "Who; null for a caller, a partner or the clock"),
+        is("what", Text, "what", "A verb, or a deadline"),
+        is("detail", Text, "detail", "The unit, stage, other order, score or clock"),
+        is("text", Text, "text", "In their words"),
+    ],
+};
+
 /// All tables, in the order in which they are copied.
-pub const TABLES: [Table; 12] = [
+pub const TABLES: [Table; 15] = [
     CDR,
     SEGMENT,
     TIMELINES,
@@ -354,6 +412,9 @@ pub const TABLES: [Table; 12] = [
     CUSTOMER,
     CUSTOMER_ACCESS,
     REVISION,
+    ENTRY,
+    WORK_ORDER,
+    ORDER_STEP,
 ];
 
 /// What follows from the tables, as people look for it.

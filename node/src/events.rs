@@ -73,6 +73,8 @@ pub struct EventLog {
     inner: Mutex<Inner>,
     /// How often the directory was another one: who may see what is to be looked at again.
     directories: watch::Sender<u64>,
+    /// Changes with each entry for the records.
+    entries: watch::Sender<()>,
 }
 
 #[derive(Debug, Default)]
@@ -120,7 +122,7 @@ impl EventLog {
     #[must_use]
     pub fn starting_at(index: Index) -> Self {
         let inner = Inner { floor: index, head: index, ..Inner::default() };
-        Self { inner: Mutex::new(inner), directories: watch::Sender::default() }
+        Self { inner: Mutex::new(inner), ..Self::default() }
     }
 
     /// The command at `index` was applied. Called for every index in order, also for those
@@ -144,6 +146,7 @@ impl EventLog {
     /// The state was replaced by one at `index`: what happened before cannot be told.
     pub fn restart_at(&self, index: Index) {
         self.directories.send_modify(|count| *count += 1);
+        self.entered();
         let mut inner = self.lock();
         inner.forget_all(index);
         inner.head = index;
@@ -151,6 +154,19 @@ impl EventLog {
         for follower in followers.filter_map(Weak::upgrade) {
             follower.news.notify_one(); // Each finds out that it is too late.
         }
+    }
+
+    /// An entry for the records is being applied.
+    pub fn entered(&self) {
+        self.entries.send_replace(());
+    }
+
+    /// Tells when the subjects of the records may have changed, and once at the beginning.
+    #[must_use]
+    pub fn entries(&self) -> watch::Receiver<()> {
+        let mut entries = self.entries.subscribe();
+        entries.mark_changed();
+        entries
     }
 
     /// Counts the directories that held one after the other.

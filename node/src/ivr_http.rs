@@ -215,7 +215,10 @@ fn connection(error: reqwest::Error) -> AskError {
 }
 
 /// A field that is missing or `null` is left out; a list or an object is saved as JSON.
-fn fields(document: &Value, save: &BTreeMap<String, String>) -> BTreeMap<String, String> {
+pub(crate) fn fields(
+    document: &Value,
+    save: &BTreeMap<String, String>,
+) -> BTreeMap<String, String> {
     let text = |value: &Value| match value {
         Value::Null => None,
         Value::String(text) => Some(text.clone()),

@@ -69,8 +69,8 @@ impl Node {
 
     /// Counts a call that ended, at the node that owned it: the others apply the same record.
     pub fn count_record(&self, record: &Record) {
-        if matches!(record, Record::Prompt(_)) {
-            self.prompts_changed.notify_one();
+        if matches!(record, Record::Entry(_)) {
+            self.events.entered();
         }
         let Record::Cdr(cdr) = record else { return };
         if cdr.node != self.id {

@@ -145,8 +145,8 @@ pub struct Node {
     pub(crate) writes: AtomicU8,
     /// The cluster knows that this process is up, or is being told.
     pub(crate) announced: AtomicBool,
-    /// An uploaded prompt came or went.
-    pub(crate) prompts_changed: tokio::sync::Notify,
+    /// What is wrong with the subjects of the records, if this node looks after them.
+    pub(crate) troubles: crate::clerk::Troubles,
     /// See [`Self::in_force`].
     pub(crate) in_force: RwLock<Arc<InForce>>,
     /// See [`Self::is_alone`].
@@ -507,6 +507,8 @@ impl Node {
                         tracing::error!(%rejected, "the configuration is not taken");
                     }
                 }
+                // It is proposed again when the version has risen.
+                Err(ProposalError::NotYet) => (),
                 Err(error) => tracing::warn!(%error, "the configuration is not committed"),
             });
         }

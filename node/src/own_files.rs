@@ -9,6 +9,7 @@ use std::sync::{Arc, PoisonError};
 use sha2::{Digest as _, Sha256};
 use tandem_center::numbering::Numbering;
 use tandem_center::{Center, Command, Directory, Files, NodeId, hash};
+use tandem_records::orders::setup::Setup;
 use tandem_settings::config::Config;
 use tandem_settings::config::types::Secret;
 
@@ -31,6 +32,7 @@ impl OwnFiles {
             directory: hash::of_value(&(without_zones(&directory).hash(), &directory.numbering)),
             secrets: mark_of(secrets(config)),
             records: mark_of_retention(config),
+            orders: hash::of_value(&Setup::of(config, &Directory::default())),
         };
         Self { directory, marks, compared: None }
     }
@@ -141,6 +143,9 @@ impl Node {
         if secrets.is_some_and(|secrets| secrets != own.marks.secrets) {
             differ.push("passwords of phones, trunks or services");
         }
+        if leader.is_some_and(|leader| ![0, own.marks.orders].contains(&leader.files.orders)) {
+            differ.push("[[order_type]], [[unit]] or [[partner]]");
+        }
         differ
     }
 }
@@ -191,7 +196,8 @@ fn secrets(config: &Config) -> impl Iterator<Item = &Secret> {
     let agents = config.agent.iter().filter_map(|agent| agent.phone_password.as_ref());
     let trunks = config.trunk.iter().filter_map(|trunk| trunk.password.as_ref());
     let services = config.service.iter().filter_map(|service| service.secret.as_ref());
-    phones.chain(agents).chain(trunks).chain(services)
+    let partners = config.partner.iter().filter_map(|partner| partner.secret.as_ref());
+    phones.chain(agents).chain(trunks).chain(services).chain(partners)
 }
 
 /// Kept in the replicated state, where published passwords are as well.

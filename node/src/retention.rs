@@ -13,7 +13,7 @@ use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use tandem_center::recordings::{DELETED_MAX, Doing, Retention, Use};
-use tandem_center::{Center, Command, Directory, Millis, NodeId, RecordingId};
+use tandem_center::{Center, Command, Directory, Millis, RecordingId};
 use tandem_protocol::error::Unavailable;
 use tandem_records::Reader;
 use tandem_records::recordings::{Stop, overdue};
@@ -41,14 +41,11 @@ pub async fn watch(node: Weak<Node>) {
     loop {
         tokio::time::sleep(LOOK_EVERY).await;
         let Some(node) = node.upgrade() else { return };
-        let leader = node.replica.status().role.leader.map(NodeId);
-        let (hash, directory, is_ours) = node.replica.read_local(|machine| {
-            let center = machine.center();
-            let is_ours = looks_for_them(center, leader) == Some(node.id);
-            (center.directory_hash(), Arc::clone(center.directory()), is_ours)
+        let (hash, directory) = node.replica.read_local(|machine| {
+            (machine.center().directory_hash(), Arc::clone(machine.center().directory()))
         });
         let is_due = toured.is_none_or(|(by, at)| by != hash || at.elapsed() >= TOUR_EVERY);
-        if is_ours && is_due {
+        if node.is_in_charge() && is_due {
             match tour(&node, &directory, hash).await {
                 Ok(()) => toured = Some((hash, Instant::now())),
                 Err(error) => tracing::warn!(%error, "recordings are not compared with the rules"),
@@ -56,13 +53,6 @@ pub async fn watch(node: Weak<Node>) {
         }
         make_room(&node).await;
     }
-}
-
-/// The node that looks for what is due: the first that takes calls and does not lead, or else the
-/// leader.
-fn looks_for_them(center: &Center, leader: Option<NodeId>) -> Option<NodeId> {
-    let up = center.nodes().filter(|(_, node)| node.up).map(|(id, _)| id);
-    up.filter(|node| Some(*node) != leader).min().or(leader)
 }
 
 /// Compares all recordings with the rules, and has those deleted that none keeps.

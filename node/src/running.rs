@@ -134,7 +134,7 @@ impl Running {
             call_counter: Default::default(),
             writes: AtomicU8::new(OLDEST),
             announced: AtomicBool::new(false),
-            prompts_changed: Default::default(),
+            troubles: Default::default(),
             dial_out: Mutex::new(authenticator(&config.sip, &nonce_key)),
             nonce_key,
             alone: AtomicBool::new(config.cluster.member.len() < 2 && !config.cluster.join),
@@ -202,6 +202,7 @@ fn watch(node: &Arc<Node>) {
         tokio::spawn(own_address::follow::watch(Arc::downgrade(node)));
         tokio::spawn(trunks::watch(Arc::downgrade(node)));
         tokio::spawn(retention::watch(Arc::downgrade(node)));
+        crate::clerk::start(node);
         tokio::spawn(uploaded_prompts::follow(Arc::downgrade(node)));
     }
 }

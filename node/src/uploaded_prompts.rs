@@ -12,8 +12,9 @@ use std::sync::Weak;
 use std::{fs, io};
 
 use rusqlite::Connection;
-use tandem_center::{Center, Index};
-use tandem_records::{Reader, prompts};
+use tandem_center::Index;
+use tandem_protocol::error::Unavailable;
+use tandem_records::prompts;
 
 use crate::node::Node;
 
@@ -25,21 +26,15 @@ pub fn folder(data: &Path) -> PathBuf {
 /// Follows the records for as long as the node is there.
 pub async fn follow(node: Weak<Node>) {
     let mut laid = BTreeMap::new();
-    loop {
-        let Some(known) = node.upgrade() else { return };
-        // What is applied is written to the records a moment later.
-        let index = known.replica.read_local(|machine| Center::index(machine.center()));
-        if known.replica.recorded(index).await.is_err() {
-            return;
-        }
-        let folder = folder(&known.config.node.data);
-        let before = laid.clone();
-        let reader = Reader::of_node(&known.config.node.data);
-        match reader.ask(move |from| lay(from, &folder, before)).await {
+    let Some(mut entries) = node.upgrade().map(|node| node.events.entries()) else { return };
+    while entries.changed().await.is_ok() {
+        let Some(node) = node.upgrade() else { return };
+        let (folder, before) = (folder(&node.config.node.data), laid.clone());
+        match node.ask(move |from| lay(from, &folder, before)).await {
             Ok(now) => laid = now,
+            Err(Unavailable::Stopping) => return,
             Err(error) => tracing::warn!(%error, "uploaded prompts are not laid down"),
         }
-        known.prompts_changed.notified().await;
     }
 }
 

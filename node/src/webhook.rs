@@ -9,6 +9,7 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Client, redirect};
 use sha2::Sha256;
+use tandem_records::platform::outbox::Fate;
 use tandem_settings::config::types::{HttpUrl, Secret};
 
 use crate::routes::HostNames;
@@ -42,6 +43,14 @@ impl Receiver {
     /// # Errors
     /// Why it is not known to have arrived, in words that may stand in a log.
     pub(crate) async fn post(&self, body: &[u8], delivery: &str) -> Result<(), String> {
+        match self.deliver(body, delivery).await {
+            Fate::Accepted => Ok(()),
+            Fate::Refused(why) | Fate::Later(why) | Fate::Unknown(why) => Err(why),
+        }
+    }
+
+    /// The same, for those to whom it matters whether it may have arrived.
+    pub(crate) async fn deliver(&self, body: &[u8], delivery: &str) -> Fate {
         let mut request = self.client.post(&self.url).header(CONTENT_TYPE, "application/json");
         request = request.header(DELIVERY, delivery);
         if let Some(secret) = &self.secret {
@@ -49,12 +58,26 @@ impl Receiver {
         }
         // The URL may hold a token of the operator's: it does not go into the log.
         let said = |error: reqwest::Error| error.without_url().to_string();
-        let answer = request.body(body.to_vec()).send().await.map_err(said)?;
-        match answer.status() {
-            status if status.is_success() => Ok(()),
-            status => Err(format!("it answered {status}")),
+        let status = match request.body(body.to_vec()).send().await {
+            Ok(answer) => answer.status(),
+            Err(error) if error.is_connect() => return Fate::Later(said(error)),
+            Err(error) => return Fate::Unknown(said(error)),
+        };
+        let why = format!("it answered {status}");
+        match status.as_u16() {
+            200..=299 => Fate::Accepted,
+            // A wrong address or secret is mended within the day.
+            300..=399 | 401 | 408 | 429 | 503 => Fate::Later(why),
+            400..=499 => Fate::Refused(why),
+            _ => Fate::Unknown(why),
         }
     }
+}
+
+/// Compares signatures of the two, so that the time which it takes tells nothing.
+pub(crate) fn is_signed(secret: &Secret, body: &[u8], said: &str) -> bool {
+    let blind = |text: &str| signature(secret, text.as_bytes());
+    blind(&signature(secret, body)) == blind(&said.to_ascii_lowercase())
 }
 
 fn client(timeout: Duration) -> Result<Client, reqwest::Error> {

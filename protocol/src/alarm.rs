@@ -54,6 +54,10 @@ pub enum Kind {
     FilesDiffer,
     /// The copy of the records in PostgreSQL does not go on.
     HistoryStopped,
+    /// A work order is due in a year whose holidays its calendar does not have.
+    HolidaysUnknown,
+    /// Letters to a partner fail again and again.
+    PartnerUnreached,
 }
 
 /// What holds for all alarms of a kind.
@@ -73,7 +77,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 18] = [
+    pub const ALL: [Self; 20] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodeLagging,
@@ -92,6 +96,8 @@ impl Kind {
         Self::CertificateExpires,
         Self::FilesDiffer,
         Self::HistoryStopped,
+        Self::HolidaysUnknown,
+        Self::PartnerUnreached,
     ];
 
     /// See [`Facts`].
@@ -243,6 +249,21 @@ impl Kind {
                 15 * 60_000,
                 "Callers notice nothing, and nothing is lost: the nodes keep the records. Look at the \
                  database in [history]; the copy then goes on by itself.",
+            ),
+            Self::HolidaysUnknown => (
+                "holidays-unknown",
+                ticket,
+                false,
+                0,
+                "Add that year's holidays to the calendar and publish it: all open orders are counted again. \
+                 Until then they go by the weekdays alone.",
+            ),
+            Self::PartnerUnreached => (
+                "partner-unreached",
+                ticket,
+                false,
+                10 * 60_000,
+                "Look at the webhook and the secret of this [[partner]]. Its letters wait, and are tried for a day.",
             ),
         };
         Facts { name, severity, of_cluster, raise_after_ms, action }

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::customer::{self, Customer};
 
 use crate::words::{CallDirection, Outcome};
 
@@ -84,47 +83,6 @@ pub enum Channel {
     Email,
     /// WeChat.
     Wechat,
-}
-
-impl From<customer::Channel> for Channel {
-    fn from(channel: customer::Channel) -> Self {
-        match channel {
-            customer::Channel::Phone => Self::Phone,
-            customer::Channel::Fax => Self::Fax,
-            customer::Channel::Email => Self::Email,
-            customer::Channel::Wechat => Self::Wechat,
-        }
-    }
-}
-
-impl From<Channel> for customer::Channel {
-    fn from(channel: Channel) -> Self {
-        match channel {
-            Channel::Phone => Self::Phone,
-            Channel::Fax => Self::Fax,
-            Channel::Email => Self::Email,
-            Channel::Wechat => Self::Wechat,
-        }
-    }
-}
-
-impl From<Customer> for CustomerBody {
-    fn from(customer: Customer) -> Self {
-        let contacts = customer.contacts.into_iter().map(|contact| ContactView {
-            channel: contact.channel.into(),
-            address: contact.address,
-        });
-        Self {
-            version: 0,
-            account: customer.account,
-            name: customer.name,
-            contacts: contacts.collect(),
-            address: customer.address,
-            class: customer.class,
-            fields: customer.fields,
-            note: customer.note,
-        }
-    }
 }
 
 /// What is known about a caller.

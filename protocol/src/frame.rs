@@ -65,6 +65,9 @@ pub struct Hello {
     /// before: events that were not subscribed then do not follow.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subscribe: Option<Subscription>,
+    /// Asks for `changes` frames: the `through` of the last one that was received, at any node, or -1 to begin now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub changes_from: Option<i64>,
 }
 
 /// A command with the id that the client gives it.
@@ -106,8 +109,36 @@ pub enum ServerFrame {
     AlarmRaised(Alarm),
     /// An alarm has ended.
     AlarmCleared(AlarmCleared),
+    /// What happened to work orders and the like, if hello asked for it.
+    Changes(ChangesFrame),
     /// The connection ends after this.
     Closing(Closing),
+}
+
+/// What happened to things in the records.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ChangesFrame {
+    /// Where to resume from after having seen this.
+    pub through: i64,
+    /// What happened, in order.
+    pub changes: Vec<Change>,
+}
+
+/// Something happened to a thing in the records, which can be read by HTTP.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Change {
+    /// Its place among all changes.
+    pub number: i64,
+    /// When, in Unix milliseconds.
+    pub at: i64,
+    /// The kind of thing: `orders`.
+    pub subject: String,
+    /// The number of the thing; 0 for what is configured of them all.
+    pub about: i64,
+    /// The verb, or the deadline that has come.
+    pub what: String,
+    /// Whether it is this person's turn to do something about it.
+    pub asks_you: bool,
 }
 
 /// The answer to hello.

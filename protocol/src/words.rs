@@ -29,6 +29,8 @@ words!(
     Role {
         /// A program: controls the calls of its service, and sees nothing else.
         Service,
+        /// Works on the orders of their units, and sees no calls or customers.
+        Handler,
         /// Takes and makes calls.
         Agent,
         /// Sees every agent, queue, call and record, and sets the states of agents.
@@ -285,6 +287,7 @@ impl From<SupervisionMode> for center::SupervisionMode {
 impl From<directory::Role> for Role {
     fn from(role: directory::Role) -> Self {
         match role {
+            directory::Role::Handler => Self::Handler,
             directory::Role::Agent => Self::Agent,
             directory::Role::Supervisor => Self::Supervisor,
             directory::Role::Administrator => Self::Administrator,

@@ -3,7 +3,8 @@
 //! [`schema`] owns the tables, which are stable and documented in `docs/records.md`; here are the
 //! reader and its search by [`condition`], [`reports`] has the figures, [`staffing`] what follows from them, [`export`] the files,
 //! [`numbers`] those of numbers, [`messages`] what callers left, [`recordings`] what became of recordings, [`revisions`] and [`prompts`] what was configured. Rows
-//! come from the log through [`tandem_cluster::records`], which writes each exactly once.
+//! come from the log through [`tandem_cluster::records`], which writes each exactly once. What people maintain is one of
+//! the [`subjects`], which stand on the [`platform`].
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -34,6 +35,8 @@ pub mod grain;
 pub mod headings;
 pub mod messages;
 pub mod numbers;
+pub mod orders;
+pub mod platform;
 pub mod prompts;
 pub mod query;
 pub mod recordings;
@@ -42,6 +45,7 @@ pub mod retention;
 pub mod revisions;
 pub mod schema;
 pub mod staffing;
+pub mod subjects;
 pub mod tables;
 mod ways;
 

@@ -1,10 +1,18 @@
 //! Recorded prompts that were uploaded for all nodes.
 
-use rusqlite::{Connection, OptionalExtension as _, Transaction, params};
+use rusqlite::{Connection, OptionalExtension as _, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::Index;
-use tandem_center::publication::Uploaded;
+use tandem_center::Wire;
+use tandem_center::entry::Care;
+
+use crate::platform::{Failure, Subject, Turn};
+
+/// Bytes of a recorded prompt: a minute in the quality of a telephone. It stands in the log as a whole.
+pub const PROMPT_BYTES_MAX: usize = 960 << 10;
+
+/// Bytes of its name.
+pub const PROMPT_NAME_BYTES_MAX: usize = 64;
 
 /// An uploaded prompt, as people see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -21,21 +29,32 @@ pub struct PromptView {
     pub bytes: u64,
 }
 
-pub(super) fn write(to: &Transaction<'_>, index: Index, of: &Uploaded) -> rusqlite::Result<()> {
-    let upload = &of.upload;
-    match &upload.file {
-        Some(file) => to
-            .prepare_cached("INSERT OR REPLACE INTO prompt VALUES (?1, ?2, ?3, ?4, ?5)")?
-            .execute(params![
-                &*upload.name,
-                index as i64,
-                of.at.0 as i64,
-                upload.agent.as_str(),
-                &*file.0,
-            ]),
-        None => to.prepare_cached("DELETE FROM prompt WHERE name = ?1")?.execute([&*upload.name]),
+/// The subject.
+#[derive(Debug)]
+pub struct Prompts;
+
+impl Subject for Prompts {
+    const NAME: &str = "prompts";
+    const IS_BINARY: bool = true;
+    /// What flows call it, and the file; none: it is taken away. Released so.
+    type Entry = (String, Option<Wire>);
+    type Done = ();
+
+    fn care(_: &Self::Entry) -> Care {
+        Care::OfAdministrator
     }
-    .map(drop)
+
+    fn noted((name, file): &Self::Entry) -> (String, String) {
+        (if file.is_some() { "put" } else { "removed" }.to_owned(), name.clone())
+    }
+
+    fn apply(turn: &Turn<'_>, (name, file): Self::Entry) -> Result<(), Failure> {
+        let Some(file) = file else {
+            return Ok(turn.run("DELETE FROM prompt WHERE name = ?1", [name])?);
+        };
+        let values = params![name, turn.index, turn.at, turn.person(), &*file.0];
+        Ok(turn.run("INSERT OR REPLACE INTO prompt VALUES (?1, ?2, ?3, ?4, ?5)", values)?)
+    }
 }
 
 /// All of them, by name. Blocks on the disk.

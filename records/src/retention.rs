@@ -40,9 +40,10 @@ const CALLS: Ageing = Ageing {
 /// What goes with its call, and has a place of its own in the log.
 const OF_CALLS: [&str; 3] = ["timelines", "disposition", "score"];
 
-const AGEING: [Ageing; 9] = [
+const AGEING: [Ageing; 10] = [
     CALLS,
     by("stint", "ended_ms"),
+    by("entry", "at_ms"),
     by("forced", "at_ms"),
     by("customer_access", "at_ms"),
     Ageing {
@@ -240,9 +241,24 @@ mod tests {
         let with_calls = ["segment", "call_by", "helped"];
         let maintained = ["customer", "customer_contact", "customer_staged", "prompt"];
         let evidence = ["recording", "doubles", "unread", "summed", "agreed", "expired"];
+        // These go with their things, by the rules of their subjects.
+        let of_subjects = [
+            "deadline",
+            "outbox",
+            "news",
+            "written",
+            "file",
+            "file_part",
+            "file_use",
+            "work_order",
+            "order_step",
+            "order_setup",
+            "order_count",
+        ];
         let ageing = AGEING.map(|rows| rows.table);
-        let known =
-            [&ageing[..], &OF_CALLS, &with_calls, &maintained, &evidence].concat().join("', '");
+        let known = [&ageing[..], &OF_CALLS, &with_calls, &maintained, &evidence, &of_subjects]
+            .concat()
+            .join("', '");
         let others = format!(
             "pragma_table_list WHERE type = 'table' AND name NOT IN ('{known}')
              AND name NOT LIKE 'tandem%' AND name NOT LIKE 'sqlite%'"

@@ -16,8 +16,7 @@ use tandem_center::{
 };
 use tandem_cluster::records::RecordSink;
 
-use super::{prompts, retention, revisions};
-use crate::customers;
+use super::{platform, retention, revisions, subjects};
 
 /// The version of the tables that every file begins with, in `PRAGMA user_version`.
 pub const VERSION: u32 = 5;
@@ -41,6 +40,9 @@ const SUMS: &str = include_str!("sums.sql");
 
 /// The sums of rows that are there without them.
 const SUM: &str = include_str!("sum.sql");
+
+/// More than all who write have: one that is not kept is compiled for each row, with its triggers.
+const STATEMENTS_KEPT: usize = 256;
 
 /// SQLite's cache meanwhile, in KiB below zero.
 const SUMMING_CACHE: i64 = -(128 << 10);
@@ -86,6 +88,9 @@ impl RecordSink for CallRecords {
         let has_sums = is_new || transaction.table_exists(None, "queue_sum")?;
         transaction.execute_batch(SCHEMA)?;
         transaction.execute_batch(SUMS)?;
+        transaction.execute_batch(platform::SCHEMA)?;
+        subjects::ALL.iter().try_for_each(|subject| transaction.execute_batch(subject.schema))?;
+        transaction.set_prepared_statement_cache_capacity(STATEMENTS_KEPT);
         if !has_sums {
             sum_up(transaction)?;
         } else if is_new {
@@ -108,13 +113,14 @@ impl RecordSink for CallRecords {
             Ok(Record::Message(message)) => write_message(to, index, &message),
             Ok(Record::Handled(handled)) => write_handled(to, &handled),
             Ok(Record::Access(access)) => write_access(to, index, &access),
-            Ok(Record::Customers(edited)) => customers::store::write(to, index, &edited),
+            Ok(Record::Entry(entered)) if platform::write(to, subjects::ALL, index, &entered)? => {
+                Ok(())
+            }
             Ok(Record::Published(revision)) => revisions::write(to, index, &revision),
-            Ok(Record::Prompt(uploaded)) => prompts::write(to, index, &uploaded),
             Ok(Record::Forced(forced)) => write_forced(to, index, &forced),
             Ok(Record::Agreed { version }) => rise(to, index, version),
             Ok(Record::Expired(period)) => retention::delete(to, period),
-            Err(_) => to
+            Ok(Record::Entry(_)) | Err(_) => to
                 .prepare_cached("INSERT INTO unread VALUES (?1, ?2)")?
                 .execute(params![index as i64, row])
                 .map(drop),

@@ -22,7 +22,7 @@ const DAY: u64 = 86_400_000;
 pub(crate) struct Lot(pub(crate) u64);
 
 impl Lot {
-    fn below(&mut self, n: u64) -> u64 {
+    pub(crate) fn below(&mut self, n: u64) -> u64 {
         self.0 =
             self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         (self.0 >> 33) % n

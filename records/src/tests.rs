@@ -359,11 +359,10 @@ fn a_condition_means_the_same_in_memory_and_in_the_tables() {
             | Record::Handled(_)
             | Record::Access(_)
             | Record::Published(_)
-            | Record::Prompt(_)
             | Record::Forced(_)
             | Record::Agreed { .. }
             | Record::Expired(_)
-            | Record::Customers(_) => None,
+            | Record::Entry(_) => None,
         });
         assert_eq!(found, meant.collect::<Vec<_>>(), "{condition:?}");
         sizes.insert(found.len());

@@ -7,6 +7,7 @@ use anyhow::Context as _;
 use clap::Args;
 use tandem_drill::demo;
 use tandem_drill::demo::Order;
+use tandem_drill::solutions::{self, Solution};
 use tandem_settings::address::machine;
 use tandem_settings::config::entries::Role;
 use tandem_settings::config::sections::{Log, LogFormat};
@@ -24,6 +25,10 @@ pub(super) struct Arguments {
     /// The configuration.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
+    /// A whole call centre to begin with: hotline, utility or car. Its files are written to ./tandem-NAME at the first
+    /// start, and are yours to change.
+    #[arg(long, value_name = "NAME", conflicts_with = "config")]
+    solution: Option<Solution>,
     /// The folder of the node's data, instead of the configuration's.
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
@@ -47,7 +52,10 @@ pub(super) struct Arguments {
 
 impl Arguments {
     pub(super) fn run(self) -> anyhow::Result<()> {
-        let mut config = super::load(self.config.as_ref())?;
+        let installed = self.solution.filter(|_| !self.demo).map(|solution| solution.install());
+        let (file, is_new) =
+            installed.transpose().context("the solution cannot be written here")?.unzip();
+        let mut config = super::load(file.as_ref().or(self.config.as_ref()))?;
         if let Some(data) = self.data {
             config.node.data = data;
         }
@@ -57,7 +65,12 @@ impl Arguments {
                 demo::check(&config.node.data)?;
             }
             let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
-            let order = Order { at: self.at, cluster: self.cluster, beside: self.beside };
+            let order = Order {
+                at: self.at,
+                cluster: self.cluster,
+                beside: self.beside,
+                solution: self.solution,
+            };
             return runtime.block_on(demo::play(order, |servers| {
                 let lines = if self.beside { servers[..1].to_vec() } else { shows(&servers[0]) };
                 lines.iter().for_each(|line| screen::say(line));
@@ -70,6 +83,22 @@ impl Arguments {
             screen::say(&line);
         }
         let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
+        if let Some((solution, file)) = self.solution.zip(file) {
+            let (_within, answers) = (runtime.enter(), solutions::answers_in(config.folder()));
+            screen::say(&format!(
+                "  change it    {}; at first each password is the name",
+                file.display()
+            ));
+            if answers.exists() {
+                let served = solutions::serve(answers, solutions::SERVICE);
+                served.with_context(|| {
+                    format!("the sample web service cannot listen at {}", solutions::SERVICE)
+                })?;
+            }
+            if is_new == Some(true) {
+                runtime.spawn(solution.furnish(config.http.listen));
+            }
+        }
         runtime.block_on(start::run(config))
     }
 }
@@ -146,6 +175,7 @@ fn welcome(config: &Config) -> Vec<String> {
 fn people(config: &Config, is_built_in: bool) -> impl Iterator<Item = String> {
     let does = [
         (Role::Agent, "take calls   ", "; press Phone, then Ready"),
+        (Role::Handler, "work orders  ", ""),
         (Role::Supervisor, "supervise    ", ""),
         (Role::Administrator, "administer   ", ""),
     ];

@@ -81,6 +81,7 @@ fn is_whole(data: &Path, (before, like): &(Tables, Connection)) {
 fn each_command_of_version_3_is_read_and_written_as_it_was() {
     for line in include_str!("../released/3/commands.txt").lines() {
         let (name, hex) = line.rsplit_once(' ').unwrap();
+        let name = if name == "EditCustomers" { "Entry" } else { name };
         let byte = |at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap();
         let bytes: Vec<u8> = (0..hex.len()).step_by(2).map(byte).collect();
         let command = tandem_center::Command::decode(&bytes).unwrap();

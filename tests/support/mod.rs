@@ -16,6 +16,7 @@ pub mod inside;
 pub mod line;
 pub mod linphone;
 pub mod network;
+pub mod person;
 pub mod side;
 pub mod socket;
 pub mod softphone;

@@ -1,11 +1,10 @@
-// Makes src/protocol.ts from the schema of the WebSocket's frames, which the node's types make.
+// Makes src/protocol.ts and src/http.ts from the schemas of the WebSocket and of HTTP, which the node's types make.
 //
 // Knows the part of JSON Schema that the schema uses, and fails on anything else. With --check it
 // only fails when the file is not what the schema says.
 import { readFileSync, writeFileSync } from "node:fs";
 
 const here = (path) => new URL(path, import.meta.url);
-const schema = JSON.parse(readFileSync(here("../../docs/cti-schema.json"), "utf8"));
 
 const SCALARS = { string: "string", integer: "number", number: "number", boolean: "boolean", null: "null" };
 
@@ -16,7 +15,7 @@ function docs(node, indent) {
 }
 
 function typeOf(node, indent = "") {
-  if (node === true) return "unknown";
+  if (node === true || Object.keys(node).every((key) => ["description", "default"].includes(key))) return "unknown";
   if (node.$ref) {
     const name = node.$ref.split("/").pop();
     return node.properties ? `${name} & ${object(node, indent)}` : name;
@@ -51,16 +50,16 @@ function object(node, indent) {
   return `{\n${fields.join("")}${indent}}`;
 }
 
-const types = Object.entries(schema.$defs).map(
-  ([name, node]) => `${docs(node, "")}export type ${name} = ${typeOf(node)};\n`,
-);
-const text = `// Made by generate.mjs from docs/cti-schema.json: do not edit.\n\n${types.join("\n")}`;
-const file = here("src/protocol.ts");
-if (process.argv.includes("--check")) {
-  if (readFileSync(file, "utf8") !== text) {
-    console.error("src/protocol.ts is not what the schema says: npm run generate");
+for (const [made, from] of [["src/protocol.ts", "docs/cti-schema.json"], ["src/http.ts", "docs/openapi.json"]]) {
+  const schema = JSON.parse(readFileSync(here(`../../${from}`), "utf8"));
+  const types = Object.entries(schema.$defs ?? schema.components.schemas).map(
+    ([name, node]) => `${docs(node, "")}export type ${name} = ${typeOf(node)};\n`,
+  );
+  const text = `// Made by generate.mjs from ${from}: do not edit.\n\n${types.join("\n")}`;
+  if (!process.argv.includes("--check")) {
+    writeFileSync(here(made), text);
+  } else if (readFileSync(here(made), "utf8") !== text) {
+    console.error(`${made} is not what the schema says: npm run generate`);
     process.exit(1);
   }
-} else {
-  writeFileSync(file, text);
 }

@@ -48,9 +48,8 @@ impl Center {
             Command::FilesSay { node, files } => self.files_say(turn, node, files),
             Command::Number(numbering) => Ok(self.compare_by(turn, *numbering)),
             Command::Recordings(used) => self.use_recordings(turn, *used),
-            Command::EditCustomers(edit) => self.edit_customers(turn, *edit),
+            Command::Entry(entry) => self.take_entry(turn, *entry),
             Command::Expire { period, due } => Ok(turn.expire(period, due)),
-            Command::UploadPrompt(upload) => self.upload_prompt(turn, *upload),
         }
     }
 

@@ -2,10 +2,7 @@
 
 use super::{Turn, at_most};
 use crate::directory::Role;
-use crate::publication::{
-    NOTE_BYTES_MAX, PROMPT_BYTES_MAX, PROMPT_NAME_BYTES_MAX, PromptUpload, Publication, Published,
-    Revision, Uploaded, published_bytes_max,
-};
+use crate::publication::{NOTE_BYTES_MAX, Publication, Published, Revision, published_bytes_max};
 use crate::{AgentId, Center, Directory, Index, Record, Rejected, Reply};
 
 impl Center {
@@ -58,22 +55,7 @@ impl Center {
         Ok(Reply::Recorded { index: turn.index })
     }
 
-    /// Prompts are kept in the records alone: calls name them, and nodes play them.
-    pub(super) fn upload_prompt(
-        &self,
-        turn: &mut Turn,
-        upload: PromptUpload,
-    ) -> Result<Reply, Rejected> {
-        self.check_administrator(&upload.agent)?;
-        at_most("name of a prompt", upload.name.len(), PROMPT_NAME_BYTES_MAX)?;
-        let bytes = upload.file.as_ref().map_or(0, |file| file.0.len());
-        at_most("recorded prompt", bytes, PROMPT_BYTES_MAX)?;
-        let uploaded = Uploaded { at: turn.at, upload };
-        turn.outcome.records.push(Record::Prompt(Box::new(uploaded)));
-        Ok(Reply::Recorded { index: turn.index })
-    }
-
-    fn check_administrator(&self, agent: &AgentId) -> Result<(), Rejected> {
+    pub(super) fn check_administrator(&self, agent: &AgentId) -> Result<(), Rejected> {
         let known = self.directory.agents.get(agent);
         let known = known.ok_or_else(|| Rejected::NoSuchAgent { agent: agent.clone() })?;
         if known.role == Role::Administrator {

@@ -8,10 +8,10 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use super::forms::whole;
-use super::{Arrived, Command, Order, Seen, WantedState};
-use crate::customer::CustomerEdit;
-use crate::flow::IvrResult;
-use crate::publication::{PromptUpload, Publication};
+use super::{Arrived, Command, Order, Seen, WantedState, entries_3};
+use crate::directory::Role;
+use crate::flow::{Flow, IvrResult};
+use crate::publication::Publication;
 use crate::recordings::Use;
 use crate::service::Instruct;
 use crate::version::Reads;
@@ -25,7 +25,7 @@ const OF_EPOCH: u8 = 39;
 
 /// Its bytes, if version 3 has such a command.
 pub(super) fn write(command: &Command) -> Option<Vec<u8>> {
-    let plain = write_plain(command)?;
+    let plain = write_plain(command).filter(|_| is_understood(command))?;
     let Command::Report { epoch: Some(epoch), .. } = command else { return Some(plain) };
     Some([numbered(OF_EPOCH, epoch)?, plain].concat())
 }
@@ -38,6 +38,19 @@ pub(super) fn read(bytes: &[u8]) -> Result<Command, String> {
         return Err("only a report has an epoch".to_owned());
     };
     Ok(Command::Report { call, epoch: Some(epoch), seen })
+}
+
+/// Whether the directory that it brings, if any, has only roles and steps of flows that version 3 knows.
+#[expect(clippy::wildcard_enum_match_arm, reason = "the others bring none")]
+fn is_understood(command: &Command) -> bool {
+    let directory = match command {
+        Command::Configure(directory) | Command::Reconfigure { directory, .. } => directory,
+        Command::Publish(publication) => &publication.directory,
+        _ => return true,
+    };
+    let mut flows = directory.flows.iter().filter_map(|(name, text)| Flow::parse(name, text).ok());
+    directory.agents.values().all(|person| person.role != Role::Handler)
+        && !flows.any(|flow| flow.asks_records())
 }
 
 fn numbered(number: u8, fields: impl Serialize) -> Option<Vec<u8>> {
@@ -63,6 +76,7 @@ macro_rules! table {
                 })*
                 $(Command::$plain { $($pf),* } => numbered($p, ($($pf,)*)),)*
                 $(Command::$valued(value) => numbered($v, value),)*
+                Command::Entry(entry) => entries_3::write(entry),
                 _ => None,
             }
         }
@@ -76,6 +90,8 @@ macro_rules! table {
                     .map(|(call, $($sf),*)| Seen::$seen { $($sf),* }.of(call)),)*
                 $($p => whole::<($($pt,)*)>(fields).map(|($($pf,)*)| Command::$plain { $($pf),* }),)*
                 $($v => whole::<$vt>(fields).map(Command::$valued),)*
+                &entries_3::CUSTOMERS => entries_3::of_customers(fields).map(Command::Entry),
+                &entries_3::PROMPTS => entries_3::of_prompts(fields).map(Command::Entry),
                 _ => Err(format!("version 3 has no command {number}")),
             }
         }
@@ -154,8 +170,6 @@ table! {
         4 Arrived(Box<Arrived>)
         60 Recordings(Box<Use>)
         61 Instruct(Box<Instruct>)
-        62 EditCustomers(Box<CustomerEdit>)
         64 Publish(Box<Publication>)
-        65 UploadPrompt(Box<PromptUpload>)
     }
 }

@@ -30,7 +30,7 @@ pub use interpret::{
 };
 pub use model::{
     Case, Collect, Comparison, Digits, Flow, FlowName, FlowVersion, HttpStep, Json, Listen, Menu,
-    MessageStep, Rate, Say, Step, StepName, Test, When,
+    MessageStep, RECORDS, Rate, Say, Step, StepName, Test, When,
 };
 pub use parse::{FLOW_BYTES_MAX, FlowError, STEPS_MAX, Surroundings};
 pub use template::{Template, TemplateError};

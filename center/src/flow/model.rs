@@ -208,6 +208,9 @@ pub struct HttpStep {
     pub on_error: StepName,
 }
 
+/// The address at which the steps `customer` and `order` ask: the node answers from its records. No `http` step has it.
+pub const RECORDS: &str = "tandem:records";
+
 /// A JSON document whose texts may hold variables.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Json {
@@ -223,6 +226,13 @@ impl Flow {
     #[must_use]
     pub fn step(&self, name: &str) -> Option<&Step> {
         self.steps.get(name)
+    }
+
+    /// Whether a step asks for customers or work orders.
+    pub(crate) fn asks_records(&self) -> bool {
+        let asks =
+            |step: &Step| matches!(step, Step::Http(of) if of.url.as_fixed() == Some(RECORDS));
+        self.steps.values().any(asks)
     }
 
     /// The ids of all queues that it leads to.

@@ -65,11 +65,10 @@ impl Books {
             | Record::Score(_)
             | Record::Access(_)
             | Record::Published(_)
-            | Record::Prompt(_)
             | Record::Forced(_)
             | Record::Agreed { .. }
             | Record::Expired(_)
-            | Record::Customers(_) => {}
+            | Record::Entry(_) => {}
         }
     }
 

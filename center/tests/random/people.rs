@@ -1,8 +1,8 @@
 //! What people do beside calls: with recordings, and with customers.
 
-use tandem_center::customer::{Customer, CustomerEdit, Edit, Reading as ReadingOf};
+use tandem_center::entry::{Care, Entry};
 use tandem_center::recordings::{Action, Doing, Reading, Use};
-use tandem_center::{CallId, Command, CustomerId, RecordingId};
+use tandem_center::{CallId, Command, RecordingId, Wire};
 
 use crate::World;
 
@@ -31,16 +31,14 @@ impl World {
 
     /// A customer is edited.
     pub(crate) fn edits(&mut self) -> Command {
-        let (agent, command) = (self.any_agent(), self.any_command_id());
-        let (id, over) = (CustomerId(self.dice.below(9)), self.dice.below(3));
-        let customer = Customer { id, name: "Alice".to_owned(), ..Customer::default() };
-        let edit = match self.dice.below(5) {
-            0 => Edit::Remove { customer: id, over },
-            1 => Edit::Stage { import: 1, part: 0, customers: vec![(customer, over)] },
-            2 => Edit::Import { import: 1, parts: 1 },
-            3 => Edit::Read { how: ReadingOf::Look, question: id.to_string() },
-            _ => Edit::Put { customer, over },
+        let (by, id) = (Some(self.any_agent()), self.any_command_id());
+        let (customer, over) = (self.dice.below(9) as u8, self.dice.below(3) as u8);
+        // As version 3 has them, too: somebody looks, or a customer is removed.
+        let (care, bytes) = match self.dice.below(5) {
+            1 | 3 => (Care::Repeatable, [4, 1, 0]),
+            _ => (Care::Once, [1, customer, over]),
         };
-        Command::EditCustomers(Box::new(CustomerEdit { agent, edit, command }))
+        let (subject, bytes) = ("customers".into(), Wire::from(&bytes[..]));
+        Command::Entry(Box::new(Entry { by, id, care, subject, bytes }))
     }
 }

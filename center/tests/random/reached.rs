@@ -43,11 +43,10 @@ impl World {
                 | Record::Stint(_)
                 | Record::Access(_)
                 | Record::Published(_)
-                | Record::Prompt(_)
                 | Record::Forced(_)
                 | Record::Agreed { .. }
                 | Record::Expired(_)
-                | Record::Customers(_) => None,
+                | Record::Entry(_) => None,
             });
         }
     }

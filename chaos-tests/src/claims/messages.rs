@@ -34,11 +34,10 @@ impl Messages {
                 | Record::Score(_)
                 | Record::Access(_)
                 | Record::Published(_)
-                | Record::Prompt(_)
                 | Record::Forced(_)
                 | Record::Agreed { .. }
                 | Record::Expired(_)
-                | Record::Customers(_) => continue,
+                | Record::Entry(_) => continue,
             };
             if !is_new {
                 return Err(broken(

@@ -2,10 +2,10 @@
 //! be done after a call.
 
 use tandem_center::call::Stage;
-use tandem_center::customer::{Customer, CustomerEdit, Edit};
+use tandem_center::entry::{Care, Entry};
 use tandem_center::recordings::{Doing, Reading, Use};
 use tandem_center::{
-    Agent, AgentState, CallId, Command, CustomerId, Millis, Order, RecordingId, WantedState,
+    Agent, AgentState, CallId, Command, Millis, Order, RecordingId, WantedState, Wire,
 };
 
 use super::{Desk, Habit, View, Wish};
@@ -146,10 +146,10 @@ impl Desk {
             let (disposition, note) = ("sold".into(), None);
             Order::Dispose { call, disposition, note }.by(agent, command)
         } else if random.percent(5) {
-            let id = CustomerId(random.below(9));
-            let customer = Customer { id, name: "Alice".to_owned(), ..Customer::default() };
-            let edit = Edit::Put { customer, over: 0 };
-            Command::EditCustomers(Box::new(CustomerEdit { agent, edit, command }))
+            // A customer is removed, as version 3 has it, too.
+            let bytes = Wire::from(&[1, random.below(9) as u8, 0][..]);
+            let (by, care, subject) = (Some(agent), Care::Once, "customers".into());
+            Command::Entry(Box::new(Entry { by, id: command, care, subject, bytes }))
         } else {
             self.ends_wrap_up(random)?
         };

@@ -49,6 +49,8 @@ struct Call {
 #[derive(Debug)]
 pub(super) struct Callers {
     nodes: Vec<SocketAddr>,
+    /// The number that all dial, where there is only one.
+    only: Option<&'static str>,
     calls: Vec<Call>,
     /// Who calls next, the one who has rested longest first.
     rested: VecDeque<&'static Customer>,
@@ -61,9 +63,10 @@ pub(super) struct Callers {
 }
 
 impl Callers {
-    pub(super) fn new(nodes: Vec<SocketAddr>) -> Self {
+    pub(super) fn new(nodes: Vec<SocketAddr>, only: Option<&'static str>) -> Self {
         Self {
             nodes,
+            only,
             calls: Vec::new(),
             rested: CUSTOMERS.iter().collect(),
             again: VecDeque::new(),
@@ -119,7 +122,7 @@ impl Callers {
         self.next = now + Duration::from_millis(rand::rng().random_range(1_500..6_000));
         self.count += 1;
         match self.count % 11 {
-            5 => self.call("message", PATIENCE, now),
+            5 if self.only.is_none() => self.call("message", PATIENCE, now),
             3 | 8 => self.call("support", HURRY, now),
             // Ana is asked first for these, and only one of them rings at a time.
             6 | 10 if self.ready.is_none() => self.call("orders", PATIENCE, now),
@@ -136,7 +139,7 @@ impl Callers {
         let phone = Phone::new(node.ip()).and_then(|mut phone| {
             let here = phone.here()?;
             let from = format!("\"{}\" <sip:{}@{here}>", marked(who.name), who.number);
-            phone.call(&from, (node, number))?;
+            phone.call(&from, (node, self.only.unwrap_or(number)))?;
             if number == "message" {
                 phone.talk = Some(Talk::message(voices::MESSAGE, TONE));
             }

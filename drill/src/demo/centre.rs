@@ -9,12 +9,16 @@ use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
 use std::path::{Path, PathBuf};
 
 use super::people::{COLLEAGUES, marked};
+use crate::solutions::{self, Solution};
 
 /// What is the same on every node.
 const SHARED: &str = include_str!("../../../config/demo/centre.toml");
 
 /// Where callers leave messages.
 const MESSAGE_FLOW: &str = include_str!("../../../config/demo/message.toml");
+
+/// The queue that every solution has, and its number.
+pub(super) const OF_SOLUTIONS: &str = "service";
 
 const HTTP_PORT: u16 = 8080;
 const SIP_PORT: u16 = 5060;
@@ -61,14 +65,23 @@ pub(super) fn write(
     folder: &Path,
     places: &[Place],
     phones: &[SocketAddr],
+    solution: Option<Solution>,
 ) -> io::Result<Vec<PathBuf>> {
     fs::create_dir_all(folder.join("flows"))?;
-    fs::write(folder.join("flows/message.toml"), MESSAGE_FLOW)?;
-    let colleagues = colleagues(phones);
+    match solution {
+        Some(solution) => {
+            let service =
+                solutions::serve(solutions::answers_in(folder), (places[0].http.ip(), 0))?;
+            solution.write(folder, &service.to_string())?;
+        }
+        None => fs::write(folder.join("flows/message.toml"), MESSAGE_FLOW)?,
+    }
+    let shared = solution.map_or(SHARED, |solution| solution.centre);
+    let colleagues = colleagues(phones, solution.map(|_| &[OF_SOLUTIONS][..]));
     let file = |node: usize| {
         let file = folder.join(format!("node{}.toml", node + 1));
         let own = own(folder, places, node);
-        fs::write(&file, format!("{own}{SHARED}\n{colleagues}")).map(|()| file)
+        fs::write(&file, format!("{own}{shared}\n{colleagues}")).map(|()| file)
     };
     (0..places.len()).map(file).collect()
 }
@@ -103,7 +116,7 @@ fn own(folder: &Path, places: &[Place], node: usize) -> String {
     text
 }
 
-fn colleagues(phones: &[SocketAddr]) -> String {
+fn colleagues(phones: &[SocketAddr], queues: Option<&[&str]>) -> String {
     let mut text = String::new();
     for (colleague, phone) in COLLEAGUES.iter().zip(phones) {
         let id = colleague.id;
@@ -112,7 +125,7 @@ fn colleagues(phones: &[SocketAddr]) -> String {
             "[[agent]]\nid = \"{id}\"\nname = {:?}\npassword = \"{id}\"\nqueues = {:?}\n\
              device = \"sip:{id}@{phone}\"\nskills = {{ orders = {} }}\n\n",
             marked(colleague.name),
-            colleague.queues,
+            queues.unwrap_or(colleague.queues),
             colleague.orders,
         );
     }
@@ -131,7 +144,7 @@ mod tests {
         let phones = vec!["127.0.0.1:9".parse().unwrap(); COLLEAGUES.len()];
         for count in [1, 3] {
             let places = places(Ipv4Addr::LOCALHOST, count).unwrap();
-            for file in write(folder.path(), &places, &phones).unwrap() {
+            for file in write(folder.path(), &places, &phones, None).unwrap() {
                 let config = Config::load(&file).unwrap_or_else(|error| panic!("{error}"));
                 assert_eq!(config.agent.len(), COLLEAGUES.len() + 3);
                 assert_eq!(config.moves_addresses(), count > 1);

@@ -14,7 +14,7 @@ use jiff::{Timestamp, ToSpan as _, ZonedDateTime};
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use rusqlite::{Connection, OpenFlags, Transaction, TransactionBehavior};
-use tandem_center::customer::{Channel, Contact, Customer, Edit, Edited};
+use tandem_center::directory::Role;
 use tandem_center::record::{Disposition, Ended, Score, Segment, SegmentKind, Stint};
 use tandem_center::timeline::{Figure, Timeline, What, Why};
 use tandem_center::{
@@ -22,6 +22,9 @@ use tandem_center::{
     Party, QueueId, Record, Side,
 };
 use tandem_cluster::records::RecordSink as _;
+use tandem_records::customers::entry::{Channel, Contact, Customer, Edit};
+use tandem_records::customers::store::Customers;
+use tandem_records::platform::record;
 use tandem_records::{CallRecords, Reader, Row};
 
 use super::people::{COLLEAGUES, CUSTOMERS, marked};
@@ -115,8 +118,8 @@ impl Past<'_> {
             };
             let edit = Edit::Put { customer, over: 0 };
             let at = millis(now.timestamp());
-            let put = Edited { at, by: AgentId::parse("admin")?, edit };
-            let row = Row::encode(&Record::Customers(Box::new(put)));
+            let by = Some((AgentId::parse("admin")?, Role::Administrator));
+            let row = Row::encode(&record::<Customers>(at, by, &edit));
             self.sink.write(self.to, place.into(), &row)?;
         }
         Ok(())

@@ -4,7 +4,8 @@
 //! that is deleted at the end. Nothing inside the centre knows of the people who are played here: they
 //! call by SIP and work at desks as everybody does. Read [`play`] for the order of events, then
 //! `callers` and `colleagues`, which use `phone`, `talk` and `voices`; `centre` and `nodes` are what
-//! they call, and `history` is what they did before. [`staged`] is what a node of a demonstration does more than others.
+//! they call, and `history` is what they did before; `units` work on the orders of a solution.
+//! [`staged`] is what a node of a demonstration does more than others.
 
 mod callers;
 mod centre;
@@ -15,6 +16,7 @@ mod people;
 mod phone;
 mod play;
 mod talk;
+mod units;
 mod voices;
 
 pub use self::play::{Order, check, play};

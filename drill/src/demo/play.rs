@@ -12,8 +12,10 @@ use jiff::ZonedDateTime;
 use tandem_api::demo::staged;
 use tandem_client::protocol::{EventView, State};
 use tandem_client::{Client, News, Options};
+use tandem_records::orders::order::Reporter;
 use tandem_records::{Reader, has_calls};
 use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::mpsc;
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::interval;
 
@@ -22,6 +24,8 @@ use super::centre::{self, Place};
 use super::colleagues::AtWork;
 use super::history;
 use super::nodes::Nodes;
+use super::units;
+use crate::solutions::Solution;
 
 /// Between two packets of audio.
 const FRAME: Duration = Duration::from_millis(20);
@@ -44,6 +48,8 @@ pub struct Order {
     pub cluster: bool,
     /// It was begun at a desk: it ends with this process's input, and when nobody looks any more.
     pub beside: bool,
+    /// In place of the small shop.
+    pub solution: Option<Solution>,
 }
 
 /// Refuses to play where real calls were taken: at the centre with this data directory.
@@ -84,7 +90,7 @@ async fn in_folder(
     let places = places.with_context(|| format!("{} cannot be used", order.at))?;
     let colleagues = AtWork::all(IpAddr::V4(order.at))?;
     let phones: Vec<SocketAddr> = colleagues.iter().map(AtWork::phone).collect::<Result<_, _>>()?;
-    let configs = centre::write(folder, &places, &phones)?;
+    let configs = centre::write(folder, &places, &phones, order.solution)?;
     let (mut nodes, mut lost) = Nodes::start(&configs)?;
     let mut ended = std::pin::pin!(told_to_end(order.beside));
     tokio::select! {
@@ -93,8 +99,9 @@ async fn in_folder(
     }
     // Nobody who wants to take a call waits for it.
     let is_over = Arc::new(AtomicBool::new(false));
-    let past = remember(folder, places.len(), Arc::clone(&is_over));
-    let mut stage = Stage::new(&places, colleagues);
+    let with_past = if order.solution.is_some() { 0 } else { places.len() };
+    let past = remember(folder, with_past, Arc::clone(&is_over));
+    let mut stage = Stage::new(&places, colleagues, order.solution);
     begun(&stage.servers);
     let mut frames = interval(FRAME);
     let mut again: Option<Instant> = None;
@@ -162,6 +169,8 @@ struct Stage {
     servers: Vec<String>,
     callers: Callers,
     colleagues: Vec<AtWork>,
+    /// Which colleague talks to whom, for who opens their orders.
+    talks: mpsc::Sender<(String, Reporter)>,
     /// Of those who may look, who is there.
     looks: BTreeMap<String, bool>,
     /// When somebody looked last.
@@ -171,7 +180,7 @@ struct Stage {
 }
 
 impl Stage {
-    fn new(places: &[Place], mut colleagues: Vec<AtWork>) -> Self {
+    fn new(places: &[Place], mut colleagues: Vec<AtWork>, solution: Option<Solution>) -> Self {
         let servers: Vec<String> =
             places.iter().map(|place| format!("http://{}", place.http)).collect();
         let known: Vec<&str> = servers.iter().map(String::as_str).collect();
@@ -179,9 +188,17 @@ impl Stage {
         let options =
             Options { sign_in: Some(false), ..Options::new(&known, PEOPLE[2], PEOPLE[2]) };
         let (watches, news) = Client::start(options);
-        let callers = Callers::new(places.iter().map(|place| place.sip).collect());
+        let callers = Callers::new(
+            places.iter().map(|place| place.sip).collect(),
+            solution.map(|_| centre::OF_SOLUTIONS),
+        );
+        let (talks, told) = mpsc::channel(colleagues.len());
+        if let Some(solution) = solution {
+            tokio::spawn(solution.furnish(places[0].http));
+            tokio::spawn(units::work(solution, servers.clone(), told));
+        }
         let (looks, looked) = (BTreeMap::new(), Instant::now());
-        Self { servers, callers, colleagues, looks, looked, news, _watches: watches }
+        Self { servers, callers, colleagues, talks, looks, looked, news, _watches: watches }
     }
 
     fn step(&mut self) {
@@ -217,7 +234,13 @@ impl Stage {
     fn happened(&mut self, event: &EventView) {
         if let EventView::AgentState { agent, state, call, .. } = event {
             self.is(agent, *state, call.as_deref());
-        } else if let EventView::Established { call, .. } = event {
+        } else if let EventView::Established { agent, call, .. } = event {
+            if !PEOPLE.contains(&&**agent) {
+                let (name, phone) = (call.caller.name.clone(), Some(call.caller.number.clone()));
+                let caller =
+                    Reporter { name, phone, call: Some(call.id.clone()), ..Reporter::default() };
+                let _without_orders = self.talks.try_send((agent.clone(), caller));
+            }
             self.callers.answered(&call.caller.number);
         }
     }

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use tandem_center::customer::{Channel, Contact, Customer, Edit, Edited, Reading};
+use serde_json::json;
+use tandem_center::directory::Role;
 use tandem_center::publication::{Revision, Written};
 use tandem_center::record::{
     Disposition, Ended, Forced, Handled, Message, Score, Segment, SegmentKind, Stint,
@@ -14,6 +15,10 @@ use tandem_center::{
     Party, QueueId, Record, RecordingId, Side,
 };
 use tandem_cluster::records::{Records, Rows};
+use tandem_records::customers::entry::{Channel, Contact, Customer, Edit, Reading};
+use tandem_records::customers::store::Customers;
+use tandem_records::orders::Orders;
+use tandem_records::platform::record;
 use tandem_records::{CallRecords, Row};
 
 const NOON: u64 = 1_763_985_600_000;
@@ -54,7 +59,7 @@ impl Past {
         let at = Millis(NOON + self.at * 1_000);
         let remove = Edit::Remove { customer: CustomerId(10), over: 103 };
         let records = [
-            Record::Customers(Box::new(Edited { at, by: agent("boss"), edit: remove })),
+            record::<Customers>(at, Some((agent("boss"), Role::Administrator)), &remove),
             Record::Handled(Handled { message: message(10), by: Some(agent("ana")), at }),
         ];
         self.write(&records);
@@ -171,7 +176,10 @@ fn now_and_then(number: u64, at: Millis, who: &AgentId, from: Party) -> Vec<Reco
         fields: BTreeMap::from([("born".into(), "1970".into())]),
         note: None,
     };
-    let edited = |edit| Record::Customers(Box::new(Edited { at, by: who.clone(), edit }));
+    let of_orders = |entry| record::<Orders>(at, None, &serde_json::from_value(entry).unwrap());
+    let setup =
+        json!({ "types": [{ "id": "fault" }], "units": [], "partners": {}, "calendars": {} });
+    let edited = |edit| record::<Customers>(at, Some((who.clone(), Role::Agent)), &edit);
     let recording = Some(RecordingId(CallId(number - 5).to_string().into()));
     vec![
         score(call, 7),
@@ -204,5 +212,9 @@ fn now_and_then(number: u64, at: Millis, who: &AgentId, from: Party) -> Vec<Reco
             text: Written("".into()),
             flows: BTreeMap::from([("main".into(), "title = \"x\"".into())]),
         })),
+        of_orders(json!({ "set-up": { "seen": 0, "setup": setup } })),
+        of_orders(
+            json!({ "open": { "source": "flow", "order": { "type": "fault", "text": "停水" } } }),
+        ),
     ]
 }

@@ -360,8 +360,8 @@ pub struct State {
     /// When another node was last asked to lead.
     led_on: Option<Instant>,
     versions: Versions,
-    /// The files that all nodes had at the last look, if this one leads.
-    agreed: Option<Files>,
+    /// The files that all nodes had at the last look, and the version, if this one leads.
+    agreed: Option<(Option<Files>, u8)>,
 }
 
 impl Actor for ReplicaActor {
@@ -524,7 +524,7 @@ impl State {
         if leads {
             self.node.say_how_numbers_are_written();
         }
-        let agreed = if leads { self.node.agreed_files() } else { None };
+        let agreed = leads.then(|| (self.node.agreed_files(), self.node.version()));
         if agreed != std::mem::replace(&mut self.agreed, agreed) && agreed.is_some() {
             self.node.configure();
         }

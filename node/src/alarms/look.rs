@@ -62,7 +62,7 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
         return Vec::new();
     }
     let mut found = of_the_cluster(node);
-    found.extend(part_in_the_cluster(node));
+    found.extend(part_in_the_cluster(node).into_iter().chain(of_subjects(node)));
     let own = |kind, detail: String| Condition { kind, about: None, detail, mark: None };
     let ahead = node.replica.read_local(|machine| machine.clock().ahead_ms(unix_ms()));
     if let Some(ahead) = ahead.filter(|ahead| ahead.unsigned_abs() > CLOCK_MS_MAX) {
@@ -130,6 +130,11 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
         Err(NoPlace::Draining | NoPlace::DiskFull | NoPlace::CutOff) | Ok(()) => (),
     }
     found
+}
+
+fn of_subjects(node: &Node) -> impl Iterator<Item = Condition> {
+    let troubles = node.troubles.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone();
+    troubles.into_iter().map(|(kind, detail)| Condition { kind, about: None, detail, mark: None })
 }
 
 /// Why the records are not copied, if nothing was for some time.

@@ -7,13 +7,13 @@ use std::sync::Weak;
 use std::time::{Duration, Instant};
 
 use tandem_center::record::Period;
-use tandem_center::{Command, Millis, NodeId, Reply};
+use tandem_center::{Command, Millis, Reply};
 use tandem_records::Reader;
 use tandem_records::retention::{bytes_used, first_part};
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::sections::Records;
 
-use super::{LOOK_EVERY, STEP_EVERY, TOUR_EVERY, looks_for_them};
+use super::{LOOK_EVERY, STEP_EVERY, TOUR_EVERY};
 use crate::node::Node;
 
 /// Days that are never deleted for want of room: a limit that is far too small must not take today's.
@@ -47,12 +47,10 @@ pub(super) async fn watch(node: Weak<Node>) {
 }
 
 fn is_in_charge(node: &Node) -> bool {
-    let leader = node.replica.status().role.leader.map(NodeId);
-    let chosen = node.replica.read_local(|machine| looks_for_them(machine.center(), leader));
     let copy = node.history.as_ref().map(|copier| copier.progress());
     let is_copied =
         copy.is_none_or(|copy| copy.copied.is_some() && copy.behind() < COPY_BEHIND_MAX);
-    chosen == Some(node.id) && is_copied && node.agree_on_records() == Some(true)
+    node.is_in_charge() && is_copied && node.agree_on_records() == Some(true)
 }
 
 /// Lets one period expire. Answers where the next begins, if there is one.

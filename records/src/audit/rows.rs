@@ -42,6 +42,8 @@ pub struct Answer {
     pub unread: u64,
     /// What retention has deleted.
     pub expired: Expired,
+    /// What is proven of work orders.
+    pub of_orders: Option<String>,
     /// What is wrong.
     pub findings: Vec<Finding>,
 }
@@ -82,6 +84,9 @@ pub fn read(connection: &mut Connection, ask: &Question<'_>) -> rusqlite::Result
         answer.findings.push(Finding::records(None, what));
     }
     beside(&transaction, &mut answer, ask.through)?;
+    let (proven, wrong) = crate::orders::audit::audit(&transaction)?;
+    answer.of_orders = proven;
+    answer.findings.extend(wrong.into_iter().map(|what| Finding::records(None, what)));
     Ok(answer)
 }
 

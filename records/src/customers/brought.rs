@@ -1,8 +1,8 @@
 //! Files as people save them and programs export them: invented people, each in the form of its program.
 
 use rust_xlsxwriter::Workbook;
-use tandem_center::customer::Customer;
 
+use super::entry::Customer;
 use super::import::{self, Plan};
 use super::tests::{Node, phone};
 

@@ -3,10 +3,10 @@
 
 use std::borrow::Cow;
 
-use tandem_center::customer::{Channel, Contact};
 use tandem_center::numbering::{Numbering, digits};
 
 use super::edge::{self, NotACustomer};
+use super::entry::{Channel, Contact};
 use crate::export::plain;
 
 /// Digits from which on a number is whole without what stands beside it.

@@ -1,8 +1,9 @@
 //! What people and files say of a customer, checked once.
 
 use tandem_center::Rejected;
-use tandem_center::customer::{Channel, Contact, Customer};
 use tandem_center::numbering::{Numbering, is_number};
+
+use super::entry::{Channel, Contact, Customer};
 
 /// Digits of the longest number (ITU-T E.164 §6.2.1).
 const DIGITS_MAX: usize = 15;

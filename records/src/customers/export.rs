@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use rust_xlsxwriter::XlsxError;
-use tandem_center::customer::Channel;
 
 use super::cells::BETWEEN;
+use super::entry::Channel;
 use super::headings::{self, Column};
 use super::store::Kept;
-use crate::export::{harmless, quoted};
+use crate::export::harmless;
 use crate::tables::workbook;
 
 /// Columns before those of contacts and fields.
@@ -25,18 +25,7 @@ pub(super) const OTHERS: &str = "other fields";
 /// cell, with semicolons between them.
 #[must_use]
 pub fn csv(customers: &[Kept]) -> String {
-    // The mark tells spreadsheets that it is UTF-8, which they do not guess.
-    let mut file = String::from("\u{feff}");
-    for row in rows(customers) {
-        for (column, cell) in row.iter().enumerate() {
-            if column > 0 {
-                file.push(',');
-            }
-            quoted(&mut file, cell);
-        }
-        file.push_str("\r\n");
-    }
-    file
+    crate::tables::csv(rows(customers))
 }
 
 /// The same as a workbook. Its rows pass through a file in `folder`.
@@ -44,7 +33,8 @@ pub fn csv(customers: &[Kept]) -> String {
 /// # Errors
 /// That cannot be written.
 pub fn xlsx(customers: &[Kept], folder: &Path) -> Result<Vec<u8>, XlsxError> {
-    workbook::of("Customers", rows(customers), folder)
+    let rows = rows(customers).map(|row| row.iter().map(|cell| harmless(cell)).collect::<Vec<_>>());
+    workbook::of("Customers", rows, folder)
 }
 
 fn rows(customers: &[Kept]) -> impl Iterator<Item = Vec<String>> {
@@ -52,7 +42,7 @@ fn rows(customers: &[Kept]) -> impl Iterator<Item = Vec<String>> {
     let others = has_others.then_some(OTHERS);
     let channels = Channel::ALL.map(Channel::name);
     let head = COLUMNS.into_iter().chain(channels).chain(names.iter().copied()).chain(others);
-    let head: Vec<String> = head.map(harmless).collect();
+    let head: Vec<String> = head.map(str::to_owned).collect();
     let row = move |kept: &Kept| {
         let mut row = cells(kept, &names);
         if has_others {
@@ -62,7 +52,7 @@ fn rows(customers: &[Kept]) -> impl Iterator<Item = Vec<String>> {
             let others = (!others.is_empty()).then(|| serde_json::to_string(&others));
             row.push(others.and_then(Result::ok).unwrap_or_default());
         }
-        row.iter().map(|cell| harmless(cell)).collect()
+        row
     };
     [head].into_iter().chain(customers.iter().map(row))
 }

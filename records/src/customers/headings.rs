@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::customer::Channel;
 
+use super::entry::Channel;
 use super::export::OTHERS;
 use crate::export::plain;
 

@@ -10,10 +10,10 @@ use std::fmt::Display;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::customer::{Contact, Customer};
 use tandem_center::numbering::Numbering;
 use tandem_center::{CustomerId, Index};
 
+use super::entry::{Contact, Customer};
 use super::headings::{Becomes, PROBLEM};
 use super::reading::{self, Table};
 use super::row::Said;

@@ -1,12 +1,12 @@
 //! Customers between their rows and what programs read and write.
 
 use tandem_center::CustomerId;
-use tandem_center::customer::Customer;
 use tandem_center::numbering::Numbering;
-use tandem_protocol::customer::{ContactView, CustomerBody, CustomerView};
+use tandem_protocol::customer::{Channel, ContactView, CustomerBody, CustomerView};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 use super::edge::{self, NotACustomer};
+use super::entry::{self, Customer};
 use super::import::ImportError;
 use super::store::{Kept, Refusal};
 
@@ -92,5 +92,46 @@ impl From<ImportError> for ErrorBody {
             | ImportError::Rows(_) => ErrorCode::BadRequest,
         };
         Self::new(code, error.to_string())
+    }
+}
+
+impl From<entry::Channel> for Channel {
+    fn from(channel: entry::Channel) -> Self {
+        match channel {
+            entry::Channel::Phone => Self::Phone,
+            entry::Channel::Fax => Self::Fax,
+            entry::Channel::Email => Self::Email,
+            entry::Channel::Wechat => Self::Wechat,
+        }
+    }
+}
+
+impl From<Channel> for entry::Channel {
+    fn from(channel: Channel) -> Self {
+        match channel {
+            Channel::Phone => Self::Phone,
+            Channel::Fax => Self::Fax,
+            Channel::Email => Self::Email,
+            Channel::Wechat => Self::Wechat,
+        }
+    }
+}
+
+impl From<Customer> for CustomerBody {
+    fn from(customer: Customer) -> Self {
+        let contacts = customer.contacts.into_iter().map(|contact| ContactView {
+            channel: contact.channel.into(),
+            address: contact.address,
+        });
+        Self {
+            version: 0,
+            account: customer.account,
+            name: customer.name,
+            contacts: contacts.collect(),
+            address: customer.address,
+            class: customer.class,
+            fields: customer.fields,
+            note: customer.note,
+        }
     }
 }

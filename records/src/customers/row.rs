@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use tandem_center::CustomerId;
-use tandem_center::customer::{Channel, Contact, Customer};
 use tandem_center::numbering::Numbering;
 
 use super::cells;
 use super::edge;
+use super::entry::{Channel, Contact, Customer};
 use super::headings::{Column, NamePart};
 use super::import::place;
 use super::reading::Table;

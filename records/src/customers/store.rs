@@ -1,31 +1,30 @@
 //! Customers in the records: what an edit does to the rows, and who is found.
 //!
-//! An edit names the version that it was made of. Whether the customer still has it is decided here,
-//! where the rows are written: in the order of the log, with equal rows at every node, and so with
-//! the same result. The result is a row, too, under the index of the edit, where whoever made it
-//! reads it. A refused edit changes nothing else; an import is put as a whole or not at all. Who reads
-//! customers gets a row, too.
+//! An edit names the version that it was made of, and is refused if the customer has another one. An import is
+//! put as a whole or not at all. `customer_access` and `customer_words` are written beside what the platform has for
+//! the same ends: they are released, so programs read the one, and a node that goes back needs the other.
 
 use std::collections::BTreeMap;
 
 use rusqlite::types::Value;
-use rusqlite::{Connection, OptionalExtension as _, Transaction, params};
-use tandem_center::customer::{Channel, Contact, Customer, Edit, Edited, Reading};
+use rusqlite::{Connection, OptionalExtension as _, params};
+use serde::{Deserialize, Serialize};
+use tandem_center::entry::Care;
 use tandem_center::{CustomerId, Index, Millis};
+use tandem_protocol::error::ErrorBody;
 
+use super::entry::{Channel, Contact, Customer, Edit, Reading};
 use super::words;
+use crate::platform::{Failure, Subject, Turn};
 
 /// How long the parts of an import that is not completed are kept: its node died.
-const STAGED_MS_MAX: u64 = 60 * 60 * 1000;
-
-/// What most accesses come to, in the records.
-const DONE: &str = "done";
+const STAGED_MS_MAX: i64 = 60 * 60 * 1000;
 
 /// What came of an edit.
-pub type EditResult = Result<Done, Refusal>;
+type EditResult = Result<Done, Refusal>;
 
 /// What an edit did. Of one that removed, nothing is counted.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Done {
     /// Customers that are new.
     pub added: u32,
@@ -91,102 +90,69 @@ pub enum Order {
     Name,
 }
 
-/// Where an edit stands.
-struct Stamp<'a> {
-    index: Index,
-    at: Millis,
-    by: &'a str,
-}
+/// The subject.
+#[derive(Debug)]
+pub struct Customers;
 
-/// Does an edit of the log.
-pub(crate) fn write(to: &Transaction<'_>, index: Index, edited: &Edited) -> rusqlite::Result<()> {
-    let stamp = Stamp { index, at: edited.at, by: edited.by.as_str() };
-    let (what, about, result) = match &edited.edit {
-        Edit::Put { customer, over } => {
-            ("put", Some(customer.id), put(to, &stamp, customer, *over)?)
+impl Subject for Customers {
+    const NAME: &str = "customers";
+    const IS_BINARY: bool = true;
+    type Entry = Edit;
+    type Done = Done;
+
+    fn care(edit: &Edit) -> Care {
+        match edit {
+            Edit::Put { .. } | Edit::Remove { .. } | Edit::Import { .. } => Care::Once,
+            Edit::Stage { .. } | Edit::Read { .. } => Care::Repeatable,
         }
-        Edit::Remove { customer, over } => {
-            ("removed", Some(*customer), remove(to, *customer, *over)?)
-        }
-        Edit::Stage { import, part, customers } => {
-            return stage(to, &stamp, (*import, *part), customers);
-        }
-        Edit::Import { import, parts } => ("imported", None, take_in(to, &stamp, *import, *parts)?),
-        Edit::Read { how, question } => return write_reading(to, &stamp, *how, question),
-    };
-    let (came_to, about) = match result {
-        Ok(_) => (DONE, about),
-        Err(Refusal::ChangedMeanwhile(id)) => ("changed-meanwhile", Some(id)),
-        Err(Refusal::AccountTaken(id)) => ("account-taken", Some(id)),
-        Err(Refusal::Incomplete) => ("incomplete", None),
-    };
-    let (about, done) = (about.map(|id| id.to_string()), result.unwrap_or_default());
-    write_down(to, &stamp, (what, about, None), (came_to, done))
+    }
+
+    fn noted(edit: &Edit) -> (String, String) {
+        let (verb, about) = match edit {
+            Edit::Put { customer, .. } => ("put", customer.id.to_string()),
+            Edit::Remove { customer, .. } => ("removed", customer.to_string()),
+            Edit::Stage { .. } => ("staged", String::new()),
+            Edit::Import { .. } => ("imported", String::new()),
+            Edit::Read { how, question } => (how.name(), question.clone()),
+        };
+        (verb.to_owned(), about)
+    }
+
+    fn apply(turn: &Turn<'_>, edit: Edit) -> Result<Done, Failure> {
+        edit.check().map_err(ErrorBody::from)?;
+        let (verb, about) = Self::noted(&edit);
+        let (result, customer, question) = match edit {
+            Edit::Put { customer, over } => (put(turn, &customer, over)?, Some(about), None),
+            Edit::Remove { customer, over } => {
+                (remove(turn.to, customer, over)?, Some(about), None)
+            }
+            Edit::Stage { import, part, customers } => {
+                stage(turn, (import, part), &customers)?;
+                return Ok(Done::default());
+            }
+            Edit::Import { import, parts } => (take_in(turn, import, parts)?, None, None),
+            Edit::Read { how, question } => {
+                let question = (how == Reading::Search).then_some(question);
+                (Ok(Done::default()), (how == Reading::Look).then_some(about), question)
+            }
+        };
+        let (came_to, customer) = match result {
+            Ok(_) => ("done", customer),
+            Err(Refusal::ChangedMeanwhile(id)) => ("changed-meanwhile", Some(id.to_string())),
+            Err(Refusal::AccountTaken(id)) => ("account-taken", Some(id.to_string())),
+            Err(Refusal::Incomplete) => ("incomplete", None),
+        };
+        let (Done { added, changed }, by) = (result.unwrap_or_default(), turn.person());
+        turn.run(
+            "INSERT OR IGNORE INTO customer_access VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)",
+            params![turn.index, turn.at, by, verb, customer, question, came_to, added, changed],
+        )?;
+        result.map_err(|refusal| Failure::Noted(refusal.into()))
+    }
 }
 
-fn write_reading(
-    to: &Transaction<'_>,
-    stamp: &Stamp<'_>,
-    how: Reading,
-    question: &str,
-) -> rusqlite::Result<()> {
-    let (about, question) = match how {
-        Reading::Look => (Some(question.to_owned()), None),
-        Reading::Search => (None, Some(question)),
-        Reading::Export => (None, None),
-    };
-    write_down(to, stamp, (how.name(), about, question), (DONE, Done::default()))
-}
-
-fn write_down(
-    to: &Transaction<'_>,
-    stamp: &Stamp<'_>,
-    (what, about, question): (&str, Option<String>, Option<&str>),
-    (came_to, done): (&str, Done),
-) -> rusqlite::Result<()> {
-    to.prepare_cached(
-        "INSERT OR IGNORE INTO customer_access VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)",
-    )?
-    .execute(params![
-        stamp.index as i64,
-        stamp.at.0 as i64,
-        stamp.by,
-        what,
-        about,
-        question,
-        came_to,
-        done.added,
-        done.changed,
-    ])
-    .map(drop)
-}
-
-/// What came of the edit at an index; none if there is none.
-///
-/// # Errors
-/// The file cannot be read.
-pub fn result(connection: &Connection, index: Index) -> rusqlite::Result<Option<EditResult>> {
-    let mut statement = connection.prepare(
-        "SELECT came_to, customer, added, changed FROM customer_access WHERE log_index = ?1",
-    )?;
-    let read = |row: &rusqlite::Row<'_>| {
-        let id = row.get::<_, Option<String>>(1)?.and_then(|id| CustomerId::parse(&id).ok());
-        Ok(match (row.get::<_, String>(0)?.as_str(), id) {
-            ("changed-meanwhile", Some(id)) => Err(Refusal::ChangedMeanwhile(id)),
-            ("account-taken", Some(id)) => Err(Refusal::AccountTaken(id)),
-            ("incomplete", _) => Err(Refusal::Incomplete),
-            _ => Ok(Done { added: row.get(2)?, changed: row.get(3)? }),
-        })
-    };
-    statement.query_row([index as i64], read).optional()
-}
-
-fn put(
-    to: &Transaction<'_>,
-    stamp: &Stamp<'_>,
-    customer: &Customer,
-    over: Index,
-) -> rusqlite::Result<EditResult> {
+fn put(turn: &Turn<'_>, customer: &Customer, over: Index) -> rusqlite::Result<EditResult> {
+    let to = turn.to;
     let id = customer.id.to_string();
     let present = to
         .prepare_cached(
@@ -215,15 +181,15 @@ fn put(
         .query_row(
             params![
                 id,
-                stamp.index as i64,
+                turn.index,
                 customer.account,
                 customer.name,
                 customer.address,
                 customer.class,
                 serde_json::Value::Object(fields).to_string(),
                 customer.note,
-                stamp.at.0 as i64,
-                stamp.by,
+                turn.at,
+                turn.person(),
             ],
             |row| row.get(0),
         )?;
@@ -243,7 +209,7 @@ fn put(
 }
 
 /// Another customer with the same account.
-fn who_has(to: &Transaction<'_>, customer: &Customer) -> rusqlite::Result<Option<CustomerId>> {
+fn who_has(to: &Connection, customer: &Customer) -> rusqlite::Result<Option<CustomerId>> {
     let Some(account) = &customer.account else { return Ok(None) };
     let other: Option<String> = to
         .prepare_cached("SELECT id FROM customer WHERE account = ?1 AND id <> ?2")?
@@ -252,7 +218,7 @@ fn who_has(to: &Transaction<'_>, customer: &Customer) -> rusqlite::Result<Option
     Ok(other.and_then(|id| CustomerId::parse(&id).ok()))
 }
 
-fn put_contacts(to: &Transaction<'_>, number: i64, contacts: &[Contact]) -> rusqlite::Result<()> {
+fn put_contacts(to: &Connection, number: i64, contacts: &[Contact]) -> rusqlite::Result<()> {
     to.prepare_cached("DELETE FROM customer_contact WHERE customer = ?1")?.execute([number])?;
     let mut insert = to.prepare_cached("INSERT INTO customer_contact VALUES (?1, ?2, ?3, ?4)")?;
     for (place, contact) in contacts.iter().enumerate() {
@@ -262,7 +228,7 @@ fn put_contacts(to: &Transaction<'_>, number: i64, contacts: &[Contact]) -> rusq
     Ok(())
 }
 
-fn remove(to: &Transaction<'_>, id: CustomerId, over: Index) -> rusqlite::Result<EditResult> {
+fn remove(to: &Connection, id: CustomerId, over: Index) -> rusqlite::Result<EditResult> {
     let number: Option<i64> = to
         .prepare_cached("DELETE FROM customer WHERE id = ?1 AND version = ?2 RETURNING number")?
         .query_row(params![id.to_string(), over as i64], |row| row.get(0))
@@ -274,44 +240,33 @@ fn remove(to: &Transaction<'_>, id: CustomerId, over: Index) -> rusqlite::Result
 }
 
 fn stage(
-    to: &Transaction<'_>,
-    stamp: &Stamp<'_>,
+    turn: &Turn<'_>,
     (import, part): (u64, u32),
     customers: &[(Customer, Index)],
 ) -> rusqlite::Result<()> {
+    let to = turn.to;
     let whole = postcard::to_stdvec(customers).expect("customers have a postcard form");
-    to.prepare_cached("DELETE FROM customer_staged WHERE at_ms < ?1")?.execute([stamp
-        .at
-        .0
-        .saturating_sub(STAGED_MS_MAX)
-        as i64])?;
+    to.prepare_cached("DELETE FROM customer_staged WHERE at_ms < ?1")?
+        .execute([turn.at - STAGED_MS_MAX])?;
     to.prepare_cached("INSERT OR REPLACE INTO customer_staged VALUES (?1, ?2, ?3, ?4)")?
-        .execute(params![import as i64, part, stamp.at.0 as i64, whole])
+        .execute(params![import as i64, part, turn.at, whole])
         .map(drop)
 }
 
 /// Puts what was staged, all or nothing.
-fn take_in(
-    to: &Transaction<'_>,
-    stamp: &Stamp<'_>,
-    import: u64,
-    parts: u32,
-) -> rusqlite::Result<EditResult> {
+fn take_in(turn: &Turn<'_>, import: u64, parts: u32) -> rusqlite::Result<EditResult> {
+    let to = turn.to;
     let import = import as i64;
     to.execute_batch("SAVEPOINT import")?;
-    let result = put_staged(to, stamp, import, parts)?;
+    let result = put_staged(turn, import, parts)?;
     let back = if result.is_err() { "ROLLBACK TO import; " } else { "" };
     to.execute_batch(&format!("{back}RELEASE import"))?;
     to.execute("DELETE FROM customer_staged WHERE import = ?1", [import])?;
     Ok(result)
 }
 
-fn put_staged(
-    to: &Transaction<'_>,
-    stamp: &Stamp<'_>,
-    import: i64,
-    parts: u32,
-) -> rusqlite::Result<EditResult> {
+fn put_staged(turn: &Turn<'_>, import: i64, parts: u32) -> rusqlite::Result<EditResult> {
+    let to = turn.to;
     let mut done = Done::default();
     for part in 0..parts {
         let whole: Option<Vec<u8>> = to
@@ -324,7 +279,7 @@ fn put_staged(
             return Ok(Err(Refusal::Incomplete));
         };
         for (customer, over) in customers {
-            match put(to, stamp, &customer, over)? {
+            match put(turn, &customer, over)? {
                 Ok(one) => {
                     done.added += one.added;
                     done.changed += one.changed;

@@ -4,15 +4,20 @@
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use tandem_center::customer::{Channel, Contact, Customer, Edit, Edited, Reading};
+use tandem_center::directory::Role;
 use tandem_center::numbering::Numbering;
-use tandem_center::{AgentId, CustomerId, Index, Millis, Record};
+use tandem_center::{AgentId, CustomerId, Index, Millis};
 use tandem_cluster::records::Records;
+use tandem_protocol::error::ErrorBody;
 
+use super::entry::{Channel, Contact, Customer, Edit, Reading};
 use super::export;
 use super::import::{ImportError, Plan, plan};
-use super::store::{self, Done, EditResult, Kept, Refusal, Wanted};
+use super::store::{self, Customers, Done, Kept, Refusal, Wanted};
+use crate::platform::{outcome, record};
 use crate::{CallRecords, Reader, Row};
+
+type EditResult = Result<Done, ErrorBody>;
 
 /// The records of a node, and the log before them.
 pub(super) struct Node {
@@ -40,9 +45,9 @@ impl Node {
     fn edits(&mut self, edit: Edit) -> Option<EditResult> {
         self.index += 1;
         let (at, by) = (Millis(self.index * 1_000), AgentId::parse("ana").unwrap());
-        let row = Row::encode(&Record::Customers(Box::new(Edited { at, by, edit })));
+        let row = Row::encode(&record::<Customers>(at, Some((by, Role::Agent)), &edit));
         self.records.write(&[(self.index, vec![row])], self.index).unwrap();
-        store::result(&self.connection(), self.index).unwrap()
+        outcome::<Customers>(&self.connection(), self.index).unwrap()
     }
 
     fn puts(&mut self, customer: Customer, over: Index) -> EditResult {
@@ -91,7 +96,10 @@ impl Node {
         let parts: Vec<_> = plan.customers.chunks(2).map(<[_]>::to_vec).collect();
         let count = parts.len() as u32;
         for (part, customers) in (0..).zip(parts) {
-            assert_eq!(self.edits(Edit::Stage { import: 5, part, customers }), None);
+            assert_eq!(
+                self.edits(Edit::Stage { import: 5, part, customers }),
+                Some(Ok(Done::default()))
+            );
         }
         self.edits(Edit::Import { import: 5, parts: count }).unwrap()
     }
@@ -116,7 +124,7 @@ const CHANGED: EditResult = Ok(Done { added: 0, changed: 1 });
 #[test]
 fn of_two_desks_that_edit_one_version_the_second_is_told() {
     let mut node = Node::new();
-    let late = Err(Refusal::ChangedMeanwhile(CustomerId(1)));
+    let late = Err(Refusal::ChangedMeanwhile(CustomerId(1)).into());
     assert_eq!(node.puts(customer(1, "Alice"), 0), ADDED);
     assert_eq!(node.puts(customer(1, "Alice Smith"), 1), CHANGED);
     assert_eq!(node.puts(customer(1, "Alice Jones"), 1), late);
@@ -138,7 +146,10 @@ fn an_account_has_one_customer() {
         ..customer(id, name)
     };
     assert_eq!(node.puts(with(1, "Alice", "42"), 0), ADDED);
-    assert_eq!(node.puts(with(2, "Bob", "42"), 0), Err(Refusal::AccountTaken(CustomerId(1))));
+    assert_eq!(
+        node.puts(with(2, "Bob", "42"), 0),
+        Err(Refusal::AccountTaken(CustomerId(1)).into())
+    );
     assert_eq!(node.puts(with(1, "Alice", "43"), 1), CHANGED);
     assert_eq!(node.puts(with(2, "Bob", "42"), 0), ADDED);
     assert_eq!(node.finds(Wanted::Account("42".into()))[0].customer.name, "Bob");
@@ -179,7 +190,7 @@ fn an_import_is_put_as_a_whole_or_not_at_all() {
     // Somebody edits one of them before it is put.
     node.puts(customer(1, "Alice"), 1).unwrap();
     let refused = node.imports(plan);
-    assert_eq!(refused, Err(Refusal::ChangedMeanwhile(CustomerId(1))));
+    assert_eq!(refused, Err(Refusal::ChangedMeanwhile(CustomerId(1)).into()));
     assert_eq!((node.finds(Wanted::All).len(), node.names("bob").len()), (1, 0));
     node.puts(Customer { account: Some("1".to_owned()), ..customer(1, "Alice") }, 2).unwrap();
     let plan = node.plans(text).unwrap();
@@ -190,7 +201,7 @@ fn an_import_is_put_as_a_whole_or_not_at_all() {
     assert_eq!(node.compares(text.as_bytes()), (vec![], 3));
     // A part is missing: its node died, and another would complete it.
     let lost = node.edits(Edit::Import { import: 9, parts: 1 });
-    assert_eq!(lost, Some(Err(Refusal::Incomplete)));
+    assert_eq!(lost, Some(Err(Refusal::Incomplete.into())));
 }
 
 #[test]
@@ -404,4 +415,19 @@ fn measured(what: &str, ask: impl Fn() -> usize) {
     }
     times.sort();
     println!("{what}: {found} found, p50 {:?}, p99 {:?}", times[250], times[495]);
+}
+
+#[test]
+fn books_are_refused_and_so_are_more_short_customers_than_a_part_has() {
+    let mut node = Node::new();
+    let short =
+        |id| Customer { id: CustomerId(id), name: "Alice".to_owned(), ..Customer::default() };
+    let customers = (0..10_000).map(|id| (short(id), 0)).collect();
+    for edit in [
+        Edit::Put { customer: Customer { note: Some("x".repeat(16 << 10)), ..short(1) }, over: 0 },
+        Edit::Stage { import: 1, part: 0, customers },
+        Edit::Read { how: Reading::Search, question: "x".repeat(513) },
+    ] {
+        assert_eq!(node.edits(edit).unwrap().unwrap_err().status(), 413);
+    }
 }

@@ -281,6 +281,7 @@ impl<'a> Whole<'a> {
         self.check_queues(config);
         self.check_retention(config);
         self.check_people(config);
+        self.check_orders(config);
         for (index, key, message) in config.trunk_problems() {
             self.note(("trunk", Some(index), key), message);
         }
@@ -465,7 +466,12 @@ impl<'a> Whole<'a> {
         }
     }
 
-    fn unique(&mut self, section: &str, key: &str, values: impl Iterator<Item = String>) {
+    pub(super) fn unique(
+        &mut self,
+        section: &str,
+        key: &str,
+        values: impl Iterator<Item = String>,
+    ) {
         let mut seen = BTreeSet::new();
         for (index, value) in values.enumerate() {
             if !seen.insert(value.clone()) {

@@ -110,6 +110,7 @@ impl Config {
         AgentConfig {
             name: tidied(agent.name.as_deref().unwrap_or(agent.id.as_str())).into(),
             role: match agent.role {
+                entries::Role::Handler => Role::Handler,
                 entries::Role::Agent => Role::Agent,
                 entries::Role::Supervisor => Role::Supervisor,
                 entries::Role::Administrator => Role::Administrator,

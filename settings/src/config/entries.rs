@@ -266,6 +266,8 @@ pub struct Queue {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
+    /// Works on the orders of their units, and sees no calls or customers.
+    Handler,
     /// Takes and makes calls.
     #[default]
     Agent,

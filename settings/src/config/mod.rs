@@ -18,6 +18,8 @@ pub mod http;
 pub mod https;
 pub mod media;
 pub mod numbering;
+mod order_problems;
+pub mod orders;
 pub mod plan;
 pub mod published;
 mod secret_files;
@@ -48,6 +50,7 @@ use history::History;
 use http::Http;
 use https::Https;
 use media::{BrowserPhone, Media};
+use orders::{OrderType, Partner, Unit};
 use sections::{
     Alarms, Cluster, Flows, Limits, Log, MemberRole, Node, Prompts, Recording, Records, Speech,
 };
@@ -131,6 +134,12 @@ pub struct Config {
     pub phone: Vec<Phone>,
     /// How long recordings are kept.
     pub retention: Vec<Retention>,
+    /// Types of work orders.
+    pub order_type: Vec<OrderType>,
+    /// Who works on orders.
+    pub unit: Vec<Unit>,
+    /// Other organisations, and gateways for notices.
+    pub partner: Vec<Partner>,
     /// Why an agent can be not ready: codes with their names for people. Empty: any reason.
     pub reasons: BTreeMap<Name, String>,
     /// Where it was read from; not a part of the file.

@@ -12,7 +12,7 @@ use super::{Config, Problem, check};
 use crate::passwords::HASH_BYTES;
 
 /// The sections of the call centre. All others are each node's own.
-pub const SECTIONS: [&str; 12] = [
+pub const SECTIONS: [&str; 15] = [
     "number",
     "screen",
     "queue",
@@ -25,17 +25,21 @@ pub const SECTIONS: [&str; 12] = [
     "phone",
     "retention",
     "reasons",
+    "order_type",
+    "unit",
+    "partner",
 ];
 
 /// Stands for a password that is kept as it is.
 pub const UNCHANGED: &str = "(unchanged)";
 
 /// Sections whose entries have secrets: by what they are known, and the keys of their secrets.
-const SECRETS: [(&str, &str, &[&str]); 4] = [
+const SECRETS: [(&str, &str, &[&str]); 5] = [
     ("agent", "id", &["password", "password_hash", "phone_password"]),
     ("phone", "name", &["password"]),
     ("trunk", "name", &["password"]),
     ("service", "id", &["secret"]),
+    ("partner", "id", &["secret"]),
 ];
 
 /// By section, entry and key.
@@ -57,6 +61,7 @@ impl Config {
             ("phone", "password", phones),
             ("trunk", "password", trunks),
             ("service", "secret", services),
+            ("partner", "secret", self.partner.iter().map(|of| secrets(&of.secret)).collect()),
         ] {
             let mut known = known.into_iter();
             each(&mut document, section, |entry| {
@@ -94,7 +99,8 @@ impl Config {
     /// The same with the sections of `call_centre`.
     pub(super) fn with_sections_of(&self, call_centre: Self) -> Self {
         let Self { number, screen, queue, agent, agent_range, trunk, service, .. } = call_centre;
-        let Self { class, calendar, phone, retention, reasons, .. } = call_centre;
+        let Self { class, calendar, phone, retention, reasons, order_type, unit, partner, .. } =
+            call_centre;
         Self {
             number,
             screen,
@@ -108,6 +114,9 @@ impl Config {
             phone,
             retention,
             reasons,
+            order_type,
+            unit,
+            partner,
             ..self.clone()
         }
     }

@@ -66,6 +66,11 @@ impl Whole<'_> {
             let place = ("service", Some(index), "secret_file");
             self.secret(place, folder, service.secret_file.as_deref(), &mut service.secret);
         }
+        for (index, partner) in config.partner.iter_mut().enumerate() {
+            let place = ("partner", Some(index), "secret_file");
+            self.secret(place, folder, partner.secret_file.as_deref(), &mut partner.secret);
+            self.check_secret(("partner", Some(index), "secret"), partner.secret.as_ref());
+        }
         for (index, trunk) in config.trunk.iter_mut().enumerate() {
             let place = ("trunk", Some(index), "password_file");
             self.secret(place, folder, trunk.password_file.as_deref(), &mut trunk.password);

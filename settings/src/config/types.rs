@@ -236,6 +236,9 @@ bounded!(
     /// Megabytes of records. Not 0, which people write for no limit.
     RecordsMegabytes: u64, 1..=100_000_000, " MB");
 bounded!(
+    /// A time for a work order, in what its type counts.
+    Count: u16, 0..=1_000, "");
+bounded!(
     /// Days for which something is kept.
     KeepDays: u32, 1..=36_500, " days");
 bounded!(

@@ -212,6 +212,7 @@ impl Desk {
     pub(super) fn handle_news(&mut self, news: News) -> Step {
         let mut step = Step::default();
         match news {
+            News::Changes(_) => (),
             News::Connected { welcome, .. } => {
                 let how = if welcome.resumed { "back" } else { "signed in" };
                 step.says.push(format!("* {how} at node {}", welcome.node));

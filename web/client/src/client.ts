@@ -6,11 +6,13 @@
 // call centre: whoever listens gets snapshots and events in order, none twice and none left out.
 
 import type {
-  Alarm, AlarmCleared, ClientFrame, CloseReason, Do, ErrorBody, Events, ReplyFrame, ResultView,
+  Alarm, AlarmCleared, Change, ClientFrame, CloseReason, Do, ErrorBody, Events, ReplyFrame, ResultView,
   ServerFrame, Snapshot, Subscription, Welcome, WhatNext,
 } from "./protocol.js";
 
 export type * from "./protocol.js";
+/** What the HTTP interface takes and gives. */
+export type * as Http from "./http.js";
 
 /** Commands under way. The cluster remembers the results of an agent's last 64: more wait here. */
 export const COMMANDS_MAX = 64;
@@ -51,6 +53,8 @@ export interface Options {
   signIn?: boolean;
   /** What to be told of; without it everything that the role sees. */
   subscribe?: Subscription;
+  /** Whether to be told what happens to work orders and the like. */
+  changes?: boolean;
   /** How long a command may be under way before it fails as `unknown`, in milliseconds: 30,000. */
   patienceMs?: number;
   /** Opens a WebSocket; without it the one of the browser. */
@@ -64,6 +68,7 @@ export type News =
   /** Everything as of an index: replaces what was known. */
   | { is: "snapshot"; snapshot: Snapshot }
   | { is: "events"; events: Events }
+  | { is: "changes"; changes: Change[] }
   | { is: "alarm-raised"; alarm: Alarm }
   | { is: "alarm-cleared"; alarm: AlarmCleared }
   /** The client does not connect again: the desk signed out or in elsewhere, or it may not be there. */
@@ -103,6 +108,7 @@ export class Client {
   private readonly listeners = new Set<(news: News) => void>();
   private readonly underWay = new Map<string, UnderWay>();
   private readonly timers = new Set<ReturnType<typeof setTimeout>>();
+  private changesFrom = -1;
   private token: string | undefined;
   private session: string | undefined;
   private subscription: Subscription | undefined;
@@ -227,6 +233,7 @@ export class Client {
       ...(session === undefined ? {} : { session }),
       ...(index === undefined ? {} : { resume_from: index }),
       ...(this.options.signIn === undefined ? {} : { sign_in: this.options.signIn }),
+      ...(this.options.changes ? { changes_from: this.changesFrom } : {}),
       ...(this.subscription === undefined ? {} : { subscribe: this.subscription }),
     });
   }
@@ -246,6 +253,10 @@ export class Client {
         if (this.index !== undefined && frame.index <= this.index) break;
         this.index = frame.index;
         this.tell({ is: "events", events: frame });
+        break;
+      case "changes":
+        this.changesFrom = frame.through;
+        this.tell({ is: "changes", changes: frame.changes });
         break;
       case "pong":
         this.index = Math.max(this.index ?? 0, frame.index);

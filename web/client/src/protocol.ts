@@ -243,6 +243,50 @@ export type Caller = {
 };
 
 /**
+ * Something happened to a thing in the records, which can be read by HTTP.
+ */
+export type Change = {
+  /**
+   * The number of the thing; 0 for what is configured of them all.
+   */
+  about: number;
+  /**
+   * Whether it is this person's turn to do something about it.
+   */
+  asks_you: boolean;
+  /**
+   * When, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * Its place among all changes.
+   */
+  number: number;
+  /**
+   * The kind of thing: `orders`.
+   */
+  subject: string;
+  /**
+   * The verb, or the deadline that has come.
+   */
+  what: string;
+};
+
+/**
+ * What happened to things in the records.
+ */
+export type ChangesFrame = {
+  /**
+   * What happened, in order.
+   */
+  changes: Array<Change>;
+  /**
+   * Where to resume from after having seen this.
+   */
+  through: number;
+};
+
+/**
  * The kind of a number or address.
  */
 export type Channel = "phone" | "fax" | "email" | "wechat";
@@ -251,6 +295,10 @@ export type Channel = "phone" | "fax" | "email" | "wechat";
  * A frame from a client.
  */
 export type ClientFrame = {
+  /**
+   * Asks for `changes` frames: the `through` of the last one that was received, at any node, or -1 to begin now.
+   */
+  changes_from?: number | null;
   /**
    * The last index whose events were received: later ones follow. Without it, or when it is too
    * long ago, a snapshot comes first.
@@ -1641,7 +1689,7 @@ export type ResultView = {
 /**
  * The permissions of a person or program. Each role of a person includes those before it.
  */
-export type Role = "service" | "agent" | "supervisor" | "administrator";
+export type Role = "service" | "handler" | "agent" | "supervisor" | "administrator";
 
 /**
  * A ringing or connected call, as a screen shows it.
@@ -1713,6 +1761,8 @@ export type ServerFrame = Welcome & {
   type: "alarm-raised";
 } | AlarmCleared & {
   type: "alarm-cleared";
+} | ChangesFrame & {
+  type: "changes";
 } | Closing & {
   type: "closing";
 };

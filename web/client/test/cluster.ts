@@ -2,7 +2,7 @@
 // program. Processes are started here and ended by their id.
 
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -15,11 +15,18 @@ export class Cluster {
   private readonly folder = mkdtempSync(join(tmpdir(), "tandem-client-"));
   private readonly nodes: ChildProcess[] = [];
 
-  async start(): Promise<void> {
+  /** With the call centre of a solution in place of their own, if one is named, and more entries. */
+  async start(solution?: string, more = ""): Promise<void> {
     const program = process.env["TANDEM"];
     if (!program) throw new Error("TANDEM is to name the program of a node");
     for (const node of [1, 2, 3]) {
-      const config = join(ROOT, `config/cluster/node${node}.toml`);
+      let config = join(ROOT, `config/cluster/node${node}.toml`);
+      if (solution) {
+        const [own] = readFileSync(config, "utf8").split("[flows]");
+        const folder = join(ROOT, "config/solutions", solution);
+        config = join(this.folder, `node${node}.toml`);
+        writeFileSync(config, `${own}[flows]\ndirectory = "${folder}/flows"\n${readFileSync(join(folder, "centre.toml"), "utf8")}${more}`);
+      }
       const data = join(this.folder, `node${node}`);
       const words = ["run", "--config", config, "--data", data];
       this.nodes.push(spawn(program, words, { stdio: "ignore" }));

@@ -1,30 +1,20 @@
 // The first minute of a newcomer: one click to be Ana, one to be ready, a customer with a voice, and a node that
 // dies while they talk.
 
-import { type ChildProcess, spawn } from "node:child_process";
-import { createInterface } from "node:readline";
+import type { ChildProcess } from "node:child_process";
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Browser, Page } from "playwright-core";
 
 import { until } from "../../client/dist/test/cluster.js";
-import { browser, cleanUp, serious } from "./world";
-
-const program = process.env["TANDEM"] ?? "tandem";
+import { browser, cleanUp, demonstration, serious } from "./world";
 
 let demo: ChildProcess;
 let desk: string;
 let silent: Browser;
 
 beforeAll(async () => {
-  demo = spawn(program, ["run", "--demo", "--cluster", "--at", "127.0.49.1"], { stdio: ["ignore", "pipe", "inherit"] });
-  for await (const line of createInterface({ input: demo.stdout! })) {
-    const found = /open +(http:\S+)/.exec(line);
-    if (found) {
-      desk = found[1]!;
-      break;
-    }
-  }
+  [demo, desk] = await demonstration("--cluster", "--at", "127.0.49.1");
   // Customers speak when nobody else does.
   silent = await browser(0);
 });

@@ -4,6 +4,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 
 import AxeBuilder from "@axe-core/playwright";
 import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
@@ -94,6 +95,16 @@ export async function serious(page: Page): Promise<string[]> {
   return heavy.map(({ id, nodes }) => `${id}: ${nodes.map((node) => node.html).slice(0, 3).join(" ")}`);
 }
 
+/** A demonstration, and the address of its desk. */
+export async function demonstration(...words: string[]): Promise<[ChildProcess, string]> {
+  const demo = spawn(process.env["TANDEM"] ?? "tandem", ["run", "--demo", ...words], { stdio: ["ignore", "pipe", "inherit"] });
+  for await (const line of createInterface({ input: demo.stdout })) {
+    const found = /open +(http:\S+)/.exec(line);
+    if (found) return [demo, found[1]!];
+  }
+  throw new Error("the demonstration has not begun");
+}
+
 const callers: Caller[] = [];
 
 /** A caller's phone. */
@@ -119,6 +130,10 @@ export class Caller {
 
   calls(number: string, server: string): void {
     this.phone.stdin!.write(`/dial sip:${number}@${server.replace(/:\d+$/, "")}\n`);
+  }
+
+  answers(): void {
+    this.phone.stdin!.write("/accept\n");
   }
 
   hangsUp(): void {

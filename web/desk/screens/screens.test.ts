@@ -1,14 +1,13 @@
 // Pictures of the pages while a demonstration goes on, for the documentation: `make screenshots`.
 
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 
 import { afterAll, beforeAll, test } from "vitest";
 import type { Browser, Page } from "playwright-core";
 
-import { browser, cleanUp } from "../e2e/world";
+import { browser, cleanUp, demonstration } from "../e2e/world";
 
 const FOLDER = join(import.meta.dirname, "../../../docs/screens");
 const SIZE = { width: 1360, height: 850 };
@@ -25,14 +24,7 @@ let silent: Browser;
 
 beforeAll(async () => {
   mkdirSync(FOLDER, { recursive: true });
-  demo = spawn(process.env["TANDEM"] ?? "tandem", ["run", "--demo", "--at", "127.0.48.1"], { stdio: ["ignore", "pipe", "inherit"] });
-  for await (const line of createInterface({ input: demo.stdout! })) {
-    const found = /open +(http:\S+)/.exec(line);
-    if (found) {
-      desk = found[1]!;
-      break;
-    }
-  }
+  [demo, desk] = await demonstration("--at", "127.0.48.1");
   silent = await browser(0);
 });
 afterAll(async () => {
@@ -82,4 +74,13 @@ test("every page while simulated customers call", async () => {
     await shows(admin, name);
   }
   await shows(await goesIn(/^班长/, "zh", true), "supervisor-chinese-dark");
+});
+
+test.each([["hotline", "zh", /^班长/, "orders/1001"], ["utility", "en", /^Sue/, "reports/orders"], ["car", "en", /administrator/, "flows"]])("the solution %s", async (name, language, as, path) => {
+  demo.kill("SIGINT");
+  [demo, desk] = await demonstration("--solution", name, "--at", "127.0.48.2");
+  const page = await goesIn(as, language);
+  await wait(BUSY_MS);
+  await page.goto(`${new URL(desk).origin}/#/${path}`);
+  await shows(page, name);
 });

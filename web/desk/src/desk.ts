@@ -1,6 +1,6 @@
 // The desk behind the pages: one connection to the cluster, the floor that it shows, and the phone.
 
-import { Client, NotDone, type Do, type News, type ResultView } from "tandem-client";
+import { Client, NotDone, type Change, type Do, type News, type ResultView } from "tandem-client";
 
 import { Refused, type Api, type Person } from "./api";
 import { after, emptyFloor, type Floor, type Last } from "./floor";
@@ -38,6 +38,8 @@ export interface Lights {
 export class Desk {
   readonly floor: Shown<Floor>;
   readonly lights = new Shown<Lights>({ connection: "connecting", phone: { is: "off" } });
+  /** What happened to work orders last. */
+  readonly changes = new Shown<Change[]>([]);
   readonly phone: BrowserPhone;
   readonly speaker = new Audio();
   readonly directory: Directory;
@@ -61,6 +63,7 @@ export class Desk {
       learns: location.protocol === "http:",
       // A supervisor's phone is called when they listen, so they sit at a desk, too.
       signIn: true,
+      changes: true,
       ...(session ? { session } : {}),
     });
     this.phone = new BrowserPhone({
@@ -81,7 +84,7 @@ export class Desk {
     this.api.isOver = () => this.lights.set({ ...this.lights.get(), connection: "over" });
     this.client.listen((news) => this.hear(news));
     this.client.start();
-    this.directory.start();
+    if (this.person.role !== "handler") this.directory.start();
     // Whoever closes the page and comes back within the grace finds everything as it was.
     setInterval(() => void this.api.renew(), 240_000);
   }
@@ -143,6 +146,7 @@ export class Desk {
   }
 
   private hear(news: News): void {
+    if (news.is === "changes") return this.changes.set(news.changes);
     if (news.is === "connected") {
       const { session, servers } = news.welcome;
       if (session) sessionStorage.setItem(SESSION, session);

@@ -135,6 +135,7 @@ export function after(floor: Floor, news: News, now = Date.now()): Floor {
       return { ...floor, alarms: { ...floor.alarms, [news.alarm.id]: news.alarm } };
     case "alarm-cleared":
       return { ...floor, alarms: without(floor.alarms, news.alarm.id) };
+    case "changes":
     case "disconnected":
     case "over":
       return floor;

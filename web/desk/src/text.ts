@@ -13,12 +13,13 @@ import { designer } from "./designer/text";
 import { lines } from "./lines/text";
 import { me } from "./me/text";
 import { messages } from "./messages/text";
+import { orders } from "./orders/text";
 import { reports } from "./reports/text";
 import { supervisor } from "./supervisor/text";
 import { terms } from "./terms";
 
 export const texts = {
-  ...terms, ...admin, ...agent, ...calls, ...cluster, ...customers, ...demo, ...designer, ...lines, ...me, ...messages, ...reports, ...supervisor,
+  ...terms, ...admin, ...agent, ...calls, ...cluster, ...customers, ...demo, ...designer, ...lines, ...me, ...messages, ...orders, ...reports, ...supervisor,
 };
 
 export type Key = keyof typeof texts;

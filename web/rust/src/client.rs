@@ -13,8 +13,8 @@ use tokio::time::timeout;
 
 use crate::connection::Connection;
 use crate::protocol::{
-    Alarm, AlarmCleared, CloseReason, Do, ErrorBody, ErrorCode, Events, ResultView, Snapshot,
-    Subscription, Welcome, WhatNext,
+    Alarm, AlarmCleared, ChangesFrame, CloseReason, Do, ErrorBody, ErrorCode, Events, ResultView,
+    Snapshot, Subscription, Welcome, WhatNext,
 };
 
 /// Commands under way. The cluster remembers the results of an agent's last 64: more wait here.
@@ -41,6 +41,8 @@ pub struct Options {
     pub sign_in: Option<bool>,
     /// What to be told of; without it everything that the role sees.
     pub subscribe: Option<Subscription>,
+    /// Asks for [`News::Changes`]: behind this `through`, or -1 to begin now.
+    pub changes_from: Option<i64>,
     /// How long a command may be under way before it fails as `unknown`.
     pub patience: Duration,
 }
@@ -60,6 +62,8 @@ pub enum News {
     AlarmRaised(Alarm),
     /// It is over.
     AlarmCleared(AlarmCleared),
+    /// What happened to work orders and the like.
+    Changes(ChangesFrame),
     /// The client does not connect again.
     Over { why: Ended },
 }
@@ -131,6 +135,7 @@ impl Options {
             password: password.to_owned(),
             sign_in: None,
             subscribe: None,
+            changes_from: None,
             patience: PATIENCE,
         }
     }

@@ -176,6 +176,7 @@ impl Connection {
             token: self.token.clone(),
             session: self.session.clone(),
             resume_from: self.index.filter(|_| !self.needs_snapshot),
+            changes_from: self.options.changes_from,
             sign_in: self.options.sign_in,
             subscribe: self.options.subscribe.clone(),
         }
@@ -278,7 +279,14 @@ impl Connection {
             ServerFrame::Pong(pong) if !self.is_behind => {
                 self.index = self.index.max(Some(pong.index));
             }
-            ServerFrame::Pong(_) | ServerFrame::Unknown => (),
+            ServerFrame::Changes(changes) if !self.is_behind => {
+                let through = changes.through;
+                match self.news.try_send(News::Changes(changes)) {
+                    Ok(()) => self.options.changes_from = Some(through),
+                    Err(_) => self.is_behind = true,
+                }
+            }
+            ServerFrame::Changes(_) | ServerFrame::Pong(_) | ServerFrame::Unknown => (),
             ServerFrame::Reply(reply) => self.answer(&reply.id, Ok(reply.result)),
             ServerFrame::Error(ErrorFrame { id: None, error }) => self.refusal = Some(error),
             ServerFrame::Error(ErrorFrame { id: Some(id), error }) => self.refused(&id, error),

@@ -79,6 +79,7 @@ impl News {
             | Self::Disconnected { .. }
             | Self::AlarmRaised(_)
             | Self::AlarmCleared(_)
+            | Self::Changes(_)
             | Self::Over { .. } => Vec::new(),
         }
     }

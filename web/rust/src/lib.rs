@@ -15,5 +15,7 @@ mod login;
 #[rustfmt::skip]
 pub mod protocol;
 mod stream;
+#[rustfmt::skip]
+pub mod subjects;
 
 pub use client::{Answer, COMMANDS_MAX, Client, Ended, News, NewsOf, NotDone, Options};

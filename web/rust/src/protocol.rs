@@ -171,6 +171,32 @@ pub struct Caller {
     pub number: String,
 }
 
+/// Something happened to a thing in the records, which can be read by HTTP.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Change {
+    /// The number of the thing; 0 for what is configured of them all.
+    pub about: i64,
+    /// Whether it is this person's turn to do something about it.
+    pub asks_you: bool,
+    /// When, in Unix milliseconds.
+    pub at: i64,
+    /// Its place among all changes.
+    pub number: i64,
+    /// The kind of thing: `orders`.
+    pub subject: String,
+    /// The verb, or the deadline that has come.
+    pub what: String,
+}
+
+/// What happened to things in the records.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChangesFrame {
+    /// What happened, in order.
+    pub changes: Vec<Change>,
+    /// Where to resume from after having seen this.
+    pub through: i64,
+}
+
 /// The kind of a number or address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -191,6 +217,9 @@ pub enum Channel {
 pub enum ClientFrame {
     /// The first frame of a connection.
     Hello {
+        /// Asks for `changes` frames: the `through` of the last one that was received, at any node, or -1 to begin now.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        changes_from: Option<i64>,
         /// The last index whose events were received: later ones follow. Without it, or when it is too
         /// long ago, a snapshot comes first.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -1403,6 +1432,8 @@ pub enum ResultView {
 pub enum Role {
     /// A program: controls the calls of its service, and sees nothing else.
     Service,
+    /// Works on the orders of their units, and sees no calls or customers.
+    Handler,
     /// Takes and makes calls.
     Agent,
     /// Sees every agent, queue, call and record, and sets the states of agents.
@@ -1463,6 +1494,8 @@ pub enum ServerFrame {
     AlarmRaised(Alarm),
     /// An alarm has ended.
     AlarmCleared(AlarmCleared),
+    /// What happened to work orders and the like, if hello asked for it.
+    Changes(ChangesFrame),
     /// The connection ends after this.
     Closing(Closing),
     /// Something that a newer node says.

@@ -1,4 +1,5 @@
-//! `src/protocol.rs` is what `docs/cti-schema.json` says. With `TANDEM_WRITE_DOCS` set it is written.
+//! `src/protocol.rs` is what `docs/cti-schema.json` says, and `src/subjects.rs` what `docs/openapi.json` does.
+//! With `TANDEM_WRITE_DOCS` set they are written.
 //!
 //! Knows the part of JSON Schema that the schema uses, and fails on anything else.
 
@@ -9,14 +10,14 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 /// Enums that a client sends: the node reads no others, so there is none to leave room for.
 const SENT: [&str; 2] = ["ClientFrame", "Do"];
 
-const HEAD: &str = "//! The frames of the WebSocket, as the node's schema has them.
+const HEAD: &str = "//! WHAT, as the node's schema has them.
 //!
-//! Made from `docs/cti-schema.json`: do not edit by hand. Run
+//! Made from `SCHEMA`: do not edit by hand. Run
 //! `make generated` when that has changed.
 
 #![allow(clippy::large_enum_variant, reason = \"a frame is read, handled and dropped\")]
@@ -26,16 +27,71 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 ";
 
+/// What the paths of subjects have in them.
+const SUBJECTS: [&str; 4] = ["/customers", "/orders", "/partners", "/files"];
+
 #[test]
 fn the_types_are_those_of_the_schema() {
-    let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let schema = fs::read_to_string(here.join("../../docs/cti-schema.json")).unwrap();
-    let schema: Value = serde_json::from_str(&schema).unwrap();
-    let mut text = HEAD.to_owned();
-    for (name, node) in schema["$defs"].as_object().unwrap() {
+    let from = "docs/cti-schema.json";
+    is_current(
+        "src/protocol.rs",
+        ("The frames of the WebSocket", from),
+        read(from)["$defs"].as_object().unwrap(),
+    );
+}
+
+#[test]
+fn the_types_of_subjects_are_those_of_the_description() {
+    let from = "docs/openapi.json";
+    let (description, mut types) = (read(from), Map::new());
+    let paths = description["paths"].as_object().unwrap().iter();
+    let paths = paths.filter(|(path, _)| SUBJECTS.iter().any(|subject| path.contains(subject)));
+    let mut open: Vec<&Value> = paths.map(|(_, operations)| operations).collect();
+    while let Some(node) = open.pop() {
+        for name in node
+            .to_string()
+            .split("#/components/schemas/")
+            .skip(1)
+            .filter_map(|rest| rest.split('"').next())
+        {
+            let node = &description["components"]["schemas"][name];
+            open.extend(
+                types.insert(name.to_owned(), optional(node.clone())).is_none().then_some(node),
+            );
+        }
+    }
+    // Pages have numbers for names, which change. Errors are those of the WebSocket.
+    types.retain(|name, _| !name.starts_with("Page") && !name.starts_with("Error"));
+    is_current(
+        "src/subjects.rs",
+        ("The bodies of customers and work orders in HTTP", from),
+        &types,
+    );
+}
+
+/// Another type that may be left out has no default here.
+fn optional(mut node: Value) -> Value {
+    let required = node["required"].as_array().cloned().unwrap_or_default();
+    for (name, field) in
+        node.get_mut("properties").and_then(Value::as_object_mut).into_iter().flatten()
+    {
+        if field["$ref"].is_string() && !required.contains(&json!(name)) {
+            *field = json!({ "description": field["description"], "anyOf": [field, { "type": "null" }] });
+        }
+    }
+    node
+}
+
+fn read(file: &str) -> Value {
+    serde_json::from_str(&fs::read_to_string(Path::new("../..").join(file)).unwrap()).unwrap()
+}
+
+fn is_current(file: &str, (what, from): (&str, &str), types: &Map<String, Value>) {
+    let mut text = HEAD.replace("WHAT", what).replace("SCHEMA", from);
+    for (name, node) in types {
         definition(&mut text, name, node);
     }
-    let file = here.join("src/protocol.rs");
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
     if std::env::var_os("TANDEM_WRITE_DOCS").is_some() {
         fs::write(&file, &text).unwrap();
     }
@@ -60,7 +116,11 @@ fn definition(text: &mut String, name: &str, node: &Value) {
         writeln!(text, "pub enum {name} {{").unwrap();
         for variant in variants {
             docs(text, "    ", variant);
-            writeln!(text, "    {},", pascal(variant["const"].as_str().unwrap())).unwrap();
+            let word = variant["const"].as_str().unwrap();
+            if word.contains('_') {
+                writeln!(text, "    #[serde(rename = {word:?})]").unwrap();
+            }
+            writeln!(text, "    {},", pascal(word)).unwrap();
         }
         return text.push_str("}\n");
     }
@@ -120,6 +180,7 @@ fn fields(text: &mut String, before: &str, node: &Value, tag: Option<&str>) {
             };
             writeln!(text, "{indent}#[serde(default{skip})]").unwrap();
         }
+        let name = if name == "type" { "r#type" } else { name };
         writeln!(text, "{before}{name}: {of},").unwrap();
     }
 }
@@ -141,7 +202,7 @@ fn type_of(node: &Value) -> String {
     match (node["type"].as_str(), node["format"].as_str()) {
         (Some("string"), _) => "String".to_owned(),
         (Some("boolean"), _) => "bool".to_owned(),
-        (Some("integer"), Some("uint")) => "u64".to_owned(),
+        (Some("integer"), Some("uint") | None) => "u64".to_owned(),
         (Some("integer"), Some(format)) => format.replace("uint", "u").replace("int", "i"),
         (Some("array"), _) => format!("Vec<{}>", type_of(&node["items"])),
         (Some("object"), _) if node["additionalProperties"].is_object() => {
@@ -157,7 +218,7 @@ fn referred(reference: &str) -> String {
 
 fn pascal(kebab: &str) -> String {
     let word = |word: &str| word[..1].to_uppercase() + &word[1..];
-    kebab.split('-').map(word).collect()
+    kebab.split(['-', '_']).map(word).collect()
 }
 
 fn docs(text: &mut String, indent: &str, node: &Value) {

@@ -7,6 +7,7 @@
 
 mod check;
 mod nearest;
+mod of_records;
 mod reader;
 mod steps;
 #[cfg(test)]

@@ -4,6 +4,7 @@ use std::{cell::RefCell, ops::RangeInclusive};
 
 use toml::de::{DeTable, DeValue};
 
+use super::of_records;
 use super::reader::{Fields, Notes, Value};
 use crate::flow::{
     Case, Collect, Comparison, DIGITS_MAX, Digits, HangUpCause, HttpMethod, HttpStep, Listen, Menu,
@@ -57,7 +58,7 @@ const SILENCE_SECONDS_DEFAULT: u32 = 5;
 /// Bytes of a step's name.
 const STEP_NAME_BYTES_MAX: usize = 64;
 
-const KINDS: [(&str, Kind); 15] = [
+const KINDS: [(&str, Kind); 17] = [
     ("answer", Kind::Answer),
     ("play", Kind::Play),
     ("menu", Kind::Menu),
@@ -73,6 +74,8 @@ const KINDS: [(&str, Kind); 15] = [
     ("music", Kind::Music),
     ("call_back", Kind::CallBack),
     ("service", Kind::Service),
+    ("customer", Kind::Customer),
+    ("order", Kind::Order),
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,6 +95,8 @@ pub(super) enum Kind {
     Music,
     CallBack,
     Service,
+    Customer,
+    Order,
 }
 
 /// A step as far as it could be read.
@@ -186,6 +191,10 @@ impl<'a> Reading<'a> {
                 Some(Step::CallBack { number, on_failure })
             }
             Kind::Service => self.service(),
+            Kind::Customer | Kind::Order => {
+                let targets = self.target("next").zip(self.target("on_failure"));
+                of_records::step(&self.fields, kind == Kind::Order, targets)
+            }
         }
     }
 

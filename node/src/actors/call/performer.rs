@@ -188,9 +188,11 @@ impl State {
             Action::Http(request) => {
                 self.performer.stage = Stage::Asking;
                 let (seq, me) = (*seq, self.me.clone());
-                self.node.ask_web_service(request.clone(), move |result| {
-                    let _ = me.send_message(Message::ActEnded { seq, result });
-                });
+                let then = move |result| drop(me.send_message(Message::ActEnded { seq, result }));
+                match request.url == tandem_center::flow::RECORDS {
+                    true => self.node.ask_records((self.id, seq), request.clone(), then),
+                    false => self.node.ask_web_service(request.clone(), then),
+                }
             }
             Action::Record { terminator, max_ms, silence_ms, queue: _ } => {
                 let is_said = self.call.as_ref().is_some_and(|call| call.has_spoken());

@@ -39,13 +39,13 @@ export function TabLeaves({ children }: { children: React.ReactNode }) {
   return <div onKeyDownCapture={leave}>{children}</div>;
 }
 
-export function List({ label, value, change, choices, isFree }: Of<string[]> & { choices: Choice[]; isFree: boolean }) {
+export function List({ label, value, change, choices, isFree, hasSpaces }: Of<string[]> & { choices: Choice[]; isFree: boolean; hasSpaces?: boolean }) {
   if (!isFree && choices.length <= GLANCE) return <Chips label={label} value={value} change={change} choices={choices} />;
   return (
     <TabLeaves>
       <Select
         mode={isFree ? "tags" : "multiple"} aria-label={label} style={{ width: "100%" }} value={value} onChange={change} options={choices}
-        optionFilterProp="label" {...(isFree ? { tokenSeparators: [",", " ", "，"] } : {})} {...(choices.length === 0 ? { open: false, suffixIcon: null } : {})}
+        optionFilterProp="label" {...(isFree ? { tokenSeparators: [",", "，", hasSpaces ? "\n" : " "] } : {})} {...(choices.length === 0 ? { open: false, suffixIcon: null } : {})}
       />
     </TabLeaves>
   );

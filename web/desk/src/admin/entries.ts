@@ -13,12 +13,12 @@ export interface Choice {
 /** Keys whose values are the names of other entries: the section where those are. */
 const REFERENCES: Record<string, string> = {
   queue: "queue", queues: "queue", supervises: "queue", agent: "agent", calendar: "calendar", open: "calendar", closed: "calendar",
-  service: "service", fallback: "number",
+  service: "service", fallback: "number", people: "agent", leaders: "agent", types: "order_type", type: "order_type", hands_in: "order_type", partner: "partner",
   ...Object.fromEntries(["", "_closed", "_empty", "_full", "_wait"].map((why) => [`overflow${why}`, "number"])),
 };
 
 /** By which key the entries of a section are named. */
-const NAMES: Record<string, string> = { queue: "id", agent: "id", service: "id", number: "number", screen: "pattern", agent_range: "prefix", retention: "queue" };
+const NAMES: Record<string, string> = { queue: "id", agent: "id", service: "id", order_type: "id", unit: "id", partner: "id", number: "number", screen: "pattern", agent_range: "prefix", retention: "queue" };
 export const nameKey = (section: string): string => NAMES[section] ?? "name";
 
 export const listOf = (entries: Entries, section: string): Entry[] => {
@@ -33,6 +33,11 @@ export function called(section: string, entry: Entry): string {
 
 /** What can be chosen for a key, if it names other entries. */
 export function choicesFor(entries: Entries, key: string): Choice[] | undefined {
+  if (key === "duties") {
+    const values = listOf(entries, "order_type").flatMap((type) => ((type["field"] ?? []) as Entry[]).flatMap((field) => (field["values"] ?? []) as string[]));
+    const branches = values.flatMap((value) => value.split(" / ").map((_, level, all) => all.slice(0, level + 1).join(" / ")));
+    return [...choicesFor(entries, "types")!, ...[...new Set(branches)].map((value) => ({ value, label: value }))];
+  }
   const section = REFERENCES[key];
   return section === undefined ? undefined : listOf(entries, section).map((entry) => ({ value: String(entry[nameKey(section)]), label: called(section, entry) }));
 }

@@ -56,9 +56,10 @@ interface Props {
 
 const is = (schema: Schema, type: string) => [schema.type].flat().includes(type);
 
-/** Without what says nothing. */
-function without(value: Entry): Entry {
-  return Object.fromEntries(Object.entries(value).filter(([, of]) => !(of === undefined || of === "" || (Array.isArray(of) && of.length === 0))));
+/** Without what says nothing. An empty list says something where the usual one is not empty. */
+function without(value: Entry, { properties }: Schema): Entry {
+  const isEmpty = (of: unknown) => Array.isArray(of) && of.length === 0;
+  return Object.fromEntries(Object.entries(value).filter(([key, of]) => !(of === undefined || of === "" || (isEmpty(of) && isEmpty(properties?.[key]?.default ?? [])))));
 }
 
 interface Form {
@@ -82,7 +83,7 @@ export function Fields({ of = "", schema, value, change, faults = {} }: Form) {
     const next = { ...value, ...changes };
     // A new password takes the place of the hash.
     if ("password" in changes) delete next["password_hash"];
-    change(without(next));
+    change(without(next, schema));
   }
   const row = (key: string) => {
     const inner = schema.properties?.[key];
@@ -135,7 +136,7 @@ export function Field({ of, name, schema, value, change }: Props) {
   const inside = useContext(Choices)(`${name}:`);
   const label = schema.word ? word(language, schema.word) : wordOf(language, of, name);
   const full = { width: "100%" };
-  const options = (values: string[]) => values.map((value) => ({ value, label: word(language, `=${value}`) }));
+  const options = (values: string[]) => values.map((value) => ({ value, label: wordOf(language, name, `=${value}`) }));
   const text = value as string | undefined;
 
   if (schema.format === "prompts") return <Prompts name={name} value={value} change={change} />;
@@ -174,7 +175,7 @@ export function Field({ of, name, schema, value, change }: Props) {
     const list = ((value ?? schema.default ?? []) as unknown[]).map(String);
     return (
       <List
-        label={label} value={list} choices={known ? options(known) : (choices ?? [])} isFree={!known && !choices}
+        label={label} value={list} choices={known ? options(known) : (choices ?? [])} isFree={!known && !choices} hasSpaces={name.startsWith("values")}
         change={(to) => change(toNumber ? to.map(Number).filter(Number.isInteger) : to)}
       />
     );

@@ -20,6 +20,6 @@ export function fresh(draft: Draft, section: string): Entry {
 
 /** Its name for the configuration, from what people call it; nothing where both are one, or it has one of its own. */
 export function idOf(draft: Draft, section: string, entry: Entry): Entry {
-  if (!["queue", "agent"].includes(section)) return {};
+  if (!["queue", "agent", "order_type", "unit"].includes(section)) return {};
   return { id: idFrom(String(entry["name"] ?? ""), taken(draft, section), section) };
 }

@@ -108,3 +108,14 @@ export function writeDays(days: Days): { closed: string[]; special: Record<strin
     special: Object.fromEntries(named.filter(([, hours]) => hours.length > 0).map(([name, hours]) => [name, written(hours)])),
   };
 }
+
+/** The days of a year's file of holiday-cn: holidays are closed, make-up workdays have these hours. None if it is no such file. */
+export function holidays(text: string, workday: Range[]): Days | undefined {
+  try {
+    const { days } = JSON.parse(text.trim()) as { days: { date: string; isOffDay: unknown }[] };
+    const isDay = ({ date, isOffDay }: (typeof days)[0]) => typeof isOffDay === "boolean" && dateOf(utc(date), false) === date;
+    return days.length > 0 && days.every(isDay) ? Object.fromEntries(days.map(({ date, isOffDay }) => [date, isOffDay ? [] : workday])) : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -53,6 +53,19 @@ export const LAYOUTS: Record<string, Layout> = {
   agent_range: { usual: ["prefix", "first", "count", "digits", "queues"], more: { phone: ["answers_on", "device", "always_ready"], skills: ["skills"] } },
   retention: { usual: ["queue", "disposition", "keep_days"], more: {} },
   service: { usual: ["id", "secret", "fallback", "webhook"], more: { rest: ["may", "transfer_to", "patience_ms", "calls_max"] } },
+  order_type: {
+    usual: ["name", "name_zh", "due", "counted_in", "calendar", "checks", "field"],
+    more: {
+      times: ["unit_due", "sign_due", "return_due", "extension", "warn_before", "escalate_after"],
+      stages: ["stage"], rights: ["confidential", "rule"], notices: ["notice"], rest: ["redos", "keep_days"], names: ["id"],
+    },
+  },
+  field: { usual: ["name", "id", "holds"], more: { rest: ["required", "values", "name_zh", "values_zh"] } },
+  stage: { usual: ["name", "id", "follows", "last"], more: { rest: ["name_zh"] } },
+  rule: { usual: ["verb", "by"], more: {} },
+  notice: { usual: ["on", "partner", "text"], more: {} },
+  unit: { usual: ["name", "name_zh", "people", "leaders", "duties"], more: { rights: ["offices", "types"], rest: ["partner"], names: ["id"] } },
+  partner: { usual: ["id", "webhook", "secret", "hands_in", "knows_repeats"], more: {} },
   ring: { usual: ["after_seconds", "skills", "queues"], more: { rest: ["waives_caller"] } },
   "do:menu": { usual: ["prompts", "choices", "on_failure"], more: { listening: ["retries", "invalid", "no_input", "first_digit_ms", "between_digits_ms", "barge_in"] } },
   "do:collect": {
@@ -69,11 +82,12 @@ export const COLUMNS: Record<string, string[]> = {
   queue: ["+crew", "calendar", "record"], agent: ["id", "queues", "role"], number: ["+answer"], calendar: ["hours", "zone"],
   trunk: ["address", "prefix", "shows"], screen: ["action"], class: ["callers", "priority"], phone: ["device"],
   agent_range: ["first", "count", "queues"], retention: ["disposition", "keep_days"], service: ["fallback", "webhook"],
+  order_type: ["due", "counted_in", "checks"], unit: ["people", "duties", "offices"], partner: ["webhook", "hands_in"],
 };
 
 /** What one sets up first, in this order; then the rest. */
 export const FIRST = ["queue", "agent", "number", "calendar", "trunk"];
-export const REST = ["reasons", "screen", "class", "phone", "retention", "service", "agent_range"];
+export const REST = ["order_type", "unit", "partner", "reasons", "screen", "class", "phone", "retention", "service", "agent_range"];
 
 /** Without them there is no entry. */
 export const NEEDED: Record<string, string[]> = { number: ["number", "+answer"], agent: ["id"], retention: [] };

@@ -121,7 +121,7 @@ export const SPECIAL: Record<string, ComponentType<Special>> = {
   "+crew": linked("agent", "queues", true),
   "+keepers": linked("queue", "calendar", false),
   "+provider": Provider,
-  "+days": ({ label, entry, set }) => <Year label={label} closed={entry["closed"]} special={entry["special"]} change={set} />,
+  "+days": ({ label, entry, set }) => <Year hours={entry["hours"]} label={label} closed={entry["closed"]} special={entry["special"]} change={set} />,
   hours: ({ label, entry, set }) => <Week label={label} value={entry["hours"] as Record<string, unknown> | undefined} change={(hours) => set({ hours })} />,
   zone: Zone,
   // The share of calls by lot, in a hundred.

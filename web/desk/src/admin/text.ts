@@ -22,6 +22,8 @@ export const admin = {
   makeOne: ["New password", "生成密码"],
   moreToSetUp: ["More to set up", "更多设置"],
   promptKind: ["kind", "类型"],
+  holidaysImport: ["Import from holiday-cn", "导入 holiday-cn 文件"],
+  holidaysWrong: ["This is no year of holiday-cn, or it has no days yet", "这不是 holiday-cn 的年度文件，或者其中还没有日期"],
   noHolidays: ["No holidays yet: click a day on which you are closed.", "还没有节假日：点击休息的日子。"],
   noLine: ["Without one, nobody can call out or be called from outside.", "没有外线中继时，无法与外界通话。"],
   nobodyServes: ["{queue} has no agents yet.", "{queue} 还没有坐席。"],

@@ -2,10 +2,12 @@
 //
 // test/words.test.ts holds them against the schema that the program gives out.
 
+import { VERBS } from "../orders/words";
 import type { Language } from "../text";
 
 /** Sections, then keys, then choices. */
 const WORDS: Record<string, [string, string]> = {
+  ...Object.fromEntries(Object.entries(VERBS).flatMap(([verb, pair]) => [[`=${verb}`, pair], [`verb.=${verb}`, pair]])),
   "section:number": ["Numbers", "号码"], "section:screen": ["Blocked callers", "黑白名单"], "section:queue": ["Queues", "队列"],
   "section:agent": ["People", "人员"], "section:agent_range": ["Numbered agents", "批量坐席"], "section:trunk": ["Outside lines", "外线中继"],
   "section:service": ["Services", "外部服务"], "section:class": ["Caller classes", "来电分类"], "section:calendar": ["Opening hours", "营业时间"],
@@ -113,6 +115,32 @@ const WORDS: Record<string, [string, string]> = {
   "=normal": ["Normal", "正常"], "=busy": ["Busy", "忙"], "=rejected": ["Rejected", "拒绝"], "=unavailable": ["Unavailable", "不可用"],
   "=no_such_number": ["No such number", "空号"], "=failure": ["Failure", "故障"], "=open": ["Open", "营业"], "=closed": ["Closed", "关闭"],
   "=GET": ["GET", "GET"], "=POST": ["POST", "POST"], "=PUT": ["PUT", "PUT"], "=PATCH": ["PATCH", "PATCH"], "=DELETE": ["DELETE", "DELETE"],
+
+  // Work orders.
+  "section:order_type": ["Types of work order", "工单类型"], "section:unit": ["Units", "承办单位"], "section:partner": ["Partners", "对接单位"],
+  "one:order_type": ["type", "工单类型"], "one:unit": ["unit", "承办单位"], "one:partner": ["partner", "对接单位"],
+  "group:times": ["More times", "其他时限"], "group:stages": ["Stages of the work", "办理环节"], "group:rights": ["Rights", "权限"],
+  "group:notices": ["Notices", "通知"], "do:order": ["Work order", "工单"], "do:customer": ["Find the customer", "识别客户"],
+  type: ["Type", "类型"], fields: ["Fields", "字段"], "=find": ["Find", "查询"], "=handler": ["Works on orders only", "承办人"],
+  "order_type.name": ["Name", "名称"], "unit.name": ["Name", "名称"], "field.name": ["Name", "名称"], "stage.name": ["Name", "名称"],
+  "order_type.calendar": ["Calendar", "日历"], name_zh: ["Chinese name", "中文名称"], due: ["Time to answer", "办理时限"],
+  counted_in: ["Counted in", "计时单位"], checks: ["Goes through", "经过的环节"], field: ["Fields", "字段"], unit_due: ["Time of the unit", "承办时限"],
+  sign_due: ["Time to sign", "签收时限"], return_due: ["Time to return", "退单时限"], extension: ["Extension", "可延期"],
+  warn_before: ["Warning before", "提前预警"], escalate_after: ["Escalation after", "超期后督办"], stage: ["Stages", "环节"],
+  confidential: ["Confidential", "保密"], rule: ["Who may", "操作权限"], notice: ["Notices", "通知"], redos: ["Redone at most", "不满意重办次数"],
+  holds: ["Holds", "内容"], required: ["Required", "必填"], values: ["Values", "选项"], values_zh: ["Chinese values", "中文选项"],
+  follows: ["Follows", "前一环节"], last: ["May end here", "可在此结束"], verb: ["Verb", "操作"], by: ["By", "角色"], on: ["When", "时机"],
+  partner: ["Partner", "对接单位"], text: ["Text", "内容"], people: ["People", "人员"], leaders: ["Leaders", "负责人"], duties: ["Duties", "职责"],
+  offices: ["Offices", "岗位"], types: ["Types", "工单类型"], hands_in: ["Hands in as", "转入工单的类型"],
+  knows_repeats: ["Recognises repetitions", "可识别重复消息"], "=working_days": ["Working days", "工作日"], "=days": ["Days", "自然日"],
+  "=hours": ["Hours", "小时"], "=minutes": ["Minutes", "分钟"], "=review": ["Review", "审核"],
+  "=approval": ["Approval of major ones", "重大工单批准"], "=dispatch": ["Dispatch", "人工派单"],
+  "=acceptance": ["Acceptance of the reply", "回复审核"], "=callback": ["Call back", "回访"], "=text": ["Text", "文本"],
+  "=choice": ["Choice", "单选"], "=tree": ["Tree", "多级选项"], "=date": ["Date", "日期"], "=place": ["Place", "地点"],
+  "=plate": ["Number plate", "车牌号"], "=file": ["File", "文件"], "=reviewer": ["Reviewer", "审核员"], "=dispatcher": ["Dispatcher", "派单员"],
+  "=approver": ["Approver", "审批人"], "=unit": ["Its unit", "承办单位"], "=opened": ["Opened", "受理时"], "=extended": ["Extended", "延期时"],
+  "=answered": ["Answered", "答复时"], "=refused": ["Refused", "不予受理时"], "=assigned": ["Assigned", "派单时"], "=urged": ["Urged", "催办时"],
+  "=warning": ["Due soon", "即将到期时"], "=overdue": ["Overdue", "超期时"], "=escalation": ["Escalated", "督办时"],
 };
 
 export const isWord = (key: string): boolean => key in WORDS;

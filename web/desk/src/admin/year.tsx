@@ -1,17 +1,18 @@
 // Holidays and days with other hours, in the calendar of a year.
 
-import { Button, Checkbox, Select } from "antd";
+import { App, Button, Checkbox, Select, Upload } from "antd";
 import { useState, type KeyboardEvent } from "react";
 
 import { useText } from "../context";
-import { readDays, spans, writeDays, type Days, type Span } from "./hours";
+import { holidays, readDays, readWeek, spans, writeDays, type Days, type Span } from "./hours";
 import { Times, weekdays } from "./week";
 
 const two = (number: number) => String(number).padStart(2, "0");
 const KEYS: Record<string, number> = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -7, ArrowDown: 7 };
 
-export function Year({ label, closed, special, change }: { label: string; closed: unknown; special: unknown; change: (value: { closed: string[]; special: Record<string, string[]> }) => void }) {
+export function Year({ label, hours, closed, special, change }: { label: string; hours: unknown; closed: unknown; special: unknown; change: (value: { closed: string[]; special: Record<string, string[]> }) => void }) {
   const { language, t } = useText();
+  const { message } = App.useApp();
   const [year, setYear] = useState(() => new Date().getFullYear());
   const [from, setFrom] = useState<string>();
   const days = readDays(closed, special);
@@ -20,6 +21,12 @@ export function Year({ label, closed, special, change }: { label: string; closed
   const locale = language === "zh" ? "zh-CN" : "en-GB";
   const named = (date: string, isLong: boolean) => new Date(`${date.length === 5 ? `2000-${date}` : date}T00:00:00Z`).toLocaleDateString(locale, { timeZone: "UTC", month: isLong ? "long" : "short", day: "numeric", ...(date.length === 5 ? {} : { year: "numeric" }) });
 
+  async function take(file: File) {
+    const read = holidays(await file.text(), readWeek(hours as Record<string, unknown> | undefined).find((day) => day.length > 0) ?? [[540, 1_020]]);
+    if (!read) return void message.error(t("holidaysWrong"));
+    put({ ...days, ...read });
+    setYear(Number(Object.keys(read).sort().at(-1)!.slice(0, 4)));
+  }
   function toggle(date: string) {
     const { [date]: _this, [date.slice(5)]: _yearly, ...others } = days;
     put(said(date) ? others : { ...days, [date]: [] });
@@ -38,6 +45,7 @@ export function Year({ label, closed, special, change }: { label: string; closed
         <Button size="small" aria-label={`${year - 1}`} onClick={() => setYear(year - 1)}>‹</Button>
         <strong>{year}</strong>
         <Button size="small" aria-label={`${year + 1}`} onClick={() => setYear(year + 1)}>›</Button>
+        <Upload accept=".json" showUploadList={false} beforeUpload={(file) => (void take(file), false)}><Button size="small">{t("holidaysImport")}</Button></Upload>
       </div>
       <div className="set-year" data-testid="year">
         {Array.from({ length: 12 }, (_, month) => {

@@ -1,5 +1,7 @@
 // Where an agent works: the call in the middle, who it is beside it, and small what else one may need.
 
+import { lazy, Suspense } from "react";
+
 import { useFloor, useText } from "../context";
 import { ownCall } from "../floor";
 import { Head } from "../parts";
@@ -14,6 +16,8 @@ import { OwnState } from "./state";
 import { Supervising } from "./supervising";
 import { Queues, Team } from "./team";
 import { Leftovers, WrapUp } from "./wrap-up";
+
+const OrdersOfCall = lazy(() => import("../orders/of-call"));
 
 export function AgentPage() {
   const floor = useFloor();
@@ -35,6 +39,7 @@ export function AgentPage() {
           {call && !offered && !listens && <WrapUp key={call.id} call={call} isOver={false} />}
           {last && <WrapUp key={last.id} call={last} known={offered ? undefined : known} isOver />}
           {!about && <OwnState isLarge />}
+          <Suspense><OrdersOfCall call={listens ? undefined : about} known={known} /></Suspense>
           {!call && !offered && <Dialler />}
           <Leftovers />
           <Recent />

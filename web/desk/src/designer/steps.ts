@@ -49,6 +49,11 @@ const KINDS: Record<string, Record<string, Schema>> = {
   music: { seconds: number(1, 600, 30, "seconds"), next: TEXT },
   call_back: { number: TEXT, on_failure: TEXT },
   hang_up: { cause: { enum: ["normal", "busy", "rejected", "unavailable", "no_such_number", "failure"], default: "normal" } },
+  customer: { save: PAIRS, next: TEXT, on_failure: TEXT },
+  order: {
+    verb: { enum: ["find", "urge", "rate", "open"], default: "find" }, number: TEXT, value: TEXT, type: TEXT, text: TEXT, fields: PAIRS, next: TEXT,
+    on_failure: TEXT,
+  },
   service: { service: TEXT, next: TEXT, on_error: TEXT },
 };
 

@@ -1,7 +1,7 @@
 // What stands around every page: what one can do at the left, phone and person above, and what is wrong with the connection.
 
 import { Badge, Button, Popover, Space, Spin, Tooltip } from "antd";
-import { Suspense, useEffect, useState } from "react";
+import { lazy, Suspense, useEffect, useState } from "react";
 
 import { PhoneLight } from "../agent/phone-light";
 import { useDesk, useText } from "../context";
@@ -10,6 +10,8 @@ import { useShown } from "../desk";
 import { Vacant } from "../parts";
 import { Icon, Sign } from "./icons";
 import { OWN, pagesOf } from "./pages";
+
+const Told = lazy(() => import("../orders/told"));
 
 function usePath(): string {
   const read = () => location.hash.slice(2);
@@ -66,7 +68,7 @@ export function Frame({ choices, leave }: { choices: React.ReactNode; leave: () 
       </div>
       <div>
         <header className="bar">
-          <PhoneLight />
+          {desk.person.role !== "handler" && <PhoneLight />}
           <Tooltip title={lights.server}>
             <span role="status" data-testid="connection" aria-label={t(lights.connection === "connected" ? "connected" : "connecting")}>
               <Badge status={lights.connection === "connected" ? "success" : "error"} />
@@ -80,6 +82,7 @@ export function Frame({ choices, leave }: { choices: React.ReactNode; leave: () 
           </Popover>
         </header>
         <DemoBar />
+        <Suspense><Told /></Suspense>
         {lights.connection === "lost" && <div role="alert" className="notice">{t(desk.api.servers.length > 1 ? "reconnecting" : "reconnectingAlone")}</div>}
         <main className="page">
           <Suspense fallback={<Spin />}>{page && <page.Shows />}</Suspense>

@@ -18,7 +18,7 @@ export interface PageEntry {
 }
 
 /** Behind one's name, not in the navigation. */
-export const OWN: PageEntry = { path: "person", title: "settings", least: "agent", Shows: lazy(() => import("../me/page")) };
+export const OWN: PageEntry = { path: "person", title: "settings", least: "handler", Shows: lazy(() => import("../me/page")) };
 
 // What agents do not need at once is loaded when somebody looks at it.
 export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
@@ -26,6 +26,7 @@ export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
     title: "groupServe",
     pages: [
       { path: "desk", title: "pages", least: "agent", Shows: AgentPage },
+      { path: "orders", title: "orders", least: "handler", Shows: lazy(() => import("../orders/page")) },
       { path: "messages", title: "messages", least: "agent", Shows: lazy(() => import("../messages/page")) },
       { path: "customers", title: "customers", least: "agent", Shows: lazy(() => import("../customers/page")) },
       { path: "calls", title: "calls", least: "agent", Shows: lazy(() => import("../calls/page")) },
@@ -54,7 +55,7 @@ export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
   },
 ];
 
-const ROLES: Person["role"][] = ["service", "agent", "supervisor", "administrator"];
+const ROLES: Person["role"][] = ["service", "handler", "agent", "supervisor", "administrator"];
 
 /** What this person sees. */
 export function pagesOf(person: Person): typeof GROUPS {

@@ -4,6 +4,7 @@ import { Segmented, Select } from "antd";
 import { useMemo, useState } from "react";
 
 import { useText } from "../context";
+import { OrderFigures } from "../orders/figures";
 import { Head } from "../parts";
 import type { Key } from "../text";
 import { Agents, Numbers, Queues } from "./kinds";
@@ -19,9 +20,9 @@ export interface Span {
   grain: Grain;
 }
 
-const TABS = { queues: Queues, agents: Agents, numbers: Numbers, staffing: Staffing };
+const TABS = { queues: Queues, agents: Agents, numbers: Numbers, orders: OrderFigures, staffing: Staffing };
 type Tab = keyof typeof TABS;
-const TITLES: Record<Tab, Key> = { queues: "queues", agents: "agents", numbers: "numbers", staffing: "staffing" };
+const TITLES: Record<Tab, Key> = { queues: "queues", agents: "agents", numbers: "numbers", orders: "orders", staffing: "staffing" };
 const GRAIN_NAMES: Record<Grain, Key> = { hour: "byHour", day: "byDay", week: "byWeek", month: "byMonth" };
 
 export default function ReportsPage() {

@@ -1,19 +1,11 @@
-//! Customers: who calls and is called, as the records keep them.
+//! What a customer is, what can be done with customers, and the limits.
 //!
-//! The centre holds none of them. It checks what an edit is made of and gives it its place in the
-//! log; whether a customer is still the one that was edited is decided where the rows are written,
-//! which happens in the order of the log and so with the same result at every node. Who reads
-//! customers is written down in the same way.
-//!
-//! A hundred thousand customers in the replicated state would enlarge the memory and the snapshots of
-//! every node, only for the comparison of versions.
+//! These types stand in the logs of a released version: they do not change, and a new edit is a variant at the end.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-
-use crate::Rejected;
-use crate::ids::{AgentId, CommandId, CustomerId, Index, Millis};
+use tandem_center::{CustomerId, Index, Rejected};
 
 /// Bytes of all texts of a customer together.
 pub const CUSTOMER_BYTES_MAX: usize = 16 << 10;
@@ -91,17 +83,6 @@ impl Channel {
     }
 }
 
-/// A change of the customers, by somebody.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CustomerEdit {
-    /// Who makes it.
-    pub agent: AgentId,
-    /// What it is.
-    pub edit: Edit,
-    /// The client's id of the command.
-    pub command: CommandId,
-}
-
 /// What is changed. A version is the index at which a customer was written last; 0: there is none.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Edit {
@@ -140,17 +121,6 @@ impl Reading {
     }
 }
 
-/// An edit on its way to the records.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Edited {
-    /// When.
-    pub at: Millis,
-    /// By whom.
-    pub by: AgentId,
-    /// What.
-    pub edit: Edit,
-}
-
 impl Customer {
     /// Whether it is small enough to be kept.
     ///
@@ -176,15 +146,6 @@ impl Customer {
 }
 
 impl Edit {
-    /// Whether something comes of it that whoever made it wants to know. The others may be many, and
-    /// may be repeated: none takes the place of another command's result.
-    pub(crate) fn has_result(&self) -> bool {
-        match self {
-            Self::Put { .. } | Self::Remove { .. } | Self::Import { .. } => true,
-            Self::Stage { .. } | Self::Read { .. } => false,
-        }
-    }
-
     pub(crate) fn check(&self) -> Result<(), Rejected> {
         match self {
             Self::Put { customer, .. } => customer.check(),

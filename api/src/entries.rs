@@ -1,0 +1,126 @@
+//! The way of an entry for any subject: into the log under the client's id, and then to the records of this node,
+//! which say what came of it.
+
+use std::time::Duration;
+
+use actix_web::{HttpRequest, HttpResponse, web};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use tandem_center::{Center, Command, Index, Reply};
+use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_protocol::token::Claims;
+use tandem_records::Reader;
+use tandem_records::platform::files::{FILE_BYTES_MAX, Files, StoredFile};
+use tandem_records::platform::{self, Subject};
+use tokio::time::timeout;
+
+use super::backend::{Freshness, read};
+use super::body::whole;
+use super::commands::command_id;
+use super::routes::Person;
+use super::sessions::submit_patiently;
+use super::shared::Api;
+
+/// How long somebody waits for the records to have what is committed. They are written ten times a
+/// second, but for a while after a large import.
+const READ_PATIENCE: Duration = Duration::from_secs(10);
+
+/// The same for an entry, which may be that import.
+const DONE_PATIENCE: Duration = Duration::from_secs(120);
+
+/// How an edit is made.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub(super) struct EditQuery {
+    /// Different for each edit, 1 to 64 bytes: one that is repeated with the same id, at any node,
+    /// is not done again and gets the first result.
+    pub(super) command: Option<String>,
+}
+
+/// The records of this node; with everything that is committed by now, if that is asked for.
+pub(super) async fn reader(api: &Api, linear: bool) -> Result<Reader, ErrorBody> {
+    if !linear {
+        return Ok(api.backend.records().ok_or(Unavailable::Store)?);
+    }
+    recorded(api, read(&*api.backend, Freshness::Linear, Center::index).await?).await
+}
+
+/// The same, with everything up to an index.
+pub(super) async fn recorded(api: &Api, index: Index) -> Result<Reader, ErrorBody> {
+    Ok(timeout(READ_PATIENCE, api.backend.recorded(index))
+        .await
+        .map_err(|_| Unavailable::Busy)??)
+}
+
+/// Proposes an entry until it is known to be in the log, and answers where.
+pub(super) async fn submit<S: Subject>(
+    api: &Api,
+    who: Option<&Claims>,
+    command: Option<String>,
+    entry: &S::Entry,
+) -> Result<Index, ErrorBody> {
+    let command = command.unwrap_or_else(|| format!("{:032x}", rand::random::<u128>()));
+    let id = command_id(api, &command, None).await?;
+    let entry = platform::entry::<S>(who.map(|who| (who.agent_id(), id)), entry);
+    let reply = submit_patiently(api, Command::Entry(Box::new(entry))).await?.reply;
+    if let Reply::Recorded { index } = reply { Ok(index) } else { Err(used()) }
+}
+
+/// Makes an entry and learns what came of it. The records of this node have it then.
+pub(super) async fn done<S: Subject + 'static>(
+    api: &Api,
+    who: Option<&Claims>,
+    command: Option<String>,
+    entry: &S::Entry,
+) -> Result<S::Done, ErrorBody> {
+    let index = submit::<S>(api, who, command, entry).await?;
+    let message = "the result is not recorded yet; repeat the request with the same id";
+    let reader = timeout(DONE_PATIENCE, api.backend.recorded(index)).await;
+    let reader = reader.map_err(|_| ErrorBody::new(ErrorCode::Unknown, message))??;
+    reader.ask(move |from| platform::outcome::<S>(from, index)).await?.ok_or_else(used)?
+}
+
+fn used() -> ErrorBody {
+    ErrorBody::new(ErrorCode::Conflict, "this id was already used for another command")
+}
+
+/// `POST /api/v1/files`.
+pub(super) async fn upload(
+    api: web::Data<Api>,
+    Person(who): Person,
+    request: HttpRequest,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let said = request
+        .headers()
+        .get("content-length")
+        .and_then(|of| of.to_str().ok()?.parse::<usize>().ok());
+    if said > Some(FILE_BYTES_MAX) {
+        return Err(ErrorBody::new(
+            ErrorCode::TooLarge,
+            format!("a file has at most {FILE_BYTES_MAX} bytes"),
+        ));
+    }
+    let content = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
+    Ok(HttpResponse::Ok().json(store(&api, &who, content).await?))
+}
+
+/// Gives all nodes a file.
+pub(super) async fn store(
+    api: &Api,
+    who: &Claims,
+    content: impl std::ops::Deref<Target = [u8]> + Send + 'static,
+) -> Result<StoredFile, ErrorBody> {
+    if content.is_empty() {
+        return Err(ErrorBody::new(ErrorCode::BadRequest, "the file is empty"));
+    }
+    if api.backend.has_no_room() {
+        return Err(ErrorBody::new(ErrorCode::Unavailable, "the disk is full"));
+    }
+    let hashed = tokio::task::spawn_blocking(move || (StoredFile::of(&content), content)).await;
+    let (file, content) = hashed.map_err(|_| Unavailable::Stopping)?;
+    for part in file.parts(&content) {
+        submit::<Files>(api, Some(who), None, &part).await?;
+    }
+    Ok(file)
+}

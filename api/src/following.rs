@@ -1,0 +1,142 @@
+//! What follows the subjects of the records at this node: the index of their words, and their news for desks.
+//!
+//! The news are read once for all connections. Nothing is queued for a slow one: it reads what it missed from the records.
+
+use std::sync::{Arc, OnceLock, Weak};
+use std::time::Duration;
+
+use tandem_center::Center;
+use tandem_protocol::error::Unavailable;
+use tandem_protocol::frame::ChangesFrame;
+use tandem_protocol::token::Claims;
+use tandem_records::platform::news::{self, News};
+use tandem_records::platform::search::Search;
+use tandem_records::{Reader, subjects};
+use tokio::sync::watch;
+use tokio::time::sleep;
+
+use super::backend::{Backend, Freshness, read};
+
+/// Between two commits of the index, each of which syncs several files.
+const INDEXED_EVERY: Duration = Duration::from_millis(300);
+
+const INDEX_PATIENCE: Duration = Duration::from_secs(600);
+
+/// After a failure.
+const AGAIN_AFTER: Duration = Duration::from_secs(10);
+
+/// See the file.
+#[derive(Debug)]
+pub(super) struct Following {
+    backend: Arc<dyn Backend>,
+    search: OnceLock<Arc<Search>>,
+    /// The news that were read last.
+    latest: watch::Sender<Arc<[News]>>,
+}
+
+impl Following {
+    /// Follows until it is dropped.
+    pub(super) fn start(backend: &Arc<dyn Backend>) -> Arc<Self> {
+        let (search, latest) = Default::default();
+        let following = Arc::new(Self { backend: Arc::clone(backend), search, latest });
+        if backend.serves_desks() {
+            tokio::spawn(follow(Arc::downgrade(&following), Self::index));
+            tokio::spawn(follow(Arc::downgrade(&following), Self::read_news));
+        }
+        following
+    }
+
+    pub(super) fn search(&self, records: &Reader) -> Arc<Search> {
+        Arc::clone(self.search.get_or_init(|| Arc::new(subjects::search(records.file()))))
+    }
+
+    async fn index(self: Arc<Self>, records: Reader) -> anyhow::Result<bool> {
+        let search = self.search(&records);
+        let is_more =
+            records.ask_within(INDEX_PATIENCE, move |from| Ok(search.follow(from))).await??;
+        sleep(INDEXED_EVERY).await;
+        Ok(is_more)
+    }
+
+    async fn read_news(self: Arc<Self>, records: Reader) -> anyhow::Result<bool> {
+        let known = self.latest.borrow().last().map_or(0, News::number);
+        let new = move |from: &_| {
+            news::after(from, known.max(news::latest(from)? - news::AT_ONCE as i64))
+        };
+        let new = records.ask(new).await?;
+        if !new.is_empty() {
+            self.latest.send_replace(new.into());
+        }
+        Ok(false)
+    }
+
+    /// For a connection that has seen the news up to a number, or begins now.
+    pub(super) async fn feed(&self, from: i64) -> Result<Feed, Unavailable> {
+        let records = self.backend.records().ok_or(Unavailable::Store)?;
+        let through = if from < 0 { records.ask(news::latest).await? } else { from };
+        let mut latest = self.latest.subscribe();
+        latest.mark_changed();
+        Ok(Feed { records, latest, through, is_new: true })
+    }
+}
+
+/// Does `work`, which says whether there is more, whenever there were entries.
+async fn follow<F: Future<Output = anyhow::Result<bool>>>(
+    of: Weak<Following>,
+    work: fn(Arc<Following>, Reader) -> F,
+) {
+    let Some(mut entries) = of.upgrade().map(|of| of.backend.events().entries()) else { return };
+    while entries.changed().await.is_ok() {
+        let Some(of) = of.upgrade() else { return };
+        let Ok(applied) = read(&*of.backend, Freshness::Local, Center::index).await else { return };
+        let Ok(records) = of.backend.recorded(applied).await else { continue };
+        match work(of, records).await {
+            Ok(false) => continue,
+            Ok(true) => (),
+            Err(error) => {
+                tracing::warn!(%error, "searches and desks do not know of the latest changes");
+                sleep(AGAIN_AFTER).await;
+            }
+        }
+        entries.mark_changed();
+    }
+}
+
+/// The news of one connection.
+#[derive(Debug)]
+pub(super) struct Feed {
+    records: Reader,
+    latest: watch::Receiver<Arc<[News]>>,
+    through: i64,
+    /// The client does not know yet where it would resume.
+    is_new: bool,
+}
+
+impl Feed {
+    /// Ends when there may be something to tell; never without a feed.
+    pub(super) fn stirs(feed: Option<&Self>) -> impl Future<Output = ()> + use<> {
+        let latest = feed.map(|feed| feed.latest.clone());
+        async move {
+            if let Some(mut latest) = latest
+                && latest.changed().await.is_ok()
+            {
+                return;
+            }
+            std::future::pending::<()>().await;
+        }
+    }
+
+    /// What the client is to be told now.
+    pub(super) async fn next(&mut self, who: &Claims) -> Result<Option<ChangesFrame>, Unavailable> {
+        let (mut new, through) = (Arc::clone(&self.latest.borrow_and_update()), self.through);
+        if new.first().is_some_and(|first| first.number() - 1 > through) {
+            new = self.records.ask(move |from| news::after(from, through)).await?.into();
+            self.latest.mark_changed();
+        }
+        self.through = new.last().map_or(through, News::number).max(through);
+        let new = new.iter().filter(|news| news.number() > through);
+        let changes: Vec<_> = new.filter_map(|news| news.told(&who.agent, who.role)).collect();
+        let is_told = std::mem::take(&mut self.is_new) || !changes.is_empty();
+        Ok(is_told.then_some(ChangesFrame { through: self.through, changes }))
+    }
+}

@@ -1,0 +1,156 @@
+//! Files of work orders over HTTP: tables that come in as a whole or not at all, tables that go out, and attachments.
+
+use std::collections::BTreeMap;
+
+use actix_web::http::header;
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_protocol::words::Role;
+use tandem_records::orders::entry::{OrderEntry, OrderResult, PartnerMessage};
+use tandem_records::orders::find::OrdersQuery;
+use tandem_records::orders::{Orders, sheets};
+use tandem_records::tables::{self, workbook};
+use tokio::sync::Mutex;
+
+use super::body::whole;
+use super::commands::require;
+use super::entries::{done, recorded, store};
+use super::orders::{ask, normalise, note};
+use super::records::{FileFormat, beside, not_written, read_zone};
+use super::route::{Content, Entry, get, post};
+use super::routes::{Person, Who};
+use super::shared::Api;
+
+/// Bytes of a file that comes in.
+const FILE_BYTES_MAX: usize = 16 << 20;
+
+/// Orders of a file that goes out.
+const ROWS_MAX: usize = 100_000;
+
+/// The orders of a file are in memory: one at a time, in or out.
+static ONE_FILE: Mutex<()> = Mutex::const_new(());
+
+pub(super) const ROUTES: &[Entry] = &[
+    post(
+        "/api/v1/orders/import",
+        "Takes the orders or feedback of a CSV, XLSX or JSON file",
+        || web::post().to(import),
+    )
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<OrdersImportQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<OrderResult>())),
+    get("/api/v1/orders/export.{format}", "Work orders as a file: csv, xlsx or json", || {
+        web::get().to(export)
+    })
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<OrdersQuery>())
+    .gives(Content::Sheet),
+    get("/api/v1/orders/{order}/files/{hash}", "A file of a work order", || web::get().to(file))
+        .of_role(Role::Handler)
+        .gives(Content::File),
+];
+
+/// How to import a file of work orders. A row that comes again is passed over.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+struct OrdersImportQuery {
+    /// The partner that it comes from.
+    partner: Option<String>,
+    /// Whether it has that partner's answers to orders that were handed out.
+    feedback: bool,
+    /// The type of rows that name none.
+    r#type: Option<String>,
+}
+
+async fn import(
+    api: web::Data<Api>,
+    Who(who): Who,
+    query: web::Query<OrdersImportQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    let OrdersImportQuery { partner, feedback, r#type: usual } = query.into_inner();
+    let bytes = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
+    let _alone = ONE_FILE.lock().await;
+    let lines = tokio::task::spawn_blocking(move || sheets::lines(&bytes, feedback)).await;
+    let mut lines = lines.map_err(|_| Unavailable::Stopping)??;
+    for (_, message) in &mut lines {
+        if let PartnerMessage::Order { order } = message {
+            normalise(&api, &mut order.reporter.phone);
+            if order.kind.is_empty() {
+                order.kind = usual.clone().unwrap_or_default();
+            }
+        }
+    }
+    let lines = serde_json::to_vec(&lines).map_err(|error| not_written(&error))?;
+    let entry = OrderEntry::Import { partner, file: store(&api, &who, lines).await?.hash };
+    Ok(HttpResponse::Ok().json(done::<Orders>(&api, Some(&who), None, &entry).await?))
+}
+
+async fn export(
+    api: web::Data<Api>,
+    Who(who): Who,
+    format: web::Path<String>,
+    query: web::Query<OrdersQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    let format = match format.as_str() {
+        "csv" => Some(FileFormat::Csv),
+        "xlsx" => Some(FileFormat::Xlsx),
+        "json" => None,
+        _ => return Err(ErrorBody::not_found("orders are exported as csv, xlsx or json")),
+    };
+    let (zone, mut query) = (read_zone(query.zone.as_deref())?, query.into_inner());
+    normalise(&api, &mut query.phone);
+    let _alone = ONE_FILE.lock().await;
+    let index = note(&api, &who, "exported", serde_json::json!(query).to_string()).await?;
+    let records = recorded(&api, index).await?;
+    let folder = beside(&records);
+    let file = ask((&api, &who), records, move |asker, search| {
+        let orders = asker.list(search, &query, ROWS_MAX + 1)?;
+        if orders.len() > ROWS_MAX {
+            return Ok(Err(ErrorBody::new(
+                ErrorCode::TooLarge,
+                format!("a file has at most {ROWS_MAX} orders"),
+            )));
+        }
+        // The file of one unit is made to be given to it.
+        let rows = sheets::rows(orders, query.unit.is_some(), &zone);
+        Ok(match format {
+            Some(FileFormat::Csv) => Ok(tables::csv(rows.into_iter()).into_bytes()),
+            Some(FileFormat::Xlsx) => workbook::of("Orders", rows.into_iter(), &folder)
+                .map_err(|error| not_written(&error)),
+            None => {
+                let named: Vec<BTreeMap<_, _>> =
+                    rows[1..].iter().map(|row| rows[0].iter().zip(row).collect()).collect();
+                serde_json::to_vec(&named).map_err(|error| not_written(&error))
+            }
+        })
+    });
+    let file = file.await??;
+    Ok(match format {
+        Some(format) => format.answer("orders", file),
+        None => HttpResponse::Ok().content_type("application/json").body(file),
+    })
+}
+
+async fn file(
+    api: web::Data<Api>,
+    Person(who): Person,
+    path: web::Path<(i64, String)>,
+) -> Result<HttpResponse, ErrorBody> {
+    let (number, hash) = path.into_inner();
+    let records =
+        recorded(&api, note(&api, &who, "downloaded", format!("{number} {hash}")).await?).await?;
+    let found = ask((&api, &who), records, move |asker, _| asker.file(number, &hash)).await?;
+    let (file, content) =
+        found.ok_or_else(|| ErrorBody::not_found(format!("order {number} has no such file")))?;
+    Ok(HttpResponse::Ok()
+        .content_type(file.media_type)
+        .insert_header((header::CONTENT_DISPOSITION, "attachment"))
+        .insert_header((header::X_CONTENT_TYPE_OPTIONS, "nosniff"))
+        .insert_header((header::CONTENT_SECURITY_POLICY, "sandbox; default-src 'none'"))
+        .body(content))
+}

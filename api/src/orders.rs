@@ -1,0 +1,201 @@
+//! Work orders over HTTP.
+//!
+//! Who may do and see what is decided with the rows, in [`tandem_records::orders`]. Who opens an order or searches is
+//! written down before they are answered.
+
+use actix_web::{HttpRequest, HttpResponse, web};
+use tandem_center::numbering::is_number;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
+use tandem_records::Reader;
+use tandem_records::orders::Orders;
+use tandem_records::orders::entry::{NewOrder, OrderAct, OrderEntry, OrderResult, PartnerMessage};
+use tandem_records::orders::figures::{FiguresQuery, OrderFigures, figures};
+use tandem_records::orders::find::{Asker, OrderDetail, OrderSetup, OrdersQuery, listed, place};
+use tandem_records::orders::order::WorkOrder;
+use tandem_records::platform::search::Search;
+
+use super::body::json;
+use super::commands::require;
+use super::entries::{EditQuery, done, reader, recorded, submit};
+use super::page::{Page, rows};
+use super::records::read_zone;
+use super::route::{Content, Entry, get, post};
+use super::routes::{Person, Who, bad_request};
+use super::shared::Api;
+
+/// Bytes of a request: the longest text in Chinese, with all its characters escaped.
+const BODY: (usize, &str) = (256 << 10, "an order");
+
+pub(super) const ROUTES: &[Entry] = &[
+    get("/api/v1/orders", "Lists and finds the work orders that you may see", || {
+        web::get().to(list)
+    })
+    .of_role(Role::Handler)
+    .asks(|schemas| schemas.subschema_for::<OrdersQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<WorkOrder>>())),
+    post("/api/v1/orders", "Opens a work order", || web::post().to(open))
+        .of_role(Role::Handler)
+        .asks(|schemas| schemas.subschema_for::<EditQuery>())
+        .takes(|schemas| schemas.subschema_for::<NewOrder>())
+        .gives(Content::Json(|schemas| schemas.subschema_for::<OrderResult>())),
+    get("/api/v1/orders/setup", "The types of work orders, and the units", || web::get().to(setup))
+        .of_role(Role::Handler)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<OrderSetup>())),
+    get("/api/v1/orders/{order}", "A work order, its history, and what you can do", || {
+        web::get().to(detail)
+    })
+    .of_role(Role::Handler)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<OrderDetail>())),
+    post("/api/v1/orders/{order}", "Does something with a work order", || web::post().to(act))
+        .of_role(Role::Handler)
+        .asks(|schemas| schemas.subschema_for::<EditQuery>())
+        .takes(|schemas| schemas.subschema_for::<OrderAct>())
+        .gives(Content::Json(|schemas| schemas.subschema_for::<OrderResult>())),
+    get("/api/v1/reports/orders", "The figures of work orders", || web::get().to(report))
+        .of_role(Role::Supervisor)
+        .asks(|schemas| schemas.subschema_for::<FiguresQuery>())
+        .gives(Content::Json(|schemas| schemas.subschema_for::<OrderFigures>())),
+    post("/api/v1/partners/{id}", "A partner's message, signed in Tandem-Signature", || {
+        web::post().to(receive)
+    })
+    .takes(|schemas| schemas.subschema_for::<PartnerMessage>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<OrderResult>())),
+];
+
+/// Asks the records with somebody's rights.
+pub(super) async fn ask<T: Send + 'static>(
+    (api, who): (&Api, &Claims),
+    records: Reader,
+    question: impl FnOnce(&Asker<'_>, &Search) -> rusqlite::Result<T> + Send + 'static,
+) -> Result<T, ErrorBody> {
+    let (search, who, now) =
+        (api.following.search(&records), who.clone(), api.backend.now().0 as i64);
+    Ok(records
+        .ask(move |from| question(&Asker::new(from, (&who.agent, who.role), now)?, &search))
+        .await?)
+}
+
+/// Writes down that somebody reads, and answers where in the log.
+pub(super) async fn note(
+    api: &Api,
+    who: &Claims,
+    how: &str,
+    about: String,
+) -> Result<u64, ErrorBody> {
+    submit::<Orders>(api, Some(who), None, &OrderEntry::Read { how: how.to_owned(), about }).await
+}
+
+/// Numbers are kept and compared in one form. What is none stays as it was written.
+pub(super) fn normalise(api: &Api, phone: &mut Option<String>) {
+    if let Some(phone) = phone.as_mut().filter(|phone| is_number(phone)) {
+        *phone = api.config.numbering.rule().normal(phone);
+    }
+}
+
+async fn list(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<OrdersQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    let (limit, mut query) = (rows(query.limit), query.into_inner());
+    if query.after.is_some() && query.place().is_none() {
+        return Err(ErrorBody::new(ErrorCode::BadRequest, "`after` is no `next` of a page"));
+    }
+    normalise(&api, &mut query.phone);
+    if let Some(question) = query.q.clone().or(query.phone.clone()) {
+        note(&api, &who, "searched", question).await?;
+    }
+    // One more tells whether there is a next page.
+    let (most, records) = (limit + usize::from(query.q.is_none()), reader(&api, false).await?);
+    let found =
+        ask((&api, &who), records, move |asker, search| asker.list(search, &query, most)).await?;
+    Ok(HttpResponse::Ok().json(Page::of(found.into_iter().map(listed), limit, place)))
+}
+
+async fn setup(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
+    let records = reader(&api, false).await?;
+    Ok(HttpResponse::Ok().json(ask((&api, &who), records, |asker, _| Ok(asker.setup())).await?))
+}
+
+async fn detail(
+    api: web::Data<Api>,
+    Person(who): Person,
+    number: web::Path<i64>,
+) -> Result<HttpResponse, ErrorBody> {
+    let number = number.into_inner();
+    // With all that any node has acknowledged: the next verb names this version.
+    let records = recorded(&api, note(&api, &who, "looked", number.to_string()).await?).await?;
+    let found =
+        ask((&api, &who), records, move |asker, search| asker.detail(search, number)).await?;
+    Ok(HttpResponse::Ok()
+        .json(found.ok_or_else(|| ErrorBody::not_found(format!("there is no order {number}")))?))
+}
+
+async fn open(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let mut order: Box<NewOrder> = json(&who, payload, BODY).await?;
+    normalise(&api, &mut order.reporter.phone);
+    let entry = OrderEntry::Open { source: "desk".to_owned(), order };
+    Ok(HttpResponse::Ok().json(done::<Orders>(&api, Some(&who), query.0.command, &entry).await?))
+}
+
+async fn act(
+    api: web::Data<Api>,
+    Person(who): Person,
+    number: web::Path<i64>,
+    query: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let mut act: Box<OrderAct> = json(&who, payload, BODY).await?;
+    act.edited.iter_mut().for_each(|order| normalise(&api, &mut order.reporter.phone));
+    let entry = OrderEntry::Act { number: number.into_inner(), act };
+    Ok(HttpResponse::Ok().json(done::<Orders>(&api, Some(&who), query.0.command, &entry).await?))
+}
+
+async fn report(
+    api: web::Data<Api>,
+    Who(who): Who,
+    query: web::Query<FiguresQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    let (zone, now) = (read_zone(query.zone.as_deref())?, api.backend.now().0 as i64);
+    let found =
+        reader(&api, false).await?.ask(move |from| figures(from, &query, &zone, now)).await?;
+    let wrong = || ErrorBody::new(ErrorCode::BadRequest, "`from` and `to` are no period");
+    Ok(HttpResponse::Ok().json(found.ok_or_else(wrong)?))
+}
+
+async fn receive(
+    api: web::Data<Api>,
+    partner: web::Path<String>,
+    request: HttpRequest,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let too_large =
+        |_| ErrorBody::new(ErrorCode::TooLarge, format!("a message has at most {} bytes", BODY.0));
+    let body = payload
+        .to_bytes_limited(BODY.0)
+        .await
+        .map_err(too_large)?
+        .map_err(|error| bad_request(&error))?;
+    let signature = request.headers().get("Tandem-Signature").and_then(|of| of.to_str().ok());
+    if !api.backend.is_from_partner(&partner, &body, signature.unwrap_or_default()) {
+        return Err(ErrorBody::new(
+            ErrorCode::NotLoggedIn,
+            "Tandem-Signature is not that of this partner",
+        ));
+    }
+    let mut message: Box<PartnerMessage> =
+        serde_json::from_slice(&body).map_err(|error| bad_request(&error))?;
+    if let PartnerMessage::Order { order } = &mut *message {
+        normalise(&api, &mut order.reporter.phone);
+    }
+    let entry = OrderEntry::Receive { partner: partner.into_inner(), message };
+    Ok(HttpResponse::Ok().json(done::<Orders>(&api, None, None, &entry).await?))
+}

@@ -1,0 +1,157 @@
+//! Whole call centres that start by their names: the folders of `config/solutions`, and the sample web service that
+//! their flows ask.
+//!
+//! A solution is configuration only. Its files are written once and are the user's from then on.
+
+use std::net::{SocketAddr, TcpListener};
+use std::path::{Path, PathBuf};
+use std::str::FromStr;
+use std::time::Duration;
+use std::{fs, io};
+
+use actix_web::{App, HttpRequest, HttpResponse, HttpServer, web};
+use serde_json::Value;
+use tandem_api::client::{ClientError, Server};
+use tandem_settings::config::types::Secret;
+
+/// Where the shipped flows ask.
+pub const SERVICE: &str = "127.0.0.1:8099";
+
+/// What stands before a solution in the file of its node.
+const OF_THE_NODE: &str = "[sip]\nudp = [\"127.0.0.1:5060\"]\ntcp = [\"127.0.0.1:5060\"]\n\n\
+                           [http]\nlisten = \"127.0.0.1:8080\"\n\n";
+
+/// A solution.
+#[derive(Clone, Copy, Debug)]
+pub struct Solution {
+    name: &'static str,
+    pub(crate) centre: &'static str,
+    flow: &'static str,
+    /// What its web service answers, by path.
+    service: Option<&'static str>,
+    /// A customer to try it with.
+    customer: Option<&'static str>,
+    /// What simulated callers want, and what units reply.
+    pub(crate) samples: &'static str,
+}
+
+macro_rules! file {
+    ($($part:literal),*) => {
+        include_str!(concat!("../../config/solutions/", $($part),*))
+    };
+}
+
+macro_rules! named {
+    ($name:literal) => {
+        Solution {
+            name: $name,
+            centre: file!($name, "/centre.toml"),
+            flow: file!($name, "/flows/main.toml"),
+            service: None,
+            customer: None,
+            samples: "[]",
+        }
+    };
+}
+
+const ALL: [Solution; 3] = [
+    Solution { samples: file!("hotline/samples.json"), ..named!("hotline") },
+    Solution {
+        samples: file!("utility/samples.json"),
+        service: Some(file!("utility/service.json")),
+        ..named!("utility")
+    },
+    Solution {
+        service: Some(file!("car/service.json")),
+        customer: Some(file!("car/customer.json")),
+        ..named!("car")
+    },
+];
+
+impl FromStr for Solution {
+    type Err = String;
+
+    fn from_str(name: &str) -> Result<Self, String> {
+        let found = ALL.into_iter().find(|of| of.name.eq_ignore_ascii_case(name));
+        found.ok_or_else(|| format!("there are {}", ALL.map(|of| of.name).join(", ")))
+    }
+}
+
+impl Solution {
+    /// The file of its node in the working directory, and whether it had to be written.
+    ///
+    /// # Errors
+    /// It cannot be.
+    pub fn install(&self) -> io::Result<(PathBuf, bool)> {
+        let folder = PathBuf::from(format!("tandem-{}", self.name));
+        let file = folder.join("node.toml");
+        let is_new = !file.exists();
+        if is_new {
+            self.write(&folder, SERVICE)?;
+            fs::write(
+                &file,
+                format!("[node]\ndata = {:?}\n\n{OF_THE_NODE}{}", folder.join("data"), self.centre),
+            )?;
+        }
+        Ok((file, is_new))
+    }
+
+    /// Writes all but the file of the node, for a web service at this address.
+    pub(crate) fn write(&self, folder: &Path, service: &str) -> io::Result<()> {
+        fs::create_dir_all(folder.join("flows"))?;
+        fs::write(folder.join("flows/main.toml"), self.flow.replace(SERVICE, service))?;
+        self.service.map_or(Ok(()), |answers| fs::write(answers_in(folder), answers))
+    }
+
+    /// Gives a new node its sample customer, as soon as it is up.
+    pub async fn furnish(self, node: SocketAddr) {
+        let Some(customer) = self.customer.and_then(|of| serde_json::from_str::<Value>(of).ok())
+        else {
+            return;
+        };
+        let put = async || {
+            logged_in(&format!("http://{node}"), "admin")
+                .await?
+                .put::<Value>("/api/v1/customers/0000000000004711?command=sample", &customer)
+                .await
+        };
+        for _ in 0..120 {
+            if put().await.is_ok() {
+                return;
+            }
+            tokio::time::sleep(Duration::from_millis(500)).await;
+        }
+        tracing::warn!("the sample customer was not added");
+    }
+}
+
+/// One of a solution's people, whose password is their name.
+pub(crate) async fn logged_in(server: &str, person: &str) -> Result<Server, ClientError> {
+    let mut server = Server::new(server)?;
+    server.log_in(person, &Secret::new(person)).await?;
+    Ok(server)
+}
+
+/// The file with the answers of the sample web service.
+#[must_use]
+pub fn answers_in(folder: &Path) -> PathBuf {
+    folder.join("service.json")
+}
+
+/// Starts the sample web service, which reads its file for each request. Within a Tokio runtime.
+///
+/// # Errors
+/// It cannot listen there.
+pub fn serve(answers: PathBuf, at: impl std::net::ToSocketAddrs) -> io::Result<SocketAddr> {
+    let listener = TcpListener::bind(at)?;
+    let at = listener.local_addr()?;
+    let answer = move |request: HttpRequest| {
+        let all: Option<Value> =
+            fs::read(&answers).ok().and_then(|text| serde_json::from_slice(&text).ok());
+        let found = all.and_then(|all| Some(HttpResponse::Ok().json(all.get(request.path())?)));
+        std::future::ready(found.unwrap_or_else(|| HttpResponse::NotFound().finish()))
+    };
+    let server = HttpServer::new(move || App::new().default_service(web::get().to(answer.clone())));
+    tokio::spawn(server.workers(1).disable_signals().listen(listener)?.run());
+    Ok(at)
+}

@@ -1,0 +1,42 @@
+//! The node's own way to the records: questions that see what it has applied, and entries with their results.
+
+use anyhow::Context as _;
+use rusqlite::Connection;
+use tandem_center::{Command, NodeId};
+use tandem_protocol::error::Unavailable;
+use tandem_records::Reader;
+use tandem_records::platform::{self, Subject};
+
+use crate::node::Node;
+
+impl Node {
+    /// Whether this node looks for what is due: the first that takes calls and does not lead, or else the leader.
+    pub(crate) fn is_in_charge(&self) -> bool {
+        let leader = self.replica.status().role.leader.map(NodeId);
+        let chosen = self.replica.read_local(|machine| {
+            let up = machine.center().nodes().filter(|(_, node)| node.up).map(|(id, _)| id);
+            up.filter(|node| Some(*node) != leader).min().or(leader)
+        });
+        chosen == Some(self.id)
+    }
+
+    pub(crate) async fn ask<T: Send + 'static>(
+        &self,
+        question: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
+    ) -> Result<T, Unavailable> {
+        let applied = self.replica.read_local(|machine| machine.center().index());
+        self.replica.recorded(applied).await.map_err(|_| Unavailable::Stopping)?;
+        Reader::of_node(&self.config.node.data).ask(question).await
+    }
+
+    pub(super) async fn enter<S: Subject + 'static>(
+        &self,
+        entry: &S::Entry,
+    ) -> anyhow::Result<S::Done> {
+        let answer =
+            self.propose(&Command::Entry(Box::new(platform::entry::<S>(None, entry)))).await?;
+        answer.reply?;
+        let outcome = self.ask(move |from| platform::outcome::<S>(from, answer.index)).await?;
+        Ok(outcome.context("the entry was not read")??)
+    }
+}

@@ -1,0 +1,89 @@
+//! What happens to orders without anybody's verb: a deadline comes, a calendar is published, a unit is removed.
+
+use tandem_settings::config::orders::Occasion;
+
+use super::entry::OrderResult;
+use super::order;
+use super::setup::Setup;
+use super::work::{FORGET, Step, Work};
+use crate::platform::news::Audience;
+use crate::platform::{Failure, Turn, all, json};
+
+pub(super) fn set_up(turn: &Turn<'_>, setup: &Setup, seen: i64) -> Result<OrderResult, Failure> {
+    let (version, before) = Setup::latest(turn.to)?;
+    if seen < version || before == *setup {
+        return Ok(OrderResult::default());
+    }
+    turn.run("INSERT INTO order_setup VALUES (?1, ?2)", (turn.index, json(setup)))?;
+    let watching =
+        before.units.iter().chain(&setup.units).flat_map(|unit| unit.members()).map(str::to_owned);
+    turn.tells(0, "set-up", &Audience { watching: watching.collect(), ..Audience::default() })?;
+    let has_lost_units =
+        before.units.iter().any(|unit| setup.unit(Some(unit.id.as_str())).is_none());
+    if has_lost_units || before.calendars != setup.calendars {
+        let work = Work::of(turn)?;
+        // Merged ones first: their targets have their dates.
+        let text =
+            "SELECT number FROM work_order INDEXED BY order_unanswered WHERE answered_ms IS NULL
+                    ORDER BY merged_into IS NULL, number";
+        all(turn.to, text, [], |row| row.get(0))?
+            .into_iter()
+            .try_for_each(|number| work.look_again(number))?;
+    }
+    Ok(OrderResult { version: turn.index, ..OrderResult::default() })
+}
+
+impl Work<'_> {
+    fn look_again(&self, number: i64) -> Step {
+        let mut order = self.load(number)?;
+        let before = order.due.at;
+        if order.is_with_unit() && self.setup.unit(order.unit.as_deref()).is_none() {
+            self.step(number, "orphaned", order.unit.as_deref().unwrap_or_default(), "")?;
+            self.unassign(&mut order)?;
+            self.commit(&mut order, "orphaned")?;
+        } else {
+            self.save(&mut order)?;
+        }
+        if order.due.at != before {
+            self.step(number, "recounted", &before.to_string(), "")?;
+            self.turn.tells(number, "recounted", &self.audience(&order, &[]))?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn fire(&self, number: i64, kind: &str) -> Step {
+        if kind == FORGET {
+            return self.forget(number);
+        }
+        let (what, clock) = kind.split_once(' ').unwrap_or_default();
+        self.step(number, what, clock, "")?;
+        let (order, on) =
+            (self.load(number)?, serde_json::from_value(what.into()).unwrap_or(Occasion::Overdue));
+        let target = order::target(self.turn.to, order)?;
+        // Of a thousand merged ones, the first is enough for whoever works on them.
+        if target.number != number {
+            let own = format!("caller {}", target.due.count);
+            if self.has_step(target.number, what, "merged")?
+                || self.has_step(target.number, what, &own)?
+            {
+                return Ok(());
+            }
+            self.step(target.number, what, "merged", "")?;
+        }
+        self.remind(&target, on)
+    }
+
+    /// With its parts and what was merged into them.
+    fn forget(&self, number: i64) -> Step {
+        let (turn, mut going) = (self.turn, vec![number]);
+        while let Some(number) = going.pop() {
+            let below = "SELECT number FROM work_order WHERE parent = ?1 OR merged_into = ?1 ORDER BY number";
+            going.extend(all(turn.to, below, [number], |row| row.get::<_, i64>(0))?);
+            turn.run("DELETE FROM work_order WHERE number = ?1", [number])?;
+            turn.run("DELETE FROM order_step WHERE work_order = ?1", [number])?;
+            turn.run("UPDATE order_count SET forgotten = forgotten + 1", [])?;
+            turn.forgets(number)?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,212 @@
+//! The course of an order from state to state, past the checks that its type has, and who hears of it outside.
+//!
+//! Asks nobody's rights. What is moved here is saved by whoever moved it, with [`Work::commit`].
+
+use tandem_settings::config::orders::{Occasion, Office, OrderCheck, Unit};
+
+use super::entry::{NewOrder, OrderResult, PartnerMessage};
+use super::order::{self, Ending, Extension, OrderState, Reporter, WorkOrder};
+use super::work::{Step, Work};
+use crate::platform::Failure;
+
+impl Work<'_> {
+    /// Saves an order in a new version and tells the desks. The last part that closes wakes its parent.
+    pub(super) fn commit(&self, order: &mut WorkOrder, what: &str) -> Result<OrderResult, Failure> {
+        let before = order::read(self.turn.to, order.number)?;
+        let turn_of =
+            |of: &WorkOrder| match of.is_with_unit() && of.extension == Some(Extension::Asked) {
+                true => Some(Office::Dispatcher),
+                false => of.holder(),
+            };
+        let asked = turn_of(order).filter(|now| before.as_ref().and_then(turn_of) != Some(*now));
+        let mut audience = self.audience(order, asked.as_slice());
+        audience
+            .watching
+            .extend(before.iter().flat_map(|before| self.people(Office::Unit, before)));
+        self.turn.tells(order.number, what, &audience)?;
+        order.version = self.turn.index;
+        let saved = self.save(order)?;
+        if let (Some(parent), OrderState::Closed) = (order.parent, order.state) {
+            self.gather(parent)?;
+        }
+        Ok(saved)
+    }
+
+    fn gather(&self, parent: i64) -> Step {
+        let parts = order::those(self.turn.to, "parent = ?1 ORDER BY number", [parent])?;
+        let mut parent = self.load(parent)?;
+        if parent.state == OrderState::Split && parts.iter().all(|part| part.closed.is_some()) {
+            let answers: Vec<String> = parts.into_iter().filter_map(|part| part.answer).collect();
+            self.step(parent.number, "gathered", "", "")?;
+            self.replied(&mut parent, answers.join("\n"))?;
+            self.commit(&mut parent, "gathered")?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn checks(&self, order: &WorkOrder, check: OrderCheck) -> rusqlite::Result<bool> {
+        Ok(self.terms(order)?.kind.checks.contains(&check))
+    }
+
+    pub(super) fn reviewed(&self, order: &mut WorkOrder) -> Step {
+        order.state = OrderState::Approval;
+        if order.major && self.checks(order, OrderCheck::Approval)? {
+            Ok(())
+        } else {
+            self.approved(order)
+        }
+    }
+
+    pub(super) fn approved(&self, order: &mut WorkOrder) -> Step {
+        order.state = OrderState::Unassigned;
+        // Parts have the same duties, and what a partner handed in could go back and forth for ever.
+        let goes_alone = |unit: &&Unit| {
+            order.parent.is_none() && (unit.partner.is_none() || sender(order).is_none())
+        };
+        match self.setup.on_duty(order).filter(goes_alone) {
+            Some(unit) if !self.checks(order, OrderCheck::Dispatch)? => {
+                self.step(order.number, "assign", unit.id.as_str(), "")?;
+                self.assign(order, unit, "")
+            }
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    /// The unit's clock starts; the caller's goes on, also if it had stopped.
+    pub(super) fn assign(&self, order: &mut WorkOrder, unit: &Unit, words: &str) -> Step {
+        let (terms, at) = (self.terms(order)?, self.turn.at);
+        self.unanswer(order)?;
+        order.concealed |=
+            terms.kind.confidential && order.unit.as_deref() != Some(unit.id.as_str());
+        (order.unit, order.handler, order.stage) = (Some(unit.id.to_string()), None, None);
+        (order.assigned, order.came_back) = (Some(at), false);
+        order.assignments += 1;
+        order.extension.take_if(|of| *of == Extension::Asked);
+        order.unit_due = terms.kind.unit_due.map(|count| terms.due(at, count.get()));
+        order.state =
+            if unit.partner.is_some() { OrderState::Working } else { OrderState::Assigned };
+        self.notify(order, Occasion::Assigned, &self.people(Office::Unit, order))?;
+        let text = format!("{}\n{words}", order.text).trim().to_owned();
+        let WorkOrder { kind, text, fields, reporter, major, .. } =
+            WorkOrder { text, ..order.clone() }.for_unit();
+        let reporter = Reporter { call: None, context: Default::default(), ..reporter };
+        let reference = Some(order.handed_as());
+        let handed = Box::new(NewOrder {
+            kind,
+            text,
+            reference,
+            fields,
+            reporter,
+            major,
+            ..NewOrder::default()
+        });
+        let about = (order.number, &*order.handed_as());
+        self.post(about, self.setup.partner_of(order), &PartnerMessage::Order { order: handed })
+    }
+
+    /// A partner that works on it need not go on.
+    pub(super) fn withdraw(&self, order: &WorkOrder) -> Step {
+        let partner = self.setup.partner_of(order).filter(|_| order.is_with_unit());
+        let message = PartnerMessage::Withdrawal { reference: order.handed_as() };
+        self.post((order.number, "withdrawal"), partner, &message)
+    }
+
+    /// It is the dispatcher's again.
+    pub(super) fn unassign(&self, order: &mut WorkOrder) -> Step {
+        (order.state, order.came_back) = (OrderState::Unassigned, true);
+        (order.unit, order.handler, order.stage, order.unit_due) = (None, None, None, None);
+        self.unanswer(order)
+    }
+
+    pub(super) fn redo(&self, order: &mut WorkOrder, why: &str) -> Step {
+        match self.setup.unit(order.unit.as_deref()) {
+            Some(unit) => self.assign(order, unit, why)?,
+            None => self.unassign(order)?,
+        }
+        (order.redone, order.came_back) = (order.redone.saturating_add(1), true);
+        Ok(())
+    }
+
+    pub(super) fn replied(&self, order: &mut WorkOrder, reply: String) -> Step {
+        (order.state, order.reply, order.came_back) =
+            (OrderState::Replied, Some(reply.clone()), false);
+        if self.checks(order, OrderCheck::Acceptance)? {
+            Ok(())
+        } else {
+            self.accepted(order, &reply)
+        }
+    }
+
+    /// The organisation that the caller spoke to calls them back.
+    pub(super) fn accepted(&self, order: &mut WorkOrder, answer: &str) -> Step {
+        self.answer(order, answer, Occasion::Answered)?;
+        order.state = OrderState::Callback;
+        let is_ours =
+            order.parent.is_none() && sender(order).is_none() && order.reporter.phone.is_some();
+        if !is_ours || !self.checks(order, OrderCheck::Callback)? {
+            self.close(order, Ending::Finished);
+        }
+        Ok(())
+    }
+
+    pub(super) fn close(&self, order: &mut WorkOrder, ending: Ending) {
+        (order.state, order.ending, order.closed) =
+            (OrderState::Closed, Some(ending), Some(self.turn.at));
+    }
+
+    /// The caller's clock stops and they are told, and so is everybody whose order was merged into this one.
+    pub(super) fn answer(&self, order: &mut WorkOrder, answer: &str, on: Occasion) -> Step {
+        let for_others = order.reporter.masked(answer);
+        self.answer_one(order, answer, on)?;
+        for mut other in order::merged(self.turn.to, order.number)? {
+            self.answer_one(&mut other, &for_others, on)?;
+            self.save(&mut other)?;
+        }
+        Ok(())
+    }
+
+    fn answer_one(&self, order: &mut WorkOrder, answer: &str, on: Occasion) -> Step {
+        (order.answer, order.answered) = (Some(answer.to_owned()), Some(self.turn.at));
+        let Some((partner, reference)) = sender(order).zip(order.reference.clone()) else {
+            return self.notify_caller(order, on);
+        };
+        let (answer, refused) = (answer.to_owned(), on == Occasion::Refused);
+        self.post(
+            (order.number, "feedback"),
+            Some(partner),
+            &PartnerMessage::Feedback { reference, answer, refused },
+        )
+    }
+
+    /// The answer holds no more.
+    pub(super) fn unanswer(&self, order: &mut WorkOrder) -> Step {
+        if order.answered.take().is_some() {
+            order.answer = None;
+            for other in order::merged(self.turn.to, order.number)? {
+                self.save(&mut WorkOrder { answer: None, answered: None, ..other })?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Tells whoever has to hurry, at their desks and by notices.
+    pub(super) fn remind(&self, order: &WorkOrder, on: Occasion) -> Step {
+        let above =
+            [(Occasion::Overdue, Office::Dispatcher), (Occasion::Escalation, Office::Approver)];
+        let above = above.into_iter().filter(|(of, _)| *of == on).map(|(_, office)| office);
+        let mut audience = self.audience(order, &above.chain(order.holder()).collect::<Vec<_>>());
+        audience.asks_supervisors |= on == Occasion::Escalation;
+        if let Some(unit) =
+            self.setup.unit(order.unit.as_deref()).filter(|_| on == Occasion::Escalation)
+        {
+            audience.asked.extend(unit.leaders.iter().map(ToString::to_string));
+        }
+        self.turn.tells(order.number, &tandem_protocol::words::word(&on), &audience)?;
+        self.notify(order, on, &audience.asked)
+    }
+}
+
+/// The partner that handed it in.
+pub(super) fn sender(order: &WorkOrder) -> Option<&str> {
+    order.source.strip_prefix("partner:")
+}

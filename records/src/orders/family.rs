@@ -1,0 +1,100 @@
+//! Merging and splitting.
+//!
+//! A merge is an edge and copies nothing, so it can be undone. It always leads to an order that is open, and a merged
+//! one is closed, so there is no circle. Parts are not merged away: their parent waits for their answers.
+
+use tandem_protocol::error::ErrorCode;
+use tandem_settings::config::orders::Occasion;
+
+use super::fields::{TEXT_LETTERS_MAX, tidy};
+use super::order::{self, Ending, MERGED, OrderState, WorkOrder};
+use super::work::{Step, Work, missing};
+use crate::platform::refuse;
+
+/// Orders that are merged into one: a district without water. Each is written to when it is answered.
+const MERGED_MAX: i64 = 2_000;
+
+const PARTS_MAX: usize = 20;
+
+impl Work<'_> {
+    pub(super) fn merge(&self, order: &mut WorkOrder, into: i64) -> Step {
+        let target = self.load(into)?;
+        if self.person().is_some_and(|person| !person.sees(&target)) {
+            return Err(missing(into).into());
+        }
+        let mut count =
+            self.turn.to.prepare_cached(&format!("{MERGED} SELECT count(*) FROM merged"))?;
+        let mut count = |of: i64| count.query_row([of], |row| row.get::<_, i64>(0));
+        let why = if into == order.number {
+            "an order is not merged into itself".to_owned()
+        } else if target.closed.is_some() {
+            format!("order {into} is closed")
+        } else if order.is_with_unit() && self.setup.partner_of(order).is_some() {
+            "another organisation works on it: retract it first".to_owned()
+        } else if count(into)? + count(order.number)? >= MERGED_MAX {
+            format!("at most {MERGED_MAX} orders are merged into one")
+        } else {
+            (order.merged_into, order.merged_in) = (Some(into), Some(order.state));
+            self.close(order, Ending::Merged);
+            let answer = target.answer.map(|answer| target.reporter.masked(&answer));
+            return answer.map_or(Ok(()), |answer| self.answer(order, &answer, Occasion::Answered));
+        };
+        refuse(ErrorCode::WrongState, why)
+    }
+
+    pub(super) fn unmerge(&self, order: &mut WorkOrder) -> Step {
+        order.state = order.merged_in.take().unwrap_or_default();
+        (order.merged_into, order.ending, order.closed) = (None, None, None);
+        if order.is_with_unit() && self.setup.unit(order.unit.as_deref()).is_none() {
+            self.unassign(order)?;
+        }
+        self.unanswer(order)
+    }
+
+    /// An order has come to another one, or left it. Whoever works on that has its clock, or has it no more.
+    pub(super) fn tell_target(&self, other: i64, order: &WorkOrder) -> Step {
+        let mut target = order::target(self.turn.to, self.load(other)?)?;
+        let what = if order.merged_into.is_some() { "joined" } else { "left" };
+        self.step(target.number, what, &order.number.to_string(), "")?;
+        self.commit(&mut target, what).map(drop)
+    }
+
+    pub(super) fn split(&self, order: &mut WorkOrder, texts: &[String]) -> Step {
+        if !(2..=PARTS_MAX).contains(&texts.len())
+            || texts.iter().any(|text| text.trim().is_empty())
+        {
+            return refuse(
+                ErrorCode::BadRequest,
+                format!("2 to {PARTS_MAX} parts are needed, each with a text"),
+            );
+        }
+        for text in texts {
+            let WorkOrder { kind, setup, fields, files, major, reporter, concealed, due, .. } =
+                order.clone();
+            let (text, parent) = (tidy("a part", text, TEXT_LETTERS_MAX)?, Some(order.number));
+            let (source, state) = ("split".to_owned(), OrderState::Unassigned);
+            let mut part = WorkOrder {
+                kind,
+                setup,
+                state,
+                text,
+                fields,
+                major,
+                reporter,
+                concealed,
+                source,
+                due,
+                parent,
+                ..self.blank()?
+            };
+            self.attach(&mut part, files)?;
+            self.step(part.number, "open", "split", "")?;
+            if order.state == OrderState::New {
+                self.reviewed(&mut part)?;
+            }
+            self.commit(&mut part, "open")?;
+        }
+        (order.state, order.came_back) = (OrderState::Split, false);
+        Ok(())
+    }
+}

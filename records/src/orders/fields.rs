@@ -1,0 +1,112 @@
+//! What people write into an order, checked and brought into one form. Owns the limits of texts.
+
+use tandem_center::calendar::Date;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_settings::config::orders::{Holds, OrderField};
+
+use super::setup::squeezed;
+use crate::platform::refuse;
+use crate::platform::words::narrow;
+
+/// Characters of what a caller wants, a reply or a note.
+pub(super) const TEXT_LETTERS_MAX: usize = 20_000;
+
+/// Characters of a field.
+pub(super) const VALUE_LETTERS_MAX: usize = 2_000;
+
+/// Characters of a name, a number or a reference.
+pub(super) const NAME_LETTERS_MAX: usize = 255;
+
+/// A text without the space around it and the characters that no spreadsheet takes.
+pub(super) fn tidy(what: &str, text: &str, max: usize) -> Result<String, ErrorBody> {
+    let text = text.trim().replace("\r\n", "\n").replace('\r', "\n");
+    let letters = text.chars().count();
+    if letters > max {
+        return refuse(
+            ErrorCode::TooLarge,
+            format!("{what} has {letters} characters, at most {max} are kept"),
+        );
+    }
+    Ok(text.replace(|letter: char| letter.is_control() && !letter.is_whitespace(), ""))
+}
+
+pub(super) fn label(field: &OrderField) -> &str {
+    field.name.as_deref().unwrap_or(field.id.as_str())
+}
+
+/// What a field keeps of what was written.
+pub(super) fn value(field: &OrderField, written: &str) -> Result<String, ErrorBody> {
+    let (name, written) = (label(field), tidy(label(field), written, VALUE_LETTERS_MAX)?);
+    let wrong = |what: &str| {
+        ErrorBody::new(ErrorCode::NotAllowed, format!("{name}: {written:?} is {what}"))
+    };
+    match field.holds {
+        Holds::Text | Holds::File => Ok(written),
+        Holds::Place => Ok(written.split_whitespace().collect::<Vec<_>>().join(" ")),
+        Holds::Plate => Ok(squeezed(&written).to_uppercase()),
+        Holds::Date => date(&written)
+            .map(|date| date.to_string())
+            .ok_or_else(|| wrong("no date such as 2026-12-24")),
+        Holds::Choice | Holds::Tree => chosen(field, &written).cloned().ok_or_else(|| {
+            let some: Vec<&str> = field.values.iter().take(8).map(String::as_str).collect();
+            wrong(&format!("not one of its values, such as {}", some.join(", ")))
+        }),
+    }
+}
+
+/// In either language; of a tree the last level is enough where it is the only one of its name.
+fn chosen<'a>(field: &'a OrderField, written: &str) -> Option<&'a String> {
+    let names =
+        field.values.iter().zip(&field.values).chain(field.values_zh.iter().zip(&field.values));
+    let wanted = squeezed(written);
+    let is_meant = |name: &str| {
+        [name, name.rsplit(" / ").next().unwrap_or(name)].map(squeezed).contains(&wanted)
+    };
+    let mut meant = names.clone().filter(|(name, _)| is_meant(name)).map(|(_, value)| value);
+    let exact = names.clone().find(|(name, _)| *name == written).map(|(_, value)| value);
+    exact.or_else(|| meant.next().filter(|first| meant.all(|other| other == *first)))
+}
+
+/// The year first, or the day first with dots. With slashes and the year last, only what can be read in one way.
+fn date(written: &str) -> Option<Date> {
+    let written: String = written.chars().map(narrow).collect();
+    let numbers =
+        written.split(|letter: char| !letter.is_ascii_digit()).filter(|part| !part.is_empty());
+    let numbers: Vec<u32> = numbers.take(3).map(|part| part.parse().ok()).collect::<Option<_>>()?;
+    let (year, month, day) = match numbers[..] {
+        [all] => (all / 10_000, all / 100 % 100, all % 100),
+        [year @ (1_000..), month, day] => (year, month, day),
+        [day, month, year] if written.contains('.') || day > 12 || day == month => {
+            (year, month, day)
+        }
+        [month, day @ (13..), year] => (year, month, day),
+        _ => return None,
+    };
+    Date::new(
+        u16::try_from(year).ok().filter(|year| *year < 10_000)?,
+        month.try_into().ok()?,
+        day.try_into().ok()?,
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_date_is_read_as_people_write_it_unless_it_could_be_two() {
+        for written in [
+            "2026-12-24",
+            "2026/12/24 08:00",
+            "24.12.2026",
+            "2026年12月24日",
+            "20261224",
+            "12/24/2026",
+        ] {
+            assert_eq!(date(written), Date::new(2026, 12, 24), "{written}");
+        }
+        for written in ["03/04/2026", "2026-02-30", "yesterday", "24.12.26", "99999999999"] {
+            assert_eq!(date(written), None, "{written}");
+        }
+    }
+}

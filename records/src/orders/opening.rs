@@ -1,0 +1,242 @@
+//! Opening an order, and correcting what was written down.
+//!
+//! A person is told what is wrong with a field. A caller in a flow or a partner cannot be asked: what does not fit is
+//! added to the text, and the order waits for a reviewer.
+
+use std::collections::BTreeMap;
+
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words::word;
+use tandem_settings::config::orders::{Holds, Occasion, OrderCheck, OrderType, Verb};
+
+use super::course::sender;
+use super::entry::{NewOrder, OrderResult};
+use super::fields::{self, NAME_LETTERS_MAX, TEXT_LETTERS_MAX, VALUE_LETTERS_MAX, label, tidy};
+use super::order::{self, Attachment, Ending, OrderState, Reporter, WorkOrder};
+use super::rights::offices;
+use super::setup::is_called;
+use super::work::{Step, Work};
+use crate::platform::{Failure, refuse};
+
+/// Numbers begin behind it: callers type them, and none is taken for a key of a menu.
+const FIRST: i64 = 1_000;
+
+/// Files of an order, and things that are known of its call.
+const FILES_MAX: usize = 100;
+const CONTEXT_MAX: usize = 100;
+
+impl Work<'_> {
+    pub(super) fn open(&self, source: &str, new: NewOrder) -> Result<OrderResult, Failure> {
+        let reference = short("the reference", new.reference.as_deref())?;
+        if let Some(known) = self.known_as(source, reference.as_deref())? {
+            return Ok(OrderResult { number: known.number, version: known.version, taken: 0 });
+        }
+        let mut order = WorkOrder { source: source.to_owned(), reference, ..self.blank()? };
+        self.classify(&mut order, &new.kind)?;
+        self.allow(Verb::Open, &order)?;
+        let answer =
+            tidy("the answer", new.answer.as_deref().unwrap_or_default(), TEXT_LETTERS_MAX)?;
+        let is_complete = self.fill(&mut order, new, answer.is_empty())?;
+        self.step(order.number, "open", source, "")?;
+        if answer.is_empty() {
+            if sender(&order).is_none() {
+                self.notify_caller(&order, Occasion::Opened)?;
+            }
+            if is_complete && !self.checks(&order, OrderCheck::Review)? {
+                self.reviewed(&mut order)?;
+            }
+            if order.major {
+                self.remind(&order, Occasion::Escalation)?;
+            }
+        } else {
+            self.allow(Verb::Answer, &order)?;
+            self.step(order.number, "answer", "", &answer)?;
+            (order.answer, order.answered) = (Some(answer), Some(self.turn.at));
+            order.handler = order.opened_by.clone();
+            self.close(&mut order, Ending::Answered);
+        }
+        self.commit(&mut order, "open")
+    }
+
+    pub(super) fn known_as(
+        &self,
+        source: &str,
+        reference: Option<&str>,
+    ) -> rusqlite::Result<Option<WorkOrder>> {
+        let reference = reference.map(|reference| format!("{source} {reference}"));
+        Ok(order::those(self.turn.to, "reference = ?1", [reference])?.pop())
+    }
+
+    /// An order that is opened now, with the next number.
+    pub(super) fn blank(&self) -> rusqlite::Result<WorkOrder> {
+        let mut count = self
+            .turn
+            .to
+            .prepare_cached("UPDATE order_count SET accepted = accepted + 1 RETURNING accepted")?;
+        let number = FIRST + count.query_row([], |row| row.get::<_, i64>(0))?;
+        let (opened, opened_by) = (self.turn.at, self.turn.person().map(str::to_owned));
+        Ok(WorkOrder { number, opened, opened_by, ..WorkOrder::default() })
+    }
+
+    pub(super) fn allow(&self, verb: Verb, order: &WorkOrder) -> Step {
+        let kind = &self.terms(order)?.kind;
+        let offices: Vec<String> = offices(verb, order, kind).iter().map(word).collect();
+        if self.person().map_or(!offices.is_empty(), |person| person.may(verb, order, kind)) {
+            return Ok(());
+        }
+        let who = if offices.is_empty() {
+            "nobody".to_owned()
+        } else {
+            format!("only its {}", offices.join(" or "))
+        };
+        refuse(ErrorCode::WrongRole, format!("{who} may {} this order", word(&verb)))
+    }
+
+    /// Answers what it said before, for the history.
+    pub(super) fn edit(&self, order: &mut WorkOrder, new: NewOrder) -> Result<String, Failure> {
+        let before = order.clone();
+        let is_early =
+            [OrderState::New, OrderState::Approval, OrderState::Unassigned].contains(&order.state);
+        if !new.kind.is_empty() && new.kind != order.kind {
+            if !is_early || order.parent.is_some() {
+                return refuse(
+                    ErrorCode::WrongState,
+                    "only a whole order that no unit has gets another type",
+                );
+            }
+            self.classify(order, &new.kind)?;
+        }
+        self.fill(order, new, true)?;
+        if order.major && !before.major {
+            if order.state == OrderState::Unassigned && self.checks(order, OrderCheck::Approval)? {
+                order.state = OrderState::Approval;
+            }
+            self.remind(order, Occasion::Escalation)?;
+        }
+        let changed =
+            before.fields.iter().filter(|(id, value)| order.fields.get(*id) != Some(value));
+        let said = [(&before.kind, &order.kind), (&before.text, &order.text)].into_iter();
+        let said = said.filter(|(then, now)| then != now).map(|(then, _)| then.clone());
+        let said: Vec<String> =
+            said.chain(changed.map(|(id, value)| format!("{id}: {value}"))).collect();
+        Ok(before.reporter.masked(&said.join("\n")))
+    }
+
+    /// The caller's clock runs from the opening, whatever the type turns out to be.
+    fn classify(&self, order: &mut WorkOrder, name: &str) -> Step {
+        let Some(kind) = self.setup.kind(name) else {
+            let known: Vec<&str> = self.setup.types.iter().map(|kind| kind.id.as_str()).collect();
+            let known = if known.is_empty() { "none yet".to_owned() } else { known.join(", ") };
+            return refuse(
+                ErrorCode::NotAllowed,
+                format!("there is no type {name:?}; there are {known}"),
+            );
+        };
+        (order.kind, order.setup) = (kind.id.to_string(), self.version);
+        order.concealed |= kind.confidential;
+        order.due = self.terms(order)?.due(order.opened, kind.due.get());
+        Ok(())
+    }
+
+    /// Answers whether all that its type asks for is there.
+    fn fill(
+        &self,
+        order: &mut WorkOrder,
+        new: NewOrder,
+        needs_fields: bool,
+    ) -> Result<bool, Failure> {
+        let kind = &self.terms(order)?.kind;
+        if new.text.trim().is_empty() {
+            return refuse(ErrorCode::BadRequest, "an order needs a text that says what is wanted");
+        }
+        self.attach(order, new.files)?;
+        let can_be_asked = self.turn.by.is_some() && (sender(order).is_none() || order.version > 0);
+        let (mut text, mut is_complete) = (new.text, true);
+        order.fields.clear();
+        for (name, written) in new.fields.iter().filter(|(_, written)| !written.trim().is_empty()) {
+            match field(kind, &order.files, name, written) {
+                Ok((id, value)) => drop(order.fields.insert(id, value)),
+                Err(error) if can_be_asked => return Err(error.into()),
+                Err(_) => (text, is_complete) = (text + "\n" + name + ": " + written, false),
+            }
+        }
+        let lacks = kind
+            .field
+            .iter()
+            .find(|field| field.required && !order.fields.contains_key(field.id.as_str()));
+        if let Some(field) = lacks.filter(|_| can_be_asked && needs_fields) {
+            return refuse(ErrorCode::BadRequest, format!("{} is needed", label(field)));
+        }
+        (order.text, order.major) = (tidy("the text", &text, TEXT_LETTERS_MAX)?, new.major);
+        order.reporter = reporter(&new.reporter)?;
+        Ok(is_complete && lacks.is_none())
+    }
+
+    pub(super) fn attach(&self, order: &mut WorkOrder, files: Vec<Attachment>) -> Step {
+        for Attachment { hash, name } in files {
+            if order.files.iter().all(|known| known.hash != hash) {
+                self.turn.keeps(order.number, &hash)?;
+                order.files.push(Attachment {
+                    hash,
+                    name: tidy("the name of a file", &name, NAME_LETTERS_MAX)?,
+                });
+            }
+            if order.files.len() > FILES_MAX {
+                return refuse(
+                    ErrorCode::TooLarge,
+                    format!("an order has at most {FILES_MAX} files"),
+                );
+            }
+        }
+        Ok(())
+    }
+}
+
+fn field(
+    kind: &OrderType,
+    files: &[Attachment],
+    name: &str,
+    written: &str,
+) -> Result<(String, String), ErrorBody> {
+    let by_name =
+        || kind.field.iter().find(|of| is_called(name, of.id.as_str(), [&of.name, &of.name_zh]));
+    let Some(field) = kind.field.iter().find(|of| of.id.as_str() == name).or_else(by_name) else {
+        return refuse(
+            ErrorCode::NotAllowed,
+            format!("the type {} has no field {name:?}", kind.id),
+        );
+    };
+    if field.holds == Holds::File && files.iter().all(|file| file.hash != written) {
+        return refuse(
+            ErrorCode::NotAllowed,
+            format!("{} is none of the order's files", label(field)),
+        );
+    }
+    Ok((field.id.to_string(), fields::value(field, written)?))
+}
+
+fn short(what: &str, text: Option<&str>) -> Result<Option<String>, ErrorBody> {
+    tidy(what, text.unwrap_or_default(), NAME_LETTERS_MAX)
+        .map(|text| Some(text).filter(|text| !text.is_empty()))
+}
+
+fn reporter(of: &Reporter) -> Result<Reporter, ErrorBody> {
+    if of.context.len() > CONTEXT_MAX {
+        return refuse(
+            ErrorCode::TooLarge,
+            format!("at most {CONTEXT_MAX} things are kept of a call"),
+        );
+    }
+    let mut context = BTreeMap::new();
+    for (name, value) in &of.context {
+        context
+            .insert(tidy("a name", name, NAME_LETTERS_MAX)?, tidy(name, value, VALUE_LETTERS_MAX)?);
+    }
+    Ok(Reporter {
+        name: short("the name", of.name.as_deref())?,
+        phone: short("the number", of.phone.as_deref())?,
+        email: short("the e-mail address", of.email.as_deref())?,
+        call: short("the call", of.call.as_deref())?,
+        context,
+    })
+}

@@ -1,0 +1,321 @@
+//! What a work order is: kept and shown in this form. Changes nothing.
+
+use std::collections::BTreeMap;
+
+use rusqlite::Connection;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_settings::config::orders::Office;
+
+use super::due::Due;
+use crate::platform::{Document, all, of_json};
+
+pub(super) const SUBJECT: &str = "orders";
+
+/// Ratings up to this one are those of dissatisfied callers.
+pub(super) const DISSATISFIED: u8 = 2;
+
+/// Digits at the end of a number by which it is recognised in a text, however it is written.
+const TELLING_DIGITS: usize = 7;
+
+/// A work order. Times are Unix milliseconds.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct WorkOrder {
+    /// Its number, which callers are told.
+    pub number: i64,
+    /// To be sent with a verb.
+    pub version: i64,
+    /// Its type.
+    #[serde(rename = "type")]
+    pub kind: String,
+    /// The version of that type which it goes by.
+    pub setup: i64,
+    /// Where it is.
+    pub state: OrderState,
+    /// How it was closed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ending: Option<Ending>,
+    /// What the caller wants.
+    pub text: String,
+    /// The fields of its type.
+    pub fields: BTreeMap<String, String>,
+    /// What is attached.
+    pub files: Vec<Attachment>,
+    /// Whether it is a major one.
+    pub major: bool,
+    /// Who wants it; empty in lists and for those who may not know.
+    pub reporter: Reporter,
+    /// Whether its unit does not see who reported it.
+    pub concealed: bool,
+    /// Where it came from: `desk`, `flow`, `file`, `split`, or `partner:` and an id.
+    pub source: String,
+    /// What its source calls it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reference: Option<String>,
+    /// When it was opened.
+    pub opened: i64,
+    /// Who opened it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub opened_by: Option<String>,
+    /// The unit that has it, or had it at its end.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unit: Option<String>,
+    /// Who signed for it, or answered it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub handler: Option<String>,
+    /// How far the work is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stage: Option<String>,
+    /// How often it was assigned.
+    pub assignments: u32,
+    /// How often it was sent back to be done again.
+    pub redone: u16,
+    /// How often somebody urged.
+    pub urged: u32,
+    /// Whether it was returned or sent back to whoever has it.
+    pub came_back: bool,
+    /// The caller's clock.
+    pub due: Due,
+    /// The unit's clock.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unit_due: Option<Due>,
+    /// When it was assigned last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub assigned: Option<i64>,
+    /// The earliest end of its clocks and of those of the orders that were merged into it.
+    pub next_due: i64,
+    /// What became of asking for more time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub extension: Option<Extension>,
+    /// What the unit said last.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reply: Option<String>,
+    /// What the caller is told.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub answer: Option<String>,
+    /// When the caller's clock stopped.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub answered: Option<i64>,
+    /// What the caller said of it last, 1 to 5.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rating: Option<u8>,
+    /// When it was closed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub closed: Option<i64>,
+    /// The order that it is a part of.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub parent: Option<i64>,
+    /// The order that it was merged into.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub merged_into: Option<i64>,
+    /// The state in which it was merged.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub merged_in: Option<OrderState>,
+}
+
+/// Where a work order is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum OrderState {
+    /// It waits for a reviewer.
+    #[default]
+    New,
+    /// It waits for an approver.
+    Approval,
+    /// It waits for a dispatcher.
+    Unassigned,
+    /// It waits for its parts.
+    Split,
+    /// It waits for its unit to sign.
+    Assigned,
+    /// Its unit works on it.
+    Working,
+    /// The reply waits for a reviewer.
+    Replied,
+    /// The caller is to be called with the answer.
+    Callback,
+    /// It is over.
+    Closed,
+}
+
+/// How a work order was closed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Ending {
+    /// It was answered at once.
+    Answered,
+    /// It was refused.
+    Refused,
+    /// It was merged into another one.
+    Merged,
+    /// It was worked on to its end.
+    Finished,
+}
+
+/// What became of asking for more time, which is done once.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Extension {
+    /// It waits for a dispatcher.
+    Asked,
+    /// The clocks have more time.
+    Granted,
+    /// They do not.
+    Denied,
+}
+
+/// Who wants something, and the call in which they said so.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Reporter {
+    /// Their name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// Their telephone number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub phone: Option<String>,
+    /// Their e-mail address.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub email: Option<String>,
+    /// The call, by which its record and recording are found.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub call: Option<String>,
+    /// Where the call came in, and what its flow had learned.
+    #[serde(default)]
+    pub context: BTreeMap<String, String>,
+}
+
+/// An uploaded file under a name.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Attachment {
+    /// As the upload answered.
+    pub hash: String,
+    /// What people call it.
+    pub name: String,
+}
+
+impl WorkOrder {
+    /// Who has it. An open order has exactly one holder, since that follows from its state.
+    pub(super) fn holder(&self) -> Option<Office> {
+        match self.state {
+            OrderState::New | OrderState::Replied => Some(Office::Reviewer),
+            OrderState::Approval => Some(Office::Approver),
+            OrderState::Unassigned | OrderState::Split => Some(Office::Dispatcher),
+            OrderState::Assigned | OrderState::Working => Some(Office::Unit),
+            OrderState::Callback => Some(Office::Agent),
+            OrderState::Closed => None,
+        }
+    }
+
+    pub(super) fn is_with_unit(&self) -> bool {
+        self.holder() == Some(Office::Unit)
+    }
+
+    /// What a partner is told that it is called. Feedback on an earlier assignment is not taken for the present one's.
+    pub(super) fn handed_as(&self) -> String {
+        format!("T{}-{}", self.number, self.assignments)
+    }
+
+    /// As its unit sees it.
+    pub(super) fn for_unit(mut self) -> Self {
+        if self.concealed {
+            let reporter = std::mem::take(&mut self.reporter);
+            let names = self.files.iter_mut().map(|file| &mut file.name);
+            let texts = self
+                .fields
+                .values_mut()
+                .chain(names)
+                .chain(&mut self.answer)
+                .chain(&mut self.reply);
+            texts.chain([&mut self.text]).for_each(|text| *text = reporter.masked(text));
+            self.reference = None;
+        }
+        self
+    }
+
+    /// What is concealed is not in the index, where a unit could try names.
+    pub(super) fn document(&self) -> Document {
+        let seen = self.clone().for_unit();
+        let texts = [seen.text].into_iter().chain(seen.fields.into_values());
+        let texts: Vec<String> = texts.chain(seen.answer).chain(seen.reporter.name).collect();
+        let marks = [
+            Some(format!("type {}", self.kind)),
+            self.unit.as_ref().map(|unit| format!("unit {unit}")),
+            self.holder().map(|_| "open".to_owned()),
+        ];
+        Document { text: texts.join("\n"), marks: marks.into_iter().flatten().collect() }
+    }
+}
+
+impl Reporter {
+    /// A text without their name, number and address: agents write them there, too.
+    pub(super) fn masked(&self, text: &str) -> String {
+        let mut letters: Vec<char> = text.chars().collect();
+        let words = self.name.iter().flat_map(|name| name.split([' ', ',']));
+        for word in self.email.as_deref().into_iter().chain(words) {
+            let word: Vec<char> = word.chars().collect();
+            for at in (0..letters.len()).filter(|_| word.len() > 1) {
+                let goes_on = |at: usize| letters.get(at).is_some_and(char::is_ascii_alphabetic);
+                let is_within =
+                    word[0].is_ascii() && (goes_on(at.wrapping_sub(1)) || goes_on(at + word.len()));
+                let Some(part) = letters.get_mut(at..at + word.len()) else { break };
+                if !is_within
+                    && part
+                        .iter()
+                        .zip(&word)
+                        .all(|(one, other)| one.to_lowercase().eq(other.to_lowercase()))
+                {
+                    part.fill('*');
+                }
+            }
+        }
+        let digits: String =
+            self.phone.iter().flat_map(|of| of.chars()).filter(char::is_ascii_digit).collect();
+        let end = &digits[digits.len().saturating_sub(TELLING_DIGITS)..];
+        for run in
+            letters.split_mut(|letter| !letter.is_ascii_digit() && !" -/().".contains(*letter))
+        {
+            if !end.is_empty()
+                && run.iter().filter(|of| of.is_ascii_digit()).collect::<String>().contains(end)
+            {
+                run.iter_mut()
+                    .filter(|letter| letter.is_ascii_digit())
+                    .for_each(|digit| *digit = '*');
+            }
+        }
+        letters.into_iter().collect()
+    }
+}
+
+/// The numbers of all that was merged into order `?1`, also by way of others, as the table `merged`.
+pub(super) const MERGED: &str = "WITH RECURSIVE merged (number) AS (SELECT number FROM work_order WHERE merged_into = ?1
+    UNION SELECT its.number FROM merged CROSS JOIN work_order AS its ON its.merged_into = merged.number)";
+
+pub(super) fn read(from: &Connection, number: i64) -> rusqlite::Result<Option<WorkOrder>> {
+    Ok(those(from, "number = ?1", [number])?.pop())
+}
+
+/// The orders of which a condition holds, which may end with their order and limit.
+pub(super) fn those(
+    from: &Connection,
+    condition: &str,
+    values: impl rusqlite::Params,
+) -> rusqlite::Result<Vec<WorkOrder>> {
+    all(from, &format!("SELECT body FROM work_order WHERE {condition}"), values, |row| {
+        of_json(row, 0)
+    })
+}
+
+/// All that was merged into an order.
+pub(super) fn merged(from: &Connection, number: i64) -> rusqlite::Result<Vec<WorkOrder>> {
+    those(from, &format!("number IN ({MERGED} SELECT * FROM merged) ORDER BY number"), [number])
+}
+
+/// The order that is worked on in place of this one: itself, or the last that it was merged into.
+pub(super) fn target(from: &Connection, mut order: WorkOrder) -> rusqlite::Result<WorkOrder> {
+    while let Some(next) = order.merged_into {
+        order = read(from, next)?.ok_or(rusqlite::Error::QueryReturnedNoRows)?;
+    }
+    Ok(order)
+}

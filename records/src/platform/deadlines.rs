@@ -1,0 +1,64 @@
+//! Deadlines that fire once, whoever dies.
+//!
+//! A deadline is a row. Any node may say that it is time, as often as it likes: the entry takes the rows that
+//! are due by the log's clock, and what their subjects do is in the same transaction.
+
+use rusqlite::Connection;
+
+use super::subject::{Failure, Subject, Turn, all};
+
+/// Deadlines of one entry. A thousand orders are due at the same closing time, and new rows wait meanwhile.
+const AT_ONCE: i64 = 100;
+
+/// The subject whose one entry says that time has passed.
+#[derive(Debug)]
+pub struct Deadlines;
+
+impl Subject for Deadlines {
+    const NAME: &str = "deadlines";
+    type Entry = ();
+    /// How many fired.
+    type Done = usize;
+
+    fn noted((): &()) -> (String, String) {
+        ("fire".to_owned(), String::new())
+    }
+
+    fn apply(turn: &Turn<'_>, (): ()) -> Result<usize, Failure> {
+        let first = "DELETE FROM deadline WHERE (subject, about, kind) =
+                       (SELECT subject, about, kind FROM deadline WHERE due_ms <= ?1
+                        ORDER BY due_ms, subject, about, kind LIMIT 1)
+                     RETURNING subject, about, kind";
+        let mut fired = 0;
+        // One by one: each may take others away.
+        for _ in 0..AT_ONCE {
+            let mut due: Vec<(String, i64, String)> =
+                all(turn.to, first, [turn.at], |row| row.try_into())?;
+            let Some((subject, about, kind)) = due.pop() else { break };
+            turn.lets(&subject, |known, turn| (known.fire)(turn, about, &kind))?;
+            fired += 1;
+        }
+        Ok(fired)
+    }
+}
+
+impl Turn<'_> {
+    /// These are the deadlines of a thing from now on, each with its kind.
+    pub(crate) fn expects(&self, about: i64, deadlines: &[(String, i64)]) -> rusqlite::Result<()> {
+        self.run("DELETE FROM deadline WHERE subject = ?1 AND about = ?2", (self.subject, about))?;
+        deadlines.iter().try_for_each(|(kind, due)| {
+            self.run(
+                "INSERT INTO deadline VALUES (?1, ?2, ?3, ?4)",
+                (self.subject, about, kind, due),
+            )
+        })
+    }
+}
+
+/// When the next one is due.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn next(from: &Connection) -> rusqlite::Result<Option<i64>> {
+    from.query_row("SELECT min(due_ms) FROM deadline", [], |row| row.get(0))
+}

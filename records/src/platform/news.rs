@@ -1,0 +1,89 @@
+//! What desks are told of entries: that something happened to a thing, never what is in it.
+//!
+//! News are rows with numbers that are equal at every node, so a desk resumes anywhere, also after a restart. They
+//! are counted apart from the events of calls, which must not wait until the records are written.
+
+use std::collections::BTreeSet;
+
+use rusqlite::Connection;
+use serde::{Deserialize, Serialize};
+use tandem_protocol::frame::Change;
+use tandem_protocol::words::Role;
+
+use super::subject::{Turn, all, json, of_json};
+
+/// News that are kept. Who has missed more reads the things themselves.
+const KEPT: i64 = 100_000;
+
+/// News that are read at a time.
+pub const AT_ONCE: usize = 1_000;
+
+/// Who is told. Supervisors always are.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Audience {
+    /// People who have to do something about it.
+    pub(crate) asked: BTreeSet<String>,
+    /// Whether supervisors have to.
+    pub(crate) asks_supervisors: bool,
+    /// People whose pages may show it.
+    pub(crate) watching: BTreeSet<String>,
+}
+
+/// Something that happened.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct News {
+    change: Change,
+    audience: Audience,
+}
+
+impl News {
+    /// Its place among all.
+    #[must_use]
+    pub fn number(&self) -> i64 {
+        self.change.number
+    }
+
+    /// What this person is told of it.
+    #[must_use]
+    pub fn told(&self, person: &str, role: Role) -> Option<Change> {
+        let (Audience { asked, asks_supervisors, watching }, leads) =
+            (&self.audience, role >= Role::Supervisor);
+        let asks_you = asked.contains(person) || leads && *asks_supervisors;
+        (asks_you || leads || watching.contains(person))
+            .then(|| Change { asks_you, ..self.change.clone() })
+    }
+}
+
+impl Turn<'_> {
+    pub(crate) fn tells(
+        &self,
+        about: i64,
+        what: &str,
+        audience: &Audience,
+    ) -> rusqlite::Result<()> {
+        let values = (self.at, self.subject, about, what, json(audience));
+        self.run("INSERT INTO news VALUES (NULL, ?1, ?2, ?3, ?4, ?5)", values)?;
+        self.run("DELETE FROM news WHERE number <= ?1", [self.to.last_insert_rowid() - KEPT])
+    }
+}
+
+/// The number of the latest.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn latest(from: &Connection) -> rusqlite::Result<i64> {
+    from.query_row("SELECT coalesce(max(number), 0) FROM news", [], |row| row.get(0))
+}
+
+/// Those behind a number, [`AT_ONCE`] at most.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn after(from: &Connection, number: i64) -> rusqlite::Result<Vec<News>> {
+    let text = "SELECT * FROM news WHERE number > ?1 ORDER BY number LIMIT ?2";
+    all(from, text, [number, AT_ONCE as i64], |row| {
+        let (number, at, subject, about, what) = row.try_into()?;
+        let change = Change { number, at, subject, about, what, asks_you: false };
+        Ok(News { change, audience: of_json(row, 5)? })
+    })
+}

@@ -1,0 +1,225 @@
+//! What leaves the house is a row first, written with what caused it. Nothing is sent here.
+//!
+//! A node takes letters for a while, sends them and says what came of each. Of one that it said nothing
+//! about nobody knows: it is sent again if its partner recognises repetitions, and is `unknown` otherwise.
+//! Letters about one thing reach a partner in their order.
+
+use rusqlite::{Connection, params};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::subject::{Failure, Subject, Turn, all};
+
+/// How long letters are the node's that took them.
+pub const LEASE_MS: i64 = 30_000;
+
+/// Letters that are taken at a time.
+const AT_ONCE: i64 = 64;
+
+/// The pause after a failure doubles from two seconds up to this.
+const PAUSE_MS_MAX: i64 = 600_000;
+
+/// After so many tries, which take a day, a letter is given up.
+const TRIES_MAX: i64 = 150;
+
+/// Of the letters that are not over, those that wait for no earlier one.
+const FIRST: &str = "FROM outbox WHERE next_ms IS NOT NULL AND NOT EXISTS
+    (SELECT 1 FROM outbox AS earlier INDEXED BY outbox_by_about
+     WHERE earlier.subject = outbox.subject AND earlier.about = outbox.about
+       AND earlier.partner = outbox.partner AND earlier.number < outbox.number
+       AND earlier.next_ms IS NOT NULL)";
+
+/// The subject of those who send.
+#[derive(Debug)]
+pub struct Outbox;
+
+/// What a node does with the outbox.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Post {
+    /// It takes what is due.
+    Take,
+    /// It says what came of it.
+    Report(Vec<(Try, Fate)>),
+}
+
+/// One try of one letter.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Try {
+    letter: i64,
+    number: i64,
+}
+
+/// What came of a try.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Fate {
+    /// The partner has it.
+    Accepted,
+    /// It will never take it.
+    Refused(String),
+    /// It certainly does not have it, and may take it later.
+    Later(String),
+    /// It may have it.
+    Unknown(String),
+}
+
+/// A letter as it is sent.
+#[derive(Clone, Debug)]
+pub struct Letter {
+    /// The same for each repetition, and for no other letter, also after a backup was restored.
+    pub delivery: String,
+    /// To whom.
+    pub partner: String,
+    /// JSON.
+    pub body: String,
+}
+
+/// A message to a partner, and what became of it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct LetterView {
+    /// When it was written, in Unix milliseconds.
+    pub at: i64,
+    /// To which partner.
+    pub partner: String,
+    /// `waiting`, `sending`, `accepted`, `failed`, or `unknown`: it may have arrived.
+    pub state: String,
+    /// What went wrong last.
+    pub detail: String,
+}
+
+impl Subject for Outbox {
+    const NAME: &str = "outbox";
+    type Entry = Post;
+    type Done = Vec<Try>;
+
+    fn noted(entry: &Post) -> (String, String) {
+        let verb = if matches!(entry, Post::Take) { "take" } else { "report" };
+        (verb.to_owned(), String::new())
+    }
+
+    fn apply(turn: &Turn<'_>, entry: Post) -> Result<Vec<Try>, Failure> {
+        let Post::Report(fates) = entry else { return Ok(take(turn)?) };
+        fates.iter().try_for_each(|(of, fate)| settle(turn, *of, fate))?;
+        Ok(Vec::new())
+    }
+}
+
+fn take(turn: &Turn<'_>) -> rusqlite::Result<Vec<Try>> {
+    let text = format!(
+        "SELECT number, tries, state = 'sending' {FIRST} AND next_ms <= ?1 ORDER BY next_ms, number LIMIT ?2"
+    );
+    let due: Vec<(i64, i64, bool)> = all(turn.to, &text, [turn.at, AT_ONCE], |row| row.try_into())?;
+    let mut taken = Vec::new();
+    for (letter, number, was_taken) in due {
+        if was_taken {
+            let fate =
+                Fate::Unknown("the node that sent it did not say what came of it".to_owned());
+            settle(turn, Try { letter, number }, &fate)?;
+        } else {
+            turn.run(
+                "UPDATE outbox SET state = 'sending', tries = tries + 1, next_ms = ?2 WHERE number = ?1",
+                [letter, turn.at + LEASE_MS],
+            )?;
+            taken.push(Try { letter, number: number + 1 });
+        }
+    }
+    Ok(taken)
+}
+
+/// What is said of a try that is over changes nothing.
+fn settle(turn: &Turn<'_>, of: Try, fate: &Fate) -> rusqlite::Result<()> {
+    let text = "SELECT subject, about, occasion, repeats FROM outbox
+                WHERE number = ?1 AND tries = ?2 AND state = 'sending'";
+    let mut found: Vec<(String, i64, String, bool)> =
+        all(turn.to, text, [of.letter, of.number], |row| row.try_into())?;
+    let Some((subject, about, occasion, repeats)) = found.pop() else { return Ok(()) };
+    let goes_on = of.number < TRIES_MAX;
+    let (state, why) = match fate {
+        Fate::Accepted => ("accepted", ""),
+        Fate::Later(why) if goes_on => ("waiting", &**why),
+        Fate::Unknown(why) if goes_on && repeats => ("waiting", &**why),
+        Fate::Refused(why) | Fate::Later(why) => ("failed", &**why),
+        Fate::Unknown(why) => ("unknown", &**why),
+    };
+    let next = (state == "waiting").then(|| turn.at + PAUSE_MS_MAX.min(1_000 << of.number.min(20)));
+    turn.run(
+        "UPDATE outbox SET state = ?2, next_ms = ?3, detail = ?4 WHERE number = ?1",
+        (of.letter, state, next, why),
+    )?;
+    if next.is_none() && *fate != Fate::Accepted {
+        turn.lets(&subject, |known, turn| (known.undelivered)(turn, about, &occasion, why))?;
+    }
+    Ok(())
+}
+
+impl Turn<'_> {
+    /// Writes a letter to a partner, which recognises repetitions or does not.
+    pub(crate) fn sends(
+        &self,
+        (about, occasion): (i64, &str),
+        (partner, repeats): (&str, bool),
+        body: &str,
+    ) -> rusqlite::Result<()> {
+        self.run(
+            "INSERT INTO outbox VALUES (NULL, ?1, ?2, ?3, ?4, ?5, ?6, ?7, 'waiting', 0, ?1, '')",
+            params![self.at, self.subject, about, occasion, partner, body, repeats],
+        )
+    }
+
+    /// Deletes the letters about a thing that is gone.
+    pub(super) fn burns(&self, about: i64) -> rusqlite::Result<()> {
+        self.run("DELETE FROM outbox WHERE subject = ?1 AND about = ?2", (self.subject, about))
+    }
+}
+
+/// When there is something to take.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn next(from: &Connection) -> rusqlite::Result<Option<i64>> {
+    let text = format!("SELECT next_ms {FIRST} ORDER BY next_ms LIMIT 1");
+    Ok(all(from, &text, [], |row| row.get(0))?.pop())
+}
+
+/// The letters that were taken, as far as they still are to be sent.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn letters(from: &Connection, taken: &[Try]) -> rusqlite::Result<Vec<(Try, Letter)>> {
+    let text = "SELECT at_ms || '-' || number, partner, body FROM outbox
+                WHERE number = ?1 AND tries = ?2 AND state = 'sending'";
+    let mut letters = Vec::new();
+    for of in taken {
+        letters.extend(all(from, text, [of.letter, of.number], |row| {
+            Ok((*of, Letter { delivery: row.get(0)?, partner: row.get(1)?, body: row.get(2)? }))
+        })?);
+    }
+    Ok(letters)
+}
+
+/// A partner whose letter has failed again and again, and why.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn stuck(from: &Connection) -> rusqlite::Result<Option<String>> {
+    let text = "SELECT partner || ': ' || detail FROM outbox WHERE next_ms IS NOT NULL AND tries > 2 LIMIT 1";
+    Ok(all(from, text, [], |row| row.get(0))?.pop())
+}
+
+pub(crate) fn about(
+    from: &Connection,
+    subject: &str,
+    about: i64,
+) -> rusqlite::Result<Vec<LetterView>> {
+    let text = "SELECT at_ms, partner, state, detail FROM outbox WHERE subject = ?1 AND about = ?2
+                ORDER BY number";
+    all(from, text, (subject, about), |row| {
+        Ok(LetterView {
+            at: row.get(0)?,
+            partner: row.get(1)?,
+            state: row.get(2)?,
+            detail: row.get(3)?,
+        })
+    })
+}

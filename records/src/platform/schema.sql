@@ -1,0 +1,76 @@
+-- What all subjects share. A program that does not know these tables leaves them alone, so nodes can go back to it.
+
+CREATE TABLE IF NOT EXISTS entry (          -- who did or read what, and what came of it
+    log_index    INTEGER PRIMARY KEY NOT NULL,
+    at_ms        INTEGER NOT NULL,
+    agent        TEXT,                      -- null: a node, for a caller, a partner or the clock
+    subject      TEXT NOT NULL,
+    verb         TEXT NOT NULL,
+    about        TEXT NOT NULL,             -- which one; of a search, the question
+    refused      INTEGER NOT NULL,
+    came_to      TEXT NOT NULL              -- JSON: the result, or the error
+);
+CREATE INDEX IF NOT EXISTS entry_by_time ON entry (at_ms);
+
+CREATE TABLE IF NOT EXISTS deadline (       -- what has not fired yet
+    subject      TEXT NOT NULL,
+    about        INTEGER NOT NULL,
+    kind         TEXT NOT NULL,
+    due_ms       INTEGER NOT NULL,
+    PRIMARY KEY (subject, about, kind)
+) WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS deadline_by_time ON deadline (due_ms);
+
+CREATE TABLE IF NOT EXISTS outbox (         -- what leaves the house
+    number       INTEGER PRIMARY KEY AUTOINCREMENT,
+    at_ms        INTEGER NOT NULL,
+    subject      TEXT NOT NULL,
+    about        INTEGER NOT NULL,
+    occasion     TEXT NOT NULL,             -- in the subject's words
+    partner      TEXT NOT NULL,
+    body         TEXT NOT NULL,             -- JSON
+    repeats      INTEGER NOT NULL,          -- 1: the partner recognises a repetition
+    state        TEXT NOT NULL,             -- waiting, sending, accepted, failed, unknown
+    tries        INTEGER NOT NULL,
+    next_ms      INTEGER,                   -- the next try, or the end of the lease; null: it is over
+    detail       TEXT NOT NULL              -- what went wrong last
+);
+CREATE INDEX IF NOT EXISTS outbox_by_about ON outbox (subject, about);
+CREATE INDEX IF NOT EXISTS outbox_by_next ON outbox (next_ms) WHERE next_ms IS NOT NULL;
+
+CREATE TABLE IF NOT EXISTS news (           -- what desks were told lately
+    number       INTEGER PRIMARY KEY AUTOINCREMENT,
+    at_ms        INTEGER NOT NULL,
+    subject      TEXT NOT NULL,
+    about        INTEGER NOT NULL,
+    what         TEXT NOT NULL,
+    audience     TEXT NOT NULL              -- JSON
+);
+
+CREATE TABLE IF NOT EXISTS written (        -- which texts the index of a node has to read again
+    number       INTEGER PRIMARY KEY AUTOINCREMENT,
+    at_ms        INTEGER NOT NULL,
+    subject      TEXT NOT NULL,
+    about        INTEGER NOT NULL,
+    UNIQUE (subject, about)
+);
+
+CREATE TABLE IF NOT EXISTS file (
+    number       INTEGER PRIMARY KEY NOT NULL,
+    hash         TEXT NOT NULL UNIQUE,      -- SHA-256, hexadecimal
+    media_type   TEXT NOT NULL,             -- by its content
+    bytes        INTEGER NOT NULL
+);
+CREATE TABLE IF NOT EXISTS file_part (
+    file         INTEGER NOT NULL,
+    part         INTEGER NOT NULL,
+    content      BLOB NOT NULL,
+    UNIQUE (file, part)
+);
+CREATE TABLE IF NOT EXISTS file_use (
+    subject      TEXT NOT NULL,
+    about        INTEGER NOT NULL,
+    file         INTEGER NOT NULL,
+    PRIMARY KEY (subject, about, file)
+) WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS file_use_by_file ON file_use (file);

@@ -1,0 +1,189 @@
+//! The full text of all subjects: one index at each node, which may be thrown away at any time.
+//!
+//! It follows the table `written`, and begins anew when it is damaged or of other records. It answers with
+//! numbers: the things themselves are read from the records. SQLite's own full text ranks every row that
+//! matches, and takes ten times as long.
+
+use std::fmt;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError, RwLock};
+
+use rusqlite::Connection;
+use tantivy::collector::TopDocs;
+use tantivy::directory::MmapDirectory;
+use tantivy::query::{BooleanQuery, ConstScoreQuery, Query, TermQuery};
+use tantivy::schema::{
+    FAST, Field, IndexRecordOption, STRING, Schema, TextFieldIndexing, TextOptions,
+};
+use tantivy::{Index, IndexReader, IndexWriter, ReloadPolicy, Term, doc};
+
+use super::subject::{Known, Turn, all};
+use super::words;
+
+/// Things that are read between two commits.
+const AT_ONCE: usize = 10_000;
+
+/// Words of a question that count.
+const WORDS_MAX: usize = 64;
+
+const WRITER_BYTES: usize = 32 << 20;
+
+const ABOUT: Field = Field::from_field_id(0);
+const MARKS: Field = Field::from_field_id(1);
+const TEXT: Field = Field::from_field_id(2);
+
+/// The index of a node.
+pub struct Search {
+    folder: PathBuf,
+    subjects: &'static [Known],
+    writing: Mutex<Option<Writing>>,
+    reader: RwLock<Option<IndexReader>>,
+}
+
+struct Writing {
+    writer: IndexWriter,
+    reader: IndexReader,
+    /// The number and the time of the last row of `written` that is in.
+    through: (i64, i64),
+}
+
+/// What is looked for.
+#[derive(Clone, Debug)]
+pub struct Question<'a> {
+    /// Among the things of this subject.
+    pub subject: &'a str,
+    /// As somebody typed it.
+    pub text: &'a str,
+    /// Whether all words are needed; else what has most of them comes first.
+    pub needs_all: bool,
+    /// Of each of these lists a thing has one mark at least.
+    pub marks: Vec<Vec<String>>,
+    /// So many at most.
+    pub limit: usize,
+}
+
+impl Search {
+    /// In this folder, which is made when there is something to find.
+    pub(crate) fn new(folder: &Path, subjects: &'static [Known]) -> Self {
+        Self {
+            folder: folder.into(),
+            subjects,
+            writing: Mutex::default(),
+            reader: RwLock::default(),
+        }
+    }
+
+    /// Reads some of what was written since, and says whether there is more. Blocks on the disk.
+    ///
+    /// # Errors
+    /// The records cannot be read, or the index not be written. The next try opens it again.
+    pub fn follow(&self, from: &Connection) -> anyhow::Result<bool> {
+        let mut place = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut writing = match place.take() {
+            Some(writing) => writing,
+            None if !from.prepare("SELECT 1 FROM written")?.exists([])? => return Ok(false),
+            None => self.open(from).or_else(|error| {
+                tracing::info!(%error, "the index of the full text is made anew");
+                std::fs::remove_dir_all(&self.folder)?;
+                self.open(from)
+            })?,
+        };
+        let text = "SELECT * FROM written WHERE number > ?1 ORDER BY number LIMIT ?2";
+        let rows: Vec<(i64, i64, String, i64)> =
+            all(from, text, [writing.through.0, AT_ONCE as i64], |row| row.try_into())?;
+        for (number, at, subject, about) in &rows {
+            let own = format!("{subject} {about}");
+            writing.writer.delete_term(Term::from_field_text(MARKS, &own));
+            let known = self.subjects.iter().find(|known| known.name == subject);
+            if let Some(found) = known.map_or(Ok(None), |known| (known.document)(from, *about))? {
+                let mut document = doc!(ABOUT => *about, TEXT => words::indexed(&found.text));
+                found
+                    .marks
+                    .iter()
+                    .chain([subject, &own])
+                    .for_each(|mark| document.add_text(MARKS, mark));
+                writing.writer.add_document(document)?;
+            }
+            writing.through = (*number, *at);
+        }
+        if !rows.is_empty() {
+            let mut commit = writing.writer.prepare_commit()?;
+            commit.set_payload(&serde_json::to_string(&writing.through)?);
+            commit.commit()?;
+            writing.reader.reload()?;
+        }
+        *self.reader.write().unwrap_or_else(PoisonError::into_inner) = Some(writing.reader.clone());
+        *place = Some(writing);
+        Ok(rows.len() == AT_ONCE)
+    }
+
+    fn open(&self, from: &Connection) -> anyhow::Result<Writing> {
+        std::fs::create_dir_all(&self.folder)?;
+        let mut schema = Schema::builder();
+        schema.add_i64_field("about", FAST);
+        schema.add_text_field("marks", STRING);
+        let cut = TextFieldIndexing::default().set_tokenizer("whitespace");
+        let cut = cut.set_index_option(IndexRecordOption::WithFreqs);
+        schema.add_text_field("text", TextOptions::default().set_indexing_options(cut));
+        let index = Index::open_or_create(MmapDirectory::open(&self.folder)?, schema.build())?;
+        anyhow::ensure!(index.validate_checksum()?.is_empty(), "it is damaged");
+        let through =
+            index.load_metas()?.payload.map(|said| serde_json::from_str(&said)).transpose()?;
+        if let Some(through @ (_, _)) = through {
+            let mut last = from.prepare(
+                "SELECT 1 FROM (SELECT * FROM written WHERE number >= ?1 ORDER BY number LIMIT 1)
+                 WHERE number > ?1 OR at_ms = ?2",
+            )?;
+            anyhow::ensure!(last.exists(through)?, "it may be of other records");
+        }
+        let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
+        let writer = index.writer_with_num_threads(1, WRITER_BYTES)?;
+        Ok(Writing { writer, reader, through: through.unwrap_or_default() })
+    }
+
+    /// The numbers of what is found, the best first. Blocks on the disk.
+    ///
+    /// # Errors
+    /// The index cannot be read.
+    pub fn find(&self, question: &Question<'_>) -> tantivy::Result<Vec<i64>> {
+        let reader = self.reader.read().unwrap_or_else(PoisonError::into_inner).clone();
+        let Some(searcher) = reader.map(|reader| reader.searcher()) else { return Ok(Vec::new()) };
+        let terms = |field, texts: &[String]| -> Vec<Box<dyn Query>> {
+            let terms = texts.iter().map(|text| Term::from_field_text(field, text));
+            terms
+                .map(|term| Box::new(TermQuery::new(term, IndexRecordOption::WithFreqs)) as _)
+                .collect()
+        };
+        let mut words = words::asked(question.text);
+        words.truncate(WORDS_MAX);
+        let of_words =
+            if question.needs_all { BooleanQuery::intersection } else { BooleanQuery::union };
+        let mut needed: Vec<Box<dyn Query>> = vec![Box::new(of_words(terms(TEXT, &words)))];
+        for marks in question.marks.iter().chain([&vec![question.subject.to_owned()]]) {
+            let any = BooleanQuery::union(terms(MARKS, marks));
+            needed.push(Box::new(ConstScoreQuery::new(Box::new(any), 0.0)));
+        }
+        let best = TopDocs::with_limit(question.limit.max(1)).order_by_score();
+        let segments = searcher.segment_readers().iter();
+        let numbers: Vec<_> =
+            segments.map(|of| of.fast_fields().i64("about")).collect::<Result<_, _>>()?;
+        let found = searcher.search(&BooleanQuery::intersection(needed), &best)?.into_iter();
+        Ok(found.filter_map(|(_, at)| numbers[at.segment_ord as usize].first(at.doc_id)).collect())
+    }
+}
+
+impl fmt::Debug for Search {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "the index in {}", self.folder.display())
+    }
+}
+
+impl Turn<'_> {
+    /// What a thing is found by has changed, or it is gone.
+    pub(crate) fn rewrote(&self, about: i64) -> rusqlite::Result<()> {
+        self.run(
+            "INSERT OR REPLACE INTO written VALUES (NULL, ?1, ?2, ?3)",
+            (self.at, self.subject, about),
+        )
+    }
+}

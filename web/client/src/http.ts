@@ -1,0 +1,4559 @@
+// Made by generate.mjs from docs/openapi.json: do not edit.
+
+/**
+ * An access to recordings.
+ */
+export type AccessView = {
+  /**
+   * `listen`, `download`, `list`, `hold`, `release` or `delete`.
+   */
+  action: string;
+  /**
+   * The network address of the request.
+   */
+  address?: string | null;
+  /**
+   * The person; missing if a retention rule did it.
+   */
+  agent?: string | null;
+  /**
+   * When, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * The format, the question, the reason or the rule.
+   */
+  detail?: string | null;
+  /**
+   * The place in the log.
+   */
+  index: number;
+  /**
+   * The recording; none for lists.
+   */
+  recording?: string | null;
+  /**
+   * Whether it was refused.
+   */
+  refused: boolean;
+};
+
+/**
+ * Which entries; they match all given conditions. The newest come first.
+ */
+export type AccessesQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: string | null;
+  /**
+   * By this person.
+   */
+  agent?: string | null;
+  /**
+   * At or after, in Unix milliseconds.
+   */
+  from?: number | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+  /**
+   * To this recording.
+   */
+  recording?: string | null;
+  /**
+   * Before, in Unix milliseconds.
+   */
+  to?: number | null;
+};
+
+/**
+ * How far an agent worked as planned.
+ */
+export type Adherence = {
+  /**
+   * 100 × worked ÷ planned. None if nothing was planned.
+   */
+  adherence_percent?: number | null;
+  /**
+   * The agent.
+   */
+  agent: string;
+  /**
+   * Milliseconds of the schedule in the period.
+   */
+  planned_ms: number;
+  /**
+   * Of that, milliseconds in which the agent was ready, in a call or in wrap-up.
+   */
+  worked_ms: number;
+};
+
+/**
+ * One agent.
+ */
+export type Agent = {
+  /**
+   * The call that the state is about.
+   */
+  call?: string | null;
+  /**
+   * Calls taken.
+   */
+  calls: number;
+  /**
+   * The name to log in with.
+   */
+  id: string;
+  /**
+   * The call that was last with this agent; its disposition can still be given.
+   */
+  last_call?: string | null;
+  /**
+   * The name for people.
+   */
+  name: string;
+  /**
+   * The shared phone that the agent uses; missing for their own.
+   */
+  phone?: string | null;
+  /**
+   * The queues served.
+   */
+  queues: Array<string>;
+  /**
+   * Why, when logged out or not ready.
+   */
+  reason?: string | null;
+  /**
+   * What the person may do.
+   */
+  role: Role;
+  /**
+   * Whether a desk is signed in.
+   */
+  signed_in: boolean;
+  /**
+   * Since when.
+   */
+  since: number;
+  /**
+   * The state.
+   */
+  state: State;
+  /**
+   * When the state ends by itself: of a wrap-up, and of some that are not ready.
+   */
+  until?: number | null;
+};
+
+/**
+ * The figures of an agent in an interval.
+ */
+export type AgentReport = {
+  /**
+   * The agent.
+   */
+  agent: string;
+  /**
+   * Milliseconds ready, or with a call ringing.
+   */
+  available_ms: number;
+  /**
+   * The beginning of the part, in Unix milliseconds, if `grain` is given.
+   */
+  begins?: number | null;
+  /**
+   * Of that, milliseconds with the other party on hold.
+   */
+  hold_ms: number;
+  /**
+   * Milliseconds not ready.
+   */
+  not_ready_ms: number;
+  /**
+   * 100 × (talk + wrap-up) ÷ (talk + wrap-up + available).
+   */
+  occupancy_percent?: number | null;
+  /**
+   * Sum of these scores ÷ scores. From 0 to 10.
+   */
+  score_average?: number | null;
+  /**
+   * Scores that callers gave in it after talking with the agent last.
+   */
+  scores: number;
+  /**
+   * Milliseconds in conversation, hold included.
+   */
+  talk_ms: number;
+  /**
+   * Calls in which they began to talk with a customer in it.
+   */
+  talks: number;
+  /**
+   * Milliseconds in wrap-up.
+   */
+  wrap_up_ms: number;
+};
+
+/**
+ * An alarm, for people and programs.
+ */
+export type Alarm = {
+  /**
+   * The node that the alarm is about, if it is not the reporting node.
+   */
+  about?: number | null;
+  /**
+   * What to do.
+   */
+  action: string;
+  /**
+   * What is wrong, in words.
+   */
+  detail: string;
+  /**
+   * The id of this one alarm, the same from its beginning to its end.
+   */
+  id: string;
+  /**
+   * The kind.
+   */
+  name: string;
+  /**
+   * The node that reports it.
+   */
+  node: number;
+  /**
+   * How urgent it is.
+   */
+  severity: Severity;
+  /**
+   * Since when, in Unix milliseconds of that node's clock.
+   */
+  since: number;
+};
+
+/**
+ * An uploaded file under a name.
+ */
+export type Attachment = {
+  /**
+   * As the upload answered.
+   */
+  hash: string;
+  /**
+   * What people call it.
+   */
+  name: string;
+};
+
+/**
+ * How a column is used.
+ */
+export type Becomes = "id" | "account" | "name" | "address" | "class" | "note" | "phone" | "fax" | "email" | "wechat" | "field" | "nothing";
+
+/**
+ * A caller who waits to be called back.
+ */
+export type CallBackView = {
+  /**
+   * The number to call.
+   */
+  number: string;
+  /**
+   * The next call-back is not before this time.
+   */
+  rests_until?: number | null;
+  /**
+   * How many call-backs were not answered.
+   */
+  tries: number;
+};
+
+/**
+ * A call with its timeline.
+ */
+export type CallDetail = {
+  /**
+   * The call.
+   */
+  call: CallView;
+  /**
+   * Notes that were dropped from the middle.
+   */
+  notes_dropped: number;
+  /**
+   * What happened, when and why, the oldest first.
+   */
+  timeline: Array<Note>;
+};
+
+/**
+ * The direction of a call.
+ */
+export type CallDirection = "inbound" | "outbound";
+
+/**
+ * One call.
+ */
+export type CallView = {
+  /**
+   * The agent who talks or talked last.
+   */
+  agent?: string | null;
+  /**
+   * When it was answered.
+   */
+  answered?: number | null;
+  /**
+   * When it began.
+   */
+  arrived: number;
+  /**
+   * Present if the caller has left the line, keeps the place in the queue, and is to be called
+   * back.
+   */
+  call_back?: CallBackView | null;
+  /**
+   * The dialled number.
+   */
+  called: string;
+  /**
+   * The caller.
+   */
+  caller: Caller;
+  /**
+   * The consultation of one of them.
+   */
+  consultation?: ConsultationView | null;
+  /**
+   * The direction of the call.
+   */
+  direction: CallDirection;
+  /**
+   * The expected further wait in milliseconds, if it can be estimated.
+   */
+  expected_wait_ms?: number | null;
+  /**
+   * Its id.
+   */
+  id: string;
+  /**
+   * Its parties.
+   */
+  legs: Array<LegView>;
+  /**
+   * The agents to whom it is offered: several if a queue rings all at once.
+   */
+  offered_to?: Array<string>;
+  /**
+   * The node that handles it.
+   */
+  owner: number;
+  /**
+   * The legs in the conversation.
+   */
+  parties?: Array<number>;
+  /**
+   * The phase of the call.
+   */
+  phase: Phase;
+  /**
+   * Its place in the queue, from 1.
+   */
+  position?: number | null;
+  /**
+   * The priority; a higher one is served first.
+   */
+  priority: number;
+  /**
+   * The queue that it is or was in last.
+   */
+  queue?: string | null;
+  /**
+   * The recording.
+   */
+  recording?: string | null;
+  /**
+   * Whether an agent has interrupted the recording.
+   */
+  recording_paused?: boolean;
+  /**
+   * The slot in which it is parked.
+   */
+  slot?: number | null;
+  /**
+   * The supervisor in it; for supervisors.
+   */
+  supervision?: SupervisionView | null;
+  /**
+   * What the IVR collected and looked up.
+   */
+  variables: Record<string, string>;
+};
+
+/**
+ * A caller who left a queue unserved, to be called back.
+ */
+export type Callback = {
+  /**
+   * The call.
+   */
+  call: string;
+  /**
+   * When they entered it, in Unix milliseconds.
+   */
+  entered: number;
+  /**
+   * The name that came with it.
+   */
+  name?: string | null;
+  /**
+   * The caller's number.
+   */
+  number: string;
+  /**
+   * The queue.
+   */
+  queue: string;
+  /**
+   * How long they waited, in milliseconds.
+   */
+  waited_ms: number;
+  /**
+   * `abandoned`, or `congested`: the queue was full or the wait too long.
+   */
+  why: string;
+};
+
+/**
+ * Between which times.
+ */
+export type CallbacksQuery = {
+  /**
+   * Entered the queue at or after, in Unix milliseconds.
+   */
+  from?: number | null;
+  /**
+   * Entered the queue before, in Unix milliseconds.
+   */
+  to?: number | null;
+};
+
+/**
+ * An outside party.
+ */
+export type Caller = {
+  /**
+   * The name that came with it.
+   */
+  name?: string | null;
+  /**
+   * The number, empty or `anonymous` when hidden.
+   */
+  number: string;
+};
+
+/**
+ * How many calls of a caller are wanted.
+ */
+export type CallerQuery = {
+  /**
+   * The number of calls, 100 at most; 20 by default.
+   */
+  limit?: number | null;
+};
+
+/**
+ * Which calls.
+ */
+export type CallsQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: string | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+  /**
+   * Whether the answer must include every change that any node has acknowledged.
+   */
+  linear?: boolean;
+  /**
+   * Whether to list only calls whose callers are to be called back.
+   */
+  to_call_back?: boolean;
+};
+
+/**
+ * A call-detail record.
+ */
+export type CdrView = {
+  /**
+   * The agent who talked last or dialled.
+   */
+  agent?: string | null;
+  /**
+   * When it was answered.
+   */
+  answered?: number | null;
+  /**
+   * When it began.
+   */
+  arrived: number;
+  /**
+   * The call.
+   */
+  call: string;
+  /**
+   * Why.
+   */
+  cause: Reason;
+  /**
+   * The direction of the call.
+   */
+  direction: CallDirection;
+  /**
+   * The disposition that the agent gave.
+   */
+  disposition?: string | null;
+  /**
+   * When it ended.
+   */
+  ended: number;
+  /**
+   * The side that ended it.
+   */
+  ended_by: Party;
+  /**
+   * The flow that it went through last.
+   */
+  flow?: string | null;
+  /**
+   * The caller.
+   */
+  from: Caller;
+  /**
+   * Milliseconds on hold.
+   */
+  hold_ms: number;
+  /**
+   * The node that handled it at its end.
+   */
+  node: number;
+  /**
+   * The agent's note.
+   */
+  note?: string | null;
+  /**
+   * The outcome.
+   */
+  outcome: Outcome;
+  /**
+   * Parties in its largest conversation; above 2 in a conference.
+   */
+  parties: number;
+  /**
+   * The queue that it was in last.
+   */
+  queue?: string | null;
+  /**
+   * The recording.
+   */
+  recording?: string | null;
+  /**
+   * Offers that came back.
+   */
+  redirects: number;
+  /**
+   * The caller's scores from 0 to 10, by question.
+   */
+  scores?: Record<string, number>;
+  /**
+   * Its stretches of time: flows, queues, conversations.
+   */
+  segments: Array<SegmentView>;
+  /**
+   * The SIP status that the caller was refused with.
+   */
+  status?: number | null;
+  /**
+   * The supervisors who were in it.
+   */
+  supervisors?: Array<string>;
+  /**
+   * How many times another node took it over.
+   */
+  takeovers: number;
+  /**
+   * Milliseconds of conversation, without hold.
+   */
+  talk_ms: number;
+  /**
+   * The dialled number.
+   */
+  to: string;
+  /**
+   * How many times it was transferred.
+   */
+  transfers: number;
+  /**
+   * The trunk that it left by last.
+   */
+  trunk?: string | null;
+  /**
+   * The variables that the IVR collected.
+   */
+  variables: Record<string, string>;
+  /**
+   * Milliseconds in queues.
+   */
+  wait_ms: number;
+};
+
+/**
+ * Which records; they match all given conditions. The newest come first.
+ */
+export type CdrsQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: string | null;
+  /**
+   * The agent who talked last or dialled.
+   */
+  agent?: string | null;
+  /**
+   * One call.
+   */
+  call?: string | null;
+  /**
+   * Arrived at or after, in Unix milliseconds.
+   */
+  from?: number | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+  /**
+   * The calling or called number; with `*` at its end, its beginning.
+   */
+  number?: string | null;
+  /**
+   * The outcome.
+   */
+  outcome?: Outcome | null;
+  /**
+   * The last queue.
+   */
+  queue?: string | null;
+  /**
+   * Arrived before, in Unix milliseconds.
+   */
+  to?: number | null;
+  /**
+   * A further condition as JSON, see `docs/records.md`.
+   */
+  where?: string | null;
+};
+
+/**
+ * A change of one of the texts.
+ */
+export type Change = {
+  /**
+   * The change.
+   */
+  edit: Edit;
+  /**
+   * The flow that changes; without it, the text.
+   */
+  flow?: string | null;
+};
+
+/**
+ * A draft, and changes to it.
+ */
+export type Changes = {
+  /**
+   * The draft before the changes.
+   */
+  draft: Draft;
+  /**
+   * Made in this order.
+   */
+  edits?: Array<Change>;
+};
+
+/**
+ * The kind of a number or address.
+ */
+export type Channel = "phone" | "fax" | "email" | "wechat";
+
+/**
+ * A colleague. Supervisors find more in `/api/v1/agents`.
+ */
+export type Colleague = {
+  /**
+   * The name to use for a consultation.
+   */
+  agent: string;
+  /**
+   * The name for people.
+   */
+  name: string;
+  /**
+   * Whether they have no phone that could ring, so that they are offered no calls.
+   */
+  no_phone?: boolean;
+  /**
+   * The state.
+   */
+  state: State;
+};
+
+/**
+ * How a column of a file is used.
+ */
+export type ColumnSaid = {
+  /**
+   * How it is used.
+   */
+  becomes: Becomes;
+  /**
+   * Its heading.
+   */
+  heading: string;
+};
+
+/**
+ * A command with the id that the client gives it.
+ */
+export type CommandFrame = {
+  /**
+   * The last index that the client had received when it gave the command: of a reply, events, a
+   * snapshot or a pong. A node that was frozen or cut off may read the command much later, after
+   * it was repeated elsewhere and 64 other commands followed. Its first result is no longer
+   * known then, and only this field shows that it is late. Repeat it unchanged.
+   */
+  after?: number | null;
+  /**
+   * What to do.
+   */
+  command: Do;
+  /**
+   * Different for each command of an agent, 1 to 64 bytes, such as a random UUID. A command that
+   * is repeated with the same id, here or at another node, is not done again and gets the first
+   * result.
+   */
+  id: string;
+};
+
+/**
+ * A consultation during a conversation.
+ */
+export type ConsultationView = {
+  /**
+   * Whether the consulted party has answered.
+   */
+  answered: boolean;
+  /**
+   * Whether the agent talks with the consulted party now; otherwise with the others, while the
+   * consulted party waits.
+   */
+  aside: boolean;
+  /**
+   * The leg of the agent who consults.
+   */
+  by: number;
+  /**
+   * The leg of the consulted party, if there is one yet.
+   */
+  with?: number | null;
+};
+
+/**
+ * A number or address.
+ */
+export type ContactView = {
+  /**
+   * Numbers may be written in any way, and are kept with the country's code.
+   */
+  address: string;
+  /**
+   * The kind of number or address.
+   */
+  channel: Channel;
+};
+
+/**
+ * What the times of a work order are counted in.
+ */
+export type CountedIn = "working_days" | "days" | "hours" | "minutes";
+
+/**
+ * The new data of a customer. Fields that are left out are deleted.
+ */
+export type CustomerBody = {
+  /**
+   * The customer's account number in other systems.
+   */
+  account?: string | null;
+  /**
+   * The postal address, in lines.
+   */
+  address?: string | null;
+  /**
+   * The class of the customer.
+   */
+  class?: string | null;
+  /**
+   * Where to reach them, the preferred first; 32 at most.
+   */
+  contacts?: Array<ContactView>;
+  /**
+   * Further fields by name, 32 at most.
+   */
+  fields?: Record<string, string>;
+  /**
+   * The name.
+   */
+  name?: string;
+  /**
+   * A free note.
+   */
+  note?: string | null;
+  /**
+   * The version that was edited; 0 or nothing for a new customer.
+   */
+  version?: number;
+};
+
+/**
+ * In which order customers are listed.
+ */
+export type CustomerOrder = "added" | "newest" | "name";
+
+/**
+ * How a customer is read.
+ */
+export type CustomerQuery = {
+  /**
+   * Whether the answer must include every change that any node has acknowledged.
+   */
+  linear?: boolean;
+};
+
+/**
+ * A customer as it is now.
+ */
+export type CustomerView = {
+  /**
+   * The customer's account number in other systems; it is unique.
+   */
+  account?: string | null;
+  /**
+   * The postal address, in lines.
+   */
+  address?: string | null;
+  /**
+   * When it was edited last.
+   */
+  changed: number;
+  /**
+   * Who edited it last.
+   */
+  changed_by: string;
+  /**
+   * The class of the customer, such as `gold`.
+   */
+  class?: string | null;
+  /**
+   * Where to reach them, the preferred first.
+   */
+  contacts: Array<ContactView>;
+  /**
+   * Further fields by name.
+   */
+  fields?: Record<string, string>;
+  /**
+   * The id.
+   */
+  id: string;
+  /**
+   * The name.
+   */
+  name: string;
+  /**
+   * A free note.
+   */
+  note?: string | null;
+  /**
+   * The version, to be sent with an edit that is based on it.
+   */
+  version: number;
+};
+
+/**
+ * The kind of file to export.
+ */
+export type CustomersExportQuery = {
+  /**
+   * CSV by default.
+   */
+  format?: FileFormat;
+};
+
+/**
+ * Which customers to find. The first of `number`, `account` and `q` that is given counts. Without
+ * them all are listed, for supervisors only.
+ */
+export type CustomersQuery = {
+  /**
+   * An account number.
+   */
+  account?: string | null;
+  /**
+   * The `next` of the previous page.
+   */
+  after?: number | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+  /**
+   * Whether the answer must include every change that any node has acknowledged. This takes up
+   * to a tenth of a second.
+   */
+  linear?: boolean;
+  /**
+   * A telephone or fax number, in any notation.
+   */
+  number?: string | null;
+  /**
+   * The order; the oldest first by default.
+   */
+  order?: CustomerOrder;
+  /**
+   * Parts of words in the name, account number and postal address, all of which must match; or
+   * at least the last three digits of a telephone or fax number.
+   */
+  q?: string | null;
+};
+
+/**
+ * What happened where a flow waited.
+ */
+export type Deed = {
+  deed: "listened";
+} | {
+  deed: "pressed";
+  keys: string;
+} | {
+  deed: "waited";
+} | {
+  deed: "answered";
+  fields: Record<string, string>;
+} | {
+  deed: "failed";
+};
+
+/**
+ * The address of a new demonstration.
+ */
+export type DemoAt = {
+  /**
+   * The address of its desk.
+   */
+  server: string;
+};
+
+/**
+ * Whether this is a demonstration.
+ */
+export type DemoView = {
+  /**
+   * The number of nodes.
+   */
+  nodes: number;
+  /**
+   * Whether this is a demonstration, in which all callers are simulated.
+   */
+  simulated: boolean;
+};
+
+/**
+ * A command.
+ */
+export type Do = {
+  /**
+   * Another agent; for supervisors.
+   */
+  agent?: string | null;
+  do: "ready";
+} | {
+  /**
+   * Another agent; for supervisors.
+   */
+  agent?: string | null;
+  do: "not-ready";
+  /**
+   * A code of the snapshot's `reasons`, or anything if it lists none.
+   */
+  reason: string;
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "accept";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "decline";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "hold";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "retrieve";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "hang-up";
+} | {
+  do: "dial";
+  /**
+   * The number.
+   */
+  to: string;
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "consult";
+  /**
+   * The number.
+   */
+  to: string;
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "alternate";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "reconnect";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "conference";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "drop-party";
+  /**
+   * The leg, as in `conferenced` and the call's `parties`.
+   */
+  leg: number;
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "transfer";
+  /**
+   * The number; without it: the consulted party.
+   */
+  to?: string | null;
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  /**
+   * A code of the queue's dispositions, or anything if it lists none. Empty: only the note is
+   * saved, and the earlier disposition stays.
+   */
+  disposition: string;
+  do: "dispose";
+  /**
+   * A free note.
+   */
+  note?: string | null;
+} | {
+  do: "end-wrap-up";
+} | {
+  /**
+   * Another agent; for supervisors.
+   */
+  agent?: string | null;
+  do: "sign-out";
+} | {
+  /**
+   * The agent's name.
+   */
+  agent: string;
+  do: "supervise";
+  /**
+   * Who hears the supervisor.
+   */
+  mode: SupervisionMode;
+} | {
+  /**
+   * The agent's name.
+   */
+  agent: string;
+  do: "take-over";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "prioritise";
+  /**
+   * Higher is served first; without it: high enough to be the first.
+   */
+  priority?: number | null;
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "move-to-queue";
+  /**
+   * The queue's id.
+   */
+  queue: string;
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "mute";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "unmute";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "send-keys";
+  /**
+   * `0`–`9`, `*`, `#`, `A`–`D`, at most 32.
+   */
+  keys: string;
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "pause-recording";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "resume-recording";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "deflect";
+  /**
+   * The number.
+   */
+  to: string;
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "park";
+} | {
+  do: "pick-up";
+  /**
+   * 1 to 99.
+   */
+  slot: number;
+} | {
+  do: "extend-wrap-up";
+  /**
+   * Additional seconds, up to the queue's limit.
+   */
+  seconds: number;
+} | {
+  do: "use-phone";
+  /**
+   * Its name, as `/api/v1/phones` lists it; without it: the agent's own phone.
+   */
+  phone?: string | null;
+} | {
+  do: "handle-message";
+  /**
+   * The message's id.
+   */
+  message: string;
+} | {
+  /**
+   * Whether a key ends them; the key counts for the next question. Without it: yes.
+   */
+  barge_in?: boolean | null;
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "play";
+  /**
+   * 1 to 32, one after the other.
+   */
+  prompts: Array<Prompt>;
+} | {
+  /**
+   * Whether keys count while the prompts play. Without it: yes.
+   */
+  barge_in?: boolean | null;
+  /**
+   * Milliseconds from key to key; without it 3,000.
+   */
+  between_digits_ms?: number | null;
+  /**
+   * The call's id.
+   */
+  call: string;
+  /**
+   * The answer is complete at this number of digits, 1 to 64.
+   */
+  digits_max: number;
+  do: "collect";
+  /**
+   * Milliseconds to the first key after the prompts, 100 to 60,000; without it 5,000.
+   */
+  first_digit_ms?: number | null;
+  /**
+   * Prompts to play first, at most 32.
+   */
+  prompts?: Array<Prompt>;
+  /**
+   * The key that ends the answer and is not part of it; without it `#`, empty: none.
+   */
+  terminator?: string | null;
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  /**
+   * What the agent sees: names and texts.
+   */
+  data?: Record<string, string>;
+  do: "enqueue";
+  /**
+   * 0 to 9, higher is served first; without it 0.
+   */
+  priority?: number | null;
+  /**
+   * The queue's id.
+   */
+  queue: string;
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "set";
+  /**
+   * Name and text.
+   */
+  variables: Record<string, string>;
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "continue";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "end-call";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  do: "leave-note";
+  /**
+   * At most 1,024 bytes. It replaces an earlier note; an empty one removes it.
+   */
+  note: string;
+};
+
+/**
+ * The texts that can be edited and published.
+ */
+export type Draft = {
+  /**
+   * The flows, as TOML, by name.
+   */
+  flows: Record<string, string>;
+  /**
+   * Queues, agents, numbers and the like, as TOML.
+   */
+  text: string;
+};
+
+/**
+ * Why a node drains.
+ */
+export type DrainQuery = {
+  /**
+   * Whether it is to be removed from the cluster next, and votes until then. Otherwise it is to
+   * be stopped, which is refused if the other nodes have no majority.
+   */
+  leaves?: boolean;
+};
+
+/**
+ * The end of a time, and how it was counted.
+ */
+export type Due = {
+  /**
+   * When it ends, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * How long it is, in what the order's type counts.
+   */
+  count: number;
+  /**
+   * When it began.
+   */
+  from: number;
+  /**
+   * Holidays that were not counted.
+   */
+  holidays?: Array<string>;
+  /**
+   * Days that were counted though their weekday is closed.
+   */
+  make_up_days?: Array<string>;
+  /**
+   * Whether it lies in a year whose holidays the calendar does not have yet.
+   */
+  provisional?: boolean;
+};
+
+/**
+ * One change.
+ */
+export type Edit = {
+  /**
+   * Which entry of it. Without one: all of it.
+   */
+  entry?: Entry | null;
+  /**
+   * The key at the top of the file, such as `queue`, or `steps` in a flow.
+   */
+  key: string;
+  /**
+   * What is there from now on; `null`: nothing.
+   */
+  value?: unknown;
+};
+
+/**
+ * How an edit is made.
+ */
+export type EditQuery = {
+  /**
+   * Different for each edit, 1 to 64 bytes: one that is repeated with the same id, at any node,
+   * is not done again and gets the first result.
+   */
+  command?: string | null;
+};
+
+/**
+ * The configuration in force.
+ */
+export type Edition = {
+  /**
+   * The entries of the text.
+   */
+  entries: unknown;
+  /**
+   * All errors. Without any, it can be published.
+   */
+  faults: Array<Fault>;
+  /**
+   * The flows, as TOML, by name.
+   */
+  flows: Record<string, string>;
+  /**
+   * Its revision, to be sent when another one is published; 0: the files of the nodes are in
+   * force.
+   */
+  revision: number;
+  /**
+   * The steps of the flows, by name.
+   */
+  steps: Record<string, unknown>;
+  /**
+   * Queues, agents, numbers and the like, as TOML.
+   */
+  text: string;
+};
+
+/**
+ * How a work order was closed.
+ */
+export type Ending = "answered" | "refused" | "merged" | "finished";
+
+/**
+ * An entry of a list or table.
+ */
+export type Entry = number | string;
+
+/**
+ * An error.
+ */
+export type ErrorBody = {
+  /**
+   * What went wrong, for programs.
+   */
+  code: ErrorCode;
+  /**
+   * What went wrong, for people.
+   */
+  message: string;
+  /**
+   * The state that was needed.
+   */
+  needed?: string | null;
+  /**
+   * The present state, which does not allow it.
+   */
+  state?: string | null;
+};
+
+/**
+ * What went wrong, for programs.
+ */
+export type ErrorCode = "bad-request" | "unknown-frame" | "unknown-command" | "wrong-version" | "too-large" | "not-logged-in" | "wrong-password" | "locked" | "wrong-role" | "not-signed-in" | "not-found" | "not-your-call" | "wrong-state" | "wrong-phase" | "not-allowed" | "cannot-dial" | "conflict" | "bad-configuration" | "unavailable" | "unknown" | "internal";
+
+/**
+ * A kind of evidence.
+ */
+export type Evidence = "state" | "log" | "records" | "wire";
+
+/**
+ * Which records to export, and how.
+ */
+export type ExportQuery = {
+  /**
+   * The kind of file; CSV by default.
+   */
+  format?: FileFormat;
+  /**
+   * For people: headings in this language, and times and durations with which spreadsheets compute; a CSV file opens
+   * by a double click. Without it a file is for programs: times in RFC 3339, and seconds.
+   */
+  language?: Language | null;
+  /**
+   * A condition as JSON, see `docs/records.md`. All records by default.
+   */
+  where?: string | null;
+  /**
+   * The time zone by its name in the tz database, such as `Europe/Berlin`; UTC by default.
+   */
+  zone?: string | null;
+};
+
+/**
+ * What became of asking for more time, which is done once.
+ */
+export type Extension = "asked" | "granted" | "denied";
+
+/**
+ * An error in a draft.
+ */
+export type Fault = {
+  /**
+   * The character in the line, from 1.
+   */
+  column?: number | null;
+  /**
+   * The flow with the error; without it, the error is in the text.
+   */
+  flow?: string | null;
+  /**
+   * The line, from 1; missing if the error concerns the whole.
+   */
+  line?: number | null;
+  /**
+   * The error.
+   */
+  message: string;
+};
+
+/**
+ * Which figures of work orders.
+ */
+export type FiguresQuery = {
+  /**
+   * What they are grouped by; the unit by default.
+   */
+  by?: Grouping;
+  /**
+   * Opened at or after, in Unix milliseconds.
+   */
+  from: number;
+  /**
+   * Opened before.
+   */
+  to: number;
+  /**
+   * The time zone of days and months, such as `Asia/Shanghai`; UTC by default.
+   */
+  zone?: string | null;
+};
+
+/**
+ * A kind of file.
+ */
+export type FileFormat = "csv" | "xlsx";
+
+/**
+ * Something that contradicts the claim.
+ */
+export type Finding = {
+  /**
+   * The call that it is about.
+   */
+  call?: string | null;
+  /**
+   * The evidence that shows it.
+   */
+  evidence: Evidence;
+  /**
+   * Where in the log.
+   */
+  index?: number | null;
+  /**
+   * The contradiction, in words.
+   */
+  what: string;
+};
+
+/**
+ * A customer as they would be after the import.
+ */
+export type FirstView = {
+  /**
+   * The present name of the customer, if they exist.
+   */
+  before?: string | null;
+  /**
+   * The customer after the import.
+   */
+  customer: CustomerBody;
+  /**
+   * The line of the file.
+   */
+  line: number;
+};
+
+/**
+ * A flow, and what the caller has done so far.
+ */
+export type FlowTrial = {
+  /**
+   * The dialled number.
+   */
+  called?: string;
+  /**
+   * The caller's number.
+   */
+  caller?: string;
+  /**
+   * Whether all calendars are closed.
+   */
+  closed?: boolean;
+  /**
+   * What the caller did, at each place where the flow waits, 500 at most.
+   */
+  deeds?: Array<Deed>;
+  /**
+   * The flow, as TOML.
+   */
+  text: string;
+};
+
+/**
+ * The course of the flow so far.
+ */
+export type FlowTrialView = {
+  /**
+   * How the flow ended, if it did.
+   */
+  end?: TrialEnd | null;
+  /**
+   * Each place where the flow waited, and where it waits now.
+   */
+  places: Array<TrialPlace>;
+  /**
+   * The variables now.
+   */
+  variables: Record<string, string>;
+};
+
+/**
+ * The format of a recording.
+ */
+export type Format = "wav" | "alaw" | "opus" | "mp3" | "gsm" | "adpcm";
+
+/**
+ * A gap in a recording, which is filled with silence.
+ */
+export type Gap = {
+  /**
+   * Where it begins in the joined file.
+   */
+  at_ms: number;
+  /**
+   * How long it is.
+   */
+  length_ms: number;
+  /**
+   * Why.
+   */
+  reason: GapReason;
+};
+
+/**
+ * Why nothing was recorded between two parts.
+ */
+export type GapReason = "takeover" | "pause" | "lost";
+
+/**
+ * How long a part is.
+ */
+export type Grain = "hour" | "day" | "week" | "month";
+
+/**
+ * What the figures of work orders are grouped by.
+ */
+export type Grouping = "unit" | "type" | "area" | "handler" | "day" | "month";
+
+/**
+ * A protection from deletion.
+ */
+export type Held = {
+  /**
+   * Who set it.
+   */
+  by?: string | null;
+  /**
+   * The reason.
+   */
+  reason: string;
+  /**
+   * When.
+   */
+  since: number;
+};
+
+/**
+ * What a field holds.
+ */
+export type Holds = "text" | "choice" | "tree" | "date" | "place" | "plate" | "file";
+
+/**
+ * A word or a place that several work orders have.
+ */
+export type HotSpot = {
+  /**
+   * The word or place.
+   */
+  name: string;
+  /**
+   * How many have it.
+   */
+  orders: number;
+};
+
+/**
+ * How to import a file.
+ */
+export type ImportQuery = {
+  /**
+   * As for an edit.
+   */
+  command?: string | null;
+  /**
+   * Only shows what would be imported, and how each column would be used. Nothing is changed.
+   */
+  dry_run?: boolean;
+  /**
+   * The name of the encoding, such as `windows-1250`, if it cannot be detected.
+   */
+  encoding?: string | null;
+  /**
+   * If some rows have errors, imports the others and returns the bad ones. Without it, nothing
+   * is imported then.
+   */
+  skip_bad?: boolean;
+};
+
+/**
+ * The result of an import, or of a dry run.
+ */
+export type Imported = {
+  /**
+   * Customers that are new.
+   */
+  added: number;
+  /**
+   * How many existing customers were found by a telephone number, and not by id or account.
+   */
+  by_number?: number;
+  /**
+   * Existing customers that changed.
+   */
+  changed: number;
+  /**
+   * How each column was used.
+   */
+  columns?: Array<ColumnSaid>;
+  /**
+   * In a dry run: the first customers of the file as they would be.
+   */
+  first?: Array<FirstView>;
+  /**
+   * The first 20 errors.
+   */
+  problems?: Array<string>;
+  /**
+   * Rows with errors.
+   */
+  refused?: number;
+  /**
+   * The rows with errors as a CSV file, with the error in the first column: correct them and
+   * import this file.
+   */
+  to_mend?: string | null;
+  /**
+   * Existing customers that are the same in the file.
+   */
+  unchanged: number;
+};
+
+/**
+ * The interval and its parts, and what counts as answered in time.
+ */
+export type Interval = {
+  /**
+   * The beginning, in Unix milliseconds; without it, from the first record.
+   */
+  from?: number;
+  /**
+   * Separate figures for each hour, day, week or month; without it, for the whole interval.
+   */
+  grain?: Grain | null;
+  /**
+   * A first call counts as successful if the caller does not come to the queue again within this
+   * number of days; 7 by default.
+   */
+  repeat_days?: number;
+  /**
+   * Callers who hang up within this number of seconds do not count against the queue; 5 by
+   * default.
+   */
+  short_seconds?: number;
+  /**
+   * The longest wait in seconds that counts as answered in time; 20 by default.
+   */
+  threshold_seconds?: number;
+  /**
+   * The end, in Unix milliseconds.
+   */
+  to?: number | null;
+  /**
+   * The time zone of the days and hours, by its name in the tz database; UTC by default.
+   */
+  zone?: string | null;
+};
+
+/**
+ * A draft with its entries and errors.
+ */
+export type Judged = {
+  /**
+   * The entries of the text.
+   */
+  entries: unknown;
+  /**
+   * All errors. Without any, it can be published.
+   */
+  faults: Array<Fault>;
+  /**
+   * The flows, as TOML, by name.
+   */
+  flows: Record<string, string>;
+  /**
+   * The steps of the flows, by name.
+   */
+  steps: Record<string, unknown>;
+  /**
+   * Queues, agents, numbers and the like, as TOML.
+   */
+  text: string;
+};
+
+/**
+ * A recording.
+ */
+export type Kept = {
+  /**
+   * Its call.
+   */
+  call: CdrView;
+  /**
+   * The protection from deletion, if there is one.
+   */
+  held?: Held | null;
+  /**
+   * Its name.
+   */
+  recording: string;
+};
+
+/**
+ * What is known about a caller.
+ */
+export type KnownCaller = {
+  /**
+   * The customers with this number, if there are several; ten at most.
+   */
+  candidates?: Array<CustomerView>;
+  /**
+   * The customer with this number, if there is exactly one; otherwise the one with the account
+   * number that the flow collected as `account`.
+   */
+  customer?: CustomerView | null;
+  /**
+   * The latest calls from and to the number, the newest first.
+   */
+  history: Array<PastCall>;
+};
+
+/**
+ * A column of the ladder.
+ */
+export type Lane = "caller" | "node" | "queue" | "agent";
+
+/**
+ * The language of a file.
+ */
+export type Language = "en" | "zh";
+
+/**
+ * Which node is to lead.
+ */
+export type LeaderRequest = {
+  /**
+   * The node.
+   */
+  node: number;
+};
+
+/**
+ * How far one party of a call is.
+ */
+export type LegPhase = "arriving" | "answering" | "dialing" | "ringing" | "answered" | "refusing" | "ending" | "ended";
+
+/**
+ * The kind of a party.
+ */
+export type LegRole = "caller" | "agent" | "trunk" | "target";
+
+/**
+ * One party of a call.
+ */
+export type LegView = {
+  /**
+   * The agent, if it is an agent's phone.
+   */
+  agent?: string | null;
+  /**
+   * Whether its phone holds the call.
+   */
+  held: boolean;
+  /**
+   * Whether its agent is muted.
+   */
+  muted?: boolean;
+  /**
+   * Its number in the call.
+   */
+  number: number;
+  /**
+   * The kind of party.
+   */
+  role: LegRole;
+  /**
+   * The state of the leg.
+   */
+  state: LegPhase;
+  /**
+   * The called address; empty for the caller.
+   */
+  target: string;
+};
+
+/**
+ * A message to a partner, and what became of it.
+ */
+export type LetterView = {
+  /**
+   * When it was written, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * What went wrong last.
+   */
+  detail: string;
+  /**
+   * To which partner.
+   */
+  partner: string;
+  /**
+   * `waiting`, `sending`, `accepted`, `failed`, or `unknown`: it may have arrived.
+   */
+  state: string;
+};
+
+/**
+ * The load of a trunk in one direction.
+ */
+export type Load = {
+  /**
+   * Calls that began since the trunk was configured.
+   */
+  begun: number;
+  /**
+   * Calls now.
+   */
+  calls: number;
+  /**
+   * The highest number of calls; 0: any number.
+   */
+  calls_max: number;
+  /**
+   * Calls that began in the last whole second.
+   */
+  per_second: number;
+  /**
+   * The highest number of new calls a second; 0: any number.
+   */
+  per_second_max: number;
+};
+
+/**
+ * The answer to a log-in.
+ */
+export type LoginAnswer = {
+  /**
+   * The name.
+   */
+  agent: string;
+  /**
+   * When the token expires, in Unix milliseconds.
+   */
+  expires: number;
+  /**
+   * The name for people.
+   */
+  name: string;
+  /**
+   * What the person may do.
+   */
+  role: Role;
+  /**
+   * The token, to be sent as `Authorization: Bearer …`, or in `hello`.
+   */
+  token: string;
+};
+
+/**
+ * A log-in.
+ */
+export type LoginRequest = {
+  /**
+   * The password.
+   */
+  password: string;
+  /**
+   * The name.
+   */
+  user: string;
+};
+
+/**
+ * The node that was ended.
+ */
+export type LostNode = {
+  /**
+   * Its number.
+   */
+  node: number;
+};
+
+/**
+ * One member of the cluster.
+ */
+export type MemberView = {
+  /**
+   * Where the others reach it.
+   */
+  address: string;
+  /**
+   * Its HTTP address.
+   */
+  http?: string | null;
+  /**
+   * Whether it leads.
+   */
+  leader: boolean;
+  /**
+   * The last index that it has confirmed to the leader; only the leader gives it.
+   */
+  matched?: number | null;
+  /**
+   * The node.
+   */
+  node: number;
+  /**
+   * Whether the answering node is in contact with it.
+   */
+  reachable: boolean;
+  /**
+   * Whether it votes.
+   */
+  voter: boolean;
+  /**
+   * Whether it only votes, without calls and desks.
+   */
+  witness?: boolean;
+};
+
+/**
+ * A voicemail message.
+ */
+export type MessageView = {
+  /**
+   * The call in which it was left.
+   */
+  call: string;
+  /**
+   * When it was handled, in Unix milliseconds; missing while it is unhandled.
+   */
+  handled?: number | null;
+  /**
+   * Who handled it; missing for a handled message that was dropped as the oldest of too many.
+   */
+  handled_by?: string | null;
+  /**
+   * Its id, which is also that of its recording.
+   */
+  id: string;
+  /**
+   * When it was left, in Unix milliseconds.
+   */
+  left: number;
+  /**
+   * How long it is.
+   */
+  length_ms: number;
+  /**
+   * The name that came with it.
+   */
+  name?: string | null;
+  /**
+   * The caller's number; empty or `anonymous` when hidden.
+   */
+  number: string;
+  /**
+   * The queue.
+   */
+  queue: string;
+};
+
+/**
+ * Which messages.
+ */
+export type MessagesQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: string | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+  /**
+   * For this queue only.
+   */
+  queue?: string | null;
+  /**
+   * `true`: only unhandled ones; `false`: only handled ones; both by default.
+   */
+  waiting?: boolean | null;
+};
+
+/**
+ * A node that is to become a member.
+ */
+export type NewMember = {
+  /**
+   * Its `cluster.listen`.
+   */
+  address: string;
+  /**
+   * Its `http.listen`, told to clients of nodes whose configuration does not name it.
+   */
+  http?: string | null;
+  /**
+   * Its `node.id`, which no other member may have.
+   */
+  node: number;
+};
+
+/**
+ * A work order that is to be opened.
+ */
+export type NewOrder = {
+  /**
+   * What the caller was told, if it is answered at once.
+   */
+  answer?: string | null;
+  /**
+   * The fields of its type.
+   */
+  fields?: Record<string, string>;
+  /**
+   * What is attached.
+   */
+  files?: Array<Attachment>;
+  /**
+   * Whether it is a major one.
+   */
+  major?: boolean;
+  /**
+   * What the sender calls it. An order that comes again under the same one is not opened again.
+   */
+  reference?: string | null;
+  /**
+   * Who wants it.
+   */
+  reporter?: Reporter;
+  /**
+   * What the caller wants: 20,000 characters at most.
+   */
+  text: string;
+  /**
+   * Its type.
+   */
+  type?: string;
+};
+
+/**
+ * A new password.
+ */
+export type NewPassword = {
+  /**
+   * The new password: at least 8 characters, at most 256 bytes.
+   */
+  new: string;
+  /**
+   * The present password.
+   */
+  old: string;
+};
+
+/**
+ * A node and its load.
+ */
+export type NodeView = {
+  /**
+   * Calls that it owns.
+   */
+  calls: number;
+  /**
+   * Whether it drains: its calls move to other nodes, and it gets no new ones.
+   */
+  draining: boolean;
+  /**
+   * Service addresses that it holds.
+   */
+  homes: number;
+  /**
+   * Whether it leads, as far as the answering node knows.
+   */
+  leader: boolean;
+  /**
+   * The node.
+   */
+  node: number;
+  /**
+   * The oldest and the newest version of commands and state that its build reads; both 0 if it
+   * has not said.
+   */
+  reads: Array<number>;
+  /**
+   * Whether it is up, as the cluster has decided; without a leader, whether the answering node
+   * is in contact with it.
+   */
+  up: boolean;
+  /**
+   * Whether it only votes and has no calls; then it never counts as up, and never as lost.
+   */
+  witness: boolean;
+};
+
+/**
+ * One thing that happened to a call.
+ */
+export type Note = {
+  /**
+   * When.
+   */
+  at: number;
+  /**
+   * What happened, in words.
+   */
+  what: string;
+};
+
+/**
+ * The figures of the calls with a number.
+ */
+export type NumberReport = {
+  /**
+   * The caller hung up before.
+   */
+  abandoned: number;
+  /**
+   * Two people talked.
+   */
+  answered: number;
+  /**
+   * Its calls: the sum of the next four.
+   */
+  calls: number;
+  /**
+   * When the latest call came, in Unix milliseconds.
+   */
+  latest: number;
+  /**
+   * The number; empty if it was hidden.
+   */
+  number: string;
+  /**
+   * A flow served the caller completely, or the caller left a message.
+   */
+  served: number;
+  /**
+   * Conversation ÷ answered, in seconds. None without such calls.
+   */
+  talk_seconds?: number | null;
+  /**
+   * The caller did not reach anybody: busy, no answer, closed, refused, full, too long a wait,
+   * or a fault.
+   */
+  unserved: number;
+  /**
+   * Wait in queues ÷ calls, in seconds.
+   */
+  wait_seconds: number;
+};
+
+/**
+ * An internal number. Numbers that only refuse calls are left out.
+ */
+export type NumberView = {
+  /**
+   * Where it leads, for people: the name of a queue, an agent or a flow. Empty where it depends.
+   */
+  name: string;
+  /**
+   * The number to dial.
+   */
+  number: string;
+  /**
+   * The queue to which it leads.
+   */
+  queue?: string | null;
+  /**
+   * Agents who could get a call from that queue now.
+   */
+  ready?: number | null;
+  /**
+   * Callers who are waiting there.
+   */
+  waiting?: number | null;
+};
+
+/**
+ * Which numbers a report is about.
+ */
+export type NumbersOf = "dialled" | "callers" | "called";
+
+/**
+ * Which numbers, between which times.
+ */
+export type NumbersQuery = {
+  /**
+   * Arrived at or after, in Unix milliseconds.
+   */
+  from?: number | null;
+  /**
+   * Which numbers; `dialled` by default.
+   */
+  of?: NumbersOf;
+  /**
+   * Arrived before, in Unix milliseconds.
+   */
+  to?: number | null;
+};
+
+/**
+ * When a notice is sent.
+ */
+export type Occasion = "opened" | "extended" | "answered" | "refused" | "assigned" | "urged" | "warning" | "overdue" | "escalation";
+
+/**
+ * What somebody is to a work order.
+ */
+export type Office = "agent" | "reviewer" | "dispatcher" | "approver" | "unit";
+
+/**
+ * What is done with a work order. docs/orders.md says what each verb needs.
+ */
+export type OrderAct = {
+  /**
+   * Of `urge`: the call in which the caller urged, which counts once.
+   */
+  call?: string | null;
+  /**
+   * Of `edit`: type, text, fields, reporter and whether it is major, as they are to be.
+   */
+  edited?: NewOrder | null;
+  /**
+   * What is attached with it.
+   */
+  files?: Array<Attachment>;
+  /**
+   * Of `merge`: the other order.
+   */
+  into?: number | null;
+  /**
+   * Of `split`: the texts of 2 to 20 parts.
+   */
+  parts?: Array<string>;
+  /**
+   * Of `rate`: 1 to 5. Up to 2 the caller is dissatisfied.
+   */
+  score?: number | null;
+  /**
+   * Of `advance`: the stage.
+   */
+  stage?: string | null;
+  /**
+   * The reason, the reply, the answer or the note.
+   */
+  text?: string;
+  /**
+   * Of `assign`: the unit; without it, the one on duty.
+   */
+  unit?: string | null;
+  /**
+   * The verb.
+   */
+  verb: Verb;
+  /**
+   * The version that was read. All but `note`, `urge` and `call` need it, and fail with `conflict` if it is old.
+   */
+  version?: number | null;
+};
+
+/**
+ * A state that a type of work order may go through.
+ */
+export type OrderCheck = "review" | "approval" | "dispatch" | "acceptance" | "callback";
+
+/**
+ * What became of work orders: accepted = answered + refused + merged + finished + open.
+ */
+export type OrderCounts = {
+  /**
+   * Opened.
+   */
+  accepted: number;
+  /**
+   * Answered at once.
+   */
+  answered: number;
+  /**
+   * Worked on and closed.
+   */
+  finished: number;
+  /**
+   * The caller had an answer when it was due.
+   */
+  in_time: number;
+  /**
+   * Merged into others.
+   */
+  merged: number;
+  /**
+   * Still open.
+   */
+  open: number;
+  /**
+   * The caller had it later, or is still waiting after it was due.
+   */
+  overdue: number;
+  /**
+   * Rated by the caller.
+   */
+  rated: number;
+  /**
+   * Sent back to a unit at least once.
+   */
+  redone: number;
+  /**
+   * Refused, or withdrawn by their sender.
+   */
+  refused: number;
+  /**
+   * Rated 3 or better.
+   */
+  satisfied: number;
+};
+
+/**
+ * A work order with all that belongs to it.
+ */
+export type OrderDetail = {
+  /**
+   * For who may merge it: open orders of the same caller, plate or place, or with much the same words.
+   */
+  duplicates: Array<WorkOrder>;
+  /**
+   * Its parts, and what was merged into it.
+   */
+  family: Array<WorkOrder>;
+  /**
+   * What was sent to partners about it.
+   */
+  letters: Array<LetterView>;
+  /**
+   * Those of them that need a text.
+   */
+  need_words: Array<Verb>;
+  /**
+   * The unit on duty.
+   */
+  on_duty?: string | null;
+  /**
+   * The order.
+   */
+  order: WorkOrder;
+  /**
+   * The stages that it can move to.
+   */
+  stages: Array<string>;
+  /**
+   * Its history, the latest 1,000 steps.
+   */
+  steps: Array<OrderStep>;
+  /**
+   * Its type, as it goes by it.
+   */
+  type: OrderType;
+  /**
+   * What the asker can do with it now, the likeliest first.
+   */
+  verbs: Array<Verb>;
+};
+
+/**
+ * Something that is asked of each order of a type.
+ */
+export type OrderField = {
+  /**
+   * What it holds.
+   */
+  holds?: Holds;
+  /**
+   * Its name in files and the API. A variable of the call with this name fills it in. Figures are grouped by `area`.
+   */
+  id: string;
+  /**
+   * Its name for people.
+   */
+  name?: string | null;
+  /**
+   * Its name on Chinese pages.
+   */
+  name_zh?: string | null;
+  /**
+   * Whether people have to fill it in.
+   */
+  required?: boolean;
+  /**
+   * What can be chosen. In a tree, ` / ` stands between the levels.
+   */
+  values?: Array<string>;
+  /**
+   * The same on Chinese pages, in the same order.
+   */
+  values_zh?: Array<string>;
+};
+
+/**
+ * The figures of work orders.
+ */
+export type OrderFigures = {
+  /**
+   * By their keys.
+   */
+  groups: Array<OrderGroup>;
+  /**
+   * The places with most orders.
+   */
+  places: Array<HotSpot>;
+  /**
+   * The words that most of the period's latest 2,000 orders have.
+   */
+  words: Array<HotSpot>;
+};
+
+/**
+ * The figures of one group.
+ */
+export type OrderGroup = {
+  /**
+   * The unit, type, area, handler, day or month; empty for orders without one.
+   */
+  key: string;
+  /**
+   * In the period.
+   */
+  now: OrderCounts;
+  /**
+   * In the period before: as many whole months, or else as long a time. Of a day or month, the one before it.
+   */
+  period_before: OrderCounts;
+  /**
+   * A year earlier.
+   */
+  year_before: OrderCounts;
+};
+
+/**
+ * A message that a partner passes on, such as a gateway for SMS.
+ */
+export type OrderNotice = {
+  /**
+   * When it is sent.
+   */
+  on?: Occasion;
+  /**
+   * The partner that gets it.
+   */
+  partner: string;
+  /**
+   * What it says. `{number}`, `{due}` and `{answer}` stand for those of the order.
+   */
+  text: string;
+};
+
+/**
+ * What came of an entry.
+ */
+export type OrderResult = {
+  /**
+   * The order that it reached; of a file, the last one.
+   */
+  number: number;
+  /**
+   * How many orders or answers were new: 0 for a repetition.
+   */
+  taken: number;
+  /**
+   * Its version now.
+   */
+  version: number;
+};
+
+/**
+ * Who may use a verb on the orders of a type.
+ */
+export type OrderRule = {
+  /**
+   * Who may. Empty: nobody.
+   */
+  by?: Array<Office>;
+  /**
+   * The verb.
+   */
+  verb?: Verb;
+};
+
+/**
+ * What is configured of work orders, and what the asker is to them.
+ */
+export type OrderSetup = {
+  /**
+   * The types of which the asker may open orders.
+   */
+  may_open: Array<string>;
+  /**
+   * The ids of the partners.
+   */
+  partners: Array<string>;
+  /**
+   * The types.
+   */
+  types: Array<OrderType>;
+  /**
+   * The units.
+   */
+  units: Array<Unit>;
+};
+
+/**
+ * A state of the work on an order, such as `shipped`. The unit moves the order from one to the next.
+ */
+export type OrderStage = {
+  /**
+   * The stages that it follows. Empty: it is a first one.
+   */
+  follows?: Array<string>;
+  /**
+   * Its name in the API.
+   */
+  id: string;
+  /**
+   * Whether the work may end here. If any stage says so, a unit replies only in these.
+   */
+  last?: boolean;
+  /**
+   * Its name for people.
+   */
+  name?: string | null;
+  /**
+   * Its name on Chinese pages.
+   */
+  name_zh?: string | null;
+};
+
+/**
+ * Where a work order is.
+ */
+export type OrderState = "new" | "approval" | "unassigned" | "split" | "assigned" | "working" | "replied" | "callback" | "closed";
+
+/**
+ * Something that happened to a work order.
+ */
+export type OrderStep = {
+  /**
+   * When.
+   */
+  at: number;
+  /**
+   * Who did it; missing for a caller, a partner or the clock.
+   */
+  by?: string | null;
+  /**
+   * The unit, the stage, the other order, the score, or which clock.
+   */
+  detail: string;
+  /**
+   * In their words. Of an edit, what it said before.
+   */
+  text: string;
+  /**
+   * A verb, or what else happened: docs/orders.md.
+   */
+  what: string;
+};
+
+/**
+ * A type of work order: docs/orders-setup.md.
+ */
+export type OrderType = {
+  /**
+   * The calendar whose open days are working days, and in whose zone dates are told.
+   */
+  calendar?: string | null;
+  /**
+   * The states that it goes through beside the work itself.
+   */
+  checks?: Array<OrderCheck>;
+  /**
+   * Whether units and partners do not see who reported it, until an approver lets them.
+   */
+  confidential?: boolean;
+  /**
+   * What its times are counted in.
+   */
+  counted_in?: CountedIn;
+  /**
+   * The time until the caller has an answer, from the opening. It never starts again.
+   */
+  due?: number;
+  /**
+   * How long after `due` approvers, the unit's leaders and supervisors are told.
+   */
+  escalate_after?: number | null;
+  /**
+   * What an extension adds to `due` and `unit_due`; without it there is none.
+   */
+  extension?: number | null;
+  /**
+   * What is asked beside the text.
+   */
+  field?: Array<OrderField>;
+  /**
+   * Its name in flows, files and the API.
+   */
+  id: string;
+  /**
+   * How long an order is kept after it is closed; without it, for ever.
+   */
+  keep_days?: number | null;
+  /**
+   * Its name for people.
+   */
+  name?: string | null;
+  /**
+   * Its name on Chinese pages.
+   */
+  name_zh?: string | null;
+  /**
+   * Messages that are sent.
+   */
+  notice?: Array<OrderNotice>;
+  /**
+   * How often a dissatisfied caller sends it back to the unit.
+   */
+  redos?: number;
+  /**
+   * The time in which a unit may return an order; without it, always.
+   */
+  return_due?: number | null;
+  /**
+   * Who may use a verb, where that is not as usual.
+   */
+  rule?: Array<OrderRule>;
+  /**
+   * The time of a unit to sign for an order.
+   */
+  sign_due?: number | null;
+  /**
+   * The states of the work.
+   */
+  stage?: Array<OrderStage>;
+  /**
+   * The time of a unit to reply, from each assignment.
+   */
+  unit_due?: number | null;
+  /**
+   * How long before `due` and `unit_due` there is a warning.
+   */
+  warn_before?: number | null;
+};
+
+/**
+ * How to import a file of work orders. A row that comes again is passed over.
+ */
+export type OrdersImportQuery = {
+  /**
+   * Whether it has that partner's answers to orders that were handed out.
+   */
+  feedback?: boolean;
+  /**
+   * The partner that it comes from.
+   */
+  partner?: string | null;
+  /**
+   * The type of rows that name none.
+   */
+  type?: string | null;
+};
+
+/**
+ * Which work orders.
+ */
+export type OrdersQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: string | null;
+  /**
+   * Opened at or after, in Unix milliseconds.
+   */
+  from?: number | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+  /**
+   * The reporter's telephone number, in any notation.
+   */
+  phone?: string | null;
+  /**
+   * The number of an order, or words that it has. The best come first, and there is no next page.
+   */
+  q?: string | null;
+  /**
+   * From this source, such as `partner:province`.
+   */
+  source?: string | null;
+  /**
+   * Opened before.
+   */
+  to?: number | null;
+  /**
+   * Which list; all by default.
+   */
+  tray?: Tray;
+  /**
+   * Of this type.
+   */
+  type?: string | null;
+  /**
+   * Of this unit.
+   */
+  unit?: string | null;
+  /**
+   * Of a file: the time zone of its times; UTC by default.
+   */
+  zone?: string | null;
+};
+
+/**
+ * The outcome of a call.
+ */
+export type Outcome = "answered" | "abandoned" | "rejected" | "busy" | "no-answer" | "ivr-completed" | "waited-too-long" | "queue-full" | "failed" | "closed" | "not-reached" | "left-message";
+
+/**
+ * A page of a list.
+ */
+export type Page = {
+  /**
+   * The rows.
+   */
+  items: Array<MemberView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page10 = {
+  /**
+   * The rows.
+   */
+  items: Array<Slot>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page11 = {
+  /**
+   * The rows.
+   */
+  items: Array<Adherence>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page12 = {
+  /**
+   * The rows.
+   */
+  items: Array<MessageView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page13 = {
+  /**
+   * The rows.
+   */
+  items: Array<Kept>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page14 = {
+  /**
+   * The rows.
+   */
+  items: Array<AccessView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page15 = {
+  /**
+   * The rows.
+   */
+  items: Array<Alarm>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page16 = {
+  /**
+   * The rows.
+   */
+  items: Array<NodeView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page17 = {
+  /**
+   * The rows.
+   */
+  items: Array<TrunkView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page18 = {
+  /**
+   * The rows.
+   */
+  items: Array<RegistrationView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page19 = {
+  /**
+   * The rows.
+   */
+  items: Array<Colleague>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page2 = {
+  /**
+   * The rows.
+   */
+  items: Array<CallView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page20 = {
+  /**
+   * The rows.
+   */
+  items: Array<NumberView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page21 = {
+  /**
+   * The rows.
+   */
+  items: Array<PhoneView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page22 = {
+  /**
+   * The rows.
+   */
+  items: Array<CustomerView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page23 = {
+  /**
+   * The rows.
+   */
+  items: Array<RevisionView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page24 = {
+  /**
+   * The rows.
+   */
+  items: Array<PromptView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page25 = {
+  /**
+   * The rows.
+   */
+  items: Array<WorkOrder>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page3 = {
+  /**
+   * The rows.
+   */
+  items: Array<Agent>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page4 = {
+  /**
+   * The rows.
+   */
+  items: Array<QueueView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page5 = {
+  /**
+   * The rows.
+   */
+  items: Array<CdrView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page6 = {
+  /**
+   * The rows.
+   */
+  items: Array<Callback>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page7 = {
+  /**
+   * The rows.
+   */
+  items: Array<QueueReport>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page8 = {
+  /**
+   * The rows.
+   */
+  items: Array<AgentReport>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type Page9 = {
+  /**
+   * The rows.
+   */
+  items: Array<NumberReport>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * One file of a recording.
+ */
+export type PartView = {
+  /**
+   * The time of its first sample.
+   */
+  began: number;
+  /**
+   * Bytes of the file.
+   */
+  bytes: number;
+  /**
+   * The epoch of the call: how many nodes have handled it before.
+   */
+  epoch: number;
+  /**
+   * The name of the file in the folder of recordings.
+   */
+  file: string;
+  /**
+   * How long it is.
+   */
+  length_ms: number;
+  /**
+   * The node that wrote it.
+   */
+  node: number;
+  /**
+   * The nodes that have it.
+   */
+  places: Array<number>;
+  /**
+   * The checksum of the file; missing while it is being written.
+   */
+  sha256?: string | null;
+};
+
+/**
+ * What organisations tell each other of work orders.
+ */
+export type PartnerMessage = {
+  /**
+   * The order, with the sender's `reference`.
+   */
+  order: NewOrder;
+  what: "order";
+} | {
+  /**
+   * The answer, or why it is refused.
+   */
+  answer: string;
+  /**
+   * The `reference` that the order came with.
+   */
+  reference: string;
+  /**
+   * Whether it is refused.
+   */
+  refused?: boolean;
+  what: "feedback";
+} | {
+  /**
+   * Its `reference`.
+   */
+  reference: string;
+  what: "withdrawal";
+};
+
+/**
+ * One side of a call.
+ */
+export type Party = "caller" | "agent" | "called" | "system";
+
+/**
+ * A call that has ended.
+ */
+export type PastCall = {
+  /**
+   * The agent who talked last or dialled.
+   */
+  agent?: string | null;
+  /**
+   * When.
+   */
+  arrived: number;
+  /**
+   * The call.
+   */
+  call: string;
+  /**
+   * The direction of the call.
+   */
+  direction: CallDirection;
+  /**
+   * The disposition that the agent gave.
+   */
+  disposition?: string | null;
+  /**
+   * The agent's note.
+   */
+  note?: string | null;
+  /**
+   * The outcome.
+   */
+  outcome: Outcome;
+  /**
+   * The queue that it was in last.
+   */
+  queue?: string | null;
+  /**
+   * Milliseconds of conversation.
+   */
+  talk_ms: number;
+};
+
+/**
+ * The phase of a call.
+ */
+export type Phase = "arriving" | "ivr" | "queued" | "offered" | "dialing" | "bridged" | "consulting" | "conference" | "echo" | "ended" | "parked";
+
+/**
+ * A shared phone.
+ */
+export type PhoneView = {
+  /**
+   * The agent who uses it.
+   */
+  agent?: string | null;
+  /**
+   * Its name, for `use-phone`.
+   */
+  name: string;
+  /**
+   * Whether it is registered. A phone with a configured address need not be.
+   */
+  registered: boolean;
+};
+
+/**
+ * The past period to plan from, and the target.
+ */
+export type Plan = {
+  /**
+   * The beginning, in Unix milliseconds; four weeks before `to` by default.
+   */
+  from?: number | null;
+  /**
+   * The percentage of callers to answer within the threshold; 80 by default.
+   */
+  target_percent?: number;
+  /**
+   * The threshold in seconds; 20 by default.
+   */
+  threshold_seconds?: number;
+  /**
+   * The end, in Unix milliseconds; now by default.
+   */
+  to?: number | null;
+  /**
+   * The time zone by its name in the tz database; UTC by default.
+   */
+  zone?: string | null;
+};
+
+/**
+ * What a caller hears: exactly one of `text`, `spell` and `file`.
+ */
+export type Prompt = {
+  /**
+   * A file in the folder of prompts.
+   */
+  file?: string | null;
+  /**
+   * The language of the text; without it `en`.
+   */
+  language?: string | null;
+  /**
+   * Text to be spoken character by character, as a number by its digits.
+   */
+  spell?: string | null;
+  /**
+   * Text to be spoken.
+   */
+  text?: string | null;
+};
+
+/**
+ * How a prompt is uploaded.
+ */
+export type PromptQuery = {
+  /**
+   * Whether it replaces a prompt of the same name. With `false` the old one stays, and the
+   * answer is `conflict`.
+   */
+  replace?: boolean;
+};
+
+/**
+ * An uploaded prompt, as people see it.
+ */
+export type PromptView = {
+  /**
+   * When, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * Who uploaded it.
+   */
+  by: string;
+  /**
+   * How large it is.
+   */
+  bytes: number;
+  /**
+   * Where in the log it was uploaded.
+   */
+  index: number;
+  /**
+   * Its name in flows.
+   */
+  name: string;
+};
+
+/**
+ * The published revision.
+ */
+export type PublishedAs = {
+  /**
+   * Its number.
+   */
+  revision: number;
+};
+
+/**
+ * The figures of the calls that entered a queue in an interval.
+ */
+export type QueueReport = {
+  /**
+   * The caller hung up.
+   */
+  abandoned: number;
+  /**
+   * Of the abandoned, those within the short time.
+   */
+  abandoned_short: number;
+  /**
+   * 100 × (abandoned − abandoned short) ÷ (offered − abandoned short).
+   */
+  abandonment_percent?: number | null;
+  /**
+   * Average handle time: (talk with hold + wrap-up) of the answered ÷ answered, in seconds.
+   */
+  aht_seconds?: number | null;
+  /**
+   * An agent answered them.
+   */
+  answered: number;
+  /**
+   * Of the answered, those within the threshold.
+   */
+  answered_in_time: number;
+  /**
+   * Average speed of answer: waits of the answered ÷ answered, in seconds.
+   */
+  asa_seconds?: number | null;
+  /**
+   * The beginning of the part, in Unix milliseconds, if `grain` is given.
+   */
+  begins?: number | null;
+  /**
+   * First contact resolution: 100 × known callers who did not come to the queue again ÷ known
+   * callers.
+   */
+  first_contact_percent?: number | null;
+  /**
+   * They went on to another destination.
+   */
+  flowed_out: number;
+  /**
+   * Calls that entered it and are still in progress. They are not among the offered.
+   */
+  going_on?: number;
+  /**
+   * Of the answered, those whose number is known.
+   */
+  known_callers: number;
+  /**
+   * The longest wait of all, in milliseconds.
+   */
+  longest_wait_ms: number;
+  /**
+   * Calls that entered it and have ended: the sum of the next four.
+   */
+  offered: number;
+  /**
+   * The queue.
+   */
+  queue: string;
+  /**
+   * They were ended: the queue was full or the wait too long, and it does not overflow.
+   */
+  refused: number;
+  /**
+   * Sum of these scores ÷ scores. From 0 to 10.
+   */
+  score_average?: number | null;
+  /**
+   * Scores that callers gave to the answered.
+   */
+  scores: number;
+  /**
+   * 100 × answered in time ÷ (offered − abandoned short). None without such calls.
+   */
+  service_level_percent?: number | null;
+};
+
+/**
+ * One queue.
+ */
+export type QueueView = {
+  /**
+   * Of them, given up by the caller.
+   */
+  abandoned: number;
+  /**
+   * Of them, answered by an agent.
+   */
+  answered: number;
+  /**
+   * The average wait of answered callers in milliseconds.
+   */
+  answered_wait_ms: number;
+  /**
+   * Of them, those who are ready, in a call or in wrap-up.
+   */
+  available: number;
+  /**
+   * The dispositions that an agent can give: code and name. Empty: anything.
+   */
+  dispositions: Record<string, string>;
+  /**
+   * Calls that entered since it was configured.
+   */
+  entered: number;
+  /**
+   * The expected wait of a new caller in milliseconds, if it can be estimated.
+   */
+  expected_wait_ms?: number | null;
+  /**
+   * Since when the first of them waits.
+   */
+  first_since?: number | null;
+  /**
+   * Its id.
+   */
+  id: string;
+  /**
+   * Unhandled voicemail messages.
+   */
+  messages?: number;
+  /**
+   * The name for people.
+   */
+  name: string;
+  /**
+   * Of them, overflowed or ended by the queue.
+   */
+  overflowed: number;
+  /**
+   * Agents who could get a call from it.
+   */
+  ready: number;
+  /**
+   * Agents who serve it and are signed in.
+   */
+  signed_in: number;
+  /**
+   * Of them, those who have left the line and are to be called back.
+   */
+  to_call_back?: number;
+  /**
+   * Callers in it.
+   */
+  waiting: number;
+};
+
+/**
+ * How a value is read.
+ */
+export type ReadQuery = {
+  /**
+   * Whether the answer must include every change that any node has acknowledged. This asks the
+   * cluster; without it, the answer is what this node knows.
+   */
+  linear?: boolean;
+};
+
+/**
+ * Why a leg or a call ended.
+ */
+export type Reason = "hung-up" | "cancelled" | "refused" | "no-answer" | "lost" | "peer-gone" | "withdrawn" | "flow-ended" | "waited-too-long" | "reconfigured" | "failed" | "transferred";
+
+/**
+ * The form in which a recording is sent.
+ */
+export type RecordingQuery = {
+  /**
+   * Whether browsers save it as a file instead of playing it. The list of accesses shows it,
+   * too.
+   */
+  download?: boolean;
+  /**
+   * The format; `wav` by default.
+   */
+  format?: Format;
+};
+
+/**
+ * A recording, as the cluster knows it.
+ */
+export type RecordingView = {
+  /**
+   * Bytes of the joined file, at this moment.
+   */
+  bytes: number;
+  /**
+   * Gaps in the recording, which are filled with silence.
+   */
+  gaps: Array<Gap>;
+  /**
+   * The recording.
+   */
+  id: string;
+  /**
+   * Its files, in their order.
+   */
+  parts: Array<PartView>;
+  /**
+   * Samples a second of each of its two channels.
+   */
+  rate_hz: number;
+};
+
+/**
+ * A phone that is registered or was refused. A person with several phones has several.
+ */
+export type RegistrationView = {
+  /**
+   * The address that it gave. Missing if it is not registered.
+   */
+  contact?: string | null;
+  /**
+   * The name that it registers as: an agent's, or that of a shared phone.
+   */
+  phone: string;
+  /**
+   * Why the answering node has refused it since then.
+   */
+  refused?: string | null;
+  /**
+   * The time of the last refusal, in Unix milliseconds.
+   */
+  refused_at?: number | null;
+  /**
+   * The address from which it sends: another one if there is a router with NAT in between.
+   */
+  seen_at?: string | null;
+  /**
+   * How it is reached: `udp`, `tcp` or `tls`.
+   */
+  transport?: string | null;
+  /**
+   * Until when the registration holds, in Unix milliseconds.
+   */
+  until?: number | null;
+};
+
+/**
+ * How a customer is removed.
+ */
+export type RemoveQuery = {
+  /**
+   * As for an edit.
+   */
+  command?: string | null;
+  /**
+   * The version that the client has read.
+   */
+  version?: number;
+};
+
+/**
+ * A command was done.
+ */
+export type ReplyFrame = {
+  /**
+   * The client's id of the command.
+   */
+  id: string;
+  /**
+   * The index at which it was done, or was found to be done. Its events may come before or
+   * after this.
+   */
+  index: number;
+  /**
+   * The result.
+   */
+  result: ResultView;
+};
+
+/**
+ * The result of an audit.
+ */
+export type Report = {
+  /**
+   * What was proven, from which evidence, and over which range.
+   */
+  covers: Array<string>;
+  /**
+   * What is wrong.
+   */
+  findings: Array<Finding>;
+  /**
+   * The number of further findings.
+   */
+  findings_more: number;
+  /**
+   * Where the evidence is incomplete.
+   */
+  gaps: Array<string>;
+  /**
+   * Whether every call has exactly one end and one record.
+   */
+  good: boolean;
+  /**
+   * The last command that the state has.
+   */
+  index: number;
+  /**
+   * The node whose data was audited; 0 if unknown.
+   */
+  node: number;
+  /**
+   * A hash of the state: equal on all nodes at equal commands.
+   */
+  state_hash: string;
+};
+
+/**
+ * Who wants something, and the call in which they said so.
+ */
+export type Reporter = {
+  /**
+   * The call, by which its record and recording are found.
+   */
+  call?: string | null;
+  /**
+   * Where the call came in, and what its flow had learned.
+   */
+  context?: Record<string, string>;
+  /**
+   * Their e-mail address.
+   */
+  email?: string | null;
+  /**
+   * Their name.
+   */
+  name?: string | null;
+  /**
+   * Their telephone number.
+   */
+  phone?: string | null;
+};
+
+/**
+ * The result of a command.
+ */
+export type ResultView = {
+  is: "done";
+} | {
+  is: "already";
+} | {
+  /**
+   * The call's id.
+   */
+  call: string;
+  is: "dialing";
+} | {
+  is: "signed-in";
+} | {
+  is: "afterwards";
+} | {
+  is: "parked";
+  /**
+   * 1 to 99.
+   */
+  slot: number;
+};
+
+/**
+ * The published texts, without passwords.
+ */
+export type RevisionText = {
+  /**
+   * The flows, as TOML, by name.
+   */
+  flows: Record<string, string>;
+  /**
+   * Queues, agents, numbers and the like, as TOML.
+   */
+  text: string;
+};
+
+/**
+ * A published revision.
+ */
+export type RevisionView = {
+  /**
+   * When, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * Who published it.
+   */
+  by: string;
+  /**
+   * Whether the files of the nodes are in force since then.
+   */
+  is_of_files: boolean;
+  /**
+   * The note of the person who published it.
+   */
+  note: string;
+  /**
+   * Its number: its place in the log.
+   */
+  revision: number;
+};
+
+/**
+ * Which revisions.
+ */
+export type RevisionsQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: number | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+};
+
+/**
+ * The permissions of a person or program. Each role of a person includes those before it.
+ */
+export type Role = "service" | "handler" | "agent" | "supervisor" | "administrator";
+
+/**
+ * Which schedule, and in which past period.
+ */
+export type Schedule = {
+  /**
+   * The calendar with the planned hours.
+   */
+  calendar: string;
+  /**
+   * The beginning, in Unix milliseconds; four weeks before `to` by default.
+   */
+  from?: number | null;
+  /**
+   * The end, in Unix milliseconds; now by default.
+   */
+  to?: number | null;
+};
+
+/**
+ * A stretch of a call.
+ */
+export type SegmentView = {
+  /**
+   * When it began.
+   */
+  began: number;
+  /**
+   * The result: `answered`, `abandoned`, `flowed-out`, `refused` or `ended`.
+   */
+  came_to: string;
+  /**
+   * When it ended.
+   */
+  ended?: number | null;
+  /**
+   * Milliseconds of it on hold.
+   */
+  held_ms: number;
+  /**
+   * The kind: `ivr`, `queue`, `ringing`, `talk`, `echo` or `park`.
+   */
+  kind: string;
+  /**
+   * Milliseconds of it in which the call rang at an agent.
+   */
+  rang_ms: number;
+  /**
+   * The flow, queue or agent.
+   */
+  with?: string | null;
+};
+
+/**
+ * How urgent it is.
+ */
+export type Severity = "ticket" | "page";
+
+/**
+ * Half an hour of the week in a queue.
+ */
+export type Slot = {
+  /**
+   * The least number of agents who reach the target.
+   */
+  agents: number;
+  /**
+   * Average handle time of the queue in the whole period, in seconds.
+   */
+  aht_seconds: number;
+  /**
+   * Calls that came in it, on average.
+   */
+  calls: number;
+  /**
+   * When it begins, in minutes from midnight.
+   */
+  minute: number;
+  /**
+   * The queue.
+   */
+  queue: string;
+  /**
+   * The percentage of callers whom they answer within the threshold.
+   */
+  service_level_percent: number;
+  /**
+   * The day of the week, from 1, Monday, to 7.
+   */
+  weekday: number;
+};
+
+/**
+ * The state of an agent.
+ */
+export type State = "logged-out" | "not-ready" | "ready" | "reserved" | "ringing" | "talking" | "held" | "wrap-up";
+
+/**
+ * The node and its cluster, in a few numbers.
+ */
+export type Status = {
+  /**
+   * Agents by state.
+   */
+  agents: Record<string, number>;
+  /**
+   * The version of commands and state that the cluster has agreed on.
+   */
+  agreed: number;
+  /**
+   * The last index applied here.
+   */
+  applied: number;
+  /**
+   * Calls by phase.
+   */
+  calls: Record<string, number>;
+  /**
+   * The last index known to be committed.
+   */
+  committed: number;
+  /**
+   * The node that leads, if one does.
+   */
+  leader?: number | null;
+  /**
+   * The node that answers.
+   */
+  node: number;
+  /**
+   * Whether it takes new calls and clients.
+   */
+  ready: boolean;
+  /**
+   * Why it is not ready.
+   */
+  reasons: Array<string>;
+  /**
+   * Desks signed in, on all nodes.
+   */
+  sessions: number;
+  /**
+   * The Raft term.
+   */
+  term: number;
+  /**
+   * The version of its program.
+   */
+  version: string;
+  /**
+   * Callers in queues.
+   */
+  waiting: number;
+};
+
+/**
+ * One thing that happened.
+ */
+export type Step = {
+  /**
+   * When, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * The side that acts.
+   */
+  from: Lane;
+  /**
+   * The command in the log that caused it.
+   */
+  index: number;
+  /**
+   * The state of the call after it.
+   */
+  state: string;
+  /**
+   * The side that it concerns.
+   */
+  to: Lane;
+  /**
+   * What happened, in words.
+   */
+  what: string;
+  /**
+   * Why this agent was chosen, a reason in each line.
+   */
+  why: Array<string>;
+};
+
+/**
+ * An uploaded file.
+ */
+export type StoredFile = {
+  /**
+   * Its size.
+   */
+  bytes: number;
+  /**
+   * The SHA-256 of its content, by which it is attached.
+   */
+  hash: string;
+  /**
+   * What it is, by its content. Anything but pictures, sound, video and PDF is `application/octet-stream`.
+   */
+  media_type: string;
+};
+
+/**
+ * The story of a call.
+ */
+export type Story = {
+  /**
+   * The call.
+   */
+  call: string;
+  /**
+   * Steps that are not kept, all of them after step `dropped_behind`.
+   */
+  dropped: number;
+  /**
+   * The number of steps before those that are not kept.
+   */
+  dropped_behind: number;
+  /**
+   * Whether the call has ended.
+   */
+  ended: boolean;
+  /**
+   * The caller.
+   */
+  from: string;
+  /**
+   * What happened, the oldest first.
+   */
+  steps: Array<Step>;
+  /**
+   * The dialled number.
+   */
+  to: string;
+};
+
+/**
+ * Who hears the supervisor. The supervisor always hears the whole conversation.
+ */
+export type SupervisionMode = "listen" | "whisper" | "barge";
+
+/**
+ * A supervisor in an agent's conversation.
+ */
+export type SupervisionView = {
+  /**
+   * The supervisor.
+   */
+  by: string;
+  /**
+   * The leg of the supervisor's phone.
+   */
+  leg: number;
+  /**
+   * Who hears the supervisor.
+   */
+  mode: SupervisionMode;
+  /**
+   * The agent.
+   */
+  of: string;
+};
+
+/**
+ * A draft to publish.
+ */
+export type ToPublish = {
+  /**
+   * Different for each publication, 1 to 64 bytes: one that is repeated with the same id is not
+   * done again.
+   */
+  command?: string | null;
+  /**
+   * What to publish. Without it, the files of the nodes are used again.
+   */
+  draft?: Draft | null;
+  /**
+   * Why, in a few words.
+   */
+  note?: string;
+  /**
+   * The revision on which it is based.
+   */
+  over: number;
+};
+
+/**
+ * A list of work orders.
+ */
+export type Tray = "all" | "open" | "inbox" | "due" | "back";
+
+/**
+ * A possible call. It is sent in the body and not in the address, since proxies log addresses, and
+ * telephone numbers are personal data.
+ */
+export type Trial = {
+  /**
+   * When: `2026-12-24T13:00+01:00`, or `2026-12-24 13:00` in the time of the calendars, if all are
+   * in one zone. Without it: now.
+   */
+  at?: string | null;
+  /**
+   * The caller's number; empty: hidden.
+   */
+  from: string;
+  /**
+   * The site of the node at which it comes in. Without it: none.
+   */
+  site?: string | null;
+  /**
+   * The dialled number.
+   */
+  to: string;
+};
+
+/**
+ * How a flow ended.
+ */
+export type TrialEnd = {
+  /**
+   * What the agent sees.
+   */
+  data: Record<string, string>;
+  end: "queue";
+  /**
+   * The queue.
+   */
+  queue: string;
+} | {
+  end: "number";
+  /**
+   * The number.
+   */
+  number: string;
+} | {
+  /**
+   * The cause, as in the step `hang_up`.
+   */
+  cause: string;
+  end: "hung-up";
+} | {
+  end: "call-back";
+  /**
+   * The number to call; without it, the caller's own.
+   */
+  number?: string | null;
+};
+
+/**
+ * A place where a flow waits.
+ */
+export type TrialPlace = {
+  /**
+   * What the caller hears.
+   */
+  hears: Array<TrialPrompt>;
+  /**
+   * The step.
+   */
+  step: string;
+  /**
+   * The address of the web service.
+   */
+  url?: string | null;
+  /**
+   * What the flow waits for.
+   */
+  waits: Waits;
+};
+
+/**
+ * What a caller hears.
+ */
+export type TrialPrompt = {
+  /**
+   * The language of the words; none of a file.
+   */
+  language?: string | null;
+  /**
+   * The words, or the name of the file.
+   */
+  text: string;
+};
+
+/**
+ * A trunk, with its load on all nodes together.
+ */
+export type TrunkView = {
+  /**
+   * Calls that come in here.
+   */
+  incoming: Load;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * Calls that go out here.
+   */
+  outgoing: Load;
+  /**
+   * The beginning of the dialled numbers that go out here.
+   */
+  prefix: string;
+  /**
+   * Which trunk of the prefix is tried first: the lowest.
+   */
+  priority: number;
+  /**
+   * The node that registers with its provider, if a registration is configured.
+   */
+  registers?: number | null;
+  /**
+   * Since when it is registered, or is not, in Unix milliseconds.
+   */
+  registers_since?: number | null;
+  /**
+   * Until when it takes no calls, by its own `Retry-After`, in Unix milliseconds.
+   */
+  rests_until?: number | null;
+  /**
+   * Nodes whose checks (OPTIONS) it does not answer: their calls use other trunks, if those
+   * answer.
+   */
+  unreached_by: Array<number>;
+  /**
+   * Why it is not registered. Missing if it is, or if no registration is configured.
+   */
+  unregistered?: string | null;
+  /**
+   * Its share among equals.
+   */
+  weight: number;
+};
+
+/**
+ * People who work on orders together: a department, an office of the centre, or another organisation.
+ */
+export type Unit = {
+  /**
+   * What it is responsible for: ids of types, values of choices, or branches of trees. The unit of whose duties an
+   * order has most is on duty.
+   */
+  duties?: Array<string>;
+  /**
+   * Its name in files and the API.
+   */
+  id: string;
+  /**
+   * Who belongs to it and is told of escalations.
+   */
+  leaders?: Array<string>;
+  /**
+   * Its name for people.
+   */
+  name?: string | null;
+  /**
+   * Its name on Chinese pages.
+   */
+  name_zh?: string | null;
+  /**
+   * What its people are to all orders of its types. Supervisors have every office but `unit`.
+   */
+  offices?: Array<Office>;
+  /**
+   * The organisation that it is: what is assigned to it is handed out.
+   */
+  partner?: string | null;
+  /**
+   * Who belongs to it, by the `id` of their `[[agent]]`.
+   */
+  people?: Array<string>;
+  /**
+   * The types that it works on. Empty: all.
+   */
+  types?: Array<string>;
+};
+
+/**
+ * What is done with a work order.
+ */
+export type Verb = "open" | "review" | "approve" | "grant" | "deny" | "assign" | "sign" | "advance" | "reply" | "accept" | "rate" | "call" | "answer" | "redo" | "return" | "extend" | "retract" | "urge" | "note" | "edit" | "merge" | "unmerge" | "split" | "reveal" | "refuse" | "close";
+
+/**
+ * What a flow waits for.
+ */
+export type Waits = "prompts" | "keys" | "web" | "message" | "service";
+
+/**
+ * Where a call would go. Present agents and waiting callers are not considered.
+ */
+export type WayView = {
+  /**
+   * The time for which this is valid, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * Where it ends up.
+   */
+  to: string;
+  /**
+   * The decisions on the way, in their order.
+   */
+  why: Array<string>;
+};
+
+/**
+ * Why something is done with a recording.
+ */
+export type Why = {
+  /**
+   * The reason, for the list of accesses.
+   */
+  reason?: string;
+};
+
+/**
+ * A work order. Times are Unix milliseconds.
+ */
+export type WorkOrder = {
+  /**
+   * What the caller is told.
+   */
+  answer?: string | null;
+  /**
+   * When the caller's clock stopped.
+   */
+  answered?: number | null;
+  /**
+   * When it was assigned last.
+   */
+  assigned?: number | null;
+  /**
+   * How often it was assigned.
+   */
+  assignments: number;
+  /**
+   * Whether it was returned or sent back to whoever has it.
+   */
+  came_back: boolean;
+  /**
+   * When it was closed.
+   */
+  closed?: number | null;
+  /**
+   * Whether its unit does not see who reported it.
+   */
+  concealed: boolean;
+  /**
+   * The caller's clock.
+   */
+  due: Due;
+  /**
+   * How it was closed.
+   */
+  ending?: Ending | null;
+  /**
+   * What became of asking for more time.
+   */
+  extension?: Extension | null;
+  /**
+   * The fields of its type.
+   */
+  fields: Record<string, string>;
+  /**
+   * What is attached.
+   */
+  files: Array<Attachment>;
+  /**
+   * Who signed for it, or answered it.
+   */
+  handler?: string | null;
+  /**
+   * Whether it is a major one.
+   */
+  major: boolean;
+  /**
+   * The state in which it was merged.
+   */
+  merged_in?: OrderState | null;
+  /**
+   * The order that it was merged into.
+   */
+  merged_into?: number | null;
+  /**
+   * The earliest end of its clocks and of those of the orders that were merged into it.
+   */
+  next_due: number;
+  /**
+   * Its number, which callers are told.
+   */
+  number: number;
+  /**
+   * When it was opened.
+   */
+  opened: number;
+  /**
+   * Who opened it.
+   */
+  opened_by?: string | null;
+  /**
+   * The order that it is a part of.
+   */
+  parent?: number | null;
+  /**
+   * What the caller said of it last, 1 to 5.
+   */
+  rating?: number | null;
+  /**
+   * How often it was sent back to be done again.
+   */
+  redone: number;
+  /**
+   * What its source calls it.
+   */
+  reference?: string | null;
+  /**
+   * What the unit said last.
+   */
+  reply?: string | null;
+  /**
+   * Who wants it; empty in lists and for those who may not know.
+   */
+  reporter: Reporter;
+  /**
+   * The version of that type which it goes by.
+   */
+  setup: number;
+  /**
+   * Where it came from: `desk`, `flow`, `file`, `split`, or `partner:` and an id.
+   */
+  source: string;
+  /**
+   * How far the work is.
+   */
+  stage?: string | null;
+  /**
+   * Where it is.
+   */
+  state: OrderState;
+  /**
+   * What the caller wants.
+   */
+  text: string;
+  /**
+   * Its type.
+   */
+  type: string;
+  /**
+   * The unit that has it, or had it at its end.
+   */
+  unit?: string | null;
+  /**
+   * The unit's clock.
+   */
+  unit_due?: Due | null;
+  /**
+   * How often somebody urged.
+   */
+  urged: number;
+  /**
+   * To be sent with a verb.
+   */
+  version: number;
+};

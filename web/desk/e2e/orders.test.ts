@@ -1,0 +1,167 @@
+// A hotline's day on three nodes, with a real caller, people in Chinese and English, and a node that dies; the
+// administrator who sets up more; and the solutions as a newcomer sees them.
+
+import { readFileSync } from "node:fs";
+
+import type { Browser, Page } from "playwright-core";
+import { afterAll, beforeAll, expect, test } from "vitest";
+
+import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
+import { browser, Caller, cleanUp, demonstration, serious, signsIn } from "./world";
+
+const [ONE, TWO, THREE] = SERVERS as [string, string, string];
+const [NUMBER, PHONE, VOICE] = ["13800138000", "127.0.50.1", 600];
+
+const cluster = new Cluster();
+let chromium: Browser;
+
+beforeAll(async () => {
+  await cluster.start("hotline", `[[number]]\nnumber = "+86${NUMBER}"\ntarget = "sip:${NUMBER}@${PHONE}"\n`);
+  chromium = await browser(VOICE);
+});
+afterAll(async () => {
+  await chromium?.close();
+  cluster.end();
+  cleanUp();
+});
+
+const at = async (server: string, user: string, language = "en") => signsIn(await chromium.newContext(), server, user, language);
+/** Two Chinese characters stand on a button with a space between them. */
+const presses = (page: Page, name: string) => page.getByRole("button", { name: new RegExp(`^${[...name].join(" ?")}$`) }).click();
+const reads = (page: Page, text: string | RegExp) => page.getByTestId("order").getByText(text).first().waitFor();
+const opens = (page: Page) => page.getByTestId("orders").getByRole("button", { name: /1001/ }).click();
+
+async function says(page: Page, verb: string, words?: string): Promise<void> {
+  await presses(page, verb);
+  const box = page.getByTestId("order").locator("textarea");
+  if (words) await box.fill(words);
+  await box.press("Control+Enter");
+  await box.waitFor({ state: "detached" });
+}
+
+test("a complaint is accepted, assigned, returned, redone, answered and rated, and a node dies in between", async () => {
+  const caller = new Caller(NUMBER, PHONE, 1_000);
+  const [ana, rui, tao] = [await at(ONE, "ana"), await at(TWO, "rui"), await at(THREE, "tao", "zh")];
+  await presses(ana, "Ready");
+  await ana.locator("[data-testid=state][data-state=ready]").waitFor();
+  caller.calls("service", ONE);
+  await ana.getByRole("button", { name: /^Answer/ }).click();
+  await ana.getByLabel("Note").fill("The driver refused the meter");
+
+  // By keys alone, with what was typed so far.
+  await ana.getByRole("button", { name: /^New order/ }).waitFor();
+  await ana.keyboard.press("Alt+O");
+  await ana.getByLabel("What is wanted").waitFor();
+  await ana.keyboard.type(" twice");
+  for (const key of ["Tab", "Tab", "T", "a", "x", "Enter"]) await ana.keyboard.press(key, { delay: 100 });
+  expect(await serious(ana)).toEqual([]);
+  await ana.keyboard.press("Control+Enter");
+  await ana.getByTestId("orders").getByRole("button", { name: /1001.*refused the meter twice/ }).waitFor();
+  caller.hangsUp();
+  await presses(ana, "Done");
+
+  await opens(rui);
+  await reads(rui, /5 working days from/);
+  await presses(rui, "Pass");
+  await says(rui, "Assign");
+  await opens(tao);
+  await reads(tao, "对承办单位保密");
+  expect(await tao.locator("main").innerText()).not.toContain(NUMBER);
+  expect(await tao.getByRole("navigation").getByRole("link").allInnerTexts()).toEqual(["工单"]);
+  await says(tao, "退单", "缺少车牌号");
+  await reads(rui, "缺少车牌号");
+
+  cluster.kill(TWO);
+  await says(rui, "Assign", "The plate is A10001");
+  await opens(tao);
+  await presses(tao, "签收");
+  await reads(tao, "已签收");
+  await reads(rui, "Signed for");
+
+  // Both reply at once: the second is stopped, sees the first, and keeps the words.
+  await presses(rui, "Reply");
+  await rui.getByLabel("In your words").fill("Is the fare paid back?");
+  await says(tao, "回复", "已批评教育");
+  await presses(rui, "Send");
+  await reads(rui, "Somebody else has just changed this order");
+  await reads(rui, "已批评教育");
+  await says(rui, "Have it redone");
+  await reads(tao, "Is the fare paid back?");
+  await presses(tao, "回复");
+  await tao.locator("input[type=file]").setInputFiles({ name: "收据.png", mimeType: "image/png", buffer: readFileSync("../../docs/screens/lines.png") });
+  await reads(tao, "收据.png");
+  await says(tao, "回复", "车费已退还");
+  await presses(rui, "收据.png");
+  await until("the picture is shown", () => rui.getByAltText("收据.png").evaluate((picture: HTMLImageElement) => picture.naturalWidth > 0));
+  await says(rui, "Accept the reply");
+  await tao.setViewportSize({ width: 390, height: 800 });
+  expect([...(await serious(rui)), ...(await serious(tao))]).toEqual([]);
+
+  // The caller is first: the answer is there while it rings.
+  caller.calls("service", ONE);
+  await ana.getByTestId("offer").waitFor();
+  await ana.getByTestId("orders").getByText("车费已退还").waitFor();
+  caller.hangsUp();
+  await ana.locator("[data-testid=state][data-state=ready]").waitFor();
+  await ana.getByRole("link", { name: "Work orders" }).click();
+  await opens(ana);
+  await ana.getByRole("button", { name: new RegExp(NUMBER) }).click();
+  const answering = setInterval(() => caller.answers(), 500);
+  await caller.hears(VOICE).finally(() => clearInterval(answering));
+  await presses(ana, "Record the rating");
+  await ana.getByRole("radio", { name: "5" }).check();
+  await presses(ana, "Send");
+  await reads(tao, "已办结");
+  caller.hangsUp();
+  await Promise.all([ana, rui, tao].map((page) => page.close()));
+});
+
+test("an administrator adds a type and next year's holidays, and reads the figures", async () => {
+  const admin = await at(ONE, "admin");
+  await admin.goto(`http://${ONE}/#/configuration/order_type/new`);
+  await admin.getByLabel("Name", { exact: true }).fill("Lost property");
+  await admin.getByLabel("Counted in").click();
+  await admin.getByTitle("Working days").click();
+  await admin.getByText(/orking days need a calendar/).first().waitFor();
+  await admin.getByLabel("Calendar", { exact: true }).click();
+  await admin.getByTitle("office").click();
+  await admin.getByRole("link", { name: "Opening hours" }).click();
+  await admin.getByRole("link", { name: "office" }).click();
+  const days = [{ name: "元旦", date: "2054-01-01", isOffDay: true }, { name: "元旦", date: "2054-01-04", isOffDay: false }];
+  await admin.locator("input[type=file]").setInputFiles({ name: "2054.json", mimeType: "application/json", buffer: Buffer.from(JSON.stringify({ year: 2054, days })) });
+  await admin.locator('.set-shut[data-date="2054-01-01"]').waitFor();
+  await admin.locator('.set-other[data-date="2054-01-04"]').waitFor();
+  await admin.getByRole("button", { name: /^Publish/ }).click();
+  await admin.getByRole("dialog").getByRole("button", { name: /^Publish/ }).click();
+  await admin.getByRole("link", { name: "Work orders" }).click();
+  await presses(admin, "New order");
+  await admin.getByRole("radio", { name: "Lost property" }).check();
+  await admin.getByLabel("What is wanted").fill("A red umbrella");
+  await admin.reload();
+  await presses(admin, "Open the order");
+  await reads(admin, "A red umbrella");
+
+  await admin.goto(`http://${ONE}/#/reports/orders`);
+  await admin.getByTestId("order-figures").getByText("Type", { exact: true }).click();
+  await admin.getByRole("row", { name: /^Lost property 1 / }).waitFor();
+  const [saved] = await Promise.all([admin.waitForEvent("download"), presses(admin, "Excel")]);
+  expect(saved.suggestedFilename()).toBe("orders.xlsx");
+  await admin.close();
+  cluster.end();
+});
+
+test.each([["hotline", "zh", "全部", "已办结"], ["utility", "en", "All", "Finished"]])("in the demonstration of %s, orders come to their end by themselves", async (name, language, all, finished) => {
+  const [demo, desk] = await demonstration("--solution", name, "--at", "127.0.50.2");
+  try {
+    const [begun, sue] = [Date.now(), await at(new URL(desk).host, "sue", language)];
+    await sue.goto(`${desk}/#/orders`);
+    await sue.getByTestId("orders").getByText(all, { exact: true }).click();
+    await sue.getByTestId("orders").getByText(finished).first().waitFor({ timeout: 120_000 });
+    console.log(`${name}: the first order is finished after ${Date.now() - begun} ms`);
+    // The first thirty are there from the beginning; this one is of a call.
+    await sue.getByTestId("orders").getByText("1031").waitFor();
+    await sue.close();
+  } finally {
+    demo.kill("SIGINT");
+  }
+});

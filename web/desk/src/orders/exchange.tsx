@@ -1,0 +1,53 @@
+// Orders in files: one's own lists, and what goes to and comes from an organisation that has no webhook.
+
+import { Button, Checkbox, Select } from "antd";
+import { useState } from "react";
+import type { Http } from "tandem-client";
+
+import { useDesk } from "../context";
+import { Sheet } from "../parts";
+import { save } from "../reports/workbook";
+import { ORDERS, useWork } from "./asking";
+import { Pick, UPLOAD_WITHIN_MS, Wrong } from "./parts";
+import { useWords } from "./words";
+
+export function Exchange({ setup, query }: { setup: Http.OrderSetup; query: URLSearchParams }) {
+  const { api } = useDesk();
+  const { t, name } = useWords();
+  const { isBusy, error, does } = useWork();
+  const [partner, setPartner] = useState<string>();
+  const [type, setType] = useState<string>();
+  const [feedback, setFeedback] = useState(false);
+  const [count, setCount] = useState<number>();
+  const take = (file: File) => does(async () => {
+    setCount(undefined);
+    const how = new URLSearchParams({ ...(partner ? { partner, feedback: String(feedback) } : {}), ...(type ? { type } : {}) });
+    setCount((await api.ask<Http.OrderResult>(`${ORDERS}/import?${how}`, { method: "POST", body: file, within: UPLOAD_WITHIN_MS })).taken);
+  });
+  const zone = encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone);
+  const lists = partner
+    ? [...setup.units.filter((unit) => unit.partner === partner).map(({ id }) => [t("orderExportOut"), `tray=open&unit=${id}`]), [t("orderExportIn"), `source=partner:${partner}`]]
+    : [[t("orderExportList"), String(query)]];
+  return (
+    <Sheet title={t("orderFiles")} extra={<Button type="text" aria-label={t("orderBack")} href="#/orders">✕</Button>}>
+      <div className="stack">
+        {setup.partners.length > 0 && <Select allowClear aria-label={t("orderPartner")} placeholder={t("orderPartner")} onChange={setPartner} options={setup.partners.map((value) => ({ value }))} />}
+        {lists.map(([label, which]) => (
+          <div key={which} className="row">
+            {label}
+            {["xlsx", "csv", "json"].map((kind) => <Button key={kind} onClick={() => does(async () => save(await api.file(`${ORDERS}/export.${kind}?${which}&zone=${zone}`), `orders.${kind}`))}>{kind.toUpperCase()}</Button>)}
+          </div>
+        ))}
+        <div className="row">
+          {partner
+            ? <Checkbox checked={feedback} onChange={(event) => setFeedback(event.target.checked)}>{t("orderFeedback")}</Checkbox>
+            : <Select allowClear aria-label={t("orderType")} placeholder={t("orderType")} style={{ width: 200 }} onChange={setType} options={setup.types.map((type) => ({ value: type.id, label: name(type) }))} />}
+          <Pick label={t("orderImport")} isBusy={isBusy} take={take} />
+        </div>
+        <div className="soft small">{t("orderImportHint")}</div>
+        {count !== undefined && <div role="status">{t("orderImported", { count })}</div>}
+        <Wrong error={error} />
+      </div>
+    </Sheet>
+  );
+}

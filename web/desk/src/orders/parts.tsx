@@ -1,0 +1,131 @@
+// Pieces of the pages of orders: an order in a line, its marks, files on their way in and out.
+
+import "./orders.css";
+
+import { Button, Image, Upload } from "antd";
+import { useEffect, useState, type ReactNode } from "react";
+import type { Http } from "tandem-client";
+
+import { useDesk, useText } from "../context";
+import { wrong } from "../desk";
+import type { Colour } from "../frame/theme";
+import { Mark, When } from "../parts";
+import { save } from "../reports/workbook";
+import { useWork } from "./asking";
+import { STATES, useWords } from "./words";
+
+const FILE_BYTES_MAX = 25 << 20;
+export const UPLOAD_WITHIN_MS = 300_000;
+
+const TONES: Partial<Record<Http.OrderState, Colour>> = { closed: "away", callback: "free", working: "writes", split: "writes" };
+
+export function Marks({ order }: { order: Http.WorkOrder }) {
+  const { t, say } = useWords();
+  const waits = !order.answered;
+  return (
+    <span className="row small">
+      <Mark tone={TONES[order.state] ?? "rings"}>{say(STATES[order.ending ?? order.state])}</Mark>
+      {waits && order.next_due < Date.now() && <Mark tone="talks">{t("orderOverdue")}</Mark>}
+      {order.major && <Mark tone="talks">{t("orderMajor")}</Mark>}
+      {waits && order.came_back && <Mark tone="held">{t("orderCameBack")}</Mark>}
+      {waits && order.urged > 0 && <Mark tone="held">{t("orderUrged", { count: order.urged })}</Mark>}
+      {order.state === "working" && order.extension === "asked" && <Mark tone="held">{t("orderAsksTime")}</Mark>}
+    </span>
+  );
+}
+
+interface Listed {
+  orders: Http.WorkOrder[];
+  setup: Http.OrderSetup;
+  show: (number: number) => void;
+  shown?: number | undefined;
+  more?: (order: Http.WorkOrder) => ReactNode;
+}
+
+export function Lines({ orders, setup, show, shown, more }: Listed) {
+  const { t, among } = useWords();
+  return (
+    <ul className="order-lines">
+      {orders.map((order) => (
+        <li key={order.number}>
+          <button type="button" aria-current={order.number === shown} onClick={() => show(order.number)}>
+            <span className="row"><b className="number">{order.number}</b>{among(setup.types, order.type)}<Marks order={order} /></span>
+            <span className="order-short">{order.text}</span>
+            <span className="row soft small">
+              {order.unit && <span>{among(setup.units, order.unit)}</span>}
+              {!order.answered && <span>{t("orderDue")} <When at={order.next_due} /></span>}
+            </span>
+          </button>
+          {more?.(order)}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+export function Wrong({ error }: { error: unknown }) {
+  return error ? <div role="alert" className="order-wrong">{wrong(error)}</div> : null;
+}
+
+/** A button that asks for a file. */
+export function Pick({ label, isBusy, take }: { label: string; isBusy: boolean; take: (file: File) => void }) {
+  return <Upload showUploadList={false} beforeUpload={(file) => (take(file), false)}><Button loading={isBusy}>{label}</Button></Upload>;
+}
+
+/** Uploads at once, so that sending the form takes no time. What is too large does not begin to be. */
+export function Attach({ files, add, remove }: { files: Http.Attachment[]; add: (file: Http.Attachment) => void; remove: (hash: string) => void }) {
+  const { api } = useDesk();
+  const { t } = useText();
+  const { isBusy, error, does } = useWork();
+  const [come, setCome] = useState<Http.Attachment>();
+  // By the form as it is now: people go on typing meanwhile.
+  useEffect(() => void (come && files.every(({ hash }) => hash !== come.hash) && add(come)), [come]);
+  const take = (file: File) => does(async () => {
+    if (file.size > FILE_BYTES_MAX) throw new Error(t("orderTooLarge", { name: file.name }));
+    const { hash } = await api.ask<Http.StoredFile>("/api/v1/files", { method: "POST", body: file, within: UPLOAD_WITHIN_MS });
+    setCome({ hash, name: file.name });
+  });
+  return (
+    <div className="row" aria-busy={isBusy}>
+      <Pick label={t("orderAttach")} isBusy={isBusy} take={take} />
+      {files.map(({ hash, name }) => <Button key={hash} size="small" type="text" aria-label={`${t("remove")} ${name}`} onClick={() => remove(hash)}>{name} ✕</Button>)}
+      <Wrong error={error} />
+    </div>
+  );
+}
+
+/** A form that Ctrl+Enter sends, too, but not while a file is on its way. */
+export function Form({ send, children }: { send: () => void; children: ReactNode }) {
+  return (
+    <form
+      className="order-form"
+      onSubmit={(event) => (event.preventDefault(), event.currentTarget.querySelector("div[aria-busy=true]") ?? send())}
+      onKeyDown={(event) => event.key === "Enter" && (event.ctrlKey || event.metaKey) && (event.preventDefault(), event.currentTarget.requestSubmit())}
+    >
+      {children}
+    </form>
+  );
+}
+
+/** Pictures, sound and video are shown, by what the node found in them. Everything else is saved. */
+export function Attached({ path, name }: { path: string; name: string }) {
+  const { api } = useDesk();
+  const { isBusy, error, does } = useWork();
+  const [shown, setShown] = useState<{ file: Blob; kind: string; at: string }>();
+  useEffect(() => () => shown && URL.revokeObjectURL(shown.at), [shown]);
+  const open = () => does(async () => {
+    const file = shown?.file ?? (await api.file(path));
+    const kind = file.type.split("/")[0]!;
+    if (shown || kind === "application") save(file, name);
+    else setShown({ file, kind, at: URL.createObjectURL(file) });
+  });
+  return (
+    <div className="row">
+      <Button size="small" loading={isBusy} onClick={open}>{name}</Button>
+      {shown?.kind === "image" && <Image src={shown.at} alt={name} width={240} />}
+      {shown?.kind === "audio" && <audio src={shown.at} controls autoPlay />}
+      {shown?.kind === "video" && <video src={shown.at} controls width={320} />}
+      <Wrong error={error} />
+    </div>
+  );
+}

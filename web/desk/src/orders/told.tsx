@@ -1,0 +1,21 @@
+// Says on any page that an order waits for this person: the latest one, so that a hundred do not cover the screen.
+
+import { App } from "antd";
+import { useEffect } from "react";
+
+import { useDesk } from "../context";
+import { STEPS, useWords } from "./words";
+
+export default function Told() {
+  const { changes } = useDesk();
+  const { t, say } = useWords();
+  const { notification } = App.useApp();
+  useEffect(() => changes.listen(() => {
+    const change = changes.get().filter(({ subject, asks_you }) => subject === "orders" && asks_you).at(-1);
+    if (!change || location.hash === `#/orders/${change.about}`) return;
+    const title = t("orderTold", { number: change.about, what: say(STEPS[change.what]) });
+    notification.open({ key: "order", title, role: "status", placement: "bottomLeft", description: <a href={`#/orders/${change.about}`}>{t("orderShow")}</a> });
+    if (document.hidden && window.Notification?.permission === "granted") new Notification(title, { tag: "order" });
+  }));
+  return null;
+}
