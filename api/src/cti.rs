@@ -36,7 +36,7 @@ use super::following::Feed;
 use super::frames_in;
 use super::guests::Guest;
 use super::rights::{self, Lost, Standing, holder};
-use super::sessions::{report_lost, servers, sign_in};
+use super::sessions::{is_lost, report_back, report_lost, servers, sign_in};
 use super::shared::Api;
 use super::snapshot::snapshot;
 use super::socket::{End, Socket, close_code, next_frame};
@@ -48,8 +48,8 @@ const ERRORS_MAX: u32 = 20;
 /// Events that are read from the log at a time.
 const EVENTS_AT_ONCE: usize = 256;
 
-/// How often a conversation looks whether its node is cut off from the others.
-const CUT_OFF_LOOKED_AT_EVERY: Duration = Duration::from_secs(1);
+/// How often a conversation looks whether its node is cut off from the others, and its session counts as lost.
+const LOOKS_AROUND_EVERY: Duration = Duration::from_secs(1);
 
 /// `GET /cti`: upgrades to a WebSocket.
 pub(super) async fn upgrade(
@@ -84,8 +84,11 @@ async fn serve(
     let begun = begin(&api, &mut guest, (&mut socket, &mut frames), token).await;
     // Who has not come in leaves the place at once, and is told why afterwards.
     let (place, end) = match begun {
-        Ok(mut conversation) => {
-            let end = conversation.run(&mut socket, &mut frames).await;
+        Ok((mut conversation, welcome, resume_from)) => {
+            let end = match conversation.greet(&mut socket, welcome, resume_from).await {
+                Ok(()) => conversation.run(&mut socket, &mut frames).await,
+                Err(end) => end,
+            };
             conversation.leave(end);
             (Some(guest), end)
         }
@@ -110,26 +113,20 @@ async fn serve(
     drop(place);
 }
 
-/// From the upgrade to the welcome.
+/// From the upgrade to the sign-in.
 async fn begin(
     api: &Arc<Api>,
     guest: &mut Guest,
     (socket, frames): (&mut Socket, &mut AggregatedMessageStream),
     token: Option<String>,
-) -> Result<Conversation, End> {
+) -> Result<(Conversation, Welcome, Option<Index>), End> {
     let hello = tokio::select! {
         hello = timeout(api.config.patience.hello, wait_for_hello(api, socket, frames)) => hello,
         () = guest.gives_way() => Ok(Err(End::Close(CloseReason::Silent))),
     };
     let hello = hello.unwrap_or(Err(End::Close(CloseReason::Silent)))?;
     match Conversation::open(api, guest, hello, token).await {
-        Ok((mut conversation, welcome, resume_from)) => {
-            socket.gauge.is_known();
-            socket.send(api, &ServerFrame::Welcome(welcome)).await?;
-            conversation.catch_up(socket, resume_from).await?;
-            conversation.send_alarms(socket).await?;
-            Ok(conversation)
-        }
+        Ok(opened) => Ok(opened),
         Err(error) => {
             socket.send(api, &ServerFrame::Error(ErrorFrame { id: None, error })).await?;
             Err(End::Close(CloseReason::Refused))
@@ -184,6 +181,8 @@ struct Conversation {
     alarms: Option<AlarmFeed>,
     changes: Option<Feed>,
     seat: Option<Seat>,
+    /// Since when the centre is seen to take the client for gone.
+    missed: Option<Instant>,
     /// Everything up to here has been sent.
     sent: Index,
     errors: u32,
@@ -202,7 +201,7 @@ impl Conversation {
             let error = ErrorBody::new(ErrorCode::WrongVersion, message);
             return Err(error.between(hello.version.to_string(), VERSION.to_string()));
         }
-        let token = hello.token.or(token).unwrap_or_default();
+        let (token, said_hello) = (hello.token.or(token).unwrap_or_default(), Instant::now());
         let directories = api.backend.events().directories();
         let directory = *directories.borrow();
         let (who, standing) = holder(api, &token).await?;
@@ -216,7 +215,7 @@ impl Conversation {
             hello.sign_in.unwrap_or(who.role == Role::Agent) && who.role != Role::Handler;
         let (seat, resumed) = if signs_in {
             let (session, resumed) = sign_in(api, &who, hello.session.as_deref()).await?;
-            (Some(api.desks.take(session)), resumed)
+            (Some(api.desks.take(session, said_hello)), resumed)
         } else {
             (None, false)
         };
@@ -252,21 +251,30 @@ impl Conversation {
             alarms,
             changes,
             seat,
+            missed: None,
             sent: 0,
             errors: 0,
         };
         Ok((conversation, welcome, hello.resume_from))
     }
 
-    /// Sends what the client missed, or a snapshot.
-    async fn catch_up(&mut self, socket: &mut Socket, from: Option<Index>) -> Result<(), End> {
-        if let Some(from) = from
-            && self.can_resume(from).await
-        {
-            self.sent = from;
-            return self.send_news(socket).await;
+    /// Sends the welcome, what the client missed or a snapshot, and the alarms.
+    async fn greet(
+        &mut self,
+        socket: &mut Socket,
+        welcome: Welcome,
+        from: Option<Index>,
+    ) -> Result<(), End> {
+        socket.gauge.is_known();
+        socket.send(&self.api, &ServerFrame::Welcome(welcome)).await?;
+        match from {
+            Some(from) if self.can_resume(from).await => {
+                self.sent = from;
+                self.send_news(socket).await?;
+            }
+            _ => self.send_snapshot(socket).await?,
         }
-        self.send_snapshot(socket).await
+        self.send_alarms(socket).await
     }
 
     async fn send_snapshot(&mut self, socket: &mut Socket) -> Result<(), End> {
@@ -296,7 +304,8 @@ impl Conversation {
         let mut beat = interval(self.api.config.patience.beat);
         beat.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut draining = self.api.draining.clone();
-        let mut cut_off = interval(CUT_OFF_LOOKED_AT_EVERY);
+        let mut look = interval(LOOKS_AROUND_EVERY);
+        look.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             let follower = self.follower.clone();
             let alarmed = self.alarms.as_ref().map(AlarmFeed::changes);
@@ -324,10 +333,7 @@ impl Conversation {
                 () = alarmed => self.send_alarms(socket).await,
                 () = Feed::stirs(self.changes.as_ref()) => self.send_changes(socket).await,
                 _ = beat.tick() => self.beat(socket).await,
-                _ = cut_off.tick() => match self.api.backend.is_cut_off() {
-                    true => Err(End::Close(CloseReason::GoingAway)),
-                    false => Ok(()),
-                },
+                _ = look.tick() => self.look_around(socket).await,
                 _ = draining.wait_for(|draining| *draining) => {
                     Err(End::Close(CloseReason::GoingAway))
                 }
@@ -480,12 +486,26 @@ impl Conversation {
         self.send_news(socket).await?;
         self.check_rights(socket).await?;
         socket.send(&self.api, &ServerFrame::Pong(Pong { index: self.sent })).await?;
-        let ping = timeout(self.api.config.patience.send, socket.session.ping(b""));
-        match ping.await {
-            Ok(Ok(())) => Ok(()),
-            Ok(Err(_)) => Err(End::Gone),
-            Err(_) => Err(End::Close(CloseReason::TooSlow)),
+        socket.ping(&self.api).await
+    }
+
+    /// A connection that its client has given up may be served after the next one, at any node, and
+    /// then says that the session is lost. A client that still answers here has it back.
+    async fn look_around(&mut self, socket: &mut Socket) -> Result<(), End> {
+        if self.api.backend.is_cut_off() {
+            return Err(End::Close(CloseReason::GoingAway));
         }
+        let Some(session) = self.seat.as_ref().map(|seat| seat.session) else { return Ok(()) };
+        match (is_lost(&self.api, session).await, self.missed) {
+            (false, _) => self.missed = None,
+            (true, None) => {
+                self.missed = Some(Instant::now());
+                socket.ping(&self.api).await?;
+            }
+            (true, Some(since)) if socket.heard > since => report_back(&self.api, session).await,
+            (true, Some(_)) => (),
+        }
+        Ok(())
     }
 
     /// The connection is over: says that the session is without a client, unless it has another

@@ -2,13 +2,14 @@
 //!
 //! A session has one connection at a time. A client that connects again while its old connection
 //! is not known to be dead takes the session over here, and the old connection must neither go
-//! on nor report the session lost.
+//! on nor report the session lost. Old is what said hello first, whichever is signed in first.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tandem_center::SessionId;
 use tokio::sync::Notify;
+use tokio::time::Instant;
 
 use super::guests::Guests;
 use super::shared::Api;
@@ -16,7 +17,7 @@ use super::shared::Api;
 /// The sessions that connections of this node serve. Bounded by the places for connections.
 #[derive(Debug, Default)]
 pub(super) struct Desks {
-    inner: Mutex<Inner>,
+    seats: Mutex<Seats>,
     /// Everybody who is connected, with a session or without.
     guests: Guests,
 }
@@ -27,17 +28,13 @@ impl Api {
     }
 }
 
-#[derive(Debug, Default)]
-struct Inner {
-    seats: BTreeMap<SessionId, (u64, Arc<Notify>)>,
-    taken: u64,
-}
+/// When the connection said hello, and how it is displaced.
+type Seats = BTreeMap<SessionId, (Instant, Arc<Notify>)>;
 
 /// A connection's hold on its session.
 #[derive(Debug)]
 pub(super) struct Seat {
     pub(super) session: SessionId,
-    number: u64,
     displaced: Arc<Notify>,
 }
 
@@ -49,32 +46,33 @@ impl Seat {
 }
 
 impl Desks {
-    /// Takes the session, from another connection if one has it.
-    pub(super) fn take(&self, session: SessionId) -> Seat {
-        let mut inner = self.lock();
-        inner.taken += 1;
-        let seat = Seat { session, number: inner.taken, displaced: Arc::default() };
-        let before = inner.seats.insert(session, (seat.number, seat.displaced.clone()));
-        if let Some((_, displaced)) = before {
-            displaced.notify_one();
+    /// Takes the session from an older connection. Beside a newer one, the seat is displaced at once.
+    pub(super) fn take(&self, session: SessionId, said_hello: Instant) -> Seat {
+        let mut seats = self.lock();
+        let seat = Seat { session, displaced: Arc::default() };
+        if seats.get(&session).is_some_and(|(other, _)| *other > said_hello) {
+            seat.displaced.notify_one();
+        } else if let Some((_, older)) = seats.insert(session, (said_hello, seat.displaced.clone()))
+        {
+            older.notify_one();
         }
         seat
     }
 
     /// Gives the session up. Answers whether it was still this connection's.
     pub(super) fn leave(&self, seat: &Seat) -> bool {
-        let mut inner = self.lock();
+        let mut seats = self.lock();
         let is_own =
-            inner.seats.get(&seat.session).is_some_and(|(number, _)| *number == seat.number);
+            seats.get(&seat.session).is_some_and(|(_, of)| Arc::ptr_eq(of, &seat.displaced));
         if is_own {
-            inner.seats.remove(&seat.session);
+            seats.remove(&seat.session);
         }
         is_own
     }
 
-    fn lock(&self) -> MutexGuard<'_, Inner> {
+    fn lock(&self) -> MutexGuard<'_, Seats> {
         // No code that can panic runs under the lock.
-        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
+        self.seats.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -85,10 +83,13 @@ mod tests {
     #[tokio::test]
     async fn a_session_is_taken_over_and_only_its_last_connection_gives_it_up() {
         let desks = Desks::default();
-        let old = desks.take(SessionId(7));
-        let new = desks.take(SessionId(7));
-        old.displaced().await;
-        assert!(!desks.leave(&old));
+        let begin = Instant::now();
+        let at = |second| desks.take(SessionId(7), begin + std::time::Duration::from_secs(second));
+        let (old, new, slow) = (at(0), at(2), at(1));
+        for seat in [old, slow] {
+            seat.displaced().await;
+            assert!(!desks.leave(&seat));
+        }
         assert!(desks.leave(&new));
         assert!(!desks.leave(&new));
     }

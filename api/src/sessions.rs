@@ -77,6 +77,20 @@ pub(super) fn servers(api: &Api) -> Vec<String> {
     members.filter_map(|member| member.http).collect()
 }
 
+/// Whether the grace of a session runs, as far as this node knows.
+pub(super) async fn is_lost(api: &Api, session: SessionId) -> bool {
+    let is_lost = read(&*api.backend, Freshness::Local, move |center| {
+        center.session(session).is_some_and(|session| session.deadline().is_some())
+    });
+    is_lost.await.unwrap_or_default()
+}
+
+/// Says once that its client is here.
+pub(super) async fn report_back(api: &Api, session: SessionId) {
+    let node = api.backend.node();
+    let _is_seen_again = api.backend.submit(Command::SessionBack { session, node }).await;
+}
+
 /// Says that a session is without its client, until it is said or is not true any more. Were it
 /// not said, the agent would be offered calls for ever.
 pub(super) async fn report_lost(api: Arc<Api>, session: SessionId) {

@@ -5,7 +5,7 @@
 use std::io::ErrorKind;
 use std::sync::Arc;
 
-use actix_ws::{AggregatedMessage, AggregatedMessageStream, CloseCode, ProtocolError};
+use actix_ws::{AggregatedMessage, AggregatedMessageStream, CloseCode, Closed, ProtocolError};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::frame::{
     ClientFrame, CloseReason, ErrorFrame, ServerFrame, read_client_frame,
@@ -37,16 +37,17 @@ pub(super) struct Socket {
 impl Socket {
     pub(super) async fn send(&mut self, api: &Api, frame: &ServerFrame) -> Result<(), End> {
         let text = serde_json::to_string(frame).map_err(|_| End::Broken(CloseCode::Error))?;
-        self.send_text(api, text).await
+        patiently(api, self.session.text(text)).await
     }
 
-    async fn send_text(&mut self, api: &Api, text: String) -> Result<(), End> {
-        match timeout(api.config.patience.send, self.session.text(text)).await {
-            Ok(Ok(())) => Ok(()),
-            Ok(Err(_)) => Err(End::Gone),
-            Err(_) => Err(End::Close(CloseReason::TooSlow)),
-        }
+    pub(super) async fn ping(&mut self, api: &Api) -> Result<(), End> {
+        patiently(api, self.session.ping(b"")).await
     }
+}
+
+async fn patiently(api: &Api, sent: impl Future<Output = Result<(), Closed>>) -> Result<(), End> {
+    let sent = timeout(api.config.patience.send, sent).await;
+    sent.map_err(|_| End::Close(CloseReason::TooSlow))?.map_err(|_| End::Gone)
 }
 
 pub(super) fn close_code(why: CloseReason) -> CloseCode {

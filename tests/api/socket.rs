@@ -5,7 +5,8 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use tandem_api::Patience;
 use tandem_api::backend::Backend as _;
-use tandem_center::{AgentId, Center, Command};
+use tandem_api::memory::START;
+use tandem_center::{AgentId, Center, Command, NodeId};
 
 use crate::script::Script;
 
@@ -56,6 +57,41 @@ async fn a_client_that_stays_away_is_logged_out_and_begins_anew() {
     let (_ana, again) = script.hello("ana", resume).await;
     assert_eq!(again["resumed"], false);
     assert_ne!(again["session"], welcome["session"]);
+}
+
+#[tokio::test]
+async fn a_connection_that_was_given_up_does_not_end_the_session_of_the_next() {
+    let script = Script::new();
+    let mut ana = script.desk("ana").await;
+    let session = script.backend.look(|center| center.sessions().next().unwrap().id);
+    // Another node gets to the earlier hello now, and finds its client gone.
+    let node = NodeId(2);
+    script.gives(Command::SessionBack { session, node });
+    script.gives(Command::SessionLost { session, node });
+    while script.backend.look(|center| center.session(session).unwrap().deadline().is_some()) {
+        assert!(script.backend.now() < START.plus_seconds(15), "the grace is over");
+        ana.is_silent().await;
+        tokio::time::sleep(Duration::from_millis(100)).await;
+        script.backend.advance(100);
+    }
+    script.backend.advance(60_000);
+    ana.does(json!({ "do": "ready" })).await;
+}
+
+#[tokio::test]
+async fn a_client_that_is_gone_before_its_welcome_is_not_signed_in_for_ever() {
+    let script = Script::new();
+    let token = script.logged_in("ana").await.token().unwrap().to_owned();
+    script.backend.set_leader(false);
+    let mut ana = script.connected().await;
+    ana.sends(json!({ "type": "hello", "version": 1, "token": token })).await;
+    tokio::time::sleep(Duration::from_millis(100)).await;
+    drop(ana);
+    tokio::time::sleep(Duration::from_millis(300)).await;
+    script.backend.set_leader(true);
+    script
+        .until("the grace runs", |center| center.sessions().any(|of| of.deadline().is_some()))
+        .await;
 }
 
 #[tokio::test]
