@@ -83,7 +83,7 @@ fn a_call_that_comes_back_at_once_has_its_port_though_that_is_being_closed() {
         site.is_described();
         site.engine.hold(CALLER, HERE, port);
     }
-    site.is_heard();
+    site.is_heard_anew();
     assert_eq!(site.engine.stats().ports_open, 1);
     assert_eq!(site.engine.stats().pairs_in_use, 1);
 }
@@ -161,6 +161,18 @@ impl Site {
 
     fn is_heard(&self) {
         assert!(self.hears_within(PATIENCE), "nothing is heard");
+    }
+
+    /// In a round of the engine after the one that did all that was asked.
+    fn is_heard_anew(&self) {
+        let (done, is_done) = std::sync::mpsc::channel();
+        self.engine.export(CALLER, move |_| done.send(()).unwrap());
+        is_done.recv_timeout(PATIENCE).unwrap();
+        self.phone.set_nonblocking(true).unwrap();
+        while self.phone.recv(&mut [0; 2_048]).is_ok() {}
+        self.phone.set_nonblocking(false).unwrap();
+        self.is_heard();
+        self.is_heard();
     }
 
     fn hears_within(&self, time: Duration) -> bool {
