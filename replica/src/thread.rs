@@ -45,8 +45,9 @@ const ROWS_WAITING_MAX: usize = 100_000;
 /// Free space below which nothing is proposed any more, so that the log does not fill the disk.
 const FREE_BYTES_MIN: u64 = 64 * 1024 * 1024;
 
-/// How often free space is looked at.
+/// How often free space is looked at, and how often while calls wait for it.
 const DISK_EVERY: Duration = Duration::from_secs(1);
+const FULL_DISK_EVERY: Duration = Duration::from_millis(100);
 
 /// Pause after a snapshot that could not be written. Each attempt encodes the whole state.
 const SNAPSHOT_AGAIN: Duration = Duration::from_secs(10);
@@ -233,8 +234,9 @@ impl<M: Machine> RaftThread<M> {
         }
         self.state.snapshot_pause.take_if(|until| *until <= now);
         if now >= self.state.disk_at {
-            self.state.disk_at = now + DISK_EVERY;
             self.look_at_the_disk();
+            self.state.disk_at =
+                now + if self.state.disk_full { FULL_DISK_EVERY } else { DISK_EVERY };
             self.links.common().forget_interrupted(now);
         }
         self.propose_tick();

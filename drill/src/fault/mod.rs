@@ -103,7 +103,7 @@ impl Fault {
     }
 
     /// The longest gap when it is undone, where that is not the same. What was to be decided while a
-    /// disk had no room waits for it, and the room is looked for once a second.
+    /// disk had no room waits for it: a call back, for one, has all its steps before it then.
     pub(crate) fn gap_after(self) -> Option<Duration> {
         match self {
             Self::FullDisk => Some(Duration::from_millis(1_500)),
