@@ -204,6 +204,7 @@ fn trunk_of(config: &Config, trunk: &config::trunk::Trunk) -> anyhow::Result<Tru
         from_domain: trunk.from_domain.as_ref().map(|domain| domain.as_str().to_owned()),
         identity: trunk.identity,
         forwarded: trunk.forwarded,
+        dtmf: trunk.dtmf,
         trusted: trunk.trusted,
         registers: trunk.register_seconds.map(|it| Duration::from_secs(it.get().into())),
         ..Trunk::new(trunk.name.as_str(), read(&trunk.address)?, answers_within)

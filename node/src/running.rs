@@ -272,6 +272,7 @@ fn start_engine(
         let key = match &event {
             PortEvent::RecordingBegan { .. } | PortEvent::RecordingEnded { .. } => return,
             PortEvent::Digit { key, .. }
+            | PortEvent::Signal { key, .. }
             | PortEvent::Played { key, .. }
             | PortEvent::Quiet { key, .. }
             | PortEvent::Died { key }

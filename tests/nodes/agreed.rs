@@ -171,6 +171,29 @@ fn keys_reach_the_other_phone_in_the_form_that_it_takes() {
 }
 
 #[test]
+fn a_trunk_that_takes_keys_in_info_only_is_told_each_once_in_both_directions_of_calling() {
+    let ip = "127.0.85.7";
+    let entries = format!(
+        "[[number]]\nnumber = 'bob'\nflow = 'out'\n[[trunk]]\nname = 'old'\naddress = 'sip:{ip}:5070'\n\
+         sources = ['{ip}']\ndtmf = 'info'\n"
+    );
+    let out = "start = 'out'\n[steps.out]\ndo = 'transfer'\nnumber = '4711'\n";
+    let node = Inside::start(ip, &entries, &[("out", out)]);
+    let (mut caller, mut voice, mut called, mut other) = talk(&node, ip, ("0 96", EVENTS));
+    for key in "477#".chars() {
+        voice.presses(96, key);
+    }
+    assert_eq!([(); 4].map(|()| called.is_told_a_key()), ['4', '7', '7', '#']);
+    other.presses(96, '*');
+    assert_eq!(caller.is_told_a_key(), '*');
+    other.hears(|payload_type, payload| {
+        assert_ne!(payload_type, 96, "not as an event besides");
+        voice.sends(0, 0, &[0x22; 160]);
+        payload == [0x22; 160]
+    });
+}
+
+#[test]
 fn a_re_invite_without_a_description_takes_a_held_call_back() {
     let node = target("127.0.85.6");
     let lines = "a=rtpmap:0 PCMU/8000\r\n";

@@ -141,6 +141,8 @@ pub struct Line {
     /// did not hear it (RFC 3261 §13.2.2.4, §17.2.1).
     acked: (u32, String),
     answered: String,
+    /// The CSeq of the last INFO that came.
+    informed: u32,
 }
 
 impl Line {
@@ -180,6 +182,7 @@ impl Line {
             last: String::new(),
             acked: (0, String::new()),
             answered: String::new(),
+            informed: 0,
         }
     }
 
@@ -241,6 +244,18 @@ impl Line {
         let body = format!("Signal={key}\r\nDuration=160\r\n");
         self.send_with("INFO", self.cseq, "application/dtmf-relay", &body);
         self.is_told(200);
+    }
+
+    /// Waits for the next INFO, answers it, and says its key.
+    pub fn is_told_a_key(&mut self) -> char {
+        let last = self.informed;
+        let info = self.waits_for("an INFO", |message| {
+            message.is_request() && message.method() == "INFO" && message.cseq() > last
+        });
+        self.informed = info.cseq();
+        self.respond(&info, 200, "", "");
+        assert_eq!(info.header("Content-Type"), "application/dtmf-relay");
+        info.body().strip_prefix("Signal=").unwrap().chars().next().unwrap()
     }
 
     fn request(&mut self, method: &str, sdp: &str) {

@@ -99,6 +99,13 @@ pub enum PortEvent {
         /// `0`–`9`, `*`, `#`, `A`–`D`.
         digit: char,
     },
+    /// The peer is to be told a key by its signalling, as its plan says.
+    Signal {
+        /// Its port.
+        key: PortKey,
+        /// `0`–`9`, `*`, `#`, `A`–`D`.
+        digit: char,
+    },
     /// The last clip of the playing `seq` has been sent.
     Played {
         /// The port that played.

@@ -567,6 +567,7 @@ impl Worker {
                     self.pass_key(index, &mut |port| port.release_key(digit, ms));
                     continue;
                 }
+                Output::Signal(digit) => PortEvent::Signal { key, digit },
                 Output::Played(seq) => PortEvent::Played { key, seq },
                 Output::Quiet(silent) => PortEvent::Quiet { key, ms: silent.as_millis() as u64 },
             };

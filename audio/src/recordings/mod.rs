@@ -235,6 +235,7 @@ impl Recordings {
             PortEvent::RecordingBegan { path, .. } => (path, News::Began),
             PortEvent::RecordingEnded { path, .. } => (path, News::Ended),
             PortEvent::Digit { .. }
+            | PortEvent::Signal { .. }
             | PortEvent::Played { .. }
             | PortEvent::Quiet { .. }
             | PortEvent::Died { .. }

@@ -75,6 +75,8 @@ pub enum Output {
     Digit(char, Form),
     /// A key that was pressed went up after so many milliseconds.
     KeyUp(char, u32),
+    /// The peer is to be told this key by its signalling now.
+    Signal(char),
     /// The playing with this number is over.
     Played(u64),
     /// Nothing has arrived for so long, which is longer than the plan's patience.

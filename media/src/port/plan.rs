@@ -41,6 +41,8 @@ pub struct PortPlan {
     pub also: Vec<(u8, Format)>,
     /// How the peer takes keys, if events were agreed on; else they are tones in its audio.
     pub events: Option<EventSpec>,
+    /// The peer takes keys by its signalling alone: they are told to the call, at the pace of a keypad.
+    pub signals_keys: bool,
     /// Who may send.
     pub direction: Direction,
     /// What the peer hears.
@@ -69,6 +71,7 @@ impl PortPlan {
             codec,
             also: Vec::new(),
             events: None,
+            signals_keys: false,
             direction: Direction::SendReceive,
             source: Source::Silence,
             speaks_in: None,

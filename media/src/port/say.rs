@@ -222,7 +222,7 @@ impl Port {
     /// Somebody whom the peer hears holds a key down. What they told as a tone, the peer hears in any
     /// case, and is told in another form only if it takes one.
     pub fn hold_key(&mut self, key: char, form: Form) {
-        if form != Form::Tone || self.plan.events.is_some() {
+        if form != Form::Tone || self.plan.events.is_some() || self.plan.signals_keys {
             self.keypad.get_or_insert_default().keypad.hold(key);
         }
     }
@@ -248,6 +248,12 @@ impl Port {
         let clock_hz = self.event_clock_hz();
         let keys = self.keypad.as_mut()?;
         let step = keys.keypad.step(clock_hz)?;
+        if self.plan.signals_keys {
+            if let Step::Packet { first: true, event } = step {
+                self.tell(Output::Signal(event.key()?));
+            }
+            return None;
+        }
         let (room, payload) = split(out);
         let Some(EventSpec { payload_type, .. }) = self.plan.events else {
             let bytes = keys.tone(step, self.plan.codec.kind, payload)?;

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use tandem_center::Party;
 use tandem_settings::address::source::Source;
-use tandem_settings::config::trunk::{Forwarded, Identity};
+use tandem_settings::config::trunk::{Dtmf, Forwarded, Identity};
 use tandem_sip::auth::Credentials;
 use tandem_sip::b2bua;
 use tandem_sip::wire::{NameAddr, Uri};
@@ -36,6 +36,8 @@ pub struct Trunk {
     pub identity: Identity,
     /// How it is told who forwarded a call.
     pub forwarded: Forwarded,
+    /// How it is told keys.
+    pub dtmf: Dtmf,
     /// What it says of its callers counts, and it hears of ours what they hide from others.
     pub trusted: bool,
     /// How long a registration is to hold; none: it is not registered with.
@@ -80,6 +82,7 @@ impl Trunk {
             from_domain: None,
             identity: Identity::From,
             forwarded: Forwarded::Unsaid,
+            dtmf: Dtmf::Agreed,
             trusted: false,
             registers: None,
             contact: String::new(),

@@ -49,6 +49,17 @@ pub enum Forwarded {
     HistoryInfo,
 }
 
+/// How a trunk is told the keys that are pressed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Dtmf {
+    /// As telephone-events (RFC 4733) if its SDP has them, else as tones.
+    #[default]
+    Agreed,
+    /// In SIP INFO requests.
+    Info,
+}
+
 const fn trunk_priority() -> TrunkPriority {
     TrunkPriority::of::<10>()
 }
@@ -160,6 +171,10 @@ pub struct Trunk {
     /// `history-info`, or `unsaid`. Many show the original caller's number only with it.
     #[serde(default)]
     pub forwarded: Forwarded,
+    /// How keys are sent to it: `agreed` by its SDP, as telephone-events or else as tones; or `info`,
+    /// for a gateway that takes them in SIP INFO only. Its own keys are understood in every form.
+    #[serde(default)]
+    pub dtmf: Dtmf,
     /// Registers this node with the provider, so that it knows where to send calls, and asks for
     /// this duration. One node of a cluster does it. The provider may grant another duration; with
     /// a shorter one, a dead connection is noticed sooner. Without it, the node is not registered.

@@ -222,6 +222,14 @@ impl Leg {
         if done { Ok(()) } else { self.wrong("news of a REFER") }
     }
 
+    /// Tells the far end a key by INFO.
+    pub fn send_key(&mut self, now: Instant, key: char) -> Result<(), WrongState> {
+        let now = self.clock.read(now);
+        let Some(talking) = talking(&mut self.phase) else { return self.wrong("a key") };
+        super::requests::send_key(now, &mut self.line, &mut talking.dialog, key);
+        Ok(())
+    }
+
     fn wrong(&self, command: &'static str) -> Result<(), WrongState> {
         Err(WrongState { command, is: self.status() })
     }

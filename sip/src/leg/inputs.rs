@@ -62,8 +62,8 @@ impl Leg {
                     }
                 }
                 // A CANCEL's answer says nothing: the INVITE's does (RFC 3261 §9.1). A fork's
-                // BYE and a NOTIFY are done, whatever is said to them.
-                Purpose::Cancel | Purpose::StrayBye | Purpose::Notify => (),
+                // BYE, a NOTIFY and an INFO are done, whatever is said to them.
+                Purpose::Cancel | Purpose::StrayBye | Purpose::Notify | Purpose::Info => (),
             }
         } else if self.line.is_answer_to_former(response)
             && let Phase::Talking(talking) = &self.phase

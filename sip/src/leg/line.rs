@@ -134,6 +134,8 @@ pub(super) enum Purpose {
     Prack,
     /// RFC 3515.
     Notify,
+    /// A key.
+    Info,
 }
 
 impl Purpose {
@@ -145,6 +147,7 @@ impl Purpose {
             Self::Bye | Self::StrayBye => Method::Bye,
             Self::Prack => Method::Prack,
             Self::Notify => Method::Notify,
+            Self::Info => Method::Info,
         }
     }
 }
@@ -420,7 +423,8 @@ impl Line {
             | Purpose::Bye
             | Purpose::StrayBye
             | Purpose::Prack
-            | Purpose::Notify => {
+            | Purpose::Notify
+            | Purpose::Info => {
                 let machine = NonInviteClient::new(now, bytes, reliable);
                 push_bounded(&mut self.clients, Client { branch, peer, news, give_up, machine })
             }

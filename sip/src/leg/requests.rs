@@ -93,6 +93,19 @@ pub(super) fn answer_info(now: Moment, line: &mut Line, key: &TransactionKey, in
     }
 }
 
+/// Tells the far end a key.
+pub(super) fn send_key(now: Moment, line: &mut Line, dialog: &mut Dialog, key: char) {
+    let body = format!("Signal={key}\r\nDuration=100\r\n");
+    let draft = Draft {
+        method: Method::Info,
+        purpose: Purpose::Info,
+        headers: &[],
+        content_type: "application/dtmf-relay",
+        body: body.as_bytes(),
+    };
+    line.request(now, dialog, draft);
+}
+
 /// `Signal=5` and `Duration=160` on lines of their own, or one character.
 fn digit(info: &Request) -> Option<InfoDigit> {
     let body = std::str::from_utf8(info.body()).ok()?;

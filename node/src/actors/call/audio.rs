@@ -13,6 +13,7 @@ use tandem_audio::media_engine::{
 use tandem_audio::recordings::PartId;
 use tandem_center::call::Keys;
 use tandem_center::{Direction, Hears, LegNumber, RecordingId, Role, Wants};
+use tandem_settings::config::trunk::Dtmf;
 use tandem_sip::sdp::{self, Meaning, Negotiated};
 
 use super::State;
@@ -49,6 +50,7 @@ impl State {
                     payload_type: event.send_payload_type,
                     clock_hz: event.clock_rate,
                 }),
+                signals_keys: self.wants_info(number),
                 direction: direction(agreed),
                 source: self.source(number, hears, &speakers),
                 speaks_in: speakers.contains(&number).then(|| self.conference()),
@@ -83,8 +85,20 @@ impl State {
                 let role = self.call.as_ref().and_then(|call| call.legs.get(hearer));
                 hears.voices().any(|voice| voice == number)
                     && role.is_some_and(|leg| is_program(&leg.role))
-                    && self.legs.get(hearer).is_some_and(takes_events)
+                    && (self.legs.get(hearer).is_some_and(takes_events) || self.wants_info(*hearer))
             })
+    }
+
+    /// Whether a leg is on a trunk that takes keys in INFO only.
+    fn wants_info(&self, number: LegNumber) -> bool {
+        let trunk = self.call.as_ref().and_then(|call| match &call.legs.get(&number)?.role {
+            Role::Trunk(name) => Some(name),
+            Role::Caller => call.came_by.as_ref(),
+            Role::Agent(_) | Role::Target => None,
+        });
+        trunk.is_some_and(|name| {
+            self.node.in_force().routes.trunk(name).is_some_and(|trunk| trunk.dtmf == Dtmf::Info)
+        })
     }
 
     /// A call is in one conference at most: its own.

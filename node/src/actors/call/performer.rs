@@ -289,6 +289,11 @@ impl State {
         match event {
             PortEvent::Digit { key, digit } if key.leg == self.served().0 => self.digit(digit),
             PortEvent::Digit { .. } => (),
+            PortEvent::Signal { key, digit } => {
+                if let Some(leg) = self.legs.get_mut(&LegNumber(key.leg)) {
+                    let _may_not_talk = leg.dialog.send_key(Instant::now(), digit);
+                }
+            }
             PortEvent::Played { seq, .. } => {
                 if seq == u64::from(self.performer.seq) {
                     self.prompts_ended();

@@ -110,6 +110,7 @@ const HELP: Record<string, [string, string?]> = {
   "trunk.from_user": ["运营商要求主叫一栏填写账号时使用。"],
   "trunk.from_domain": ["主叫地址中的域名。"],
   "trunk.identity": ["外显号码另外写在哪里。"],
+  "trunk.dtmf": ["按键发给运营商的方式。只认 SIP INFO 的网关才需要改。"],
   "trunk.forwarded": ["转出外线来电时，如何告诉运营商是谁转接的。"],
   "trunk.sources": ["运营商的来电来自哪些地址，也可以是网段。"],
   "trunk.trusted": ["是否相信它提供的主叫号码。"],

@@ -41,7 +41,7 @@ export const LAYOUTS: Record<string, Layout> = {
     usual: ["+provider", "name", "address", "user", "password", "shows", "prefix"],
     more: {
       dialled: ["strip_prefix", "add_prefix"],
-      account: ["register_seconds", "proxy", "from_user", "from_domain", "identity", "forwarded"],
+      account: ["register_seconds", "proxy", "from_user", "from_domain", "identity", "forwarded", "dtmf"],
       incoming: ["sources", "trusted", "calls_in_max", "calls_in_per_second"],
       outgoing: ["calls_out_max", "calls_out_per_second", "ring_seconds", "record", "wrap_up_seconds"],
       several: ["priority", "weight", "failover", "response_seconds", "probe_seconds", "probe_misses"],

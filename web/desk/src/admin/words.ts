@@ -65,7 +65,7 @@ const WORDS: Record<string, [string, string]> = {
   ring: ["Agents by waiting time", "分级接听"], ring_seconds: ["Ring for", "振铃时间"], role: ["Role", "角色"], secret: ["Secret", "密钥"], service: ["Service", "外部服务"],
   share: ["Share", "比例"], shows: ["Shows number", "外显号码"], site: ["Site", "站点"], skills: ["Skills", "技能"], sources: ["Calls come from", "来源地址"],
   special: ["Special days", "特殊日期"], status: ["Refuse with", "拒绝状态码"], stay_needs: ["Stay only with", "留队条件"], strategy: ["Distribution", "分配策略"],
-  forwarded: ["Who forwarded the call", "转接信息"], from_domain: ["Domain of the caller", "主叫域名"], from_user: ["User of the caller", "主叫用户"],
+  dtmf: ["Keys are sent", "按键发送方式"], forwarded: ["Who forwarded the call", "转接信息"], from_domain: ["Domain of the caller", "主叫域名"], from_user: ["User of the caller", "主叫用户"],
   identity: ["Number besides From", "主叫号码标识"], proxy: ["Proxy", "代理服务器"], register_seconds: ["Register for", "注册时长"],
   trusted: ["Its word counts", "信任主叫信息"],
   strip_prefix: ["Take the prefix away", "去掉前缀"], supervises: ["Supervises", "督导队列"], target: ["SIP address", "SIP 地址"], transfer_to: ["May transfer to", "可转接号码"],
@@ -73,7 +73,7 @@ const WORDS: Record<string, [string, string]> = {
   webhook: ["Web address", "回调地址"], weight: ["Weight", "权重"], when: ["Rules", "规则"], wrap_up_extension_seconds: ["Wrap-up extended by", "话后可延长"],
   wrap_up_seconds: ["Wrap-up", "话后时间"], zone: ["Time zone", "时区"],
 
-  "=unsaid": ["Not said", "不发送"], "=diversion": ["Diversion", "Diversion"], "=history-info": ["History-Info", "History-Info"],
+  "=agreed": ["As agreed in SDP", "按 SDP 协商"], "=info": ["In SIP INFO", "SIP INFO"], "=unsaid": ["Not said", "不发送"], "=diversion": ["Diversion", "Diversion"], "=history-info": ["History-Info", "History-Info"],
   "=from": ["Only there", "仅 From"], "=preferred": ["P-Preferred-Identity", "P-Preferred-Identity"], "=asserted": ["P-Asserted-Identity", "P-Asserted-Identity"],
   "=longest_idle": ["Longest idle", "最长空闲"], "=round_robin": ["Round robin", "轮流"], "=ring_all": ["All at once", "同时振铃"],
   "=fewest_calls": ["Fewest calls", "接听最少"], "=least_talk_time": ["Least talk time", "通话最短"], "=linear": ["By rank", "按顺序"],
