@@ -15,7 +15,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::calendar::Calendar;
 
-use super::sql_time;
+use super::sql::sql_time;
 use super::staffing::DAYS_MAX;
 
 /// Which schedule, and in which past period.

@@ -24,6 +24,7 @@ use tokio::sync::oneshot;
 
 pub use self::schema::{CallRecords, Row};
 use crate::query::{CdrQuery, CdrRow};
+use crate::sql::{Conditions, sql_time};
 use crate::ways::Way;
 
 pub mod adherence;
@@ -44,6 +45,7 @@ pub mod reports;
 pub mod retention;
 pub mod revisions;
 pub mod schema;
+mod sql;
 pub mod staffing;
 pub mod subjects;
 pub mod tables;
@@ -316,27 +318,6 @@ pub fn callbacks(
         })
     })?;
     rows.collect()
-}
-
-/// SQLite's integers have a sign.
-fn sql_time(ms: u64) -> i64 {
-    i64::try_from(ms).unwrap_or(i64::MAX)
-}
-
-/// Conditions of a query, with their values. `?` in a condition is its value.
-#[derive(Debug, Default)]
-struct Conditions {
-    texts: Vec<String>,
-    values: Vec<Value>,
-}
-
-impl Conditions {
-    fn add(&mut self, text: &str, value: Option<impl Into<Value>>) {
-        if let Some(value) = value {
-            self.values.push(value.into());
-            self.texts.push(text.replace('?', &format!("?{}", self.values.len())));
-        }
-    }
 }
 
 fn conditions(query: &CdrQuery) -> (String, Vec<Value>) {

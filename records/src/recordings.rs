@@ -14,7 +14,7 @@ use tandem_center::recordings::Retention;
 use tandem_center::{Index, Millis, RecordingId};
 
 use super::condition::Condition;
-use super::{Conditions, sql_time};
+use super::sql::{Conditions, sql_time};
 
 /// Recordings that are compared with the rules in one go, so that no question takes long.
 const LOOKED_AT_MAX: usize = 2_000;

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use tandem_center::AgentState;
 
 use super::grain::Grain;
-use super::sql_time;
+use super::sql::sql_time;
 
 /// The time of one sum in the tables. The clocks of all zones are whole quarters of an hour apart.
 const QUARTER_MS: u64 = 900_000;

@@ -8,7 +8,7 @@ use rusqlite::{Connection, OptionalExtension as _, Transaction};
 use tandem_center::Millis;
 use tandem_center::record::Period;
 
-use crate::sql_time;
+use crate::sql::sql_time;
 
 /// Rows of one table in a period, but for more of the same moment.
 const ROWS_MAX: usize = 200;

@@ -15,7 +15,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::reports::{self, Interval};
-use super::sql_time;
+use super::sql::sql_time;
 
 /// Minutes for which the number of agents stays the same.
 const SLOT_MINUTES: i32 = 30;

@@ -9,7 +9,7 @@ use rusqlite::{Connection, params};
 use super::condition::Condition;
 use super::query::CdrQuery;
 use super::reports::summed_from;
-use super::sql_time;
+use super::sql::sql_time;
 
 /// Calls of a number that are sorted at most. Who has more is soon found among all calls.
 const SORTED_MAX: usize = 10_000;
