@@ -13,6 +13,7 @@ use tandem_cluster::{Millis, NodeId};
 
 use tandem_protocol::metrics::Metrics;
 
+use super::fatal::Fatal;
 use crate::directory_lease::DirectoryLease;
 
 /// How a replica is set up.
@@ -70,10 +71,6 @@ pub struct ReplicaConfig {
     /// Called instead of aborting the process, in tests. See [`Fatal`].
     pub fatal: Fatal,
 }
-
-/// What to do when the log cannot be written or the state cannot be trusted any more: print the
-/// message and abort. A replica never goes on after it.
-pub type Fatal = Arc<dyn Fn(&str) + Send + Sync>;
 
 impl ReplicaConfig {
     /// A node with usual values: alone, if nothing is changed.

@@ -6,6 +6,9 @@ use rustix::time::{ClockId, clock_gettime};
 use tandem_cluster::shared::Moment;
 use tandem_cluster::shared::active::Active;
 
+/// Why a thread ends that would write.
+pub(super) const LEASE_OVER: &str = "the lease of the shared directory has ended";
+
 /// Whether this process may write into its data directory. Cheap to ask before every write.
 #[derive(Clone, Debug)]
 pub struct DirectoryLease(Option<Arc<Mutex<Active>>>);

@@ -15,9 +15,8 @@ use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::store::StoreError;
 use tandem_cluster::{Index, Snapshot};
 
-use super::config::Fatal;
-use super::run_or_fail;
-use super::thread::LEASE_OVER;
+use super::directory_lease::LEASE_OVER;
+use super::fatal::{Fatal, run_or_fail};
 use crate::directory_lease::DirectoryLease;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};

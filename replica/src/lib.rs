@@ -3,11 +3,13 @@
 //! Owns the threads, the sockets and the clock around [`tandem_cluster`]. Does not know what the
 //! state means: that is a [`Machine`]. Read: `machine` (what is replicated), `handle` (what others
 //! hold), `start` (what is believed of the disk), `thread` (the loop), `keeper` (what is written
-//! later than the log), `links` (the sockets).
+//! later than the log), `links` and `beats` (the sockets).
 
+mod beats;
 mod catching_up;
 mod config;
 pub mod directory_lease;
+mod fatal;
 mod handle;
 mod keeper;
 mod links;
@@ -22,7 +24,8 @@ mod start;
 mod state;
 mod thread;
 
-pub use config::{Fatal, ReplicaConfig, StartError};
+pub use config::{ReplicaConfig, StartError};
+pub use fatal::Fatal;
 pub use handle::{
     Answer, ChangeFailed, PROPOSALS_WAITING_MAX, Proposal, ProposalError, ReadError, ReplicaHandle,
 };
@@ -31,16 +34,16 @@ pub use place::Place;
 pub use presence::Lease;
 pub use recovery::{RecoverError, Recovery};
 
+use fatal::run_or_fail;
 use handle::Shared;
 use keeper::Keeper;
-use links::{Common, Inbox, Links};
+use links::Links;
+use links::common::{Common, Inbox};
 use pending::Pending;
 use presence::Present;
 use start::{Recovered, recover};
 use state::State;
-use std::any::Any;
 use std::net::{SocketAddr, TcpListener};
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::mpsc::sync_channel;
 use std::sync::{Arc, Mutex, PoisonError, RwLock};
 use tandem_cluster::Log;
@@ -94,8 +97,8 @@ impl Replica {
         let gaps = config.metrics.beat_gap_seconds.clone();
         let own = Arc::clone(&present);
         let common = Arc::new(Common::new(config.node, secret, files.clone(), inbox, own));
-        let beats = presence::start(Arc::clone(&common), config.listen, gaps)
-            .map_err(StartError::Thread)?;
+        let beats =
+            beats::start(Arc::clone(&common), config.listen, gaps).map_err(StartError::Thread)?;
         let links = Links::start(common, listener).map_err(StartError::Thread)?;
         let source = records.as_ref().map(|_| Arc::new(Source::new(&store.records())));
         let keeper = Keeper {
@@ -146,25 +149,4 @@ impl Replica {
             drop(beats.join());
         }
     }
-}
-
-/// Runs a thread without which the replica must not go on: an error of it is fatal, and so is a
-/// panic, after which nobody would do its work.
-fn run_or_fail(thread: &str, fatal: &Fatal, run: impl FnOnce() -> Result<(), String>) {
-    match catch_unwind(AssertUnwindSafe(run)) {
-        Ok(Ok(())) => (),
-        Ok(Err(why)) => fatal(&why),
-        Err(panic) => {
-            let said = panic_message(panic.as_ref());
-            fatal(&format!("the {thread} thread panicked: {said}"));
-        }
-    }
-}
-
-fn panic_message(panic: &(dyn Any + Send)) -> &str {
-    panic
-        .downcast_ref::<String>()
-        .map(String::as_str)
-        .or_else(|| panic.downcast_ref::<&str>().copied())
-        .unwrap_or("without a word")
 }

@@ -5,6 +5,7 @@
 //! datagrams, too, and are taken the way that comes first.
 
 mod accept;
+pub(super) mod common;
 mod copies;
 mod dial;
 mod interrupted;
@@ -13,56 +14,22 @@ mod strangers;
 
 use super::handle::{Input, Shared};
 use super::machine::Machine;
-use super::presence::Present;
-use copies::{Copies, Received};
-use interrupted::Interrupted;
-use std::collections::{BTreeMap, HashMap};
+use common::{Batch, Common, Inbox};
+use copies::Copies;
+use std::collections::BTreeMap;
 use std::net::{SocketAddr, TcpListener, TcpStream};
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{SyncSender, TrySendError, sync_channel};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
-use strangers::Strangers;
+use std::sync::{Arc, PoisonError};
+use std::time::Duration;
 
 pub(super) use snapshots::SendSnapshot;
-use tandem_cluster::copies::BatchId;
 use tandem_cluster::presence::Moment;
-use tandem_cluster::snapshot::SnapshotFiles;
-use tandem_cluster::wire::Secret;
 use tandem_cluster::{Message, NodeId};
 
 /// Batches of messages that wait for one peer. Each is what one turn of the Raft thread
 /// produced; past it the peer is slower than its heartbeats, the batch is dropped and Raft told.
 const BATCHES_WAITING_MAX: usize = 256;
-
-/// Connections that may come in at once. Members need two each; more are strangers, and are
-/// closed.
-const CONNECTIONS_MAX: usize = 64;
-
-/// A peer that says nothing for that long during the handshake is no member.
-const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(2);
-
-/// Writing blocks when the peer is frozen and the kernel's buffers are full.
-const WRITE_TIMEOUT: Duration = Duration::from_secs(2);
-
-/// First and longest pause before dialling again. Doubles, with jitter, so that members that
-/// start together do not stay in step. A new leader waits for this long at most until it knows
-/// that a process is gone.
-const REDIAL: (Duration, Duration) = (Duration::from_millis(20), Duration::from_millis(200));
-
-/// What a link tells the Raft thread.
-pub(super) trait Inbox: Send + Sync + 'static {
-    /// A peer sent these. Waits while the Raft thread is behind.
-    fn messages(&self, messages: Vec<Message>);
-    /// The same; loses them while the Raft thread is behind.
-    fn try_messages(&self, messages: Vec<Message>);
-    /// The peer was not reached.
-    fn unreachable(&self, node: NodeId);
-    /// The peer's machine refused a connection that was begun then: it had no process there.
-    fn refused(&self, node: NodeId, began: Moment);
-    /// A snapshot arrived there, or did not.
-    fn snapshot_sent(&self, to: NodeId, arrived: bool);
-}
 
 impl<M: Machine> Inbox for Shared<M> {
     fn messages(&self, messages: Vec<Message>) {
@@ -86,25 +53,6 @@ impl<M: Machine> Inbox for Shared<M> {
     }
 }
 
-/// What all links of a node share.
-pub(super) struct Common {
-    pub(super) node: NodeId,
-    pub(super) secret: Secret,
-    pub(super) files: SnapshotFiles,
-    pub(super) inbox: Arc<dyn Inbox>,
-    pub(super) present: Arc<Present>,
-    received: Received,
-    /// Bytes of a snapshot that may still be received without filling the disk.
-    pub(super) free_bytes: Arc<AtomicU64>,
-    stopped: AtomicBool,
-    /// Open connections, to be shut down at the end.
-    open: Mutex<HashMap<u64, TcpStream>>,
-    opened: AtomicU64,
-    /// Snapshots that arrived in part.
-    interrupted: Mutex<Interrupted>,
-    strangers: Strangers,
-}
-
 /// The links of a node.
 pub(super) struct Links {
     common: Arc<Common>,
@@ -113,79 +61,10 @@ pub(super) struct Links {
     listening: Option<SocketAddr>,
 }
 
-/// Messages that one turn of the Raft thread produced for a peer.
-struct Batch {
-    /// If they went as a datagram, too.
-    copied: Option<BatchId>,
-    messages: Vec<Message>,
-}
-
 struct Peer {
     address: SocketAddr,
     batches: SyncSender<Batch>,
     gone: Arc<AtomicBool>,
-}
-
-impl Common {
-    pub(super) fn new(
-        node: NodeId,
-        secret: Secret,
-        files: SnapshotFiles,
-        inbox: Arc<dyn Inbox>,
-        present: Arc<Present>,
-    ) -> Self {
-        Self {
-            node,
-            secret,
-            files,
-            inbox,
-            received: Received::new(Arc::clone(&present)),
-            present,
-            free_bytes: Arc::new(AtomicU64::new(u64::MAX)),
-            stopped: AtomicBool::new(false),
-            open: Mutex::default(),
-            opened: AtomicU64::new(0),
-            interrupted: Mutex::default(),
-            strangers: Strangers::default(),
-        }
-    }
-
-    /// Removes what arrived of snapshots that nobody goes on with.
-    pub(super) fn forget_interrupted(&self, now: Instant) {
-        self.interrupted().forget_old(now);
-    }
-
-    fn interrupted(&self) -> MutexGuard<'_, Interrupted> {
-        self.interrupted.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn is_stopped(&self) -> bool {
-        self.stopped.load(Ordering::Relaxed)
-    }
-
-    /// Notes a connection; `None` if there are too many.
-    fn note(self: &Arc<Self>, stream: &TcpStream) -> Option<Noted> {
-        let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
-        if open.len() >= CONNECTIONS_MAX || self.is_stopped() {
-            return None;
-        }
-        let number = self.opened.fetch_add(1, Ordering::Relaxed);
-        open.insert(number, stream.try_clone().ok()?);
-        Some(Noted { common: Arc::clone(self), number })
-    }
-}
-
-/// A connection that is open; forgotten when dropped.
-struct Noted {
-    common: Arc<Common>,
-    number: u64,
-}
-
-impl Drop for Noted {
-    fn drop(&mut self) {
-        let mut open = self.common.open.lock().unwrap_or_else(PoisonError::into_inner);
-        open.remove(&self.number);
-    }
 }
 
 impl Links {
@@ -267,18 +146,4 @@ impl Links {
             drop(TcpStream::connect_timeout(&address, Duration::from_millis(200)));
         }
     }
-}
-
-/// For how long sent bytes may stay unacknowledged (RFC 9293 §3.8.3), in milliseconds. The kernel
-/// of a process that is stopped acknowledges.
-const UNHEARD_MAX_MS: u32 = 1_000;
-
-/// What is said on this connection leaves at once, and what is lost is said again every 200 ms or so.
-/// By the doubling of RFC 6298 §5.5 two lost segments in a row are most of a lease; these streams
-/// carry so little that it relieves nobody. It doubles all the same once there is much to be said
-/// again, as after a cut, so that a connection on which nothing arrives is given up for a new one.
-fn prompt(stream: &TcpStream) -> std::io::Result<()> {
-    stream.set_nodelay(true)?;
-    rustix::net::sockopt::set_tcp_user_timeout(stream, UNHEARD_MAX_MS)?;
-    Ok(rustix::net::sockopt::set_tcp_thin_linear_timeouts(stream, true)?)
 }

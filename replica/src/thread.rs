@@ -14,6 +14,7 @@ use tandem_cluster::{
 };
 
 use super::config::ReplicaConfig;
+use super::directory_lease::LEASE_OVER;
 use super::handle::{ChangeFailed, Input, ProposalError, Proposed, ReadError, Shared, Waiter};
 use super::keeper::{Job, KeeperHandle};
 use super::links::{Links, SendSnapshot};
@@ -50,9 +51,6 @@ const DISK_EVERY: Duration = Duration::from_secs(1);
 
 /// Pause after a snapshot that could not be written. Each attempt encodes the whole state.
 const SNAPSHOT_AGAIN: Duration = Duration::from_secs(10);
-
-/// Why a thread ends that would write.
-pub(super) const LEASE_OVER: &str = "the lease of the shared directory has ended";
 
 /// Everything that the thread owns.
 pub(super) struct RaftThread<M: Machine> {

@@ -3,7 +3,8 @@
 use tandem_cluster::wire::{Accepting, Frame, HandshakeError, Purpose, WireError};
 use tandem_cluster::{Message, NodeId};
 
-use super::{Common, HANDSHAKE_TIMEOUT, Noted, WRITE_TIMEOUT, snapshots};
+use super::common::{Common, HANDSHAKE_TIMEOUT, Noted, WRITE_TIMEOUT, prompt};
+use super::snapshots;
 use std::io::{BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::Arc;
@@ -46,7 +47,7 @@ fn serve(common: &Arc<Common>, stream: TcpStream) {
 }
 
 fn serve_connection(common: &Arc<Common>, mut stream: TcpStream) -> Result<(), WireError> {
-    super::prompt(&stream)?;
+    prompt(&stream)?;
     stream.set_write_timeout(Some(WRITE_TIMEOUT))?;
     stream.set_read_timeout(Some(HANDSHAKE_TIMEOUT))?;
     let (node, purpose) = shake(common, &mut stream)?;

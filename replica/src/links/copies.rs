@@ -3,16 +3,16 @@
 //! Owns the sockets' side of [`tandem_cluster::copies`]. What cannot be sent or taken at once is
 //! lost, as the network would lose it.
 
-use tandem_cluster::copies::{BatchId, Copied, Taken, parts};
+use tandem_cluster::copies::{BatchId, Copied, parts};
 use tandem_cluster::wire::{COPY_ROOM_BYTES, Datagram, open_copy, seal_copy};
 use tandem_cluster::{Message, NodeId};
 
-use super::super::presence::{Present, moment};
-use super::{Batch, Common, accept};
+use super::super::presence::moment;
+use super::accept;
+use super::common::{Batch, Common};
 use std::collections::BTreeMap;
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
-use std::sync::{Arc, Mutex, PoisonError};
 
 /// What is sent, on a socket of its own: what waits for a machine that is gone (its address is asked
 /// for, mostly) must not hold up beats to others.
@@ -64,26 +64,6 @@ impl Copies {
             Batch { copied: Some(batch), messages }
         });
         Some(sent.collect())
-    }
-}
-
-/// What was taken, either way.
-pub(super) struct Received {
-    present: Arc<Present>,
-    /// Of members only.
-    taken: Mutex<BTreeMap<NodeId, Taken>>,
-}
-
-impl Received {
-    pub(super) fn new(present: Arc<Present>) -> Self {
-        Self { present, taken: Mutex::default() }
-    }
-
-    /// Whether this batch has not come the other way.
-    pub(super) fn take(&self, from: NodeId, batch: BatchId) -> bool {
-        let Some(present) = self.present.incarnation_of(from) else { return false };
-        let mut taken = self.taken.lock().unwrap_or_else(PoisonError::into_inner);
-        taken.entry(from).or_default().take(present, batch)
     }
 }
 

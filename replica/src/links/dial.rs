@@ -4,7 +4,7 @@ use tandem_cluster::NodeId;
 use tandem_cluster::wire::{Dialing, Frame, Purpose, SHORT_FRAME_BYTES};
 
 use super::super::presence::moment;
-use super::{Batch, Common, HANDSHAKE_TIMEOUT, REDIAL, WRITE_TIMEOUT};
+use super::common::{Batch, Common, HANDSHAKE_TIMEOUT, REDIAL, WRITE_TIMEOUT, prompt};
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
@@ -146,7 +146,7 @@ pub(super) fn dial(
     within: Duration,
 ) -> std::io::Result<TcpStream> {
     let mut stream = TcpStream::connect_timeout(&address, within)?;
-    super::prompt(&stream)?;
+    prompt(&stream)?;
     stream.set_write_timeout(Some(WRITE_TIMEOUT))?;
     stream.set_read_timeout(Some(HANDSHAKE_TIMEOUT))?;
     let refused = std::io::Error::other;

@@ -15,9 +15,9 @@ use tandem_cluster::records::Source;
 use tandem_cluster::wire::{CHUNK_BYTES, Frame, Purpose, SnapshotOffer, WireError};
 use tandem_cluster::{Message, MessageType, NodeId};
 
+use super::common::{Common, HANDSHAKE_TIMEOUT, REDIAL, WRITE_TIMEOUT};
 use super::dial::dial;
 use super::interrupted::Partial;
-use super::{Common, HANDSHAKE_TIMEOUT, WRITE_TIMEOUT};
 use std::fs::File;
 use std::io::{BufReader, Read, Seek, SeekFrom, Write};
 use std::net::{SocketAddr, TcpStream};
@@ -72,7 +72,7 @@ fn records(send: &SendSnapshot, snapshot: u64) -> Result<Option<Box<dyn Part>>, 
     let Some(source) = &send.records else { return Ok(None) };
     let pages = source.hold()?;
     if pages.applied() < snapshot && snapshot > GENESIS_INDEX {
-        std::thread::sleep(super::REDIAL.1);
+        std::thread::sleep(REDIAL.1);
         return Err(std::io::Error::other("this node is still taking in records itself").into());
     }
     Ok(Some(Box::new(pages)))
@@ -98,7 +98,7 @@ fn send_all(
         if result.is_ok() || common.is_stopped() {
             break;
         }
-        std::thread::sleep(super::REDIAL.1);
+        std::thread::sleep(REDIAL.1);
     }
     result
 }

@@ -7,7 +7,8 @@ use tandem_cluster::wire::Secret;
 use tandem_cluster::{Index, Snapshot, SnapshotData};
 
 use super::super::super::presence::Present;
-use super::super::{Inbox, Links};
+use super::super::Links;
+use super::super::common::Inbox;
 use super::*;
 use std::io::ErrorKind;
 use std::net::{Shutdown, TcpListener};

@@ -1,0 +1,146 @@
+//! Beats to and from the other nodes, on a thread and a UDP socket of their own.
+//!
+//! Owns the socket around [`tandem_cluster::presence`]. It shares nothing with the
+//! log's disk or with the TCP links, so that neither a slow disk nor a long snapshot makes a node
+//! look dead. A beat that cannot be sent is lost, as the network would lose it. Other datagrams
+//! that come in are handed to the links, which do not wait.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::net::{SocketAddr, UdpSocket};
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, PoisonError};
+use std::thread::JoinHandle;
+use std::time::Duration;
+
+use prometheus::Histogram;
+use tandem_cluster::NodeId;
+use tandem_cluster::presence::{Beat, Moment};
+use tandem_cluster::wire::{COPY_BYTES_MAX, Says, open_beat, seal_beat};
+
+use super::links::common::Common;
+use super::presence::{Present, moment};
+
+/// How much the thread goes before others (setpriority(2)): its work is a few microseconds, and what
+/// it does late looks like a loss. Needs CAP_SYS_NICE or a limit that allows it; without, it waits
+/// its turn.
+const NICE: i32 = -15;
+
+/// How often the thread looks whether it is still wanted, if it has nothing to send.
+const IDLE: Duration = Duration::from_millis(100);
+
+/// Starts the thread, which ends after [`Present::stop`] and closes its socket. Without an address
+/// to listen on there is nobody to beat to. The time between beats of a node goes into `gaps`.
+pub(super) fn start(
+    common: Arc<Common>,
+    listen: Option<SocketAddr>,
+    gaps: Histogram,
+) -> io::Result<Option<JoinHandle<()>>> {
+    let Some(listen) = listen else { return Ok(None) };
+    let socket = UdpSocket::bind(listen)?;
+    let beats = Beats { present: Arc::clone(&common.present), socket, common, gaps };
+    std::thread::Builder::new().name("presence".to_owned()).spawn(move || beats.run()).map(Some)
+}
+
+struct Beats {
+    present: Arc<Present>,
+    socket: UdpSocket,
+    common: Arc<Common>,
+    gaps: Histogram,
+}
+
+impl Beats {
+    fn run(self) {
+        // For Linux no process is this thread.
+        if let Err(error) = rustix::process::setpriority_process(None, NICE) {
+            tracing::info!(%error, "beats have the priority of everything else");
+        }
+        let mut buffer = [0; COPY_BYTES_MAX + 1];
+        let mut reported = None;
+        // Only members can seal a beat: there are no more of them.
+        let mut heard: BTreeMap<NodeId, Moment> = BTreeMap::new();
+        while !self.present.stopped.load(Ordering::Relaxed) {
+            self.send();
+            let due = self.present.machine().poll_timeout();
+            let wait = Duration::from_millis(due.saturating_sub(moment()).max(1)).min(IDLE);
+            // A zero time-out is refused, and `wait` is never zero.
+            let _ = self.socket.set_read_timeout(Some(wait));
+            match self.socket.recv_from(&mut buffer) {
+                Ok((length, from)) => {
+                    let me = self.present.machine().node();
+                    let now = moment();
+                    match open_beat(&self.common.secret, me, &buffer[..length]) {
+                        Some((Says::Beat, node, beat)) => {
+                            self.handle_beat(now, (node, from), beat);
+                            if let Some(before) = heard.insert(node, now) {
+                                self.gaps.observe((now - before) as f64 / 1000.0);
+                            }
+                        }
+                        Some((Says::NoMember, leader, answer)) => {
+                            self.handle_dismissal(now, leader, &answer);
+                        }
+                        None => self.common.handle_datagram(&buffer[..length]),
+                    }
+                }
+                Err(error) if is_usual(&error) => (),
+                Err(error) => {
+                    let error = error.to_string();
+                    if reported.as_ref() != Some(&error) {
+                        tracing::warn!(error, "the beats of other nodes cannot be read");
+                        reported = Some(error);
+                    }
+                    std::thread::sleep(wait);
+                }
+            }
+        }
+    }
+
+    fn handle_beat(&self, now: Moment, (node, from): (NodeId, SocketAddr), beat: Beat) {
+        let answer = self.present.with(|machine| {
+            machine.handle_beat(now, node, beat);
+            machine.dismisses(now, node, &beat).map(|answer| (machine.node(), answer))
+        });
+        if let Some((me, answer)) = answer {
+            let bytes = seal_beat(&self.common.secret, Says::NoMember, (me, node), &answer);
+            let _ = self.socket.send_to(&bytes, from);
+        }
+    }
+
+    fn handle_dismissal(&self, now: Moment, leader: NodeId, answer: &Beat) {
+        let (before, after) = self.present.with(|machine| {
+            let before = machine.is_dismissed(now);
+            machine.handle_dismissal(now, answer);
+            (before, machine.is_dismissed(now))
+        });
+        if after && !before {
+            tracing::warn!(
+                leader,
+                "this node is no member of the cluster: it was removed, or waits to be added"
+            );
+        }
+    }
+
+    fn send(&self) {
+        let due = self.present.with(|machine| machine.poll_beats(moment()));
+        let me = self.present.machine().node();
+        let addresses = self.present.addresses.lock().unwrap_or_else(PoisonError::into_inner);
+        for due in due {
+            if let Some(address) = addresses.get(&due.to) {
+                let bytes = seal_beat(&self.common.secret, Says::Beat, (me, due.to), &due.beat);
+                // Lost, as the network would lose it: the next one comes soon.
+                let _ = self.socket.send_to(&bytes, address);
+            }
+        }
+    }
+}
+
+/// Time-outs, and ICMP's answers to earlier sends.
+fn is_usual(error: &io::Error) -> bool {
+    matches!(
+        error.kind(),
+        io::ErrorKind::WouldBlock
+            | io::ErrorKind::TimedOut
+            | io::ErrorKind::Interrupted
+            | io::ErrorKind::ConnectionRefused
+    )
+}

@@ -1,0 +1,172 @@
+//! What the threads of all links share: the node's secret, its inbox, the open connections and
+//! their times.
+//!
+//! Bounds the connections. Dials nobody and reads nothing.
+
+use std::collections::{BTreeMap, HashMap};
+use std::net::TcpStream;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use tandem_cluster::copies::{BatchId, Taken};
+use tandem_cluster::presence::Moment;
+use tandem_cluster::snapshot::SnapshotFiles;
+use tandem_cluster::wire::Secret;
+use tandem_cluster::{Message, NodeId};
+
+use super::super::presence::Present;
+use super::interrupted::Interrupted;
+use super::strangers::Strangers;
+
+/// Connections that may come in at once. Members need two each; more are strangers, and are
+/// closed.
+const CONNECTIONS_MAX: usize = 64;
+
+/// A peer that says nothing for that long during the handshake is no member.
+pub(super) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Writing blocks when the peer is frozen and the kernel's buffers are full.
+pub(super) const WRITE_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// First and longest pause before dialling again. Doubles, with jitter, so that members that
+/// start together do not stay in step. A new leader waits for this long at most until it knows
+/// that a process is gone.
+pub(super) const REDIAL: (Duration, Duration) =
+    (Duration::from_millis(20), Duration::from_millis(200));
+
+/// What a link tells the Raft thread.
+pub(crate) trait Inbox: Send + Sync + 'static {
+    /// A peer sent these. Waits while the Raft thread is behind.
+    fn messages(&self, messages: Vec<Message>);
+    /// The same; loses them while the Raft thread is behind.
+    fn try_messages(&self, messages: Vec<Message>);
+    /// The peer was not reached.
+    fn unreachable(&self, node: NodeId);
+    /// The peer's machine refused a connection that was begun then: it had no process there.
+    fn refused(&self, node: NodeId, began: Moment);
+    /// A snapshot arrived there, or did not.
+    fn snapshot_sent(&self, to: NodeId, arrived: bool);
+}
+
+/// What all links of a node share.
+pub(crate) struct Common {
+    pub(crate) node: NodeId,
+    pub(crate) secret: Secret,
+    pub(crate) files: SnapshotFiles,
+    pub(crate) inbox: Arc<dyn Inbox>,
+    pub(crate) present: Arc<Present>,
+    pub(super) received: Received,
+    /// Bytes of a snapshot that may still be received without filling the disk.
+    pub(crate) free_bytes: Arc<AtomicU64>,
+    pub(super) stopped: AtomicBool,
+    /// Open connections, to be shut down at the end.
+    pub(super) open: Mutex<HashMap<u64, TcpStream>>,
+    opened: AtomicU64,
+    /// Snapshots that arrived in part.
+    interrupted: Mutex<Interrupted>,
+    pub(super) strangers: Strangers,
+}
+
+/// What was taken, either way.
+pub(super) struct Received {
+    present: Arc<Present>,
+    /// Of members only.
+    taken: Mutex<BTreeMap<NodeId, Taken>>,
+}
+
+impl Received {
+    fn new(present: Arc<Present>) -> Self {
+        Self { present, taken: Mutex::default() }
+    }
+
+    /// Whether this batch has not come the other way.
+    pub(super) fn take(&self, from: NodeId, batch: BatchId) -> bool {
+        let Some(present) = self.present.incarnation_of(from) else { return false };
+        let mut taken = self.taken.lock().unwrap_or_else(PoisonError::into_inner);
+        taken.entry(from).or_default().take(present, batch)
+    }
+}
+
+/// Messages that one turn of the Raft thread produced for a peer.
+pub(super) struct Batch {
+    /// If they went as a datagram, too.
+    pub(super) copied: Option<BatchId>,
+    pub(super) messages: Vec<Message>,
+}
+
+impl Common {
+    pub(crate) fn new(
+        node: NodeId,
+        secret: Secret,
+        files: SnapshotFiles,
+        inbox: Arc<dyn Inbox>,
+        present: Arc<Present>,
+    ) -> Self {
+        Self {
+            node,
+            secret,
+            files,
+            inbox,
+            received: Received::new(Arc::clone(&present)),
+            present,
+            free_bytes: Arc::new(AtomicU64::new(u64::MAX)),
+            stopped: AtomicBool::new(false),
+            open: Mutex::default(),
+            opened: AtomicU64::new(0),
+            interrupted: Mutex::default(),
+            strangers: Strangers::default(),
+        }
+    }
+
+    /// Removes what arrived of snapshots that nobody goes on with.
+    pub(crate) fn forget_interrupted(&self, now: Instant) {
+        self.interrupted().forget_old(now);
+    }
+
+    pub(super) fn interrupted(&self) -> MutexGuard<'_, Interrupted> {
+        self.interrupted.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn is_stopped(&self) -> bool {
+        self.stopped.load(Ordering::Relaxed)
+    }
+
+    /// Notes a connection; `None` if there are too many.
+    pub(super) fn note(self: &Arc<Self>, stream: &TcpStream) -> Option<Noted> {
+        let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
+        if open.len() >= CONNECTIONS_MAX || self.is_stopped() {
+            return None;
+        }
+        let number = self.opened.fetch_add(1, Ordering::Relaxed);
+        open.insert(number, stream.try_clone().ok()?);
+        Some(Noted { common: Arc::clone(self), number })
+    }
+}
+
+/// A connection that is open; forgotten when dropped.
+pub(super) struct Noted {
+    common: Arc<Common>,
+    number: u64,
+}
+
+impl Drop for Noted {
+    fn drop(&mut self) {
+        let mut open = self.common.open.lock().unwrap_or_else(PoisonError::into_inner);
+        open.remove(&self.number);
+    }
+}
+
+/// For how long sent bytes may stay unacknowledged (RFC 9293 §3.8.3), in milliseconds. The kernel
+/// of a process that is stopped acknowledges.
+const UNHEARD_MAX_MS: u32 = 1_000;
+
+/// What is said on this connection leaves at once, and what is lost is said again every 200 ms or so.
+/// By the doubling of RFC 6298 §5.5 two lost segments in a row are most of a lease; these streams
+/// carry so little that it relieves nobody. It doubles all the same once there is much to be said
+/// again, as after a cut, so that a connection on which nothing arrives is given up for a new one.
+pub(super) fn prompt(stream: &TcpStream) -> std::io::Result<()> {
+    stream.set_nodelay(true)?;
+    rustix::net::sockopt::set_tcp_user_timeout(stream, UNHEARD_MAX_MS)?;
+    Ok(rustix::net::sockopt::set_tcp_thin_linear_timeouts(stream, true)?)
+}
