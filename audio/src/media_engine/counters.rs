@@ -3,7 +3,36 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use super::EngineStats;
+/// What the engine has done since it started, for the metrics.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct EngineStats {
+    /// Ports attached now.
+    pub ports_open: u64,
+    /// Socket pairs reserved now, attached or not.
+    pub pairs_in_use: u64,
+    /// RTP packets received and taken.
+    pub packets_in: u64,
+    /// RTP packets sent.
+    pub packets_out: u64,
+    /// Packets from a source that is not the peer's.
+    pub strays: u64,
+    /// Datagrams that are neither RTP nor RTCP.
+    pub malformed: u64,
+    /// Packets that the kernel did not take.
+    pub unsent: u64,
+    /// Ports that panicked and were rebuilt.
+    pub deaths: u64,
+    /// RTP packets that did not arrive.
+    pub lost: u64,
+    /// Recordings in progress.
+    pub recordings: u64,
+    /// Bytes written to recordings.
+    pub recorded_bytes: u64,
+    /// Recordings that could not be written.
+    pub recordings_failed: u64,
+    /// How long it took lately to bring what was recorded to the disk.
+    pub recording_sync_micros: u64,
+}
 
 /// Shared by all threads; each adds what it did once a round.
 #[derive(Debug, Default)]

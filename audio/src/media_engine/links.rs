@@ -5,8 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use tandem_media::mix::PARTIES_MAX;
-
-use super::{PortKey, PortPlan, Source};
+use tandem_media::port::{PortKey, PortPlan, Source};
 
 #[derive(Debug, Default)]
 pub(super) struct Links {

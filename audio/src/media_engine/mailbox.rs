@@ -16,9 +16,9 @@ use std::os::fd::OwnedFd;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use rustix::event::EventfdFlags;
+use tandem_media::port::{PortKey, PortPlan, PortState};
 
 use super::ports::Reservation;
-use super::{PortKey, PortPlan, PortState};
 
 /// Keys that wait for the thread, which looks every few milliseconds. Further ones are dropped.
 const KEYS_MAX: usize = 32;

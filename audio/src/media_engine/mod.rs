@@ -6,10 +6,11 @@
 //! Nothing here must survive: a port is rebuilt from its plan, here after a panic or on another
 //! node after an adoption, and continues its output stream from an exported [`PortState`].
 //!
-//! Read in this order: this file, `ports`, `mailbox`, `worker`, `slot`,
+//! Read in this order: this file, `event`, `ports`, `mailbox`, `worker`, `slot`,
 //! `wheel`, `recorder`, `preparer`.
 
 mod counters;
+mod event;
 mod links;
 mod mailbox;
 mod ntp;
@@ -26,7 +27,6 @@ mod worker;
 use std::fmt;
 use std::net::IpAddr;
 use std::ops::RangeInclusive;
-use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
 
@@ -38,9 +38,10 @@ pub use tandem_media::port::{
 };
 use tandem_replica::Lease;
 use tandem_replica::directory_lease::DirectoryLease;
-use thiserror::Error;
 
-pub use self::ports::{DESCRIPTORS_LEFT, Reservation, ReserveError};
+pub use self::counters::EngineStats;
+pub use self::event::PortEvent;
+pub use self::ports::{DESCRIPTORS_LEFT, Reservation, ReserveError, StartError};
 
 use self::counters::Counters;
 use self::mailbox::{Close, Hold, Mailbox};
@@ -87,118 +88,6 @@ impl Default for EngineConfig {
             directory: DirectoryLease::alone(),
         }
     }
-}
-
-/// What a port tells its call. Called on a packet thread: hand it on, do not work in it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum PortEvent {
-    /// The peer pressed a key: once for each press, in whatever forms it was told.
-    Digit {
-        /// The port that heard it.
-        key: PortKey,
-        /// `0`–`9`, `*`, `#`, `A`–`D`.
-        digit: char,
-    },
-    /// The last clip of the playing `seq` has been sent.
-    Played {
-        /// The port that played.
-        key: PortKey,
-        /// The playing's number in [`Source::Play`].
-        seq: u64,
-    },
-    /// Nothing has arrived from the peer for `ms`, longer than its plan's patience. Told again while
-    /// that lasts.
-    Quiet {
-        /// The port that hears nothing.
-        key: PortKey,
-        /// How long it has heard nothing.
-        ms: u64,
-    },
-    /// The port's machine panicked. It has been rebuilt from its plan and goes on.
-    Died {
-        /// The port that died.
-        key: PortKey,
-    },
-    /// Somebody speaks at a port whose [`RecordTap`] asks for that. Told twice a second at most.
-    Voice {
-        /// The port.
-        key: PortKey,
-    },
-    /// A recording has a file of its own from now on.
-    RecordingBegan {
-        /// The port that was recorded first.
-        key: PortKey,
-        /// The file; its name may have got a number.
-        path: PathBuf,
-    },
-    /// A file of a recording is complete and on the disk.
-    RecordingEnded {
-        /// The port that was recorded last.
-        key: PortKey,
-        /// The file.
-        path: PathBuf,
-    },
-    /// The recording could not be written (a full disk, say). The call goes on without it.
-    RecordingFailed {
-        /// A port that was recorded into the file.
-        key: PortKey,
-        /// The file.
-        path: PathBuf,
-        /// What the system said.
-        reason: String,
-    },
-}
-
-/// What the engine has done since it started, for the metrics.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct EngineStats {
-    /// Ports attached now.
-    pub ports_open: u64,
-    /// Socket pairs reserved now, attached or not.
-    pub pairs_in_use: u64,
-    /// RTP packets received and taken.
-    pub packets_in: u64,
-    /// RTP packets sent.
-    pub packets_out: u64,
-    /// Packets from a source that is not the peer's.
-    pub strays: u64,
-    /// Datagrams that are neither RTP nor RTCP.
-    pub malformed: u64,
-    /// Packets that the kernel did not take.
-    pub unsent: u64,
-    /// Ports that panicked and were rebuilt.
-    pub deaths: u64,
-    /// RTP packets that did not arrive.
-    pub lost: u64,
-    /// Recordings in progress.
-    pub recordings: u64,
-    /// Bytes written to recordings.
-    pub recorded_bytes: u64,
-    /// Recordings that could not be written.
-    pub recordings_failed: u64,
-    /// How long it took lately to bring what was recorded to the disk.
-    pub recording_sync_micros: u64,
-}
-
-/// Why the engine did not start.
-#[derive(Debug, Error)]
-pub enum StartError {
-    /// The kernel refused a thread, an epoll instance or an eventfd.
-    #[error("the media engine needs {what}, the kernel says: {source}")]
-    System {
-        /// What was asked for.
-        what: &'static str,
-        /// The kernel's answer.
-        source: std::io::Error,
-    },
-    /// The port range holds no even port followed by an odd one.
-    #[error("the RTP ports {first}-{last} hold no even and odd pair")]
-    NoPairs {
-        /// The first port of the range.
-        first: u16,
-        /// The last port of the range.
-        last: u16,
-    },
 }
 
 /// A handle to the media engine; clones name the same engine.

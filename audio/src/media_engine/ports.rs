@@ -19,8 +19,6 @@ use rustix::net::{AddressFamily, RecvFlags, SocketFlags, SocketType};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use thiserror::Error;
 
-use super::StartError;
-
 /// How long a pair rests before it is given out again while fresh ports are left: late packets
 /// of the call before are still on their way.
 const REST: Duration = Duration::from_secs(2);
@@ -79,6 +77,27 @@ impl Drop for Reservation {
             self.pool.release(pair);
         }
     }
+}
+
+/// Why the engine did not start.
+#[derive(Debug, Error)]
+pub enum StartError {
+    /// The kernel refused a thread, an epoll instance or an eventfd.
+    #[error("the media engine needs {what}, the kernel says: {source}")]
+    System {
+        /// What was asked for.
+        what: &'static str,
+        /// The kernel's answer.
+        source: io::Error,
+    },
+    /// The port range holds no even port followed by an odd one.
+    #[error("the RTP ports {first}-{last} hold no even and odd pair")]
+    NoPairs {
+        /// The first port of the range.
+        first: u16,
+        /// The last port of the range.
+        last: u16,
+    },
 }
 
 /// Why no ports were reserved.

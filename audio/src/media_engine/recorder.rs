@@ -19,14 +19,14 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use tandem_media::codec::{CodecKind, Decoder};
 use tandem_media::frame::{FRAME_SAMPLES_MAX, Rate};
-use tandem_media::port::{Heard, RecordTap};
+use tandem_media::port::{Heard, PortKey, RecordTap};
 use tandem_media::recording::{Recording, Side, Timestamp};
 use tandem_media::voice::VoiceDetector;
 use tandem_media::wav::Stamp;
 use tandem_replica::directory_lease::DirectoryLease;
 
 use super::counters::Counters;
-use super::{PortEvent, PortKey};
+use super::event::PortEvent;
 
 /// Batches that wait for the disk: several seconds of 1,000 recorded calls. Past it batches are
 /// dropped and leave a gap in their recordings.

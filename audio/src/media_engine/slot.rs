@@ -5,13 +5,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use rustix::net::{RecvFlags, SendFlags};
-use tandem_media::port::{Heard, Port, RecordTap, What};
+use tandem_media::port::{Heard, Port, PortKey, PortPlan, PortState, RecordTap, What};
 use tandem_media::session::SenderState;
 
 use super::ports::Reservation;
 use super::recorder::{Batch, Recorder, Tap};
-use super::worker::STOPPED;
-use super::{PortKey, PortPlan, PortState};
 
 /// Panics of one port before it is left silent until its next plan: one that dies at every
 /// packet would cost the others their time.
@@ -23,6 +21,10 @@ const BATCH_BYTES: usize = 16 * 1024;
 /// How old the first packet of a batch becomes before it is handed over: what a crash can take
 /// from a recording begins with this.
 pub(super) const BATCH_AGE: Duration = Duration::from_millis(200);
+
+/// A round that comes this late after the last one, without a lease: the process was stopped, and
+/// what waits in the sockets was said to it then.
+pub(super) const STOPPED: Duration = Duration::from_millis(300);
 
 #[derive(Debug)]
 pub(super) struct Slot {

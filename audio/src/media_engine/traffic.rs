@@ -10,11 +10,10 @@ use std::time::Duration;
 
 use tandem_media::frame::{FRAME_SAMPLES_8K, FRAME_SAMPLES_MAX, Rate};
 use tandem_media::mix::Mixer;
-use tandem_media::port::{Heard, PACKET_BYTES_MAX, Port, Refused, What};
+use tandem_media::port::{Heard, PACKET_BYTES_MAX, Port, Refused, Source, What};
 use tandem_media::rtcp::REPORT_BYTES_MAX;
 use tandem_media::rtp::DATAGRAM_BYTES_MAX;
 
-use super::Source;
 use super::slot::BATCH_AGE;
 use super::wheel::Beat;
 use super::worker::{Worker, slot_mut};

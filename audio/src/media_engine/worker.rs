@@ -20,19 +20,19 @@ use std::thread;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use rustix::event::{Timespec, epoll};
-use tandem_media::port::Output;
+use tandem_media::port::{Output, PortKey, PortPlan, PortState};
 use tandem_replica::Lease;
 
 use super::counters::{Counters, Round};
+use super::event::PortEvent;
 use super::links::Links;
 use super::mailbox::{Close, Described, Hold, Mailbox, Request};
 use super::ntp::{fixed_point, ntp};
 use super::ports::{PortPool, Reservation};
 use super::recorder::Recorder;
-use super::slot::{Slot, new_port};
+use super::slot::{STOPPED, Slot, new_port};
 use super::traffic::Buffers;
 use super::wheel::{Beat, Wheel};
-use super::{PortEvent, PortKey, PortPlan, PortState};
 
 /// Ready sockets taken in one wait. The others are told in the next one, in turn.
 const READY_MAX: usize = 512;
@@ -53,10 +53,6 @@ const WAITING_MAX: usize = 4_096;
 /// While the node has no lease, a peer that was heard this long ago is still answered. Fifteen
 /// packets: more than jitter, and little enough that audio stops when its packets go elsewhere.
 const HEARD_WITHIN: Duration = Duration::from_millis(300);
-/// A round that comes this late after the last one, without a lease: the process was stopped, and
-/// what waits in the sockets was said to it then.
-pub(super) const STOPPED: Duration = Duration::from_millis(300);
-
 /// Between two tries to bind the port of a call that came here.
 const HOLD_EVERY: Duration = Duration::from_millis(5);
 

@@ -8,12 +8,10 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
-use rusqlite::Connection;
 use tandem_center::{Index, RecordingId};
-use tandem_records as records;
 use tandem_records::recordings as fates;
 use tokio::task::spawn_blocking;
 
@@ -24,34 +22,6 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 /// The pause when a file cannot be removed.
 const PAUSE: Duration = Duration::from_secs(60);
-
-/// What the records say of recordings, by a connection that stays.
-#[derive(Debug)]
-pub(super) struct Fates {
-    reader: records::Reader,
-    connection: Mutex<Option<Connection>>,
-}
-
-impl Fates {
-    pub(super) fn new(reader: records::Reader) -> Self {
-        Self { reader, connection: Mutex::default() }
-    }
-
-    /// The answer; none as long as there are no records, or when they cannot be read.
-    fn ask<T>(&self, question: impl Fn(&Connection) -> rusqlite::Result<T>) -> Option<T> {
-        let mut connection = self.connection.lock().unwrap_or_else(PoisonError::into_inner);
-        if connection.is_none() && self.reader.file().exists() {
-            *connection = self.reader.connect().ok();
-        }
-        let answer = question(connection.as_ref()?);
-        answer
-            .inspect_err(|error| {
-                tracing::warn!(%error, "it is not known which recordings were deleted");
-                *connection = None;
-            })
-            .ok()
-    }
-}
 
 impl Recordings {
     /// Whether a recording was deleted, as far as it is known here: what is not known yet is

@@ -13,6 +13,7 @@
 mod convert;
 mod deletion;
 mod download;
+mod fates;
 mod index;
 mod joined;
 mod keeper;
@@ -42,7 +43,7 @@ pub use part::{Part, PartId};
 pub use peers::{Asked, PeerKey};
 
 use self::convert::Converter;
-use self::deletion::Fates;
+use self::fates::Fates;
 use self::index::Index;
 use self::peers::Peers;
 use crate::media_engine::PortEvent;

@@ -1,0 +1,68 @@
+//! What ports and the recorder tell a call.
+//!
+//! Only the words: what follows from them is decided by the call's actor.
+
+use std::path::PathBuf;
+
+use tandem_media::port::PortKey;
+
+/// What a port tells its call. Called on a packet thread: hand it on, do not work in it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PortEvent {
+    /// The peer pressed a key: once for each press, in whatever forms it was told.
+    Digit {
+        /// The port that heard it.
+        key: PortKey,
+        /// `0`–`9`, `*`, `#`, `A`–`D`.
+        digit: char,
+    },
+    /// The last clip of the playing `seq` has been sent.
+    Played {
+        /// The port that played.
+        key: PortKey,
+        /// The playing's number in [`Source::Play`](super::Source::Play).
+        seq: u64,
+    },
+    /// Nothing has arrived from the peer for `ms`, longer than its plan's patience. Told again while
+    /// that lasts.
+    Quiet {
+        /// The port that hears nothing.
+        key: PortKey,
+        /// How long it has heard nothing.
+        ms: u64,
+    },
+    /// The port's machine panicked. It has been rebuilt from its plan and goes on.
+    Died {
+        /// The port that died.
+        key: PortKey,
+    },
+    /// Somebody speaks at a port whose [`RecordTap`](super::RecordTap) asks for that.
+    /// Told twice a second at most.
+    Voice {
+        /// The port.
+        key: PortKey,
+    },
+    /// A recording has a file of its own from now on.
+    RecordingBegan {
+        /// The port that was recorded first.
+        key: PortKey,
+        /// The file; its name may have got a number.
+        path: PathBuf,
+    },
+    /// A file of a recording is complete and on the disk.
+    RecordingEnded {
+        /// The port that was recorded last.
+        key: PortKey,
+        /// The file.
+        path: PathBuf,
+    },
+    /// The recording could not be written (a full disk, say). The call goes on without it.
+    RecordingFailed {
+        /// A port that was recorded into the file.
+        key: PortKey,
+        /// The file.
+        path: PathBuf,
+        /// What the system said.
+        reason: String,
+    },
+}
