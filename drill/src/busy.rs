@@ -13,7 +13,8 @@ use std::time::{Duration, Instant};
 use anyhow::bail;
 use tokio::time::sleep;
 
-use super::cast::{Addresses, Cast, NODES};
+use super::addresses::{Addresses, NODES};
+use super::cast::Cast;
 use super::cluster::Cluster;
 use super::exchange::{Order, Seen};
 use super::judge::{Claim, Figures, Judged};

@@ -15,7 +15,8 @@ use anyhow::{Context as _, bail};
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::time::sleep;
 
-use super::cast::{Addresses, Cast, NODES};
+use super::addresses::{Addresses, NODES};
+use super::cast::Cast;
 use super::config::{self, HTTP_PORT, SIP_PORT, data};
 use super::machines::Machines;
 

@@ -10,8 +10,9 @@ use tandem_media::wav;
 use tandem_settings::config::types::Secret;
 use tandem_settings::passwords::hash as hash_password;
 
+use super::addresses::{Addresses, NODES};
 use super::audio::rising_tone;
-use super::cast::{Addresses, Cast, NODES};
+use super::cast::Cast;
 use super::phases::{AT_HOME, KEYS, PATIENT, SUPERVISED, URGENT};
 
 /// The password of everybody who logs in. The nodes are on loopback and end with the drill.

@@ -8,6 +8,7 @@
 //! phones at work, on `leg` and `audio`), `fault`, and `judge` (what it is worth). `suite` plays
 //! many rounds, and `summary` makes one figure of them.
 
+mod addresses;
 mod audio;
 mod busy;
 mod cast;
@@ -47,7 +48,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, bail};
 
-use self::cast::Addresses;
+use self::addresses::Addresses;
 use self::fault::{Fault, Place};
 use self::judge::Judged;
 use self::means::Means;

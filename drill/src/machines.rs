@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use rustix::thread::{LinkNameSpaceType, move_into_link_name_space};
 
-use super::cast::{Addresses, NODES};
+use super::addresses::{Addresses, NODES};
 
 /// The interface of each machine.
 pub(crate) const INTERFACE: &str = "eth0";

@@ -8,7 +8,8 @@ use std::time::{Duration, Instant};
 
 use tokio::time::sleep;
 
-use super::cast::{Addresses, Cast, NODES};
+use super::addresses::{Addresses, NODES};
+use super::cast::Cast;
 use super::cluster::Cluster;
 use super::desks::Log;
 use super::exchange::Order;

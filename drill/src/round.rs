@@ -16,7 +16,8 @@ use tandem_protocol::happened::EventView;
 use tandem_settings::config::types::Secret;
 use tokio::time::sleep;
 
-use super::cast::{Addresses, Cast, NODES};
+use super::addresses::{Addresses, NODES};
+use super::cast::Cast;
 use super::cluster::Cluster;
 use super::config::{self, PASSWORD, SUPERVISOR};
 use super::desks::{Desk, Log};

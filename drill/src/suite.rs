@@ -13,7 +13,7 @@ use std::time::Instant;
 use anyhow::{Context as _, bail};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-use super::cast::Addresses;
+use super::addresses::Addresses;
 use super::judge::{Claim, Judged, Verdict};
 use super::summary::{self, Circumstances, Kind};
 use super::{Drill, named, report};

@@ -4,9 +4,9 @@ use serde_json::json;
 use tandem_api::client::Server;
 use tandem_settings::config::types::Secret;
 
-use super::super::cast::NODES;
 use super::super::cluster::Cluster;
 use super::super::config::{ADMINISTRATOR, PASSWORD};
+use crate::addresses::NODES;
 
 pub(super) async fn strike(cluster: &Cluster, node: usize) -> anyhow::Result<()> {
     let mut server = Server::new(&cluster.base(node))?;

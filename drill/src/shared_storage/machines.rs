@@ -16,11 +16,11 @@ use tandem_settings::config::types::Secret;
 use tandem_settings::passwords::hash as hash_password;
 use tokio::time::sleep;
 
-use super::super::cast::Addresses;
 use super::super::config::{HTTP_PORT, PASSWORD, SIP_PORT, SUPERVISOR};
 use super::super::judge::Claim;
 use super::LOOK;
 use super::clerks::{AGENTS, CLERKS};
+use crate::addresses::Addresses;
 
 /// How long a machine may take until it is active or stands by.
 const UP_WITHIN: Duration = Duration::from_secs(60);

@@ -16,7 +16,7 @@ use tokio::time::sleep;
 use self::callers::{Callers, Talked};
 use self::clerks::Clerks;
 use self::machines::{Machine, Machines};
-use super::cast::Addresses;
+use super::addresses::Addresses;
 use super::judge::{Claim, Figures, Judged};
 
 /// From the fault to when the standby is ready, and to when audio is back.

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 
-use super::super::cast::NODES;
+use crate::addresses::NODES;
 
 /// Where Debian's package `libfaketime` puts it, below a folder named after the machine's kind.
 const LIBRARY: &str = "faketime/libfaketime.so.1";

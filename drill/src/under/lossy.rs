@@ -1,9 +1,9 @@
 //! A network between the nodes that loses packets at random, on TCP and on UDP, in both
 //! directions. In the drill's own network namespace; phones and desks lose nothing.
 
-use super::super::cast::{Addresses, NODES};
 use super::super::config::CLUSTER_PORT;
 use super::super::fault::cut_off::iptables;
+use crate::addresses::{Addresses, NODES};
 
 /// See the file.
 #[derive(Debug)]

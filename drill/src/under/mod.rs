@@ -9,7 +9,7 @@ mod small_disks;
 
 use std::path::Path;
 
-use super::cast::Addresses;
+use super::addresses::Addresses;
 use super::fault::cut_off;
 
 /// See the file.

@@ -7,8 +7,8 @@ use std::process::Command;
 
 use anyhow::bail;
 
-use super::super::cast::NODES;
 use super::super::config::data;
+use crate::addresses::NODES;
 
 /// A node refuses new calls below 256 MB.
 const DISK_MB: u32 = 400;

@@ -22,7 +22,8 @@ use tandem_settings::config::types::Secret;
 use tokio::time::sleep;
 
 use self::load::{Call, Load, Played};
-use super::cast::{Addresses, Cast, NODES};
+use super::addresses::{Addresses, NODES};
+use super::cast::Cast;
 use super::cluster::Cluster;
 use super::config::{ADMINISTRATOR, PASSWORD};
 use super::judge::{Claim, Figures, Judged};

@@ -1,0 +1,60 @@
+//! Where the nodes and the parties of a drill are.
+//!
+//! Only counts addresses; binds none.
+
+use std::net::Ipv4Addr;
+
+use super::means::Means;
+
+/// Nodes of the cluster under test.
+pub(crate) const NODES: usize = 3;
+
+/// The last byte of the first node's address, and how far behind it the parties' are.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Addresses {
+    pub(crate) first: u8,
+    pub(crate) means: Means,
+}
+
+/// How far a node's service address is from its machine's, where they differ.
+const SERVICE: u8 = 3;
+
+impl Addresses {
+    /// Node 0, 1 or 2: its machine, for the cluster and the API.
+    pub(crate) fn node(self, node: usize) -> Ipv4Addr {
+        self.at(node as u8)
+    }
+
+    /// Where its calls are.
+    pub(crate) fn service(self, node: usize) -> Ipv4Addr {
+        self.at(node as u8 + if self.means.has_machines() { SERVICE } else { 0 })
+    }
+
+    /// All that the parties stand on.
+    pub(crate) fn of_parties(self) -> [Ipv4Addr; 3] {
+        [self.callers(), self.callees(), self.web()]
+    }
+
+    pub(crate) fn callers(self) -> Ipv4Addr {
+        self.at(10)
+    }
+
+    pub(crate) fn callees(self) -> Ipv4Addr {
+        self.at(11)
+    }
+
+    /// The web service.
+    pub(crate) fn web(self) -> Ipv4Addr {
+        self.at(12)
+    }
+
+    /// What those at home are seen by.
+    pub(crate) fn router(self) -> Ipv4Addr {
+        self.at(13)
+    }
+
+    fn at(self, behind: u8) -> Ipv4Addr {
+        let [a, b, c, _] = self.means.network(self.first).octets();
+        Ipv4Addr::new(a, b, c, self.first.saturating_add(behind))
+    }
+}
