@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     EndCause, LegEvent, ReliableProvisional, Stateless,
     compose::{self, Content},
-    line::{Line, Rack, earliest},
+    line::{Line, Rack, earliest, rack},
     reach::Seen,
     session::Asked,
     talking::Talking,
@@ -457,11 +457,4 @@ impl Arriving {
         let unacked = self.unacked.as_ref().map(|unacked| unacked.repeat.at.min(unacked.until));
         earliest(self.expires, earliest(remind, unacked))
     }
-}
-
-/// What `RAck: 1 314159 INVITE` acknowledges (RFC 3262 §7.2).
-pub(super) fn rack(prack: &Request) -> Option<Rack> {
-    let mut words = prack.header_str(HeaderName::RAck)?.split_ascii_whitespace();
-    let (rseq, cseq) = (words.next()?.parse().ok()?, words.next()?.parse().ok()?);
-    (words.next()? == "INVITE").then_some(Rack { rseq, cseq })
 }

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 use super::{
     CONTACTS_MAX, EndCause, LegEvent, Outgoing, Refused,
     compose::{self, text},
-    forked,
     line::{Draft, Heard, Line, News, Purpose, Silence, Waiting},
     reach::Seen,
     retry::{self, Retry},
@@ -410,7 +409,7 @@ impl Calling {
     /// when somebody does not want it anywhere (RFC 3261 §16.7, step 5).
     fn handle_refusal(&mut self, now: Moment, line: &mut Line, refused: Refused) -> Then {
         let ends_it = refused.status >= 600;
-        let best = forked::better(self.best.take(), refused);
+        let best = better(self.best.take(), refused);
         match line.waiting() {
             Waiting::Nobody => self.over(line, best),
             Waiting::Silent | Waiting::Heard if ends_it && self.wish == Wish::Answer => {
@@ -470,4 +469,24 @@ fn refused(status: u16, response: &Response) -> Refused {
 
 fn rseq(response: &Response) -> Option<u32> {
     response.header_str(HeaderName::RSeq)?.parse().ok()
+}
+
+/// The refusal that says more of two (RFC 3261 §16.7, step 6): that somebody does not want the call,
+/// then that they are busy, and last that a phone was not there.
+fn better(one: Option<Refused>, other: Refused) -> Refused {
+    let rank = |refused: &Refused| match refused.status {
+        600.. => 0,
+        486 => 1,
+        300..=399 => 2,
+        // What a phone says that is called twice.
+        482 => 7,
+        408 => 6,
+        503 => 5,
+        500..=599 => 4,
+        _ => 3,
+    };
+    match one {
+        Some(one) if rank(&one) <= rank(&other) => one,
+        Some(_) | None => other,
+    }
 }

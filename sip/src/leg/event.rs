@@ -1,6 +1,9 @@
-//! What a leg tells its node, and what it wants sent.
+//! What a leg tells its node, and what it wants sent; also what is sent where there is no leg.
 
 use crate::wire::Peer;
+
+/// Contacts of a 3xx that are kept; further ones are dropped.
+pub const CONTACTS_MAX: usize = 8;
 
 /// What a leg wants done. The shell drains these after every command and every input.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -10,6 +13,17 @@ pub enum Output {
     Send { peer: Peer, bytes: Vec<u8> },
     /// Tell the node.
     Event(LegEvent),
+}
+
+/// A response to a request that got no leg: to be sent as it is and forgotten.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Stateless {
+    /// Its status code.
+    pub status: u16,
+    /// Where it goes (RFC 3261 §18.2.2, RFC 3581).
+    pub peer: Peer,
+    /// The response.
+    pub bytes: Vec<u8>,
 }
 
 /// What happened on a leg.
@@ -66,7 +80,7 @@ pub struct Refused {
     pub status: u16,
     /// The reason phrase as received; empty when nothing came.
     pub reason: String,
-    /// The Contacts of a 3xx, in order, as header values; at most [`super::CONTACTS_MAX`].
+    /// The Contacts of a 3xx, in order, as header values; at most [`CONTACTS_MAX`].
     pub contacts: Vec<String>,
     /// `Retry-After` in seconds.
     pub retry_after_seconds: Option<u32>,

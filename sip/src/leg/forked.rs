@@ -3,14 +3,14 @@
 //!
 //! All are called with the same Call-ID and tag, each by an INVITE of its own, so that a phone that
 //! is registered twice finds out and rings once (§8.2.2.2). They are one leg: who answers first is
-//! in the call, and the others are told that it was answered elsewhere. That is settled in `calling`;
-//! which INVITEs wait is known to `line`. This file owns what their INVITEs say, and which of several
-//! refusals counts.
+//! in the call, and the others are told that it was answered elsewhere. That is settled in
+//! `calling`, as is which of several refusals counts; which INVITEs wait is known to `line`. This
+//! file owns what their INVITEs say.
 
 use std::{io::Write as _, time::Instant};
 
 use super::{
-    Identity, Leg, Phase, Refused, WrongState, compose,
+    Identity, Leg, Phase, WrongState, compose,
     identity::contact_over,
     line::{Line, News, Purpose},
 };
@@ -87,24 +87,4 @@ fn invite(line: &Line, first: &Request, callee: &Callee, branch: &str) -> Option
     let _ = write!(out, "Content-Length: {}\r\n\r\n", callee.sdp.len());
     out.extend_from_slice(&callee.sdp);
     Some(out)
-}
-
-/// The refusal that says more of two (RFC 3261 §16.7, step 6): that somebody does not want the call,
-/// then that they are busy, and last that a phone was not there.
-pub(super) fn better(one: Option<Refused>, other: Refused) -> Refused {
-    let rank = |refused: &Refused| match refused.status {
-        600.. => 0,
-        486 => 1,
-        300..=399 => 2,
-        // What a phone says that is called twice.
-        482 => 7,
-        408 => 6,
-        503 => 5,
-        500..=599 => 4,
-        _ => 3,
-    };
-    match one {
-        Some(one) if rank(&one) <= rank(&other) => one,
-        Some(_) | None => other,
-    }
 }

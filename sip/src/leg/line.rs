@@ -18,7 +18,6 @@ pub(super) use hearing::Heard;
 
 use super::{
     Identity, LegEvent, Output,
-    arriving::rack,
     compose::{self, Content, Reply},
 };
 use crate::{
@@ -29,7 +28,7 @@ use crate::{
         GIVE_UP_MS, InviteClient, InviteServer, Moment, NonInviteClient, NonInviteServer,
         Output as TransactionOutput, TransactionKey,
     },
-    wire::{Method, Peer, Request},
+    wire::{HeaderName, Method, Peer, Request},
 };
 
 /// Transactions of one leg at a time, of each kind. A dialog needs two or three; a far end that
@@ -533,6 +532,13 @@ impl Line {
         }
         unanswered
     }
+}
+
+/// What `RAck: 1 314159 INVITE` acknowledges (RFC 3262 §7.2).
+pub(super) fn rack(prack: &Request) -> Option<Rack> {
+    let mut words = prack.header_str(HeaderName::RAck)?.split_ascii_whitespace();
+    let (rseq, cseq) = (words.next()?.parse().ok()?, words.next()?.parse().ok()?);
+    (words.next()? == "INVITE").then_some(Rack { rseq, cseq })
 }
 
 /// The earlier of two deadlines, where either may be missing.

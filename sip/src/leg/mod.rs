@@ -37,18 +37,17 @@ use self::{arriving::Arriving, calling::Calling, leaving::Leaving, line::Line, t
 use crate::{
     auth::Credentials,
     b2bua,
+    dialog::Dialog,
     transaction::{Clock, Moment, TransactionKey},
-    wire::{HeaderName, Method, Peer, Request, Response},
+    wire::{HeaderName, Method, Peer, Request, Response, Uri},
 };
 
+pub use self::event::{CONTACTS_MAX, Stateless};
 pub use compose::ALLOW;
 pub use event::{EndCause, InfoDigit, LegEvent, Output, Refer, Refused, Replaces};
 pub use forked::Callee;
 pub use identity::{Identity, Outgoing, ReliableProvisional, SessionTimer, Settings};
 pub use requests::ABILITIES;
-
-/// Contacts of a 3xx that are kept; further ones are dropped.
-pub const CONTACTS_MAX: usize = 8;
 
 /// Requests that a dead machine may have sent after its last commit: the next CSeq is above them.
 const CSEQ_SKIP: u32 = 1_000;
@@ -92,17 +91,6 @@ pub struct LegExport {
     clock: Moment,
     line: Line,
     phase: Phase,
-}
-
-/// A response to a request that got no leg: to be sent as it is and forgotten.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Stateless {
-    /// Its status code.
-    pub status: u16,
-    /// Where it goes (RFC 3261 §18.2.2, RFC 3581).
-    pub peer: Peer,
-    /// The response.
-    pub bytes: Vec<u8>,
 }
 
 /// What a leg is doing.
@@ -352,6 +340,28 @@ impl Leg {
     fn is_merged(&self, request: &Request) -> bool {
         let is_new = *request.method() == Method::Invite && request.to_tag().is_none();
         is_new && matches!(&self.phase, Phase::Arriving(arriving) if arriving.is_merged(request))
+    }
+}
+
+/// Where the far end is reached.
+impl Leg {
+    /// Where the far end is seen: requests go there if it does not know its own address.
+    pub fn peer(&self) -> Peer {
+        self.line.peer
+    }
+
+    /// Where the far end says that it is, while there is a dialog with it.
+    pub fn target(&self) -> Option<&Uri> {
+        self.dialog().map(Dialog::target)
+    }
+
+    /// The far end is reached here from now on, as by a connection that its phone has opened anew.
+    /// What was lost with the old one goes there once more. Nothing changes where proxies are in the
+    /// way.
+    pub fn is_at(&mut self, peer: Peer) {
+        if self.dialog().is_some_and(|dialog| !dialog.is_routed()) {
+            self.line.finds(peer);
+        }
     }
 }
 

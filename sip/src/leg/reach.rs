@@ -9,10 +9,7 @@
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
-use super::{
-    Leg,
-    line::{Heard, Line},
-};
+use super::line::{Heard, Line};
 use crate::{
     dialog::Dialog,
     wire::{Head, Peer, Request, Response, Transport, Uri},
@@ -139,26 +136,5 @@ impl Line {
             None => Seen { peer, ..self.seen() },
         };
         self.sees(seen);
-    }
-}
-
-impl Leg {
-    /// Where the far end is seen: requests go there if it does not know its own address.
-    pub fn peer(&self) -> Peer {
-        self.line.peer
-    }
-
-    /// Where the far end says that it is, while there is a dialog with it.
-    pub fn target(&self) -> Option<&Uri> {
-        self.dialog().map(Dialog::target)
-    }
-
-    /// The far end is reached here from now on, as by a connection that its phone has opened anew.
-    /// What was lost with the old one goes there once more. Nothing changes where proxies are in the
-    /// way.
-    pub fn is_at(&mut self, peer: Peer) {
-        if self.dialog().is_some_and(|dialog| !dialog.is_routed()) {
-            self.line.finds(peer);
-        }
     }
 }

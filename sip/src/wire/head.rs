@@ -5,10 +5,12 @@
 //! found and checked here once, with the headers whose misreading would send something to a
 //! wrong place (Contact, Route, Record-Route).
 
+use std::fmt;
+
 use memchr::{memchr, memchr2, memmem};
 
 use super::{
-    CSeq, Fault, HeaderName, Method, NameAddr, Via,
+    Fault, HeaderName, Method, NameAddr, Via,
     name_addr::AddrSpans,
     scan::{Commas, Span, VALUE_BYTES_MAX, is_space, is_token, number, trim, trimmed},
     via::ViaSpans,
@@ -45,6 +47,21 @@ pub struct Head {
     pub(super) lines: Vec<Line>,
     pub(super) body_start: usize,
     pub(super) essentials: Essentials,
+}
+
+/// CSeq: which request of a dialog (RFC 3261 §20.16).
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct CSeq {
+    /// Below 2³¹.
+    pub number: u32,
+    /// The method of the request.
+    pub method: Method,
+}
+
+impl fmt::Display for CSeq {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.number, self.method)
+    }
 }
 
 /// One header line.

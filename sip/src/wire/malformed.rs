@@ -5,8 +5,15 @@ use std::net::SocketAddr;
 use super::{
     Fault, HeaderName, NameAddr, Via,
     head::{Line, Rejected},
-    message::Kind,
 };
+
+/// What a start line belongs to, as far as an answer to a bad message needs it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Kind {
+    Request { is_ack: bool },
+    Response,
+    Noise,
+}
 
 /// A message that cannot be read. A request is answered if it can be; a response, an ACK and
 /// noise are discarded.

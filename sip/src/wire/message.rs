@@ -8,6 +8,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 use super::{
     Fault, HeaderName, Malformed, Method, ResponseBuilder, Uri,
     head::{HEAD_BYTES_MAX, Head, Line, MESSAGE_BYTES_MAX, Rejected, content_length, index},
+    malformed::Kind,
     scan::{Span, VALUE_BYTES_MAX, is_token, number},
     uri::Parts,
 };
@@ -52,15 +53,6 @@ pub(super) struct WholeResponse {
     pub(super) head: Head,
     pub(super) status: u16,
     pub(super) reason: Span,
-}
-
-/// CSeq: which request of a dialog (RFC 3261 §20.16).
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct CSeq {
-    /// Below 2³¹.
-    pub number: u32,
-    /// The method of the request.
-    pub method: Method,
 }
 
 /// What a start line says.
@@ -159,14 +151,6 @@ fn read_head(bytes: &[u8], start: usize) -> Result<Head, Rejected> {
         Err(fault) => fault,
     };
     Err(Rejected { fault, bytes, lines })
-}
-
-/// What a start line belongs to, as far as an answer to a bad message needs it.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Kind {
-    Request { is_ack: bool },
-    Response,
-    Noise,
 }
 
 /// Reads a start line (RFC 3261 §7.1, §7.2): exactly one space between its words.
@@ -339,12 +323,6 @@ impl PartialEq for Request {
 impl PartialEq for Response {
     fn eq(&self, other: &Self) -> bool {
         self.as_bytes() == other.as_bytes()
-    }
-}
-
-impl fmt::Display for CSeq {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.number, self.method)
     }
 }
 

@@ -31,10 +31,10 @@ mod via;
 
 pub use build::{RequestBuilder, RequestParts, ResponseBuilder, reason_phrase};
 pub use fault::Fault;
-pub use head::{HEAD_BYTES_MAX, HEADER_LINES_MAX, Head, MESSAGE_BYTES_MAX, VIAS_MAX};
+pub use head::{CSeq, HEAD_BYTES_MAX, HEADER_LINES_MAX, Head, MESSAGE_BYTES_MAX, VIAS_MAX};
 pub use header_name::HeaderName;
 pub use malformed::Malformed;
-pub use message::{CSeq, Message, Request, Response};
+pub use message::{Message, Request, Response};
 pub use method::Method;
 pub use name_addr::{NameAddr, NameAddrError};
 pub use params::Params;
