@@ -11,20 +11,27 @@ use std::sync::Arc;
 use argon2::password_hash::PasswordHasher as _;
 use argon2::{Argon2, PasswordHash};
 use sha2::{Digest as _, Sha256};
+use tandem_center::calendar::Zone;
 use tandem_center::directory::{
-    AgentConfig, AnswersOn, Blocked, CallBacks, Limits, OutboundRule, PasswordHash as CenterHash,
-    QueueConfig, Role, Screening, Strategy, TrunkConfig,
+    AgentConfig, AnswersOn, Blocked, CallBacks, CallerClass, Detours, Distribution, Limits,
+    Opening, OutboundRule, PasswordHash as CenterHash, QueueConfig, Role, Screening, Strategy,
+    TrunkConfig,
 };
 use tandem_center::flow::FlowName;
 use tandem_center::names::tidied;
 use tandem_center::recordings::Retention;
-use tandem_center::{AgentId, Directory, NodeId, QueueId, Route};
+use tandem_center::service::{Permission, ServiceConfig};
+use tandem_center::{AgentId, Directory, NodeId, QueueId, Route, directory as center};
 
 use super::Config;
-use super::distribution::{pattern, skills};
+use super::calendar::{Calendar, Closing, zones};
+use super::distribution::{Class, Member, Ring, pattern, skills};
 use super::entries::{self, Agent, Queue, ScreenAction};
+use super::services::{May, Service};
 use super::trunk::Trunk;
-use super::types::{CallsPerSecond, Dialled, KeepDays, Name, SipUri, TrunkCallsMax};
+use super::types::{
+    CallsPerSecond, Dialled, KeepDays, Name, Penalty, ServiceCallsMax, SipUri, TrunkCallsMax,
+};
 
 impl Config {
     /// The directory with these flows.
@@ -150,6 +157,91 @@ impl Config {
         }
         screening
     }
+
+    fn calendars(&self) -> BTreeMap<Arc<str>, tandem_center::calendar::Calendar> {
+        let named = |calendar: &Calendar| (calendar.name.as_str().into(), calendar.of_directory());
+        self.calendar.iter().map(named).collect()
+    }
+
+    /// How the clocks of the calendars' places go, as this machine knows it now.
+    #[must_use]
+    pub fn zones(&self) -> BTreeMap<Arc<str>, Zone> {
+        zones(self.calendar.iter().map(|calendar| calendar.zone.as_str()))
+    }
+
+    fn classes(&self) -> Vec<CallerClass> {
+        self.class.iter().map(Class::of_directory).collect()
+    }
+
+    /// The flows by which numbers lead to services.
+    fn flows_of_services(&self) -> BTreeMap<FlowName, Arc<str>> {
+        let flow = |service: &Service| (Service::flow_name(&service.id), service.flow());
+        self.service.iter().map(flow).collect()
+    }
+}
+
+impl Queue {
+    fn opening(&self) -> Option<Opening> {
+        let closing = match self.closing {
+            Closing::Serve => center::Closing::Serve,
+            Closing::SendOn => center::Closing::SendOn,
+        };
+        Some(Opening { calendar: self.calendar.as_ref()?.as_str().into(), closing })
+    }
+
+    fn distribution(&self, numbers: &BTreeMap<Arc<str>, Route>) -> Distribution {
+        let way = |to: Option<&Dialled>| numbers.get(to?.as_str()).cloned();
+        let id = |name: &Name| QueueId::parse(name.as_str()).ok();
+        let member = |member: &Member| {
+            let of = center::Member {
+                penalty: member.penalty.get(),
+                rank: member.rank,
+                weight: member.weight.get(),
+                preference: member.preference.get(),
+            };
+            Some((AgentId::parse(member.agent.as_str()).ok()?, of))
+        };
+        let ring = |ring: &Ring| center::Ring {
+            after_seconds: ring.after_seconds.get(),
+            skills: skills(&ring.skills),
+            queues: ring.queues.iter().filter_map(id).collect(),
+            waives_caller: ring.waives_caller,
+        };
+        Distribution {
+            members: self.member.iter().filter_map(member).collect(),
+            rings: self.ring.iter().map(ring).collect(),
+            age_seconds: self.age_seconds.get(),
+            last_agent_seconds: self.last_agent_seconds.get(),
+            no_answer_penalty: self.no_answer_penalty.map(Penalty::get),
+            join_needs: self.join_needs.of_directory(),
+            stay_needs: self.stay_needs.of_directory(),
+            detours: Detours {
+                full: way(self.overflow_full.as_ref()),
+                wait: way(self.overflow_wait.as_ref()),
+                empty: way(self.overflow_empty.as_ref()),
+                closed: way(self.overflow_closed.as_ref()),
+            },
+        }
+    }
+}
+
+impl Service {
+    fn config(&self) -> ServiceConfig {
+        let permission = |may: &May| match may {
+            May::Play => Permission::Play,
+            May::Collect => Permission::Collect,
+            May::Enqueue => Permission::Enqueue,
+        };
+        let secret = self.secret.as_ref();
+        let hash = secret.map(|secret| hash_for_trying(secret.reveal(), self.id.as_str()));
+        ServiceConfig {
+            secret: hash.map(|hash| CenterHash(hash.into())).unwrap_or_default(),
+            patience_ms: self.patience_ms.get(),
+            may: self.may.iter().map(permission).collect(),
+            transfer_to: self.transfer_to.iter().map(pattern).collect(),
+            calls_max: self.calls_max.map_or(0, ServiceCallsMax::get),
+        }
+    }
 }
 
 fn retention(entry: &entries::Retention) -> Retention {
@@ -240,7 +332,7 @@ fn password(agent: &Agent) -> CenterHash {
 }
 
 /// Argon2 with a salt that only depends on the id, for the reason that the module gives.
-pub(super) fn hash_for_trying(password: &str, id: &str) -> String {
+fn hash_for_trying(password: &str, id: &str) -> String {
     let salt = Sha256::new().chain_update(b"tandem ").chain_update(id).finalize();
     let hash: Result<PasswordHash, _> =
         Argon2::default().hash_password_with_salt(password.as_bytes(), &salt[..16]);

@@ -6,7 +6,6 @@ use std::path::PathBuf;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::Config;
 use super::types::HttpUrl;
 
 /// HTTPS, at the address of `[http] listen`. It is on as soon as there is a certificate: of
@@ -67,7 +66,7 @@ impl Https {
     }
 
     /// What is wrong with the section: the key, and why.
-    fn problems(&self) -> Vec<(&'static str, String)> {
+    pub(super) fn problems(&self) -> Vec<(&'static str, String)> {
         let mut problems = Vec::new();
         let mut wrong = |key, message: &str| problems.push((key, message.to_owned()));
         match (&self.certificate, &self.key) {
@@ -127,31 +126,11 @@ fn is_host(name: &str) -> bool {
         && name.parse::<std::net::IpAddr>().is_err()
 }
 
-impl Config {
-    /// The same, with what only the whole file shows.
-    pub(super) fn https_problems(&self) -> Vec<(&'static str, String)> {
-        let mut problems = self.https.problems();
-        if self.https.redirect == Some(self.http.listen) {
-            let message = "this is the address of [http] listen, which redirects to HTTPS by \
-                           itself";
-            problems.push(("redirect", message.to_owned()));
-        }
-        if !self.https.names.is_empty()
-            && self.cluster.member.len() > 1
-            && self.cluster.member.iter().any(|member| member.http.is_none())
-        {
-            let message = "the nodes share the certificate by HTTP: set http for each member";
-            problems.push(("names", message.to_owned()));
-        }
-        problems
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use std::path::Path;
 
-    use super::*;
+    use crate::config::Config;
 
     fn wrong(text: &str) -> String {
         let parsed = Config::parse(&format!("[https]\n{text}"), Path::new("node.toml"));

@@ -2,12 +2,14 @@
 //!
 //! Read [`sections`] for what concerns this node, with [`sip`], [`http`], [`https`] and [`media`] for where it is
 //! reached, [`entries`] and [`trunk`] for the call centre itself,
-//! [`types`] for the limits. A file that says something unknown, impossible or contradictory is
+//! [`types`] for the limits. `load` reads a file, `check` and `problems` judge it, `directory` makes
+//! what is replicated of it. A file that says something unknown, impossible or contradictory is
 //! refused with the line of every problem; there is no partly used configuration. Without a
 //! file, `config/node.toml`, which is compiled in, is used.
 
 pub mod calendar;
 mod check;
+mod days;
 mod directory;
 pub mod distribution;
 mod document;
@@ -16,11 +18,13 @@ pub mod entries;
 pub mod history;
 pub mod http;
 pub mod https;
+mod load;
 pub mod media;
 pub mod numbering;
 mod order_problems;
 pub mod orders;
 pub mod plan;
+mod problems;
 pub mod published;
 mod secret_files;
 pub mod secrets;
@@ -33,8 +37,6 @@ pub mod trunk;
 pub mod types;
 
 use std::collections::BTreeMap;
-use std::fmt;
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use schemars::JsonSchema;
@@ -49,6 +51,7 @@ use entries::{Agent, AgentRange, Number, Phone, Queue, Retention, Screen};
 use history::History;
 use http::Http;
 use https::Https;
+pub use load::ConfigError;
 use media::{BrowserPhone, Media};
 use orders::{OrderType, Partner, Unit};
 use sections::{
@@ -62,9 +65,6 @@ use types::{Name, Secret};
 use crate::address::settings::{Takeover, TakeoverMode};
 use crate::config::numbering::Numbering;
 use crate::config::shared::Shared;
-
-/// The configuration that `tandem run` uses without a file.
-const BUILT_IN: &str = include_str!("../../../config/node.toml");
 
 /// The name that messages give to the compiled-in configuration; its folder is where the inputs
 /// that it names are looked for.
@@ -160,73 +160,7 @@ pub enum Origin {
     File(PathBuf),
 }
 
-/// Everything that is wrong with a configuration.
-#[derive(Debug)]
-pub struct ConfigError {
-    /// The file.
-    pub file: PathBuf,
-    /// What is wrong, in the order of the file.
-    pub problems: Vec<Problem>,
-}
-
-impl fmt::Display for ConfigError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (position, problem) in self.problems.iter().enumerate() {
-            if position > 0 {
-                f.write_str("\n")?;
-            }
-            write!(f, "{}:{problem}", self.file.display())?;
-        }
-        Ok(())
-    }
-}
-
-impl std::error::Error for ConfigError {}
-
 impl Config {
-    /// The configuration that is compiled in: a complete call centre on loopback.
-    #[must_use]
-    pub fn built_in() -> Self {
-        Self::parse(BUILT_IN, Path::new(BUILT_IN_FILE))
-            .map(|config| Self { origin: Origin::BuiltIn, ..config })
-            .expect("a test parses the shipped configuration")
-    }
-
-    /// Reads and checks a file.
-    pub fn load(file: &Path) -> Result<Self, ConfigError> {
-        let wrong = |problem| ConfigError { file: file.to_owned(), problems: vec![problem] };
-        let bytes = fs::read(file)
-            .map_err(|error| wrong(Problem::of_file(format!("cannot be read: {error}"))))?;
-        let text = String::from_utf8(bytes).map_err(|error| {
-            let before = &error.as_bytes()[..error.utf8_error().valid_up_to()];
-            let line = before.iter().filter(|byte| **byte == b'\n').count() + 1;
-            let message = "this line is not UTF-8: save the file in that encoding".to_owned();
-            wrong(Problem { at: Some((line, 1)), message })
-        })?;
-        Self::parse(&text, file)
-    }
-
-    /// Checks the text of a file; relative inputs belong to the folder of `file`. Reads the
-    /// secrets that it names as files.
-    pub fn parse(text: &str, file: &Path) -> Result<Self, ConfigError> {
-        check::read(text, file)
-            .map(|config| Self {
-                origin: Origin::File(file.to_owned()),
-                text: Written(text.into()),
-                ..config
-            })
-            .map_err(|problems| ConfigError { file: file.to_owned(), problems })
-    }
-
-    /// This node's configuration with what was published, maybe by an older build: see
-    /// [`Self::with_published`] for what is to be.
-    ///
-    /// # Errors
-    /// What is not understood.
-    pub fn with_held(&self, text: &str) -> Result<Self, Vec<Problem>> {
-        check::read_held(text, self)
-    }
-
     /// The folder from which relative inputs are looked up.
     #[must_use]
     pub fn folder(&self) -> &Path {

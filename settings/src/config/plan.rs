@@ -2,14 +2,11 @@
 //!
 //! They become routes and plans of the replicated directory.
 
-use std::collections::BTreeSet;
-
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::directory::{Plan, Rule};
 use tandem_center::{AgentId, QueueId, Route};
 
-use super::Config;
 use super::distribution::pattern;
 use super::entries::Number;
 use super::services::Service;
@@ -56,21 +53,21 @@ pub struct When {
 #[derive(Clone, Copy, Debug)]
 pub struct Answers<'a> {
     pub flow: Option<&'a Name>,
-    queue: Option<&'a Name>,
-    agent: Option<&'a Name>,
+    pub(super) queue: Option<&'a Name>,
+    pub(super) agent: Option<&'a Name>,
     target: Option<&'a SipUri>,
     echo: bool,
     reject: Option<RefuseStatus>,
-    service: Option<&'a Name>,
-    outside: Option<&'a Dialled>,
+    pub(super) service: Option<&'a Name>,
+    pub(super) outside: Option<&'a Dialled>,
 }
 
 impl Answers<'_> {
-    const KEYS: [&'static str; 8] =
+    pub(super) const KEYS: [&'static str; 8] =
         ["flow", "queue", "agent", "target", "echo", "reject", "service", "outside"];
 
     /// Those that are given.
-    fn given(&self) -> Vec<&'static str> {
+    pub(super) fn given(&self) -> Vec<&'static str> {
         let given = [
             self.flow.is_some(),
             self.queue.is_some(),
@@ -163,73 +160,5 @@ impl Number {
     pub(super) fn plan(&self) -> Option<Plan> {
         let rules = self.when.iter().map(When::rule).collect();
         (!self.when.is_empty()).then(|| Plan { rules, otherwise: self.answers().route() })
-    }
-}
-
-impl Config {
-    /// What is wrong with numbers and their rules: the number of the entry, the key in it, and what
-    /// is wrong there.
-    pub(super) fn number_problems(&self) -> Vec<(usize, String, String)> {
-        let people: BTreeSet<Name> = self.people().into_iter().map(|agent| agent.id).collect();
-        let mut problems = Vec::new();
-        for (index, entry) in self.number.iter().enumerate() {
-            let mut note = |key: String, message| problems.push((index, key, message));
-            self.check_answers(&people, &entry.answers(), "a number", &mut |key, message| {
-                note(key.unwrap_or("number").to_owned(), message);
-            });
-            for (place, when) in entry.when.iter().enumerate() {
-                let at = |key: Option<&str>| match key {
-                    Some(key) => format!("when.{place}.{key}"),
-                    None => format!("when.{place}"),
-                };
-                self.check_answers(&people, &when.answers(), "a rule", &mut |key, message| {
-                    note(at(key), message);
-                });
-                for (key, name) in [("open", &when.open), ("closed", &when.closed)] {
-                    if let Some(name) = name.as_ref().filter(|name| !self.has_calendar(name)) {
-                        note(at(Some(key)), format!("there is no calendar {name}"));
-                    }
-                }
-                let stands = |site: &Name| {
-                    self.cluster.member.iter().any(|member| member.site.as_ref() == Some(site))
-                };
-                if let Some(site) = when.site.as_ref().filter(|site| !stands(site)) {
-                    note(at(Some("site")), format!("no member of the cluster is at site {site}"));
-                }
-            }
-        }
-        problems
-    }
-
-    fn check_answers(
-        &self,
-        people: &BTreeSet<Name>,
-        answers: &Answers<'_>,
-        what: &str,
-        note: &mut dyn FnMut(Option<&str>, String),
-    ) {
-        let given = answers.given();
-        if given.len() != 1 {
-            let found = if given.is_empty() { "none".to_owned() } else { given.join(" and ") };
-            let keys = Answers::KEYS.join(", ");
-            note(None, format!("{what} has exactly one of {keys}; this has {found}"));
-        }
-        if let Some(agent) = answers.agent.filter(|agent| !people.contains(*agent)) {
-            note(Some("agent"), format!("there is no agent {agent}"));
-        }
-        let known = |queue: &&Name| self.queue.iter().any(|known| known.id == **queue);
-        if let Some(queue) = answers.queue.filter(|queue| !known(queue)) {
-            note(Some("queue"), format!("there is no queue {queue}"));
-        }
-        let leads = |number: &Dialled| {
-            self.trunk.iter().any(|trunk| number.as_str().starts_with(trunk.prefix.as_str()))
-        };
-        if let Some(number) = answers.outside.filter(|number| !leads(number)) {
-            note(Some("outside"), format!("no trunk leads to {number}"));
-        }
-        let known = |service: &&Name| self.service.iter().any(|known| known.id == **service);
-        if let Some(service) = answers.service.filter(|service| !known(service)) {
-            note(Some("service"), format!("there is no service {service}"));
-        }
     }
 }

@@ -1,23 +1,17 @@
 //! Programs outside that control calls, and the flow by which a number leads to one.
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::ServiceId;
-use tandem_center::directory::PasswordHash;
 use tandem_center::flow::FlowName;
-use tandem_center::service::{Permission, ServiceConfig};
 
-use super::Config;
-use super::directory::hash_for_trying;
-use super::distribution::pattern;
 use super::types::{Dialled, HttpUrl, Name, PatienceMs, Pattern, Secret, ServiceCallsMax};
 
 /// A secret that is sent to log in must not be guessable: 16 bytes are 128 bits if random.
-const SECRET_BYTES_MIN: usize = 16;
+pub(super) const SECRET_BYTES_MIN: usize = 16;
 
 /// A program outside that controls calls: docs/services.md.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
@@ -79,29 +73,12 @@ impl Service {
         ServiceId::parse(self.id.as_str()).expect("the characters of a Name are those of an id")
     }
 
-    pub(super) fn config(&self) -> ServiceConfig {
-        let permission = |may: &May| match may {
-            May::Play => Permission::Play,
-            May::Collect => Permission::Collect,
-            May::Enqueue => Permission::Enqueue,
-        };
-        let secret = self.secret.as_ref();
-        let hash = secret.map(|secret| hash_for_trying(secret.reveal(), self.id.as_str()));
-        ServiceConfig {
-            secret: hash.map(|hash| PasswordHash(hash.into())).unwrap_or_default(),
-            patience_ms: self.patience_ms.get(),
-            may: self.may.iter().map(permission).collect(),
-            transfer_to: self.transfer_to.iter().map(pattern).collect(),
-            calls_max: self.calls_max.map_or(0, ServiceCallsMax::get),
-        }
-    }
-
     /// The flow by which a number leads to it: no file has such a name.
     pub(super) fn flow_name(id: &Name) -> FlowName {
         format!("service:{id}").into()
     }
 
-    fn flow(&self) -> Arc<str> {
+    pub(super) fn flow(&self) -> Arc<str> {
         let Self { id, fallback, .. } = self;
         format!(
             "title = \"{id}\"\nstart = \"service\"\n\
@@ -111,41 +88,5 @@ impl Service {
              [steps.fallback]\ndo = \"transfer\"\nnumber = \"{fallback}\"\n"
         )
         .into()
-    }
-}
-
-impl Config {
-    /// The flows by which numbers lead to services.
-    pub(super) fn flows_of_services(&self) -> BTreeMap<FlowName, Arc<str>> {
-        let flow = |service: &Service| (Service::flow_name(&service.id), service.flow());
-        self.service.iter().map(flow).collect()
-    }
-
-    /// What is wrong with services, each with its place in the list and its key.
-    pub(super) fn service_problems(&self) -> Vec<(usize, &'static str, String)> {
-        let mut problems = Vec::new();
-        let people = self.people();
-        for (index, service) in self.service.iter().enumerate() {
-            let Service { id, secret, fallback, .. } = service;
-            if secret.as_ref().is_none_or(|secret| secret.reveal().len() < SECRET_BYTES_MIN) {
-                let message = format!("a secret of at least {SECRET_BYTES_MIN} bytes is needed");
-                problems.push((index, "secret", message));
-            }
-            if people.iter().any(|person| person.id == *id) {
-                problems.push((index, "id", format!("{id} is an agent")));
-            }
-            let number = self.number.iter().find(|entry| entry.number == *fallback);
-            match number {
-                None => {
-                    problems.push((index, "fallback", format!("there is no number {fallback}")));
-                }
-                Some(entry) if entry.service.as_ref() == Some(id) => {
-                    let message = format!("number {fallback} leads back to the service");
-                    problems.push((index, "fallback", message));
-                }
-                Some(_) => (),
-            }
-        }
-        problems
     }
 }

@@ -1,5 +1,7 @@
 //! What a configuration file may say, and what a wrong one is told.
 
+use std::fs;
+
 use super::*;
 
 fn problems(text: &str) -> Vec<String> {

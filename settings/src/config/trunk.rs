@@ -4,9 +4,7 @@ use std::path::PathBuf;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::directory::TRUNKS_OF_PREFIX_MAX;
 
-use super::Config;
 use super::types::{
     AccountSeconds, CallsPerSecond, Dialled, Host, Name, ProbeMisses, ProbeSeconds, RefuseStatus,
     ResponseSeconds, RingSeconds, Secret, SipUri, Source, TrunkCallsMax, TrunkPriority, Weight,
@@ -181,50 +179,4 @@ pub struct Trunk {
     pub password: Option<Secret>,
     /// A file that holds the password in its first line.
     pub password_file: Option<PathBuf>,
-}
-
-impl Config {
-    /// What is wrong with the trunks: the entry's number, its key, and why.
-    pub(super) fn trunk_problems(&self) -> Vec<(usize, &'static str, String)> {
-        let mut problems = Vec::new();
-        for (index, trunk) in self.trunk.iter().enumerate() {
-            let before = &self.trunk[..index];
-            if trunk.password.is_some() && trunk.user.is_none() {
-                problems.push((index, "password", "a password needs a user".to_owned()));
-            }
-            if trunk.register_seconds.is_some()
-                && (trunk.user.is_none() || trunk.password.is_none())
-            {
-                let message = "a registration needs a user and a password".to_owned();
-                problems.push((index, "register_seconds", message));
-            }
-            let is_limited = trunk.calls_in_max.is_some() || trunk.calls_in_per_second.is_some();
-            let brings_calls = !trunk.sources.is_empty() || trunk.register_seconds.is_some();
-            if is_limited && !brings_calls {
-                let message = "this trunk has a limit for incoming calls but no sources, so no \
-                               call would belong to it: add sources"
-                    .to_owned();
-                problems.push((index, "sources", message));
-            }
-            let equals = |of: &&Trunk| of.prefix == trunk.prefix;
-            if before.iter().filter(equals).count() == TRUNKS_OF_PREFIX_MAX {
-                let message = format!("at most {TRUNKS_OF_PREFIX_MAX} trunks share a prefix");
-                problems.push((index, "prefix", message));
-            }
-            if trunk.trusted && !brings_calls {
-                let message =
-                    "this trunk is trusted but has no sources, so no call would belong to it: add \
-                     sources"
-                        .to_owned();
-                problems.push((index, "trusted", message));
-            }
-            for source in &trunk.sources {
-                if before.iter().any(|of| of.sources.contains(source)) {
-                    let message = format!("calls from {source} already belong to another trunk");
-                    problems.push((index, "sources", message));
-                }
-            }
-        }
-        problems
-    }
 }

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use tandem_center::numbering::digits;
 use thiserror::Error;
 
-use super::calendar;
+use super::days;
 use crate::zones::Zones;
 
 /// Why a value of the configuration is refused.
@@ -483,16 +483,16 @@ text!(
 
 text!(
     /// A weekday, or one to another.
-    Weekdays, "^[a-z]{3}(-[a-z]{3})?$", |value| calendar::weekdays(value).is_some(), NotAWeekday);
+    Weekdays, "^[a-z]{3}(-[a-z]{3})?$", |value| days::weekdays(value).is_some(), NotAWeekday);
 
 text!(
     /// From when to when something is open.
     OpenHours, "^[0-9]{2}:[0-9]{2}-[0-9]{2}:[0-9]{2}$",
-    |value| calendar::open_hours(value).is_some(), NotHours);
+    |value| days::open_hours(value).is_some(), NotHours);
 
 text!(
     /// A date, a day of every year, or one to another.
-    Dates, "^[0-9-]{5,10}(\\.\\.[0-9-]{5,10})?$", |value| calendar::dates(value).is_some(), NotADay);
+    Dates, "^[0-9-]{5,10}(\\.\\.[0-9-]{5,10})?$", |value| days::dates(value).is_some(), NotADay);
 
 /// Something that must not be seen: printing it prints dots.
 #[derive(Clone, PartialEq, Eq, Deserialize)]

@@ -1,0 +1,252 @@
+//! What is wrong between the entries of a configuration: names of nothing, and keys that
+//! contradict each other.
+//!
+//! Says the entry, the key and why. Knows no lines: [`super::check`] finds those.
+
+use std::collections::BTreeSet;
+
+use tandem_center::directory::TRUNKS_OF_PREFIX_MAX;
+
+use super::Config;
+use super::distribution::Staffing;
+use super::plan::Answers;
+use super::services::{SECRET_BYTES_MIN, Service};
+use super::trunk::Trunk;
+use super::types::{Dialled, Name};
+
+impl Config {
+    /// What is wrong with numbers and their rules: the number of the entry, the key in it, and what
+    /// is wrong there.
+    pub(super) fn number_problems(&self) -> Vec<(usize, String, String)> {
+        let people: BTreeSet<Name> = self.people().into_iter().map(|agent| agent.id).collect();
+        let mut problems = Vec::new();
+        for (index, entry) in self.number.iter().enumerate() {
+            let mut note = |key: String, message| problems.push((index, key, message));
+            self.check_answers(&people, &entry.answers(), "a number", &mut |key, message| {
+                note(key.unwrap_or("number").to_owned(), message);
+            });
+            for (place, when) in entry.when.iter().enumerate() {
+                let at = |key: Option<&str>| match key {
+                    Some(key) => format!("when.{place}.{key}"),
+                    None => format!("when.{place}"),
+                };
+                self.check_answers(&people, &when.answers(), "a rule", &mut |key, message| {
+                    note(at(key), message);
+                });
+                for (key, name) in [("open", &when.open), ("closed", &when.closed)] {
+                    if let Some(name) = name.as_ref().filter(|name| !self.has_calendar(name)) {
+                        note(at(Some(key)), format!("there is no calendar {name}"));
+                    }
+                }
+                let stands = |site: &Name| {
+                    self.cluster.member.iter().any(|member| member.site.as_ref() == Some(site))
+                };
+                if let Some(site) = when.site.as_ref().filter(|site| !stands(site)) {
+                    note(at(Some("site")), format!("no member of the cluster is at site {site}"));
+                }
+            }
+        }
+        problems
+    }
+
+    fn check_answers(
+        &self,
+        people: &BTreeSet<Name>,
+        answers: &Answers<'_>,
+        what: &str,
+        note: &mut dyn FnMut(Option<&str>, String),
+    ) {
+        let given = answers.given();
+        if given.len() != 1 {
+            let found = if given.is_empty() { "none".to_owned() } else { given.join(" and ") };
+            let keys = Answers::KEYS.join(", ");
+            note(None, format!("{what} has exactly one of {keys}; this has {found}"));
+        }
+        if let Some(agent) = answers.agent.filter(|agent| !people.contains(*agent)) {
+            note(Some("agent"), format!("there is no agent {agent}"));
+        }
+        let known = |queue: &&Name| self.queue.iter().any(|known| known.id == **queue);
+        if let Some(queue) = answers.queue.filter(|queue| !known(queue)) {
+            note(Some("queue"), format!("there is no queue {queue}"));
+        }
+        let leads = |number: &Dialled| {
+            self.trunk.iter().any(|trunk| number.as_str().starts_with(trunk.prefix.as_str()))
+        };
+        if let Some(number) = answers.outside.filter(|number| !leads(number)) {
+            note(Some("outside"), format!("no trunk leads to {number}"));
+        }
+        let known = |service: &&Name| self.service.iter().any(|known| known.id == **service);
+        if let Some(service) = answers.service.filter(|service| !known(service)) {
+            note(Some("service"), format!("there is no service {service}"));
+        }
+    }
+
+    fn has_calendar(&self, name: &Name) -> bool {
+        self.calendar.iter().any(|calendar| calendar.name == *name)
+    }
+
+    /// What is wrong with calendars and with queues that go by them: section, number and key in the
+    /// file, and what is wrong there.
+    pub(super) fn calendar_problems(&self) -> Vec<(&'static str, usize, &'static str, String)> {
+        let mut problems = Vec::new();
+        for (number, calendar) in self.calendar.iter().enumerate() {
+            let found = calendar.problems().into_iter();
+            problems.extend(found.map(|(key, message)| ("calendar", number, key, message)));
+        }
+        for (number, queue) in self.queue.iter().enumerate() {
+            if let Some(name) = queue.calendar.as_ref().filter(|name| !self.has_calendar(name)) {
+                let message = format!("there is no calendar {name}");
+                problems.push(("queue", number, "calendar", message));
+            }
+            if queue.calendar.is_none() && queue.overflow_closed.is_some() {
+                let message = "the queue never closes: it needs a calendar".to_owned();
+                problems.push(("queue", number, "overflow_closed", message));
+            }
+        }
+        problems
+    }
+
+    /// What is wrong with the distribution of each queue, by its number in the file: the key, and
+    /// what is wrong with it.
+    pub(super) fn distribution_problems(&self) -> Vec<(usize, &'static str, String)> {
+        let people: Vec<_> = self.people().into_iter().map(|agent| agent.id).collect();
+        let mut problems = Vec::new();
+        for (number, queue) in self.queue.iter().enumerate() {
+            for member in queue.member.iter().filter(|member| !people.contains(&member.agent)) {
+                problems.push((number, "member", format!("there is no agent {}", member.agent)));
+            }
+            let mut earliest = 0;
+            for (place, ring) in queue.ring.iter().enumerate() {
+                let after = ring.after_seconds.get();
+                if after < earliest || (place == 0 && after > 0) {
+                    let message = format!(
+                        "ring {} begins after {after} s: the first must begin after 0 s, and each \
+                         later than the one before",
+                        place + 1
+                    );
+                    problems.push((number, "ring", message));
+                }
+                earliest = after + 1;
+                let known = |name: &&Name| self.queue.iter().any(|queue| queue.id == **name);
+                for name in ring.queues.iter().filter(|name| !known(name)) {
+                    problems.push((number, "ring", format!("there is no queue {name}")));
+                }
+            }
+            let ways = [
+                ("overflow_full", &queue.overflow_full),
+                ("overflow_wait", &queue.overflow_wait),
+                ("overflow_empty", &queue.overflow_empty),
+                ("overflow_closed", &queue.overflow_closed),
+            ];
+            for (key, way) in ways {
+                let known = |to: &Dialled| self.number.iter().any(|entry| entry.number == *to);
+                if let Some(to) = way.as_ref().filter(|to| !known(to)) {
+                    problems.push((number, key, format!("there is no number {to}")));
+                }
+            }
+            let needs =
+                queue.join_needs != Staffing::Nothing || queue.stay_needs != Staffing::Nothing;
+            if needs && queue.overflow_empty.is_none() && queue.overflow.is_none() {
+                let message = "callers have nowhere to go when no agent is there: set \
+                               overflow_empty or overflow";
+                problems.push((number, "overflow_empty", message.to_owned()));
+            }
+            let asks = queue.ring.first().is_some_and(|ring| !ring.skills.is_empty());
+            if queue.strategy == super::entries::Strategy::HighestLevel && !asks {
+                let message = "there is no level to choose by: the first ring must ask for skills";
+                problems.push((number, "strategy", message.to_owned()));
+            }
+        }
+        problems
+    }
+
+    /// What is wrong with services, each with its place in the list and its key.
+    pub(super) fn service_problems(&self) -> Vec<(usize, &'static str, String)> {
+        let mut problems = Vec::new();
+        let people = self.people();
+        for (index, service) in self.service.iter().enumerate() {
+            let Service { id, secret, fallback, .. } = service;
+            if secret.as_ref().is_none_or(|secret| secret.reveal().len() < SECRET_BYTES_MIN) {
+                let message = format!("a secret of at least {SECRET_BYTES_MIN} bytes is needed");
+                problems.push((index, "secret", message));
+            }
+            if people.iter().any(|person| person.id == *id) {
+                problems.push((index, "id", format!("{id} is an agent")));
+            }
+            let number = self.number.iter().find(|entry| entry.number == *fallback);
+            match number {
+                None => {
+                    problems.push((index, "fallback", format!("there is no number {fallback}")));
+                }
+                Some(entry) if entry.service.as_ref() == Some(id) => {
+                    let message = format!("number {fallback} leads back to the service");
+                    problems.push((index, "fallback", message));
+                }
+                Some(_) => (),
+            }
+        }
+        problems
+    }
+
+    /// What is wrong with the trunks: the entry's number, its key, and why.
+    pub(super) fn trunk_problems(&self) -> Vec<(usize, &'static str, String)> {
+        let mut problems = Vec::new();
+        for (index, trunk) in self.trunk.iter().enumerate() {
+            let before = &self.trunk[..index];
+            if trunk.password.is_some() && trunk.user.is_none() {
+                problems.push((index, "password", "a password needs a user".to_owned()));
+            }
+            if trunk.register_seconds.is_some()
+                && (trunk.user.is_none() || trunk.password.is_none())
+            {
+                let message = "a registration needs a user and a password".to_owned();
+                problems.push((index, "register_seconds", message));
+            }
+            let is_limited = trunk.calls_in_max.is_some() || trunk.calls_in_per_second.is_some();
+            let brings_calls = !trunk.sources.is_empty() || trunk.register_seconds.is_some();
+            if is_limited && !brings_calls {
+                let message = "this trunk has a limit for incoming calls but no sources, so no \
+                               call would belong to it: add sources"
+                    .to_owned();
+                problems.push((index, "sources", message));
+            }
+            let equals = |of: &&Trunk| of.prefix == trunk.prefix;
+            if before.iter().filter(equals).count() == TRUNKS_OF_PREFIX_MAX {
+                let message = format!("at most {TRUNKS_OF_PREFIX_MAX} trunks share a prefix");
+                problems.push((index, "prefix", message));
+            }
+            if trunk.trusted && !brings_calls {
+                let message =
+                    "this trunk is trusted but has no sources, so no call would belong to it: add \
+                     sources"
+                        .to_owned();
+                problems.push((index, "trusted", message));
+            }
+            for source in &trunk.sources {
+                if before.iter().any(|of| of.sources.contains(source)) {
+                    let message = format!("calls from {source} already belong to another trunk");
+                    problems.push((index, "sources", message));
+                }
+            }
+        }
+        problems
+    }
+
+    /// What is wrong with `[https]`, with what only the whole file shows.
+    pub(super) fn https_problems(&self) -> Vec<(&'static str, String)> {
+        let mut problems = self.https.problems();
+        if self.https.redirect == Some(self.http.listen) {
+            let message = "this is the address of [http] listen, which redirects to HTTPS by \
+                           itself";
+            problems.push(("redirect", message.to_owned()));
+        }
+        if !self.https.names.is_empty()
+            && self.cluster.member.len() > 1
+            && self.cluster.member.iter().any(|member| member.http.is_none())
+        {
+            let message = "the nodes share the certificate by HTTP: set http for each member";
+            problems.push(("names", message.to_owned()));
+        }
+        problems
+    }
+}
