@@ -19,30 +19,13 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::apply::Turn;
 use crate::call::RING_ALL_MAX;
 use crate::directory::{QueueConfig, Skills, Strategy, meets};
 use crate::queue::{Head, Line, Place, Pool, Rank};
 use crate::ranked::mix;
-use crate::seats::{Seat, Standing};
 use crate::timeline::{Candidate, Figure, NEXT_MAX, Rival, Why};
+use crate::turn::Turn;
 use crate::{AgentId, Call, CallId, Center, Index, Millis, Phase, Queue, QueueId};
-
-/// How good a choice an agent is in one of their seats. Lower is better.
-#[must_use]
-pub(crate) fn rank(seat: &Seat, standing: &Standing) -> Rank {
-    let penalty = u16::from(seat.member.penalty) + u16::from(standing.penalty);
-    let idle_since = standing.idle_since.0;
-    let (by, then) = match seat.strategy {
-        Strategy::LongestIdle | Strategy::RingAll => (idle_since, 0),
-        Strategy::FewestCalls => (standing.calls.into(), idle_since),
-        Strategy::LeastTalkTime => (standing.talk_ms, idle_since),
-        Strategy::RoundRobin | Strategy::Linear => (seat.member.rank.into(), 0),
-        Strategy::WeightedRandom => (0, 0),
-        Strategy::HighestLevel => (u64::from(u32::MAX - seat.level), idle_since),
-    };
-    Rank { penalty, by, then }
-}
 
 /// Where a call stands among those of several queues: higher priority first, then the earlier
 /// commit.

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{AgentId, CallId, CommandId, Index, Millis, NodeId, QueueId, SessionId};
-use crate::outcome::Reply;
+use crate::reply::Reply;
 
 /// Results of commands that are remembered for each agent. Full: the oldest is forgotten, and a
 /// repetition of that old command would be done again.

@@ -13,7 +13,8 @@
 //! `configure` handle the world changing, `recall` takes back what did not arrive, `trunks` chooses
 //! ways out, `wait` is what callers in queues hear and can do, `call_back` lets them go and calls
 //! them when it is their turn, `recordings` says what becomes of recordings, `entries` hands on
-//! what is for the records.
+//! what is for the records. `registrations`, `passwords` and `served` keep where phones are, what
+//! people log in with, and who talked with whom.
 
 mod after;
 mod arrive;
@@ -35,11 +36,14 @@ mod legs;
 mod nodes;
 mod offer;
 mod park;
+mod passwords;
 mod phones;
 mod publish;
 mod recall;
 mod recordings;
 mod refer;
+mod registrations;
+mod served;
 mod service;
 mod session;
 mod supervise;
@@ -49,56 +53,15 @@ mod trunks;
 mod wait;
 mod wrap_up;
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::agent::Remembered;
 use crate::call::{TEXT_BYTES_MAX, WIRE_BYTES_MAX, Wire};
 use crate::event::{Audience, Event, Happened, Screen};
-use crate::queue::Place;
 use crate::record::Ended;
 use crate::timeline::What;
-use crate::{
-    AgentId, Call, CallId, Center, Command, Index, Millis, Outcome, QueueId, Record, Rejected,
-};
-
-/// One command on its way through the state: when and where it stands, and what it did so far.
-#[derive(Debug)]
-pub(crate) struct Turn {
-    pub(crate) index: Index,
-    pub(crate) at: Millis,
-    /// When what the command reports was seen, if it could not be reported at once.
-    pub(crate) seen: Option<Millis>,
-    pub(crate) outcome: Outcome,
-    /// Queues of agents who came, left, or went on a break.
-    pub(crate) restaffed: BTreeSet<QueueId>,
-    /// Agents who became ready, or stand elsewhere among the ready.
-    pub(crate) freed: BTreeSet<AgentId>,
-    /// Those of them who stand in no pool yet: most are offered a call before they would.
-    pub(crate) unseated: BTreeSet<AgentId>,
-    /// The places of callers who came to be offered to nobody, or whom others may take now.
-    pub(crate) opened: BTreeMap<QueueId, BTreeSet<Place>>,
-    /// Routes that this command followed, to end circles.
-    pub(crate) routes: usize,
-}
-
-impl Turn {
-    pub(crate) fn new(index: Index, at: Millis) -> Self {
-        let (freed, unseated, opened) = (BTreeSet::new(), BTreeSet::new(), BTreeMap::new());
-        let (seen, outcome, restaffed) = (None, Outcome::default(), BTreeSet::new());
-        Self { index, at, seen, outcome, restaffed, freed, unseated, opened, routes: 0 }
-    }
-
-    /// Says something to an agent, and to supervisors.
-    pub(crate) fn tell(&mut self, agent: &AgentId, what: Happened) {
-        self.outcome.events.push(Event { audience: Audience::Agent(agent.clone()), what });
-    }
-
-    /// Says something to supervisors.
-    pub(crate) fn announce(&mut self, what: Happened) {
-        self.outcome.events.push(Event { audience: Audience::Supervisors, what });
-    }
-}
+use crate::turn::Turn;
+use crate::{Call, CallId, Center, Command, Index, Millis, Outcome, Record, Rejected};
 
 impl Center {
     /// Applies one committed command, then lets the ACD match what became free.

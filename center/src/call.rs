@@ -6,7 +6,6 @@
 //! node's business ([`Leg::wire`] is opaque here).
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::fmt;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -14,13 +13,15 @@ use serde::{Deserialize, Serialize};
 use crate::appended;
 use crate::directory::{Destination, Skills};
 use crate::flow::Variables;
+pub use crate::ids::RecordingId;
 use crate::ids::{AgentId, CallId, HomeId, Index, LegNumber, Millis, NodeId, QueueId};
 pub use crate::in_flow::{Act, FlowKey, InFlow};
 pub use crate::leg::{Attempt, Cause, Keys, Leg, LegState, Role, Wire};
 pub use crate::meanwhile::{CallBack, Meanwhile};
+pub use crate::party::{Direction, Party, TEXT_BYTES_MAX};
 use crate::record::{CallResult, SEGMENTS_MAX, Segment, SegmentKind, Side};
 use crate::service::Given;
-use crate::supervision::Supervision;
+use crate::supervision::{Supervision, SupervisionStage};
 use crate::timeline::Timeline;
 
 /// Legs of one call that are alive or being ended. Full: the oldest leg that is being ended is
@@ -49,9 +50,6 @@ pub const ENDED_SECONDS_MAX: u32 = 600;
 /// Bytes of the node's encoding of one leg. A command with more is refused: it would be a
 /// dialog with hundreds of routes.
 pub const WIRE_BYTES_MAX: usize = 32 << 10;
-
-/// Bytes of a number, name or URI in a call. A command with more is refused.
-pub const TEXT_BYTES_MAX: usize = 512;
 
 /// Keys that one command may press: more than any card number and code. More are refused.
 pub const KEYS_MAX: usize = 32;
@@ -154,33 +152,6 @@ pub struct Call {
     /// [`crate::service::INSTRUCTIONS_KEPT`].
     #[serde(skip_serializing_if = "VecDeque::is_empty", deserialize_with = "appended::read")]
     pub instructions: VecDeque<Given>,
-}
-
-/// Who began a call.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Direction {
-    /// It came in from outside: leg 0 is the caller.
-    Inbound,
-    /// An agent dialled: leg 0 is the agent's own phone.
-    Outbound,
-}
-
-/// A number with the name that came with it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Party {
-    /// The user part of the calling URI. Empty or `anonymous` when hidden.
-    pub number: Arc<str>,
-    /// The display name.
-    pub name: Option<Arc<str>>,
-}
-
-impl Party {
-    /// Whether the number is not shown.
-    #[must_use]
-    pub fn is_hidden(&self) -> bool {
-        // RFC 3323 §4.1.1.3: callers who hide use this user part.
-        self.number.is_empty() || self.number.eq_ignore_ascii_case("anonymous")
-    }
 }
 
 /// What a call is doing.
@@ -354,16 +325,6 @@ impl Stage {
             Self::CallsBack { customer, .. } => Some(customer),
             Self::Desk | Self::Accepted(_) | Self::Phone(_) => None,
         }
-    }
-}
-
-/// A recording, named after its call: the file's name without folder and ending.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct RecordingId(pub Arc<str>);
-
-impl fmt::Display for RecordingId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
     }
 }
 
@@ -555,5 +516,17 @@ impl Call {
     pub(crate) fn end_segment(&mut self, at: Millis) {
         let Some(last) = self.segments.last_mut() else { return };
         last.ended.get_or_insert(at);
+    }
+
+    /// The supervision, if its phone has answered.
+    #[must_use]
+    pub fn supervised(&self) -> Option<&Supervision> {
+        let there = |supervision: &&Supervision| supervision.stage == SupervisionStage::There;
+        self.supervision.as_ref().filter(there)
+    }
+
+    /// Whether this is the phone of the present supervisor.
+    pub(crate) fn is_supervisor(&self, number: LegNumber) -> bool {
+        self.supervision.as_ref().is_some_and(|supervision| supervision.leg == number)
     }
 }

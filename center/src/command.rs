@@ -183,6 +183,22 @@ impl Command {
     }
 }
 
+impl Order {
+    /// The command by which this agent gives it, under the client's id.
+    #[must_use]
+    pub fn by(self, agent: AgentId, id: CommandId) -> Command {
+        Command::Desk { agent, id, order: self }
+    }
+}
+
+impl Seen {
+    /// The report of it, in whichever epoch.
+    #[must_use]
+    pub fn of(self, call: CallId) -> Command {
+        Command::Report { call, epoch: None, seen: self }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -7,9 +7,11 @@
 
 mod check;
 mod distribution;
+mod hours;
 mod mend;
 mod numbers;
 mod plan;
+mod route;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -17,20 +19,19 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-pub use check::{DirectoryError, OVERFLOWS_MAX, SECONDS_MAX, TRUNKS_OF_PREFIX_MAX};
+pub use check::{DirectoryError, OVERFLOWS_MAX, SECONDS_MAX, SERVICES_MAX, TRUNKS_OF_PREFIX_MAX};
 pub use distribution::{
     CallerClass, Detours, Distribution, LEVEL_MAX, Member, RINGS_MAX, Ring, SKILLS_MAX, Skills,
     Staffing, WEIGHT_MAX, meets,
 };
 pub use plan::{Asked, Choice, Finding, Misfit, Plan, Rule};
+pub use route::{NumberPattern, Route};
 
 use crate::appended;
 use crate::calendar::{Calendar, Zone};
 use crate::flow::FlowName;
 use crate::ids::{AgentId, NodeId, QueueId, ServiceId};
 use crate::numbering::Numbering;
-use crate::recordings::Retention;
-use crate::service::ServiceConfig;
 
 /// Bytes of an encoded directory: 20,000 agents with a number each. A larger one is refused.
 pub const DIRECTORY_BYTES_MAX: usize = 8 << 20;
@@ -90,58 +91,6 @@ pub struct Directory {
     pub numbering: Option<Arc<Numbering>>,
 }
 
-/// Where a number leads.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Route {
-    /// Into an IVR flow.
-    Flow(Arc<str>),
-    /// Into a queue.
-    Queue(QueueId),
-    /// To a SIP URI, as a back-to-back user agent.
-    Target(Arc<str>),
-    /// To an echo of the caller's own voice, for testing a line.
-    Echo,
-    /// To one agent's phone.
-    Agent(AgentId),
-    /// Nowhere: refused with this SIP status (400 to 699).
-    Reject(u16),
-    /// Where the plan of this number says at the time.
-    Plan(Arc<str>),
-    /// Out through a trunk, to this number as an agent would dial it.
-    Outside(Arc<str>),
-}
-
-impl Route {
-    /// The queue that it leads to, if it leads to one.
-    #[must_use]
-    pub fn queue(&self) -> Option<&QueueId> {
-        match self {
-            Self::Queue(queue) => Some(queue),
-            Self::Flow(_)
-            | Self::Target(_)
-            | Self::Echo
-            | Self::Agent(_)
-            | Self::Reject(_)
-            | Self::Plan(_)
-            | Self::Outside(_) => None,
-        }
-    }
-}
-
-impl fmt::Display for Route {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Flow(flow) => write!(f, "flow {flow}"),
-            Self::Queue(queue) => write!(f, "queue {queue}"),
-            Self::Target(uri) => f.write_str(uri),
-            Self::Echo => f.write_str("the echo"),
-            Self::Agent(agent) => write!(f, "agent {agent}"),
-            Self::Reject(status) => write!(f, "refusal with {status}"),
-            Self::Plan(number) | Self::Outside(number) => write!(f, "number {number}"),
-        }
-    }
-}
-
 /// Which callers are let in. Checked when a call arrives, before its route.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Screening {
@@ -163,17 +112,6 @@ pub struct Blocked {
     pub pattern: NumberPattern,
     /// The SIP status that they receive (400 to 699).
     pub status: u16,
-}
-
-/// One line of a screening list.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum NumberPattern {
-    /// This number only.
-    Exact(Arc<str>),
-    /// Every number that begins so.
-    Prefix(Arc<str>),
-    /// Callers who show no number.
-    Anonymous,
 }
 
 /// How a queue treats its callers and agents.
@@ -449,6 +387,44 @@ pub struct Outside {
     pub prefix: Arc<str>,
     /// What was dialled.
     pub number: Arc<str>,
+}
+
+/// How long recordings of some calls are kept. Of all rules the first that speaks of a call counts;
+/// what none speaks of is kept.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Retention {
+    /// Calls that were in this queue at some time. None: any.
+    pub queue: Option<QueueId>,
+    /// Calls of which an agent said last that they came to this. None: any.
+    pub disposition: Option<Arc<str>>,
+    /// Days from the end of the call. None: for ever.
+    pub days: Option<u32>,
+}
+
+/// What the operator lets a program do.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ServiceConfig {
+    /// The hash of the secret that it logs in with.
+    pub secret: PasswordHash,
+    /// How long it may take to say what is next, in milliseconds.
+    pub patience_ms: u32,
+    /// What it may ask for, besides giving a call back or ending it.
+    pub may: BTreeSet<Permission>,
+    /// The numbers that it may transfer to. Empty: to none.
+    pub transfer_to: Vec<NumberPattern>,
+    /// How many calls it has at a time; one more goes on as if it had failed. 0: without bound.
+    pub calls_max: u32,
+}
+
+/// What a program may ask for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Permission {
+    /// Play prompts.
+    Play,
+    /// Ask for digits.
+    Collect,
+    /// Put calls into queues.
+    Enqueue,
 }
 
 impl Directory {

@@ -1,4 +1,4 @@
-//! Identifiers: what names a node, call, leg, agent, queue, session and command.
+//! Identifiers: what names a node, call, leg, agent, queue, session, command and recording.
 //!
 //! Numbers are made by the node that proposes a command, never here, so that every replica
 //! sees the same. Names come from the configuration and from clients; their `parse` functions
@@ -334,6 +334,24 @@ fn check_name(text: &str, what: &'static str, max: usize) -> Result<(), ParseIdE
 /// Enough of a wrong text to recognise it, without copying all that a stranger sent.
 fn shortened(text: &str) -> String {
     text.chars().take(40).collect()
+}
+
+/// A recording, named after its call: the file's name without folder and ending.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct RecordingId(pub Arc<str>);
+
+impl fmt::Display for RecordingId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl RecordingId {
+    /// The call that it is of: its name begins with the call's id.
+    #[must_use]
+    pub fn call(&self) -> Option<CallId> {
+        CallId::parse(self.0.get(..16)?).ok()
+    }
 }
 
 #[cfg(test)]

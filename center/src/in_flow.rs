@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::flow::{Action, FlowName, FlowVersion, Position};
 use crate::ids::{Millis, ServiceId};
-use crate::wants::Hears;
 use crate::{Call, Phase};
 
 /// One version of a flow.
@@ -49,18 +48,6 @@ pub struct InFlow {
 }
 
 impl InFlow {
-    /// What the one who is in the flow hears.
-    pub(crate) fn hears(&self) -> Hears {
-        match &self.act.action {
-            Action::Music { .. } => Hears::Music,
-            Action::Play { .. }
-            | Action::Collect { .. }
-            | Action::Http(_)
-            | Action::Record { .. }
-            | Action::Await(_) => Hears::Prompts { seq: self.act.seq },
-        }
-    }
-
     /// The program outside that has the call, if one does.
     #[must_use]
     pub fn service(&self) -> Option<&ServiceId> {

@@ -7,12 +7,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::agent::RESULTS_MAX;
-use crate::apply::Turn;
 use crate::call::{LEGS_MAX, LegState, Offer, PARTIES_MAX, RING_ALL_MAX, Reach, Stage};
 use crate::directory::meets;
 use crate::queue::{Line, Totals};
 use crate::record::SEGMENTS_MAX;
 use crate::supervision::SupervisionStage;
+use crate::turn::Turn;
 use crate::{
     Agent, AgentId, AgentState, Call, CallId, Center, Counts, HomeId, Index, LegNumber, NodeId,
     Phase, Queue, QueueId, SessionId,

@@ -5,8 +5,8 @@
 //! It depends on nothing but its arguments, so every replica holds the same state.
 //!
 //! Read in this order: `ids`, `directory` (what the operator configured), `call` and `wants`
-//! (what a call is, and what it wants of its node), `agent`, `queue`, `command`, `outcome` and
-//! `event`, then `apply/`, which decides, `acd`, which chooses (among the
+//! (what a call is, and what it wants of its node), `agent`, `queue`, `command`, `reply`,
+//! `outcome` and `event`, then `apply/`, which decides in a `turn`, `acd`, which chooses (among the
 //! `seats` of agents, in `ranked` sets of the `queues`), and `store`, which saves. `flow` is the
 //! IVR's language, `calendar` knows when something is open, `entry` is what is
 //! kept in the records alone. `audit` judges what all of this did, from outside.
@@ -36,6 +36,7 @@ pub mod names;
 pub mod numbering;
 mod outcome;
 mod own_password;
+mod party;
 pub mod publication;
 pub mod queue;
 mod queues;
@@ -43,6 +44,7 @@ mod ranked;
 pub mod record;
 pub mod recordings;
 mod registration;
+mod reply;
 mod seats;
 mod served;
 pub mod service;
@@ -51,6 +53,7 @@ mod store;
 pub mod supervision;
 pub mod timeline;
 pub mod trunk;
+mod turn;
 pub mod version;
 mod wants;
 
@@ -67,11 +70,12 @@ pub use ids::{
 pub use invariants::Violation;
 pub use leg::Elsewhere;
 pub use messages::MESSAGES_OF_QUEUE_MAX;
-pub use outcome::{Outcome, Rejected, Reply, Touched};
+pub use outcome::{Outcome, Touched};
 pub use own_password::{OwnPassword, PasswordChange};
 pub use queue::Queue;
 pub use record::{CallResult, Cdr, Record, Side};
 pub use registration::Registration;
+pub use reply::{Rejected, Reply};
 pub use served::{SERVED_MAX, Served};
 pub use state::{Center, Counts, Files, Node};
 pub use store::{Change, LoadError};

@@ -7,11 +7,10 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::apply::Turn;
 use crate::call::{Offer, Stage};
 use crate::ids::{LegNumber, Millis};
 use crate::in_flow::InFlow;
-use crate::{Call, CallId, Center, Phase, Rejected, Reply};
+use crate::{Call, Phase};
 
 /// What one who waits does.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -85,7 +84,7 @@ impl Meanwhile {
     }
 
     /// Nothing is heard of them any more, or something again; whether that is news.
-    fn falls_silent(&mut self, silent: bool) -> bool {
+    pub(crate) fn falls_silent(&mut self, silent: bool) -> bool {
         match (&mut *self, silent) {
             (Self::Music | Self::InFlow(_), true) => {
                 *self = Self::Silent(Box::new(std::mem::take(self)));
@@ -135,29 +134,5 @@ impl Call {
     /// The open offer whose agent waits for the customer on this leg to answer.
     pub(crate) fn offer_calling(&self, customer: LegNumber) -> Option<&Offer> {
         self.offers().iter().find(|offer| offer.stage.customer() == Some(customer))
-    }
-}
-
-impl Center {
-    /// A caller may have vanished, and an agent is not to be given somebody who is not there.
-    pub(crate) fn caller_silent(
-        &mut self,
-        turn: &mut Turn,
-        id: CallId,
-        silent: bool,
-    ) -> Result<Reply, Rejected> {
-        self.looked_up(id)?;
-        let is_news = self.edit_call(turn, id, |call| match &mut call.phase {
-            Phase::Queued { meanwhile, .. } => meanwhile.falls_silent(silent),
-            Phase::Arriving
-            | Phase::Ivr(_)
-            | Phase::Direct { .. }
-            | Phase::Dialing { .. }
-            | Phase::Bridged { .. }
-            | Phase::Parked { .. }
-            | Phase::Echo
-            | Phase::Ended { .. } => false,
-        });
-        Ok(if is_news { Reply::Done } else { Reply::Already })
     }
 }

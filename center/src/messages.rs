@@ -3,11 +3,11 @@
 //! Owns when what a caller says is a message, and who may deal with it. Its audio is a recording of
 //! the same name, which is the nodes' business; what has been dealt with is in the records only.
 
-use crate::apply::Turn;
 use crate::event::{Audience, Event, Happened};
 use crate::flow::{Action, BEEP_MS};
 use crate::record::{Handled, Message};
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{AgentId, Call, CallId, Center, Millis, QueueId, Record, RecordingId, Rejected, Reply};
 
 /// Messages of one queue that wait for somebody to deal with them. Full: the oldest waits no more.

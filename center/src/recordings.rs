@@ -1,14 +1,15 @@
 //! What people do with recordings once there are some: hear them, take them away, list them, hold
 //! them for a dispute, delete them. Each of it becomes an [`Access`] in the records.
 //!
-//! Owns which recordings are held, and how long recordings are kept. Where their files are, and who
-//! may hear them, is the nodes' business.
+//! Owns which recordings are held; how long they are kept is in the directory. Where their files
+//! are, and who may hear them, is the nodes' business.
 
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::{AgentId, CallId, Millis, QueueId};
+pub use crate::directory::Retention;
+use crate::ids::{AgentId, Millis};
 use crate::{RecordingId, Rejected};
 
 /// Recordings that are held at a time. More are refused: somebody has to let go of the old ones.
@@ -127,26 +128,6 @@ pub struct Hold {
     pub since: Millis,
     /// In their words.
     pub reason: Arc<str>,
-}
-
-/// How long recordings of some calls are kept. Of all rules the first that speaks of a call counts;
-/// what none speaks of is kept.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Retention {
-    /// Calls that were in this queue at some time. None: any.
-    pub queue: Option<QueueId>,
-    /// Calls of which an agent said last that they came to this. None: any.
-    pub disposition: Option<Arc<str>>,
-    /// Days from the end of the call. None: for ever.
-    pub days: Option<u32>,
-}
-
-impl RecordingId {
-    /// The call that it is of: its name begins with the call's id.
-    #[must_use]
-    pub fn call(&self) -> Option<CallId> {
-        CallId::parse(self.0.get(..16)?).ok()
-    }
 }
 
 impl Use {

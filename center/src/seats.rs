@@ -7,12 +7,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::acd;
-use crate::apply::Turn;
 use crate::directory::{Directory, Member, Strategy, meets};
 use crate::queue::{Pool, Rank};
 use crate::queues::Queues;
 use crate::state::Due;
+use crate::turn::Turn;
 use crate::{Agent, AgentId, AgentState, Center, Link, Millis, QueueId};
 
 /// A ring of a queue that an agent belongs to.
@@ -114,6 +113,22 @@ pub(crate) fn seats_of(directory: &Directory, queues: &Queues) -> BTreeMap<Agent
     seats.collect()
 }
 
+/// How good a choice an agent is in one of their seats. Lower is better.
+#[must_use]
+fn rank(seat: &Seat, standing: &Standing) -> Rank {
+    let penalty = u16::from(seat.member.penalty) + u16::from(standing.penalty);
+    let idle_since = standing.idle_since.0;
+    let (by, then) = match seat.strategy {
+        Strategy::LongestIdle | Strategy::RingAll => (idle_since, 0),
+        Strategy::FewestCalls => (standing.calls.into(), idle_since),
+        Strategy::LeastTalkTime => (standing.talk_ms, idle_since),
+        Strategy::RoundRobin | Strategy::Linear => (seat.member.rank.into(), 0),
+        Strategy::WeightedRandom => (0, 0),
+        Strategy::HighestLevel => (u64::from(u32::MAX - seat.level), idle_since),
+    };
+    Rank { penalty, by, then }
+}
+
 impl Center {
     /// Brings the indexes up to date with an agent, their session and their configuration.
     pub(crate) fn move_agent(&mut self, turn: &mut Turn, id: &AgentId) {
@@ -169,7 +184,7 @@ impl Center {
         for seat in seats.iter() {
             let queue = self.queues.at_mut(seat.number);
             let Some(pool) = queue.and_then(|queue| queue.pool_mut(seat.ring)) else { continue };
-            change(pool, &|standing| acd::rank(seat, standing), seat.member.weight.into());
+            change(pool, &|standing| rank(seat, standing), seat.member.weight.into());
             if seat.ring == 0 {
                 turn.outcome.touched.queues.insert(seat.queue.clone());
             }

@@ -1,68 +1,32 @@
-//! Programs outside that control calls: what the operator lets one do, and what it says.
+//! Programs outside that control calls: what one says, and whether the operator lets it.
 //!
 //! A call comes to a program by a step of its flow, and is the program's until it is told to go on.
 //! What the program says is a command of the log like any other, so a call survives its node there,
 //! too. A program never sees SIP or RTP, and owns nothing: one that falls silent loses its calls.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::directory::{Directory, NumberPattern, PasswordHash};
+use crate::directory::Directory;
+pub use crate::directory::{Permission, SERVICES_MAX, ServiceConfig};
 use crate::flow::{
-    Action, DIGITS_MAX, IvrResult, PROMPTS_MAX, Prompt, VALUE_BYTES_MAX, VARIABLES_MAX, Variables,
-    is_key, is_variable_name,
+    Action, DIGITS_MAX, PROMPTS_MAX, Prompt, VALUE_BYTES_MAX, VARIABLES_MAX, Variables, is_key,
+    is_variable_name,
 };
+pub use crate::flow::{Control, Ended};
 use crate::ids::{CallId, CommandId, Index, QueueId, ServiceId};
 
 /// Instructions of one call whose ids are remembered. A program waits for the reply to one before
 /// it gives the next, so more than one repetition is rare. A later one is refused as late.
 pub const INSTRUCTIONS_KEPT: usize = 8;
 
-/// Programs. More are refused: a call centre has a handful.
-pub const SERVICES_MAX: usize = 256;
-
 /// Milliseconds that a collection may wait for a key, as in a flow.
 const KEY_MS: std::ops::RangeInclusive<u32> = 100..=60_000;
 
 /// The most urgent priority in a queue, as in a flow.
 const PRIORITY_MAX: u8 = 9;
-
-/// What the operator lets a program do.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ServiceConfig {
-    /// The hash of the secret that it logs in with.
-    pub secret: PasswordHash,
-    /// How long it may take to say what is next, in milliseconds.
-    pub patience_ms: u32,
-    /// What it may ask for, besides giving a call back or ending it.
-    pub may: BTreeSet<Permission>,
-    /// The numbers that it may transfer to. Empty: to none.
-    pub transfer_to: Vec<NumberPattern>,
-    /// How many calls it has at a time; one more goes on as if it had failed. 0: without bound.
-    pub calls_max: u32,
-}
-
-/// What a program may ask for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Permission {
-    /// Play prompts.
-    Play,
-    /// Ask for digits.
-    Collect,
-    /// Put calls into queues.
-    Enqueue,
-}
-
-/// The program that has a call at a step of its flow.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Control {
-    /// Which.
-    pub service: ServiceId,
-    /// The instruction that is being done or was done last; none at first.
-    pub instruction: Option<CommandId>,
-}
 
 /// An instruction of a program.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -116,15 +80,6 @@ pub struct Given {
     pub command: CommandId,
     /// Where it stands in the log.
     pub index: Index,
-}
-
-/// What a program is asked about a call: what is next?
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ended {
-    /// The instruction that ended.
-    pub instruction: CommandId,
-    /// How.
-    pub result: IvrResult,
 }
 
 /// Why an instruction cannot be done.

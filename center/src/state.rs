@@ -10,7 +10,6 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::agent::Results;
-use crate::apply::Turn;
 use crate::call::FlowKey;
 use crate::directory::AgentConfig;
 use crate::flow::{Flow, FlowName, FlowVersion};
@@ -26,6 +25,7 @@ use crate::registration::Registration;
 use crate::seats::{AgentMarks, Seat, seats_of};
 use crate::served::Served;
 use crate::trunk::{Standing, Trunk, TrunkCalls};
+use crate::turn::Turn;
 use crate::version::{OLDEST, Reads};
 use crate::{
     Agent, AgentId, Call, CallId, Directory, Home, HomeId, Index, Millis, NodeId, Queue, QueueId,

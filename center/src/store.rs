@@ -13,7 +13,6 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::agent::{Remembered, Results};
-use crate::apply::Turn;
 use crate::call::FlowKey;
 use crate::flow::{Flow, FlowVersion};
 use crate::hash::Hash;
@@ -22,6 +21,7 @@ use crate::publication::PUBLISHED_BYTES_MAX;
 use crate::queue::{Memory, Totals};
 use crate::record::Message;
 use crate::state::{Counts, Files, FlowEntry, Node};
+use crate::turn::Turn;
 use crate::version::{self, Foreign};
 use crate::{
     Agent, AgentId, Call, CallId, Center, Directory, HomeId, Index, Millis, NodeId, Queue, QueueId,

@@ -8,14 +8,13 @@
 //! nothing of another node's. If it kept that to itself, it would have to refuse the legs that `apply`
 //! chose, with one more commit for each call.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
 use crate::call::{Call, Role};
 use crate::ids::{Millis, NodeId};
-use crate::state::Center;
 
 /// How long a trunk rests at most for a `Retry-After` (RFC 3261 §20.33), in seconds. An hour: who
 /// asks for more is better taken out of the configuration.
@@ -155,8 +154,8 @@ pub struct TrunkCalls {
 /// The trunks that a call is on.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct TrunkMarks {
-    incoming: Option<Arc<str>>,
-    outgoing: Vec<Arc<str>>,
+    pub(crate) incoming: Option<Arc<str>>,
+    pub(crate) outgoing: Vec<Arc<str>>,
 }
 
 impl TrunkMarks {
@@ -168,59 +167,6 @@ impl TrunkMarks {
             Role::Caller | Role::Agent(_) | Role::Target => None,
         });
         Self { incoming, outgoing: outgoing.collect() }
-    }
-}
-
-impl Center {
-    /// What a trunk carries now, on all nodes.
-    #[must_use]
-    pub fn trunk_calls(&self, name: &str) -> TrunkCalls {
-        self.trunk_calls.get(name).copied().unwrap_or_default()
-    }
-
-    /// Until when a trunk takes no calls, by what it said itself; None: it does.
-    #[must_use]
-    pub fn trunk_rests_until(&self, name: &str) -> Option<Millis> {
-        let until = self.trunks.get(name)?.rests_until?;
-        (until > self.at).then_some(until)
-    }
-
-    /// Whether probes of this node reach a trunk, or nothing is known.
-    #[must_use]
-    pub fn trunk_is_reached(&self, name: &str, by: NodeId) -> bool {
-        self.trunks.get(name).is_none_or(|trunk| !trunk.unreached_by.contains(&by))
-    }
-
-    /// What is known of a trunk besides its calls.
-    #[must_use]
-    pub fn trunk(&self, name: &str) -> Option<&Trunk> {
-        self.trunks.get(name)
-    }
-
-    /// Whether the cluster is registered with a trunk's provider, if it is to be.
-    #[must_use]
-    pub fn trunk_standing(&self, name: &str) -> Option<&Standing> {
-        self.trunk_standings.get(name)
-    }
-
-    pub(crate) fn move_trunks(&mut self, before: &TrunkMarks, after: &TrunkMarks) {
-        let step = |calls: &mut BTreeMap<Arc<str>, TrunkCalls>, marks: &TrunkMarks, by: u32| {
-            if let Some(name) = &marks.incoming {
-                let of = calls.entry(name.clone()).or_default();
-                of.incoming = of.incoming.wrapping_add(by);
-            }
-            for name in &marks.outgoing {
-                let of = calls.entry(name.clone()).or_default();
-                of.outgoing = of.outgoing.wrapping_add(by);
-            }
-        };
-        step(&mut self.trunk_calls, after, 1);
-        step(&mut self.trunk_calls, before, u32::MAX);
-        for name in before.incoming.iter().chain(&before.outgoing) {
-            if self.trunk_calls.get(name) == Some(&TrunkCalls::default()) {
-                self.trunk_calls.remove(name);
-            }
-        }
     }
 }
 

@@ -11,9 +11,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::call::{
-    Act, Call, Cause, Consultation, Keys, Leg, LegState, Party, Phase, Reach, RecordingId, Role,
+    Act, Call, Cause, Consultation, InFlow, Keys, Leg, LegState, Party, Phase, Reach, RecordingId,
+    Role,
 };
+use crate::flow::Action;
 use crate::ids::LegNumber;
+use crate::supervision::{Supervision, SupervisionMode};
 
 /// What a call wants. A leg that exists on the wire and is not mentioned is to be ended like
 /// [`LegWant::Gone`].
@@ -285,5 +288,50 @@ impl Call {
         }
         let mut others = parties.iter().copied().filter(|n| *n != me && is_there(n)).peekable();
         if others.peek().is_none() { Hears::Music } else { Hears::these(others) }
+    }
+
+    /// The legs whose voices are not recorded: who is muted, and a supervisor who does not speak to
+    /// all.
+    pub(crate) fn off_the_record(&self) -> BTreeSet<LegNumber> {
+        let supervision = self.supervised().filter(|one| one.mode != SupervisionMode::Barge);
+        let muted = self.legs.iter().filter(|(_, leg)| leg.muted).map(|(number, _)| *number);
+        muted.chain(supervision.map(|supervision| supervision.leg)).collect()
+    }
+
+    /// What a leg hears while the call is supervised.
+    pub(crate) fn hears_supervised(&self, me: LegNumber, supervision: &Supervision) -> Hears {
+        let holds = |number: LegNumber| self.legs.get(&number).is_some_and(Leg::holds);
+        let Some(agent) = self.leg_of(&supervision.of) else { return self.hears_apart(me) };
+        if me == supervision.leg {
+            if holds(me) {
+                return Hears::Nothing;
+            }
+            return Hears::these(self.hears_apart(agent).voices().chain([agent]));
+        }
+        let own = self.hears_apart(me);
+        let is_agent = me == agent && !holds(me);
+        let hears_supervisor = match supervision.mode {
+            SupervisionMode::Listen => false,
+            SupervisionMode::Whisper => is_agent,
+            SupervisionMode::Barge => is_agent || own.voices().any(|voice| voice == agent),
+        };
+        if !hears_supervisor || holds(supervision.leg) {
+            return own;
+        }
+        Hears::these(own.voices().chain([supervision.leg]))
+    }
+}
+
+impl InFlow {
+    /// What the one who is in the flow hears.
+    pub(crate) fn hears(&self) -> Hears {
+        match &self.act.action {
+            Action::Music { .. } => Hears::Music,
+            Action::Play { .. }
+            | Action::Collect { .. }
+            | Action::Http(_)
+            | Action::Record { .. }
+            | Action::Await(_) => Hears::Prompts { seq: self.act.seq },
+        }
     }
 }

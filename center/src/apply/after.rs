@@ -6,8 +6,8 @@
 
 use std::sync::Arc;
 
-use super::Turn;
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{Call, CallId, Cause, Center, Direction, LegNumber, Phase, Role};
 
 impl Center {

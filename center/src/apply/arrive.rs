@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::end::End;
-use super::{Turn, check_text, check_wire, count};
+use super::{check_text, check_wire, count};
 use crate::call::{CALLS_MAX, LegState, Meanwhile, Party};
 use crate::directory::{
     Destination, Directory, QueueConfig, RING_SECONDS_DEFAULT, SKILLS_MAX, Skills,
@@ -15,6 +15,7 @@ use crate::leg::Attempt;
 use crate::queue::Place;
 use crate::record::SegmentKind;
 use crate::timeline::{Timeline, What};
+use crate::turn::Turn;
 use crate::{
     AgentId, Arrived, Call, CallId, CallResult, Cause, Center, Direction, Index, Leg, LegNumber,
     Millis, Phase, Queue, QueueId, Rejected, Reply, Role, Route, Side, Wire,

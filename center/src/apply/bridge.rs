@@ -3,11 +3,11 @@
 //! Who is only asked for advice talks, too, but serves nobody: it is no call of theirs, and they owe no
 //! disposition.
 
-use super::Turn;
 use crate::agent::LastCall;
 use crate::event::Happened;
 use crate::record::SegmentKind;
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{
     AgentId, AgentState, Call, CallId, Center, Direction, LegNumber, Millis, Phase, RecordingId,
     Role,

@@ -8,7 +8,6 @@
 
 use std::sync::Arc;
 
-use super::Turn;
 use super::arrive::Invitation;
 use super::end::End;
 use crate::call::{CallBack, FlowKey, Meanwhile, Stage};
@@ -17,6 +16,7 @@ use crate::event::{Happened, OfferEnd};
 use crate::flow::{self, Next};
 use crate::leg::Attempt;
 use crate::timeline::{Returned, What};
+use crate::turn::Turn;
 use crate::{
     AgentId, AgentState, Call, CallId, CallResult, Cause, Center, Direction, Index, LegNumber,
     Millis, Phase, QueueId, Role, Route, Side,

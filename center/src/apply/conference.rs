@@ -3,9 +3,9 @@
 //!
 //! Not here: who joins and leaves by themselves ([`super::talk`]).
 
-use super::Turn;
 use crate::event::{Happened, Talker};
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{AgentId, CallId, Cause, Center, LegNumber, Rejected, Reply};
 
 impl Center {

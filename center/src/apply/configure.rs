@@ -7,7 +7,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::Turn;
 use super::end::End;
 use crate::agent::reasons;
 use crate::call::FlowKey;
@@ -16,6 +15,7 @@ use crate::flow::{Flow, Surroundings};
 use crate::numbering::Numbering;
 use crate::state::{Due, FlowEntry};
 use crate::timeline::Returned;
+use crate::turn::Turn;
 use crate::{
     Agent, AgentId, AgentState, CallId, CallResult, Cause, Center, Directory, Phase, Queue,
     QueueId, Rejected, Reply, Route, Side,

@@ -4,11 +4,12 @@
 use std::sync::Arc;
 
 use super::offer::CONNECT_SECONDS;
-use super::{Turn, at_most, check_text};
+use super::{at_most, check_text};
 use crate::call::{KEYS_MAX, Keys, Stage};
 use crate::event::{Happened, OfferEnd};
 use crate::flow::{VALUE_BYTES_MAX, VARIABLES_MAX};
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{AgentId, CallId, Cause, Center, LegNumber, Phase, Rejected, Reply};
 
 /// The variables with the note for the next colleague, and who left it.

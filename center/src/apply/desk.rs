@@ -3,13 +3,14 @@
 
 use std::sync::Arc;
 
+use super::at_most;
 use super::offer::CONNECT_SECONDS;
-use super::{Turn, at_most};
 use crate::agent::WORDS_BYTES_MAX;
 use crate::call::{LegState, Offer, Stage};
 use crate::event::Happened;
 use crate::record::Disposition;
 use crate::timeline::{Returned, What};
+use crate::turn::Turn;
 use crate::{
     AgentId, AgentState, Call, CallId, Cause, Center, LegNumber, Record, Rejected, Reply, Side,
 };

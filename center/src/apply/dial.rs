@@ -7,13 +7,14 @@
 use std::sync::Arc;
 
 use super::arrive::Invitation;
+use super::check_text;
 use super::offer::CONNECT_SECONDS;
-use super::{Turn, check_text};
 use crate::agent::{Disposal, LastCall};
 use crate::directory::{AnswersOn, Destination};
 use crate::event::Happened;
 use crate::record::SegmentKind;
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{
     Agent, AgentId, AgentState, Arrived, Call, CallId, Center, Direction, LegNumber, NodeId, Party,
     Phase, Rejected, Reply, Role, Wire,

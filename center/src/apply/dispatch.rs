@@ -1,6 +1,7 @@
 //! Which function does which command. Decides nothing but that a report is of the call's owner.
 
-use super::{Turn, desk, nodes, trunks};
+use super::{desk, nodes, trunks};
+use crate::turn::Turn;
 use crate::{AgentId, CallId, Center, Command, Millis, Order, Registration, Rejected, Reply, Seen};
 
 impl Center {

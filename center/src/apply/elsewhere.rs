@@ -5,11 +5,11 @@
 //! with its record, and the nodes with their service addresses and registrations. What people
 //! configured, queues' figures, messages and phones stay.
 
-use super::Turn;
 use super::end::End;
 use crate::leg::Cause;
 use crate::record::{CallResult, Side};
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{AgentId, CallId, Center, Index, NodeId, Outcome};
 
 /// Who ends the calls, in their timelines.

@@ -1,11 +1,11 @@
 //! Calls end: every leg is let go, every agent is freed, one record is written.
 
-use super::Turn;
 use super::offer::WrapUp;
 use crate::event::{Happened, OfferEnd};
 use crate::record::{RECORD_VARIABLES_BYTES_MAX, SegmentKind};
 use crate::supervision::Supervision;
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{
     AgentId, AgentState, Call, CallId, CallResult, Cause, Cdr, Center, Direction, LegNumber,
     Millis, Phase, Record, Role, Side,

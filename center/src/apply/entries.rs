@@ -1,8 +1,9 @@
 //! Entries: bounded, and handed on to the records unread.
 
-use super::{Turn, at_most};
+use super::at_most;
 use crate::directory::Role;
 use crate::entry::{Care, ENTRY_BYTES_MAX, Entered, Entry};
+use crate::turn::Turn;
 use crate::{Center, Record, Rejected, Reply};
 
 impl Center {

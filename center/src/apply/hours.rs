@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use super::Turn;
 use super::end::End;
 use crate::directory::{Asked, Choice, Closing, Destination, Directory, QueueConfig};
 use crate::ranked::mix;
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{Call, CallId, CallResult, Cause, Center, Millis, Phase, QueueId, Route, Side};
 
 impl QueueConfig {

@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use super::Turn;
 use super::end::End;
 use crate::call::FlowKey;
 use crate::flow::{
@@ -14,6 +13,7 @@ use crate::flow::{
 };
 use crate::record::{Score, SegmentKind};
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{
     Call, CallId, CallResult, Cause, Center, Phase, QueueId, Record, Rejected, Reply, Side,
 };

@@ -7,11 +7,12 @@
 use super::end::End;
 use super::offer::result_of;
 use super::trunks::Failure;
-use super::{Turn, at_most, check_wire};
+use super::{at_most, check_wire};
 use crate::call::{LEGS_MAX, LegState, Meanwhile};
 use crate::command::CLEARED_MAX;
 use crate::event::Happened;
 use crate::timeline::{Returned, What};
+use crate::turn::Turn;
 use crate::{
     AgentState, Call, CallId, CallResult, Cause, Center, LegNumber, Phase, Rejected, Reply, Role,
     Side, Wire,

@@ -4,13 +4,14 @@
 //! A drain is a command. If the node decided it alone, the others would go on giving it calls, and
 //! after a change of leaders nobody would know.
 
-use super::{Turn, at_most, check_wire};
+use super::{at_most, check_wire};
 use crate::agent::Link;
 use crate::call::Wire;
 use crate::event::Happened;
 use crate::home::{HOMES_OF_NODE_MAX, Home};
 use crate::state::{Files, Node};
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::version::Reads;
 use crate::{CallId, Center, HomeId, NodeId, Rejected, Reply, SessionId};
 

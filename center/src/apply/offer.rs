@@ -1,6 +1,5 @@
 //! Agents and calls find each other: an offer is made, accepted, returned or withdrawn.
 
-use super::Turn;
 use super::arrive::Invitation;
 use super::end::End;
 use crate::agent::{ALWAYS_READY_PAUSE_SECONDS, After, reasons};
@@ -9,6 +8,7 @@ use crate::directory::{AnswersOn, QueueConfig, Strategy};
 use crate::event::{Happened, OfferEnd};
 use crate::record::{SegmentKind, Stint};
 use crate::timeline::{Returned, What, Why};
+use crate::turn::Turn;
 use crate::{
     Agent, AgentId, AgentState, Call, CallId, CallResult, Cause, Center, LegNumber, Millis, Phase,
     Record, Role, Side,

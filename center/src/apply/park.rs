@@ -1,10 +1,10 @@
 //! Calls are parked in numbered slots, and picked up from there by any agent.
 
-use super::Turn;
 use crate::call::{LEG_NUMBERS_MAX, PARK_SECONDS, PARK_SLOTS_MAX};
 use crate::event::Happened;
 use crate::record::SegmentKind;
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{Agent, AgentId, AgentState, CallId, Center, LegNumber, Phase, Rejected, Reply};
 
 impl Center {

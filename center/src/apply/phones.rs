@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::Turn;
+use crate::turn::Turn;
 use crate::{AgentId, Center, Rejected, Reply};
 
 impl Center {

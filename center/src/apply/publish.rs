@@ -1,8 +1,9 @@
 //! Somebody publishes a configuration: it holds if it was made of the one that does.
 
-use super::{Turn, at_most};
+use super::at_most;
 use crate::directory::Role;
 use crate::publication::{NOTE_BYTES_MAX, Publication, Published, Revision, published_bytes_max};
+use crate::turn::Turn;
 use crate::{AgentId, Center, Directory, Index, Record, Rejected, Reply};
 
 impl Center {

@@ -5,7 +5,6 @@
 //! that it had there. Without one it waits in a slot, where anybody can pick it up, and the agent is
 //! tried again as long as they are signed in.
 
-use super::Turn;
 use super::arrive::closed_or_deserted;
 use super::end::End;
 use crate::call::{LEG_NUMBERS_MAX, PARK_SLOTS_MAX};
@@ -13,6 +12,7 @@ use crate::directory::RING_SECONDS_DEFAULT;
 use crate::event::Happened;
 use crate::record::SegmentKind;
 use crate::timeline::{What, Why};
+use crate::turn::Turn;
 use crate::{
     AgentId, Call, CallId, CallResult, Cause, Center, Index, LegNumber, Millis, Phase, QueueId,
     Side,

@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use super::{Turn, at_most, check_text};
+use super::{at_most, check_text};
 use crate::record::Period;
 use crate::recordings::{Access, Action, Doing, HOLDS_MAX, Hold, Use};
+use crate::turn::Turn;
 use crate::{Center, Millis, Record, RecordingId, Rejected, Reply};
 
 impl Center {

@@ -11,14 +11,15 @@
 
 use std::sync::Arc;
 
+use super::count;
 use super::end::End;
 use super::talk::{Talk, transferred};
-use super::{Turn, count};
 use crate::call::{LEG_NUMBERS_MAX, Meanwhile, Phase};
 use crate::event::Happened;
 use crate::queue::Place;
 use crate::record::SegmentKind;
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{
     AgentId, Call, CallId, CallResult, Cause, Center, Index, Leg, LegNumber, Millis, QueueId,
     Rejected, Reply, Role, Side,

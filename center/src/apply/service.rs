@@ -7,12 +7,12 @@
 //! Each question has a number, and an answer to that number is done once: two processes of one program
 //! can stand in for each other without knowing of each other.
 
-use super::Turn;
 use crate::call::{Act, FlowKey, InFlow, Meanwhile};
 use crate::event::{Audience, Event, Happened};
 use crate::flow::{Action, Again, HangUpCause, IvrResult, Next, Position};
 use crate::service::{Control, Ended, Given, INSTRUCTIONS_KEPT, Instruct, Instruction};
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{Call, CallId, Center, Phase, Rejected, Reply, ServiceId};
 
 impl Center {

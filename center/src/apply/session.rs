@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use super::{Turn, at_most};
+use super::at_most;
 use crate::agent::{After, Link, Shift, WORDS_BYTES_MAX, reasons};
 use crate::command::WantedState;
 use crate::directory::SESSION_GRACE_SECONDS_DEFAULT;
 use crate::event::{Happened, SessionEnd};
 use crate::timeline::Returned;
+use crate::turn::Turn;
 use crate::{
     Agent, AgentId, AgentState, CallId, Center, NodeId, Rejected, Reply, Session, SessionId,
 };

@@ -6,9 +6,9 @@
 //! conversation: whatever ends that, [`Center::settle_supervisions`] sees it.
 
 use super::arrive::Invitation;
+use super::dial::OWN_RING_SECONDS;
 use super::end::End;
 use super::offer::CONNECT_SECONDS;
-use super::{Turn, dial::OWN_RING_SECONDS};
 use crate::agent::reasons;
 use crate::call::LEG_NUMBERS_MAX;
 use crate::command::WantedState;
@@ -18,6 +18,7 @@ use crate::queue::Place;
 use crate::record::{Forced, SegmentKind};
 use crate::supervision::{SUPERVISORS_MAX, Supervision, SupervisionMode, SupervisionStage};
 use crate::timeline::What;
+use crate::turn::Turn;
 use crate::{
     Agent, AgentId, AgentState, Call, CallId, CallResult, Cause, Center, LegNumber, Phase, QueueId,
     Record, Rejected, Reply, Role, Side,

@@ -10,16 +10,17 @@
 use std::sync::Arc;
 
 use super::arrive::Invitation;
+use super::check_text;
 use super::desk::GIVEN_UP;
 use super::end::End;
 use super::offer::RING_SECONDS;
-use super::{Turn, check_text};
 use crate::call::{Consultation, LEG_NUMBERS_MAX, LegState, PARTIES_MAX, Reach};
 use crate::directory::Destination;
 use crate::event::Happened;
 use crate::leg::Attempt;
 use crate::record::SegmentKind;
 use crate::timeline::{Returned, What, Why};
+use crate::turn::Turn;
 use crate::{
     AgentId, AgentState, Call, CallId, CallResult, Cause, Center, LegNumber, Millis, Phase,
     Rejected, Reply, Role, Route, Side,

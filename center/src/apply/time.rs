@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use super::Turn;
 use super::end::End;
 use crate::agent::{After, reasons};
 use crate::directory::Staffing;
@@ -11,6 +10,7 @@ use crate::queue::Place;
 use crate::state::Due;
 use crate::supervision::Supervision;
 use crate::timeline::{Returned, What};
+use crate::turn::Turn;
 use crate::{
     AgentId, AgentState, CallId, CallResult, Cause, Center, Millis, Phase, QueueId, Reply, Side,
 };

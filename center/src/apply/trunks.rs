@@ -3,15 +3,17 @@
 //!
 //! What was tried stands in the leg, so whoever adopts a call goes on with the next trunk.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::arrive::Invitation;
-use super::{Turn, check_text};
+use super::check_text;
 use crate::call::{LEG_NUMBERS_MAX, Reach, Role};
 use crate::directory::{OutboundRule, Outside, TrunkConfig};
 use crate::leg::{Attempt, Elsewhere};
 use crate::timeline::What;
-use crate::trunk::{REST_SECONDS_MAX, Registered, Standing};
+use crate::trunk::{REST_SECONDS_MAX, Registered, Standing, Trunk, TrunkCalls, TrunkMarks};
+use crate::turn::Turn;
 use crate::{
     Call, CallId, Cause, Center, Leg, LegNumber, LegState, Millis, NodeId, Phase, Rejected, Reply,
     hash,
@@ -31,6 +33,57 @@ pub(super) struct Failure {
 }
 
 impl Center {
+    /// What a trunk carries now, on all nodes.
+    #[must_use]
+    pub fn trunk_calls(&self, name: &str) -> TrunkCalls {
+        self.trunk_calls.get(name).copied().unwrap_or_default()
+    }
+
+    /// Until when a trunk takes no calls, by what it said itself; None: it does.
+    #[must_use]
+    pub fn trunk_rests_until(&self, name: &str) -> Option<Millis> {
+        let until = self.trunks.get(name)?.rests_until?;
+        (until > self.at).then_some(until)
+    }
+
+    /// Whether probes of this node reach a trunk, or nothing is known.
+    #[must_use]
+    pub fn trunk_is_reached(&self, name: &str, by: NodeId) -> bool {
+        self.trunks.get(name).is_none_or(|trunk| !trunk.unreached_by.contains(&by))
+    }
+
+    /// What is known of a trunk besides its calls.
+    #[must_use]
+    pub fn trunk(&self, name: &str) -> Option<&Trunk> {
+        self.trunks.get(name)
+    }
+
+    /// Whether the cluster is registered with a trunk's provider, if it is to be.
+    #[must_use]
+    pub fn trunk_standing(&self, name: &str) -> Option<&Standing> {
+        self.trunk_standings.get(name)
+    }
+
+    pub(crate) fn move_trunks(&mut self, before: &TrunkMarks, after: &TrunkMarks) {
+        let step = |calls: &mut BTreeMap<Arc<str>, TrunkCalls>, marks: &TrunkMarks, by: u32| {
+            if let Some(name) = &marks.incoming {
+                let of = calls.entry(name.clone()).or_default();
+                of.incoming = of.incoming.wrapping_add(by);
+            }
+            for name in &marks.outgoing {
+                let of = calls.entry(name.clone()).or_default();
+                of.outgoing = of.outgoing.wrapping_add(by);
+            }
+        };
+        step(&mut self.trunk_calls, after, 1);
+        step(&mut self.trunk_calls, before, u32::MAX);
+        for name in before.incoming.iter().chain(&before.outgoing) {
+            if self.trunk_calls.get(name) == Some(&TrunkCalls::default()) {
+                self.trunk_calls.remove(name);
+            }
+        }
+    }
+
     /// How a call leaves: by one of the trunks that were not tried, do not rest and have room, and
     /// if there are such, which the node that has the call reaches. Of these the lowest priority
     /// number counts, and among equals the weights, as RFC 2782 has it. What decides by weight is

@@ -4,13 +4,13 @@
 //! time and is offered to agents meanwhile. Whatever goes wrong in it leaves the caller there, with
 //! music: nobody loses a place by a mistake in an announcement.
 
-use super::Turn;
 use super::arrive::ROUTES_MAX;
 use crate::call::{FlowKey, Meanwhile};
 use crate::event::OfferEnd;
 use crate::flow::{self, HangUpCause, Next, QUEUE_POSITION, QUEUE_WAIT_MINUTES};
 use crate::timeline::What;
-use crate::{Call, CallId, Center, Phase};
+use crate::turn::Turn;
+use crate::{Call, CallId, Center, Phase, Rejected, Reply};
 
 /// A place in a queue, from 1, and the expected wait in milliseconds: see [`Center::position`].
 pub(super) type Standing = (usize, Option<u64>);
@@ -85,6 +85,28 @@ impl Center {
                 meanwhile.becomes(Meanwhile::Music);
             }
         });
+    }
+
+    /// A caller may have vanished, and an agent is not to be given somebody who is not there.
+    pub(crate) fn caller_silent(
+        &mut self,
+        turn: &mut Turn,
+        id: CallId,
+        silent: bool,
+    ) -> Result<Reply, Rejected> {
+        self.looked_up(id)?;
+        let is_news = self.edit_call(turn, id, |call| match &mut call.phase {
+            Phase::Queued { meanwhile, .. } => meanwhile.falls_silent(silent),
+            Phase::Arriving
+            | Phase::Ivr(_)
+            | Phase::Direct { .. }
+            | Phase::Dialing { .. }
+            | Phase::Bridged { .. }
+            | Phase::Parked { .. }
+            | Phase::Echo
+            | Phase::Ended { .. } => false,
+        });
+        Ok(if is_news { Reply::Done } else { Reply::Already })
     }
 }
 

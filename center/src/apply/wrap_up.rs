@@ -1,10 +1,10 @@
 //! Wrap-up: how it ends, how it is extended, and that it lasts until a disposition is there that its
 //! queue requires.
 
-use super::Turn;
 use crate::agent::{Disposal, LastCall, reasons};
 use crate::directory::QueueConfig;
 use crate::event::Happened;
+use crate::turn::Turn;
 use crate::{Agent, AgentId, AgentState, CallId, Center, Millis, Rejected, Reply};
 
 impl Center {

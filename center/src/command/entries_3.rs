@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::forms::whole;
 use crate::entry::{Care, Entry};
+use crate::version::whole;
 use crate::{AgentId, CommandId, Wire};
 
 pub(super) const CUSTOMERS: u8 = 62;

@@ -3,6 +3,7 @@
 //! Owns what is behind the version in a command's bytes. To change a command: see CONTRIBUTING.md.
 
 use super::{Command, version_3};
+use crate::version::whole;
 
 /// A command that some node could not read: the version that the cluster has agreed on has none
 /// such. It can be given once that has risen.
@@ -46,14 +47,6 @@ pub(super) fn read(version: u8, bytes: &[u8]) -> Result<Command, String> {
 fn append(form: &impl serde::Serialize, bytes: &mut Vec<u8>) {
     *bytes = postcard::to_extend(form, std::mem::take(bytes))
         .expect("commands have no sequences of unknown length and a vector takes all bytes");
-}
-
-pub(super) fn whole<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, String> {
-    match postcard::take_from_bytes(bytes) {
-        Ok((form, [])) => Ok(form),
-        Ok((_, rest)) => Err(format!("{} bytes too many", rest.len())),
-        Err(error) => Err(error.to_string()),
-    }
 }
 
 /// Version 5 of the rehearsal: every command carries a check of itself in front.

@@ -1,14 +1,14 @@
 //! Orders: what a person or a program at a desk wants.
 //!
-//! Says nothing of who wants it, and of repetitions: that is on the envelope, [`Command::Desk`].
+//! Says nothing of who wants it, and of repetitions: that is on the envelope,
+//! [`super::Command::Desk`].
 
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::Command;
 use crate::call::RecordingId;
-use crate::ids::{AgentId, CallId, CommandId, LegNumber, NodeId, QueueId, SessionId};
+use crate::ids::{AgentId, CallId, LegNumber, NodeId, QueueId, SessionId};
 use crate::own_password::PasswordChange;
 use crate::supervision::SupervisionMode;
 
@@ -106,12 +106,4 @@ pub enum WantedState {
     Ready,
     /// Not to be, for this reason: a code of the directory if it lists any.
     NotReady { reason: Arc<str> },
-}
-
-impl Order {
-    /// The command by which this agent gives it, under the client's id.
-    #[must_use]
-    pub fn by(self, agent: AgentId, id: CommandId) -> Command {
-        Command::Desk { agent, id, order: self }
-    }
 }

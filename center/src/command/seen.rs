@@ -1,13 +1,12 @@
 //! What the node that has a call sees of it on the wire.
 //!
 //! Says nothing of which call, and since when the node has it: that is on the envelope,
-//! [`Command::Report`].
+//! [`super::Command::Report`].
 
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::Command;
 use crate::call::{Cause, Party, Wire};
 use crate::flow::IvrResult;
 use crate::ids::{AgentId, CallId, HomeId, LegNumber, NodeId};
@@ -95,12 +94,6 @@ pub enum Seen {
 }
 
 impl Seen {
-    /// The report of it, in whichever epoch.
-    #[must_use]
-    pub fn of(self, call: CallId) -> Command {
-        Command::Report { call, epoch: None, seen: self }
-    }
-
     /// A far end that hung up or gave up has been let go, whoever has the call.
     pub(super) fn holds_in_any_epoch(&self) -> bool {
         matches!(

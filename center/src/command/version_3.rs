@@ -7,14 +7,13 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::forms::whole;
 use super::{Arrived, Command, Order, Seen, WantedState, entries_3};
 use crate::directory::Role;
 use crate::flow::{Flow, IvrResult};
 use crate::publication::Publication;
 use crate::recordings::Use;
 use crate::service::Instruct;
-use crate::version::Reads;
+use crate::version::{Reads, whole};
 use crate::{
     AgentId, CallId, Cause, CommandId, Directory, HomeId, Index, LegNumber, Millis, NodeId,
     QueueId, RecordingId, SessionId, SupervisionMode, Wire,

@@ -10,7 +10,6 @@ use super::{
 use crate::calendar::{DAY_MINUTES, Hours};
 use crate::call::TEXT_BYTES_MAX;
 use crate::ids::{AgentId, QueueId, ServiceId};
-use crate::service::SERVICES_MAX;
 
 /// Queues that send overflow on to each other; a longer chain is refused, and with it a circle.
 pub const OVERFLOWS_MAX: usize = 8;
@@ -50,6 +49,9 @@ const RULES_MAX: usize = 256;
 
 /// Seconds of any time-out in a directory. A day: longer is a mistake of units.
 pub const SECONDS_MAX: u32 = 86_400;
+
+/// Programs. More are refused: a call centre has a handful.
+pub const SERVICES_MAX: usize = 256;
 
 /// What is wrong with a directory.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -8,9 +8,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::model::StepName;
-use crate::ids::ServiceId;
-use crate::service::{Control, Ended};
+use crate::flow::names::StepName;
+use crate::ids::{CommandId, ServiceId};
 
 /// Digits that one collection may gather. A card or account number has fewer than twenty; the
 /// bound keeps a stuck key from growing the state. Past it the collection ends.
@@ -65,6 +64,24 @@ pub enum Again {
     NoInput,
     /// A program outside says what is done at this step.
     Told(Control),
+}
+
+/// The program that has a call at a step of its flow.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Control {
+    /// Which.
+    pub service: ServiceId,
+    /// The instruction that is being done or was done last; none at first.
+    pub instruction: Option<CommandId>,
+}
+
+/// What a program is asked about a call: what is next?
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Ended {
+    /// The instruction that ended.
+    pub instruction: CommandId,
+    /// How.
+    pub result: IvrResult,
 }
 
 /// Something to do that takes time. The call waits in its [`Position`] until the node reports

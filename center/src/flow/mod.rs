@@ -7,12 +7,14 @@
 //! the replicated state.
 //!
 //! Nothing here plays, listens or asks a web service: that is the node's work. Read in this
-//! order: `model` (what a flow is), `action` (what the interpreter answers), `interpret`,
-//! then `parse` and `check`. The format is described for administrators in `docs/flows.md`.
+//! order: `names` and `model` (what a flow is), `action` (what the interpreter answers),
+//! `interpret`, then `parse` and `check`. The format is described for administrators in
+//! `docs/flows.md`.
 
 mod action;
 mod interpret;
 mod model;
+mod names;
 mod parse;
 mod render;
 mod template;
@@ -21,17 +23,18 @@ mod tests;
 mod variables;
 
 pub use action::{
-    Action, Again, BEEP_MS, DIGITS_MAX, HangUpCause, HttpMethod, HttpRequest, IvrResult, Next,
-    PROMPTS_MAX, Position, Prompt, Rated, SCORE_MAX,
+    Action, Again, BEEP_MS, Control, DIGITS_MAX, Ended, HangUpCause, HttpMethod, HttpRequest,
+    IvrResult, Next, PROMPTS_MAX, Position, Prompt, Rated, SCORE_MAX,
 };
 pub(crate) use interpret::is_key;
 pub use interpret::{
     Context, STEPS_PER_TRANSITION_MAX, action_at, go_to, resume, start, start_after,
 };
 pub use model::{
-    Case, Collect, Comparison, Digits, Flow, FlowName, FlowVersion, HttpStep, Json, Listen, Menu,
-    MessageStep, RECORDS, Rate, Say, Step, StepName, Test, When,
+    Case, Collect, Comparison, Digits, Flow, HttpStep, Json, Listen, Menu, MessageStep, RECORDS,
+    Rate, Say, Step, Test, When,
 };
+pub use names::{FlowName, FlowVersion, StepName};
 pub use parse::{FLOW_BYTES_MAX, FlowError, STEPS_MAX, Surroundings};
 pub use template::{Template, TemplateError};
 pub use variables::{

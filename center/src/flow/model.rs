@@ -5,24 +5,14 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    fmt,
     sync::Arc,
 };
 
 use serde::{Deserialize, Serialize};
 
+use super::names::{FlowName, FlowVersion, StepName};
 use super::{DIGITS_MAX, HangUpCause, HttpMethod, Prompt, Template, Variables, render::said};
 use crate::ids::ServiceId;
-
-/// The name of a flow: its file's name without `.toml`.
-pub type FlowName = Arc<str>;
-
-/// The name of a step within its flow.
-pub type StepName = Arc<str>;
-
-/// Which content a flow was read from. Two files with the same bytes have the same version.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct FlowVersion(pub u64);
 
 /// A flow that was read and checked.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -333,22 +323,5 @@ impl Menu {
     pub fn digits(&self) -> Digits {
         let longest = self.choices.keys().map(String::len).max().unwrap_or(1);
         Digits { min: 1, max: u16::try_from(longest).unwrap_or(DIGITS_MAX), terminator: None }
-    }
-}
-
-impl FlowVersion {
-    /// The version of a flow with this content: FNV-1a, 64 bits. It tells versions of one
-    /// file apart; it is no protection against forgery.
-    #[must_use]
-    pub fn of(text: &str) -> Self {
-        Self(text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
-            (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3)
-        }))
-    }
-}
-
-impl fmt::Display for FlowVersion {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:016x}", self.0)
     }
 }

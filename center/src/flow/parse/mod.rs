@@ -14,10 +14,11 @@ mod steps;
 mod tests;
 mod values;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use toml::de::{DeTable, DeValue};
 
+pub use self::reader::{FlowError, Surroundings};
 use self::{
     reader::{Fields, Notes, Value},
     steps::ReadStep,
@@ -35,34 +36,6 @@ const ERRORS_MAX: usize = 100;
 
 /// The language of texts when the flow does not say.
 const LANGUAGE_DEFAULT: &str = "en";
-
-/// One error of a flow's file.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, thiserror::Error)]
-#[error("{line}:{column}: {message}")]
-pub struct FlowError {
-    /// From 1.
-    pub line: usize,
-    /// In characters, from 1.
-    pub column: usize,
-    pub message: String,
-}
-
-/// What exists around a flow. What is `None` is not checked.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Surroundings {
-    /// Files of the prompt directory.
-    pub prompts: Option<BTreeSet<String>>,
-    /// Ids of the queues.
-    pub queues: Option<BTreeSet<String>>,
-    /// Languages that can be spoken.
-    pub languages: Option<BTreeSet<String>>,
-    /// Names of the calendars.
-    pub calendars: Option<BTreeSet<String>>,
-    /// Flows to which numbers lead: their callers are not answered yet, and wait in no queue.
-    pub called: Option<BTreeSet<String>>,
-    /// Programs outside that control calls.
-    pub services: Option<BTreeSet<String>>,
-}
 
 impl Flow {
     /// Reads and checks a flow by itself.

@@ -12,11 +12,39 @@ use toml::{
     de::{DeTable, DeValue},
 };
 
-use super::{FlowError, Surroundings, nearest::hint};
+use super::nearest::hint;
 
 /// Nearest names that are looked for in one file. Each costs a comparison with every valid
 /// name; a file with more mistakes does without.
 const HINTS_MAX: usize = 40;
+
+/// One error of a flow's file.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, thiserror::Error)]
+#[error("{line}:{column}: {message}")]
+pub struct FlowError {
+    /// From 1.
+    pub line: usize,
+    /// In characters, from 1.
+    pub column: usize,
+    pub message: String,
+}
+
+/// What exists around a flow. What is `None` is not checked.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Surroundings {
+    /// Files of the prompt directory.
+    pub prompts: Option<BTreeSet<String>>,
+    /// Ids of the queues.
+    pub queues: Option<BTreeSet<String>>,
+    /// Languages that can be spoken.
+    pub languages: Option<BTreeSet<String>>,
+    /// Names of the calendars.
+    pub calendars: Option<BTreeSet<String>>,
+    /// Flows to which numbers lead: their callers are not answered yet, and wait in no queue.
+    pub called: Option<BTreeSet<String>>,
+    /// Programs outside that control calls.
+    pub services: Option<BTreeSet<String>>,
+}
 
 /// What is noted while a file is read.
 #[derive(Debug)]

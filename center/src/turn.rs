@@ -1,0 +1,47 @@
+//! One command on its way through the state, and what it has done so far.
+//!
+//! Lives for one `apply` and is never stored. Decides nothing.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::event::{Audience, Event, Happened};
+use crate::queue::Place;
+use crate::{AgentId, Index, Millis, Outcome, QueueId};
+
+/// One command on its way through the state: when and where it stands, and what it did so far.
+#[derive(Debug)]
+pub(crate) struct Turn {
+    pub(crate) index: Index,
+    pub(crate) at: Millis,
+    /// When what the command reports was seen, if it could not be reported at once.
+    pub(crate) seen: Option<Millis>,
+    pub(crate) outcome: Outcome,
+    /// Queues of agents who came, left, or went on a break.
+    pub(crate) restaffed: BTreeSet<QueueId>,
+    /// Agents who became ready, or stand elsewhere among the ready.
+    pub(crate) freed: BTreeSet<AgentId>,
+    /// Those of them who stand in no pool yet: most are offered a call before they would.
+    pub(crate) unseated: BTreeSet<AgentId>,
+    /// The places of callers who came to be offered to nobody, or whom others may take now.
+    pub(crate) opened: BTreeMap<QueueId, BTreeSet<Place>>,
+    /// Routes that this command followed, to end circles.
+    pub(crate) routes: usize,
+}
+
+impl Turn {
+    pub(crate) fn new(index: Index, at: Millis) -> Self {
+        let (freed, unseated, opened) = (BTreeSet::new(), BTreeSet::new(), BTreeMap::new());
+        let (seen, outcome, restaffed) = (None, Outcome::default(), BTreeSet::new());
+        Self { index, at, seen, outcome, restaffed, freed, unseated, opened, routes: 0 }
+    }
+
+    /// Says something to an agent, and to supervisors.
+    pub(crate) fn tell(&mut self, agent: &AgentId, what: Happened) {
+        self.outcome.events.push(Event { audience: Audience::Agent(agent.clone()), what });
+    }
+
+    /// Says something to supervisors.
+    pub(crate) fn announce(&mut self, what: Happened) {
+        self.outcome.events.push(Event { audience: Audience::Supervisors, what });
+    }
+}
