@@ -7,7 +7,7 @@ mod callers;
 mod letters;
 mod records;
 
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, PoisonError, Weak};
 use std::time::Duration;
 
 use rusqlite::Connection;
@@ -30,9 +30,6 @@ const AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 /// How often the records are looked through for what is wrong.
 const TOUR_EVERY: Duration = Duration::from_secs(10);
-
-/// What is to be alarmed.
-pub(crate) type Troubles = Mutex<Vec<(Kind, String)>>;
 
 /// Works for as long as the node is there.
 pub(crate) fn start(node: &Arc<Node>) {

@@ -1,18 +1,19 @@
 //! What people have configured, as it holds at this node, with what only nodes need of it: the addresses
 //! and passwords of trunks and phones, and the programs that are told of calls.
 //!
-//! It is what the node's file says, or what was published at a desk, and follows that. Decides nothing
+//! It is what the node's file says, or what was published at a desk: see `following`. Decides nothing
 //! about calls: that is done by the replicated [`Directory`], which is made of the same.
 
+mod following;
+
 use std::collections::BTreeMap;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
 use sha2::{Digest as _, Sha256};
 use tandem_audio::speech::PromptStore;
 use tandem_center::flow::{FlowName, Surroundings};
-use tandem_center::publication::Published;
 use tandem_center::{Directory, Index};
 use tandem_protocol::metrics::Metrics;
 use tandem_settings::address::source::Source;
@@ -23,7 +24,6 @@ use tandem_sip::auth::Credentials;
 use tandem_sip::wire::Uri;
 
 use crate::apart;
-use crate::node::Node;
 use crate::routes::{Dns, Names, Routes, Wanted};
 use crate::services::Services;
 use crate::trunks::{Pace, Trunk};
@@ -79,72 +79,6 @@ impl InForce {
             services: Services::new(&config, metrics)?,
             config,
         })
-    }
-}
-
-impl Node {
-    /// What holds now.
-    pub fn in_force(&self) -> Arc<InForce> {
-        Arc::clone(&self.in_force.read().unwrap_or_else(PoisonError::into_inner))
-    }
-
-    /// Looks whether something else was published, and lets it hold here.
-    pub fn follow_published(self: &Arc<Self>) {
-        let revision = self.replica.read_local(|machine| machine.center().published().revision);
-        if revision != self.in_force().revision && !self.is_witness() {
-            let node = Arc::clone(self);
-            tokio::task::spawn_blocking(move || node.take_published());
-        }
-    }
-
-    fn take_published(self: &Arc<Self>) {
-        loop {
-            let held = self.replica.read_local(|machine| {
-                let center = machine.center();
-                (center.published().clone(), Arc::clone(center.directory()))
-            });
-            let revision = held.0.revision;
-            if revision == self.in_force().revision {
-                break;
-            }
-            match self.made_of(&held.0, &held.1) {
-                Ok(in_force) => {
-                    self.prober.follow(paces(&in_force.config));
-                    let in_force = Arc::new(in_force);
-                    *self.in_force.write().unwrap_or_else(PoisonError::into_inner) = in_force;
-                    tracing::info!(
-                        revision,
-                        "another configuration is in force; 0 is the node's file"
-                    );
-                }
-                Err(error) => {
-                    let error = format!("{error:#}");
-                    return tracing::error!(
-                        revision,
-                        error,
-                        "the published configuration cannot be read"
-                    );
-                }
-            }
-        }
-        if self.replica.status().role.leading {
-            self.configure();
-        }
-    }
-
-    fn made_of(&self, published: &Published, held: &Directory) -> anyhow::Result<InForce> {
-        let revision = published.revision;
-        let names = Arc::clone(self.in_force().routes.names());
-        if revision == 0 {
-            let flows = own_flows(&self.own_files().directory);
-            return InForce::new((revision, names), self.config.clone(), flows, &self.metrics);
-        }
-        let read = self.config.with_held(&published.text.0);
-        let config = read.map_err(|problems| {
-            let first = problems.first().map(ToString::to_string).unwrap_or_default();
-            anyhow::anyhow!("{} problems, the first: {first}", problems.len())
-        })?;
-        InForce::new((revision, names), config, own_flows(held), &self.metrics)
     }
 }
 

@@ -40,7 +40,7 @@ use crate::actors::router::Router;
 use crate::actors::sip_sockets::SipSockets;
 use crate::actors::sip_transport::{Dispatcher, Lag, Leaseless};
 use crate::actors::supervisor::Actors;
-use crate::alarms::Alarms;
+use crate::alarms::{Alarms, Troubles};
 use crate::certificate::Shown;
 use crate::events::EventLog;
 use crate::in_force::InForce;
@@ -146,7 +146,7 @@ pub struct Node {
     /// The cluster knows that this process is up, or is being told.
     pub(crate) announced: AtomicBool,
     /// What is wrong with the subjects of the records, if this node looks after them.
-    pub(crate) troubles: crate::clerk::Troubles,
+    pub(crate) troubles: Troubles,
     /// See [`Self::in_force`].
     pub(crate) in_force: RwLock<Arc<InForce>>,
     /// See [`Self::is_alone`].

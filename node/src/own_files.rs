@@ -1,19 +1,17 @@
 //! What the files of this node say of the call centre, beside what holds and what other nodes' files say.
 //!
-//! Owns the rule: where nothing is published, the files hold that all nodes have. So a node that comes to lead
-//! changes nothing, whatever its files say, and a change comes into force when the last node has it. Nodes tell
-//! each other marks of their files, never what is in them.
+//! Owns their marks: nodes tell each other those, never what is in the files. Whose files hold is decided in
+//! `agreement`.
 
-use std::sync::{Arc, PoisonError};
+mod agreement;
+
+use std::sync::Arc;
 
 use sha2::{Digest as _, Sha256};
-use tandem_center::numbering::Numbering;
-use tandem_center::{Center, Command, Directory, Files, NodeId, hash};
+use tandem_center::{Directory, Files, hash};
 use tandem_records::orders::setup::Setup;
 use tandem_settings::config::Config;
 use tandem_settings::config::types::Secret;
-
-use crate::node::Node;
 
 /// See the file.
 #[derive(Clone, Debug)]
@@ -51,101 +49,6 @@ impl OwnFiles {
             (held, differ)
         });
         self.compared = Some((held, differ.clone()));
-        differ
-    }
-}
-
-impl Node {
-    /// What the files here say now.
-    pub(crate) fn own_files(&self) -> OwnFiles {
-        self.files.lock().unwrap_or_else(PoisonError::into_inner).clone()
-    }
-
-    /// Flows on the disk have changed.
-    pub fn take_files(&self, directory: Directory) {
-        let own = OwnFiles::new(&self.config, directory);
-        *self.files.lock().unwrap_or_else(PoisonError::into_inner) = own;
-    }
-
-    fn own_marks(&self) -> Files {
-        self.files.lock().unwrap_or_else(PoisonError::into_inner).marks
-    }
-
-    /// What the others have to be told of the files here, if they do not know it.
-    pub(crate) fn files_to_tell(&self) -> Option<Command> {
-        let (node, files) = (self.id, self.own_marks());
-        let is_known = |center: &Center| center.node(node).is_some_and(|node| node.files == files);
-        let is_told = self.replica.read_local(|machine| is_known(machine.center()));
-        let command = Command::FilesSay { node, files };
-        let can_be_told = !is_told && command.encode(self.version()).is_ok();
-        can_be_told.then_some(command)
-    }
-
-    /// The marks of the other nodes. Who was removed is not asked, a witness has none.
-    fn others_files(&self) -> Vec<Files> {
-        let members = self.replica.status().members;
-        let all = members.voters.iter().chain(&members.learners).map(|id| NodeId(*id));
-        self.replica.read_local(|machine| {
-            let said = |node| machine.center().node(node).copied().unwrap_or_default();
-            let others = all.filter(|node| *node != self.id).map(said);
-            others.filter(|node| !node.witness).map(|node| node.files).collect()
-        })
-    }
-
-    /// The marks on which the files of all nodes agree, of the call centre.
-    pub(crate) fn agreed_files(&self) -> Option<Files> {
-        let own = self.own_marks();
-        let is_same = |other: &Files| Files { records: own.records, ..*other } == own;
-        self.others_files().iter().all(is_same).then_some(own)
-    }
-
-    /// Whether all files say the same of keeping records; nothing while a node has not said.
-    pub(crate) fn agree_on_records(&self) -> Option<bool> {
-        let (own, others) = (self.own_marks().records, self.others_files());
-        let have_said = others.iter().all(|other| other.records != 0);
-        have_said.then(|| others.iter().all(|other| other.records == own))
-    }
-
-    /// The leader proposes the rule by which numbers are compared, once all nodes read it. It is always
-    /// that of the files, whatever is published.
-    pub(crate) fn say_how_numbers_are_written(&self) {
-        let held =
-            self.replica.read_local(|machine| machine.center().directory().numbering.clone());
-        let files = self.files.lock().unwrap_or_else(PoisonError::into_inner);
-        let own = files.directory.numbering.clone().filter(|own| held.as_ref() != Some(own));
-        drop(files);
-        let Some(own) = own.filter(|_| held.is_none() || self.agreed_files().is_some()) else {
-            return;
-        };
-        let command = Command::Number(Box::new(Numbering::clone(&own)));
-        if command.encode(self.version()).is_ok() {
-            self.propose_then(&command, |outcome| {
-                if let Err(error) = outcome {
-                    tracing::warn!(%error, "how numbers are written is not committed");
-                }
-            });
-        }
-    }
-
-    /// What the files here say and what holds says otherwise, by the names of sections. Empty where something is
-    /// published: then nobody asks the files.
-    pub(crate) fn files_differ(&self) -> Vec<&'static str> {
-        let (held, leader) = self.replica.read_local(|machine| {
-            let center = machine.center();
-            let leader = self.replica.status().role.leader;
-            let leader = leader.and_then(|leader| center.node(NodeId(leader)).copied());
-            (center.published().is_none().then(|| Arc::clone(center.directory())), leader)
-        });
-        let Some(held) = held.filter(|held| !held.numbers.is_empty()) else { return Vec::new() };
-        let mut own = self.files.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut differ = own.differences(held);
-        let secrets = leader.map(|leader| leader.files.secrets).filter(|secrets| *secrets != 0);
-        if secrets.is_some_and(|secrets| secrets != own.marks.secrets) {
-            differ.push("passwords of phones, trunks or services");
-        }
-        if leader.is_some_and(|leader| ![0, own.marks.orders].contains(&leader.files.orders)) {
-            differ.push("[[order_type]], [[unit]] or [[partner]]");
-        }
         differ
     }
 }

@@ -18,7 +18,6 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard};
 use std::time::Duration;
 
-use super::sip_transport::MARK;
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
@@ -44,6 +43,9 @@ const UNSENT_MAX: usize = 256;
 const ASKED_MAX: usize = 1_024;
 /// How long a TCP connection may take to open: below the 32 s of a transaction.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// How a datagram begins that is for a node and not for a phone. No SIP and no STUN does.
+pub(super) const MARK: [u8; 4] = *b"\x07tdm";
 
 /// Takes what arrives.
 pub trait Inbound: Send + Sync + 'static {

@@ -24,7 +24,6 @@ use super::sip_sockets::{Inbound, Reading};
 use super::{call, registrar};
 use crate::node::{NoPlace, Node};
 use relay::Carried;
-pub(super) use relay::MARK;
 
 /// What we do with a request outside of calls: what a leg does, since a call begins there, and
 /// REGISTER.

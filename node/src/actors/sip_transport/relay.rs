@@ -16,10 +16,8 @@ use tandem_center::{CallId, Center, HomeId};
 use tandem_settings::stations::ServiceAddress;
 use tandem_sip::wire::{Message, Peer};
 
+use crate::actors::sip_sockets::MARK;
 use crate::node::Node;
-
-/// How a datagram begins that is for a node and not for a phone. No SIP and no STUN does.
-pub(in crate::actors) const MARK: [u8; 4] = *b"\x07tdm";
 
 /// What the key is for, so that no other use of the secret has the same key.
 const PURPOSE: &[u8] = b"tandem sip relay 1";

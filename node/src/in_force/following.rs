@@ -1,0 +1,77 @@
+//! A node follows what is published: it reads the text, and lets it hold here.
+//!
+//! A text that cannot be read changes nothing: what held goes on holding.
+
+use std::sync::{Arc, PoisonError};
+
+use tandem_center::Directory;
+use tandem_center::publication::Published;
+
+use super::{InForce, own_flows, paces};
+use crate::node::Node;
+
+impl Node {
+    /// What holds now.
+    pub fn in_force(&self) -> Arc<InForce> {
+        Arc::clone(&self.in_force.read().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// Looks whether something else was published, and lets it hold here.
+    pub fn follow_published(self: &Arc<Self>) {
+        let revision = self.replica.read_local(|machine| machine.center().published().revision);
+        if revision != self.in_force().revision && !self.is_witness() {
+            let node = Arc::clone(self);
+            tokio::task::spawn_blocking(move || node.take_published());
+        }
+    }
+
+    fn take_published(self: &Arc<Self>) {
+        loop {
+            let held = self.replica.read_local(|machine| {
+                let center = machine.center();
+                (center.published().clone(), Arc::clone(center.directory()))
+            });
+            let revision = held.0.revision;
+            if revision == self.in_force().revision {
+                break;
+            }
+            match self.made_of(&held.0, &held.1) {
+                Ok(in_force) => {
+                    self.prober.follow(paces(&in_force.config));
+                    let in_force = Arc::new(in_force);
+                    *self.in_force.write().unwrap_or_else(PoisonError::into_inner) = in_force;
+                    tracing::info!(
+                        revision,
+                        "another configuration is in force; 0 is the node's file"
+                    );
+                }
+                Err(error) => {
+                    let error = format!("{error:#}");
+                    return tracing::error!(
+                        revision,
+                        error,
+                        "the published configuration cannot be read"
+                    );
+                }
+            }
+        }
+        if self.replica.status().role.leading {
+            self.configure();
+        }
+    }
+
+    fn made_of(&self, published: &Published, held: &Directory) -> anyhow::Result<InForce> {
+        let revision = published.revision;
+        let names = Arc::clone(self.in_force().routes.names());
+        if revision == 0 {
+            let flows = own_flows(&self.own_files().directory);
+            return InForce::new((revision, names), self.config.clone(), flows, &self.metrics);
+        }
+        let read = self.config.with_held(&published.text.0);
+        let config = read.map_err(|problems| {
+            let first = problems.first().map(ToString::to_string).unwrap_or_default();
+            anyhow::anyhow!("{} problems, the first: {first}", problems.len())
+        })?;
+        InForce::new((revision, names), config, own_flows(held), &self.metrics)
+    }
+}
