@@ -31,8 +31,9 @@ use crate::{
     wire::{HeaderName, Method, Peer, Request},
 };
 
-/// Transactions of one leg at a time, of each kind. A dialog needs two or three; a far end that
-/// opens more gets no answer to them, as if they had been lost.
+/// Transactions of one leg at a time, of each kind. One that only waits for repetitions makes room
+/// for the next: a card number in INFO is more than these. Past that many that are unanswered, a
+/// request gets no answer, as if it had been lost.
 const TRANSACTIONS_MAX: usize = 16;
 
 /// ACKs that are kept, one for each fork and re-INVITE. Of further forks the 2xx is dropped, so
@@ -287,10 +288,12 @@ impl Line {
         let reply = Reply::new(request, peer, &self.identity.tag);
         if *request.method() == Method::Invite {
             let machine = InviteServer::new(reliable);
-            push_bounded(&mut self.invite_servers, Server { key, reply, machine })
+            let server = Server { key, reply, machine };
+            push_bounded(&mut self.invite_servers, server, |old| !old.machine.is_unanswered())
         } else {
             let machine = NonInviteServer::new(reliable);
-            push_bounded(&mut self.servers, Server { key, reply, machine })
+            let server = Server { key, reply, machine };
+            push_bounded(&mut self.servers, server, |old| !old.machine.is_unanswered())
         }
     }
 
@@ -413,10 +416,10 @@ impl Line {
         let _had_room = match news.purpose {
             Purpose::Invite => {
                 let machine = InviteClient::new(now, bytes, reliable);
-                push_bounded(
-                    &mut self.invite_clients,
-                    Client { branch, peer, news, give_up, machine },
-                )
+                let client = Client { branch, peer, news, give_up, machine };
+                push_bounded(&mut self.invite_clients, client, |old| {
+                    !old.machine.is_calling() && !old.machine.is_proceeding()
+                })
             }
             Purpose::Cancel
             | Purpose::Bye
@@ -425,9 +428,16 @@ impl Line {
             | Purpose::Notify
             | Purpose::Info => {
                 let machine = NonInviteClient::new(now, bytes, reliable);
-                push_bounded(&mut self.clients, Client { branch, peer, news, give_up, machine })
+                let client = Client { branch, peer, news, give_up, machine };
+                // Keys that nobody answers must not keep a BYE back.
+                push_bounded(&mut self.clients, client, |old| {
+                    old.machine.request().is_none() || old.news.purpose == Purpose::Info
+                })
             }
         };
+        if self.invite_clients.len() == TRANSACTIONS_MAX {
+            self.forget_acks();
+        }
         self.flush();
     }
 
@@ -529,10 +539,7 @@ impl Line {
         self.clients.retain(|client| !client.machine.is_terminated());
         if self.invite_clients.iter().any(|client| client.machine.is_terminated()) {
             self.invite_clients.retain(|client| !client.machine.is_terminated());
-            // An ACK lives as long as the transaction whose 2xx may come again.
-            let live: Vec<u32> =
-                self.invite_clients.iter().map(|client| client.news.cseq).collect();
-            self.acks.retain(|ack| live.contains(&ack.cseq));
+            self.forget_acks();
         }
         unanswered
     }
@@ -562,8 +569,13 @@ pub(super) fn fold(text: &str) -> u64 {
     hash ^ (hash >> 33)
 }
 
-/// Adds to a list that holds at most [`TRANSACTIONS_MAX`].
-fn push_bounded<T>(list: &mut Vec<T>, item: T) -> bool {
+/// Adds to a list that holds at most [`TRANSACTIONS_MAX`], if need be in place of the oldest that can be spared.
+fn push_bounded<T>(list: &mut Vec<T>, item: T, is_spare: impl Fn(&T) -> bool) -> bool {
+    if list.len() >= TRANSACTIONS_MAX
+        && let Some(oldest) = list.iter().position(is_spare)
+    {
+        list.remove(oldest);
+    }
     let has_room = list.len() < TRANSACTIONS_MAX;
     if has_room {
         list.push(item);

@@ -174,15 +174,53 @@ fn requests_in_the_early_dialog_are_answered_too() {
 }
 
 #[test]
-fn more_requests_at_once_than_any_dialog_has_are_not_answered() {
+fn a_card_number_and_its_code_are_typed_in_info_and_the_caller_can_hang_up() {
     each_way(|way| {
         let mut call = way.answered();
-        for _ in 0..16 {
-            call.far_asks("OPTIONS", "", "").gives(&["200 OPTIONS"]);
+        let first = call.request_text("INFO", RELAY, "Signal=9\r\n");
+        call.far_sends(first.clone()).gives(&["200 INFO", "Digit 9"]);
+        for key in "4111111111111111#1226#737#".chars() {
+            call.far_asks("INFO", RELAY, &format!("Signal={key}\r\n"));
+            call.gives(&["200 INFO", &format!("Digit {key}")]);
         }
-        call.far_asks("OPTIONS", "", "").is_silent();
-        call.after_ms(32_000);
-        call.far_asks("OPTIONS", "", "").gives(&["200 OPTIONS"]);
+        call.far_repeats().gives(&["200 INFO"]);
+        // Its transaction has made room, and it is no key all the same.
+        call.far_sends(first).gives(&["500 INFO"]);
+        call.far_asks("BYE", "", "").gives(&["ByeReceived"]);
+    });
+}
+
+#[test]
+fn keys_go_out_in_info_and_those_that_nobody_answers_keep_no_bye_back() {
+    each_way(|way| {
+        let mut call = way.answered();
+        for key in "4111111111111111#1226#".chars() {
+            call.does(|leg, now| leg.send_key(now, key).unwrap()).gives(&["INFO"]);
+            let info = call.last_request("INFO");
+            assert!(info.has_content_type("application/dtmf-relay"));
+            assert_eq!(info.body(), format!("Signal={key}\r\nDuration=100\r\n").as_bytes());
+        }
+        call.hangs_up().gives(&["BYE"]);
+        assert!(call.leg.send_key(call.now, '1').is_err());
+    });
+}
+
+#[test]
+fn a_call_is_held_and_taken_back_again_and_again() {
+    each_way(|way| {
+        let mut call = way.answered();
+        for _ in 0..40 {
+            call.far_asks("INVITE", "", HELD);
+            call.does(|leg, now| leg.answer_reoffer(now, ANSWER.into()).unwrap());
+            assert_eq!(call.last_response().status(), 200);
+            call.far_acks("");
+            call.does(|leg, now| leg.reoffer(now, HELD.into()).unwrap());
+            call.far_says("INVITE", 200, "", ANSWER);
+            assert_eq!(
+                call.last_request("ACK").cseq().number,
+                call.last_request("INVITE").cseq().number
+            );
+        }
     });
 }
 

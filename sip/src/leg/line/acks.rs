@@ -36,6 +36,12 @@ impl Line {
         due.into_iter().for_each(|(peer, bytes)| self.send(peer, bytes));
     }
 
+    /// An ACK lives as long as the transaction whose 2xx may come again.
+    pub(super) fn forget_acks(&mut self) {
+        let clients = &self.invite_clients;
+        self.acks.retain(|ack| clients.iter().any(|client| client.news.cseq == ack.cseq));
+    }
+
     fn keep_ack(&mut self, dialog: &Dialog, cseq: u32, sdp: &[u8], held: bool) -> (Peer, Vec<u8>) {
         let branch = self.next_branch();
         let peer = self.seen().hop(dialog);
@@ -48,7 +54,8 @@ impl Line {
         };
         let bytes = self.write(dialog, &draft, (cseq, peer, &branch));
         let remote_tag = dialog.remote_tag().into();
-        push_bounded(&mut self.acks, Ack { cseq, remote_tag, peer, bytes: bytes.clone(), held });
+        let ack = Ack { cseq, remote_tag, peer, bytes: bytes.clone(), held };
+        push_bounded(&mut self.acks, ack, |_| false);
         (peer, bytes)
     }
 }
