@@ -46,7 +46,8 @@ pub(crate) fn refused(result: Result<Value, ClientError>) -> Value {
 async fn every_route_is_served_and_refuses_those_who_may_not() {
     let script = Script::new();
     let client = reqwest::Client::new();
-    let roles = [("service", "booking"), ("agent", "ana"), ("supervisor", "sue")];
+    let roles =
+        [("service", "booking"), ("handler", "hal"), ("agent", "ana"), ("supervisor", "sue")];
     let mut checked = 0;
     for (path, operations) in description()["paths"].as_object().unwrap() {
         for (method, operation) in operations.as_object().unwrap() {

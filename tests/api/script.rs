@@ -66,6 +66,11 @@ password = "sue"
 role = "supervisor"
 
 [[agent]]
+id = "hal"
+password = "hal"
+role = "handler"
+
+[[agent]]
 id = "root"
 password = "root"
 role = "administrator"
