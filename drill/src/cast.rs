@@ -7,7 +7,7 @@ use std::io;
 use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
 use std::time::Instant;
 
-pub(crate) use super::addresses::{Addresses, NODES};
+use super::addresses::{Addresses, NODES};
 use super::audio::{Ear, Mouth};
 use super::leg::Leg;
 use super::line::{Line, datagrams};

@@ -21,7 +21,8 @@ use tandem_settings::config::types::Secret;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, sleep_until, timeout};
 
-use super::cast::{Addresses, Cast, NODES};
+use super::addresses::{Addresses, NODES};
+use super::cast::Cast;
 use super::cluster::Cluster;
 use super::config::PASSWORD;
 use super::fault::{self, STEP};
