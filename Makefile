@@ -79,12 +79,11 @@ lint:
 
 test:
 	$(call install,$(TEST_PACKAGES))
+	$(MAKE) --no-print-directory $(DESK)
+	$(NPM) --prefix web/desk test
 	$(MAKE) lint
 	tests/lanes
 	cargo test --workspace --locked --doc
-	cargo build --locked
-	$(MAKE) --no-print-directory $(DESK)
-	$(NPM) --prefix web/desk test
 	export TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/debug/tandem; \
 	  $(NPM) --prefix web/client test && $(NPM) --prefix web/desk run e2e
 

@@ -60,16 +60,11 @@ fn no_answered_call_is_lost_when_its_node_is_killed_and_its_address_stays_dead()
 }
 
 #[test]
-fn an_acknowledged_command_is_done_once_whoever_leads() {
-    passes(&["commands"]);
-}
-
-#[test]
 fn nobody_is_lost_on_a_lossy_network_or_beside_a_full_disk() {
     passes(&["lossy-network", "full-disk"]);
 }
 
-fn passes(drills: &[&str]) {
+pub(crate) fn passes(drills: &[&str]) {
     let _alone = ONE_AT_A_TIME.lock().unwrap_or_else(PoisonError::into_inner);
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("drill-{}", drills[0]));
     let output = Command::new(env!("CARGO_BIN_EXE_tandem"))

@@ -16,6 +16,7 @@ mod audit;
 mod backup;
 mod bad_input;
 mod closing;
+mod commands;
 mod control;
 mod conversation;
 mod customers;
