@@ -130,8 +130,16 @@ pub(super) async fn known_by(
     let wrong = || ErrorBody::new(ErrorCode::WrongPassword, LoginError::Wrong.to_string());
     let agent = AgentId::parse(user).map_err(|_| wrong())?;
     let asked = agent.clone();
-    let known = read(&*api.backend, Freshness::Local, move |center| Standing::of(center, &asked));
-    let known = known.await?;
+    let known = read(&*api.backend, Freshness::Local, move |center| {
+        let directory = center.directory();
+        let is_new = directory.agents.is_empty() && directory.numbers.is_empty();
+        (Standing::of(center, &asked), is_new)
+    });
+    let (known, is_new) = known.await?;
+    if is_new && known.is_none() {
+        let message = "this node is starting and knows nobody yet: try again";
+        return Err(ErrorBody::new(ErrorCode::Unavailable, message));
+    }
     // The address of a socket that is gone already: nobody reads the answer.
     let from = api.client_of(request).ok_or_else(wrong)?;
     let now = api.backend.now();

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use tandem_api::backend::Readiness;
 use tandem_api::client::{ClientError, Server};
 use tandem_audio::recordings::Recordings;
+use tandem_center::{Command, Directory};
 use tandem_media::wav;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
@@ -52,9 +53,11 @@ async fn every_route_is_served_and_refuses_those_who_may_not() {
     for (path, operations) in description()["paths"].as_object().unwrap() {
         for (method, operation) in operations.as_object().unwrap() {
             let mut place = path.replace("{id}", "0000000000000001").replace("{node}", "1");
-            if path == "/api/v1/reports/adherence" {
-                place += "?calendar=always";
-            }
+            place += match path.as_str() {
+                "/api/v1/reports/adherence" => "?calendar=always",
+                "/api/v1/reports/orders" => "?from=0&to=1",
+                _ => "",
+            };
             let url = format!("{}{place}", script.base());
             let method = reqwest::Method::from_bytes(method.to_uppercase().as_bytes()).unwrap();
             let request = || client.request(method.clone(), &url).json(&json!({}));
@@ -215,6 +218,20 @@ async fn a_log_in_gives_a_token_that_expires() {
 }
 
 #[tokio::test]
+async fn a_node_that_knows_nobody_yet_calls_no_password_wrong_and_locks_no_name() {
+    let script = Script::new();
+    let directory = script.backend.look(|center| Directory::clone(center.directory()));
+    script.gives(Command::Configure(Box::default()));
+    let mut server = Server::new(&script.base()).unwrap();
+    for _ in 0..5 {
+        let error = server.log_in("ana", &Secret::new("ana")).await.unwrap_err();
+        assert!(error.to_string().contains("is starting"), "{error}");
+    }
+    script.gives(Command::Configure(Box::new(directory)));
+    server.log_in("ana", &Secret::new("ana")).await.unwrap();
+}
+
+#[tokio::test]
 async fn wrong_passwords_lock_the_name_for_a_minute() {
     let script = Script::new();
     let mut server = Server::new(&script.base()).unwrap();
@@ -253,7 +270,7 @@ async fn health_readiness_and_metrics_need_no_log_in() {
     assert_eq!(status, 200);
     for line in [
         "tandem_calls_active{phase=\"queued\"} 1",
-        "tandem_agents{state=\"logged-out\"} 4",
+        "tandem_agents{state=\"logged-out\"} 5",
         "tandem_queue_waiting{queue=\"sales\"} 1",
         "tandem_raft_leader 1",
         "tandem_http_requests_total{route=\"/readyz\",status=\"503\"} 1",

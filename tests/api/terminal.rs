@@ -154,7 +154,7 @@ async fn an_operator_sees_the_centre_as_tables_and_as_json() {
     let _ana = script.ready_desk("ana").await;
     let call = script.alice_calls("sales").to_string();
     for (asked, said) in [
-        ("status", "agents: 3 logged-out, 1 ringing"),
+        ("status", "agents: 4 logged-out, 1 ringing"),
         ("members", "1     leader  yes"),
         ("nodes", "1     yes  1      0          yes    no"),
         ("calls", &*format!("{call}  +4930123  sales   queued")),
