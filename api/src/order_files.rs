@@ -120,8 +120,10 @@ async fn export(
         let rows = sheets::rows(orders, query.unit.is_some(), &zone);
         Ok(match format {
             Some(FileFormat::Csv) => Ok(tables::csv(rows.into_iter()).into_bytes()),
-            Some(FileFormat::Xlsx) => workbook::of("Orders", rows.into_iter(), &folder)
-                .map_err(|error| not_written(&error)),
+            Some(FileFormat::Xlsx) => {
+                workbook::of("Orders", rows.into_iter(), &sheets::TIMES, &folder)
+                    .map_err(|error| not_written(&error))
+            }
             None => {
                 let named: Vec<BTreeMap<_, _>> =
                     rows[1..].iter().map(|row| rows[0].iter().zip(row).collect()).collect();

@@ -1,13 +1,12 @@
 //! What stands in a cell, as people type it and programs write it for spreadsheets: a text, or several
 //! numbers with extensions. What could be two things is refused.
 
-use std::borrow::Cow;
-
 use tandem_center::numbering::{Numbering, digits};
 
 use super::edge::{self, NotACustomer};
 use super::entry::{Channel, Contact};
 use crate::export::plain;
+use crate::tables::digits::{counted, is_digits};
 
 /// Digits from which on a number is whole without what stands beside it.
 const WHOLE_DIGITS_MIN: usize = 7;
@@ -71,39 +70,6 @@ pub(super) fn account(cell: &str) -> String {
 /// Whether it says that there is nothing.
 fn is_nothing(cell: &str) -> bool {
     NOTHING.contains(&cell.to_lowercase().as_str())
-}
-
-fn is_digits(text: &str) -> bool {
-    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
-}
-
-fn without_fraction(cell: &str) -> Option<&str> {
-    cell.strip_suffix(".0").filter(|whole| is_digits(whole))
-}
-
-/// A number as a spreadsheet or a program counts with it, if none of its digits is lost: `1001.0`,
-/// `13,800,138,000` and `1.3800138000E+10`, but not `1.38E+10`.
-fn counted(cell: &str) -> Cow<'_, str> {
-    if let Some(whole) = without_fraction(cell) {
-        return whole.into();
-    }
-    let mut groups = cell.split(',');
-    let first = groups.next().is_some_and(|first| is_digits(first) && first.len() <= 3);
-    if first && cell.contains(',') && groups.all(|group| is_digits(group) && group.len() == 3) {
-        return cell.replace(',', "").into();
-    }
-    let parts = cell.split_once(['e', 'E']).and_then(|(number, power)| {
-        let (whole, rest) = number.split_once('.')?;
-        Some((whole, rest, power.trim_start_matches('+').parse::<usize>().ok()?))
-    });
-    match parts {
-        Some((whole, rest, power))
-            if rest.len() == power && is_digits(whole) && is_digits(rest) =>
-        {
-            format!("{whole}{rest}").into()
-        }
-        Some(_) | None => cell.into(),
-    }
 }
 
 /// Numbers and addresses of a cell, and the extensions that stand behind numbers. `code` is dialled

@@ -34,7 +34,7 @@ pub fn csv(customers: &[Kept]) -> String {
 /// That cannot be written.
 pub fn xlsx(customers: &[Kept], folder: &Path) -> Result<Vec<u8>, XlsxError> {
     let rows = rows(customers).map(|row| row.iter().map(|cell| harmless(cell)).collect::<Vec<_>>());
-    workbook::of("Customers", rows, folder)
+    workbook::of("Customers", rows, &[], folder)
 }
 
 fn rows(customers: &[Kept]) -> impl Iterator<Item = Vec<String>> {

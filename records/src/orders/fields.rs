@@ -17,6 +17,14 @@ pub(super) const VALUE_LETTERS_MAX: usize = 2_000;
 /// Characters of a name, a number or a reference.
 pub(super) const NAME_LETTERS_MAX: usize = 255;
 
+const MONTHS: [&str; 12] =
+    ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+
+/// Days as spreadsheets count them.
+const SPREADSHEET_1970: i64 = 25_569;
+const SPREADSHEET_1982: u32 = 30_000;
+const SPREADSHEET_2091: u32 = 70_000;
+
 /// A text without the space around it and the characters that no spreadsheet takes.
 pub(super) fn tidy(what: &str, text: &str, max: usize) -> Result<String, ErrorBody> {
     let text = text.trim().replace("\r\n", "\n").replace('\r', "\n");
@@ -67,13 +75,19 @@ fn chosen<'a>(field: &'a OrderField, written: &str) -> Option<&'a String> {
     exact.or_else(|| meant.next().filter(|first| meant.all(|other| other == *first)))
 }
 
-/// The year first, or the day first with dots. With slashes and the year last, only what can be read in one way.
+/// The year first, the day first with dots, an English month, or a spreadsheet's count of days. With slashes and the
+/// year last, only what can be read in one way.
 fn date(written: &str) -> Option<Date> {
-    let written: String = written.chars().map(narrow).collect();
+    let written: String = written.chars().map(narrow).flat_map(char::to_lowercase).collect();
+    let named = (1..).zip(MONTHS).find(|(_, month)| written.contains(month));
     let numbers =
         written.split(|letter: char| !letter.is_ascii_digit()).filter(|part| !part.is_empty());
     let numbers: Vec<u32> = numbers.take(3).map(|part| part.parse().ok()).collect::<Option<_>>()?;
     let (year, month, day) = match numbers[..] {
+        [year @ (1_000..), day, ..] | [day, year, ..] if named.is_some() => (year, named?.0, day),
+        [days @ SPREADSHEET_1982..=SPREADSHEET_2091] => {
+            return Some(Date::of(i64::from(days) - SPREADSHEET_1970));
+        }
         [all] => (all / 10_000, all / 100 % 100, all % 100),
         [year @ (1_000..), month, day] => (year, month, day),
         [day, month, year] if written.contains('.') || day > 12 || day == month => {
@@ -83,7 +97,7 @@ fn date(written: &str) -> Option<Date> {
         _ => return None,
     };
     Date::new(
-        u16::try_from(year).ok().filter(|year| *year < 10_000)?,
+        u16::try_from(year).ok().filter(|year| (1_000..10_000).contains(year))?,
         month.try_into().ok()?,
         day.try_into().ok()?,
     )
@@ -102,10 +116,15 @@ mod tests {
             "2026年12月24日",
             "20261224",
             "12/24/2026",
+            "24 Dec 2026",
+            "December 24, 2026 8:00",
+            "46380",
         ] {
             assert_eq!(date(written), Date::new(2026, 12, 24), "{written}");
         }
-        for written in ["03/04/2026", "2026-02-30", "yesterday", "24.12.26", "99999999999"] {
+        for written in
+            ["03/04/2026", "2026-02-30", "yesterday", "24.12.26", "24-Dec-26", "99999999999"]
+        {
             assert_eq!(date(written), None, "{written}");
         }
     }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
-use tandem_settings::config::orders::{Holds, Occasion, OrderCheck, OrderType, Verb};
+use tandem_settings::config::orders::{Holds, Occasion, OrderCheck, OrderField, OrderType, Verb};
 
 use super::course::sender;
 use super::entry::{NewOrder, OrderResult};
@@ -151,11 +151,16 @@ impl Work<'_> {
         }
         self.attach(order, new.files)?;
         let can_be_asked = self.turn.by.is_some() && (sender(order).is_none() || order.version > 0);
+        let is_row = order.source == "file" && order.version == 0;
         let (mut text, mut is_complete) = (new.text, true);
         order.fields.clear();
         for (name, written) in new.fields.iter().filter(|(_, written)| !written.trim().is_empty()) {
             match field(kind, &order.files, name, written) {
                 Ok((id, value)) => drop(order.fields.insert(id, value)),
+                // People's tables have columns of their own.
+                Err(_) if is_row && named(kind, name).is_none() => {
+                    text = text + "\n" + name + ": " + written;
+                }
                 Err(error) if can_be_asked => return Err(error.into()),
                 Err(_) => (text, is_complete) = (text + "\n" + name + ": " + written, false),
             }
@@ -192,15 +197,19 @@ impl Work<'_> {
     }
 }
 
+fn named<'a>(kind: &'a OrderType, name: &str) -> Option<&'a OrderField> {
+    let by_name =
+        || kind.field.iter().find(|of| is_called(name, of.id.as_str(), [&of.name, &of.name_zh]));
+    kind.field.iter().find(|of| of.id.as_str() == name).or_else(by_name)
+}
+
 fn field(
     kind: &OrderType,
     files: &[Attachment],
     name: &str,
     written: &str,
 ) -> Result<(String, String), ErrorBody> {
-    let by_name =
-        || kind.field.iter().find(|of| is_called(name, of.id.as_str(), [&of.name, &of.name_zh]));
-    let Some(field) = kind.field.iter().find(|of| of.id.as_str() == name).or_else(by_name) else {
+    let Some(field) = named(kind, name) else {
         return refuse(
             ErrorCode::NotAllowed,
             format!("the type {} has no field {name:?}", kind.id),

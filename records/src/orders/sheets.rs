@@ -16,6 +16,7 @@ use super::setup::squeezed;
 use crate::export::plain;
 use crate::platform::files::StoredFile;
 use crate::platform::{json, refuse};
+use crate::tables::digits::counted;
 use crate::tables::sheet::{self, Row, Rows, SheetError};
 use crate::tables::workbook;
 
@@ -42,6 +43,9 @@ const COLUMNS: [(&str, &str); 14] = [
     ("answer", "result 答复 办理结果"),
     ("rating", "满意度"),
 ];
+
+/// The columns that hold times.
+pub const TIMES: [u16; 2] = [10, 11];
 
 type Cells = BTreeMap<String, String>;
 
@@ -118,6 +122,7 @@ pub fn lines(file: &[u8], is_feedback: bool) -> Result<Vec<Line>, ErrorBody> {
         }
         let (kind, text, reference) =
             (kind.unwrap_or_default(), text.unwrap_or_default(), Some(reference));
+        let phone = phone.map(|phone| counted(&phone).into_owned());
         let reporter = Reporter { name, phone, email, ..Reporter::default() };
         let order = NewOrder {
             kind,

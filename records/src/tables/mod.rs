@@ -2,6 +2,7 @@
 //!
 //! Knows nothing of what their columns mean.
 
+pub(crate) mod digits;
 pub mod sheet;
 pub mod workbook;
 

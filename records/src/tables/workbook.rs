@@ -125,14 +125,16 @@ fn time(at: &ExcelDateTime) -> String {
     }
 }
 
-/// A workbook of one sheet in which every cell is a text, so that no number loses its zeros. The
-/// first row is its heading. Rows go to a file without a name in `folder` as they come.
+/// A workbook of one sheet in which every cell is a text, so that no number loses its zeros, but
+/// for the columns of `times`, written as `2026-12-24 08:00`. The first row is its heading. Rows
+/// go to a file without a name in `folder` as they come.
 ///
 /// # Errors
 /// That file cannot be written.
 pub fn of(
     name: &str,
     rows: impl Iterator<Item = Vec<impl AsRef<str>>>,
+    times: &[u16],
     folder: &Path,
 ) -> Result<Vec<u8>, XlsxError> {
     let mut workbook = Workbook::new();
@@ -141,10 +143,17 @@ pub fn of(
     sheet.set_name(name)?;
     sheet.set_freeze_panes(1, 0)?;
     let (bold, words) = (Format::new().set_bold(), Format::new().set_num_format("@"));
+    let clock = Format::new().set_num_format("yyyy-mm-dd hh:mm");
+    times.iter().try_for_each(|column| sheet.set_column_width(*column, 17).map(drop))?;
     for (line, row) in (0..).zip(rows) {
         let format = if line == 0 { &bold } else { &words };
         for (column, cell) in (0..).zip(row) {
-            if !cell.as_ref().is_empty() {
+            if line > 0
+                && times.contains(&column)
+                && let Ok(time) = rust_xlsxwriter::ExcelDateTime::parse_from_str(cell.as_ref())
+            {
+                sheet.write_datetime_with_format(line, column, time, &clock)?;
+            } else if !cell.as_ref().is_empty() {
                 sheet.write_string_with_format(line, column, cell.as_ref(), format)?;
             }
         }
@@ -161,7 +170,7 @@ mod tests {
     }
 
     fn book(rows: &[&[&str]]) -> Vec<u8> {
-        of("Customers", rows.iter().map(|row| row.to_vec()), Path::new(".")).unwrap()
+        of("Customers", rows.iter().map(|row| row.to_vec()), &[], Path::new(".")).unwrap()
     }
 
     #[test]

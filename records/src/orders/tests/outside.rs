@@ -1,10 +1,13 @@
 //! Two organisations, by requests and by files; and letters of which nobody knows whether they arrived.
 
+use std::io::Cursor;
+
+use calamine::{DataType as _, Reader as _, Xlsx};
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 
-use super::hotline::{DAY, Hotline, shipped};
+use super::hotline::{DAY, Hotline, at, shipped};
 use crate::orders::order::OrderState;
 use crate::orders::sheets;
 use crate::platform::outbox::{Fate, LEASE_MS, Outbox, Post};
@@ -95,7 +98,13 @@ fn what_one_exports_the_other_imports_and_so_the_answers_come_back() {
         let file = |line: &Hotline, for_unit| {
             let rows = sheets::rows(vec![line.order(1001)], for_unit, &TimeZone::UTC).into_iter();
             match is_workbook {
-                true => tables::workbook::of("Orders", rows, line.path.parent().unwrap()).unwrap(),
+                true => tables::workbook::of(
+                    "Orders",
+                    rows,
+                    &sheets::TIMES,
+                    line.path.parent().unwrap(),
+                )
+                .unwrap(),
                 false => tables::csv(rows).into_bytes(),
             }
         };
@@ -110,6 +119,34 @@ fn what_one_exports_the_other_imports_and_so_the_answers_come_back() {
         assert_eq!(imports(&mut city, Some("province"), &file(&province, false), true), Ok(1));
         assert_eq!(city.order(order).answer.unwrap(), "answer");
     }
+}
+
+#[test]
+fn a_workbook_has_times_that_compute() {
+    let mut line = Hotline::new();
+    line.now = at("2026-09-01 10:00");
+    let order = line.opens(json!({}));
+    let rows = sheets::rows(vec![line.order(order)], false, &TimeZone::UTC).into_iter();
+    let file = tables::workbook::of("Orders", rows, &sheets::TIMES, line.path.parent().unwrap());
+    let sheet = Xlsx::new(Cursor::new(file.unwrap())).unwrap().worksheet_range("Orders").unwrap();
+    let time = |heading: &str| {
+        let column = sheet.headers().unwrap().iter().position(|of| of == heading).unwrap();
+        sheet[(1, column)].get_datetime().unwrap().to_ymd_hms_milli()
+    };
+    assert_eq!(
+        [time("opened"), time("due")],
+        [(2026, 9, 1, 2, 0, 0, 0), (2026, 9, 8, 9, 30, 0, 0)]
+    );
+}
+
+#[test]
+fn a_column_that_is_no_field_joins_the_text_and_a_number_stays_the_same() {
+    let mut line = Hotline::new();
+    let file = "type,text,phone,Remarks\nenquiry,When?,13800138000.0,Calls back at noon\n";
+    assert_eq!(imports(&mut line, None, file.as_bytes(), false), Ok(1));
+    let order = line.order(1001);
+    assert_eq!(order.text, "When?\nRemarks: Calls back at noon");
+    assert_eq!(order.reporter.phone.unwrap(), "13800138000");
 }
 
 const BROUGHT: &str = "十二月工单\r\n序号;类型;内容;联系电话;类别;发生日期\r\n1;投诉举报;司机绕路;13800138000;服务价格;2026/9/1\r\n\
