@@ -105,13 +105,15 @@ impl Arguments {
 
 fn begin_log(log: &Log) -> anyhow::Result<()> {
     let text = std::env::var(LOG_VARIABLE).unwrap_or_else(|_| log.filter.clone());
-    let filter = EnvFilter::try_new(&text)
+    let mut filter = EnvFilter::try_new(&text)
         .with_context(|| format!("{text:?} is no filter for [log] or {LOG_VARIABLE}"))?;
-    // It calls the end that every killed process leaves an error. What is one, the replica says itself.
-    let filter = match text.contains("raft_engine") {
-        true => filter,
-        false => filter.add_directive("raft_engine=off".parse()?),
-    };
+    // The first calls the end that every killed process leaves an error; what is one, the replica says itself. The
+    // second tells of its threads.
+    for (library, level) in [("raft_engine", "off"), ("actix_server", "warn")] {
+        if !text.contains(library) {
+            filter = filter.add_directive(format!("{library}={level}").parse()?);
+        }
+    }
     let ansi = log.format == LogFormat::Text && screen::is_terminal();
     let to = log_lines::Stderr { ansi };
     let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(to);
