@@ -125,6 +125,8 @@ test("an administrator adds a type and next year's holidays, and reads the figur
   await admin.getByText(/orking days need a calendar/).first().waitFor();
   await admin.getByLabel("Calendar", { exact: true }).click();
   await admin.getByTitle("office").click();
+  await admin.getByRole("button", { name: "Add: Fields" }).click();
+  await admin.locator(".set-inner").getByLabel("Name", { exact: true }).pressSequentially("Bus line");
   await admin.getByRole("link", { name: "Opening hours" }).click();
   await admin.getByRole("link", { name: "office" }).click();
   const days = [{ name: "元旦", date: "2054-01-01", isOffDay: true }, { name: "元旦", date: "2054-01-04", isOffDay: false }];
@@ -137,9 +139,11 @@ test("an administrator adds a type and next year's holidays, and reads the figur
   await presses(admin, "New order");
   await admin.getByRole("radio", { name: "Lost property" }).check();
   await admin.getByLabel("What is wanted").fill("A red umbrella");
+  await admin.getByLabel("Bus line").fill("M41");
   await admin.reload();
   await presses(admin, "Open the order");
   await reads(admin, "A red umbrella");
+  await reads(admin, "M41");
 
   await admin.goto(`http://${ONE}/#/reports/orders`);
   await admin.getByTestId("order-figures").getByText("Type", { exact: true }).click();

@@ -6,13 +6,13 @@
 import "./admin.css";
 
 import { Button, Input, InputNumber, Select, Switch } from "antd";
-import { createContext, useContext, type ReactNode } from "react";
+import { createContext, useContext, useRef, type ReactNode } from "react";
 
 import { useText } from "../context";
 import { Prompts } from "../designer/prompts";
 import { Address, Callers, Given, Handed, Json, Labels, List, Pairs, Refusal, TabLeaves } from "./controls";
 import type { Entry } from "./drafts";
-import type { Choice } from "./entries";
+import { type Choice, idFrom } from "./entries";
 import { help } from "./help";
 import { LAYOUTS, NEEDED, TOGETHER } from "./layout";
 import { SPECIAL } from "./special";
@@ -204,12 +204,22 @@ export function Field({ of, name, schema, value, change }: Props) {
 /** A list of objects. */
 function Entries({ name, label, schema, value, change }: { name: string; label: string; schema: Schema; value: Entry[]; change: Change }) {
   const { t } = useText();
+  /** The id of one that is added here follows its name, until somebody writes another. */
+  const follow = useRef(new Set<unknown>([undefined])).current;
+  function put(place: number, to: Entry) {
+    const others = value.filter((_, number) => number !== place).map((other) => String(other["id"]));
+    if (schema.properties?.["id"] && to["name"] !== value[place]!["name"] && follow.has(to["id"])) {
+      follow.delete(to["id"] ?? null);
+      follow.add((to = { ...to, id: idFrom(String(to["name"] ?? ""), others, name) })["id"]);
+    }
+    change(value.map((old, number) => (number === place ? to : old)));
+  }
   return (
     <div className="set-rows">
       {value.map((entry, place) => (
         <div key={place} className="set-inner">
           <Button type="text" size="small" className="set-away" aria-label={`${t("remove")} ${label} ${place + 1}`} onClick={() => change(value.filter((_, number) => number !== place))}>✕</Button>
-          <Fields of={name} schema={schema} value={entry} change={(to) => change(value.map((old, number) => (number === place ? to : old)))} />
+          <Fields of={name} schema={schema} value={entry} change={(to) => put(place, to)} />
         </div>
       ))}
       <Button size="small" aria-label={`${t("add")}: ${label}`} onClick={() => change([...value, {}])}>{t("add")}</Button>

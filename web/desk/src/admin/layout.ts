@@ -60,7 +60,7 @@ export const LAYOUTS: Record<string, Layout> = {
       stages: ["stage"], rights: ["confidential", "rule"], notices: ["notice"], rest: ["redos", "keep_days"], names: ["id"],
     },
   },
-  field: { usual: ["name", "id", "holds"], more: { rest: ["required", "values", "name_zh", "values_zh"] } },
+  field: { usual: ["name", "holds", "values"], more: { rest: ["required", "name_zh", "values_zh", "id"] } },
   stage: { usual: ["name", "id", "follows", "last"], more: { rest: ["name_zh"] } },
   rule: { usual: ["verb", "by"], more: {} },
   notice: { usual: ["on", "partner", "text"], more: {} },

@@ -36,7 +36,7 @@ const WORDS: Record<string, [string, string]> = {
   "provider:account": ["Another one, with user and password", "其他运营商（用户名和密码）"], "provider:addresses": ["A gateway or exchange of ours", "自有网关或交换机"],
 
   // Where a key means something of its own.
-  "queue.name": ["Name", "名称"], "queue.calendar": ["Opening hours", "营业时间"], "queue.id": ["Name for programs", "内部名称"], "agent.name": ["Name", "姓名"], "agent.id": ["Signs in as", "登录名"],
+  "queue.name": ["Name", "名称"], "queue.calendar": ["Opening hours", "营业时间"], "partner.id": ["Name", "名称"], "agent.name": ["Name", "姓名"], "agent.id": ["Signs in as", "登录名"],
   "agent.password": ["First password", "初始密码"], "agent.queues": ["Serves", "服务队列"], "calendar.name": ["Name", "名称"], "trunk.name": ["Name", "名称"],
   "trunk.prefix": ["Dialled first", "外线前缀"], "trunk.address": ["Domain or address", "域名或地址"], "class.name": ["Name", "名称"], "phone.name": ["Name", "名称"],
   "when.open": ["While open", "营业时"], "when.closed": ["While closed", "非营业时"], "screen.pattern": ["Caller", "主叫"], "service.id": ["Name", "名称"],
@@ -52,7 +52,7 @@ const WORDS: Record<string, [string, string]> = {
   digits: ["Digits", "位数"], disposition: ["Call result", "通话小结"], disposition_required: ["Call result required", "必须填写小结"],
   disposition_seconds: ["Wait for the call result", "小结等待时间"], dispositions: ["Call results", "小结选项"], echo: ["Echo", "回声测试"],
   failover: ["Next trunk after", "切换中继的状态码"], fallback: ["Otherwise to", "备用号码"], first: ["First number", "起始编号"], flow: ["Flow", "流程"],
-  hours: ["Hours", "时段"], id: ["Name", "标识"], join_needs: ["Enter only with", "入队条件"], keep_days: ["Keep for", "保留天数"],
+  hours: ["Hours", "时段"], id: ["Name for programs", "内部名称"], join_needs: ["Enter only with", "入队条件"], keep_days: ["Keep for", "保留天数"],
   last_agent_seconds: ["Wait for the last agent", "等待上次坐席"], length_max: ["Callers at most", "最大排队数"], may: ["May", "权限"],
   member: ["Special members", "成员设置"], name: ["Shown as", "名称"], no_answer_penalty: ["Penalty without answer", "未接惩罚"], number: ["Number", "号码"],
   open: ["While open", "营业时"], overflow: ["Otherwise to", "溢出到"], overflow_closed: ["When closed to", "关闭时转到"],

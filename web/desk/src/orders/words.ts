@@ -19,7 +19,7 @@ export const VERBS: Record<Http.Verb, Pair> = {
 
 /** What happened. */
 export const STEPS: Record<string, Pair> = {
-  open: ["Opened", "已受理"], review: ["Passed", "审核通过"], approve: ["Approved", "已批准"], grant: ["More time granted", "同意延期"],
+  open: ["Opened", "已受理"], review: ["Passed review", "审核通过"], approve: ["Approved", "已批准"], grant: ["More time granted", "同意延期"],
   deny: ["More time denied", "不同意延期"], assign: ["Assigned", "已派单"], sign: ["Signed for", "已签收"], advance: ["Stage", "进入环节"],
   reply: ["Replied", "已回复"], accept: ["Reply accepted", "回复已通过"], rate: ["Rated", "已评价"], call: ["Called back", "已回访"],
   answer: ["Answered at once", "已直接答复"], redo: ["To be redone", "退回重办"], return: ["Returned", "已退单"],
@@ -41,7 +41,7 @@ export const CLOCKS: Record<string, Pair> = {
 /** Where an order is, or how it ended. */
 export const STATES: Record<Http.OrderState | Http.Ending, Pair> = {
   new: ["To review", "待审核"], approval: ["To approve", "待批准"], unassigned: ["To assign", "待派单"], split: ["In parts", "已拆分"],
-  assigned: ["To sign for", "待签收"], working: ["In work", "办理中"], replied: ["Replied", "待审结"], callback: ["To call back", "待回访"],
+  assigned: ["To sign for", "待签收"], working: ["In progress", "办理中"], replied: ["Replied", "待审结"], callback: ["To call back", "待回访"],
   closed: ["Closed", "已关闭"], answered: ["Answered at once", "即时答复"], refused: ["Refused", "不予受理"], merged: ["Merged", "已合并"],
   finished: ["Finished", "已办结"],
 };
