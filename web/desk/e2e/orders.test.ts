@@ -154,6 +154,20 @@ test("an administrator adds a type and next year's holidays, and reads the figur
   cluster.end();
 });
 
+test("the drivers' flow is tried with a customer that the designer makes up", async () => {
+  const [demo, desk] = await demonstration("--solution", "car", "--at", "127.0.50.3");
+  try {
+    const admin = await at(new URL(desk).host, "admin");
+    await admin.getByRole("link", { name: "Flows" }).click();
+    await admin.getByLabel("customer_name").fill("Maria");
+    await presses(admin, "It answers");
+    await admin.getByTestId("trial").getByText("Welcome, Maria.").waitFor();
+    await admin.close();
+  } finally {
+    demo.kill("SIGINT");
+  }
+});
+
 test.each([["hotline", "zh", "全部", "已办结"], ["utility", "en", "All", "Finished"]])("in the demonstration of %s, orders come to their end by themselves", async (name, language, all, finished) => {
   const [demo, desk] = await demonstration("--solution", name, "--at", "127.0.50.2");
   try {

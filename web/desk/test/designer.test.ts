@@ -35,6 +35,12 @@ test("the steps have the keys that their description has", () => {
   expect(described.map(([kind]) => kind).sort()).toEqual(Object.keys(STEPS).sort());
 });
 
+test("the steps that ask the records lead on, too", () => {
+  for (const kind of ["customer", "order"]) {
+    expect(links({ do: kind, next: "menu" })).toEqual([{ handle: "next", to: "menu" }, { handle: "on_failure", to: "" }]);
+  }
+});
+
 test("each way out of a step is drawn, and can lead elsewhere", () => {
   const menu = shop.steps!["menu"]!;
   expect(links(menu)).toEqual([{ handle: "choices:1", to: "sales" }, { handle: "choices:2", to: "menu" }, { handle: "on_failure", to: "sales" }]);

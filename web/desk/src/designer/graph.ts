@@ -2,7 +2,7 @@
 // otherwise or renamed. Pure.
 
 import type { Edit, Entry, FlowFile } from "../admin/drafts";
-import { TARGETS } from "./steps";
+import { STEPS, TARGETS } from "./steps";
 
 /** One way out of a step. */
 export interface Link {
@@ -18,19 +18,13 @@ const HEIGHT = 170;
 export function links(step: Entry, kind = step["do"]): Link[] {
   const choices = Object.entries((step["choices"] ?? {}) as Record<string, string>);
   const cases = (step["cases"] ?? []) as { next?: string }[];
-  const wants = WAYS[String(kind)] ?? [];
+  const keys = STEPS[String(kind)]?.properties ?? {};
   return [
     ...choices.map(([key, to]) => ({ handle: `choices:${key}`, to })),
     ...cases.map(({ next }, place) => ({ handle: `cases:${place}`, to: next ?? "" })),
-    ...TARGETS.filter((key) => wants.includes(key)).map((key) => ({ handle: key, to: String(step[key] ?? "") })),
+    ...TARGETS.filter((key) => key in keys).map((key) => ({ handle: key, to: String(step[key] ?? "") })),
   ];
 }
-
-const WAYS: Record<string, string[]> = {
-  answer: ["next"], play: ["next"], menu: ["on_failure"], collect: ["next", "on_failure"], set: ["next"], branch: ["otherwise"],
-  http: ["on_ok", "on_error"], rate: ["next", "on_failure"], record: ["next", "on_failure"], music: ["next"], call_back: ["on_failure"],
-  service: ["next", "on_error"],
-};
 
 /** The step, with this way leading to another one. */
 export function connected(step: Entry, handle: string, to: string): Entry {

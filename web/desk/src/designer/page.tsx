@@ -93,7 +93,7 @@ export default function DesignerPage() {
           </div>
           <div className="stack">
             {!isText && selected && file.steps?.[selected] && <StepForm key={`${flow} ${selected} ${draft.era}`} flow={flow} file={file} name={selected} select={setSelected} />}
-            <Trial key={flow} text={draft.flows[flow]!} at={setNow} />
+            <Trial key={flow} text={draft.flows[flow]!} file={file} at={setNow} />
           </div>
         </div>
       ) : (

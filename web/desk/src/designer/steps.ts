@@ -2,6 +2,7 @@
 //
 // test/designer.test.ts holds them against that.
 
+import type { Entry } from "../admin/drafts";
 import type { Schema } from "../admin/field";
 
 const TEXT: Schema = { type: "string" };
@@ -56,6 +57,14 @@ const KINDS: Record<string, Record<string, Schema>> = {
   },
   service: { service: TEXT, next: TEXT, on_error: TEXT },
 };
+
+const SETS: Record<string, string[]> = {
+  customer: ["customer_name", "customer_account", "customer_class"],
+  order: ["order_number", "order_state", "order_due", "order_answer"],
+};
+
+/** The variables that a step takes from the answer to its question. */
+export const saved = (step: Entry): string[] => [...(SETS[String(step["do"])] ?? []), ...Object.keys(step["save"] ?? {})];
 
 export const STEPS: Record<string, Schema> = Object.fromEntries(
   Object.entries(KINDS).map(([kind, properties]) => [kind, { type: "object", properties }]),

@@ -13,6 +13,7 @@ export const designer = {
   speaks: ["Speaks", "留言"],
   startOver: ["Start over", "重新开始"],
   stepName: ["Name of the step", "步骤名称"],
+  asksRecords: ["Asks the records of this call centre.", "查询本系统的客户或工单。"],
   succeeds: ["It answers", "应答"],
   tryOut: ["Test call", "试拨"],
 } as const;

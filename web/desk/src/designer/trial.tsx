@@ -3,10 +3,15 @@
 import { Button, Input } from "antd";
 import { useEffect, useState } from "react";
 
+import type { FlowFile } from "../admin/drafts";
 import { word } from "../admin/words";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { Sheet } from "../parts";
+import { saved } from "./steps";
+
+/** Where the steps `customer` and `order` ask. */
+const RECORDS = "tandem:records";
 
 type Deed =
   | { deed: "listened" | "waited" | "failed" }
@@ -25,13 +30,14 @@ interface View {
   end?: ({ end: "queue"; queue: string } | { end: "number"; number: string } | { end: "hung-up"; cause: string } | { end: "call-back"; number?: string | null }) | null;
 }
 
-export function Trial({ text, at }: { text: string; at: (step: string | undefined) => void }) {
+export function Trial({ text, file, at }: { text: string; file: FlowFile | undefined; at: (step: string | undefined) => void }) {
   const { api } = useDesk();
   const { t, language } = useText();
   const [deeds, setDeeds] = useState<Deed[]>([]);
   const [view, setView] = useState<View>();
   const [error, setError] = useState<string>();
   const [keys, setKeys] = useState("");
+  const [fields, setFields] = useState<Record<string, string>>({});
 
   useEffect(() => {
     let isOld = false;
@@ -53,6 +59,7 @@ export function Trial({ text, at }: { text: string; at: (step: string | undefine
 
   const does = (deed: Deed) => {
     setKeys("");
+    setFields({});
     setDeeds([...deeds, deed]);
   };
   const waits = view?.end ? undefined : view?.places.at(-1)?.waits;
@@ -72,11 +79,14 @@ export function Trial({ text, at }: { text: string; at: (step: string | undefine
           <div key={number}>
             <span className="soft small">{place.step}</span>
             {place.hears.map(({ text, language }, place) => <div key={place} lang={language ?? ""}>{text}</div>)}
-            {place.url && <code>{place.url}</code>}
+            {place.url && <div>{place.url === RECORDS ? t("asksRecords") : <code>{place.url}</code>}</div>}
             {deeds[number] && <div style={{ textAlign: "end" }}>{said(deeds[number]!, t)}</div>}
           </div>
         ))}
         {ends && <strong>{ends}</strong>}
+        {waits === "web" && saved(file?.steps?.[view!.places.at(-1)!.step] ?? {}).map((name) => (
+          <Input key={name} aria-label={name} placeholder={name} value={fields[name] ?? ""} onChange={(event) => setFields({ ...fields, [name]: event.target.value })} />
+        ))}
         {waits && (
           <div className="row">
             {(waits === "prompts" || waits === "keys") && (
@@ -87,7 +97,7 @@ export function Trial({ text, at }: { text: string; at: (step: string | undefine
             )}
             {waits !== "keys" && waits !== "web" && <Button onClick={() => does({ deed: "listened" })}>{t(waits === "message" ? "speaks" : "goesOn")}</Button>}
             {waits === "keys" && <Button onClick={() => does({ deed: "waited" })}>{t("pressesNothing")}</Button>}
-            {waits === "web" && <Button onClick={() => does({ deed: "answered", fields: {} })}>{t("succeeds")}</Button>}
+            {waits === "web" && <Button onClick={() => does({ deed: "answered", fields })}>{t("succeeds")}</Button>}
             {(waits === "web" || waits === "service") && <Button onClick={() => does({ deed: "failed" })}>{t("fails")}</Button>}
           </div>
         )}
