@@ -30,13 +30,12 @@ export function Waiting({ floor }: { floor: Floor }) {
             return (
               <li key={call.id}>
                 <time style={{ color: colour(now - call.arrived > LONG_MS ? "talks" : "ink") }}>{clock(now - call.arrived)}</time>
-                <div>
-                  <div className="row"><b><Who caller={call.caller} /></b>{first.has(call.id) && <Mark tone="free">{t("isFirst")}</Mark>}</div>
-                  <div className="row soft">
-                    {floor.queues[call.queue ?? ""]?.name ?? call.queueName ?? call.queue}
-                    {call.phase === "offered" && <Mark tone="rings">{t("ringsAt", { who: call.offeredTo.map((id) => floor.agents[id]?.name ?? id).join(", ") })}</Mark>}
-                    {call.callBack && <Mark tone="rings">{t("callBack")}</Mark>}
-                  </div>
+                <b><Who caller={call.caller} /></b>
+                <div className="row soft">
+                  {floor.queues[call.queue ?? ""]?.name ?? call.queueName ?? call.queue}
+                  {first.has(call.id) && <Mark tone="free">{t("isFirst")}</Mark>}
+                  {call.phase === "offered" && <Mark tone="rings">{t("ringsAt", { who: call.offeredTo.map((id) => floor.agents[id]?.name ?? id).join(", ") })}</Mark>}
+                  {call.callBack && <Mark tone="rings">{t("callBack")}</Mark>}
                 </div>
                 <div className="row">
                   {!first.has(call.id) && <Button size="small" aria-label={`${t("priority")}: ${who}`} onClick={() => void does({ do: "prioritise", call: call.id })}>{t("priority")}</Button>}
