@@ -5,9 +5,10 @@
 //! comes first. The state says that the call is this node's all along: what is let go is taken up
 //! again, by another actor from the committed value, and the caller hears nothing of it.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use tandem_center::CallId;
+use tandem_center::version::NEWEST;
+use tandem_center::{CallId, Center};
 use tandem_node::actors::call::Message;
 
 use crate::support::inside::Inside;
@@ -16,51 +17,49 @@ use crate::support::wait_until;
 
 const SOON: Duration = Duration::from_secs(10);
 
+/// An actor that has not let go by then waits for the state.
+const WAITS: Duration = Duration::from_millis(300);
+
 const ECHO: &str = "[[number]]\nnumber = \"echo\"\necho = true\n";
 
 const ROUNDS: u64 = 20;
 
 #[test]
 fn a_call_that_is_let_go_while_its_arrival_is_committed_is_answered_once() {
-    let inside = Inside::start("127.0.0.95", ECHO, &[]);
-    for _ in 0..ROUNDS {
+    let inside = settled("127.0.0.95");
+    let rounds = until_raced(|| {
         let mut caller = inside.phone();
         let sdp = caller.sdp("sendrecv");
         let known = newest(&inside);
         quietly(&inside);
-        let id = inside.looks_at(|_| {
-            caller.calls("alice", "echo", &sdp);
-            let id = proposes(&inside, |id| Some(id) > known);
-            lets_go(&inside, id);
-            id
-        });
+        let calls = || caller.calls("alice", "echo", &sdp);
+        let has_raced = lets_go_unapplied(&inside, calls, |id| Some(id) > known);
         let audio = caller.is_told(200).audio();
+        let id = newest(&inside).unwrap();
         caller.acks("");
         caller.hears_itself(audio, 0x20);
         caller.hangs_up();
         ends(&inside, id);
-    }
-    assert_eq!(records(&inside), ROUNDS, "each call has one record");
+        has_raced
+    });
+    assert_eq!(records(&inside), rounds, "each call has one record");
 }
 
 #[test]
 fn a_call_that_is_let_go_while_its_end_is_committed_ends_once() {
-    let inside = Inside::start("127.0.0.96", ECHO, &[]);
-    for _ in 0..ROUNDS {
+    let inside = settled("127.0.0.96");
+    let rounds = until_raced(|| {
         let (mut caller, _) = talks(&inside);
         let id = newest(&inside).unwrap();
         quietly(&inside);
-        inside.looks_at(|_| {
-            caller.says_bye();
-            assert_eq!(proposes(&inside, |of| of == id), id);
-            lets_go(&inside, id);
-        });
+        let has_raced = lets_go_unapplied(&inside, || caller.says_bye(), |of| of == id);
         // Who heard the BYE is gone; its repetition is answered by whoever has the call, or by the
         // node when nobody has it any more. Either ends it (RFC 3261 §15.1.1).
         caller.repeats_until(&[200, 481], SOON);
         ends(&inside, id);
-    }
-    assert_eq!(records(&inside), ROUNDS, "each call has one record");
+        has_raced
+    });
+    assert_eq!(records(&inside), rounds, "each call has one record");
 }
 
 /// What is committed of a caller's dialog may be older than the 200 that the caller has: whoever
@@ -142,23 +141,61 @@ fn quietly(inside: &Inside) {
     });
 }
 
-/// Such a call has proposed something, which is not applied.
-fn proposes(inside: &Inside, is_it: impl Fn(CallId) -> bool) -> CallId {
-    let node = inside.node();
-    wait_until("the call proposes", SOON, || {
-        node.replica.proposals_waiting() > 0 && newest(inside).is_some_and(&is_it)
+/// A node that has made the entries of its start: they would be taken for a call's, and hold it up.
+fn settled(ip: &str) -> Inside {
+    let inside = Inside::start(ip, ECHO, &[]);
+    wait_until("the version is agreed on", SOON, || inside.node().version() == NEWEST);
+    wait_until("nothing is committed any more", SOON, || {
+        let before = inside.looks_at(Center::index);
+        std::thread::sleep(Duration::from_millis(1_500));
+        inside.looks_at(Center::index) == before
     });
-    newest(inside).unwrap()
+    inside
+}
+
+/// Plays rounds until so many of them had their race, and answers how many there were.
+fn until_raced(mut round: impl FnMut() -> bool) -> u64 {
+    let (mut rounds, mut raced) = (0, 0);
+    while raced < ROUNDS {
+        assert!(rounds < 2 * ROUNDS, "only {raced} of {rounds} rounds had their race");
+        raced += u64::from(round());
+        rounds += 1;
+    }
+    rounds
+}
+
+/// Tells the actor of a call to let go, and answers how to see that it has. Another one may have the
+/// call at once, from what is committed so far.
+fn forsakes(inside: &Inside, id: CallId) -> impl Fn() -> bool {
+    let router = &inside.node().router;
+    let actor = router.call(id).unwrap();
+    actor.send_message(Message::Forsake).unwrap();
+    move || router.call(id).map(|now| now.get_id()) != Some(actor.get_id())
 }
 
 fn lets_go(inside: &Inside, id: CallId) {
-    let router = &inside.node().router;
-    let before = router.call(id).map(|actor| actor.get_id());
-    router.call(id).unwrap().send_message(Message::Forsake).unwrap();
-    // Another one may have the call at once, from what is committed so far.
-    wait_until("the actor has let go", SOON, || {
-        router.call(id).map(|actor| actor.get_id()) != before
+    wait_until("the actor has let go", SOON, forsakes(inside, id));
+}
+
+/// The same for such a call, once `act` has made it propose something, and whether that was before
+/// anything was applied. It cannot be if another entry comes first: who asks the state waits behind it.
+fn lets_go_unapplied(inside: &Inside, act: impl FnOnce(), is_it: impl Fn(CallId) -> bool) -> bool {
+    let soon = |holds: &dyn Fn() -> bool| {
+        let begun = Instant::now();
+        wait_until("it holds, or waits", SOON, || holds() || begun.elapsed() > WAITS);
+        holds()
+    };
+    let told = inside.looks_at(|_| {
+        act();
+        let proposes =
+            || inside.node().replica.proposals_waiting() > 0 && newest(inside).is_some_and(&is_it);
+        let has_let_go = soon(&proposes).then(|| forsakes(inside, newest(inside).unwrap()))?;
+        Some((soon(&has_let_go), has_let_go))
     });
+    told.is_some_and(|(in_time, has_let_go)| {
+        wait_until("the actor has let go", SOON, has_let_go);
+        in_time
+    })
 }
 
 /// The call has ended for the cluster.
