@@ -304,8 +304,8 @@ fn a_backup_of_version_3_is_restored_and_takes_no_calls_away_unasked() {
     node.end();
     fs::remove_file(new.join("restored-apart")).unwrap();
     let mut node = Node::start_in(&folder.join("node.toml"), "127.11.1.8:8080", &new);
-    assert!(is_registered_with(&provider), "it takes the old one's place");
     node.wait_ready();
+    assert!(is_registered_with(&provider), "it takes the old one's place");
     node.end();
     let report = audit(&new).unwrap();
     assert!(report.good, "{:#?}", report.findings);

@@ -15,7 +15,7 @@ use tandem_settings::passwords::hash;
 
 use crate::support::cluster::{Cluster, others};
 use crate::support::softphone::Softphone;
-use crate::support::{fresh_directory, get, program, request, wait_until};
+use crate::support::{fresh_directory, get, program, request_within, wait_until};
 
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
 
@@ -36,7 +36,8 @@ impl Office {
     fn asks(&self, method: &str, path: &str, body: &Value) -> (u16, Value) {
         let path = format!("/api/v1/configuration{path}");
         let (token, body) = (Some(&*self.token), body.to_string());
-        let (status, body) = request(self.server, method, &path, token, &body).unwrap();
+        let (status, body) =
+            request_within(HALF_A_MINUTE * 2, self.server, (method, &path), token, &body).unwrap();
         (status, serde_json::from_str(&body).unwrap_or_default())
     }
 

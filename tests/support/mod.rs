@@ -263,8 +263,19 @@ pub fn request(
     token: Option<&str>,
     body: &str,
 ) -> std::io::Result<(u16, String)> {
+    request_within(Duration::from_secs(10), to, (method, path), token, body)
+}
+
+/// The same for one that is much work.
+pub fn request_within(
+    patience: Duration,
+    to: SocketAddr,
+    (method, path): (&str, &str),
+    token: Option<&str>,
+    body: &str,
+) -> std::io::Result<(u16, String)> {
     let mut stream = TcpStream::connect_timeout(&to, Duration::from_secs(2))?;
-    stream.set_read_timeout(Some(Duration::from_secs(10)))?;
+    stream.set_read_timeout(Some(patience))?;
     let authorization =
         token.map(|token| format!("Authorization: Bearer {token}\r\n")).unwrap_or_default();
     write!(
