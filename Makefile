@@ -82,7 +82,7 @@ test:
 	$(call install,$(TEST_PACKAGES))
 	$(MAKE) --no-print-directory $(DESK)
 	$(NPM) --prefix web/desk test
-	$(NPM) --prefix channels/tests/sms ci --no-audit --no-fund
+	$(NPM) --prefix crates/channels/tests/sms ci --no-audit --no-fund
 	$(MAKE) lint
 	tests/lanes
 	cargo test --workspace --locked --doc

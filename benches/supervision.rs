@@ -17,7 +17,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use rand::Rng as _;
 use serde_json::{Value, json};
-use tandem_api::client::{Cti, Server};
+use tandem_http::client::{Cti, Server};
 use tandem_protocol::token::{Claims, TokenKey};
 use tandem_protocol::words::Role;
 use tokio::sync::{broadcast, mpsc};

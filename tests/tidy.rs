@@ -12,24 +12,9 @@ use tandem_protocol::metrics::Metrics;
 /// Lines of a file, tests included. Past it, split it by layer or by machine.
 const LINES_MAX: usize = 600;
 
-/// The rooms below `src/`, from the ground up. Cargo refuses circles between them.
-const ROOMS: [&str; 15] = [
-    "sip",
-    "media",
-    "center",
-    "cluster",
-    "settings",
-    "protocol",
-    "replica",
-    "records",
-    "history",
-    "channels",
-    "documents",
-    "audio",
-    "node",
-    "api",
-    "drill",
-];
+/// The folders that hold Rust.
+const FOLDERS: [&str; 7] =
+    ["src", "tests", "benches", "crates", "cluster", "chaos-tests", "web/rust"];
 
 /// Made by a program from the schema, to be read by nobody.
 const MADE: [&str; 2] = ["web/rust/src/protocol.rs", "web/rust/src/subjects.rs"];
@@ -76,15 +61,16 @@ fn every_file_of_tests_is_run() {
 }
 
 #[test]
-fn no_room_has_more_than_a_fifth_of_the_code() {
-    let mut rooms = BTreeMap::new();
+fn no_crate_has_more_than_a_fifth_of_the_code() {
+    let mut crates = BTreeMap::new();
     for (name, text) in sources() {
-        let room = name.split('/').next().unwrap().to_owned();
-        *rooms.entry(room).or_insert(0) += text.lines().count();
+        let inner = name.trim_start_matches("crates/").trim_start_matches("features/");
+        let folder = inner.split('/').next().unwrap().to_owned();
+        *crates.entry(folder).or_insert(0) += text.lines().count();
     }
-    let all: usize = rooms.values().sum();
-    rooms.retain(|_, lines| *lines * 5 > all);
-    assert!(rooms.is_empty(), "of {all} lines: {rooms:#?}");
+    let all: usize = crates.values().sum();
+    crates.retain(|_, lines| *lines * 5 > all);
+    assert!(crates.is_empty(), "of {all} lines: {crates:#?}");
 }
 
 #[test]
@@ -99,7 +85,7 @@ fn dashboard_rules_and_documents_name_metrics_that_exist() {
             }
         }
     }
-    assert!(unknown.is_empty(), "not declared in protocol/src/metrics.rs: {unknown:#?}");
+    assert!(unknown.is_empty(), "not declared in crates/protocol/src/metrics.rs: {unknown:#?}");
 }
 
 #[test]
@@ -194,9 +180,7 @@ fn section_of<'a>(reference: &'a str, section: &str) -> Option<&'a str> {
 /// Every Rust file of the project: its path from the root, and its text.
 fn sources() -> Vec<(String, String)> {
     let mut found = Vec::new();
-    for folder in
-        ["src", "tests", "benches"].into_iter().chain(ROOMS).chain(["chaos-tests", "web/rust"])
-    {
+    for folder in FOLDERS {
         collect(&root().join(folder), &["rs"], &mut found);
     }
     found.retain(|(name, _)| !MADE.contains(&&**name));
@@ -223,7 +207,7 @@ fn collect(folder: &Path, extensions: &[&str], found: &mut Vec<(String, String)>
     paths.sort();
     for path in paths {
         let extension = path.extension().and_then(|extension| extension.to_str());
-        if path.is_dir() && !path.ends_with("target") {
+        if path.is_dir() && !path.ends_with("target") && !path.ends_with("node_modules") {
             collect(&path, extensions, found);
         } else if extension.is_some_and(|extension| extensions.contains(&extension)) {
             let name = path.strip_prefix(root()).unwrap().display().to_string();

@@ -1,7 +1,7 @@
 //! What serves a call on its owner's node: the stand-in for the node's call actor.
 //!
 //! Turns what far ends report into commands, and after each commit compares what the value wants
-//! with what is and closes the difference, by the same rules as `node/src/actors/call/`. Decides
+//! with what is and closes the difference, by the same rules as `crates/node/src/actors/call/`. Decides
 //! nothing, so it is lost with its node and made again from the value.
 
 use std::collections::BTreeMap;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use clap::Args;
-use tandem_api::https::authority::{make, names_of};
+use tandem_http::https::authority::{make, names_of};
 
 use super::screen;
 

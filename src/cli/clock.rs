@@ -3,8 +3,8 @@
 use clap::Subcommand;
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use tandem_api::client::{ClientError, Server};
-use tandem_api::{ClockSet, ClockView};
+use tandem_http::client::{ClientError, Server};
+use tandem_http::{ClockSet, ClockView};
 
 use super::table::Table;
 

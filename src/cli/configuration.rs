@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, bail};
 use clap::Subcommand;
 use serde_json::{Value, json};
-use tandem_api::client::Server;
-use tandem_api::page::Page;
-use tandem_api::{Changes, Edition, PublishedAs, ToPublish};
+use tandem_http::client::Server;
+use tandem_http::page::Page;
+use tandem_http::{Changes, Edition, PublishedAs, ToPublish};
 use tandem_node::publishing::{Draft, Fault, Judged};
 use tandem_records::revisions::RevisionView;
 

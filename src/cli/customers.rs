@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use anyhow::Context as _;
 use clap::Subcommand;
 use serde_json::{Value, json};
-use tandem_api::Imported;
-use tandem_api::client::Server;
+use tandem_http::Imported;
+use tandem_http::client::Server;
 use tandem_protocol::words::word;
 
 #[derive(Debug, Subcommand)]

@@ -3,7 +3,7 @@
 //! Only asks: whether the one who asks may, the node decides.
 
 use serde_json::Value;
-use tandem_api::client::{ClientError, Server};
+use tandem_http::client::{ClientError, Server};
 use tandem_protocol::frame::{CommandFrame, Do, OfCall};
 
 /// Ends the call with this id.

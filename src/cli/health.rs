@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use anyhow::bail;
 use serde_json::Value;
-use tandem_api::client::Server;
-use tandem_api::page::Page;
-use tandem_api::{MemberView, NodeView, Status};
+use tandem_http::client::Server;
+use tandem_http::page::Page;
+use tandem_http::{MemberView, NodeView, Status};
 use tandem_protocol::alarm::{Alarm, Severity};
 use tokio::time::sleep;
 

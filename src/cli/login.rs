@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use tandem_api::client::Server;
+use tandem_http::client::Server;
 
 use super::screen;
 

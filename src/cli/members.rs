@@ -9,9 +9,9 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use clap::Subcommand;
 use serde_json::{Value, json};
-use tandem_api::client::{ClientError, Server};
-use tandem_api::page::Page;
-use tandem_api::{MemberView, NodeView};
+use tandem_http::client::{ClientError, Server};
+use tandem_http::page::Page;
+use tandem_http::{MemberView, NodeView};
 use tandem_protocol::error::ErrorCode;
 use tokio::time::sleep;
 

@@ -115,7 +115,7 @@ impl Cli {
             Command::HashPassword { password_file } => {
                 hash(screen::read_password("Password", password_file.as_deref()))
             }
-            Command::ConvertDocument => tandem_api::conversion::serve(),
+            Command::ConvertDocument => tandem_http::conversion::serve(),
             Command::Manual { folder } => manual::write(&folder),
         };
         match result {

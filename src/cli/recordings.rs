@@ -6,9 +6,9 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Subcommand;
 use serde_json::{Value, json};
-use tandem_api::Kept;
-use tandem_api::client::Server;
-use tandem_api::page::Page;
+use tandem_http::Kept;
+use tandem_http::client::Server;
+use tandem_http::page::Page;
 
 use super::table::{Table, ago};
 

@@ -77,7 +77,7 @@ impl Arguments {
             }));
         }
         if self.staged {
-            tandem_api::demo::staged::begin(config.folder().to_owned());
+            tandem_http::demo::staged::begin(config.folder().to_owned());
         }
         for line in welcome(&config) {
             screen::say(&line);

@@ -2,8 +2,8 @@
 
 use serde_json::Value;
 use serde_json::json;
-use tandem_api::client::Server;
 use tandem_center::AgentId;
+use tandem_http::client::Server;
 
 use crate::script::Script;
 

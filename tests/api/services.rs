@@ -1,9 +1,9 @@
 //! Programs of services, and clients that want to be told of a part only.
 
 use serde_json::{Value, json};
-use tandem_api::client::Server;
 use tandem_center::flow::IvrResult;
 use tandem_center::{CallId, Seen};
+use tandem_http::client::Server;
 use tandem_settings::config::types::Secret;
 
 use crate::http::{is_described, refused};

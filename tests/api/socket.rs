@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use tandem_api::Patience;
-use tandem_api::backend::Backend as _;
-use tandem_api::memory::START;
 use tandem_center::{AgentId, Center, Command, NodeId};
+use tandem_http::Patience;
+use tandem_http::backend::Backend as _;
+use tandem_http::memory::START;
 
 use crate::script::Script;
 

@@ -10,7 +10,7 @@ use std::time::Duration;
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use serde_json::Value;
 use sha2::Sha256;
-use tandem_api::client::Server;
+use tandem_http::client::Server;
 use tandem_protocol::frame::{ClientFrame, Hello, ServerFrame};
 
 use crate::support::cluster::{Cluster, others};

@@ -152,7 +152,7 @@ fn node_on(ip: &str, calls_max: u32) -> (Node, SocketAddr) {
 }
 
 fn torture() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("sip/tests/torture")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("crates/sip/tests/torture")
 }
 
 /// The final answers to a message that the table takes for right; none at all is silence.

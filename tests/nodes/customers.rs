@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use tandem_api::client::{Cti, Server};
+use tandem_http::client::{Cti, Server};
 use tokio::runtime::Runtime;
 use tokio::time::timeout;
 

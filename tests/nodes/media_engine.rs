@@ -1,7 +1,7 @@
 //! The media engine over loopback sockets: what phones hear of each other.
 //!
 //! Each test is a call between [`Phone`]s, which are plain sockets that speak RTP. What the
-//! machines do in detail is tested in `media/`, under virtual time; here is only what needs
+//! machines do in detail is tested in `crates/media/`, under virtual time; here is only what needs
 //! threads, sockets or files.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};

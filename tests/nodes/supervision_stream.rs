@@ -7,10 +7,10 @@ use std::sync::mpsc::{Receiver, channel};
 use std::thread::sleep;
 use std::time::Duration;
 
-use tandem_api::ApiHandle;
 use tandem_center::{AgentId, Command, CommandId, Order, SessionId, WantedState};
 use tandem_client::protocol::{EventView, State};
 use tandem_client::{Client, News, NewsOf, Options};
+use tandem_http::ApiHandle;
 use tandem_settings::clock::unix_ms;
 
 use crate::support::inside::Inside;

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use tandem_api::client::{Cti, Server};
 use tandem_center::directory::{PasswordHash, Role};
 use tandem_center::{AgentId, Command, Directory, QueueId};
+use tandem_http::client::{Cti, Server};
 use tandem_settings::config::types::Secret;
 use tokio::time::timeout;
 

@@ -10,8 +10,8 @@ use std::path::Path;
 use anyhow::{Context as _, bail};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use tandem_api::client::Server;
-use tandem_api::invitation::{Invitation, Welcome};
+use tandem_http::client::Server;
+use tandem_http::invitation::{Invitation, Welcome};
 use tandem_settings::config::sections::Member;
 
 use super::super::login::on_one_thread;

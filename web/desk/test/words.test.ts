@@ -57,7 +57,7 @@ test("each key stands once in its form, and says what it is for", () => {
 });
 
 test("what nodes say is said in Chinese, and nothing that they do not say", () => {
-  const folders = ["settings/src/config", "node/src", "center/src/flow/parse", "center/src", "center/src/directory"];
+  const folders = ["crates/settings/src/config", "crates/node/src", "crates/center/src/flow/parse", "crates/center/src", "crates/center/src/directory"];
   const files = folders.flatMap((folder) => readdirSync(join(root, folder)).filter((file) => file.endsWith(".rs")).map((file) => readFileSync(join(root, folder, file), "utf8")));
   const source = files.join("\n").replace(/\\\n\s*/g, "").replace(/\s+/g, " ");
   // The parser of TOML says the first; the others have a part that is filled in.

@@ -1,0 +1,171 @@
+//! The call centre of the demonstration as files in a folder of its own: one node, or three.
+//!
+//! Owns the addresses and the configuration. Everything that the nodes write is in that folder, too.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::io;
+use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
+use std::path::{Path, PathBuf};
+
+use super::people::{COLLEAGUES, marked};
+use super::trunk;
+use crate::solutions::{self, Solution};
+
+/// What is the same on every node.
+const SHARED: &str = include_str!("../../../../config/demo/centre.toml");
+
+/// Where callers leave messages.
+const MESSAGE_FLOW: &str = include_str!("../../../../config/demo/message.toml");
+
+/// The queue that every solution has, and its number.
+pub(super) const OF_SOLUTIONS: &str = "service";
+
+const HTTP_PORT: u16 = 8080;
+const SIP_PORT: u16 = 5060;
+const CLUSTER_PORT: u16 = 7000;
+
+/// Where one node is.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Place {
+    pub(super) sip: SocketAddr,
+    pub(super) http: SocketAddr,
+    cluster: SocketAddr,
+}
+
+impl Place {
+    /// At this address, with the usual ports where nobody has them.
+    fn at(ip: Ipv4Addr) -> io::Result<Self> {
+        Ok(Self {
+            sip: free(ip, SIP_PORT)?,
+            http: free(ip, HTTP_PORT)?,
+            cluster: free(ip, CLUSTER_PORT)?,
+        })
+    }
+}
+
+/// The places of so many nodes, each at an address of its own from `first` on.
+pub(super) fn places(first: Ipv4Addr, count: u32) -> io::Result<Vec<Place>> {
+    (0..count).map(|more| Place::at(Ipv4Addr::from(u32::from(first) + more))).collect()
+}
+
+/// This port, or any other if somebody has it.
+fn free(ip: Ipv4Addr, port: u16) -> io::Result<SocketAddr> {
+    let is_free = |port| -> io::Result<SocketAddr> {
+        let tcp = TcpListener::bind((ip, port))?;
+        let at = tcp.local_addr()?;
+        UdpSocket::bind(at)?;
+        Ok(at)
+    };
+    is_free(port).or_else(|_| is_free(0))
+}
+
+/// Writes everything into `folder`; the file of each node. `phones` are those of the colleagues, in
+/// their order.
+pub(super) fn write(
+    folder: &Path,
+    places: &[Place],
+    (phones, trunk): (&[SocketAddr], SocketAddr),
+    solution: Option<Solution>,
+) -> io::Result<Vec<PathBuf>> {
+    fs::create_dir_all(folder.join("flows"))?;
+    let shared = match solution {
+        Some(solution) => {
+            let service =
+                solutions::serve(solutions::answers_in(folder), (places[0].http.ip(), 0))?
+                    .to_string();
+            solution.write(folder, &service)?;
+            solution.centre.replace(solutions::SERVICE, &service)
+        }
+        None => fs::write(folder.join("flows/message.toml"), MESSAGE_FLOW)
+            .map(|()| SHARED.to_owned())?,
+    };
+    let shared = shared.replace(trunk::SHIPPED_ADDRESS, &trunk.to_string());
+    let colleagues = colleagues(phones, solution.map(|_| &[OF_SOLUTIONS][..]));
+    let file = |node: usize| {
+        let file = folder.join(format!("node{}.toml", node + 1));
+        let own = own(folder, places, node);
+        fs::write(&file, format!("{own}{shared}\n{colleagues}")).map(|()| file)
+    };
+    (0..places.len()).map(file).collect()
+}
+
+/// The folder of a node's data.
+pub(super) fn data(folder: &Path, node: usize) -> PathBuf {
+    folder.join(format!("data{}", node + 1))
+}
+
+fn own(folder: &Path, places: &[Place], node: usize) -> String {
+    let Place { sip, http, cluster } = places[node];
+    let mut text = format!(
+        "[node]\nid = {}\ndata = {:?}\ndrain_seconds = 0\n\n[sip]\nudp = [\"{sip}\"]\n\
+         tcp = [\"{sip}\"]\n\n[http]\nlisten = \"{http}\"\n\n",
+        node + 1,
+        data(folder, node),
+    );
+    if places.len() == 1 {
+        return text;
+    }
+    let secret = "of a demonstration on loopback";
+    let _ = write!(text, "[cluster]\nlisten = \"{cluster}\"\nsecret = \"{secret}\"\n\n");
+    for (number, place) in places.iter().enumerate() {
+        let _ = write!(
+            text,
+            "[[cluster.member]]\nid = {}\naddress = \"{}\"\nhttp = \"{}\"\n\n",
+            number + 1,
+            place.cluster,
+            place.http,
+        );
+    }
+    text
+}
+
+fn colleagues(phones: &[SocketAddr], queues: Option<&[&str]>) -> String {
+    let mut text = String::new();
+    for (colleague, phone) in COLLEAGUES.iter().zip(phones) {
+        let id = colleague.id;
+        let _ = write!(
+            text,
+            "[[agent]]\nid = \"{id}\"\nname = {:?}\npassword = \"{id}\"\nqueues = {:?}\n\
+             device = \"sip:{id}@{phone}\"\nskills = {{ orders = {} }}\n\n",
+            marked(colleague.name),
+            queues.unwrap_or(colleague.queues),
+            colleague.orders,
+        );
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_settings::config::Config;
+
+    use super::*;
+
+    #[test]
+    fn nodes_take_what_is_written() {
+        let folder = tempfile::tempdir().unwrap();
+        let phones = vec!["127.0.0.1:9".parse().unwrap(); COLLEAGUES.len()];
+        for count in [1, 3] {
+            let places = places(Ipv4Addr::LOCALHOST, count).unwrap();
+            for file in write(folder.path(), &places, (&phones, phones[0]), None).unwrap() {
+                let config = Config::load(&file).unwrap_or_else(|error| panic!("{error}"));
+                assert_eq!(config.agent.len(), COLLEAGUES.len() + 3);
+                assert_eq!(config.moves_addresses(), count > 1);
+            }
+        }
+    }
+
+    #[tokio::test]
+    async fn the_shop_and_every_solution_call_customers_by_the_simulated_trunk() {
+        let folder = tempfile::tempdir().unwrap();
+        let (places, at) =
+            (places(Ipv4Addr::LOCALHOST, 1).unwrap(), "127.0.0.1:9".parse().unwrap());
+        for name in ["shop", "hotline", "etc", "utility", "car"] {
+            let files = write(folder.path(), &places, (&[], at), name.parse().ok()).unwrap();
+            let config = Config::load(&files[0]).unwrap_or_else(|error| panic!("{error}"));
+            let [trunk] = &config.trunk[..] else { panic!("{name} has not one trunk") };
+            assert_eq!((trunk.address.as_str(), &*trunk.prefix), ("sip:127.0.0.1:9", ""), "{name}");
+        }
+    }
+}

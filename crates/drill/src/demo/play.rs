@@ -1,0 +1,285 @@
+//! The order of events: a folder, the nodes in it, the people, and the end of all of them.
+
+use std::collections::BTreeMap;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, bail};
+use jiff::ZonedDateTime;
+use tandem_client::protocol::{EventView, State};
+use tandem_client::{Client, News, Options};
+use tandem_http::demo::staged;
+use tandem_records::orders::order::Reporter;
+use tandem_records::{Reader, has_calls};
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::mpsc;
+use tokio::task::{JoinHandle, spawn_blocking};
+use tokio::time::interval;
+
+use super::callers::Callers;
+use super::centre::{self, Place};
+use super::colleagues::AtWork;
+use super::history;
+use super::nodes::Nodes;
+use super::trunk::Trunk;
+use super::units;
+use crate::solutions::Solution;
+
+/// Between two packets of audio.
+const FRAME: Duration = Duration::from_millis(20);
+
+/// Who may look: Ana, the supervisor and the administrator.
+const PEOPLE: [&str; 3] = ["ana", "sue", "admin"];
+
+/// How long a node that somebody ended stays away.
+const RESTS: Duration = Duration::from_secs(20);
+
+/// How long a demonstration that was begun at a desk goes on when nobody looks.
+const UNWATCHED_MAX: Duration = Duration::from_secs(600);
+
+/// What is to be played.
+#[derive(Clone, Copy, Debug)]
+pub struct Order {
+    /// The address of the first node, on the loopback.
+    pub at: Ipv4Addr,
+    /// Three nodes instead of one.
+    pub cluster: bool,
+    /// It was begun at a desk: it ends with this process's input, and when nobody looks any more.
+    pub beside: bool,
+    /// In place of the small shop.
+    pub solution: Option<Solution>,
+}
+
+/// Refuses to play where real calls were taken: at the centre with this data directory.
+///
+/// # Errors
+/// There were some, or that cannot be seen.
+pub fn check(data: &Path) -> anyhow::Result<()> {
+    let records = Reader::of_node(data);
+    if records.file().exists() && has_calls(&records.connect()?)? {
+        bail!(
+            "real calls were taken here ({}), which a demonstration could be mistaken for: begin it in \
+             another folder",
+            data.display()
+        );
+    }
+    Ok(())
+}
+
+/// Plays until this process is told to end. `begun` is told where the desk is once everything is there.
+///
+/// # Errors
+/// What stands in the way of starting.
+pub async fn play(order: Order, begun: impl FnOnce(&[String])) -> anyhow::Result<()> {
+    let folder = tempfile::Builder::new().prefix("tandem-demo-").tempdir();
+    let folder = folder.context("a demonstration needs a folder for its data")?;
+    let played = in_folder(order, folder.path(), begun).await;
+    let path = folder.path().to_owned();
+    folder.close().with_context(|| format!("{} cannot be deleted", path.display()))?;
+    played
+}
+
+async fn in_folder(
+    order: Order,
+    folder: &Path,
+    begun: impl FnOnce(&[String]),
+) -> anyhow::Result<()> {
+    let places = centre::places(order.at, if order.cluster { 3 } else { 1 });
+    let places = places.with_context(|| format!("{} cannot be used", order.at))?;
+    let colleagues = AtWork::all(IpAddr::V4(order.at))?;
+    let phones: Vec<SocketAddr> = colleagues.iter().map(AtWork::phone).collect::<Result<_, _>>()?;
+    let mut trunk = Trunk::new(IpAddr::V4(order.at))?;
+    let configs = centre::write(folder, &places, (&phones, trunk.address()?), order.solution)?;
+    let (mut nodes, mut lost) = Nodes::start(&configs)?;
+    let mut ended = std::pin::pin!(told_to_end(order.beside));
+    tokio::select! {
+        ready = nodes.wait_ready(&places) => ready?,
+        told = &mut ended => return told.map_err(Into::into),
+    }
+    // Nobody who wants to take a call waits for it.
+    let is_over = Arc::new(AtomicBool::new(false));
+    let with_past = if order.solution.is_some() { 0 } else { places.len() };
+    let past = remember(folder, with_past, Arc::clone(&is_over));
+    let mut stage = Stage::new(&places, colleagues, order.solution);
+    begun(&stage.servers);
+    let mut frames = interval(FRAME);
+    let mut again: Option<Instant> = None;
+    loop {
+        tokio::select! {
+            _ = frames.tick() => {
+                stage.step();
+                trunk.step();
+            }
+            news = stage.news.next() => stage.hear(news),
+            Some(number) = lost.recv() => {
+                nodes.lose(number).await;
+                again = Some(Instant::now() + RESTS);
+            }
+            told = &mut ended => {
+                told?;
+                break;
+            }
+        }
+        if order.beside && stage.unwatched() > UNWATCHED_MAX {
+            break;
+        }
+        if again.is_none() && nodes.are_gone() {
+            bail!("the nodes have ended: {}", nodes.last_lines(0));
+        }
+        if again.take_if(|at| *at <= Instant::now()).is_some() {
+            nodes.start_again()?;
+        }
+    }
+    is_over.store(true, Ordering::Relaxed);
+    nodes.end().await;
+    // Nothing is written any more when the folder is deleted.
+    past.await.map_err(Into::into)
+}
+
+/// Gives each node the same past, one after the other.
+fn remember(folder: &Path, nodes: usize, is_over: Arc<AtomicBool>) -> JoinHandle<()> {
+    let (now, folder) = (ZonedDateTime::now(), folder.to_owned());
+    spawn_blocking(move || {
+        for node in 0..nodes {
+            if let Err(error) = history::write(&centre::data(&folder, node), &now, &is_over) {
+                tracing::warn!("reports have no past: {error:#}");
+            }
+        }
+    })
+}
+
+async fn told_to_end(beside: bool) -> std::io::Result<()> {
+    let input = async {
+        if beside {
+            let _ended = staged::input_ended().await;
+        } else {
+            std::future::pending::<()>().await;
+        }
+    };
+    let mut terminate = signal(SignalKind::terminate())?;
+    let mut interrupt = signal(SignalKind::interrupt())?;
+    tokio::select! {
+        _ = terminate.recv() => (),
+        _ = interrupt.recv() => (),
+        () = input => (),
+    }
+    Ok(())
+}
+
+/// Everybody who is played, and what the centre says of them.
+struct Stage {
+    servers: Vec<String>,
+    callers: Callers,
+    colleagues: Vec<AtWork>,
+    /// Which colleague talks to whom, for who opens their orders.
+    talks: mpsc::Sender<(String, Reporter)>,
+    /// Of those who may look, who is there.
+    looks: BTreeMap<String, bool>,
+    /// When somebody looked last.
+    looked: Instant,
+    news: tandem_client::NewsOf,
+    _watches: Client,
+}
+
+impl Stage {
+    fn new(places: &[Place], mut colleagues: Vec<AtWork>, solution: Option<Solution>) -> Self {
+        let servers: Vec<String> =
+            places.iter().map(|place| format!("http://{}", place.http)).collect();
+        let known: Vec<&str> = servers.iter().map(String::as_str).collect();
+        colleagues.iter_mut().for_each(|colleague| colleague.sign_in(&known));
+        let options =
+            Options { sign_in: Some(false), ..Options::new(&known, PEOPLE[2], PEOPLE[2]) };
+        let (watches, news) = Client::start(options);
+        let callers = Callers::new(
+            places.iter().map(|place| place.sip).collect(),
+            solution.map(|_| centre::OF_SOLUTIONS),
+        );
+        let (talks, told) = mpsc::channel(colleagues.len());
+        if let Some(solution) = solution {
+            tokio::spawn(solution.furnish(places[0].http));
+            tokio::spawn(units::work(solution, servers.clone(), told));
+        }
+        let (looks, looked) = (BTreeMap::new(), Instant::now());
+        Self { servers, callers, colleagues, talks, looks, looked, news, _watches: watches }
+    }
+
+    fn step(&mut self) {
+        let is_watched = self.looks.values().any(|is_there| *is_there);
+        if is_watched {
+            self.looked = Instant::now();
+        }
+        self.colleagues.iter_mut().for_each(AtWork::step);
+        self.callers.step(is_watched);
+    }
+
+    /// How long nobody has looked.
+    fn unwatched(&self) -> Duration {
+        self.looked.elapsed()
+    }
+
+    fn hear(&mut self, news: Option<News>) {
+        match news {
+            Some(News::Snapshot(snapshot)) => {
+                for agent in &snapshot.agents {
+                    self.is(&agent.id, agent.state, agent.call.as_deref());
+                }
+            }
+            Some(News::Events(events)) => {
+                for event in &events.events {
+                    self.happened(event);
+                }
+            }
+            _ => (),
+        }
+    }
+
+    fn happened(&mut self, event: &EventView) {
+        if let EventView::AgentState { agent, state, call, .. } = event {
+            self.is(agent, *state, call.as_deref());
+        } else if let EventView::Established { agent, call, .. } = event {
+            if !PEOPLE.contains(&&**agent) {
+                let (name, phone) = (call.caller.name.clone(), Some(call.caller.number.clone()));
+                let caller =
+                    Reporter { name, phone, call: Some(call.id.clone()), ..Reporter::default() };
+                let _without_orders = self.talks.try_send((agent.clone(), caller));
+            }
+            self.callers.answered(&call.caller.number);
+        }
+    }
+
+    fn is(&mut self, agent: &str, state: State, call: Option<&str>) {
+        if let Some(colleague) = self.colleagues.iter_mut().find(|one| one.id() == agent) {
+            colleague.is(state, call);
+        }
+        if PEOPLE.contains(&agent) {
+            self.looks.insert(agent.to_owned(), state != State::LoggedOut);
+        }
+        if agent == PEOPLE[0] {
+            self.callers.ana_is(state == State::Ready);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_cluster::records::Records;
+    use tandem_records::CallRecords;
+
+    use super::*;
+
+    #[test]
+    fn it_is_refused_where_calls_were_taken() {
+        let folder = tempfile::tempdir().unwrap();
+        check(folder.path()).unwrap();
+        let reader = Reader::of_node(folder.path());
+        std::fs::create_dir_all(reader.file().parent().unwrap()).unwrap();
+        drop(Records::open(reader.file(), Box::new(CallRecords)).unwrap());
+        check(folder.path()).unwrap();
+        history::write(folder.path(), &ZonedDateTime::now(), &AtomicBool::new(false)).unwrap();
+        let refused = check(folder.path()).unwrap_err().to_string();
+        assert!(refused.contains(&folder.path().display().to_string()), "{refused}");
+    }
+}

@@ -1,0 +1,195 @@
+//! Whole call centres that start by their names: the folders of `config/solutions`, and the sample web service that
+//! their flows ask.
+//!
+//! A solution is configuration only. Its files are written once and are the user's from then on.
+
+use std::collections::BTreeMap;
+use std::net::{SocketAddr, TcpListener};
+use std::path::{Path, PathBuf};
+use std::str::FromStr;
+use std::time::Duration;
+use std::{fs, io};
+
+use actix_web::{App, HttpRequest, HttpResponse, HttpServer, web};
+use serde_json::{Value, json};
+use tandem_http::client::{ClientError, Server};
+use tandem_records::knowledge::samples::KnowledgeSampled;
+use tandem_settings::config::types::Secret;
+
+/// Where the shipped flows ask.
+pub const SERVICE: &str = "127.0.0.1:8099";
+
+/// What stands before a solution in the file of its node.
+const OF_THE_NODE: &str = "[sip]\nudp = [\"127.0.0.1:5060\"]\ntcp = [\"127.0.0.1:5060\"]\n\n\
+                           [http]\nlisten = \"127.0.0.1:8080\"\n\n";
+
+/// A solution.
+#[derive(Clone, Copy, Debug)]
+pub struct Solution {
+    name: &'static str,
+    pub(crate) centre: &'static str,
+    flow: &'static str,
+    /// For customers who write.
+    written: Option<&'static str>,
+    /// Its articles, and the questions of its exam.
+    knowledge: Option<(&'static str, &'static str)>,
+    /// What its web service answers, by path.
+    service: Option<&'static str>,
+    /// A customer to try it with.
+    customer: Option<&'static str>,
+    /// What simulated callers want, and what units reply.
+    pub(crate) samples: &'static str,
+}
+
+macro_rules! file {
+    ($($part:literal),*) => {
+        include_str!(concat!("../../../config/solutions/", $($part),*))
+    };
+}
+
+macro_rules! named {
+    ($name:literal) => {
+        Solution {
+            name: $name,
+            centre: file!($name, "/centre.toml"),
+            flow: file!($name, "/flows/main.toml"),
+            written: None,
+            knowledge: None,
+            service: None,
+            customer: None,
+            samples: "[]",
+        }
+    };
+}
+
+macro_rules! with_channels {
+    ($name:literal) => {
+        Solution {
+            written: Some(file!($name, "/flows/written.toml")),
+            knowledge: Some((file!($name, "/articles.json"), file!($name, "/questions.json"))),
+            service: Some(file!($name, "/service.json")),
+            samples: file!($name, "/samples.json"),
+            ..named!($name)
+        }
+    };
+}
+
+const ALL: [Solution; 4] = [
+    with_channels!("hotline"),
+    with_channels!("etc"),
+    Solution {
+        samples: file!("utility/samples.json"),
+        service: Some(file!("utility/service.json")),
+        ..named!("utility")
+    },
+    Solution {
+        service: Some(file!("car/service.json")),
+        customer: Some(file!("car/customer.json")),
+        ..named!("car")
+    },
+];
+
+impl FromStr for Solution {
+    type Err = String;
+
+    fn from_str(name: &str) -> Result<Self, String> {
+        let found = ALL.into_iter().find(|of| of.name.eq_ignore_ascii_case(name));
+        found.ok_or_else(|| format!("there are {}", ALL.map(|of| of.name).join(", ")))
+    }
+}
+
+impl Solution {
+    /// The file of its node in the working directory, and whether it had to be written.
+    ///
+    /// # Errors
+    /// It cannot be.
+    pub fn install(&self) -> io::Result<(PathBuf, bool)> {
+        let folder = PathBuf::from(format!("tandem-{}", self.name));
+        let file = folder.join("node.toml");
+        let is_new = !file.exists();
+        if is_new {
+            self.write(&folder, SERVICE)?;
+            fs::write(
+                &file,
+                format!("[node]\ndata = {:?}\n\n{OF_THE_NODE}{}", folder.join("data"), self.centre),
+            )?;
+        }
+        Ok((file, is_new))
+    }
+
+    /// Writes all but the file of the node, for a web service at this address.
+    pub(crate) fn write(&self, folder: &Path, service: &str) -> io::Result<()> {
+        fs::create_dir_all(folder.join("flows"))?;
+        fs::write(folder.join("flows/main.toml"), self.flow.replace(SERVICE, service))?;
+        self.written.map_or(Ok(()), |flow| {
+            fs::write(folder.join("flows/written.toml"), flow.replace(SERVICE, service))
+        })?;
+        self.service.map_or(Ok(()), |answers| fs::write(answers_in(folder), answers))
+    }
+
+    /// Gives a new node its sample customer, its articles and its exam, as soon as it is up.
+    pub async fn furnish(self, node: SocketAddr) {
+        for _ in 0..120 {
+            match self.give_samples(node).await {
+                Ok(()) => return,
+                Err(error) => tracing::debug!(%error, "the samples have to wait"),
+            }
+            tokio::time::sleep(Duration::from_millis(500)).await;
+        }
+        tracing::warn!("the samples were not added");
+    }
+
+    async fn give_samples(self, node: SocketAddr) -> anyhow::Result<()> {
+        let (admin, read) =
+            (logged_in(&format!("http://{node}"), "admin").await?, serde_json::from_str::<Value>);
+        if let Some(customer) = self.customer {
+            admin
+                .put::<Value>("/api/v1/customers/0000000000004711?command=sample", &read(customer)?)
+                .await?;
+        }
+        let Some((articles, questions)) = self.knowledge else { return Ok(()) };
+        let taken: KnowledgeSampled =
+            admin.post("/api/v1/knowledge/samples", &read(articles)?).await?;
+        for (language, title) in [("zh", "上岗培训"), ("en", "Basic training")] {
+            let articles: BTreeMap<_, _> = taken
+                .numbers
+                .iter()
+                .filter_map(|(key, of)| Some((key, of.get(language)?)))
+                .collect();
+            let exam = json!({ "title": title, "certificate": self.name, "language": language, "articles": articles, "questions": read(questions)? });
+            admin.post::<Value>("/api/v1/learning/samples", &exam).await?;
+        }
+        Ok(())
+    }
+}
+
+/// One of a solution's people, whose password is their name.
+pub(crate) async fn logged_in(server: &str, person: &str) -> Result<Server, ClientError> {
+    let mut server = Server::new(server)?;
+    server.log_in(person, &Secret::new(person)).await?;
+    Ok(server)
+}
+
+/// The file with the answers of the sample web service.
+#[must_use]
+pub fn answers_in(folder: &Path) -> PathBuf {
+    folder.join("service.json")
+}
+
+/// Starts the sample web service, which reads its file for each request. Within a Tokio runtime.
+///
+/// # Errors
+/// It cannot listen there.
+pub fn serve(answers: PathBuf, at: impl std::net::ToSocketAddrs) -> io::Result<SocketAddr> {
+    let listener = TcpListener::bind(at)?;
+    let at = listener.local_addr()?;
+    let answer = move |request: HttpRequest| {
+        let all: Option<Value> =
+            fs::read(&answers).ok().and_then(|text| serde_json::from_slice(&text).ok());
+        let found = all.and_then(|all| Some(HttpResponse::Ok().json(all.get(request.path())?)));
+        std::future::ready(found.unwrap_or_else(|| HttpResponse::NotFound().finish()))
+    };
+    let server = HttpServer::new(move || App::new().default_service(web::to(answer.clone())));
+    tokio::spawn(server.workers(1).disable_signals().listen(listener)?.run());
+    Ok(at)
+}

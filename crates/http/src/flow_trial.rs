@@ -1,0 +1,260 @@
+//! A flow that is tried without a telephone: what a caller would hear, for what they do.
+//!
+//! Nothing is kept between two questions: each brings all that the caller has done so far. No web service
+//! is asked and nobody is called; whoever tries the flow says what would have come.
+
+use std::collections::BTreeMap;
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_center::flow::{
+    self, Action, CALLED_NUMBER, CALLER_NUMBER, Context, Flow, IvrResult, Next, Position, Prompt,
+    Variables,
+};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words::Role;
+
+use super::body::json;
+use super::commands::require;
+use super::configuration::DRAFT_BYTES_MAX;
+use super::routes::Who;
+use super::shared::Api;
+
+/// Things that a caller does in one trial.
+const DEEDS_MAX: usize = 500;
+
+/// A flow, and what the caller has done so far.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(super) struct FlowTrial {
+    /// The flow, as TOML.
+    pub(super) text: String,
+    /// The caller's number.
+    #[serde(default)]
+    pub(super) caller: String,
+    /// The dialled number.
+    #[serde(default)]
+    pub(super) called: String,
+    /// Whether all calendars are closed.
+    #[serde(default)]
+    pub(super) closed: bool,
+    /// What the caller did, at each place where the flow waits, 500 at most.
+    #[serde(default)]
+    pub(super) deeds: Vec<Deed>,
+}
+
+/// What happened where a flow waited.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "deed", rename_all = "kebab-case", deny_unknown_fields)]
+pub(super) enum Deed {
+    /// The caller listened to the end, said the message, or the program gave the call back.
+    Listened,
+    /// The caller pressed these keys.
+    Pressed { keys: String },
+    /// Nothing happened in time.
+    Waited,
+    /// The web service answered with these variables.
+    Answered { fields: BTreeMap<String, String> },
+    /// The web service or the program failed.
+    Failed,
+}
+
+/// The course of the flow so far.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+pub(super) struct FlowTrialView {
+    /// Each place where the flow waited, and where it waits now.
+    pub(super) places: Vec<TrialPlace>,
+    /// How the flow ended, if it did.
+    pub(super) end: Option<TrialEnd>,
+    /// The variables now.
+    pub(super) variables: BTreeMap<String, String>,
+}
+
+/// A place where a flow waits.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+pub(super) struct TrialPlace {
+    /// The step.
+    pub(super) step: String,
+    /// What the flow waits for.
+    pub(super) waits: Waits,
+    /// What the caller hears.
+    pub(super) hears: Vec<TrialPrompt>,
+    /// The address of the web service.
+    pub(super) url: Option<String>,
+}
+
+/// What a flow waits for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Waits {
+    /// The end of prompts, or a key.
+    Prompts,
+    /// Keys.
+    Keys,
+    /// A web service.
+    Web,
+    /// A message of the caller.
+    Message,
+    /// A program.
+    Service,
+}
+
+/// What a caller hears.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+pub(super) struct TrialPrompt {
+    /// The words, or the name of the file.
+    pub(super) text: String,
+    /// The language of the words; none of a file.
+    pub(super) language: Option<String>,
+}
+
+/// How a flow ended.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "end", rename_all = "kebab-case")]
+pub(super) enum TrialEnd {
+    /// The caller waits for an agent.
+    Queue {
+        /// The queue.
+        queue: String,
+        /// What the agent sees.
+        data: BTreeMap<String, String>,
+    },
+    /// The caller is connected.
+    Number {
+        /// The number.
+        number: String,
+    },
+    /// The call has ended.
+    HungUp {
+        /// The cause, as in the step `hang_up`.
+        cause: String,
+    },
+    /// The caller hangs up and is called back.
+    CallBack {
+        /// The number to call; without it, the caller's own.
+        number: Option<String>,
+    },
+}
+
+pub(super) async fn tried(
+    api: web::Data<Api>,
+    who: Who,
+    body: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who.0, Role::Administrator)?;
+    let trial: FlowTrial = json(&who.0, body, (DRAFT_BYTES_MAX, "a trial")).await?;
+    if trial.deeds.len() > DEEDS_MAX {
+        let message = format!("a trial has at most {DEEDS_MAX} deeds");
+        return Err(ErrorBody::new(ErrorCode::TooLarge, message));
+    }
+    let around = api.backend.publisher().map(|publisher| publisher.surroundings());
+    let flow = Flow::parse_in("trial", &trial.text, &around.unwrap_or_default());
+    let flow = flow.map_err(|errors| {
+        let first = errors.first().map(ToString::to_string).unwrap_or_default();
+        ErrorBody::new(ErrorCode::BadConfiguration, first)
+    })?;
+    Ok(HttpResponse::Ok().json(play(&flow, trial)))
+}
+
+fn play(flow: &Flow, trial: FlowTrial) -> FlowTrialView {
+    let mut variables = Variables::default();
+    variables.set(CALLER_NUMBER, &trial.caller);
+    variables.set(CALLED_NUMBER, &trial.called);
+    let is_open = !trial.closed;
+    let open = |_: &str| is_open;
+    let mut places = Vec::new();
+    let mut next = flow::start(flow, &mut variables, Context { open: &open, rated: &mut vec![] });
+    let mut deeds = trial.deeds.into_iter();
+    let end = loop {
+        if let Some(end) = ended(&next) {
+            break Some(end);
+        }
+        let Next::Act(position, action) = next else { break None };
+        places.push(place(&position, action));
+        let Some(deed) = deeds.next() else { break None };
+        let result = result(deed, places.last().map(|place| place.waits));
+        let context = Context { open: &open, rated: &mut vec![] };
+        next = flow::resume(flow, &position, result, &mut variables, context);
+    };
+    let variables = variables.iter().map(|(name, value)| (name.to_owned(), value.to_owned()));
+    FlowTrialView { places, end, variables: variables.collect() }
+}
+
+fn place(position: &Position, action: Action) -> TrialPlace {
+    let (waits, prompts, url) = match action {
+        Action::Play { prompts, .. } => (Waits::Prompts, prompts, None),
+        Action::Collect { prompts, .. } => (Waits::Keys, prompts, None),
+        Action::Http(request) => (Waits::Web, Vec::new(), Some(request.url)),
+        Action::Record { .. } => (Waits::Message, Vec::new(), None),
+        Action::Music { .. } => (Waits::Prompts, vec![Prompt::File("♪".to_owned())], None),
+        Action::Await(_) => (Waits::Service, Vec::new(), None),
+    };
+    let hears = prompts.into_iter().map(|prompt| match prompt {
+        Prompt::File(text) => TrialPrompt { text, language: None },
+        Prompt::Text { language, text } => TrialPrompt { text, language: Some(language) },
+    });
+    TrialPlace { step: position.step.to_string(), waits, hears: hears.collect(), url }
+}
+
+fn result(deed: Deed, waits: Option<Waits>) -> IvrResult {
+    match deed {
+        Deed::Listened if waits == Some(Waits::Message) => {
+            IvrResult::Left { message: "message".to_owned() }
+        }
+        Deed::Listened => IvrResult::Finished,
+        Deed::Pressed { keys } => IvrResult::Digits { digits: keys },
+        Deed::Waited => IvrResult::NoInput,
+        Deed::Answered { fields } => IvrResult::Http { ok: true, fields },
+        Deed::Failed if waits == Some(Waits::Web) => {
+            IvrResult::Http { ok: false, fields: BTreeMap::new() }
+        }
+        Deed::Failed => IvrResult::Failed { reason: "tried".to_owned() },
+    }
+}
+
+fn ended(next: &Next) -> Option<TrialEnd> {
+    Some(match next {
+        Next::Enqueue { queue, data, .. } => {
+            TrialEnd::Queue { queue: queue.clone(), data: data.clone() }
+        }
+        Next::Transfer { number, .. } => TrialEnd::Number { number: number.clone() },
+        Next::HangUp { cause, .. } => TrialEnd::HungUp { cause: cause.name().to_owned() },
+        Next::CallBack { number, .. } => TrialEnd::CallBack { number: number.clone() },
+        Next::Act(..) => return None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn demo(deeds: Vec<Deed>) -> FlowTrialView {
+        let text = include_str!("../../../config/flows/demo.toml").to_owned();
+        let flow = Flow::parse("demo", &text).unwrap();
+        let (caller, called) = ("4711".to_owned(), "1000".to_owned());
+        play(&flow, FlowTrial { text, caller, called, closed: false, deeds })
+    }
+
+    #[test]
+    fn a_caller_listens_presses_and_waits_for_an_agent() {
+        let first = demo(vec![]);
+        assert_eq!((first.places.len(), first.end), (1, None));
+        assert_eq!(first.places[0].hears[0].text, "Welcome to Tandem.");
+        let view = demo(vec![Deed::Listened, Deed::Pressed { keys: "1".into() }]);
+        assert_eq!(view.places[1].waits, Waits::Keys);
+        let data = [("reason".to_owned(), "sales".to_owned())].into();
+        assert_eq!(view.end, Some(TrialEnd::Queue { queue: "sales".into(), data }));
+    }
+
+    #[test]
+    fn web_services_say_what_is_tried() {
+        let account = Deed::Pressed { keys: "12345".into() };
+        let mut deeds = vec![Deed::Listened, Deed::Pressed { keys: "2".into() }, account];
+        let asked = demo(deeds.clone());
+        let url = asked.places.last().unwrap().url.as_deref();
+        assert_eq!(url, Some("http://127.0.0.1:8099/customers/12345?caller=4711"));
+        deeds.push(Deed::Answered { fields: [("tier".into(), "gold".into())].into() });
+        assert_eq!(demo(deeds).places.last().unwrap().step, "greet_gold");
+    }
+}

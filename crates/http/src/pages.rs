@@ -1,0 +1,107 @@
+//! The desk: pages for agents, supervisors and administrators, which are in the program.
+//!
+//! They are built from `web/desk` and asked for nothing that the API does not give to everybody.
+//! A program that was built without them says how to build them.
+
+use actix_web::http::header::{
+    CACHE_CONTROL, CONTENT_ENCODING, CONTENT_SECURITY_POLICY, CONTENT_TYPE, REFERRER_POLICY,
+    X_CONTENT_TYPE_OPTIONS,
+};
+use actix_web::{HttpResponse, web};
+use rust_embed::RustEmbed;
+use tandem_protocol::error::ErrorBody;
+
+use super::sessions::servers;
+use super::shared::Api;
+
+/// What `npm run build` made: each file compressed, since every browser takes that. Programs for
+/// development read it from the disk.
+#[derive(RustEmbed)]
+#[folder = "../../web/desk/dist/pages"]
+#[allow_missing = true]
+struct Files;
+
+const MISSING: &str = "<!doctype html><title>Tandem</title><h1>The desk is not in this program</h1>\
+    <p>It was built without its pages. With Node.js 20.19 or newer, <code>make run</code> builds both; \
+    or <code>npm --prefix web/desk ci</code> and <code>npm --prefix web/desk run build</code>, and then the \
+    program again.<p>The API is here: <a href=\"/api/v1/openapi.json\">openapi.json</a>.";
+
+pub(super) fn configure(config: &mut web::ServiceConfig) {
+    config
+        .route("/", web::get().to(index))
+        .route("/assets/{name}", web::get().to(asset))
+        .route("/chat.js", web::get().to(script))
+        .route("/chat/{id}", web::get().to(chat))
+        .route("/favicon.ico", web::get().to(HttpResponse::NoContent));
+}
+
+async fn index(api: web::Data<Api>) -> HttpResponse {
+    let mut response = HttpResponse::Ok();
+    response
+        .insert_header((CONTENT_SECURITY_POLICY, policy(&api)))
+        .insert_header((X_CONTENT_TYPE_OPTIONS, "nosniff"))
+        .insert_header((REFERRER_POLICY, "no-referrer"))
+        .insert_header(("Permissions-Policy", "microphone=(self), camera=(), geolocation=()"))
+        .insert_header((CACHE_CONTROL, "no-cache"))
+        .insert_header((CONTENT_TYPE, "text/html; charset=utf-8"));
+    match Files::get("index.html.gz") {
+        Some(file) => response.insert_header((CONTENT_ENCODING, "gzip")).body(file.data),
+        None => response.body(MISSING),
+    }
+}
+
+/// The web chat, for any site.
+async fn script() -> Result<HttpResponse, ErrorBody> {
+    let file = Files::get("chat.js.gz")
+        .ok_or_else(|| ErrorBody::not_found("this program was built without its pages"))?;
+    Ok(HttpResponse::Ok()
+        .insert_header((CONTENT_TYPE, "text/javascript; charset=utf-8"))
+        .insert_header((CONTENT_ENCODING, "gzip"))
+        .insert_header((X_CONTENT_TYPE_OPTIONS, "nosniff"))
+        .insert_header(("Cross-Origin-Resource-Policy", "cross-origin"))
+        .insert_header(("Access-Control-Allow-Origin", "*"))
+        .insert_header((CACHE_CONTROL, "public, max-age=300, stale-while-revalidate=86400"))
+        .body(file.data))
+}
+
+/// A page that is only a chat. The id is a configured name, which has nothing to escape.
+async fn chat(api: web::Data<Api>, id: web::Path<String>) -> Result<HttpResponse, ErrorBody> {
+    let channel =
+        api.backend.channels().and_then(|of| of.configured(&id)).filter(|of| of.chat.is_some());
+    let id = channel.ok_or_else(|| ErrorBody::not_found("there is no such chat"))?.id;
+    let page = format!(
+        "<!doctype html><html lang=en><meta charset=utf-8><meta name=viewport content='width=device-width,initial-scale=1'>\
+         <title>Chat</title><body><script src=/chat.js data-channel='{id}' data-page></script>"
+    );
+    Ok(HttpResponse::Ok()
+        .insert_header((CONTENT_SECURITY_POLICY, policy(&api)))
+        .content_type("text/html; charset=utf-8")
+        .body(page))
+}
+
+/// Their names change with what is in them, so they are kept for good.
+async fn asset(name: web::Path<String>) -> Result<HttpResponse, ErrorBody> {
+    let file = Files::get(&format!("assets/{name}.gz"));
+    let file = file.ok_or_else(|| ErrorBody::not_found(format!("there is no page {name}")))?;
+    let kind = mime_guess::from_path(&*name).first_or_octet_stream();
+    Ok(HttpResponse::Ok()
+        .insert_header((CONTENT_TYPE, kind.to_string()))
+        .insert_header((CONTENT_ENCODING, "gzip"))
+        .insert_header((X_CONTENT_TYPE_OPTIONS, "nosniff"))
+        .insert_header((CACHE_CONTROL, "public, max-age=31536000, immutable"))
+        .body(file.data))
+}
+
+/// Scripts come from here only and stand in no page; talk goes to the cluster's nodes. Styles are
+/// written by the components at run time.
+fn policy(api: &Api) -> String {
+    let nodes: String = servers(api)
+        .iter()
+        .map(|at| format!(" http://{at} https://{at} ws://{at} wss://{at}"))
+        .collect();
+    format!(
+        "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' blob: data:; \
+         font-src 'self' data:; media-src 'self' blob: data:; worker-src 'self' blob:; \
+         connect-src 'self'{nodes}; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+    )
+}

@@ -1,0 +1,92 @@
+//! What the node shows browsers: the certificate that holds now, and the answers that an authority
+//! wants to see.
+//!
+//! Owns neither files nor orders; [`tandem_http::https::keeper`] puts in here what it has. A connection that is open
+//! keeps the certificate that it began with.
+
+pub mod identity;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError, RwLock};
+
+use rustls::server::{ClientHello, ResolvesServerCert};
+use rustls::sign::CertifiedKey;
+
+use crate::certificate::identity::Identity;
+
+/// How long before its end a certificate is an alarm. One by ACME is replaced a month before, so that
+/// two weeks of failures have passed by then.
+const SOON_MS: u64 = 14 * 86_400_000;
+
+/// Answers that wait for an authority: one for each name of an order, and an order at a time.
+const ANSWERS_MAX: usize = 100;
+
+/// See the file.
+#[derive(Debug, Default)]
+pub struct Shown {
+    identity: RwLock<Option<Arc<Identity>>>,
+    answers: Mutex<BTreeMap<String, String>>,
+}
+
+impl Shown {
+    /// From now on this one is shown.
+    pub fn show(&self, identity: Identity) {
+        let mut shown = self.identity.write().unwrap_or_else(PoisonError::into_inner);
+        *shown = Some(Arc::new(identity));
+    }
+
+    /// What is shown; none before there is one.
+    #[must_use]
+    pub fn identity(&self) -> Option<Arc<Identity>> {
+        self.identity.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// For how many seconds the certificate still holds; 0 without one, below 0 when it is over.
+    #[must_use]
+    pub fn expires_in(&self, now_ms: u64) -> i64 {
+        let left = |identity: Arc<Identity>| {
+            let left = i128::from(identity.expires_ms) - i128::from(now_ms);
+            i64::try_from(left.div_euclid(1_000)).unwrap_or(i64::MAX)
+        };
+        self.identity().map_or(0, left)
+    }
+
+    /// What an operator is told when it is time to look.
+    #[must_use]
+    pub fn expires_soon(&self, now_ms: u64) -> Option<String> {
+        let identity = self.identity().filter(|it| it.expires_ms < now_ms + SOON_MS)?;
+        let names = identity.names.join(", ");
+        Some(match identity.expires_ms.checked_sub(now_ms) {
+            Some(left) => {
+                format!("the certificate for {names} expires in {} days", left / 86_400_000)
+            }
+            None => format!("the certificate for {names} has expired, and browsers refuse it"),
+        })
+    }
+
+    /// The authority will ask for this.
+    pub fn answer(&self, token: &str, answer: String) {
+        let mut answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
+        if answers.len() >= ANSWERS_MAX {
+            answers.clear();
+        }
+        answers.insert(token.to_owned(), answer);
+    }
+
+    /// What it is to see there.
+    pub fn answer_of(&self, token: &str) -> Option<String> {
+        let answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
+        answers.get(token).cloned()
+    }
+
+    /// The order is over.
+    pub fn forget_answers(&self) {
+        self.answers.lock().unwrap_or_else(PoisonError::into_inner).clear();
+    }
+}
+
+impl ResolvesServerCert for Shown {
+    fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
+        self.identity().map(|identity| Arc::clone(&identity.key))
+    }
+}

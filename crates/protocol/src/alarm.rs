@@ -1,0 +1,376 @@
+//! What an operator can be alarmed of, each with how bad it is and what to do. When it is so is for the node to say.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// How urgent it is.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
+#[serde(rename_all = "kebab-case")]
+pub enum Severity {
+    /// It can wait until the morning.
+    Ticket,
+    /// It needs attention now.
+    Page,
+}
+
+/// What can be alarmed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Kind {
+    /// A node is lost: its process is gone, or it is cut off.
+    NodeMissed,
+    /// A node that was stopped on purpose does not come back.
+    NodeStopped,
+    /// A node has much less of the log than the leader.
+    NodeLagging,
+    /// The service address of a node that takes calls, and its calls, are at another one.
+    TakenOver,
+    /// No node leads.
+    NoLeader,
+    /// This node may not act for its calls.
+    LeaseLost,
+    /// This node's own service address is not open here.
+    AddressMissing,
+    /// The clock of this node differs from the cluster's time.
+    ClockOff,
+    /// The cluster's time has jumped far ahead, and nobody has confirmed it.
+    ClockJumped,
+    /// There is too little room on the disk for new calls.
+    DiskLow,
+    /// Writing fails, or takes very long.
+    DiskFailing,
+    /// This node's database of records is damaged.
+    RecordsDamaged,
+    /// Complete recordings are on this node only.
+    CopiesWaiting,
+    /// Calls are refused since tasks run late or commits wait.
+    Overload,
+    /// There are as many calls as are configured.
+    CallsFull,
+    /// A trunk does not answer this node.
+    TrunkUnreached,
+    /// The provider of a trunk does not take this node's registration.
+    TrunkUnregistered,
+    /// The HTTPS certificate expires soon, or has expired.
+    CertificateExpires,
+    /// The files of this node differ from the configuration in force.
+    FilesDiffer,
+    /// The copy of the records in PostgreSQL does not go on.
+    HistoryStopped,
+    /// A work order is due in a year whose holidays its calendar does not have.
+    HolidaysUnknown,
+    /// An open work order was dated by a clock that was ahead.
+    OrdersMisdated,
+    /// Letters to a partner fail again and again.
+    PartnerUnreached,
+    /// A written channel cannot receive or cannot send.
+    ChannelFailing,
+}
+
+/// What holds for all alarms of a kind.
+#[derive(Clone, Copy, Debug)]
+pub struct Facts {
+    /// Its name in metrics, messages and documents.
+    pub name: &'static str,
+    /// How bad it is.
+    pub severity: Severity,
+    /// Every node sees it; else it is one node's own.
+    pub of_cluster: bool,
+    /// How long the condition holds before it is an alarm.
+    pub raise_after_ms: u64,
+    /// What to do.
+    pub action: &'static str,
+}
+
+impl Kind {
+    /// All of them.
+    pub const ALL: [Self; 24] = [
+        Self::NodeMissed,
+        Self::NodeStopped,
+        Self::NodeLagging,
+        Self::TakenOver,
+        Self::NoLeader,
+        Self::LeaseLost,
+        Self::AddressMissing,
+        Self::ClockOff,
+        Self::ClockJumped,
+        Self::DiskLow,
+        Self::DiskFailing,
+        Self::RecordsDamaged,
+        Self::CopiesWaiting,
+        Self::Overload,
+        Self::CallsFull,
+        Self::TrunkUnreached,
+        Self::TrunkUnregistered,
+        Self::CertificateExpires,
+        Self::FilesDiffer,
+        Self::HistoryStopped,
+        Self::HolidaysUnknown,
+        Self::OrdersMisdated,
+        Self::PartnerUnreached,
+        Self::ChannelFailing,
+    ];
+
+    /// See [`Facts`].
+    #[must_use]
+    #[expect(clippy::too_many_lines, reason = "one arm for each kind, each a table's row")]
+    pub fn facts(self) -> Facts {
+        let (page, ticket) = (Severity::Page, Severity::Ticket);
+        let (name, severity, of_cluster, raise_after_ms, action) = match self {
+            Self::NodeMissed => (
+                "node-missed",
+                page,
+                true,
+                10_000, // A process that its supervisor starts again wakes nobody.
+                "Start the node again on its data directory, or repair its network. Until then one \
+                 more failure may stop the cluster.",
+            ),
+            Self::NodeStopped => (
+                "node-stopped",
+                ticket,
+                true,
+                15 * 60_000,
+                "It was drained and stopped, as for an upgrade. Start it, or remove it from the cluster. \
+                 Until then one more failure may stop the cluster.",
+            ),
+            Self::NodeLagging => (
+                "node-lagging",
+                ticket,
+                true,
+                60_000,
+                "Look at the node's processor, disk and network. It catches up by itself when it \
+                 has time; until then it takes calls over late.",
+            ),
+            Self::TakenOver => (
+                "taken-over",
+                ticket,
+                true,
+                60_000,
+                "The node is back, but another node still has its address and calls. See in the \
+                 logs of both why the address is not given back.",
+            ),
+            Self::NoLeader => (
+                "no-leader",
+                page,
+                false,
+                10_000,
+                "If all nodes say so, a majority is missing: start those that are down. If only \
+                 this one does, repair its network ([cluster] listen).",
+            ),
+            Self::LeaseLost => (
+                "lease-lost",
+                page,
+                false,
+                10_000,
+                "The node hears a leader but gets no UDP beats, so other nodes take its calls. \
+                 Open the port of [cluster] listen for UDP, and look for a machine that freezes.",
+            ),
+            Self::AddressMissing => (
+                "address-missing",
+                page,
+                false,
+                15_000,
+                "Callers of this node's address reach another node or none. See in the log why it \
+                 cannot be taken: [takeover], the interface, or another node that does not release \
+                 it.",
+            ),
+            Self::ClockOff => (
+                "clock-off",
+                ticket,
+                false,
+                15_000,
+                "Set the clocks of the nodes by NTP. If they are right and all nodes say this, run \
+                 `tandem ctl clock set`.",
+            ),
+            Self::ClockJumped => (
+                "clock-jumped",
+                page,
+                false,
+                3_000, // Where several clocks agree, the leader confirms it before that.
+                "Check this machine's clock and correct it if it is wrong. Then run \
+                 `tandem ctl clock set`.",
+            ),
+            Self::DiskLow => (
+                "disk-low",
+                page,
+                false,
+                0,
+                "New calls are refused here. Move old recordings away first. Never delete below \
+                 replica/.",
+            ),
+            Self::DiskFailing => (
+                "disk-failing",
+                page,
+                false,
+                5_000,
+                "Look at the disk in the kernel's log, and at what else writes to it. Move the \
+                 leadership and the callers to another node before it is replaced.",
+            ),
+            Self::RecordsDamaged => (
+                "records-damaged",
+                page,
+                false,
+                0,
+                "Backups of this node fail, and the node stops if it writes to the damaged part. In a \
+                 cluster, drain it and replace its data. On a single node, restore a backup.",
+            ),
+            Self::CopiesWaiting => (
+                "copies-waiting",
+                ticket,
+                false,
+                15 * 60_000,
+                "See why in the log: the other nodes' HTTP addresses in [[cluster.member]], their \
+                 disks, the clocks. Do not remove this node's disk.",
+            ),
+            Self::Overload => (
+                "overload",
+                page,
+                false,
+                15_000,
+                "Callers get 503. Look at what takes the processor; add a node if it is calls.",
+            ),
+            Self::CallsFull => (
+                "calls-full",
+                page,
+                false,
+                15_000,
+                "Callers get 503. Raise [limits] calls_max or add a node; if many callers do not \
+                 acknowledge (`unacknowledged`), find out which.",
+            ),
+            Self::TrunkUnreached => (
+                "trunk-unreached",
+                page,
+                false,
+                10_000,
+                "Calls leave by other trunks of the prefix, if there are any. Ask the provider, or \
+                 look at the network between it and this node; `tandem ctl trunks` says which nodes \
+                 it answers.",
+            ),
+            Self::TrunkUnregistered => (
+                "trunk-unregistered",
+                page,
+                false,
+                30_000,
+                "The provider does not know where to send calls. If it refuses, check the trunk's user \
+                 and password; if it does not answer, check its address and the network.",
+            ),
+            Self::CertificateExpires => (
+                "certificate-expires",
+                ticket,
+                false,
+                0,
+                "Replace the certificate, or see in the log why the authority did not renew it. \
+                 When it has expired, browsers refuse the desk.",
+            ),
+            Self::FilesDiffer => (
+                "files-differ",
+                ticket,
+                false,
+                5 * 60_000,
+                "Callers notice nothing: the configuration in force stays. Make the files equal on \
+                 all nodes and restart this one, or publish the configuration.",
+            ),
+            Self::HistoryStopped => (
+                "history-stopped",
+                ticket,
+                false,
+                15 * 60_000,
+                "Callers notice nothing, and nothing is lost: the nodes keep the records. Look at the \
+                 database in [history]; the copy then goes on by itself.",
+            ),
+            Self::HolidaysUnknown => (
+                "holidays-unknown",
+                ticket,
+                false,
+                0,
+                "Add that year's holidays to the calendar and publish it: all open orders are counted again. \
+                 Until then they go by the weekdays alone.",
+            ),
+            Self::OrdersMisdated => (
+                "orders-misdated",
+                ticket,
+                false,
+                0,
+                "It was opened while the clock was ahead, so it is due too late. Deal with it now, or open \
+                 it again and merge it into the new order.",
+            ),
+            Self::PartnerUnreached => (
+                "partner-unreached",
+                ticket,
+                false,
+                10 * 60_000,
+                "Look at the webhook and the secret of this [[partner]], or at the service of this [[channel]]. Its letters wait, and are tried for a day.",
+            ),
+            Self::ChannelFailing => (
+                "channel-failing",
+                ticket, // Anybody can send a push with a wrong signature, and must not wake an operator.
+                true,
+                5_000,
+                "Open Lines at the desk to see the channel's last error. Correct its settings or ask the \
+                 provider, then press Test.",
+            ),
+        };
+        Facts { name, severity, of_cluster, raise_after_ms, action }
+    }
+}
+
+/// An alarm, for people and programs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Alarm {
+    /// The id of this one alarm, the same from its beginning to its end.
+    pub id: String,
+    /// The kind.
+    pub name: String,
+    /// How urgent it is.
+    pub severity: Severity,
+    /// The node that the alarm is about, if it is not the reporting node.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub about: Option<u64>,
+    /// The node that reports it.
+    pub node: u64,
+    /// Since when, in Unix milliseconds of that node's clock.
+    pub since: u64,
+    /// What is wrong, in words.
+    pub detail: String,
+    /// What to do.
+    pub action: String,
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    #[test]
+    fn the_rules_of_prometheus_page_for_what_pages() {
+        let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+        let rules = std::fs::read_to_string(format!("{root}/grafana/alerts.yml")).unwrap();
+        let lists: Vec<&str> = rules.split("tandem_alarm{name=~\"").skip(1).collect();
+        // They are the cluster's, and have a rule for all nodes together.
+        let of_all = ["node-missed", "no-leader"];
+        let named = |severity| {
+            let of = Kind::ALL.map(Kind::facts).into_iter().filter(|of| of.severity == severity);
+            let names = of.map(|facts| facts.name).filter(|name| !of_all.contains(name));
+            names.map(str::to_owned).collect::<BTreeSet<String>>()
+        };
+        for (list, severity) in lists.iter().zip([Severity::Page, Severity::Ticket]) {
+            let list = list.split('"').next().unwrap_or_default().split('|');
+            assert_eq!(list.map(str::to_owned).collect::<BTreeSet<_>>(), named(severity));
+        }
+        assert_eq!(lists.len(), 2);
+    }
+
+    #[test]
+    fn every_alarm_has_a_name_of_its_own_and_stands_in_the_documents() {
+        let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+        let text = std::fs::read_to_string(format!("{root}/docs/runbook.md")).unwrap();
+        let names = Kind::ALL.map(|kind| kind.facts().name);
+        for name in names {
+            assert!(text.contains(&format!("| `{name}` |")), "{name} is not in runbook.md");
+        }
+        let different: BTreeSet<_> = names.into_iter().collect();
+        assert_eq!(different.len(), Kind::ALL.len());
+    }
+}

@@ -1,0 +1,83 @@
+//! Where a configuration comes from: a file, a text, or the one that is compiled in.
+//!
+//! Owns reading the file and the error that names it. What is wrong is found by [`super::check`].
+
+use std::path::{Path, PathBuf};
+use std::{fmt, fs};
+
+use tandem_center::publication::Written;
+
+use super::check::Problem;
+use super::{BUILT_IN_FILE, Config, Origin, check, redaction};
+
+/// The configuration that `tandem run` uses without a file.
+const BUILT_IN: &str = include_str!("../../../../config/node.toml");
+
+/// Everything that is wrong with a configuration.
+#[derive(Debug)]
+pub struct ConfigError {
+    /// The file.
+    pub file: PathBuf,
+    /// What is wrong, in the order of the file.
+    pub problems: Vec<Problem>,
+}
+
+impl fmt::Display for ConfigError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for (position, problem) in self.problems.iter().enumerate() {
+            if position > 0 {
+                f.write_str("\n")?;
+            }
+            write!(f, "{}:{problem}", self.file.display())?;
+        }
+        Ok(())
+    }
+}
+
+impl std::error::Error for ConfigError {}
+
+impl Config {
+    /// The configuration that is compiled in: a complete call centre on loopback.
+    #[must_use]
+    pub fn built_in() -> Self {
+        Self::parse(BUILT_IN, Path::new(BUILT_IN_FILE))
+            .map(|config| Self { origin: Origin::BuiltIn, ..config })
+            .expect("a test parses the shipped configuration")
+    }
+
+    /// Reads and checks a file.
+    pub fn load(file: &Path) -> Result<Self, ConfigError> {
+        let wrong = |problem| ConfigError { file: file.to_owned(), problems: vec![problem] };
+        let bytes = fs::read(file)
+            .map_err(|error| wrong(Problem::of_file(format!("cannot be read: {error}"))))?;
+        let text = String::from_utf8(bytes).map_err(|error| {
+            let before = &error.as_bytes()[..error.utf8_error().valid_up_to()];
+            let line = before.iter().filter(|byte| **byte == b'\n').count() + 1;
+            let message = "this line is not UTF-8: save the file in that encoding".to_owned();
+            wrong(Problem { at: Some((line, 1)), message })
+        })?;
+        Self::parse(&text, file)
+    }
+
+    /// Checks the text of a file; relative inputs belong to the folder of `file`. Reads the
+    /// secrets that it names as files.
+    pub fn parse(text: &str, file: &Path) -> Result<Self, ConfigError> {
+        check::read(text, file)
+            .map(|config| Self {
+                origin: Origin::File(file.to_owned()),
+                text: Written(text.into()),
+                ..config
+            })
+            .map_err(|problems| redaction::problems(text, problems))
+            .map_err(|problems| ConfigError { file: file.to_owned(), problems })
+    }
+
+    /// This node's configuration with what was published, maybe by an older build: see
+    /// [`Self::with_published`] for what is to be.
+    ///
+    /// # Errors
+    /// What is not understood.
+    pub fn with_held(&self, text: &str) -> Result<Self, Vec<Problem>> {
+        check::read_held(text, self).map_err(|problems| redaction::problems(text, problems))
+    }
+}
