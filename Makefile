@@ -46,7 +46,7 @@ help:
 	@echo "make bench  measure, print the table, write target/bench/results.json"
 	@echo "make drill  kill, freeze and cut off nodes of a real cluster, ten rounds of each kind; the"
 	@echo "            table and the report are in target/drills"
-	@echo "make drill-long  the same for hours, a million messages, and more seeds; writes docs/drills.md"
+	@echo "make drill-long  the same for hours, a million messages, and more seeds; writes docs/operate/drills.md"
 	@echo "make screenshots  pictures of the desk for docs/screens"
 	@echo "make fuzz   longer mutation runs of every parser, random changes of audio streams, and a million events of each strategy"
 
@@ -133,7 +133,7 @@ MANY := leading-node-killed leading-node-frozen leading-node-cut-off node-frozen
 drill-long: drilled
 	$(call install,dovecot-imapd dovecot-submissiond)
 	$(DRILL) --rounds 20 $(addsuffix =100,$(MANY)) --output target/drills-long
-	cp target/drills-long/table.md docs/drills.md
+	cp target/drills-long/table.md docs/operate/drills.md
 	TANDEM_MESSAGES=$${TANDEM_MESSAGES:-1000000} TANDEM_BIN=$(CURDIR)/target/release/tandem \
 	  cargo test --locked --test nodes channels::storm -- --nocapture
 	TANDEM_SEEDS=$${TANDEM_SEEDS:-5000} cargo test --release --locked -p chaos-tests

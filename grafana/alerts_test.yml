@@ -31,7 +31,7 @@ tests:
               summary: "Node 3 is lost"
               description: "The others have its calls. One more failure may stop the cluster."
               action: "Start the node again on its data directory, or repair its network."
-              runbook_url: "docs/runbook.md#node-missed"
+              runbook_url: "docs/operate/runbook.md#node-missed"
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 5m

@@ -120,7 +120,7 @@ fn every_metric_is_set_somewhere() {
 /// `[section] key` in a document or an alert is a key of that section.
 #[test]
 fn documents_name_configuration_keys_that_exist() {
-    let reference = fs::read_to_string(root().join("docs/configuration.md")).unwrap();
+    let reference = fs::read_to_string(root().join("docs/reference/configuration.md")).unwrap();
     let mut unknown = Vec::new();
     let mut checked = 0;
     for (file, text) in documents() {
@@ -133,7 +133,7 @@ fn documents_name_configuration_keys_that_exist() {
         }
     }
     assert!(checked >= 5, "the documents were read: {checked}");
-    assert!(unknown.is_empty(), "not in docs/configuration.md: {unknown:#?}");
+    assert!(unknown.is_empty(), "not in docs/reference/configuration.md: {unknown:#?}");
 }
 
 fn is_declared(word: &str) -> bool {

@@ -5,7 +5,7 @@
 //! whose outputs the shell performs in order; [`Log`] is its disk, durable ([`EngineLog`]) or
 //! simulated ([`MemoryLog`]). Files are the exception: the durable stores of a node live here,
 //! since what may be synced, compacted or thrown away when is one discipline
-//! (`docs/cluster.md`).
+//! (`docs/internals/cluster.md`).
 //!
 //! Read in this order: [`entry`] (what is in a log entry), [`driver`] (the machine), [`log`] (its
 //! disk), [`store`] (the directory), [`snapshot`], [`cache`] (applied state), [`records`],

@@ -49,7 +49,7 @@ pub enum StoreError {
     /// It is not ours, or damaged.
     #[error(
         "{path} is damaged: {why}. Nothing was changed. A member of a cluster: follow \
-         docs/runbook.md#records-damaged. A single node: restore its backup"
+         docs/operate/runbook.md#records-damaged. A single node: restore its backup"
     )]
     Damaged { path: PathBuf, why: String },
     /// Something else is there.

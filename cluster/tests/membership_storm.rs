@@ -117,7 +117,7 @@ impl Storm {
         }
     }
 
-    /// One step of an operator, who keeps to the rules: see `docs/cluster.md`.
+    /// One step of an operator, who keeps to the rules: see `docs/internals/cluster.md`.
     fn operate(&mut self) {
         let Some(leader) = self.world.leader() else { return };
         let members = self.world.driver(leader).status().members;

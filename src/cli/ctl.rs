@@ -122,7 +122,7 @@ enum What {
     },
     /// List the newest recordings; save, protect or release one.
     Recordings {
-        /// Only those whose calls match this condition (JSON, see docs/records.md).
+        /// Only those whose calls match this condition (JSON, see docs/reference/records.md).
         #[arg(long = "where", value_name = "CONDITION")]
         condition: Option<String>,
         #[command(subcommand)]

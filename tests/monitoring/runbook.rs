@@ -1,4 +1,4 @@
-//! `docs/runbook.md`, held against what it speaks of: each alarm and rule has a section, each command exists, and
+//! `docs/operate/runbook.md`, held against what it speaks of: each alarm and rule has a section, each command exists, and
 //! whoever types the commands of a procedure as they stand there gets what it promises.
 
 use std::collections::BTreeSet;
@@ -26,7 +26,7 @@ pub(crate) struct Runbook(String);
 
 impl Runbook {
     pub(crate) fn read() -> Self {
-        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/runbook.md");
+        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/operate/runbook.md");
         Self(fs::read_to_string(file).unwrap())
     }
 
@@ -40,7 +40,7 @@ impl Runbook {
 
     fn section(&self, anchor: &str) -> &str {
         let found = self.sections().find(|(title, _)| title == anchor);
-        found.unwrap_or_else(|| panic!("docs/runbook.md has no section {anchor}")).1
+        found.unwrap_or_else(|| panic!("docs/operate/runbook.md has no section {anchor}")).1
     }
 
     /// Types the commands of a section about this node. What `systemctl` does, `service` does.
@@ -122,7 +122,7 @@ fn each_alarm_and_each_rule_has_a_section_that_says_three_things() {
     for rule in rules.split("- alert: ").skip(1) {
         let name = rule.lines().next().unwrap();
         let url = rule.split("runbook_url: \"").nth(1).and_then(|rest| rest.split('"').next());
-        let anchor = url.and_then(|url| url.strip_prefix("docs/runbook.md#"));
+        let anchor = url.and_then(|url| url.strip_prefix("docs/operate/runbook.md#"));
         let anchor = anchor.unwrap_or_else(|| panic!("{name} leads to no section"));
         if anchor != "{{ $labels.name }}" {
             assert!(runbook.section(anchor).contains(name), "{anchor} does not speak of {name}");

@@ -1,4 +1,4 @@
-//! Which address a node says: `docs/networks.md` as it stands there, on networks that translate.
+//! Which address a node says: `docs/operate/networks.md` as it stands there, on networks that translate.
 //!
 //! The phones are baresip's. Who is told a wrong address hears nothing.
 
@@ -20,7 +20,7 @@ const OUTSIDE: f64 = 1_100.0;
 
 /// The configuration below this heading of the page.
 fn written(heading: &str) -> String {
-    let page = include_str!("../../docs/networks.md");
+    let page = include_str!("../../docs/operate/networks.md");
     let section = page.split("\n## ").find(|section| section.starts_with(heading)).unwrap();
     let block = section.split("```toml\n").nth(1).and_then(|rest| rest.split("```").next());
     block.unwrap().to_owned()

@@ -2,7 +2,7 @@
 //!
 //! The disk is a small one in memory, in a mount namespace of its own; the node is a process in
 //! it. Below 256 MB new calls are refused, below 64 MB nothing is committed any more
-//! (docs/cluster.md).
+//! (docs/internals/cluster.md).
 
 use std::fs;
 use std::io::Write as _;

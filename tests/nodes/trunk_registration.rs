@@ -141,7 +141,7 @@ fn kamailio_rewrites_the_contact_and_the_registration_holds_also_after_its_resta
 
 #[test]
 fn the_printed_presets_call_out_with_their_caller_id_and_rate() {
-    let page = fs::read_to_string("docs/trunks.md").unwrap();
+    let page = fs::read_to_string("docs/administer/trunks.md").unwrap();
     for (place, (name, prefix, rate)) in
         [("telnyx", "001", 20), ("twilio", "0001", 1), ("sinch", "001", 1)].into_iter().enumerate()
     {

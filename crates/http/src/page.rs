@@ -95,7 +95,7 @@ pub(super) struct CdrsQuery {
     outcome: Option<Outcome>,
     /// One call.
     call: Option<String>,
-    /// A further condition as JSON, see `docs/records.md`.
+    /// A further condition as JSON, see `docs/reference/records.md`.
     #[serde(rename = "where")]
     condition: Option<String>,
     /// The number of rows, 1,000 at most; 100 by default.

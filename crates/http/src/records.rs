@@ -41,7 +41,7 @@ static FILES: Semaphore = Semaphore::const_new(1);
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct ExportQuery {
-    /// A condition as JSON, see `docs/records.md`. All records by default.
+    /// A condition as JSON, see `docs/reference/records.md`. All records by default.
     #[serde(rename = "where")]
     condition: Option<String>,
     /// The kind of file; CSV by default.

@@ -24,7 +24,7 @@ const OWN_NAMES: [&str; 6] = [".local", ".lan", ".home", ".home.arpa", ".interna
 /// Files that engines put into their containers.
 const MARKS_OF_CONTAINERS: [&str; 2] = ["/.dockerenv", "/run/.containerenv"];
 
-/// Providers that refuse calls unless the caller ID is a number of the account: see docs/trunks.md.
+/// Providers that refuse calls unless the caller ID is a number of the account: see docs/administer/trunks.md.
 const CHECK_CALLER_IDS: [&str; 5] =
     ["twilio.com", "telnyx.com", "telnyx.eu", "telnyx.ca", "sinch.com"];
 

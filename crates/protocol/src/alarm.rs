@@ -365,7 +365,7 @@ mod tests {
     #[test]
     fn every_alarm_has_a_name_of_its_own_and_stands_in_the_documents() {
         let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
-        let text = std::fs::read_to_string(format!("{root}/docs/runbook.md")).unwrap();
+        let text = std::fs::read_to_string(format!("{root}/docs/operate/runbook.md")).unwrap();
         let names = Kind::ALL.map(|kind| kind.facts().name);
         for name in names {
             assert!(text.contains(&format!("| `{name}` |")), "{name} is not in runbook.md");

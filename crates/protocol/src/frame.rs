@@ -1,6 +1,6 @@
 //! The frames of the agents' WebSocket, version 1: what clients send and what they receive.
 //!
-//! One JSON object a text frame. `docs/cti-schema.json` is made from these types; `docs/cti.md`
+//! One JSON object a text frame. `docs/cti-schema.json` is made from these types; `docs/integrate/cti.md`
 //! explains the conversation. Frames from clients are read by [`read_client_frame`], which tells
 //! bad JSON, unknown frames and unknown commands apart.
 

@@ -2,7 +2,7 @@
 //!
 //! A calendar is the schedule: its hours are the working time, breaks are the gaps between them. Times on
 //! the wall become points in time by the system's time-zone data, since a period lies in the past, for
-//! which the replicated configuration keeps no changes of clocks. `docs/reports.md` has the formula, with an
+//! which the replicated configuration keeps no changes of clocks. `docs/use/reports.md` has the formula, with an
 //! example that a test computes.
 
 use std::collections::BTreeMap;
@@ -204,7 +204,7 @@ mod tests {
         let [ana, ben] = &adherence(&from, &shifts).unwrap()[..] else { panic!("two agents") };
         assert_eq!((ana.planned_ms, ana.worked_ms), (480 * MINUTE, 456 * MINUTE));
         assert_eq!((ana.adherence_percent, ben.adherence_percent), (Some(95.0), Some(0.0)));
-        let text = std::fs::read_to_string("../../docs/reports.md").unwrap();
+        let text = std::fs::read_to_string("../../docs/use/reports.md").unwrap();
         assert!(text.contains("100 × 456 ÷ 480 = 95.0 %"));
         assert_eq!(adherence(&from, &[]).unwrap(), []);
     }

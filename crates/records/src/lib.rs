@@ -1,6 +1,6 @@
 //! Call-detail records and dispositions in SQLite: what people and tools query.
 //!
-//! [`schema`] owns the tables, which are stable and documented in `docs/records.md`; here are the
+//! [`schema`] owns the tables, which are stable and documented in `docs/reference/records.md`; here are the
 //! reader and its search by [`condition`], [`reports`] has the figures, [`staffing`] what follows from them, [`export`] the files,
 //! [`numbers`] those of numbers, [`messages`] what callers left, [`recordings`] what became of recordings, [`revisions`] and [`prompts`] what was configured. Rows
 //! come from the log through [`tandem_cluster::records`], which writes each exactly once. What people maintain is one of

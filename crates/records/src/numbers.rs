@@ -1,6 +1,6 @@
 //! The figures of numbers over an interval: those that callers dialled, those that called, or those that were called.
 //!
-//! Counts calls that are over by when they arrived; `docs/reports.md` says the formulas.
+//! Counts calls that are over by when they arrived; `docs/use/reports.md` says the formulas.
 
 use rusqlite::{Connection, params_from_iter};
 use schemars::JsonSchema;

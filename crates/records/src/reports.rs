@@ -1,6 +1,6 @@
 //! The figures of queues and agents over an interval.
 //!
-//! Owns their formulas, in SQL and here; `docs/reports.md` says them in words, with an example
+//! Owns their formulas, in SQL and here; `docs/use/reports.md` says them in words, with an example
 //! that a test computes. Counts calls that have ended and states that were left, nothing else.
 
 use jiff::tz::TimeZone;

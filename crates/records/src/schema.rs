@@ -2,7 +2,7 @@
 //!
 //! Owns the schema's version, in the file's `user_version`. It rises where the cluster agrees on a new
 //! version in the log, not with a new program: until then a node can go back to the old one. A file of
-//! a newer version is refused. `docs/records.md` says what the columns mean.
+//! a newer version is refused. `docs/reference/records.md` says what the columns mean.
 
 use std::time::{Duration, Instant};
 

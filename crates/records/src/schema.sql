@@ -1,4 +1,4 @@
--- Columns are documented in docs/records.md. This is version 5, which is released: a change is a step of RISES in schema.rs.
+-- Columns are documented in docs/reference/records.md. This is version 5, which is released: a change is a step of RISES in schema.rs.
 
 CREATE TABLE IF NOT EXISTS cdr (
     call         TEXT PRIMARY KEY NOT NULL, -- the call's id

@@ -2,7 +2,7 @@
 //!
 //! Callers come at random, and all of them wait: Erlang's delay formula (A. K. Erlang, "Solution of
 //! some problems in the theory of probabilities of significance in automatic telephone exchanges",
-//! 1917), known as Erlang C. Callers who give up make it ask for a little too many. `docs/reports.md`
+//! 1917), known as Erlang C. Callers who give up make it ask for a little too many. `docs/use/reports.md`
 //! has the formulas, with an example that a test computes.
 
 use std::collections::BTreeMap;

@@ -97,7 +97,7 @@ fn stint(name: &str, state: AgentState, began: u64, seconds: u64) -> Record {
     Record::Stint(Box::new(Stint { agent: agent(name), state, began, ended }))
 }
 
-/// The example of `docs/reports.md`.
+/// The example of `docs/use/reports.md`.
 fn example() -> Vec<Record> {
     let refused = Cdr {
         result: CallResult::WaitedTooLong,
@@ -186,7 +186,7 @@ fn the_report_of_queues_is_the_worked_example_and_its_sums_are_what_entered() {
     assert_eq!(figures, documented.map(|figure| Some(figure.to_owned())));
     assert_eq!((sales.longest_wait_ms, sales.scores, rest.scores), (60_000, 3, 0));
     // The document says the same.
-    let text = std::fs::read_to_string("../../docs/reports.md").unwrap();
+    let text = std::fs::read_to_string("../../docs/use/reports.md").unwrap();
     for figure in
         ["= 33.3 %", "= 16.7 %", "= 20.0 s", "= 210.0 s", "= 82.5 %", "= 7.7 of 3", "= 6.5 of 2"]
     {

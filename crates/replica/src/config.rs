@@ -40,7 +40,7 @@ pub struct ReplicaConfig {
     pub other_secret: Option<Vec<u8>>,
     /// Log, snapshots, cache and records live here. One process at a time.
     pub data: PathBuf,
-    /// One step of Raft's clock. 25 ms × 12 by default: see `docs/cluster.md` for what other
+    /// One step of Raft's clock. 25 ms × 12 by default: see `docs/internals/cluster.md` for what other
     /// values cost.
     pub tick: Duration,
     /// Ticks without a leader before an election; each node waits one to two times this.

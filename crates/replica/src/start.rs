@@ -1,7 +1,7 @@
 //! Bringing a replica to where it was: which of log, snapshot, cache and records is believed.
 //!
 //! The log decides. The cache is used if it fits to it, and thrown away otherwise; whatever else
-//! does not fit is an error that says what to do (`docs/cluster.md`).
+//! does not fit is an error that says what to do (`docs/internals/cluster.md`).
 
 use tandem_cluster::cache::{Cache, Mark};
 use tandem_cluster::driver::{begin, genesis};

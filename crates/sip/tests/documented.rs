@@ -8,7 +8,7 @@ use std::{collections::BTreeSet, fs, path::Path};
 #[test]
 fn every_requirement_names_tests_that_exist_or_says_that_it_is_not_kept() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let document = fs::read_to_string(root.join("docs/sip.md")).unwrap();
+    let document = fs::read_to_string(root.join("docs/reference/sip.md")).unwrap();
     let mut tests = BTreeSet::new();
     for folder in [
         "crates/sip/src",

@@ -59,7 +59,7 @@ pub(super) fn first(
     let (centre, _) = centre.split_once(PEOPLE).context("the example has no people")?;
     let hash = |password: &str| hash_password(&Secret::new(password));
     Ok(format!(
-        r#"# Written by `tandem init`. Every key: tandem's docs/configuration.md. `tandem check` says what is wrong;
+        r#"# Written by `tandem init`. Every key: tandem's docs/reference/configuration.md. `tandem check` says what is wrong;
 # after a change, `systemctl restart tandem`. People, queues and numbers can be edited at the desk, too.
 
 [node]
@@ -70,7 +70,7 @@ data = {data:?}
 udp = ["{sip}"]
 tcp = ["{sip}"]
 
-# Browsers give a page the microphone only over HTTPS: docs/networks.md.
+# Browsers give a page the microphone only over HTTPS: docs/operate/networks.md.
 [http]
 listen = "{http}"
 

@@ -1,5 +1,5 @@
 // A service: asks each caller for a booking number, and sends who has one to `sales` with it, and the
-// others to `support`. With the service `booking` in the configuration (docs/services.md):
+// others to `support`. With the service `booking` in the configuration (docs/integrate/services.md):
 //
 //     node dist/example/booking.js 127.0.0.11:8080 SECRET
 //

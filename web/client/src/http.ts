@@ -664,7 +664,7 @@ export type ArticleStep = {
 export type ArticleTray = "published" | "unread" | "mine" | "waiting" | "working" | "archived";
 
 /**
- * What is done with an article. docs/knowledge.md says who may, and when.
+ * What is done with an article. docs/use/knowledge.md says who may, and when.
  */
 export type ArticleVerb = "submit" | "review" | "approve" | "publish" | "return" | "withdraw" | "save" | "restore" | "discard" | "move" | "archive" | "delete" | "lock" | "unlock" | "take-over";
 
@@ -1249,7 +1249,7 @@ export type CdrsQuery = {
    */
   to?: number | null;
   /**
-   * A further condition as JSON, see `docs/records.md`.
+   * A further condition as JSON, see `docs/reference/records.md`.
    */
   where?: string | null;
 };
@@ -2938,7 +2938,7 @@ export type ExportQuery = {
    */
   language?: Language | null;
   /**
-   * A condition as JSON, see `docs/records.md`. All records by default.
+   * A condition as JSON, see `docs/reference/records.md`. All records by default.
    */
   where?: string | null;
   /**
@@ -4711,7 +4711,7 @@ export type Occasion = "opened" | "extended" | "answered" | "refused" | "assigne
 export type Office = "agent" | "reviewer" | "dispatcher" | "approver" | "unit";
 
 /**
- * What is done with a work order. docs/orders.md says what each verb needs.
+ * What is done with a work order. docs/use/orders.md says what each verb needs.
  */
 export type OrderAct = {
   /**
@@ -5067,13 +5067,13 @@ export type OrderStep = {
    */
   text: string;
   /**
-   * A verb, or what else happened: docs/orders.md.
+   * A verb, or what else happened: docs/use/orders.md.
    */
   what: string;
 };
 
 /**
- * A type of work order: docs/orders-setup.md.
+ * A type of work order: docs/administer/orders-setup.md.
  */
 export type OrderType = {
   /**

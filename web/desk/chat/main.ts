@@ -1,5 +1,5 @@
 // The web chat for any site, built into chat.js: reads the attributes of its script element, and gives the site
-// `window.TandemChat`. docs/chat.md says how it is used.
+// `window.TandemChat`. docs/administer/chat.md says how it is used.
 //
 // Read in this order: `chat` (what is known), `outbox` (what is unsent), `nodes`, `kept`; then what is seen: `frame`,
 // `panel`, `thread`, `attachment`, `composer`, `voice`, `parts`, `words`.

@@ -65,7 +65,7 @@ steps.person = { do = "enqueue", queue = "service" }
 steps.end = { do = "hang_up" }
 `;
 
-/** What docs/chat.md says that a site has to allow, and no more. */
+/** What docs/administer/chat.md says that a site has to allow, and no more. */
 const POLICY = `default-src 'none'; style-src 'self'; require-trusted-types-for 'script'; script-src http://${ONE};
   connect-src ${SERVERS.map((at) => `http://${at} ws://${at}`).join(" ")}; img-src blob:; media-src blob:`.replace("\n", "");
 const STYLES = `html { font-size: 10px } body { transform: scale(1); margin: 0; min-height: 100vh }
@@ -449,7 +449,7 @@ async function shot(page: Page, name: string): Promise<void> {
   if (screens) await page.screenshot({ path: `${screens}/${name}.png` });
 }
 
-/** As docs/chat.md has it. */
+/** As docs/administer/chat.md has it. */
 function signed(account: string, seconds = 3_600): string {
   const claim = `${encodeURIComponent(account)}.${Math.floor(Date.now() / 1000) + seconds}`;
   return `${claim}.${createHmac("sha256", SECRET).update(claim).digest("hex")}`;

@@ -1,4 +1,4 @@
-// Periods as a calendar has them, and figures as docs/reports.md computes them.
+// Periods as a calendar has them, and figures as docs/use/reports.md computes them.
 
 import { expect, test } from "vitest";
 

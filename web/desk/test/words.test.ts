@@ -71,7 +71,7 @@ test("what nodes say is said in Chinese, and nothing that they do not say", () =
 });
 
 test("what is known of providers stands in the documents", () => {
-  const text = readFileSync(join(docs, "trunks.md"), "utf8");
+  const text = readFileSync(join(docs, "administer/trunks.md"), "utf8");
   const values = PROVIDERS.filter(({ name }) => name).flatMap(({ entry }) => Object.entries(entry));
   const wanted = values.flatMap(([key, value]) => (Array.isArray(value) ? value.map((one) => `"${one}"`) : [`${key} = ${JSON.stringify(value)}`]));
   expect(wanted.filter((line) => !text.includes(line))).toEqual([]);

@@ -2,7 +2,7 @@
 //! with it, and the others to `support`.
 //!
 //! `cargo run -p tandem-client --example booking -- 127.0.0.1:8080 SECRET`, with the service
-//! `booking` in the configuration: see `docs/services.md`. Start it twice, and callers do not notice
+//! `booking` in the configuration: see `docs/integrate/services.md`. Start it twice, and callers do not notice
 //! when one of them dies.
 
 #![allow(clippy::print_stderr, reason = "what a program in a terminal does")]

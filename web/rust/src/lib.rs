@@ -5,8 +5,8 @@
 //! under its own id until there is an answer, so that it is done once. It keeps no model of the call
 //! centre: whoever listens gets [`News`] in order, none twice and none left out.
 //!
-//! `examples/booking.rs` is a whole service. [`protocol`] has the frames; `docs/cti.md` of the
-//! project explains them, `docs/clients.md` this client.
+//! `examples/booking.rs` is a whole service. [`protocol`] has the frames; `docs/integrate/cti.md` of the
+//! project explains them, `docs/integrate/clients.md` this client.
 
 mod client;
 mod connection;

@@ -394,7 +394,7 @@ pub enum Office {
     Unit,
 }
 
-/// What is done with a work order. docs/orders.md says what each verb needs.
+/// What is done with a work order. docs/use/orders.md says what each verb needs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderAct {
     /// Of `urge`: the call in which the caller urged, which counts once.
@@ -659,11 +659,11 @@ pub struct OrderStep {
     pub detail: String,
     /// In their words. Of an edit, what it said before.
     pub text: String,
-    /// A verb, or what else happened: docs/orders.md.
+    /// A verb, or what else happened: docs/use/orders.md.
     pub what: String,
 }
 
-/// A type of work order: docs/orders-setup.md.
+/// A type of work order: docs/administer/orders-setup.md.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderType {
     /// The calendar whose open days are working days, and in whose zone dates are told.

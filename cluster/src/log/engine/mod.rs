@@ -2,7 +2,7 @@
 //!
 //! Owns one directory. A synced append is one write and one fdatasync, whatever it holds. Does
 //! not own the snapshots' states: those are files beside it, and this log only notes which one
-//! is the newest (`docs/cluster.md`).
+//! is the newest (`docs/internals/cluster.md`).
 
 mod careful;
 mod encoding;

@@ -11,7 +11,7 @@ use rusqlite::{Connection, Row, params};
 
 use super::part::{Part, PartId};
 
-/// The tables; documented in `docs/operations.md`.
+/// The tables; documented in `docs/operate/operations.md`.
 const SCHEMA: &str = "
 PRAGMA journal_mode = WAL;
 PRAGMA synchronous = NORMAL;

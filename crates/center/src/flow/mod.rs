@@ -9,7 +9,7 @@
 //! Nothing here plays, listens or asks a web service: that is the node's work. Read in this
 //! order: `names` and `model` (what a flow is), `action` (what the interpreter answers),
 //! `interpret`, then `parse` and `check`. The format is described for administrators in
-//! `docs/flows.md`.
+//! `docs/administer/flows.md`.
 
 mod action;
 mod interpret;

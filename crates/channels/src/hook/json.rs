@@ -1,4 +1,4 @@
-//! The bodies of the webhook pair, as `docs/hook.md` gives them, and their limits.
+//! The bodies of the webhook pair, as `docs/integrate/hook.md` gives them, and their limits.
 //!
 //! Refuses keys that it does not know: a misspelt `text` would else be a message without its words.
 

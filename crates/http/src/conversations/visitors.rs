@@ -41,9 +41,11 @@ const ID_BYTES_MAX: usize = 64;
 const CALL_AS_BYTES: usize = 100 << 16;
 
 pub(crate) const ROUTES: &[Entry] = &[
-    get("/api/v1/channels/{id}/chat", "What a visitor of a web chat sees: docs/chat.md", || {
-        web::get().to(view)
-    })
+    get(
+        "/api/v1/channels/{id}/chat",
+        "What a visitor of a web chat sees: docs/administer/chat.md",
+        || web::get().to(view),
+    )
     .asks(|schemas| schemas.subschema_for::<ChatQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ChatView>())),
     post("/api/v1/channels/{id}/chat", "A visitor writes, types or reads", || {

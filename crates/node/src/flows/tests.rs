@@ -188,7 +188,7 @@ fn the_load_test_tells_right_digits_from_wrong_ones() {
 
 #[test]
 fn every_example_of_the_manual_is_right() {
-    let manual = fs::read_to_string(shipped("docs/flows.md")).unwrap();
+    let manual = fs::read_to_string(shipped("docs/administer/flows.md")).unwrap();
     let examples: Vec<&str> =
         (manual.split("```toml\n").skip(1)).map(|rest| rest.split("```").next().unwrap()).collect();
     assert!(examples.len() >= 12, "{}", examples.len());
@@ -203,7 +203,7 @@ fn every_example_of_the_manual_is_right() {
 
 #[test]
 fn the_manual_names_every_step_every_key_and_every_cause() {
-    let manual = fs::read_to_string(shipped("docs/flows.md")).unwrap();
+    let manual = fs::read_to_string(shipped("docs/administer/flows.md")).unwrap();
     let unknown = |text: &str| {
         let errors = Flow::parse("x", text).unwrap_err();
         let listed = errors.iter().find(|e| e.message.contains("there is `")).unwrap();

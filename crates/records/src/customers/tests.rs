@@ -363,7 +363,7 @@ fn who_reads_is_written_down() {
     assert_eq!(rows, [searched, looked, entry("exported", None, None)]);
 }
 
-/// Figures of `docs/customers.md`. Run with `--release`, on a machine that does nothing else.
+/// Figures of `docs/use/customers.md`. Run with `--release`, on a machine that does nothing else.
 #[test]
 #[ignore = "a measurement"]
 fn among_a_hundred_thousand_customers() {

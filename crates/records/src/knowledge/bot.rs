@@ -25,7 +25,7 @@ const BY_BODY: usize = 10;
 const TERMS_MAX: usize = 96;
 
 /// What a pair counts beside a single character, the likest phrasing beside all, and the body. The first two were
-/// chosen on questions to a bank: docs/knowledge.md.
+/// chosen on questions to a bank: docs/use/knowledge.md.
 const PAIR: f32 = 0.6;
 const LIKEST: f32 = 0.3;
 const BODY: f32 = 0.3;

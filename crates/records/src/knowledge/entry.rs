@@ -49,7 +49,7 @@ pub struct ArticleDraft {
     pub translates: Option<i64>,
 }
 
-/// What is done with an article. docs/knowledge.md says who may, and when.
+/// What is done with an article. docs/use/knowledge.md says who may, and when.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum ArticleVerb {

@@ -59,7 +59,7 @@ pub struct NewOrder {
     pub answer: Option<String>,
 }
 
-/// What is done with a work order. docs/orders.md says what each verb needs.
+/// What is done with a work order. docs/use/orders.md says what each verb needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OrderAct {

@@ -1,6 +1,6 @@
 //! The figures of the orders that were opened in a period, beside those of the period and the year before.
 //!
-//! Reads one index from end to end of each period. docs/orders.md has what each figure means.
+//! Reads one index from end to end of each period. docs/use/orders.md has what each figure means.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

@@ -91,7 +91,7 @@ pub struct OrderStep {
     /// Who did it; missing for a caller, a partner or the clock.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub by: Option<String>,
-    /// A verb, or what else happened: docs/orders.md.
+    /// A verb, or what else happened: docs/use/orders.md.
     pub what: String,
     /// The unit, the stage, the other order, the score, or which clock.
     pub detail: String,

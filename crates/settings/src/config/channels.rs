@@ -20,7 +20,7 @@ use tandem_channels::{Adapter, Secrets};
 use super::Config;
 use super::types::{Count, Dialled, HttpUrl, KeepDays, Name, Secret, WaitMinutes};
 
-/// An account at which customers write. It has exactly one of the tables `chat` to `hook`: docs/channels.md.
+/// An account at which customers write. It has exactly one of the tables `chat` to `hook`: docs/administer/channels.md.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Channel {
@@ -90,7 +90,7 @@ const fn count<const VALUE: i64>() -> Count {
     Count::of::<VALUE>()
 }
 
-/// A chat on web pages: docs/chat.md.
+/// A chat on web pages: docs/administer/chat.md.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Chat {

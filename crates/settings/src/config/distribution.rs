@@ -1,6 +1,6 @@
 //! The entries that say who takes which caller when: members, rings, skills and classes of callers.
 //!
-//! What they mean is said in `docs/queues.md`; they become parts of the replicated directory.
+//! What they mean is said in `docs/administer/queues.md`; they become parts of the replicated directory.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,6 +1,6 @@
 //! The reference of the configuration, made from the structs that read it.
 //!
-//! `docs/configuration.md` is what [`markdown`] returns; a test fails when it is not, and writes
+//! `docs/reference/configuration.md` is what [`markdown`] returns; a test fails when it is not, and writes
 //! the new text when `TANDEM_WRITE_DOCS` is set.
 
 use std::fmt::Write as _;

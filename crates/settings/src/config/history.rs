@@ -11,7 +11,7 @@ use tandem_history::address::{Address, Verify};
 use super::types::Secret;
 
 /// A copy of the records in PostgreSQL, for as long as one likes and for one's own reports:
-/// docs/records.md. The same on every node, which may all copy.
+/// docs/reference/records.md. The same on every node, which may all copy.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct History {

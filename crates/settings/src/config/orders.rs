@@ -27,7 +27,7 @@ macro_rules! choice {
     };
 }
 
-/// A type of work order: docs/orders-setup.md.
+/// A type of work order: docs/administer/orders-setup.md.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OrderType {

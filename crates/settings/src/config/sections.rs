@@ -55,7 +55,7 @@ pub struct Cluster {
     pub secret: Option<Secret>,
     /// A file that holds the secret in its first line.
     pub secret_file: Option<PathBuf>,
-    /// Another secret that is also accepted while not every node uses the same (docs/backup.md says
+    /// Another secret that is also accepted while not every node uses the same (docs/operate/backup.md says
     /// how to change one).
     #[serde(skip_serializing)]
     pub other_secret: Option<Secret>,
@@ -157,7 +157,7 @@ impl Default for Limits {
     }
 }
 
-/// Where alarms are sent, besides the log, the metrics and supervisors. `docs/operations.md` lists
+/// Where alarms are sent, besides the log, the metrics and supervisors. `docs/operate/operations.md` lists
 /// all alarms.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
@@ -297,7 +297,7 @@ impl Default for Log {
     }
 }
 
-/// How long the records of calls, of agents' states and of accesses are kept: docs/records.md. Nothing
+/// How long the records of calls, of agents' states and of accesses are kept: docs/reference/records.md. Nothing
 /// is deleted unless the files of all nodes say the same here.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]

@@ -13,7 +13,7 @@ use super::types::{Dialled, HttpUrl, Name, PatienceMs, Pattern, Secret, ServiceC
 /// A secret that is sent to log in must not be guessable: 16 bytes are 128 bits if random.
 pub(super) const SECRET_BYTES_MIN: usize = 16;
 
-/// A program outside that controls calls: docs/services.md.
+/// A program outside that controls calls: docs/integrate/services.md.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Service {

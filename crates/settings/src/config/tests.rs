@@ -280,7 +280,7 @@ fn secrets_are_printed_nowhere() {
 
 #[test]
 fn the_reference_is_current() {
-    let file = Path::new("../../docs/configuration.md");
+    let file = Path::new("../../docs/reference/configuration.md");
     if std::env::var_os("TANDEM_WRITE_DOCS").is_some() {
         fs::write(file, markdown()).unwrap();
     }

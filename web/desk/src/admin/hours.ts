@@ -1,6 +1,6 @@
 // Opening hours and special days, between the configuration's notation and what a week and a year show. Pure.
 //
-// The notation stands in docs/configuration.md under `[[calendar]]`; nobody has to know it who uses the pages.
+// The notation stands in docs/reference/configuration.md under `[[calendar]]`; nobody has to know it who uses the pages.
 
 /** Minutes of a day; an end past 24:00 is on the day after. */
 export type Range = readonly [from: number, to: number];

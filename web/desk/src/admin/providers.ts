@@ -1,6 +1,6 @@
 // What is known of providers of telephone lines, to be chosen by name.
 //
-// From docs/trunks.md, which names the sources; test/words.test.ts holds them against it.
+// From docs/administer/trunks.md, which names the sources; test/words.test.ts holds them against it.
 
 import type { Entry } from "./drafts";
 

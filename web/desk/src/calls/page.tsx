@@ -33,7 +33,7 @@ interface Wanted {
   talkSeconds?: number | undefined;
 }
 
-/** The condition of docs/records.md. */
+/** The condition of docs/reference/records.md. */
 export function condition(wanted: Wanted): string {
   const { direction, agent, queue, outcome, disposition, period, talkSeconds } = wanted;
   const typed = wanted.number?.trim() ?? "";

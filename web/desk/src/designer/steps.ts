@@ -1,4 +1,4 @@
-// The kinds of steps that a flow can have, and their keys, as docs/flows.md describes them.
+// The kinds of steps that a flow can have, and their keys, as docs/administer/flows.md describes them.
 //
 // test/designer.test.ts holds them against that.
 

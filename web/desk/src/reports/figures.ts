@@ -1,6 +1,6 @@
 // Periods and what is computed from reports of their parts: sums, quotients, and what was before.
 //
-// Pure. The formulas are those of docs/reports.md. Parts begin where the calendar of this computer has them, as the
+// Pure. The formulas are those of docs/use/reports.md. Parts begin where the calendar of this computer has them, as the
 // server does it for its zone.
 
 import type { AgentReport, NumberReport, QueueReport } from "../records";
@@ -145,7 +145,7 @@ export interface Measure<S> {
 
 const counted = (sums: Sums) => sums.offered - sums.goingOn - sums.short;
 
-/** In the order in which people read them; docs/reports.md has the formulas. */
+/** In the order in which people read them; docs/use/reports.md has the formulas. */
 export const MEASURES = {
   offered: { of: (sums) => sums.offered, kind: "count" },
   answered: { of: (sums) => sums.answered, kind: "count" },

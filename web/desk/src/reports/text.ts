@@ -1,4 +1,4 @@
-// What reports say alone. The helps are the formulas of docs/reports.md in one sentence each.
+// What reports say alone. The helps are the formulas of docs/use/reports.md in one sentence each.
 
 export const reports = {
   abandonedAllHelp: ["The caller hung up before anybody answered", "无人接听前主叫挂机"],
