@@ -13,6 +13,7 @@
 //! with keys that may not be used twice. SIP in the page (RFC 7118) would need a registration that
 //! follows the page from node to node.
 
+mod crypto;
 pub(crate) mod frames;
 mod kept;
 mod line;

@@ -19,6 +19,7 @@ use tandem_media::rtp::{HEADER_BYTES, Header, Packet};
 use tandem_sip::sdp::CodecKind;
 use thiserror::Error;
 
+use super::crypto;
 use super::seam::Seam;
 
 /// Characters of the names by which a browser's first packet is told from others' (RFC 8839 §5.4).
@@ -84,10 +85,9 @@ pub(super) enum Wish {
 impl Ways {
     /// Makes the certificate of this process.
     pub(super) fn new(codec: CodecKind) -> Result<Self, PeerError> {
-        let provider = Arc::new(str0m::crypto::from_feature_flags());
-        let made = provider.dtls_provider.generate_certificate();
-        let certificate = made.ok_or_else(|| PeerError::Certificate("none was made".to_owned()))?;
-        Ok(Self { provider, certificate, codec })
+        let made = crypto::certificate();
+        let certificate = made.map_err(|error| PeerError::Certificate(error.to_string()))?;
+        Ok(Self { provider: Arc::new(crypto::provider()), certificate, codec })
     }
 }
 
