@@ -35,8 +35,10 @@ DESK_SOURCES := $(shell find web -type f -not -path '*/node_modules/*' -not -pat
 # They are built by Node.js 20.19 or newer. Where it is older, npm brings another one for these commands.
 NEW_ENOUGH   := const [major, minor] = process.versions.node.split("."); process.exit(major * 100 + +minor < 2019 ? 1 : 0)
 NPM          = $$(node -e '$(NEW_ENOUGH)' && echo npm || echo npm exec --yes --package=node@22 -- npm)
+# npm writes this file at the end of an installation.
+INSTALLED    := node_modules/.package-lock.json
 
-.PHONY: help run package test generated lint screenshots bench drill drill-long fuzz
+.PHONY: help run package test generated lint lint-web screenshots bench drill drill-long fuzz
 
 help:
 	@echo "make run    build and start a complete single node on loopback"
@@ -56,9 +58,10 @@ run:
 	cargo build --release --locked
 	exec $${CARGO_TARGET_DIR:-target}/release/tandem run
 
-$(DESK): $(DESK_SOURCES)
-	$(NPM) --prefix web/client ci --no-audit --no-fund
-	$(NPM) --prefix web/desk ci --no-audit --no-fund
+%/$(INSTALLED): %/package-lock.json
+	$(NPM) --prefix $* ci --no-audit --no-fund
+
+$(DESK): $(DESK_SOURCES) web/client/$(INSTALLED) web/desk/$(INSTALLED)
 	$(NPM) --prefix web/desk run build
 
 package:
@@ -74,7 +77,7 @@ generated:
 	$(NPM) --prefix web/client ci --no-audit --no-fund
 	$(NPM) --prefix web/client run generate
 
-lint:
+lint: lint-web
 	cargo fmt --all -- --check
 	cargo clippy --workspace --all-targets --locked -- -D warnings
 
@@ -88,6 +91,10 @@ test:
 	cargo test --workspace --locked --doc
 	export TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/debug/tandem; \
 	  $(NPM) --prefix web/client test && $(NPM) --prefix web/desk run e2e
+
+lint-web: web/$(INSTALLED) web/client/$(INSTALLED) web/desk/$(INSTALLED)
+	$(NPM) --prefix web run lint
+	$(NPM) --prefix web/desk run types
 
 # Chinese needs a font that a server does not have.
 screenshots:

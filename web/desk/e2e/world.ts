@@ -177,7 +177,7 @@ export class Caller {
   private heard(): Buffer | undefined {
     const files = readdirSync(this.home).filter((file) => file.endsWith("-dec.wav")).map((file) => join(this.home, file));
     const latest = files.sort((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs)[0];
-    return latest && readFileSync(latest);
+    return latest ? readFileSync(latest) : undefined;
   }
 }
 
