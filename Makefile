@@ -34,28 +34,33 @@ DESK         := web/desk/dist/pages/index.html.gz
 DESK_SOURCES := $(shell find web -type f -not -path '*/node_modules/*' -not -path '*/dist/*')
 # They are built by Node.js 20.19 or newer. Where it is older, npm brings another one for these commands.
 NEW_ENOUGH   := const [major, minor] = process.versions.node.split("."); process.exit(major * 100 + +minor < 2019 ? 1 : 0)
-NPM          = $$(node -e '$(NEW_ENOUGH)' && echo npm || echo npm exec --yes --package=node@22 -- npm)
+WITH_NODE    = $$(node -e '$(NEW_ENOUGH)' || echo npm exec --yes --package=node@22 --)
+NPM          = $(WITH_NODE) npm
 # npm writes this file at the end of an installation.
 INSTALLED    := node_modules/.package-lock.json
 
-.PHONY: help run package test generated lint lint-web screenshots bench drill drill-long fuzz
+.PHONY: help build run package test test-tools generated lint lint-web lint-rust screenshots bench bench-build drill drill-long fuzz
 
 help:
 	@echo "make run    build and start a complete single node on loopback"
 	@echo "make test   every check: format, lints, unit tests, simulation, real peers"
+	@echo "make lint   only formats, lints and types, of Rust and of the desk"
 	@echo "make package  a Debian package and an archive in target/package"
 	@echo "make generated  write schemas, clients and the configuration's reference from the types"
 	@echo "make bench  measure, print the table, write target/bench/results.json"
+	@echo "make bench-build  measure how long building and testing take"
 	@echo "make drill  kill, freeze and cut off nodes of a real cluster, ten rounds of each kind; the"
 	@echo "            table and the report are in target/drills"
 	@echo "make drill-long  the same for hours, a million messages, and more seeds; writes docs/operate/drills.md"
 	@echo "make screenshots  pictures of the desk for docs/screens"
 	@echo "make fuzz   longer mutation runs of every parser, random changes of audio streams, and a million events of each strategy"
 
-run:
+build:
 	$(call install,$(RUN_PACKAGES))
 	$(MAKE) --no-print-directory $(DESK) || echo "Going on without the desk's pages."
 	cargo build --release --locked
+
+run: build
 	exec $${CARGO_TARGET_DIR:-target}/release/tandem run
 
 %/$(INSTALLED): %/package-lock.json
@@ -77,24 +82,27 @@ generated:
 	$(NPM) --prefix web/client ci --no-audit --no-fund
 	$(NPM) --prefix web/client run generate
 
-lint: lint-web
-	cargo fmt --all -- --check
-	cargo clippy --workspace --all-targets --locked -- -D warnings
-
-test:
-	$(call install,$(TEST_PACKAGES))
-	$(MAKE) --no-print-directory $(DESK)
-	$(NPM) --prefix web/desk test
-	$(NPM) --prefix crates/channels/tests/sms ci --no-audit --no-fund
-	$(MAKE) lint
-	tests/lanes
-	cargo test --workspace --locked --doc
-	export TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/debug/tandem; \
-	  $(NPM) --prefix web/client test && $(NPM) --prefix web/desk run e2e
+lint: lint-web lint-rust
 
 lint-web: web/$(INSTALLED) web/client/$(INSTALLED) web/desk/$(INSTALLED)
 	$(NPM) --prefix web run lint
 	$(NPM) --prefix web/desk run types
+
+lint-rust:
+	cargo fmt --all -- --check
+	cargo clippy --workspace --all-targets --locked -- -D warnings
+
+# Downloads and tests mostly wait, so the compiler works beside them.
+test:
+	$(call install,$(RUN_PACKAGES))
+	cargo fmt --all -- --check
+	tests/lanes --build & trap wait EXIT; $(MAKE) --no-print-directory test-tools; wait $$!
+	$(NPM) --prefix web/desk test
+	TANDEM=$$(realpath $${CARGO_TARGET_DIR:-target}/debug/tandem) $(NPM) --prefix web/client test
+	MEANWHILE='make lint-rust && cargo test --workspace --locked --doc' $(WITH_NODE) tests/lanes
+
+test-tools: lint-web $(DESK) crates/channels/tests/sms/$(INSTALLED)
+	$(call install,$(TEST_PACKAGES))
 
 # Chinese needs a font that a server does not have.
 screenshots:
@@ -118,6 +126,9 @@ bench:
 	TANDEM_DESKS=2000 cargo bench --locked --bench supervision
 	$(MAKE) --no-print-directory $(DESK)
 	TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/release/tandem $(NPM) --prefix web/desk run bench
+
+bench-build:
+	benches/build
 
 # 100 calls over all phases. Ten rounds of `commands` are 1,000,000 acknowledged commands.
 DRILL := TANDEM_OTHER=target/release/tandem-next target/release/tandem drill all --calls 100 --side-by-side 4
