@@ -15,8 +15,8 @@ use rusqlite::Connection;
 use serde_json::json;
 use support::person::Person;
 use support::{Node, fresh_directory, wait_until};
-use tandem_records::Reader;
-use tandem_records::platform::words;
+use tandem_store::Reader;
+use tandem_store::words;
 
 const TEXTS: usize = 100_000;
 

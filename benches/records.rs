@@ -14,7 +14,8 @@ use tandem_center::{
 use tandem_cluster::records::Records;
 use tandem_records::query::CdrQuery;
 use tandem_records::reports::{self, Interval};
-use tandem_records::{CallRecords, Reader, Row, retention};
+use tandem_records::{CallRecords, Row, retention};
+use tandem_store::Reader;
 
 const CALLS: u64 = 160_000;
 const MIDNIGHT: u64 = 1_763_942_400_000;

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use anyhow::Context as _;
-use tandem_records::Reader;
+use tandem_store::Reader;
 
 use super::folder::Folder;
 use super::points::Way;

@@ -18,8 +18,9 @@ use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::store::Store;
 use tandem_cluster::{ConfState, EngineLog, HardState, Log as _, Snapshot, SnapshotData, Write};
 use tandem_node::apart::APART;
-use tandem_records::integrity::CheckError;
-use tandem_records::{CallRecords, Reader};
+use tandem_store::integrity::CheckError;
+use tandem_records::CallRecords;
+use tandem_store::Reader;
 use toml_edit::{DocumentMut, Item};
 
 use super::folder::Folder;

@@ -16,7 +16,7 @@ use tandem_center::Index;
 use tandem_cluster::records::{self, Pages};
 use tandem_cluster::replay::Replay;
 use tandem_records::audit::offline::Places;
-use tandem_records::integrity::{self, CheckError};
+use tandem_store::integrity::{self, CheckError};
 use tandem_settings::clock::unix_ms;
 
 use super::folder::Folder;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use anyhow::Context as _;
 use clap::Subcommand;
 use serde_json::{Value, json};
-use tandem_http::Imported;
+use tandem_customers::http::Imported;
 use tandem_http::client::Server;
 use tandem_protocol::words::word;
 

@@ -2,7 +2,7 @@
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use tandem_records::Reader;
+use tandem_store::Reader;
 use tandem_settings::config::numbering::Numbering;
 use tempfile::TempDir;
 

@@ -3,7 +3,8 @@
 use serde_json::{Value, json};
 use tandem_center::{AgentId, CallId, Command, QueueId, Record, Route, Seen};
 use tandem_cluster::records::Records;
-use tandem_records::{CallRecords, Reader, Row};
+use tandem_records::{CallRecords, Row};
+use tandem_store::Reader;
 use tempfile::TempDir;
 
 use crate::http::{is_described, refused};

@@ -8,7 +8,8 @@ use tandem_cluster::records::Records;
 use tandem_http::backend::Backend as _;
 use tandem_http::client::Server;
 use tandem_records::query::CdrQuery;
-use tandem_records::{CallRecords, Reader, Row};
+use tandem_records::{CallRecords, Row};
+use tandem_store::Reader;
 use tempfile::TempDir;
 
 use crate::http::{is_described, refused};

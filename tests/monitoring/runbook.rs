@@ -220,7 +220,7 @@ fn damaged_records_raise_an_alarm_and_are_replaced_by_what_is_written_there() {
     assert!(said.lines().any(|line| line.starts_with("1     voter")), "{said}");
     cluster.nodes[0].wait_ready();
     cluster.records_are(1, 2);
-    tandem_records::Reader::of_node(&cluster.nodes[0].data).check().unwrap();
+    tandem_store::Reader::of_node(&cluster.nodes[0].data).check().unwrap();
     assert_eq!(alarm(&cluster), Some(0.0));
 }
 

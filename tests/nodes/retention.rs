@@ -4,7 +4,7 @@
 use std::process::Command;
 use std::time::Duration;
 
-use tandem_records::Reader;
+use tandem_store::Reader;
 
 use crate::support;
 use crate::support::cluster::{Cluster, others};

@@ -13,7 +13,7 @@ use std::{fs, io};
 use actix_web::{App, HttpRequest, HttpResponse, HttpServer, web};
 use serde_json::{Value, json};
 use tandem_http::client::{ClientError, Server};
-use tandem_records::knowledge::samples::KnowledgeSampled;
+use tandem_knowledge::samples::KnowledgeSampled;
 use tandem_settings::config::types::Secret;
 
 /// Where the shipped flows ask.

@@ -15,7 +15,7 @@ use tandem_center::{
 };
 use tandem_cluster::driver::MembershipChange;
 use tandem_node::alarms::Alarms;
-use tandem_node::clerk::Channels;
+use tandem_conversations::workers::channels::Channels;
 use tandem_node::events::EventLog;
 use tandem_node::publishing::Publisher;
 use tandem_node::refused_phones::RefusedPhones;
@@ -68,10 +68,10 @@ pub trait Backend: fmt::Debug + Send + Sync + 'static {
     fn cdrs(&self, query: CdrQuery) -> Answer<'_, Result<Vec<CdrRow>, Unavailable>>;
 
     /// The records of this node, for other questions.
-    fn records(&self) -> Option<records::Reader>;
+    fn records(&self) -> Option<tandem_store::Reader>;
 
     /// The same, once they have everything up to `index`.
-    fn recorded(&self, index: Index) -> Answer<'_, Result<records::Reader, Unavailable>>;
+    fn recorded(&self, index: Index) -> Answer<'_, Result<tandem_store::Reader, Unavailable>>;
 
     /// What a call went through, from the state or the records.
     fn story(&self, call: CallId) -> Answer<'_, Result<Option<Story>, Unavailable>>;

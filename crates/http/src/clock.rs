@@ -9,15 +9,15 @@ use tandem_node::clock::SetClockError;
 use tandem_node::node::Node;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::words::Role;
-use tandem_records::platform::clock::{FutureRows, future_rows};
+use tandem_store::clock::{FutureRows, future_rows};
 
 use super::commands::require;
 use super::of_node::unavailable;
-use super::route::{Content, Entry, get, post};
+use super::endpoint::{Content, Endpoint, get, post};
 use super::routes::Who;
 use super::shared::Api;
 
-pub(super) const ROUTES: &[Entry] = &[
+pub(super) const ROUTES: &[Endpoint] = &[
     get("/api/v1/clock", "The cluster's time, and the clocks of its voters", || {
         web::get().to(show)
     })

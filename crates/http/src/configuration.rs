@@ -22,7 +22,7 @@ use tandem_settings::config::published;
 use super::backend::{Freshness, read};
 use super::body::json;
 use super::commands::{command_id, require};
-use super::entries::reader;
+use super::submit::reader;
 use super::page::{Page, rows};
 use super::routes::{Who, described, text_of};
 use super::sessions::submit_patiently;

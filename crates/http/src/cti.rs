@@ -26,10 +26,10 @@ use tandem_protocol::token::Claims;
 use tandem_protocol::words::{Role, SessionEnded, word};
 use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
+use tandem_customers::http::callers::introduce;
 
 use super::alarm_feed::AlarmFeed;
 use super::backend::{Freshness, read};
-use super::callers::introduce;
 use super::commands;
 use super::desks::Seat;
 use super::following::Feed;

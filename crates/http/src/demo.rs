@@ -17,7 +17,7 @@ use tandem_records::has_calls;
 
 use super::backend::{Freshness, read};
 use super::commands::require;
-use super::entries::reader;
+use super::submit::reader;
 use super::nodes::views;
 use super::routes::Who;
 use super::shared::Api;

@@ -7,7 +7,7 @@ use tandem_protocol::words::Role;
 type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
 
 /// One route.
-pub(super) struct Entry {
+pub(super) struct Endpoint {
     pub(super) method: Method,
     pub(super) path: &'static str,
     pub(super) summary: &'static str,
@@ -46,37 +46,37 @@ pub(super) const fn get(
     path: &'static str,
     summary: &'static str,
     handler: fn() -> Route,
-) -> Entry {
+) -> Endpoint {
     let method = Method::Get;
     let (role, query, body, answer) = (None, None, None, Content::Text);
-    Entry { method, path, summary, role, query, body, answer, handler }
+    Endpoint { method, path, summary, role, query, body, answer, handler }
 }
 
 pub(super) const fn post(
     path: &'static str,
     summary: &'static str,
     handler: fn() -> Route,
-) -> Entry {
-    Entry { method: Method::Post, ..get(path, summary, handler) }
+) -> Endpoint {
+    Endpoint { method: Method::Post, ..get(path, summary, handler) }
 }
 
 pub(super) const fn delete(
     path: &'static str,
     summary: &'static str,
     handler: fn() -> Route,
-) -> Entry {
-    Entry { method: Method::Delete, ..get(path, summary, handler) }
+) -> Endpoint {
+    Endpoint { method: Method::Delete, ..get(path, summary, handler) }
 }
 
 pub(super) const fn put(
     path: &'static str,
     summary: &'static str,
     handler: fn() -> Route,
-) -> Entry {
-    Entry { method: Method::Put, ..get(path, summary, handler) }
+) -> Endpoint {
+    Endpoint { method: Method::Put, ..get(path, summary, handler) }
 }
 
-impl Entry {
+impl Endpoint {
     pub(super) const fn of_role(self, role: Role) -> Self {
         Self { role: Some(role), ..self }
     }

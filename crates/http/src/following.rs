@@ -9,15 +9,16 @@ use tandem_center::Center;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::frame::ChangesFrame;
 use tandem_protocol::token::Claims;
-use tandem_records::conversations::conversation;
-use tandem_records::platform::news::{self, News};
-use tandem_records::platform::search::Search;
-use tandem_records::{Reader, subjects};
+use tandem_conversations::conversation;
+use tandem_store::events::{self, ChangeEvent};
+use tandem_store::search::Search;
+use tandem_store::Reader;
+use tandem_records::subjects;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
 use super::backend::{Backend, Freshness, read};
-use super::conversations::waiting::Waiting;
+use super::visitors::Waiting;
 
 /// Between two commits of the index, each of which syncs several files.
 const INDEXED_EVERY: Duration = Duration::from_millis(300);
@@ -33,7 +34,7 @@ pub(super) struct Following {
     backend: Arc<dyn Backend>,
     search: OnceLock<Arc<Search>>,
     /// The news that were read last.
-    latest: watch::Sender<Arc<[News]>>,
+    latest: watch::Sender<Arc<[ChangeEvent]>>,
     waiting: Arc<Waiting>,
 }
 
@@ -66,9 +67,9 @@ impl Following {
     }
 
     async fn read_news(self: Arc<Self>, records: Reader) -> anyhow::Result<bool> {
-        let known = self.latest.borrow().last().map_or(0, News::number);
+        let known = self.latest.borrow().last().map_or(0, ChangeEvent::number);
         let new = move |from: &_| {
-            news::after(from, known.max(news::latest(from)? - news::AT_ONCE as i64))
+            events::after(from, known.max(events::latest(from)? - events::AT_ONCE as i64))
         };
         let new = records.ask(new).await?;
         new.iter()
@@ -83,7 +84,7 @@ impl Following {
     /// For a connection that has seen the news up to a number, or begins now.
     pub(super) async fn feed(&self, from: i64) -> Result<Feed, Unavailable> {
         let records = self.backend.records().ok_or(Unavailable::Store)?;
-        let through = if from < 0 { records.ask(news::latest).await? } else { from };
+        let through = if from < 0 { records.ask(events::latest).await? } else { from };
         let mut latest = self.latest.subscribe();
         latest.mark_changed();
         Ok(Feed { records, latest, through, is_new: true })
@@ -116,7 +117,7 @@ async fn follow<F: Future<Output = anyhow::Result<bool>>>(
 #[derive(Debug)]
 pub(super) struct Feed {
     records: Reader,
-    latest: watch::Receiver<Arc<[News]>>,
+    latest: watch::Receiver<Arc<[ChangeEvent]>>,
     through: i64,
     /// The client does not know yet where it would resume.
     is_new: bool,
@@ -140,10 +141,10 @@ impl Feed {
     pub(super) async fn next(&mut self, who: &Claims) -> Result<Option<ChangesFrame>, Unavailable> {
         let (mut new, through) = (Arc::clone(&self.latest.borrow_and_update()), self.through);
         if new.first().is_some_and(|first| first.number() - 1 > through) {
-            new = self.records.ask(move |from| news::after(from, through)).await?.into();
+            new = self.records.ask(move |from| events::after(from, through)).await?.into();
             self.latest.mark_changed();
         }
-        self.through = new.last().map_or(through, News::number).max(through);
+        self.through = new.last().map_or(through, ChangeEvent::number).max(through);
         let new = new.iter().filter(|news| news.number() > through);
         let changes: Vec<_> = new.filter_map(|news| news.told(&who.agent, who.role)).collect();
         let is_told = std::mem::take(&mut self.is_new) || !changes.is_empty();

@@ -50,7 +50,7 @@ pub(super) async fn list(
     query: web::Query<CdrsQuery>,
     request: HttpRequest,
 ) -> Result<HttpResponse, ErrorBody> {
-    let mut wanted = query.to_query(&crate::callers::dial_plan(&api).await?)?;
+    let mut wanted = query.to_query(&crate::records::dial_plan(&api).await?)?;
     let asker = Asker::new(&api, &who, &request);
     if let Some(scope) = asker.scope().await? {
         wanted.only(scope);

@@ -45,7 +45,7 @@ pub struct MemoryBackend {
     has_leader: AtomicBool,
     readiness: Mutex<Readiness>,
     recordings: OnceLock<Arc<Recordings>>,
-    records: OnceLock<records::Reader>,
+    records: OnceLock<tandem_store::Reader>,
 }
 
 #[derive(Debug, Default)]
@@ -148,7 +148,7 @@ impl MemoryBackend {
     }
 
     /// What [`Backend::records`] reads. Once.
-    pub fn serve_records(&self, records: records::Reader) {
+    pub fn serve_records(&self, records: tandem_store::Reader) {
         let _ = self.records.set(records);
     }
 
@@ -157,7 +157,7 @@ impl MemoryBackend {
     /// # Errors
     /// The file cannot be made.
     pub fn keep_records(&self, data: &Path) -> Result<(), StoreError> {
-        let reader = records::Reader::of_node(data);
+        let reader = tandem_store::Reader::of_node(data);
         if let Some(folder) = reader.file().parent() {
             let disk = |error| StoreError::Disk { path: folder.to_owned(), error };
             std::fs::create_dir_all(folder).map_err(disk)?;
@@ -299,11 +299,11 @@ impl Backend for MemoryBackend {
         })
     }
 
-    fn records(&self) -> Option<records::Reader> {
+    fn records(&self) -> Option<tandem_store::Reader> {
         self.records.get().cloned()
     }
 
-    fn recorded(&self, _: Index) -> Answer<'_, Result<records::Reader, Unavailable>> {
+    fn recorded(&self, _: Index) -> Answer<'_, Result<tandem_store::Reader, Unavailable>> {
         let records = Backend::records(self);
         Box::pin(async move { records.ok_or(Unavailable::Store) })
     }

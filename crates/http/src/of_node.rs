@@ -12,7 +12,7 @@ use tandem_center::{CallId, Center, Command, Index, Millis, NodeId, RecordingId,
 use tandem_cluster::driver::MembershipChange;
 use tandem_node::actors::supervisor::Serves;
 use tandem_node::alarms::Alarms;
-use tandem_node::clerk::Preparation;
+use tandem_node::workers::Preparation;
 use tandem_node::events::EventLog;
 use tandem_node::lacks;
 use tandem_node::node::Node;
@@ -44,7 +44,7 @@ const CUT_OFF_AFTER: Duration = Duration::from_secs(3);
 #[derive(Debug, Clone)]
 pub struct NodeBackend {
     node: Arc<Node>,
-    records: records::Reader,
+    records: tandem_store::Reader,
     browser_phones: Option<Arc<BrowserPhones>>,
 }
 
@@ -174,11 +174,11 @@ impl Backend for NodeBackend {
         })
     }
 
-    fn records(&self) -> Option<records::Reader> {
+    fn records(&self) -> Option<tandem_store::Reader> {
         Some(self.records.clone())
     }
 
-    fn recorded(&self, index: Index) -> Answer<'_, Result<records::Reader, Unavailable>> {
+    fn recorded(&self, index: Index) -> Answer<'_, Result<tandem_store::Reader, Unavailable>> {
         Box::pin(async move {
             self.node.replica.recorded(index).await.map_err(|_| Unavailable::Stopping)?;
             Ok(self.records.clone())
@@ -235,8 +235,8 @@ impl Backend for NodeBackend {
         (!self.node.is_witness()).then(|| Publisher::new(Arc::clone(&self.node)))
     }
 
-    fn channels(&self) -> Option<tandem_node::clerk::Channels> {
-        Some(tandem_node::clerk::Channels(Arc::clone(&self.node)))
+    fn channels(&self) -> Option<tandem_conversations::workers::channels::Channels> {
+        Some(tandem_conversations::workers::channels::Channels(Arc::clone(&self.node)))
     }
 
     fn trunk_tester(&self) -> Option<TrunkTester> {

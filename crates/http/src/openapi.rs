@@ -14,7 +14,7 @@ use serde_json::{Map, Value, json};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
 
-use super::route::{Content, Entry, Method};
+use super::endpoint::{Content, Endpoint, Method};
 use super::routes::described;
 use super::table;
 
@@ -60,7 +60,7 @@ fn description() -> Value {
     })
 }
 
-fn operation(entry: &Entry, schemas: &mut SchemaGenerator) -> Value {
+fn operation(entry: &Endpoint, schemas: &mut SchemaGenerator) -> Value {
     let mut operation = json!({ "summary": entry.summary });
     let mut parameters: Vec<Value> = path_parameters(entry.path).collect();
     if let Some(query) = entry.query {

@@ -44,7 +44,7 @@ pub(super) async fn admit<B: MessageBody>(
 
 fn origin_of_ours(request: &ServiceRequest) -> Option<HeaderValue> {
     let origin = request.headers().get(ORIGIN)?;
-    if super::conversations::is_public(request.path()) {
+    if tandem_conversations::http::is_public(request.path()) {
         return Some(HeaderValue::from_static("*"));
     }
     let api = request.app_data::<web::Data<Api>>()?;

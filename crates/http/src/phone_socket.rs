@@ -89,7 +89,7 @@ async fn open(
     };
     let (owner, who) = if let Some((chat, authorization)) = token.split_once(' ') {
         let (name, number) =
-            super::conversations::calls(api, (chat, authorization), client, kept.is_some()).await?;
+            tandem_conversations::http::calls(api, (chat, authorization), client, kept.is_some()).await?;
         // Visitors share the places of one name, so that they keep no agent out.
         guest.is(&format!("visitors of {chat}"))?;
         (None, (name, Some(number)))

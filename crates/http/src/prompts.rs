@@ -14,7 +14,7 @@ use tandem_records::prompts::{self, PROMPT_BYTES_MAX, PROMPT_NAME_BYTES_MAX, Pro
 
 use super::body::whole;
 use super::commands::require;
-use super::entries::{done, reader};
+use super::submit::{done, reader};
 use super::page::Page;
 use super::routes::Who;
 use super::shared::Api;

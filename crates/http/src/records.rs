@@ -75,7 +75,7 @@ pub(super) struct CallbacksQuery {
 }
 
 /// The records of this node, with what it has applied.
-pub(super) async fn reader(api: &Api) -> Result<records::Reader, Unavailable> {
+pub(super) async fn reader(api: &Api) -> Result<tandem_store::Reader, Unavailable> {
     catch_up(&*api.backend).await?;
     api.backend.records().ok_or(Unavailable::Store)
 }
@@ -86,7 +86,7 @@ pub(super) async fn exported(
     query: web::Query<ExportQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Supervisor)?;
-    let plan = crate::callers::dial_plan(&api).await?;
+    let plan = crate::records::dial_plan(&api).await?;
     let condition = query.condition.as_deref().map(|text| read_condition(text, &plan));
     let condition = condition.transpose()?;
     let zone = read_zone(query.zone.as_deref())?;
@@ -124,7 +124,7 @@ pub(super) async fn exported(
 }
 
 /// Where files are written before they are sent: on the disk of the records.
-pub(super) fn beside(reader: &records::Reader) -> PathBuf {
+pub(super) fn beside(reader: &tandem_store::Reader) -> PathBuf {
     reader.file().parent().map_or_else(PathBuf::new, Path::to_owned)
 }
 

@@ -349,7 +349,7 @@ pub(super) async fn cdrs(
     who: Who,
     query: web::Query<CdrsQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let mut wanted = query.to_query(&crate::callers::dial_plan(&api).await?)?;
+    let mut wanted = query.to_query(&crate::records::dial_plan(&api).await?)?;
     if who.0.role == Role::Agent {
         // Agents see their own records only.
         if wanted.agent.as_ref().is_some_and(|agent| *agent != who.0.agent_id()) {

@@ -103,7 +103,7 @@ impl ApiConfig {
         let (drain, draining) = watch::channel(false);
         let (each_worker, visitors) =
             room(getrlimit(Resource::Nofile).current, self.sessions_max, self.visitors_max);
-        let waiting = Arc::new(super::conversations::waiting::Waiting::new(visitors));
+        let waiting = Arc::new(super::visitors::Waiting::new(visitors));
         let mut server = Server::build()
             .workers(WORKERS)
             .max_concurrent_connections(each_worker)

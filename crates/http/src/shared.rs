@@ -92,7 +92,7 @@ pub(super) struct Api {
     pub(super) desks: Desks,
     pub(super) entries: Entries,
     pub(super) following: Arc<Following>,
-    pub(super) waiting: Arc<super::conversations::waiting::Waiting>,
+    pub(super) waiting: Arc<super::visitors::Waiting>,
     pub(super) config: ApiConfig,
     pub(super) connections: AtomicUsize,
     /// Becomes true when clients are to go elsewhere.

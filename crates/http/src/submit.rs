@@ -10,9 +10,9 @@ use serde::Deserialize;
 use tandem_center::{Center, Command, Index, Reply};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::token::Claims;
-use tandem_records::Reader;
-use tandem_records::platform::files::{FILE_BYTES_MAX, Files, StoredFile};
-use tandem_records::platform::{self, Subject};
+use tandem_store::Reader;
+use tandem_store::files::{FILE_BYTES_MAX, Files, StoredFile};
+use tandem_store::Rules;
 use tokio::time::timeout;
 
 use super::backend::{Freshness, read};
@@ -54,31 +54,31 @@ pub(super) async fn recorded(api: &Api, index: Index) -> Result<Reader, ErrorBod
 }
 
 /// Proposes an entry until it is known to be in the log, and answers where.
-pub(super) async fn submit<S: Subject>(
+pub(super) async fn submit<S: Rules>(
     api: &Api,
     who: Option<&Claims>,
     command: Option<String>,
-    entry: &S::Entry,
+    entry: &S::Command,
 ) -> Result<Index, ErrorBody> {
     let command = command.unwrap_or_else(|| format!("{:032x}", rand::random::<u128>()));
     let id = command_id(api, &command, None).await?;
-    let entry = platform::entry::<S>(who.map(|who| (who.agent_id(), id)), entry);
+    let entry = tandem_store::entry::<S>(who.map(|who| (who.agent_id(), id)), entry);
     let reply = submit_patiently(api, Command::Entry(Box::new(entry))).await?.reply;
     if let Reply::Recorded { index } = reply { Ok(index) } else { Err(used()) }
 }
 
 /// Makes an entry and learns what came of it. The records of this node have it then.
-pub(super) async fn done<S: Subject + 'static>(
+pub(super) async fn done<S: Rules + 'static>(
     api: &Api,
     who: Option<&Claims>,
     command: Option<String>,
-    entry: &S::Entry,
-) -> Result<S::Done, ErrorBody> {
+    entry: &S::Command,
+) -> Result<S::Output, ErrorBody> {
     let index = submit::<S>(api, who, command, entry).await?;
     let message = "the result is not recorded yet; repeat the request with the same id";
     let reader = timeout(DONE_PATIENCE, api.backend.recorded(index)).await;
     let reader = reader.map_err(|_| ErrorBody::new(ErrorCode::Unknown, message))??;
-    reader.ask(move |from| platform::outcome::<S>(from, index)).await?.ok_or_else(used)?
+    reader.ask(move |from| tandem_store::outcome::<S>(from, index)).await?.ok_or_else(used)?
 }
 
 fn used() -> ErrorBody {

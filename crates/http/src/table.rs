@@ -16,24 +16,25 @@ use tandem_records::audit::report::Report;
 use tandem_records::audit::story::Story;
 use tandem_records::messages::MessageView;
 use tandem_records::numbers::NumberReport;
-use tandem_records::platform::files::StoredFile;
+use tandem_store::files::StoredFile;
 use tandem_records::prompts::PromptView;
 use tandem_records::recordings::AccessView;
 use tandem_records::reports::{AgentReport, Interval, QueueReport};
 use tandem_records::revisions::{RevisionText, RevisionView};
 use tandem_records::staffing::{Plan, Slot};
+use tandem_customers::http::callers;
+use tandem_customers::http::callers::CallerQuery;
+use tandem_customers::http::files::{self, CustomersExportQuery, ImportQuery, Imported};
+use tandem_customers::http::{self, CustomerQuery, CustomersQuery, RemoveQuery};
+use tandem_calls::http::reports::{self, NumbersQuery};
 
 use super::access::{self, AccessesQuery};
 use super::browser_session;
-use super::callers;
-use super::callers::CallerQuery;
 use super::cdr_view::CdrView;
 use super::configuration::{self, Changes, Edition, PublishedAs, RevisionsQuery, ToPublish};
 use super::cti;
-use super::customer_files::{self, CustomersExportQuery, ImportQuery, Imported};
-use super::customers::{self, CustomerQuery, CustomersQuery, RemoveQuery};
 use super::demo::{self, DemoAt, DemoView, LostNode};
-use super::entries::{self, EditQuery};
+use super::submit::{self, EditQuery};
 use super::flow_trial::{self, FlowTrial, FlowTrialView};
 use super::kept::{self, Kept, Why};
 use super::members::{self, MemberView, NewMember};
@@ -49,31 +50,30 @@ use super::prompts::{self, PromptQuery};
 use super::recordings::{self, RecordingQuery, RecordingView};
 use super::records::{self, CallbacksQuery, ExportQuery};
 use super::registrations::{self, RegistrationView};
-use super::reports::{self, NumbersQuery};
-use super::route::{Content, Entry, delete, get, post, put};
+use super::endpoint::{Content, Endpoint, delete, get, post, put};
 use super::routes::{self, LeaderRequest, LoginAnswer, LoginRequest, Status};
 use super::team::{self, Colleague, NumberView};
 use super::trunks::{self, TrunkView};
 
 /// Every route of the server.
-pub(super) fn all() -> impl Iterator<Item = &'static Entry> {
+pub(super) fn all() -> impl Iterator<Item = &'static Endpoint> {
     [
         TABLE,
         super::clock::ROUTES,
-        super::order_files::ROUTES,
-        super::orders::ROUTES,
-        super::conversations::ROUTES,
-        super::conversations::OF_VISITORS,
-        super::conversations::OF_SERVICES,
-        super::channel_status::ROUTES,
-        super::learning::ROUTES,
-        super::knowledge::ROUTES,
+        tandem_work_orders::http::files::ROUTES,
+        tandem_work_orders::http::ROUTES,
+        tandem_conversations::http::ROUTES,
+        tandem_conversations::http::OF_VISITORS,
+        tandem_conversations::http::OF_SERVICES,
+        tandem_conversations::http::channel_status::ROUTES,
+        tandem_training::http::ROUTES,
+        tandem_knowledge::http::ROUTES,
     ]
     .into_iter()
     .flatten()
 }
 
-const TABLE: &[Entry] = &[
+const TABLE: &[Endpoint] = &[
     get("/healthz", "Whether the process answers", || web::get().to(routes::healthz)),
     get(
         "/readyz",
@@ -374,7 +374,7 @@ const TABLE: &[Entry] = &[
     .asks(|schemas| schemas.subschema_for::<CallerQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnownCaller>())),
     get("/api/v1/customers", "Finds customers by number, account number or parts of words", || {
-        web::get().to(customers::found)
+        web::get().to(http::found)
     })
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<CustomersQuery>())
@@ -382,18 +382,18 @@ const TABLE: &[Entry] = &[
     post(
         "/api/v1/customers/import",
         "Adds and changes the customers of a CSV, XLSX or vCard file, which is the body",
-        || web::post().to(customer_files::imported),
+        || web::post().to(files::imported),
     )
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<ImportQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Imported>())),
     get("/api/v1/customers/export", "All customers as a file", || {
-        web::get().to(customer_files::exported)
+        web::get().to(files::exported)
     })
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<CustomersExportQuery>())
     .gives(Content::Sheet),
-    get("/api/v1/customers/{id}", "A customer", || web::get().to(customers::customer))
+    get("/api/v1/customers/{id}", "A customer", || web::get().to(http::customer))
         .of_role(Role::Agent)
         .asks(|schemas| schemas.subschema_for::<CustomerQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerView>())),
@@ -401,14 +401,14 @@ const TABLE: &[Entry] = &[
         "/api/v1/customers/{id}",
         "Adds a customer with a new id of 16 random hexadecimal digits, or edits the one with this \
          id",
-        || web::put().to(customers::put),
+        || web::put().to(http::put),
     )
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .takes(|schemas| schemas.subschema_for::<CustomerBody>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerView>())),
     delete("/api/v1/customers/{id}", "Removes a customer; the records of calls stay", || {
-        web::delete().to(customers::remove)
+        web::delete().to(http::remove)
     })
     .of_role(Role::Administrator)
     .asks(|schemas| schemas.subschema_for::<RemoveQuery>())
@@ -477,7 +477,7 @@ const TABLE: &[Entry] = &[
     .takes(|schemas| schemas.subschema_for::<FlowTrial>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<FlowTrialView>())),
     post("/api/v1/files", "Uploads a file of 25 MiB at most, to be attached within a day", || {
-        web::post().to(entries::upload)
+        web::post().to(submit::upload)
     })
     .of_role(Role::Handler)
     .gives(Content::Json(|schemas| schemas.subschema_for::<StoredFile>())),

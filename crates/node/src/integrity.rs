@@ -6,8 +6,8 @@
 use std::sync::Weak;
 use std::time::Duration;
 
-use tandem_records::Reader;
-use tandem_records::integrity::{self, CheckError};
+use tandem_store::Reader;
+use tandem_store::integrity::{self, CheckError};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep};
 

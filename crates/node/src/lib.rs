@@ -10,7 +10,7 @@ pub mod advice;
 pub mod alarms;
 pub mod apart;
 pub mod certificate;
-pub mod clerk;
+pub mod workers;
 pub mod clock;
 pub mod drain;
 pub mod events;

@@ -146,7 +146,7 @@ pub struct Node {
     /// The cluster knows that this process is up, or is being told.
     pub(crate) announced: AtomicBool,
     /// What it has for the subjects of the records.
-    pub clerk: crate::clerk::Clerk,
+    pub clerk: crate::workers::Clerk,
     /// See [`Self::in_force`].
     pub(crate) in_force: RwLock<Arc<InForce>>,
     /// See [`Self::is_alone`].

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use sha2::{Digest as _, Sha256};
 use tandem_center::{Directory, Files, hash};
-use tandem_records::orders::setup::Setup;
+use tandem_work_orders::setup::Setup;
 use tandem_settings::config::Config;
 use tandem_settings::config::types::Secret;
 

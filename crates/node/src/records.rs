@@ -4,13 +4,13 @@ use anyhow::Context as _;
 use rusqlite::Connection;
 use tandem_center::{Command, NodeId};
 use tandem_protocol::error::Unavailable;
-use tandem_records::platform::{self, Subject};
+use tandem_store::Rules;
 
 use crate::node::Node;
 
 impl Node {
     /// Whether this node looks for what is due: the first that takes calls and does not lead, or else the leader.
-    pub(crate) fn is_in_charge(&self) -> bool {
+    pub(crate) fn is_job_leader(&self) -> bool {
         let leader = self.replica.status().role.leader.map(NodeId);
         let chosen = self.replica.read_local(|machine| {
             let up = machine.center().nodes().filter(|(_, node)| node.up).map(|(id, _)| id);
@@ -28,14 +28,14 @@ impl Node {
         self.clerk.records.ask(question).await
     }
 
-    pub(super) async fn enter<S: Subject + 'static>(
+    pub(super) async fn enter<S: Rules + 'static>(
         &self,
-        entry: &S::Entry,
-    ) -> anyhow::Result<S::Done> {
+        entry: &S::Command,
+    ) -> anyhow::Result<S::Output> {
         let answer =
-            self.propose(&Command::Entry(Box::new(platform::entry::<S>(None, entry)))).await?;
+            self.propose(&Command::Entry(Box::new(tandem_store::entry::<S>(None, entry)))).await?;
         answer.reply?;
-        let outcome = self.ask(move |from| platform::outcome::<S>(from, answer.index)).await?;
+        let outcome = self.ask(move |from| tandem_store::outcome::<S>(from, answer.index)).await?;
         Ok(outcome.context("the entry was not read")??)
     }
 }

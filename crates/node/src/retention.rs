@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 use tandem_center::recordings::{DELETED_MAX, Doing, Retention, Use};
 use tandem_center::{Center, Command, Directory, Millis, RecordingId};
 use tandem_protocol::error::Unavailable;
-use tandem_records::Reader;
+use tandem_store::Reader;
 use tandem_records::recordings::{Stop, overdue};
 use tandem_settings::clock::unix_ms;
 
@@ -45,7 +45,7 @@ pub async fn watch(node: Weak<Node>) {
             (machine.center().directory_hash(), Arc::clone(machine.center().directory()))
         });
         let is_due = toured.is_none_or(|(by, at)| by != hash || at.elapsed() >= TOUR_EVERY);
-        if node.is_in_charge() && is_due && node.clock_jump().is_none() {
+        if node.is_job_leader() && is_due && node.clock_jump().is_none() {
             match tour(&node, &directory, hash).await {
                 Ok(()) => toured = Some((hash, Instant::now())),
                 Err(error) => tracing::warn!(%error, "recordings are not compared with the rules"),

@@ -20,7 +20,8 @@ use tandem_center::{CallId, Directory, HomeId, NodeId};
 use tandem_history::{Copier, Target};
 use tandem_protocol::metrics::Metrics;
 use tandem_records::audit::journal::Journal;
-use tandem_records::{CallRecords, Reader};
+use tandem_records::CallRecords;
+use tandem_store::Reader;
 use tandem_replica::directory_lease::DirectoryLease;
 use tandem_replica::{Lease, Replica, ReplicaConfig};
 use tandem_settings::address::names::Names;
@@ -96,7 +97,7 @@ impl Running {
         let engine = start_engine(&config, leases, Arc::clone(&outlet), Arc::clone(&recordings))?;
         let prompts = Arc::new(prompts(&config, voice)?);
         let (folder, directory) = directory(&config, &prompts);
-        let (nonce_key, clerk) = (nonce_key(&config), crate::clerk::Clerk::new(&config.node.data));
+        let (nonce_key, clerk) = (nonce_key(&config), crate::workers::Clerk::new(&config.node.data));
         let node = Arc::new(Node {
             id,
             lease: handle.lease(),
@@ -204,7 +205,7 @@ fn watch(node: &Arc<Node>) {
         tokio::spawn(own_address::follow::watch(Arc::downgrade(node)));
         tokio::spawn(trunks::watch(Arc::downgrade(node)));
         tokio::spawn(retention::watch(Arc::downgrade(node)));
-        crate::clerk::start(node);
+        crate::workers::start(node);
         crate::clock::start(node);
         tokio::spawn(uploaded_prompts::follow(Arc::downgrade(node)));
     }

@@ -9,7 +9,7 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Client, redirect};
 use sha2::Sha256;
-use tandem_records::platform::outbox::Fate;
+use tandem_store::outbox::DeliveryStatus;
 use tandem_settings::config::types::{HttpUrl, Secret};
 
 use crate::routes::HostNames;
@@ -44,13 +44,13 @@ impl Receiver {
     /// Why it is not known to have arrived, in words that may stand in a log.
     pub(crate) async fn post(&self, body: &[u8], delivery: &str) -> Result<(), String> {
         match self.deliver(body, delivery).await {
-            Fate::Accepted | Fate::Named(_) | Fate::Shortened(..) => Ok(()),
-            Fate::Refused(why) | Fate::Later(why) | Fate::Unknown(why) => Err(why),
+            DeliveryStatus::Accepted | DeliveryStatus::Named(_) | DeliveryStatus::Shortened(..) => Ok(()),
+            DeliveryStatus::Refused(why) | DeliveryStatus::Later(why) | DeliveryStatus::Unknown(why) => Err(why),
         }
     }
 
     /// The same, for those to whom it matters whether it may have arrived.
-    pub(crate) async fn deliver(&self, body: &[u8], delivery: &str) -> Fate {
+    pub(crate) async fn deliver(&self, body: &[u8], delivery: &str) -> DeliveryStatus {
         let mut request = self.client.post(&self.url).header(CONTENT_TYPE, "application/json");
         request = request.header(DELIVERY, delivery);
         if let Some(secret) = &self.secret {
@@ -60,16 +60,16 @@ impl Receiver {
         let said = |error: reqwest::Error| error.without_url().to_string();
         let status = match request.body(body.to_vec()).send().await {
             Ok(answer) => answer.status(),
-            Err(error) if error.is_connect() => return Fate::Later(said(error)),
-            Err(error) => return Fate::Unknown(said(error)),
+            Err(error) if error.is_connect() => return DeliveryStatus::Later(said(error)),
+            Err(error) => return DeliveryStatus::Unknown(said(error)),
         };
         let why = format!("it answered {status}");
         match status.as_u16() {
-            200..=299 => Fate::Accepted,
+            200..=299 => DeliveryStatus::Accepted,
             // A wrong address or secret is mended within the day.
-            300..=399 | 401 | 408 | 429 | 503 => Fate::Later(why),
-            400..=499 => Fate::Refused(why),
-            _ => Fate::Unknown(why),
+            300..=399 | 401 | 408 | 429 | 503 => DeliveryStatus::Later(why),
+            400..=499 => DeliveryStatus::Refused(why),
+            _ => DeliveryStatus::Unknown(why),
         }
     }
 }

@@ -14,8 +14,8 @@ use rusqlite::{Connection, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::calendar::Calendar;
+use tandem_store::sql::sql_time;
 
-use super::sql::sql_time;
 use super::staffing::DAYS_MAX;
 
 /// Which schedule, and in which past period.
@@ -150,7 +150,7 @@ mod tests {
     use tandem_center::record::Stint;
     use tandem_center::{AgentId, AgentState, CallId, Millis, Record};
 
-    use super::super::Reader;
+    use tandem_store::Reader;
     use super::super::tests::kept;
     use super::*;
 

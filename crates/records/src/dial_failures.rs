@@ -59,7 +59,8 @@ mod tests {
     use crate::headings::Language;
     use crate::query::CdrQuery;
     use crate::tests::{cdr, kept};
-    use crate::{Reader, cdrs};
+    use tandem_store::Reader;
+    use crate::cdrs;
 
     #[test]
     fn the_status_and_the_cause_come_back_from_the_tables_and_into_exports() {

@@ -22,29 +22,21 @@ use tandem_center::record::Ended;
 use tandem_center::{CallId, Cdr};
 use tandem_protocol::error::Unavailable;
 use tokio::sync::oneshot;
+use tandem_store::sql::{Conditions, sql_time};
 
 pub use self::schema::{CallRecords, Row};
 use crate::query::{CdrQuery, CdrRow};
-use crate::sql::{Conditions, sql_time};
 use crate::ways::Way;
 
 pub mod adherence;
 pub mod audit;
-pub mod channel_status;
 pub mod condition;
-pub mod conversations;
-pub mod customers;
 mod dial_failures;
 pub mod export;
 pub mod grain;
 pub mod headings;
-pub mod integrity;
-pub mod knowledge;
-pub mod learning;
 pub mod messages;
 pub mod numbers;
-pub mod orders;
-pub mod platform;
 pub mod prompts;
 pub mod query;
 pub mod recordings;
@@ -52,10 +44,8 @@ pub mod reports;
 pub mod retention;
 pub mod revisions;
 pub mod schema;
-mod sql;
 pub mod staffing;
 pub mod subjects;
-pub mod tables;
 mod ways;
 
 /// Rows that one query returns at most; the next page begins after the last of them.

@@ -7,8 +7,7 @@ use rusqlite::types::Value;
 use rusqlite::{Connection, OptionalExtension as _, params_from_iter};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-
-use super::sql::{Conditions, sql_time};
+use tandem_store::sql::{Conditions, sql_time};
 
 /// A voicemail message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

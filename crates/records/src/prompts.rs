@@ -5,8 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::Wire;
 use tandem_center::entry::Care;
-
-use crate::platform::{Failure, Subject, Turn};
+use tandem_store::{Failure, Rules, Transaction};
 
 /// Bytes of a recorded prompt: a minute in the quality of a telephone. It stands in the log as a whole.
 pub const PROMPT_BYTES_MAX: usize = 960 << 10;
@@ -33,22 +32,22 @@ pub struct PromptView {
 #[derive(Debug)]
 pub struct Prompts;
 
-impl Subject for Prompts {
+impl Rules for Prompts {
     const NAME: &str = "prompts";
     const IS_BINARY: bool = true;
     /// What flows call it, and the file; none: it is taken away. Released so.
-    type Entry = (String, Option<Wire>);
-    type Done = ();
+    type Command = (String, Option<Wire>);
+    type Output = ();
 
-    fn care(_: &Self::Entry) -> Care {
+    fn care(_: &Self::Command) -> Care {
         Care::OfAdministrator
     }
 
-    fn noted((name, file): &Self::Entry) -> (String, String) {
+    fn describe((name, file): &Self::Command) -> (String, String) {
         (if file.is_some() { "put" } else { "removed" }.to_owned(), name.clone())
     }
 
-    fn apply(turn: &Turn<'_>, (name, file): Self::Entry) -> Result<(), Failure> {
+    fn apply(turn: &Transaction<'_>, (name, file): Self::Command) -> Result<(), Failure> {
         let Some(file) = file else {
             return Ok(turn.run("DELETE FROM prompt WHERE name = ?1", [name])?);
         };

@@ -12,9 +12,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::recordings::Retention;
 use tandem_center::{Index, Millis, RecordingId};
+use tandem_store::sql::{Conditions, sql_time};
 
 use super::condition::Condition;
-use super::sql::{Conditions, sql_time};
 
 /// Recordings that are compared with the rules in one go, so that no question takes long.
 const LOOKED_AT_MAX: usize = 2_000;

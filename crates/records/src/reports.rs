@@ -8,9 +8,9 @@ use rusqlite::{Connection, params_from_iter};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::AgentState;
+use tandem_store::sql::sql_time;
 
 use super::grain::Grain;
-use super::sql::sql_time;
 
 /// The time of one sum in the tables. The clocks of all zones are whole quarters of an hour apart.
 const QUARTER_MS: u64 = 900_000;

@@ -7,8 +7,7 @@
 use rusqlite::{Connection, OptionalExtension as _, Transaction};
 use tandem_center::Millis;
 use tandem_center::record::Period;
-
-use crate::sql::sql_time;
+use tandem_store::sql::sql_time;
 
 /// Rows of one table in a period, but for more of the same moment.
 const ROWS_MAX: usize = 200;
@@ -175,7 +174,8 @@ mod tests {
     use tandem_cluster::records::Records;
 
     use super::*;
-    use crate::sums::{Lot, call};
+    use tandem_store::testing::Random;
+    use crate::sums::call;
     use crate::tests::{NOON, cdr, kept};
     use crate::{CallRecords, Row};
 
@@ -184,7 +184,7 @@ mod tests {
 
     #[test]
     fn what_is_old_goes_in_parts_from_every_table_and_what_is_new_stays() {
-        let mut lot = Lot(7);
+        let mut lot = Random(7);
         let calls = (0..900).flat_map(|number| call(&mut lot, number));
         let (_folder, path) = kept(&calls.chain([AGREED]).collect::<Vec<_>>());
         let (file, before) = (Connection::open(&path).unwrap(), NOON + 5 * DAY);
@@ -245,7 +245,7 @@ mod tests {
         let schemas = crate::subjects::ALL
             .iter()
             .map(|subject| subject.schema)
-            .chain([crate::platform::SCHEMA]);
+            .chain([tandem_store::SCHEMA]);
         let tables = schemas.flat_map(|schema| schema.split("CREATE TABLE IF NOT EXISTS ").skip(1));
         let of_subjects: Vec<_> = tables.filter_map(|rest| rest.split(' ').next()).collect();
         let ageing = AGEING.map(|rows| rows.table);

@@ -16,7 +16,7 @@ use tandem_center::{
 };
 use tandem_cluster::records::RecordSink;
 
-use super::{dial_failures, platform, retention, revisions, subjects};
+use super::{dial_failures, retention, revisions, subjects};
 
 /// The version of the tables that every file begins with, in `PRAGMA user_version`.
 pub const VERSION: u32 = 5;
@@ -89,7 +89,7 @@ impl RecordSink for CallRecords {
         transaction.execute_batch(SCHEMA)?;
         transaction.execute_batch(SUMS)?;
         transaction.execute_batch(dial_failures::SCHEMA)?;
-        transaction.execute_batch(platform::SCHEMA)?;
+        transaction.execute_batch(tandem_store::SCHEMA)?;
         subjects::ALL.iter().try_for_each(|subject| transaction.execute_batch(subject.schema))?;
         transaction.set_prepared_statement_cache_capacity(STATEMENTS_KEPT);
         // Else many of them are planned anew for each of their values.
@@ -116,14 +116,14 @@ impl RecordSink for CallRecords {
             Ok(Record::Message(message)) => write_message(to, index, &message),
             Ok(Record::Handled(handled)) => write_handled(to, &handled),
             Ok(Record::Access(access)) => write_access(to, index, &access),
-            Ok(Record::Entry(entered)) if platform::write(to, subjects::ALL, index, &entered)? => {
+            Ok(Record::Entry(entered)) if tandem_store::write(to, subjects::ALL, index, &entered)? => {
                 Ok(())
             }
-            Ok(Record::Moved(moved)) => platform::tasks::moved(to, subjects::ALL, index, &moved),
+            Ok(Record::Moved(moved)) => tandem_store::tasks::moved(to, subjects::ALL, index, &moved),
             Ok(Record::Published(revision)) => revisions::write(to, index, &revision),
             Ok(Record::Forced(forced)) => write_forced(to, index, &forced),
             Ok(Record::Agreed { version }) => rise(to, index, version),
-            Ok(Record::ClockSet(jump)) => platform::clock::follow(to, jump),
+            Ok(Record::ClockSet(jump)) => tandem_store::clock::follow(to, jump),
             Ok(Record::Expired(period)) => retention::delete(to, period),
             Ok(Record::Entry(_)) | Err(_) => to
                 .prepare_cached("INSERT INTO unread VALUES (?1, ?2)")?

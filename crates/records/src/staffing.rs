@@ -13,9 +13,9 @@ use jiff::{Timestamp, ToSpan as _};
 use rusqlite::{Connection, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_store::sql::sql_time;
 
 use super::reports::{self, Interval};
-use super::sql::sql_time;
 
 /// Minutes for which the number of agents stays the same.
 const SLOT_MINUTES: i32 = 30;

@@ -2,20 +2,20 @@
 
 use std::path::Path;
 
-use crate::platform::search::Search;
-use crate::platform::{self, Known};
+use tandem_store::search::Search;
+use tandem_store::Known;
 
 pub(crate) const ALL: &[Known] = &[
-    Known::of::<platform::deadlines::Deadlines>(),
-    Known::of::<platform::outbox::Outbox>(),
-    Known::of::<platform::files::Files>(),
-    Known::of::<crate::customers::store::Customers>(),
+    Known::of::<tandem_store::deadlines::Deadlines>(),
+    Known::of::<tandem_store::outbox::Outbox>(),
+    Known::of::<tandem_store::files::Files>(),
+    Known::of::<tandem_customers::rows::Customers>(),
     Known::of::<crate::prompts::Prompts>(),
-    Known::of::<crate::orders::Orders>(),
-    Known::of::<crate::knowledge::Knowledge>(),
-    Known::of::<crate::learning::Learning>(),
-    Known::of::<crate::conversations::Conversations>(),
-    Known::of::<crate::channel_status::ChannelStatus>(),
+    Known::of::<tandem_work_orders::Orders>(),
+    Known::of::<tandem_knowledge::Knowledge>(),
+    Known::of::<tandem_training::Learning>(),
+    Known::of::<tandem_conversations::Conversations>(),
+    Known::of::<tandem_conversations::channel_status::ChannelStatus>(),
 ];
 
 /// The full text of them all, beside this file of records.

@@ -8,20 +8,21 @@ use rusqlite::Connection;
 use tandem_center::record::{Disposition, Score, SegmentKind, Stint};
 use tandem_center::{AgentId, AgentState, CallId, Direction, Millis, QueueId, Record, Side};
 use tandem_cluster::records::Records;
+use tandem_store::Reader;
 
 use super::condition::{Condition, Said};
 use super::reports::{Interval, agents, agents_by_rows, queues, queues_by_rows, summed_from};
 use super::tests::{NOON, cdr, then};
 use super::ways::{NUMBERED, TAGGED};
-use super::{CallRecords, CdrQuery, Reader, Row, cdrs};
+use super::{CallRecords, CdrQuery, Row, cdrs};
 
 const QUARTER: u64 = 900_000;
 const DAY: u64 = 86_400_000;
 
 /// Always the same lot.
-pub(crate) struct Lot(pub(crate) u64);
+pub(crate) struct Random(pub(crate) u64);
 
-impl Lot {
+impl Random {
     pub(crate) fn below(&mut self, n: u64) -> u64 {
         self.0 =
             self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
@@ -34,7 +35,7 @@ impl Lot {
 }
 
 /// A call with its states, scores and results, in any order.
-pub(crate) fn call(lot: &mut Lot, number: u64) -> Vec<Record> {
+pub(crate) fn call(lot: &mut Random, number: u64) -> Vec<Record> {
     let queues = ["sales", "rest", "extra"].map(|name| QueueId::parse(name).unwrap());
     let people = ["ana", "ben", "cem"].map(|name| AgentId::parse(name).unwrap());
     let mut call = cdr(number);
@@ -101,7 +102,7 @@ fn sums(of: &Connection) -> Vec<String> {
     all.into_iter().flat_map(rows).collect()
 }
 
-fn agree(path: &Path, lot: &mut Lot) {
+fn agree(path: &Path, lot: &mut Random) {
     let from = Reader::new(path).connect().unwrap();
     let first = NOON / QUARTER * QUARTER;
     for _ in 0..100 {
@@ -129,7 +130,7 @@ fn agree(path: &Path, lot: &mut Lot) {
 fn sums_are_those_of_the_rows_also_over_a_restart_a_replay_and_a_build_without_them() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("records.sqlite");
-    let mut lot = Lot(7);
+    let mut lot = Random(7);
     let mut records: Vec<Record> = (0..900).flat_map(|number| call(&mut lot, number)).collect();
     // Some come much later than their call, or before it.
     for place in 0..records.len() {
@@ -185,7 +186,7 @@ fn added(of: &Connection) -> Vec<(String, String)> {
 
 #[test]
 fn searches_find_what_they_ask_for_by_indices() {
-    let mut lot = Lot(3);
+    let mut lot = Random(3);
     let records: Vec<Record> = (0..300).flat_map(|number| call(&mut lot, number)).collect();
     let (_folder, path) = super::tests::kept(&records);
     let from = Reader::new(&path).connect().unwrap();

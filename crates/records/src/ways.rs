@@ -5,11 +5,11 @@
 
 use rusqlite::types::Value;
 use rusqlite::{Connection, params};
+use tandem_store::sql::sql_time;
 
 use super::condition::Condition;
 use super::query::CdrQuery;
 use super::reports::summed_from;
-use super::sql::sql_time;
 
 /// Calls of a number that are sorted at most. Who has more is soon found among all calls.
 const SORTED_MAX: usize = 10_000;

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use tandem_center::clock::Jump;
 
 /// Deliveries that were queued or tried under a clock that was ahead do not wait for that time to come.
-pub(crate) fn follow(records: &Connection, Jump { from, to }: Jump) -> rusqlite::Result<()> {
+pub fn follow(records: &Connection, Jump { from, to }: Jump) -> rusqlite::Result<()> {
     let shift = "UPDATE outbox SET next_ms = max(?2, next_ms + ?2 - ?1)
                  WHERE next_ms IS NOT NULL AND next_ms > ?2 AND (at_ms > ?2 OR tries > 0)";
     records.execute(shift, [from.0 as i64, to.0 as i64]).map(drop)

@@ -5,7 +5,7 @@
 
 use rusqlite::Connection;
 
-use super::subject::{Failure, Subject, Turn, all};
+use super::rules::{Failure, Rules, Transaction, all};
 
 /// Deadlines of one entry. A thousand orders are due at the same closing time, and new rows wait meanwhile.
 const AT_ONCE: i64 = 100;
@@ -14,17 +14,17 @@ const AT_ONCE: i64 = 100;
 #[derive(Debug)]
 pub struct Deadlines;
 
-impl Subject for Deadlines {
+impl Rules for Deadlines {
     const NAME: &str = tandem_center::entry::DEADLINES;
-    type Entry = ();
+    type Command = ();
     /// How many fired.
-    type Done = usize;
+    type Output = usize;
 
-    fn noted((): &()) -> (String, String) {
+    fn describe((): &()) -> (String, String) {
         ("fire".to_owned(), String::new())
     }
 
-    fn apply(turn: &Turn<'_>, (): ()) -> Result<usize, Failure> {
+    fn apply(tx: &Transaction<'_>, (): ()) -> Result<usize, Failure> {
         let first = "DELETE FROM deadline WHERE (subject, about, kind) =
                        (SELECT subject, about, kind FROM deadline WHERE due_ms <= ?1
                         ORDER BY due_ms, subject, about, kind LIMIT 1)
@@ -33,18 +33,18 @@ impl Subject for Deadlines {
         // One by one: each may take others away.
         for _ in 0..AT_ONCE {
             let mut due: Vec<(String, i64, String)> =
-                all(turn.to, first, [turn.at], |row| row.try_into())?;
+                all(tx.db, first, [tx.at], |row| row.try_into())?;
             let Some((subject, about, kind)) = due.pop() else { break };
-            turn.lets(&subject, |known, turn| (known.fire)(turn, about, &kind))?;
+            tx.delegate(&subject, |handler, tx| (handler.fire)(tx, about, &kind))?;
             fired += 1;
         }
         Ok(fired)
     }
 }
 
-impl Turn<'_> {
+impl Transaction<'_> {
     /// These are the deadlines of a thing from now on, each with its kind.
-    pub(crate) fn expects(&self, about: i64, deadlines: &[(String, i64)]) -> rusqlite::Result<()> {
+    pub fn set_deadlines(&self, about: i64, deadlines: &[(String, i64)]) -> rusqlite::Result<()> {
         self.run("DELETE FROM deadline WHERE subject = ?1 AND about = ?2", (self.subject, about))?;
         deadlines.iter().try_for_each(|(kind, due)| {
             self.run(

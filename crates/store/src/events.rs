@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use tandem_protocol::frame::Change;
 use tandem_protocol::words::Role;
 
-use super::subject::{Turn, all, json, of_json};
+use super::rules::{Transaction, all, json, of_json};
 
 /// News that are kept. Who has missed more reads the things themselves.
 const KEPT: i64 = 100_000;
@@ -20,23 +20,23 @@ pub const AT_ONCE: usize = 1_000;
 
 /// Who is told. Supervisors always are.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Audience {
+pub struct Audience {
     /// People who have to do something about it.
-    pub(crate) asked: BTreeSet<String>,
+    pub asked: BTreeSet<String>,
     /// Whether supervisors have to.
-    pub(crate) asks_supervisors: bool,
+    pub asks_supervisors: bool,
     /// People whose pages may show it.
-    pub(crate) watching: BTreeSet<String>,
+    pub watching: BTreeSet<String>,
 }
 
 /// Something that happened.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct News {
+pub struct ChangeEvent {
     change: Change,
     audience: Audience,
 }
 
-impl News {
+impl ChangeEvent {
     /// Its place among all.
     #[must_use]
     pub fn number(&self) -> i64 {
@@ -60,8 +60,8 @@ impl News {
     }
 }
 
-impl Turn<'_> {
-    pub(crate) fn tells(
+impl Transaction<'_> {
+    pub fn publish(
         &self,
         about: i64,
         what: &str,
@@ -69,7 +69,7 @@ impl Turn<'_> {
     ) -> rusqlite::Result<()> {
         let values = (self.at, self.subject, about, what, json(audience));
         self.run("INSERT INTO news VALUES (NULL, ?1, ?2, ?3, ?4, ?5)", values)?;
-        self.run("DELETE FROM news WHERE number <= ?1", [self.to.last_insert_rowid() - KEPT])
+        self.run("DELETE FROM news WHERE number <= ?1", [self.db.last_insert_rowid() - KEPT])
     }
 }
 
@@ -85,11 +85,11 @@ pub fn latest(from: &Connection) -> rusqlite::Result<i64> {
 ///
 /// # Errors
 /// The file cannot be read.
-pub fn after(from: &Connection, number: i64) -> rusqlite::Result<Vec<News>> {
+pub fn after(from: &Connection, number: i64) -> rusqlite::Result<Vec<ChangeEvent>> {
     let text = "SELECT * FROM news WHERE number > ?1 ORDER BY number LIMIT ?2";
     all(from, text, [number, AT_ONCE as i64], |row| {
         let (number, at, subject, about, what) = row.try_into()?;
         let change = Change { number, at, subject, about, what, asks_you: false };
-        Ok(News { change, audience: of_json(row, 5)? })
+        Ok(ChangeEvent { change, audience: of_json(row, 5)? })
     })
 }

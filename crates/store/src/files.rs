@@ -11,7 +11,7 @@ use sha2::{Digest as _, Sha256};
 use tandem_center::Wire;
 use tandem_protocol::error::ErrorCode;
 
-use super::subject::{Failure, Subject, Turn, all, refuse};
+use super::rules::{Failure, Rules, Transaction, all, refuse};
 
 /// Bytes of a file: a photograph has five million, a minute of video from a messenger ten.
 pub const FILE_BYTES_MAX: usize = 25 << 20;
@@ -67,43 +67,43 @@ impl StoredFile {
     }
 }
 
-impl Subject for Files {
+impl Rules for Files {
     const NAME: &str = "files";
     const IS_BINARY: bool = true;
-    type Entry = Part;
-    type Done = ();
+    type Command = Part;
+    type Output = ();
 
-    fn noted(part: &Part) -> (String, String) {
+    fn describe(part: &Part) -> (String, String) {
         ("upload".to_owned(), part.of.hash.clone())
     }
 
-    fn apply(turn: &Turn<'_>, Part { of, number, content }: Part) -> Result<(), Failure> {
+    fn apply(tx: &Transaction<'_>, Part { of, number, content }: Part) -> Result<(), Failure> {
         let values = (&of.hash, &of.media_type, of.bytes);
-        turn.run("INSERT OR IGNORE INTO file VALUES (NULL, ?1, ?2, ?3)", values)?;
+        tx.run("INSERT OR IGNORE INTO file VALUES (NULL, ?1, ?2, ?3)", values)?;
         let file =
-            turn.to.query_row("SELECT number FROM file WHERE hash = ?1", [&of.hash], |row| {
+            tx.db.query_row("SELECT number FROM file WHERE hash = ?1", [&of.hash], |row| {
                 row.get(0)
             })?;
-        turn.run(
+        tx.run(
             "INSERT OR IGNORE INTO file_part VALUES (?1, ?2, ?3)",
             (file, number, &*content.0),
         )?;
-        Ok(turn.looks_again_at(file)?)
+        Ok(tx.looks_again_at(file)?)
     }
 
-    fn fire(turn: &Turn<'_>, file: i64, _: &str) -> Result<(), Failure> {
-        if !turn.to.prepare_cached("SELECT 1 FROM file_use WHERE file = ?1")?.exists([file])? {
-            turn.run("DELETE FROM file_part WHERE file = ?1", [file])?;
-            turn.run("DELETE FROM file WHERE number = ?1", [file])?;
+    fn fire(tx: &Transaction<'_>, file: i64, _: &str) -> Result<(), Failure> {
+        if !tx.db.prepare_cached("SELECT 1 FROM file_use WHERE file = ?1")?.exists([file])? {
+            tx.run("DELETE FROM file_part WHERE file = ?1", [file])?;
+            tx.run("DELETE FROM file WHERE number = ?1", [file])?;
         }
         Ok(())
     }
 }
 
-impl Turn<'_> {
+impl Transaction<'_> {
     /// A thing uses a file from now on.
-    pub(crate) fn keeps(&self, about: i64, hash: &str) -> Result<(), Failure> {
-        let Some((file, _)) = complete(self.to, hash)? else {
+    pub fn attach_file(&self, about: i64, hash: &str) -> Result<(), Failure> {
+        let Some((file, _)) = complete(self.db, hash)? else {
             return refuse(ErrorCode::NotFound, "a file is not there any more: upload it again");
         };
         Ok(self.run(
@@ -113,18 +113,18 @@ impl Turn<'_> {
     }
 
     /// A thing uses no files any more.
-    pub(super) fn lets_go(&self, about: i64) -> rusqlite::Result<()> {
+    pub(super) fn release_files(&self, about: i64) -> rusqlite::Result<()> {
         let text = "DELETE FROM file_use WHERE subject = ?1 AND about = ?2 RETURNING file";
-        let files = all(self.to, text, (self.subject, about), |row| row.get(0))?;
+        let files = all(self.db, text, (self.subject, about), |row| row.get(0))?;
         files.into_iter().try_for_each(|file| self.looks_again_at(file))
     }
 
     fn looks_again_at(&self, file: i64) -> rusqlite::Result<()> {
-        self.of(Files::NAME).expects(file, &[("unused".to_owned(), self.at + UNUSED_MS)])
+        self.of_feature(Files::NAME).set_deadlines(file, &[("unused".to_owned(), self.at + UNUSED_MS)])
     }
 }
 
-pub(crate) fn complete(
+pub fn complete(
     from: &Connection,
     hash: &str,
 ) -> rusqlite::Result<Option<(i64, StoredFile)>> {
@@ -140,7 +140,7 @@ pub(crate) fn complete(
 }
 
 /// A file of which all parts are there, with its content.
-pub(crate) fn content(
+pub fn content(
     from: &Connection,
     hash: &str,
 ) -> rusqlite::Result<Option<(StoredFile, Vec<u8>)>> {

@@ -10,8 +10,8 @@ use std::sync::PoisonError;
 use rusqlite::{Connection, ErrorCode};
 
 use crate::Reader;
-use crate::platform::all;
-use crate::platform::files::{StoredFile, content};
+use crate::all;
+use crate::files::{StoredFile, content};
 
 /// The nice value of a thread that checks beside a node with calls. At 19 a busy machine would starve
 /// it, and the write-ahead log grows for as long as it reads.
@@ -93,7 +93,7 @@ impl Reader {
         Some(format!("{} is damaged: {why}", self.file.display()))
     }
 
-    pub(crate) fn note_failure(&self, error: rusqlite::Error) {
+    pub fn note_failure(&self, error: rusqlite::Error) {
         if let CheckError::Damaged(why) = error.into() {
             self.set_damage(Some(why));
         }
@@ -112,7 +112,7 @@ mod tests {
     use tandem_cluster::records::Records;
 
     use super::*;
-    use crate::CallRecords;
+    use tandem_records::CallRecords;
 
     const PAGE_BYTES: usize = 4096;
 

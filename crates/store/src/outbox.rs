@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use tandem_channels::Delivery;
 use tandem_protocol::words::word;
 
-use super::subject::{Failure, Subject, Turn, all};
+use super::rules::{Failure, Rules, Transaction, all};
 
 /// How long letters are the node's that took them, unless it renews the lease.
 pub const LEASE_MS: i64 = 30_000;
@@ -21,7 +21,7 @@ pub const LEASE_MS: i64 = 30_000;
 pub const AT_ONCE: i64 = 64;
 
 /// The time of a letter that somebody waits for. It is before that of all notices, which come by the thousand.
-pub(crate) const BEFORE_ALL: i64 = 0;
+pub const BEFORE_ALL: i64 = 0;
 
 /// The pause after a failure doubles from two seconds up to this.
 const PAUSE_MS_MAX: i64 = 600_000;
@@ -32,7 +32,7 @@ const TRIES_MAX: i64 = 150;
 /// How long a receipt is kept that names no letter yet.
 const EARLY_MS: i64 = 600_000;
 
-/// Values of the column `repeats`. A letter is written with one of the first two; only [`Post::HandOver`] leads to the others.
+/// Values of the column `repeats`. A letter is written with one of the first two; only [`OutboxCommand::HandOver`] leads to the others.
 const NEVER: i64 = 0;
 const FREELY: i64 = 1;
 /// The partner may have it from the try that is under way.
@@ -59,26 +59,26 @@ pub struct Outbox;
 /// What a node does with the outbox.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Post {
+pub enum OutboxCommand {
     /// It takes what is due.
     Take,
     /// It says what came of it.
-    Report(Vec<(Try, Fate)>),
+    Report(Vec<(DeliveryAttempt, DeliveryStatus)>),
     /// It is still sending, and renews its lease. Answers the try unless that is over. Since format version 5.
-    Renew(Try),
+    Renew(DeliveryAttempt),
     /// The same, just before the step after which the partner may have a copy that it cannot tell from another.
     /// Since format version 5.
-    HandOver(Try),
+    HandOver(DeliveryAttempt),
 }
 
 /// One try of one letter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Try {
+pub struct DeliveryAttempt {
     letter: i64,
     number: i64,
 }
 
-impl Try {
+impl DeliveryAttempt {
     /// Whether the letter was tried before.
     #[must_use]
     pub fn is_repetition(self) -> bool {
@@ -89,7 +89,7 @@ impl Try {
 /// What came of a try.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Fate {
+pub enum DeliveryStatus {
     /// The partner has it.
     Accepted,
     /// The same, and its receipts will call its parts so.
@@ -106,7 +106,7 @@ pub enum Fate {
 
 /// A letter as it is sent.
 #[derive(Clone, Debug)]
-pub struct Letter {
+pub struct OutboundDelivery {
     /// The same for each repetition, and for no other letter, also after a backup was restored.
     pub delivery: String,
     /// To whom.
@@ -128,35 +128,35 @@ pub struct LetterView {
     pub detail: String,
 }
 
-impl Subject for Outbox {
+impl Rules for Outbox {
     const NAME: &str = "outbox";
-    type Entry = Post;
-    type Done = Vec<Try>;
+    type Command = OutboxCommand;
+    type Output = Vec<DeliveryAttempt>;
 
-    fn noted(entry: &Post) -> (String, String) {
+    fn describe(entry: &OutboxCommand) -> (String, String) {
         let verb = match entry {
-            Post::Take => "take",
-            Post::Report(_) => "report",
-            Post::Renew(_) => "renew",
-            Post::HandOver(_) => "hand-over",
+            OutboxCommand::Take => "take",
+            OutboxCommand::Report(_) => "report",
+            OutboxCommand::Renew(_) => "renew",
+            OutboxCommand::HandOver(_) => "hand-over",
         };
         (verb.to_owned(), String::new())
     }
 
-    fn apply(turn: &Turn<'_>, entry: Post) -> Result<Vec<Try>, Failure> {
+    fn apply(tx: &Transaction<'_>, entry: OutboxCommand) -> Result<Vec<DeliveryAttempt>, Failure> {
         Ok(match entry {
-            Post::Take => take(turn)?,
-            Post::Report(fates) => {
-                fates.iter().try_for_each(|(of, fate)| settle(turn, *of, fate))?;
+            OutboxCommand::Take => take(tx)?,
+            OutboxCommand::Report(fates) => {
+                fates.iter().try_for_each(|(of, fate)| settle(tx, *of, fate))?;
                 Vec::new()
             }
-            Post::Renew(of) => renew(turn, of)?,
-            Post::HandOver(of) => {
-                let held = renew(turn, of)?;
+            OutboxCommand::Renew(of) => renew(tx, of)?,
+            OutboxCommand::HandOver(of) => {
+                let held = renew(tx, of)?;
                 let text = "UPDATE outbox SET repeats = CASE repeats WHEN ?2 THEN ?3 WHEN ?4 THEN ?5 ELSE repeats END
                             WHERE number = ?1";
                 for of in &held {
-                    turn.run(text, [of.letter, FREELY, FIRST_COPY, ONE_LEFT, LAST_COPY])?;
+                    tx.run(text, [of.letter, FREELY, FIRST_COPY, ONE_LEFT, LAST_COPY])?;
                 }
                 held
             }
@@ -164,111 +164,111 @@ impl Subject for Outbox {
     }
 }
 
-fn renew(turn: &Turn<'_>, of: Try) -> rusqlite::Result<Vec<Try>> {
+fn renew(tx: &Transaction<'_>, of: DeliveryAttempt) -> rusqlite::Result<Vec<DeliveryAttempt>> {
     let text = "UPDATE outbox SET next_ms = ?3 WHERE number = ?1 AND tries = ?2 AND state = 'sending' RETURNING number";
-    all(turn.to, text, [of.letter, of.number, turn.at + LEASE_MS], |_| Ok(of))
+    all(tx.db, text, [of.letter, of.number, tx.at + LEASE_MS], |_| Ok(of))
 }
 
-fn take(turn: &Turn<'_>) -> rusqlite::Result<Vec<Try>> {
+fn take(tx: &Transaction<'_>) -> rusqlite::Result<Vec<DeliveryAttempt>> {
     let text = format!(
         "SELECT number, tries, state = 'sending' {FIRST} AND next_ms <= ?1 ORDER BY next_ms, number LIMIT ?2"
     );
-    let due: Vec<(i64, i64, bool)> = all(turn.to, &text, [turn.at, AT_ONCE], |row| row.try_into())?;
+    let due: Vec<(i64, i64, bool)> = all(tx.db, &text, [tx.at, AT_ONCE], |row| row.try_into())?;
     let mut taken = Vec::new();
     for (letter, number, was_taken) in due {
         if was_taken {
             let fate =
-                Fate::Unknown("the node that sent it did not say what came of it".to_owned());
-            settle(turn, Try { letter, number }, &fate)?;
+                DeliveryStatus::Unknown("the node that sent it did not say what came of it".to_owned());
+            settle(tx, DeliveryAttempt { letter, number }, &fate)?;
         } else {
-            turn.run(
+            tx.run(
                 "UPDATE outbox SET state = 'sending', tries = tries + 1, next_ms = ?2 WHERE number = ?1",
-                [letter, turn.at + LEASE_MS],
+                [letter, tx.at + LEASE_MS],
             )?;
-            taken.push(Try { letter, number: number + 1 });
+            taken.push(DeliveryAttempt { letter, number: number + 1 });
         }
     }
     Ok(taken)
 }
 
 /// What is said of a try that is over changes nothing.
-fn settle(turn: &Turn<'_>, of: Try, fate: &Fate) -> rusqlite::Result<()> {
+fn settle(tx: &Transaction<'_>, of: DeliveryAttempt, fate: &DeliveryStatus) -> rusqlite::Result<()> {
     let text = "SELECT subject, about, occasion, repeats FROM outbox
                 WHERE number = ?1 AND tries = ?2 AND state = 'sending'";
     let mut found: Vec<(String, i64, String, i64)> =
-        all(turn.to, text, [of.letter, of.number], |row| row.try_into())?;
+        all(tx.db, text, [of.letter, of.number], |row| row.try_into())?;
     let Some((subject, about, occasion, repeats)) = found.pop() else { return Ok(()) };
     let goes_on = of.number < TRIES_MAX;
     let shortened;
     let (state, why) = match fate {
-        Fate::Accepted | Fate::Named(_) => ("accepted", ""),
-        Fate::Shortened(_, fields) => {
+        DeliveryStatus::Accepted | DeliveryStatus::Named(_) => ("accepted", ""),
+        DeliveryStatus::Shortened(_, fields) => {
             shortened = format!("{SHORTENED}{}", fields.join(", "));
             ("accepted", &*shortened)
         }
-        Fate::Later(why) if goes_on => ("waiting", &**why),
-        Fate::Unknown(why) if goes_on && !matches!(repeats, NEVER | LAST_COPY) => {
+        DeliveryStatus::Later(why) if goes_on => ("waiting", &**why),
+        DeliveryStatus::Unknown(why) if goes_on && !matches!(repeats, NEVER | LAST_COPY) => {
             ("waiting", &**why)
         }
-        Fate::Refused(why) | Fate::Later(why) if repeats < ONE_LEFT => ("failed", &**why),
+        DeliveryStatus::Refused(why) | DeliveryStatus::Later(why) if repeats < ONE_LEFT => ("failed", &**why),
         // Also when the repetition is refused: the first copy may have arrived.
-        Fate::Refused(why) | Fate::Later(why) | Fate::Unknown(why) => ("unknown", &**why),
+        DeliveryStatus::Refused(why) | DeliveryStatus::Later(why) | DeliveryStatus::Unknown(why) => ("unknown", &**why),
     };
     let repeats = match repeats {
-        FIRST_COPY if !matches!(fate, Fate::Unknown(_)) => FREELY,
+        FIRST_COPY if !matches!(fate, DeliveryStatus::Unknown(_)) => FREELY,
         FIRST_COPY | LAST_COPY => ONE_LEFT,
         unchanged => unchanged,
     };
-    let next = (state == "waiting").then(|| turn.at + PAUSE_MS_MAX.min(1_000 << of.number.min(20)));
-    turn.run(
+    let next = (state == "waiting").then(|| tx.at + PAUSE_MS_MAX.min(1_000 << of.number.min(20)));
+    tx.run(
         "UPDATE outbox SET state = ?2, next_ms = ?3, detail = ?4, repeats = ?5 WHERE number = ?1",
         (of.letter, state, next, why, repeats),
     )?;
-    if let Fate::Named(ids) | Fate::Shortened(ids, _) = fate {
+    if let DeliveryStatus::Named(ids) | DeliveryStatus::Shortened(ids, _) = fate {
         // An id that another letter had has come round; a receipt that came early stays.
         let text = "INSERT INTO outbox_part SELECT partner, ?2, number, ?3, 'accepted', '' FROM outbox WHERE number = ?1
                     ON CONFLICT DO UPDATE SET letter = ?1, state = iif(letter IS NULL, state, 'accepted')";
-        ids.iter().try_for_each(|id| turn.run(text, (of.letter, id, turn.at)))?;
-        if follow_parts(turn, of.letter)? {
+        ids.iter().try_for_each(|id| tx.run(text, (of.letter, id, tx.at)))?;
+        if follow_parts(tx, of.letter)? {
             return Ok(());
         }
     }
     let failure = matches!(state, "failed" | "unknown").then_some(why);
-    turn.lets(&subject, |known, turn| (known.settled)(turn, about, &occasion, failure))
+    tx.delegate(&subject, |handler, tx| (handler.settled)(tx, about, &occasion, failure))
 }
 
 /// Gives a letter the state of its worst part, and says whether that is news.
-fn follow_parts(turn: &Turn<'_>, letter: i64) -> rusqlite::Result<bool> {
+fn follow_parts(tx: &Transaction<'_>, letter: i64) -> rusqlite::Result<bool> {
     let text = "SELECT instr('failed accepted delivered read', state), id, state, detail FROM outbox_part WHERE letter = ?1";
     let parts: Vec<(i64, String, String, String)> =
-        all(turn.to, text, [letter], |row| row.try_into())?;
+        all(tx.db, text, [letter], |row| row.try_into())?;
     let Some((_, _, state, why)) = parts.into_iter().min() else { return Ok(false) };
     let text = "SELECT subject, about, occasion FROM outbox WHERE number = ?1 AND state <> ?2";
     let changes: Option<(String, i64, String)> =
-        all(turn.to, text, (letter, &state), |row| row.try_into())?.pop();
+        all(tx.db, text, (letter, &state), |row| row.try_into())?.pop();
     let Some((subject, about, occasion)) = changes else { return Ok(false) };
-    turn.run(
+    tx.run(
         "UPDATE outbox SET state = ?2, detail = iif(?3 = '' AND instr(detail, ?4) = 1, detail, ?3) WHERE number = ?1",
         (letter, &state, &why, SHORTENED),
     )?;
     let failure = (state == "failed").then_some(&*why);
-    turn.lets(&subject, |known, turn| (known.settled)(turn, about, &occasion, failure))
+    tx.delegate(&subject, |handler, tx| (handler.settled)(tx, about, &occasion, failure))
         .map(|()| true)
 }
 
-impl Turn<'_> {
+impl Transaction<'_> {
     /// Writes a letter to a partner, which recognises repetitions or does not.
-    pub(crate) fn sends(
+    pub fn enqueue(
         &self,
         about: (i64, &str),
         to: (&str, bool),
         body: &str,
     ) -> rusqlite::Result<()> {
-        self.sends_from(self.at, about, to, body).map(drop)
+        self.enqueue_at(self.at, about, to, body).map(drop)
     }
 
     /// The same, not before a time. Answers its number.
-    pub(crate) fn sends_from(
+    pub fn enqueue_at(
         &self,
         time: i64,
         (about, occasion): (i64, &str),
@@ -279,17 +279,17 @@ impl Turn<'_> {
             "INSERT INTO outbox VALUES (NULL, ?1, ?2, ?3, ?4, ?5, ?6, ?7, 'waiting', 0, ?8, '')",
             params![self.at, self.subject, about, occasion, partner, body, repeats, time],
         )?;
-        Ok(self.to.last_insert_rowid())
+        Ok(self.db.last_insert_rowid())
     }
 
     /// Gives up a letter that waits.
-    pub(crate) fn withdraws(&self, letter: i64, why: &str) -> rusqlite::Result<()> {
+    pub fn cancel_delivery(&self, letter: i64, why: &str) -> rusqlite::Result<()> {
         let text = "UPDATE outbox SET state = 'failed', next_ms = NULL, detail = ?2 WHERE number = ?1 AND state = 'waiting'";
         self.run(text, (letter, why))
     }
 
     /// A partner says what became of a part. What has arrived or failed stays so, whatever it says later.
-    pub(crate) fn receipt(
+    pub fn receipt(
         &self,
         (partner, id): (&str, &str),
         delivery: Delivery,
@@ -303,13 +303,13 @@ impl Turn<'_> {
                     WHERE state = 'accepted' OR state = 'delivered' AND ?4 = 'read' RETURNING letter";
         let detail = if delivery == Delivery::Failed { detail } else { "" };
         let letter: Option<Option<i64>> =
-            all(self.to, text, (partner, id, self.at, word(&delivery), detail), |row| row.get(0))?
+            all(self.db, text, (partner, id, self.at, word(&delivery), detail), |row| row.get(0))?
                 .pop();
         letter.flatten().map_or(Ok(()), |letter| follow_parts(self, letter).map(drop))
     }
 
     /// Deletes the letters about a thing that is gone.
-    pub(super) fn burns(&self, about: i64) -> rusqlite::Result<()> {
+    pub(super) fn delete_deliveries(&self, about: i64) -> rusqlite::Result<()> {
         let parts = "DELETE FROM outbox_part WHERE letter IN (SELECT number FROM outbox WHERE subject = ?1 AND about = ?2)";
         self.run(parts, (self.subject, about))?;
         self.run("DELETE FROM outbox WHERE subject = ?1 AND about = ?2", (self.subject, about))
@@ -329,13 +329,13 @@ pub fn next(from: &Connection) -> rusqlite::Result<Option<i64>> {
 ///
 /// # Errors
 /// The file cannot be read.
-pub fn letters(from: &Connection, taken: &[Try]) -> rusqlite::Result<Vec<(Try, Letter)>> {
+pub fn letters(from: &Connection, taken: &[DeliveryAttempt]) -> rusqlite::Result<Vec<(DeliveryAttempt, OutboundDelivery)>> {
     let text = "SELECT at_ms || '-' || number, partner, body FROM outbox
                 WHERE number = ?1 AND tries = ?2 AND state = 'sending'";
     let mut letters = Vec::new();
     for of in taken {
         letters.extend(all(from, text, [of.letter, of.number], |row| {
-            Ok((*of, Letter { delivery: row.get(0)?, partner: row.get(1)?, body: row.get(2)? }))
+            Ok((*of, OutboundDelivery { delivery: row.get(0)?, partner: row.get(1)?, body: row.get(2)? }))
         })?);
     }
     Ok(letters)
@@ -350,7 +350,7 @@ pub fn stuck(from: &Connection) -> rusqlite::Result<Option<String>> {
     Ok(all(from, text, [], |row| row.get(0))?.pop())
 }
 
-pub(crate) fn about(
+pub fn about(
     from: &Connection,
     subject: &str,
     about: i64,

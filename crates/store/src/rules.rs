@@ -15,10 +15,10 @@ use tandem_center::{AgentId, CommandId, Index, Millis, Record, Wire};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 /// Characters of what the access log says that an entry is about.
-const ABOUT_LETTERS_MAX: usize = 200;
+const ABOUT_CHARACTERS_MAX: usize = 200;
 
 /// A kind of thing that people keep. All its functions depend on their arguments and the rows alone.
-pub trait Subject {
+pub trait Rules {
     /// Its name in the log and the tables.
     const NAME: &str;
     /// Its tables. What is there already stays.
@@ -27,29 +27,29 @@ pub trait Subject {
     const IS_BINARY: bool = false;
 
     /// What can be done.
-    type Entry: Serialize + DeserializeOwned;
+    type Command: Serialize + DeserializeOwned;
     /// What comes of it.
-    type Done: Serialize + DeserializeOwned + Send + 'static;
+    type Output: Serialize + DeserializeOwned + Send + 'static;
 
     /// What the centre sees to.
-    fn care(_entry: &Self::Entry) -> Care {
+    fn care(_entry: &Self::Command) -> Care {
         Care::Repeatable
     }
 
     /// For the access log: the verb, and what it is about.
-    fn noted(entry: &Self::Entry) -> (String, String);
+    fn describe(entry: &Self::Command) -> (String, String);
 
     /// Checks an entry against the rows, and writes them.
-    fn apply(turn: &Turn<'_>, entry: Self::Entry) -> Result<Self::Done, Failure>;
+    fn apply(tx: &Transaction<'_>, entry: Self::Command) -> Result<Self::Output, Failure>;
 
     /// A deadline of its own has come.
-    fn fire(_turn: &Turn<'_>, _about: i64, _kind: &str) -> Result<(), Failure> {
+    fn fire(_turn: &Transaction<'_>, _about: i64, _kind: &str) -> Result<(), Failure> {
         Ok(())
     }
 
     /// More is known of a letter of its own: why it is given up, if it is.
     fn settled(
-        _turn: &Turn<'_>,
+        _turn: &Transaction<'_>,
         _about: i64,
         _occasion: &str,
         _failure: Option<&str>,
@@ -58,7 +58,7 @@ pub trait Subject {
     }
 
     /// The distributor has given a task of its own to somebody, or taken it back.
-    fn moved(_turn: &Turn<'_>, _about: i64, _moved: &Moved) -> Result<(), Failure> {
+    fn moved(_turn: &Transaction<'_>, _about: i64, _moved: &Moved) -> Result<(), Failure> {
         Ok(())
     }
 
@@ -100,7 +100,7 @@ impl From<ErrorBody> for Failure {
     }
 }
 
-pub(crate) fn refuse<T, E: From<ErrorBody>>(
+pub fn refuse<T, E: From<ErrorBody>>(
     code: ErrorCode,
     why: impl Into<String>,
 ) -> Result<T, E> {
@@ -109,34 +109,34 @@ pub(crate) fn refuse<T, E: From<ErrorBody>>(
 
 /// One entry on its way through the rows.
 #[derive(Clone, Copy, Debug)]
-pub struct Turn<'a> {
-    pub(crate) to: &'a Connection,
+pub struct Transaction<'a> {
+    pub to: &'a Connection,
     /// Its place in the log, which is the version of what it writes.
-    pub(crate) index: i64,
+    pub index: i64,
     /// The leader's clock, in Unix milliseconds.
-    pub(crate) at: i64,
+    pub at: i64,
     /// The person; none if a node made it.
-    pub(crate) by: Option<(&'a str, Role)>,
+    pub by: Option<(&'a str, Role)>,
     pub(super) subject: &'a str,
-    pub(super) subjects: &'a [Known],
+    pub(super) subjects: &'a [Handler],
 }
 
 type Step = Result<(), Failure>;
 
 /// A subject without its types, for the list of all.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Known {
+pub struct Handler {
     pub(super) name: &'static str,
-    pub(crate) schema: &'static str,
-    write: fn(&Turn<'_>, &[u8]) -> rusqlite::Result<bool>,
-    pub(super) fire: fn(&Turn<'_>, i64, &str) -> Step,
-    pub(super) settled: fn(&Turn<'_>, i64, &str, Option<&str>) -> Step,
-    pub(super) moved: fn(&Turn<'_>, i64, &Moved) -> Step,
+    pub schema: &'static str,
+    write: fn(&Transaction<'_>, &[u8]) -> rusqlite::Result<bool>,
+    pub(super) fire: fn(&Transaction<'_>, i64, &str) -> Step,
+    pub(super) settled: fn(&Transaction<'_>, i64, &str, Option<&str>) -> Step,
+    pub(super) moved: fn(&Transaction<'_>, i64, &Moved) -> Step,
     pub(super) document: fn(&Connection, i64) -> rusqlite::Result<Option<Document>>,
 }
 
-impl Known {
-    pub(crate) const fn of<S: Subject>() -> Self {
+impl Handler {
+    pub const fn of<S: Rules>() -> Self {
         Self {
             name: S::NAME,
             schema: S::SCHEMA,
@@ -150,7 +150,7 @@ impl Known {
 }
 
 /// An entry for the log.
-pub fn entry<S: Subject>(by: Option<(AgentId, CommandId)>, entry: &S::Entry) -> Entry {
+pub fn entry<S: Rules>(by: Option<(AgentId, CommandId)>, entry: &S::Command) -> Entry {
     let bytes = match S::IS_BINARY {
         true => postcard::to_stdvec(entry).expect("an entry has a postcard form"),
         false => json(entry).into_bytes(),
@@ -161,7 +161,7 @@ pub fn entry<S: Subject>(by: Option<(AgentId, CommandId)>, entry: &S::Entry) -> 
 }
 
 /// The same as it comes from the log, for who fills records without one.
-pub fn record<S: Subject>(at: Millis, by: Option<(AgentId, Role)>, what: &S::Entry) -> Record {
+pub fn record<S: Rules>(at: Millis, by: Option<(AgentId, Role)>, what: &S::Command) -> Record {
     let (by, role) = by.unzip();
     Record::Entry(Box::new(Entered { at, role, entry: Entry { by, ..entry::<S>(None, what) } }))
 }
@@ -170,10 +170,10 @@ pub fn record<S: Subject>(at: Millis, by: Option<(AgentId, Role)>, what: &S::Ent
 ///
 /// # Errors
 /// The file cannot be read.
-pub fn outcome<S: Subject>(
+pub fn outcome<S: Rules>(
     from: &Connection,
     index: Index,
-) -> rusqlite::Result<Option<Result<S::Done, ErrorBody>>> {
+) -> rusqlite::Result<Option<Result<S::Output, ErrorBody>>> {
     let text = "SELECT refused, came_to FROM entry WHERE log_index = ?1 AND subject = ?2";
     let read = |row: &Row<'_>| match row.get(0)? {
         true => of_json(row, 1).map(Err),
@@ -183,64 +183,64 @@ pub fn outcome<S: Subject>(
 }
 
 /// Does an entry of the log. False if this build cannot read it.
-pub(crate) fn write(
+pub fn write(
     to: &Connection,
-    subjects: &[Known],
+    subjects: &[Handler],
     index: Index,
     Entered { at, role, entry }: &Entered,
 ) -> rusqlite::Result<bool> {
     let (subject, by) = (&*entry.subject, entry.by.as_ref().map(AgentId::as_str).zip(*role));
-    let turn = Turn { to, index: index as i64, at: at.0 as i64, by, subject, subjects };
-    let known = subjects.iter().find(|known| known.name == subject);
-    known.map_or(Ok(false), |known| (known.write)(&turn, &entry.bytes.0))
+    let tx = Transaction { to, index: index as i64, at: at.0 as i64, by, subject, subjects };
+    let handler = subjects.iter().find(|handler| handler.name == subject);
+    handler.map_or(Ok(false), |handler| (handler.write)(&tx, &entry.bytes.0))
 }
 
-fn write_of<S: Subject>(turn: &Turn<'_>, bytes: &[u8]) -> rusqlite::Result<bool> {
+fn write_of<S: Rules>(tx: &Transaction<'_>, bytes: &[u8]) -> rusqlite::Result<bool> {
     let entry = match S::IS_BINARY {
         true => postcard::from_bytes(bytes).ok(),
         false => serde_json::from_slice(bytes).ok(),
     };
     let Some(entry) = entry else { return Ok(false) };
-    let (verb, about) = S::noted(&entry);
-    let about: String = about.chars().take(ABOUT_LETTERS_MAX).collect();
-    let done = turn.whole(|| S::apply(turn, entry))?;
+    let (verb, about) = S::describe(&entry);
+    let about: String = about.chars().take(ABOUT_CHARACTERS_MAX).collect();
+    let done = tx.atomically(|| S::apply(tx, entry))?;
     let came_to = done.as_ref().map_or_else(json, json);
-    turn.run(
+    tx.run(
         "INSERT OR REPLACE INTO entry VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)",
-        params![turn.index, turn.at, turn.person(), S::NAME, verb, about, done.is_err(), came_to],
+        params![tx.index, tx.at, tx.person(), S::NAME, verb, about, done.is_err(), came_to],
     )?;
     Ok(true)
 }
 
-impl Turn<'_> {
-    pub(crate) fn person(&self) -> Option<&str> {
+impl Transaction<'_> {
+    pub fn person(&self) -> Option<&str> {
         self.by.map(|(person, _)| person)
     }
 
     /// The same entry, for what it has another subject do.
-    pub(crate) fn of(&self, subject: &'static str) -> Self {
+    pub fn of(&self, subject: &'static str) -> Self {
         Self { subject, ..*self }
     }
 
-    pub(crate) fn run(&self, text: &str, values: impl Params) -> rusqlite::Result<()> {
-        self.to.prepare_cached(text)?.execute(values).map(drop)
+    pub fn run(&self, text: &str, values: impl Params) -> rusqlite::Result<()> {
+        self.db.prepare_cached(text)?.execute(values).map(drop)
     }
 
     /// Lets another subject do something, whose failure is not that of this entry.
-    pub(super) fn lets(
+    pub(super) fn delegate(
         &self,
         subject: &str,
-        work: impl FnOnce(&Known, &Turn<'_>) -> Step,
+        work: impl FnOnce(&Handler, &Transaction<'_>) -> Step,
     ) -> rusqlite::Result<()> {
-        let Some(known) = self.subjects.iter().find(|of| of.name == subject) else { return Ok(()) };
-        if let Err(error) = self.whole(|| work(known, &Turn { subject, ..*self }))? {
+        let Some(handler) = self.subjects.iter().find(|of| of.name == subject) else { return Ok(()) };
+        if let Err(error) = self.atomically(|| work(handler, &Transaction { subject, ..*self }))? {
             tracing::error!(subject, index = self.index, %error, "what was due was not done");
         }
         Ok(())
     }
 
     /// All of it or nothing.
-    pub(crate) fn whole<T>(
+    pub fn atomically<T>(
         &self,
         work: impl FnOnce() -> Result<T, Failure>,
     ) -> rusqlite::Result<Result<T, ErrorBody>> {
@@ -272,18 +272,18 @@ fn is_of_this_machine(error: &rusqlite::Error) -> bool {
     error.sqlite_error_code().is_some_and(|code| !of_all.contains(&code))
 }
 
-pub(crate) fn json(of: &impl Serialize) -> String {
+pub fn json(of: &impl Serialize) -> String {
     serde_json::to_string(of).expect("what is kept has a JSON form")
 }
 
-pub(crate) fn of_json<T: DeserializeOwned>(row: &Row<'_>, column: usize) -> rusqlite::Result<T> {
+pub fn of_json<T: DeserializeOwned>(row: &Row<'_>, column: usize) -> rusqlite::Result<T> {
     serde_json::from_str(row.get_ref(column)?.as_str()?).map_err(|error| {
         rusqlite::Error::FromSqlConversionFailure(column, rusqlite::types::Type::Text, error.into())
     })
 }
 
 /// All rows of a question.
-pub(crate) fn all<T>(
+pub fn all<T>(
     from: &Connection,
     text: &str,
     values: impl Params,

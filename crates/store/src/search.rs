@@ -17,7 +17,7 @@ use tantivy::schema::{
 };
 use tantivy::{Index, IndexReader, IndexWriter, ReloadPolicy, Searcher, Term, doc};
 
-use super::subject::{Known, Turn, all};
+use super::rules::{Handler, Transaction, all};
 use super::words;
 
 /// Things that are read between two commits.
@@ -35,7 +35,7 @@ const TEXT: Field = Field::from_field_id(2);
 /// The index of a node.
 pub struct Search {
     folder: PathBuf,
-    subjects: &'static [Known],
+    subjects: &'static [Handler],
     writing: Mutex<Option<Writing>>,
     /// With the number of the last row of `written` that it knows.
     reader: RwLock<Option<(Searcher, i64)>>,
@@ -65,7 +65,7 @@ pub struct Question<'a> {
 
 /// Something that a thing may have.
 #[derive(Clone, Debug)]
-pub(crate) enum Key {
+pub enum Key {
     /// This word, as [`words`] cuts them.
     Word(String),
     /// A word that begins so.
@@ -78,27 +78,27 @@ pub(crate) enum Key {
 
 /// A question whose subject says itself what counts, and how much.
 #[derive(Clone, Debug)]
-pub(crate) struct Weighed<'a> {
-    pub(crate) subject: &'a str,
+pub struct Weighed<'a> {
+    pub subject: &'a str,
     /// A thing meets a wish by any of its keys, each of which has a weight.
-    pub(crate) wishes: Vec<Vec<(Key, f32)>>,
+    pub wishes: Vec<Vec<(Key, f32)>>,
     /// So many wishes have to be met.
-    pub(crate) needed: usize,
+    pub needed: usize,
     /// Of each of these lists a thing has one mark at least.
-    pub(crate) marks: &'a [Vec<String>],
-    pub(crate) limit: usize,
+    pub marks: &'a [Vec<String>],
+    pub limit: usize,
 }
 
 /// The index at one moment.
-pub(crate) struct View {
+pub struct View {
     searcher: Option<Searcher>,
     /// What has a later number in `written` is not in it yet.
-    pub(crate) through: i64,
+    pub through: i64,
 }
 
 impl Search {
     /// In this folder, which is made when there is something to find.
-    pub(crate) fn new(folder: &Path, subjects: &'static [Known]) -> Self {
+    pub fn new(folder: &Path, subjects: &'static [Handler]) -> Self {
         Self {
             folder: folder.into(),
             subjects,
@@ -128,8 +128,8 @@ impl Search {
         for (number, at, subject, about) in &rows {
             let own = format!("{subject} {about}");
             writing.writer.delete_term(Term::from_field_text(MARKS, &own));
-            let known = self.subjects.iter().find(|known| known.name == subject);
-            if let Some(found) = known.map_or(Ok(None), |known| (known.document)(from, *about))? {
+            let handler = self.subjects.iter().find(|handler| handler.name == subject);
+            if let Some(found) = handler.map_or(Ok(None), |handler| (handler.document)(from, *about))? {
                 let mut document = doc!(ABOUT => *about, TEXT => words::indexed(&found.text));
                 found
                     .marks
@@ -189,7 +189,7 @@ impl Search {
         Ok(found.into_iter().map(|(number, _)| number).collect())
     }
 
-    pub(crate) fn view(&self) -> View {
+    pub fn view(&self) -> View {
         let (searcher, through) =
             self.reader.read().unwrap_or_else(PoisonError::into_inner).clone().unzip();
         View { searcher, through: through.unwrap_or_default() }
@@ -198,7 +198,7 @@ impl Search {
 
 impl View {
     /// The numbers of what is found with their scores, the best first.
-    pub(crate) fn rank(&self, question: &Weighed<'_>) -> tantivy::Result<Vec<(i64, f32)>> {
+    pub fn rank(&self, question: &Weighed<'_>) -> tantivy::Result<Vec<(i64, f32)>> {
         let Some(searcher) = &self.searcher else { return Ok(Vec::new()) };
         let wishes: Vec<_> = question.wishes.iter().map(|keys| any(keys)).collect();
         let wishes = match question.needed {
@@ -224,7 +224,7 @@ impl View {
     }
 
     /// About how many things have a mark: those that were replaced lately count, too.
-    pub(crate) fn marked(&self, mark: &str) -> tantivy::Result<u64> {
+    pub fn marked(&self, mark: &str) -> tantivy::Result<u64> {
         let mark = Term::from_field_text(MARKS, mark);
         self.searcher.as_ref().map_or(Ok(0), |searcher| searcher.doc_freq(&mark))
     }
@@ -256,9 +256,9 @@ impl fmt::Debug for Search {
     }
 }
 
-impl Turn<'_> {
+impl Transaction<'_> {
     /// What a thing is found by has changed, or it is gone.
-    pub(crate) fn rewrote(&self, about: i64) -> rusqlite::Result<()> {
+    pub fn reindex(&self, about: i64) -> rusqlite::Result<()> {
         self.run(
             "INSERT OR REPLACE INTO written VALUES (NULL, ?1, ?2, ?3)",
             (self.at, self.subject, about),

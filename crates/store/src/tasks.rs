@@ -8,13 +8,13 @@ use rusqlite::Connection;
 use tandem_center::task::{Ask, Moved, TaskId, WANTS_MAX, Want};
 use tandem_center::{AgentId, Index};
 
-use super::subject::{Known, Turn, all, json, of_json};
+use super::rules::{Handler, Transaction, all, json, of_json};
 
-impl Turn<'_> {
+impl Transaction<'_> {
     /// From now on this is needed of a task; none: nobody has to act.
-    pub(crate) fn wants(&self, task: TaskId, ask: Option<&Ask>) -> rusqlite::Result<()> {
+    pub fn request_routing(&self, task: TaskId, ask: Option<&Ask>) -> rusqlite::Result<()> {
         let (task, text) = (json(&task), "SELECT 1 FROM task WHERE task = ?1 AND ask <> 'null'");
-        if ask.is_none() && !self.to.prepare_cached(text)?.exists([&task])? {
+        if ask.is_none() && !self.db.prepare_cached(text)?.exists([&task])? {
             return Ok(());
         }
         self.run(
@@ -25,7 +25,7 @@ impl Turn<'_> {
 }
 
 /// What was asked last for a task, with whom the distributor has given it to.
-pub(crate) fn asked(
+pub fn asked(
     from: &Connection,
     task: TaskId,
 ) -> rusqlite::Result<Option<(Ask, Option<String>)>> {
@@ -49,9 +49,9 @@ pub fn after(from: &Connection, serial: u64) -> rusqlite::Result<Vec<Want>> {
 }
 
 /// Tells a subject of a task, unless it has wanted something else since.
-pub(crate) fn moved(
+pub fn moved(
     to: &Connection,
-    subjects: &[Known],
+    subjects: &[Handler],
     index: Index,
     moved: &Moved,
 ) -> rusqlite::Result<()> {
@@ -59,12 +59,12 @@ pub(crate) fn moved(
         TaskId::Conversation(number) => ("conversation", number),
         TaskId::Order(number) => ("orders", number),
     };
-    let turn = Turn { to, index: index as i64, at: moved.at.0 as i64, by: None, subject, subjects };
+    let tx = Transaction { to, index: index as i64, at: moved.at.0 as i64, by: None, subject, subjects };
     let (serial, holder) = (moved.serial as i64, moved.holder.as_ref().map(AgentId::as_str));
-    turn.run("DELETE FROM task WHERE ask = 'null' AND serial < ?1", [serial])?;
-    turn.run("UPDATE task SET holder = ?2 WHERE serial = ?1", (serial, holder))?;
+    tx.run("DELETE FROM task WHERE ask = 'null' AND serial < ?1", [serial])?;
+    tx.run("UPDATE task SET holder = ?2 WHERE serial = ?1", (serial, holder))?;
     match to.changes() {
         0 => Ok(()),
-        _ => turn.lets(subject, |known, turn| (known.moved)(turn, about, moved)),
+        _ => tx.delegate(subject, |handler, tx| (handler.moved)(tx, about, moved)),
     }
 }

@@ -40,18 +40,18 @@ fn cut(text: &str, mut take: impl FnMut(&[char])) {
 }
 
 /// The letters of a text, small and narrow.
-pub(crate) fn folded(text: &str) -> impl Iterator<Item = char> {
+pub fn folded(text: &str) -> impl Iterator<Item = char> {
     text.chars().map(narrow).flat_map(char::to_lowercase)
 }
 
 /// Chinese keyboards give Latin letters and digits in a wide form, too.
-pub(crate) fn narrow(letter: char) -> char {
+pub fn narrow(letter: char) -> char {
     let is_wide = ('！'..='～').contains(&letter);
     is_wide.then(|| char::from_u32(u32::from(letter) - 0xfee0)).flatten().unwrap_or(letter)
 }
 
 /// Without what people type in different ways.
-pub(crate) fn squeezed(text: &str) -> String {
+pub fn squeezed(text: &str) -> String {
     text.chars()
         .map(narrow)
         .filter(|letter| letter.is_alphanumeric())
@@ -60,7 +60,7 @@ pub(crate) fn squeezed(text: &str) -> String {
 }
 
 /// Thai, kana, Han and Hangul.
-pub(crate) fn is_dense(letter: char) -> bool {
+pub fn is_dense(letter: char) -> bool {
     matches!(u32::from(letter), 0xe00..=0xe7f | 0x3040..=0x30ff | 0x3400..=0x9fff | 0xac00..=0xd7af | 0x2_0000..=0x3_ffff)
 }
 

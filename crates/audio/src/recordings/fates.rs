@@ -10,12 +10,12 @@ use tandem_records as records;
 /// What the records say of recordings, by a connection that stays.
 #[derive(Debug)]
 pub(super) struct Fates {
-    reader: records::Reader,
+    reader: tandem_store::Reader,
     connection: Mutex<Option<Connection>>,
 }
 
 impl Fates {
-    pub(super) fn new(reader: records::Reader) -> Self {
+    pub(super) fn new(reader: tandem_store::Reader) -> Self {
         Self { reader, connection: Mutex::default() }
     }
 

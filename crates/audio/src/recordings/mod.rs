@@ -203,7 +203,7 @@ impl Recordings {
             copied: AtomicU64::new(0),
             full: AtomicBool::new(false),
             converter: Converter::new(data.join("converted"), converting),
-            fates: Fates::new(records::Reader::of_node(data)),
+            fates: Fates::new(tandem_store::Reader::of_node(data)),
         };
         Ok((Arc::new(recordings), Chores { news: receiver, left }))
     }

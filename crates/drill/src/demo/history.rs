@@ -22,10 +22,11 @@ use tandem_center::{
     Party, QueueId, Record, Side,
 };
 use tandem_cluster::records::RecordSink as _;
-use tandem_records::customers::entry::{Channel, Contact, Customer, Edit};
-use tandem_records::customers::store::Customers;
-use tandem_records::platform::record;
-use tandem_records::{CallRecords, Reader, Row};
+use tandem_customers::command::{Channel, Contact, Customer, Edit};
+use tandem_customers::rows::Customers;
+use tandem_store::record;
+use tandem_records::{CallRecords, Row};
+use tandem_store::Reader;
 
 use super::people::{COLLEAGUES, CUSTOMERS, marked};
 
@@ -59,7 +60,7 @@ pub(super) fn write(data: &Path, now: &ZonedDateTime, is_over: &AtomicBool) -> a
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE;
     let mut connection = Connection::open_with_flags(reader.file(), flags)?;
     connection.busy_timeout(BUSY_WAIT)?;
-    let mut lot = Lot { lot: StdRng::seed_from_u64(1), index: u64::MAX, calls: 0 };
+    let mut lot = Random { lot: StdRng::seed_from_u64(1), index: u64::MAX, calls: 0 };
     // A day at a time: the node is not to wait for long.
     for ago in DAYS.into_iter().flatten() {
         if is_over.load(Ordering::Relaxed) {
@@ -79,7 +80,7 @@ pub(super) fn write(data: &Path, now: &ZonedDateTime, is_over: &AtomicBool) -> a
 }
 
 /// What goes on from day to day.
-struct Lot {
+struct Random {
     lot: StdRng,
     /// Behind every place that a log reaches, and before the first one as the tables sort them.
     index: u64,
@@ -89,7 +90,7 @@ struct Lot {
 struct Past<'a> {
     to: &'a Transaction<'a>,
     sink: CallRecords,
-    lot: Lot,
+    lot: Random,
 }
 
 /// Somebody at work on one day.

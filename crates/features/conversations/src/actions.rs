@@ -5,15 +5,15 @@
 
 use tandem_center::directory::Role;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_knowledge::bot::{self, Heard};
+use tandem_store::events::Audience;
+use tandem_store::{Failure, all, refuse};
 
 use super::conversation::{Conversation, ConversationState as State, Said, SaidBy, Writer};
-use super::entry::{ConversationAct, ConversationResult, ConversationVerb as Verb, Reach};
-use super::find::last_of;
-use super::saying::{How, check};
+use super::command::{ConversationAct, ConversationResult, ConversationVerb as Verb, Reach};
+use super::query::last_of;
+use super::outgoing::{How, check};
 use super::work::{Step, TYPING_MS, Work, missing};
-use crate::knowledge::bot::{self, Heard};
-use crate::platform::news::Audience;
-use crate::platform::{Failure, all, refuse};
 
 /// People who follow one conversation.
 const COLLEAGUES_MAX: usize = 50;
@@ -40,7 +40,7 @@ impl Work<'_> {
         act: ConversationAct,
         reach: &Reach,
     ) -> Result<ConversationResult, Failure> {
-        let me = self.turn.person().unwrap_or_default();
+        let me = self.tx.person().unwrap_or_default();
         if !self.it.is_for(me, reach, &self.terms.queue) {
             return Err(missing(self.it.number).into());
         }
@@ -53,7 +53,7 @@ impl Work<'_> {
         let (before, verb) = (self.it.agent.clone(), act.verb);
         self.does(me, act, reach)?;
         if let Some(agent) = before.filter(|agent| Some(agent) != self.it.agent.as_ref()) {
-            self.turn.tells(
+            self.tx.publish(
                 self.it.number,
                 "changed",
                 &Audience { watching: [agent].into(), ..Audience::default() },
@@ -75,7 +75,7 @@ impl Work<'_> {
             Verb::Read => self.reads(me, act.seen)?,
             Verb::Type => {
                 self.follows(me)?;
-                self.it.typing.insert(me.to_owned(), self.turn.at + TYPING_MS);
+                self.it.typing.insert(me.to_owned(), self.tx.at + TYPING_MS);
             }
             Verb::Say => {
                 self.says_knowing(me, said, (needed(act.seen, "seen")?, act.closes), act.article)?;
@@ -123,7 +123,7 @@ impl Work<'_> {
             Verb::Identify => {
                 self.it.who = Writer::default();
                 self.knows(needed(act.who, "who")?)?;
-                self.turn.rewrote(self.it.number)?;
+                self.tx.reindex(self.it.number)?;
             }
             Verb::Resend => self.resends(needed(act.message, "message")?)?,
         }
@@ -131,7 +131,7 @@ impl Work<'_> {
     }
 
     fn leads(&self) -> bool {
-        self.turn.by.is_some_and(|(_, role)| role >= Role::Supervisor)
+        self.tx.by.is_some_and(|(_, role)| role >= Role::Supervisor)
     }
 
     /// Who has it now, so that it takes their room.
@@ -147,7 +147,7 @@ impl Work<'_> {
     }
 
     fn last(&self, who: &str) -> rusqlite::Result<i64> {
-        last_of(self.turn.to, self.it.number, &format!("who = '{who}'"))
+        last_of(self.tx.db, self.it.number, &format!("who = '{who}'"))
     }
 
     fn follows(&mut self, person: &str) -> Step {
@@ -175,8 +175,8 @@ impl Work<'_> {
             self.course.agent_read.max(seen.unwrap_or(i64::MAX).min(self.last("customer")?));
         let text = "SELECT count(*) FROM said WHERE conversation = ?1 AND number > ?2 AND who = 'customer'";
         self.it.unread = self
-            .turn
-            .to
+            .tx
+            .db
             .prepare_cached(text)?
             .query_row([self.it.number, self.course.agent_read], |row| row.get(0))?;
         Ok(())
@@ -192,7 +192,7 @@ impl Work<'_> {
         let text = "SELECT body ->> 'agent' FROM said WHERE conversation = ?1 AND number > ?2 AND who = 'agent'
                     AND body ->> 'agent' <> ?3 LIMIT 1";
         if let Some(other) =
-            all(self.turn.to, text, (self.it.number, seen, me), |row| row.get::<_, String>(0))?
+            all(self.tx.db, text, (self.it.number, seen, me), |row| row.get::<_, String>(0))?
                 .pop()
         {
             return unseen(format!("{other} has answered meanwhile"));
@@ -204,11 +204,11 @@ impl Work<'_> {
         if let Some(article) = article {
             said.article = Some((
                 article,
-                bot::answer(self.turn.to, article, self.turn.at)?.map_or(0, |of| of.revision),
+                bot::answer(self.tx.db, article, self.tx.at)?.map_or(0, |of| of.revision),
             ));
             if let Some(question) = self.course.bot.question.take().or(self.course.question.take())
             {
-                bot::heard(self.turn, &question, Heard::SentByAgent(article))?;
+                bot::heard(self.tx, &question, Heard::SentByAgent(article))?;
             }
         }
         self.answers(said, closes, has_seen_all)?;
@@ -217,9 +217,9 @@ impl Work<'_> {
 
     /// A person's message, with what follows from it. A supervisor who steps in leaves it with its agent.
     pub(super) fn answers(&mut self, said: Said, closes: bool, has_seen_all: bool) -> Step {
-        let me = self.turn.person().unwrap_or_default();
+        let me = self.tx.person().unwrap_or_default();
         self.message = Some(self.says(Said { by: SaidBy::Agent, ..said }, How::as_result(closes))?);
-        self.it.first_answered.get_or_insert(self.turn.at);
+        self.it.first_answered.get_or_insert(self.tx.at);
         self.it.typing.remove(me);
         if has_seen_all {
             self.it.due_since = None;
@@ -250,7 +250,7 @@ impl Work<'_> {
     }
 
     fn snoozes(&mut self, me: &str, until: i64) -> Step {
-        if !(1..=SNOOZE_MS_MAX).contains(&until.saturating_sub(self.turn.at)) {
+        if !(1..=SNOOZE_MS_MAX).contains(&until.saturating_sub(self.tx.at)) {
             return refuse(
                 ErrorCode::BadRequest,
                 "a conversation wakes in the future, and within a year",
@@ -267,7 +267,7 @@ impl Work<'_> {
         if into == self.it.number {
             return refuse(ErrorCode::BadRequest, "a conversation is merged into another one");
         }
-        let mut target = Work::load(self.turn, into)?;
+        let mut target = Work::load(self.tx, into)?;
         if !target.it.is_for(me, reach, &target.terms.queue) {
             return Err(missing(into).into());
         }
@@ -296,8 +296,8 @@ impl Work<'_> {
     }
 
     fn resends(&mut self, number: i64) -> Step {
-        let mut found = super::find::messages(
-            self.turn.to,
+        let mut found = super::query::messages(
+            self.tx.db,
             "said.number = ?1 AND conversation = ?2",
             (number, self.it.number),
         )?;

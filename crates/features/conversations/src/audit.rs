@@ -1,9 +1,9 @@
 //! The proof that every message has one fate, and that no conversation is with nobody: the rows against each other and their count.
 
 use rusqlite::Connection;
+use tandem_store::all;
 
 use super::setup::state;
-use crate::platform::all;
 
 /// Things of one kind of fault that are named.
 const NAMED_MAX: usize = 100;

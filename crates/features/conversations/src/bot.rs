@@ -4,17 +4,17 @@
 //! another's; whether one may be said, and what it says, is read from the records at the moment of saying.
 
 use serde::{Deserialize, Serialize};
+use tandem_knowledge::bot::{self, Candidate, Heard};
+use tandem_store::Failure;
+use tandem_store::words::squeezed;
 
 use super::conversation::SaidChoice;
-use super::post::Errand;
-use super::walk::Walk;
+use super::delivery::OutboxTask;
+use super::flow::Walk;
 use super::work::{Step, cut};
-use crate::knowledge::bot::{self, Candidate, Heard};
-use crate::platform::Failure;
-use crate::platform::words::squeezed;
 
 /// Characters of a question that count.
-const QUESTION_LETTERS_MAX: usize = 300;
+const QUESTION_CHARACTERS_MAX: usize = 300;
 
 /// Questions in a row without a candidate, after which a person is better.
 const MISSES_MAX: u8 = 2;
@@ -71,7 +71,7 @@ impl Walk<'_, '_> {
             .bot
             .question
             .as_ref()
-            .map_or(Ok(()), |question| bot::heard(self.work.turn, question, came_to))
+            .map_or(Ok(()), |question| bot::heard(self.work.tx, question, came_to))
     }
 
     pub(super) fn bot_begins(&mut self, greeting: &str) -> Step {
@@ -91,13 +91,13 @@ impl Walk<'_, '_> {
 
     fn looks_for(&mut self, question: &str) -> Step {
         let (question, language) =
-            (cut(question, QUESTION_LETTERS_MAX), self.work.it.language.clone());
+            (cut(question, QUESTION_CHARACTERS_MAX), self.work.it.language.clone());
         let course = &mut self.work.course;
         (course.bot, course.was_served) = (
             Bot { question: Some(question.clone()), misses: course.bot.misses, ..Bot::default() },
             false,
         );
-        self.sends_for(true, |number, step| Errand::Find { number, step, question, language })
+        self.sends_for(true, |number, step| OutboxTask::Find { number, step, question, language })
     }
 
     pub(super) fn bot_hears(&mut self, text: &str) -> Ended {
@@ -130,9 +130,9 @@ impl Walk<'_, '_> {
     }
 
     pub(super) fn bot_has_found(&mut self, found: Vec<Candidate>) -> Ended {
-        let (turn, mut offered) = (self.work.turn, Vec::new());
+        let (tx, mut offered) = (self.work.tx, Vec::new());
         for candidate in found.into_iter().take(3) {
-            let published = bot::answer(turn.to, candidate.article, turn.at)?;
+            let published = bot::answer(tx.db, candidate.article, tx.at)?;
             offered.extend(published.map(|of| Candidate { title: of.title, ..candidate }));
         }
         match offered.first() {
@@ -152,7 +152,7 @@ impl Walk<'_, '_> {
     }
 
     fn answers(&mut self, article: i64) -> Ended {
-        let Some(answer) = bot::answer(self.work.turn.to, article, self.work.turn.at)? else {
+        let Some(answer) = bot::answer(self.work.tx.db, article, self.work.tx.at)? else {
             return Ok(Some(false));
         };
         self.line(&format!("{}\n\n{}\n", answer.title, answer.text.trim()));

@@ -9,8 +9,7 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::entry::Care;
-
-use crate::platform::{Failure, Subject, Turn, all, json, of_json};
+use tandem_store::{Failure, Rules, Transaction, all, json, of_json};
 
 /// The first format version that has this subject.
 pub const SINCE_VERSION: u8 = 5;
@@ -194,28 +193,28 @@ impl Health {
 #[derive(Debug)]
 pub struct ChannelStatus;
 
-impl Subject for ChannelStatus {
+impl Rules for ChannelStatus {
     const NAME: &str = "channel-status";
-    type Entry = Report;
-    type Done = ();
+    type Command = Report;
+    type Output = ();
 
     fn care(report: &Report) -> Care {
         if report.requests_test() { Care::OfAdministrator } else { Care::Repeatable }
     }
 
-    fn noted(report: &Report) -> (String, String) {
+    fn describe(report: &Report) -> (String, String) {
         let verb = if report.requests_test() { "test" } else { "report" };
         let mut channels: Vec<&str> = report.changes.iter().map(|(id, _)| id.as_str()).collect();
         channels.dedup();
         (verb.to_owned(), channels.join(" "))
     }
 
-    fn apply(turn: &Turn<'_>, report: Report) -> Result<(), Failure> {
+    fn apply(tx: &Transaction<'_>, report: Report) -> Result<(), Failure> {
         for (channel, change) in report.changes {
-            let mut health = read(turn.to, &channel)?;
-            health.apply(change, report.node, (turn.at, turn.index));
+            let mut health = read(tx.db, &channel)?;
+            health.apply(change, report.node, (tx.at, tx.index));
             let row = (format!("status {channel}"), json(&health));
-            turn.run("INSERT OR REPLACE INTO channel_state VALUES (?1, ?2)", row)?;
+            tx.run("INSERT OR REPLACE INTO channel_state VALUES (?1, ?2)", row)?;
         }
         Ok(())
     }

@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_channels::{Budget, Delivery};
+use tandem_knowledge::bot::Candidate;
 
 use super::conversation::{SaidFile, Writer};
 use super::setup::Setup;
-use crate::knowledge::bot::Candidate;
 
 /// Characters of a message. A customer's longer one is cut, and a mail has all of it in its HTML.
-pub const TEXT_LETTERS_MAX: usize = 20_000;
+pub const TEXT_CHARACTERS_MAX: usize = 20_000;
 
 /// Files of a message.
 pub const FILES_MAX: usize = 100;
@@ -22,7 +22,7 @@ pub type Reach = Option<BTreeSet<String>>;
 /// An entry.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum ConversationEntry {
+pub enum ConversationCommand {
     /// This was configured when the log was at `seen`. The first `key` stays.
     SetUp { setup: Box<Setup>, seen: i64, key: String },
     /// A channel has heard these, and has read its service up to the cursor.

@@ -4,11 +4,11 @@ use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::flow::HttpRequest;
 use tandem_channels::{Attachment, Outgoing};
+use tandem_store::{all, files, of_json};
 
 use super::conversation::{Said, SaidBy};
 use super::setup::Terms;
 use super::work;
-use crate::platform::{all, files, of_json};
 
 /// The partner of what flows want found out. No configured one can be called so.
 pub(super) const ERRANDS: &str = "flows:";
@@ -19,7 +19,7 @@ const REFERENCES_MAX: i64 = 10;
 /// What a letter of a conversation says.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Errand {
+pub enum OutboxTask {
     /// Send the message of this number.
     Send(i64),
     /// Ask a web service or the records, for a step.
@@ -34,7 +34,7 @@ pub(super) fn partner(channel: &str) -> String {
 
 /// What a letter to a partner says, if it is of a conversation.
 #[must_use]
-pub fn errand(partner: &str, body: &str) -> Option<Errand> {
+pub fn errand(partner: &str, body: &str) -> Option<OutboxTask> {
     serde_json::from_str(body).ok().filter(|_| partner.contains(':'))
 }
 

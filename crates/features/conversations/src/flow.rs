@@ -11,14 +11,14 @@ use tandem_center::flow::{
     Next, Position, Prompt, RECORDS,
 };
 use tandem_settings::config::channels::ChannelKind;
+use tandem_store::words::{narrow, squeezed};
+use tandem_store::{Failure, json};
 
 use super::conversation::{ConversationState as State, Said, SaidChoice, Writer};
-use super::entry::{ConversationResult, Found};
-use super::post::{self, Errand};
+use super::command::{ConversationResult, Found};
+use super::delivery::{self, OutboxTask};
 use super::setup;
 use super::work::{Step, Work};
-use crate::platform::words::{narrow, squeezed};
-use crate::platform::{Failure, json};
 
 /// Steps that wait for nothing, between two that do: announcements that go round would never end in writing.
 const STEPS_MAX: usize = 32;
@@ -51,7 +51,7 @@ pub(super) struct Walk<'a, 'b> {
 
 impl Work<'_> {
     fn flow(&self, name: &str) -> rusqlite::Result<Option<Flow>> {
-        let text: Option<String> = setup::read(self.turn.to, "flow", name)?;
+        let text: Option<String> = setup::read(self.tx.db, "flow", name)?;
         Ok(text.and_then(|text| Flow::parse(name, &text).ok()))
     }
 
@@ -122,9 +122,9 @@ impl Work<'_> {
 
 impl Walk<'_, '_> {
     fn interpret(&mut self, run: impl FnOnce(&mut flow::Variables, Context<'_>) -> Next) -> Next {
-        let turn = self.work.turn;
+        let tx = self.work.tx;
         let open = |calendar: &str| {
-            setup::opens(turn.to, calendar, turn.at).is_ok_and(|opens| opens == Some(turn.at))
+            setup::opens(tx.db, calendar, tx.at).is_ok_and(|opens| opens == Some(tx.at))
         };
         let mut rated = Vec::new();
         let next = run(&mut self.work.course.variables, Context { open: &open, rated: &mut rated });
@@ -267,7 +267,7 @@ impl Walk<'_, '_> {
             "bot" => self.bot_begins(&text)?,
             _ => self.sends_for(
                 request.url == RECORDS || request.may_be_repeated(),
-                |number, step| Errand::Ask { number, step, request },
+                |number, step| OutboxTask::Ask { number, step, request },
             )?,
         }
         self.speak()
@@ -277,16 +277,16 @@ impl Walk<'_, '_> {
     pub(super) fn sends_for(
         &mut self,
         repeats: bool,
-        errand: impl FnOnce(i64, u32) -> Errand,
+        errand: impl FnOnce(i64, u32) -> OutboxTask,
     ) -> Step {
-        let Work { turn, it, course, .. } = &mut *self.work;
+        let Work { tx, it, course, .. } = &mut *self.work;
         (course.step, course.may_speak) = (course.step + 1, self.may_speak);
         let body = json(&errand(it.number, course.step));
         let about = (it.number, &*course.step.to_string());
-        turn.sends_from(
-            crate::platform::outbox::BEFORE_ALL,
+        tx.enqueue_at(
+            tandem_store::outbox::BEFORE_ALL,
             about,
-            (post::ERRANDS, repeats),
+            (delivery::ERRANDS, repeats),
             &body,
         )?;
         Ok(())

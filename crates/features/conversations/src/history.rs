@@ -8,12 +8,12 @@ use std::collections::BTreeSet;
 use tandem_center::directory::DialPlan;
 use tandem_center::numbering::is_number;
 use tandem_protocol::words::word;
+use tandem_records::dial_failures;
+use tandem_store::{all, json, of_json};
 
 use super::conversation::{CALLER, Conversation, CustomerContact, CustomerHistory, Writer};
-use super::find::Asker;
+use super::query::Viewer;
 use super::work;
-use crate::dial_failures;
-use crate::platform::{all, json, of_json};
 
 const CONTACTS_MAX: usize = 100;
 
@@ -25,7 +25,7 @@ const ROUNDS: usize = 2;
 
 const AMONG: &str = "IN (SELECT value FROM json_each(?1))";
 
-impl Asker<'_> {
+impl Viewer<'_> {
     /// Who writes in a conversation; none if there is none for this person.
     ///
     /// # Errors

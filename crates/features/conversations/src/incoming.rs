@@ -4,16 +4,16 @@
 
 use tandem_protocol::error::ErrorCode;
 use tandem_settings::config::channels::ChannelKind;
+use tandem_store::words::squeezed;
+use tandem_store::{Failure, Transaction, all, refuse};
 
 use super::conversation::{ConversationBudget, ConversationState as State, Said, Writer};
-use super::entry::{ChannelNews, ConversationResult, FILES_MAX, Received, TEXT_LETTERS_MAX};
+use super::command::{ChannelNews, ConversationResult, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
 use super::setup::Terms;
 use super::work::{self, Step, TYPING_MS, Work, cut};
-use crate::platform::words::squeezed;
-use crate::platform::{Failure, Turn, all, refuse};
 
 /// Characters of a name or a subject.
-const LINE_LETTERS_MAX: usize = 300;
+const LINE_CHARACTERS_MAX: usize = 300;
 
 /// After so long an unanswered conversation waits again, if nobody has taken it with its call.
 const CALL_MS: i64 = 300_000;
@@ -21,36 +21,36 @@ const CALL_MS: i64 = 300_000;
 /// Earlier mails that are looked for.
 const REFERENCES_MAX: usize = 50;
 
-pub(super) fn channel(turn: &Turn<'_>, id: &str) -> Result<Terms, Failure> {
-    Terms::read(turn.to, id)?
+pub(super) fn channel(tx: &Transaction<'_>, id: &str) -> Result<Terms, Failure> {
+    Terms::read(tx.db, id)?
         .map_or_else(|| refuse(ErrorCode::NotFound, format!("there is no channel {id}")), Ok)
 }
 
 pub(super) fn hear(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     id: &str,
     news: Vec<ChannelNews>,
     cursor: Option<String>,
 ) -> Result<ConversationResult, Failure> {
     // The node knows it, and the records will.
-    let Some(terms) = Terms::read(turn.to, id)? else {
+    let Some(terms) = Terms::read(tx.db, id)? else {
         return refuse(ErrorCode::Unavailable, format!("channel {id} is not set up yet"));
     };
     let mut last = ConversationResult::default();
     for one in news {
         match one {
-            ChannelNews::Message(message) => last = take(turn, &terms, *message)?,
+            ChannelNews::Message(message) => last = take(tx, &terms, *message)?,
             ChannelNews::Receipt { id: part, delivery, detail } => {
-                turn.receipt(
-                    (&super::post::partner(id), &part),
+                tx.receipt(
+                    (&super::delivery::partner(id), &part),
                     delivery,
-                    &cut(&detail, LINE_LETTERS_MAX),
+                    &cut(&detail, LINE_CHARACTERS_MAX),
                 )?;
             }
         }
     }
     if let Some(cursor) = cursor {
-        turn.run(
+        tx.run(
             "INSERT OR REPLACE INTO channel_state VALUES (?1, ?2)",
             (format!("cursor {id}"), cursor),
         )?;
@@ -60,18 +60,18 @@ pub(super) fn hear(
 
 /// The message that is known so, if it was taken.
 pub(super) fn taken(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     known_as: &str,
 ) -> rusqlite::Result<Option<ConversationResult>> {
     let text = "SELECT conversation, number FROM said WHERE known_as = ?1";
-    Ok(all(turn.to, text, [known_as], |row| {
+    Ok(all(tx.db, text, [known_as], |row| {
         Ok(ConversationResult { number: row.get(0)?, message: row.get(1)? })
     })?
     .pop())
 }
 
 fn take(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     terms: &Terms,
     mut message: Received,
 ) -> Result<ConversationResult, Failure> {
@@ -80,24 +80,24 @@ fn take(
         .filter(|_| terms.kind == ChannelKind::Sms)
         .unwrap_or(message.from);
     let known_as = format!("{} {} {}", terms.id, message.from, message.id);
-    if let Some(first) = taken(turn, &known_as)? {
+    if let Some(first) = taken(tx, &known_as)? {
         return Ok(first);
     }
     let mut work = match &terms.answers_by {
         Some(mailbox) => {
-            let mut work = Work::new(turn, channel(turn, mailbox)?, &message.from)?;
+            let mut work = Work::new(tx, channel(tx, mailbox)?, &message.from)?;
             (work.it.kind, work.course.home) = (ChannelKind::Form, Some(terms.queue.clone()));
             work
         }
-        None => match goes_on(turn, terms, &message)? {
+        None => match goes_on(tx, terms, &message)? {
             Some(work) => work,
-            None => Work::new(turn, terms.clone(), &message.from)?,
+            None => Work::new(tx, terms.clone(), &message.from)?,
         },
     };
     work.learns(&message)?;
     message.files.truncate(FILES_MAX);
     let Received { id, html, files, is_automatic, is_aside, .. } = message;
-    let text = cut(message.text.trim(), TEXT_LETTERS_MAX);
+    let text = cut(message.text.trim(), TEXT_CHARACTERS_MAX);
     let id = Some(id).filter(|_| terms.answers_by.is_none());
     let said = Said { text: text.clone(), html, files, is_automatic, id, ..Said::default() };
     work.message = Some(work.add(said, Some(&known_as))?);
@@ -113,7 +113,7 @@ fn take(
 
 /// The conversation that a message belongs to, if it is not the first of one.
 fn goes_on<'a>(
-    turn: &'a Turn<'a>,
+    tx: &'a Transaction<'a>,
     terms: &Terms,
     message: &Received,
 ) -> Result<Option<Work<'a>>, Failure> {
@@ -121,59 +121,59 @@ fn goes_on<'a>(
         (terms.kind == ChannelKind::Mail, Vec::from_iter(message.conversation));
     for id in message.references.iter().take(REFERENCES_MAX) {
         named.extend(
-            taken(turn, &format!("{} {} {id}", terms.id, message.from))?.map(|of| of.number),
+            taken(tx, &format!("{} {} {id}", terms.id, message.from))?.map(|of| of.number),
         );
     }
     if !is_mail {
-        named = work::latest(turn.to, &terms.id, &message.from)?.into_iter().collect();
+        named = work::latest(tx.db, &terms.id, &message.from)?.into_iter().collect();
     }
     for number in named {
         // Who was sent a copy and answers is another customer.
         let is_theirs = |of: &(super::conversation::Conversation, _)| {
             (&of.0.channel, &of.0.address) == (&terms.id, &message.from)
         };
-        let Some((it, _)) = work::read(turn.to, number)?.filter(is_theirs) else { continue };
-        let is_recent = it.first_answered.is_some() && it.closed > Some(turn.at - terms.reopen_ms);
+        let Some((it, _)) = work::read(tx.db, number)?.filter(is_theirs) else { continue };
+        let is_recent = it.first_answered.is_some() && it.closed > Some(tx.at - terms.reopen_ms);
         if is_mail || message.is_aside || it.state != State::Closed || is_recent {
-            return Work::load(turn, number).map(Some);
+            return Work::load(tx, number).map(Some);
         }
     }
     Ok(None)
 }
 
 pub(super) fn sign(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     (channel, address): (&str, &str),
     typing: bool,
     read: Option<i64>,
 ) -> Result<ConversationResult, Failure> {
-    let Some(number) = work::latest(turn.to, channel, address)? else {
+    let Some(number) = work::latest(tx.db, channel, address)? else {
         return Ok(ConversationResult::default());
     };
-    let mut work = Work::load(turn, number)?;
+    let mut work = Work::load(tx, number)?;
     if typing {
-        work.it.typing.insert(String::new(), turn.at + TYPING_MS);
+        work.it.typing.insert(String::new(), tx.at + TYPING_MS);
     }
-    let last = super::find::last_of(turn.to, number, "who <> 'event'")?;
+    let last = super::query::last_of(tx.db, number, "who <> 'event'")?;
     work.course.customer_read = work.course.customer_read.max(read.unwrap_or_default().min(last));
     work.save(if read.is_some() { "changed" } else { "typing" })
 }
 
 /// A conversation rests while its visitor calls, or it would keep its own agent from the call. Who answers that takes it.
 pub(super) fn call(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     (id, address): (&str, &str),
     goes_on: bool,
 ) -> Result<ConversationResult, Failure> {
-    let mut work = match work::latest(turn.to, id, address)? {
+    let mut work = match work::latest(tx.db, id, address)? {
         Some(number) if goes_on => return Ok(ConversationResult { number, message: None }),
-        Some(number) => Work::load(turn, number)?,
-        None => Work::new(turn, channel(turn, id)?, address)?,
+        Some(number) => Work::load(tx, number)?,
+        None => Work::new(tx, channel(tx, id)?, address)?,
     };
     work.event("called".to_owned())?;
     if work.it.due_since.is_some() || work.it.state == State::Flow {
         work.becomes(State::Snoozed);
-        work.it.wakes = Some(turn.at + CALL_MS);
+        work.it.wakes = Some(tx.at + CALL_MS);
     } else if work.it.state == State::Open {
         work.becomes(State::Answered);
     }
@@ -190,7 +190,7 @@ impl Work<'_> {
     fn learns(&mut self, message: &Received) -> Step {
         let (it, text) = (&mut self.it, &message.text);
         if it.subject.is_empty() {
-            it.subject = cut(message.subject.trim(), LINE_LETTERS_MAX);
+            it.subject = cut(message.subject.trim(), LINE_CHARACTERS_MAX);
         }
         if text.chars().any(|letter| ('\u{3400}'..='\u{9fff}').contains(&letter)) {
             "zh".clone_into(&mut it.language);
@@ -209,7 +209,7 @@ impl Work<'_> {
         }
         if let Some(account) = &message.account {
             let found = all(
-                self.turn.to,
+                self.tx.db,
                 "SELECT id FROM customer WHERE account = ?1",
                 [account],
                 |row| row.get(0),
@@ -228,7 +228,7 @@ impl Work<'_> {
             kinds.contains(&it.kind).then(|| it.address.clone())
         });
         let line = |text: Option<String>| {
-            text.map(|text| cut(text.trim(), LINE_LETTERS_MAX)).filter(|text| !text.is_empty())
+            text.map(|text| cut(text.trim(), LINE_CHARACTERS_MAX)).filter(|text| !text.is_empty())
         };
         who.name = who.name.take().or(line(told.name));
         who.phone = who
@@ -251,13 +251,13 @@ impl Work<'_> {
                         WHERE customer_contact.address = ?1 LIMIT 2";
             if let (None, [id]) = (
                 &who.customer,
-                &all(self.turn.to, text, [address], |row| row.get::<_, String>(0))?[..],
+                &all(self.tx.db, text, [address], |row| row.get::<_, String>(0))?[..],
             ) {
                 who.customer = Some(id.clone());
             }
         }
         if let (None, Some(id)) = (&who.name, &who.customer) {
-            who.name = all(self.turn.to, "SELECT name FROM customer WHERE id = ?1", [id], |row| {
+            who.name = all(self.tx.db, "SELECT name FROM customer WHERE id = ?1", [id], |row| {
                 row.get(0)
             })?
             .pop();
@@ -270,21 +270,21 @@ impl Work<'_> {
         let (name, word) =
             (opted_out(&self.it.channel, &self.it.address), squeezed(&cut(text, 40)));
         if word == "start" {
-            self.turn.run("DELETE FROM channel_state WHERE name = ?1", [name])?;
-            return Ok(self.turn.to.changes() > 0);
+            self.tx.run("DELETE FROM channel_state WHERE name = ?1", [name])?;
+            return Ok(self.tx.db.changes() > 0);
         }
         let stops = !word.is_empty() && self.terms.stop_words.iter().any(|of| squeezed(of) == word);
         if stops {
-            self.turn.run(
+            self.tx.run(
                 "INSERT OR REPLACE INTO channel_state VALUES (?1, ?2)",
-                (name, self.turn.at),
+                (name, self.tx.at),
             )?;
             let waiting = "SELECT letter FROM said CROSS JOIN outbox ON outbox.number = letter WHERE who = 'notice' AND state = 'waiting'
                            AND conversation IN (SELECT number FROM conversation WHERE channel = ?1 AND address = ?2)";
             for letter in
-                all(self.turn.to, waiting, [&self.it.channel, &self.it.address], |row| row.get(0))?
+                all(self.tx.db, waiting, [&self.it.channel, &self.it.address], |row| row.get(0))?
             {
-                self.turn.withdraws(letter, "the customer has opted out")?;
+                self.tx.cancel_delivery(letter, "the customer has opted out")?;
             }
             self.event("opted-out".to_owned())?;
         }

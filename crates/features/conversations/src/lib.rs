@@ -1,23 +1,23 @@
 //! Conversations: what customers write on any channel, and what flows, the bot and people answer.
 //!
-//! Read [`conversation`] and [`entry`] first. [`setup`] is what was configured. `work` reads and writes a conversation with
-//! all that follows from it. `hearing` is what comes in, `saying` what goes out, `verbs` what people do, `walk` its
-//! flow and `bot` the step that answers from articles. [`find`], [`history`], [`post`] and [`audit`] only read.
+//! Read [`conversation`] and [`command`] first. [`setup`] is what was configured. `work` reads and writes a conversation with
+//! all that follows from it. `incoming` is what comes in, `outgoing` what goes out, `actions` what people do, `flow` its
+//! flow and `bot` the step that answers from articles. [`query`], [`history`], [`delivery`] and [`audit`] only read.
 
 pub mod audit;
 mod bot;
 pub mod conversation;
-pub mod entry;
-pub mod find;
-mod hearing;
+pub mod command;
+pub mod query;
+mod incoming;
 pub mod history;
-pub mod post;
-mod saying;
+pub mod delivery;
+mod outgoing;
 pub mod setup;
 #[cfg(test)]
 mod tests;
-mod verbs;
-mod walk;
+mod actions;
+mod flow;
 mod work;
 
 use rusqlite::Connection;
@@ -26,21 +26,21 @@ use tandem_center::task::Moved;
 use tandem_protocol::error::ErrorCode;
 use tandem_protocol::words::word;
 use tandem_settings::config::channels::ChannelKind;
+use tandem_store::{Document, Failure, Rules, Transaction};
 
-use self::entry::{ConversationEntry as Entry, ConversationResult, ConversationVerb, NewNotice};
-pub use self::saying::{check, is_mail_address};
+use self::command::{ConversationCommand as Entry, ConversationResult, ConversationVerb, NewNotice};
+pub use self::outgoing::{check, is_mail_address};
 use self::work::Work;
-use crate::platform::{Document, Failure, Subject, Turn};
 
 /// The subject.
 #[derive(Debug)]
 pub struct Conversations;
 
-impl Subject for Conversations {
+impl Rules for Conversations {
     const NAME: &str = conversation::SUBJECT;
     const SCHEMA: &str = include_str!("schema.sql");
-    type Entry = Entry;
-    type Done = ConversationResult;
+    type Command = Entry;
+    type Output = ConversationResult;
 
     fn care(entry: &Entry) -> Care {
         match entry {
@@ -59,7 +59,7 @@ impl Subject for Conversations {
         }
     }
 
-    fn noted(entry: &Entry) -> (String, String) {
+    fn describe(entry: &Entry) -> (String, String) {
         match entry {
             Entry::SetUp { .. } => ("set-up".to_owned(), String::new()),
             Entry::Hear { channel, .. } => ("hear".to_owned(), channel.clone()),
@@ -73,39 +73,39 @@ impl Subject for Conversations {
         }
     }
 
-    fn apply(turn: &Turn<'_>, entry: Entry) -> Result<ConversationResult, Failure> {
+    fn apply(tx: &Transaction<'_>, entry: Entry) -> Result<ConversationResult, Failure> {
         match entry {
             Entry::SetUp { setup, seen, key } => {
-                Ok(setup.write(turn, seen, &key).map(|()| Default::default())?)
+                Ok(setup.write(tx, seen, &key).map(|()| Default::default())?)
             }
-            Entry::Hear { channel, news, cursor } => hearing::hear(turn, &channel, news, cursor),
+            Entry::Hear { channel, news, cursor } => incoming::hear(tx, &channel, news, cursor),
             Entry::Sign { channel, address, typing, read } => {
-                hearing::sign(turn, (&channel, &address), typing, read)
+                incoming::sign(tx, (&channel, &address), typing, read)
             }
-            Entry::Act { number, act, reach } => Work::load(turn, number)?.act(*act, &reach),
+            Entry::Act { number, act, reach } => Work::load(tx, number)?.act(*act, &reach),
             Entry::Call { channel, address, goes_on } => {
-                hearing::call(turn, (&channel, &address), goes_on)
+                incoming::call(tx, (&channel, &address), goes_on)
             }
-            Entry::Begin(new) => saying::begin(turn, *new),
-            Entry::Notify(notice) => saying::notify(turn, *notice),
-            Entry::Resume { number, step, found } => Work::load(turn, number)?.resume(step, found),
+            Entry::Begin(new) => outgoing::begin(tx, *new),
+            Entry::Notify(notice) => outgoing::notify(tx, *notice),
+            Entry::Resume { number, step, found } => Work::load(tx, number)?.resume(step, found),
             Entry::Read { .. } => Ok(ConversationResult::default()),
         }
     }
 
-    fn fire(turn: &Turn<'_>, number: i64, _: &str) -> Result<(), Failure> {
-        Work::load(turn, number)?.fire()
+    fn fire(tx: &Transaction<'_>, number: i64, _: &str) -> Result<(), Failure> {
+        Work::load(tx, number)?.fire()
     }
 
     fn settled(
-        turn: &Turn<'_>,
+        tx: &Transaction<'_>,
         number: i64,
         occasion: &str,
         failure: Option<&str>,
     ) -> Result<(), Failure> {
-        let work = Work::load(turn, number)?;
+        let work = Work::load(tx, number)?;
         match (occasion.parse(), failure) {
-            (Ok(step), Some(_)) => work.resume(step, entry::Found::Fields(None)).map(drop),
+            (Ok(step), Some(_)) => work.resume(step, command::Found::Fields(None)).map(drop),
             (Ok(_), None) => Ok(()),
             (Err(_), _) => {
                 work.save(if failure.is_some() { "undelivered" } else { "changed" }).map(drop)
@@ -113,26 +113,26 @@ impl Subject for Conversations {
         }
     }
 
-    fn moved(turn: &Turn<'_>, number: i64, moved: &Moved) -> Result<(), Failure> {
-        Work::load(turn, number)?.moved(moved)
+    fn moved(tx: &Transaction<'_>, number: i64, moved: &Moved) -> Result<(), Failure> {
+        Work::load(tx, number)?.moved(moved)
     }
 
     fn document(from: &Connection, number: i64) -> rusqlite::Result<Option<Document>> {
-        find::document(from, number)
+        query::document(from, number)
     }
 }
 
 /// Sends a notice for another subject, to whichever of a number and a mail address its channel reaches. Says why not, if
 /// that is something to mend.
 pub(crate) fn notify(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     (phone, email): (Option<&str>, Option<&str>),
     notice: NewNotice,
 ) -> rusqlite::Result<Option<String>> {
-    let is_mail = setup::Terms::read(turn.to, &notice.channel)?
+    let is_mail = setup::Terms::read(tx.db, &notice.channel)?
         .is_some_and(|of| of.kind == ChannelKind::Mail);
     let Some(to) = (if is_mail { email } else { phone }) else { return Ok(None) };
-    let own = turn.of(Conversations::NAME);
-    let sent = own.whole(|| saying::notify(&own, NewNotice { to: to.to_owned(), ..notice }))?;
+    let own = tx.of_feature(Conversations::NAME);
+    let sent = own.whole(|| outgoing::notify(&own, NewNotice { to: to.to_owned(), ..notice }))?;
     Ok(sent.err().filter(|error| error.code != ErrorCode::NotAllowed).map(|error| error.message))
 }

@@ -8,15 +8,15 @@ use std::collections::BTreeMap;
 use tandem_channels::{sms, wechat};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::config::channels::{ChannelKind, Template};
+use tandem_store::outbox::BEFORE_ALL;
+use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
 
 use super::conversation::{ConversationState as State, Said, SaidBy, SaidFile};
-use super::entry::{ConversationResult, FILES_MAX, NewConversation, NewNotice, TEXT_LETTERS_MAX};
-use super::hearing::{channel, opted_out, taken};
-use super::post::{self, Errand};
+use super::command::{ConversationResult, FILES_MAX, NewConversation, NewNotice, TEXT_CHARACTERS_MAX};
+use super::incoming::{channel, opted_out, taken};
+use super::delivery::{self, OutboxTask};
 use super::setup::{self, Terms};
 use super::work::{self, Step, Work, cut};
-use crate::platform::outbox::BEFORE_ALL;
-use crate::platform::{Failure, Turn, all, json, of_json, refuse};
 
 /// How long an agent's line waits for the next one, where each message counts.
 const JOINED_WITHIN_MS: i64 = 3_000;
@@ -55,10 +55,10 @@ impl How {
 pub fn check(text: &str, files: &[SaidFile]) -> Result<(), ErrorBody> {
     if text.trim().is_empty() && files.is_empty() {
         refuse(ErrorCode::BadRequest, "the message is empty")
-    } else if text.chars().count() > TEXT_LETTERS_MAX || files.len() > FILES_MAX {
+    } else if text.chars().count() > TEXT_CHARACTERS_MAX || files.len() > FILES_MAX {
         refuse(
             ErrorCode::TooLarge,
-            format!("a message has at most {TEXT_LETTERS_MAX} characters and {FILES_MAX} files"),
+            format!("a message has at most {TEXT_CHARACTERS_MAX} characters and {FILES_MAX} files"),
         )
     } else {
         Ok(())
@@ -92,15 +92,15 @@ impl Work<'_> {
         if self.it.kind == ChannelKind::Chat {
             return Ok(number);
         }
-        let (turn, body) = (self.turn, json(&Errand::Send(number)));
+        let (tx, body) = (self.tx, json(&OutboxTask::Send(number)));
         let rests = is_counted && is_persons && !how.is_result;
         let time =
-            if rests { turn.at + JOINED_WITHIN_MS } else { how.not_before.unwrap_or(BEFORE_ALL) };
-        let partner = post::partner(&self.it.channel);
+            if rests { tx.at + JOINED_WITHIN_MS } else { how.not_before.unwrap_or(BEFORE_ALL) };
+        let partner = delivery::partner(&self.it.channel);
         let letter =
-            turn.sends_from(time, (self.it.number, "said"), (&partner, self.terms.repeats), &body)?;
+            tx.enqueue_at(time, (self.it.number, "said"), (&partner, self.terms.repeats), &body)?;
         let template = how.registered.as_ref().map(json);
-        turn.run(
+        tx.run(
             "UPDATE said SET letter = ?2, template = ?3 WHERE number = ?1",
             (number, letter, template),
         )?;
@@ -112,11 +112,11 @@ impl Work<'_> {
         let text =
             "SELECT said.number, said.body FROM said CROSS JOIN outbox ON outbox.number = letter
                     WHERE said.number = ?1 AND who = 'agent' AND tries = 0 AND state = 'waiting'";
-        let last = super::find::last_of(self.turn.to, self.it.number, "who <> 'event'")?;
+        let last = super::query::last_of(self.tx.db, self.it.number, "who <> 'event'")?;
         let found: Option<(i64, Said)> =
-            all(self.turn.to, text, [last], |row| Ok((row.get(0)?, of_json(row, 1)?)))?.pop();
+            all(self.tx.db, text, [last], |row| Ok((row.get(0)?, of_json(row, 1)?)))?.pop();
         let Some((number, mut said)) = found else { return Ok(None) };
-        let is_alike = said.agent.as_deref() == self.turn.person()
+        let is_alike = said.agent.as_deref() == self.tx.person()
             && said.files.is_empty()
             && line.files.is_empty();
         (said.text, said.article) =
@@ -124,11 +124,11 @@ impl Work<'_> {
         if !is_alike || self.terms.signed(&said.text).len() > wechat::TEXT_BYTES_MAX {
             return Ok(None);
         }
-        self.turn.run(
+        self.tx.run(
             "UPDATE said SET log_index = ?2, body = ?3 WHERE number = ?1",
-            (number, self.turn.index, json(&said)),
+            (number, self.tx.index, json(&said)),
         )?;
-        self.turn.rewrote(self.it.number)?;
+        self.tx.reindex(self.it.number)?;
         Ok(Some(number))
     }
 
@@ -139,20 +139,20 @@ impl Work<'_> {
         cost: Option<u32>,
         may_be_last: bool,
     ) -> rusqlite::Result<Option<String>> {
-        let (it, text) = (&self.it, self.terms.signed(&post::with_choices(said)));
+        let (it, text) = (&self.it, self.terms.signed(&delivery::with_choices(said)));
         let left =
-            it.budget.filter(|budget| budget.until > self.turn.at).map_or(0, |budget| budget.left);
+            it.budget.filter(|budget| budget.until > self.tx.at).map_or(0, |budget| budget.left);
         let is_unasked = said.by == SaidBy::Notice
-            || super::find::last_of(self.turn.to, it.number, "who = 'customer'")? == 0;
+            || super::query::last_of(self.tx.db, it.number, "who = 'customer'")? == 0;
         let mut bytes = 0;
         for file in &said.files {
-            bytes += crate::platform::files::complete(self.turn.to, &file.hash)?
+            bytes += tandem_store::files::complete(self.tx.db, &file.hash)?
                 .map_or(0, |(_, file)| file.bytes);
         }
         Ok(Some(if self.terms.id.is_empty() {
             format!("channel {} is configured no more", it.channel)
         } else if is_unasked
-            && setup::state::<i64>(self.turn.to, &opted_out(&it.channel, &it.address))?.is_some()
+            && setup::state::<i64>(self.tx.db, &opted_out(&it.channel, &it.address))?.is_some()
         {
             "the customer has opted out".to_owned()
         } else if it.kind == ChannelKind::Sms && !said.files.is_empty() {
@@ -178,10 +178,10 @@ impl Work<'_> {
 
     /// Whether a machine may answer now. Headers alone never end a loop of two machines; these counts do.
     pub(super) fn may_answer(&self) -> rusqlite::Result<bool> {
-        let (it, at) = (&self.it, self.turn.at);
+        let (it, at) = (&self.it, self.tx.at);
         let count = |text, address: &str, since: i64| -> rusqlite::Result<i64> {
-            self.turn
-                .to
+            self.tx
+                .db
                 .prepare_cached(text)?
                 .query_row((&it.channel, address, since), |row| row.get(0))
         };
@@ -204,18 +204,18 @@ impl Work<'_> {
         if said.text.trim().is_empty() {
             return Ok(());
         }
-        let (turn, it) = (self.turn, &self.it);
+        let (tx, it) = (self.tx, &self.it);
         if it.kind != ChannelKind::Chat {
-            turn.run("DELETE FROM said_by_machine WHERE at_ms < ?1", [turn.at - 24 * HOUR_MS])?;
-            turn.run(
+            tx.run("DELETE FROM said_by_machine WHERE at_ms < ?1", [tx.at - 24 * HOUR_MS])?;
+            tx.run(
                 "INSERT INTO said_by_machine VALUES (?1, ?2, ?3)",
-                (&it.channel, &it.address, turn.at),
+                (&it.channel, &it.address, tx.at),
             )?;
         }
         let letters = if matches!(it.kind, ChannelKind::Sms | ChannelKind::Wechat) {
             520
         } else {
-            TEXT_LETTERS_MAX - 1
+            TEXT_CHARACTERS_MAX - 1
         };
         if said.text.chars().count() > letters {
             said.text = cut(&said.text, letters) + "…";
@@ -225,12 +225,12 @@ impl Work<'_> {
 }
 
 /// The conversation in which something is said to an address that did not ask for it.
-fn with<'a>(turn: &'a Turn<'a>, terms: Terms, to: &str) -> Result<Work<'a>, Failure> {
+fn with<'a>(tx: &'a Transaction<'a>, terms: Terms, to: &str) -> Result<Work<'a>, Failure> {
     let (to, wrong) =
         (to.trim(), |what| refuse(ErrorCode::BadRequest, format!("{} is no {what}", cut(to, 80))));
     let address = match terms.kind {
         ChannelKind::Mail if is_mail_address(to) => {
-            return Work::new(turn, terms, &to.to_lowercase());
+            return Work::new(tx, terms, &to.to_lowercase());
         }
         ChannelKind::Mail => return wrong("mail address"),
         ChannelKind::Form => {
@@ -244,7 +244,7 @@ fn with<'a>(turn: &'a Turn<'a>, terms: Terms, to: &str) -> Result<Work<'a>, Fail
             let text = "SELECT address FROM conversation WHERE number IN (SELECT number FROM conversation WHERE channel = ?1 AND address = ?2
                         UNION ALL SELECT number FROM conversation WHERE phone = ?3 AND +channel = ?1) ORDER BY number DESC LIMIT 1";
             let Some(address) =
-                all(turn.to, text, (&terms.id, to, terms.number(to)), |row| row.get(0))?.pop()
+                all(tx.db, text, (&terms.id, to, terms.number(to)), |row| row.get(0))?.pop()
             else {
                 return refuse(
                     ErrorCode::NotAllowed,
@@ -254,11 +254,11 @@ fn with<'a>(turn: &'a Turn<'a>, terms: Terms, to: &str) -> Result<Work<'a>, Fail
             address
         }
     };
-    let last = work::latest(turn.to, &terms.id, &address)?
-        .map(|number| Work::load(turn, number))
+    let last = work::latest(tx.db, &terms.id, &address)?
+        .map(|number| Work::load(tx, number))
         .transpose()?;
     last.filter(|last| last.it.state != State::Closed)
-        .map_or_else(|| Work::new(turn, terms, &address), Ok)
+        .map_or_else(|| Work::new(tx, terms, &address), Ok)
 }
 
 /// Whether mail can be sent there, as far as can be seen.
@@ -274,9 +274,9 @@ pub fn is_mail_address(text: &str) -> bool {
         && text.split_once('@').is_some_and(|(name, host)| is_plain(name) && is_plain(host))
 }
 
-pub(super) fn begin(turn: &Turn<'_>, new: NewConversation) -> Result<ConversationResult, Failure> {
-    let mut work = with(turn, channel(turn, &new.channel)?, &new.to)?;
-    work.is_free_for(turn.person().unwrap_or_default())?;
+pub(super) fn begin(tx: &Transaction<'_>, new: NewConversation) -> Result<ConversationResult, Failure> {
+    let mut work = with(tx, channel(tx, &new.channel)?, &new.to)?;
+    work.is_free_for(tx.person().unwrap_or_default())?;
     if work.it.subject.is_empty() {
         work.it.subject = cut(new.subject.trim(), 300);
     }
@@ -285,18 +285,18 @@ pub(super) fn begin(turn: &Turn<'_>, new: NewConversation) -> Result<Conversatio
     work.save("message")
 }
 
-pub(super) fn notify(turn: &Turn<'_>, notice: NewNotice) -> Result<ConversationResult, Failure> {
-    let terms = channel(turn, &notice.channel)?;
+pub(super) fn notify(tx: &Transaction<'_>, notice: NewNotice) -> Result<ConversationResult, Failure> {
+    let terms = channel(tx, &notice.channel)?;
     let known_as = notice
         .reference
         .as_ref()
         .map(|reference| format!("{}: {} {reference}", terms.id, notice.to));
-    if let Some(first) = known_as.as_ref().map(|of| taken(turn, of)).transpose()?.flatten() {
+    if let Some(first) = known_as.as_ref().map(|of| taken(tx, of)).transpose()?.flatten() {
         return Ok(first);
     }
     let (text, subject, registered) = match &notice.template {
         None => (notice.text, None, None),
-        Some(id) => match setup::read(turn.to, "template", id)? {
+        Some(id) => match setup::read(tx.db, "template", id)? {
             Some(Template { text, subject, registered, .. }) => (text, subject, registered),
             None => return refuse(ErrorCode::NotFound, format!("there is no template {id}")),
         },
@@ -304,13 +304,13 @@ pub(super) fn notify(turn: &Turn<'_>, notice: NewNotice) -> Result<ConversationR
     let opens = terms
         .sending_hours
         .as_ref()
-        .map_or(Ok(Some(turn.at)), |name| setup::opens(turn.to, name, turn.at))?;
+        .map_or(Ok(Some(tx.at)), |name| setup::opens(tx.db, name, tx.at))?;
     let Some(not_before) = opens else {
         return refuse(ErrorCode::Conflict, "the channel's sending hours never begin");
     };
     let is_strict = notice.template.is_some();
     let text = filled(&text, &notice.values, is_strict)?;
-    let mut work = with(turn, terms, &notice.to)?;
+    let mut work = with(tx, terms, &notice.to)?;
     if work.it.subject.is_empty() && work.is_mail() {
         let first_line = || cut(text.lines().next().unwrap_or_default(), 60);
         work.it.subject = subject
@@ -319,7 +319,7 @@ pub(super) fn notify(turn: &Turn<'_>, notice: NewNotice) -> Result<ConversationR
     work.knows(Default::default())?;
     let how = How {
         is_result: true,
-        not_before: Some(not_before.max(turn.at)),
+        not_before: Some(not_before.max(tx.at)),
         known_as,
         registered: registered.map(|id| (id, notice.values)),
     };
@@ -348,7 +348,7 @@ fn filled(
             }
             Some(_) | None => whole.extend(["{", part]),
         }
-        if whole.len() > 4 * TEXT_LETTERS_MAX {
+        if whole.len() > 4 * TEXT_CHARACTERS_MAX {
             break;
         }
     }

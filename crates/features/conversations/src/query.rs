@@ -2,16 +2,16 @@
 
 use rusqlite::{Connection, Params, named_params};
 use tandem_settings::config::channels::ChannelKind;
+use tandem_store::files::{self, StoredFile};
+use tandem_store::search::{Question, Search};
+use tandem_store::{Document, all, json, of_json};
 
 use super::conversation::{
     ChannelFigures, ChatView, Conversation, ConversationDetail, SUBJECT, Said, SaidBy,
 };
-use super::entry::{ConversationList, ConversationsQuery, Reach};
+use super::command::{ConversationList, ConversationsQuery, Reach};
 use super::setup::Terms;
 use super::work;
-use crate::platform::files::{self, StoredFile};
-use crate::platform::search::{Question, Search};
-use crate::platform::{Document, all, json, of_json};
 
 /// Messages that a desk gets at a time; a visitor gets half.
 const MESSAGES_MAX: usize = 200;
@@ -111,7 +111,7 @@ impl ConversationsQuery {
 
 /// Somebody at a desk.
 #[derive(Debug)]
-pub struct Asker<'a> {
+pub struct Viewer<'a> {
     /// The records.
     pub from: &'a Connection,
     /// Their log-in name.
@@ -120,7 +120,7 @@ pub struct Asker<'a> {
     pub reach: &'a Reach,
 }
 
-impl Asker<'_> {
+impl Viewer<'_> {
     pub(super) fn may_read(&self, it: &Conversation) -> rusqlite::Result<bool> {
         let home = Terms::read(self.from, &it.channel)?.unwrap_or_default().queue;
         Ok(it.is_for(self.person, self.reach, &home))

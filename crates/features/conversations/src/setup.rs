@@ -11,10 +11,10 @@ use tandem_center::task::Medium;
 use tandem_center::{Directory, Millis};
 use tandem_settings::config::Config;
 use tandem_settings::config::channels::{Channel, ChannelKind, Template};
+use tandem_store::words::narrow;
+use tandem_store::{Transaction, all, json, of_json};
 
 use super::conversation::{InboxChannel, InboxSetup, InboxTemplate};
-use crate::platform::words::narrow;
-use crate::platform::{Turn, all, json, of_json};
 
 const HOUR_MS: i64 = 3_600_000;
 
@@ -156,14 +156,14 @@ impl Setup {
     }
 
     /// Nothing if another one was set up since its node looked.
-    pub(super) fn write(&self, turn: &Turn<'_>, seen: i64, key: &str) -> rusqlite::Result<()> {
-        if state::<i64>(turn.to, "set up")? > Some(seen) {
+    pub(super) fn write(&self, tx: &Transaction<'_>, seen: i64, key: &str) -> rusqlite::Result<()> {
+        if state::<i64>(tx.db, "set up")? > Some(seen) {
             return Ok(());
         }
-        turn.run("INSERT OR IGNORE INTO channel_state VALUES ('key', ?1)", [key])?;
-        turn.run("INSERT OR REPLACE INTO channel_state VALUES ('set up', ?1)", [turn.index])?;
-        turn.run("DELETE FROM channel_setup", [])?;
-        self.0.iter().try_for_each(|row| turn.run("INSERT INTO channel_setup VALUES (?1, ?2)", row))
+        tx.run("INSERT OR IGNORE INTO channel_state VALUES ('key', ?1)", [key])?;
+        tx.run("INSERT OR REPLACE INTO channel_state VALUES ('set up', ?1)", [tx.index])?;
+        tx.run("DELETE FROM channel_setup", [])?;
+        self.0.iter().try_for_each(|row| tx.run("INSERT INTO channel_setup VALUES (?1, ?2)", row))
     }
 }
 

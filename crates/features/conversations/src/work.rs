@@ -12,13 +12,13 @@ use tandem_center::task::{Ask, Medium, Moved, TaskId, Whom};
 use tandem_center::{AgentId, Millis, QueueId};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
+use tandem_store::events::Audience;
+use tandem_store::{Failure, Transaction, all, files, json, of_json};
 
 use super::bot::Bot;
 use super::conversation::{Conversation, ConversationState as State, Said, SaidBy, SaidFile};
-use super::entry::ConversationResult;
+use super::command::ConversationResult;
 use super::setup::Terms;
-use crate::platform::news::Audience;
-use crate::platform::{Failure, Turn, all, files, json, of_json};
 
 /// How long an answered chat still takes its agent's room: the next line usually comes within it.
 const LINGERS_MS: i64 = 120_000;
@@ -64,7 +64,7 @@ pub(super) struct Course {
 
 /// One conversation at work.
 pub(super) struct Work<'a> {
-    pub(super) turn: &'a Turn<'a>,
+    pub(super) tx: &'a Transaction<'a>,
     pub(super) terms: Terms,
     pub(super) it: Conversation,
     pub(super) course: Course,
@@ -102,45 +102,45 @@ pub(super) fn cut(text: &str, letters: usize) -> String {
 
 impl<'a> Work<'a> {
     /// One whose channel is configured no more goes on without a flow, and can be answered no more.
-    pub(super) fn load(turn: &'a Turn<'a>, number: i64) -> Result<Self, Failure> {
-        let (it, course) = read(turn.to, number)?.ok_or_else(|| missing(number))?;
-        let terms = Terms::read(turn.to, &it.channel)?
+    pub(super) fn load(tx: &'a Transaction<'a>, number: i64) -> Result<Self, Failure> {
+        let (it, course) = read(tx.db, number)?.ok_or_else(|| missing(number))?;
+        let terms = Terms::read(tx.db, &it.channel)?
             .unwrap_or_else(|| Terms { kind: it.kind, ..Terms::default() });
-        Ok(Self { turn, terms, it, course, called: None, message: None })
+        Ok(Self { tx, terms, it, course, called: None, message: None })
     }
 
     /// A new one, closed as yet, which knows of its customer what the last one with this address knew.
-    pub(super) fn new(turn: &'a Turn<'a>, terms: Terms, address: &str) -> Result<Self, Failure> {
+    pub(super) fn new(tx: &'a Transaction<'a>, terms: Terms, address: &str) -> Result<Self, Failure> {
         let before =
-            latest(turn.to, &terms.id, address)?.map(|number| read(turn.to, number)).transpose()?;
+            latest(tx.db, &terms.id, address)?.map(|number| read(tx.db, number)).transpose()?;
         if let Some(Some((before, _))) = &before {
             // Its visitor may be waiting for news of that one.
-            turn.tells(before.number, "changed", &Audience::default())?;
+            tx.publish(before.number, "changed", &Audience::default())?;
         }
         let Conversation { who, budget, language, .. } =
             before.flatten().map(|of| of.0).unwrap_or_default();
-        turn.run(
+        tx.run(
             "INSERT INTO conversation (log_index, channel, address, state, began_ms, body, course)
              VALUES (?1, ?2, ?3, 'closed', ?4, '', '')",
-            (turn.index, &terms.id, address, turn.at),
+            (tx.index, &terms.id, address, tx.at),
         )?;
         let it = Conversation {
-            number: turn.to.last_insert_rowid(),
+            number: tx.db.last_insert_rowid(),
             channel: terms.id.clone(),
             kind: terms.kind,
             address: address.to_owned(),
-            began: turn.at,
-            closed: Some(turn.at),
+            began: tx.at,
+            closed: Some(tx.at),
             who,
             budget,
             language,
             ..Conversation::default()
         };
-        Ok(Self { turn, terms, it, course: Course::default(), called: None, message: None })
+        Ok(Self { tx, terms, it, course: Course::default(), called: None, message: None })
     }
 
     pub(super) fn becomes(&mut self, state: State) {
-        let (it, at) = (&mut self.it, self.turn.at);
+        let (it, at) = (&mut self.it, self.tx.at);
         (it.state, it.wakes, self.course.touched) = (state, None, at);
         it.closed = (state == State::Closed).then_some(at);
         it.merged_into = None;
@@ -155,7 +155,7 @@ impl<'a> Work<'a> {
     /// From now on the customer waits for a person, unless they do already.
     pub(super) fn is_due(&mut self) {
         if self.it.due_since.is_none() {
-            (self.it.due_since, self.course.ticket) = (Some(self.turn.at), self.turn.index as u64);
+            (self.it.due_since, self.course.ticket) = (Some(self.tx.at), self.tx.index as u64);
         }
     }
 
@@ -190,7 +190,7 @@ impl<'a> Work<'a> {
             .map_err(|_| missing(self.it.number))?;
         let (since, ticket) = match self.it.due_since {
             Some(since) => (since, self.course.ticket),
-            None => (self.turn.at, self.turn.index as u64),
+            None => (self.tx.at, self.tx.index as u64),
         };
         let (medium, needs) = (self.terms.medium(), Arc::new(self.course.needs.clone()));
         let ask = Ask {
@@ -202,7 +202,7 @@ impl<'a> Work<'a> {
             ticket,
             whom,
         };
-        Ok(self.turn.wants(TaskId::Conversation(self.it.number), Some(&ask))?)
+        Ok(self.tx.request_routing(TaskId::Conversation(self.it.number), Some(&ask))?)
     }
 
     /// What the distributor did with it.
@@ -218,7 +218,7 @@ impl<'a> Work<'a> {
         } else if let Some(agent) = self.it.agent.take() {
             self.it.state = State::Waiting;
             self.event(format!("back {agent}"))?;
-            self.turn.tells(
+            self.tx.publish(
                 self.it.number,
                 "changed",
                 &Audience { watching: [agent].into(), ..Audience::default() },
@@ -261,11 +261,11 @@ impl<'a> Work<'a> {
     }
 
     fn forget(self) -> Step {
-        let (turn, number) = (self.turn, self.it.number);
-        turn.run("DELETE FROM said WHERE conversation = ?1", [number])?;
-        count(turn, "forgotten", turn.to.changes() as i64)?;
-        turn.run("DELETE FROM conversation WHERE number = ?1", [number])?;
-        Ok(turn.forgets(number)?)
+        let (tx, number) = (self.tx, self.it.number);
+        tx.run("DELETE FROM said WHERE conversation = ?1", [number])?;
+        count(tx, "forgotten", tx.db.changes() as i64)?;
+        tx.run("DELETE FROM conversation WHERE number = ?1", [number])?;
+        Ok(tx.forget(number)?)
     }
 
     pub(super) fn event(&mut self, text: String) -> Step {
@@ -274,50 +274,50 @@ impl<'a> Work<'a> {
 
     /// Adds a message, and answers its number.
     pub(super) fn add(&mut self, mut said: Said, known_as: Option<&str>) -> Result<i64, Failure> {
-        let (turn, number) = (self.turn, self.it.number);
+        let (tx, number) = (self.tx, self.it.number);
         for SaidFile { name, hash, media_type, bytes } in &mut said.files {
-            turn.keeps(number, hash)?;
+            tx.attach_file(number, hash)?;
             let stored =
-                files::complete(turn.to, hash)?.map(|(_, file)| (file.media_type, file.bytes));
+                files::complete(tx.db, hash)?.map(|(_, file)| (file.media_type, file.bytes));
             ((*media_type, *bytes), *name) = (stored.unwrap_or_default(), cut(name, 255));
         }
         let is_machines = matches!(said.by, SaidBy::Customer | SaidBy::Bot);
-        said.agent = turn.person().filter(|_| !is_machines).map(str::to_owned);
-        (said.conversation, said.at) = (number, turn.at);
-        turn.run(
+        said.agent = tx.person().filter(|_| !is_machines).map(str::to_owned);
+        (said.conversation, said.at) = (number, tx.at);
+        tx.run(
             "INSERT INTO said VALUES (NULL, ?1, ?2, ?3, ?4, ?5, NULL, NULL, ?6)",
-            params![turn.index, number, turn.at, word(&said.by), known_as, json(&said)],
+            params![tx.index, number, tx.at, word(&said.by), known_as, json(&said)],
         )?;
-        let added = turn.to.last_insert_rowid();
-        count(turn, "said", 1)?;
+        let added = tx.db.last_insert_rowid();
+        count(tx, "said", 1)?;
         if !matches!(said.by, SaidBy::Event | SaidBy::Whisper) {
             let shown = said
                 .files
                 .first()
                 .filter(|_| said.text.is_empty())
                 .map_or(&said.text, |file| &file.name);
-            (self.it.last_at, self.it.last_text) = (turn.at, cut(shown, PREVIEW_LETTERS));
-            self.course.touched = turn.at;
+            (self.it.last_at, self.it.last_text) = (tx.at, cut(shown, PREVIEW_LETTERS));
+            self.course.touched = tx.at;
         }
-        turn.rewrote(number)?;
+        tx.reindex(number)?;
         Ok(added)
     }
 
     /// Writes it, and tells those who have or follow it.
     pub(super) fn save(mut self, what: &str) -> Result<ConversationResult, Failure> {
-        let (turn, number) = (self.turn, self.it.number);
+        let (tx, number) = (self.tx, self.it.number);
         self.it.version += 1;
-        self.it.typing.retain(|_, until| *until > turn.at);
+        self.it.typing.retain(|_, until| *until > tx.at);
         let (it, who) = (&self.it, &self.it.who);
         if !matches!(it.state, State::Waiting | State::Given | State::Open) {
-            turn.wants(TaskId::Conversation(number), None)?;
+            tx.request_routing(TaskId::Conversation(number), None)?;
         }
-        turn.expects(number, self.deadline().map(|due| (word(&it.state), due)).as_slice())?;
-        turn.run(
+        tx.set_deadlines(number, self.deadline().map(|due| (word(&it.state), due)).as_slice())?;
+        tx.run(
             "UPDATE conversation SET log_index = ?2, state = ?3, queue = ?4, agent = ?5, customer = ?6, phone = ?7,
              email = ?8, due_ms = ?9, answered_ms = ?10, merged_into = ?11, body = ?12, course = ?13 WHERE number = ?1",
             params![
-                number, turn.index, word(&it.state), it.queue, it.agent, who.customer, who.phone, who.email,
+                number, tx.index, word(&it.state), it.queue, it.agent, who.customer, who.phone, who.email,
                 it.due_since, it.first_answered, it.merged_into, json(it), json(&self.course)
             ],
         )?;
@@ -327,13 +327,13 @@ impl<'a> Work<'a> {
             .clone()
             .filter(|_| matches!(what, "message" | "given" | "whisper" | "undelivered"));
         let asked =
-            asked.into_iter().chain(self.called).filter(|one| turn.person() != Some(one)).collect();
+            asked.into_iter().chain(self.called).filter(|one| tx.person() != Some(one)).collect();
         let audience = Audience { asked, watching, asks_supervisors: false };
-        turn.run("DELETE FROM conversation_person WHERE conversation = ?1", [number])?;
+        tx.run("DELETE FROM conversation_person WHERE conversation = ?1", [number])?;
         for person in audience.watching.iter().filter(|_| it.state != State::Closed) {
-            turn.run("INSERT INTO conversation_person VALUES (?1, ?2)", (person, number))?;
+            tx.run("INSERT INTO conversation_person VALUES (?1, ?2)", (person, number))?;
         }
-        turn.tells(number, what, &audience)?;
+        tx.publish(number, what, &audience)?;
         Ok(ConversationResult { number, message: self.message })
     }
 
@@ -342,8 +342,8 @@ impl<'a> Work<'a> {
     }
 }
 
-fn count(turn: &Turn<'_>, name: &str, more: i64) -> rusqlite::Result<()> {
-    turn.run(
+fn count(tx: &Transaction<'_>, name: &str, more: i64) -> rusqlite::Result<()> {
+    tx.run(
         "INSERT INTO channel_state VALUES (?1, ?2) ON CONFLICT DO UPDATE SET value = value + ?2",
         (name, more),
     )

@@ -2,11 +2,11 @@
 //! numbers with extensions. What could be two things is refused.
 
 use tandem_center::numbering::{Numbering, digits};
+use tandem_store::sheets::escape::plain;
+use tandem_store::sheets::digits::{counted, is_digits};
 
-use super::edge::{self, NotACustomer};
-use super::entry::{Channel, Contact};
-use crate::export::plain;
-use crate::tables::digits::{counted, is_digits};
+use super::validation::{self, NotACustomer};
+use super::command::{Channel, Contact};
 
 /// Digits from which on a number is whole without what stands beside it.
 const WHOLE_DIGITS_MIN: usize = 7;
@@ -87,14 +87,14 @@ pub(super) fn contacts(
     let parts = cell.split([';', '；', '\n', '|', '、']).flat_map(|part| part.split(":::"));
     for part in parts.map(str::trim).filter(|part| !part.is_empty() && !is_nothing(part)) {
         if !is_called {
-            contacts.push(edge::contact(channel, part, numbering)?);
+            contacts.push(validation::contact(channel, part, numbering)?);
             continue;
         }
         for written in whole_numbers(&counted(part)) {
             let (number, extension) = extension(written, numbering);
             let is_bare = !code.is_empty() && !number.starts_with(['+', '0']);
             let number = if is_bare { format!("+{code}{number}") } else { number.to_owned() };
-            contacts.push(edge::contact(channel, &number, numbering)?);
+            contacts.push(validation::contact(channel, &number, numbering)?);
             extensions.extend(extension.map(str::to_owned));
         }
     }
@@ -111,7 +111,7 @@ pub(super) fn exported(
     numbering: &Numbering,
 ) -> Result<(Vec<Contact>, Vec<String>), NotACustomer> {
     let parts = cell.split(BETWEEN).map(str::trim).filter(|part| !part.is_empty());
-    let contacts = parts.map(|part| edge::contact(channel, part, numbering));
+    let contacts = parts.map(|part| validation::contact(channel, part, numbering));
     Ok((contacts.collect::<Result<_, _>>()?, Vec::new()))
 }
 

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use rust_xlsxwriter::XlsxError;
+use tandem_store::sheets::escape::harmless;
+use tandem_store::sheets::workbook;
 
 use super::cells::BETWEEN;
-use super::entry::Channel;
+use super::command::Channel;
 use super::headings::{self, Column};
-use super::store::Kept;
-use crate::export::harmless;
-use crate::tables::workbook;
+use super::rows::Kept;
 
 /// Columns before those of contacts and fields.
 const COLUMNS: [&str; 6] = ["id", "account", "name", "address", "class", "note"];
@@ -25,7 +25,7 @@ pub(super) const OTHERS: &str = "other fields";
 /// cell, with semicolons between them.
 #[must_use]
 pub fn csv(customers: &[Kept]) -> String {
-    crate::tables::csv(rows(customers))
+    tandem_store::sheets::csv(rows(customers))
 }
 
 /// The same as a workbook. Its rows pass through a file in `folder`.

@@ -8,10 +8,10 @@ use std::collections::BTreeSet;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_store::sheets::escape::plain;
 
-use super::entry::Channel;
+use super::command::Channel;
 use super::export::OTHERS;
-use crate::export::plain;
 
 /// The column that says why a row was not taken. A file that comes back with it is read without.
 pub const PROBLEM: &str = "not imported because";

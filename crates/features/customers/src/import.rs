@@ -12,14 +12,14 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::numbering::Numbering;
 use tandem_center::{CustomerId, Index};
+use tandem_store::sheets::escape::{harmless, quoted};
+use tandem_store::sheets::sheet::{Row, SheetError};
 
-use super::entry::{Contact, Customer};
+use super::command::{Contact, Customer};
 use super::headings::{Becomes, PROBLEM};
 use super::reading::{self, Table};
 use super::row::Said;
-use super::store::{self, Kept, Wanted};
-use crate::export::{harmless, quoted};
-use crate::tables::sheet::{Row, SheetError};
+use super::rows::{self, Kept, Wanted};
 
 /// Customers of one file. Its rows are written in one transaction, and other records wait for it.
 pub const CUSTOMERS_MAX: usize = 100_000;
@@ -221,7 +221,7 @@ fn find(
     seen: &Seen,
     mut new_id: impl FnMut() -> CustomerId,
 ) -> rusqlite::Result<Result<Found, String>> {
-    let find = |wanted| store::find(connection, &wanted, (0, 1)).map(|mut found| found.pop());
+    let find = |wanted| rows::find(connection, &wanted, (0, 1)).map(|mut found| found.pop());
     let said = match Said::of(table, row, numbering) {
         Ok(said) => said,
         Err(problem) => return Ok(Err(problem)),
@@ -231,7 +231,7 @@ fn find(
         let other = find(Wanted::Account(account.clone()))?;
         match (&before, other) {
             (Some(kept), Some(other)) if kept.customer.id != other.customer.id => {
-                let error = store::Refusal::AccountTaken(other.customer.id);
+                let error = rows::Refusal::AccountTaken(other.customer.id);
                 return Ok(Err(place(row, *at, &error)));
             }
             (None, other) => before = other,
@@ -257,7 +257,7 @@ fn find(
 fn of_number(connection: &Connection, said: &Said, seen: &Seen) -> rusqlite::Result<Option<Kept>> {
     for number in said.phones() {
         let wanted = Wanted::Number(number.to_owned());
-        let mut found = store::find(connection, &wanted, (0, CANDIDATES_MAX))?;
+        let mut found = rows::find(connection, &wanted, (0, CANDIDATES_MAX))?;
         let account = said.account.as_ref().map(|(_, account)| account);
         found.retain(|kept| {
             let is_other = account.is_some() && kept.customer.account.is_some();

@@ -5,10 +5,10 @@ use tandem_center::numbering::Numbering;
 use tandem_protocol::customer::{Channel, ContactView, CustomerBody, CustomerView};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 
-use super::edge::{self, NotACustomer};
-use super::entry::{self, Customer};
+use super::validation::{self, NotACustomer};
+use super::command::{self, Customer};
 use super::import::ImportError;
-use super::store::{Kept, Refusal};
+use super::rows::{Kept, Refusal};
 
 impl From<Kept> for CustomerView {
     fn from(kept: Kept) -> Self {
@@ -45,7 +45,7 @@ pub fn written(
     let contacts = body
         .contacts
         .iter()
-        .map(|contact| edge::contact(contact.channel.into(), &contact.address, numbering));
+        .map(|contact| validation::contact(contact.channel.into(), &contact.address, numbering));
     let customer = Customer {
         id,
         account: body.account,
@@ -56,7 +56,7 @@ pub fn written(
         fields: body.fields,
         note: body.note,
     };
-    Ok(edge::customer(customer)?)
+    Ok(validation::customer(customer)?)
 }
 
 impl From<NotACustomer> for ErrorBody {
@@ -95,18 +95,18 @@ impl From<ImportError> for ErrorBody {
     }
 }
 
-impl From<entry::Channel> for Channel {
-    fn from(channel: entry::Channel) -> Self {
+impl From<command::Channel> for Channel {
+    fn from(channel: command::Channel) -> Self {
         match channel {
-            entry::Channel::Phone => Self::Phone,
-            entry::Channel::Fax => Self::Fax,
-            entry::Channel::Email => Self::Email,
-            entry::Channel::Wechat => Self::Wechat,
+            command::Channel::Phone => Self::Phone,
+            command::Channel::Fax => Self::Fax,
+            command::Channel::Email => Self::Email,
+            command::Channel::Wechat => Self::Wechat,
         }
     }
 }
 
-impl From<Channel> for entry::Channel {
+impl From<Channel> for command::Channel {
     fn from(channel: Channel) -> Self {
         match channel {
             Channel::Phone => Self::Phone,

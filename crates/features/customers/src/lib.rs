@@ -1,24 +1,24 @@
 //! Customers: their rows in the records, and the files that they come from and go to.
 //!
-//! [`store`] writes edits of the log and finds customers by id, account, number or [`words`].
-//! [`numbering`] is how numbers are written here, and [`edge`] says what a customer may be made of.
-//! [`crate::tables`] reads CSV and XLSX, `vcard` the cards of telephones; `reading` finds the table in them,
-//! and [`headings`] say what its columns are. [`import`] makes edits of its rows, [`export`] files of customers. What an edit is stands in [`entry`]; who may make it is the API's.
+//! [`rows`] writes edits of the log and finds customers by id, account, number or [`words`].
+//! [`numbering`] is how numbers are written here, and [`validation`] says what a customer may be made of.
+//! [`tandem_store::sheets`] reads CSV and XLSX, `vcard` the cards of telephones; `reading` finds the table in them,
+//! and [`headings`] say what its columns are. [`import`] makes edits of its rows, [`export`] files of customers. What an edit is stands in [`command`]; who may make it is the API's.
 
 mod cells;
-pub mod edge;
-pub mod entry;
+pub mod validation;
+pub mod command;
 pub mod export;
 pub mod headings;
 pub mod import;
 pub mod json;
 mod reading;
 mod row;
-pub mod store;
+pub mod rows;
 mod vcard;
 pub mod words;
 
 #[cfg(test)]
-mod brought;
+mod sample_files;
 #[cfg(test)]
 mod tests;

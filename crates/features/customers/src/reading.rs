@@ -2,12 +2,12 @@
 //! columns say.
 
 use tandem_center::CustomerId;
+use tandem_store::sheets::sheet::{self, Row, Rows, SheetError};
+use tandem_store::sheets::workbook;
 
 use super::headings::{self, Column};
 use super::import::{ColumnSaid, ImportError};
 use super::vcard;
-use crate::tables::sheet::{self, Row, Rows, SheetError};
-use crate::tables::workbook;
 
 /// Rows among which the headings are: above them stand titles and notes.
 const TITLES_MAX: usize = 10;

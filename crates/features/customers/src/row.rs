@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 
 use tandem_center::CustomerId;
 use tandem_center::numbering::Numbering;
+use tandem_store::sheets::sheet::Row;
 
 use super::cells;
-use super::edge;
-use super::entry::{Channel, Contact, Customer};
+use super::validation;
+use super::command::{Channel, Contact, Customer};
 use super::headings::{Column, NamePart};
 use super::import::place;
 use super::reading::Table;
 use super::vcard::joined_name;
-use crate::tables::sheet::Row;
 
 /// The field of what is dialled when a number has answered.
 const EXTENSION: &str = "extension";
@@ -167,7 +167,7 @@ impl Said {
         }
         let is_name = |column: &Column| matches!(column, Column::Name | Column::NamePart(_));
         let name = table.columns.iter().position(is_name).unwrap_or(0);
-        edge::customer(customer).map_err(|error| place(row, name, &error))
+        validation::customer(customer).map_err(|error| place(row, name, &error))
     }
 }
 

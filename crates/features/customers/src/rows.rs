@@ -12,10 +12,10 @@ use serde::{Deserialize, Serialize};
 use tandem_center::entry::Care;
 use tandem_center::{CustomerId, Index, Millis};
 use tandem_protocol::error::ErrorBody;
+use tandem_store::{Failure, Rules, Transaction};
 
-use super::entry::{Channel, Contact, Customer, Edit, Reading};
+use super::command::{Channel, Contact, Customer, Edit, Reading};
 use super::words;
-use crate::platform::{Failure, Subject, Turn};
 
 /// How long the parts of an import that is not completed are kept: its node died.
 const STAGED_MS_MAX: i64 = 60 * 60 * 1000;
@@ -94,11 +94,11 @@ pub enum Order {
 #[derive(Debug)]
 pub struct Customers;
 
-impl Subject for Customers {
+impl Rules for Customers {
     const NAME: &str = "customers";
     const IS_BINARY: bool = true;
-    type Entry = Edit;
-    type Done = Done;
+    type Command = Edit;
+    type Output = Done;
 
     fn care(edit: &Edit) -> Care {
         match edit {
@@ -107,7 +107,7 @@ impl Subject for Customers {
         }
     }
 
-    fn noted(edit: &Edit) -> (String, String) {
+    fn describe(edit: &Edit) -> (String, String) {
         let (verb, about) = match edit {
             Edit::Put { customer, .. } => ("put", customer.id.to_string()),
             Edit::Remove { customer, .. } => ("removed", customer.to_string()),
@@ -118,19 +118,19 @@ impl Subject for Customers {
         (verb.to_owned(), about)
     }
 
-    fn apply(turn: &Turn<'_>, edit: Edit) -> Result<Done, Failure> {
+    fn apply(tx: &Transaction<'_>, edit: Edit) -> Result<Done, Failure> {
         edit.check().map_err(ErrorBody::from)?;
-        let (verb, about) = Self::noted(&edit);
+        let (verb, about) = Self::describe(&edit);
         let (result, customer, question) = match edit {
-            Edit::Put { customer, over } => (put(turn, &customer, over)?, Some(about), None),
+            Edit::Put { customer, over } => (put(tx, &customer, over)?, Some(about), None),
             Edit::Remove { customer, over } => {
-                (remove(turn.to, customer, over)?, Some(about), None)
+                (remove(tx.db, customer, over)?, Some(about), None)
             }
             Edit::Stage { import, part, customers } => {
-                stage(turn, (import, part), &customers)?;
+                stage(tx, (import, part), &customers)?;
                 return Ok(Done::default());
             }
-            Edit::Import { import, parts } => (take_in(turn, import, parts)?, None, None),
+            Edit::Import { import, parts } => (take_in(tx, import, parts)?, None, None),
             Edit::Read { how, question } => {
                 let question = (how == Reading::Search).then_some(question);
                 (Ok(Done::default()), (how == Reading::Look).then_some(about), question)
@@ -142,17 +142,17 @@ impl Subject for Customers {
             Err(Refusal::AccountTaken(id)) => ("account-taken", Some(id.to_string())),
             Err(Refusal::Incomplete) => ("incomplete", None),
         };
-        let (Done { added, changed }, by) = (result.unwrap_or_default(), turn.person());
-        turn.run(
+        let (Done { added, changed }, by) = (result.unwrap_or_default(), tx.person());
+        tx.run(
             "INSERT OR IGNORE INTO customer_access VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)",
-            params![turn.index, turn.at, by, verb, customer, question, came_to, added, changed],
+            params![tx.index, tx.at, by, verb, customer, question, came_to, added, changed],
         )?;
         result.map_err(|refusal| Failure::Noted(refusal.into()))
     }
 }
 
-fn put(turn: &Turn<'_>, customer: &Customer, over: Index) -> rusqlite::Result<EditResult> {
-    let to = turn.to;
+fn put(tx: &Transaction<'_>, customer: &Customer, over: Index) -> rusqlite::Result<EditResult> {
+    let to = tx.db;
     let id = customer.id.to_string();
     let present = to
         .prepare_cached(
@@ -181,15 +181,15 @@ fn put(turn: &Turn<'_>, customer: &Customer, over: Index) -> rusqlite::Result<Ed
         .query_row(
             params![
                 id,
-                turn.index,
+                tx.index,
                 customer.account,
                 customer.name,
                 customer.address,
                 customer.class,
                 serde_json::Value::Object(fields).to_string(),
                 customer.note,
-                turn.at,
-                turn.person(),
+                tx.at,
+                tx.person(),
             ],
             |row| row.get(0),
         )?;
@@ -240,33 +240,33 @@ fn remove(to: &Connection, id: CustomerId, over: Index) -> rusqlite::Result<Edit
 }
 
 fn stage(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     (import, part): (u64, u32),
     customers: &[(Customer, Index)],
 ) -> rusqlite::Result<()> {
-    let to = turn.to;
+    let to = tx.db;
     let whole = postcard::to_stdvec(customers).expect("customers have a postcard form");
     to.prepare_cached("DELETE FROM customer_staged WHERE at_ms < ?1")?
-        .execute([turn.at - STAGED_MS_MAX])?;
+        .execute([tx.at - STAGED_MS_MAX])?;
     to.prepare_cached("INSERT OR REPLACE INTO customer_staged VALUES (?1, ?2, ?3, ?4)")?
-        .execute(params![import as i64, part, turn.at, whole])
+        .execute(params![import as i64, part, tx.at, whole])
         .map(drop)
 }
 
 /// Puts what was staged, all or nothing.
-fn take_in(turn: &Turn<'_>, import: u64, parts: u32) -> rusqlite::Result<EditResult> {
-    let to = turn.to;
+fn take_in(tx: &Transaction<'_>, import: u64, parts: u32) -> rusqlite::Result<EditResult> {
+    let to = tx.db;
     let import = import as i64;
     to.execute_batch("SAVEPOINT import")?;
-    let result = put_staged(turn, import, parts)?;
+    let result = put_staged(tx, import, parts)?;
     let back = if result.is_err() { "ROLLBACK TO import; " } else { "" };
     to.execute_batch(&format!("{back}RELEASE import"))?;
     to.execute("DELETE FROM customer_staged WHERE import = ?1", [import])?;
     Ok(result)
 }
 
-fn put_staged(turn: &Turn<'_>, import: i64, parts: u32) -> rusqlite::Result<EditResult> {
-    let to = turn.to;
+fn put_staged(tx: &Transaction<'_>, import: i64, parts: u32) -> rusqlite::Result<EditResult> {
+    let to = tx.db;
     let mut done = Done::default();
     for part in 0..parts {
         let whole: Option<Vec<u8>> = to
@@ -279,7 +279,7 @@ fn put_staged(turn: &Turn<'_>, import: i64, parts: u32) -> rusqlite::Result<Edit
             return Ok(Err(Refusal::Incomplete));
         };
         for (customer, over) in customers {
-            match put(turn, &customer, over)? {
+            match put(tx, &customer, over)? {
                 Ok(one) => {
                     done.added += one.added;
                     done.changed += one.changed;

@@ -2,7 +2,7 @@
 
 use rust_xlsxwriter::Workbook;
 
-use super::entry::Customer;
+use super::command::Customer;
 use super::import::{self, Plan};
 use super::tests::{Node, phone};
 

@@ -9,13 +9,14 @@ use tandem_center::numbering::Numbering;
 use tandem_center::{AgentId, CustomerId, Index, Millis};
 use tandem_cluster::records::Records;
 use tandem_protocol::error::ErrorBody;
+use tandem_store::{outcome, record};
+use tandem_records::{CallRecords, Row};
+use tandem_store::Reader;
 
-use super::entry::{Channel, Contact, Customer, Edit, Reading};
+use super::command::{Channel, Contact, Customer, Edit, Reading};
 use super::export;
 use super::import::{ImportError, Plan, plan};
-use super::store::{self, Customers, Done, Kept, Refusal, Wanted};
-use crate::platform::{outcome, record};
-use crate::{CallRecords, Reader, Row};
+use super::rows::{self, Customers, Done, Kept, Refusal, Wanted};
 
 type EditResult = Result<Done, ErrorBody>;
 
@@ -59,7 +60,7 @@ impl Node {
     }
 
     fn finds(&self, wanted: Wanted) -> Vec<Kept> {
-        store::find(&self.connection(), &wanted, (0, 100)).unwrap()
+        rows::find(&self.connection(), &wanted, (0, 100)).unwrap()
     }
 
     fn names(&self, words: &str) -> Vec<String> {
@@ -352,7 +353,7 @@ fn who_reads_is_written_down() {
     let mut rows =
         connection.prepare("SELECT agent, what, customer, question FROM customer_access").unwrap();
     let read = |row: &rusqlite::Row<'_>| Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?));
-    type Entry = (String, String, Option<String>, Option<String>);
+    type Command = (String, String, Option<String>, Option<String>);
     let rows: Vec<Entry> = rows.query_map([], read).unwrap().collect::<Result<_, _>>().unwrap();
     let entry = |what: &str, customer: Option<&str>, question: Option<&str>| {
         let own = |text: Option<&str>| text.map(str::to_owned);
@@ -396,12 +397,12 @@ fn among_a_hundred_thousand_customers() {
         let wanted = Wanted::Words(words.to_owned());
         measured(words, || {
             let connection = reader.connect().unwrap();
-            store::find(&connection, &wanted, (0, 101)).unwrap().len()
+            rows::find(&connection, &wanted, (0, 101)).unwrap().len()
         });
     }
     measured("a number", || {
         let connection = reader.connect().unwrap();
-        store::find(&connection, &Wanted::Number("+49300012345".into()), (0, 10)).unwrap().len()
+        rows::find(&connection, &Wanted::Number("+49300012345".into()), (0, 10)).unwrap().len()
     });
 }
 

@@ -3,7 +3,7 @@
 use tandem_center::Rejected;
 use tandem_center::numbering::{Numbering, is_number};
 
-use super::entry::{Channel, Contact, Customer};
+use super::command::{Channel, Contact, Customer};
 
 /// Digits of the longest number (ITU-T E.164 §6.2.1).
 const DIGITS_MAX: usize = 15;

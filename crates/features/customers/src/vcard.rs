@@ -4,8 +4,7 @@
 use std::collections::BTreeMap;
 
 use encoding_rs::Encoding;
-
-use crate::tables::sheet::Row;
+use tandem_store::sheets::sheet::Row;
 
 /// The properties that are kept, by the headings that they get.
 const PROPERTIES: [(&str, &str); 8] = [

@@ -15,16 +15,16 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipArchive, ZipWriter};
+use tandem_store::files::{self, FILE_BYTES_MAX, StoredFile};
+use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
 
 use super::article::{
-    self, Article, ArticleContent, ArticleRevision, ArticleState, ArticleStep, PHRASE_LETTERS_MAX,
+    self, Article, ArticleContent, ArticleRevision, ArticleState, ArticleStep, PHRASE_CHARACTERS_MAX,
 };
-use super::course::REVISIONS_MAX;
-use super::entry::KnowledgeResult;
+use super::lifecycle::REVISIONS_MAX;
+use super::command::KnowledgeResult;
 use super::library::{self, Library};
 use super::notes::LEARNT_MAX;
-use crate::platform::files::{self, FILE_BYTES_MAX, StoredFile};
-use crate::platform::{Failure, Turn, all, json, of_json, refuse};
 
 /// Bytes of an archive, and of all that is in it.
 pub const ARCHIVE_BYTES_MAX: u64 = 4 << 30;
@@ -225,20 +225,20 @@ impl Packed {
             revisions.last().filter(|(of, _)| open.contains(&of.state)).map(|(of, _)| of.revision);
         learnt.truncate(LEARNT_MAX);
         for text in learnt {
-            *text = article::line("a phrasing", text, PHRASE_LETTERS_MAX)?;
+            *text = article::line("a phrasing", text, PHRASE_CHARACTERS_MAX)?;
         }
         revisions.iter_mut().try_for_each(|(_, content)| content.tidy())
     }
 }
 
-pub(super) fn import(turn: &Turn<'_>, file: &str) -> Result<KnowledgeResult, Failure> {
-    let batch = files::content(turn.to, file)?.and_then(|(_, of)| serde_json::from_slice(&of).ok());
+pub(super) fn import(tx: &Transaction<'_>, file: &str) -> Result<KnowledgeResult, Failure> {
+    let batch = files::content(tx.db, file)?.and_then(|(_, of)| serde_json::from_slice(&of).ok());
     let Some(Batch { libraries, articles }) = batch else {
         return refuse(ErrorCode::NotFound, "the file is not there any more: upload it again");
     };
     let mut places = Vec::new();
     for library in libraries {
-        places.push((library.number, place_for(turn, library)?));
+        places.push((library.number, place_for(tx, library)?));
     }
     let mut result = KnowledgeResult::default();
     for mut packed in articles {
@@ -246,7 +246,7 @@ pub(super) fn import(turn: &Turn<'_>, file: &str) -> Result<KnowledgeResult, Fai
         let Packed { mut article, revisions, steps, learnt } = packed;
         let known = "SELECT number FROM article WHERE key = ?1 OR family = ?2 AND language = ?3";
         let values = (&article.key, &article.family, &article.place.language);
-        if let Some(number) = all(turn.to, known, values, |row| row.get(0))?.pop() {
+        if let Some(number) = all(tx.db, known, values, |row| row.get(0))?.pop() {
             result.numbers.insert(article.key, number);
             continue;
         }
@@ -261,42 +261,42 @@ pub(super) fn import(turn: &Turn<'_>, file: &str) -> Result<KnowledgeResult, Fai
             return refuse(ErrorCode::Conflict, why);
         }
         // Links and courses name articles by their numbers. One that was given once is not given again.
-        let next = article::next_number(turn.to)?;
+        let next = article::next_number(tx.db)?;
         let number =
             if (next..NUMBER_MAX).contains(&article.number) { article.number } else { next };
-        (article.number, article.version, article.place.library) = (number, turn.index, *library);
+        (article.number, article.version, article.place.library) = (number, tx.index, *library);
         for (mut head, content) in revisions {
             if head.at == 0 {
-                (head.at, head.published_at) = (turn.at, article.published.map(|_| turn.at));
+                (head.at, head.published_at) = (tx.at, article.published.map(|_| tx.at));
             }
-            article::keep_revision(turn, number, &head, content)?;
+            article::keep_revision(tx, number, &head, content)?;
         }
-        steps.iter().try_for_each(|step| article::keep_step(turn, number, step))?;
+        steps.iter().try_for_each(|step| article::keep_step(tx, number, step))?;
         for text in learnt {
             let learns =
                 "INSERT OR IGNORE INTO article_phrasing VALUES (?1, ?2, 'approved', 1, ?3)";
-            turn.run(learns, (number, text, turn.at))?;
+            tx.run(learns, (number, text, tx.at))?;
         }
-        article::keep(turn, &mut article)?;
+        article::keep(tx, &mut article)?;
         result.numbers.insert(article.key, number);
         result.taken += 1;
     }
-    turn.tells(0, "import", &Default::default())?;
+    tx.publish(0, "import", &Default::default())?;
     Ok(result)
 }
 
 /// The number that a library has here, and whether people would read it who did not there. One that is
 /// in use keeps its rights.
-fn place_for(turn: &Turn<'_>, theirs: Library) -> Result<(i64, bool), Failure> {
+fn place_for(tx: &Transaction<'_>, theirs: Library) -> Result<(i64, bool), Failure> {
     let text = "SELECT body FROM article_library WHERE key = ?1";
-    let ours: Option<Library> = all(turn.to, text, [&theirs.key], |row| of_json(row, 0))?.pop();
+    let ours: Option<Library> = all(tx.db, text, [&theirs.key], |row| of_json(row, 0))?.pop();
     match ours {
-        Some(ours) if ours.version > 0 || !library::is_empty(turn.to, ours.number)? => {
+        Some(ours) if ours.version > 0 || !library::is_empty(tx.db, ours.number)? => {
             let least = |of: &Library| of.readers.role.unwrap_or(Role::Administrator);
             Ok((ours.number, ours.public && !theirs.public || least(&ours) < least(&theirs)))
         }
         _ => Ok((
-            library::keep(turn, Library { number: ours.map_or(0, |of| of.number), ..theirs })?,
+            library::keep(tx, Library { number: ours.map_or(0, |of| of.number), ..theirs })?,
             false,
         )),
     }

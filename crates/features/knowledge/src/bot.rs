@@ -8,11 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_store::search::{Key, Search};
+use tandem_store::{Failure, Subject as _, Transaction, all, words};
 
-use super::search::{Found, LETTERS_MAX, Shelves, has_word, head, of_index, words_of};
+use super::search::{Found, CHARACTERS_MAX, Shelves, has_word, head, of_index, words_of};
 use super::{Knowledge, notes, terms};
-use crate::platform::search::{Key, Search};
-use crate::platform::{Failure, Subject as _, Turn, all, words};
 
 /// Articles that are offered.
 const OFFERED: usize = 3;
@@ -93,7 +93,7 @@ pub fn candidates(
     language: &str,
     now_ms: i64,
 ) -> anyhow::Result<Vec<Candidate>> {
-    let question: String = question.chars().take(LETTERS_MAX).collect();
+    let question: String = question.chars().take(CHARACTERS_MAX).collect();
     let shelves = public(from, search, now_ms)?;
     let mut found = gathered(&shelves, &question)?;
     score(&shelves, &question, &mut found)?;
@@ -267,17 +267,17 @@ pub fn answer(from: &Connection, article: i64, now_ms: i64) -> rusqlite::Result<
 ///
 /// # Errors
 /// The rows cannot be written.
-pub fn heard(turn: &Turn<'_>, question: &str, came_to: Heard) -> Result<(), Failure> {
+pub fn heard(tx: &Transaction<'_>, question: &str, came_to: Heard) -> Result<(), Failure> {
     let (article, what, vote) = match came_to {
-        Heard::Nothing => return Ok(notes::asked(turn, question, (true, true))?),
+        Heard::Nothing => return Ok(notes::asked(tx, question, (true, true))?),
         Heard::Chosen(article) => {
-            notes::asked(turn, question, (true, false))?;
+            notes::asked(tx, question, (true, false))?;
             (article, "chosen", 1)
         }
         Heard::Helped(article) => (article, "helped", 1),
         Heard::NotHelped(article) => (article, "unhelpful", -1),
         Heard::SentByAgent(article) => (article, "sent", 1),
     };
-    notes::count(turn, article, what)?;
-    Ok(notes::propose(turn, article, question, vote)?)
+    notes::count(tx, article, what)?;
+    Ok(notes::propose(tx, article, question, vote)?)
 }

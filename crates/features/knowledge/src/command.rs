@@ -11,7 +11,7 @@ use super::library::Library;
 /// An entry.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum KnowledgeEntry {
+pub enum KnowledgeCommand {
     /// A library is made or changed.
     Library(Box<Library>),
     /// An empty one goes.

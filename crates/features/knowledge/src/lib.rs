@@ -1,16 +1,16 @@
 //! Knowledge: articles that are written, approved and published, found by agents and said by the bot.
 //!
-//! Read [`library`], [`article`] and [`entry`] first. `rights` says who may do what, `course` moves an article from
-//! state to state, `notes` keeps what readers do and say. [`find`], `search`, [`bot`] and [`figures`] read, with
+//! Read [`library`], [`article`] and [`command`] first. `rights` says who may do what, `lifecycle` moves an article from
+//! state to state, `notes` keeps what readers do and say. [`query`], `search`, [`bot`] and [`reports`] read, with
 //! the `terms` that a text is found by. [`archive`] and [`samples`] bring many articles at once.
 
 pub mod archive;
 pub mod article;
 pub mod bot;
-mod course;
-pub mod entry;
-pub mod figures;
-pub mod find;
+mod lifecycle;
+pub mod command;
+pub mod reports;
+pub mod query;
 pub mod library;
 mod notes;
 mod rights;
@@ -23,73 +23,73 @@ mod tests;
 use rusqlite::{Connection, OptionalExtension as _};
 use tandem_center::entry::Care;
 use tandem_protocol::words::word;
+use tandem_store::{Document, Failure, Rules, Transaction};
 
-use self::entry::{KnowledgeEntry, KnowledgeResult};
-use crate::platform::{Document, Failure, Subject, Turn};
+use self::command::{KnowledgeCommand, KnowledgeResult};
 
 /// The subject.
 #[derive(Debug)]
 pub struct Knowledge;
 
-impl Subject for Knowledge {
+impl Rules for Knowledge {
     const NAME: &str = "article";
     const SCHEMA: &str = include_str!("schema.sql");
-    type Entry = KnowledgeEntry;
-    type Done = KnowledgeResult;
+    type Command = KnowledgeCommand;
+    type Output = KnowledgeResult;
 
-    fn care(entry: &KnowledgeEntry) -> Care {
+    fn care(entry: &KnowledgeCommand) -> Care {
         match entry {
-            KnowledgeEntry::Library(_)
-            | KnowledgeEntry::CloseLibrary(_)
-            | KnowledgeEntry::Import { .. }
-            | KnowledgeEntry::Export => Care::OfAdministrator,
-            KnowledgeEntry::Act { act, .. } if act.verb.is_of_lock() => Care::Repeatable,
-            KnowledgeEntry::Note(_) => Care::Repeatable,
-            KnowledgeEntry::Write(_)
-            | KnowledgeEntry::Act { .. }
-            | KnowledgeEntry::Move(_)
-            | KnowledgeEntry::Suggest(_)
-            | KnowledgeEntry::Answer { .. }
-            | KnowledgeEntry::Judge(_) => Care::Once,
+            KnowledgeCommand::Library(_)
+            | KnowledgeCommand::CloseLibrary(_)
+            | KnowledgeCommand::Import { .. }
+            | KnowledgeCommand::Export => Care::OfAdministrator,
+            KnowledgeCommand::Act { act, .. } if act.verb.is_of_lock() => Care::Repeatable,
+            KnowledgeCommand::Note(_) => Care::Repeatable,
+            KnowledgeCommand::Write(_)
+            | KnowledgeCommand::Act { .. }
+            | KnowledgeCommand::Move(_)
+            | KnowledgeCommand::Suggest(_)
+            | KnowledgeCommand::Answer { .. }
+            | KnowledgeCommand::Judge(_) => Care::Once,
         }
     }
 
-    fn noted(entry: &KnowledgeEntry) -> (String, String) {
+    fn describe(entry: &KnowledgeCommand) -> (String, String) {
         let of = |number: Option<i64>| number.map(|number| number.to_string()).unwrap_or_default();
         let (verb, about) = match entry {
-            KnowledgeEntry::Library(library) => ("set-library", library.name.clone()),
-            KnowledgeEntry::CloseLibrary(number) => ("close-library", number.to_string()),
-            KnowledgeEntry::Write(new) => ("write", new.content.title.clone()),
-            KnowledgeEntry::Act { number, act } => return (word(&act.verb), number.to_string()),
-            KnowledgeEntry::Move(folder) => ("move", folder.from.clone()),
-            KnowledgeEntry::Note(note) => return (word(&note.what), of(note.article)),
-            KnowledgeEntry::Suggest(suggestion) => ("suggest", of(suggestion.article)),
-            KnowledgeEntry::Answer { number, .. } => ("answer", number.to_string()),
-            KnowledgeEntry::Judge(verdict) => ("judge", verdict.article.to_string()),
-            KnowledgeEntry::Import { file } => ("import", file.clone()),
-            KnowledgeEntry::Export => ("export", String::new()),
+            KnowledgeCommand::Library(library) => ("set-library", library.name.clone()),
+            KnowledgeCommand::CloseLibrary(number) => ("close-library", number.to_string()),
+            KnowledgeCommand::Write(new) => ("write", new.content.title.clone()),
+            KnowledgeCommand::Act { number, act } => return (word(&act.verb), number.to_string()),
+            KnowledgeCommand::Move(folder) => ("move", folder.from.clone()),
+            KnowledgeCommand::Note(note) => return (word(&note.what), of(note.article)),
+            KnowledgeCommand::Suggest(suggestion) => ("suggest", of(suggestion.article)),
+            KnowledgeCommand::Answer { number, .. } => ("answer", number.to_string()),
+            KnowledgeCommand::Judge(verdict) => ("judge", verdict.article.to_string()),
+            KnowledgeCommand::Import { file } => ("import", file.clone()),
+            KnowledgeCommand::Export => ("export", String::new()),
         };
         (verb.to_owned(), about)
     }
 
-    fn apply(turn: &Turn<'_>, entry: KnowledgeEntry) -> Result<KnowledgeResult, Failure> {
+    fn apply(tx: &Transaction<'_>, entry: KnowledgeCommand) -> Result<KnowledgeResult, Failure> {
         match entry {
-            KnowledgeEntry::Library(library) => library::set(turn, *library),
-            KnowledgeEntry::CloseLibrary(number) => library::close(turn, number),
-            KnowledgeEntry::Write(new) => course::write(turn, *new),
-            KnowledgeEntry::Act { number, act } => course::act(turn, number, *act),
-            KnowledgeEntry::Move(folder) => course::move_folder(turn, &folder),
-            KnowledgeEntry::Note(note) => notes::note(turn, &note),
-            KnowledgeEntry::Suggest(suggestion) => notes::suggest(turn, &suggestion),
-            KnowledgeEntry::Answer { number, text } => notes::answer(turn, number, &text),
-            KnowledgeEntry::Judge(verdict) => notes::judge(turn, &verdict),
-            KnowledgeEntry::Import { file } => archive::import(turn, &file),
-            KnowledgeEntry::Export => Ok(KnowledgeResult::default()),
+            KnowledgeCommand::Library(library) => library::set(tx, *library),
+            KnowledgeCommand::CloseLibrary(number) => library::close(tx, number),
+            KnowledgeCommand::Write(new) => lifecycle::write(tx, *new),
+            KnowledgeCommand::Act { number, act } => lifecycle::act(tx, number, *act),
+            KnowledgeCommand::Move(folder) => lifecycle::move_folder(tx, &folder),
+            KnowledgeCommand::Note(note) => notes::note(tx, &note),
+            KnowledgeCommand::Suggest(suggestion) => notes::suggest(tx, &suggestion),
+            KnowledgeCommand::Answer { number, text } => notes::answer(tx, number, &text),
+            KnowledgeCommand::Judge(verdict) => notes::judge(tx, &verdict),
+            KnowledgeCommand::Import { file } => archive::import(tx, &file),
+            KnowledgeCommand::Export => Ok(KnowledgeResult::default()),
         }
     }
 
-    fn fire(turn: &Turn<'_>, number: i64, _: &str) -> Result<(), Failure> {
-        course::look_at_the_clock(turn, number)
+    fn fire(tx: &Transaction<'_>, number: i64, _: &str) -> Result<(), Failure> {
+        lifecycle::look_at_the_clock(tx, number)
     }
 
     fn document(from: &Connection, number: i64) -> rusqlite::Result<Option<Document>> {

@@ -7,11 +7,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
+use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
 
 use super::article::{line, new_key};
-use super::entry::KnowledgeResult;
+use super::command::KnowledgeResult;
 use super::rights::Person;
-use crate::platform::{Failure, Turn, all, json, of_json, refuse};
 
 /// Every question reads them all.
 const LIBRARIES_MAX: usize = 200;
@@ -116,32 +116,32 @@ pub(super) fn read(from: &Connection, number: i64) -> Result<Library, Failure> {
     found.map_or_else(|| refuse(ErrorCode::NotFound, format!("there is no library {number}")), Ok)
 }
 
-pub(super) fn set(turn: &Turn<'_>, mut library: Library) -> Result<KnowledgeResult, Failure> {
-    library.key = new_key(turn);
+pub(super) fn set(tx: &Transaction<'_>, mut library: Library) -> Result<KnowledgeResult, Failure> {
+    library.key = new_key(tx);
     if library.number != 0 {
-        let before = read(turn.to, library.number)?;
+        let before = read(tx.db, library.number)?;
         if before.version != library.version {
             return refuse(ErrorCode::Conflict, "somebody has changed this library meanwhile");
         }
         library.key = before.key;
     }
-    let number = keep(turn, library)?;
-    Ok(KnowledgeResult { number, version: turn.index, ..Default::default() })
+    let number = keep(tx, library)?;
+    Ok(KnowledgeResult { number, version: tx.index, ..Default::default() })
 }
 
 /// Writes a library, and answers its number.
-pub(super) fn keep(turn: &Turn<'_>, mut library: Library) -> Result<i64, Failure> {
+pub(super) fn keep(tx: &Transaction<'_>, mut library: Library) -> Result<i64, Failure> {
     library.tidy()?;
     if library.number == 0 {
-        let others = every(turn.to)?;
+        let others = every(tx.db)?;
         if others.len() >= LIBRARIES_MAX {
             let why = format!("there are at most {LIBRARIES_MAX} libraries");
             return refuse(ErrorCode::TooLarge, why);
         }
         library.number = others.last().map_or(1, |last| last.number + 1);
     }
-    library.version = turn.index;
-    turn.run(
+    library.version = tx.index;
+    tx.run(
         "INSERT OR REPLACE INTO article_library VALUES (?1, ?2, ?3, ?4)",
         (library.number, &library.key, library.public, json(&library)),
     )?;
@@ -152,15 +152,15 @@ pub(super) fn is_empty(from: &Connection, number: i64) -> rusqlite::Result<bool>
     Ok(!from.prepare_cached("SELECT 1 FROM article WHERE library = ?1")?.exists([number])?)
 }
 
-pub(super) fn close(turn: &Turn<'_>, number: i64) -> Result<KnowledgeResult, Failure> {
-    read(turn.to, number)?;
+pub(super) fn close(tx: &Transaction<'_>, number: i64) -> Result<KnowledgeResult, Failure> {
+    read(tx.db, number)?;
     // The schema would make it again, at each node at another time.
     if number == 1 {
         return refuse(ErrorCode::NotAllowed, "the first library stays");
     }
-    if !is_empty(turn.to, number)? {
+    if !is_empty(tx.db, number)? {
         return refuse(ErrorCode::WrongState, "this library has articles: move or delete them");
     }
-    turn.run("DELETE FROM article_library WHERE number = ?1", [number])?;
+    tx.run("DELETE FROM article_library WHERE number = ?1", [number])?;
     Ok(KnowledgeResult { number, ..Default::default() })
 }

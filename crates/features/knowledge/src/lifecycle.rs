@@ -7,21 +7,21 @@ use std::collections::BTreeSet;
 
 use tandem_protocol::error::ErrorCode;
 use tandem_protocol::words::{Role, word};
+use tandem_store::events::Audience;
+use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
 
 use super::article::{
     self, Article, ArticleContent, ArticleKind, ArticleLock, ArticlePlace, ArticleRevision,
     ArticleState, ArticleStep,
 };
-use super::entry::{ArticleAct, ArticleDraft, ArticleVerb, KnowledgeResult, LibraryMove};
+use super::command::{ArticleAct, ArticleDraft, ArticleVerb, KnowledgeResult, LibraryMove};
 use super::library::{self, Library};
 use super::rights::{Person, fits, needs_lock};
-use crate::platform::news::Audience;
-use crate::platform::{Failure, Turn, all, json, of_json, refuse};
 
 /// How long a lock holds. A browser wakes a page in the background once a minute.
 const LOCK_MS: i64 = 90_000;
 
-const REMARK_LETTERS_MAX: usize = 2_000;
+const REMARK_CHARACTERS_MAX: usize = 2_000;
 
 /// Revisions of an article: one a day for five years.
 pub(super) const REVISIONS_MAX: i64 = 2_000;
@@ -31,38 +31,38 @@ const MOVED_MAX: usize = 10_000;
 
 /// An article during an entry.
 struct Work<'a> {
-    turn: &'a Turn<'a>,
+    tx: &'a Transaction<'a>,
     library: Library,
     article: Article,
 }
 
-pub(super) fn write(turn: &Turn<'_>, draft: ArticleDraft) -> Result<KnowledgeResult, Failure> {
-    let (who, ArticleDraft { mut place, content, translates }) = (Person::of(turn)?, draft);
+pub(super) fn write(tx: &Transaction<'_>, draft: ArticleDraft) -> Result<KnowledgeResult, Failure> {
+    let (who, ArticleDraft { mut place, content, translates }) = (Person::of(tx)?, draft);
     place.tidy()?;
-    let library = library::read(turn.to, place.library)?;
+    let library = library::read(tx.db, place.library)?;
     if !who.writes(&library, place.kind) {
         return refuse(ErrorCode::WrongRole, "you may not write in this library");
     }
-    let key = article::new_key(turn);
+    let key = article::new_key(tx);
     let family = match translates {
-        Some(number) => seen(turn, who, number)?.1.family,
+        Some(number) => seen(tx, who, number)?.1.family,
         None => key.clone(),
     };
-    let (number, owner) = (article::next_number(turn.to)?, who.id.to_owned());
+    let (number, owner) = (article::next_number(tx.db)?, who.id.to_owned());
     let article = Article { number, key, family, place, owner, ..Article::default() };
-    let mut work = Work { turn, library, article };
+    let mut work = Work { tx, library, article };
     work.save(who, content)?;
     work.done("save")
 }
 
 /// An article with its library. One that somebody may not see is not there for them.
 pub(super) fn seen(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     who: Person<'_>,
     number: i64,
 ) -> Result<(Library, Article), Failure> {
-    if let Some(article) = article::read(turn.to, number)? {
-        let library = library::read(turn.to, article.place.library)?;
+    if let Some(article) = article::read(tx.db, number)? {
+        let library = library::read(tx.db, article.place.library)?;
         if who.works_on(&library, &article) || who.reads(&library) && article.published.is_some() {
             return Ok((library, article));
         }
@@ -71,13 +71,13 @@ pub(super) fn seen(
 }
 
 pub(super) fn act(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     number: i64,
     act: ArticleAct,
 ) -> Result<KnowledgeResult, Failure> {
-    let (who, verb) = (Person::of(turn)?, act.verb);
-    let (library, article) = seen(turn, who, number)?;
-    let mut work = Work { turn, library, article };
+    let (who, verb) = (Person::of(tx)?, act.verb);
+    let (library, article) = seen(tx, who, number)?;
+    let mut work = Work { tx, library, article };
     work.allows(who, &act)?;
     let missing = |what| refuse(ErrorCode::BadRequest, format!("`{}` needs {what}", word(&verb)));
     let (by, text) = (Some(who.id.to_owned()), act.text.trim());
@@ -139,41 +139,41 @@ pub(super) fn act(
 }
 
 /// A validity has begun or ended.
-pub(super) fn look_at_the_clock(turn: &Turn<'_>, number: i64) -> Result<(), Failure> {
-    let Some(article) = article::read(turn.to, number)? else { return Ok(()) };
-    let mut work = Work { turn, library: library::read(turn.to, article.place.library)?, article };
-    let content = |revision| article::revision(turn.to, number, revision).map(|(_, of)| of);
+pub(super) fn look_at_the_clock(tx: &Transaction<'_>, number: i64) -> Result<(), Failure> {
+    let Some(article) = article::read(tx.db, number)? else { return Ok(()) };
+    let mut work = Work { tx, library: library::read(tx.db, article.place.library)?, article };
+    let content = |revision| article::revision(tx.db, number, revision).map(|(_, of)| of);
     let mut what = "publish";
     if let Some(next) =
         work.article.working.filter(|_| work.article.state == ArticleState::Scheduled)
-        && content(next)?.from <= Some(turn.at)
+        && content(next)?.from <= Some(tx.at)
     {
         work.give_to_readers(next)?;
     }
     if let Some(published) = work.article.published
-        && content(published)?.until.is_some_and(|until| until <= turn.at)
+        && content(published)?.until.is_some_and(|until| until <= tx.at)
     {
         what = "expire";
         work.retire(ArticleState::Archived)?;
         let step = ArticleStep { by: None, ..work.step_of(published, what, "") };
-        article::keep_step(turn, number, &step)?;
+        article::keep_step(tx, number, &step)?;
     }
     work.done(what).map(drop)
 }
 
 pub(super) fn move_folder(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     folder: &LibraryMove,
 ) -> Result<KnowledgeResult, Failure> {
-    let library = library::read(turn.to, folder.library)?;
-    if !Person::of(turn)?.is_in(&library.publishers) {
+    let library = library::read(tx.db, folder.library)?;
+    if !Person::of(tx)?.is_in(&library.publishers) {
         return refuse(ErrorCode::WrongRole, "only who publishes in a library changes its tree");
     }
     let from = article::folder(&folder.from)?;
     let text = "SELECT head FROM article WHERE library = ?1
                 AND (folder = ?2 OR folder > ?2 || '/' AND folder < ?2 || '0') ORDER BY number LIMIT ?3";
     let values = (library.number, &from, MOVED_MAX as i64 + 1);
-    let mut articles: Vec<Article> = all(turn.to, text, values, |row| of_json(row, 0))?;
+    let mut articles: Vec<Article> = all(tx.db, text, values, |row| of_json(row, 0))?;
     if articles.len() > MOVED_MAX {
         let why =
             format!("at most {MOVED_MAX} articles move at once: move the branches one by one");
@@ -182,7 +182,7 @@ pub(super) fn move_folder(
     for article in &mut articles {
         let below = &article.place.folder[from.len()..];
         article.place.folder = article::folder(&format!("{}/{below}", folder.to))?;
-        article::keep(turn, article)?;
+        article::keep(tx, article)?;
     }
     Ok(KnowledgeResult {
         number: library.number,
@@ -193,7 +193,7 @@ pub(super) fn move_folder(
 
 impl Work<'_> {
     fn allows(&self, who: Person<'_>, act: &ArticleAct) -> Result<(), Failure> {
-        let (Self { turn, library, article }, verb) = (self, word(&act.verb));
+        let (Self { tx, library, article }, verb) = (self, word(&act.verb));
         if !who.may(act.verb, library, article) {
             let anybody = Library { four_eyes: false, ..library.clone() };
             let why = match who.may(act.verb, &anybody, article) {
@@ -202,7 +202,7 @@ impl Work<'_> {
             };
             return refuse(ErrorCode::WrongRole, why);
         }
-        if let Some(other) = who.is_locked_out(article, turn.at).filter(|_| needs_lock(act.verb)) {
+        if let Some(other) = who.is_locked_out(article, tx.at).filter(|_| needs_lock(act.verb)) {
             return refuse(ErrorCode::Conflict, format!("{other} is editing this article"));
         }
         if !act.verb.is_of_lock() && act.version != Some(article.version) {
@@ -213,8 +213,8 @@ impl Work<'_> {
             let why = format!("`{verb}` does not fit an article that is {}", word(&article.state));
             return refuse(ErrorCode::WrongState, why);
         }
-        if act.text.chars().count() > REMARK_LETTERS_MAX {
-            let why = format!("a remark has at most {REMARK_LETTERS_MAX} characters");
+        if act.text.chars().count() > REMARK_CHARACTERS_MAX {
+            let why = format!("a remark has at most {REMARK_CHARACTERS_MAX} characters");
             return refuse(ErrorCode::TooLarge, why);
         }
         Ok(())
@@ -225,16 +225,16 @@ impl Work<'_> {
         if verb == ArticleVerb::Unlock {
             self.article.lock.take_if(|lock| lock.by == who.id);
         } else {
-            if let Some(other) = who.is_locked_out(&self.article, self.turn.at) {
+            if let Some(other) = who.is_locked_out(&self.article, self.tx.at) {
                 self.step(latest, "take-over", other)?;
                 let asked = BTreeSet::from([other.to_owned()]);
-                self.turn.tells(number, "take-over", &Audience { asked, ..Audience::default() })?;
+                self.tx.publish(number, "take-over", &Audience { asked, ..Audience::default() })?;
             }
             self.article.lock =
-                Some(ArticleLock { by: who.id.into(), until: self.turn.at + LOCK_MS });
+                Some(ArticleLock { by: who.id.into(), until: self.tx.at + LOCK_MS });
         }
         let text = "UPDATE article SET head = ?2 WHERE number = ?1";
-        self.turn.run(text, (number, json(&self.article)))?;
+        self.tx.run(text, (number, json(&self.article)))?;
         Ok(KnowledgeResult { number, version, ..Default::default() })
     }
 
@@ -254,8 +254,8 @@ impl Work<'_> {
             self.step(self.article.latest, "save", "")?;
         }
         let (revision, writers) = (self.article.latest, self.article.writers.clone());
-        let head = ArticleRevision { revision, at: self.turn.at, writers, ..Default::default() };
-        article::keep_revision(self.turn, self.article.number, &head, content)
+        let head = ArticleRevision { revision, at: self.tx.at, writers, ..Default::default() };
+        article::keep_revision(self.tx, self.article.number, &head, content)
     }
 
     /// A draft that is there is not written over: it stays in the history.
@@ -265,18 +265,18 @@ impl Work<'_> {
         {
             self.change(draft, ArticleState::Discarded, |_| ())?;
         }
-        let (head, content) = article::revision(self.turn.to, self.article.number, old)?;
+        let (head, content) = article::revision(self.tx.db, self.article.number, old)?;
         if head.published_at.is_none() {
             self.article.writers.extend(head.writers);
         }
-        let until = content.until.filter(|until| *until > self.turn.at);
+        let until = content.until.filter(|until| *until > self.tx.at);
         self.save(who, ArticleContent { until, ..content })?;
         Ok(self.step(self.article.latest, "restore", &old.to_string())?)
     }
 
     fn put(&mut self, who: Person<'_>, mut place: ArticlePlace) -> Result<(), Failure> {
         place.tidy()?;
-        self.library = library::read(self.turn.to, place.library)?;
+        self.library = library::read(self.tx.db, place.library)?;
         let is_publisher = who.is_in(&self.library.publishers);
         let may_write = is_publisher || who.writes(&self.library, place.kind);
         self.article.place = place;
@@ -287,11 +287,11 @@ impl Work<'_> {
     }
 
     fn publish(&mut self, revision: i64) -> Result<(), Failure> {
-        let (_, content) = article::revision(self.turn.to, self.article.number, revision)?;
-        if content.until.is_some_and(|until| until <= self.turn.at) {
+        let (_, content) = article::revision(self.tx.db, self.article.number, revision)?;
+        if content.until.is_some_and(|until| until <= self.tx.at) {
             return refuse(ErrorCode::WrongState, "its validity has ended: return it for another");
         }
-        match content.from > Some(self.turn.at) {
+        match content.from > Some(self.tx.at) {
             true => self.change(revision, ArticleState::Scheduled, |_| ()),
             false => self.give_to_readers(revision),
         }
@@ -301,7 +301,7 @@ impl Work<'_> {
         self.retire(ArticleState::Replaced)?;
         (self.article.published, self.article.working) = (Some(revision), None);
         self.article.was_published = true;
-        self.change(revision, ArticleState::Published, |of| of.published_at = Some(self.turn.at))
+        self.change(revision, ArticleState::Published, |of| of.published_at = Some(self.tx.at))
     }
 
     /// Takes the published revision from readers, and says which it was.
@@ -317,38 +317,38 @@ impl Work<'_> {
         state: ArticleState,
         more: impl FnOnce(&mut ArticleRevision),
     ) -> Result<(), Failure> {
-        let (mut head, _) = article::revision(self.turn.to, self.article.number, revision)?;
+        let (mut head, _) = article::revision(self.tx.db, self.article.number, revision)?;
         head.state = state;
         more(&mut head);
         let text = "UPDATE article_revision SET head = ?3 WHERE article = ?1 AND revision = ?2";
-        Ok(self.turn.run(text, (self.article.number, revision, json(&head)))?)
+        Ok(self.tx.run(text, (self.article.number, revision, json(&head)))?)
     }
 
     fn delete(self) -> Result<KnowledgeResult, Failure> {
         let number = self.article.number;
         for table in ["revision", "step", "reading", "phrasing", "feedback"] {
-            self.turn.run(&format!("DELETE FROM article_{table} WHERE article = ?1"), [number])?;
+            self.tx.run(&format!("DELETE FROM article_{table} WHERE article = ?1"), [number])?;
         }
-        self.turn.run("DELETE FROM article WHERE number = ?1", [number])?;
-        self.turn.forgets(number)?;
-        self.turn.tells(number, "delete", &Audience::default())?;
+        self.tx.run("DELETE FROM article WHERE number = ?1", [number])?;
+        self.tx.forget(number)?;
+        self.tx.publish(number, "delete", &Audience::default())?;
         Ok(KnowledgeResult { number, ..Default::default() })
     }
 
     fn step_of(&self, revision: i64, what: &str, text: &str) -> ArticleStep {
-        let (at, by) = (self.turn.at, self.turn.person().map(str::to_owned));
+        let (at, by) = (self.tx.at, self.tx.person().map(str::to_owned));
         ArticleStep { revision, at, by, what: what.to_owned(), text: text.to_owned() }
     }
 
     fn step(&self, revision: i64, what: &str, text: &str) -> rusqlite::Result<()> {
-        article::keep_step(self.turn, self.article.number, &self.step_of(revision, what, text))
+        article::keep_step(self.tx, self.article.number, &self.step_of(revision, what, text))
     }
 
     /// Writes the article, and tells those whose turn it is.
     fn done(mut self, what: &str) -> Result<KnowledgeResult, Failure> {
-        self.article.version = self.turn.index;
-        article::keep(self.turn, &mut self.article)?;
-        let Self { turn, library, article } = self;
+        self.article.version = self.tx.index;
+        article::keep(self.tx, &mut self.article)?;
+        let Self { tx, library, article } = self;
         let next = match (what, article.state) {
             ("submit", _) if library.needs_review => Some(&library.reviewers),
             ("submit" | "review", _) => Some(&library.approvers),
@@ -363,7 +363,7 @@ impl Work<'_> {
         if ["return", "expire"].contains(&what) {
             audience.asked.clone_from(&audience.watching);
         }
-        turn.tells(article.number, what, &audience)?;
-        Ok(KnowledgeResult { number: article.number, version: turn.index, ..Default::default() })
+        tx.publish(article.number, what, &audience)?;
+        Ok(KnowledgeResult { number: article.number, version: tx.index, ..Default::default() })
     }
 }

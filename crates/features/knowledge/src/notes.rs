@@ -8,16 +8,14 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::ErrorCode;
 use tandem_protocol::words::{Role, word};
+use tandem_store::events::Audience;
+use tandem_store::{Failure, Transaction, all, json, of_json, refuse, words};
 
-use super::article::{self, PHRASE_LETTERS_MAX, line};
-use super::course::seen;
-use super::entry::{
-    BotVerdict, KnowledgeDeed, KnowledgeNote, KnowledgeResult, KnowledgeSuggestion, KnowledgeTopic,
-};
+use super::article::{self, PHRASE_CHARACTERS_MAX, line};
+use super::lifecycle::seen;
+use super::command::{BotVerdict, KnowledgeDeed, KnowledgeNote, KnowledgeResult, KnowledgeSuggestion, KnowledgeTopic};
 use super::rights::Person;
 use super::terms;
-use crate::platform::news::Audience;
-use crate::platform::{Failure, Turn, all, json, of_json, refuse, words};
 
 pub(super) const DAY_MS: i64 = 86_400_000;
 
@@ -33,7 +31,7 @@ const PROPOSED_MAX: i64 = 50;
 /// Phrasings that an article has learnt.
 pub(super) const LEARNT_MAX: usize = 200;
 
-const FEEDBACK_LETTERS_MAX: usize = 5_000;
+const FEEDBACK_CHARACTERS_MAX: usize = 5_000;
 
 /// A suggestion, with what became of it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -54,16 +52,16 @@ pub struct KnowledgeFeedback {
     pub answered_by: Option<String>,
 }
 
-pub(super) fn note(turn: &Turn<'_>, note: &KnowledgeNote) -> Result<KnowledgeResult, Failure> {
-    let (who, question) = (Person::of(turn)?, note.question.as_deref().unwrap_or_default());
+pub(super) fn note(tx: &Transaction<'_>, note: &KnowledgeNote) -> Result<KnowledgeResult, Failure> {
+    let (who, question) = (Person::of(tx)?, note.question.as_deref().unwrap_or_default());
     if note.what == KnowledgeDeed::Missed {
-        asked(turn, question, (false, true))?;
+        asked(tx, question, (false, true))?;
         return Ok(KnowledgeResult::default());
     }
     let Some(number) = note.article else {
         return refuse(ErrorCode::BadRequest, "which `article`?");
     };
-    let (_, article) = seen(turn, who, number)?;
+    let (_, article) = seen(tx, who, number)?;
     let Some(published) = article.published else {
         return refuse(ErrorCode::WrongState, "this article is not published");
     };
@@ -72,22 +70,22 @@ pub(super) fn note(turn: &Turn<'_>, note: &KnowledgeNote) -> Result<KnowledgeRes
         return refuse(ErrorCode::Conflict, "there is a newer revision: read that one");
     }
     if is_confirmed || note.what == KnowledgeDeed::Opened {
-        turn.run(
+        tx.run(
             "INSERT INTO article_reading VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE
              SET revision = ?3, at_ms = ?4, confirmed = max(confirmed, ?5)",
-            (number, who.id, published, turn.at, if is_confirmed { published } else { 0 }),
+            (number, who.id, published, tx.at, if is_confirmed { published } else { 0 }),
         )?;
     }
     if !is_confirmed {
-        count(turn, number, &word(&note.what))?;
+        count(tx, number, &word(&note.what))?;
     }
     if note.what == KnowledgeDeed::Opened {
-        asked(turn, question, (false, false))?;
+        asked(tx, question, (false, false))?;
         for context in contexts(&note.queue, &note.caller, &note.answers) {
-            turn.run(
+            tx.run(
                 "INSERT INTO article_context VALUES (?1, ?2, 1, ?3)
                  ON CONFLICT DO UPDATE SET times = times + 1, day = ?3",
-                (context, number, turn.at / DAY_MS),
+                (context, number, tx.at / DAY_MS),
             )?;
         }
     }
@@ -107,17 +105,17 @@ pub(super) fn contexts(
     all.map(|(kind, of)| format!("{kind} {of}")).collect()
 }
 
-pub(super) fn count(turn: &Turn<'_>, article: i64, what: &str) -> rusqlite::Result<()> {
-    forget_the_old(turn)?;
-    turn.run(
+pub(super) fn count(tx: &Transaction<'_>, article: i64, what: &str) -> rusqlite::Result<()> {
+    forget_the_old(tx)?;
+    tx.run(
         "INSERT INTO article_count SELECT ?1, number, ?3, 1 FROM article WHERE number = ?2
          ON CONFLICT DO UPDATE SET times = times + 1",
-        (turn.at / DAY_MS, article, what),
+        (tx.at / DAY_MS, article, what),
     )
 }
 
 pub(super) fn asked(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     question: &str,
     (of_bot, is_missed): (bool, bool),
 ) -> rusqlite::Result<()> {
@@ -125,26 +123,26 @@ pub(super) fn asked(
     if text.is_empty() {
         return Ok(());
     }
-    forget_the_old(turn)?;
-    turn.run(
+    forget_the_old(tx)?;
+    tx.run(
         "INSERT INTO article_question VALUES (?1, ?2, ?3, 1, ?4)
          ON CONFLICT DO UPDATE SET asked = asked + 1, missed = missed + ?4",
-        (turn.at / DAY_MS, text, of_bot, is_missed),
+        (tx.at / DAY_MS, text, of_bot, is_missed),
     )
 }
 
-fn forget_the_old(turn: &Turn<'_>) -> rusqlite::Result<()> {
-    let today = turn.at / DAY_MS;
-    turn.run("DELETE FROM article_count WHERE day < ?1", [today - COUNTED_DAYS])?;
-    turn.run("DELETE FROM article_question WHERE day < ?1", [today - ASKED_DAYS])?;
-    turn.run("DELETE FROM article_context WHERE day < ?1", [today - ASKED_DAYS])?;
+fn forget_the_old(tx: &Transaction<'_>) -> rusqlite::Result<()> {
+    let today = tx.at / DAY_MS;
+    tx.run("DELETE FROM article_count WHERE day < ?1", [today - COUNTED_DAYS])?;
+    tx.run("DELETE FROM article_question WHERE day < ?1", [today - ASKED_DAYS])?;
+    tx.run("DELETE FROM article_context WHERE day < ?1", [today - ASKED_DAYS])?;
     let text = "DELETE FROM article_phrasing WHERE state = 'proposed' AND at_ms < ?1";
-    turn.run(text, [turn.at - ASKED_DAYS * DAY_MS])
+    tx.run(text, [tx.at - ASKED_DAYS * DAY_MS])
 }
 
 /// A question as it is kept: its beginning, without numbers of telephones and cards or addresses of mail.
 fn kept(question: &str) -> String {
-    let letters: Vec<char> = question.chars().take(PHRASE_LETTERS_MAX).collect();
+    let letters: Vec<char> = question.chars().take(PHRASE_CHARACTERS_MAX).collect();
     let is_plain = |letter: &char| words::narrow(*letter).is_ascii_graphic() && *letter != '，';
     let mut kept = String::new();
     for run in letters.chunk_by(|left, right| is_plain(left) == is_plain(right)) {
@@ -166,24 +164,24 @@ fn kept(question: &str) -> String {
 
 /// A question led to an article, or with a negative `vote` did not after all.
 pub(super) fn propose(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     number: i64,
     question: &str,
     vote: i64,
 ) -> rusqlite::Result<()> {
     let (text, gist) = (kept(question), terms::gist(question));
     let known = "SELECT phrasings FROM article WHERE number = ?1";
-    let known: Option<String> = all(turn.to, known, [number], |row| row.get(0))?.pop();
+    let known: Option<String> = all(tx.db, known, [number], |row| row.get(0))?.pop();
     let is_new = known.is_some_and(|known| known.lines().all(|of| terms::gist(of) != gist));
-    if !is_new || gist.chars().count() < 2 || question.chars().count() > PHRASE_LETTERS_MAX {
+    if !is_new || gist.chars().count() < 2 || question.chars().count() > PHRASE_CHARACTERS_MAX {
         return Ok(());
     }
-    turn.run(
+    tx.run(
         "INSERT INTO article_phrasing VALUES (?1, ?2, 'proposed', ?3, ?4)
          ON CONFLICT DO UPDATE SET times = times + ?3, at_ms = ?4",
-        (number, text, vote, turn.at),
+        (number, text, vote, tx.at),
     )?;
-    turn.run(
+    tx.run(
         "DELETE FROM article_phrasing WHERE article = ?1 AND state = 'proposed' AND (times < 1 OR text IN
            (SELECT text FROM article_phrasing WHERE article = ?1 AND state = 'proposed'
             ORDER BY times DESC, at_ms DESC, text LIMIT -1 OFFSET ?2))",
@@ -191,72 +189,72 @@ pub(super) fn propose(
     )
 }
 
-pub(super) fn judge(turn: &Turn<'_>, verdict: &BotVerdict) -> Result<KnowledgeResult, Failure> {
-    let (who, number) = (Person::of(turn)?, verdict.article);
-    let (library, mut article) = seen(turn, who, number)?;
+pub(super) fn judge(tx: &Transaction<'_>, verdict: &BotVerdict) -> Result<KnowledgeResult, Failure> {
+    let (who, number) = (Person::of(tx)?, verdict.article);
+    let (library, mut article) = seen(tx, who, number)?;
     if !who.is_in(&library.approvers) {
         return refuse(ErrorCode::WrongRole, "you may not approve in this library");
     }
-    let text = line("a phrasing", &verdict.text, PHRASE_LETTERS_MAX)?;
+    let text = line("a phrasing", &verdict.text, PHRASE_CHARACTERS_MAX)?;
     if text.is_empty() {
         return refuse(ErrorCode::BadRequest, "the phrasing is empty");
     }
-    turn.run(
+    tx.run(
         "INSERT INTO article_phrasing VALUES (?1, ?2, ?3, 1, ?4) ON CONFLICT DO UPDATE SET state = ?3",
-        (number, text, if verdict.approved { "approved" } else { "rejected" }, turn.at),
+        (number, text, if verdict.approved { "approved" } else { "rejected" }, tx.at),
     )?;
     let learnt = "SELECT 1 FROM article_phrasing WHERE article = ?1 AND state = 'approved'
                   LIMIT 1 OFFSET ?2";
-    if turn.to.prepare_cached(learnt)?.exists((number, LEARNT_MAX as i64))? {
+    if tx.db.prepare_cached(learnt)?.exists((number, LEARNT_MAX as i64))? {
         let why = format!("an article learns at most {LEARNT_MAX} phrasings");
         return refuse(ErrorCode::TooLarge, why);
     }
-    article::keep(turn, &mut article)?;
+    article::keep(tx, &mut article)?;
     Ok(KnowledgeResult { number, version: article.version, ..Default::default() })
 }
 
 fn words_of(text: &str) -> Result<String, Failure> {
     match text.trim().chars().count() {
-        1..=FEEDBACK_LETTERS_MAX => Ok(text.trim().to_owned()),
+        1..=FEEDBACK_CHARACTERS_MAX => Ok(text.trim().to_owned()),
         _ => refuse(
             ErrorCode::BadRequest,
-            format!("say it in 1 to {FEEDBACK_LETTERS_MAX} characters"),
+            format!("say it in 1 to {FEEDBACK_CHARACTERS_MAX} characters"),
         ),
     }
 }
 
 pub(super) fn suggest(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     said: &KnowledgeSuggestion,
 ) -> Result<KnowledgeResult, Failure> {
-    let who = Person::of(turn)?;
+    let who = Person::of(tx)?;
     let suggestion = KnowledgeSuggestion { text: words_of(&said.text)?, ..said.clone() };
     let (mut audience, mut title) =
         (Audience { asks_supervisors: true, ..Audience::default() }, None);
     if let Some(number) = said.article {
-        let (library, article) = seen(turn, who, number)?;
+        let (library, article) = seen(tx, who, number)?;
         audience.asks_supervisors = Person { id: "", role: Role::Supervisor }.looks_after(&library);
         audience.asked = library.reviewers.people.into_iter().chain([article.owner]).collect();
-        title = super::title(turn.to, number)?;
+        title = super::title(tx.db, number)?;
         if said.topic == KnowledgeTopic::Wrong {
-            count(turn, number, "wrong")?;
+            count(tx, number, "wrong")?;
         }
     }
-    turn.run("INSERT INTO article_feedback VALUES (NULL, ?1, ?2, 0, '')", (said.article, who.id))?;
-    let (number, by, at) = (turn.to.last_insert_rowid(), who.id.to_owned(), turn.at);
+    tx.run("INSERT INTO article_feedback VALUES (NULL, ?1, ?2, 0, '')", (said.article, who.id))?;
+    let (number, by, at) = (tx.db.last_insert_rowid(), who.id.to_owned(), tx.at);
     let (answer, answered_by) = (None, None);
     let feedback = KnowledgeFeedback { number, suggestion, title, by, at, answer, answered_by };
-    keep(turn, &feedback, "suggest", &audience)
+    keep(tx, &feedback, "suggest", &audience)
 }
 
-pub(super) fn answer(turn: &Turn<'_>, number: i64, text: &str) -> Result<KnowledgeResult, Failure> {
-    let (who, found) = (Person::of(turn)?, "SELECT body FROM article_feedback WHERE number = ?1");
+pub(super) fn answer(tx: &Transaction<'_>, number: i64, text: &str) -> Result<KnowledgeResult, Failure> {
+    let (who, found) = (Person::of(tx)?, "SELECT body FROM article_feedback WHERE number = ?1");
     let found: Option<KnowledgeFeedback> =
-        all(turn.to, found, [number], |of| of_json(of, 0))?.pop();
+        all(tx.db, found, [number], |of| of_json(of, 0))?.pop();
     let Some(mut feedback) = found else {
         return refuse(ErrorCode::NotFound, format!("there is no suggestion {number}"));
     };
-    let article = feedback.suggestion.article.map(|of| seen(turn, who, of)).transpose()?;
+    let article = feedback.suggestion.article.map(|of| seen(tx, who, of)).transpose()?;
     let leads = who.role >= Role::Supervisor;
     if !article.map_or(leads, |(library, article)| who.works_on(&library, &article)) {
         return refuse(ErrorCode::WrongRole, "you may not answer this suggestion");
@@ -266,20 +264,20 @@ pub(super) fn answer(turn: &Turn<'_>, number: i64, text: &str) -> Result<Knowled
     }
     (feedback.answer, feedback.answered_by) = (Some(words_of(text)?), Some(who.id.to_owned()));
     let asked = BTreeSet::from([feedback.by.clone()]);
-    keep(turn, &feedback, "answer", &Audience { asked, ..Audience::default() })
+    keep(tx, &feedback, "answer", &Audience { asked, ..Audience::default() })
 }
 
 fn keep(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     feedback: &KnowledgeFeedback,
     what: &str,
     audience: &Audience,
 ) -> Result<KnowledgeResult, Failure> {
-    turn.run(
+    tx.run(
         "UPDATE article_feedback SET answered = ?2, body = ?3 WHERE number = ?1",
         (feedback.number, feedback.answer.is_some(), json(feedback)),
     )?;
-    turn.tells(feedback.suggestion.article.unwrap_or(0), what, audience)?;
+    tx.publish(feedback.suggestion.article.unwrap_or(0), what, audience)?;
     Ok(KnowledgeResult { number: feedback.number, ..Default::default() })
 }
 

@@ -5,20 +5,20 @@ use rusqlite::{Connection, params_from_iter};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::words::{Role, word};
+use tandem_store::sql::Conditions;
+use tandem_store::files::{self, StoredFile};
+use tandem_store::search::Search;
+use tandem_store::{all, of_json, words};
 
 use super::article::{
     self, Article, ArticleContent, ArticleKind, ArticlePlace, ArticleRevision, ArticleState,
     ArticleStep,
 };
-use super::entry::ArticleVerb;
+use super::command::ArticleVerb;
 use super::library::{self, Library, LibraryCircle};
 use super::notes::contexts;
 use super::rights::{Person, fits, needs_lock};
 use super::search::{Occasion, Shelves, words_of};
-use crate::Conditions;
-use crate::platform::files::{self, StoredFile};
-use crate::platform::search::Search;
-use crate::platform::{all, of_json, words};
 
 /// Characters of an excerpt, and how many of them stand before what was found.
 const EXCERPT: (usize, usize) = (140, 24);
@@ -163,7 +163,7 @@ pub struct LibraryFolder {
 
 /// Somebody who asks the records, at one moment.
 #[derive(Debug)]
-pub struct Asker<'a> {
+pub struct Viewer<'a> {
     pub(super) from: &'a Connection,
     pub(super) who: Person<'a>,
     pub(super) now: i64,
@@ -182,7 +182,7 @@ impl ArticlesQuery {
     }
 }
 
-impl<'a> Asker<'a> {
+impl<'a> Viewer<'a> {
     /// This person, now.
     ///
     /// # Errors

@@ -7,11 +7,11 @@ use rusqlite::params_from_iter;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::words::Role;
+use tandem_store::{all, of_json};
 
-use super::find::{ArticleTray, ArticlesQuery, Asker, CONFIRMED};
+use super::query::{ArticleTray, ArticlesQuery, Viewer, CONFIRMED};
 pub use super::notes::KnowledgeFeedback;
 use super::notes::{COUNTED_DAYS, DAY_MS};
-use crate::platform::{all, of_json};
 
 /// Rows of each list of the figures.
 const ROWS: usize = 50;
@@ -105,7 +105,7 @@ pub struct KnowledgeDuties {
     pub waiting: i64,
 }
 
-impl Asker<'_> {
+impl Viewer<'_> {
     /// Of so many days, today included. Questions belong to no library: supervisors have them.
     ///
     /// # Errors

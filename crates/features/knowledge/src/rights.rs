@@ -2,11 +2,11 @@
 
 use tandem_protocol::error::ErrorCode;
 use tandem_protocol::words::Role;
+use tandem_store::{Failure, Transaction, refuse};
 
 use super::article::{Article, ArticleKind, ArticleState};
-use super::entry::ArticleVerb;
+use super::command::ArticleVerb;
 use super::library::{Library, LibraryCircle};
-use crate::platform::{Failure, Turn, refuse};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Person<'a> {
@@ -15,8 +15,8 @@ pub(super) struct Person<'a> {
 }
 
 impl<'a> Person<'a> {
-    pub(super) fn of(turn: &Turn<'a>) -> Result<Self, Failure> {
-        match turn.by {
+    pub(super) fn of(tx: &Transaction<'a>) -> Result<Self, Failure> {
+        match tx.by {
             Some((id, role)) => Ok(Self { id, role: role.into() }),
             None => refuse(ErrorCode::WrongRole, "only people do this"),
         }

@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_store::{json, refuse};
 
 use super::archive::{BATCH_ARTICLES, Batch, Packed};
 use super::article::{
     Article, ArticleContent, ArticleKind, ArticlePlace, ArticleRevision, ArticleState,
 };
 use super::library::Library;
-use crate::platform::{json, refuse};
 
 /// An article in one language or both.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -94,7 +94,7 @@ pub fn batches(samples: Vec<KnowledgeSample>, owner: &str) -> Result<Vec<Vec<u8>
 
 impl KnowledgeSampled {
     /// Adds what came of one of the [`batches`].
-    pub fn add(&mut self, result: super::entry::KnowledgeResult) {
+    pub fn add(&mut self, result: super::command::KnowledgeResult) {
         self.taken += result.taken;
         for (key, number) in result.numbers {
             let (language, key) = key.split_once(' ').unwrap_or_default();

@@ -7,13 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::types::Value;
 use rusqlite::{Connection, params_from_iter};
+use tandem_store::search::{Key, View, Weighed};
+use tandem_store::{Document, Subject as _, all, json, of_json, words};
 
 use super::{Knowledge, terms};
-use crate::platform::search::{Key, View, Weighed};
-use crate::platform::{Document, Subject as _, all, json, of_json, words};
 
 /// Characters and words of a question that count.
-pub(super) const LETTERS_MAX: usize = 300;
+pub(super) const CHARACTERS_MAX: usize = 300;
 const WORDS_MAX: usize = 32;
 
 /// Of the articles that the index lacks, so many of the latest have their titles and phrasings scanned, and so many
@@ -135,10 +135,10 @@ impl Shelves<'_> {
         occasion: &Occasion<'_>,
         limit: usize,
     ) -> rusqlite::Result<Vec<Found>> {
-        let question: String = question.chars().take(LETTERS_MAX).collect();
+        let question: String = question.chars().take(CHARACTERS_MAX).collect();
         let (words, most) = (words_of(&question), limit + SPARE);
         let usual = self.usual(&occasion.contexts)?;
-        let hints: String = occasion.hints.chars().take(LETTERS_MAX).collect();
+        let hints: String = occasion.hints.chars().take(CHARACTERS_MAX).collect();
         let hints: Vec<_> =
             terms::of(&hints).into_iter().filter(|of| terms::is_telling(of)).collect();
         let mut found = if question.trim().is_empty() {

@@ -7,8 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use pinyin::ToPinyin as _;
-
-use crate::platform::words::{self, folded, is_dense};
+use tandem_store::words::{self, folded, is_dense};
 
 /// Common characters with two readings, of which the dictionary knows one.
 const READINGS: &str = "行hang 行xing 还huan 还hai 重chong 重zhong 长chang 长zhang 调tiao 调diao 率lv 便pian 差chai \

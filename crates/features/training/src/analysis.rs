@@ -6,11 +6,11 @@ use std::collections::btree_map::Entry;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_store::of_json;
 
-use super::entry::SittingAnswer;
+use super::command::SittingAnswer;
 use super::question::ExamQuestion;
-use super::sitting::{self, Sitting};
-use crate::platform::of_json;
+use super::attempt::{self, Sitting};
 
 /// The results of an exam.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
@@ -76,7 +76,7 @@ pub fn read(from: &Connection, exam: i64) -> rusqlite::Result<ExamAnalysis> {
     let mut questions: Vec<ExamQuestionFigures> = figures.into_values().collect();
     questions.sort_by(|left, right| left.share().total_cmp(&right.share()));
     Ok(ExamAnalysis {
-        sittings: sitting::those(from, "exam = ?1 ORDER BY number", [exam])?,
+        sittings: attempt::those(from, "exam = ?1 ORDER BY number", [exam])?,
         questions,
     })
 }

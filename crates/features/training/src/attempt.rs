@@ -7,16 +7,16 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::{Role, word};
+use tandem_store::events::Audience;
+use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
 
-use super::entry::{SittingAnswer, SittingMark};
+use super::command::{SittingAnswer, SittingMark};
 use super::paper::{self, Place};
 use super::question::{ExamQuestionKind, TEXT_MAX, is_in_halves};
 use super::setup::{every, one};
-use super::things::{Exam, LearningPlan};
+use super::items::{Exam, LearningPlan};
 use super::trainee::{TraineeExam, TraineeHindrance};
 use super::{certificate, fits, needs, of_word};
-use crate::platform::news::Audience;
-use crate::platform::{Failure, Turn, all, json, of_json, refuse};
 
 /// The highest `order` of an answer, to which a browser can still add.
 const ORDER_MAX: i64 = 1 << 52;
@@ -89,20 +89,20 @@ pub(super) fn those(
     })
 }
 
-pub(super) fn start(turn: &Turn<'_>, who: (&str, Role), number: i64) -> Result<i64, Failure> {
-    let sittings = those(turn.to, "person = ?1 AND exam = ?2 ORDER BY number", (who.0, number))?;
+pub(super) fn start(tx: &Transaction<'_>, who: (&str, Role), number: i64) -> Result<i64, Failure> {
+    let sittings = those(tx.db, "person = ?1 AND exam = ?2 ORDER BY number", (who.0, number))?;
     if let Some(begun) = sittings.iter().find(|of| of.state == SittingState::Sitting) {
         return Ok(begun.number);
     }
-    let exam = one::<Exam>(turn.to, number)?;
-    let plans = every::<LearningPlan>(turn.to)?;
+    let exam = one::<Exam>(tx.db, number)?;
+    let plans = every::<LearningPlan>(tx.db)?;
     if !exam.it.for_all
         && !plans.iter().any(|of| of.it.is_for(who) && of.it.exams.contains(&number))
     {
         return refuse(ErrorCode::NotAllowed, "this exam is in none of your plans");
     }
-    let held = certificate::of(turn.to, who.0)?;
-    if let Some(hindrance) = TraineeExam::of(&exam, &sittings, &held, turn.at).hindrance {
+    let held = certificate::of(tx.db, who.0)?;
+    if let Some(hindrance) = TraineeExam::of(&exam, &sittings, &held, tx.at).hindrance {
         let why = match hindrance {
             TraineeHindrance::Passed => "you have passed this exam",
             TraineeHindrance::Marking => "your last attempt is not marked yet",
@@ -113,28 +113,28 @@ pub(super) fn start(turn: &Turn<'_>, who: (&str, Role), number: i64) -> Result<i
         return refuse(ErrorCode::WrongState, why);
     }
     let exam = exam.it;
-    let ends = (turn.at + i64::from(exam.minutes) * 60_000).min(exam.closes.unwrap_or(i64::MAX));
-    turn.run(
+    let ends = (tx.at + i64::from(exam.minutes) * 60_000).min(exam.closes.unwrap_or(i64::MAX));
+    tx.run(
         "INSERT INTO exam_sitting VALUES (NULL, ?1, ?2, ?3, 'sitting', ?4, ?5, NULL, NULL, 0, 1)",
-        params![number, who.0, json(&exam), turn.at, ends],
+        params![number, who.0, json(&exam), tx.at, ends],
     )?;
-    let sitting = turn.to.last_insert_rowid();
-    let total = paper::draw(turn, sitting, &exam)?;
-    turn.run("UPDATE exam_sitting SET total = ?2 WHERE number = ?1", (sitting, total))?;
-    turn.expects(sitting, &[("end".to_owned(), ends)])?;
-    tell(turn, (sitting, who.0), "started")?;
+    let sitting = tx.db.last_insert_rowid();
+    let total = paper::draw(tx, sitting, &exam)?;
+    tx.run("UPDATE exam_sitting SET total = ?2 WHERE number = ?1", (sitting, total))?;
+    tx.set_deadlines(sitting, &[("end".to_owned(), ends)])?;
+    tell(tx, (sitting, who.0), "started")?;
     Ok(sitting)
 }
 
 /// Answers the order of the answer that stays.
 pub(super) fn answer(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     person: &str,
     (number, place): (i64, u32),
     answer: SittingAnswer,
 ) -> Result<i64, Failure> {
-    let sitting = own(turn, person, number)?;
-    let Place { question, answer: held, .. } = at(turn, number, place)?;
+    let sitting = own(tx, person, number)?;
+    let Place { question, answer: held, .. } = at(tx, number, place)?;
     needs((1..=ORDER_MAX).contains(&answer.order), "the order of an answer is 1 to 2^52")?;
     // Also after the end: who repeats an answer learns that it was taken.
     if answer.order < held.order || answer == held {
@@ -144,7 +144,7 @@ pub(super) fn answer(
         return refuse(ErrorCode::Conflict, "another answer to this question has this order");
     }
     // The deadline may fire a moment later.
-    if sitting.state != SittingState::Sitting || turn.at >= sitting.ends {
+    if sitting.state != SittingState::Sitting || tx.at >= sitting.ends {
         return refuse(ErrorCode::WrongState, "the sitting is over");
     }
     let is_one = question.kind == ExamQuestionKind::Many || answer.chosen.len() <= 1;
@@ -154,22 +154,22 @@ pub(super) fn answer(
     needs(takes_text || answer.text.is_empty(), "this question takes no text")?;
     fits("an answer", &answer.text, TEXT_MAX)?;
     let values = (number, place, json(&answer));
-    turn.run("UPDATE exam_answer SET answer = ?3 WHERE sitting = ?1 AND place = ?2", values)?;
+    tx.run("UPDATE exam_answer SET answer = ?3 WHERE sitting = ?1 AND place = ?2", values)?;
     Ok(answer.order)
 }
 
-pub(super) fn hand_in(turn: &Turn<'_>, person: &str, number: i64) -> Result<i64, Failure> {
-    own(turn, person, number)?;
-    end(turn, number)?;
+pub(super) fn hand_in(tx: &Transaction<'_>, person: &str, number: i64) -> Result<i64, Failure> {
+    own(tx, person, number)?;
+    end(tx, number)?;
     Ok(number)
 }
 
 /// Marks what needs no person. Does nothing the second time.
-pub(super) fn end(turn: &Turn<'_>, number: i64) -> Result<(), Failure> {
-    let Some(sitting) = those(turn.to, "number = ?1 AND state = 'sitting'", [number])?.pop() else {
+pub(super) fn end(tx: &Transaction<'_>, number: i64) -> Result<(), Failure> {
+    let Some(sitting) = those(tx.db, "number = ?1 AND state = 'sitting'", [number])?.pop() else {
         return Ok(());
     };
-    for place in paper::places(turn.to, number, None)? {
+    for place in paper::places(tx.db, number, None)? {
         let got = match place.question.kind {
             ExamQuestionKind::Text => place.answer.text.trim().is_empty().then_some(0.0),
             ExamQuestionKind::One | ExamQuestionKind::Many | ExamQuestionKind::TrueFalse => {
@@ -177,55 +177,55 @@ pub(super) fn end(turn: &Turn<'_>, number: i64) -> Result<(), Failure> {
             }
         };
         let values = (number, place.place, got);
-        turn.run("UPDATE exam_answer SET points = ?3 WHERE sitting = ?1 AND place = ?2", values)?;
+        tx.run("UPDATE exam_answer SET points = ?3 WHERE sitting = ?1 AND place = ?2", values)?;
     }
     let handed = "UPDATE exam_sitting SET handed_ms = min(ends_ms, ?2) WHERE number = ?1";
-    turn.run(handed, (number, turn.at))?;
-    turn.expects(number, &[])?;
-    judge(turn, &sitting)?;
-    Ok(tell(turn, (number, &sitting.person), "handed-in")?)
+    tx.run(handed, (number, tx.at))?;
+    tx.set_deadlines(number, &[])?;
+    judge(tx, &sitting)?;
+    Ok(tell(tx, (number, &sitting.person), "handed-in")?)
 }
 
 pub(super) fn mark(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     trainer: &str,
     number: i64,
     marks: &[SittingMark],
 ) -> Result<i64, Failure> {
-    let sitting = of_another(turn, trainer, number)?;
+    let sitting = of_another(tx, trainer, number)?;
     if sitting.state == SittingState::Sitting {
         return refuse(ErrorCode::WrongState, "the sitting is not handed in yet");
     }
     for SittingMark { place, points, comment } in marks {
-        let most = at(turn, number, *place)?.question.points;
+        let most = at(tx, number, *place)?.question.points;
         let wrong = format!("question {} gets 0 to {most} points, in halves", place + 1);
         needs(is_in_halves(*points) && (0.0..=most).contains(points), wrong)?;
         fits("a comment", comment, TEXT_MAX)?;
-        turn.run(
+        tx.run(
             "UPDATE exam_answer SET points = ?3, marker = ?4, comment = ?5
              WHERE sitting = ?1 AND place = ?2",
             (number, place, points, trainer, comment.trim()),
         )?;
     }
-    judge(turn, &sitting)?;
-    tell(turn, (number, &sitting.person), "marked")?;
+    judge(tx, &sitting)?;
+    tell(tx, (number, &sitting.person), "marked")?;
     Ok(number)
 }
 
-pub(super) fn give_back(turn: &Turn<'_>, trainer: &str, number: i64) -> Result<i64, Failure> {
-    let sitting = of_another(turn, trainer, number)?;
+pub(super) fn give_back(tx: &Transaction<'_>, trainer: &str, number: i64) -> Result<i64, Failure> {
+    let sitting = of_another(tx, trainer, number)?;
     if sitting.state != SittingState::Failed {
         return refuse(ErrorCode::WrongState, "only a failed attempt is given back");
     }
-    turn.run("UPDATE exam_sitting SET counts = 0 WHERE number = ?1", [number])?;
-    tell(turn, (number, &sitting.person), "given-back")?;
+    tx.run("UPDATE exam_sitting SET counts = 0 WHERE number = ?1", [number])?;
+    tell(tx, (number, &sitting.person), "given-back")?;
     Ok(number)
 }
 
 /// Makes the state and the certificate those of the points.
-fn judge(turn: &Turn<'_>, sitting: &Sitting) -> rusqlite::Result<()> {
+fn judge(tx: &Transaction<'_>, sitting: &Sitting) -> rusqlite::Result<()> {
     let points = "SELECT points FROM exam_answer WHERE sitting = ?1";
-    let points: Vec<Option<f64>> = all(turn.to, points, [sitting.number], |row| row.get(0))?;
+    let points: Vec<Option<f64>> = all(tx.db, points, [sitting.number], |row| row.get(0))?;
     let score: Option<f64> = points.into_iter().sum();
     let state = match score {
         None => SittingState::Marking,
@@ -235,33 +235,33 @@ fn judge(turn: &Turn<'_>, sitting: &Sitting) -> rusqlite::Result<()> {
         Some(_) => SittingState::Failed,
     };
     let values = (sitting.number, word(&state), score);
-    turn.run("UPDATE exam_sitting SET state = ?2, score = ?3 WHERE number = ?1", values)?;
+    tx.run("UPDATE exam_sitting SET state = ?2, score = ?3 WHERE number = ?1", values)?;
     match state {
-        SittingState::Passed => certificate::issue(turn, sitting),
-        SittingState::Failed => certificate::take_back(turn, sitting.number),
+        SittingState::Passed => certificate::issue(tx, sitting),
+        SittingState::Failed => certificate::take_back(tx, sitting.number),
         SittingState::Sitting | SittingState::Marking => Ok(()),
     }
 }
 
 pub(super) fn tell(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     (sitting, person): (i64, &str),
     what: &str,
 ) -> rusqlite::Result<()> {
-    turn.tells(
+    tx.publish(
         sitting,
         what,
         &Audience { watching: [person.to_owned()].into(), ..Audience::default() },
     )
 }
 
-fn own(turn: &Turn<'_>, person: &str, number: i64) -> Result<Sitting, Failure> {
-    let found = those(turn.to, "number = ?1 AND person = ?2", (number, person))?.pop();
+fn own(tx: &Transaction<'_>, person: &str, number: i64) -> Result<Sitting, Failure> {
+    let found = those(tx.db, "number = ?1 AND person = ?2", (number, person))?.pop();
     Ok(found.ok_or_else(|| ErrorBody::not_found(format!("you have no sitting {number}")))?)
 }
 
-fn of_another(turn: &Turn<'_>, trainer: &str, number: i64) -> Result<Sitting, Failure> {
-    match those(turn.to, "number = ?1", [number])?.pop() {
+fn of_another(tx: &Transaction<'_>, trainer: &str, number: i64) -> Result<Sitting, Failure> {
+    match those(tx.db, "number = ?1", [number])?.pop() {
         None => refuse(ErrorCode::NotFound, format!("there is no sitting {number}")),
         Some(sitting) if sitting.person == trainer => {
             refuse(ErrorCode::NotAllowed, "another trainer judges your own sitting")
@@ -270,7 +270,7 @@ fn of_another(turn: &Turn<'_>, trainer: &str, number: i64) -> Result<Sitting, Fa
     }
 }
 
-fn at(turn: &Turn<'_>, sitting: i64, place: u32) -> Result<Place, Failure> {
-    let found = paper::places(turn.to, sitting, Some(place))?.pop();
+fn at(tx: &Transaction<'_>, sitting: i64, place: u32) -> Result<Place, Failure> {
+    let found = paper::places(tx.db, sitting, Some(place))?.pop();
     Ok(found.ok_or_else(|| ErrorBody::not_found(format!("the paper has no place {place}")))?)
 }

@@ -7,14 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use rusqlite::Connection;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
+use tandem_store::events::Audience;
+use tandem_store::{Failure, Transaction, all, files, json, refuse};
 
-use super::entry::{LearningResult, Line};
+use super::command::{LearningResult, Line};
 use super::needs;
 use super::question::ExamQuestion;
 use super::setup::{every, find, is_seen, kept, one};
-use super::things::{Exam, ExamBank, ExamPart, Kept};
-use crate::platform::news::Audience;
-use crate::platform::{Failure, Turn, all, files, json, refuse};
+use super::items::{Exam, ExamBank, ExamPart, Kept};
 
 /// Questions of a bank.
 pub const QUESTIONS_MAX: usize = 10_000;
@@ -54,43 +54,43 @@ pub(super) fn can_fill(from: &Connection, exam: &Exam) -> Result<(), Failure> {
 }
 
 pub(super) fn save(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     bank: i64,
     (number, version): (Option<i64>, Option<i64>),
     question: ExamQuestion,
 ) -> Result<i64, Failure> {
     let question = question.checked()?;
     if let Some(number) = number {
-        is_seen(present(turn, bank, number)?, version)?;
+        is_seen(present(tx, bank, number)?, version)?;
     }
-    let number = write(turn, bank, number, &question)?;
-    has_changed(turn, bank)?;
+    let number = write(tx, bank, number, &question)?;
+    has_changed(tx, bank)?;
     Ok(number)
 }
 
-pub(super) fn remove(turn: &Turn<'_>, bank: i64, number: i64) -> Result<i64, Failure> {
-    let revision = present(turn, bank, number)?;
-    turn.run("UPDATE exam_question SET bank = NULL WHERE revision = ?1", [revision])?;
-    has_changed(turn, bank)?;
+pub(super) fn remove(tx: &Transaction<'_>, bank: i64, number: i64) -> Result<i64, Failure> {
+    let revision = present(tx, bank, number)?;
+    tx.run("UPDATE exam_question SET bank = NULL WHERE revision = ?1", [revision])?;
+    has_changed(tx, bank)?;
     Ok(number)
 }
 
-pub(super) fn import(turn: &Turn<'_>, bank: i64, file: &str) -> Result<LearningResult, Failure> {
-    let content = files::content(turn.to, file)?;
+pub(super) fn import(tx: &Transaction<'_>, bank: i64, file: &str) -> Result<LearningResult, Failure> {
+    let content = files::content(tx.db, file)?;
     let Some(lines) = content.and_then(|(_, of)| serde_json::from_slice(&of).ok()) else {
         return refuse(ErrorCode::NotFound, "the file is not there any more: send it again");
     };
-    take(turn, bank, lines)
+    take(tx, bank, lines)
 }
 
 /// A line replaces the question with its number, or else the one with the same text and options.
 pub(super) fn take(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     bank: i64,
     lines: Vec<Line>,
 ) -> Result<LearningResult, Failure> {
     let said = |question: &ExamQuestion| (question.text.clone(), question.options.clone());
-    let known = read(turn.to, bank)?.into_iter().flatten().map(|of| (of.number, of.it));
+    let known = read(tx.db, bank)?.into_iter().flatten().map(|of| (of.number, of.it));
     let known: BTreeMap<i64, ExamQuestion> = known.collect();
     let by_words: BTreeMap<_, i64> = known.iter().map(|(number, of)| (said(of), *number)).collect();
     let (mut result, mut taken) = (LearningResult::of(bank), BTreeSet::new());
@@ -106,44 +106,44 @@ pub(super) fn take(
             Some(_) => result.changed += 1,
             None => result.added += 1,
         }
-        write(turn, bank, number, &question)?;
+        write(tx, bank, number, &question)?;
     }
-    has_changed(turn, bank)?;
+    has_changed(tx, bank)?;
     Ok(result)
 }
 
-fn present(turn: &Turn<'_>, bank: i64, number: i64) -> Result<i64, Failure> {
+fn present(tx: &Transaction<'_>, bank: i64, number: i64) -> Result<i64, Failure> {
     let text = "SELECT revision FROM exam_question WHERE bank = ?1 AND number = ?2";
-    let found = all(turn.to, text, [bank, number], |row| row.get(0))?.pop();
+    let found = all(tx.db, text, [bank, number], |row| row.get(0))?.pop();
     Ok(found.ok_or_else(|| ErrorBody::not_found(format!("the bank has no question {number}")))?)
 }
 
 fn write(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     bank: i64,
     number: Option<i64>,
     question: &ExamQuestion,
 ) -> rusqlite::Result<i64> {
-    turn.run(
+    tx.run(
         "UPDATE exam_question SET bank = NULL WHERE bank = ?1 AND number = ?2",
         (bank, number),
     )?;
-    turn.run(
+    tx.run(
         "INSERT INTO exam_question SELECT next, coalesce(?1, next), ?2, ?3, ?4
          FROM (SELECT coalesce(max(revision), 0) + 1 AS next FROM exam_question)",
         (number, bank, word(&question.kind), json(question)),
     )?;
-    Ok(number.unwrap_or(turn.to.last_insert_rowid()))
+    Ok(number.unwrap_or(tx.db.last_insert_rowid()))
 }
 
-fn has_changed(turn: &Turn<'_>, bank: i64) -> Result<(), Failure> {
-    one::<ExamBank>(turn.to, bank)?;
-    let count = pool(turn.to, &ExamPart { bank, kind: None, count: None })?.len();
+fn has_changed(tx: &Transaction<'_>, bank: i64) -> Result<(), Failure> {
+    one::<ExamBank>(tx.db, bank)?;
+    let count = pool(tx.db, &ExamPart { bank, kind: None, count: None })?.len();
     needs(count <= QUESTIONS_MAX, format!("a bank has at most {QUESTIONS_MAX} questions"))?;
-    for Kept { it: exam, .. } in every::<Exam>(turn.to)? {
+    for Kept { it: exam, .. } in every::<Exam>(tx.db)? {
         if exam.parts.iter().any(|part| part.bank == bank) {
-            can_fill(turn.to, &exam)?;
+            can_fill(tx.db, &exam)?;
         }
     }
-    Ok(turn.tells(bank, "set-up", &Audience::default())?)
+    Ok(tx.publish(bank, "set-up", &Audience::default())?)
 }

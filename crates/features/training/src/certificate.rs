@@ -8,12 +8,12 @@ use rusqlite::{Connection, Params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::ErrorCode;
+use tandem_store::{Failure, Transaction, all, of_json, refuse};
 
 use super::question::TEXT_MAX;
-use super::sitting::{Sitting, tell};
-use super::things::Exam;
+use super::attempt::{Sitting, tell};
+use super::items::Exam;
 use super::{DAY_MS, fits, needs, of_word};
-use crate::platform::{Failure, Turn, all, of_json, refuse};
 
 /// The kind of its deadline, which is about its sitting.
 pub(super) const EXPIRY: &str = "expiry";
@@ -91,54 +91,54 @@ pub(super) fn of(from: &Connection, person: &str) -> rusqlite::Result<Vec<Certif
 }
 
 /// Once for a sitting, if its exam had one at the start.
-pub(super) fn issue(turn: &Turn<'_>, sitting: &Sitting) -> rusqlite::Result<()> {
+pub(super) fn issue(tx: &Transaction<'_>, sitting: &Sitting) -> rusqlite::Result<()> {
     let rules = "SELECT rules FROM exam_sitting WHERE number = ?1";
-    let exam: Exam = turn.to.query_row(rules, [sitting.number], |row| of_json(row, 0))?;
+    let exam: Exam = tx.db.query_row(rules, [sitting.number], |row| of_json(row, 0))?;
     let Some(name) = exam.certificate else { return Ok(()) };
-    let until = exam.valid_days.map(|days| turn.at + i64::from(days) * DAY_MS);
+    let until = exam.valid_days.map(|days| tx.at + i64::from(days) * DAY_MS);
     let new = "INSERT OR IGNORE INTO certificate VALUES (?1, ?2, ?3, 'holds', ?4, ?5, NULL, NULL)";
-    let is_new = turn.to.execute(new, (sitting.number, &sitting.person, name, turn.at, until))? > 0;
+    let is_new = tx.db.execute(new, (sitting.number, &sitting.person, name, tx.at, until))? > 0;
     match until.filter(|_| is_new) {
-        Some(until) => turn.expects(sitting.number, &[(EXPIRY.to_owned(), until)]),
+        Some(until) => tx.set_deadlines(sitting.number, &[(EXPIRY.to_owned(), until)]),
         None => Ok(()),
     }
 }
 
 /// Corrected marks say that it was never earned. One that has ended stays so, whatever is corrected later.
-pub(super) fn take_back(turn: &Turn<'_>, sitting: i64) -> rusqlite::Result<()> {
-    turn.run("DELETE FROM certificate WHERE sitting = ?1 AND state = 'holds'", [sitting])?;
-    turn.expects(sitting, &[])
+pub(super) fn take_back(tx: &Transaction<'_>, sitting: i64) -> rusqlite::Result<()> {
+    tx.run("DELETE FROM certificate WHERE sitting = ?1 AND state = 'holds'", [sitting])?;
+    tx.set_deadlines(sitting, &[])
 }
 
-pub(super) fn expire(turn: &Turn<'_>, sitting: i64) -> rusqlite::Result<()> {
-    for held in those(turn.to, "sitting = ?1 AND state = 'holds'", [sitting])? {
-        turn.run("UPDATE certificate SET state = 'expired' WHERE sitting = ?1", [sitting])?;
-        tell(turn, (sitting, &held.person), "expired")?;
+pub(super) fn expire(tx: &Transaction<'_>, sitting: i64) -> rusqlite::Result<()> {
+    for held in those(tx.db, "sitting = ?1 AND state = 'holds'", [sitting])? {
+        tx.run("UPDATE certificate SET state = 'expired' WHERE sitting = ?1", [sitting])?;
+        tell(tx, (sitting, &held.person), "expired")?;
     }
     Ok(())
 }
 
 pub(super) fn revoke(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     trainer: &str,
     sitting: i64,
     reason: &str,
 ) -> Result<i64, Failure> {
     needs(!reason.is_empty(), "the reason is missing")?;
     fits("a reason", reason, TEXT_MAX)?;
-    let Some(one) = those(turn.to, "sitting = ?1 AND state = 'holds'", [sitting])?.pop() else {
+    let Some(one) = those(tx.db, "sitting = ?1 AND state = 'holds'", [sitting])?.pop() else {
         return refuse(ErrorCode::NotFound, format!("no certificate of sitting {sitting} holds"));
     };
     // An earlier one that was renewed would keep the skill.
     let same = "state = 'holds' AND person = ?1 AND name = ?2";
-    for held in those(turn.to, same, [&one.person, &one.name])? {
-        turn.run(
+    for held in those(tx.db, same, [&one.person, &one.name])? {
+        tx.run(
             "UPDATE certificate SET state = 'revoked', until_ms = ?2, revoker = ?3, reason = ?4
              WHERE sitting = ?1",
-            (held.sitting, turn.at, trainer, reason),
+            (held.sitting, tx.at, trainer, reason),
         )?;
-        turn.expects(held.sitting, &[])?;
-        tell(turn, (held.sitting, &held.person), "revoked")?;
+        tx.set_deadlines(held.sitting, &[])?;
+        tell(tx, (held.sitting, &held.person), "revoked")?;
     }
     Ok(sitting)
 }

@@ -7,12 +7,12 @@ use serde::{Deserialize, Serialize};
 
 use super::question::ExamQuestion;
 use super::samples::LearningSamples;
-use super::things::LearningThing;
+use super::items::LearningThing;
 
 /// An entry of the log.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum LearningEntry {
+pub enum TrainingCommand {
     /// What somebody does at the desk.
     Act(LearningAct),
     /// Questions for a bank, in a stored file of [`Line`]s.

@@ -1,32 +1,32 @@
 //! Learning: plans say who reads which courses and sits which exams; who passes gets a certificate.
 //!
-//! Read [`things`], [`question`] and [`entry`] first. `setup` and `bank` keep what trainers make, `samples` what a
-//! solution begins with. [`sitting`] is an exam from its start to its marks, on a [`paper`]; [`certificate`] is what
+//! Read [`items`], [`question`] and [`command`] first. `setup` and `bank` keep what trainers make, `samples` what a
+//! solution begins with. [`attempt`] is an exam from its start to its marks, on a [`paper`]; [`certificate`] is what
 //! comes of it. [`trainee`], [`analysis`] and [`sheets`] only read. `articles` is all that is known of knowledge.
 
 pub mod analysis;
 mod articles;
 pub mod bank;
 pub mod certificate;
-pub mod entry;
+pub mod command;
 pub mod paper;
 pub mod question;
 pub mod samples;
 pub mod setup;
 pub mod sheets;
-pub mod sitting;
+pub mod attempt;
 #[cfg(test)]
 mod tests;
-pub mod things;
+pub mod items;
 pub mod trainee;
 
 use tandem_center::directory::Role;
 use tandem_center::entry::Care;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_store::{Failure, Rules, Transaction, refuse};
 
 pub use self::certificate::certified;
-use self::entry::{LearningAct, LearningEntry, LearningResult};
-use crate::platform::{Failure, Subject, Turn, refuse};
+use self::command::{LearningAct, TrainingCommand, LearningResult};
 
 const DAY_MS: i64 = 86_400_000;
 
@@ -34,72 +34,72 @@ const DAY_MS: i64 = 86_400_000;
 #[derive(Debug)]
 pub struct Learning;
 
-impl Subject for Learning {
+impl Rules for Learning {
     const NAME: &str = "learning";
     const SCHEMA: &str = include_str!("schema.sql");
-    type Entry = LearningEntry;
-    type Done = LearningResult;
+    type Command = TrainingCommand;
+    type Output = LearningResult;
 
-    fn care(entry: &LearningEntry) -> Care {
+    fn care(entry: &TrainingCommand) -> Care {
         match entry {
             // They are many, and carry their own order.
-            LearningEntry::Act(LearningAct::Answer { .. }) => Care::Repeatable,
-            LearningEntry::Act(_) | LearningEntry::Import { .. } => Care::Once,
-            LearningEntry::Samples(_) => Care::OfAdministrator,
+            TrainingCommand::Act(LearningAct::Answer { .. }) => Care::Repeatable,
+            TrainingCommand::Act(_) | TrainingCommand::Import { .. } => Care::Once,
+            TrainingCommand::Samples(_) => Care::OfAdministrator,
         }
     }
 
-    fn noted(entry: &LearningEntry) -> (String, String) {
+    fn describe(entry: &TrainingCommand) -> (String, String) {
         let (verb, about) = match entry {
-            LearningEntry::Act(act) => act.noted(),
-            LearningEntry::Import { bank, .. } => ("import", *bank),
-            LearningEntry::Samples(_) => ("samples", 0),
+            TrainingCommand::Act(act) => act.describe(),
+            TrainingCommand::Import { bank, .. } => ("import", *bank),
+            TrainingCommand::Samples(_) => ("samples", 0),
         };
         (verb.to_owned(), about.to_string())
     }
 
-    fn apply(turn: &Turn<'_>, entry: LearningEntry) -> Result<LearningResult, Failure> {
+    fn apply(tx: &Transaction<'_>, entry: TrainingCommand) -> Result<LearningResult, Failure> {
         let needs = match &entry {
-            LearningEntry::Act(act) if !act.is_of_trainers() => Role::Handler,
-            LearningEntry::Act(_) | LearningEntry::Import { .. } => Role::Supervisor,
-            LearningEntry::Samples(_) => Role::Administrator,
+            TrainingCommand::Act(act) if !act.is_of_trainers() => Role::Handler,
+            TrainingCommand::Act(_) | TrainingCommand::Import { .. } => Role::Supervisor,
+            TrainingCommand::Samples(_) => Role::Administrator,
         };
-        let Some(by) = turn.by.filter(|(_, role)| *role >= needs) else {
+        let Some(by) = tx.by.filter(|(_, role)| *role >= needs) else {
             return refuse(ErrorCode::WrongRole, "your role does not allow this");
         };
         match entry {
-            LearningEntry::Act(act) => apply(turn, by, act).map(LearningResult::of),
-            LearningEntry::Import { bank, file } => bank::import(turn, bank, &file),
-            LearningEntry::Samples(samples) => samples::make(turn, samples).map(LearningResult::of),
+            TrainingCommand::Act(act) => apply(tx, by, act).map(LearningResult::of),
+            TrainingCommand::Import { bank, file } => bank::import(tx, bank, &file),
+            TrainingCommand::Samples(samples) => samples::make(tx, samples).map(LearningResult::of),
         }
     }
 
-    fn fire(turn: &Turn<'_>, sitting: i64, kind: &str) -> Result<(), Failure> {
+    fn fire(tx: &Transaction<'_>, sitting: i64, kind: &str) -> Result<(), Failure> {
         match kind {
-            certificate::EXPIRY => Ok(certificate::expire(turn, sitting)?),
-            _ => sitting::end(turn, sitting),
+            certificate::EXPIRY => Ok(certificate::expire(tx, sitting)?),
+            _ => attempt::end(tx, sitting),
         }
     }
 }
 
-fn apply(turn: &Turn<'_>, (person, role): (&str, Role), act: LearningAct) -> Result<i64, Failure> {
+fn apply(tx: &Transaction<'_>, (person, role): (&str, Role), act: LearningAct) -> Result<i64, Failure> {
     match act {
-        LearningAct::Save { number, version, thing } => setup::save(turn, (number, version), thing),
-        LearningAct::Remove { number } => setup::remove(turn, number),
+        LearningAct::Save { number, version, thing } => setup::save(tx, (number, version), thing),
+        LearningAct::Remove { number } => setup::remove(tx, number),
         LearningAct::SaveQuestion { bank, number, version, question } => {
-            bank::save(turn, bank, (number, version), question)
+            bank::save(tx, bank, (number, version), question)
         }
-        LearningAct::RemoveQuestion { bank, number } => bank::remove(turn, bank, number),
-        LearningAct::Read { course, article } => setup::tick(turn, person, course, article),
-        LearningAct::Start { exam } => sitting::start(turn, (person, role.into()), exam),
+        LearningAct::RemoveQuestion { bank, number } => bank::remove(tx, bank, number),
+        LearningAct::Read { course, article } => setup::tick(tx, person, course, article),
+        LearningAct::Start { exam } => attempt::start(tx, (person, role.into()), exam),
         LearningAct::Answer { sitting, place, answer } => {
-            sitting::answer(turn, person, (sitting, place), answer)
+            attempt::answer(tx, person, (sitting, place), answer)
         }
-        LearningAct::HandIn { sitting } => sitting::hand_in(turn, person, sitting),
-        LearningAct::Mark { sitting, marks } => sitting::mark(turn, person, sitting, &marks),
-        LearningAct::GiveBack { sitting } => sitting::give_back(turn, person, sitting),
+        LearningAct::HandIn { sitting } => attempt::hand_in(tx, person, sitting),
+        LearningAct::Mark { sitting, marks } => attempt::mark(tx, person, sitting, &marks),
+        LearningAct::GiveBack { sitting } => attempt::give_back(tx, person, sitting),
         LearningAct::Revoke { sitting, reason } => {
-            certificate::revoke(turn, person, sitting, reason.trim())
+            certificate::revoke(tx, person, sitting, reason.trim())
         }
     }
 }

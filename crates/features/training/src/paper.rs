@@ -9,14 +9,14 @@ use rusqlite::{Connection, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::words::Role;
+use tandem_store::{Transaction, all, json, of_json};
 
 use super::certificate::{self, Certificate};
-use super::entry::SittingAnswer;
+use super::command::SittingAnswer;
 use super::question::{ExamQuestion, ExamQuestionKind};
-use super::sitting::{self, Sitting};
-use super::things::{CourseStep, Exam};
+use super::attempt::{self, Sitting};
+use super::items::{CourseStep, Exam};
 use super::{articles, bank};
-use crate::platform::{Turn, all, json, of_json};
 
 /// A sitting with its paper.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
@@ -113,7 +113,7 @@ pub fn read(
     (person, role): (&str, Role),
     number: i64,
 ) -> rusqlite::Result<Option<SittingPaper>> {
-    let found = sitting::those(from, "number = ?1", [number])?.pop();
+    let found = attempt::those(from, "number = ?1", [number])?.pop();
     let Some(sitting) = found.filter(|of| of.person == person || role >= Role::Supervisor) else {
         return Ok(None);
     };
@@ -139,10 +139,10 @@ pub fn read(
 }
 
 /// Writes the paper of a new sitting, and answers what it is worth.
-pub(super) fn draw(turn: &Turn<'_>, sitting: i64, exam: &Exam) -> rusqlite::Result<f64> {
-    let (mut lot, mut revisions) = (Lot(turn.index as u64), Vec::new());
+pub(super) fn draw(tx: &Transaction<'_>, sitting: i64, exam: &Exam) -> rusqlite::Result<f64> {
+    let (mut lot, mut revisions) = (Random(tx.index as u64), Vec::new());
     for part in &exam.parts {
-        let pool = bank::pool(turn.to, part)?;
+        let pool = bank::pool(tx.db, part)?;
         let mut drawn = lot.order(pool.len());
         drawn.truncate(part.count.unwrap_or(usize::MAX));
         if !exam.shuffles {
@@ -154,12 +154,12 @@ pub(super) fn draw(turn: &Turn<'_>, sitting: i64, exam: &Exam) -> rusqlite::Resu
     for (place, revision) in (0u32..).zip(revisions) {
         let text = "SELECT body FROM exam_question WHERE revision = ?1";
         let question: ExamQuestion =
-            turn.to.prepare_cached(text)?.query_row([revision], |row| of_json(row, 0))?;
+            tx.db.prepare_cached(text)?.query_row([revision], |row| of_json(row, 0))?;
         let shown = match exam.shuffles && !question.options.is_empty() {
             true => lot.order(question.choices()),
             false => (0..question.choices()).collect(),
         };
-        turn.run(
+        tx.run(
             "INSERT INTO exam_answer VALUES (?1, ?2, ?3, ?4, ?5, NULL, NULL, '')",
             params![sitting, place, revision, json(&shown), json(&SittingAnswer::default())],
         )?;
@@ -169,9 +169,9 @@ pub(super) fn draw(turn: &Turn<'_>, sitting: i64, exam: &Exam) -> rusqlite::Resu
 }
 
 /// SplitMix64. It is written out here because nodes of all versions must draw the same.
-pub(super) struct Lot(pub(super) u64);
+pub(super) struct Random(pub(super) u64);
 
-impl Lot {
+impl Random {
     pub(super) fn below(&mut self, count: usize) -> usize {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);

@@ -8,11 +8,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
+use tandem_store::{Failure, Transaction, all, of_json, refuse};
 
 use super::question::{ExamQuestion, ExamQuestionKind};
-use super::things::{Course, CourseStep, Exam, ExamBank, ExamPart, LearningPlan, LearningThing};
+use super::items::{Course, CourseStep, Exam, ExamBank, ExamPart, LearningPlan, LearningThing};
 use super::{DAY_MS, bank, setup, sheets};
-use crate::platform::{Failure, Turn, all, of_json, refuse};
 
 /// What the exam draws. No texts, so that a newcomer has a result without a trainer.
 const PAPER: [(ExamQuestionKind, usize); 3] =
@@ -76,14 +76,14 @@ pub struct LearningWording {
 }
 
 /// Answers the number of the exam.
-pub(super) fn make(turn: &Turn<'_>, samples: LearningSamples) -> Result<i64, Failure> {
+pub(super) fn make(tx: &Transaction<'_>, samples: LearningSamples) -> Result<i64, Failure> {
     let made = "SELECT body FROM learning_thing WHERE kind = ?1";
     let once = format!("samples {}", tandem_protocol::words::word(&samples.language));
-    if let Some(exam) = all(turn.to, made, [&once], |row| of_json(row, 0))?.pop() {
+    if let Some(exam) = all(tx.db, made, [&once], |row| of_json(row, 0))?.pop() {
         return Ok(exam);
     }
     let LearningSamples { title, certificate, language, articles, questions } = samples;
-    let new = |thing| setup::save(turn, (None, None), thing);
+    let new = |thing| setup::save(tx, (None, None), thing);
     let mut lines = Vec::new();
     for (at, sample) in (1..).zip(questions) {
         let named = |error: ErrorBody| {
@@ -100,7 +100,7 @@ pub(super) fn make(turn: &Turn<'_>, samples: LearningSamples) -> Result<i64, Fai
     if parts.is_empty() {
         parts.extend(part((ExamQuestionKind::Text, 5)));
     }
-    bank::take(turn, bank, lines)?;
+    bank::take(tx, bank, lines)?;
     let steps: BTreeMap<i64, String> = articles.into_iter().map(|(key, of)| (of, key)).collect();
     let steps: Vec<_> =
         steps.into_iter().map(|(article, title)| CourseStep { article, title }).collect();
@@ -123,9 +123,9 @@ pub(super) fn make(turn: &Turn<'_>, samples: LearningSamples) -> Result<i64, Fai
         people: Vec::new(),
         courses: course.into_iter().collect(),
         exams: vec![exam],
-        due: Some(turn.at + 30 * DAY_MS),
+        due: Some(tx.at + 30 * DAY_MS),
     }))?;
-    turn.run("INSERT INTO learning_thing VALUES (NULL, ?3, ?1, ?2)", (turn.index, exam, once))?;
+    tx.run("INSERT INTO learning_thing VALUES (NULL, ?3, ?1, ?2)", (tx.index, exam, once))?;
     Ok(exam)
 }
 

@@ -4,12 +4,12 @@ use rusqlite::{Connection, OptionalExtension as _, Row};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_store::events::Audience;
+use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
 
-use super::sitting::{self, Sitting};
-use super::things::{Course, Exam, ExamBank, Kept, LearningPlan, LearningThing, Thing};
+use super::attempt::{self, Sitting};
+use super::items::{Course, Exam, ExamBank, Kept, LearningPlan, LearningThing, Thing};
 use super::{articles, bank, needs};
-use crate::platform::news::Audience;
-use crate::platform::{Failure, Turn, all, json, of_json, refuse};
 
 /// Banks, courses, exams and plans together: every page of learning reads them all.
 const THINGS_MAX: i64 = 2_000;
@@ -43,7 +43,7 @@ pub fn read(from: &Connection) -> rusqlite::Result<LearningSetup> {
         courses: courses(from)?,
         exams: every(from)?,
         plans: every(from)?,
-        to_mark: sitting::those(from, &to_mark, [])?,
+        to_mark: attempt::those(from, &to_mark, [])?,
     })
 }
 
@@ -85,56 +85,56 @@ pub(super) fn is_seen(present: i64, seen: Option<i64>) -> Result<(), ErrorBody> 
 }
 
 pub(super) fn save(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     which: (Option<i64>, Option<i64>),
     mut thing: LearningThing,
 ) -> Result<i64, Failure> {
     thing.check()?;
     match thing {
-        LearningThing::Bank(bank) => write(turn, which, &bank),
+        LearningThing::Bank(bank) => write(tx, which, &bank),
         LearningThing::Course(mut course) => {
             for step in &mut course.steps {
-                *step = articles::step(turn.to, step.article, step.title.trim())?;
+                *step = articles::step(tx.db, step.article, step.title.trim())?;
                 needs(!step.title.is_empty(), format!("there is no article {}", step.article))?;
             }
-            write(turn, which, &course)
+            write(tx, which, &course)
         }
         LearningThing::Exam(exam) => {
-            bank::can_fill(turn.to, &exam)?;
-            write(turn, which, &exam)
+            bank::can_fill(tx.db, &exam)?;
+            write(tx, which, &exam)
         }
         LearningThing::Plan(plan) => {
-            plan.courses.iter().try_for_each(|of| one::<Course>(turn.to, *of).map(drop))?;
-            plan.exams.iter().try_for_each(|of| one::<Exam>(turn.to, *of).map(drop))?;
-            write(turn, which, &plan)
+            plan.courses.iter().try_for_each(|of| one::<Course>(tx.db, *of).map(drop))?;
+            plan.exams.iter().try_for_each(|of| one::<Exam>(tx.db, *of).map(drop))?;
+            write(tx, which, &plan)
         }
     }
 }
 
 fn write<T: Thing>(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     (number, version): (Option<i64>, Option<i64>),
     thing: &T,
 ) -> Result<i64, Failure> {
     if let Some(number) = number {
-        is_seen(one::<T>(turn.to, number)?.version, version)?;
+        is_seen(one::<T>(tx.db, number)?.version, version)?;
     } else {
         let count = "SELECT count(*) FROM learning_thing";
-        let count: i64 = turn.to.query_row(count, [], |row| row.get(0))?;
+        let count: i64 = tx.db.query_row(count, [], |row| row.get(0))?;
         let full = format!("there are {THINGS_MAX} banks, courses, exams and plans: remove some");
         needs(count < THINGS_MAX, full)?;
     }
-    let values = (number, T::KIND, turn.index, json(thing));
-    turn.run("INSERT OR REPLACE INTO learning_thing VALUES (?1, ?2, ?3, ?4)", values)?;
-    let number = turn.to.last_insert_rowid();
-    turn.tells(number, "set-up", &Audience::default())?;
+    let values = (number, T::KIND, tx.index, json(thing));
+    tx.run("INSERT OR REPLACE INTO learning_thing VALUES (?1, ?2, ?3, ?4)", values)?;
+    let number = tx.db.last_insert_rowid();
+    tx.publish(number, "set-up", &Audience::default())?;
     Ok(number)
 }
 
-pub(super) fn remove(turn: &Turn<'_>, number: i64) -> Result<i64, Failure> {
-    let exams = every::<Exam>(turn.to)?.into_iter().map(|exam| exam.it);
+pub(super) fn remove(tx: &Transaction<'_>, number: i64) -> Result<i64, Failure> {
+    let exams = every::<Exam>(tx.db)?.into_iter().map(|exam| exam.it);
     let exams = exams.filter(|exam| exam.parts.iter().any(|part| part.bank == number));
-    let plans = every::<LearningPlan>(turn.to)?.into_iter().map(|plan| plan.it);
+    let plans = every::<LearningPlan>(tx.db)?.into_iter().map(|plan| plan.it);
     let plans = plans.filter(|plan| plan.courses.contains(&number) || plan.exams.contains(&number));
     let mut users = (exams.map(|exam| format!("the exam “{}”", exam.title)))
         .chain(plans.map(|plan| format!("the plan “{}”", plan.title)));
@@ -142,25 +142,25 @@ pub(super) fn remove(turn: &Turn<'_>, number: i64) -> Result<i64, Failure> {
         return refuse(ErrorCode::Conflict, format!("{user} needs this"));
     }
     let gone = "DELETE FROM learning_thing WHERE number = ?1 AND kind NOT GLOB 'samples *'";
-    if turn.to.execute(gone, [number])? == 0 {
+    if tx.db.execute(gone, [number])? == 0 {
         return refuse(ErrorCode::NotFound, format!("nothing has the number {number}"));
     }
-    turn.run("UPDATE exam_question SET bank = NULL WHERE bank = ?1", [number])?;
-    turn.tells(number, "set-up", &Audience::default())?;
+    tx.run("UPDATE exam_question SET bank = NULL WHERE bank = ?1", [number])?;
+    tx.publish(number, "set-up", &Audience::default())?;
     Ok(number)
 }
 
 /// The first time stays.
 pub(super) fn tick(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     person: &str,
     course: i64,
     article: i64,
 ) -> Result<i64, Failure> {
-    if one::<Course>(turn.to, course)?.it.steps.iter().all(|step| step.article != article) {
+    if one::<Course>(tx.db, course)?.it.steps.iter().all(|step| step.article != article) {
         return refuse(ErrorCode::NotFound, format!("the course has no article {article}"));
     }
-    let values = (person, course, article, turn.at);
-    turn.run("INSERT OR IGNORE INTO course_read VALUES (?1, ?2, ?3, ?4)", values)?;
+    let values = (person, course, article, tx.at);
+    tx.run("INSERT OR IGNORE INTO course_read VALUES (?1, ?2, ?3, ?4)", values)?;
     Ok(course)
 }

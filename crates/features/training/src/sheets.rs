@@ -7,18 +7,18 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
+use tandem_store::sheets::escape::plain;
+use tandem_store::refuse;
+use tandem_store::words::narrow;
+use tandem_store::sheets::digits::counted;
+use tandem_store::sheets::sheet::{self, Row, Rows, SheetError};
+use tandem_store::sheets::workbook;
 
 use super::bank::QUESTIONS_MAX;
-use super::entry::Line;
+use super::command::Line;
 use super::needs;
 use super::question::{ExamQuestion, ExamQuestionKind, OPTIONS_MAX, letter};
-use super::things::Kept;
-use crate::export::plain;
-use crate::platform::refuse;
-use crate::platform::words::narrow;
-use crate::tables::digits::counted;
-use crate::tables::sheet::{self, Row, Rows, SheetError};
-use crate::tables::workbook;
+use super::items::Kept;
 
 /// Rows among which the headings are: above them stand titles.
 const TITLES_MAX: usize = 20;

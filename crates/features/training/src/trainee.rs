@@ -9,13 +9,13 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::words::Role;
+use tandem_store::all;
 
 use super::DAY_MS;
 use super::certificate::{self, Certificate, CertificateState};
 use super::setup::{courses, every};
-use super::sitting::{self, Sitting, SittingState};
-use super::things::{Course, Exam, Kept, LearningPlan};
-use crate::platform::all;
+use super::attempt::{self, Sitting, SittingState};
+use super::items::{Course, Exam, Kept, LearningPlan};
 
 /// So long before a certificate expires its exam may be sat again, so that no calls are missed in between.
 const RENEWAL_MS: i64 = 30 * DAY_MS;
@@ -240,7 +240,7 @@ impl<'a> Files<'a> {
             all(self.from, read, [person], |row| Ok(((row.get(0)?, row.get(1)?), row.get(2)?)));
         Ok(Deeds {
             read: read?.into_iter().collect(),
-            sittings: sitting::those(self.from, "person = ?1 ORDER BY number", [person])?,
+            sittings: attempt::those(self.from, "person = ?1 ORDER BY number", [person])?,
             certificates: certificate::of(self.from, person)?,
         })
     }

@@ -3,13 +3,13 @@
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
 use tandem_settings::config::orders::{Occasion, Verb};
+use tandem_store::{Failure, refuse};
 
-use super::entry::{OrderAct, OrderResult};
-use super::fields::{NAME_LETTERS_MAX, TEXT_LETTERS_MAX, tidy};
+use super::command::{OrderAct, OrderResult};
+use super::fields::{NAME_CHARACTERS_MAX, TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, DISSATISFIED, Ending, Extension, OrderState, WorkOrder};
 use super::rights::{fits, next_stages};
 use super::work::{Step, Work, missing};
-use crate::platform::{Failure, refuse};
 
 /// Verbs that only add to the history: they need no version, and spoil nobody's.
 const ADDING: [Verb; 3] = [Verb::Note, Verb::Urge, Verb::Call];
@@ -28,7 +28,7 @@ impl Work<'_> {
             return Err(missing(number).into());
         }
         self.allow(verb, &order)?;
-        act.text = tidy("the text", &act.text, TEXT_LETTERS_MAX)?;
+        act.text = tidy("the text", &act.text, TEXT_CHARACTERS_MAX)?;
         if act.text.is_empty()
             && (needs_words(verb, &order) || verb == Verb::Note && act.files.is_empty())
         {
@@ -73,9 +73,9 @@ impl Work<'_> {
         if order.merged_into.is_some() && order.concealed {
             act.text = order.reporter.masked(&act.text);
         }
-        let (mut order, what) = (order::target(self.turn.to, order)?, word(&act.verb));
+        let (mut order, what) = (order::target(self.tx.db, order)?, word(&act.verb));
         let (number, call) =
-            (order.number, tidy("the call", &act.call.unwrap_or_default(), NAME_LETTERS_MAX)?);
+            (order.number, tidy("the call", &act.call.unwrap_or_default(), NAME_CHARACTERS_MAX)?);
         if act.verb == Verb::Urge {
             if !call.is_empty() && self.has_step(number, &what, &call)? {
                 return Ok(OrderResult { number, version: order.version, taken: 0 });
@@ -83,7 +83,7 @@ impl Work<'_> {
             order.urged += 1;
             self.remind(&order, Occasion::Urged)?;
             for part in order::those(
-                self.turn.to,
+                self.tx.db,
                 "parent = ?1 AND ending IS NULL ORDER BY number",
                 [number],
             )? {
@@ -93,7 +93,7 @@ impl Work<'_> {
                 )?;
             }
         } else {
-            self.turn.tells(number, &what, &self.audience(&order, &[]))?;
+            self.tx.publish(number, &what, &self.audience(&order, &[]))?;
         }
         self.attach(&mut order, act.files)?;
         self.step(number, &what, &call, &act.text)?;
@@ -111,7 +111,7 @@ impl Work<'_> {
             }
             Verb::Merge => {
                 let other = needed(act.into, "the order to merge into")?;
-                act.into.insert(order::target(self.turn.to, self.load(other)?)?.number).to_string()
+                act.into.insert(order::target(self.tx.db, self.load(other)?)?.number).to_string()
             }
             Verb::Edit => {
                 act.text = self.edit(order, needed(act.edited.take(), "the edited order")?)?;
@@ -128,7 +128,7 @@ impl Work<'_> {
     }
 
     fn follow(&self, order: &mut WorkOrder, act: OrderAct) -> Step {
-        let by = self.turn.person().map(str::to_owned);
+        let by = self.tx.person().map(str::to_owned);
         match act.verb {
             Verb::Open | Verb::Edit | Verb::Note | Verb::Urge | Verb::Call => (),
             Verb::Review => self.reviewed(order)?,
@@ -158,7 +158,7 @@ impl Work<'_> {
                     .assigned
                     .zip(terms.kind.return_due)
                     .map(|(from, of)| terms.due(from, of.get()).at);
-                if act.verb == Verb::Return && until.is_some_and(|until| until < self.turn.at) {
+                if act.verb == Verb::Return && until.is_some_and(|until| until < self.tx.at) {
                     return refuse(
                         ErrorCode::WrongState,
                         "the time to return it is over: ask a dispatcher to retract it",
@@ -167,7 +167,7 @@ impl Work<'_> {
                 self.withdraw(order)?;
                 self.unassign(order)?;
             }
-            Verb::Extend if order.next_due <= self.turn.at => {
+            Verb::Extend if order.next_due <= self.tx.at => {
                 return refuse(
                     ErrorCode::WrongState,
                     "more time is asked for before the time is over",
@@ -194,7 +194,7 @@ impl Work<'_> {
     fn end(&self, order: &mut WorkOrder, words: &str, ending: Ending) -> Step {
         self.withdraw(order)?;
         if order.answered.is_none() {
-            order.handler = self.turn.person().map(str::to_owned);
+            order.handler = self.tx.person().map(str::to_owned);
             self.answer(
                 order,
                 words,
@@ -223,7 +223,7 @@ impl Work<'_> {
             return Ok(());
         }
         let text = "SELECT count(*) FROM order_step WHERE work_order = ?1 AND what = 'rate'";
-        let ratings: u16 = self.turn.to.query_row(text, [order.number], |row| row.get(0))?;
+        let ratings: u16 = self.tx.db.query_row(text, [order.number], |row| row.get(0))?;
         if act.score <= Some(DISSATISFIED) && ratings <= self.terms(order)?.kind.redos.get() {
             return self.redo(order, &act.text);
         }

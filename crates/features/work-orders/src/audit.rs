@@ -1,8 +1,7 @@
 //! The proof that no order is lost, and that none waits without a clock: the rows against each other and their count.
 
 use rusqlite::Connection;
-
-use crate::platform::all;
+use tandem_store::all;
 
 /// Orders of one kind of fault that are named.
 const NAMED_MAX: usize = 100;

@@ -1,36 +1,36 @@
 //! What happens to orders without anybody's verb: a deadline comes, a calendar is published, a unit is removed.
 
 use tandem_settings::config::orders::Occasion;
+use tandem_store::events::Audience;
+use tandem_store::{Failure, Transaction, all, json};
 
-use super::entry::OrderResult;
+use super::command::OrderResult;
 use super::order;
 use super::setup::Setup;
 use super::work::{FORGET, Step, Work};
-use crate::platform::news::Audience;
-use crate::platform::{Failure, Turn, all, json};
 
-pub(super) fn set_up(turn: &Turn<'_>, setup: &Setup, seen: i64) -> Result<OrderResult, Failure> {
-    let (version, before) = Setup::latest(turn.to)?;
+pub(super) fn set_up(tx: &Transaction<'_>, setup: &Setup, seen: i64) -> Result<OrderResult, Failure> {
+    let (version, before) = Setup::latest(tx.db)?;
     if seen < version || before == *setup {
         return Ok(OrderResult::default());
     }
-    turn.run("INSERT INTO order_setup VALUES (?1, ?2)", (turn.index, json(setup)))?;
+    tx.run("INSERT INTO order_setup VALUES (?1, ?2)", (tx.index, json(setup)))?;
     let watching =
         before.units.iter().chain(&setup.units).flat_map(|unit| unit.members()).map(str::to_owned);
-    turn.tells(0, "set-up", &Audience { watching: watching.collect(), ..Audience::default() })?;
+    tx.publish(0, "set-up", &Audience { watching: watching.collect(), ..Audience::default() })?;
     let has_lost_units =
         before.units.iter().any(|unit| setup.unit(Some(unit.id.as_str())).is_none());
     if has_lost_units || before.calendars != setup.calendars {
-        let work = Work::of(turn)?;
+        let work = Work::of(tx)?;
         // Merged ones first: their targets have their dates.
         let text =
             "SELECT number FROM work_order INDEXED BY order_unanswered WHERE answered_ms IS NULL
                     ORDER BY merged_into IS NULL, number";
-        all(turn.to, text, [], |row| row.get(0))?
+        all(tx.db, text, [], |row| row.get(0))?
             .into_iter()
             .try_for_each(|number| work.look_again(number))?;
     }
-    Ok(OrderResult { version: turn.index, ..OrderResult::default() })
+    Ok(OrderResult { version: tx.index, ..OrderResult::default() })
 }
 
 impl Work<'_> {
@@ -46,7 +46,7 @@ impl Work<'_> {
         }
         if order.due.at != before {
             self.step(number, "recounted", &before.to_string(), "")?;
-            self.turn.tells(number, "recounted", &self.audience(&order, &[]))?;
+            self.tx.publish(number, "recounted", &self.audience(&order, &[]))?;
         }
         Ok(())
     }
@@ -59,7 +59,7 @@ impl Work<'_> {
         self.step(number, what, clock, "")?;
         let (order, on) =
             (self.load(number)?, serde_json::from_value(what.into()).unwrap_or(Occasion::Overdue));
-        let target = order::target(self.turn.to, order)?;
+        let target = order::target(self.tx.db, order)?;
         // Of a thousand merged ones, the first is enough for whoever works on them.
         if target.number != number {
             let own = format!("caller {}", target.due.count);
@@ -75,14 +75,14 @@ impl Work<'_> {
 
     /// With its parts and what was merged into them.
     fn forget(&self, number: i64) -> Step {
-        let (turn, mut going) = (self.turn, vec![number]);
+        let (tx, mut going) = (self.tx, vec![number]);
         while let Some(number) = going.pop() {
             let below = "SELECT number FROM work_order WHERE parent = ?1 OR merged_into = ?1 ORDER BY number";
-            going.extend(all(turn.to, below, [number], |row| row.get::<_, i64>(0))?);
-            turn.run("DELETE FROM work_order WHERE number = ?1", [number])?;
-            turn.run("DELETE FROM order_step WHERE work_order = ?1", [number])?;
-            turn.run("UPDATE order_count SET forgotten = forgotten + 1", [])?;
-            turn.forgets(number)?;
+            going.extend(all(tx.db, below, [number], |row| row.get::<_, i64>(0))?);
+            tx.run("DELETE FROM work_order WHERE number = ?1", [number])?;
+            tx.run("DELETE FROM order_step WHERE work_order = ?1", [number])?;
+            tx.run("UPDATE order_count SET forgotten = forgotten + 1", [])?;
+            tx.forget(number)?;
         }
         Ok(())
     }

@@ -12,7 +12,7 @@ use super::setup::Setup;
 /// An entry.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum OrderEntry {
+pub enum OrderCommand {
     /// This was configured when the log was at `seen`. Nothing if another one was set up since.
     SetUp { setup: Box<Setup>, seen: i64 },
     /// An order is opened.

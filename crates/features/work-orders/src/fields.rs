@@ -3,19 +3,19 @@
 use tandem_center::calendar::Date;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::config::orders::{Holds, OrderField};
+use tandem_store::refuse;
+use tandem_store::words::narrow;
 
 use super::setup::squeezed;
-use crate::platform::refuse;
-use crate::platform::words::narrow;
 
 /// Characters of what a caller wants, a reply or a note.
-pub(super) const TEXT_LETTERS_MAX: usize = 20_000;
+pub(super) const TEXT_CHARACTERS_MAX: usize = 20_000;
 
 /// Characters of a field.
-pub(super) const VALUE_LETTERS_MAX: usize = 2_000;
+pub(super) const VALUE_CHARACTERS_MAX: usize = 2_000;
 
 /// Characters of a name, a number or a reference.
-pub(super) const NAME_LETTERS_MAX: usize = 255;
+pub(super) const NAME_CHARACTERS_MAX: usize = 255;
 
 const MONTHS: [&str; 12] =
     ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
@@ -44,7 +44,7 @@ pub(super) fn label(field: &OrderField) -> &str {
 
 /// What a field keeps of what was written.
 pub(super) fn value(field: &OrderField, written: &str) -> Result<String, ErrorBody> {
-    let (name, written) = (label(field), tidy(label(field), written, VALUE_LETTERS_MAX)?);
+    let (name, written) = (label(field), tidy(label(field), written, VALUE_CHARACTERS_MAX)?);
     let wrong = |what: &str| {
         ErrorBody::new(ErrorCode::NotAllowed, format!("{name}: {written:?} is {what}"))
     };

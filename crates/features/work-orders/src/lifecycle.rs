@@ -3,16 +3,16 @@
 //! Asks nobody's rights. What is moved here is saved by whoever moved it, with [`Work::commit`].
 
 use tandem_settings::config::orders::{Occasion, Office, OrderCheck, Unit};
+use tandem_store::Failure;
 
-use super::entry::{NewOrder, OrderResult, PartnerMessage};
+use super::command::{NewOrder, OrderResult, PartnerMessage};
 use super::order::{self, Ending, Extension, OrderState, Reporter, WorkOrder};
 use super::work::{Step, Work};
-use crate::platform::Failure;
 
 impl Work<'_> {
     /// Saves an order in a new version and tells the desks. The last part that closes wakes its parent.
     pub(super) fn commit(&self, order: &mut WorkOrder, what: &str) -> Result<OrderResult, Failure> {
-        let before = order::read(self.turn.to, order.number)?;
+        let before = order::read(self.tx.db, order.number)?;
         let turn_of =
             |of: &WorkOrder| match of.is_with_unit() && of.extension == Some(Extension::Asked) {
                 true => Some(Office::Dispatcher),
@@ -23,8 +23,8 @@ impl Work<'_> {
         audience
             .watching
             .extend(before.iter().flat_map(|before| self.people(Office::Unit, before)));
-        self.turn.tells(order.number, what, &audience)?;
-        order.version = self.turn.index;
+        self.tx.publish(order.number, what, &audience)?;
+        order.version = self.tx.index;
         let saved = self.save(order)?;
         if let (Some(parent), OrderState::Closed) = (order.parent, order.state) {
             self.gather(parent)?;
@@ -33,7 +33,7 @@ impl Work<'_> {
     }
 
     fn gather(&self, parent: i64) -> Step {
-        let parts = order::those(self.turn.to, "parent = ?1 ORDER BY number", [parent])?;
+        let parts = order::those(self.tx.db, "parent = ?1 ORDER BY number", [parent])?;
         let mut parent = self.load(parent)?;
         if parent.state == OrderState::Split && parts.iter().all(|part| part.closed.is_some()) {
             let answers: Vec<String> = parts.into_iter().filter_map(|part| part.answer).collect();
@@ -74,7 +74,7 @@ impl Work<'_> {
 
     /// The unit's clock starts; the caller's goes on, also if it had stopped.
     pub(super) fn assign(&self, order: &mut WorkOrder, unit: &Unit, words: &str) -> Step {
-        let (terms, at) = (self.terms(order)?, self.turn.at);
+        let (terms, at) = (self.terms(order)?, self.tx.at);
         self.unanswer(order)?;
         order.concealed |=
             terms.kind.confidential && order.unit.as_deref() != Some(unit.id.as_str());
@@ -151,14 +151,14 @@ impl Work<'_> {
 
     pub(super) fn close(&self, order: &mut WorkOrder, ending: Ending) {
         (order.state, order.ending, order.closed) =
-            (OrderState::Closed, Some(ending), Some(self.turn.at));
+            (OrderState::Closed, Some(ending), Some(self.tx.at));
     }
 
     /// The caller's clock stops and they are told, and so is everybody whose order was merged into this one.
     pub(super) fn answer(&self, order: &mut WorkOrder, answer: &str, on: Occasion) -> Step {
         let for_others = order.reporter.masked(answer);
         self.answer_one(order, answer, on)?;
-        for mut other in order::merged(self.turn.to, order.number)? {
+        for mut other in order::merged(self.tx.db, order.number)? {
             self.answer_one(&mut other, &for_others, on)?;
             self.save(&mut other)?;
         }
@@ -166,7 +166,7 @@ impl Work<'_> {
     }
 
     fn answer_one(&self, order: &mut WorkOrder, answer: &str, on: Occasion) -> Step {
-        (order.answer, order.answered) = (Some(answer.to_owned()), Some(self.turn.at));
+        (order.answer, order.answered) = (Some(answer.to_owned()), Some(self.tx.at));
         let Some((partner, reference)) = sender(order).zip(order.reference.clone()) else {
             return self.notify_caller(order, on);
         };
@@ -182,7 +182,7 @@ impl Work<'_> {
     pub(super) fn unanswer(&self, order: &mut WorkOrder) -> Step {
         if order.answered.take().is_some() {
             order.answer = None;
-            for other in order::merged(self.turn.to, order.number)? {
+            for other in order::merged(self.tx.db, order.number)? {
                 self.save(&mut WorkOrder { answer: None, answered: None, ..other })?;
             }
         }
@@ -201,7 +201,7 @@ impl Work<'_> {
         {
             audience.asked.extend(unit.leaders.iter().map(ToString::to_string));
         }
-        self.turn.tells(order.number, &tandem_protocol::words::word(&on), &audience)?;
+        self.tx.publish(order.number, &tandem_protocol::words::word(&on), &audience)?;
         self.notify(order, on, &audience.asked)
     }
 }

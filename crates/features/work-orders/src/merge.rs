@@ -5,11 +5,11 @@
 
 use tandem_protocol::error::ErrorCode;
 use tandem_settings::config::orders::Occasion;
+use tandem_store::refuse;
 
-use super::fields::{TEXT_LETTERS_MAX, tidy};
+use super::fields::{TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, Ending, MERGED, OrderState, WorkOrder};
 use super::work::{Step, Work, missing};
-use crate::platform::refuse;
 
 /// Orders that are merged into one: a district without water. Each is written to when it is answered.
 const MERGED_MAX: i64 = 2_000;
@@ -23,7 +23,7 @@ impl Work<'_> {
             return Err(missing(into).into());
         }
         let mut count =
-            self.turn.to.prepare_cached(&format!("{MERGED} SELECT count(*) FROM merged"))?;
+            self.tx.db.prepare_cached(&format!("{MERGED} SELECT count(*) FROM merged"))?;
         let mut count = |of: i64| count.query_row([of], |row| row.get::<_, i64>(0));
         let why = if into == order.number {
             "an order is not merged into itself".to_owned()
@@ -53,7 +53,7 @@ impl Work<'_> {
 
     /// An order has come to another one, or left it. Whoever works on that has its clock, or has it no more.
     pub(super) fn tell_target(&self, other: i64, order: &WorkOrder) -> Step {
-        let mut target = order::target(self.turn.to, self.load(other)?)?;
+        let mut target = order::target(self.tx.db, self.load(other)?)?;
         let what = if order.merged_into.is_some() { "joined" } else { "left" };
         self.step(target.number, what, &order.number.to_string(), "")?;
         self.commit(&mut target, what).map(drop)
@@ -71,7 +71,7 @@ impl Work<'_> {
         for text in texts {
             let WorkOrder { kind, setup, fields, files, major, reporter, concealed, due, .. } =
                 order.clone();
-            let (text, parent) = (tidy("a part", text, TEXT_LETTERS_MAX)?, Some(order.number));
+            let (text, parent) = (tidy("a part", text, TEXT_CHARACTERS_MAX)?, Some(order.number));
             let (source, state) = ("split".to_owned(), OrderState::Unassigned);
             let mut part = WorkOrder {
                 kind,

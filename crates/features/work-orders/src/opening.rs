@@ -8,15 +8,15 @@ use std::collections::BTreeMap;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
 use tandem_settings::config::orders::{Holds, Occasion, OrderCheck, OrderField, OrderType, Verb};
+use tandem_store::{Failure, refuse};
 
-use super::course::sender;
-use super::entry::{NewOrder, OrderResult};
-use super::fields::{self, NAME_LETTERS_MAX, TEXT_LETTERS_MAX, VALUE_LETTERS_MAX, label, tidy};
+use super::lifecycle::sender;
+use super::command::{NewOrder, OrderResult};
+use super::fields::{self, NAME_CHARACTERS_MAX, TEXT_CHARACTERS_MAX, VALUE_CHARACTERS_MAX, label, tidy};
 use super::order::{self, Attachment, Ending, OrderState, Reporter, WorkOrder};
 use super::rights::offices;
 use super::setup::is_called;
 use super::work::{Step, Work};
-use crate::platform::{Failure, refuse};
 
 /// Numbers begin behind it: callers type them, and none is taken for a key of a menu.
 const FIRST: i64 = 1_000;
@@ -35,7 +35,7 @@ impl Work<'_> {
         self.classify(&mut order, &new.kind)?;
         self.allow(Verb::Open, &order)?;
         let answer =
-            tidy("the answer", new.answer.as_deref().unwrap_or_default(), TEXT_LETTERS_MAX)?;
+            tidy("the answer", new.answer.as_deref().unwrap_or_default(), TEXT_CHARACTERS_MAX)?;
         let is_complete = self.fill(&mut order, new, answer.is_empty())?;
         self.step(order.number, "open", source, "")?;
         if answer.is_empty() {
@@ -51,7 +51,7 @@ impl Work<'_> {
         } else {
             self.allow(Verb::Answer, &order)?;
             self.step(order.number, "answer", "", &answer)?;
-            (order.answer, order.answered) = (Some(answer), Some(self.turn.at));
+            (order.answer, order.answered) = (Some(answer), Some(self.tx.at));
             order.handler = order.opened_by.clone();
             self.close(&mut order, Ending::Answered);
         }
@@ -64,17 +64,17 @@ impl Work<'_> {
         reference: Option<&str>,
     ) -> rusqlite::Result<Option<WorkOrder>> {
         let reference = reference.map(|reference| format!("{source} {reference}"));
-        Ok(order::those(self.turn.to, "reference = ?1", [reference])?.pop())
+        Ok(order::those(self.tx.db, "reference = ?1", [reference])?.pop())
     }
 
     /// An order that is opened now, with the next number.
     pub(super) fn blank(&self) -> rusqlite::Result<WorkOrder> {
         let mut count = self
-            .turn
-            .to
+            .tx
+            .db
             .prepare_cached("UPDATE order_count SET accepted = accepted + 1 RETURNING accepted")?;
         let number = FIRST + count.query_row([], |row| row.get::<_, i64>(0))?;
-        let (opened, opened_by) = (self.turn.at, self.turn.person().map(str::to_owned));
+        let (opened, opened_by) = (self.tx.at, self.tx.person().map(str::to_owned));
         Ok(WorkOrder { number, opened, opened_by, ..WorkOrder::default() })
     }
 
@@ -150,7 +150,7 @@ impl Work<'_> {
             return refuse(ErrorCode::BadRequest, "an order needs a text that says what is wanted");
         }
         self.attach(order, new.files)?;
-        let can_be_asked = self.turn.by.is_some() && (sender(order).is_none() || order.version > 0);
+        let can_be_asked = self.tx.by.is_some() && (sender(order).is_none() || order.version > 0);
         let is_row = order.source == "file" && order.version == 0;
         let (mut text, mut is_complete) = (new.text, true);
         order.fields.clear();
@@ -172,7 +172,7 @@ impl Work<'_> {
         if let Some(field) = lacks.filter(|_| can_be_asked && needs_fields) {
             return refuse(ErrorCode::BadRequest, format!("{} is needed", label(field)));
         }
-        (order.text, order.major) = (tidy("the text", &text, TEXT_LETTERS_MAX)?, new.major);
+        (order.text, order.major) = (tidy("the text", &text, TEXT_CHARACTERS_MAX)?, new.major);
         order.reporter = reporter(&new.reporter)?;
         Ok(is_complete && lacks.is_none())
     }
@@ -180,10 +180,10 @@ impl Work<'_> {
     pub(super) fn attach(&self, order: &mut WorkOrder, files: Vec<Attachment>) -> Step {
         for Attachment { hash, name } in files {
             if order.files.iter().all(|known| known.hash != hash) {
-                self.turn.keeps(order.number, &hash)?;
+                self.tx.attach_file(order.number, &hash)?;
                 order.files.push(Attachment {
                     hash,
-                    name: tidy("the name of a file", &name, NAME_LETTERS_MAX)?,
+                    name: tidy("the name of a file", &name, NAME_CHARACTERS_MAX)?,
                 });
             }
             if order.files.len() > FILES_MAX {
@@ -225,7 +225,7 @@ fn field(
 }
 
 fn short(what: &str, text: Option<&str>) -> Result<Option<String>, ErrorBody> {
-    tidy(what, text.unwrap_or_default(), NAME_LETTERS_MAX)
+    tidy(what, text.unwrap_or_default(), NAME_CHARACTERS_MAX)
         .map(|text| Some(text).filter(|text| !text.is_empty()))
 }
 
@@ -239,7 +239,7 @@ fn reporter(of: &Reporter) -> Result<Reporter, ErrorBody> {
     let mut context = BTreeMap::new();
     for (name, value) in &of.context {
         context
-            .insert(tidy("a name", name, NAME_LETTERS_MAX)?, tidy(name, value, VALUE_LETTERS_MAX)?);
+            .insert(tidy("a name", name, NAME_CHARACTERS_MAX)?, tidy(name, value, VALUE_CHARACTERS_MAX)?);
     }
     Ok(Reporter {
         name: short("the name", of.name.as_deref())?,

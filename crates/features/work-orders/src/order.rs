@@ -6,9 +6,9 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_settings::config::orders::Office;
+use tandem_store::{Document, all, of_json};
 
 use super::due::Due;
-use crate::platform::{Document, all, of_json};
 
 pub(super) const SUBJECT: &str = "orders";
 

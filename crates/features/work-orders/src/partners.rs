@@ -4,12 +4,12 @@
 
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::config::orders::Office;
+use tandem_store::{Failure, files, refuse};
 
-use super::entry::{Line, NewOrder, OrderResult, PartnerMessage};
-use super::fields::{TEXT_LETTERS_MAX, tidy};
+use super::command::{Line, NewOrder, OrderResult, PartnerMessage};
+use super::fields::{TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, Ending, OrderState};
 use super::work::{Step, Work};
-use crate::platform::{Failure, files, refuse};
 
 /// Wrong lines of a file that are named.
 const NAMED_MAX: usize = 20;
@@ -50,7 +50,7 @@ impl Work<'_> {
             PartnerMessage::Feedback { reference, answer, refused } => self.feedback(
                 partner,
                 reference.trim(),
-                &tidy("the answer", &answer, TEXT_LETTERS_MAX)?,
+                &tidy("the answer", &answer, TEXT_CHARACTERS_MAX)?,
                 refused,
             ),
             PartnerMessage::Withdrawal { reference } => self.withdrawn(&source, reference.trim()),
@@ -114,10 +114,10 @@ impl Work<'_> {
             return Ok(OrderResult { number: order.number, version: order.version, taken: 0 });
         }
         self.step(order.number, "withdrawn", "", "")?;
-        let is_alone = order::merged(self.turn.to, order.number)?.is_empty();
+        let is_alone = order::merged(self.tx.db, order.number)?.is_empty();
         if is_alone && ![OrderState::Split, OrderState::Closed].contains(&order.state) {
             self.withdraw(&order)?;
-            order.answered = Some(self.turn.at);
+            order.answered = Some(self.tx.at);
             self.close(&mut order, Ending::Refused);
         }
         self.commit(&mut order, "withdrawn")
@@ -131,11 +131,11 @@ impl Work<'_> {
             self.unassign(&mut order)?;
             return self.commit(&mut order, "undelivered").map(drop);
         }
-        Ok(self.turn.tells(number, "undelivered", &self.audience(&order, &[Office::Dispatcher]))?)
+        Ok(self.tx.publish(number, "undelivered", &self.audience(&order, &[Office::Dispatcher]))?)
     }
 
     pub(super) fn import(&self, partner: Option<&str>, file: &str) -> Result<OrderResult, Failure> {
-        let lines = files::content(self.turn.to, file)?
+        let lines = files::content(self.tx.db, file)?
             .and_then(|(_, of)| serde_json::from_slice(&of).ok());
         let lines: Vec<Line> =
             lines.ok_or_else(|| ErrorBody::not_found("the file did not arrive whole"))?;

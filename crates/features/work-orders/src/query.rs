@@ -8,15 +8,15 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::words::{Role, word};
 use tandem_settings::config::orders::{Holds, Office, OrderType, Unit, Verb};
+use tandem_store::files::{self, StoredFile};
+use tandem_store::outbox::{self, LetterView};
+use tandem_store::search::{Question, Search};
+use tandem_store::{all, json, of_json, words};
 
 use super::order::{self, Reporter, SUBJECT, WorkOrder};
 use super::rights::{Person, fits, next_stages};
 use super::setup::Setup;
-use super::verbs::needs_words;
-use crate::platform::files::{self, StoredFile};
-use crate::platform::outbox::{self, LetterView};
-use crate::platform::search::{Question, Search};
-use crate::platform::{all, json, of_json, words};
+use super::actions::needs_words;
 
 /// Steps of a history that are shown: the latest.
 const STEPS_MAX: i64 = 1_000;
@@ -141,7 +141,7 @@ pub struct OrderSetup {
 
 /// Somebody who asks the records, at one moment.
 #[derive(Debug)]
-pub struct Asker<'a> {
+pub struct Viewer<'a> {
     pub(super) from: &'a Connection,
     pub(super) setup: Setup,
     pub(super) now: i64,
@@ -150,7 +150,7 @@ pub struct Asker<'a> {
     _moment: rusqlite::Transaction<'a>,
 }
 
-impl<'a> Asker<'a> {
+impl<'a> Viewer<'a> {
     /// This person, now.
     ///
     /// # Errors
@@ -268,7 +268,7 @@ impl<'a> Asker<'a> {
     }
 
     fn conditions(&self, query: &OrdersQuery, hits: Option<&[i64]>) -> (String, Vec<Value>) {
-        let mut all = crate::Conditions::default();
+        let mut all = tandem_store::sql::Conditions::default();
         all.texts.push(match query.tray {
             Tray::All => "1".to_owned(),
             Tray::Open => "holder IS NOT NULL".to_owned(),

@@ -10,9 +10,9 @@ use jiff::{Span, Timestamp, ToSpan as _, ZonedDateTime};
 use rusqlite::{Connection, Row};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_store::{all, words};
 
 use super::order::{self, DISSATISFIED};
-use crate::platform::{all, words};
 
 /// Hot spots of each kind.
 const SPOTS_MAX: usize = 20;

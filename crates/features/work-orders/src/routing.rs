@@ -5,15 +5,15 @@
 use tandem_center::task::{Ask, Medium, Moved, TaskId, Whom};
 use tandem_center::{AgentId, Millis, QueueId};
 use tandem_settings::config::orders::{Office, OrderType};
+use tandem_store::events::Audience;
+use tandem_store::{Transaction, tasks};
 
 use super::order::WorkOrder;
 use super::work::Step;
-use crate::platform::news::Audience;
-use crate::platform::{Turn, tasks};
 
 /// Asks for a person, or for none any more, if an order has come to another office.
 pub(super) fn follow(
-    turn: &Turn<'_>,
+    tx: &Transaction<'_>,
     (before, order): (Option<&WorkOrder>, &WorkOrder),
     kind: &OrderType,
 ) -> rusqlite::Result<()> {
@@ -25,7 +25,7 @@ pub(super) fn follow(
         .into_iter()
         .find(|of| Some(of.0) == order.holder())
         .and_then(|of| QueueId::parse(of.1.as_ref()?.as_str()).ok());
-    let (since, ticket, needs) = (Millis(turn.at as u64), turn.index as u64, Default::default());
+    let (since, ticket, needs) = (Millis(tx.at as u64), tx.index as u64, Default::default());
     let ask = queue.map(|queue| Ask {
         queue,
         medium: Medium::Order,
@@ -35,22 +35,22 @@ pub(super) fn follow(
         ticket,
         whom: Whom::Anybody,
     });
-    turn.wants(TaskId::Order(order.number), ask.as_ref())
+    tx.request_routing(TaskId::Order(order.number), ask.as_ref())
 }
 
-pub(super) fn moved(turn: &Turn<'_>, number: i64, moved: &Moved) -> Step {
+pub(super) fn moved(tx: &Transaction<'_>, number: i64, moved: &Moved) -> Step {
     let asked = moved.holder.iter().map(ToString::to_string).collect();
-    Ok(turn.tells(number, "given", &Audience { asked, ..Audience::default() })?)
+    Ok(tx.publish(number, "given", &Audience { asked, ..Audience::default() })?)
 }
 
 /// Who opens what they were given keeps it.
-pub(super) fn looked_at(turn: &Turn<'_>, number: i64) -> rusqlite::Result<()> {
-    let Some((ask, Some(holder))) = tasks::asked(turn.to, TaskId::Order(number))? else {
+pub(super) fn looked_at(tx: &Transaction<'_>, number: i64) -> rusqlite::Result<()> {
+    let Some((ask, Some(holder))) = tasks::asked(tx.db, TaskId::Order(number))? else {
         return Ok(());
     };
-    let Some(agent) = AgentId::parse(&holder).ok().filter(|_| turn.person() == Some(&holder))
+    let Some(agent) = AgentId::parse(&holder).ok().filter(|_| tx.person() == Some(&holder))
     else {
         return Ok(());
     };
-    turn.wants(TaskId::Order(number), Some(&Ask { whom: Whom::Held(agent), ..ask }))
+    tx.request_routing(TaskId::Order(number), Some(&Ask { whom: Whom::Held(agent), ..ask }))
 }

@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 use tandem_center::Directory;
 use tandem_settings::config::Config;
 use tandem_settings::config::orders::{OrderType, Partner, Unit, covers};
+pub(super) use tandem_store::words::squeezed;
+use tandem_store::{all, of_json};
 
 use super::due::Workdays;
 use super::order::WorkOrder;
-pub(super) use crate::platform::words::squeezed;
-use crate::platform::{all, of_json};
 
 /// One version of it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

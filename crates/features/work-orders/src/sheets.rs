@@ -9,16 +9,16 @@ use jiff::tz::TimeZone;
 use serde_json::Value;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
+use tandem_store::sheets::escape::plain;
+use tandem_store::files::StoredFile;
+use tandem_store::{json, refuse};
+use tandem_store::sheets::digits::counted;
+use tandem_store::sheets::sheet::{self, Row, Rows, SheetError};
+use tandem_store::sheets::workbook;
 
-use super::entry::{Line, NewOrder, PartnerMessage};
+use super::command::{Line, NewOrder, PartnerMessage};
 use super::order::{Reporter, WorkOrder};
 use super::setup::squeezed;
-use crate::export::plain;
-use crate::platform::files::StoredFile;
-use crate::platform::{json, refuse};
-use crate::tables::digits::counted;
-use crate::tables::sheet::{self, Row, Rows, SheetError};
-use crate::tables::workbook;
 
 /// Lines of a file that comes in. It is one entry, for which other rows wait.
 pub const LINES_MAX: usize = 10_000;

@@ -16,11 +16,11 @@ use tandem_center::{
     FailureReason, Millis, NodeId, Party, QueueId, Record, RecordingId, Side,
 };
 use tandem_cluster::records::{Records, Rows};
-use tandem_records::conversations::Conversations;
-use tandem_records::customers::entry::{Channel, Contact, Customer, Edit, Reading};
-use tandem_records::customers::store::Customers;
-use tandem_records::orders::Orders;
-use tandem_records::platform::record;
+use tandem_conversations::Conversations;
+use tandem_customers::command::{Channel, Contact, Customer, Edit, Reading};
+use tandem_customers::rows::Customers;
+use tandem_work_orders::Orders;
+use tandem_store::record;
 use tandem_records::{CallRecords, Row};
 
 const NOON: u64 = 1_763_985_600_000;

@@ -144,7 +144,7 @@ fn of_subjects(node: &Node) -> impl Iterator<Item = Condition> {
     let model =
         node.clerk.model_error.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone();
     // Only the node that runs the jobs asks it, and so learns that it works again.
-    let model = model.filter(|_| node.is_in_charge());
+    let model = model.filter(|_| node.is_job_leader());
     let model = model.map(|why| (Kind::PartnerUnreached, format!("the language model: {why}")));
     troubles.into_iter().chain(damage).chain(model).map(|(kind, detail)| Condition {
         kind,

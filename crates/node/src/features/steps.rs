@@ -13,14 +13,14 @@ use serde_json::{Value, json};
 use tandem_center::CallId;
 use tandem_center::flow::{HttpRequest, IvrResult};
 use tandem_center::numbering::is_number;
-use tandem_records::conversations::Conversations;
-use tandem_records::conversations::entry::{ConversationEntry, NewNotice};
-use tandem_records::customers::store::{self, Wanted};
-use tandem_records::orders::Orders;
-use tandem_records::orders::entry::{NewOrder, OrderAct, OrderEntry};
-use tandem_records::orders::find::{Told, for_caller};
-use tandem_records::orders::order::Reporter;
-use tandem_records::platform::Subject;
+use tandem_conversations::Conversations;
+use tandem_conversations::command::{ConversationCommand, NewNotice};
+use tandem_customers::rows::{self, Wanted};
+use tandem_work_orders::Orders;
+use tandem_work_orders::command::{NewOrder, OrderAct, OrderCommand};
+use tandem_work_orders::query::{Told, for_caller};
+use tandem_work_orders::order::Reporter;
+use tandem_store::Rules;
 use tandem_replica::ProposalError;
 use tandem_settings::config::orders::Verb;
 use tokio::time::{sleep, timeout};
@@ -93,7 +93,7 @@ impl Node {
                     (to.or(phone).context("the number is hidden")?, Some(reference));
                 let notice =
                     Box::new(NewNotice { channel, to, template, text, values: fields, reference });
-                self.insist::<Conversations>(&ConversationEntry::Notify(notice))
+                self.insist::<Conversations>(&ConversationCommand::Notify(notice))
                     .await
                     .map(|_| Value::Null)
             }
@@ -129,7 +129,7 @@ impl Node {
                 ..NewOrder::default()
             });
             number = Some(
-                self.insist::<Orders>(&OrderEntry::Open { source: "flow".to_owned(), order })
+                self.insist::<Orders>(&OrderCommand::Open { source: "flow".to_owned(), order })
                     .await?
                     .number,
             );
@@ -150,7 +150,7 @@ impl Node {
                 Some(call.map_or(reference, |call| call.to_string())),
             );
             let act = Box::new(OrderAct { verb, version, score, call, ..OrderAct::default() });
-            self.insist::<Orders>(&OrderEntry::Act { number: order.number, act }).await?;
+            self.insist::<Orders>(&OrderCommand::Act { number: order.number, act }).await?;
         }
         let answer = order.answer.filter(|_| is_own);
         Ok(
@@ -159,7 +159,7 @@ impl Node {
     }
 
     /// Makes an entry that may be repeated, through an election.
-    async fn insist<S: Subject + 'static>(&self, entry: &S::Entry) -> anyhow::Result<S::Done> {
+    async fn insist<S: Rules + 'static>(&self, entry: &S::Command) -> anyhow::Result<S::Output> {
         loop {
             match self.enter::<S>(entry).await {
                 Err(error) if error.is::<ProposalError>() => {
@@ -171,7 +171,7 @@ impl Node {
     }
 
     async fn customer(&self, phone: String) -> anyhow::Result<Value> {
-        let found = self.ask(move |from| store::find(from, &Wanted::Number(phone), (0, 2))).await?;
+        let found = self.ask(move |from| rows::find(from, &Wanted::Number(phone), (0, 2))).await?;
         let [kept] = &found[..] else { anyhow::bail!("not exactly one customer has this number") };
         let (customer, mut all) = (&kept.customer, json!(kept.customer.fields));
         all["customer_name"] = json!(customer.name);

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use tandem_center::record::Period;
 use tandem_center::{Command, Millis, Reply};
-use tandem_records::Reader;
+use tandem_store::Reader;
 use tandem_records::retention::{bytes_used, first_part};
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::sections::Records;
@@ -35,7 +35,7 @@ pub(super) async fn watch(node: Weak<Node>) {
             );
         }
         let begins = from.take().unwrap_or_default();
-        if Instant::now() < next_tour || !is_in_charge(&node) || node.clock_jump().is_some() {
+        if Instant::now() < next_tour || !is_job_leader(&node) || node.clock_jump().is_some() {
             continue;
         }
         match step(&node, begins).await {
@@ -46,11 +46,11 @@ pub(super) async fn watch(node: Weak<Node>) {
     }
 }
 
-fn is_in_charge(node: &Node) -> bool {
+fn is_job_leader(node: &Node) -> bool {
     let copy = node.history.as_ref().map(|copier| copier.progress());
     let is_copied =
         copy.is_none_or(|copy| copy.copied.is_some() && copy.behind() < COPY_BEHIND_MAX);
-    node.is_in_charge() && is_copied && node.agree_on_records() == Some(true)
+    node.is_job_leader() && is_copied && node.agree_on_records() == Some(true)
 }
 
 /// Lets one period expire. Answers where the next begins, if there is one.

@@ -4,13 +4,8 @@
 //!
 //! One node is in charge, and keeps nothing. Two that believe they are do no harm: the entries decide.
 
-mod callers;
-mod channels;
-mod errands;
-mod letters;
-mod model;
+mod outbox;
 mod readiness;
-mod records;
 
 use std::sync::{Arc, PoisonError, Weak};
 use std::time::Duration;
@@ -19,22 +14,23 @@ use rusqlite::Connection;
 use tandem_center::task::Roster;
 use tandem_center::{AgentId, Command, Directory};
 use tandem_protocol::alarm::Kind;
-use tandem_records::conversations::entry::ConversationEntry;
-use tandem_records::conversations::{self, Conversations};
-use tandem_records::orders::entry::OrderEntry;
-use tandem_records::orders::setup::Setup;
-use tandem_records::orders::{Orders, find};
-use tandem_records::platform::clock::misdated_order;
-use tandem_records::platform::deadlines::{self, Deadlines};
-use tandem_records::platform::search::Search;
-use tandem_records::platform::{outbox, tasks};
-use tandem_records::{Reader, learning, subjects};
+use tandem_conversations::command::ConversationCommand;
+use tandem_conversations::Conversations;
+use tandem_work_orders::command::OrderCommand;
+use tandem_work_orders::setup::Setup;
+use tandem_work_orders::{Orders, query};
+use tandem_store::clock::misdated_order;
+use tandem_store::deadlines::{self, Deadlines};
+use tandem_store::search::Search;
+use tandem_store::{outbox, tasks};
+use tandem_store::Reader;
+use tandem_records::subjects;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::Config;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
+pub use tandem_conversations::workers::channels::Channels;
 
-pub use self::channels::Channels;
 pub use self::readiness::Preparation;
 use crate::alarms::Troubles;
 use crate::node::Node;
@@ -62,7 +58,7 @@ pub struct Clerk {
     pub(crate) troubles: Troubles,
     /// Why the language model failed when it was last asked.
     pub(crate) model_error: std::sync::Mutex<Option<String>>,
-    adapters: Arc<channels::Adapters>,
+    adapters: Arc<tandem_conversations::workers::channels::Adapters>,
     preparation: watch::Sender<Preparation>,
 }
 
@@ -88,8 +84,8 @@ pub(crate) fn start(node: &Arc<Node>) {
     tokio::spawn(when_due(Arc::downgrade(node), deadlines::next, fire));
     // A backup that is tried out must not write to callers.
     if !crate::apart::is_apart(&node.config.node.data) {
-        tokio::spawn(when_due(Arc::downgrade(node), outbox::next, letters::send));
-        tokio::spawn(channels::serve(Arc::downgrade(node)));
+        tokio::spawn(when_due(Arc::downgrade(node), outbox::next, outbox::send));
+        tokio::spawn(tandem_conversations::workers::channels::serve(Arc::downgrade(node)));
     }
     tokio::spawn(follow_configuration(Arc::downgrade(node)));
     readiness::start(node);
@@ -113,7 +109,7 @@ async fn bring_wants(node: Weak<Node>) {
     loop {
         rest(&mut entries, in_charge).await;
         let Some(node) = node.upgrade() else { return };
-        in_charge = node.is_in_charge();
+        in_charge = node.is_job_leader();
         if !in_charge || !entries.has_changed().unwrap_or_default() {
             continue;
         }
@@ -143,7 +139,7 @@ async fn when_due<F: Future<Output = anyhow::Result<bool>>>(
         sleep(std::mem::take(&mut pause)).await;
         rest(&mut entries, in_charge).await;
         let Some(node) = node.upgrade() else { return };
-        in_charge = node.is_in_charge();
+        in_charge = node.is_job_leader();
         if !in_charge {
             continue;
         }
@@ -170,7 +166,7 @@ async fn follow_configuration(node: Weak<Node>) {
     loop {
         sleep(LOOK_EVERY).await;
         let Some(node) = node.upgrade() else { return };
-        if !node.is_in_charge() {
+        if !node.is_job_leader() {
             known = None;
             node.clerk.troubles.lock().unwrap_or_else(PoisonError::into_inner).clear();
             continue;
@@ -201,7 +197,7 @@ async fn tour(node: &Node) -> anyhow::Result<()> {
     // An hour is more than a question to the records waits.
     let future = node.replica.log_time().cast_signed() + 3_600_000;
     let read = move |from: &Connection| {
-        let orders = (find::provisional(from)?, misdated_order(from, future)?);
+        let orders = (query::provisional(from)?, misdated_order(from, future)?);
         Ok((Setup::latest(from)?.1, orders, outbox::stuck(from)?))
     };
     let (kept, (provisional, misdated), stuck) = node.ask(read).await?;
@@ -221,7 +217,7 @@ async fn tour(node: &Node) -> anyhow::Result<()> {
     }
     let setup = Setup::of(&in_force.config, &directory);
     if holds && setup != kept {
-        node.enter::<Orders>(&OrderEntry::SetUp { setup: Box::new(setup), seen }).await?;
+        node.enter::<Orders>(&OrderCommand::SetUp { setup: Box::new(setup), seen }).await?;
     }
     tell_of_channels(node, holds.then_some((&in_force.config, &directory)), seen).await
 }
@@ -233,14 +229,14 @@ async fn tell_of_channels(
     seen: i64,
 ) -> anyhow::Result<()> {
     let (kept, passed) = node
-        .ask(|from| Ok((conversations::setup::Setup::latest(from)?, learning::certified(from)?)))
+        .ask(|from| Ok((tandem_conversations::setup::Setup::latest(from)?, tandem_training::certified(from)?)))
         .await?;
     if let Some(setup) = holds
-        .map(|(config, directory)| conversations::setup::Setup::of(config, directory))
+        .map(|(config, directory)| tandem_conversations::setup::Setup::of(config, directory))
         .filter(|of| *of != kept)
     {
         let key = format!("{:032x}", rand::random::<u128>());
-        node.enter::<Conversations>(&ConversationEntry::SetUp {
+        node.enter::<Conversations>(&ConversationCommand::SetUp {
             setup: Box::new(setup),
             seen,
             key,

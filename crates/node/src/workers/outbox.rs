@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_records::conversations::post::errand;
-use tandem_records::platform::outbox::{self, Fate, Letter, Outbox, Post, Try};
+use tandem_conversations::delivery::errand;
+use tandem_store::outbox::{self, DeliveryStatus, OutboundDelivery, Outbox, OutboxCommand, DeliveryAttempt};
 use tandem_settings::config::orders::Partner;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::JoinSet;
@@ -32,20 +32,20 @@ pub(super) async fn send(node: Arc<Node>) -> anyhow::Result<bool> {
     let mut has_taken = false;
     loop {
         let mut places = UNDER_WAY.acquire_many(outbox::AT_ONCE as u32).await?;
-        let taken = node.enter::<Outbox>(&Post::Take).await?;
+        let taken = node.enter::<Outbox>(&OutboxCommand::Take).await?;
         let (count, sender) = (taken.len(), Arc::clone(&node));
         let Some(places) = places.split(count).filter(|_| count > 0) else { return Ok(has_taken) };
         tokio::spawn(async move { send_taken(&sender, taken, places).await });
         has_taken = true;
         // Each look at the records waits for all entries before it, so more is taken without one.
-        if count < outbox::AT_ONCE as usize || !node.is_in_charge() {
+        if count < outbox::AT_ONCE as usize || !node.is_job_leader() {
             return Ok(true);
         }
     }
 }
 
 /// Of letters that cannot be read, and of one whose sending panics, nobody knows, which the end of their lease says.
-async fn send_taken(node: &Arc<Node>, taken: Vec<Try>, mut places: SemaphorePermit<'_>) {
+async fn send_taken(node: &Arc<Node>, taken: Vec<DeliveryAttempt>, mut places: SemaphorePermit<'_>) {
     let letters = node.ask(move |from| outbox::letters(from, &taken)).await;
     let mut sending = deliver(node, letters.unwrap_or_default());
     while let Some(first) = sending.join_next().await {
@@ -53,7 +53,7 @@ async fn send_taken(node: &Arc<Node>, taken: Vec<Try>, mut places: SemaphorePerm
         while let Ok(Some(next)) = timeout_at(then, sending.join_next()).await {
             fates.extend(next.ok());
         }
-        let (report, until) = (Post::Report(fates), Instant::now() + LEASE);
+        let (report, until) = (OutboxCommand::Report(fates), Instant::now() + LEASE);
         while node.enter::<Outbox>(&report).await.is_err() && Instant::now() < until {
             sleep(Duration::from_millis(250)).await;
         }
@@ -62,13 +62,13 @@ async fn send_taken(node: &Arc<Node>, taken: Vec<Try>, mut places: SemaphorePerm
     }
 }
 
-fn deliver(node: &Arc<Node>, letters: Vec<(Try, Letter)>) -> JoinSet<(Try, Fate)> {
+fn deliver(node: &Arc<Node>, letters: Vec<(DeliveryAttempt, OutboundDelivery)>) -> JoinSet<(DeliveryAttempt, DeliveryStatus)> {
     let (mut receivers, mut sending) = (BTreeMap::new(), JoinSet::new());
-    for (of, Letter { delivery, partner, body }) in letters {
+    for (of, OutboundDelivery { delivery, partner, body }) in letters {
         if let Some(errand) = errand(&partner, &body) {
             let node = Arc::clone(node);
             sending
-                .spawn(async move { (of, super::errands::run(node, errand, of, delivery).await) });
+                .spawn(async move { (of, tandem_conversations::workers::deliveries::run(node, errand, of, delivery).await) });
             continue;
         }
         let receiver = receivers.entry(partner).or_insert_with_key(|id| {
@@ -79,7 +79,7 @@ fn deliver(node: &Arc<Node>, letters: Vec<(Try, Letter)>) -> JoinSet<(Try, Fate)
         sending.spawn(async move {
             match receiver {
                 Some(receiver) => (of, receiver.deliver(body.as_bytes(), &delivery).await),
-                None => (of, Fate::Later("no webhook is configured for it".to_owned())),
+                None => (of, DeliveryStatus::Later("no webhook is configured for it".to_owned())),
             }
         });
     }

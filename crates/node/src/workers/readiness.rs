@@ -6,7 +6,6 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use tandem_records::{conversations, orders};
 use tokio::time::{Instant, sleep};
 
 use super::Clerk;
@@ -78,10 +77,10 @@ async fn is_set_up(node: &Node) -> bool {
         return false;
     }
     let stored = node.clerk.records.ask(|from| {
-        Ok((orders::setup::Setup::latest(from)?.1, conversations::setup::Setup::latest(from)?))
+        Ok((tandem_work_orders::setup::Setup::latest(from)?.1, tandem_conversations::setup::Setup::latest(from)?))
     });
     stored.await.is_ok_and(|(orders, channels)| {
-        orders == orders::setup::Setup::of(&in_force.config, &directory)
-            && channels == conversations::setup::Setup::of(&in_force.config, &directory)
+        orders == tandem_work_orders::setup::Setup::of(&in_force.config, &directory)
+            && channels == tandem_conversations::setup::Setup::of(&in_force.config, &directory)
     })
 }

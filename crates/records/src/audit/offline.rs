@@ -10,13 +10,13 @@ use anyhow::{Context as _, bail};
 use tandem_center::audit::Ledger;
 use tandem_center::{CallId, Center, Command, Index, Millis, Outcome};
 use tandem_cluster::replay::Replay;
+use tandem_store::Reader;
 
 use super::report::{Finding, Report};
 use super::rows;
 use super::story::Story;
 use super::wire::Wire;
 use super::{Case, Marked};
-use crate::Reader;
 
 /// The parts of a node's data directory.
 #[derive(Clone, Debug)]

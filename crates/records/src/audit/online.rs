@@ -7,12 +7,12 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use tandem_center::Center;
+use tandem_store::Reader;
 
 use super::report::Report;
 use super::rows;
 use super::wire::Wire;
 use super::{Case, Marked};
-use crate::Reader;
 
 /// How long the records may be behind the state. They are written every 100 ms.
 const RECORDS_LATE_MAX: Duration = Duration::from_secs(5);

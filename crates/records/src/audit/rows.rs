@@ -84,7 +84,7 @@ pub fn read(connection: &mut Connection, ask: &Question<'_>) -> rusqlite::Result
         answer.findings.push(Finding::records(None, what));
     }
     beside(&transaction, &mut answer, ask.through)?;
-    for audit in [crate::orders::audit::audit, crate::conversations::audit::audit] {
+    for audit in [tandem_work_orders::audit::audit, tandem_conversations::audit::audit] {
         let (proven, wrong) = audit(&transaction)?;
         answer.of_subjects.extend(proven);
         answer.findings.extend(wrong.into_iter().map(|what| Finding::records(None, what)));

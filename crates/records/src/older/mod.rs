@@ -3,10 +3,11 @@
 use rusqlite::Connection;
 use tandem_center::{Millis, Record, RecordingId};
 use tandem_cluster::records::Records;
+use tandem_store::Reader;
 
 use super::schema::{NEWEST, VERSION};
 use super::tests::{cdr, kept};
-use super::{CallRecords, CdrQuery, Reader, cdrs};
+use super::{CallRecords, CdrQuery, cdrs};
 
 /// The tables of each older version, as its program made them.
 const OLDER: [(u32, &str); 3] =

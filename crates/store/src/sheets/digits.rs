@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-pub(crate) fn is_digits(text: &str) -> bool {
+pub fn is_digits(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
@@ -12,7 +12,7 @@ fn without_fraction(cell: &str) -> Option<&str> {
 
 /// A number as a spreadsheet or a program counts with it, if none of its digits is lost: `1001.0`,
 /// `13,800,138,000` and `1.3800138000E+10`, but not `1.38E+10`.
-pub(crate) fn counted(cell: &str) -> Cow<'_, str> {
+pub fn counted(cell: &str) -> Cow<'_, str> {
     if let Some(whole) = without_fraction(cell) {
         return whole.into();
     }

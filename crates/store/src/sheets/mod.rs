@@ -2,11 +2,11 @@
 //!
 //! Knows nothing of what their columns mean.
 
-pub(crate) mod digits;
+pub mod digits;
 pub mod sheet;
 pub mod workbook;
 
-use crate::export::{harmless, quoted};
+use crate::sheets::escape::{harmless, quoted};
 
 /// A CSV file with lines that end in CRLF, in whose cells no spreadsheet finds a formula.
 pub fn csv(rows: impl Iterator<Item = Vec<String>>) -> String {

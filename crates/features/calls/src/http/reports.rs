@@ -23,14 +23,13 @@ use tandem_records::reports;
 use tandem_records::reports::{AgentReport, Interval, QueueReport};
 use tandem_records::staffing;
 use tandem_records::staffing::{Plan, Unplanned};
-
-use super::backend::{Freshness, read};
-use super::commands::require;
-use super::page::Page;
-use super::records::{read_zone, reader};
-use super::routes::Who;
-use super::shared::Api;
-use super::subscription::reach;
+use tandem_http::backend::{Freshness, read};
+use tandem_http::commands::require;
+use tandem_http::page::Page;
+use tandem_http::records::{read_zone, reader};
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
+use tandem_http::subscription::reach;
 
 /// Which numbers, between which times.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]

@@ -9,28 +9,25 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_center::Center;
-use tandem_node::clerk::Channels;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::words::Role;
-use tandem_records::channel_status::{
-    self, Change, ChannelError, ChannelState, ChannelStatus, ChannelTest, ChannelTestResult,
-    Report, SINCE_VERSION,
-};
 use tandem_settings::config::channels::{Channel, ChannelKind};
 use tokio::time::{Instant, sleep};
+use tandem_http::backend::{Freshness, read};
+use tandem_http::commands::require;
+use tandem_http::submit::{recorded, submit};
+use tandem_http::page::Page;
+use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
 
-use crate::backend::{Freshness, read};
-use crate::commands::require;
-use crate::entries::{recorded, submit};
-use crate::page::Page;
-use crate::route::{Content, Entry, get, post};
-use crate::routes::Who;
-use crate::shared::Api;
+use crate::workers::channels::Channels;
+use crate::channel_status::{self, Change, ChannelError, ChannelState, ChannelStatus, ChannelTest, ChannelTestResult, Report, SINCE_VERSION};
 
 /// How often the records are asked for the result of a test.
 const POLL_EVERY: Duration = Duration::from_millis(100);
 
-pub(crate) const ROUTES: &[Entry] = &[
+pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/channels", "The channels, each with its status and last error", || {
         web::get().to(list)
     })

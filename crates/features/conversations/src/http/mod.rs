@@ -5,7 +5,6 @@
 
 mod services;
 mod visitors;
-pub(super) mod waiting;
 
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
@@ -15,35 +14,29 @@ use tandem_center::{AgentId, Center, QueueId};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
-use tandem_records::Reader;
-use tandem_records::conversations::conversation::{
-    CALLER, ChannelFigures, Conversation, ConversationDetail, CustomerHistory, InboxSetup, Writer,
-};
-use tandem_records::conversations::entry::{
-    ConversationAct, ConversationEntry, ConversationResult, ConversationVerb, ConversationsQuery,
-    NewConversation, NewNotice, Reach,
-};
-use tandem_records::conversations::find::{Asker, figures, place};
-use tandem_records::conversations::{Conversations, setup};
-use tandem_records::platform::search::Search;
+use tandem_store::Reader;
+use tandem_store::search::Search;
+use tandem_http::backend::{Freshness, read};
+use tandem_http::body::json;
+use tandem_http::commands::require;
+use tandem_http::submit::{EditQuery, done, download, reader, recorded, submit};
+use tandem_http::records::normalise;
+use tandem_http::page::{Page, rows};
+use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
 
-use super::backend::{Freshness, read};
-use super::body::json;
-use super::commands::require;
-use super::entries::{EditQuery, done, download, reader, recorded, submit};
-use super::orders::normalise;
-use super::page::{Page, rows};
-use super::route::{Content, Entry, get, post};
-use super::routes::Who;
-use super::shared::Api;
-
+use crate::conversation::{CALLER, ChannelFigures, Conversation, ConversationDetail, CustomerHistory, InboxSetup, Writer};
+use crate::command::{ConversationAct, ConversationCommand, ConversationResult, ConversationVerb, ConversationsQuery, NewConversation, NewNotice, Reach};
+use crate::query::{Viewer, figures, place};
+use crate::{Conversations, setup};
 pub(super) use self::services::ROUTES as OF_SERVICES;
 pub(super) use self::visitors::{ROUTES as OF_VISITORS, calls, is_public};
 
 /// Bytes of a request: the longest text in Chinese, with all its characters escaped.
 const BODY: (usize, &str) = (256 << 10, "a message");
 
-pub(super) const ROUTES: &[Entry] = &[
+pub(super) const ROUTES: &[Endpoint] = &[
     get("/api/v1/conversations", "Lists and finds the conversations that you may see", || {
         web::get().to(list)
     })
@@ -142,13 +135,13 @@ async fn reach(api: &Api, who: &Claims) -> Result<Reach, ErrorBody> {
 async fn ask<T: Send + 'static>(
     (api, who): (&Api, &Claims),
     records: Reader,
-    question: impl FnOnce(&Asker<'_>, &Search) -> rusqlite::Result<T> + Send + 'static,
+    question: impl FnOnce(&Viewer<'_>, &Search) -> rusqlite::Result<T> + Send + 'static,
 ) -> Result<T, ErrorBody> {
     let (search, reach, person) =
         (api.following.search(&records), reach(api, who).await?, who.agent.clone());
     let asked = move |from: &rusqlite::Connection| {
         let _moment = from.unchecked_transaction()?;
-        question(&Asker { from, person: &person, reach: &reach }, &search)
+        question(&Viewer { from, person: &person, reach: &reach }, &search)
     };
     Ok(records.ask(asked).await?)
 }
@@ -156,7 +149,7 @@ async fn ask<T: Send + 'static>(
 /// Writes down that somebody reads, and answers with records that have all that was acknowledged before.
 async fn noted(api: &Api, who: &Claims, how: &str, about: String) -> Result<Reader, ErrorBody> {
     require(who, Role::Agent)?;
-    let entry = ConversationEntry::Read { how: how.to_owned(), about };
+    let entry = ConversationCommand::Read { how: how.to_owned(), about };
     recorded(api, submit::<Conversations>(api, Some(who), None, &entry).await?).await
 }
 
@@ -188,7 +181,7 @@ async fn list(
     // One more tells whether there is a next page.
     let most = limit + usize::from(query.q.is_none());
     let found =
-        ask((&api, &who), records, move |asker, search| asker.list(search, &query, most)).await?;
+        ask((&api, &who), records, move |viewer, search| viewer.list(search, &query, most)).await?;
     Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, place)))
 }
 
@@ -221,7 +214,7 @@ async fn detail(
     };
     api.waiting.looks(&who.agent, number);
     let found =
-        ask((&api, &who), records, move |asker, _| asker.detail(number, query.before)).await?;
+        ask((&api, &who), records, move |viewer, _| viewer.detail(number, query.before)).await?;
     let found = found.ok_or_else(|| missing(number))?;
     Ok(HttpResponse::Ok()
         .json(ConversationDetail { position: position(&api, number).await, ..found }))
@@ -234,7 +227,7 @@ async fn file(
 ) -> Result<HttpResponse, ErrorBody> {
     let (number, hash) = path.into_inner();
     let records = noted(&api, &who, "downloaded", format!("{number} {hash}")).await?;
-    download(ask((&api, &who), records, move |asker, _| asker.file(number, &hash)).await?)
+    download(ask((&api, &who), records, move |viewer, _| viewer.file(number, &hash)).await?)
 }
 
 async fn act(
@@ -268,7 +261,7 @@ async fn act(
     if let Some(lacking) = read(&*api.backend, Freshness::Local, lacks).await? {
         return Err(ErrorBody::not_found(lacking));
     }
-    enter(&api, &who, query.0, &ConversationEntry::Act { number: number.into_inner(), act, reach })
+    enter(&api, &who, query.0, &ConversationCommand::Act { number: number.into_inner(), act, reach })
         .await
 }
 
@@ -279,7 +272,7 @@ async fn begin(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Agent)?;
-    enter(&api, &who, query.0, &ConversationEntry::Begin(json(&who, payload, BODY).await?)).await
+    enter(&api, &who, query.0, &ConversationCommand::Begin(json(&who, payload, BODY).await?)).await
 }
 
 async fn notify(
@@ -289,14 +282,14 @@ async fn notify(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
-    enter(&api, &who, query.0, &ConversationEntry::Notify(json(&who, payload, BODY).await?)).await
+    enter(&api, &who, query.0, &ConversationCommand::Notify(json(&who, payload, BODY).await?)).await
 }
 
 async fn enter(
     api: &Api,
     who: &Claims,
     query: EditQuery,
-    entry: &ConversationEntry,
+    entry: &ConversationCommand,
 ) -> Result<HttpResponse, ErrorBody> {
     Ok(HttpResponse::Ok().json(done::<Conversations>(api, Some(who), query.command, entry).await?))
 }
@@ -319,11 +312,11 @@ async fn history(
         ));
     };
     let records = noted(&api, &who, "history", about).await?;
-    let plan = crate::callers::dial_plan(&api).await?;
-    let found = ask((&api, &who), records, move |asker, _| {
+    let plan = tandem_http::records::dial_plan(&api).await?;
+    let found = ask((&api, &who), records, move |viewer, _| {
         let given = (Writer { customer, phone, ..Writer::default() }, String::new(), String::new());
-        let whose = conversation.map_or(Ok(Some(given)), |number| asker.writer(number))?;
-        whose.map(|whose| asker.history(whose, (&plan, dialled.as_deref()))).transpose()
+        let whose = conversation.map_or(Ok(Some(given)), |number| viewer.writer(number))?;
+        whose.map(|whose| viewer.history(whose, (&plan, dialled.as_deref()))).transpose()
     });
     Ok(HttpResponse::Ok()
         .json(found.await?.ok_or_else(|| missing(conversation.unwrap_or_default()))?))

@@ -6,23 +6,23 @@ use actix_web::{HttpMessage as _, HttpRequest, HttpResponse, web};
 use serde_json::{Map, Value};
 use tandem_channels::Push;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
-use tandem_records::conversations::conversation::Writer;
-use tandem_records::conversations::entry::{ChannelNews, ConversationEntry, Received};
-use tandem_records::conversations::{Conversations, check, is_mail_address};
-use tandem_records::platform::files::StoredFile;
+use tandem_store::files::StoredFile;
+use tandem_http::body::whole_of;
+use tandem_http::submit::done;
+use tandem_http::endpoint::{Endpoint, get, post};
+use tandem_http::routes::bad_request;
+use tandem_http::shared::Api;
 
+use crate::conversation::Writer;
+use crate::command::{ChannelNews, ConversationCommand, Received};
+use crate::{Conversations, check, is_mail_address};
 use super::BODY;
 use super::visitors::{brought, configured, network};
-use crate::body::whole_of;
-use crate::entries::done;
-use crate::route::{Entry, get, post};
-use crate::routes::bad_request;
-use crate::shared::Api;
 
 /// Bytes of a service's request: the largest file in Base64.
 const PUSH_BYTES_MAX: usize = 36 << 20;
 
-pub(crate) const ROUTES: &[Entry] = &[
+pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/channels/{id}/hook", "A request of a channel's service", || web::get().to(pushed)),
     post("/api/v1/channels/{id}/hook", "The same, with a body", || web::post().to(pushed)),
     post(
@@ -118,7 +118,7 @@ async fn form(
         text,
         ..Received::default()
     };
-    let entry = ConversationEntry::Hear {
+    let entry = ConversationCommand::Hear {
         channel: id.into_inner(),
         news: vec![ChannelNews::Message(Box::new(message))],
         cursor: None,

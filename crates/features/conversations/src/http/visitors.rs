@@ -12,25 +12,23 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::{AgentId, Center};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
-use tandem_records::conversations::Conversations;
-use tandem_records::conversations::conversation::{CALLER, ChatView, ConversationState};
-use tandem_records::conversations::entry::{
-    ChannelNews, ChatPost, ConversationEntry, ConversationResult, Received,
-};
-use tandem_records::conversations::find::{file_of_visitor, of_visitor, version};
-use tandem_records::platform::files::{FILE_BYTES_MAX, StoredFile};
+use tandem_store::files::{FILE_BYTES_MAX, StoredFile};
 use tandem_settings::config::channels::Channel;
 use tokio::time::sleep;
+use tandem_http::backend::{Freshness, read};
+use tandem_http::body::{Whole, whole_of};
+use tandem_http::client_address::neighbours;
+use tandem_http::submit::{done, download, reader, store};
+use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::routes::bad_request;
+use tandem_http::sessions::servers;
+use tandem_http::shared::Api;
 
+use crate::Conversations;
+use crate::conversation::{CALLER, ChatView, ConversationState};
+use crate::command::{ChannelNews, ChatPost, ConversationCommand, ConversationResult, Received};
+use crate::query::{file_of_visitor, of_visitor, version};
 use super::{BODY, position};
-use crate::backend::{Freshness, read};
-use crate::body::{Whole, whole_of};
-use crate::client_address::neighbours;
-use crate::entries::{done, download, reader, store};
-use crate::route::{Content, Entry, get, post};
-use crate::routes::bad_request;
-use crate::sessions::servers;
-use crate::shared::Api;
 
 /// How long a request waits for news: less than proxies let one rest.
 const WAIT: Duration = Duration::from_secs(20);
@@ -40,7 +38,7 @@ const ID_BYTES_MAX: usize = 64;
 /// What a call costs of a network's allowance: one in five seconds, twelve at once.
 const CALL_AS_BYTES: usize = 100 << 16;
 
-pub(crate) const ROUTES: &[Entry] = &[
+pub(crate) const ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/channels/{id}/chat",
         "What a visitor of a web chat sees: docs/administer/chat.md",
@@ -139,7 +137,7 @@ pub(crate) async fn calls(
         .and_then(|chat| chat.call)
         .ok_or_else(|| ErrorBody::not_found("this chat has no calls"))?;
     api.waiting.admit(client, CALL_AS_BYTES)?;
-    let entry = ConversationEntry::Call { channel: id.to_owned(), address, goes_on };
+    let entry = ConversationCommand::Call { channel: id.to_owned(), address, goes_on };
     let name = AgentId::parse(&format!(
         "{CALLER}{}",
         done::<Conversations>(api, None, None, &entry).await?.number
@@ -252,10 +250,10 @@ async fn write(
                 format!("a message needs an `id` of at most {ID_BYTES_MAX} bytes"),
             ));
         };
-        tandem_records::conversations::check(&text, &files)?;
+        crate::check(&text, &files)?;
         let message =
             Received { id, from: address.clone(), account, text, files, ..Received::default() };
-        let entry = ConversationEntry::Hear {
+        let entry = ConversationCommand::Hear {
             channel: channel.clone(),
             news: vec![ChannelNews::Message(Box::new(message))],
             cursor: None,
@@ -267,7 +265,7 @@ async fn write(
             &api,
             None,
             None,
-            &ConversationEntry::Sign { channel, address, typing, read },
+            &ConversationCommand::Sign { channel, address, typing, read },
         )
         .await?;
         result.number = signed.number;

@@ -1,11 +1,11 @@
 //! Flows and the bot in front of the queue.
 
 use serde_json::json;
+use tandem_knowledge::command::KnowledgeCommand;
+use tandem_knowledge::{Knowledge, samples};
+use tandem_store::files::{Files, StoredFile};
 
 use super::shop::{MINUTE, Shop};
-use crate::knowledge::entry::KnowledgeEntry;
-use crate::knowledge::{Knowledge, samples};
-use crate::platform::files::{Files, StoredFile};
 
 const LI: (&str, &str) = ("guided", "li");
 
@@ -24,7 +24,7 @@ fn with_articles() -> Shop {
     for batch in samples::batches(serde_json::from_value(articles).unwrap(), "sue").unwrap() {
         let file = StoredFile::of(&batch);
         file.parts(&batch).for_each(|part| shop.enters::<Files>("", &part).unwrap());
-        shop.enters::<Knowledge>("admin", &KnowledgeEntry::Import { file: file.hash }).unwrap();
+        shop.enters::<Knowledge>("admin", &KnowledgeCommand::Import { file: file.hash }).unwrap();
     }
     shop
 }
@@ -83,7 +83,7 @@ fn the_bot_offers_articles_says_one_as_it_is_published_and_hands_over_with_all_t
     shop.comes("ana");
     says_all(&mut shop, LI, &["No, a person please"]);
     assert_eq!(
-        (shop.is(chat), shop.asks("ana", |asker| asker.detail(chat, None)).unwrap().messages.len()),
+        (shop.is(chat), shop.asks("ana", |viewer| viewer.detail(chat, None)).unwrap().messages.len()),
         ("given ana".into(), 10)
     );
 

@@ -4,12 +4,12 @@ use serde_json::json;
 use tandem_center::directory::DialPlan;
 use tandem_center::task::TaskId;
 use tandem_protocol::error::ErrorCode;
+use tandem_work_orders::Orders;
 
 use super::shop::{HOUR, MINUTE, Shop};
-use crate::conversations::conversation::Writer;
-use crate::conversations::entry::{ConversationList, ConversationsQuery};
-use crate::conversations::find::figures;
-use crate::orders::Orders;
+use crate::conversation::Writer;
+use crate::command::{ConversationList, ConversationsQuery};
+use crate::query::figures;
 
 const LI: (&str, &str) = ("chat", "li");
 
@@ -17,7 +17,7 @@ fn listed(shop: &Shop, who: &str, list: ConversationList, q: Option<&str>) -> Ve
     shop.search.follow(&shop.from).unwrap();
     let query =
         ConversationsQuery { list, q: q.map(str::to_owned), ..ConversationsQuery::default() };
-    shop.asks(who, |asker| asker.list(&shop.search, &query, 100))
+    shop.asks(who, |viewer| viewer.list(&shop.search, &query, 100))
         .iter()
         .map(|it| it.number)
         .collect()
@@ -170,7 +170,7 @@ fn a_customer_who_changes_the_channel_has_one_history() {
         String::new(),
         String::new(),
     );
-    let history = shop.asks("ana", |asker| asker.history(by_phone, (&DialPlan::default(), None)));
+    let history = shop.asks("ana", |viewer| viewer.history(by_phone, (&DialPlan::default(), None)));
     let seen: Vec<_> = history.contacts.iter().map(|of| (&*of.kind, of.text.is_empty())).collect();
     assert_eq!(
         seen,
@@ -198,13 +198,13 @@ fn a_work_order_is_given_like_a_chat_and_its_caller_gets_a_notice() {
     shop.after(15 * MINUTE);
     assert_eq!(holder(&shop).as_deref(), Some("ben"));
     let inbox = |who| {
-        let asker = crate::orders::find::Asker::new(
+        let viewer = tandem_work_orders::query::Viewer::new(
             &shop.from,
             (who, tandem_protocol::words::Role::Agent),
             shop.now,
         )
         .unwrap();
-        asker
+        viewer
             .list(&shop.search, &serde_json::from_value(json!({ "tray": "inbox" })).unwrap(), 10)
             .unwrap()
             .len()

@@ -4,4 +4,4 @@ mod channels;
 mod flows;
 mod inbox;
 mod shop;
-mod storm;
+mod stress;

@@ -11,20 +11,21 @@ use tandem_channels::Outgoing;
 use tandem_cluster::records::Records;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::config::Config;
+use tandem_knowledge::bot::candidates;
+use tandem_work_orders::Orders;
+use tandem_work_orders::command::OrderCommand;
+use tandem_store::deadlines::{self, Deadlines};
+use tandem_store::outbox::{self, DeliveryStatus, Outbox, OutboxCommand, DeliveryAttempt};
+use tandem_store::search::Search;
+use tandem_store::{Rules, outcome, tasks};
+use tandem_records::{CallRecords, Row, subjects};
 
-use crate::conversations::conversation::{ChatView, Conversation, ConversationDetail, SaidBy};
-use crate::conversations::entry::{ConversationEntry, ConversationResult, Found, Reach};
-use crate::conversations::find::{Asker, of_visitor};
-use crate::conversations::post::{Errand, errand, outgoing};
-use crate::conversations::setup::Setup;
-use crate::conversations::{Conversations, audit};
-use crate::knowledge::bot::candidates;
-use crate::orders::{self, Orders, entry::OrderEntry};
-use crate::platform::deadlines::{self, Deadlines};
-use crate::platform::outbox::{self, Fate, Outbox, Post, Try};
-use crate::platform::search::Search;
-use crate::platform::{self, Subject, outcome, tasks};
-use crate::{CallRecords, Row, subjects};
+use crate::conversation::{ChatView, Conversation, ConversationDetail, SaidBy};
+use crate::command::{ConversationCommand, ConversationResult, Found, Reach};
+use crate::query::{Viewer, of_visitor};
+use crate::delivery::{OutboxTask, errand, outgoing};
+use crate::setup::Setup;
+use crate::{Conversations, audit};
 
 pub(super) const MINUTE: i64 = 60_000;
 pub(super) const HOUR: i64 = 60 * MINUTE;
@@ -125,16 +126,16 @@ impl Shop {
             Config::parse(CENTRE, "test.toml".as_ref()).unwrap_or_else(|error| panic!("{error}"));
         let directory = config.directory(BTreeMap::from([("guide".into(), GUIDE.into())]));
         let (setup, of_orders) =
-            (Setup::of(&config, &directory), orders::setup::Setup::of(&config, &directory));
+            (Setup::of(&config, &directory), tandem_work_orders::setup::Setup::of(&config, &directory));
         shop.center.begin(4);
         shop.gives(Command::NodeUp { node: NodeId(1), homes: Vec::new(), sockets_are_lost: true });
         shop.gives(Command::Configure(Box::new(directory)));
         shop.enters::<Conversations>(
             "",
-            &ConversationEntry::SetUp { setup: Box::new(setup), seen: 0, key: "key".into() },
+            &ConversationCommand::SetUp { setup: Box::new(setup), seen: 0, key: "key".into() },
         )
         .unwrap();
-        shop.enters::<Orders>("", &OrderEntry::SetUp { setup: Box::new(of_orders), seen: 0 })
+        shop.enters::<Orders>("", &OrderCommand::SetUp { setup: Box::new(of_orders), seen: 0 })
             .unwrap();
         shop
     }
@@ -154,13 +155,13 @@ impl Shop {
     }
 
     /// Without a name, a node does. What the records want of the distributor is not brought to it yet.
-    pub(super) fn only_enters<S: Subject>(
+    pub(super) fn only_enters<S: Rules>(
         &mut self,
         who: &str,
-        entry: &S::Entry,
-    ) -> Result<S::Done, ErrorBody> {
+        entry: &S::Command,
+    ) -> Result<S::Output, ErrorBody> {
         let by = AgentId::parse(who).ok().map(|agent| (agent, self.id()));
-        let index = self.gives(Command::Entry(Box::new(platform::entry::<S>(by, entry))));
+        let index = self.gives(Command::Entry(Box::new(tandem_store::entry::<S>(by, entry))));
         let done = outcome::<S>(&self.from, index).unwrap().unwrap();
         assert!(
             done.as_ref().err().is_none_or(|error| error.code != ErrorCode::Internal),
@@ -169,11 +170,11 @@ impl Shop {
         done
     }
 
-    pub(super) fn enters<S: Subject>(
+    pub(super) fn enters<S: Rules>(
         &mut self,
         who: &str,
-        entry: &S::Entry,
-    ) -> Result<S::Done, ErrorBody> {
+        entry: &S::Command,
+    ) -> Result<S::Output, ErrorBody> {
         let done = self.only_enters::<S>(who, entry);
         self.brings_wants();
         done
@@ -281,13 +282,13 @@ impl Shop {
     pub(super) fn asks<T>(
         &self,
         person: &str,
-        question: impl FnOnce(&Asker<'_>) -> rusqlite::Result<T>,
+        question: impl FnOnce(&Viewer<'_>) -> rusqlite::Result<T>,
     ) -> T {
-        question(&Asker { from: &self.from, person, reach: &self.reach(person) }).unwrap()
+        question(&Viewer { from: &self.from, person, reach: &self.reach(person) }).unwrap()
     }
 
     pub(super) fn detail(&self, number: i64) -> ConversationDetail {
-        self.asks("sue", |asker| asker.detail(number, None)).unwrap()
+        self.asks("sue", |viewer| viewer.detail(number, None)).unwrap()
     }
 
     pub(super) fn it(&self, number: i64) -> Conversation {
@@ -320,23 +321,23 @@ impl Shop {
     }
 
     /// Takes the letters that are due. Errands are done: a web service knows a sum, or fails.
-    pub(super) fn takes(&mut self, sum: Option<&str>) -> Vec<(Try, Outgoing)> {
-        let (taken, mut messages) = (self.enters::<Outbox>("", &Post::Take).unwrap(), Vec::new());
+    pub(super) fn takes(&mut self, sum: Option<&str>) -> Vec<(DeliveryAttempt, Outgoing)> {
+        let (taken, mut messages) = (self.enters::<Outbox>("", &OutboxCommand::Take).unwrap(), Vec::new());
         for (of, letter) in outbox::letters(&self.from, &taken).unwrap() {
             let (number, step, found) = match errand(&letter.partner, &letter.body).unwrap() {
-                Errand::Send(said) => {
+                OutboxTask::Send(said) => {
                     messages.push((
                         of,
                         outgoing(&self.from, said, letter.delivery).unwrap().unwrap().1,
                     ));
                     continue;
                 }
-                Errand::Ask { number, step, .. } => (
+                OutboxTask::Ask { number, step, .. } => (
                     number,
                     step,
                     Found::Fields(sum.map(|sum| [("sum".into(), sum.into())].into())),
                 ),
-                Errand::Find { number, step, question, language } => {
+                OutboxTask::Find { number, step, question, language } => {
                     self.search.follow(&self.from).unwrap();
                     (
                         number,
@@ -348,19 +349,19 @@ impl Shop {
                     )
                 }
             };
-            self.enters::<Conversations>("", &ConversationEntry::Resume { number, step, found })
+            self.enters::<Conversations>("", &ConversationCommand::Resume { number, step, found })
                 .unwrap();
-            self.reports(of, Fate::Accepted);
+            self.reports(of, DeliveryStatus::Accepted);
         }
         messages
     }
 
-    pub(super) fn reports(&mut self, of: Try, fate: Fate) {
-        self.enters::<Outbox>("", &Post::Report(vec![(of, fate)])).unwrap();
+    pub(super) fn reports(&mut self, of: DeliveryAttempt, fate: DeliveryStatus) {
+        self.enters::<Outbox>("", &OutboxCommand::Report(vec![(of, fate)])).unwrap();
     }
 
     /// All that is due, with this fate.
-    pub(super) fn sends(&mut self, fate: &Fate) -> Vec<Outgoing> {
+    pub(super) fn sends(&mut self, fate: &DeliveryStatus) -> Vec<Outgoing> {
         let taken = self.takes(None);
         taken.into_iter().map(|(of, message)| (self.reports(of, fate.clone()), message).1).collect()
     }
@@ -370,7 +371,7 @@ impl Shop {
         assert_eq!(audit::audit(&self.from).unwrap().1, [""; 0]);
         let text = "SELECT number, iif(state = 'waiting', NULL, agent) FROM conversation WHERE state IN ('waiting', 'given', 'open')";
         let kept: Vec<(i64, Option<String>)> =
-            platform::all(&self.from, &format!("{text} ORDER BY 1"), [], |row| row.try_into())
+            tandem_store::all(&self.from, &format!("{text} ORDER BY 1"), [], |row| row.try_into())
                 .unwrap();
         let tasks = self.center.tasks().filter_map(|(id, task)| match id {
             tandem_center::task::TaskId::Conversation(number) => {

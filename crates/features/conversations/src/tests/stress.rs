@@ -4,11 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::json;
+use tandem_store::all;
+use tandem_store::outbox::DeliveryStatus;
 
 use super::shop::{HOUR, Shop};
-use crate::conversations::Conversations;
-use crate::platform::all;
-use crate::platform::outbox::Fate;
+use crate::Conversations;
 
 const CHANNELS: [&str; 7] = ["chat", "guided", "mail", "form", "sms", "wechat", "hook"];
 const PEOPLE: [&str; 4] = ["ana", "ben", "cy", "sue"];
@@ -76,11 +76,11 @@ impl Storm {
                     .1 += 1;
             }
             let fate = match way {
-                0 => Fate::Later("busy".into()),
-                1 => Fate::Refused("never".into()),
-                2 | 3 => Fate::Unknown("it hung up".into()),
+                0 => DeliveryStatus::Later("busy".into()),
+                1 => DeliveryStatus::Refused("never".into()),
+                2 | 3 => DeliveryStatus::Unknown("it hung up".into()),
                 4 => continue,
-                _ => Fate::Named(vec![id.clone()]),
+                _ => DeliveryStatus::Named(vec![id.clone()]),
             };
             self.shop.reports(of, fate);
             let receipt = json!({ "receipt": { "id": id, "delivery": (["delivered", "read"][self.dice(2)]), "detail": "" } });
@@ -134,7 +134,7 @@ fn every_message_is_taken_once_and_has_one_true_fate() {
                 _ => storm.shop.comes(who),
             }
         }
-        while crate::platform::outbox::next(&storm.shop.from).unwrap().is_some() {
+        while tandem_store::outbox::next(&storm.shop.from).unwrap().is_some() {
             storm.shop.after(HOUR / 6);
             storm.node_sends();
         }

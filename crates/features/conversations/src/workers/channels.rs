@@ -13,20 +13,18 @@ use std::time::Duration;
 use anyhow::Context as _;
 use tandem_channels::{Adapter, Answer, Attachment, Heard, Inbox, Incoming, Later, Push, Secrets};
 use tandem_protocol::error::Unavailable;
-use tandem_records::channel_status::Health;
-use tandem_records::conversations::conversation::{SaidFile, Writer};
-use tandem_records::conversations::entry::{
-    ChannelNews, ConversationEntry, FILES_MAX, Received, TEXT_LETTERS_MAX,
-};
-use tandem_records::conversations::{Conversations, setup};
-use tandem_records::platform::files::{FILE_BYTES_MAX, Files, StoredFile};
+use tandem_store::files::{FILE_BYTES_MAX, Files, StoredFile};
 use tandem_settings::config::channels::Channel;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
+use tandem_node::workers::LOOK_EVERY;
+use tandem_node::node::Node;
 
+use crate::channel_status::Health;
+use crate::conversation::{SaidFile, Writer};
+use crate::command::{ChannelNews, ConversationCommand, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
+use crate::{Conversations, setup};
 use self::serving::{CHECK_TIMEOUT, Link, serve_one};
-use super::LOOK_EVERY;
-use crate::node::Node;
 
 /// Bytes of a mail's HTML that are shown. More is attached as a file: an entry has a megabyte.
 const HTML_BYTES_MAX: usize = 200 << 10;
@@ -123,7 +121,7 @@ pub(super) async fn serve(of: Weak<Node>) {
         sleep(LOOK_EVERY).await;
         let Some(node) = of.upgrade() else { return };
         while tasks.try_join_next().is_some() {}
-        let in_force = Some(node.in_force()).filter(|_| node.is_in_charge() && node.version() >= 4);
+        let in_force = Some(node.in_force()).filter(|_| node.is_job_leader() && node.version() >= 4);
         let now = in_force.as_ref().map_or_else(Weak::new, Arc::downgrade);
         if std::mem::replace(&mut known, now).ptr_eq(&known) {
             continue;
@@ -173,7 +171,7 @@ impl Inbox for Log {
         Box::pin(async move {
             let node = self.node.upgrade().context("the node stops")?;
             anyhow::ensure!(!node.has_no_room(), "the disk is full");
-            let entry = |news, cursor| ConversationEntry::Hear {
+            let entry = |news, cursor| ConversationCommand::Hear {
                 channel: self.channel.clone(),
                 news,
                 cursor,
@@ -204,7 +202,7 @@ impl Inbox for Log {
             let (node, channel) =
                 (self.node.upgrade().context("the node stops")?, self.channel.clone());
             // Behind all that any node has committed.
-            node.enter::<Conversations>(&ConversationEntry::Read {
+            node.enter::<Conversations>(&ConversationCommand::Read {
                 how: "cursor".to_owned(),
                 about: channel.clone(),
             })
@@ -221,7 +219,7 @@ fn line(text: &str) -> String {
 
 /// Stores the files of a message, with whatever of it is too long for an entry among them.
 async fn received(node: &Node, mut message: Incoming) -> anyhow::Result<Received> {
-    let text: String = message.text.chars().take(TEXT_LETTERS_MAX).collect();
+    let text: String = message.text.chars().take(TEXT_CHARACTERS_MAX).collect();
     let long_text = (text.len() < message.text.len()).then_some(("message.txt", message.text));
     let long_html =
         message.html.take_if(|html| html.len() > HTML_BYTES_MAX).map(|html| ("message.html", html));

@@ -7,35 +7,35 @@ use std::time::Duration;
 use anyhow::ensure;
 use tandem_center::flow::{HttpRequest, IvrResult, RECORDS};
 use tandem_channels::{Adapter, Outgoing, SEND_TIMEOUT, Sent};
-use tandem_records::conversations::Conversations;
-use tandem_records::conversations::entry::{ConversationEntry, Found};
-use tandem_records::conversations::post::{Errand, outgoing};
-use tandem_records::knowledge::bot::{Candidate, candidates};
-use tandem_records::platform::outbox::{Fate, LEASE_MS, Outbox, Post, Try};
+use tandem_knowledge::bot::{Candidate, candidates};
+use tandem_store::outbox::{DeliveryStatus, LEASE_MS, Outbox, OutboxCommand, DeliveryAttempt};
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::channels::ChannelKind;
 use tokio::time::{sleep, timeout};
+use tandem_node::node::Node;
 
+use crate::Conversations;
+use crate::command::{ConversationCommand, Found};
+use crate::delivery::{OutboxTask, outgoing};
 use super::model;
-use crate::node::Node;
 
 /// How long an errand may take. It leaves a third of the lease to say what came of it.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// How often the lease of a message is renewed while its service is slow, and how soon after a renewal has failed.
 const RENEW_EVERY: Duration = Duration::from_millis(LEASE_MS as u64 / 3);
 const RENEW_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
-pub(super) async fn run(node: Arc<Node>, errand: Errand, of: Try, delivery: String) -> Fate {
+pub(super) async fn run(node: Arc<Node>, errand: OutboxTask, of: DeliveryAttempt, delivery: String) -> DeliveryStatus {
     let (number, step, found) = match errand {
-        Errand::Send(message) => return send(&node, message, of, delivery).await,
-        Errand::Ask { number, step, request } => {
+        OutboxTask::Send(message) => return send(&node, message, of, delivery).await,
+        OutboxTask::Ask { number, step, request } => {
             let fields =
-                timeout(PATIENCE, ask(&node, &request, format!("conversation-{number}-{step}")))
+                timeout(TIMEOUT, ask(&node, &request, format!("conversation-{number}-{step}")))
                     .await;
             (number, step, Found::Fields(fields.ok().flatten()))
         }
-        Errand::Find { number, step, question, language } => {
+        OutboxTask::Find { number, step, question, language } => {
             match model::helped(&node, &question, &language).await {
                 Ok(found) => (number, step, Found::Articles(found)),
                 Err(error) => {
@@ -45,27 +45,27 @@ pub(super) async fn run(node: Arc<Node>, errand: Errand, of: Try, delivery: Stri
             }
         }
     };
-    match node.enter::<Conversations>(&ConversationEntry::Resume { number, step, found }).await {
-        Ok(_) => Fate::Accepted,
-        Err(error) => Fate::Unknown(error.to_string()),
+    match node.enter::<Conversations>(&ConversationCommand::Resume { number, step, found }).await {
+        Ok(_) => DeliveryStatus::Accepted,
+        Err(error) => DeliveryStatus::Unknown(error.to_string()),
     }
 }
 
-async fn send(node: &Node, message: i64, of: Try, delivery: String) -> Fate {
+async fn send(node: &Node, message: i64, of: DeliveryAttempt, delivery: String) -> DeliveryStatus {
     let (channel, mut message) = match node.ask(move |from| outgoing(from, message, delivery)).await
     {
         Ok(Some(found)) => found,
-        Ok(None) => return Fate::Refused("it was deleted".to_owned()),
-        Err(error) => return Fate::Later(error.to_string()),
+        Ok(None) => return DeliveryStatus::Refused("it was deleted".to_owned()),
+        Err(error) => return DeliveryStatus::Later(error.to_string()),
     };
     let adapter = match node.adapter(&channel).await {
         Ok(adapter) => adapter,
-        Err(error) => return Fate::Later(format!("channel {channel}: {error:#}")),
+        Err(error) => return DeliveryStatus::Later(format!("channel {channel}: {error:#}")),
     };
     let in_force = node.in_force();
     let shortened = match in_force.config.fill_template(&channel, &mut message) {
         Ok(shortened) => shortened,
-        Err(why) => return Fate::Refused(why),
+        Err(why) => return DeliveryStatus::Refused(why),
     };
     // Nodes of version 4 cannot read the outbox's entries that renew a lease, count copies or name shortened fields.
     let is_upgraded = node.version() >= 5;
@@ -77,25 +77,25 @@ async fn send(node: &Node, message: i64, of: Try, delivery: String) -> Fate {
     };
     let (result, fate) = match sent {
         Sent::Accepted(ids) if is_upgraded && !shortened.is_empty() => {
-            ("accepted", Fate::Shortened(ids, shortened))
+            ("accepted", DeliveryStatus::Shortened(ids, shortened))
         }
-        Sent::Accepted(ids) => ("accepted", Fate::Named(ids)),
-        Sent::Refused(why) => ("refused", Fate::Refused(why)),
-        Sent::Later(why) => ("later", Fate::Later(why)),
+        Sent::Accepted(ids) => ("accepted", DeliveryStatus::Named(ids)),
+        Sent::Refused(why) => ("refused", DeliveryStatus::Refused(why)),
+        Sent::Later(why) => ("later", DeliveryStatus::Later(why)),
         // Only a refusal keeps the outbox of version 4 from repeating a mail.
         Sent::Unknown(why) if !is_upgraded && is_mail && of.is_repetition() => {
-            ("unknown", Fate::Refused(format!("it may have arrived, and is not sent again: {why}")))
+            ("unknown", DeliveryStatus::Refused(format!("it may have arrived, and is not sent again: {why}")))
         }
-        Sent::Unknown(why) => ("unknown", Fate::Unknown(why)),
+        Sent::Unknown(why) => ("unknown", DeliveryStatus::Unknown(why)),
     };
     node.metrics.channel_sends_total.with_label_values(&[&*channel, result]).inc();
     node.note_send(&channel, fate)
 }
 
 /// Gives the adapter all the time that it asks for, and keeps other nodes from repeating the message meanwhile.
-async fn send_leased(node: &Node, adapter: &dyn Adapter, message: Outgoing, of: Try) -> Sent {
+async fn send_leased(node: &Node, adapter: &dyn Adapter, message: Outgoing, of: DeliveryAttempt) -> Sent {
     let permit = Box::pin(async move {
-        let held = node.enter::<Outbox>(&Post::HandOver(of)).await?;
+        let held = node.enter::<Outbox>(&OutboxCommand::HandOver(of)).await?;
         ensure!(!held.is_empty(), "its lease has ended");
         Ok(())
     });
@@ -103,7 +103,7 @@ async fn send_leased(node: &Node, adapter: &dyn Adapter, message: Outgoing, of: 
         let mut pause = RENEW_EVERY;
         loop {
             sleep(pause).await;
-            pause = match node.enter::<Outbox>(&Post::Renew(of)).await {
+            pause = match node.enter::<Outbox>(&OutboxCommand::Renew(of)).await {
                 Ok(held) if held.is_empty() => {
                     return Sent::Unknown("its lease has ended".to_owned());
                 }

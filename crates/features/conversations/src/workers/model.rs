@@ -7,12 +7,11 @@ use std::sync::PoisonError;
 
 use serde_json::{Value, json};
 use tandem_center::flow::{HttpMethod, HttpRequest};
-use tandem_records::knowledge::bot::Candidate;
-
-use crate::node::Node;
+use tandem_knowledge::bot::Candidate;
+use tandem_node::node::Node;
 
 /// For each of its two answers.
-const PATIENCE_MS: u32 = 6_000;
+const TIMEOUT_MS: u32 = 6_000;
 
 /// Of an answer, which is a title or a number.
 const ANSWER_CHARACTERS_MAX: usize = 300;
@@ -71,7 +70,7 @@ async fn ask(node: &Node, task: &str, text: &str) -> Option<String> {
             .map(|key| ("Authorization".to_owned(), format!("Bearer {}", key.reveal())))
             .collect(),
         body: Some(body.to_string()),
-        timeout_ms: PATIENCE_MS,
+        timeout_ms: TIMEOUT_MS,
         save: BTreeMap::new(),
     };
     let reply = node.web.json(&request).await.map_err(|error| error.to_string());

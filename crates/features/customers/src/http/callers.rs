@@ -18,17 +18,17 @@ use tandem_protocol::error::Unavailable;
 use tandem_protocol::happened::EventView;
 use tandem_protocol::words::CallDirection;
 use tandem_records as records;
-use tandem_records::customers::entry::Reading;
-use tandem_records::customers::store;
-use tandem_records::customers::store::Wanted;
 use tandem_records::query::CdrRow;
 use tokio::time::timeout;
+use tandem_http::backend::{Freshness, read};
+use tandem_http::cdr_view::given;
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
 
-use super::backend::{Freshness, read};
-use super::cdr_view::given;
-use super::customers::note;
-use super::routes::Who;
-use super::shared::Api;
+use crate::command::Reading;
+use crate::rows;
+use crate::rows::Wanted;
+use super::note;
 
 /// Calls that are shown with one that rings.
 const LATEST: usize = 5;
@@ -42,7 +42,7 @@ const CANDIDATES_MAX: usize = 10;
 
 /// How long a call that rings waits for what is known. A look-up takes a millisecond; a disk that
 /// is busy with something else may take longer.
-const PATIENCE: Duration = Duration::from_millis(100);
+const TIMEOUT: Duration = Duration::from_millis(100);
 
 /// What a flow calls the account number that a caller typed.
 const ACCOUNT: &str = "account";
@@ -80,7 +80,7 @@ pub(super) async fn caller(
 ) -> Result<HttpResponse, ErrorBody> {
     let latest = query.limit.unwrap_or(CALLS).clamp(1, CALLS_MAX);
     note(&api, &who.0, Reading::Search, &api.config.numbering.rule().normal(&number)).await?;
-    let known = known(&api, &number, None, (latest, records::QUERY_TIME_MAX)).await?;
+    let known = known(&api, &number, None, (latest, tandem_store::QUERY_TIME_MAX)).await?;
     Ok(HttpResponse::Ok().json(known))
 }
 
@@ -101,8 +101,8 @@ pub(super) async fn introduce(api: &Api, agent: &str, events: &mut [EventView]) 
             CallDirection::Outbound => &call.called,
         };
         let account = call.variables.get(ACCOUNT).cloned();
-        let look = known(api, number, account, (LATEST, PATIENCE));
-        *shown = timeout(PATIENCE, look).await.ok().and_then(Result::ok).map(Box::new);
+        let look = known(api, number, account, (LATEST, TIMEOUT));
+        *shown = timeout(TIMEOUT, look).await.ok().and_then(Result::ok).map(Box::new);
     }
 }
 
@@ -140,11 +140,11 @@ async fn known(
             let mut found = Vec::new();
             for number in meanings {
                 if found.is_empty() {
-                    found = store::find(from, &Wanted::Number(number), (0, CANDIDATES_MAX))?;
+                    found = rows::find(from, &Wanted::Number(number), (0, CANDIDATES_MAX))?;
                 }
             }
             if let Some(account) = account.filter(|_| found.is_empty()) {
-                found = store::find(from, &Wanted::Account(account), (0, 1))?;
+                found = rows::find(from, &Wanted::Account(account), (0, 1))?;
             }
             let mut candidates: Vec<CustomerView> = found.into_iter().map(Into::into).collect();
             let customer = if candidates.len() == 1 { candidates.pop() } else { None };

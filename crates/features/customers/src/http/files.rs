@@ -11,27 +11,27 @@ use tandem_protocol::customer::CustomerBody;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
-use tandem_records::customers::entry::{Customer, Edit, PART_BYTES_MAX, Reading};
-use tandem_records::customers::export;
-use tandem_records::customers::import;
-use tandem_records::customers::import::{CUSTOMERS_MAX, ColumnSaid, FirstRow};
-use tandem_records::customers::store;
-use tandem_records::customers::store::{Customers, Done, Kept, Wanted};
 use tokio::time::timeout;
+use tandem_http::body::whole;
+use tandem_http::commands::require;
+use tandem_http::submit::{done, reader, submit};
+use tandem_http::records::{FileFormat, beside, not_written};
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
 
-use super::body::whole;
-use super::commands::require;
-use super::customers::note;
-use super::entries::{done, reader, submit};
-use super::records::{FileFormat, beside, not_written};
-use super::routes::Who;
-use super::shared::Api;
+use crate::command::{Customer, Edit, PART_BYTES_MAX, Reading};
+use crate::export;
+use crate::import;
+use crate::import::{CUSTOMERS_MAX, ColumnSaid, FirstRow};
+use crate::rows;
+use crate::rows::{Customers, Done, Kept, Wanted};
+use super::note;
 
 /// Bytes of a file. A hundred thousand customers have about ten million.
 const FILE_BYTES_MAX: usize = 32 << 20;
 
 /// How long reading a file and comparing it may take, and how long writing it.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The customers of a file are in memory while they are compared or written: one at a time, in or out.
 static ONE_FILE: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
@@ -106,12 +106,12 @@ pub(super) async fn imported(
     require(&who.0, Role::Supervisor)?;
     let bytes = whole(&who.0, payload, (FILE_BYTES_MAX, "a file")).await?;
     // Not before: how long that takes is up to whoever sends it.
-    let _alone = timeout(PATIENCE, ONE_FILE.lock()).await.map_err(|_| Unavailable::Busy)?;
+    let _alone = timeout(TIMEOUT, ONE_FILE.lock()).await.map_err(|_| Unavailable::Busy)?;
     let ImportQuery { encoding, dry_run, skip_bad, command } = query.into_inner();
     // Compared with everything that is committed: else it would be refused in the end.
     let reader = reader(&api, true).await?;
     let numbering = api.config.numbering.rule();
-    let plan = reader.ask_within(PATIENCE, move |from| {
+    let plan = reader.ask_within(TIMEOUT, move |from| {
         let file = (&*bytes, encoding.as_deref());
         import::plan(from, file, &numbering, || CustomerId(rand::random()))
     });
@@ -193,7 +193,7 @@ pub(super) async fn exported(
     let format = query.format;
     let reader = reader(&api, false).await?;
     let folder = beside(&reader);
-    let file = reader.ask_within(PATIENCE, move |from| {
+    let file = reader.ask_within(TIMEOUT, move |from| {
         let customers = all(from)?;
         Ok(customers.map(|customers| match format {
             FileFormat::Csv => Ok(export::csv(&customers).into_bytes()),
@@ -215,7 +215,7 @@ fn all(from: &Connection) -> rusqlite::Result<Option<Vec<Kept>>> {
     let (mut all, mut bytes): (Vec<Kept>, _) = (Vec::new(), 0);
     loop {
         let after = all.last().map_or(0, |last| last.number);
-        let more = store::find(from, &Wanted::All, (after, READ_AT_ONCE))?;
+        let more = rows::find(from, &Wanted::All, (after, READ_AT_ONCE))?;
         if more.is_empty() {
             return Ok(Some(all));
         }

@@ -12,16 +12,16 @@ use tandem_protocol::error::ErrorBody;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_records as records;
-use tandem_records::customers::entry::{Edit, QUESTION_BYTES_MAX, Reading};
-use tandem_records::customers::json::written;
-use tandem_records::customers::store;
-use tandem_records::customers::store::{Customers, Kept, Order, Wanted};
+use tandem_http::commands::require;
+use tandem_http::submit::{EditQuery, done, reader, submit};
+use tandem_http::page::{Page, rows};
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
 
-use super::commands::require;
-use super::entries::{EditQuery, done, reader, submit};
-use super::page::{Page, rows};
-use super::routes::Who;
-use super::shared::Api;
+use crate::command::{Edit, QUESTION_BYTES_MAX, Reading};
+use crate::json::written;
+use crate::rows;
+use crate::rows::{Customers, Kept, Order, Wanted};
 
 /// Digits at the end of a number by which somebody is found.
 const LAST_DIGITS_MIN: usize = 3;
@@ -138,7 +138,7 @@ pub(super) async fn found(
     let page = (after, limit + 1);
     let reader = reader(&api, query.linear).await?;
     let order = Order::from(query.order);
-    let mut found = reader.ask(move |from| store::list(from, &wanted, order, page)).await?;
+    let mut found = reader.ask(move |from| rows::list(from, &wanted, order, page)).await?;
     let is_more = found.len() > limit;
     found.truncate(limit);
     let place = |last: &Kept| match order {
@@ -161,8 +161,8 @@ pub(super) async fn customer(
     Ok(HttpResponse::Ok().json(by_id(&reader(&api, query.linear).await?, id).await?))
 }
 
-async fn by_id(reader: &records::Reader, id: CustomerId) -> Result<CustomerView, ErrorBody> {
-    let found = reader.ask(move |from| store::find(from, &Wanted::Id(id), (0, 1))).await?.pop();
+async fn by_id(reader: &tandem_store::Reader, id: CustomerId) -> Result<CustomerView, ErrorBody> {
+    let found = reader.ask(move |from| rows::find(from, &Wanted::Id(id), (0, 1))).await?.pop();
     let missing = || ErrorBody::not_found(format!("there is no customer {id}"));
     Ok(found.ok_or_else(missing)?.into())
 }

@@ -6,18 +6,19 @@ use serde::Deserialize;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
-use tandem_records::knowledge::entry::{KnowledgeEntry, LibraryMove};
-use tandem_records::knowledge::find::ArticlesQuery;
-use tandem_records::orders::find::{OrdersQuery, Tray};
+use tandem_work_orders::query::{OrdersQuery, Tray};
+use tandem_http::body::json;
+use tandem_http::commands::require;
+use tandem_http::submit::{EditQuery, reader};
+use tandem_work_orders::http;
+use tandem_http::records::normalise;
+use tandem_http::page::{Page, rows};
+use tandem_http::routes::Person;
+use tandem_http::shared::Api;
 
+use crate::command::{KnowledgeCommand, LibraryMove};
+use crate::query::ArticlesQuery;
 use super::{BODY, ask, enter, no_article};
-use crate::body::json;
-use crate::commands::require;
-use crate::entries::{EditQuery, reader};
-use crate::orders::{self, normalise};
-use crate::page::{Page, rows};
-use crate::routes::Person;
-use crate::shared::Api;
 
 /// Results of a search when nothing is said.
 const FOUND: usize = 20;
@@ -47,7 +48,7 @@ pub(super) async fn list(
     // One more tells whether there is a next page.
     let most = limit + usize::from(!query.is_search());
     let search = api.following.search(&reader(&api, false).await?);
-    let found = ask(&api, who, move |asker| asker.list(&search, (&query, &orders), most)).await?;
+    let found = ask(&api, who, move |viewer| viewer.list(&search, (&query, &orders), most)).await?;
     Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, |of| of.number.to_string())))
 }
 
@@ -59,7 +60,7 @@ async fn open_orders(api: &Api, who: &Claims, phone: Option<String>) -> Result<S
     let (query, records) =
         (OrdersQuery { phone, tray: Tray::Open, ..Default::default() }, reader(api, false).await?);
     let open =
-        orders::ask((api, who), records, move |asker, search| asker.list(search, &query, ORDERS))
+        http::ask((api, who), records, move |viewer, search| viewer.list(search, &query, ORDERS))
             .await?;
     Ok(open.iter().flat_map(|order| order.text.chars().take(80).chain([' '])).collect())
 }
@@ -71,7 +72,7 @@ pub(super) async fn detail(
     query: web::Query<ArticleQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (number, revision) = (number.into_inner(), query.revision);
-    let found = ask(&api, who, move |asker| asker.detail(number, revision)).await?;
+    let found = ask(&api, who, move |viewer| viewer.detail(number, revision)).await?;
     Ok(HttpResponse::Ok().json(found.ok_or_else(|| no_article(number))?))
 }
 
@@ -81,7 +82,7 @@ pub(super) async fn write(
     query: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    enter(&api, &who, query, KnowledgeEntry::Write(json(&who, payload, BODY).await?)).await
+    enter(&api, &who, query, KnowledgeCommand::Write(json(&who, payload, BODY).await?)).await
 }
 
 pub(super) async fn act(
@@ -92,14 +93,14 @@ pub(super) async fn act(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     let (number, act) = (number.into_inner(), json(&who, payload, BODY).await?);
-    enter(&api, &who, query, KnowledgeEntry::Act { number, act }).await
+    enter(&api, &who, query, KnowledgeCommand::Act { number, act }).await
 }
 
 pub(super) async fn libraries(
     api: web::Data<Api>,
     Person(who): Person,
 ) -> Result<HttpResponse, ErrorBody> {
-    Ok(HttpResponse::Ok().json(ask(&api, who, |asker| asker.libraries()).await?))
+    Ok(HttpResponse::Ok().json(ask(&api, who, |viewer| viewer.libraries()).await?))
 }
 
 pub(super) async fn set_library(
@@ -110,7 +111,7 @@ pub(super) async fn set_library(
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Administrator)?;
     let library = json(&who, payload, (BODY.0, "a library")).await?;
-    enter(&api, &who, query, KnowledgeEntry::Library(library)).await
+    enter(&api, &who, query, KnowledgeCommand::Library(library)).await
 }
 
 pub(super) async fn close_library(
@@ -120,7 +121,7 @@ pub(super) async fn close_library(
     query: web::Query<EditQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Administrator)?;
-    enter(&api, &who, query, KnowledgeEntry::CloseLibrary(number.into_inner())).await
+    enter(&api, &who, query, KnowledgeCommand::CloseLibrary(number.into_inner())).await
 }
 
 pub(super) async fn move_folder(
@@ -129,5 +130,5 @@ pub(super) async fn move_folder(
     query: web::Query<EditQuery>,
     folder: web::Json<LibraryMove>,
 ) -> Result<HttpResponse, ErrorBody> {
-    enter(&api, &who, query, KnowledgeEntry::Move(folder.into_inner())).await
+    enter(&api, &who, query, KnowledgeCommand::Move(folder.into_inner())).await
 }

@@ -14,28 +14,28 @@ use serde::Deserialize;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
-use tandem_records::knowledge::archive::{self, ARCHIVE_BYTES_MAX, Piece};
-use tandem_records::knowledge::article::{ArticleContent, ArticleFile, BODY_BYTES_MAX, FILES_MAX};
-use tandem_records::knowledge::entry::{KnowledgeEntry, KnowledgeResult};
-use tandem_records::knowledge::samples::KnowledgeSampled;
-use tandem_records::knowledge::{Knowledge, samples};
-use tandem_records::platform::files::FILE_BYTES_MAX;
+use tandem_store::files::FILE_BYTES_MAX;
 use tokio::sync::{Mutex, mpsc};
 use tokio::task::spawn_blocking;
+use tandem_http::body::{json, whole};
+use tandem_http::commands::require;
+use tandem_http::conversion::convert;
+use tandem_http::submit::{done, reader, recorded, store, submit};
+use tandem_http::records::beside;
+use tandem_http::routes::{Person, bad_request};
+use tandem_http::shared::Api;
 
+use crate::archive::{self, ARCHIVE_BYTES_MAX, Piece};
+use crate::article::{ArticleContent, ArticleFile, BODY_BYTES_MAX, FILES_MAX};
+use crate::command::{KnowledgeCommand, KnowledgeResult};
+use crate::samples::KnowledgeSampled;
+use crate::{Knowledge, samples};
 use super::{ask, no_article};
-use crate::body::{json, whole};
-use crate::commands::require;
-use crate::conversion::convert;
-use crate::entries::{done, reader, recorded, store, submit};
-use crate::records::beside;
-use crate::routes::{Person, bad_request};
-use crate::shared::Api;
 
 /// Bytes of samples: some five thousand articles.
 const SAMPLES: (usize, &str) = (16 << 20, "a list of samples");
 
-const EXPORT_PATIENCE: Duration = Duration::from_secs(1_800);
+const EXPORT_TIMEOUT: Duration = Duration::from_secs(1_800);
 
 const CHUNK_BYTES: u64 = 256 << 10;
 
@@ -67,7 +67,7 @@ pub(super) async fn file(
     path: web::Path<(i64, String)>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (number, hash) = path.into_inner();
-    let found = ask(&api, who, move |asker| asker.file(number, &hash)).await?;
+    let found = ask(&api, who, move |viewer| viewer.file(number, &hash)).await?;
     let missing =
         || ErrorBody::not_found(format!("{}, or it has no such file", no_article(number).message));
     let (file, content) = found.ok_or_else(missing)?;
@@ -85,7 +85,7 @@ pub(super) async fn document(
     query: web::Query<KnowledgeDocumentQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    if !ask(&api, who.clone(), |asker| Ok(asker.may_write())).await? {
+    if !ask(&api, who.clone(), |viewer| Ok(viewer.may_write())).await? {
         return Err(ErrorBody::new(ErrorCode::WrongRole, "you may not write in any library"));
     }
     let bytes = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
@@ -117,11 +117,11 @@ pub(super) async fn export(
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Administrator)?;
     let _alone = ONE_ARCHIVE.lock().await;
-    let index = submit::<Knowledge>(&api, Some(&who), None, &KnowledgeEntry::Export).await?;
+    let index = submit::<Knowledge>(&api, Some(&who), None, &KnowledgeCommand::Export).await?;
     let records = recorded(&api, index).await?;
     let folder = beside(&records);
     let file =
-        records.ask_within(EXPORT_PATIENCE, move |from| Ok(archive::export(from, &folder))).await?;
+        records.ask_within(EXPORT_TIMEOUT, move |from| Ok(archive::export(from, &folder))).await?;
     let file = file.map_err(of_disk)?;
     let bytes = file.metadata().map_err(of_disk)?.len();
     let chunks = stream::try_unfold(file, async |file| {
@@ -188,6 +188,6 @@ pub(super) async fn samples(
 }
 
 async fn take(api: &Api, who: &Claims, batch: Vec<u8>) -> Result<KnowledgeResult, ErrorBody> {
-    let entry = KnowledgeEntry::Import { file: store(api, who, batch).await?.hash };
+    let entry = KnowledgeCommand::Import { file: store(api, who, batch).await?.hash };
     done::<Knowledge>(api, Some(who), None, &entry).await
 }

@@ -1,5 +1,5 @@
 //! Knowledge over HTTP: the table of its routes. Who may do and see what is decided with the rows, in
-//! [`tandem_records::knowledge`].
+//! [`crate`].
 //!
 //! Reading writes nothing to the log, so it is quick and goes on without a majority. Desks say afterwards what was
 //! opened and what was not found.
@@ -12,39 +12,32 @@ use actix_web::{HttpResponse, web};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
-use tandem_records::knowledge::Knowledge;
-use tandem_records::knowledge::article::ArticleContent;
-use tandem_records::knowledge::bot::{BotAnswer, Candidate};
-use tandem_records::knowledge::entry::{
-    ArticleAct, ArticleDraft, BotVerdict, KnowledgeEntry, KnowledgeNote, KnowledgeResult,
-    KnowledgeSuggestion, LibraryMove,
-};
-use tandem_records::knowledge::figures::{
-    ArticleReader, BotProposal, KnowledgeDuties, KnowledgeFeedback, KnowledgeFigures,
-};
-use tandem_records::knowledge::find::{
-    ArticleDetail, ArticleItem, ArticlesQuery, Asker, LibraryView,
-};
-use tandem_records::knowledge::library::Library;
-use tandem_records::knowledge::samples::{KnowledgeSample, KnowledgeSampled};
+use tandem_http::submit::{EditQuery, done, reader};
+use tandem_http::page::Page;
+use tandem_http::endpoint::{Content, Endpoint, delete, get, post};
+use tandem_http::shared::Api;
 
-use super::entries::{EditQuery, done, reader};
-use super::page::Page;
-use super::route::{Content, Entry, delete, get, post};
-use super::shared::Api;
+use crate::Knowledge;
+use crate::article::ArticleContent;
+use crate::bot::{BotAnswer, Candidate};
+use crate::command::{ArticleAct, ArticleDraft, BotVerdict, KnowledgeCommand, KnowledgeNote, KnowledgeResult, KnowledgeSuggestion, LibraryMove};
+use crate::reports::{ArticleReader, BotProposal, KnowledgeDuties, KnowledgeFeedback, KnowledgeFigures};
+use crate::query::{ArticleDetail, ArticleItem, ArticlesQuery, Viewer, LibraryView};
+use crate::library::Library;
+use crate::samples::{KnowledgeSample, KnowledgeSampled};
 
 /// Bytes of a request with an article. It has to fit into one entry.
 const BODY: (usize, &str) = (1_000_000, "an article");
 
 /// A route for any person that makes an entry.
-const fn edit(route: Entry) -> Entry {
+const fn edit(route: Endpoint) -> Endpoint {
     route
         .of_role(Role::Handler)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<KnowledgeResult>()))
 }
 
-pub(super) const ROUTES: &[Entry] = &[
+pub(super) const ROUTES: &[Endpoint] = &[
     get("/api/v1/articles", "Lists and finds the articles that you may see", || {
         web::get().to(articles::list)
     })
@@ -176,10 +169,10 @@ pub(super) const ROUTES: &[Entry] = &[
 async fn ask<T: Send + 'static>(
     api: &Api,
     who: Claims,
-    question: impl FnOnce(&Asker<'_>) -> rusqlite::Result<T> + Send + 'static,
+    question: impl FnOnce(&Viewer<'_>) -> rusqlite::Result<T> + Send + 'static,
 ) -> Result<T, ErrorBody> {
     let (records, now) = (reader(api, false).await?, api.backend.now().0 as i64);
-    Ok(records.ask(move |from| question(&Asker::new(from, (&who.agent, who.role), now)?)).await?)
+    Ok(records.ask(move |from| question(&Viewer::new(from, (&who.agent, who.role), now)?)).await?)
 }
 
 /// Makes an entry, and answers what came of it.
@@ -187,7 +180,7 @@ async fn enter(
     api: &Api,
     who: &Claims,
     query: web::Query<EditQuery>,
-    entry: KnowledgeEntry,
+    entry: KnowledgeCommand,
 ) -> Result<HttpResponse, ErrorBody> {
     Ok(HttpResponse::Ok().json(done::<Knowledge>(api, Some(who), query.0.command, &entry).await?))
 }

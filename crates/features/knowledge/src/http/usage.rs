@@ -5,17 +5,17 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::Center;
 use tandem_protocol::error::{ErrorBody, Unavailable};
-use tandem_records::knowledge::bot;
-use tandem_records::knowledge::entry::{BotVerdict, KnowledgeEntry, KnowledgeNote};
+use tandem_http::backend::{Freshness, read};
+use tandem_http::body::json;
+use tandem_http::submit::{EditQuery, reader};
+use tandem_http::records::normalise;
+use tandem_http::page::{Page, rows};
+use tandem_http::routes::Person;
+use tandem_http::shared::Api;
 
+use crate::bot;
+use crate::command::{BotVerdict, KnowledgeCommand, KnowledgeNote};
 use super::{ask, enter, no_article};
-use crate::backend::{Freshness, read};
-use crate::body::json;
-use crate::entries::{EditQuery, reader};
-use crate::orders::normalise;
-use crate::page::{Page, rows};
-use crate::routes::Person;
-use crate::shared::Api;
 
 /// Bytes of a suggestion or its answer: the longest in Chinese, with all its characters escaped.
 const WORDS: (usize, &str) = (64 << 10, "a suggestion");
@@ -66,14 +66,14 @@ pub(super) async fn note(
 ) -> Result<HttpResponse, ErrorBody> {
     let mut note = note.into_inner();
     normalise(&api, &mut note.caller);
-    enter(&api, &who, query, KnowledgeEntry::Note(note)).await
+    enter(&api, &who, query, KnowledgeCommand::Note(note)).await
 }
 
 pub(super) async fn duties(
     api: web::Data<Api>,
     Person(who): Person,
 ) -> Result<HttpResponse, ErrorBody> {
-    Ok(HttpResponse::Ok().json(ask(&api, who, |asker| asker.duties()).await?))
+    Ok(HttpResponse::Ok().json(ask(&api, who, |viewer| viewer.duties()).await?))
 }
 
 pub(super) async fn readers(
@@ -86,7 +86,7 @@ pub(super) async fn readers(
     };
     let (number, people) =
         (number.into_inner(), read(&*api.backend, Freshness::Local, people).await?);
-    let found = ask(&api, who, move |asker| asker.readers(number, &people)).await?;
+    let found = ask(&api, who, move |viewer| viewer.readers(number, &people)).await?;
     Ok(HttpResponse::Ok().json(found.ok_or_else(|| no_article(number))?))
 }
 
@@ -96,7 +96,7 @@ pub(super) async fn feedback(
     query: web::Query<KnowledgeFeedbackQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (open, after, limit) = (query.open, query.after, rows(query.limit));
-    let found = ask(&api, who, move |asker| asker.feedback(open, after, limit + 1)).await?;
+    let found = ask(&api, who, move |viewer| viewer.feedback(open, after, limit + 1)).await?;
     Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, |of| of.number.to_string())))
 }
 
@@ -106,7 +106,7 @@ pub(super) async fn suggest(
     query: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    enter(&api, &who, query, KnowledgeEntry::Suggest(json(&who, payload, WORDS).await?)).await
+    enter(&api, &who, query, KnowledgeCommand::Suggest(json(&who, payload, WORDS).await?)).await
 }
 
 pub(super) async fn answer(
@@ -117,14 +117,14 @@ pub(super) async fn answer(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     let KnowledgeAnswer { text } = json(&who, payload, WORDS).await?;
-    enter(&api, &who, query, KnowledgeEntry::Answer { number: number.into_inner(), text }).await
+    enter(&api, &who, query, KnowledgeCommand::Answer { number: number.into_inner(), text }).await
 }
 
 pub(super) async fn proposals(
     api: web::Data<Api>,
     Person(who): Person,
 ) -> Result<HttpResponse, ErrorBody> {
-    Ok(HttpResponse::Ok().json(ask(&api, who, |asker| asker.proposals()).await?))
+    Ok(HttpResponse::Ok().json(ask(&api, who, |viewer| viewer.proposals()).await?))
 }
 
 pub(super) async fn judge(
@@ -133,7 +133,7 @@ pub(super) async fn judge(
     query: web::Query<EditQuery>,
     verdict: web::Json<BotVerdict>,
 ) -> Result<HttpResponse, ErrorBody> {
-    enter(&api, &who, query, KnowledgeEntry::Judge(verdict.into_inner())).await
+    enter(&api, &who, query, KnowledgeCommand::Judge(verdict.into_inner())).await
 }
 
 pub(super) async fn candidates(
@@ -167,5 +167,5 @@ pub(super) async fn figures(
     query: web::Query<KnowledgeFiguresQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let days = query.days.unwrap_or(30);
-    Ok(HttpResponse::Ok().json(ask(&api, who, move |asker| asker.figures(days)).await?))
+    Ok(HttpResponse::Ok().json(ask(&api, who, move |viewer| viewer.figures(days)).await?))
 }

@@ -5,10 +5,10 @@ use std::io::{Read as _, Seek as _, Write as _};
 
 use serde_json::json;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_store::testing::Random;
 
 use super::office::{DAY, Office};
-use crate::knowledge::archive::{self, Piece};
-use crate::sums::Lot;
+use crate::archive::{self, Piece};
 
 fn stocked() -> (Office, String) {
     let mut office = Office::new();
@@ -56,16 +56,16 @@ fn numbers_revisions_history_files_rights_and_dates_arrive_and_only_once() {
     assert_eq!([(); 2].map(|()| imports(&mut here, exported(&there))), [Ok(2), Ok(0)]);
     for (number, revision) in [(2, 1), (2, 2), (3, 1)] {
         let [mut theirs, ours] = [&there, &here]
-            .map(|of| of.asker("ada").detail(number, Some(revision)).unwrap().unwrap());
+            .map(|of| of.viewer("ada").detail(number, Some(revision)).unwrap().unwrap());
         theirs.article.version = ours.article.version;
         assert_eq!(ours, theirs);
     }
     assert_eq!(here.offers("怎么走", "zh"), [(2, true)]);
-    assert_eq!(here.asker("tao").libraries().unwrap().len(), 1);
+    assert_eq!(here.viewer("tao").libraries().unwrap().len(), 1);
     here.waits(2 * DAY);
     assert_eq!(here.reads("ana", 2).unwrap().content.title, "新路线图");
-    assert_eq!(here.asker("ana").file(2, &hash).unwrap().unwrap().0.media_type, "image/png");
-    assert_eq!(here.asker("ana").file(3, &hash), Ok(None));
+    assert_eq!(here.viewer("ana").file(2, &hash).unwrap().unwrap().0.media_type, "image/png");
+    assert_eq!(here.viewer("ana").file(3, &hash), Ok(None));
 }
 
 #[test]
@@ -79,7 +79,7 @@ fn nothing_comes_into_a_library_that_more_people_read() {
 
 #[test]
 fn a_damaged_archive_is_refused_or_read_and_never_panics() {
-    let ((there, _), mut whole, mut lot, mut refused) = (stocked(), Vec::new(), Lot(3), 0);
+    let ((there, _), mut whole, mut lot, mut refused) = (stocked(), Vec::new(), Random(3), 0);
     exported(&there).read_to_end(&mut whole).unwrap();
     let mut here = Office::new();
     for _ in 0..200 {

@@ -6,34 +6,34 @@ use serde_json::json;
 use tandem_center::Millis;
 use tandem_center::entry::Entered;
 use tandem_protocol::error::ErrorCode;
+use tandem_store::{Failure, Known, Rules, Transaction};
+use tandem_store::testing::Random;
 
 use super::office::{DAY, Office};
-use crate::knowledge::bot::{self, Heard};
-use crate::platform::{self, Failure, Known, Subject, Turn};
-use crate::sums::Lot;
+use crate::bot::{self, Heard};
 
 /// Another subject, in whose entries the bot hears.
 struct Talk;
 
-impl Subject for Talk {
+impl Rules for Talk {
     const NAME: &str = "talk";
-    type Entry = (String, Heard);
-    type Done = ();
+    type Command = (String, Heard);
+    type Output = ();
 
-    fn noted(_: &Self::Entry) -> (String, String) {
+    fn describe(_: &Self::Command) -> (String, String) {
         Default::default()
     }
 
-    fn apply(turn: &Turn<'_>, (question, came_to): Self::Entry) -> Result<(), Failure> {
-        bot::heard(turn, &question, came_to)
+    fn apply(tx: &Transaction<'_>, (question, came_to): Self::Command) -> Result<(), Failure> {
+        bot::heard(tx, &question, came_to)
     }
 }
 
 fn hears(office: &Office, question: &str, came_to: Heard) {
-    let entry = platform::entry::<Talk>(None, &(question.to_owned(), came_to));
+    let entry = tandem_store::entry::<Talk>(None, &(question.to_owned(), came_to));
     let entered = Entered { at: Millis(office.now as u64), role: None, entry };
-    platform::write(&office.from, &[Known::of::<Talk>()], 1 << 40, &entered).unwrap();
-    assert_eq!(platform::outcome::<Talk>(&office.from, 1 << 40), Ok(Some(Ok(()))));
+    tandem_store::write(&office.from, &[Known::of::<Talk>()], 1 << 40, &entered).unwrap();
+    assert_eq!(tandem_store::outcome::<Talk>(&office.from, 1 << 40), Ok(Some(Ok(()))));
 }
 
 /// Lost property is 1 and 2, invoices 3 and 4, each in Chinese and English.
@@ -100,7 +100,7 @@ fn a_question_becomes_a_phrasing_only_when_somebody_approves_it() {
     hears(&office, "ETC 坏了", Heard::NotHelped(3));
     hears(&office, "of what is gone", Heard::Helped(99));
     let proposed = |office: &Office, who| -> Vec<String> {
-        office.asker(who).proposals().unwrap().into_iter().map(|of| of.text).collect()
+        office.viewer(who).proposals().unwrap().into_iter().map(|of| of.text).collect()
     };
     assert_eq!(
         [proposed(&office, "sue"), proposed(&office, "ana")],
@@ -114,7 +114,7 @@ fn a_question_becomes_a_phrasing_only_when_somebody_approves_it() {
     office.says("sue", verdict(false)).unwrap();
     hears(&office, "报销要的单子", Heard::Chosen(3));
     assert_eq!((office.offers("报销要的单子", "zh"), proposed(&office, "sue")), (vec![], vec![]));
-    let figures = office.asker("sue").figures(1).unwrap();
+    let figures = office.viewer("sue").figures(1).unwrap();
     let used = &figures.most_used[0];
     assert_eq!(
         (figures.missed, figures.asked, used.chosen, used.sent, used.unhelpful),
@@ -125,7 +125,7 @@ fn a_question_becomes_a_phrasing_only_when_somebody_approves_it() {
 /// A third of the questions each: without an index, with one that is behind, and with one that is not.
 #[test]
 fn in_ten_thousand_questions_it_names_nothing_but_what_is_published_valid_and_public() {
-    let (mut office, mut lot) = (Office::new(), Lot(5));
+    let (mut office, mut lot) = (Office::new(), Random(5));
     let [public, closing] = [(); 2].map(|()| office.sets(0, json!({ "public": true })));
     let mut letter = || char::from_u32(0x5000 + lot.below(900) as u32).unwrap();
     let titles: Vec<String> = (0..40).map(|_| (0..5).map(|_| letter()).collect()).collect();
@@ -154,10 +154,10 @@ fn in_ten_thousand_questions_it_names_nothing_but_what_is_published_valid_and_pu
     office.sets(closing, json!({ "public": false }));
     office.now += DAY;
     let behind =
-        std::mem::replace(&mut office.search, crate::subjects::search(&office.path.join("none")));
+        std::mem::replace(&mut office.search, tandem_records::subjects::search(&office.path.join("none")));
     let (mut behind, mut offered) = (Some(behind), BTreeSet::new());
-    for turn in 0..10_000 {
-        match turn {
+    for tx in 0..10_000 {
+        match tx {
             3_333 => office.search = behind.take().unwrap(),
             6_666 => office.indexes(),
             _ => (),

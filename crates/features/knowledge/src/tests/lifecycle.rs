@@ -7,7 +7,7 @@ use tandem_protocol::error::ErrorCode::{
 use tandem_protocol::words::{Role, word};
 
 use super::office::{DAY, Office};
-use crate::knowledge::{has_read, title};
+use crate::{has_read, title};
 
 fn states(office: &Office, number: i64) -> Vec<String> {
     office.reads("ada", number).unwrap().revisions.iter().map(|of| word(&of.state)).collect()
@@ -28,7 +28,7 @@ fn what_is_returned_stays_as_it_was_and_readers_get_only_what_was_approved() {
     office.saves("sue", fare, json!({ "title": "Fares", "body": "Eleven" })).unwrap();
     office.plays(fare, "ana submit");
     assert_eq!(office.tries("sue", "review", fare, json!({})), Err(WrongRole), "she wrote in it");
-    assert_eq!([office.asker("sue").duties().unwrap().waiting], [0]);
+    assert_eq!([office.viewer("sue").duties().unwrap().waiting], [0]);
     office.plays(fare, "sam review, ada approve");
     assert_eq!(office.reads("ben", fare), None);
     assert_eq!(office.tries("ana", "publish", fare, json!({})), Err(WrongRole));
@@ -40,7 +40,7 @@ fn what_is_returned_stays_as_it_was_and_readers_get_only_what_was_approved() {
     assert_eq!((read.verbs.len(), read.steps.len(), read.article.working), (0, 0, None));
     assert_eq!(title(&office.from, fare).unwrap().unwrap(), "Fares");
     let body =
-        |who, of| office.asker(who).detail(fare, Some(of)).unwrap().map(|of| of.content.body);
+        |who, of| office.viewer(who).detail(fare, Some(of)).unwrap().map(|of| of.content.body);
     assert_eq!([body("ana", 1), body("ben", 1), body("ben", 3)], [Some("Ten".into()), None, None]);
     assert_eq!(states(&office, fare), ["returned", "published", "draft"]);
     assert_eq!(office.items("ana", json!({ "tray": "mine" }))[0].title, "Secret fares");
@@ -97,7 +97,7 @@ fn an_announcement_is_confirmed_for_each_revision_in_any_language() {
     let chinese = office.says("sue", draft.clone()).unwrap().number;
     assert_eq!(office.says("sue", draft), Err(Conflict));
     office.plays(chinese, "sue submit, sue approve, sue publish");
-    let unread = |office: &Office| office.asker("ana").duties().unwrap().unread;
+    let unread = |office: &Office| office.viewer("ana").duties().unwrap().unread;
     let note = |what, of, revision| json!({ "note": { "what": what, "article": of, "revision": revision } });
     assert!(!has_read(&office.from, "ana", english).unwrap());
     office.says("ana", note("opened", chinese, 1)).unwrap();
@@ -105,9 +105,9 @@ fn an_announcement_is_confirmed_for_each_revision_in_any_language() {
     office.says("ana", note("confirmed", chinese, 1)).unwrap();
     assert_eq!(unread(&office), 0);
     let people = ["ana", "ben"].map(|id| (id.to_owned(), Role::Agent));
-    let readers = office.asker("sue").readers(english, &people).unwrap().unwrap();
+    let readers = office.viewer("sue").readers(english, &people).unwrap().unwrap();
     assert_eq!(readers.iter().map(|of| of.has_confirmed).collect::<Vec<_>>(), [true, false]);
-    assert_eq!(office.asker("ben").readers(english, &people), Ok(None));
+    assert_eq!(office.viewer("ben").readers(english, &people), Ok(None));
     office.saves("sue", chinese, json!({ "title": "开放" })).unwrap();
     office.plays(chinese, "sue submit, sue approve, sue publish");
     assert_eq!(
@@ -137,7 +137,7 @@ fn who_only_reads_shares_an_experience_and_gets_an_answer_to_a_suggestion() {
         .unwrap();
     let counts = |office: &Office, open| {
         ["ana", "ben", "tao", "sue"]
-            .map(|who| office.asker(who).feedback(open, None, 9).unwrap().len())
+            .map(|who| office.viewer(who).feedback(open, None, 9).unwrap().len())
     };
     assert_eq!(counts(&office, true), [1, 1, 1, 2]);
     let answer = json!({ "answer": { "number": wrong, "text": "Thank you" } });
@@ -145,10 +145,10 @@ fn who_only_reads_shares_an_experience_and_gets_an_answer_to_a_suggestion() {
     office.says("sue", answer.clone()).unwrap();
     assert_eq!((office.says("sam", answer), counts(&office, true)), (Err(Conflict), [1, 0, 0, 1]));
     assert_eq!(
-        office.asker("ben").feedback(false, None, 9).unwrap()[0].answer.as_deref(),
+        office.viewer("ben").feedback(false, None, 9).unwrap()[0].answer.as_deref(),
         Some("Thank you")
     );
-    assert_eq!(office.asker("sue").figures(7).unwrap().unhelpful[0].wrong, 1);
+    assert_eq!(office.viewer("sue").figures(7).unwrap().unhelpful[0].wrong, 1);
 }
 
 #[test]

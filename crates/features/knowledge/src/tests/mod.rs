@@ -2,7 +2,7 @@
 
 mod archive;
 mod bot;
-mod course;
+mod lifecycle;
 mod office;
 mod search;
-mod storm;
+mod stress;

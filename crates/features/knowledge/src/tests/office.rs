@@ -10,16 +10,16 @@ use tandem_center::directory::Role;
 use tandem_center::{AgentId, Millis};
 use tandem_cluster::records::{Records, Rows};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_store::deadlines::Deadlines;
+use tandem_store::files::{Files, StoredFile};
+use tandem_store::search::Search;
+use tandem_store::{Rules, outcome, record};
+use tandem_records::{CallRecords, Row, subjects};
 
-use crate::knowledge::entry::{KnowledgeEntry, KnowledgeResult};
-use crate::knowledge::find::{ArticleDetail, ArticleItem, Asker};
-use crate::knowledge::samples::{self, KnowledgeSampled};
-use crate::knowledge::{Knowledge, article, bot, library};
-use crate::platform::deadlines::Deadlines;
-use crate::platform::files::{Files, StoredFile};
-use crate::platform::search::Search;
-use crate::platform::{Subject, outcome, record};
-use crate::{CallRecords, Row, subjects};
+use crate::command::{KnowledgeCommand, KnowledgeResult};
+use crate::query::{ArticleDetail, ArticleItem, Viewer};
+use crate::samples::{self, KnowledgeSampled};
+use crate::{Knowledge, article, bot, library};
 
 pub(super) const DAY: i64 = 86_400_000;
 
@@ -56,11 +56,11 @@ impl Office {
         Self { now: 20_000 * DAY, log: Vec::new(), from, search, path, records, _folder }
     }
 
-    pub(super) fn enters<S: Subject>(
+    pub(super) fn enters<S: Rules>(
         &mut self,
         who: &str,
-        entry: &S::Entry,
-    ) -> Result<S::Done, ErrorBody> {
+        entry: &S::Command,
+    ) -> Result<S::Output, ErrorBody> {
         let (by, index) =
             (AgentId::parse(who).ok().map(|id| (id, role(who))), self.log.len() as u64 + 1);
         self.log.push((index, vec![Row::encode(&record::<S>(Millis(self.now as u64), by, entry))]));
@@ -141,7 +141,7 @@ impl Office {
 
     pub(super) fn imports(&mut self, batch: &[u8]) -> Result<KnowledgeResult, ErrorBody> {
         let file = self.uploads(batch);
-        self.enters::<Knowledge>("ada", &KnowledgeEntry::Import { file })
+        self.enters::<Knowledge>("ada", &KnowledgeCommand::Import { file })
     }
 
     pub(super) fn samples(&mut self, samples: Value) -> KnowledgeSampled {
@@ -156,17 +156,17 @@ impl Office {
         while self.search.follow(&self.from).unwrap() {}
     }
 
-    pub(super) fn asker<'a>(&'a self, who: &'a str) -> Asker<'a> {
-        Asker::new(&self.from, (who, role(who).into()), self.now).unwrap()
+    pub(super) fn viewer<'a>(&'a self, who: &'a str) -> Viewer<'a> {
+        Viewer::new(&self.from, (who, role(who).into()), self.now).unwrap()
     }
 
     pub(super) fn reads(&self, who: &str, number: i64) -> Option<ArticleDetail> {
-        self.asker(who).detail(number, None).unwrap()
+        self.viewer(who).detail(number, None).unwrap()
     }
 
     pub(super) fn items(&self, who: &str, query: Value) -> Vec<ArticleItem> {
         let query = serde_json::from_value(query).unwrap();
-        self.asker(who).list(&self.search, (&query, ""), 100).unwrap()
+        self.viewer(who).list(&self.search, (&query, ""), 100).unwrap()
     }
 
     pub(super) fn lists(&self, who: &str, query: Value) -> Vec<i64> {

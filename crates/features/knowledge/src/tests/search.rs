@@ -80,7 +80,7 @@ fn what_one_may_not_read_takes_no_place_even_while_the_index_is_behind() {
         (office.finds("ana", "发票"), office.finds("ben", "发票").len()),
         (vec![invoice, toll], 100)
     );
-    assert_eq!(office.asker("ana").libraries().unwrap().len(), 1);
+    assert_eq!(office.viewer("ana").libraries().unwrap().len(), 1);
     office.tries("sue", "move", invoice, json!({ "place": { "library": closed } })).unwrap();
     office.saves("sue", toll, json!({ "title": "通行费" })).unwrap();
     assert_eq!([office.finds("ana", "发票"), office.finds("ana", "通行")], [vec![toll], vec![]]);
@@ -99,7 +99,7 @@ fn the_call_ranks_and_what_was_not_found_is_counted() {
     assert_eq!(first(&office, json!({ "q": "fares", "answers": "sector=taxi" })), taxi);
     let query = serde_json::from_value(json!({ "caller": "+861" })).unwrap();
     let of_orders =
-        office.asker("ana").list(&office.search, (&query, "The taxi was late"), 5).unwrap();
+        office.viewer("ana").list(&office.search, (&query, "The taxi was late"), 5).unwrap();
     assert_eq!(of_orders.iter().map(|of| of.number).collect::<Vec<_>>(), [taxi]);
 
     let opened = json!({ "what": "opened", "article": bus, "question": "Fares", "caller": "+861", "queue": "night" });
@@ -112,13 +112,13 @@ fn the_call_ranks_and_what_was_not_found_is_counted() {
         office.says("ana", json!({ "note": { "what": "missed", "question": question } })).unwrap();
     }
     office.says("ana", json!({ "note": { "what": "unhelpful", "article": taxi } })).unwrap();
-    let figures = office.asker("sue").figures(1).unwrap();
+    let figures = office.viewer("sue").figures(1).unwrap();
     assert_eq!((figures.asked, figures.missed, &*figures.not_found[0].text), (3, 2, "tram"));
     assert_eq!([figures.most_used[0].number, figures.unhelpful[0].number], [bus, taxi]);
-    let of_agent = office.asker("ana").figures(1).unwrap();
+    let of_agent = office.viewer("ana").figures(1).unwrap();
     assert_eq!((of_agent.asked, of_agent.most_used.len()), (0, 0));
     office.now += 91 * DAY;
     office.says("ana", json!({ "note": { "what": "helped", "article": taxi } })).unwrap();
-    assert_eq!(office.asker("sue").figures(365).unwrap().asked, 0);
+    assert_eq!(office.viewer("sue").figures(365).unwrap().asked, 0);
     assert_eq!(office.lists("ana", json!({ "caller": "+861" })), [0; 0]);
 }

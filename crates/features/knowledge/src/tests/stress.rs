@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::types::Value;
 use serde_json::json;
+use tandem_store::all;
+use tandem_store::testing::Random;
 
 use super::office::Office;
-use crate::platform::all;
-use crate::sums::Lot;
 
 const PEOPLE: [&str; 5] = ["ana", "ben", "sue", "sam", "ada"];
 
@@ -103,7 +103,7 @@ impl Model {
 
 #[test]
 fn a_storm_ends_as_the_model_says_and_alike_at_every_node() {
-    let (mut office, mut lot, mut done) = (Office::new(), Lot(11), BTreeSet::new());
+    let (mut office, mut lot, mut done) = (Office::new(), Random(11), BTreeSet::new());
     office.sets(1, json!({ "needs_review": true, "four_eyes": true }));
     let mut models: BTreeMap<i64, Model> = BTreeMap::new();
     for turn in 0..3_000 {
@@ -143,7 +143,7 @@ fn a_storm_ends_as_the_model_says_and_alike_at_every_node() {
     assert_eq!(done, VERBS.into(), "every verb was done");
     for (number, model) in &models {
         let title = |revision| {
-            office.asker("ada").detail(*number, Some(revision)).unwrap().map(|of| of.content.title)
+            office.viewer("ada").detail(*number, Some(revision)).unwrap().map(|of| of.content.title)
         };
         assert_eq!((1..).map_while(title).collect::<Vec<_>>(), model.titles);
     }

@@ -3,19 +3,19 @@
 use actix_web::{HttpResponse, web};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::words::Role;
-use tandem_records::learning::entry::LearningEntry;
-use tandem_records::learning::{Learning, sheets};
-use tandem_records::tables::{self, workbook};
+use tandem_store::sheets::{self, workbook};
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
+use tandem_http::body::whole;
+use tandem_http::commands::require;
+use tandem_http::submit::{done, reader, store};
+use tandem_http::records::{FileFormat, beside, not_written};
+use tandem_http::routes::Person;
+use tandem_http::shared::Api;
 
+use crate::command::TrainingCommand;
+use crate::{Learning, sheets};
 use super::questions;
-use crate::body::whole;
-use crate::commands::require;
-use crate::entries::{done, reader, store};
-use crate::records::{FileFormat, beside, not_written};
-use crate::routes::Person;
-use crate::shared::Api;
 
 /// Bytes of a file that comes in.
 const FILE_BYTES_MAX: usize = 16 << 20;
@@ -39,7 +39,7 @@ pub(super) async fn import(
         let message = format!("the questions of a file have at most {FILE_BYTES_MAX} bytes");
         return Err(ErrorBody::new(ErrorCode::TooLarge, message));
     }
-    let entry = LearningEntry::Import { bank: *bank, file: store(&api, &who, lines).await?.hash };
+    let entry = TrainingCommand::Import { bank: *bank, file: store(&api, &who, lines).await?.hash };
     Ok(HttpResponse::Ok().json(done::<Learning>(&api, Some(&who), None, &entry).await?))
 }
 
@@ -59,7 +59,7 @@ pub(super) async fn export(
     let file = spawn_blocking(move || {
         let rows = sheets::rows(questions).into_iter();
         match format {
-            FileFormat::Csv => Ok(tables::csv(rows).into_bytes()),
+            FileFormat::Csv => Ok(sheets::csv(rows).into_bytes()),
             FileFormat::Xlsx => workbook::of("Questions", rows, &[], &folder),
         }
     });

@@ -1,6 +1,6 @@
 //! Learning over HTTP.
 //!
-//! What may be done is decided with the rows, in [`tandem_records::learning`]. Every answer has all that any node has
+//! What may be done is decided with the rows, in [`crate`]. Every answer has all that any node has
 //! acknowledged: a trainee whose node died must find their answers at the next.
 
 mod files;
@@ -12,23 +12,23 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
-use tandem_records::learning::analysis::{self, ExamAnalysis};
-use tandem_records::learning::entry::{LearningAct, LearningEntry, LearningResult};
-use tandem_records::learning::paper::{self, SittingPaper};
-use tandem_records::learning::question::ExamQuestion;
-use tandem_records::learning::samples::LearningSamples;
-use tandem_records::learning::setup::{self, LearningSetup};
-use tandem_records::learning::things::{Kept, LearningThing};
-use tandem_records::learning::trainee::{Files, Trainee, TraineeFile, TraineeSummary};
-use tandem_records::learning::{Learning, bank};
+use tandem_http::backend::{Freshness, read};
+use tandem_http::body::json;
+use tandem_http::commands::require;
+use tandem_http::submit::{EditQuery, done, reader};
+use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::routes::Person;
+use tandem_http::shared::Api;
 
-use super::backend::{Freshness, read};
-use super::body::json;
-use super::commands::require;
-use super::entries::{EditQuery, done, reader};
-use super::route::{Content, Entry, get, post};
-use super::routes::Person;
-use super::shared::Api;
+use crate::analysis::{self, ExamAnalysis};
+use crate::command::{LearningAct, TrainingCommand, LearningResult};
+use crate::paper::{self, SittingPaper};
+use crate::question::ExamQuestion;
+use crate::samples::LearningSamples;
+use crate::setup::{self, LearningSetup};
+use crate::items::{Kept, LearningThing};
+use crate::trainee::{Files, Trainee, TraineeFile, TraineeSummary};
+use crate::{Learning, bank};
 
 /// Bytes of a request: the longest question in Chinese with all its characters escaped, or a plan with all its people.
 const BODY: (usize, &str) = (256 << 10, "a request");
@@ -36,7 +36,7 @@ const BODY: (usize, &str) = (256 << 10, "a request");
 /// Bytes of samples, which are one entry.
 const SAMPLES: (usize, &str) = (900 << 10, "a set of samples");
 
-pub(super) const ROUTES: &[Entry] = &[
+pub(super) const ROUTES: &[Endpoint] = &[
     post("/api/v1/learning", "Sets up, reads, sits, marks or revokes", || web::post().to(act))
         .of_role(Role::Handler)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
@@ -145,7 +145,7 @@ async fn act(
             return Err(ErrorBody::new(ErrorCode::BadRequest, message));
         }
     }
-    let entry = LearningEntry::Act(act);
+    let entry = TrainingCommand::Act(act);
     Ok(HttpResponse::Ok().json(done::<Learning>(&api, Some(&who), query.0.command, &entry).await?))
 }
 
@@ -155,7 +155,7 @@ async fn samples(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Administrator)?;
-    let entry = LearningEntry::Samples(json(&who, payload, SAMPLES).await?);
+    let entry = TrainingCommand::Samples(json(&who, payload, SAMPLES).await?);
     Ok(HttpResponse::Ok().json(done::<Learning>(&api, Some(&who), None, &entry).await?))
 }
 

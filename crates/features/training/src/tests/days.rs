@@ -1,7 +1,7 @@
 //! What single people do, and what they may not.
 
-use super::super::sitting::SittingState;
-use super::super::things::{Exam, ExamBank};
+use super::super::attempt::SittingState;
+use super::super::items::{Exam, ExamBank};
 use super::super::{analysis, bank, setup};
 use super::*;
 
@@ -205,7 +205,7 @@ fn samples_are_made_once_by_an_administrator() {
             { "article": "fares", "kind": "text", "en": said("Why?", &[]), "right": [] },
         ],
     });
-    let entry = LearningEntry::Samples(serde_json::from_value(samples).unwrap());
+    let entry = TrainingCommand::Samples(serde_json::from_value(samples).unwrap());
     assert!(school.enters::<Learning>("sue", &entry).is_err());
     let made = [(); 2].map(|()| school.enters::<Learning>("admin", &entry).unwrap().number);
     let exams = setup::every::<Exam>(&school.from).unwrap();

@@ -1,10 +1,11 @@
 //! Banks in spreadsheets: as trainers type them, out and in again, and damaged.
 
-use super::super::paper::Lot;
+use tandem_store::files::{Files, StoredFile};
+use tandem_store::sheets::{csv, workbook};
+
+use super::super::paper::Random;
 use super::super::{bank, sheets};
 use super::*;
-use crate::platform::files::{Files, StoredFile};
-use crate::tables::{csv, workbook};
 
 const TYPED: &str = "2026年题库,,,,,,,,\r\n\r\n序号,题型,题干（必填）,选项A,选项B,选项C,选项D,正确答案,分值\r\n\
     1,单选题,哪个？,A. 甲,B. 乙,C. 丙,,ｂ,2分\r\n2,多选,哪些？,甲,乙,,丁,A、D,1.5\r\n3,判断,对吗？,,,,,×,\r\n\
@@ -22,7 +23,7 @@ fn imports(school: &mut School, file: &[u8]) -> (usize, usize) {
     let lines = serde_json::to_vec(&sheets::lines(file).unwrap()).unwrap();
     let stored = StoredFile::of(&lines);
     stored.parts(&lines).for_each(|part| school.enters::<Files>("sue", &part).unwrap());
-    let entry = LearningEntry::Import { bank: BANK, file: stored.hash };
+    let entry = TrainingCommand::Import { bank: BANK, file: stored.hash };
     let done = school.enters::<Learning>("sue", &entry).unwrap();
     (done.added, done.changed)
 }
@@ -84,7 +85,7 @@ fn what_goes_out_comes_in_unchanged_and_an_edit_changes_its_question() {
 
 #[test]
 fn a_damaged_file_is_read_or_refused() {
-    let (mut lot, mut read) = (Lot(1), 0);
+    let (mut lot, mut read) = (Random(1), 0);
     let pieces: Vec<char> = TYPED.chars().chain("\"|;0AZ(".chars()).collect();
     for _ in 0..2_000 {
         let mut letters: Vec<char> = TYPED.chars().collect();

@@ -2,7 +2,7 @@
 
 mod days;
 mod files;
-mod storm;
+mod stress;
 
 use rusqlite::Connection;
 use serde_json::{Value, json};
@@ -10,14 +10,14 @@ use tandem_center::directory::Role;
 use tandem_center::{AgentId, Millis};
 use tandem_cluster::records::{Records, Rows};
 use tandem_protocol::error::ErrorBody;
+use tandem_store::deadlines::Deadlines;
+use tandem_store::{Rules, outcome, record};
+use tandem_records::{CallRecords, Row};
 
-use super::entry::{LearningEntry, LearningResult};
+use super::command::{TrainingCommand, LearningResult};
 use super::paper::{self, SittingPaper};
 use super::trainee::{Files, Trainee, TraineeFile};
 use super::{DAY_MS, Learning, certified};
-use crate::platform::deadlines::Deadlines;
-use crate::platform::{Subject, outcome, record};
-use crate::{CallRecords, Row};
 
 const MINUTE: i64 = 60_000;
 
@@ -83,7 +83,7 @@ impl School {
         school
     }
 
-    fn enters<S: Subject>(&mut self, who: &str, entry: &S::Entry) -> Result<S::Done, ErrorBody> {
+    fn enters<S: Rules>(&mut self, who: &str, entry: &S::Command) -> Result<S::Output, ErrorBody> {
         let by = AgentId::parse(who).ok().map(|id| (id, role(who)));
         let index = self.log.len() as u64 + 1;
         self.log.push((index, vec![Row::encode(&record::<S>(Millis(self.now as u64), by, entry))]));
@@ -92,7 +92,7 @@ impl School {
     }
 
     fn tries(&mut self, who: &str, act: Value) -> Result<LearningResult, ErrorBody> {
-        self.enters::<Learning>(who, &LearningEntry::Act(serde_json::from_value(act).unwrap()))
+        self.enters::<Learning>(who, &TrainingCommand::Act(serde_json::from_value(act).unwrap()))
     }
 
     #[track_caller]

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use tandem_protocol::error::ErrorCode;
+use tandem_store::all;
 
-use super::super::paper::Lot;
+use super::super::paper::Random;
 use super::*;
-use crate::platform::all;
 
 const PEOPLE: [&str; 3] = ["ana", "ben", "rui"];
 const WORTH: [f64; 4] = [1.0, 2.0, 1.0, 4.0];
@@ -56,7 +56,7 @@ impl Attempt {
 struct Storm {
     school: School,
     model: Vec<Attempt>,
-    lot: Lot,
+    lot: Random,
 }
 
 impl Storm {
@@ -160,7 +160,7 @@ impl Storm {
 #[test]
 fn a_storm_agrees_with_the_model() {
     let school = School::with(&json!({ "shuffles": false }));
-    let mut storm = Storm { school, model: Vec::new(), lot: Lot(23) };
+    let mut storm = Storm { school, model: Vec::new(), lot: Random(23) };
     storm.starts("ana");
     for _ in 0..2_500 {
         let person = PEOPLE[storm.lot.below(PEOPLE.len())];

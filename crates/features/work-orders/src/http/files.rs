@@ -7,20 +7,21 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::words::Role;
-use tandem_records::orders::entry::{OrderEntry, OrderResult, PartnerMessage};
-use tandem_records::orders::find::OrdersQuery;
-use tandem_records::orders::{Orders, sheets};
-use tandem_records::tables::{self, workbook};
+use tandem_store::sheets::{self, workbook};
 use tokio::sync::Mutex;
+use tandem_http::body::whole;
+use tandem_http::commands::require;
+use tandem_http::submit::{done, download, recorded, store};
+use tandem_http::records::normalise;
+use tandem_http::records::{FileFormat, beside, not_written, read_zone};
+use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::routes::{Person, Who};
+use tandem_http::shared::Api;
 
-use super::body::whole;
-use super::commands::require;
-use super::entries::{done, download, recorded, store};
-use super::orders::{ask, normalise, note};
-use super::records::{FileFormat, beside, not_written, read_zone};
-use super::route::{Content, Entry, get, post};
-use super::routes::{Person, Who};
-use super::shared::Api;
+use crate::command::{OrderCommand, OrderResult, PartnerMessage};
+use crate::query::OrdersQuery;
+use crate::{Orders, sheets};
+use super::{ask, note};
 
 /// Bytes of a file that comes in.
 const FILE_BYTES_MAX: usize = 16 << 20;
@@ -31,7 +32,7 @@ const ROWS_MAX: usize = 100_000;
 /// The orders of a file are in memory: one at a time, in or out.
 static ONE_FILE: Mutex<()> = Mutex::const_new(());
 
-pub(super) const ROUTES: &[Entry] = &[
+pub(super) const ROUTES: &[Endpoint] = &[
     post(
         "/api/v1/orders/import",
         "Takes the orders or feedback of a CSV, XLSX or JSON file",
@@ -84,7 +85,7 @@ async fn import(
         }
     }
     let lines = serde_json::to_vec(&lines).map_err(|error| not_written(&error))?;
-    let entry = OrderEntry::Import { partner, file: store(&api, &who, lines).await?.hash };
+    let entry = OrderCommand::Import { partner, file: store(&api, &who, lines).await?.hash };
     Ok(HttpResponse::Ok().json(done::<Orders>(&api, Some(&who), None, &entry).await?))
 }
 
@@ -107,8 +108,8 @@ async fn export(
     let index = note(&api, &who, "exported", serde_json::json!(query).to_string()).await?;
     let records = recorded(&api, index).await?;
     let folder = beside(&records);
-    let file = ask((&api, &who), records, move |asker, search| {
-        let orders = asker.list(search, &query, ROWS_MAX + 1)?;
+    let file = ask((&api, &who), records, move |viewer, search| {
+        let orders = viewer.list(search, &query, ROWS_MAX + 1)?;
         if orders.len() > ROWS_MAX {
             return Ok(Err(ErrorBody::new(
                 ErrorCode::TooLarge,
@@ -118,7 +119,7 @@ async fn export(
         // The file of one unit is made to be given to it.
         let rows = sheets::rows(orders, query.unit.is_some(), &zone);
         Ok(match format {
-            Some(FileFormat::Csv) => Ok(tables::csv(rows.into_iter()).into_bytes()),
+            Some(FileFormat::Csv) => Ok(sheets::csv(rows.into_iter()).into_bytes()),
             Some(FileFormat::Xlsx) => {
                 workbook::of("Orders", rows.into_iter(), &sheets::TIMES, &folder)
                     .map_err(|error| not_written(&error))
@@ -145,5 +146,5 @@ async fn file(
     let (number, hash) = path.into_inner();
     let records =
         recorded(&api, note(&api, &who, "downloaded", format!("{number} {hash}")).await?).await?;
-    download(ask((&api, &who), records, move |asker, _| asker.file(number, &hash)).await?)
+    download(ask((&api, &who), records, move |viewer, _| viewer.file(number, &hash)).await?)
 }

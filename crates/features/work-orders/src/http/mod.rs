@@ -1,6 +1,6 @@
 //! Work orders over HTTP.
 //!
-//! Who may do and see what is decided with the rows, in [`tandem_records::orders`]. Who opens an order or searches is
+//! Who may do and see what is decided with the rows, in [`crate`]. Who opens an order or searches is
 //! written down before they are answered.
 
 use actix_web::{HttpRequest, HttpResponse, web};
@@ -8,27 +8,27 @@ use tandem_center::numbering::is_number;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
-use tandem_records::Reader;
-use tandem_records::orders::Orders;
-use tandem_records::orders::entry::{NewOrder, OrderAct, OrderEntry, OrderResult, PartnerMessage};
-use tandem_records::orders::figures::{FiguresQuery, OrderFigures, figures};
-use tandem_records::orders::find::{Asker, OrderDetail, OrderSetup, OrdersQuery, listed, place};
-use tandem_records::orders::order::WorkOrder;
-use tandem_records::platform::search::Search;
+use tandem_store::Reader;
+use tandem_store::search::Search;
+use tandem_http::body::json;
+use tandem_http::commands::require;
+use tandem_http::submit::{EditQuery, done, reader, recorded, submit};
+use tandem_http::page::{Page, rows};
+use tandem_http::records::read_zone;
+use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::routes::{Person, Who, bad_request};
+use tandem_http::shared::Api;
 
-use super::body::json;
-use super::commands::require;
-use super::entries::{EditQuery, done, reader, recorded, submit};
-use super::page::{Page, rows};
-use super::records::read_zone;
-use super::route::{Content, Entry, get, post};
-use super::routes::{Person, Who, bad_request};
-use super::shared::Api;
+use crate::Orders;
+use crate::command::{NewOrder, OrderAct, OrderCommand, OrderResult, PartnerMessage};
+use crate::reports::{FiguresQuery, OrderFigures, figures};
+use crate::query::{Viewer, OrderDetail, OrderSetup, OrdersQuery, listed, place};
+use crate::order::WorkOrder;
 
 /// Bytes of a request: the longest text in Chinese, with all its characters escaped.
 const BODY: (usize, &str) = (256 << 10, "an order");
 
-pub(super) const ROUTES: &[Entry] = &[
+pub(super) const ROUTES: &[Endpoint] = &[
     get("/api/v1/orders", "Lists and finds the work orders that you may see", || {
         web::get().to(list)
     })
@@ -68,12 +68,12 @@ pub(super) const ROUTES: &[Entry] = &[
 pub(super) async fn ask<T: Send + 'static>(
     (api, who): (&Api, &Claims),
     records: Reader,
-    question: impl FnOnce(&Asker<'_>, &Search) -> rusqlite::Result<T> + Send + 'static,
+    question: impl FnOnce(&Viewer<'_>, &Search) -> rusqlite::Result<T> + Send + 'static,
 ) -> Result<T, ErrorBody> {
     let (search, who, now) =
         (api.following.search(&records), who.clone(), api.backend.now().0 as i64);
     Ok(records
-        .ask(move |from| question(&Asker::new(from, (&who.agent, who.role), now)?, &search))
+        .ask(move |from| question(&Viewer::new(from, (&who.agent, who.role), now)?, &search))
         .await?)
 }
 
@@ -84,7 +84,7 @@ pub(super) async fn note(
     how: &str,
     about: String,
 ) -> Result<u64, ErrorBody> {
-    submit::<Orders>(api, Some(who), None, &OrderEntry::Read { how: how.to_owned(), about }).await
+    submit::<Orders>(api, Some(who), None, &OrderCommand::Read { how: how.to_owned(), about }).await
 }
 
 /// Numbers are kept and compared in one form. What is none stays as it was written.
@@ -110,13 +110,13 @@ async fn list(
     // One more tells whether there is a next page.
     let (most, records) = (limit + usize::from(query.q.is_none()), reader(&api, false).await?);
     let found =
-        ask((&api, &who), records, move |asker, search| asker.list(search, &query, most)).await?;
+        ask((&api, &who), records, move |viewer, search| viewer.list(search, &query, most)).await?;
     Ok(HttpResponse::Ok().json(Page::of(found.into_iter().map(listed), limit, place)))
 }
 
 async fn setup(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
     let records = reader(&api, false).await?;
-    Ok(HttpResponse::Ok().json(ask((&api, &who), records, |asker, _| Ok(asker.setup())).await?))
+    Ok(HttpResponse::Ok().json(ask((&api, &who), records, |viewer, _| Ok(viewer.setup())).await?))
 }
 
 async fn detail(
@@ -128,7 +128,7 @@ async fn detail(
     // With all that any node has acknowledged: the next verb names this version.
     let records = recorded(&api, note(&api, &who, "looked", number.to_string()).await?).await?;
     let found =
-        ask((&api, &who), records, move |asker, search| asker.detail(search, number)).await?;
+        ask((&api, &who), records, move |viewer, search| viewer.detail(search, number)).await?;
     Ok(HttpResponse::Ok()
         .json(found.ok_or_else(|| ErrorBody::not_found(format!("there is no order {number}")))?))
 }
@@ -141,7 +141,7 @@ async fn open(
 ) -> Result<HttpResponse, ErrorBody> {
     let mut order: Box<NewOrder> = json(&who, payload, BODY).await?;
     normalise(&api, &mut order.reporter.phone);
-    let entry = OrderEntry::Open { source: "desk".to_owned(), order };
+    let entry = OrderCommand::Open { source: "desk".to_owned(), order };
     Ok(HttpResponse::Ok().json(done::<Orders>(&api, Some(&who), query.0.command, &entry).await?))
 }
 
@@ -154,7 +154,7 @@ async fn act(
 ) -> Result<HttpResponse, ErrorBody> {
     let mut act: Box<OrderAct> = json(&who, payload, BODY).await?;
     act.edited.iter_mut().for_each(|order| normalise(&api, &mut order.reporter.phone));
-    let entry = OrderEntry::Act { number: number.into_inner(), act };
+    let entry = OrderCommand::Act { number: number.into_inner(), act };
     Ok(HttpResponse::Ok().json(done::<Orders>(&api, Some(&who), query.0.command, &entry).await?))
 }
 
@@ -196,6 +196,6 @@ async fn receive(
     if let PartnerMessage::Order { order } = &mut *message {
         normalise(&api, &mut order.reporter.phone);
     }
-    let entry = OrderEntry::Receive { partner: partner.into_inner(), message };
+    let entry = OrderCommand::Receive { partner: partner.into_inner(), message };
     Ok(HttpResponse::Ok().json(done::<Orders>(&api, None, None, &entry).await?))
 }

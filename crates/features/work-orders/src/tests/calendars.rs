@@ -6,11 +6,11 @@ use jiff::tz::TimeZone;
 use serde_json::json;
 use tandem_center::calendar::{Date, Wall};
 use tandem_settings::config::orders::CountedIn;
+use tandem_store::testing::Random;
 
 use super::hotline::{Hotline, at, read, shipped};
-use crate::orders::due::Workdays;
-use crate::orders::find::provisional;
-use crate::sums::Lot;
+use crate::due::Workdays;
+use crate::query::provisional;
 
 const MINUTE: i64 = 60_000;
 
@@ -39,7 +39,7 @@ fn ten_years_of_due_dates_are_those_that_are_counted_minute_by_minute() {
             ends.extend(open.map(|minute| (shown / 1_440, hour + (minute + 1) * MINUTE)));
         }
         let (workdays, mut lot) =
-            (Workdays::of(calendar, directory.zones[&calendar.zone].clone()), Lot(1));
+            (Workdays::of(calendar, directory.zones[&calendar.zone].clone()), Random(1));
         for _ in 0..20_000 {
             let (from, count) =
                 (first + lot.below(3_560 * 1_440) as i64 * MINUTE, lot.below(31) as usize);

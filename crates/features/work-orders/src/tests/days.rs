@@ -5,12 +5,12 @@ use tandem_protocol::error::ErrorCode::{
     BadRequest, Conflict, NotAllowed, NotFound, WrongRole, WrongState,
 };
 use tandem_protocol::words::Role;
+use tandem_store::events;
 
 use super::hotline::{DAY, Hotline, at, shipped};
-use crate::orders::audit::audit;
-use crate::orders::figures::{FiguresQuery, Grouping, OrderCounts, figures};
-use crate::orders::order::{Ending, OrderState};
-use crate::platform::news;
+use crate::audit::audit;
+use crate::reports::{FiguresQuery, Grouping, OrderCounts, figures};
+use crate::order::{Ending, OrderState};
 
 #[test]
 fn a_complaint_is_returned_redone_answered_and_rated_and_the_callers_clock_never_starts_again() {
@@ -75,7 +75,7 @@ fn each_deadline_fires_at_its_minute_and_once_and_is_told_to_those_it_concerns()
     }
     let asked = |who, role| {
         let told =
-            news::after(&line.from, 0).unwrap().into_iter().filter_map(|news| news.told(who, role));
+            events::after(&line.from, 0).unwrap().into_iter().filter_map(|news| news.told(who, role));
         told.filter(|change| change.asks_you)
             .map(|change| change.what)
             .collect::<Vec<_>>()
@@ -157,7 +157,7 @@ fn whatever_reaches_a_merged_order_is_the_last_targets_and_undoing_gives_back_wh
     assert_eq!(line.notices().iter().filter(|text| text.starts_with("answered")).count(), 4);
     line.plays(first, "rui unmerge");
     assert_eq!(
-        crate::orders::order::WorkOrder { version: before.version, ..line.order(first) },
+        crate::order::WorkOrder { version: before.version, ..line.order(first) },
         before
     );
 }
@@ -258,7 +258,7 @@ fn after_its_time_an_order_goes_with_its_words_its_letters_and_the_files_that_no
         [&shared, &own].map(|hash| json!({ "hash": hash, "name": "a.jpg" }));
     let going = line.opens(json!({ "files": [shared_file, own_file] }));
     let staying = line.opens(json!({ "files": [shared_file] }));
-    assert_eq!(line.asker("ana").file(staying, &own).unwrap(), None);
+    assert_eq!(line.viewer("ana").file(staying, &own).unwrap(), None);
     line.plays(going, "ana answer");
     for days in [30, 1] {
         line.waits_until(line.now + days * DAY);
@@ -268,7 +268,7 @@ fn after_its_time_an_order_goes_with_its_words_its_letters_and_the_files_that_no
         line.column("SELECT hash FROM file UNION SELECT body FROM outbox WHERE about = 1001"),
         [&*shared]
     );
-    assert_eq!(line.asker("ana").file(staying, &shared).unwrap().unwrap().1, photo);
+    assert_eq!(line.viewer("ana").file(staying, &shared).unwrap().unwrap().1, photo);
     assert!(audit(&line.from).unwrap().0.unwrap().contains("1 open + 1 deleted"));
 }
 
@@ -277,7 +277,7 @@ fn a_damaged_index_is_made_anew() {
     let mut line = Hotline::new();
     let order = line.opens(json!({}));
     assert_eq!(line.lists("ana", json!({ "q": "车司" })), [order]);
-    line.search = crate::subjects::search(&line.path);
+    line.search = tandem_records::subjects::search(&line.path);
     std::fs::write(line.path.with_file_name("search").join("meta.json"), "{").unwrap();
     assert_eq!(
         ["车司", "拒", "机车", "*"].map(|q| line.lists("ana", json!({ "q": q })).len()),

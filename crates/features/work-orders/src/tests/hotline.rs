@@ -10,18 +10,18 @@ use tandem_cluster::records::{Records, Rows};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::config::Config;
 use tandem_settings::zones::Zones;
+use tandem_store::deadlines::Deadlines;
+use tandem_store::files::{Files, StoredFile};
+use tandem_store::outbox::{self, DeliveryStatus, Outbox, OutboxCommand};
+use tandem_store::search::Search;
+use tandem_store::{Rules, all, outcome, record};
+use tandem_records::{CallRecords, Row, subjects};
 
-use crate::orders::Orders;
-use crate::orders::entry::{OrderEntry, OrderResult};
-use crate::orders::find::{Asker, OrderDetail};
-use crate::orders::order::{self, WorkOrder};
-use crate::orders::setup::Setup;
-use crate::platform::deadlines::Deadlines;
-use crate::platform::files::{Files, StoredFile};
-use crate::platform::outbox::{self, Fate, Outbox, Post};
-use crate::platform::search::Search;
-use crate::platform::{Subject, all, outcome, record};
-use crate::{CallRecords, Row, subjects};
+use crate::Orders;
+use crate::command::{OrderCommand, OrderResult};
+use crate::query::{Viewer, OrderDetail};
+use crate::order::{self, WorkOrder};
+use crate::setup::Setup;
 
 pub(super) const DAY: i64 = 86_400_000;
 
@@ -93,15 +93,15 @@ impl Hotline {
     pub(super) fn publishes(&mut self, text: &str) {
         let (config, directory) = read(text);
         let (setup, seen) = (Box::new(Setup::of(&config, &directory)), self.log.len() as i64);
-        self.enters::<Orders>("", &OrderEntry::SetUp { setup, seen }).unwrap();
+        self.enters::<Orders>("", &OrderCommand::SetUp { setup, seen }).unwrap();
     }
 
     /// Without a name, a node does.
-    pub(super) fn enters<S: Subject>(
+    pub(super) fn enters<S: Rules>(
         &mut self,
         who: &str,
-        entry: &S::Entry,
-    ) -> Result<S::Done, ErrorBody> {
+        entry: &S::Command,
+    ) -> Result<S::Output, ErrorBody> {
         let (by, index) =
             (AgentId::parse(who).ok().map(|id| (id, role(who))), self.log.len() as u64 + 1);
         self.log.push((index, vec![Row::encode(&record::<S>(Millis(self.now as u64), by, entry))]));
@@ -160,10 +160,10 @@ impl Hotline {
     }
 
     /// Sends what is due, each with this fate.
-    pub(super) fn sends(&mut self, fate: &Fate) -> Vec<Value> {
+    pub(super) fn sends(&mut self, fate: &DeliveryStatus) -> Vec<Value> {
         let mut sent = Vec::new();
         while outbox::next(&self.from).unwrap().is_some_and(|next| next <= self.now) {
-            let taken = self.enters::<Outbox>("", &Post::Take).unwrap();
+            let taken = self.enters::<Outbox>("", &OutboxCommand::Take).unwrap();
             let letters = outbox::letters(&self.from, &taken).unwrap();
             sent.extend(
                 letters
@@ -172,7 +172,7 @@ impl Hotline {
             );
             self.enters::<Outbox>(
                 "",
-                &Post::Report(taken.into_iter().map(|of| (of, fate.clone())).collect()),
+                &OutboxCommand::Report(taken.into_iter().map(|of| (of, fate.clone())).collect()),
             )
             .unwrap();
         }
@@ -181,7 +181,7 @@ impl Hotline {
 
     /// The texts of the notices since the last look.
     pub(super) fn notices(&mut self) -> Vec<String> {
-        let sent = self.sends(&Fate::Accepted);
+        let sent = self.sends(&DeliveryStatus::Accepted);
         sent.iter().filter_map(|letter| Some(letter["text"].as_str()?.trim().to_owned())).collect()
     }
 
@@ -195,18 +195,18 @@ impl Hotline {
         order::read(&self.from, number).unwrap().expect("no order is lost")
     }
 
-    pub(super) fn asker(&self, who: &str) -> Asker<'_> {
+    pub(super) fn viewer(&self, who: &str) -> Viewer<'_> {
         while self.search.follow(&self.from).unwrap() {}
-        Asker::new(&self.from, (who, role(who).into()), self.now).unwrap()
+        Viewer::new(&self.from, (who, role(who).into()), self.now).unwrap()
     }
 
     pub(super) fn sees(&self, who: &str, number: i64) -> Option<OrderDetail> {
-        self.asker(who).detail(&self.search, number).unwrap()
+        self.viewer(who).detail(&self.search, number).unwrap()
     }
 
     pub(super) fn lists(&self, who: &str, query: Value) -> Vec<i64> {
         let found = self
-            .asker(who)
+            .viewer(who)
             .list(&self.search, &serde_json::from_value(query).unwrap(), 100_000)
             .unwrap();
         found.iter().map(|order| order.number).collect()

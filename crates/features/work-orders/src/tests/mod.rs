@@ -4,4 +4,4 @@ mod calendars;
 mod days;
 mod hotline;
 mod outside;
-mod storm;
+mod stress;

@@ -6,13 +6,13 @@ use calamine::{DataType as _, Reader as _, Xlsx};
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_store::outbox::{DeliveryStatus, LEASE_MS, Outbox, OutboxCommand};
+use tandem_store::testing::Random;
+use tandem_store::sheets;
 
 use super::hotline::{DAY, Hotline, at, shipped};
-use crate::orders::order::OrderState;
-use crate::orders::sheets;
-use crate::platform::outbox::{Fate, LEASE_MS, Outbox, Post};
-use crate::sums::Lot;
-use crate::tables;
+use crate::order::OrderState;
+use crate::sheets;
 
 fn handed_out(city: &mut Hotline) -> i64 {
     let order = city.opens(
@@ -44,12 +44,12 @@ fn an_order_is_handed_over_once_however_often_it_comes_and_feedback_closes_the_s
     let (mut city, mut province) =
         (Hotline::of(&shipped().replace(", \"callback\"]", "]")), Hotline::new());
     let order = handed_out(&mut city);
-    let handed = city.sends(&Fate::Accepted).pop().unwrap();
+    let handed = city.sends(&DeliveryStatus::Accepted).pop().unwrap();
     assert!(!handed.to_string().contains("小明"), "{handed}");
     assert_eq!([(); 2].map(|()| hears(&mut province, "province", &handed)), [Ok(1), Ok(0)]);
     assert_eq!(hears(&mut province, "sms", &handed), Err(ErrorCode::WrongRole));
     province.plays(1001, "ana answer");
-    let feedback = province.sends(&Fate::Accepted).pop().unwrap();
+    let feedback = province.sends(&DeliveryStatus::Accepted).pop().unwrap();
     assert_eq!(hears(&mut city, "sms", &feedback), Err(ErrorCode::NotFound));
     assert_eq!([(); 2].map(|()| hears(&mut city, "province", &feedback)), [Ok(1), Ok(0)]);
     assert_eq!(city.order(order).state, OrderState::Closed);
@@ -61,9 +61,9 @@ fn what_is_taken_back_is_withdrawn_after_it_was_handed_over_and_late_feedback_mo
     let (mut city, mut province) = (Hotline::new(), Hotline::new());
     let order = handed_out(&mut city);
     city.plays(order, "rui retract, rui assign");
-    city.sends(&Fate::Later("no connection".to_owned()));
+    city.sends(&DeliveryStatus::Later("no connection".to_owned()));
     city.now += DAY;
-    for message in city.sends(&Fate::Accepted).iter().filter(|letter| letter["what"] != "notice") {
+    for message in city.sends(&DeliveryStatus::Accepted).iter().filter(|letter| letter["what"] != "notice") {
         assert_eq!(hears(&mut province, "province", message), Ok(1), "{message}");
     }
     assert_eq!(province.lists("rui", json!({ "tray": "open" })), [1002]);
@@ -80,11 +80,11 @@ fn what_is_taken_back_is_withdrawn_after_it_was_handed_over_and_late_feedback_mo
 fn of_a_node_that_dies_while_sending_only_what_is_recognised_is_sent_again() {
     let mut city = Hotline::new();
     let order = handed_out(&mut city);
-    assert_eq!([(); 2].map(|()| city.enters::<Outbox>("", &Post::Take).unwrap().len()), [2, 0]);
+    assert_eq!([(); 2].map(|()| city.enters::<Outbox>("", &OutboxCommand::Take).unwrap().len()), [2, 0]);
     city.now += LEASE_MS;
-    assert_eq!(city.sends(&Fate::Accepted).len(), 0);
+    assert_eq!(city.sends(&DeliveryStatus::Accepted).len(), 0);
     city.now += 2_000;
-    assert_eq!(city.sends(&Fate::Refused("it answered 422".to_owned())).len(), 1);
+    assert_eq!(city.sends(&DeliveryStatus::Refused("it answered 422".to_owned())).len(), 1);
     assert_eq!(
         city.column("SELECT partner || ' ' || state FROM outbox"),
         ["sms unknown", "province failed"]
@@ -98,14 +98,14 @@ fn what_one_exports_the_other_imports_and_so_the_answers_come_back() {
         let file = |line: &Hotline, for_unit| {
             let rows = sheets::rows(vec![line.order(1001)], for_unit, &TimeZone::UTC).into_iter();
             match is_workbook {
-                true => tables::workbook::of(
+                true => sheets::workbook::of(
                     "Orders",
                     rows,
                     &sheets::TIMES,
                     line.path.parent().unwrap(),
                 )
                 .unwrap(),
-                false => tables::csv(rows).into_bytes(),
+                false => sheets::csv(rows).into_bytes(),
             }
         };
         let (mut city, mut province) = (Hotline::new(), Hotline::new());
@@ -127,7 +127,7 @@ fn a_workbook_has_times_that_compute() {
     line.now = at("2026-09-01 10:00");
     let order = line.opens(json!({}));
     let rows = sheets::rows(vec![line.order(order)], false, &TimeZone::UTC).into_iter();
-    let file = tables::workbook::of("Orders", rows, &sheets::TIMES, line.path.parent().unwrap());
+    let file = sheets::workbook::of("Orders", rows, &sheets::TIMES, line.path.parent().unwrap());
     let sheet = Xlsx::new(Cursor::new(file.unwrap())).unwrap().worksheet_range("Orders").unwrap();
     let time = |heading: &str| {
         let column = sheet.headers().unwrap().iter().position(|of| of == heading).unwrap();
@@ -181,7 +181,7 @@ fn a_file_with_wrong_rows_names_them_and_nothing_is_half_done() {
 
 #[test]
 fn no_file_breaks_the_reader() {
-    let (mut lot, mut read) = (Lot(3), 0);
+    let (mut lot, mut read) = (Random(3), 0);
     for _ in 0..std::env::var("TANDEM_MUTATIONS").map_or(1_000, |many| many.parse().unwrap()) {
         let mut letters: Vec<char> = BROUGHT.chars().collect();
         for _ in 0..=lot.below(3) {

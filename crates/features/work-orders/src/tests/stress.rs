@@ -10,16 +10,16 @@ use serde_json::json;
 use tandem_cluster::records::Records;
 use tandem_protocol::words::word;
 use tandem_settings::config::orders::Verb;
+use tandem_records::CallRecords;
+use tandem_store::outbox::{self, DeliveryStatus, Outbox, OutboxCommand};
+use tandem_store::{all, events};
+use tandem_store::testing::Random;
 
 use super::hotline::{DAY, Hotline, shipped};
-use crate::CallRecords;
-use crate::orders::audit::audit;
-use crate::orders::order::{self, WorkOrder};
-use crate::orders::rights::fits;
-use crate::orders::setup::Setup;
-use crate::platform::outbox::{self, Fate, Outbox, Post};
-use crate::platform::{all, news};
-use crate::sums::Lot;
+use crate::audit::audit;
+use crate::order::{self, WorkOrder};
+use crate::rights::fits;
+use crate::setup::Setup;
 
 const KEPT: i64 = 20 * DAY;
 
@@ -73,7 +73,7 @@ fn a_fault_in_each_promise_is_found() {
 
 struct Storm {
     line: Hotline,
-    lot: Lot,
+    lot: Random,
     /// When each order was opened, and a version of it that is old.
     opened: BTreeMap<i64, i64>,
     old: BTreeMap<i64, i64>,
@@ -94,7 +94,7 @@ impl Storm {
     fn blow(seed: u64, steps: u32, fault: Option<&str>) -> Self {
         let (opened, old, sent, done) = Default::default();
         let mut storm =
-            Self { line: Hotline::of(&configuration(20)), lot: Lot(seed), opened, old, sent, done };
+            Self { line: Hotline::of(&configuration(20)), lot: Random(seed), opened, old, sent, done };
         if let Some(fault) = fault {
             storm.line.from.execute_batch(&format!("CREATE TRIGGER fault {fault}; END")).unwrap();
         }
@@ -172,12 +172,12 @@ impl Storm {
             || before.merged_into.is_some() && verb == Verb::Reply;
         let old = self.old.get(&number).copied().filter(|_| !adds && self.lot.below(10) == 0);
         more["version"] = old.unwrap_or(before.version).into();
-        let told = news::latest(&self.line.from).unwrap();
+        let told = events::latest(&self.line.from).unwrap();
         for who in [before.unit.as_ref().unwrap_or(&unit), "sue"] {
             if self.line.tries(who, &word(&verb), number, more.clone()).is_ok() {
                 assert_eq!(old, None, "an old version is refused");
                 assert!(
-                    news::latest(&self.line.from).unwrap() > told,
+                    events::latest(&self.line.from).unwrap() > told,
                     "desks are told of {verb:?}"
                 );
                 self.old.extend((!adds).then_some((number, before.version)));
@@ -190,7 +190,7 @@ impl Storm {
 
     /// A node takes letters and sends them. Sometimes it dies before it says so.
     fn send(&mut self) {
-        let taken = self.line.enters::<Outbox>("", &Post::Take).unwrap();
+        let taken = self.line.enters::<Outbox>("", &OutboxCommand::Take).unwrap();
         for (_, letter) in outbox::letters(&self.line.from, &taken).unwrap() {
             assert!(
                 self.sent.insert(letter.delivery) || letter.partner != "sms",
@@ -199,14 +199,14 @@ impl Storm {
             );
         }
         let fates = [
-            Fate::Accepted,
-            Fate::Accepted,
-            Fate::Refused(String::new()),
-            Fate::Unknown(String::new()),
+            DeliveryStatus::Accepted,
+            DeliveryStatus::Accepted,
+            DeliveryStatus::Refused(String::new()),
+            DeliveryStatus::Unknown(String::new()),
         ];
         let fates = taken.into_iter().map(|of| (of, self.any(&fates).unwrap())).collect();
         if self.lot.below(4) > 0 {
-            self.line.enters::<Outbox>("", &Post::Report(fates)).unwrap();
+            self.line.enters::<Outbox>("", &OutboxCommand::Report(fates)).unwrap();
         }
     }
 
@@ -224,7 +224,7 @@ impl Storm {
                     || !json!(line.sees("u1", order.number)).to_string().contains("小明")
             );
         }
-        let asker = line.asker("sue");
+        let viewer = line.viewer("sue");
         for order in &orders {
             assert_eq!(
                 order.due.from,
@@ -241,13 +241,13 @@ impl Storm {
                 "it goes after its time"
             );
             assert!(
-                asker.file(order.number, &order.files[0].hash).unwrap().is_some(),
+                viewer.file(order.number, &order.files[0].hash).unwrap().is_some(),
                 "it has its files"
             );
             let query =
                 serde_json::from_value(json!({ "q": order.text.split(' ').next() })).unwrap();
             assert!(
-                asker.list(&line.search, &query, 1_000).unwrap().contains(order),
+                viewer.list(&line.search, &query, 1_000).unwrap().contains(order),
                 "its words find it"
             );
         }

@@ -4,7 +4,8 @@ use tandem_audio::media_engine::PortEvent;
 use tandem_center::Record;
 use tandem_center::recordings::{Access, Action};
 use tandem_cluster::records::Records;
-use tandem_records::{CallRecords, Reader, Row};
+use tandem_records::{CallRecords, Row};
+use tandem_store::Reader;
 
 use super::*;
 

@@ -6,17 +6,15 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
-use tandem_records::channel_status::{
-    Change, ChannelPart, ChannelState, ChannelStatus, ChannelTest, ChannelTestResult, Report,
-};
 use tandem_settings::config::channels::Channel;
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
+use tandem_node::node::Node;
 
+use crate::channel_status::{Change, ChannelPart, ChannelState, ChannelStatus, ChannelTest, ChannelTestResult, Report};
 use super::status::shown;
 use super::{LOOK_EVERY, Log};
-use crate::node::Node;
 
 /// The pause between two failed connections or checks doubles up to this. A connection that has lasted a minute is
 /// reopened at once.

@@ -9,15 +9,13 @@ use std::time::Duration;
 
 use tandem_channels::{Answer, Push};
 use tandem_protocol::error::Unavailable;
-use tandem_records::channel_status::{
-    self, Change, ChannelPart, ChannelState, ChannelStatus, Health, Report, SINCE_VERSION,
-};
-use tandem_records::platform::outbox::Fate;
+use tandem_store::outbox::DeliveryStatus;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::channels::Channel;
 use tokio::time::{Instant, sleep};
+use tandem_node::node::Node;
 
-use crate::node::Node;
+use crate::channel_status::{self, Change, ChannelPart, ChannelState, ChannelStatus, Health, Report, SINCE_VERSION};
 
 /// How often observations are reported and the records are read. A node makes at most one entry in this time.
 const REPORT_EVERY: Duration = Duration::from_millis(500);
@@ -149,12 +147,12 @@ impl Node {
     }
 
     /// Records the outcome of an attempt to send, and returns it without the channel's secrets.
-    pub(in crate::clerk) fn note_send(&self, id: &str, mut fate: Fate) -> Fate {
+    pub(in tandem_node::workers) fn note_send(&self, id: &str, mut fate: DeliveryStatus) -> DeliveryStatus {
         let in_force = self.in_force();
         let Some(channel) = in_force.config.channel(id) else { return fate };
         let error = match &mut fate {
-            Fate::Accepted | Fate::Named(_) | Fate::Shortened(..) => None,
-            Fate::Refused(why) | Fate::Later(why) | Fate::Unknown(why) => {
+            DeliveryStatus::Accepted | DeliveryStatus::Named(_) | DeliveryStatus::Shortened(..) => None,
+            DeliveryStatus::Refused(why) | DeliveryStatus::Later(why) | DeliveryStatus::Unknown(why) => {
                 *why = channel.secrets().redact(why);
                 Some(shown(channel, why))
             }
@@ -240,7 +238,7 @@ pub(super) async fn follow(node: Weak<Node>) {
     loop {
         sleep(REPORT_EVERY).await;
         let Some(node) = node.upgrade() else { return };
-        if node.is_in_charge() {
+        if node.is_job_leader() {
             let (mut known, now) = (node.statuses(), unix_ms() as i64);
             for id in Vec::from_iter(known.health.keys().cloned()) {
                 known.expire(&id, now);
