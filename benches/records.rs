@@ -14,7 +14,7 @@ use tandem_center::{
 use tandem_cluster::records::Records;
 use tandem_records::query::CdrQuery;
 use tandem_records::reports::{self, Interval};
-use tandem_records::{CallRecords, Row, retention};
+use tandem_records::{Row, Sink, retention};
 use tandem_store::Reader;
 
 const CALLS: u64 = 160_000;
@@ -28,7 +28,9 @@ fn main() {
     }
     let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
     let reader = Reader::new(&folder.path().join("records.sqlite"));
-    let mut records = Records::open(reader.file(), Box::new(CallRecords)).unwrap();
+    let mut records =
+        Records::open(reader.file(), Box::new(Sink::new(tandem::features::FEATURES.catalog())))
+            .unwrap();
     let day = [Record::Agreed { version: 4 }].into_iter().chain((0..CALLS).map(call));
     let rows: Vec<_> = (1..).zip(day).map(|(at, row)| (at, vec![Row::encode(&row)])).collect();
     records.write(&rows, CALLS + 1).unwrap();
@@ -50,7 +52,12 @@ fn main() {
     });
     let mut rest = Period { from: Millis(0), before: Millis(MIDNIGHT + 24 * HOUR) };
     measure("200 calls expire", 50, || {
-        let (part, _) = retention::first_part(&reader.connect().unwrap(), rest).unwrap();
+        let (part, _) = retention::first_part(
+            &reader.connect().unwrap(),
+            &tandem::features::FEATURES.catalog(),
+            rest,
+        )
+        .unwrap();
         let index = records.applied() + 1;
         records.write(&[(index, vec![Row::encode(&Record::Expired(part))])], index).unwrap();
         rest.from = part.before;

@@ -24,6 +24,7 @@ use tandem_replica::directory_lease::DirectoryLease;
 use tandem_settings::config::Config;
 use tokio::signal::unix::{SignalKind, signal};
 
+use crate::features::FEATURES;
 use crate::shared;
 use crate::shared::Holder;
 
@@ -45,7 +46,8 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
     let Some((config, holder)) = hold(config, &metrics).await? else { return Ok(()) };
     let lease = holder.as_ref().map_or_else(DirectoryLease::alone, Holder::lease);
     let https = keeper::at_start(&config)?;
-    let running = Running::start(config, metrics, lease, voice, https).await?;
+    let running =
+        Running::start(config, metrics, lease, (voice, https), FEATURES.for_node()).await?;
     let config = &running.node.config;
     let listen = config.http.listen;
     let browser_phones = if config.is_witness() {
@@ -58,7 +60,11 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
     let mut front = Front::new(config, Arc::clone(&running.node.https), office);
     let key = token_key(config);
     front.host = Some(Arc::new(Host::new(Arc::clone(&running.node), key.clone())));
-    let api = ApiConfig { numbering: config.numbering.clone(), ..ApiConfig::from(&config.http) };
+    let api = ApiConfig {
+        numbering: config.numbering.clone(),
+        features: FEATURES,
+        ..ApiConfig::from(&config.http)
+    };
     let api = api.serve_behind(
         front,
         Arc::new(NodeBackend::new(&running.node).with_browser_phones(browser_phones)),
@@ -157,7 +163,14 @@ async fn told_to_end() -> std::io::Result<()> {
 /// What stands in the way, and what to do about it.
 pub async fn start(config: Config) -> anyhow::Result<Running> {
     let (voice, https) = (voice(&config).await, keeper::at_start(&config)?);
-    Running::start(config, Arc::new(Metrics::new()), DirectoryLease::alone(), voice, https).await
+    Running::start(
+        config,
+        Arc::new(Metrics::new()),
+        DirectoryLease::alone(),
+        (voice, https),
+        FEATURES.for_node(),
+    )
+    .await
 }
 
 /// The engine for prompts that are text. A node without it runs all the same; what it cannot say is

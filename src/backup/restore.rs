@@ -18,15 +18,16 @@ use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::store::Store;
 use tandem_cluster::{ConfState, EngineLog, HardState, Log as _, Snapshot, SnapshotData, Write};
 use tandem_node::apart::APART;
-use tandem_store::integrity::CheckError;
-use tandem_records::CallRecords;
+use tandem_records::Sink;
 use tandem_store::Reader;
+use tandem_store::integrity::CheckError;
 use toml_edit::{DocumentMut, Item};
 
 use super::folder::Folder;
 use super::points::{Way, rows};
 use super::take::CONFIGURATION;
 use super::{Backup, Filed, Kept, Point, said};
+use crate::features::FEATURES;
 
 /// Rows that are written to the records at once.
 const ROWS_AT_ONCE: usize = 10_000;
@@ -151,7 +152,7 @@ fn fill(
     let replica = part.join("replica");
     let store = Store::open(&replica, node.into())?;
     let (way, skipped) = lay_records(folder, &store.records(), request, backups)?;
-    let mut records = Records::open(&store.records(), Box::new(CallRecords))?;
+    let mut records = Records::open(&store.records(), Box::new(Sink::new(FEATURES.catalog())))?;
     let mut waiting: Vec<Rows> = Vec::new();
     let until = at.unwrap_or(u64::MAX);
     let (mut center, point) = way.follow(folder, until, |index, rows| {

@@ -16,8 +16,8 @@ use tandem_center::Index;
 use tandem_cluster::records::{self, Pages};
 use tandem_cluster::replay::Replay;
 use tandem_records::audit::offline::Places;
-use tandem_store::integrity::{self, CheckError};
 use tandem_settings::clock::unix_ms;
+use tandem_store::integrity::{self, CheckError};
 
 use super::folder::Folder;
 use super::{Backup, FORMAT, Filed, Kept, Point, said};

@@ -9,6 +9,7 @@ use tandem_records::audit::report::Report;
 
 use super::login::{Login, on_one_thread};
 use super::screen;
+use crate::features::FEATURES;
 
 #[derive(Debug, Args)]
 pub(super) struct Arguments {
@@ -27,7 +28,7 @@ impl Arguments {
     /// Says what is proven and what is wrong.
     pub(super) fn run(self) -> anyhow::Result<()> {
         let report = match &self.data {
-            Some(data) => offline::audit(data)?,
+            Some(data) => offline::audit(data, &FEATURES.catalog())?,
             None => on_one_thread(self.ask())?,
         };
         if self.json {

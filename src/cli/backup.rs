@@ -11,8 +11,8 @@ use anyhow::{Context as _, bail};
 use clap::{Args, Subcommand};
 use tandem_cluster::shared::directory::SharedDirectory;
 use tandem_node::apart::mark_of;
-use tandem_store::integrity;
 use tandem_settings::clock::unix_ms;
+use tandem_store::integrity;
 
 use super::init::restored::NewPlace;
 use super::screen::say;

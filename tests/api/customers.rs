@@ -2,8 +2,8 @@
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use tandem_store::Reader;
 use tandem_settings::config::numbering::Numbering;
+use tandem_store::Reader;
 use tempfile::TempDir;
 
 use crate::http::is_described;
@@ -24,7 +24,7 @@ impl Office {
             api.numbering = Numbering { country_code, national_prefix, ..Numbering::default() };
         });
         let folder = tempfile::tempdir().unwrap();
-        script.backend.keep_records(folder.path()).unwrap();
+        script.backend.keep_records(folder.path(), tandem::features::FEATURES.catalog()).unwrap();
         Self { script, folder }
     }
 

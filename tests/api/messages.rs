@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use tandem_center::{AgentId, CallId, Command, QueueId, Record, Route, Seen};
 use tandem_cluster::records::Records;
-use tandem_records::{CallRecords, Row};
+use tandem_records::{Row, Sink};
 use tandem_store::Reader;
 use tempfile::TempDir;
 
@@ -54,7 +54,8 @@ fn kept(script: &Script) -> TempDir {
         let waiting = center.messages(&sales);
         waiting.map(|it| Row::encode(&Record::Message(Box::new(it.clone())))).collect()
     });
-    let mut all = Records::open(&path, Box::new(CallRecords)).unwrap();
+    let mut all =
+        Records::open(&path, Box::new(Sink::new(tandem::features::FEATURES.catalog()))).unwrap();
     all.write(&[(1, rows)], 1).unwrap();
     script.backend.serve_records(Reader::new(&path));
     folder

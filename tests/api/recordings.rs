@@ -37,7 +37,7 @@ impl Archive {
         configure(&script, |directory| {
             directory.queues.values_mut().for_each(|queue| queue.record = true);
         });
-        script.backend.keep_records(folder.path()).unwrap();
+        script.backend.keep_records(folder.path(), tandem::features::FEATURES.catalog()).unwrap();
         let place = folder.path().join("recordings");
         let (recordings, chores) = Recordings::open(1, place, folder.path(), None).unwrap();
         tokio::spawn(Arc::clone(&recordings).keep(chores));

@@ -8,7 +8,7 @@ use tandem_cluster::records::Records;
 use tandem_http::backend::Backend as _;
 use tandem_http::client::Server;
 use tandem_records::query::CdrQuery;
-use tandem_records::{CallRecords, Row};
+use tandem_records::{Row, Sink};
 use tandem_store::Reader;
 use tempfile::TempDir;
 
@@ -32,7 +32,8 @@ async fn kept(script: &Script) -> TempDir {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("records.sqlite");
     let rows = known.into_iter().map(|row| Row::encode(&Record::Cdr(Box::new(row.cdr)))).collect();
-    let mut all = Records::open(&path, Box::new(CallRecords)).unwrap();
+    let mut all =
+        Records::open(&path, Box::new(Sink::new(tandem::features::FEATURES.catalog()))).unwrap();
     all.write(&[(1, rows)], 1).unwrap();
     script.backend.serve_records(Reader::new(&path));
     folder

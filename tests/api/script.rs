@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use jsonschema::Validator;
 use serde_json::{Value, json};
+use tandem::features::FEATURES;
 use tandem_center::{
     Arrived, CallId, Cause, Command, Index, LegNumber, NodeId, Outcome, Party, Seen, Wire,
 };
@@ -116,7 +117,7 @@ impl Script {
     pub(crate) fn with(change: impl FnOnce(&mut ApiConfig)) -> Self {
         let config = Config::parse(CENTRE, "test.toml".as_ref()).unwrap();
         let backend = MemoryBackend::new(config.directory(Default::default())).unwrap();
-        let mut api = ApiConfig::from(&Http::default());
+        let mut api = ApiConfig { features: FEATURES, ..ApiConfig::from(&Http::default()) };
         api.listen = "127.0.0.1:0".parse().unwrap();
         api.login_failures_max = 3;
         change(&mut api);
@@ -127,7 +128,7 @@ impl Script {
 
     /// A second server over the same centre, as another node has it.
     pub(crate) fn another_server(&self) -> Self {
-        let mut api = ApiConfig::from(&Http::default());
+        let mut api = ApiConfig { features: FEATURES, ..ApiConfig::from(&Http::default()) };
         api.listen = "127.0.0.1:0".parse().unwrap();
         let (metrics, key) = (Metrics::new(), self.key.clone());
         let handle = serve(api, self.backend.clone(), metrics.clone(), key.clone()).unwrap();

@@ -56,8 +56,7 @@ fn a_call_outlives_the_death_of_any_actor() {
         node.replica.read_local(|machine| machine.center().calls().len() == 0)
             && node.router.calls_active() == 0
     });
-    let records =
-        tandem_store::Reader::new(&node.config.node.data.join("replica/records.sqlite"));
+    let records = tandem_store::Reader::new(&node.config.node.data.join("replica/records.sqlite"));
     let all = tandem_records::query::CdrQuery { limit: 10, ..Default::default() };
     wait_until("the call has one record", PATIENCE, || {
         let rows = records.connect().and_then(|from| tandem_records::cdrs(&from, &all));

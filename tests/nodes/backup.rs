@@ -181,7 +181,7 @@ fn a_cluster_is_backed_up_with_calls_under_way_and_restored_as_one_node_elsewher
     let backups = folder.backups().unwrap();
     let way = Way::to(None, &backups).unwrap();
     let (mut center, point) = way.follow(&folder, u64::MAX, |_, _| Ok(())).unwrap();
-    let report = audit(&data[0]).unwrap();
+    let report = audit(&data[0], &tandem::features::FEATURES.catalog()).unwrap();
     assert_eq!(format!("{:016x}", center.state_hash()), report.state_hash);
 
     // To the first backup, when a call was under way.
@@ -196,7 +196,7 @@ fn a_cluster_is_backed_up_with_calls_under_way_and_restored_as_one_node_elsewher
         assert!(rows.is_subset(&after[table]), "rows of {table} are gone");
     }
     assert_eq!((before["cdr"].len(), after["cdr"].len()), (2, 3));
-    let report = audit(&past).unwrap();
+    let report = audit(&past, &tandem::features::FEATURES.catalog()).unwrap();
     assert!(report.good, "{:#?}", report.findings);
 
     // To the end, and started.
@@ -207,7 +207,10 @@ fn a_cluster_is_backed_up_with_calls_under_way_and_restored_as_one_node_elsewher
     assert!(!said.contains("no backup of this folder"), "{said}");
     assert_eq!(tables(&new), tables(&data[0]));
     center.begin_elsewhere(point.index + 1);
-    assert_eq!(format!("{:016x}", center.state_hash()), audit(&new).unwrap().state_hash);
+    assert_eq!(
+        format!("{:016x}", center.state_hash()),
+        audit(&new, &tandem::features::FEATURES.catalog()).unwrap().state_hash
+    );
     let code = said.lines().find(|line| line.contains("recovery = ")).unwrap();
     let config = alone("127.11.1.9", &format!("[cluster]\n{}\n", code.trim()));
     let http: SocketAddr = "127.11.1.9:8080".parse().unwrap();
@@ -336,7 +339,7 @@ fn a_backup_of_version_3_is_restored_and_takes_no_calls_away_unasked() {
     node.wait_ready();
     assert!(is_registered_with(&provider), "it takes the old one's place");
     node.end();
-    let report = audit(&new).unwrap();
+    let report = audit(&new, &tandem::features::FEATURES.catalog()).unwrap();
     assert!(report.good, "{:#?}", report.findings);
 }
 

@@ -97,7 +97,7 @@ async fn strangers_take_no_place_from_who_logs_in() {
 async fn an_upload_that_stops_holds_up_no_other_and_ends() {
     let script = Script::new();
     let folder = tempfile::tempdir().unwrap();
-    script.backend.keep_records(folder.path()).unwrap();
+    script.backend.keep_records(folder.path(), tandem::features::FEATURES.catalog()).unwrap();
     let token = script.logged_in("sue").await.token().unwrap().to_owned();
     let begin = |length: &str| {
         format!(

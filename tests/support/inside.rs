@@ -72,7 +72,13 @@ impl Inside {
         let _inside = self.runtime.enter();
         let (config, metrics) = (&self.node().config.http, (*self.node().metrics).clone());
         let backend = Arc::new(NodeBackend::new(&self.running.node));
-        serve(ApiConfig::from(config), backend, metrics, TokenKey::random()).unwrap()
+        serve(
+            ApiConfig { features: tandem::features::FEATURES, ..ApiConfig::from(config) },
+            backend,
+            metrics,
+            TokenKey::random(),
+        )
+        .unwrap()
     }
 
     /// Reads the replicated state.

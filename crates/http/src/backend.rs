@@ -15,13 +15,11 @@ use tandem_center::{
 };
 use tandem_cluster::driver::MembershipChange;
 use tandem_node::alarms::Alarms;
-use tandem_conversations::workers::channels::Channels;
 use tandem_node::events::EventLog;
 use tandem_node::publishing::Publisher;
 use tandem_node::refused_phones::RefusedPhones;
 use tandem_node::trunks::TrunkTester;
 use tandem_protocol::error::{SubmitError, Unavailable};
-use tandem_records as records;
 use tandem_records::audit::report::Report;
 use tandem_records::audit::story::Story;
 use tandem_records::query::{CdrQuery, CdrRow};
@@ -99,11 +97,6 @@ pub trait Backend: fmt::Debug + Send + Sync + 'static {
 
     /// Where administrators edit the configuration, if they can.
     fn publisher(&self) -> Option<Publisher> {
-        None
-    }
-
-    /// The channels at which customers write, if there are any here.
-    fn channels(&self) -> Option<Channels> {
         None
     }
 

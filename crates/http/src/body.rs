@@ -35,7 +35,7 @@ const HELD_OF_ONE_BYTES_MAX: usize = 64 << 20;
 static HELD: Mutex<BTreeMap<String, usize>> = Mutex::new(BTreeMap::new());
 
 /// Lets a body come only as long as it comes.
-pub(super) async fn in_time<B: MessageBody>(
+pub async fn in_time<B: MessageBody>(
     mut request: ServiceRequest,
     next: Next<B>,
 ) -> Result<ServiceResponse<EitherBody<B>>, actix_web::Error> {
@@ -81,7 +81,7 @@ fn paced(payload: Coming, is_late: Arc<AtomicBool>) -> Coming {
 
 /// A long body of somebody's, whose bytes are counted until it is dropped.
 #[derive(Debug)]
-pub(super) struct Whole {
+pub struct Whole {
     bytes: BytesMut,
     of: String,
 }
@@ -120,7 +120,7 @@ impl Drop for Whole {
 }
 
 /// All bytes of a body, which people call `what`.
-pub(super) async fn whole(
+pub async fn whole(
     who: &Claims,
     payload: Payload,
     bounds: (usize, &str),
@@ -129,7 +129,7 @@ pub(super) async fn whole(
 }
 
 /// The same, counted under any name.
-pub(super) async fn whole_of(
+pub async fn whole_of(
     of: String,
     payload: Payload,
     (max, what): (usize, &str),
@@ -151,7 +151,7 @@ pub(super) async fn whole_of(
 }
 
 /// The same, as JSON.
-pub(super) async fn json<T: DeserializeOwned>(
+pub async fn json<T: DeserializeOwned>(
     who: &Claims,
     payload: Payload,
     bounds: (usize, &str),

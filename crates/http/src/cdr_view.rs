@@ -114,7 +114,7 @@ pub struct SegmentView {
 }
 
 /// A call can have a note of its agent alone.
-pub(super) fn given(disposition: &str) -> Option<String> {
+pub fn given(disposition: &str) -> Option<String> {
     (!disposition.is_empty()).then(|| disposition.to_owned())
 }
 

@@ -20,7 +20,7 @@ const HOPS_MAX: usize = 16;
 
 impl Api {
     /// Where a request came from; none if its connection is gone already.
-    pub(super) fn client_of(&self, request: &HttpRequest) -> Option<IpAddr> {
+    pub fn client_of(&self, request: &HttpRequest) -> Option<IpAddr> {
         let (peer, headers) = (request.peer_addr()?.ip().to_canonical(), request.headers());
         let client = client(peer, headers, &self.config.trusted_proxies);
         if client == peer && is_inside(peer) && headers.contains_key(X_FORWARDED_FOR) {
@@ -34,7 +34,7 @@ impl Api {
 }
 
 /// Those who cannot be told from each other by their address.
-pub(super) fn neighbours(client: IpAddr) -> Network {
+pub fn neighbours(client: IpAddr) -> Network {
     let bits = if client.is_ipv4() { 32 } else { CUSTOMER_BITS };
     Network::around(client, bits)
 }

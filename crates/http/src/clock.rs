@@ -12,8 +12,8 @@ use tandem_protocol::words::Role;
 use tandem_store::clock::{FutureRows, future_rows};
 
 use super::commands::require;
-use super::of_node::unavailable;
 use super::endpoint::{Content, Endpoint, get, post};
+use super::of_node::unavailable;
 use super::routes::Who;
 use super::shared::Api;
 
@@ -85,6 +85,6 @@ async fn set(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
     tracing::info!(by = who.0.agent, "an administrator has set the cluster's time");
     // What was written since the step is not in the future.
     let now = jump.to.plus_seconds(60).0.cast_signed();
-    let future = node.clerk.records.ask(move |from| future_rows(from, now)).await.ok();
+    let future = node.records.ask(move |from| future_rows(from, now)).await.ok();
     Ok(HttpResponse::Ok().json(ClockSet { from: jump.from.0, to: jump.to.0, future }))
 }

@@ -180,7 +180,7 @@ async fn session_of(api: &Api, agent: AgentId) -> Result<SessionId, ErrorBody> {
 }
 
 /// Refuses those whose role does not reach `needed`.
-pub(super) fn require(who: &Claims, needed: Role) -> Result<(), ErrorBody> {
+pub fn require(who: &Claims, needed: Role) -> Result<(), ErrorBody> {
     if who.role >= needed {
         return Ok(());
     }

@@ -22,11 +22,11 @@ use tandem_settings::config::published;
 use super::backend::{Freshness, read};
 use super::body::json;
 use super::commands::{command_id, require};
-use super::submit::reader;
 use super::page::{Page, rows};
 use super::routes::{Who, described, text_of};
 use super::sessions::submit_patiently;
 use super::shared::Api;
+use super::submit::reader;
 
 /// Bytes of a draft with its edits: all texts that fit into a publication, written as JSON.
 pub(super) const DRAFT_BYTES_MAX: usize = 20 << 20;

@@ -32,7 +32,7 @@ static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
 type Output = Result<(String, String, Vec<Vec<u8>>), String>;
 
 /// Reads a file as an article's content. Dropping the future ends the child.
-pub(crate) async fn convert(name: &str, content: &[u8]) -> Result<Document, ErrorBody> {
+pub async fn convert(name: &str, content: &[u8]) -> Result<Document, ErrorBody> {
     let _turn = ONE_AT_A_TIME.lock().await;
     let too_large = |than: String| {
         let why = format!("the file needs more than {than} to be read: divide it into several");

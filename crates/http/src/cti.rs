@@ -26,7 +26,6 @@ use tandem_protocol::token::Claims;
 use tandem_protocol::words::{Role, SessionEnded, word};
 use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
-use tandem_customers::http::callers::introduce;
 
 use super::alarm_feed::AlarmFeed;
 use super::backend::{Freshness, read};
@@ -399,7 +398,9 @@ impl Conversation {
             for at_index in events.chunk_by(|left, right| left.index == right.index) {
                 let mut told = frame_of(at_index, self.wanted.as_ref());
                 if !told.events.is_empty() && self.who.role != Role::Handler {
-                    introduce(&self.api, &self.who.agent, &mut told.events).await;
+                    for feature in self.api.config.features.0 {
+                        feature.introduce(&self.api, &self.who.agent, &mut told.events).await;
+                    }
                     socket.send(&self.api, &ServerFrame::Events(told)).await?;
                 }
                 self.sent = at_index[0].index;

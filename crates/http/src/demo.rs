@@ -17,10 +17,10 @@ use tandem_records::has_calls;
 
 use super::backend::{Freshness, read};
 use super::commands::require;
-use super::submit::reader;
 use super::nodes::views;
 use super::routes::Who;
 use super::shared::Api;
+use super::submit::reader;
 
 /// Whether this is a demonstration.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]

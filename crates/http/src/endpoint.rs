@@ -7,20 +7,21 @@ use tandem_protocol::words::Role;
 type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
 
 /// One route.
-pub(super) struct Endpoint {
-    pub(super) method: Method,
-    pub(super) path: &'static str,
-    pub(super) summary: &'static str,
+#[derive(Debug)]
+pub struct Endpoint {
+    pub method: Method,
+    pub path: &'static str,
+    pub summary: &'static str,
     /// The least role that is let in; nobody has to log in without one.
-    pub(super) role: Option<Role>,
-    pub(super) query: Option<SchemaOf>,
-    pub(super) body: Option<SchemaOf>,
-    pub(super) answer: Content,
-    pub(super) handler: fn() -> Route,
+    pub role: Option<Role>,
+    pub query: Option<SchemaOf>,
+    pub body: Option<SchemaOf>,
+    pub answer: Content,
+    pub handler: fn() -> Route,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Method {
+pub enum Method {
     Get,
     Post,
     Delete,
@@ -28,7 +29,8 @@ pub(super) enum Method {
 }
 
 /// What a success holds.
-pub(super) enum Content {
+#[derive(Debug)]
+pub enum Content {
     Json(SchemaOf),
     /// JSON that is described elsewhere.
     Document,
@@ -42,54 +44,38 @@ pub(super) enum Content {
     WebSocket,
 }
 
-pub(super) const fn get(
-    path: &'static str,
-    summary: &'static str,
-    handler: fn() -> Route,
-) -> Endpoint {
+pub const fn get(path: &'static str, summary: &'static str, handler: fn() -> Route) -> Endpoint {
     let method = Method::Get;
     let (role, query, body, answer) = (None, None, None, Content::Text);
     Endpoint { method, path, summary, role, query, body, answer, handler }
 }
 
-pub(super) const fn post(
-    path: &'static str,
-    summary: &'static str,
-    handler: fn() -> Route,
-) -> Endpoint {
+pub const fn post(path: &'static str, summary: &'static str, handler: fn() -> Route) -> Endpoint {
     Endpoint { method: Method::Post, ..get(path, summary, handler) }
 }
 
-pub(super) const fn delete(
-    path: &'static str,
-    summary: &'static str,
-    handler: fn() -> Route,
-) -> Endpoint {
+pub const fn delete(path: &'static str, summary: &'static str, handler: fn() -> Route) -> Endpoint {
     Endpoint { method: Method::Delete, ..get(path, summary, handler) }
 }
 
-pub(super) const fn put(
-    path: &'static str,
-    summary: &'static str,
-    handler: fn() -> Route,
-) -> Endpoint {
+pub const fn put(path: &'static str, summary: &'static str, handler: fn() -> Route) -> Endpoint {
     Endpoint { method: Method::Put, ..get(path, summary, handler) }
 }
 
 impl Endpoint {
-    pub(super) const fn of_role(self, role: Role) -> Self {
+    pub const fn of_role(self, role: Role) -> Self {
         Self { role: Some(role), ..self }
     }
 
-    pub(super) const fn asks(self, query: SchemaOf) -> Self {
+    pub const fn asks(self, query: SchemaOf) -> Self {
         Self { query: Some(query), ..self }
     }
 
-    pub(super) const fn takes(self, body: SchemaOf) -> Self {
+    pub const fn takes(self, body: SchemaOf) -> Self {
         Self { body: Some(body), ..self }
     }
 
-    pub(super) const fn gives(self, answer: Content) -> Self {
+    pub const fn gives(self, answer: Content) -> Self {
         Self { answer, ..self }
     }
 }

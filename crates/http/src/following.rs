@@ -9,11 +9,10 @@ use tandem_center::Center;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::frame::ChangesFrame;
 use tandem_protocol::token::Claims;
-use tandem_conversations::conversation;
+use tandem_store::Catalog;
+use tandem_store::Reader;
 use tandem_store::events::{self, ChangeEvent};
 use tandem_store::search::Search;
-use tandem_store::Reader;
-use tandem_records::subjects;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
@@ -30,23 +29,28 @@ const AGAIN_AFTER: Duration = Duration::from_secs(10);
 
 /// See the file.
 #[derive(Debug)]
-pub(super) struct Following {
+pub struct Following {
     backend: Arc<dyn Backend>,
     search: OnceLock<Arc<Search>>,
     /// The news that were read last.
     latest: watch::Sender<Arc<[ChangeEvent]>>,
     waiting: Arc<Waiting>,
+    catalog: Catalog,
 }
 
 impl Following {
     /// Follows until it is dropped.
-    pub(super) fn start(backend: &Arc<dyn Backend>, waiting: &Arc<Waiting>) -> Arc<Self> {
+    pub(super) fn start(
+        backend: &Arc<dyn Backend>,
+        waiting: &Arc<Waiting>,
+        catalog: Catalog,
+    ) -> Arc<Self> {
         // The bot of a node searches the same index.
-        let search = backend
-            .channels()
-            .map_or_else(OnceLock::new, |of| Arc::clone(&of.0.clerk.search).into());
+        let search =
+            backend.running().map_or_else(OnceLock::new, |node| Arc::clone(&node.search).into());
         let (backend, waiting) = (Arc::clone(backend), Arc::clone(waiting));
-        let following = Arc::new(Self { backend, search, latest: Default::default(), waiting });
+        let following =
+            Arc::new(Self { backend, search, latest: Default::default(), waiting, catalog });
         if following.backend.serves_desks() {
             tokio::spawn(follow(Arc::downgrade(&following), Self::index));
             tokio::spawn(follow(Arc::downgrade(&following), Self::read_news));
@@ -54,8 +58,12 @@ impl Following {
         following
     }
 
-    pub(super) fn search(&self, records: &Reader) -> Arc<Search> {
-        Arc::clone(self.search.get_or_init(|| Arc::new(subjects::search(records.file()))))
+    /// The search index of these records.
+    pub fn search(&self, records: &Reader) -> Arc<Search> {
+        Arc::clone(
+            self.search
+                .get_or_init(|| Arc::new(Search::beside(records.file(), self.catalog.clone()))),
+        )
     }
 
     async fn index(self: Arc<Self>, records: Reader) -> anyhow::Result<bool> {
@@ -72,9 +80,7 @@ impl Following {
             events::after(from, known.max(events::latest(from)? - events::AT_ONCE as i64))
         };
         let new = records.ask(new).await?;
-        new.iter()
-            .filter_map(|news| news.of(conversation::SUBJECT))
-            .for_each(|number| self.waiting.ring(number));
+        new.iter().for_each(|event| self.waiting.ring(event.item()));
         if !new.is_empty() {
             self.latest.send_replace(new.into());
         }

@@ -1,31 +1,32 @@
-//! HTTP and the agents' WebSocket: what people and programs outside may ask of the node.
+//! The HTTP server and the agents' WebSocket: sign-in, rights, and the routes of the node itself.
 //!
-//! Read [`backend`] first: it is all that handlers know of the node, and `shared` is what else they have.
-//! `server` starts, `router` leads requests to the routes of `table`, and `openapi` describes these. Each
-//! subject has a file of handlers. `login` and `rights` say who is there, `access` who may have which
-//! recording. `cti` is the WebSocket, and `commands` turns wishes into orders. `pages`, `browser_session`,
-//! `origins` and `phone_socket` are for browsers. The JSON is in [`tandem_protocol`].
+//! Read [`backend`] first: it is all that handlers know of the node, and [`shared`] is what else they have. Each [`feature`] adds
+//! its [`endpoint`]s to those of `table`, and [`openapi`] describes them all. Features [`submit`] commands and read their rows.
+//! `login` and `rights` say who is there, and `access` who may have which recording. `cti` is the WebSocket, whose
+//! [`commands`] become the centre's. `pages`, `browser_session`, `origins` and `phone_socket` are for browsers. The JSON is in
+//! [`tandem_protocol`].
 
 mod access;
 mod alarm_feed;
 pub mod backend;
-mod body;
+pub mod body;
 pub mod browser_phone;
 mod browser_session;
 pub mod cdr_view;
 pub mod client;
-mod client_address;
+pub mod client_address;
 mod clock;
-mod commands;
+pub mod commands;
 mod configuration;
 mod connections;
 pub mod conversion;
 mod cti;
 pub mod demo;
 mod desks;
-mod submit;
+pub mod endpoint;
+pub mod feature;
 mod flow_trial;
-mod following;
+pub mod following;
 mod frames_in;
 mod guests;
 pub mod https;
@@ -34,10 +35,10 @@ mod kept;
 mod login;
 mod members;
 pub mod memory;
-mod messages;
+pub mod messages;
 mod nodes;
 pub mod of_node;
-mod openapi;
+pub mod openapi;
 mod origins;
 mod own_password;
 mod pace;
@@ -48,26 +49,26 @@ mod phones;
 mod plans;
 mod prompts;
 mod recordings;
-mod records;
+pub mod records;
 mod registrations;
 mod rights;
-mod endpoint;
 mod router;
-mod routes;
+pub mod routes;
 mod scrape;
 mod server;
-mod sessions;
-mod shared;
+pub mod sessions;
+pub mod shared;
 mod snapshot;
 mod socket;
+pub mod submit;
 pub mod subscription;
 mod table;
 mod team;
 mod trunks;
+pub mod visitors;
 
 pub use clock::{ClockSet, ClockView, NodeClock};
 pub use configuration::{Change, Changes, Edition, PublishedAs, ToPublish};
-pub use tandem_customers::http::files::{FirstView, Imported};
 pub use kept::{Held, Kept};
 pub use members::MemberView;
 pub use nodes::NodeView;
@@ -79,4 +80,3 @@ pub use routes::{LoginAnswer, Status};
 pub use server::{ApiHandle, serve};
 pub use shared::{ApiConfig, Patience};
 pub use trunks::{Load, TrunkError, TrunkView};
-

@@ -21,13 +21,13 @@ use tandem_cluster::store::StoreError;
 use tandem_node::alarms::Alarms;
 use tandem_node::events::EventLog;
 use tandem_protocol::error::{SubmitError, Unavailable};
-use tandem_records as records;
 use tandem_records::audit::report::{Evidence, Finding, Report};
 use tandem_records::audit::story::Story;
 use tandem_records::condition::Said;
 use tandem_records::query::{CdrQuery, CdrRow};
-use tandem_records::{CallRecords, Row};
+use tandem_records::{Row, Sink};
 use tandem_replica::ChangeFailed;
+use tandem_store::Catalog;
 
 use super::backend::{Answer, Applied, Backend, Cluster, Freshness, Member, Reader, Readiness};
 
@@ -156,13 +156,13 @@ impl MemoryBackend {
     ///
     /// # Errors
     /// The file cannot be made.
-    pub fn keep_records(&self, data: &Path) -> Result<(), StoreError> {
+    pub fn keep_records(&self, data: &Path, catalog: Catalog) -> Result<(), StoreError> {
         let reader = tandem_store::Reader::of_node(data);
         if let Some(folder) = reader.file().parent() {
             let disk = |error| StoreError::Disk { path: folder.to_owned(), error };
             std::fs::create_dir_all(folder).map_err(disk)?;
         }
-        lock(&self.state).file = Some(Records::open(reader.file(), Box::new(CallRecords))?);
+        lock(&self.state).file = Some(Records::open(reader.file(), Box::new(Sink::new(catalog)))?);
         self.serve_records(reader);
         Ok(())
     }

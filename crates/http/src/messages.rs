@@ -68,7 +68,7 @@ pub(super) async fn may_hear(
 }
 
 /// The queues whose messages somebody may hear; none: all.
-pub(super) async fn heard_by(api: &Api, agent: AgentId) -> Result<Option<Vec<String>>, ErrorBody> {
+pub async fn heard_by(api: &Api, agent: AgentId) -> Result<Option<Vec<String>>, ErrorBody> {
     let queues = read(&*api.backend, Freshness::Local, move |center: &Center| {
         let config = center.directory().agents.get(&agent)?;
         Some(

@@ -12,13 +12,13 @@ use tandem_center::{CallId, Center, Command, Index, Millis, NodeId, RecordingId,
 use tandem_cluster::driver::MembershipChange;
 use tandem_node::actors::supervisor::Serves;
 use tandem_node::alarms::Alarms;
-use tandem_node::workers::Preparation;
 use tandem_node::events::EventLog;
 use tandem_node::lacks;
 use tandem_node::node::Node;
 use tandem_node::publishing::Publisher;
 use tandem_node::refused_phones::RefusedPhones;
 use tandem_node::trunks::TrunkTester;
+use tandem_node::workers::Preparation;
 use tandem_protocol::error::{SubmitError, Unavailable};
 use tandem_records as records;
 use tandem_records::audit::offline::Places;
@@ -51,7 +51,7 @@ pub struct NodeBackend {
 impl NodeBackend {
     /// For a running node.
     pub fn new(node: &Arc<Node>) -> Self {
-        let records = node.clerk.records.clone();
+        let records = node.records.clone();
         Self { node: Arc::clone(node), records, browser_phones: None }
     }
 
@@ -194,7 +194,7 @@ impl Backend for NodeBackend {
                 return Ok(live);
             }
             catch_up(self).await?;
-            let ended = blocking(move || records.ended(call)).await?;
+            let ended = blocking(move || tandem_records::ended(&records.connect()?, call)).await?;
             Ok(ended.and_then(|(cdr, ended)| Some(Story::of_ended(&cdr, &ended?.timeline))))
         })
     }
@@ -208,8 +208,8 @@ impl Backend for NodeBackend {
             // What is younger is read later: who was answered is in the state, or was.
             let wire = blocking(move || Wire::read(&journal)).await?;
             let center = read(self, Freshness::Linear, Center::clone).await?;
-            let wire = Some((wire, at));
-            blocking(move || online::audit(node, &center, wire, records.file())).await
+            let (wire, catalog) = (Some((wire, at)), self.node.features.catalog.clone());
+            blocking(move || online::audit(node, &center, wire, records.file(), &catalog)).await
         })
     }
 
@@ -233,10 +233,6 @@ impl Backend for NodeBackend {
 
     fn publisher(&self) -> Option<Publisher> {
         (!self.node.is_witness()).then(|| Publisher::new(Arc::clone(&self.node)))
-    }
-
-    fn channels(&self) -> Option<tandem_conversations::workers::channels::Channels> {
-        Some(tandem_conversations::workers::channels::Channels(Arc::clone(&self.node)))
     }
 
     fn trunk_tester(&self) -> Option<TrunkTester> {
@@ -328,22 +324,22 @@ impl Backend for NodeBackend {
         if !configured {
             reasons.push("no directory yet".to_owned());
         }
-        if reasons.is_empty() && self.node.clerk.preparation() == Preparation::Waiting {
+        if reasons.is_empty() && self.node.features.preparation() == Preparation::Waiting {
             reasons.push("channels and order types are not set up yet".to_owned());
         }
         if reasons.is_empty() { Readiness::Ready } else { Readiness::NotReady(reasons) }
     }
 
     fn lacks(&self) -> Vec<String> {
-        let (mut lacks, clerk) = (lacks::of(&self.node.config), &self.node.clerk);
-        if clerk.preparation() == Preparation::Overdue {
+        let mut lacks = lacks::of(&self.node.config);
+        if self.node.features.preparation() == Preparation::Overdue {
             lacks.push(
                 "the channels and order types of this node's configuration are not in force: all nodes \
                  must be up and upgraded, with the same files and room on their disks"
                     .to_owned(),
             );
         }
-        if clerk.records.damage().is_some() {
+        if self.records.damage().is_some() {
             lacks.push("the records are damaged: see the alarm records-damaged".to_owned());
         }
         lacks

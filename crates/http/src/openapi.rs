@@ -4,10 +4,10 @@
 //! that the handlers read and write. OpenAPI 3.1 takes JSON Schema as it is, so one derive serves the
 //! WebSocket, HTTP and the configuration.
 
-use std::sync::LazyLock;
+use std::sync::OnceLock;
 
-use actix_web::HttpResponse;
 use actix_web::web::Bytes;
+use actix_web::{HttpResponse, web};
 use schemars::generate::SchemaSettings;
 use schemars::{Schema, SchemaGenerator};
 use serde_json::{Map, Value, json};
@@ -15,23 +15,25 @@ use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
 
 use super::endpoint::{Content, Endpoint, Method};
+use super::feature::FeatureList;
 use super::routes::described;
+use super::shared::Api;
 use super::table;
 
 /// The description, as `docs/openapi.json` holds it.
 #[must_use]
-pub(super) fn text() -> String {
-    let text = serde_json::to_string_pretty(&description());
+pub fn text(features: FeatureList) -> String {
+    let text = serde_json::to_string_pretty(&description(features));
     text.expect("a JSON value can be written") + "\n"
 }
 
-fn description() -> Value {
+fn description(features: FeatureList) -> Value {
     let mut settings = SchemaSettings::draft2020_12();
     settings.definitions_path = "/components/schemas".into();
     settings.meta_schema = None;
     let mut schemas = settings.into_generator();
     let mut paths: Map<String, Value> = Map::new();
-    for entry in table::all() {
+    for entry in table::all(features) {
         let method = match entry.method {
             Method::Get => "get",
             Method::Post => "post",
@@ -134,46 +136,7 @@ fn query_parameters(query: &Schema, schemas: &SchemaGenerator) -> Vec<Value> {
     properties.into_iter().flatten().map(parameter).collect()
 }
 
-pub(super) async fn served() -> HttpResponse {
-    static MADE: LazyLock<Bytes> = LazyLock::new(|| text().into());
-    described(&MADE)
-}
-
-#[cfg(test)]
-mod tests {
-    use std::{env, fs};
-
-    use tandem_protocol::frame;
-
-    use super::*;
-
-    fn is_current(file: &str, text: &str) {
-        if env::var_os("TANDEM_WRITE_DOCS").is_some() {
-            fs::write(file, text).unwrap();
-        }
-        let written = fs::read_to_string(file).unwrap_or_default();
-        assert!(written == text, "{file}: run make generated");
-    }
-
-    #[test]
-    fn the_description_is_current() {
-        is_current("../../docs/openapi.json", &text());
-    }
-
-    #[test]
-    fn the_schema_of_the_websocket_is_current() {
-        let text = serde_json::to_string_pretty(&frame::schema()).unwrap() + "\n";
-        is_current("../../docs/cti-schema.json", &text);
-    }
-
-    #[test]
-    fn every_reference_leads_somewhere() {
-        let description = description();
-        let text = description.to_string();
-        for reference in text.split("\"#/components/schemas/").skip(1) {
-            let name = reference.split('"').next().unwrap();
-            let pointer = format!("/components/schemas/{name}");
-            assert!(description.pointer(&pointer).is_some(), "{name}");
-        }
-    }
+pub(super) async fn served(api: web::Data<Api>) -> HttpResponse {
+    static MADE: OnceLock<Bytes> = OnceLock::new();
+    described(MADE.get_or_init(|| text(api.config.features).into()))
 }

@@ -44,7 +44,8 @@ pub(super) async fn admit<B: MessageBody>(
 
 fn origin_of_ours(request: &ServiceRequest) -> Option<HeaderValue> {
     let origin = request.headers().get(ORIGIN)?;
-    if tandem_conversations::http::is_public(request.path()) {
+    // Pages of any site may ask for these paths. Nothing there goes by a cookie.
+    if request.path().starts_with("/api/v1/channels/") {
         return Some(HeaderValue::from_static("*"));
     }
     let api = request.app_data::<web::Data<Api>>()?;

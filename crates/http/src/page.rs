@@ -134,7 +134,7 @@ impl CdrsQuery {
 }
 
 /// A condition as JSON, if it is small enough to be asked.
-pub(super) fn read_condition(text: &str, plan: &DialPlan) -> Result<Condition, ErrorBody> {
+pub fn read_condition(text: &str, plan: &DialPlan) -> Result<Condition, ErrorBody> {
     let wrong = |error: &dyn std::fmt::Display| {
         ErrorBody::new(ErrorCode::BadRequest, format!("`where` cannot be asked: {error}"))
     };
@@ -152,7 +152,7 @@ fn read_cursor(text: &str) -> Result<(Millis, CallId), ErrorBody> {
 }
 
 /// How many rows a page has that is asked for with this limit.
-pub(super) fn rows(limit: Option<usize>) -> usize {
+pub fn rows(limit: Option<usize>) -> usize {
     limit.unwrap_or(ROWS).clamp(1, ROWS_MAX)
 }
 

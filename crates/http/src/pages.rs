@@ -66,8 +66,11 @@ async fn script() -> Result<HttpResponse, ErrorBody> {
 
 /// A page that is only a chat. The id is a configured name, which has nothing to escape.
 async fn chat(api: web::Data<Api>, id: web::Path<String>) -> Result<HttpResponse, ErrorBody> {
-    let channel =
-        api.backend.channels().and_then(|of| of.configured(&id)).filter(|of| of.chat.is_some());
+    let channel = api
+        .backend
+        .running()
+        .and_then(|node| node.in_force().config.channel(&id).cloned())
+        .filter(|of| of.chat.is_some());
     let id = channel.ok_or_else(|| ErrorBody::not_found("there is no such chat"))?.id;
     let page = format!(
         "<!doctype html><html lang=en><meta charset=utf-8><meta name=viewport content='width=device-width,initial-scale=1'>\

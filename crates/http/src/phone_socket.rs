@@ -15,6 +15,7 @@ use tandem_protocol::words::Role;
 use tokio::time::{Instant, interval, timeout};
 
 use super::commands::require;
+use super::feature::Visitor;
 use super::frames_in::{self, Gauge};
 use super::guests::Guest;
 use super::rights::{self, Standing, holder};
@@ -88,8 +89,10 @@ async fn open(
         return Err(ErrorBody::new(ErrorCode::BadRequest, "say hello first"));
     };
     let (owner, who) = if let Some((chat, authorization)) = token.split_once(' ') {
+        let visitor = Visitor { channel: chat, authorization, client, resumes: kept.is_some() };
+        let admits = api.config.features.0.iter().find_map(|of| of.admit_caller(api, visitor));
         let (name, number) =
-            tandem_conversations::http::calls(api, (chat, authorization), client, kept.is_some()).await?;
+            admits.ok_or_else(|| ErrorBody::not_found("there is no such chat"))?.await?;
         // Visitors share the places of one name, so that they keep no agent out.
         guest.is(&format!("visitors of {chat}"))?;
         (None, (name, Some(number)))

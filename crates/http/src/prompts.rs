@@ -14,10 +14,10 @@ use tandem_records::prompts::{self, PROMPT_BYTES_MAX, PROMPT_NAME_BYTES_MAX, Pro
 
 use super::body::whole;
 use super::commands::require;
-use super::submit::{done, reader};
 use super::page::Page;
 use super::routes::Who;
 use super::shared::Api;
+use super::submit::{done, reader};
 
 /// How a prompt is uploaded.
 #[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]

@@ -1,62 +1,24 @@
-//! Questions to the records beside the list of them: exports, and callers to be called back.
-//!
-//! Owns who may ask. What is answered, and its bounds, are in [`tandem_records`].
+//! What the handlers that read rows share: the reader, phone numbers, time zones and exported files.
 
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
-use actix_web::body::{MessageBody, SizedStream};
+use actix_web::HttpResponse;
+use actix_web::body::MessageBody;
 use actix_web::http::header;
-use actix_web::{HttpResponse, web};
 use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_protocol::error::Unavailable;
-use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::words::Role;
-use tandem_records as records;
-use tandem_records::export;
-use tandem_records::export::{ExportError, Form};
-use tandem_records::headings::Language;
-use tandem_records::query::CdrQuery;
-use tokio::sync::Semaphore;
-use tokio_util::io::ReaderStream;
+use tandem_center::directory::DialPlan;
+use tandem_center::numbering::is_number;
+use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 
-use super::backend::catch_up;
-use super::commands::require;
-use super::messages::heard_by;
-use super::page::{Page, read_condition};
-use super::routes::Who;
+use super::backend::{Freshness, catch_up, read};
 use super::shared::Api;
-use super::subscription::reach;
-
-/// How long the writing of a file may take.
-const FILE_PATIENCE: Duration = Duration::from_secs(300);
-
-/// Files that are written at a time; who asks for another one waits. They take a processor each, which
-/// calls need.
-static FILES: Semaphore = Semaphore::const_new(1);
-
-/// Which records to export, and how.
-#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub(super) struct ExportQuery {
-    /// A condition as JSON, see `docs/reference/records.md`. All records by default.
-    #[serde(rename = "where")]
-    condition: Option<String>,
-    /// The kind of file; CSV by default.
-    format: FileFormat,
-    /// The time zone by its name in the tz database, such as `Europe/Berlin`; UTC by default.
-    zone: Option<String>,
-    /// For people: headings in this language, and times and durations with which spreadsheets compute; a CSV file opens
-    /// by a double click. Without it a file is for programs: times in RFC 3339, and seconds.
-    language: Option<Language>,
-}
 
 /// A kind of file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub(super) enum FileFormat {
+pub enum FileFormat {
     /// RFC 4180.
     #[default]
     Csv,
@@ -64,78 +26,25 @@ pub(super) enum FileFormat {
     Xlsx,
 }
 
-/// Between which times.
-#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub(super) struct CallbacksQuery {
-    /// Entered the queue at or after, in Unix milliseconds.
-    from: Option<u64>,
-    /// Entered the queue before, in Unix milliseconds.
-    to: Option<u64>,
-}
-
 /// The records of this node, with what it has applied.
-pub(super) async fn reader(api: &Api) -> Result<tandem_store::Reader, Unavailable> {
+pub async fn reader(api: &Api) -> Result<tandem_store::Reader, Unavailable> {
     catch_up(&*api.backend).await?;
     api.backend.records().ok_or(Unavailable::Store)
 }
 
-pub(super) async fn exported(
-    api: web::Data<Api>,
-    who: Who,
-    query: web::Query<ExportQuery>,
-) -> Result<HttpResponse, ErrorBody> {
-    require(&who.0, Role::Supervisor)?;
-    let plan = crate::records::dial_plan(&api).await?;
-    let condition = query.condition.as_deref().map(|text| read_condition(text, &plan));
-    let condition = condition.transpose()?;
-    let zone = read_zone(query.zone.as_deref())?;
-    // One more tells whether there are too many.
-    let limit = export::ROWS_MAX + 1;
-    let mut wanted = CdrQuery { condition, limit, ..CdrQuery::default() };
-    if let Some(reach) = reach(&api, &who.0).await? {
-        wanted.only(reach.condition());
-    }
-    let (format, language) = (query.format, query.language);
-    let turn = FILES.acquire().await.map_err(|_| Unavailable::Stopping)?;
-    let reader = reader(&api).await?;
-    let folder = beside(&reader);
-    let file = reader.ask_within(FILE_PATIENCE, move |from| {
-        let _turn = turn;
-        let form = Form { folder: &folder, zone: &zone, language };
-        match records::each_cdr(from, &wanted, |rows| match format {
-            FileFormat::Csv => export::csv(rows, form),
-            FileFormat::Xlsx => export::xlsx(rows, form),
-        })? {
-            Err(ExportError::Records(error)) => Err(error),
-            file => Ok(file),
-        }
-    });
-    let file = file.await?.map_err(|error| match error {
-        ExportError::TooMany => ErrorBody::new(ErrorCode::BadRequest, error.to_string()),
-        ExportError::NoRoom => ErrorBody::new(ErrorCode::Unavailable, error.to_string()),
-        ExportError::Records(_) | ExportError::Disk(_) | ExportError::Workbook(_) => {
-            not_written(&error)
-        }
-    })?;
-    let length = file.metadata().map_err(|error| not_written(&error))?.len();
-    let file = ReaderStream::new(tokio::fs::File::from_std(file));
-    Ok(format.answer("calls", SizedStream::new(length, file)))
-}
-
 /// Where files are written before they are sent: on the disk of the records.
-pub(super) fn beside(reader: &tandem_store::Reader) -> PathBuf {
+pub fn beside(reader: &tandem_store::Reader) -> PathBuf {
     reader.file().parent().map_or_else(PathBuf::new, Path::to_owned)
 }
 
-pub(super) fn not_written(error: &dyn std::fmt::Display) -> ErrorBody {
+pub fn not_written(error: &dyn std::fmt::Display) -> ErrorBody {
     tracing::error!(%error, "a file for a spreadsheet cannot be written");
     Unavailable::Store.into()
 }
 
 impl FileFormat {
     /// A file of this kind, to be saved under this name.
-    pub(super) fn answer(self, name: &str, file: impl MessageBody + 'static) -> HttpResponse {
+    pub fn answer(self, name: &str, file: impl MessageBody + 'static) -> HttpResponse {
         let (kind, ending) = match self {
             Self::Csv => ("text/csv; charset=utf-8; header=present", "csv"),
             Self::Xlsx => {
@@ -148,23 +57,23 @@ impl FileFormat {
     }
 }
 
-pub(super) async fn callbacks(
-    api: web::Data<Api>,
-    who: Who,
-    query: web::Query<CallbacksQuery>,
-) -> Result<HttpResponse, ErrorBody> {
-    let between = (query.from.unwrap_or(0), query.to.unwrap_or(u64::MAX));
-    let mut items = reader(&api).await?.ask(move |from| records::callbacks(from, between)).await?;
-    // Whoever hears what a queue's callers say may call them back.
-    if let Some(queues) = heard_by(&api, who.0.agent_id()).await? {
-        items.retain(|caller| queues.contains(&caller.queue));
-    }
-    Ok(HttpResponse::Ok().json(Page { items, next: None }))
-}
-
 /// A zone by its name in the tz database; UTC if nothing is said.
-pub(super) fn read_zone(name: Option<&str>) -> Result<TimeZone, ErrorBody> {
+pub fn read_zone(name: Option<&str>) -> Result<TimeZone, ErrorBody> {
     let Some(name) = name else { return Ok(TimeZone::UTC) };
     let wrong = |_| ErrorBody::new(ErrorCode::BadRequest, format!("{name:?} is no time zone"));
     TimeZone::get(name).map_err(wrong)
+}
+
+/// Numbers are kept and compared in one form. What is none stays as it was written.
+pub fn normalise(api: &Api, phone: &mut Option<String>) {
+    if let Some(phone) = phone.as_mut().filter(|phone| is_number(phone)) {
+        *phone = api.config.numbering.rule().normal(phone);
+    }
+}
+
+/// How customers' numbers relate to the dialled numbers in the records.
+pub async fn dial_plan(api: &Api) -> Result<DialPlan, Unavailable> {
+    let numbering = api.config.numbering.rule();
+    read(&*api.backend, Freshness::Local, move |center| center.directory().dial_plan(numbering))
+        .await
 }

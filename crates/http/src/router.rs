@@ -13,6 +13,7 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 use super::body::in_time;
 use super::connections::attend;
+use super::feature::FeatureList;
 use super::routes::bad_request;
 use super::shared::Api;
 use super::table;
@@ -22,7 +23,7 @@ use super::{origins, pages, recordings};
 const BODY_BYTES_MAX: usize = 16 << 10;
 
 /// Registers the routes of the table.
-pub(super) fn configure(config: &mut web::ServiceConfig) {
+pub(super) fn configure(config: &mut web::ServiceConfig, features: FeatureList) {
     let json = web::JsonConfig::default()
         .limit(BODY_BYTES_MAX)
         .error_handler(|error, _| bad_body(&error).into());
@@ -32,7 +33,7 @@ pub(super) fn configure(config: &mut web::ServiceConfig) {
     // The last one wraps all others.
     let all = web::scope("").wrap(from_fn(in_time)).wrap(from_fn(origins::admit));
     let mut all = all.wrap(from_fn(count)).wrap(from_fn(attend));
-    for entry in table::all() {
+    for entry in table::all(features) {
         all = all.route(entry.path, (entry.handler)());
     }
     let all = all.configure(recordings::configure).configure(pages::configure);

@@ -37,12 +37,13 @@ use super::subscription::{Wanted, reach};
 /// How long `/metrics` waits for the state. After it, what was known before is answered.
 const SCRAPE_PATIENCE: Duration = Duration::from_secs(2);
 
-pub(super) fn bad_request(error: &dyn std::error::Error) -> ErrorBody {
+pub fn bad_request(error: &dyn std::error::Error) -> ErrorBody {
     ErrorBody::new(ErrorCode::BadRequest, error.to_string())
 }
 
 /// Which person of the call centre asks, by the token in `Authorization`.
-pub(super) struct Who(pub(super) Claims);
+#[derive(Debug)]
+pub struct Who(pub Claims);
 
 /// Who asks, be it a person or a program of a service.
 pub(super) struct Anybody(pub(super) Claims);
@@ -63,7 +64,8 @@ impl FromRequest for Who {
 }
 
 /// Which person asks, be it one who only works on orders.
-pub(super) struct Person(pub(super) Claims);
+#[derive(Debug)]
+pub struct Person(pub Claims);
 
 impl FromRequest for Person {
     type Error = ErrorBody;

@@ -110,7 +110,11 @@ impl ApiConfig {
             .disable_signals()
             .shutdown_timeout(STOP_SECONDS);
         let shared = web::Data::new(Api {
-            following: super::following::Following::start(&backend, &waiting),
+            following: super::following::Following::start(
+                &backend,
+                &waiting,
+                self.features.catalog(),
+            ),
             waiting,
             backend,
             metrics,
@@ -144,11 +148,11 @@ fn connections(
 ) -> impl ServiceFactory<TcpStream, Config = (), Response = (), Error = DispatchError, InitError = ()>
 + use<> {
     let (shared, front, closing) = (shared.clone(), front.clone(), closing.clone());
-    let door = front.door.clone();
+    let (door, features) = (front.door.clone(), shared.config.features);
     let app = App::new()
         .app_data(shared)
         .configure(|config| front.configure(config))
-        .configure(router::configure)
+        .configure(|config| router::configure(config, features))
         .wrap(from_fn(guard));
     let app = app.into_factory().map_err(|error: actix_web::Error| error.error_response());
     let requests = HttpService::build()

@@ -72,7 +72,7 @@ pub(super) async fn submit_patiently(api: &Api, command: Command) -> Result<Appl
 }
 
 /// Where a desk can go on.
-pub(super) fn servers(api: &Api) -> Vec<String> {
+pub fn servers(api: &Api) -> Vec<String> {
     let members = api.backend.cluster().members.into_iter().filter(|member| !member.witness);
     members.filter_map(|member| member.http).collect()
 }

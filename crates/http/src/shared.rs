@@ -16,6 +16,7 @@ use tokio::sync::{Mutex, watch};
 
 use super::backend::Backend;
 use super::desks::Desks;
+use super::feature::FeatureList;
 use super::following::Following;
 use super::login::Logins;
 
@@ -40,6 +41,8 @@ pub struct ApiConfig {
     pub numbering: Numbering,
     /// Proxies whose word on where a client is counts.
     pub trusted_proxies: Vec<Network>,
+    /// The features whose routes it serves.
+    pub features: FeatureList,
 }
 
 /// How patient the server is with WebSocket clients.
@@ -78,30 +81,31 @@ impl From<&Http> for ApiConfig {
             patience: Patience::default(),
             numbering: Numbering::default(),
             trusted_proxies: http.trusted_proxies.clone(),
+            features: FeatureList::default(),
         }
     }
 }
 
 /// What every handler shares.
 #[derive(Debug)]
-pub(super) struct Api {
-    pub(super) backend: Arc<dyn Backend>,
-    pub(super) metrics: Metrics,
-    pub(super) key: TokenKey,
-    pub(super) logins: Logins,
-    pub(super) desks: Desks,
-    pub(super) entries: Entries,
-    pub(super) following: Arc<Following>,
-    pub(super) waiting: Arc<super::visitors::Waiting>,
-    pub(super) config: ApiConfig,
-    pub(super) connections: AtomicUsize,
+pub struct Api {
+    pub backend: Arc<dyn Backend>,
+    pub metrics: Metrics,
+    pub key: TokenKey,
+    pub(crate) logins: Logins,
+    pub(crate) desks: Desks,
+    pub(crate) entries: Entries,
+    pub following: Arc<Following>,
+    pub waiting: Arc<super::visitors::Waiting>,
+    pub config: ApiConfig,
+    pub(crate) connections: AtomicUsize,
     /// Becomes true when clients are to go elsewhere.
-    pub(super) draining: watch::Receiver<bool>,
+    pub draining: watch::Receiver<bool>,
 }
 
 impl Api {
     /// A place for one more WebSocket client, if there is one; it is free again when dropped.
-    pub(super) fn admit(self: &Arc<Self>) -> Option<Place> {
+    pub(crate) fn admit(self: &Arc<Self>) -> Option<Place> {
         let max = self.config.sessions_max;
         let taken = self.connections.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |count| {
             (count < max).then_some(count + 1)
@@ -114,7 +118,7 @@ impl Api {
 
 /// The place of one WebSocket client.
 #[derive(Debug)]
-pub(super) struct Place(Arc<Api>);
+pub(crate) struct Place(Arc<Api>);
 
 impl Drop for Place {
     fn drop(&mut self) {
@@ -125,4 +129,4 @@ impl Drop for Place {
 
 /// The latest accesses to recordings that this node has written down: who, from where, what, of which
 /// recording or question. In several places, so that few wait for each other.
-pub(super) type Entries = [Mutex<BTreeMap<(String, Arc<str>, Action, String), Millis>>; 16];
+pub(crate) type Entries = [Mutex<BTreeMap<(String, Arc<str>, Action, String), Millis>>; 16];

@@ -11,8 +11,8 @@ use tandem_center::{Center, Command, Index, Reply};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_store::Reader;
-use tandem_store::files::{FILE_BYTES_MAX, Files, StoredFile};
 use tandem_store::Rules;
+use tandem_store::files::{FILE_BYTES_MAX, Files, StoredFile};
 use tokio::time::timeout;
 
 use super::backend::{Freshness, read};
@@ -32,14 +32,14 @@ const DONE_PATIENCE: Duration = Duration::from_secs(120);
 /// How an edit is made.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
-pub(super) struct EditQuery {
+pub struct EditQuery {
     /// Different for each edit, 1 to 64 bytes: one that is repeated with the same id, at any node,
     /// is not done again and gets the first result.
-    pub(super) command: Option<String>,
+    pub command: Option<String>,
 }
 
 /// The records of this node; with everything that is committed by now, if that is asked for.
-pub(super) async fn reader(api: &Api, linear: bool) -> Result<Reader, ErrorBody> {
+pub async fn reader(api: &Api, linear: bool) -> Result<Reader, ErrorBody> {
     if !linear {
         return Ok(api.backend.records().ok_or(Unavailable::Store)?);
     }
@@ -47,14 +47,14 @@ pub(super) async fn reader(api: &Api, linear: bool) -> Result<Reader, ErrorBody>
 }
 
 /// The same, with everything up to an index.
-pub(super) async fn recorded(api: &Api, index: Index) -> Result<Reader, ErrorBody> {
+pub async fn recorded(api: &Api, index: Index) -> Result<Reader, ErrorBody> {
     Ok(timeout(READ_PATIENCE, api.backend.recorded(index))
         .await
         .map_err(|_| Unavailable::Busy)??)
 }
 
 /// Proposes an entry until it is known to be in the log, and answers where.
-pub(super) async fn submit<S: Rules>(
+pub async fn submit<S: Rules>(
     api: &Api,
     who: Option<&Claims>,
     command: Option<String>,
@@ -68,7 +68,7 @@ pub(super) async fn submit<S: Rules>(
 }
 
 /// Makes an entry and learns what came of it. The records of this node have it then.
-pub(super) async fn done<S: Rules + 'static>(
+pub async fn done<S: Rules + 'static>(
     api: &Api,
     who: Option<&Claims>,
     command: Option<String>,
@@ -86,7 +86,7 @@ fn used() -> ErrorBody {
 }
 
 /// `POST /api/v1/files`.
-pub(super) async fn upload(
+pub async fn upload(
     api: web::Data<Api>,
     Person(who): Person,
     request: HttpRequest,
@@ -107,7 +107,7 @@ pub(super) async fn upload(
 }
 
 /// Gives all nodes a file.
-pub(super) async fn store<'a>(
+pub async fn store<'a>(
     api: &Api,
     who: impl Into<Option<&'a Claims>>,
     content: impl std::ops::Deref<Target = [u8]> + Send + 'static,
@@ -128,7 +128,7 @@ pub(super) async fn store<'a>(
 }
 
 /// A file for somebody, which their browser saves and never runs.
-pub(super) fn download(found: Option<(StoredFile, Vec<u8>)>) -> Result<HttpResponse, ErrorBody> {
+pub fn download(found: Option<(StoredFile, Vec<u8>)>) -> Result<HttpResponse, ErrorBody> {
     let (file, content) =
         found.ok_or_else(|| ErrorBody::not_found("there is no such file here"))?;
     Ok(HttpResponse::Ok()

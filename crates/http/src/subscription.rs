@@ -18,7 +18,7 @@ use super::shared::Api;
 
 /// A subscription, resolved; or all that a supervisor may see who supervises only some queues.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Wanted {
+pub struct Wanted {
     /// As it was said: who is in a team may change.
     pub(super) said: Subscription,
     agents: BTreeSet<AgentId>,
@@ -115,7 +115,7 @@ impl Wanted {
 }
 
 /// All that somebody may see, if that is not everything that their role sees.
-pub(super) async fn reach(api: &Api, who: &Claims) -> Result<Option<Wanted>, Unavailable> {
+pub async fn reach(api: &Api, who: &Claims) -> Result<Option<Wanted>, Unavailable> {
     let who = who.clone();
     read(&*api.backend, Freshness::Local, move |center| Wanted::reach(&who, center)).await
 }
@@ -153,28 +153,28 @@ impl Wanted {
     }
 
     /// The records of all that.
-    pub(super) fn condition(&self) -> Condition {
+    pub fn condition(&self) -> Condition {
         Condition::Of(Supervised {
             queues: self.queues.iter().map(ToString::to_string).collect(),
             agents: self.agents.iter().map(ToString::to_string).collect(),
         })
     }
 
-    pub(super) fn has_agent(&self, agent: &AgentId) -> bool {
+    pub fn has_agent(&self, agent: &AgentId) -> bool {
         self.agents.contains(agent)
     }
 
-    pub(super) fn has_queue(&self, queue: &QueueId) -> bool {
+    pub fn has_queue(&self, queue: &QueueId) -> bool {
         self.shown.contains(queue)
     }
 
     /// The same, of a queue as records name it.
-    pub(super) fn has_queue_named(&self, name: &str) -> bool {
+    pub fn has_queue_named(&self, name: &str) -> bool {
         self.shown.iter().any(|queue| queue.as_str() == name)
     }
 
     /// The same, of an agent.
-    pub(super) fn has_agent_named(&self, name: &str) -> bool {
+    pub fn has_agent_named(&self, name: &str) -> bool {
         self.agents.iter().any(|agent| agent.as_str() == name)
     }
 

@@ -5,28 +5,16 @@
 use actix_web::web;
 use tandem_node::publishing::Judged;
 use tandem_protocol::alarm::Alarm;
-use tandem_protocol::customer::KnownCaller;
-use tandem_protocol::customer::{CustomerBody, CustomerView};
 use tandem_protocol::frame::{CommandFrame, ReplyFrame};
 use tandem_protocol::view::{Agent, CallDetail, CallView, QueueView};
 use tandem_protocol::words::Role;
-use tandem_records::Callback;
-use tandem_records::adherence::{Adherence, Schedule};
 use tandem_records::audit::report::Report;
 use tandem_records::audit::story::Story;
 use tandem_records::messages::MessageView;
-use tandem_records::numbers::NumberReport;
-use tandem_store::files::StoredFile;
 use tandem_records::prompts::PromptView;
 use tandem_records::recordings::AccessView;
-use tandem_records::reports::{AgentReport, Interval, QueueReport};
 use tandem_records::revisions::{RevisionText, RevisionView};
-use tandem_records::staffing::{Plan, Slot};
-use tandem_customers::http::callers;
-use tandem_customers::http::callers::CallerQuery;
-use tandem_customers::http::files::{self, CustomersExportQuery, ImportQuery, Imported};
-use tandem_customers::http::{self, CustomerQuery, CustomersQuery, RemoveQuery};
-use tandem_calls::http::reports::{self, NumbersQuery};
+use tandem_store::files::StoredFile;
 
 use super::access::{self, AccessesQuery};
 use super::browser_session;
@@ -34,7 +22,8 @@ use super::cdr_view::CdrView;
 use super::configuration::{self, Changes, Edition, PublishedAs, RevisionsQuery, ToPublish};
 use super::cti;
 use super::demo::{self, DemoAt, DemoView, LostNode};
-use super::submit::{self, EditQuery};
+use super::endpoint::{Content, Endpoint, delete, get, post, put};
+use super::feature::FeatureList;
 use super::flow_trial::{self, FlowTrial, FlowTrialView};
 use super::kept::{self, Kept, Why};
 use super::members::{self, MemberView, NewMember};
@@ -48,29 +37,16 @@ use super::phones::{self, PhoneView};
 use super::plans::{self, Trial, WayView};
 use super::prompts::{self, PromptQuery};
 use super::recordings::{self, RecordingQuery, RecordingView};
-use super::records::{self, CallbacksQuery, ExportQuery};
 use super::registrations::{self, RegistrationView};
-use super::endpoint::{Content, Endpoint, delete, get, post, put};
 use super::routes::{self, LeaderRequest, LoginAnswer, LoginRequest, Status};
+use super::submit::{self};
 use super::team::{self, Colleague, NumberView};
 use super::trunks::{self, TrunkView};
 
 /// Every route of the server.
-pub(super) fn all() -> impl Iterator<Item = &'static Endpoint> {
-    [
-        TABLE,
-        super::clock::ROUTES,
-        tandem_work_orders::http::files::ROUTES,
-        tandem_work_orders::http::ROUTES,
-        tandem_conversations::http::ROUTES,
-        tandem_conversations::http::OF_VISITORS,
-        tandem_conversations::http::OF_SERVICES,
-        tandem_conversations::http::channel_status::ROUTES,
-        tandem_training::http::ROUTES,
-        tandem_knowledge::http::ROUTES,
-    ]
-    .into_iter()
-    .flatten()
+pub(super) fn all(features: FeatureList) -> impl Iterator<Item = &'static Endpoint> {
+    let of_features = features.0.iter().flat_map(|feature| feature.routes()).copied();
+    [TABLE, super::clock::ROUTES].into_iter().chain(of_features).flatten()
 }
 
 const TABLE: &[Endpoint] = &[
@@ -198,55 +174,6 @@ const TABLE: &[Endpoint] = &[
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<CdrsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CdrView>>())),
-    get("/api/v1/cdrs/export", "Call-detail records as a CSV file or an Excel workbook", || {
-        web::get().to(records::exported)
-    })
-    .of_role(Role::Supervisor)
-    .asks(|schemas| schemas.subschema_for::<ExportQuery>())
-    .gives(Content::Sheet),
-    get(
-        "/api/v1/callbacks",
-        "Callers who left a queue unserved and have not been reached since, the newest first, \
-         1,000 at most",
-        || web::get().to(records::callbacks),
-    )
-    .of_role(Role::Agent)
-    .asks(|schemas| schemas.subschema_for::<CallbacksQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Callback>>())),
-    get("/api/v1/reports/queues", "The figures of queues over an interval", || {
-        web::get().to(reports::queues)
-    })
-    .of_role(Role::Supervisor)
-    .asks(|schemas| schemas.subschema_for::<Interval>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<QueueReport>>())),
-    get("/api/v1/reports/agents", "The figures of agents over an interval", || {
-        web::get().to(reports::agents)
-    })
-    .of_role(Role::Supervisor)
-    .asks(|schemas| schemas.subschema_for::<Interval>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<AgentReport>>())),
-    get("/api/v1/reports/numbers", "The figures of numbers that called or were called", || {
-        web::get().to(reports::numbers)
-    })
-    .of_role(Role::Supervisor)
-    .asks(|schemas| schemas.subschema_for::<NumbersQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<NumberReport>>())),
-    get(
-        "/api/v1/reports/staffing",
-        "How many agents queues need in each half hour of a week",
-        || web::get().to(reports::staffing),
-    )
-    .of_role(Role::Supervisor)
-    .asks(|schemas| schemas.subschema_for::<Plan>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Slot>>())),
-    get(
-        "/api/v1/reports/adherence",
-        "How far agents worked in their planned hours, which a calendar gives",
-        || web::get().to(reports::adherence),
-    )
-    .of_role(Role::Supervisor)
-    .asks(|schemas| schemas.subschema_for::<Schedule>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Adherence>>())),
     get("/api/v1/messages", "Voicemail messages for your queues, the newest first", || {
         web::get().to(messages::list)
     })
@@ -366,52 +293,6 @@ const TABLE: &[Endpoint] = &[
         web::post().to(nodes::resume)
     })
     .of_role(Role::Administrator)
-    .gives(Content::Nothing),
-    get("/api/v1/callers/{number}", "The customer with this number, and the latest calls", || {
-        web::get().to(callers::caller)
-    })
-    .of_role(Role::Agent)
-    .asks(|schemas| schemas.subschema_for::<CallerQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<KnownCaller>())),
-    get("/api/v1/customers", "Finds customers by number, account number or parts of words", || {
-        web::get().to(http::found)
-    })
-    .of_role(Role::Agent)
-    .asks(|schemas| schemas.subschema_for::<CustomersQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CustomerView>>())),
-    post(
-        "/api/v1/customers/import",
-        "Adds and changes the customers of a CSV, XLSX or vCard file, which is the body",
-        || web::post().to(files::imported),
-    )
-    .of_role(Role::Supervisor)
-    .asks(|schemas| schemas.subschema_for::<ImportQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Imported>())),
-    get("/api/v1/customers/export", "All customers as a file", || {
-        web::get().to(files::exported)
-    })
-    .of_role(Role::Supervisor)
-    .asks(|schemas| schemas.subschema_for::<CustomersExportQuery>())
-    .gives(Content::Sheet),
-    get("/api/v1/customers/{id}", "A customer", || web::get().to(http::customer))
-        .of_role(Role::Agent)
-        .asks(|schemas| schemas.subschema_for::<CustomerQuery>())
-        .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerView>())),
-    put(
-        "/api/v1/customers/{id}",
-        "Adds a customer with a new id of 16 random hexadecimal digits, or edits the one with this \
-         id",
-        || web::put().to(http::put),
-    )
-    .of_role(Role::Agent)
-    .asks(|schemas| schemas.subschema_for::<EditQuery>())
-    .takes(|schemas| schemas.subschema_for::<CustomerBody>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerView>())),
-    delete("/api/v1/customers/{id}", "Removes a customer; the records of calls stay", || {
-        web::delete().to(http::remove)
-    })
-    .of_role(Role::Administrator)
-    .asks(|schemas| schemas.subschema_for::<RemoveQuery>())
     .gives(Content::Nothing),
     get("/api/v1/configuration", "The configuration in force, without passwords", || {
         web::get().to(configuration::present)

@@ -1,4 +1,4 @@
-//! What this node remembers for conversations, and may forget at any time: visitors who wait for news, how fast strangers write,
+//! What this node remembers of visitors, and may forget at any time: visitors who wait for news, how fast strangers write,
 //! and who has just been written down as a reader.
 
 use std::collections::BTreeMap;
@@ -29,9 +29,9 @@ const LOOK: Duration = Duration::from_secs(600);
 
 /// See the file.
 #[derive(Debug)]
-pub(crate) struct Waiting {
+pub struct Waiting {
     places: Semaphore,
-    bells: Mutex<BTreeMap<i64, watch::Sender<()>>>,
+    bells: Mutex<BTreeMap<(&'static str, i64), watch::Sender<()>>>,
     /// Until when each has used its time.
     used: Mutex<Vec<Instant>>,
     spread: RandomState,
@@ -42,10 +42,10 @@ pub(crate) struct Waiting {
 
 /// A visitor who waits for a conversation to change.
 #[derive(Debug)]
-pub(super) struct Waiter<'a> {
+pub struct Waiter<'a> {
     among: &'a Waiting,
-    number: i64,
-    pub(super) bell: watch::Receiver<()>,
+    item: (&'static str, i64),
+    pub bell: watch::Receiver<()>,
     _place: SemaphorePermit<'a>,
 }
 
@@ -54,7 +54,7 @@ fn lock<T>(of: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Waiting {
-    pub(crate) fn new(visitors_max: usize) -> Self {
+    pub fn new(visitors_max: usize) -> Self {
         let (now, spread) = (Instant::now(), RandomState::new());
         let (used, looked) =
             (Mutex::new(vec![now; ALLOWANCES]), Mutex::new((now, BTreeMap::new())));
@@ -68,19 +68,21 @@ impl Waiting {
         }
     }
 
-    pub(super) fn waits_for(&self, number: i64) -> Result<Waiter<'_>, Unavailable> {
+    pub fn waits_for(&self, item: (&'static str, i64)) -> Result<Waiter<'_>, Unavailable> {
         let _place = self.places.try_acquire().map_err(|_| Unavailable::Busy)?;
-        let bell = lock(&self.bells).entry(number).or_default().subscribe();
-        Ok(Waiter { among: self, number, bell, _place })
+        let bell = lock(&self.bells).entry(item).or_default().subscribe();
+        Ok(Waiter { among: self, item, bell, _place })
     }
 
-    /// Something has happened to a conversation.
-    pub(crate) fn ring(&self, number: i64) {
-        lock(&self.bells).get(&number).inspect(|bell| bell.send_replace(()));
+    /// Something has happened to an item of a feature.
+    pub fn ring(&self, item: (&str, i64)) {
+        let bells = lock(&self.bells);
+        let bells: &BTreeMap<(&str, i64), _> = &bells;
+        bells.get(&item).inspect(|bell| bell.send_replace(()));
     }
 
     /// Counts what somebody without a log-in writes.
-    pub(super) fn admit(&self, client: Option<IpAddr>, bytes: usize) -> Result<(), ErrorBody> {
+    pub fn admit(&self, client: Option<IpAddr>, bytes: usize) -> Result<(), ErrorBody> {
         let at =
             self.spread.hash_one(client.map(|of| neighbours(of).to_string())) as usize % ALLOWANCES;
         let (now, used) = (Instant::now(), &mut lock(&self.used)[at]);
@@ -95,7 +97,7 @@ impl Waiting {
     }
 
     /// Counts a visitor's file.
-    pub(super) fn stores(&self, bytes: usize) -> Result<(), ErrorBody> {
+    pub fn stores(&self, bytes: usize) -> Result<(), ErrorBody> {
         let (since, stored) = &mut *lock(&self.stored);
         if since.elapsed() > DAY {
             (*since, *stored) = (Instant::now(), 0);
@@ -107,7 +109,7 @@ impl Waiting {
         Ok(())
     }
 
-    pub(super) fn has_looked(&self, person: &str, number: i64) -> bool {
+    pub fn has_looked(&self, person: &str, number: i64) -> bool {
         let (since, looked) = &mut *lock(&self.looked);
         if since.elapsed() > LOOK {
             (*since, *looked) = (Instant::now(), BTreeMap::new());
@@ -115,7 +117,7 @@ impl Waiting {
         looked.get(person).is_some_and(|last| last.contains(&number))
     }
 
-    pub(super) fn looks(&self, person: &str, number: i64) {
+    pub fn looks(&self, person: &str, number: i64) {
         let (_, looked) = &mut *lock(&self.looked);
         let last = looked.entry(person.to_owned()).or_default();
         if !last.contains(&number) {
@@ -128,8 +130,8 @@ impl Waiting {
 impl Drop for Waiter<'_> {
     fn drop(&mut self) {
         let mut bells = lock(&self.among.bells);
-        if bells.get(&self.number).is_some_and(|bell| bell.receiver_count() == 1) {
-            bells.remove(&self.number);
+        if bells.get(&self.item).is_some_and(|bell| bell.receiver_count() == 1) {
+            bells.remove(&self.item);
         }
     }
 }
@@ -148,11 +150,11 @@ mod tests {
             128,
             "of all networks together"
         );
-        let waiter = waiting.waits_for(7).unwrap();
-        assert!(waiting.waits_for(8).is_err());
-        waiting.ring(7);
+        let waiter = waiting.waits_for(("chat", 7)).unwrap();
+        assert!(waiting.waits_for(("chat", 8)).is_err());
+        waiting.ring(("chat", 7));
         assert!(waiter.bell.has_changed().unwrap());
         drop(waiter);
-        assert!(lock(&waiting.bells).is_empty() && waiting.waits_for(8).is_ok());
+        assert!(lock(&waiting.bells).is_empty() && waiting.waits_for(("chat", 8)).is_ok());
     }
 }

@@ -30,7 +30,7 @@ pub(crate) async fn watch(node: Weak<Node>) {
         sleep(LOOK_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         let snapshots = node.metrics.snapshots_total.with_label_values(&["installed"]).get();
-        let records = node.clerk.records.clone();
+        let records = node.records.clone();
         if last
             .is_some_and(|last| !last.is_due(Instant::now(), snapshots, records.damage().is_some()))
         {

@@ -120,7 +120,7 @@ impl IvrHttp {
     }
 
     /// Asks, and gives the whole answer.
-    pub(crate) async fn json(&self, request: &HttpRequest) -> Result<Value, AskError> {
+    pub async fn json(&self, request: &HttpRequest) -> Result<Value, AskError> {
         serde_json::from_slice(&self.body(request).await?).map_err(AskError::NoJson)
     }
 

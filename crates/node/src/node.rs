@@ -3,6 +3,8 @@
 //! Owns the handles to the replica, the sockets, the media engine and the voices, and the rules
 //! for taking another call. Owns no state of a call.
 
+mod no_place;
+
 use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, RwLock};
@@ -34,6 +36,7 @@ use tandem_sip::registrar::Registered;
 use tandem_sip::sdp::Capabilities;
 use tandem_sip::wire::{NameAddr, Peer, Request, Uri};
 
+pub use self::no_place::NoPlace;
 use crate::actors::call::LegNames;
 use crate::actors::replica::{CenterMachine, Message as ReplicaMessage};
 use crate::actors::router::Router;
@@ -145,8 +148,12 @@ pub struct Node {
     pub(crate) writes: AtomicU8,
     /// The cluster knows that this process is up, or is being told.
     pub(crate) announced: AtomicBool,
-    /// What it has for the subjects of the records.
-    pub clerk: crate::workers::Clerk,
+    /// Its rows.
+    pub records: tandem_store::Reader,
+    /// Their search index.
+    pub search: Arc<tandem_store::search::Search>,
+    /// Its features.
+    pub features: crate::features::Features,
     /// See [`Self::in_force`].
     pub(crate) in_force: RwLock<Arc<InForce>>,
     /// See [`Self::is_alone`].
@@ -155,51 +162,6 @@ pub struct Node {
     pub refused_phones: Arc<RefusedPhones>,
     /// See [`Self::own_files`].
     pub(crate) files: Mutex<OwnFiles>,
-}
-
-/// Why a call finds no place.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum NoPlace {
-    /// As many calls as are configured.
-    Calls,
-    /// Too many calls have ended whose callers do not acknowledge it.
-    Unacknowledged,
-    /// As many calls of one address that is no trunk's as are left for all others.
-    OneAddress,
-    /// More arrives than can be served in time.
-    Overload,
-    /// The node is about to stop.
-    Draining,
-    /// Nothing more can be written.
-    DiskFull,
-    /// This node is cut off from the others: it may decide nothing.
-    CutOff,
-}
-
-impl NoPlace {
-    /// The label of metrics.
-    pub fn reason(self) -> &'static str {
-        match self {
-            Self::Calls => "calls_max",
-            Self::Unacknowledged => "unacknowledged",
-            Self::OneAddress => "one_address",
-            Self::Overload => "overload",
-            Self::Draining => "draining",
-            Self::DiskFull => "disk_full",
-            Self::CutOff => "cut_off",
-        }
-    }
-
-    /// The reason phrase.
-    pub fn phrase(self) -> &'static str {
-        match self {
-            Self::Calls | Self::Unacknowledged | Self::OneAddress => "No Place For More Calls",
-            Self::Overload => "Overloaded",
-            Self::Draining => "Going Out Of Service",
-            Self::DiskFull => "Disk Full",
-            Self::CutOff => "Cut Off From The Cluster",
-        }
-    }
 }
 
 /// An arrival that waits for its commit.

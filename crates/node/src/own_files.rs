@@ -5,11 +5,11 @@
 
 mod agreement;
 
+use crate::features::Features;
 use std::sync::Arc;
 
 use sha2::{Digest as _, Sha256};
 use tandem_center::{Directory, Files, hash};
-use tandem_work_orders::setup::Setup;
 use tandem_settings::config::Config;
 use tandem_settings::config::types::Secret;
 
@@ -25,19 +25,13 @@ pub struct OwnFiles {
 
 impl OwnFiles {
     /// Of this configuration, from which the directory follows.
-    pub fn new(config: &Config, directory: Directory) -> Self {
-        let of_channels = serde_json::to_string(&(
-            &config.channel,
-            &config.template,
-            config.roster().during_calls,
-            &config.capacity,
-        ))
-        .ok();
+    pub fn new(config: &Config, directory: Directory, features: &Features) -> Self {
+        let of_features = features.services.iter().flat_map(|service| service.fingerprint(config));
         let marks = Files {
             directory: hash::of_value(&(without_zones(&directory).hash(), &directory.numbering)),
             secrets: mark_of(secrets(config)),
             records: mark_of_retention(config),
-            orders: hash::of_value(&(Setup::of(config, &Directory::default()), of_channels)),
+            orders: hash::of_bytes(&of_features.collect::<Vec<_>>()),
         };
         Self { directory, marks, compared: None }
     }
@@ -134,7 +128,7 @@ mod tests {
 
     fn own(text: &str) -> OwnFiles {
         let config = Config::parse(text, Path::new("test.toml")).unwrap();
-        OwnFiles::new(&config, config.directory(Default::default()))
+        OwnFiles::new(&config, config.directory(Default::default()), &Features::new(Vec::new()))
     }
 
     #[test]

@@ -1,4 +1,8 @@
-//! The node's own way to the records: questions that see what it has applied, and entries with their results.
+//! The node's own access to the rows: queries that see what it has applied, and commands with their results.
+
+use std::time::Duration;
+use tandem_replica::ProposalError;
+use tokio::time::sleep;
 
 use anyhow::Context as _;
 use rusqlite::Connection;
@@ -9,8 +13,8 @@ use tandem_store::Rules;
 use crate::node::Node;
 
 impl Node {
-    /// Whether this node looks for what is due: the first that takes calls and does not lead, or else the leader.
-    pub(crate) fn is_job_leader(&self) -> bool {
+    /// Whether this node runs the jobs: the first that takes calls and does not lead, or else the leader.
+    pub fn is_job_leader(&self) -> bool {
         let leader = self.replica.status().role.leader.map(NodeId);
         let chosen = self.replica.read_local(|machine| {
             let up = machine.center().nodes().filter(|(_, node)| node.up).map(|(id, _)| id);
@@ -19,16 +23,18 @@ impl Node {
         chosen == Some(self.id)
     }
 
-    pub(crate) async fn ask<T: Send + 'static>(
+    /// Runs a query once the rows have everything that this node has applied.
+    pub async fn ask<T: Send + 'static>(
         &self,
         question: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
     ) -> Result<T, Unavailable> {
         let applied = self.replica.read_local(|machine| machine.center().index());
         self.replica.recorded(applied).await.map_err(|_| Unavailable::Stopping)?;
-        self.clerk.records.ask(question).await
+        self.records.ask(question).await
     }
 
-    pub(super) async fn enter<S: Rules + 'static>(
+    /// Proposes a command and waits for its result.
+    pub async fn execute<S: Rules + 'static>(
         &self,
         entry: &S::Command,
     ) -> anyhow::Result<S::Output> {
@@ -37,5 +43,20 @@ impl Node {
         answer.reply?;
         let outcome = self.ask(move |from| tandem_store::outcome::<S>(from, answer.index)).await?;
         Ok(outcome.context("the entry was not read")??)
+    }
+
+    /// The same for a command that may be repeated: tries again during an election.
+    pub async fn execute_patiently<S: Rules + 'static>(
+        &self,
+        entry: &S::Command,
+    ) -> anyhow::Result<S::Output> {
+        loop {
+            match self.execute::<S>(entry).await {
+                Err(error) if error.is::<ProposalError>() => {
+                    sleep(Duration::from_millis(200)).await;
+                }
+                done => return done,
+            }
+        }
     }
 }

@@ -15,9 +15,9 @@ use std::time::{Duration, Instant};
 use tandem_center::recordings::{DELETED_MAX, Doing, Retention, Use};
 use tandem_center::{Center, Command, Directory, Millis, RecordingId};
 use tandem_protocol::error::Unavailable;
-use tandem_store::Reader;
 use tandem_records::recordings::{Stop, overdue};
 use tandem_settings::clock::unix_ms;
+use tandem_store::Reader;
 
 use crate::node::Node;
 

@@ -19,9 +19,8 @@ use tandem_center::version::OLDEST;
 use tandem_center::{CallId, Directory, HomeId, NodeId};
 use tandem_history::{Copier, Target};
 use tandem_protocol::metrics::Metrics;
+use tandem_records::Sink;
 use tandem_records::audit::journal::Journal;
-use tandem_records::CallRecords;
-use tandem_store::Reader;
 use tandem_replica::directory_lease::DirectoryLease;
 use tandem_replica::{Lease, Replica, ReplicaConfig};
 use tandem_settings::address::names::Names;
@@ -32,6 +31,8 @@ use tandem_settings::private;
 use tandem_settings::stations::{ServiceAddress, Station, Stations};
 use tandem_sip::leg::{SessionTimer, Settings};
 use tandem_sip::sdp::{Capabilities, PTIME_MS_USUAL};
+use tandem_store::Reader;
+use tandem_store::search::Search;
 
 use crate::actors::call;
 use crate::actors::registrar::authenticator;
@@ -39,21 +40,17 @@ use crate::actors::replica::CenterMachine;
 use crate::actors::sip_sockets::SipSockets;
 use crate::actors::supervisor::Supervisor;
 use crate::advice;
-use crate::alarms;
 use crate::certificate::Shown;
 use crate::drain;
 use crate::events::EventLog;
+use crate::features::Features;
 use crate::flows;
 use crate::flows::FlowFolder;
 use crate::in_force;
 use crate::in_force::{InForce, around};
 use crate::ivr_http::IvrHttp;
-use crate::measure;
 use crate::node::Node;
-use crate::own_address;
 use crate::own_files::OwnFiles;
-use crate::retention;
-use crate::trunks;
 use crate::trunks::Prober;
 use crate::uploaded_prompts;
 
@@ -80,8 +77,8 @@ impl Running {
         config: Config,
         metrics: Arc<Metrics>,
         directory_lease: DirectoryLease,
-        voice: Arc<dyn SpeechSynthesizer>,
-        https: Arc<Shown>,
+        (voice, https): (Arc<dyn SpeechSynthesizer>, Arc<Shown>),
+        features: Features,
     ) -> anyhow::Result<Self> {
         let data = data_directory(&config)?;
         let id = NodeId(config.node.id.get().into());
@@ -91,13 +88,13 @@ impl Running {
         // Before anything is recorded: what lies there is what a former life left.
         let (recordings, chores) = Recordings::of_config(&config, &data)?;
         let machine = CenterMachine::new(id, Arc::clone(&events), Arc::clone(&outlet));
-        let replica_config = replica_config(&config, &metrics, &directory_lease)?;
+        let replica_config = replica_config(&config, &metrics, &directory_lease, &features)?;
         let (handle, replica) = Replica::start(replica_config, machine)?;
         let leases = (handle.lease(), directory_lease.clone());
         let engine = start_engine(&config, leases, Arc::clone(&outlet), Arc::clone(&recordings))?;
         let prompts = Arc::new(prompts(&config, voice)?);
         let (folder, directory) = directory(&config, &prompts);
-        let (nonce_key, clerk) = (nonce_key(&config), crate::workers::Clerk::new(&config.node.data));
+        let (nonce_key, records) = (nonce_key(&config), Reader::of_node(&config.node.data));
         let node = Arc::new(Node {
             id,
             lease: handle.lease(),
@@ -135,12 +132,14 @@ impl Running {
             call_counter: Default::default(),
             writes: AtomicU8::new(OLDEST),
             announced: AtomicBool::new(false),
-            clerk,
+            search: Arc::new(Search::beside(records.file(), features.catalog.clone())),
+            records,
             dial_out: Mutex::new(authenticator(&config.sip, &nonce_key)),
             nonce_key,
             alone: AtomicBool::new(config.cluster.member.len() < 2 && !config.cluster.join),
             refused_phones: Arc::default(),
-            files: Mutex::new(OwnFiles::new(&config, directory)),
+            files: Mutex::new(OwnFiles::new(&config, directory, &features)),
+            features,
             sockets,
             config,
         });
@@ -149,7 +148,7 @@ impl Running {
         node.replica.read_local(|machine| machine.tell_version(&node));
         Supervisor::start(&node).await?;
         tokio::spawn(recordings.keep(chores));
-        watch(&node);
+        crate::workers::start(&node);
         follow_flows(&node, folder);
         Ok(Self { node, replica })
     }
@@ -191,23 +190,6 @@ impl Running {
 async fn until(is_so: impl Fn() -> bool) {
     while !is_so() {
         tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-}
-
-/// Looks after what has no actor, for as long as the node is there.
-fn watch(node: &Arc<Node>) {
-    tokio::spawn(watch_disk(Arc::downgrade(node)));
-    tokio::spawn(measure::watch_invariants(Arc::downgrade(node)));
-    tokio::spawn(alarms::watch(Arc::downgrade(node)));
-    tokio::spawn(crate::integrity::watch(Arc::downgrade(node)));
-    if !node.config.is_witness() {
-        tokio::spawn(drain::move_calls(Arc::downgrade(node)));
-        tokio::spawn(own_address::follow::watch(Arc::downgrade(node)));
-        tokio::spawn(trunks::watch(Arc::downgrade(node)));
-        tokio::spawn(retention::watch(Arc::downgrade(node)));
-        crate::workers::start(node);
-        crate::clock::start(node);
-        tokio::spawn(uploaded_prompts::follow(Arc::downgrade(node)));
     }
 }
 
@@ -293,6 +275,7 @@ fn replica_config(
     config: &Config,
     metrics: &Arc<Metrics>,
     directory: &DirectoryLease,
+    features: &Features,
 ) -> anyhow::Result<ReplicaConfig> {
     let cluster = &config.cluster;
     let id = config.node.id.get();
@@ -315,7 +298,7 @@ fn replica_config(
     replica.tick = Duration::from_millis(cluster.tick_ms.get());
     replica.election_ticks = cluster.election_ticks.get() as usize;
     replica.snapshot_entries = cluster.snapshot_entries.get();
-    replica.records = Some(Box::new(CallRecords));
+    replica.records = Some(Box::new(Sink::new(features.catalog.clone())));
     Ok(replica)
 }
 
@@ -426,7 +409,7 @@ fn settings(config: &Config) -> Settings {
 
 /// Refuses new calls while there is too little room for what they would write. What is committed
 /// already stays committed; calls in progress go on.
-async fn watch_disk(node: Weak<Node>) {
+pub(crate) async fn watch_disk(node: Weak<Node>) {
     loop {
         tokio::time::sleep(DISK_LOOKED_AT_EVERY).await;
         let Some(data) = node.upgrade().map(|node| node.config.node.data.clone()) else { return };

@@ -9,8 +9,8 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Client, redirect};
 use sha2::Sha256;
-use tandem_store::outbox::DeliveryStatus;
 use tandem_settings::config::types::{HttpUrl, Secret};
+use tandem_store::outbox::DeliveryStatus;
 
 use crate::routes::HostNames;
 
@@ -44,8 +44,12 @@ impl Receiver {
     /// Why it is not known to have arrived, in words that may stand in a log.
     pub(crate) async fn post(&self, body: &[u8], delivery: &str) -> Result<(), String> {
         match self.deliver(body, delivery).await {
-            DeliveryStatus::Accepted | DeliveryStatus::Named(_) | DeliveryStatus::Shortened(..) => Ok(()),
-            DeliveryStatus::Refused(why) | DeliveryStatus::Later(why) | DeliveryStatus::Unknown(why) => Err(why),
+            DeliveryStatus::Accepted | DeliveryStatus::Named(_) | DeliveryStatus::Shortened(..) => {
+                Ok(())
+            }
+            DeliveryStatus::Refused(why)
+            | DeliveryStatus::Later(why)
+            | DeliveryStatus::Unknown(why) => Err(why),
         }
     }
 

@@ -150,9 +150,9 @@ mod tests {
     use tandem_center::record::Stint;
     use tandem_center::{AgentId, AgentState, CallId, Millis, Record};
 
-    use tandem_store::Reader;
     use super::super::tests::kept;
     use super::*;
+    use tandem_store::Reader;
 
     const MINUTE: u64 = 60_000;
 

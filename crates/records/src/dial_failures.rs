@@ -20,10 +20,9 @@ CREATE TABLE IF NOT EXISTS dial_failure (
 ";
 
 /// The columns that [`read`] takes, of a query on `cdr` with [`JOIN`].
-pub(crate) const COLUMNS: &str =
-    "failure.reason, failure.sip_status, failure.q850_cause, failure.rang";
+pub const COLUMNS: &str = "failure.reason, failure.sip_status, failure.q850_cause, failure.rang";
 
-pub(crate) const JOIN: &str = "LEFT JOIN dial_failure AS failure ON failure.call = cdr.call";
+pub const JOIN: &str = "LEFT JOIN dial_failure AS failure ON failure.call = cdr.call";
 
 pub(crate) fn write(to: &Transaction<'_>, index: u64, ended: &Ended) -> rusqlite::Result<()> {
     let Some(failure) = ended.timeline.dial_failure() else { return Ok(()) };
@@ -35,7 +34,7 @@ pub(crate) fn write(to: &Transaction<'_>, index: u64, ended: &Ended) -> rusqlite
 }
 
 /// Reads [`COLUMNS`], which begin at column `first`.
-pub(crate) fn read(row: &Row<'_>, first: usize) -> rusqlite::Result<Option<DialFailure>> {
+pub fn read(row: &Row<'_>, first: usize) -> rusqlite::Result<Option<DialFailure>> {
     let Some(name) = row.get::<_, Option<String>>(first)? else { return Ok(None) };
     let reason = FailureReason::ALL.into_iter().find(|reason| reason.name() == name);
     Ok(Some(DialFailure {
@@ -55,12 +54,12 @@ mod tests {
     use tandem_center::{CallResult, Cause, Cdr, Direction, Record, Side};
 
     use super::*;
+    use crate::cdrs;
     use crate::export::{Form, csv};
     use crate::headings::Language;
     use crate::query::CdrQuery;
     use crate::tests::{cdr, kept};
     use tandem_store::Reader;
-    use crate::cdrs;
 
     #[test]
     fn the_status_and_the_cause_come_back_from_the_tables_and_into_exports() {

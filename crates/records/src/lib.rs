@@ -1,37 +1,29 @@
-//! Call-detail records and dispositions in SQLite: what people and tools query.
+//! The records of calls in SQLite, and the [`Sink`] that writes all rows from the log.
 //!
-//! [`schema`] owns the tables, which are stable and documented in `docs/reference/records.md`; here are the
-//! reader and its search by [`condition`], [`reports`] has the figures, [`staffing`] what follows from them, [`export`] the files,
-//! [`numbers`] those of numbers, [`messages`] what callers left, [`recordings`] what became of recordings, [`revisions`] and [`prompts`] what was configured. Rows
-//! come from the log through [`tandem_cluster::records`], which writes each exactly once. What people maintain is one of
-//! the [`subjects`], which stand on the [`platform`].
+//! [`schema`] owns the tables of calls, which are stable and documented in `docs/reference/records.md`. This file finds
+//! calls, also by a [`condition`]. [`reports`], [`numbers`], [`staffing`] and [`adherence`] compute figures, and [`export`]
+//! writes files. [`messages`] are voicemail, [`recordings`] says what became of recordings, and [`revisions`] and [`prompts`]
+//! hold what was configured. The node itself needs these tables for [`retention`] and the [`audit`], so they lie below it.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
 
 use rusqlite::types::Value;
-use rusqlite::{
-    Connection, ErrorCode, InterruptHandle, OpenFlags, OptionalExtension as _, params_from_iter,
-};
+use rusqlite::{Connection, OptionalExtension as _, params_from_iter};
 use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tandem_center::record::Ended;
 use tandem_center::{CallId, Cdr};
-use tandem_protocol::error::Unavailable;
-use tokio::sync::oneshot;
 use tandem_store::sql::{Conditions, sql_time};
 
-pub use self::schema::{CallRecords, Row};
+pub use self::schema::{Row, Sink};
 use crate::query::{CdrQuery, CdrRow};
 use crate::ways::Way;
 
 pub mod adherence;
 pub mod audit;
 pub mod condition;
-mod dial_failures;
+pub mod dial_failures;
 pub mod export;
 pub mod grain;
 pub mod headings;
@@ -45,131 +37,29 @@ pub mod retention;
 pub mod revisions;
 pub mod schema;
 pub mod staffing;
-pub mod subjects;
 mod ways;
 
 /// Rows that one query returns at most; the next page begins after the last of them.
 pub const PAGE_ROWS_MAX: usize = 1_000;
 
-/// How long a query may take. Past it, it is stopped and answered with an error.
-pub const QUERY_TIME_MAX: Duration = Duration::from_secs(10);
-
-/// How long a query waits for a writer. Writers hold the file for milliseconds.
-const BUSY_WAIT: Duration = Duration::from_secs(2);
-
-/// Connections that a reader keeps between queries.
-const IDLE_MAX: usize = 8;
-
-/// Reads the records of one node, with a connection of its own for each query.
-#[derive(Debug, Clone)]
-pub struct Reader {
-    file: PathBuf,
-    /// Those that earlier queries have left: a new one reads the whole schema, which takes longer than most queries.
-    idle: Arc<Mutex<Vec<Connection>>>,
-    /// See [`Self::damage`].
-    damage: Arc<Mutex<Option<String>>>,
-}
-
-impl Reader {
-    /// For the file that the replica writes.
-    pub fn new(file: &Path) -> Self {
-        Self { file: file.into(), idle: Arc::default(), damage: Arc::default() }
-    }
-
-    /// For the node with this data directory.
-    #[must_use]
-    pub fn of_node(data: &Path) -> Self {
-        Self::new(&data.join("replica").join("records.sqlite"))
-    }
-
-    /// The file.
-    #[must_use]
-    pub fn file(&self) -> &Path {
-        &self.file
-    }
-
-    /// A connection that changes nothing.
-    ///
-    /// # Errors
-    /// The file cannot be opened.
-    pub fn connect(&self) -> rusqlite::Result<Connection> {
-        let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_NO_MUTEX;
-        let connection = Connection::open_with_flags(&self.file, flags)?;
-        connection.busy_timeout(BUSY_WAIT)?;
-        connection.set_prepared_statement_cache_capacity(64);
-        Ok(connection)
-    }
-
-    /// Asks the records on a thread that may block, for at most [`QUERY_TIME_MAX`].
-    ///
-    /// # Errors
-    /// The records cannot be read, or not in time.
-    pub async fn ask<T: Send + 'static>(
-        &self,
-        question: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
-    ) -> Result<T, Unavailable> {
-        self.ask_within(QUERY_TIME_MAX, question).await
-    }
-
-    /// The same, for at most `limit`.
-    ///
-    /// # Errors
-    /// The records cannot be read, or not in time.
-    pub async fn ask_within<T: Send + 'static>(
-        &self,
-        limit: Duration,
-        question: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
-    ) -> Result<T, Unavailable> {
-        let reader = self.clone();
-        let (sender, begins) = oneshot::channel::<InterruptHandle>();
-        // A task of its own: who asked may have gone, and the query must end all the same.
-        let watch = tokio::spawn(async move {
-            // Whoever cannot open the file has nothing to be stopped.
-            let Ok(stop) = begins.await else { return };
-            tokio::time::sleep(limit).await;
-            stop.interrupt();
-        });
-        let work = tokio::task::spawn_blocking(move || {
-            let idle = || reader.idle.lock().unwrap_or_else(PoisonError::into_inner);
-            let left = idle().pop();
-            let connection = left.map_or_else(|| reader.connect(), Ok)?;
-            drop(sender.send(connection.get_interrupt_handle()));
-            let answer = question(&connection);
-            watch.abort();
-            if answer.is_ok() && connection.is_autocommit() && idle().len() < IDLE_MAX {
-                idle().push(connection);
-            }
-            answer
-        });
-        let answer = work.await.map_err(|_| Unavailable::Stopping)?;
-        answer.map_err(|error| {
-            if error.sqlite_error_code() == Some(ErrorCode::OperationInterrupted) {
-                tracing::warn!("a query of the records took too long");
-                return Unavailable::Slow;
-            }
-            tracing::error!(%error, "the records cannot be read");
-            self.note_failure(error);
-            Unavailable::Store
-        })
-    }
-
-    /// The record of a call and what it went through, if it ended. Blocks on the disk.
-    ///
-    /// # Errors
-    /// The file cannot be read.
-    pub fn ended(&self, call: CallId) -> rusqlite::Result<Option<(Cdr, Option<Ended>)>> {
-        let connection = self.connect()?;
-        let mut statement = connection.prepare(
-            "SELECT cdr.whole, timelines.whole FROM cdr LEFT JOIN timelines USING (call)
+/// The record of a call and what it went through, if it ended. Blocks on the disk.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn ended(
+    connection: &Connection,
+    call: CallId,
+) -> rusqlite::Result<Option<(Cdr, Option<Ended>)>> {
+    let mut statement = connection.prepare(
+        "SELECT cdr.whole, timelines.whole FROM cdr LEFT JOIN timelines USING (call)
              WHERE cdr.call = ?1",
-        )?;
-        let read = |row: &rusqlite::Row<'_>| {
-            let timeline: Option<Vec<u8>> = row.get(1)?;
-            let timeline = timeline.map(|whole| unpack(&whole)).transpose()?;
-            Ok((unpack(&row.get::<_, Vec<u8>>(0)?)?, timeline))
-        };
-        statement.query_row([call.to_string()], read).optional()
-    }
+    )?;
+    let read = |row: &rusqlite::Row<'_>| {
+        let timeline: Option<Vec<u8>> = row.get(1)?;
+        let timeline = timeline.map(|whole| unpack(&whole)).transpose()?;
+        Ok((unpack(&row.get::<_, Vec<u8>>(0)?)?, timeline))
+    };
+    statement.query_row([call.to_string()], read).optional()
 }
 
 /// The records that are asked for, newest first. Blocks on the disk.

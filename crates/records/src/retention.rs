@@ -7,6 +7,7 @@
 use rusqlite::{Connection, OptionalExtension as _, Transaction};
 use tandem_center::Millis;
 use tandem_center::record::Period;
+use tandem_store::Catalog;
 use tandem_store::sql::sql_time;
 
 /// Rows of one table in a period, but for more of the same moment.
@@ -39,12 +40,11 @@ const CALLS: Ageing = Ageing {
 /// What goes with its call, and has a place of its own in the log.
 const OF_CALLS: [&str; 4] = ["timelines", "disposition", "score", "dial_failure"];
 
-const AGEING: [Ageing; 10] = [
+const AGEING: [Ageing; 9] = [
     CALLS,
     by("stint", "ended_ms"),
     by("entry", "at_ms"),
     by("forced", "at_ms"),
-    by("customer_access", "at_ms"),
     Ageing {
         stays: "handled_ms IS NULL OR EXISTS (SELECT 1 FROM recording AS its
                 WHERE its.recording = message.recording AND deleted_ms IS NULL)",
@@ -63,6 +63,10 @@ const AGEING: [Ageing; 10] = [
     Ageing { unit_ms: QUARTER_MS, index: "0", ..by("queue_sum", "quarter") },
     Ageing { unit_ms: QUARTER_MS, index: "0", ..by("agent_sum", "quarter") },
 ];
+
+fn ageing(catalog: &Catalog) -> impl Iterator<Item = Ageing> {
+    AGEING.into_iter().chain(catalog.access_logs().map(|log| by(log.table, log.time)))
+}
 
 impl Ageing {
     /// `FROM … WHERE …` of the rows that go with the period from `?1` until before `?2`.
@@ -87,8 +91,12 @@ pub struct Expired {
 ///
 /// # Errors
 /// The file cannot be read.
-pub fn first_part(of: &Connection, mut period: Period) -> rusqlite::Result<(Period, bool)> {
-    for Ageing { table, time, unit_ms, .. } in &AGEING {
+pub fn first_part(
+    of: &Connection,
+    catalog: &Catalog,
+    mut period: Period,
+) -> rusqlite::Result<(Period, bool)> {
+    for Ageing { table, time, unit_ms, .. } in ageing(catalog) {
         let text = format!(
             "SELECT ({time} + 1) * {unit_ms} FROM {table} WHERE {time} >= ?1 / {unit_ms}
              ORDER BY {time} LIMIT 1 OFFSET {ROWS_MAX} - 1"
@@ -98,7 +106,9 @@ pub fn first_part(of: &Connection, mut period: Period) -> rusqlite::Result<(Peri
             period.before = period.before.min(Millis(full as u64));
         }
     }
-    let any = AGEING.map(|rows| format!("EXISTS (SELECT 1 {})", rows.going())).join(" OR ");
+    let any =
+        Vec::from_iter(ageing(catalog).map(|rows| format!("EXISTS (SELECT 1 {})", rows.going())))
+            .join(" OR ");
     Ok((period, of.query_row(&format!("SELECT {any}"), bounds(period), |row| row.get(0))?))
 }
 
@@ -123,7 +133,11 @@ pub(crate) fn expired(of: &Connection) -> rusqlite::Result<Expired> {
 }
 
 /// Does an entry of the log. A second one for the same period deletes nothing more.
-pub(crate) fn delete(to: &Transaction<'_>, period: Period) -> rusqlite::Result<()> {
+pub(crate) fn delete(
+    to: &Transaction<'_>,
+    catalog: &Catalog,
+    period: Period,
+) -> rusqlite::Result<()> {
     let run = |text: String| to.execute(&text, bounds(period)).map(drop);
     let delete = |rows: String, index: &str| {
         run(format!(
@@ -158,7 +172,7 @@ pub(crate) fn delete(to: &Transaction<'_>, period: Period) -> rusqlite::Result<(
     for table in OF_CALLS {
         delete(format!("FROM {table} WHERE call IN (SELECT call {calls})"), "log_index")?;
     }
-    AGEING.iter().try_for_each(|rows| delete(rows.going(), rows.index))
+    ageing(catalog).try_for_each(|rows| delete(rows.going(), rows.index))
 }
 
 fn bounds(period: Period) -> [i64; 2] {
@@ -174,10 +188,10 @@ mod tests {
     use tandem_cluster::records::Records;
 
     use super::*;
-    use tandem_store::testing::Random;
     use crate::sums::call;
     use crate::tests::{NOON, cdr, kept};
-    use crate::{CallRecords, Row};
+    use crate::{Row, Sink};
+    use tandem_store::testing::Random;
 
     const AGREED: Record = Record::Agreed { version: 4 };
     const DAY: u64 = 86_400_000;
@@ -239,13 +253,10 @@ mod tests {
     fn every_table_has_a_rule_or_a_reason() {
         let (_folder, path) = kept(&[AGREED]);
         let with_calls = ["segment", "call_by", "helped"];
-        let maintained = ["customer", "customer_contact", "customer_staged", "prompt"];
+        let maintained = ["prompt"];
         let evidence = ["recording", "doubles", "unread", "summed", "agreed", "expired"];
         // These go with their things, by the rules of their subjects.
-        let schemas = crate::subjects::ALL
-            .iter()
-            .map(|subject| subject.schema)
-            .chain([tandem_store::SCHEMA]);
+        let schemas = [tandem_store::SCHEMA].into_iter();
         let tables = schemas.flat_map(|schema| schema.split("CREATE TABLE IF NOT EXISTS ").skip(1));
         let of_subjects: Vec<_> = tables.filter_map(|rest| rest.split(' ').next()).collect();
         let ageing = AGEING.map(|rows| rows.table);
@@ -264,7 +275,7 @@ mod tests {
         let file = Connection::open(path).unwrap();
         let (mut rest, mut entries) = (Period { from: Millis(0), before: Millis(before) }, 0);
         while rest.from < rest.before {
-            let (part, has_any) = first_part(&file, rest).unwrap();
+            let (part, has_any) = first_part(&file, &Catalog::default(), rest).unwrap();
             if has_any {
                 write(path, &Record::Expired(part));
                 entries += 1;
@@ -275,7 +286,7 @@ mod tests {
     }
 
     fn write(path: &Path, record: &Record) {
-        let mut records = Records::open(path, Box::new(CallRecords)).unwrap();
+        let mut records = Records::open(path, Box::new(Sink::default())).unwrap();
         let index = records.applied() + 1;
         records.write(&[(index, vec![Row::encode(record)])], index).unwrap();
     }

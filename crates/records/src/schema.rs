@@ -15,8 +15,10 @@ use tandem_center::{
     AgentState, CallId, Cdr, Direction, Millis, QueueId, Record, RecordingId, WantedState,
 };
 use tandem_cluster::records::RecordSink;
+use tandem_store::{Catalog, Handler};
 
-use super::{dial_failures, retention, revisions, subjects};
+use super::{dial_failures, retention, revisions};
+use crate::prompts::Prompts;
 
 /// The version of the tables that every file begins with, in `PRAGMA user_version`.
 pub const VERSION: u32 = 5;
@@ -64,17 +66,31 @@ const CONVERSION: &str = "
 pub struct Row;
 
 impl Row {
-    /// The bytes that [`CallRecords`] reads.
+    /// The bytes that [`Sink`] reads.
     pub fn encode(record: &Record) -> Vec<u8> {
         postcard::to_stdvec(record).expect("a record has a postcard form")
     }
 }
 
-/// Writes call-detail records.
-#[derive(Debug, Default)]
-pub struct CallRecords;
+/// Writes the rows of calls, and gives commands to the features' rules.
+#[derive(Debug)]
+pub struct Sink(Catalog);
 
-impl RecordSink for CallRecords {
+impl Sink {
+    /// For a program with these features.
+    #[must_use]
+    pub fn new(catalog: Catalog) -> Self {
+        Self(catalog.with(Handler::of::<Prompts>()))
+    }
+}
+
+impl Default for Sink {
+    fn default() -> Self {
+        Self::new(Catalog::default())
+    }
+}
+
+impl RecordSink for Sink {
     fn prepare(&mut self, transaction: &Transaction<'_>) -> rusqlite::Result<()> {
         let is_new = !transaction.table_exists(None, "cdr")?;
         let found = version(transaction)?;
@@ -89,8 +105,7 @@ impl RecordSink for CallRecords {
         transaction.execute_batch(SCHEMA)?;
         transaction.execute_batch(SUMS)?;
         transaction.execute_batch(dial_failures::SCHEMA)?;
-        transaction.execute_batch(tandem_store::SCHEMA)?;
-        subjects::ALL.iter().try_for_each(|subject| transaction.execute_batch(subject.schema))?;
+        self.0.create_tables(transaction)?;
         transaction.set_prepared_statement_cache_capacity(STATEMENTS_KEPT);
         // Else many of them are planned anew for each of their values.
         transaction.set_db_config(rusqlite::config::DbConfig::SQLITE_DBCONFIG_ENABLE_QPSG, true)?;
@@ -116,15 +131,15 @@ impl RecordSink for CallRecords {
             Ok(Record::Message(message)) => write_message(to, index, &message),
             Ok(Record::Handled(handled)) => write_handled(to, &handled),
             Ok(Record::Access(access)) => write_access(to, index, &access),
-            Ok(Record::Entry(entered)) if tandem_store::write(to, subjects::ALL, index, &entered)? => {
+            Ok(Record::Entry(entered)) if tandem_store::write(to, &self.0, index, &entered)? => {
                 Ok(())
             }
-            Ok(Record::Moved(moved)) => tandem_store::tasks::moved(to, subjects::ALL, index, &moved),
+            Ok(Record::Moved(moved)) => tandem_store::tasks::moved(to, &self.0, index, &moved),
             Ok(Record::Published(revision)) => revisions::write(to, index, &revision),
             Ok(Record::Forced(forced)) => write_forced(to, index, &forced),
-            Ok(Record::Agreed { version }) => rise(to, index, version),
+            Ok(Record::Agreed { version }) => rise(to, &self.0, index, version),
             Ok(Record::ClockSet(jump)) => tandem_store::clock::follow(to, jump),
-            Ok(Record::Expired(period)) => retention::delete(to, period),
+            Ok(Record::Expired(period)) => retention::delete(to, &self.0, period),
             Ok(Record::Entry(_)) | Err(_) => to
                 .prepare_cached("INSERT INTO unread VALUES (?1, ?2)")?
                 .execute(params![index as i64, row])
@@ -138,13 +153,15 @@ fn version(of: &Transaction<'_>) -> rusqlite::Result<u32> {
 }
 
 /// Takes the steps that all nodes can follow now.
-fn rise(to: &Transaction<'_>, index: u64, agreed: u8) -> rusqlite::Result<()> {
+fn rise(to: &Transaction<'_>, catalog: &Catalog, index: u64, agreed: u8) -> rusqlite::Result<()> {
+    let before = tandem_store::cluster_version(to)?;
     for (next, (needs, step)) in (VERSION + 1..).zip(RISES) {
         if needs <= agreed && version(to)? < next {
             to.execute_batch(step)?;
             to.pragma_update(None, "user_version", next)?;
         }
     }
+    catalog.migrate(to, (before, agreed))?;
     to.execute("INSERT OR IGNORE INTO agreed VALUES (?1, ?2)", params![agreed, index as i64])
         .map(drop)
 }

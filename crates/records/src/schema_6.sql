@@ -15,4 +15,3 @@ CREATE TABLE expired (                      -- what retention has deleted
 INSERT INTO expired VALUES (1, 0, 0, 0);
 
 CREATE INDEX forced_by_time ON forced (at_ms);
-CREATE INDEX customer_access_by_time ON customer_access (at_ms);

@@ -9,30 +9,16 @@ use tandem_center::record::{Disposition, Score, SegmentKind, Stint};
 use tandem_center::{AgentId, AgentState, CallId, Direction, Millis, QueueId, Record, Side};
 use tandem_cluster::records::Records;
 use tandem_store::Reader;
+use tandem_store::testing::Random;
 
 use super::condition::{Condition, Said};
 use super::reports::{Interval, agents, agents_by_rows, queues, queues_by_rows, summed_from};
 use super::tests::{NOON, cdr, then};
 use super::ways::{NUMBERED, TAGGED};
-use super::{CallRecords, CdrQuery, Row, cdrs};
+use super::{CdrQuery, Row, Sink, cdrs};
 
 const QUARTER: u64 = 900_000;
 const DAY: u64 = 86_400_000;
-
-/// Always the same lot.
-pub(crate) struct Random(pub(crate) u64);
-
-impl Random {
-    pub(crate) fn below(&mut self, n: u64) -> u64 {
-        self.0 =
-            self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.0 >> 33) % n
-    }
-
-    fn of<T: Clone>(&mut self, all: &[T]) -> T {
-        all[self.below(all.len() as u64) as usize].clone()
-    }
-}
 
 /// A call with its states, scores and results, in any order.
 pub(crate) fn call(lot: &mut Random, number: u64) -> Vec<Record> {
@@ -143,7 +129,7 @@ fn sums_are_those_of_the_rows_also_over_a_restart_a_replay_and_a_build_without_t
         (1..).zip(&records).map(|(at, record)| (at, vec![Row::encode(record)])).collect();
     let write = |until: usize| {
         // All that was written comes again, as after a crash.
-        let mut all = Records::open(&path, Box::new(CallRecords)).unwrap();
+        let mut all = Records::open(&path, Box::new(Sink::default())).unwrap();
         all.write(&rows[..until], until as u64).unwrap();
     };
     write(rows.len() / 3);
@@ -157,7 +143,7 @@ fn sums_are_those_of_the_rows_also_over_a_restart_a_replay_and_a_build_without_t
     for (kind, name) in added(&file) {
         file.execute_batch(&format!("DROP {kind} IF EXISTS {name}")).unwrap();
     }
-    drop(Records::open(&path, Box::new(CallRecords)).unwrap());
+    drop(Records::open(&path, Box::new(Sink::default())).unwrap());
     assert_eq!(sums(&file), kept);
     sum_latest(&file);
     agree(&path, &mut lot);

@@ -1,8 +1,9 @@
 //! Records through the tables and back: what was written is what is found, counted and listed.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 use tandem_center::record::{Disposition, Handled, Message, Score, Segment, SegmentKind, Stint};
 use tandem_center::recordings::{Access, Action, Retention};
@@ -11,6 +12,8 @@ use tandem_center::{
     RecordingId, Side,
 };
 use tandem_cluster::records::Records;
+use tandem_protocol::error::Unavailable;
+use tandem_store::Reader;
 
 use super::condition::{CONDITIONS_MAX, Condition, Said, Supervised, TooMuch};
 use super::grain::Grain;
@@ -153,7 +156,7 @@ pub(crate) fn kept(records: &[Record]) -> (tempfile::TempDir, PathBuf) {
     let path = folder.path().join("records.sqlite");
     let rows: Vec<_> =
         (1..).zip(records).map(|(index, record)| (index, vec![Row::encode(record)])).collect();
-    let mut all = Records::open(&path, Box::new(CallRecords)).unwrap();
+    let mut all = Records::open(&path, Box::new(Sink::default())).unwrap();
     all.write(&rows, rows.len() as u64).unwrap();
     (folder, path)
 }

@@ -43,10 +43,10 @@ impl ChangeEvent {
         self.change.number
     }
 
-    /// The thing, if it is of this subject.
+    /// The feature and the item that it is about.
     #[must_use]
-    pub fn of(&self, subject: &str) -> Option<i64> {
-        (self.change.subject == subject).then_some(self.change.about)
+    pub fn item(&self) -> (&str, i64) {
+        (&self.change.subject, self.change.about)
     }
 
     /// What this person is told of it.
@@ -61,12 +61,7 @@ impl ChangeEvent {
 }
 
 impl Transaction<'_> {
-    pub fn publish(
-        &self,
-        about: i64,
-        what: &str,
-        audience: &Audience,
-    ) -> rusqlite::Result<()> {
+    pub fn publish(&self, about: i64, what: &str, audience: &Audience) -> rusqlite::Result<()> {
         let values = (self.at, self.subject, about, what, json(audience));
         self.run("INSERT INTO news VALUES (NULL, ?1, ?2, ?3, ?4, ?5)", values)?;
         self.run("DELETE FROM news WHERE number <= ?1", [self.db.last_insert_rowid() - KEPT])

@@ -84,10 +84,7 @@ impl Rules for Files {
             tx.db.query_row("SELECT number FROM file WHERE hash = ?1", [&of.hash], |row| {
                 row.get(0)
             })?;
-        tx.run(
-            "INSERT OR IGNORE INTO file_part VALUES (?1, ?2, ?3)",
-            (file, number, &*content.0),
-        )?;
+        tx.run("INSERT OR IGNORE INTO file_part VALUES (?1, ?2, ?3)", (file, number, &*content.0))?;
         Ok(tx.looks_again_at(file)?)
     }
 
@@ -120,14 +117,12 @@ impl Transaction<'_> {
     }
 
     fn looks_again_at(&self, file: i64) -> rusqlite::Result<()> {
-        self.of_feature(Files::NAME).set_deadlines(file, &[("unused".to_owned(), self.at + UNUSED_MS)])
+        self.of_feature(Files::NAME)
+            .set_deadlines(file, &[("unused".to_owned(), self.at + UNUSED_MS)])
     }
 }
 
-pub fn complete(
-    from: &Connection,
-    hash: &str,
-) -> rusqlite::Result<Option<(i64, StoredFile)>> {
+pub fn complete(from: &Connection, hash: &str) -> rusqlite::Result<Option<(i64, StoredFile)>> {
     let text = "SELECT * FROM file WHERE hash = ?1
                 AND bytes = (SELECT sum(length(content)) FROM file_part WHERE file = file.number)";
     let mut found = all(from, text, [hash], |row| {
@@ -140,10 +135,7 @@ pub fn complete(
 }
 
 /// A file of which all parts are there, with its content.
-pub fn content(
-    from: &Connection,
-    hash: &str,
-) -> rusqlite::Result<Option<(StoredFile, Vec<u8>)>> {
+pub fn content(from: &Connection, hash: &str) -> rusqlite::Result<Option<(StoredFile, Vec<u8>)>> {
     let Some((number, file)) = complete(from, hash)? else { return Ok(None) };
     let text = "SELECT content FROM file_part WHERE file = ?1 ORDER BY part";
     let parts: Vec<Vec<u8>> = all(from, text, [number], |row| row.get(0))?;

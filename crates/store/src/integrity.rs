@@ -93,7 +93,7 @@ impl Reader {
         Some(format!("{} is damaged: {why}", self.file.display()))
     }
 
-    pub fn note_failure(&self, error: rusqlite::Error) {
+    pub(crate) fn note_failure(&self, error: rusqlite::Error) {
         if let CheckError::Damaged(why) = error.into() {
             self.set_damage(Some(why));
         }
@@ -109,16 +109,13 @@ mod tests {
     use std::fs;
     use std::path::Path;
 
-    use tandem_cluster::records::Records;
-
     use super::*;
-    use tandem_records::CallRecords;
 
     const PAGE_BYTES: usize = 4096;
 
     /// Records with an uploaded file of several pages, and no unused page.
     fn records(file: &Path) -> Vec<u8> {
-        drop(Records::open(file, Box::new(CallRecords)).unwrap());
+        crate::Catalog::default().create_tables(&Connection::open(file).unwrap()).unwrap();
         let (database, bytes) = (Connection::open(file).unwrap(), vec![7; 3 * PAGE_BYTES]);
         let values = (StoredFile::of(&bytes).hash, bytes.len() as i64);
         database.execute("INSERT INTO file VALUES (1, ?1, 'image/png', ?2)", values).unwrap();

@@ -1,27 +1,38 @@
-//! What every subject of the records stands on. It knows none of them: [`tandem_records::subjects`] lists them.
+//! What every feature's rows stand on. Knows no feature: the program lists them in a [`Catalog`].
 //!
-//! A [`Rules`] says what can be done, and does it to its rows. From here it gets its place in the log, all or
-//! nothing, the result for who asked and the access log; and through its [`Transaction`] [`deadlines`] that fire once,
-//! the [`outbox`], [`events`] for desks, [`tasks`] for the distributor, [`files`] by their hashes, and [`search`] by [`words`].
+//! Read [`Rules`] first. A feature's rules say which commands it has and apply them to its tables, on every node alike.
+//! Through its [`Transaction`] a command sets [`deadlines`] that fire once, queues deliveries in the [`outbox`], publishes
+//! [`events`] for desks, requests routing as [`tasks`], attaches [`files`] and updates the [`search`] index. [`Data`] is
+//! what every feature must answer about its rows. A [`Reader`] runs queries, and [`sheets`] reads and writes spreadsheets.
 
 pub mod clock;
+mod data;
 pub mod deadlines;
-pub mod files;
 pub mod events;
+pub mod files;
+pub mod integrity;
 pub mod outbox;
-pub mod search;
+mod reader;
 mod rules;
+pub mod search;
+pub mod sheets;
+pub mod sql;
 pub mod tasks;
+pub mod testing;
 pub mod words;
 
-pub use self::rules::{Document, Failure, Rules, Transaction, entry, outcome, record};
-pub use self::rules::{Handler, all, json, of_json, refuse, write};
+pub use self::data::{Audit, Catalog, Data};
+pub use self::reader::{QUERY_TIME_MAX, Reader};
+pub use self::rules::{
+    AccessLog, Document, Failure, Handler, Migration, Rules, Transaction, all, cluster_version,
+    entry, json, of_json, outcome, record, refusal, refuse, write,
+};
 
-/// The tables.
+/// The tables that all features share.
 pub const SCHEMA: &str = include_str!("schema.sql");
 
 impl Transaction<'_> {
-    /// A thing is gone, and with it its deadlines, its letters, its files and its words.
+    /// An item is deleted, and with it its deadlines, deliveries, files and index entry.
     pub fn forget(&self, about: i64) -> rusqlite::Result<()> {
         self.set_deadlines(about, &[])?;
         self.delete_deliveries(about)?;

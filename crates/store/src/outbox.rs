@@ -177,8 +177,9 @@ fn take(tx: &Transaction<'_>) -> rusqlite::Result<Vec<DeliveryAttempt>> {
     let mut taken = Vec::new();
     for (letter, number, was_taken) in due {
         if was_taken {
-            let fate =
-                DeliveryStatus::Unknown("the node that sent it did not say what came of it".to_owned());
+            let fate = DeliveryStatus::Unknown(
+                "the node that sent it did not say what came of it".to_owned(),
+            );
             settle(tx, DeliveryAttempt { letter, number }, &fate)?;
         } else {
             tx.run(
@@ -192,7 +193,11 @@ fn take(tx: &Transaction<'_>) -> rusqlite::Result<Vec<DeliveryAttempt>> {
 }
 
 /// What is said of a try that is over changes nothing.
-fn settle(tx: &Transaction<'_>, of: DeliveryAttempt, fate: &DeliveryStatus) -> rusqlite::Result<()> {
+fn settle(
+    tx: &Transaction<'_>,
+    of: DeliveryAttempt,
+    fate: &DeliveryStatus,
+) -> rusqlite::Result<()> {
     let text = "SELECT subject, about, occasion, repeats FROM outbox
                 WHERE number = ?1 AND tries = ?2 AND state = 'sending'";
     let mut found: Vec<(String, i64, String, i64)> =
@@ -210,9 +215,13 @@ fn settle(tx: &Transaction<'_>, of: DeliveryAttempt, fate: &DeliveryStatus) -> r
         DeliveryStatus::Unknown(why) if goes_on && !matches!(repeats, NEVER | LAST_COPY) => {
             ("waiting", &**why)
         }
-        DeliveryStatus::Refused(why) | DeliveryStatus::Later(why) if repeats < ONE_LEFT => ("failed", &**why),
+        DeliveryStatus::Refused(why) | DeliveryStatus::Later(why) if repeats < ONE_LEFT => {
+            ("failed", &**why)
+        }
         // Also when the repetition is refused: the first copy may have arrived.
-        DeliveryStatus::Refused(why) | DeliveryStatus::Later(why) | DeliveryStatus::Unknown(why) => ("unknown", &**why),
+        DeliveryStatus::Refused(why)
+        | DeliveryStatus::Later(why)
+        | DeliveryStatus::Unknown(why) => ("unknown", &**why),
     };
     let repeats = match repeats {
         FIRST_COPY if !matches!(fate, DeliveryStatus::Unknown(_)) => FREELY,
@@ -329,13 +338,19 @@ pub fn next(from: &Connection) -> rusqlite::Result<Option<i64>> {
 ///
 /// # Errors
 /// The file cannot be read.
-pub fn letters(from: &Connection, taken: &[DeliveryAttempt]) -> rusqlite::Result<Vec<(DeliveryAttempt, OutboundDelivery)>> {
+pub fn letters(
+    from: &Connection,
+    taken: &[DeliveryAttempt],
+) -> rusqlite::Result<Vec<(DeliveryAttempt, OutboundDelivery)>> {
     let text = "SELECT at_ms || '-' || number, partner, body FROM outbox
                 WHERE number = ?1 AND tries = ?2 AND state = 'sending'";
     let mut letters = Vec::new();
     for of in taken {
         letters.extend(all(from, text, [of.letter, of.number], |row| {
-            Ok((*of, OutboundDelivery { delivery: row.get(0)?, partner: row.get(1)?, body: row.get(2)? }))
+            Ok((
+                *of,
+                OutboundDelivery { delivery: row.get(0)?, partner: row.get(1)?, body: row.get(2)? },
+            ))
         })?);
     }
     Ok(letters)
@@ -350,11 +365,7 @@ pub fn stuck(from: &Connection) -> rusqlite::Result<Option<String>> {
     Ok(all(from, text, [], |row| row.get(0))?.pop())
 }
 
-pub fn about(
-    from: &Connection,
-    subject: &str,
-    about: i64,
-) -> rusqlite::Result<Vec<LetterView>> {
+pub fn about(from: &Connection, subject: &str, about: i64) -> rusqlite::Result<Vec<LetterView>> {
     let text = "SELECT at_ms, partner, state, detail FROM outbox WHERE subject = ?1 AND about = ?2
                 ORDER BY number";
     all(from, text, (subject, about), |row| {

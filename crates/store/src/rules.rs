@@ -1,7 +1,7 @@
-//! What a subject is, and the way of its entries: into the log, to its rows, and back as a result.
+//! A feature's rules, and the way of its commands: into the log, to its rows, and back as a result.
 //!
-//! Every node does every entry, so one that made a subject fail would stop them all, at each start. Only a
-//! failing disk stops a node here; whatever else goes wrong undoes the entry and refuses it.
+//! Every node applies every command, so a command that crashed its rules would stop all nodes at every start.
+//! Only a failing disk is an error here. Anything else undoes the command and refuses it.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -14,42 +14,51 @@ use tandem_center::task::Moved;
 use tandem_center::{AgentId, CommandId, Index, Millis, Record, Wire};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 
+use crate::Catalog;
+
 /// Characters of what the access log says that an entry is about.
 const ABOUT_CHARACTERS_MAX: usize = 200;
 
-/// A kind of thing that people keep. All its functions depend on their arguments and the rows alone.
+/// The commands of a feature and their tables. All functions depend only on their arguments and the rows.
+///
+/// A command must write the same rows in every build that can share a cluster. A changed rule therefore asks
+/// [`Transaction::version`].
 pub trait Rules {
     /// Its name in the log and the tables.
     const NAME: &str;
-    /// Its tables. What is there already stays.
+    /// Its tables, created at each start if they are missing. Older builds leave tables alone that they do not know.
     const SCHEMA: &str = "";
-    /// Entries are JSON, to which later versions can add. Those that carry files, or were released so, are postcard.
+    /// Changes to existing tables and rows.
+    const MIGRATIONS: &[Migration] = &[];
+    /// Its tables whose old rows are deleted with the call records.
+    const ACCESS_LOGS: &[AccessLog] = &[];
+    /// Commands are JSON, to which later versions can add. Those that carry files, or were released so, are postcard.
     const IS_BINARY: bool = false;
 
     /// What can be done.
     type Command: Serialize + DeserializeOwned;
-    /// What comes of it.
+    /// The result.
     type Output: Serialize + DeserializeOwned + Send + 'static;
 
-    /// What the centre sees to.
-    fn care(_entry: &Self::Command) -> Care {
+    /// Whether the centre must recognise a repetition of the command.
+    fn care(_command: &Self::Command) -> Care {
         Care::Repeatable
     }
 
-    /// For the access log: the verb, and what it is about.
-    fn describe(entry: &Self::Command) -> (String, String);
+    /// For the access log: the action, and what it is about.
+    fn describe(command: &Self::Command) -> (String, String);
 
-    /// Checks an entry against the rows, and writes them.
-    fn apply(tx: &Transaction<'_>, entry: Self::Command) -> Result<Self::Output, Failure>;
+    /// Checks a command against the rows, and writes them.
+    fn apply(tx: &Transaction<'_>, command: Self::Command) -> Result<Self::Output, Failure>;
 
-    /// A deadline of its own has come.
-    fn fire(_turn: &Transaction<'_>, _about: i64, _kind: &str) -> Result<(), Failure> {
+    /// One of its deadlines is due.
+    fn fire(_tx: &Transaction<'_>, _about: i64, _kind: &str) -> Result<(), Failure> {
         Ok(())
     }
 
-    /// More is known of a letter of its own: why it is given up, if it is.
+    /// One of its deliveries has a new status, with the reason if it has failed for good.
     fn settled(
-        _turn: &Transaction<'_>,
+        _tx: &Transaction<'_>,
         _about: i64,
         _occasion: &str,
         _failure: Option<&str>,
@@ -57,15 +66,34 @@ pub trait Rules {
         Ok(())
     }
 
-    /// The distributor has given a task of its own to somebody, or taken it back.
-    fn moved(_turn: &Transaction<'_>, _about: i64, _moved: &Moved) -> Result<(), Failure> {
+    /// The ACD has given one of its tasks to somebody, or taken it back.
+    fn moved(_tx: &Transaction<'_>, _about: i64, _moved: &Moved) -> Result<(), Failure> {
         Ok(())
     }
 
-    /// What one of its things is found by; none if it is gone.
+    /// What the search index holds of one of its items; none if the item is gone.
     fn document(_from: &Connection, _about: i64) -> rusqlite::Result<Option<Document>> {
         Ok(None)
     }
+}
+
+/// SQL that every node runs once, at the place in the log where the cluster reaches a version. It must be short: moving
+/// many rows is a job.
+#[derive(Clone, Copy, Debug)]
+pub struct Migration {
+    /// The cluster's version.
+    pub version: u8,
+    /// The statements.
+    pub sql: &'static str,
+}
+
+/// A table with a column `log_index`, whose rows expire.
+#[derive(Clone, Copy, Debug)]
+pub struct AccessLog {
+    /// Its name.
+    pub table: &'static str,
+    /// An indexed column of Unix milliseconds.
+    pub time: &'static str,
 }
 
 /// What something is found by.
@@ -100,34 +128,35 @@ impl From<ErrorBody> for Failure {
     }
 }
 
-pub fn refuse<T, E: From<ErrorBody>>(
-    code: ErrorCode,
-    why: impl Into<String>,
-) -> Result<T, E> {
+pub fn refuse<T, E: From<ErrorBody>>(code: ErrorCode, why: impl Into<String>) -> Result<T, E> {
     Err(ErrorBody::new(code, why).into())
 }
 
-/// One entry on its way through the rows.
+/// One command on its way through the rows.
 #[derive(Clone, Copy, Debug)]
 pub struct Transaction<'a> {
-    pub to: &'a Connection,
+    /// The rows.
+    pub db: &'a Connection,
     /// Its place in the log, which is the version of what it writes.
     pub index: i64,
     /// The leader's clock, in Unix milliseconds.
     pub at: i64,
     /// The person; none if a node made it.
     pub by: Option<(&'a str, Role)>,
-    pub(super) subject: &'a str,
-    pub(super) subjects: &'a [Handler],
+    /// All features.
+    pub catalog: &'a Catalog,
+    pub(crate) subject: &'a str,
 }
 
 type Step = Result<(), Failure>;
 
-/// A subject without its types, for the list of all.
+/// [`Rules`] without their types, for the catalog.
 #[derive(Clone, Copy, Debug)]
 pub struct Handler {
     pub(super) name: &'static str,
-    pub schema: &'static str,
+    pub(crate) schema: &'static str,
+    pub(crate) migrations: &'static [Migration],
+    pub(crate) access_logs: &'static [AccessLog],
     write: fn(&Transaction<'_>, &[u8]) -> rusqlite::Result<bool>,
     pub(super) fire: fn(&Transaction<'_>, i64, &str) -> Step,
     pub(super) settled: fn(&Transaction<'_>, i64, &str, Option<&str>) -> Step,
@@ -140,6 +169,8 @@ impl Handler {
         Self {
             name: S::NAME,
             schema: S::SCHEMA,
+            migrations: S::MIGRATIONS,
+            access_logs: S::ACCESS_LOGS,
             write: write_of::<S>,
             fire: S::fire,
             settled: S::settled,
@@ -185,13 +216,13 @@ pub fn outcome<S: Rules>(
 /// Does an entry of the log. False if this build cannot read it.
 pub fn write(
     to: &Connection,
-    subjects: &[Handler],
+    catalog: &Catalog,
     index: Index,
     Entered { at, role, entry }: &Entered,
 ) -> rusqlite::Result<bool> {
     let (subject, by) = (&*entry.subject, entry.by.as_ref().map(AgentId::as_str).zip(*role));
-    let tx = Transaction { to, index: index as i64, at: at.0 as i64, by, subject, subjects };
-    let handler = subjects.iter().find(|handler| handler.name == subject);
+    let tx = Transaction { db: to, index: index as i64, at: at.0 as i64, by, subject, catalog };
+    let handler = catalog.handler(subject);
     handler.map_or(Ok(false), |handler| (handler.write)(&tx, &entry.bytes.0))
 }
 
@@ -212,13 +243,34 @@ fn write_of<S: Rules>(tx: &Transaction<'_>, bytes: &[u8]) -> rusqlite::Result<bo
     Ok(true)
 }
 
+/// The version that the cluster has agreed on, as of these rows.
+pub fn cluster_version(db: &Connection) -> rusqlite::Result<u8> {
+    // Version 4 brought the table.
+    if !db.prepare_cached("SELECT 1 FROM sqlite_schema WHERE name = 'agreed'")?.exists([])? {
+        return Ok(3);
+    }
+    db.prepare_cached("SELECT max(version) FROM agreed")?.query_row([], |row| row.get(0))
+}
+
+/// Why the command at an index was refused, if it was.
+pub fn refusal(from: &Connection, index: Index) -> rusqlite::Result<Option<ErrorBody>> {
+    let text = "SELECT came_to FROM entry WHERE log_index = ?1 AND refused";
+    from.query_row(text, [index as i64], |row| of_json(row, 0)).optional()
+}
+
 impl Transaction<'_> {
+    /// The cluster's version at this command, which is the same on every node. A rule that a released build does not have
+    /// applies only from the next version on.
+    pub fn version(&self) -> rusqlite::Result<u8> {
+        cluster_version(self.db)
+    }
+
     pub fn person(&self) -> Option<&str> {
         self.by.map(|(person, _)| person)
     }
 
     /// The same entry, for what it has another subject do.
-    pub fn of(&self, subject: &'static str) -> Self {
+    pub fn of_feature(&self, subject: &'static str) -> Self {
         Self { subject, ..*self }
     }
 
@@ -227,12 +279,12 @@ impl Transaction<'_> {
     }
 
     /// Lets another subject do something, whose failure is not that of this entry.
-    pub(super) fn delegate(
+    pub(crate) fn delegate(
         &self,
         subject: &str,
         work: impl FnOnce(&Handler, &Transaction<'_>) -> Step,
     ) -> rusqlite::Result<()> {
-        let Some(handler) = self.subjects.iter().find(|of| of.name == subject) else { return Ok(()) };
+        let Some(handler) = self.catalog.handler(subject) else { return Ok(()) };
         if let Err(error) = self.atomically(|| work(handler, &Transaction { subject, ..*self }))? {
             tracing::error!(subject, index = self.index, %error, "what was due was not done");
         }

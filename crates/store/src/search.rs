@@ -17,8 +17,9 @@ use tantivy::schema::{
 };
 use tantivy::{Index, IndexReader, IndexWriter, ReloadPolicy, Searcher, Term, doc};
 
-use super::rules::{Handler, Transaction, all};
+use super::rules::{Transaction, all};
 use super::words;
+use crate::Catalog;
 
 /// Things that are read between two commits.
 const AT_ONCE: usize = 10_000;
@@ -35,7 +36,7 @@ const TEXT: Field = Field::from_field_id(2);
 /// The index of a node.
 pub struct Search {
     folder: PathBuf,
-    subjects: &'static [Handler],
+    catalog: Catalog,
     writing: Mutex<Option<Writing>>,
     /// With the number of the last row of `written` that it knows.
     reader: RwLock<Option<(Searcher, i64)>>,
@@ -90,6 +91,7 @@ pub struct Weighed<'a> {
 }
 
 /// The index at one moment.
+#[derive(Debug)]
 pub struct View {
     searcher: Option<Searcher>,
     /// What has a later number in `written` is not in it yet.
@@ -97,11 +99,17 @@ pub struct View {
 }
 
 impl Search {
+    /// The index beside this file of records.
+    #[must_use]
+    pub fn beside(records: &Path, catalog: Catalog) -> Self {
+        Self::new(&records.with_file_name("search"), catalog)
+    }
+
     /// In this folder, which is made when there is something to find.
-    pub fn new(folder: &Path, subjects: &'static [Handler]) -> Self {
+    pub fn new(folder: &Path, catalog: Catalog) -> Self {
         Self {
             folder: folder.into(),
-            subjects,
+            catalog,
             writing: Mutex::default(),
             reader: RwLock::default(),
         }
@@ -128,8 +136,10 @@ impl Search {
         for (number, at, subject, about) in &rows {
             let own = format!("{subject} {about}");
             writing.writer.delete_term(Term::from_field_text(MARKS, &own));
-            let handler = self.subjects.iter().find(|handler| handler.name == subject);
-            if let Some(found) = handler.map_or(Ok(None), |handler| (handler.document)(from, *about))? {
+            let handler = self.catalog.handler(subject);
+            if let Some(found) =
+                handler.map_or(Ok(None), |handler| (handler.document)(from, *about))?
+            {
                 let mut document = doc!(ABOUT => *about, TEXT => words::indexed(&found.text));
                 found
                     .marks

@@ -5,19 +5,19 @@
 use rusqlite::types::Value;
 
 /// SQLite's integers have a sign.
-pub(super) fn sql_time(ms: u64) -> i64 {
+pub fn sql_time(ms: u64) -> i64 {
     i64::try_from(ms).unwrap_or(i64::MAX)
 }
 
 /// Conditions of a query, with their values. `?` in a condition is its value.
 #[derive(Debug, Default)]
-pub(super) struct Conditions {
-    pub(super) texts: Vec<String>,
-    pub(super) values: Vec<Value>,
+pub struct Conditions {
+    pub texts: Vec<String>,
+    pub values: Vec<Value>,
 }
 
 impl Conditions {
-    pub(super) fn add(&mut self, text: &str, value: Option<impl Into<Value>>) {
+    pub fn add(&mut self, text: &str, value: Option<impl Into<Value>>) {
         if let Some(value) = value {
             self.values.push(value.into());
             self.texts.push(text.replace('?', &format!("?{}", self.values.len())));

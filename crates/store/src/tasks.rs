@@ -8,7 +8,8 @@ use rusqlite::Connection;
 use tandem_center::task::{Ask, Moved, TaskId, WANTS_MAX, Want};
 use tandem_center::{AgentId, Index};
 
-use super::rules::{Handler, Transaction, all, json, of_json};
+use super::rules::{Transaction, all, json, of_json};
+use crate::Catalog;
 
 impl Transaction<'_> {
     /// From now on this is needed of a task; none: nobody has to act.
@@ -25,10 +26,7 @@ impl Transaction<'_> {
 }
 
 /// What was asked last for a task, with whom the distributor has given it to.
-pub fn asked(
-    from: &Connection,
-    task: TaskId,
-) -> rusqlite::Result<Option<(Ask, Option<String>)>> {
+pub fn asked(from: &Connection, task: TaskId) -> rusqlite::Result<Option<(Ask, Option<String>)>> {
     let text = "SELECT ask, holder FROM task WHERE task = ?1 AND ask <> 'null'";
     Ok(all(from, text, [json(&task)], |row| Ok((of_json(row, 0)?, row.get(1)?)))?.pop())
 }
@@ -51,7 +49,7 @@ pub fn after(from: &Connection, serial: u64) -> rusqlite::Result<Vec<Want>> {
 /// Tells a subject of a task, unless it has wanted something else since.
 pub fn moved(
     to: &Connection,
-    subjects: &[Handler],
+    catalog: &Catalog,
     index: Index,
     moved: &Moved,
 ) -> rusqlite::Result<()> {
@@ -59,7 +57,14 @@ pub fn moved(
         TaskId::Conversation(number) => ("conversation", number),
         TaskId::Order(number) => ("orders", number),
     };
-    let tx = Transaction { to, index: index as i64, at: moved.at.0 as i64, by: None, subject, subjects };
+    let tx = Transaction {
+        db: to,
+        index: index as i64,
+        at: moved.at.0 as i64,
+        by: None,
+        subject,
+        catalog,
+    };
     let (serial, holder) = (moved.serial as i64, moved.holder.as_ref().map(AgentId::as_str));
     tx.run("DELETE FROM task WHERE ask = 'null' AND serial < ?1", [serial])?;
     tx.run("UPDATE task SET holder = ?2 WHERE serial = ?1", (serial, holder))?;

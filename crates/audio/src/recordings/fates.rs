@@ -5,7 +5,6 @@
 use std::sync::{Mutex, PoisonError};
 
 use rusqlite::Connection;
-use tandem_records as records;
 
 /// What the records say of recordings, by a connection that stays.
 #[derive(Debug)]

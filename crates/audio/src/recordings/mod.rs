@@ -32,7 +32,6 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use tandem_center::RecordingId;
-use tandem_records as records;
 use thiserror::Error;
 use tokio::sync::mpsc;
 

@@ -24,9 +24,10 @@ use tandem_center::{
 use tandem_cluster::records::RecordSink as _;
 use tandem_customers::command::{Channel, Contact, Customer, Edit};
 use tandem_customers::rows::Customers;
-use tandem_store::record;
-use tandem_records::{CallRecords, Row};
+use tandem_records::{Row, Sink};
+use tandem_store::Catalog;
 use tandem_store::Reader;
+use tandem_store::record;
 
 use super::people::{COLLEAGUES, CUSTOMERS, marked};
 
@@ -67,7 +68,7 @@ pub(super) fn write(data: &Path, now: &ZonedDateTime, is_over: &AtomicBool) -> a
             break;
         }
         let transaction = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
-        let mut past = Past { to: &transaction, sink: CallRecords, lot };
+        let mut past = Past { to: &transaction, sink: Sink::new(Catalog::of(&[&Customers])), lot };
         if ago == 0 {
             past.customers(now)?;
         }
@@ -89,7 +90,7 @@ struct Random {
 
 struct Past<'a> {
     to: &'a Transaction<'a>,
-    sink: CallRecords,
+    sink: Sink,
     lot: Random,
 }
 
@@ -307,7 +308,8 @@ mod tests {
         let now: ZonedDateTime = "2026-03-04T15:00:00+01:00[Europe/Berlin]".parse().unwrap();
         let reader = Reader::of_node(folder.path());
         fs::create_dir_all(reader.file().parent().unwrap()).unwrap();
-        let records = Records::open(reader.file(), Box::new(CallRecords)).unwrap();
+        let records =
+            Records::open(reader.file(), Box::new(Sink::new(Catalog::of(&[&Customers])))).unwrap();
         write(folder.path(), &now, &AtomicBool::new(false)).unwrap();
         assert_eq!(records.applied(), 0, "the log begins behind it");
         let connection = reader.connect().unwrap();

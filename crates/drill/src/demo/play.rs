@@ -12,9 +12,9 @@ use jiff::ZonedDateTime;
 use tandem_client::protocol::{EventView, State};
 use tandem_client::{Client, News, Options};
 use tandem_http::demo::staged;
-use tandem_work_orders::order::Reporter;
-use tandem_store::Reader;
 use tandem_records::has_calls;
+use tandem_store::Reader;
+use tandem_work_orders::order::Reporter;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 use tokio::task::{JoinHandle, spawn_blocking};
@@ -267,7 +267,7 @@ impl Stage {
 #[cfg(test)]
 mod tests {
     use tandem_cluster::records::Records;
-    use tandem_records::CallRecords;
+    use tandem_records::Sink;
 
     use super::*;
 
@@ -277,7 +277,7 @@ mod tests {
         check(folder.path()).unwrap();
         let reader = Reader::of_node(folder.path());
         std::fs::create_dir_all(reader.file().parent().unwrap()).unwrap();
-        drop(Records::open(reader.file(), Box::new(CallRecords)).unwrap());
+        drop(Records::open(reader.file(), Box::new(Sink::default())).unwrap());
         check(folder.path()).unwrap();
         history::write(folder.path(), &ZonedDateTime::now(), &AtomicBool::new(false)).unwrap();
         let refused = check(folder.path()).unwrap_err().to_string();

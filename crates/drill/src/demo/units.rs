@@ -11,10 +11,10 @@ use rand::seq::IndexedRandom as _;
 use serde::Deserialize;
 use tandem_http::client::Server;
 use tandem_http::page::Page;
-use tandem_work_orders::command::{NewOrder, OrderAct, OrderResult};
-use tandem_work_orders::query::{OrderDetail, OrderSetup};
-use tandem_work_orders::order::{Reporter, WorkOrder};
 use tandem_settings::config::orders::Verb;
+use tandem_work_orders::command::{NewOrder, OrderAct, OrderResult};
+use tandem_work_orders::order::{Reporter, WorkOrder};
+use tandem_work_orders::query::{OrderDetail, OrderSetup};
 use tokio::sync::mpsc;
 
 use super::people::{COLLEAGUES, CUSTOMERS, marked};

@@ -4,15 +4,15 @@
 //! supervisor may do everything with what they see.
 
 use tandem_center::directory::Role;
-use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_knowledge::bot::{self, Heard};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_store::events::Audience;
 use tandem_store::{Failure, all, refuse};
 
-use super::conversation::{Conversation, ConversationState as State, Said, SaidBy, Writer};
 use super::command::{ConversationAct, ConversationResult, ConversationVerb as Verb, Reach};
-use super::query::last_of;
+use super::conversation::{Conversation, ConversationState as State, Said, SaidBy, Writer};
 use super::outgoing::{How, check};
+use super::query::last_of;
 use super::work::{Step, TYPING_MS, Work, missing};
 
 /// People who follow one conversation.
@@ -192,8 +192,7 @@ impl Work<'_> {
         let text = "SELECT body ->> 'agent' FROM said WHERE conversation = ?1 AND number > ?2 AND who = 'agent'
                     AND body ->> 'agent' <> ?3 LIMIT 1";
         if let Some(other) =
-            all(self.tx.db, text, (self.it.number, seen, me), |row| row.get::<_, String>(0))?
-                .pop()
+            all(self.tx.db, text, (self.it.number, seen, me), |row| row.get::<_, String>(0))?.pop()
         {
             return unseen(format!("{other} has answered meanwhile"));
         }

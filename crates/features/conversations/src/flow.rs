@@ -14,8 +14,8 @@ use tandem_settings::config::channels::ChannelKind;
 use tandem_store::words::{narrow, squeezed};
 use tandem_store::{Failure, json};
 
-use super::conversation::{ConversationState as State, Said, SaidChoice, Writer};
 use super::command::{ConversationResult, Found};
+use super::conversation::{ConversationState as State, Said, SaidChoice, Writer};
 use super::delivery::{self, OutboxTask};
 use super::setup;
 use super::work::{Step, Work};

@@ -7,8 +7,8 @@ use tandem_settings::config::channels::ChannelKind;
 use tandem_store::words::squeezed;
 use tandem_store::{Failure, Transaction, all, refuse};
 
-use super::conversation::{ConversationBudget, ConversationState as State, Said, Writer};
 use super::command::{ChannelNews, ConversationResult, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
+use super::conversation::{ConversationBudget, ConversationState as State, Said, Writer};
 use super::setup::Terms;
 use super::work::{self, Step, TYPING_MS, Work, cut};
 
@@ -120,9 +120,8 @@ fn goes_on<'a>(
     let (is_mail, mut named) =
         (terms.kind == ChannelKind::Mail, Vec::from_iter(message.conversation));
     for id in message.references.iter().take(REFERENCES_MAX) {
-        named.extend(
-            taken(tx, &format!("{} {} {id}", terms.id, message.from))?.map(|of| of.number),
-        );
+        named
+            .extend(taken(tx, &format!("{} {} {id}", terms.id, message.from))?.map(|of| of.number));
     }
     if !is_mail {
         named = work::latest(tx.db, &terms.id, &message.from)?.into_iter().collect();
@@ -208,13 +207,11 @@ impl Work<'_> {
             it.budget = Some(ConversationBudget { left: new.messages, until: new.until });
         }
         if let Some(account) = &message.account {
-            let found = all(
-                self.tx.db,
-                "SELECT id FROM customer WHERE account = ?1",
-                [account],
-                |row| row.get(0),
-            )?
-            .pop();
+            let found =
+                all(self.tx.db, "SELECT id FROM customer WHERE account = ?1", [account], |row| {
+                    row.get(0)
+                })?
+                .pop();
             it.who.customer = found.or(it.who.customer.take());
             self.course.variables.set(tandem_center::flow::OF_CONVERSATIONS[3], account);
         }
@@ -257,10 +254,9 @@ impl Work<'_> {
             }
         }
         if let (None, Some(id)) = (&who.name, &who.customer) {
-            who.name = all(self.tx.db, "SELECT name FROM customer WHERE id = ?1", [id], |row| {
-                row.get(0)
-            })?
-            .pop();
+            who.name =
+                all(self.tx.db, "SELECT name FROM customer WHERE id = ?1", [id], |row| row.get(0))?
+                    .pop();
         }
         Ok(())
     }
@@ -275,10 +271,8 @@ impl Work<'_> {
         }
         let stops = !word.is_empty() && self.terms.stop_words.iter().any(|of| squeezed(of) == word);
         if stops {
-            self.tx.run(
-                "INSERT OR REPLACE INTO channel_state VALUES (?1, ?2)",
-                (name, self.tx.at),
-            )?;
+            self.tx
+                .run("INSERT OR REPLACE INTO channel_state VALUES (?1, ?2)", (name, self.tx.at))?;
             let waiting = "SELECT letter FROM said CROSS JOIN outbox ON outbox.number = letter WHERE who = 'notice' AND state = 'waiting'
                            AND conversation IN (SELECT number FROM conversation WHERE channel = ?1 AND address = ?2)";
             for letter in

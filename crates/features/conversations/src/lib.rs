@@ -4,21 +4,25 @@
 //! all that follows from it. `incoming` is what comes in, `outgoing` what goes out, `actions` what people do, `flow` its
 //! flow and `bot` the step that answers from articles. [`query`], [`history`], [`delivery`] and [`audit`] only read.
 
+mod actions;
 pub mod audit;
 mod bot;
-pub mod conversation;
+pub mod channel_status;
 pub mod command;
-pub mod query;
-mod incoming;
-pub mod history;
+pub mod conversation;
 pub mod delivery;
+mod feature;
+mod flow;
+pub mod history;
+mod http;
+mod incoming;
 mod outgoing;
+pub mod query;
 pub mod setup;
 #[cfg(test)]
 mod tests;
-mod actions;
-mod flow;
 mod work;
+mod workers;
 
 use rusqlite::Connection;
 use tandem_center::entry::Care;
@@ -28,7 +32,9 @@ use tandem_protocol::words::word;
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::{Document, Failure, Rules, Transaction};
 
-use self::command::{ConversationCommand as Entry, ConversationResult, ConversationVerb, NewNotice};
+use self::command::{
+    ConversationCommand as Entry, ConversationResult, ConversationVerb, NewNotice,
+};
 pub use self::outgoing::{check, is_mail_address};
 use self::work::Work;
 
@@ -124,15 +130,16 @@ impl Rules for Conversations {
 
 /// Sends a notice for another subject, to whichever of a number and a mail address its channel reaches. Says why not, if
 /// that is something to mend.
-pub(crate) fn notify(
+pub fn notify(
     tx: &Transaction<'_>,
     (phone, email): (Option<&str>, Option<&str>),
     notice: NewNotice,
 ) -> rusqlite::Result<Option<String>> {
-    let is_mail = setup::Terms::read(tx.db, &notice.channel)?
-        .is_some_and(|of| of.kind == ChannelKind::Mail);
+    let is_mail =
+        setup::Terms::read(tx.db, &notice.channel)?.is_some_and(|of| of.kind == ChannelKind::Mail);
     let Some(to) = (if is_mail { email } else { phone }) else { return Ok(None) };
     let own = tx.of_feature(Conversations::NAME);
-    let sent = own.whole(|| outgoing::notify(&own, NewNotice { to: to.to_owned(), ..notice }))?;
+    let sent =
+        own.atomically(|| outgoing::notify(&own, NewNotice { to: to.to_owned(), ..notice }))?;
     Ok(sent.err().filter(|error| error.code != ErrorCode::NotAllowed).map(|error| error.message))
 }

@@ -11,10 +11,12 @@ use tandem_settings::config::channels::{ChannelKind, Template};
 use tandem_store::outbox::BEFORE_ALL;
 use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
 
+use super::command::{
+    ConversationResult, FILES_MAX, NewConversation, NewNotice, TEXT_CHARACTERS_MAX,
+};
 use super::conversation::{ConversationState as State, Said, SaidBy, SaidFile};
-use super::command::{ConversationResult, FILES_MAX, NewConversation, NewNotice, TEXT_CHARACTERS_MAX};
-use super::incoming::{channel, opted_out, taken};
 use super::delivery::{self, OutboxTask};
+use super::incoming::{channel, opted_out, taken};
 use super::setup::{self, Terms};
 use super::work::{self, Step, Work, cut};
 
@@ -274,7 +276,10 @@ pub fn is_mail_address(text: &str) -> bool {
         && text.split_once('@').is_some_and(|(name, host)| is_plain(name) && is_plain(host))
 }
 
-pub(super) fn begin(tx: &Transaction<'_>, new: NewConversation) -> Result<ConversationResult, Failure> {
+pub(super) fn begin(
+    tx: &Transaction<'_>,
+    new: NewConversation,
+) -> Result<ConversationResult, Failure> {
     let mut work = with(tx, channel(tx, &new.channel)?, &new.to)?;
     work.is_free_for(tx.person().unwrap_or_default())?;
     if work.it.subject.is_empty() {
@@ -285,7 +290,10 @@ pub(super) fn begin(tx: &Transaction<'_>, new: NewConversation) -> Result<Conver
     work.save("message")
 }
 
-pub(super) fn notify(tx: &Transaction<'_>, notice: NewNotice) -> Result<ConversationResult, Failure> {
+pub(super) fn notify(
+    tx: &Transaction<'_>,
+    notice: NewNotice,
+) -> Result<ConversationResult, Failure> {
     let terms = channel(tx, &notice.channel)?;
     let known_as = notice
         .reference

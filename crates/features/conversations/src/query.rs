@@ -6,10 +6,10 @@ use tandem_store::files::{self, StoredFile};
 use tandem_store::search::{Question, Search};
 use tandem_store::{Document, all, json, of_json};
 
+use super::command::{ConversationList, ConversationsQuery, Reach};
 use super::conversation::{
     ChannelFigures, ChatView, Conversation, ConversationDetail, SUBJECT, Said, SaidBy,
 };
-use super::command::{ConversationList, ConversationsQuery, Reach};
 use super::setup::Terms;
 use super::work;
 

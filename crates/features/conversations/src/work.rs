@@ -16,8 +16,8 @@ use tandem_store::events::Audience;
 use tandem_store::{Failure, Transaction, all, files, json, of_json};
 
 use super::bot::Bot;
-use super::conversation::{Conversation, ConversationState as State, Said, SaidBy, SaidFile};
 use super::command::ConversationResult;
+use super::conversation::{Conversation, ConversationState as State, Said, SaidBy, SaidFile};
 use super::setup::Terms;
 
 /// How long an answered chat still takes its agent's room: the next line usually comes within it.
@@ -110,7 +110,11 @@ impl<'a> Work<'a> {
     }
 
     /// A new one, closed as yet, which knows of its customer what the last one with this address knew.
-    pub(super) fn new(tx: &'a Transaction<'a>, terms: Terms, address: &str) -> Result<Self, Failure> {
+    pub(super) fn new(
+        tx: &'a Transaction<'a>,
+        terms: Terms,
+        address: &str,
+    ) -> Result<Self, Failure> {
         let before =
             latest(tx.db, &terms.id, address)?.map(|number| read(tx.db, number)).transpose()?;
         if let Some(Some((before, _))) = &before {

@@ -2,11 +2,11 @@
 //! numbers with extensions. What could be two things is refused.
 
 use tandem_center::numbering::{Numbering, digits};
-use tandem_store::sheets::escape::plain;
 use tandem_store::sheets::digits::{counted, is_digits};
+use tandem_store::sheets::escape::plain;
 
-use super::validation::{self, NotACustomer};
 use super::command::{Channel, Contact};
+use super::validation::{self, NotACustomer};
 
 /// Digits from which on a number is whole without what stands beside it.
 const WHOLE_DIGITS_MIN: usize = 7;

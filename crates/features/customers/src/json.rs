@@ -5,10 +5,10 @@ use tandem_center::numbering::Numbering;
 use tandem_protocol::customer::{Channel, ContactView, CustomerBody, CustomerView};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 
-use super::validation::{self, NotACustomer};
 use super::command::{self, Customer};
 use super::import::ImportError;
 use super::rows::{Kept, Refusal};
+use super::validation::{self, NotACustomer};
 
 impl From<Kept> for CustomerView {
     fn from(kept: Kept) -> Self {

@@ -6,15 +6,18 @@
 //! and [`headings`] say what its columns are. [`import`] makes edits of its rows, [`export`] files of customers. What an edit is stands in [`command`]; who may make it is the API's.
 
 mod cells;
-pub mod validation;
 pub mod command;
 pub mod export;
+mod feature;
 pub mod headings;
+pub mod http;
 pub mod import;
 pub mod json;
 mod reading;
 mod row;
 pub mod rows;
+mod step;
+pub mod validation;
 mod vcard;
 pub mod words;
 

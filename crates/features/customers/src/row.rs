@@ -7,11 +7,11 @@ use tandem_center::numbering::Numbering;
 use tandem_store::sheets::sheet::Row;
 
 use super::cells;
-use super::validation;
 use super::command::{Channel, Contact, Customer};
 use super::headings::{Column, NamePart};
 use super::import::place;
 use super::reading::Table;
+use super::validation;
 use super::vcard::joined_name;
 
 /// The field of what is dialled when a number has answered.

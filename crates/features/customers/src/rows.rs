@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use tandem_center::entry::Care;
 use tandem_center::{CustomerId, Index, Millis};
 use tandem_protocol::error::ErrorBody;
+use tandem_store::{AccessLog, Migration};
 use tandem_store::{Failure, Rules, Transaction};
 
 use super::command::{Channel, Contact, Customer, Edit, Reading};
@@ -96,6 +97,12 @@ pub struct Customers;
 
 impl Rules for Customers {
     const NAME: &str = "customers";
+    const SCHEMA: &str = include_str!("schema.sql");
+    const MIGRATIONS: &[Migration] = &[Migration {
+        version: 4,
+        sql: "CREATE INDEX customer_access_by_time ON customer_access (at_ms)",
+    }];
+    const ACCESS_LOGS: &[AccessLog] = &[AccessLog { table: "customer_access", time: "at_ms" }];
     const IS_BINARY: bool = true;
     type Command = Edit;
     type Output = Done;
@@ -123,9 +130,7 @@ impl Rules for Customers {
         let (verb, about) = Self::describe(&edit);
         let (result, customer, question) = match edit {
             Edit::Put { customer, over } => (put(tx, &customer, over)?, Some(about), None),
-            Edit::Remove { customer, over } => {
-                (remove(tx.db, customer, over)?, Some(about), None)
-            }
+            Edit::Remove { customer, over } => (remove(tx.db, customer, over)?, Some(about), None),
             Edit::Stage { import, part, customers } => {
                 stage(tx, (import, part), &customers)?;
                 return Ok(Done::default());

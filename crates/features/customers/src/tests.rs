@@ -9,9 +9,9 @@ use tandem_center::numbering::Numbering;
 use tandem_center::{AgentId, CustomerId, Index, Millis};
 use tandem_cluster::records::Records;
 use tandem_protocol::error::ErrorBody;
-use tandem_store::{outcome, record};
-use tandem_records::{CallRecords, Row};
+use tandem_records::{Row, Sink};
 use tandem_store::Reader;
+use tandem_store::{outcome, record};
 
 use super::command::{Channel, Contact, Customer, Edit, Reading};
 use super::export;
@@ -33,7 +33,7 @@ impl Node {
     fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("records.sqlite");
-        let records = Records::open(&path, Box::new(CallRecords)).unwrap();
+        let records = Records::open(&path, Box::new(Sink::new(catalog()))).unwrap();
         Self { _folder: folder, numbering: germany(), path, records, index: 0 }
     }
 
@@ -353,7 +353,7 @@ fn who_reads_is_written_down() {
     let mut rows =
         connection.prepare("SELECT agent, what, customer, question FROM customer_access").unwrap();
     let read = |row: &rusqlite::Row<'_>| Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?));
-    type Command = (String, String, Option<String>, Option<String>);
+    type Entry = (String, String, Option<String>, Option<String>);
     let rows: Vec<Entry> = rows.query_map([], read).unwrap().collect::<Result<_, _>>().unwrap();
     let entry = |what: &str, customer: Option<&str>, question: Option<&str>| {
         let own = |text: Option<&str>| text.map(str::to_owned);
@@ -431,4 +431,9 @@ fn books_are_refused_and_so_are_more_short_customers_than_a_part_has() {
     ] {
         assert_eq!(node.edits(edit).unwrap().unwrap_err().status(), 413);
     }
+}
+
+/// This feature, and those that it reads.
+pub(crate) fn catalog() -> tandem_store::Catalog {
+    tandem_store::Catalog::of(&[&Customers])
 }

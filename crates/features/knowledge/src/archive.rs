@@ -13,17 +13,18 @@ use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
-use zip::write::SimpleFileOptions;
-use zip::{CompressionMethod, ZipArchive, ZipWriter};
 use tandem_store::files::{self, FILE_BYTES_MAX, StoredFile};
 use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
+use zip::write::SimpleFileOptions;
+use zip::{CompressionMethod, ZipArchive, ZipWriter};
 
 use super::article::{
-    self, Article, ArticleContent, ArticleRevision, ArticleState, ArticleStep, PHRASE_CHARACTERS_MAX,
+    self, Article, ArticleContent, ArticleRevision, ArticleState, ArticleStep,
+    PHRASE_CHARACTERS_MAX,
 };
-use super::lifecycle::REVISIONS_MAX;
 use super::command::KnowledgeResult;
 use super::library::{self, Library};
+use super::lifecycle::REVISIONS_MAX;
 use super::notes::LEARNT_MAX;
 
 /// Bytes of an archive, and of all that is in it.

@@ -325,7 +325,11 @@ pub(super) fn learnt(from: &Connection, number: i64) -> rusqlite::Result<Vec<Str
     all(from, text, [number], |row| row.get(0))
 }
 
-pub(super) fn keep_step(tx: &Transaction<'_>, number: i64, step: &ArticleStep) -> rusqlite::Result<()> {
+pub(super) fn keep_step(
+    tx: &Transaction<'_>,
+    number: i64,
+    step: &ArticleStep,
+) -> rusqlite::Result<()> {
     tx.run(
         "INSERT INTO article_step VALUES (NULL, ?1, ?2, ?3, ?4, ?5, ?6)",
         (number, step.revision, step.at, &step.by, &step.what, &step.text),

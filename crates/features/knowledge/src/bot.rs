@@ -9,9 +9,9 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_store::search::{Key, Search};
-use tandem_store::{Failure, Subject as _, Transaction, all, words};
+use tandem_store::{Failure, Rules as _, Transaction, all, words};
 
-use super::search::{Found, CHARACTERS_MAX, Shelves, has_word, head, of_index, words_of};
+use super::search::{CHARACTERS_MAX, Found, Shelves, has_word, head, of_index, words_of};
 use super::{Knowledge, notes, terms};
 
 /// Articles that are offered.

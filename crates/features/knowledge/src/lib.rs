@@ -7,12 +7,14 @@
 pub mod archive;
 pub mod article;
 pub mod bot;
-mod lifecycle;
 pub mod command;
-pub mod reports;
-pub mod query;
+mod feature;
+mod http;
 pub mod library;
+mod lifecycle;
 mod notes;
+pub mod query;
+pub mod reports;
 mod rights;
 pub mod samples;
 mod search;

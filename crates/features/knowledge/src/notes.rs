@@ -12,8 +12,10 @@ use tandem_store::events::Audience;
 use tandem_store::{Failure, Transaction, all, json, of_json, refuse, words};
 
 use super::article::{self, PHRASE_CHARACTERS_MAX, line};
+use super::command::{
+    BotVerdict, KnowledgeDeed, KnowledgeNote, KnowledgeResult, KnowledgeSuggestion, KnowledgeTopic,
+};
 use super::lifecycle::seen;
-use super::command::{BotVerdict, KnowledgeDeed, KnowledgeNote, KnowledgeResult, KnowledgeSuggestion, KnowledgeTopic};
 use super::rights::Person;
 use super::terms;
 
@@ -189,7 +191,10 @@ pub(super) fn propose(
     )
 }
 
-pub(super) fn judge(tx: &Transaction<'_>, verdict: &BotVerdict) -> Result<KnowledgeResult, Failure> {
+pub(super) fn judge(
+    tx: &Transaction<'_>,
+    verdict: &BotVerdict,
+) -> Result<KnowledgeResult, Failure> {
     let (who, number) = (Person::of(tx)?, verdict.article);
     let (library, mut article) = seen(tx, who, number)?;
     if !who.is_in(&library.approvers) {
@@ -247,10 +252,13 @@ pub(super) fn suggest(
     keep(tx, &feedback, "suggest", &audience)
 }
 
-pub(super) fn answer(tx: &Transaction<'_>, number: i64, text: &str) -> Result<KnowledgeResult, Failure> {
+pub(super) fn answer(
+    tx: &Transaction<'_>,
+    number: i64,
+    text: &str,
+) -> Result<KnowledgeResult, Failure> {
     let (who, found) = (Person::of(tx)?, "SELECT body FROM article_feedback WHERE number = ?1");
-    let found: Option<KnowledgeFeedback> =
-        all(tx.db, found, [number], |of| of_json(of, 0))?.pop();
+    let found: Option<KnowledgeFeedback> = all(tx.db, found, [number], |of| of_json(of, 0))?.pop();
     let Some(mut feedback) = found else {
         return refuse(ErrorCode::NotFound, format!("there is no suggestion {number}"));
     };

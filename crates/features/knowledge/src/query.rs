@@ -5,9 +5,9 @@ use rusqlite::{Connection, params_from_iter};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_protocol::words::{Role, word};
-use tandem_store::sql::Conditions;
 use tandem_store::files::{self, StoredFile};
 use tandem_store::search::Search;
+use tandem_store::sql::Conditions;
 use tandem_store::{all, of_json, words};
 
 use super::article::{

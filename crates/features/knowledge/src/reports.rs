@@ -9,9 +9,9 @@ use serde::{Deserialize, Serialize};
 use tandem_protocol::words::Role;
 use tandem_store::{all, of_json};
 
-use super::query::{ArticleTray, ArticlesQuery, Viewer, CONFIRMED};
 pub use super::notes::KnowledgeFeedback;
 use super::notes::{COUNTED_DAYS, DAY_MS};
+use super::query::{ArticleTray, ArticlesQuery, CONFIRMED, Viewer};
 
 /// Rows of each list of the figures.
 const ROWS: usize = 50;

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use rusqlite::types::Value;
 use rusqlite::{Connection, params_from_iter};
 use tandem_store::search::{Key, View, Weighed};
-use tandem_store::{Document, Subject as _, all, json, of_json, words};
+use tandem_store::{Document, Rules as _, all, json, of_json, words};
 
 use super::{Knowledge, terms};
 

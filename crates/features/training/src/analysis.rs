@@ -8,9 +8,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_store::of_json;
 
+use super::attempt::{self, Sitting};
 use super::command::SittingAnswer;
 use super::question::ExamQuestion;
-use super::attempt::{self, Sitting};
 
 /// The results of an exam.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]

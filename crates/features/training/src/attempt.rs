@@ -11,10 +11,10 @@ use tandem_store::events::Audience;
 use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
 
 use super::command::{SittingAnswer, SittingMark};
+use super::items::{Exam, LearningPlan};
 use super::paper::{self, Place};
 use super::question::{ExamQuestionKind, TEXT_MAX, is_in_halves};
 use super::setup::{every, one};
-use super::items::{Exam, LearningPlan};
 use super::trainee::{TraineeExam, TraineeHindrance};
 use super::{certificate, fits, needs, of_word};
 

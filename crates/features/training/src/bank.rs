@@ -11,10 +11,10 @@ use tandem_store::events::Audience;
 use tandem_store::{Failure, Transaction, all, files, json, refuse};
 
 use super::command::{LearningResult, Line};
+use super::items::{Exam, ExamBank, ExamPart, Kept};
 use super::needs;
 use super::question::ExamQuestion;
 use super::setup::{every, find, is_seen, kept, one};
-use super::items::{Exam, ExamBank, ExamPart, Kept};
 
 /// Questions of a bank.
 pub const QUESTIONS_MAX: usize = 10_000;
@@ -75,7 +75,11 @@ pub(super) fn remove(tx: &Transaction<'_>, bank: i64, number: i64) -> Result<i64
     Ok(number)
 }
 
-pub(super) fn import(tx: &Transaction<'_>, bank: i64, file: &str) -> Result<LearningResult, Failure> {
+pub(super) fn import(
+    tx: &Transaction<'_>,
+    bank: i64,
+    file: &str,
+) -> Result<LearningResult, Failure> {
     let content = files::content(tx.db, file)?;
     let Some(lines) = content.and_then(|(_, of)| serde_json::from_slice(&of).ok()) else {
         return refuse(ErrorCode::NotFound, "the file is not there any more: send it again");
@@ -124,10 +128,7 @@ fn write(
     number: Option<i64>,
     question: &ExamQuestion,
 ) -> rusqlite::Result<i64> {
-    tx.run(
-        "UPDATE exam_question SET bank = NULL WHERE bank = ?1 AND number = ?2",
-        (bank, number),
-    )?;
+    tx.run("UPDATE exam_question SET bank = NULL WHERE bank = ?1 AND number = ?2", (bank, number))?;
     tx.run(
         "INSERT INTO exam_question SELECT next, coalesce(?1, next), ?2, ?3, ?4
          FROM (SELECT coalesce(max(revision), 0) + 1 AS next FROM exam_question)",

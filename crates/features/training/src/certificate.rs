@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 use tandem_protocol::error::ErrorCode;
 use tandem_store::{Failure, Transaction, all, of_json, refuse};
 
-use super::question::TEXT_MAX;
 use super::attempt::{Sitting, tell};
 use super::items::Exam;
+use super::question::TEXT_MAX;
 use super::{DAY_MS, fits, needs, of_word};
 
 /// The kind of its deadline, which is about its sitting.

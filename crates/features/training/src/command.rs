@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::items::LearningThing;
 use super::question::ExamQuestion;
 use super::samples::LearningSamples;
-use super::items::LearningThing;
 
 /// An entry of the log.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -108,7 +108,7 @@ impl LearningAct {
         )
     }
 
-    pub(super) fn noted(&self) -> (&'static str, i64) {
+    pub(super) fn describe(&self) -> (&'static str, i64) {
         match self {
             Self::Save { number, .. } => ("save", number.unwrap_or_default()),
             Self::Remove { number } => ("remove", *number),

@@ -6,18 +6,20 @@
 
 pub mod analysis;
 mod articles;
+pub mod attempt;
 pub mod bank;
 pub mod certificate;
 pub mod command;
+mod feature;
+mod http;
+pub mod items;
 pub mod paper;
 pub mod question;
 pub mod samples;
 pub mod setup;
 pub mod sheets;
-pub mod attempt;
 #[cfg(test)]
 mod tests;
-pub mod items;
 pub mod trainee;
 
 use tandem_center::directory::Role;
@@ -26,7 +28,7 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_store::{Failure, Rules, Transaction, refuse};
 
 pub use self::certificate::certified;
-use self::command::{LearningAct, TrainingCommand, LearningResult};
+use self::command::{LearningAct, LearningResult, TrainingCommand};
 
 const DAY_MS: i64 = 86_400_000;
 
@@ -82,7 +84,11 @@ impl Rules for Learning {
     }
 }
 
-fn apply(tx: &Transaction<'_>, (person, role): (&str, Role), act: LearningAct) -> Result<i64, Failure> {
+fn apply(
+    tx: &Transaction<'_>,
+    (person, role): (&str, Role),
+    act: LearningAct,
+) -> Result<i64, Failure> {
     match act {
         LearningAct::Save { number, version, thing } => setup::save(tx, (number, version), thing),
         LearningAct::Remove { number } => setup::remove(tx, number),

@@ -11,11 +11,11 @@ use serde::{Deserialize, Serialize};
 use tandem_protocol::words::Role;
 use tandem_store::{Transaction, all, json, of_json};
 
+use super::attempt::{self, Sitting};
 use super::certificate::{self, Certificate};
 use super::command::SittingAnswer;
-use super::question::{ExamQuestion, ExamQuestionKind};
-use super::attempt::{self, Sitting};
 use super::items::{CourseStep, Exam};
+use super::question::{ExamQuestion, ExamQuestionKind};
 use super::{articles, bank};
 
 /// A sitting with its paper.

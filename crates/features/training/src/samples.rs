@@ -10,8 +10,8 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
 use tandem_store::{Failure, Transaction, all, of_json, refuse};
 
-use super::question::{ExamQuestion, ExamQuestionKind};
 use super::items::{Course, CourseStep, Exam, ExamBank, ExamPart, LearningPlan, LearningThing};
+use super::question::{ExamQuestion, ExamQuestionKind};
 use super::{DAY_MS, bank, setup, sheets};
 
 /// What the exam draws. No texts, so that a newcomer has a result without a trainer.

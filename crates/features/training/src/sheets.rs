@@ -7,18 +7,18 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
-use tandem_store::sheets::escape::plain;
 use tandem_store::refuse;
-use tandem_store::words::narrow;
 use tandem_store::sheets::digits::counted;
+use tandem_store::sheets::escape::plain;
 use tandem_store::sheets::sheet::{self, Row, Rows, SheetError};
 use tandem_store::sheets::workbook;
+use tandem_store::words::narrow;
 
 use super::bank::QUESTIONS_MAX;
 use super::command::Line;
+use super::items::Kept;
 use super::needs;
 use super::question::{ExamQuestion, ExamQuestionKind, OPTIONS_MAX, letter};
-use super::items::Kept;
 
 /// Rows among which the headings are: above them stand titles.
 const TITLES_MAX: usize = 20;

@@ -12,10 +12,10 @@ use tandem_protocol::words::Role;
 use tandem_store::all;
 
 use super::DAY_MS;
-use super::certificate::{self, Certificate, CertificateState};
-use super::setup::{courses, every};
 use super::attempt::{self, Sitting, SittingState};
+use super::certificate::{self, Certificate, CertificateState};
 use super::items::{Course, Exam, Kept, LearningPlan};
+use super::setup::{courses, every};
 
 /// So long before a certificate expires its exam may be sat again, so that no calls are missed in between.
 const RENEWAL_MS: i64 = 30 * DAY_MS;

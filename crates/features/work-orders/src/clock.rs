@@ -9,7 +9,11 @@ use super::order;
 use super::setup::Setup;
 use super::work::{FORGET, Step, Work};
 
-pub(super) fn set_up(tx: &Transaction<'_>, setup: &Setup, seen: i64) -> Result<OrderResult, Failure> {
+pub(super) fn set_up(
+    tx: &Transaction<'_>,
+    setup: &Setup,
+    seen: i64,
+) -> Result<OrderResult, Failure> {
     let (version, before) = Setup::latest(tx.db)?;
     if seen < version || before == *setup {
         return Ok(OrderResult::default());

@@ -5,25 +5,28 @@
 //! state, `opening` and `actions` are what people do, `merge` merges and splits, `clock` what time does, `partners`
 //! what partners do, `routing` what queues do. [`query`], [`reports`], [`sheets`] and [`audit`] only read.
 
+mod actions;
 pub mod audit;
 mod clock;
-mod lifecycle;
-pub mod due;
 pub mod command;
-mod partners;
-mod merge;
+pub mod due;
+mod feature;
 mod fields;
-pub mod reports;
-pub mod query;
+mod http;
+mod lifecycle;
+mod merge;
 mod opening;
 pub mod order;
-mod routing;
+mod partners;
+pub mod query;
+pub mod reports;
 mod rights;
+mod routing;
 pub mod setup;
 pub mod sheets;
+mod step;
 #[cfg(test)]
 mod tests;
-mod actions;
 mod work;
 
 use rusqlite::Connection;

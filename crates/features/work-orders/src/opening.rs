@@ -10,9 +10,11 @@ use tandem_protocol::words::word;
 use tandem_settings::config::orders::{Holds, Occasion, OrderCheck, OrderField, OrderType, Verb};
 use tandem_store::{Failure, refuse};
 
-use super::lifecycle::sender;
 use super::command::{NewOrder, OrderResult};
-use super::fields::{self, NAME_CHARACTERS_MAX, TEXT_CHARACTERS_MAX, VALUE_CHARACTERS_MAX, label, tidy};
+use super::fields::{
+    self, NAME_CHARACTERS_MAX, TEXT_CHARACTERS_MAX, VALUE_CHARACTERS_MAX, label, tidy,
+};
+use super::lifecycle::sender;
 use super::order::{self, Attachment, Ending, OrderState, Reporter, WorkOrder};
 use super::rights::offices;
 use super::setup::is_called;
@@ -238,8 +240,10 @@ fn reporter(of: &Reporter) -> Result<Reporter, ErrorBody> {
     }
     let mut context = BTreeMap::new();
     for (name, value) in &of.context {
-        context
-            .insert(tidy("a name", name, NAME_CHARACTERS_MAX)?, tidy(name, value, VALUE_CHARACTERS_MAX)?);
+        context.insert(
+            tidy("a name", name, NAME_CHARACTERS_MAX)?,
+            tidy(name, value, VALUE_CHARACTERS_MAX)?,
+        );
     }
     Ok(Reporter {
         name: short("the name", of.name.as_deref())?,

@@ -135,8 +135,8 @@ impl Work<'_> {
     }
 
     pub(super) fn import(&self, partner: Option<&str>, file: &str) -> Result<OrderResult, Failure> {
-        let lines = files::content(self.tx.db, file)?
-            .and_then(|(_, of)| serde_json::from_slice(&of).ok());
+        let lines =
+            files::content(self.tx.db, file)?.and_then(|(_, of)| serde_json::from_slice(&of).ok());
         let lines: Vec<Line> =
             lines.ok_or_else(|| ErrorBody::not_found("the file did not arrive whole"))?;
         let (mut all, mut wrong) = (OrderResult::default(), Vec::new());

@@ -13,10 +13,10 @@ use tandem_store::outbox::{self, LetterView};
 use tandem_store::search::{Question, Search};
 use tandem_store::{all, json, of_json, words};
 
+use super::actions::needs_words;
 use super::order::{self, Reporter, SUBJECT, WorkOrder};
 use super::rights::{Person, fits, next_stages};
 use super::setup::Setup;
-use super::actions::needs_words;
 
 /// Steps of a history that are shown: the latest.
 const STEPS_MAX: i64 = 1_000;

@@ -48,8 +48,7 @@ pub(super) fn looked_at(tx: &Transaction<'_>, number: i64) -> rusqlite::Result<(
     let Some((ask, Some(holder))) = tasks::asked(tx.db, TaskId::Order(number))? else {
         return Ok(());
     };
-    let Some(agent) = AgentId::parse(&holder).ok().filter(|_| tx.person() == Some(&holder))
-    else {
+    let Some(agent) = AgentId::parse(&holder).ok().filter(|_| tx.person() == Some(&holder)) else {
         return Ok(());
     };
     tx.request_routing(TaskId::Order(number), Some(&Ask { whom: Whom::Held(agent), ..ask }))

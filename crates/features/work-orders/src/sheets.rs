@@ -9,12 +9,12 @@ use jiff::tz::TimeZone;
 use serde_json::Value;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
-use tandem_store::sheets::escape::plain;
 use tandem_store::files::StoredFile;
-use tandem_store::{json, refuse};
 use tandem_store::sheets::digits::counted;
+use tandem_store::sheets::escape::plain;
 use tandem_store::sheets::sheet::{self, Row, Rows, SheetError};
 use tandem_store::sheets::workbook;
+use tandem_store::{json, refuse};
 
 use super::command::{Line, NewOrder, PartnerMessage};
 use super::order::{Reporter, WorkOrder};

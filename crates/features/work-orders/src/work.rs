@@ -9,16 +9,16 @@ use std::rc::Rc;
 
 use rusqlite::params;
 use serde_json::json;
+use tandem_conversations::command::NewNotice;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
 use tandem_settings::config::orders::{Holds, Occasion, Office, OrderNotice, OrderType};
 use tandem_settings::config::types::Count;
-use tandem_conversations::command::NewNotice;
 use tandem_store::events::Audience;
 use tandem_store::{Failure, Transaction};
 
-use super::due::{Due, Workdays};
 use super::command::{OrderResult, PartnerMessage};
+use super::due::{Due, Workdays};
 use super::order::{self, Extension, MERGED, OrderState, WorkOrder};
 use super::rights::Person;
 use super::setup::Setup;
@@ -279,8 +279,11 @@ impl<'a> Work<'a> {
             ..NewNotice::default()
         };
         let who = &order.reporter;
-        let why =
-            tandem_conversations::notify(self.tx, (who.phone.as_deref(), who.email.as_deref()), new)?;
+        let why = tandem_conversations::notify(
+            self.tx,
+            (who.phone.as_deref(), who.email.as_deref()),
+            new,
+        )?;
         why.map_or(Ok(()), |why| self.step(order.number, "undelivered", &word(&notice.on), &why))
     }
 

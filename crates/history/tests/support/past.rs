@@ -19,9 +19,9 @@ use tandem_cluster::records::{Records, Rows};
 use tandem_conversations::Conversations;
 use tandem_customers::command::{Channel, Contact, Customer, Edit, Reading};
 use tandem_customers::rows::Customers;
-use tandem_work_orders::Orders;
+use tandem_records::{Row, Sink};
 use tandem_store::record;
-use tandem_records::{CallRecords, Row};
+use tandem_work_orders::Orders;
 
 const NOON: u64 = 1_763_985_600_000;
 
@@ -35,7 +35,17 @@ pub(crate) struct Past {
 impl Past {
     pub(crate) fn new(folder: &Path, nodes: usize) -> Self {
         let files: Vec<_> = (1..=nodes).map(|id| folder.join(format!("{id}.sqlite"))).collect();
-        let open = |file: &PathBuf| Records::open(file, Box::new(CallRecords)).unwrap();
+        let open = |file: &PathBuf| {
+            Records::open(
+                file,
+                Box::new(Sink::new(tandem_store::Catalog::of(&[
+                    &Customers,
+                    &Orders,
+                    &Conversations,
+                ]))),
+            )
+            .unwrap()
+        };
         let records = files.iter().map(open).collect();
         Self { files, records, at: 0 }
     }

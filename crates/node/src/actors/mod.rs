@@ -18,3 +18,4 @@ pub mod sip_transport;
 pub mod supervisor;
 mod version;
 mod witness;
+pub mod worker;

@@ -12,13 +12,17 @@ use std::time::{Duration, Instant};
 use ractor::{Actor, ActorId, ActorProcessingErr, ActorRef, SupervisionEvent};
 use tandem_center::{AgentId, CallId, Cause, QueueId, Seen};
 
-use super::{agent, call, homes, queue, registrar, replica, sip_transport};
+use super::{agent, call, homes, queue, registrar, replica, sip_transport, worker};
 use crate::node::Node;
+use crate::workers;
 
 /// Deaths of one actor within [`RESTARTS_WITHIN`] after which it is given up. A fault that does
 /// not go away by rebuilding would otherwise take a core.
 const RESTARTS_MAX: usize = 5;
 const RESTARTS_WITHIN: Duration = Duration::from_secs(10);
+
+/// What a worker waits before it starts again, for each earlier death within [`RESTARTS_WITHIN`].
+const WORKER_PAUSE: Duration = Duration::from_secs(1);
 
 /// What an actor serves.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -37,6 +41,8 @@ pub enum Serves {
     Queue(QueueId),
     /// An agent.
     Agent(AgentId),
+    /// A background loop, by its name.
+    Worker(&'static str),
 }
 
 impl Serves {
@@ -50,6 +56,7 @@ impl Serves {
             Self::Call(_) => "call",
             Self::Queue(_) => "queue",
             Self::Agent(_) => "agent",
+            Self::Worker(name) => name,
         }
     }
 }
@@ -69,6 +76,7 @@ struct Running {
     homes: Option<ActorRef<homes::Message>>,
     queues: HashMap<QueueId, ActorRef<queue::Message>>,
     agents: HashMap<AgentId, ActorRef<agent::Message>>,
+    workers: HashMap<&'static str, ActorRef<worker::Message>>,
     /// What each actor serves, calls excepted: those are in the router.
     serves: HashMap<ActorId, Serves>,
 }
@@ -146,6 +154,10 @@ impl Actors {
                 .agents
                 .get(agent)
                 .map(|actor| drop(actor.send_message(agent::Message::Panic))),
+            Serves::Worker(name) => running
+                .workers
+                .get(name)
+                .map(|actor| drop(actor.send_message(worker::Message::Panic))),
         }
         .is_some()
     }
@@ -161,6 +173,20 @@ impl Actors {
         });
         if let Err(error) = started {
             tracing::error!(call = %id, %error, "the call's actor does not start");
+        }
+    }
+
+    /// Starts the actor of a background loop.
+    pub(crate) fn start_worker(&self, node: &Arc<Node>, name: &'static str, pause: Duration) {
+        let Some(supervisor) = self.supervisor.get() else { return };
+        let Some(worker) = workers::all(node).into_iter().find(|of| of.name == name) else {
+            return;
+        };
+        let arguments = worker::Arguments { node: Arc::clone(node), worker, pause };
+        let mut running = self.running();
+        if let Some(actor) = spawn(worker::WorkerActor, arguments, supervisor.get_cell()) {
+            running.serves.insert(actor.get_id(), Serves::Worker(name));
+            running.workers.insert(name, actor);
         }
     }
 
@@ -196,7 +222,7 @@ impl Actors {
                 running.homes = Some(actor);
                 id
             }),
-            Serves::Call(_) => None,
+            Serves::Call(_) | Serves::Worker(_) => None,
             Serves::Queue(queue) => {
                 spawn(queue::QueueActor, (node, queue.clone()), cell).map(|actor| {
                     let id = actor.get_id();
@@ -328,6 +354,9 @@ impl State {
         let deaths = self.deaths.iter().filter(|(dead, _)| *dead == what).count();
         if let Serves::Call(call) = what {
             self.restart_call(call, died, deaths);
+        } else if let Serves::Worker(name) = what {
+            // Calls do not need it, so it never ends the node. It only takes longer to come back.
+            self.node.actors.start_worker(&self.node, name, WORKER_PAUSE * (deaths as u32 - 1));
         } else if deaths > RESTARTS_MAX {
             tracing::error!(?what, "given up; restart the node");
             std::process::exit(4);

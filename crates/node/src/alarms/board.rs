@@ -21,14 +21,14 @@ const KNOWN_MAX: usize = 4_096;
 
 /// Something that is so now.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Condition {
-    pub(super) kind: Kind,
+pub struct Condition {
+    pub kind: Kind,
     /// The node that it is about, if not this one.
-    pub(super) about: Option<u64>,
+    pub about: Option<u64>,
     /// In words.
-    pub(super) detail: String,
+    pub detail: String,
     /// What is the same at every node that sees this, and different the next time.
-    pub(super) mark: Option<u64>,
+    pub mark: Option<u64>,
 }
 
 impl Condition {

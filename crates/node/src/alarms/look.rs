@@ -62,8 +62,8 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
         return Vec::new();
     }
     let mut found = of_the_cluster(node);
-    found.extend(part_in_the_cluster(node).into_iter().chain(of_subjects(node)));
-    found.extend(failing_channels(node).chain(of_clocks(node)));
+    found.extend(part_in_the_cluster(node).into_iter().chain(of_rows(node)));
+    found.extend(of_features(node).chain(of_clocks(node)));
     let own = |kind, detail: String| Condition { kind, about: None, detail, mark: None };
     if node.has_no_room() {
         let free = node.metrics.disk_free_bytes.get() >> 20;
@@ -128,25 +128,15 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
     found
 }
 
-fn failing_channels(node: &Node) -> impl Iterator<Item = Condition> {
-    node.failing_channels().into_iter().map(|(mark, node, detail)| Condition {
-        kind: Kind::ChannelFailing,
-        about: Some(node),
-        detail,
-        mark: Some(mark),
-    })
+fn of_features(node: &Node) -> impl Iterator<Item = Condition> {
+    node.features.services.iter().flat_map(|service| service.alarms(node))
 }
 
-fn of_subjects(node: &Node) -> impl Iterator<Item = Condition> {
-    let troubles =
-        node.clerk.troubles.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone();
-    let damage = node.clerk.records.damage().map(|detail| (Kind::RecordsDamaged, detail));
-    let model =
-        node.clerk.model_error.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone();
-    // Only the node that runs the jobs asks it, and so learns that it works again.
-    let model = model.filter(|_| node.is_job_leader());
-    let model = model.map(|why| (Kind::PartnerUnreached, format!("the language model: {why}")));
-    troubles.into_iter().chain(damage).chain(model).map(|(kind, detail)| Condition {
+fn of_rows(node: &Node) -> impl Iterator<Item = Condition> {
+    let problems =
+        node.features.problems.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone();
+    let damage = node.records.damage().map(|detail| (Kind::RecordsDamaged, detail));
+    problems.into_iter().chain(damage).map(|(kind, detail)| Condition {
         kind,
         about: None,
         detail,

@@ -13,6 +13,6 @@ mod standing;
 mod watch;
 mod webhook;
 
+pub use board::Condition;
 pub use standing::Alarms;
-pub(crate) use standing::Troubles;
 pub use watch::watch;

@@ -1,10 +1,10 @@
-//! What stands at this node, and what the clerk has found for the next look.
+//! What stands at this node.
 //!
 //! Only keeps and tells: what is raised or cleared is the board's business.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use tandem_protocol::alarm::{Alarm, Kind};
+use tandem_protocol::alarm::Alarm;
 use tokio::sync::watch as changes;
 
 /// What stands at this node, for everybody who asks.
@@ -38,6 +38,3 @@ impl Alarms {
         self.changed.send_modify(|changes| *changes += 1);
     }
 }
-
-/// What is to be alarmed of the subjects of the records.
-pub(crate) type Troubles = Mutex<Vec<(Kind, String)>>;

@@ -19,7 +19,7 @@ impl Node {
 
     /// Flows on the disk have changed.
     pub fn take_files(&self, directory: Directory) {
-        let own = OwnFiles::new(&self.config, directory);
+        let own = OwnFiles::new(&self.config, directory, &self.features);
         *self.files.lock().unwrap_or_else(PoisonError::into_inner) = own;
     }
 

@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use tandem_center::record::Period;
 use tandem_center::{Command, Millis, Reply};
-use tandem_store::Reader;
 use tandem_records::retention::{bytes_used, first_part};
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::sections::Records;
+use tandem_store::Reader;
 
 use super::{LOOK_EVERY, STEP_EVERY, TOUR_EVERY};
 use crate::node::Node;
@@ -65,7 +65,9 @@ async fn step(node: &Node, from: Millis) -> anyhow::Result<Option<Millis>> {
     if before <= from {
         return Ok(None);
     }
-    let (period, has_any) = reader.ask(move |of| first_part(of, Period { from, before })).await?;
+    let catalog = node.features.catalog.clone();
+    let (period, has_any) =
+        reader.ask(move |of| first_part(of, &catalog, Period { from, before })).await?;
     if has_any {
         let due = period.before.plus_ms(kept_ms);
         let answer = node.propose(&Command::Expire { period, due }).await?;

@@ -6,9 +6,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_conversations::delivery::errand;
-use tandem_store::outbox::{self, DeliveryStatus, OutboundDelivery, Outbox, OutboxCommand, DeliveryAttempt};
 use tandem_settings::config::orders::Partner;
+use tandem_store::outbox::{
+    self, DeliveryAttempt, DeliveryStatus, OutboundDelivery, Outbox, OutboxCommand,
+};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout_at};
@@ -17,7 +18,7 @@ use crate::node::Node;
 use crate::webhook::{Receiver, is_signed};
 
 /// How long a partner may take. A third of the lease, so that there is time to say what came of it.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 const LEASE: Duration = Duration::from_millis(outbox::LEASE_MS as u64);
 
@@ -32,7 +33,7 @@ pub(super) async fn send(node: Arc<Node>) -> anyhow::Result<bool> {
     let mut has_taken = false;
     loop {
         let mut places = UNDER_WAY.acquire_many(outbox::AT_ONCE as u32).await?;
-        let taken = node.enter::<Outbox>(&OutboxCommand::Take).await?;
+        let taken = node.execute::<Outbox>(&OutboxCommand::Take).await?;
         let (count, sender) = (taken.len(), Arc::clone(&node));
         let Some(places) = places.split(count).filter(|_| count > 0) else { return Ok(has_taken) };
         tokio::spawn(async move { send_taken(&sender, taken, places).await });
@@ -45,16 +46,20 @@ pub(super) async fn send(node: Arc<Node>) -> anyhow::Result<bool> {
 }
 
 /// Of letters that cannot be read, and of one whose sending panics, nobody knows, which the end of their lease says.
-async fn send_taken(node: &Arc<Node>, taken: Vec<DeliveryAttempt>, mut places: SemaphorePermit<'_>) {
-    let letters = node.ask(move |from| outbox::letters(from, &taken)).await;
-    let mut sending = deliver(node, letters.unwrap_or_default());
+async fn send_taken(
+    node: &Arc<Node>,
+    taken: Vec<DeliveryAttempt>,
+    mut places: SemaphorePermit<'_>,
+) {
+    let deliveries = node.ask(move |from| outbox::letters(from, &taken)).await;
+    let mut sending = deliver(node, deliveries.unwrap_or_default());
     while let Some(first) = sending.join_next().await {
-        let (mut fates, then) = (Vec::from_iter(first.ok()), Instant::now() + TOGETHER);
+        let (mut statuses, then) = (Vec::from_iter(first.ok()), Instant::now() + TOGETHER);
         while let Ok(Some(next)) = timeout_at(then, sending.join_next()).await {
-            fates.extend(next.ok());
+            statuses.extend(next.ok());
         }
-        let (report, until) = (OutboxCommand::Report(fates), Instant::now() + LEASE);
-        while node.enter::<Outbox>(&report).await.is_err() && Instant::now() < until {
+        let (report, until) = (OutboxCommand::Report(statuses), Instant::now() + LEASE);
+        while node.execute::<Outbox>(&report).await.is_err() && Instant::now() < until {
             sleep(Duration::from_millis(250)).await;
         }
         // A mail that takes minutes holds only its own place.
@@ -62,18 +67,22 @@ async fn send_taken(node: &Arc<Node>, taken: Vec<DeliveryAttempt>, mut places: S
     }
 }
 
-fn deliver(node: &Arc<Node>, letters: Vec<(DeliveryAttempt, OutboundDelivery)>) -> JoinSet<(DeliveryAttempt, DeliveryStatus)> {
+fn deliver(
+    node: &Arc<Node>,
+    deliveries: Vec<(DeliveryAttempt, OutboundDelivery)>,
+) -> JoinSet<(DeliveryAttempt, DeliveryStatus)> {
     let (mut receivers, mut sending) = (BTreeMap::new(), JoinSet::new());
-    for (of, OutboundDelivery { delivery, partner, body }) in letters {
-        if let Some(errand) = errand(&partner, &body) {
-            let node = Arc::clone(node);
-            sending
-                .spawn(async move { (of, tandem_conversations::workers::deliveries::run(node, errand, of, delivery).await) });
+    for (of, outbound) in deliveries {
+        let services = &node.features.services;
+        if let Some(own) = services.iter().find_map(|service| service.deliver(node, of, &outbound))
+        {
+            sending.spawn(async move { (of, own.await) });
             continue;
         }
+        let OutboundDelivery { delivery, partner, body } = outbound;
         let receiver = receivers.entry(partner).or_insert_with_key(|id| {
             let partner = node.partner(id)?;
-            Receiver::new(&partner.webhook?, partner.secret, PATIENCE).ok()
+            Receiver::new(&partner.webhook?, partner.secret, TIMEOUT).ok()
         });
         let receiver = receiver.clone();
         sending.spawn(async move {

@@ -3,12 +3,13 @@
 //! They reach the records a moment after the start. Until then requests for them would be refused as
 //! unknown, so the node is not ready. Only watches: the node that runs the jobs proposes them.
 
-use std::sync::{Arc, Weak};
+use std::sync::Weak;
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep};
 
-use super::Clerk;
+use super::setup;
+use crate::features::Features;
 use crate::node::Node;
 
 /// How long the node waits, from when it may act for the cluster. Then it is ready without them, because
@@ -32,19 +33,14 @@ pub enum Preparation {
     Done,
 }
 
-impl Clerk {
+impl Features {
     /// How far the channels and order types are.
     pub fn preparation(&self) -> Preparation {
         *self.preparation.borrow()
     }
 }
 
-pub(super) fn start(node: &Arc<Node>) {
-    node.clerk.preparation.send_replace(Preparation::Waiting);
-    tokio::spawn(watch(Arc::downgrade(node)));
-}
-
-async fn watch(node: Weak<Node>) {
+pub(super) async fn watch(node: Weak<Node>) {
     let (mut since, mut pause) = (None, LOOK_EVERY);
     loop {
         sleep(pause).await;
@@ -52,12 +48,15 @@ async fn watch(node: Weak<Node>) {
         if !node.lease.has_held() {
             continue;
         }
-        if is_set_up(&node).await {
-            node.clerk.preparation.send_replace(Preparation::Done);
+        if setup::missing(&node)
+            .await
+            .is_ok_and(|missing| missing.is_some_and(|all| all.is_empty()))
+        {
+            node.features.preparation.send_replace(Preparation::Done);
             return;
         }
         if since.get_or_insert_with(Instant::now).elapsed() >= WAIT_MAX
-            && node.clerk.preparation.send_replace(Preparation::Overdue) == Preparation::Waiting
+            && node.features.preparation.send_replace(Preparation::Overdue) == Preparation::Waiting
         {
             tracing::warn!(
                 "the channels and order types of this node's configuration are not in force"
@@ -65,22 +64,4 @@ async fn watch(node: Weak<Node>) {
             pause = LOOK_LATE_EVERY;
         }
     }
-}
-
-async fn is_set_up(node: &Node) -> bool {
-    let (revision, directory) = node.replica.read_local(|machine| {
-        let center = machine.center();
-        (center.published().revision, Arc::clone(center.directory()))
-    });
-    let in_force = node.in_force();
-    if in_force.revision != revision {
-        return false;
-    }
-    let stored = node.clerk.records.ask(|from| {
-        Ok((tandem_work_orders::setup::Setup::latest(from)?.1, tandem_conversations::setup::Setup::latest(from)?))
-    });
-    stored.await.is_ok_and(|(orders, channels)| {
-        orders == tandem_work_orders::setup::Setup::of(&in_force.config, &directory)
-            && channels == tandem_conversations::setup::Setup::of(&in_force.config, &directory)
-    })
 }

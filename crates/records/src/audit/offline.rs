@@ -10,6 +10,7 @@ use anyhow::{Context as _, bail};
 use tandem_center::audit::Ledger;
 use tandem_center::{CallId, Center, Command, Index, Millis, Outcome};
 use tandem_cluster::replay::Replay;
+use tandem_store::Catalog;
 use tandem_store::Reader;
 
 use super::report::{Finding, Report};
@@ -54,7 +55,7 @@ struct Replayed {
 ///
 /// # Errors
 /// There is no evidence, or it cannot be read.
-pub fn audit(data: &Path) -> anyhow::Result<Report> {
+pub fn audit(data: &Path, catalog: &Catalog) -> anyhow::Result<Report> {
     let places = Places::of(data);
     // In this order what is younger is read later, should the node be running.
     let wire = match Wire::read(&places.journal) {
@@ -68,7 +69,7 @@ pub fn audit(data: &Path) -> anyhow::Result<Report> {
     let Replayed { center, ledger, marked, last, notes } = replay(&places, Some(&records))?;
     let node = wire.as_ref().map_or(0, |wire| wire.node);
     let case = Case { node, center: &center, ledger: Some(ledger), wire, marked };
-    let answer = rows::read(&mut records, &case.question()).with_context(unreadable)?;
+    let answer = rows::read(&mut records, catalog, &case.question()).with_context(unreadable)?;
     let mut report = case.judge(answer);
     if ahead > last {
         let finding =
@@ -85,7 +86,7 @@ pub fn audit(data: &Path) -> anyhow::Result<Report> {
 /// The evidence cannot be read.
 pub fn story(data: &Path, call: CallId) -> anyhow::Result<Option<Story>> {
     let places = Places::of(data);
-    let ended = Reader::new(&places.records).ended(call)?;
+    let ended = crate::ended(&Reader::new(&places.records).connect()?, call)?;
     if let Some((cdr, Some(ended))) = ended {
         return Ok(Some(Story::of_ended(&cdr, &ended.timeline)));
     }

@@ -7,6 +7,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use tandem_center::Center;
+use tandem_store::Catalog;
 use tandem_store::Reader;
 
 use super::report::Report;
@@ -38,6 +39,7 @@ pub fn audit(
     center: &Center,
     wire: Option<(Wire, u64)>,
     records: &Path,
+    catalog: &Catalog,
 ) -> Result<Report, OnlineError> {
     let mut connection = Reader::new(records).connect()?;
     let marked = Marked::of(center);
@@ -54,7 +56,7 @@ pub fn audit(
     }
     let wire = wire.map(|(wire, at)| wire.until(at));
     let case = Case { node, center, ledger: None, wire, marked };
-    let answer = rows::read(&mut connection, &case.question())?;
+    let answer = rows::read(&mut connection, catalog, &case.question())?;
     let mut report = case.judge(answer);
     report.gaps.push(
         "the log is not applied again while the node runs: audit its data directory for that"

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use rusqlite::{Connection, Row as SqlRow, Transaction};
 use tandem_center::audit::{Row, check_record};
 use tandem_center::{CallId, Cdr, Counts, Index};
+use tandem_store::{Audit, Catalog};
 
 use super::report::{Evidence, Finding};
 use super::wire::{Recorded, is_of};
@@ -62,7 +63,11 @@ pub fn mark(connection: &Connection) -> rusqlite::Result<Index> {
 ///
 /// # Errors
 /// The file cannot be read.
-pub fn read(connection: &mut Connection, ask: &Question<'_>) -> rusqlite::Result<Answer> {
+pub fn read(
+    connection: &mut Connection,
+    catalog: &Catalog,
+    ask: &Question<'_>,
+) -> rusqlite::Result<Answer> {
     let transaction = connection.transaction()?;
     let mut answer = Answer { expired: expired(&transaction)?, ..Answer::default() };
     let mut counted = answer.expired.calls;
@@ -84,8 +89,8 @@ pub fn read(connection: &mut Connection, ask: &Question<'_>) -> rusqlite::Result
         answer.findings.push(Finding::records(None, what));
     }
     beside(&transaction, &mut answer, ask.through)?;
-    for audit in [tandem_work_orders::audit::audit, tandem_conversations::audit::audit] {
-        let (proven, wrong) = audit(&transaction)?;
+    for feature in catalog.features() {
+        let Audit { proven, findings: wrong } = feature.audit(&transaction)?;
         answer.of_subjects.extend(proven);
         answer.findings.extend(wrong.into_iter().map(|what| Finding::records(None, what)));
     }

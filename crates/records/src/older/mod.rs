@@ -7,11 +7,14 @@ use tandem_store::Reader;
 
 use super::schema::{NEWEST, VERSION};
 use super::tests::{cdr, kept};
-use super::{CallRecords, CdrQuery, cdrs};
+use super::{CdrQuery, Sink, cdrs};
 
 /// The tables of each older version, as its program made them.
 const OLDER: [(u32, &str); 3] =
     [(2, include_str!("2.sql")), (3, include_str!("3.sql")), (4, include_str!("4.sql"))];
+
+/// These files have the tables of customers too, which their feature creates at each start.
+const CUSTOMERS: &str = include_str!("../../../features/customers/src/schema.sql");
 
 /// Tables that no version has changed since the second.
 const SINCE_2: [&str; 5] = ["cdr", "segment", "stint", "disposition", "timelines"];
@@ -47,6 +50,7 @@ fn a_file_of_an_older_version_is_converted_with_all_that_is_in_it() {
     };
     let records: Vec<Record> = (1..=4).map(of_call).collect();
     let (_folder, new) = kept(&records);
+    Connection::open(&new).unwrap().execute_batch(CUSTOMERS).unwrap();
     for (older, tables) in OLDER {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("records.sqlite");
@@ -59,7 +63,8 @@ fn a_file_of_an_older_version_is_converted_with_all_that_is_in_it() {
         old.pragma_update(None, "user_version", older).unwrap();
         drop(old);
         for _ in ["converted", "opened again"] {
-            drop(Records::open(&path, Box::new(CallRecords)).unwrap());
+            drop(Records::open(&path, Box::new(Sink::default())).unwrap());
+            Connection::open(&path).unwrap().execute_batch(CUSTOMERS).unwrap();
             let converted = Reader::new(&path).connect().unwrap();
             let fresh = Reader::new(&new).connect().unwrap();
             assert_eq!(version(&converted), VERSION);
@@ -78,7 +83,7 @@ fn records_without_a_known_version_are_refused_and_left_alone() {
     for unknown in [0, 1, NEWEST + 1] {
         let other = Connection::open(&path).unwrap();
         other.pragma_update(None, "user_version", unknown).unwrap();
-        let refused = Records::open(&path, Box::new(CallRecords)).unwrap_err();
+        let refused = Records::open(&path, Box::new(Sink::default())).unwrap_err();
         assert!(refused.to_string().contains(&format!("version {unknown}")), "{refused}");
         assert_eq!(version(&other), unknown);
     }
@@ -90,7 +95,7 @@ fn the_tables_stay_those_of_the_released_build_until_the_cluster_agrees() {
     let (_folder, before) = kept(std::slice::from_ref(&call));
     assert_eq!(version(&Connection::open(before).unwrap()), 5);
     let (_folder, after) = kept(&[call, Record::Agreed { version: 4 }]);
-    drop(Records::open(&after, Box::new(CallRecords)).unwrap());
+    drop(Records::open(&after, Box::new(Sink::default())).unwrap());
     let after = Connection::open(after).unwrap();
     let text = "SELECT group_concat(version || ' from ' || log_index, ', ') FROM agreed";
     let agreed: String = after.query_row(text, [], |row| row.get(0)).unwrap();

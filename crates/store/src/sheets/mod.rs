@@ -3,6 +3,7 @@
 //! Knows nothing of what their columns mean.
 
 pub mod digits;
+pub mod escape;
 pub mod sheet;
 pub mod workbook;
 

@@ -10,6 +10,13 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::record::SegmentKind;
 use tandem_center::{AgentState, Center, Millis};
+use tandem_http::backend::{Freshness, read};
+use tandem_http::commands::require;
+use tandem_http::page::Page;
+use tandem_http::records::{read_zone, reader};
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
+use tandem_http::subscription::reach;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
@@ -23,13 +30,6 @@ use tandem_records::reports;
 use tandem_records::reports::{AgentReport, Interval, QueueReport};
 use tandem_records::staffing;
 use tandem_records::staffing::{Plan, Unplanned};
-use tandem_http::backend::{Freshness, read};
-use tandem_http::commands::require;
-use tandem_http::page::Page;
-use tandem_http::records::{read_zone, reader};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
-use tandem_http::subscription::reach;
 
 /// Which numbers, between which times.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]

@@ -9,20 +9,23 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_center::Center;
+use tandem_http::backend::{Freshness, read};
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::page::Page;
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
+use tandem_http::submit::{recorded, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::words::Role;
 use tandem_settings::config::channels::{Channel, ChannelKind};
 use tokio::time::{Instant, sleep};
-use tandem_http::backend::{Freshness, read};
-use tandem_http::commands::require;
-use tandem_http::submit::{recorded, submit};
-use tandem_http::page::Page;
-use tandem_http::endpoint::{Content, Endpoint, get, post};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
 
+use crate::channel_status::{
+    self, Change, ChannelError, ChannelState, ChannelStatus, ChannelTest, ChannelTestResult,
+    Report, SINCE_VERSION,
+};
 use crate::workers::channels::Channels;
-use crate::channel_status::{self, Change, ChannelError, ChannelState, ChannelStatus, ChannelTest, ChannelTestResult, Report, SINCE_VERSION};
 
 /// How often the records are asked for the result of a test.
 const POLL_EVERY: Duration = Duration::from_millis(100);
@@ -67,7 +70,7 @@ fn account_of(channel: &Channel) -> Option<&str> {
 
 async fn list(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Supervisor)?;
-    let (channels, health) = match api.backend.channels() {
+    let (channels, health) = match api.backend.running().map(Channels) {
         Some(channels) => (channels.all(), channels.health().await?),
         None => Default::default(),
     };
@@ -92,7 +95,7 @@ async fn test(
     id: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Administrator)?;
-    let channel = api.backend.channels().and_then(|channels| channels.configured(&id));
+    let channel = api.backend.running().map(Channels).and_then(|channels| channels.configured(&id));
     let channel =
         channel.ok_or_else(|| ErrorBody::not_found(format!("there is no channel {id}")))?;
     let Some(account) = account_of(&channel) else {

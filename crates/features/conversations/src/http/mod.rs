@@ -3,40 +3,44 @@
 //! Who may do and see what is decided with the rows, by the queues that the directory gives a person. Who opens a conversation or
 //! searches is written down before they are answered.
 
-mod services;
-mod visitors;
+pub(crate) mod channel_status;
+pub(crate) mod services;
+pub(crate) mod visitors;
 
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::task::TaskId;
 use tandem_center::{AgentId, Center, QueueId};
+use tandem_http::backend::{Freshness, read};
+use tandem_http::body::json;
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::page::{Page, rows};
+use tandem_http::records::normalise;
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
+use tandem_http::submit::{EditQuery, done, download, reader, recorded, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_store::Reader;
 use tandem_store::search::Search;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::body::json;
-use tandem_http::commands::require;
-use tandem_http::submit::{EditQuery, done, download, reader, recorded, submit};
-use tandem_http::records::normalise;
-use tandem_http::page::{Page, rows};
-use tandem_http::endpoint::{Content, Endpoint, get, post};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
 
-use crate::conversation::{CALLER, ChannelFigures, Conversation, ConversationDetail, CustomerHistory, InboxSetup, Writer};
-use crate::command::{ConversationAct, ConversationCommand, ConversationResult, ConversationVerb, ConversationsQuery, NewConversation, NewNotice, Reach};
+use crate::command::{
+    ConversationAct, ConversationCommand, ConversationResult, ConversationVerb, ConversationsQuery,
+    NewConversation, NewNotice, Reach,
+};
+use crate::conversation::{
+    CALLER, ChannelFigures, Conversation, ConversationDetail, CustomerHistory, InboxSetup, Writer,
+};
 use crate::query::{Viewer, figures, place};
 use crate::{Conversations, setup};
-pub(super) use self::services::ROUTES as OF_SERVICES;
-pub(super) use self::visitors::{ROUTES as OF_VISITORS, calls, is_public};
 
 /// Bytes of a request: the longest text in Chinese, with all its characters escaped.
 const BODY: (usize, &str) = (256 << 10, "a message");
 
-pub(super) const ROUTES: &[Endpoint] = &[
+pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/conversations", "Lists and finds the conversations that you may see", || {
         web::get().to(list)
     })
@@ -261,8 +265,13 @@ async fn act(
     if let Some(lacking) = read(&*api.backend, Freshness::Local, lacks).await? {
         return Err(ErrorBody::not_found(lacking));
     }
-    enter(&api, &who, query.0, &ConversationCommand::Act { number: number.into_inner(), act, reach })
-        .await
+    enter(
+        &api,
+        &who,
+        query.0,
+        &ConversationCommand::Act { number: number.into_inner(), act, reach },
+    )
+    .await
 }
 
 async fn begin(

@@ -5,19 +5,20 @@ use actix_web::http::{Method, StatusCode};
 use actix_web::{HttpMessage as _, HttpRequest, HttpResponse, web};
 use serde_json::{Map, Value};
 use tandem_channels::Push;
-use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
-use tandem_store::files::StoredFile;
 use tandem_http::body::whole_of;
-use tandem_http::submit::done;
 use tandem_http::endpoint::{Endpoint, get, post};
 use tandem_http::routes::bad_request;
 use tandem_http::shared::Api;
+use tandem_http::submit::done;
+use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_store::files::StoredFile;
 
-use crate::conversation::Writer;
-use crate::command::{ChannelNews, ConversationCommand, Received};
-use crate::{Conversations, check, is_mail_address};
 use super::BODY;
 use super::visitors::{brought, configured, network};
+use crate::command::{ChannelNews, ConversationCommand, Received};
+use crate::conversation::Writer;
+use crate::workers::channels::Channels;
+use crate::{Conversations, check, is_mail_address};
 
 /// Bytes of a service's request: the largest file in Base64.
 const PUSH_BYTES_MAX: usize = 36 << 20;
@@ -52,7 +53,8 @@ async fn pushed(
         headers: headers.collect(),
         body: body.to_vec(),
     };
-    let answer = api.backend.channels().ok_or(Unavailable::Witness)?.pushed(&id, push).await;
+    let answer =
+        api.backend.running().map(Channels).ok_or(Unavailable::Witness)?.pushed(&id, push).await;
     let status = StatusCode::from_u16(answer.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
     Ok(HttpResponse::build(status)
         .content_type(answer.media_type)

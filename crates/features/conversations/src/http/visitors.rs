@@ -11,24 +11,25 @@ use ring::{digest, hmac};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::{AgentId, Center};
-use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
-use tandem_store::files::{FILE_BYTES_MAX, StoredFile};
-use tandem_settings::config::channels::Channel;
-use tokio::time::sleep;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::{Whole, whole_of};
 use tandem_http::client_address::neighbours;
-use tandem_http::submit::{done, download, reader, store};
 use tandem_http::endpoint::{Content, Endpoint, get, post};
 use tandem_http::routes::bad_request;
 use tandem_http::sessions::servers;
 use tandem_http::shared::Api;
+use tandem_http::submit::{done, download, reader, store};
+use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_settings::config::channels::Channel;
+use tandem_store::files::{FILE_BYTES_MAX, StoredFile};
+use tokio::time::sleep;
 
-use crate::Conversations;
-use crate::conversation::{CALLER, ChatView, ConversationState};
-use crate::command::{ChannelNews, ChatPost, ConversationCommand, ConversationResult, Received};
-use crate::query::{file_of_visitor, of_visitor, version};
 use super::{BODY, position};
+use crate::Conversations;
+use crate::command::{ChannelNews, ChatPost, ConversationCommand, ConversationResult, Received};
+use crate::conversation::{CALLER, ChatView, ConversationState};
+use crate::query::{file_of_visitor, of_visitor, version};
+use crate::workers::channels::Channels;
 
 /// How long a request waits for news: less than proxies let one rest.
 const WAIT: Duration = Duration::from_secs(20);
@@ -73,18 +74,18 @@ struct ChatQuery {
     before: Option<i64>,
 }
 
-/// Whether pages of any site may ask for a path. Nothing there goes by a cookie.
-pub(crate) fn is_public(path: &str) -> bool {
-    path.starts_with("/api/v1/channels/")
-}
-
 /// A channel that is so.
 pub(super) fn configured(
     api: &Api,
     id: &str,
     is_so: fn(&Channel) -> bool,
 ) -> Result<Channel, ErrorBody> {
-    let channel = api.backend.channels().and_then(|channels| channels.configured(id)).filter(is_so);
+    let channel = api
+        .backend
+        .running()
+        .map(Channels)
+        .and_then(|channels| channels.configured(id))
+        .filter(is_so);
     channel.ok_or_else(|| ErrorBody::not_found(format!("there is no such channel as {id} here")))
 }
 
@@ -201,8 +202,10 @@ async fn view(
     api.waiting.admit(api.client_of(&request), 0)?;
     let (id, mut draining) = (id.into_inner(), api.draining.clone());
     if let Some(seen) = query.conversation.zip(query.version) {
-        let (mut waiter, (id, address)) =
-            (api.waiting.waits_for(seen.0)?, (id.clone(), address.clone()));
+        let (mut waiter, (id, address)) = (
+            api.waiting.waits_for((crate::conversation::SUBJECT, seen.0))?,
+            (id.clone(), address.clone()),
+        );
         // A node that lags behind what the visitor has seen waits, too.
         if records.ask(move |from| version(from, (&id, &address))).await? <= seen {
             tokio::select! {

@@ -17,7 +17,10 @@ fn mails_find_their_thread_by_our_token_or_their_references_and_nobody_elses() {
     let mut shop = Shop::new();
     let first = shop.gets(MAIL, "Lamp", json!({ "id": "a@x", "subject": "灯" }));
     assert_eq!(shop.gets(MAIL, "Lamp", json!({ "id": "a@x" })), first);
-    assert_eq!(shop.sends(&DeliveryStatus::Accepted)[0].text, "We have your mail.\n\n-- \nThe shop");
+    assert_eq!(
+        shop.sends(&DeliveryStatus::Accepted)[0].text,
+        "We have your mail.\n\n-- \nThe shop"
+    );
     shop.says("ana", first, "Which?").unwrap();
     let answer = shop.sends(&DeliveryStatus::Accepted).remove(0);
     assert_eq!(
@@ -47,14 +50,14 @@ fn mails_find_their_thread_by_our_token_or_their_references_and_nobody_elses() {
 fn two_mailboxes_that_acknowledge_end_after_one_mail_each_also_where_headers_are_lost() {
     for keeps_headers in [true, false] {
         let (mut shops, mut sent, mut is_automatic) = ([Shop::new(), Shop::new()], [0, 0], false);
-        for tx in (0..10).map(|tx| tx % 2) {
-            shops[tx].gets(
+        for round in (0..10).map(|round| round % 2) {
+            shops[round].gets(
                 ("mail", "help@example.org"),
                 "…",
                 json!({ "is_automatic": is_automatic }),
             );
-            let Some(answer) = shops[tx].sends(&DeliveryStatus::Accepted).pop() else { break };
-            (sent[tx], is_automatic) = (sent[tx] + 1, answer.is_automatic && keeps_headers);
+            let Some(answer) = shops[round].sends(&DeliveryStatus::Accepted).pop() else { break };
+            (sent[round], is_automatic) = (sent[round] + 1, answer.is_automatic && keeps_headers);
         }
         assert_eq!(sent, [1, i32::from(!keeps_headers)]);
     }
@@ -63,7 +66,9 @@ fn two_mailboxes_that_acknowledge_end_after_one_mail_each_also_where_headers_are
         shop.writes(("mail", &format!("robot{number}@example.com")), "…");
     }
     assert_eq!(
-        std::iter::repeat_with(|| shop.sends(&DeliveryStatus::Accepted).len()).take(5).sum::<usize>(),
+        std::iter::repeat_with(|| shop.sends(&DeliveryStatus::Accepted).len())
+            .take(5)
+            .sum::<usize>(),
         200,
         "another address each time"
     );
@@ -113,7 +118,9 @@ fn what_a_dead_node_may_have_sent_goes_again_only_where_that_is_recognised() {
     let first = shop.takes(None);
     for _ in 0..2 {
         shop.after(MINUTE);
-        shop.sends(&DeliveryStatus::Accepted).into_iter().for_each(|again| assert_eq!(again, first[1].1));
+        shop.sends(&DeliveryStatus::Accepted)
+            .into_iter()
+            .for_each(|again| assert_eq!(again, first[1].1));
     }
     assert_eq!([shop.fates(sms), shop.fates(hook)], [["unknown"], ["accepted"]]);
     shop.acts("ana", sms, json!({ "verb": "resend", "message": unsure })).unwrap();
@@ -186,7 +193,10 @@ fn a_message_says_which_fields_were_shortened_also_after_its_receipt() {
     let mut shop = Shop::new();
     let sms = shop.writes(SMS, "?");
     shop.says("ana", sms, "!").unwrap();
-    shop.sends(&DeliveryStatus::Shortened(vec!["1".into()], vec!["answer".into(), "thing2".into()]));
+    shop.sends(&DeliveryStatus::Shortened(
+        vec!["1".into()],
+        vec!["answer".into(), "thing2".into()],
+    ));
     shop.hears("sms", receipt("1", "delivered"));
     let said = shop.detail(sms).messages.into_iter().find(|said| said.fate.is_some()).unwrap();
     let detail = "shortened to fit the provider's template: answer, thing2";

@@ -83,7 +83,10 @@ fn the_bot_offers_articles_says_one_as_it_is_published_and_hands_over_with_all_t
     shop.comes("ana");
     says_all(&mut shop, LI, &["No, a person please"]);
     assert_eq!(
-        (shop.is(chat), shop.asks("ana", |viewer| viewer.detail(chat, None)).unwrap().messages.len()),
+        (
+            shop.is(chat),
+            shop.asks("ana", |viewer| viewer.detail(chat, None)).unwrap().messages.len()
+        ),
         ("given ana".into(), 10)
     );
 

@@ -7,8 +7,8 @@ use tandem_protocol::error::ErrorCode;
 use tandem_work_orders::Orders;
 
 use super::shop::{HOUR, MINUTE, Shop};
-use crate::conversation::Writer;
 use crate::command::{ConversationList, ConversationsQuery};
+use crate::conversation::Writer;
 use crate::query::figures;
 
 const LI: (&str, &str) = ("chat", "li");

@@ -5,3 +5,13 @@ mod flows;
 mod inbox;
 mod shop;
 mod stress;
+
+/// This feature, and those that it reads.
+pub(crate) fn catalog() -> tandem_store::Catalog {
+    tandem_store::Catalog::of(&[
+        &tandem_customers::rows::Customers,
+        &tandem_work_orders::Orders,
+        &crate::Conversations,
+        &tandem_knowledge::Knowledge,
+    ])
+}

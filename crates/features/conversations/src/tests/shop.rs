@@ -9,21 +9,21 @@ use tandem_center::{
 };
 use tandem_channels::Outgoing;
 use tandem_cluster::records::Records;
-use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_settings::config::Config;
 use tandem_knowledge::bot::candidates;
-use tandem_work_orders::Orders;
-use tandem_work_orders::command::OrderCommand;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_records::{Row, Sink};
+use tandem_settings::config::Config;
 use tandem_store::deadlines::{self, Deadlines};
-use tandem_store::outbox::{self, DeliveryStatus, Outbox, OutboxCommand, DeliveryAttempt};
+use tandem_store::outbox::{self, DeliveryAttempt, DeliveryStatus, Outbox, OutboxCommand};
 use tandem_store::search::Search;
 use tandem_store::{Rules, outcome, tasks};
-use tandem_records::{CallRecords, Row, subjects};
+use tandem_work_orders::Orders;
+use tandem_work_orders::command::OrderCommand;
 
-use crate::conversation::{ChatView, Conversation, ConversationDetail, SaidBy};
 use crate::command::{ConversationCommand, ConversationResult, Found, Reach};
-use crate::query::{Viewer, of_visitor};
+use crate::conversation::{ChatView, Conversation, ConversationDetail, SaidBy};
 use crate::delivery::{OutboxTask, errand, outgoing};
+use crate::query::{Viewer, of_visitor};
 use crate::setup::Setup;
 use crate::{Conversations, audit};
 
@@ -117,16 +117,19 @@ impl Shop {
     pub(super) fn new() -> Self {
         let _folder = tempfile::tempdir().unwrap();
         let path = _folder.path().join("records.sqlite");
-        let records = Records::open(&path, Box::new(CallRecords)).unwrap();
-        let (from, search) = (Connection::open(&path).unwrap(), subjects::search(&path));
+        let records = Records::open(&path, Box::new(Sink::new(crate::tests::catalog()))).unwrap();
+        let (from, search) =
+            (Connection::open(&path).unwrap(), Search::beside(&path, crate::tests::catalog()));
         let now = "2054-03-02T10:00:00+08:00".parse::<jiff::Timestamp>().unwrap().as_millisecond();
         let mut shop =
             Self { now, center: Center::new(), from, search, records, count: 0, _folder };
         let config =
             Config::parse(CENTRE, "test.toml".as_ref()).unwrap_or_else(|error| panic!("{error}"));
         let directory = config.directory(BTreeMap::from([("guide".into(), GUIDE.into())]));
-        let (setup, of_orders) =
-            (Setup::of(&config, &directory), tandem_work_orders::setup::Setup::of(&config, &directory));
+        let (setup, of_orders) = (
+            Setup::of(&config, &directory),
+            tandem_work_orders::setup::Setup::of(&config, &directory),
+        );
         shop.center.begin(4);
         shop.gives(Command::NodeUp { node: NodeId(1), homes: Vec::new(), sockets_are_lost: true });
         shop.gives(Command::Configure(Box::new(directory)));
@@ -322,7 +325,8 @@ impl Shop {
 
     /// Takes the letters that are due. Errands are done: a web service knows a sum, or fails.
     pub(super) fn takes(&mut self, sum: Option<&str>) -> Vec<(DeliveryAttempt, Outgoing)> {
-        let (taken, mut messages) = (self.enters::<Outbox>("", &OutboxCommand::Take).unwrap(), Vec::new());
+        let (taken, mut messages) =
+            (self.enters::<Outbox>("", &OutboxCommand::Take).unwrap(), Vec::new());
         for (of, letter) in outbox::letters(&self.from, &taken).unwrap() {
             let (number, step, found) = match errand(&letter.partner, &letter.body).unwrap() {
                 OutboxTask::Send(said) => {

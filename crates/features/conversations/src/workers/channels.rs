@@ -4,7 +4,7 @@
 //! Keeps nothing that a restart would lose: a service is answered only when its message is committed.
 
 mod serving;
-mod status;
+pub(crate) mod status;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError, Weak};
@@ -12,19 +12,19 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use tandem_channels::{Adapter, Answer, Attachment, Heard, Inbox, Incoming, Later, Push, Secrets};
+use tandem_node::node::Node;
+use tandem_node::workers::POLL_EVERY;
 use tandem_protocol::error::Unavailable;
-use tandem_store::files::{FILE_BYTES_MAX, Files, StoredFile};
 use tandem_settings::config::channels::Channel;
+use tandem_store::files::{FILE_BYTES_MAX, Files, StoredFile};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
-use tandem_node::workers::LOOK_EVERY;
-use tandem_node::node::Node;
 
-use crate::channel_status::Health;
-use crate::conversation::{SaidFile, Writer};
-use crate::command::{ChannelNews, ConversationCommand, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
-use crate::{Conversations, setup};
 use self::serving::{CHECK_TIMEOUT, Link, serve_one};
+use crate::channel_status::Health;
+use crate::command::{ChannelNews, ConversationCommand, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
+use crate::conversation::{SaidFile, Writer};
+use crate::{Conversations, setup};
 
 /// Bytes of a mail's HTML that are shown. More is attached as a file: an entry has a megabyte.
 const HTML_BYTES_MAX: usize = 200 << 10;
@@ -46,15 +46,15 @@ pub(super) struct Adapters {
 
 /// The channels of a node, for who brings their services' requests.
 #[derive(Clone, Debug)]
-pub struct Channels(pub Arc<Node>);
+pub(crate) struct Channels(pub(crate) Arc<Node>);
 
 impl Channels {
     /// How long a test may take. It may have to wait for a check that is under way.
-    pub const TEST_TIMEOUT: Duration = Duration::from_secs(2 * CHECK_TIMEOUT.as_secs() + 5);
+    pub(crate) const TEST_TIMEOUT: Duration = Duration::from_secs(2 * CHECK_TIMEOUT.as_secs() + 5);
 
     /// All configured channels.
     #[must_use]
-    pub fn all(&self) -> Vec<Channel> {
+    pub(crate) fn all(&self) -> Vec<Channel> {
         self.0.in_force().config.channel.clone()
     }
 
@@ -62,66 +62,64 @@ impl Channels {
     ///
     /// # Errors
     /// The records cannot be read.
-    pub async fn health(&self) -> Result<BTreeMap<String, Health>, Unavailable> {
-        self.0.read_statuses().await
+    pub(crate) async fn health(&self) -> Result<BTreeMap<String, Health>, Unavailable> {
+        status::read_statuses(&self.0).await
     }
 
     /// A channel as it is configured.
     #[must_use]
-    pub fn configured(&self, id: &str) -> Option<Channel> {
+    pub(crate) fn configured(&self, id: &str) -> Option<Channel> {
         self.0.in_force().config.channel(id).cloned()
     }
 
     /// What a service is answered that sends this.
-    pub async fn pushed(&self, id: &str, push: Push) -> Answer {
-        let Ok(adapter) = self.0.adapter(id).await else {
+    pub(crate) async fn pushed(&self, id: &str, push: Push) -> Answer {
+        let Ok(adapter) = adapter(&self.0, id).await else {
             return Answer::plain(503, "this channel is not ready");
         };
         let inbox = Log { node: Arc::downgrade(&self.0), channel: id.to_owned(), link: None };
         let has_content = status::has_content(&push);
         let answer = adapter.pushed(push, Arc::new(inbox)).await;
         if has_content {
-            self.0.note_push(id, &answer);
+            status::note_push(&self.0, id, &answer);
         }
         answer
     }
 }
 
-impl Node {
-    pub(super) async fn adapter(&self, id: &str) -> anyhow::Result<Arc<dyn Adapter>> {
-        let in_force = self.in_force();
-        let channel = in_force.config.channel(id).context("it is configured no more")?;
-        let (made, open) =
-            ((serde_json::to_string(channel)?, channel.secrets()), &self.clerk.adapters.open);
-        let known = |open: &BTreeMap<_, (Made, _)>| {
-            open.get(id).filter(|of| of.0 == made).map(|of| Arc::clone(&of.1))
-        };
-        if let Some(adapter) = known(&open.lock().unwrap_or_else(PoisonError::into_inner)) {
-            return Ok(adapter);
-        }
-        let key =
-            self.ask(setup::own_key).await?.context("the records do not know of channels yet")?;
-        let mut open = open.lock().unwrap_or_else(PoisonError::into_inner);
-        let new = || {
-            channel.open(key.as_bytes()).context("it has no service")?.map_err(anyhow::Error::msg)
-        };
-        let adapter = known(&open).map_or_else(new, Ok)?;
-        open.retain(|id, _| in_force.config.channel(id).is_some());
-        open.insert(id.to_owned(), (made, Arc::clone(&adapter)));
-        Ok(adapter)
+pub(super) async fn adapter(node: &Node, id: &str) -> anyhow::Result<Arc<dyn Adapter>> {
+    let in_force = node.in_force();
+    let channel = in_force.config.channel(id).context("it is configured no more")?;
+    let (made, open) = (
+        (serde_json::to_string(channel)?, channel.secrets()),
+        &crate::workers::state(node).adapters.open,
+    );
+    let known = |open: &BTreeMap<_, (Made, _)>| {
+        open.get(id).filter(|of| of.0 == made).map(|of| Arc::clone(&of.1))
+    };
+    if let Some(adapter) = known(&open.lock().unwrap_or_else(PoisonError::into_inner)) {
+        return Ok(adapter);
     }
+    let key = node.ask(setup::own_key).await?.context("the records do not know of channels yet")?;
+    let mut open = open.lock().unwrap_or_else(PoisonError::into_inner);
+    let new =
+        || channel.open(key.as_bytes()).context("it has no service")?.map_err(anyhow::Error::msg);
+    let adapter = known(&open).map_or_else(new, Ok)?;
+    open.retain(|id, _| in_force.config.channel(id).is_some());
+    open.insert(id.to_owned(), (made, Arc::clone(&adapter)));
+    Ok(adapter)
 }
 
 /// Serves all channels for as long as the node is in charge. One that is configured anew begins again, and no other.
-pub(super) async fn serve(of: Weak<Node>) {
+pub(crate) async fn serve(of: Weak<Node>) {
     let (mut tasks, mut served) = (JoinSet::new(), BTreeMap::new());
     let mut known = Weak::new();
-    tasks.spawn(status::follow(Weak::clone(&of)));
     loop {
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_EVERY).await;
         let Some(node) = of.upgrade() else { return };
         while tasks.try_join_next().is_some() {}
-        let in_force = Some(node.in_force()).filter(|_| node.is_job_leader() && node.version() >= 4);
+        let in_force =
+            Some(node.in_force()).filter(|_| node.is_job_leader() && node.version() >= 4);
         let now = in_force.as_ref().map_or_else(Weak::new, Arc::downgrade);
         if std::mem::replace(&mut known, now).ptr_eq(&known) {
             continue;
@@ -139,7 +137,7 @@ pub(super) async fn serve(of: Weak<Node>) {
                 task.abort();
                 // When another node takes over, the status stays until that one knows better.
                 if in_force.is_some() {
-                    node.statuses().reset(id);
+                    status::statuses(&node).reset(id);
                 }
             }
             stays
@@ -179,7 +177,7 @@ impl Inbox for Log {
             let (mut news, mut bytes) = (Vec::new(), 0);
             for one in heard {
                 if bytes > BATCH_BYTES {
-                    node.enter::<Conversations>(&entry(std::mem::take(&mut news), None)).await?;
+                    node.execute::<Conversations>(&entry(std::mem::take(&mut news), None)).await?;
                     bytes = 0;
                 }
                 let one = match one {
@@ -193,7 +191,7 @@ impl Inbox for Log {
                 bytes += serde_json::to_vec(&one)?.len();
                 news.push(one);
             }
-            node.enter::<Conversations>(&entry(news, cursor)).await.map(drop)
+            node.execute::<Conversations>(&entry(news, cursor)).await.map(drop)
         })
     }
 
@@ -202,7 +200,7 @@ impl Inbox for Log {
             let (node, channel) =
                 (self.node.upgrade().context("the node stops")?, self.channel.clone());
             // Behind all that any node has committed.
-            node.enter::<Conversations>(&ConversationCommand::Read {
+            node.execute::<Conversations>(&ConversationCommand::Read {
                 how: "cursor".to_owned(),
                 about: channel.clone(),
             })
@@ -236,7 +234,7 @@ async fn received(node: &Node, mut message: Incoming) -> anyhow::Result<Received
         let (file, content) =
             tokio::task::spawn_blocking(move || (StoredFile::of(&content), content)).await?;
         for part in file.parts(&content) {
-            node.enter::<Files>(&part).await?;
+            node.execute::<Files>(&part).await?;
         }
         files.push(SaidFile { name: line(&name), hash: file.hash, ..SaidFile::default() });
     }

@@ -8,16 +8,18 @@ use anyhow::ensure;
 use tandem_center::flow::{HttpRequest, IvrResult, RECORDS};
 use tandem_channels::{Adapter, Outgoing, SEND_TIMEOUT, Sent};
 use tandem_knowledge::bot::{Candidate, candidates};
-use tandem_store::outbox::{DeliveryStatus, LEASE_MS, Outbox, OutboxCommand, DeliveryAttempt};
+use tandem_node::node::Node;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::channels::ChannelKind;
+use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, LEASE_MS, Outbox, OutboxCommand};
 use tokio::time::{sleep, timeout};
-use tandem_node::node::Node;
 
+use super::model;
 use crate::Conversations;
 use crate::command::{ConversationCommand, Found};
 use crate::delivery::{OutboxTask, outgoing};
-use super::model;
+use crate::workers::channels::adapter;
+use crate::workers::channels::status::note_send;
 
 /// How long an errand may take. It leaves a third of the lease to say what came of it.
 const TIMEOUT: Duration = Duration::from_secs(20);
@@ -26,7 +28,12 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 const RENEW_EVERY: Duration = Duration::from_millis(LEASE_MS as u64 / 3);
 const RENEW_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
-pub(super) async fn run(node: Arc<Node>, errand: OutboxTask, of: DeliveryAttempt, delivery: String) -> DeliveryStatus {
+pub(crate) async fn run(
+    node: Arc<Node>,
+    errand: OutboxTask,
+    of: DeliveryAttempt,
+    delivery: String,
+) -> DeliveryStatus {
     let (number, step, found) = match errand {
         OutboxTask::Send(message) => return send(&node, message, of, delivery).await,
         OutboxTask::Ask { number, step, request } => {
@@ -45,7 +52,8 @@ pub(super) async fn run(node: Arc<Node>, errand: OutboxTask, of: DeliveryAttempt
             }
         }
     };
-    match node.enter::<Conversations>(&ConversationCommand::Resume { number, step, found }).await {
+    match node.execute::<Conversations>(&ConversationCommand::Resume { number, step, found }).await
+    {
         Ok(_) => DeliveryStatus::Accepted,
         Err(error) => DeliveryStatus::Unknown(error.to_string()),
     }
@@ -58,7 +66,7 @@ async fn send(node: &Node, message: i64, of: DeliveryAttempt, delivery: String) 
         Ok(None) => return DeliveryStatus::Refused("it was deleted".to_owned()),
         Err(error) => return DeliveryStatus::Later(error.to_string()),
     };
-    let adapter = match node.adapter(&channel).await {
+    let adapter = match adapter(&node, &channel).await {
         Ok(adapter) => adapter,
         Err(error) => return DeliveryStatus::Later(format!("channel {channel}: {error:#}")),
     };
@@ -83,19 +91,25 @@ async fn send(node: &Node, message: i64, of: DeliveryAttempt, delivery: String) 
         Sent::Refused(why) => ("refused", DeliveryStatus::Refused(why)),
         Sent::Later(why) => ("later", DeliveryStatus::Later(why)),
         // Only a refusal keeps the outbox of version 4 from repeating a mail.
-        Sent::Unknown(why) if !is_upgraded && is_mail && of.is_repetition() => {
-            ("unknown", DeliveryStatus::Refused(format!("it may have arrived, and is not sent again: {why}")))
-        }
+        Sent::Unknown(why) if !is_upgraded && is_mail && of.is_repetition() => (
+            "unknown",
+            DeliveryStatus::Refused(format!("it may have arrived, and is not sent again: {why}")),
+        ),
         Sent::Unknown(why) => ("unknown", DeliveryStatus::Unknown(why)),
     };
     node.metrics.channel_sends_total.with_label_values(&[&*channel, result]).inc();
-    node.note_send(&channel, fate)
+    note_send(&node, &channel, fate)
 }
 
 /// Gives the adapter all the time that it asks for, and keeps other nodes from repeating the message meanwhile.
-async fn send_leased(node: &Node, adapter: &dyn Adapter, message: Outgoing, of: DeliveryAttempt) -> Sent {
+async fn send_leased(
+    node: &Node,
+    adapter: &dyn Adapter,
+    message: Outgoing,
+    of: DeliveryAttempt,
+) -> Sent {
     let permit = Box::pin(async move {
-        let held = node.enter::<Outbox>(&OutboxCommand::HandOver(of)).await?;
+        let held = node.execute::<Outbox>(&OutboxCommand::HandOver(of)).await?;
         ensure!(!held.is_empty(), "its lease has ended");
         Ok(())
     });
@@ -103,7 +117,7 @@ async fn send_leased(node: &Node, adapter: &dyn Adapter, message: Outgoing, of: 
         let mut pause = RENEW_EVERY;
         loop {
             sleep(pause).await;
-            pause = match node.enter::<Outbox>(&OutboxCommand::Renew(of)).await {
+            pause = match node.execute::<Outbox>(&OutboxCommand::Renew(of)).await {
                 Ok(held) if held.is_empty() => {
                     return Sent::Unknown("its lease has ended".to_owned());
                 }
@@ -131,16 +145,14 @@ async fn ask(
     if let IvrResult::Http { ok: true, fields } = result { Some(fields) } else { None }
 }
 
-impl Node {
-    /// The articles that a question may mean, by this node's index.
-    pub(super) async fn articles(
-        &self,
-        question: &str,
-        language: &str,
-    ) -> anyhow::Result<Vec<Candidate>> {
-        let (search, question, language) =
-            (Arc::clone(&self.clerk.search), question.to_owned(), language.to_owned());
-        self.ask(move |from| Ok(candidates(from, &search, &question, &language, unix_ms() as i64)))
-            .await?
-    }
+/// The articles that a question may mean, by this node's index.
+pub(super) async fn articles(
+    node: &Node,
+    question: &str,
+    language: &str,
+) -> anyhow::Result<Vec<Candidate>> {
+    let (search, question, language) =
+        (Arc::clone(&node.search), question.to_owned(), language.to_owned());
+    node.ask(move |from| Ok(candidates(from, &search, &question, &language, unix_ms() as i64)))
+        .await?
 }

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::sync::PoisonError;
 
+use crate::workers::deliveries::articles;
 use serde_json::{Value, json};
 use tandem_center::flow::{HttpMethod, HttpRequest};
 use tandem_knowledge::bot::Candidate;
@@ -28,12 +29,12 @@ pub(super) async fn helped(
     question: &str,
     language: &str,
 ) -> anyhow::Result<Vec<Candidate>> {
-    let mut found = node.articles(question, language).await?;
+    let mut found = articles(&node, question, language).await?;
     if found.first().is_some_and(|best| best.is_sure) {
         return Ok(found);
     }
     let Some(title) = ask(node, REPHRASE, question).await else { return Ok(found) };
-    for more in node.articles(&title, language).await? {
+    for more in articles(&node, &title, language).await? {
         if found.iter().all(|known| known.article != more.article) {
             found.push(Candidate { is_sure: false, ..more });
         }
@@ -52,6 +53,11 @@ pub(super) async fn helped(
     }
     found.truncate(3);
     Ok(found)
+}
+
+/// Why the model failed when it was last asked.
+pub(crate) fn last_error(node: &Node) -> Option<String> {
+    super::state(node).model_error.lock().unwrap_or_else(PoisonError::into_inner).clone()
 }
 
 /// The model's answer. A failure is kept for the alarm until the next answer.
@@ -79,7 +85,7 @@ async fn ask(node: &Node, task: &str, text: &str) -> Option<String> {
     error.inspect(|error| {
         tracing::warn!(error, "the language model failed; the bot goes on without it");
     });
-    *node.clerk.model_error.lock().unwrap_or_else(PoisonError::into_inner) = error.cloned();
+    *super::state(node).model_error.lock().unwrap_or_else(PoisonError::into_inner) = error.cloned();
     answer.ok()
 }
 

@@ -11,7 +11,11 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::CallId;
-use tandem_center::directory::DialPlan;
+use tandem_http::backend::{Freshness, read};
+use tandem_http::cdr_view::given;
+use tandem_http::records::dial_plan;
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
 use tandem_protocol::customer::{CustomerView, KnownCaller, PastCall};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::error::Unavailable;
@@ -20,15 +24,11 @@ use tandem_protocol::words::CallDirection;
 use tandem_records as records;
 use tandem_records::query::CdrRow;
 use tokio::time::timeout;
-use tandem_http::backend::{Freshness, read};
-use tandem_http::cdr_view::given;
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
 
+use super::note;
 use crate::command::Reading;
 use crate::rows;
 use crate::rows::Wanted;
-use super::note;
 
 /// Calls that are shown with one that rings.
 const LATEST: usize = 5;
@@ -86,7 +86,7 @@ pub(super) async fn caller(
 
 /// Adds what is known of the caller to the calls that ring at this agent now. Who resumes is told
 /// offers of long ago, too: those are over.
-pub(super) async fn introduce(api: &Api, agent: &str, events: &mut [EventView]) {
+pub(crate) async fn introduce(api: &Api, agent: &str, events: &mut [EventView]) {
     for event in events {
         let EventView::Offered { agent: of, call, until, known: shown, asked_by, .. } = event
         else {
@@ -115,13 +115,6 @@ async fn asks(api: &Api, call: &str) -> Option<String> {
         call.legs.get(&consultation?.by)?.role.agent().map(ToString::to_string)
     });
     asks.await.ok().flatten()
-}
-
-/// How customers' numbers relate to the dialled numbers in the records.
-pub(super) async fn dial_plan(api: &Api) -> Result<DialPlan, Unavailable> {
-    let numbering = api.config.numbering.rule();
-    read(&*api.backend, Freshness::Local, move |center| center.directory().dial_plan(numbering))
-        .await
 }
 
 async fn known(

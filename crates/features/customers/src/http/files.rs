@@ -7,25 +7,25 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::{CustomerId, Index};
+use tandem_http::body::whole;
+use tandem_http::commands::require;
+use tandem_http::records::{FileFormat, beside, not_written};
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
+use tandem_http::submit::{done, reader, submit};
 use tandem_protocol::customer::CustomerBody;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
 use tokio::time::timeout;
-use tandem_http::body::whole;
-use tandem_http::commands::require;
-use tandem_http::submit::{done, reader, submit};
-use tandem_http::records::{FileFormat, beside, not_written};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
 
+use super::note;
 use crate::command::{Customer, Edit, PART_BYTES_MAX, Reading};
 use crate::export;
 use crate::import;
 use crate::import::{CUSTOMERS_MAX, ColumnSaid, FirstRow};
 use crate::rows;
 use crate::rows::{Customers, Done, Kept, Wanted};
-use super::note;
 
 /// Bytes of a file. A hundred thousand customers have about ten million.
 const FILE_BYTES_MAX: usize = 32 << 20;

@@ -2,26 +2,81 @@
 //!
 //! Owns who may do what. Who reads is written down before they are answered; when nobody leads, nothing is given.
 
+mod callers;
+mod files;
+
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::CustomerId;
 use tandem_center::numbering::digits;
+use tandem_http::commands::require;
+use tandem_http::endpoint::{self, Content, Endpoint, delete, get, post};
+use tandem_http::page::{Page, rows};
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
+use tandem_http::submit::{EditQuery, done, reader, submit};
+use tandem_protocol::customer::KnownCaller;
 use tandem_protocol::customer::{CustomerBody, CustomerView};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
-use tandem_records as records;
-use tandem_http::commands::require;
-use tandem_http::submit::{EditQuery, done, reader, submit};
-use tandem_http::page::{Page, rows};
-use tandem_http::routes::Who;
-use tandem_http::shared::Api;
 
+use self::callers::CallerQuery;
+pub(crate) use self::callers::introduce;
+use self::files::{CustomersExportQuery, ImportQuery};
+pub use self::files::{FirstView, Imported};
 use crate::command::{Edit, QUESTION_BYTES_MAX, Reading};
 use crate::json::written;
 use crate::rows;
 use crate::rows::{Customers, Kept, Order, Wanted};
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/callers/{number}", "The customer with this number, and the latest calls", || {
+        web::get().to(callers::caller)
+    })
+    .of_role(Role::Agent)
+    .asks(|schemas| schemas.subschema_for::<CallerQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<KnownCaller>())),
+    get("/api/v1/customers", "Finds customers by number, account number or parts of words", || {
+        web::get().to(found)
+    })
+    .of_role(Role::Agent)
+    .asks(|schemas| schemas.subschema_for::<CustomersQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CustomerView>>())),
+    post(
+        "/api/v1/customers/import",
+        "Adds and changes the customers of a CSV, XLSX or vCard file, which is the body",
+        || web::post().to(files::imported),
+    )
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<ImportQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Imported>())),
+    get("/api/v1/customers/export", "All customers as a file", || web::get().to(files::exported))
+        .of_role(Role::Supervisor)
+        .asks(|schemas| schemas.subschema_for::<CustomersExportQuery>())
+        .gives(Content::Sheet),
+    get("/api/v1/customers/{id}", "A customer", || web::get().to(customer))
+        .of_role(Role::Agent)
+        .asks(|schemas| schemas.subschema_for::<CustomerQuery>())
+        .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerView>())),
+    endpoint::put(
+        "/api/v1/customers/{id}",
+        "Adds a customer with a new id of 16 random hexadecimal digits, or edits the one with this \
+         id",
+        || web::put().to(put),
+    )
+    .of_role(Role::Agent)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .takes(|schemas| schemas.subschema_for::<CustomerBody>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerView>())),
+    delete("/api/v1/customers/{id}", "Removes a customer; the records of calls stay", || {
+        web::delete().to(remove)
+    })
+    .of_role(Role::Administrator)
+    .asks(|schemas| schemas.subschema_for::<RemoveQuery>())
+    .gives(Content::Nothing),
+];
 
 /// Digits at the end of a number by which somebody is found.
 const LAST_DIGITS_MIN: usize = 3;

@@ -3,28 +3,22 @@
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_protocol::error::ErrorBody;
-use tandem_protocol::token::Claims;
-use tandem_protocol::words::Role;
-use tandem_work_orders::query::{OrdersQuery, Tray};
 use tandem_http::body::json;
 use tandem_http::commands::require;
-use tandem_http::submit::{EditQuery, reader};
-use tandem_work_orders::http;
-use tandem_http::records::normalise;
 use tandem_http::page::{Page, rows};
+use tandem_http::records::normalise;
 use tandem_http::routes::Person;
 use tandem_http::shared::Api;
+use tandem_http::submit::{EditQuery, reader};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::Role;
 
+use super::{BODY, ask, enter, no_article};
 use crate::command::{KnowledgeCommand, LibraryMove};
 use crate::query::ArticlesQuery;
-use super::{BODY, ask, enter, no_article};
 
 /// Results of a search when nothing is said.
 const FOUND: usize = 20;
-
-/// Open orders of a caller whose words rank articles.
-const ORDERS: usize = 3;
 
 /// Which revision.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
@@ -43,26 +37,18 @@ pub(super) async fn list(
     // What was looked up for a caller is for those who talk to callers.
     query.caller.take_if(|_| who.role < Role::Agent);
     normalise(&api, &mut query.caller);
-    let orders = open_orders(&api, &who, query.caller.clone()).await?;
+    let mut topics = String::new();
+    if let Some(phone) = &query.caller {
+        for feature in api.config.features.0 {
+            topics += &feature.topics(&api, &who, phone).await?;
+        }
+    }
     let limit = rows(query.limit.or(query.is_search().then_some(FOUND)));
     // One more tells whether there is a next page.
     let most = limit + usize::from(!query.is_search());
     let search = api.following.search(&reader(&api, false).await?);
-    let found = ask(&api, who, move |viewer| viewer.list(&search, (&query, &orders), most)).await?;
+    let found = ask(&api, who, move |viewer| viewer.list(&search, (&query, &topics), most)).await?;
     Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, |of| of.number.to_string())))
-}
-
-/// How they begin, as far as this person may know whose they are.
-async fn open_orders(api: &Api, who: &Claims, phone: Option<String>) -> Result<String, ErrorBody> {
-    if phone.is_none() {
-        return Ok(String::new());
-    }
-    let (query, records) =
-        (OrdersQuery { phone, tray: Tray::Open, ..Default::default() }, reader(api, false).await?);
-    let open =
-        http::ask((api, who), records, move |viewer, search| viewer.list(search, &query, ORDERS))
-            .await?;
-    Ok(open.iter().flat_map(|order| order.text.chars().take(80).chain([' '])).collect())
 }
 
 pub(super) async fn detail(

@@ -11,26 +11,26 @@ use actix_web::{HttpResponse, web};
 use futures_util::{StreamExt as _, stream};
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_http::body::{json, whole};
+use tandem_http::commands::require;
+use tandem_http::conversion::convert;
+use tandem_http::records::beside;
+use tandem_http::routes::{Person, bad_request};
+use tandem_http::shared::Api;
+use tandem_http::submit::{done, reader, recorded, store, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_store::files::FILE_BYTES_MAX;
 use tokio::sync::{Mutex, mpsc};
 use tokio::task::spawn_blocking;
-use tandem_http::body::{json, whole};
-use tandem_http::commands::require;
-use tandem_http::conversion::convert;
-use tandem_http::submit::{done, reader, recorded, store, submit};
-use tandem_http::records::beside;
-use tandem_http::routes::{Person, bad_request};
-use tandem_http::shared::Api;
 
+use super::{ask, no_article};
 use crate::archive::{self, ARCHIVE_BYTES_MAX, Piece};
 use crate::article::{ArticleContent, ArticleFile, BODY_BYTES_MAX, FILES_MAX};
 use crate::command::{KnowledgeCommand, KnowledgeResult};
 use crate::samples::KnowledgeSampled;
 use crate::{Knowledge, samples};
-use super::{ask, no_article};
 
 /// Bytes of samples: some five thousand articles.
 const SAMPLES: (usize, &str) = (16 << 20, "a list of samples");

@@ -9,21 +9,26 @@ mod files;
 mod usage;
 
 use actix_web::{HttpResponse, web};
+use tandem_http::endpoint::{Content, Endpoint, delete, get, post};
+use tandem_http::page::Page;
+use tandem_http::shared::Api;
+use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
-use tandem_http::submit::{EditQuery, done, reader};
-use tandem_http::page::Page;
-use tandem_http::endpoint::{Content, Endpoint, delete, get, post};
-use tandem_http::shared::Api;
 
 use crate::Knowledge;
 use crate::article::ArticleContent;
 use crate::bot::{BotAnswer, Candidate};
-use crate::command::{ArticleAct, ArticleDraft, BotVerdict, KnowledgeCommand, KnowledgeNote, KnowledgeResult, KnowledgeSuggestion, LibraryMove};
-use crate::reports::{ArticleReader, BotProposal, KnowledgeDuties, KnowledgeFeedback, KnowledgeFigures};
-use crate::query::{ArticleDetail, ArticleItem, ArticlesQuery, Viewer, LibraryView};
+use crate::command::{
+    ArticleAct, ArticleDraft, BotVerdict, KnowledgeCommand, KnowledgeNote, KnowledgeResult,
+    KnowledgeSuggestion, LibraryMove,
+};
 use crate::library::Library;
+use crate::query::{ArticleDetail, ArticleItem, ArticlesQuery, LibraryView, Viewer};
+use crate::reports::{
+    ArticleReader, BotProposal, KnowledgeDuties, KnowledgeFeedback, KnowledgeFigures,
+};
 use crate::samples::{KnowledgeSample, KnowledgeSampled};
 
 /// Bytes of a request with an article. It has to fit into one entry.
@@ -37,7 +42,7 @@ const fn edit(route: Endpoint) -> Endpoint {
         .gives(Content::Json(|schemas| schemas.subschema_for::<KnowledgeResult>()))
 }
 
-pub(super) const ROUTES: &[Endpoint] = &[
+pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/articles", "Lists and finds the articles that you may see", || {
         web::get().to(articles::list)
     })

@@ -4,18 +4,18 @@ use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::Center;
-use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
-use tandem_http::submit::{EditQuery, reader};
-use tandem_http::records::normalise;
 use tandem_http::page::{Page, rows};
+use tandem_http::records::normalise;
 use tandem_http::routes::Person;
 use tandem_http::shared::Api;
+use tandem_http::submit::{EditQuery, reader};
+use tandem_protocol::error::{ErrorBody, Unavailable};
 
+use super::{ask, enter, no_article};
 use crate::bot;
 use crate::command::{BotVerdict, KnowledgeCommand, KnowledgeNote};
-use super::{ask, enter, no_article};
 
 /// Bytes of a suggestion or its answer: the longest in Chinese, with all its characters escaped.
 const WORDS: (usize, &str) = (64 << 10, "a suggestion");

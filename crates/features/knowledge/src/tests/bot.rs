@@ -6,8 +6,9 @@ use serde_json::json;
 use tandem_center::Millis;
 use tandem_center::entry::Entered;
 use tandem_protocol::error::ErrorCode;
-use tandem_store::{Failure, Known, Rules, Transaction};
+use tandem_store::search::Search;
 use tandem_store::testing::Random;
+use tandem_store::{Failure, Handler, Rules, Transaction};
 
 use super::office::{DAY, Office};
 use crate::bot::{self, Heard};
@@ -32,7 +33,13 @@ impl Rules for Talk {
 fn hears(office: &Office, question: &str, came_to: Heard) {
     let entry = tandem_store::entry::<Talk>(None, &(question.to_owned(), came_to));
     let entered = Entered { at: Millis(office.now as u64), role: None, entry };
-    tandem_store::write(&office.from, &[Known::of::<Talk>()], 1 << 40, &entered).unwrap();
+    tandem_store::write(
+        &office.from,
+        &crate::tests::catalog().with(Handler::of::<Talk>()),
+        1 << 40,
+        &entered,
+    )
+    .unwrap();
     assert_eq!(tandem_store::outcome::<Talk>(&office.from, 1 << 40), Ok(Some(Ok(()))));
 }
 
@@ -153,11 +160,13 @@ fn in_ten_thousand_questions_it_names_nothing_but_what_is_published_valid_and_pu
     (4..=40).step_by(8).for_each(|number| office.plays(number, "sue archive"));
     office.sets(closing, json!({ "public": false }));
     office.now += DAY;
-    let behind =
-        std::mem::replace(&mut office.search, tandem_records::subjects::search(&office.path.join("none")));
+    let behind = std::mem::replace(
+        &mut office.search,
+        Search::beside(&office.path.join("none"), crate::tests::catalog()),
+    );
     let (mut behind, mut offered) = (Some(behind), BTreeSet::new());
-    for tx in 0..10_000 {
-        match tx {
+    for round in 0..10_000 {
+        match round {
             3_333 => office.search = behind.take().unwrap(),
             6_666 => office.indexes(),
             _ => (),

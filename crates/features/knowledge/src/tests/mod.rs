@@ -6,3 +6,8 @@ mod lifecycle;
 mod office;
 mod search;
 mod stress;
+
+/// This feature, and those that it reads.
+pub(crate) fn catalog() -> tandem_store::Catalog {
+    tandem_store::Catalog::of(&[&crate::Knowledge])
+}

@@ -10,11 +10,11 @@ use tandem_center::directory::Role;
 use tandem_center::{AgentId, Millis};
 use tandem_cluster::records::{Records, Rows};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_records::{Row, Sink};
 use tandem_store::deadlines::Deadlines;
 use tandem_store::files::{Files, StoredFile};
 use tandem_store::search::Search;
 use tandem_store::{Rules, outcome, record};
-use tandem_records::{CallRecords, Row, subjects};
 
 use crate::command::{KnowledgeCommand, KnowledgeResult};
 use crate::query::{ArticleDetail, ArticleItem, Viewer};
@@ -51,8 +51,9 @@ impl Office {
     pub(super) fn new() -> Self {
         let _folder = tempfile::tempdir().unwrap();
         let path = _folder.path().join("records.sqlite");
-        let records = Records::open(&path, Box::new(CallRecords)).unwrap();
-        let (from, search) = (Connection::open(&path).unwrap(), subjects::search(&path));
+        let records = Records::open(&path, Box::new(Sink::new(crate::tests::catalog()))).unwrap();
+        let (from, search) =
+            (Connection::open(&path).unwrap(), Search::beside(&path, crate::tests::catalog()));
         Self { now: 20_000 * DAY, log: Vec::new(), from, search, path, records, _folder }
     }
 

@@ -1,21 +1,22 @@
 //! Banks of questions as files over HTTP. A file comes in as a whole or not at all.
 
 use actix_web::{HttpResponse, web};
-use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
-use tandem_protocol::words::Role;
-use tandem_store::sheets::{self, workbook};
-use tokio::sync::Mutex;
-use tokio::task::spawn_blocking;
 use tandem_http::body::whole;
 use tandem_http::commands::require;
-use tandem_http::submit::{done, reader, store};
 use tandem_http::records::{FileFormat, beside, not_written};
 use tandem_http::routes::Person;
 use tandem_http::shared::Api;
+use tandem_http::submit::{done, reader, store};
+use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_protocol::words::Role;
+use tandem_store::sheets::{csv, workbook};
+use tokio::sync::Mutex;
+use tokio::task::spawn_blocking;
 
-use crate::command::TrainingCommand;
-use crate::{Learning, sheets};
 use super::questions;
+use crate::Learning;
+use crate::command::TrainingCommand;
+use crate::sheets;
 
 /// Bytes of a file that comes in.
 const FILE_BYTES_MAX: usize = 16 << 20;
@@ -59,7 +60,7 @@ pub(super) async fn export(
     let file = spawn_blocking(move || {
         let rows = sheets::rows(questions).into_iter();
         match format {
-            FileFormat::Csv => Ok(sheets::csv(rows).into_bytes()),
+            FileFormat::Csv => Ok(csv(rows).into_bytes()),
             FileFormat::Xlsx => workbook::of("Questions", rows, &[], &folder),
         }
     });

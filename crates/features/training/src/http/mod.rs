@@ -10,23 +10,23 @@ use std::collections::BTreeSet;
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Serialize;
-use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tandem_protocol::words::Role;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
 use tandem_http::commands::require;
-use tandem_http::submit::{EditQuery, done, reader};
 use tandem_http::endpoint::{Content, Endpoint, get, post};
 use tandem_http::routes::Person;
 use tandem_http::shared::Api;
+use tandem_http::submit::{EditQuery, done, reader};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words::Role;
 
 use crate::analysis::{self, ExamAnalysis};
-use crate::command::{LearningAct, TrainingCommand, LearningResult};
+use crate::command::{LearningAct, LearningResult, TrainingCommand};
+use crate::items::{Kept, LearningThing};
 use crate::paper::{self, SittingPaper};
 use crate::question::ExamQuestion;
 use crate::samples::LearningSamples;
 use crate::setup::{self, LearningSetup};
-use crate::items::{Kept, LearningThing};
 use crate::trainee::{Files, Trainee, TraineeFile, TraineeSummary};
 use crate::{Learning, bank};
 
@@ -36,7 +36,7 @@ const BODY: (usize, &str) = (256 << 10, "a request");
 /// Bytes of samples, which are one entry.
 const SAMPLES: (usize, &str) = (900 << 10, "a set of samples");
 
-pub(super) const ROUTES: &[Endpoint] = &[
+pub(crate) const ROUTES: &[Endpoint] = &[
     post("/api/v1/learning", "Sets up, reads, sits, marks or revokes", || web::post().to(act))
         .of_role(Role::Handler)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())

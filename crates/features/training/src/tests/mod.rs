@@ -10,11 +10,11 @@ use tandem_center::directory::Role;
 use tandem_center::{AgentId, Millis};
 use tandem_cluster::records::{Records, Rows};
 use tandem_protocol::error::ErrorBody;
+use tandem_records::{Row, Sink};
 use tandem_store::deadlines::Deadlines;
 use tandem_store::{Rules, outcome, record};
-use tandem_records::{CallRecords, Row};
 
-use super::command::{TrainingCommand, LearningResult};
+use super::command::{LearningResult, TrainingCommand};
 use super::paper::{self, SittingPaper};
 use super::trainee::{Files, Trainee, TraineeFile};
 use super::{DAY_MS, Learning, certified};
@@ -66,7 +66,7 @@ impl School {
     fn new() -> Self {
         let _folder = tempfile::tempdir().unwrap();
         let path = _folder.path().join("records.sqlite");
-        let records = Records::open(&path, Box::new(CallRecords)).unwrap();
+        let records = Records::open(&path, Box::new(Sink::new(catalog()))).unwrap();
         let from = Connection::open(&path).unwrap();
         Self { now: 20_000 * DAY_MS, log: Vec::new(), from, records, _folder }
     }
@@ -161,4 +161,9 @@ fn answers(sitting: i64, place: usize, answer: &Value) -> Value {
 
 fn marks(sitting: i64, place: usize, points: f64) -> Value {
     json!({ "do": "mark", "sitting": sitting, "marks": [{ "place": place, "points": points, "comment": "Short." }] })
+}
+
+/// This feature, and those that it reads.
+pub(crate) fn catalog() -> tandem_store::Catalog {
+    tandem_store::Catalog::of(&[&tandem_knowledge::Knowledge, &Learning])
 }

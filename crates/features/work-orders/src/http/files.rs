@@ -5,23 +5,23 @@ use std::collections::BTreeMap;
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
-use tandem_protocol::words::Role;
-use tandem_store::sheets::{self, workbook};
-use tokio::sync::Mutex;
 use tandem_http::body::whole;
 use tandem_http::commands::require;
-use tandem_http::submit::{done, download, recorded, store};
+use tandem_http::endpoint::{Content, Endpoint, get, post};
 use tandem_http::records::normalise;
 use tandem_http::records::{FileFormat, beside, not_written, read_zone};
-use tandem_http::endpoint::{Content, Endpoint, get, post};
 use tandem_http::routes::{Person, Who};
 use tandem_http::shared::Api;
+use tandem_http::submit::{done, download, recorded, store};
+use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_protocol::words::Role;
+use tandem_store::sheets::{csv, workbook};
+use tokio::sync::Mutex;
 
+use super::{ask, note};
 use crate::command::{OrderCommand, OrderResult, PartnerMessage};
 use crate::query::OrdersQuery;
 use crate::{Orders, sheets};
-use super::{ask, note};
 
 /// Bytes of a file that comes in.
 const FILE_BYTES_MAX: usize = 16 << 20;
@@ -32,7 +32,7 @@ const ROWS_MAX: usize = 100_000;
 /// The orders of a file are in memory: one at a time, in or out.
 static ONE_FILE: Mutex<()> = Mutex::const_new(());
 
-pub(super) const ROUTES: &[Endpoint] = &[
+pub(crate) const ROUTES: &[Endpoint] = &[
     post(
         "/api/v1/orders/import",
         "Takes the orders or feedback of a CSV, XLSX or JSON file",
@@ -119,7 +119,7 @@ async fn export(
         // The file of one unit is made to be given to it.
         let rows = sheets::rows(orders, query.unit.is_some(), &zone);
         Ok(match format {
-            Some(FileFormat::Csv) => Ok(sheets::csv(rows.into_iter()).into_bytes()),
+            Some(FileFormat::Csv) => Ok(csv(rows.into_iter()).into_bytes()),
             Some(FileFormat::Xlsx) => {
                 workbook::of("Orders", rows.into_iter(), &sheets::TIMES, &folder)
                     .map_err(|error| not_written(&error))

@@ -3,32 +3,34 @@
 //! Who may do and see what is decided with the rows, in [`crate`]. Who opens an order or searches is
 //! written down before they are answered.
 
+use tandem_http::records::normalise;
+pub(crate) mod files;
+
 use actix_web::{HttpRequest, HttpResponse, web};
-use tandem_center::numbering::is_number;
+use tandem_http::body::json;
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::page::{Page, rows};
+use tandem_http::records::read_zone;
+use tandem_http::routes::{Person, Who, bad_request};
+use tandem_http::shared::Api;
+use tandem_http::submit::{EditQuery, done, reader, recorded, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_store::Reader;
 use tandem_store::search::Search;
-use tandem_http::body::json;
-use tandem_http::commands::require;
-use tandem_http::submit::{EditQuery, done, reader, recorded, submit};
-use tandem_http::page::{Page, rows};
-use tandem_http::records::read_zone;
-use tandem_http::endpoint::{Content, Endpoint, get, post};
-use tandem_http::routes::{Person, Who, bad_request};
-use tandem_http::shared::Api;
 
 use crate::Orders;
 use crate::command::{NewOrder, OrderAct, OrderCommand, OrderResult, PartnerMessage};
-use crate::reports::{FiguresQuery, OrderFigures, figures};
-use crate::query::{Viewer, OrderDetail, OrderSetup, OrdersQuery, listed, place};
 use crate::order::WorkOrder;
+use crate::query::{OrderDetail, OrderSetup, OrdersQuery, Tray, Viewer, listed, place};
+use crate::reports::{FiguresQuery, OrderFigures, figures};
 
 /// Bytes of a request: the longest text in Chinese, with all its characters escaped.
 const BODY: (usize, &str) = (256 << 10, "an order");
 
-pub(super) const ROUTES: &[Endpoint] = &[
+pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/orders", "Lists and finds the work orders that you may see", || {
         web::get().to(list)
     })
@@ -77,6 +79,16 @@ pub(super) async fn ask<T: Send + 'static>(
         .await?)
 }
 
+/// How a caller's three latest open orders begin, as far as this person may know whose they are.
+pub(crate) async fn open_orders(api: &Api, who: &Claims, phone: &str) -> Result<String, ErrorBody> {
+    let query =
+        OrdersQuery { phone: Some(phone.to_owned()), tray: Tray::Open, ..Default::default() };
+    let records = reader(api, false).await?;
+    let open =
+        ask((api, who), records, move |viewer, search| viewer.list(search, &query, 3)).await?;
+    Ok(open.iter().flat_map(|order| order.text.chars().take(80).chain([' '])).collect())
+}
+
 /// Writes down that somebody reads, and answers where in the log.
 pub(super) async fn note(
     api: &Api,
@@ -85,13 +97,6 @@ pub(super) async fn note(
     about: String,
 ) -> Result<u64, ErrorBody> {
     submit::<Orders>(api, Some(who), None, &OrderCommand::Read { how: how.to_owned(), about }).await
-}
-
-/// Numbers are kept and compared in one form. What is none stays as it was written.
-pub(super) fn normalise(api: &Api, phone: &mut Option<String>) {
-    if let Some(phone) = phone.as_mut().filter(|phone| is_number(phone)) {
-        *phone = api.config.numbering.rule().normal(phone);
-    }
 }
 
 async fn list(

@@ -9,8 +9,8 @@ use tandem_store::events;
 
 use super::hotline::{DAY, Hotline, at, shipped};
 use crate::audit::audit;
-use crate::reports::{FiguresQuery, Grouping, OrderCounts, figures};
 use crate::order::{Ending, OrderState};
+use crate::reports::{FiguresQuery, Grouping, OrderCounts, figures};
 
 #[test]
 fn a_complaint_is_returned_redone_answered_and_rated_and_the_callers_clock_never_starts_again() {
@@ -74,8 +74,10 @@ fn each_deadline_fires_at_its_minute_and_once_and_is_told_to_those_it_concerns()
         assert_eq!(fired(&line)[before..], *what);
     }
     let asked = |who, role| {
-        let told =
-            events::after(&line.from, 0).unwrap().into_iter().filter_map(|news| news.told(who, role));
+        let told = events::after(&line.from, 0)
+            .unwrap()
+            .into_iter()
+            .filter_map(|news| news.told(who, role));
         told.filter(|change| change.asks_you)
             .map(|change| change.what)
             .collect::<Vec<_>>()
@@ -156,10 +158,7 @@ fn whatever_reaches_a_merged_order_is_the_last_targets_and_undoing_gives_back_wh
     line.plays(third, "ana answer");
     assert_eq!(line.notices().iter().filter(|text| text.starts_with("answered")).count(), 4);
     line.plays(first, "rui unmerge");
-    assert_eq!(
-        crate::order::WorkOrder { version: before.version, ..line.order(first) },
-        before
-    );
+    assert_eq!(crate::order::WorkOrder { version: before.version, ..line.order(first) }, before);
 }
 
 #[test]
@@ -277,7 +276,7 @@ fn a_damaged_index_is_made_anew() {
     let mut line = Hotline::new();
     let order = line.opens(json!({}));
     assert_eq!(line.lists("ana", json!({ "q": "车司" })), [order]);
-    line.search = tandem_records::subjects::search(&line.path);
+    line.search = tandem_store::search::Search::beside(&line.path, crate::tests::catalog());
     std::fs::write(line.path.with_file_name("search").join("meta.json"), "{").unwrap();
     assert_eq!(
         ["车司", "拒", "机车", "*"].map(|q| line.lists("ana", json!({ "q": q })).len()),

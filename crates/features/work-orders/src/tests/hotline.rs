@@ -8,6 +8,7 @@ use tandem_center::directory::Role;
 use tandem_center::{AgentId, Directory, Millis};
 use tandem_cluster::records::{Records, Rows};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_records::{Row, Sink};
 use tandem_settings::config::Config;
 use tandem_settings::zones::Zones;
 use tandem_store::deadlines::Deadlines;
@@ -15,12 +16,11 @@ use tandem_store::files::{Files, StoredFile};
 use tandem_store::outbox::{self, DeliveryStatus, Outbox, OutboxCommand};
 use tandem_store::search::Search;
 use tandem_store::{Rules, all, outcome, record};
-use tandem_records::{CallRecords, Row, subjects};
 
 use crate::Orders;
 use crate::command::{OrderCommand, OrderResult};
-use crate::query::{Viewer, OrderDetail};
 use crate::order::{self, WorkOrder};
+use crate::query::{OrderDetail, Viewer};
 use crate::setup::Setup;
 
 pub(super) const DAY: i64 = 86_400_000;
@@ -75,8 +75,9 @@ impl Hotline {
     pub(super) fn of(text: &str) -> Self {
         let _folder = tempfile::tempdir().unwrap();
         let path = _folder.path().join("records.sqlite");
-        let records = Records::open(&path, Box::new(CallRecords)).unwrap();
-        let (from, search) = (Connection::open(&path).unwrap(), subjects::search(&path));
+        let records = Records::open(&path, Box::new(Sink::new(crate::tests::catalog()))).unwrap();
+        let (from, search) =
+            (Connection::open(&path).unwrap(), Search::beside(&path, crate::tests::catalog()));
         let mut hotline = Self {
             now: at("2026-09-28 10:00"),
             log: Vec::new(),

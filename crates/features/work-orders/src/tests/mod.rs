@@ -5,3 +5,12 @@ mod days;
 mod hotline;
 mod outside;
 mod stress;
+
+/// This feature, and those that it reads.
+pub(crate) fn catalog() -> tandem_store::Catalog {
+    tandem_store::Catalog::of(&[
+        &tandem_customers::rows::Customers,
+        &crate::Orders,
+        &tandem_conversations::Conversations,
+    ])
+}

@@ -7,8 +7,8 @@ use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_store::outbox::{DeliveryStatus, LEASE_MS, Outbox, OutboxCommand};
+use tandem_store::sheets::{csv, workbook};
 use tandem_store::testing::Random;
-use tandem_store::sheets;
 
 use super::hotline::{DAY, Hotline, at, shipped};
 use crate::order::OrderState;
@@ -63,7 +63,9 @@ fn what_is_taken_back_is_withdrawn_after_it_was_handed_over_and_late_feedback_mo
     city.plays(order, "rui retract, rui assign");
     city.sends(&DeliveryStatus::Later("no connection".to_owned()));
     city.now += DAY;
-    for message in city.sends(&DeliveryStatus::Accepted).iter().filter(|letter| letter["what"] != "notice") {
+    for message in
+        city.sends(&DeliveryStatus::Accepted).iter().filter(|letter| letter["what"] != "notice")
+    {
         assert_eq!(hears(&mut province, "province", message), Ok(1), "{message}");
     }
     assert_eq!(province.lists("rui", json!({ "tray": "open" })), [1002]);
@@ -80,7 +82,10 @@ fn what_is_taken_back_is_withdrawn_after_it_was_handed_over_and_late_feedback_mo
 fn of_a_node_that_dies_while_sending_only_what_is_recognised_is_sent_again() {
     let mut city = Hotline::new();
     let order = handed_out(&mut city);
-    assert_eq!([(); 2].map(|()| city.enters::<Outbox>("", &OutboxCommand::Take).unwrap().len()), [2, 0]);
+    assert_eq!(
+        [(); 2].map(|()| city.enters::<Outbox>("", &OutboxCommand::Take).unwrap().len()),
+        [2, 0]
+    );
     city.now += LEASE_MS;
     assert_eq!(city.sends(&DeliveryStatus::Accepted).len(), 0);
     city.now += 2_000;
@@ -98,14 +103,9 @@ fn what_one_exports_the_other_imports_and_so_the_answers_come_back() {
         let file = |line: &Hotline, for_unit| {
             let rows = sheets::rows(vec![line.order(1001)], for_unit, &TimeZone::UTC).into_iter();
             match is_workbook {
-                true => sheets::workbook::of(
-                    "Orders",
-                    rows,
-                    &sheets::TIMES,
-                    line.path.parent().unwrap(),
-                )
-                .unwrap(),
-                false => sheets::csv(rows).into_bytes(),
+                true => workbook::of("Orders", rows, &sheets::TIMES, line.path.parent().unwrap())
+                    .unwrap(),
+                false => csv(rows).into_bytes(),
             }
         };
         let (mut city, mut province) = (Hotline::new(), Hotline::new());
@@ -127,7 +127,7 @@ fn a_workbook_has_times_that_compute() {
     line.now = at("2026-09-01 10:00");
     let order = line.opens(json!({}));
     let rows = sheets::rows(vec![line.order(order)], false, &TimeZone::UTC).into_iter();
-    let file = sheets::workbook::of("Orders", rows, &sheets::TIMES, line.path.parent().unwrap());
+    let file = workbook::of("Orders", rows, &sheets::TIMES, line.path.parent().unwrap());
     let sheet = Xlsx::new(Cursor::new(file.unwrap())).unwrap().worksheet_range("Orders").unwrap();
     let time = |heading: &str| {
         let column = sheet.headers().unwrap().iter().position(|of| of == heading).unwrap();

@@ -9,11 +9,11 @@ use rusqlite::types::Value as Cell;
 use serde_json::json;
 use tandem_cluster::records::Records;
 use tandem_protocol::words::word;
+use tandem_records::Sink;
 use tandem_settings::config::orders::Verb;
-use tandem_records::CallRecords;
 use tandem_store::outbox::{self, DeliveryStatus, Outbox, OutboxCommand};
-use tandem_store::{all, events};
 use tandem_store::testing::Random;
+use tandem_store::{all, events};
 
 use super::hotline::{DAY, Hotline, shipped};
 use crate::audit::audit;
@@ -93,8 +93,14 @@ fn configuration(without: u64) -> String {
 impl Storm {
     fn blow(seed: u64, steps: u32, fault: Option<&str>) -> Self {
         let (opened, old, sent, done) = Default::default();
-        let mut storm =
-            Self { line: Hotline::of(&configuration(20)), lot: Random(seed), opened, old, sent, done };
+        let mut storm = Self {
+            line: Hotline::of(&configuration(20)),
+            lot: Random(seed),
+            opened,
+            old,
+            sent,
+            done,
+        };
         if let Some(fault) = fault {
             storm.line.from.execute_batch(&format!("CREATE TRIGGER fault {fault}; END")).unwrap();
         }
@@ -259,7 +265,7 @@ impl Storm {
         while through < log.len() {
             // It starts again, and is given the log from its beginning.
             through = log.len().min(through + 1 + self.lot.below(400) as usize);
-            Records::open(&path, Box::new(CallRecords))
+            Records::open(&path, Box::new(Sink::new(crate::tests::catalog())))
                 .unwrap()
                 .write(&log[..through], through as u64)
                 .unwrap();

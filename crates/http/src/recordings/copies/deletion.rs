@@ -4,7 +4,7 @@ use tandem_audio::media_engine::PortEvent;
 use tandem_center::Record;
 use tandem_center::recordings::{Access, Action};
 use tandem_cluster::records::Records;
-use tandem_records::{CallRecords, Row};
+use tandem_records::{Row, Sink};
 use tandem_store::Reader;
 
 use super::*;
@@ -23,7 +23,7 @@ impl Site {
         };
         let file = Reader::of_node(&self.folder.path().join(node.to_string()));
         fs::create_dir_all(file.file().parent().unwrap()).unwrap();
-        let mut all = Records::open(file.file(), Box::new(CallRecords)).unwrap();
+        let mut all = Records::open(file.file(), Box::new(Sink::default())).unwrap();
         let row = Row::encode(&Record::Access(Box::new(access)));
         all.write(&[(index, vec![row])], index).unwrap();
     }

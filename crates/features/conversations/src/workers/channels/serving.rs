@@ -6,15 +6,19 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
+use tandem_node::node::Node;
 use tandem_settings::config::channels::Channel;
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
-use tandem_node::node::Node;
 
-use crate::channel_status::{Change, ChannelPart, ChannelState, ChannelStatus, ChannelTest, ChannelTestResult, Report};
 use super::status::shown;
-use super::{LOOK_EVERY, Log};
+use super::{Log, POLL_EVERY};
+use crate::channel_status::{
+    Change, ChannelPart, ChannelState, ChannelStatus, ChannelTest, ChannelTestResult, Report,
+};
+use crate::workers::channels::adapter;
+use crate::workers::channels::status::statuses;
 
 /// The pause between two failed connections or checks doubles up to this. A connection that has lasted a minute is
 /// reopened at once.
@@ -108,10 +112,10 @@ fn has_connection(channel: &Channel) -> bool {
 }
 
 async fn keep_connected(of: &Weak<Node>, channel: &Channel, link: &Arc<Link>) {
-    let (id, mut pause) = (channel.id.as_str(), LOOK_EVERY);
+    let (id, mut pause) = (channel.id.as_str(), POLL_EVERY);
     loop {
         let Some(node) = of.upgrade() else { return };
-        let adapter = node.adapter(id).await;
+        let adapter = adapter(&node, id).await;
         let breaks = node.metrics.channel_breaks_total.with_label_values(&[id]);
         // A rate can only be told of a series that was there before its first event.
         for result in ["accepted", "refused", "later", "unknown"] {
@@ -131,8 +135,8 @@ async fn keep_connected(of: &Weak<Node>, channel: &Channel, link: &Arc<Link>) {
         };
         link.lock().ended(shown(channel, &why), Instant::now());
         breaks.inc();
-        pause = if begun.elapsed() > 2 * PAUSE_MAX { LOOK_EVERY } else { PAUSE_MAX.min(2 * pause) };
-        let rest = pause.saturating_sub(begun.elapsed()).max(LOOK_EVERY);
+        pause = if begun.elapsed() > 2 * PAUSE_MAX { POLL_EVERY } else { PAUSE_MAX.min(2 * pause) };
+        let rest = pause.saturating_sub(begun.elapsed()).max(POLL_EVERY);
         let _is_early = timeout(rest, link.retry.notified()).await;
     }
 }
@@ -141,7 +145,7 @@ async fn keep_connected(of: &Weak<Node>, channel: &Channel, link: &Arc<Link>) {
 async fn watch_connection(node: &Weak<Node>, channel: &Channel, link: &Link) {
     let (id, mut logged) = (channel.id.as_str(), None);
     loop {
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         let Some(verdict) = link.lock().verdict(Instant::now()) else { continue };
         let (state, error) = match verdict {
@@ -152,7 +156,7 @@ async fn watch_connection(node: &Weak<Node>, channel: &Channel, link: &Link) {
             tracing::warn!(channel = id, why, "a channel does not work");
         }
         logged.clone_from(&error);
-        node.statuses().observe((id, ChannelPart::Connection), state, error);
+        statuses(&node).observe((id, ChannelPart::Connection), state, error);
     }
 }
 
@@ -160,11 +164,11 @@ async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
     let id = channel.id.as_str();
     let (mut checked, mut pause, mut answered) = (None::<Instant>, CHECK_PAUSE_MIN, None);
     loop {
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_EVERY).await;
         let Some(node) = node.upgrade() else { return };
-        let health = node.statuses().health(id);
+        let health = statuses(&node).health(id);
         let request = health.open_test().filter(|request| Some(*request) > answered);
-        let is_suspect = node.statuses().suspect.contains(id);
+        let is_suspect = statuses(&node).suspect.contains(id);
         // While the connection fails, a check would only double the failed logins that lock accounts.
         let is_connected = link.lock().verdict(Instant::now()) == Some(Ok(()));
         let interval = if is_suspect { pause } else { CHECK_EVERY };
@@ -172,7 +176,7 @@ async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
         if request.is_none() && !is_due {
             continue;
         }
-        node.statuses().suspect.remove(id);
+        statuses(&node).suspect.remove(id);
         let test = check(&node, channel).await;
         let is_soon = checked.is_some_and(|at| at.elapsed() < 2 * PAUSE_MAX);
         pause = if is_suspect && is_soon { PAUSE_MAX.min(2 * pause) } else { CHECK_PAUSE_MIN };
@@ -181,7 +185,7 @@ async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
             ChannelTestResult::Passed => (Some(ChannelState::Working), None),
             ChannelTestResult::NotChecked => (None, None),
             ChannelTestResult::Failed => {
-                node.statuses().suspect.insert(id.to_owned());
+                statuses(&node).suspect.insert(id.to_owned());
                 (Some(ChannelState::Failing), Some(test.detail.clone()))
             }
         };
@@ -189,7 +193,7 @@ async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
             link.retry.notify_waiters();
         }
         let Some(request) = request else {
-            node.statuses().observe((id, ChannelPart::Check), state, error);
+            statuses(&node).observe((id, ChannelPart::Check), state, error);
             continue;
         };
         // In one entry, so that the status agrees with the result as soon as that is shown.
@@ -197,14 +201,14 @@ async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
         let changes = [observed, Change::Tested { request, test }].map(|of| (id.to_owned(), of));
         let report = Report { node: node.id.0, changes: changes.into() };
         answered = Some(request);
-        if let Err(error) = node.enter::<ChannelStatus>(&report).await {
+        if let Err(error) = node.execute::<ChannelStatus>(&report).await {
             tracing::warn!(channel = id, %error, "the result of a test was not recorded");
         }
     }
 }
 
 async fn check(node: &Node, channel: &Channel) -> ChannelTest {
-    let adapter = node.adapter(channel.id.as_str()).await;
+    let adapter = adapter(&node, channel.id.as_str()).await;
     let checking = timeout(CHECK_TIMEOUT, isolated(async move { adapter?.check().await }));
     let (result, detail) = match checking.await {
         Ok(Ok(Some(verified))) => (ChannelTestResult::Passed, verified),

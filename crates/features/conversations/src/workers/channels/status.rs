@@ -8,14 +8,16 @@ use std::sync::{Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
 use tandem_channels::{Answer, Push};
+use tandem_node::node::Node;
 use tandem_protocol::error::Unavailable;
-use tandem_store::outbox::DeliveryStatus;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::channels::Channel;
+use tandem_store::outbox::DeliveryStatus;
 use tokio::time::{Instant, sleep};
-use tandem_node::node::Node;
 
-use crate::channel_status::{self, Change, ChannelPart, ChannelState, ChannelStatus, Health, Report, SINCE_VERSION};
+use crate::channel_status::{
+    self, Change, ChannelPart, ChannelState, ChannelStatus, Health, Report, SINCE_VERSION,
+};
 
 /// How often observations are reported and the records are read. A node makes at most one entry in this time.
 const REPORT_EVERY: Duration = Duration::from_millis(500);
@@ -141,117 +143,117 @@ pub(super) fn has_content(push: &Push) -> bool {
     !push.query.is_empty() || !push.body.is_empty()
 }
 
-impl Node {
-    pub(super) fn statuses(&self) -> MutexGuard<'_, Known> {
-        self.clerk.adapters.statuses.lock()
-    }
+pub(super) fn statuses(node: &Node) -> MutexGuard<'_, Known> {
+    crate::workers::state(node).adapters.statuses.lock()
+}
 
-    /// Records the outcome of an attempt to send, and returns it without the channel's secrets.
-    pub(in tandem_node::workers) fn note_send(&self, id: &str, mut fate: DeliveryStatus) -> DeliveryStatus {
-        let in_force = self.in_force();
-        let Some(channel) = in_force.config.channel(id) else { return fate };
-        let error = match &mut fate {
-            DeliveryStatus::Accepted | DeliveryStatus::Named(_) | DeliveryStatus::Shortened(..) => None,
-            DeliveryStatus::Refused(why) | DeliveryStatus::Later(why) | DeliveryStatus::Unknown(why) => {
-                *why = channel.secrets().redact(why);
-                Some(shown(channel, why))
-            }
-        };
-        self.statuses().sent(id, error);
-        fate
-    }
-
-    /// Records how a push was answered.
-    pub(super) fn note_push(&self, id: &str, answer: &Answer) {
-        let in_force = self.in_force();
-        let Some(channel) = in_force.config.channel(id) else { return };
-        let (state, error) = match answer.status {
-            200..=299 => (ChannelState::Working, None),
-            // The channel takes no such requests, so this was not its provider.
-            404 | 405 => return,
-            status => {
-                let reason = format!("a push was answered with {status}: {}", answer.body);
-                (ChannelState::Failing, Some(shown(channel, &reason)))
-            }
-        };
-        self.statuses().observe((id, ChannelPart::Push), Some(state), error);
-    }
-
-    /// For each failing channel: a number that identifies this failure at every node, the node that noticed it, and why.
-    pub(crate) fn failing_channels(&self) -> Vec<(u64, u64, String)> {
-        let failure = |(id, health): (&String, &Health)| {
-            let ((since, node), error) = (health.failing?, health.last_error()?);
-            let mark = ((since as u64 / 1_000) << 32) | u64::from(crc32fast::hash(id.as_bytes()));
-            Some((mark, node, format!("channel {id}: {}", error.reason)))
-        };
-        self.statuses().health.iter().filter_map(failure).collect()
-    }
-
-    /// Reports what is pending.
-    pub(super) async fn report_statuses(&self) -> anyhow::Result<()> {
-        let now = unix_ms() as i64;
-        let changes = self.statuses().news(now);
-        if changes.is_empty() {
-            return Ok(());
+/// Records the outcome of an attempt to send, and returns it without the channel's secrets.
+pub(crate) fn note_send(node: &Node, id: &str, mut fate: DeliveryStatus) -> DeliveryStatus {
+    let in_force = node.in_force();
+    let Some(channel) = in_force.config.channel(id) else { return fate };
+    let error = match &mut fate {
+        DeliveryStatus::Accepted | DeliveryStatus::Named(_) | DeliveryStatus::Shortened(..) => None,
+        DeliveryStatus::Refused(why)
+        | DeliveryStatus::Later(why)
+        | DeliveryStatus::Unknown(why) => {
+            *why = channel.secrets().redact(why);
+            Some(shown(channel, why))
         }
-        if self.version() >= SINCE_VERSION {
-            let report = Report { node: self.id.0, changes: changes.clone() };
-            self.enter::<ChannelStatus>(&report).await?;
-        } else {
-            let mut known = self.statuses();
-            for (id, change) in changes.clone() {
-                known.health.entry(id).or_default().apply(change, self.id.0, (now, 0));
-            }
-        }
-        self.statuses().reported(&changes);
-        Ok(())
-    }
+    };
+    statuses(&node).sent(id, error);
+    fate
+}
 
-    /// The health of all configured channels.
-    pub(super) async fn read_statuses(&self) -> Result<BTreeMap<String, Health>, Unavailable> {
-        let in_force = self.in_force();
-        let ids: Vec<String> = in_force.config.channel.iter().map(|of| of.id.to_string()).collect();
-        if self.version() < SINCE_VERSION || ids.is_empty() {
-            let known = self.statuses();
-            return Ok(ids.iter().map(|id| (id.clone(), known.health(id))).collect());
+/// Records how a push was answered.
+pub(super) fn note_push(node: &Node, id: &str, answer: &Answer) {
+    let in_force = node.in_force();
+    let Some(channel) = in_force.config.channel(id) else { return };
+    let (state, error) = match answer.status {
+        200..=299 => (ChannelState::Working, None),
+        // The channel takes no such requests, so this was not its provider.
+        404 | 405 => return,
+        status => {
+            let reason = format!("a push was answered with {status}: {}", answer.body);
+            (ChannelState::Failing, Some(shown(channel, &reason)))
         }
-        self.ask(move |from| {
-            ids.iter().map(|id| Ok((id.clone(), channel_status::read(from, id)?))).collect()
-        })
-        .await
-    }
+    };
+    statuses(&node).observe((id, ChannelPart::Push), Some(state), error);
+}
 
-    fn show_statuses(&self, health: BTreeMap<String, Health>) {
-        let (mut known, gauge) = (self.statuses(), &self.metrics.channel_failing);
-        for gone in known.health.keys().filter(|id| !health.contains_key(*id)) {
-            drop(gauge.remove_label_values(&[gone]));
-        }
-        for (id, health) in &health {
-            gauge.with_label_values(&[id]).set(health.failing.is_some().into());
-        }
-        known.health = health;
+/// For each failing channel: a number that identifies this failure at every node, the node that noticed it, and why.
+pub(crate) fn failing_channels(node: &Node) -> Vec<(u64, u64, String)> {
+    let failure = |(id, health): (&String, &Health)| {
+        let ((since, node), error) = (health.failing?, health.last_error()?);
+        let mark = ((since as u64 / 1_000) << 32) | u64::from(crc32fast::hash(id.as_bytes()));
+        Some((mark, node, format!("channel {id}: {}", error.reason)))
+    };
+    statuses(&node).health.iter().filter_map(failure).collect()
+}
+
+/// Reports what is pending.
+pub(super) async fn report_statuses(node: &Node) -> anyhow::Result<()> {
+    let now = unix_ms() as i64;
+    let changes = statuses(&node).news(now);
+    if changes.is_empty() {
+        return Ok(());
     }
+    if node.version() >= SINCE_VERSION {
+        let report = Report { node: node.id.0, changes: changes.clone() };
+        node.execute::<ChannelStatus>(&report).await?;
+    } else {
+        let mut known = statuses(&node);
+        for (id, change) in changes.clone() {
+            known.health.entry(id).or_default().apply(change, node.id.0, (now, 0));
+        }
+    }
+    statuses(&node).reported(&changes);
+    Ok(())
+}
+
+/// The health of all configured channels.
+pub(super) async fn read_statuses(node: &Node) -> Result<BTreeMap<String, Health>, Unavailable> {
+    let in_force = node.in_force();
+    let ids: Vec<String> = in_force.config.channel.iter().map(|of| of.id.to_string()).collect();
+    if node.version() < SINCE_VERSION || ids.is_empty() {
+        let known = statuses(&node);
+        return Ok(ids.iter().map(|id| (id.clone(), known.health(id))).collect());
+    }
+    node.ask(move |from| {
+        ids.iter().map(|id| Ok((id.clone(), channel_status::read(from, id)?))).collect()
+    })
+    .await
+}
+
+fn show_statuses(node: &Node, health: BTreeMap<String, Health>) {
+    let (mut known, gauge) = (statuses(&node), &node.metrics.channel_failing);
+    for gone in known.health.keys().filter(|id| !health.contains_key(*id)) {
+        drop(gauge.remove_label_values(&[gone]));
+    }
+    for (id, health) in &health {
+        gauge.with_label_values(&[id]).set(health.failing.is_some().into());
+    }
+    known.health = health;
 }
 
 /// Reports and reads statuses for as long as the node runs.
-pub(super) async fn follow(node: Weak<Node>) {
+pub(crate) async fn follow(node: Weak<Node>) {
     loop {
         sleep(REPORT_EVERY).await;
         let Some(node) = node.upgrade() else { return };
         if node.is_job_leader() {
-            let (mut known, now) = (node.statuses(), unix_ms() as i64);
+            let (mut known, now) = (statuses(&node), unix_ms() as i64);
             for id in Vec::from_iter(known.health.keys().cloned()) {
                 known.expire(&id, now);
             }
         } else if node.version() < SINCE_VERSION {
             // No other node could correct what this one saw while it served the channels.
-            node.statuses().health.clear();
+            statuses(&node).health.clear();
         }
-        if let Err(error) = node.report_statuses().await {
+        if let Err(error) = report_statuses(&node).await {
             tracing::debug!(%error, "the status of channels is not reported yet");
         }
-        if let Ok(health) = node.read_statuses().await {
-            node.show_statuses(health);
+        if let Ok(health) = read_statuses(&node).await {
+            show_statuses(&node, health);
         }
     }
 }

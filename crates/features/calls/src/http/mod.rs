@@ -1,0 +1,69 @@
+//! The routes of call reports and exports.
+
+mod export;
+mod reports;
+
+use actix_web::web;
+use tandem_http::endpoint::{Content, Endpoint, get};
+use tandem_http::page::Page;
+use tandem_protocol::words::Role;
+use tandem_records::Callback;
+use tandem_records::adherence::{Adherence, Schedule};
+use tandem_records::numbers::NumberReport;
+use tandem_records::reports::{AgentReport, Interval, QueueReport};
+use tandem_records::staffing::{Plan, Slot};
+
+use self::export::{CallbacksQuery, ExportQuery};
+use self::reports::NumbersQuery;
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/cdrs/export", "Call-detail records as a CSV file or an Excel workbook", || {
+        web::get().to(export::exported)
+    })
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<ExportQuery>())
+    .gives(Content::Sheet),
+    get(
+        "/api/v1/callbacks",
+        "Callers who left a queue unserved and have not been reached since, the newest first, \
+         1,000 at most",
+        || web::get().to(export::callbacks),
+    )
+    .of_role(Role::Agent)
+    .asks(|schemas| schemas.subschema_for::<CallbacksQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Callback>>())),
+    get("/api/v1/reports/queues", "The figures of queues over an interval", || {
+        web::get().to(reports::queues)
+    })
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<Interval>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<QueueReport>>())),
+    get("/api/v1/reports/agents", "The figures of agents over an interval", || {
+        web::get().to(reports::agents)
+    })
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<Interval>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<AgentReport>>())),
+    get("/api/v1/reports/numbers", "The figures of numbers that called or were called", || {
+        web::get().to(reports::numbers)
+    })
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<NumbersQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<NumberReport>>())),
+    get(
+        "/api/v1/reports/staffing",
+        "How many agents queues need in each half hour of a week",
+        || web::get().to(reports::staffing),
+    )
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<Plan>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Slot>>())),
+    get(
+        "/api/v1/reports/adherence",
+        "How far agents worked in their planned hours, which a calendar gives",
+        || web::get().to(reports::adherence),
+    )
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<Schedule>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Adherence>>())),
+];

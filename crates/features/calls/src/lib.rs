@@ -1,0 +1,10 @@
+//! Calls as a feature: reports, exports, and the answers that every feature gives.
+//!
+//! The tables of calls are in [`tandem_records`], because the node itself writes, audits and expires them.
+
+mod feature;
+mod http;
+
+/// The feature.
+#[derive(Debug)]
+pub struct Calls;

@@ -1,0 +1,141 @@
+//! What this feature answers and adds: to the store, to the node and to the server.
+
+use futures_util::future::LocalBoxFuture;
+use rusqlite::Connection;
+use serde_json::Value;
+use std::any::Any;
+use std::sync::Arc;
+use tandem_center::AgentId;
+use tandem_center::entry::Entry;
+use tandem_http::endpoint::Endpoint;
+use tandem_http::feature::Feature;
+use tandem_http::feature::Visitor;
+use tandem_http::shared::Api;
+use tandem_node::alarms::Condition;
+use tandem_node::features::Configured;
+use tandem_node::features::Service;
+use tandem_node::features::{Later, Step};
+use tandem_node::node::Node;
+use tandem_node::workers::{Place, Worker};
+use tandem_protocol::alarm::Kind;
+use tandem_protocol::error::ErrorBody;
+use tandem_settings::config::Config;
+use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, OutboundDelivery};
+use tandem_store::{Audit, Data, Handler};
+
+use crate::channel_status::ChannelStatus;
+use crate::command::ConversationCommand;
+use crate::setup::Setup;
+use crate::workers::{self, State};
+use crate::{Conversations, delivery, http};
+
+impl Data for Conversations {
+    fn name(&self) -> &'static str {
+        "conversations"
+    }
+
+    fn rules(&self) -> Vec<Handler> {
+        vec![Handler::of::<Self>(), Handler::of::<ChannelStatus>()]
+    }
+
+    fn audit(&self, db: &Connection) -> rusqlite::Result<Audit> {
+        let (proven, findings) = crate::audit::audit(db)?;
+        Ok(Audit { proven, findings })
+    }
+}
+
+impl Service for Conversations {
+    fn state(&self) -> Option<Box<dyn Any + Send + Sync>> {
+        Some(Box::<State>::default())
+    }
+
+    fn workers(&self) -> Vec<Worker> {
+        vec![
+            Worker::new("channels", Place::Outbound, |node| {
+                Box::pin(workers::channels::serve(node))
+            }),
+            Worker::new("channel_status", Place::Outbound, |node| {
+                Box::pin(workers::channels::status::follow(node))
+            }),
+        ]
+    }
+
+    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, anyhow::Result<Value>>> {
+        (step.request.verb == "notify").then(|| Box::pin(workers::notify(node, step)) as _)
+    }
+
+    fn deliver(
+        &self,
+        node: &Arc<Node>,
+        attempt: DeliveryAttempt,
+        of: &OutboundDelivery,
+    ) -> Option<Later<'static, DeliveryStatus>> {
+        let task = delivery::errand(&of.partner, &of.body)?;
+        Some(Box::pin(workers::deliveries::run(
+            Arc::clone(node),
+            task,
+            attempt,
+            of.delivery.clone(),
+        )))
+    }
+
+    fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
+        let setup = Box::new(Setup::of(of.config, of.directory));
+        let differs = *setup != Setup::latest(db)?;
+        let key = format!("{:032x}", rand::random::<u128>());
+        Ok(differs.then(|| {
+            tandem_store::entry::<Self>(
+                None,
+                &ConversationCommand::SetUp { setup, seen: of.seen, key },
+            )
+        }))
+    }
+
+    fn fingerprint(&self, config: &Config) -> Vec<u8> {
+        let sections =
+            (&config.channel, &config.template, config.roster().during_calls, &config.capacity);
+        postcard::to_stdvec(&serde_json::to_string(&sections).ok())
+            .expect("text has a postcard form")
+    }
+
+    fn alarms(&self, node: &Node) -> Vec<Condition> {
+        let failing = workers::channels::status::failing_channels(node).into_iter().map(
+            |(mark, node, detail)| Condition {
+                kind: Kind::ChannelFailing,
+                about: Some(node),
+                detail,
+                mark: Some(mark),
+            },
+        );
+        // Only the job leader asks the model, and so learns that it works again.
+        let model = workers::model::last_error(node).filter(|_| node.is_job_leader()).map(|why| {
+            Condition {
+                kind: Kind::PartnerUnreached,
+                about: None,
+                detail: format!("the language model: {why}"),
+                mark: None,
+            }
+        });
+        failing.chain(model).collect()
+    }
+}
+
+impl Feature for Conversations {
+    fn routes(&self) -> &'static [&'static [Endpoint]] {
+        &[
+            http::ROUTES,
+            http::visitors::ROUTES,
+            http::services::ROUTES,
+            http::channel_status::ROUTES,
+        ]
+    }
+
+    fn admit_caller<'a>(
+        &self,
+        api: &'a Api,
+        visitor: Visitor<'a>,
+    ) -> Option<LocalBoxFuture<'a, Result<(AgentId, String), ErrorBody>>> {
+        let Visitor { channel, authorization, client, resumes } = visitor;
+        Some(Box::pin(http::visitors::calls(api, (channel, authorization), client, resumes)))
+    }
+}

@@ -1,0 +1,84 @@
+//! What this feature answers and adds: to the store, to the node and to the server.
+
+use futures_util::future::LocalBoxFuture;
+use rusqlite::Connection;
+use serde_json::Value;
+use tandem_center::Directory;
+use tandem_center::entry::Entry;
+use tandem_http::endpoint::Endpoint;
+use tandem_http::feature::Feature;
+use tandem_http::shared::Api;
+use tandem_node::features::Configured;
+use tandem_node::features::Service;
+use tandem_node::features::{Later, Step};
+use tandem_node::node::Node;
+use tandem_protocol::alarm::Kind;
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::token::Claims;
+use tandem_settings::config::Config;
+use tandem_store::clock::misdated_order;
+use tandem_store::{Audit, Data, Handler};
+
+use crate::command::OrderCommand;
+use crate::setup::Setup;
+use crate::{Orders, http, query, step};
+
+impl Data for Orders {
+    fn name(&self) -> &'static str {
+        "work-orders"
+    }
+
+    fn rules(&self) -> Vec<Handler> {
+        vec![Handler::of::<Self>()]
+    }
+
+    fn audit(&self, db: &Connection) -> rusqlite::Result<Audit> {
+        let (proven, findings) = crate::audit::audit(db)?;
+        Ok(Audit { proven, findings })
+    }
+}
+
+impl Service for Orders {
+    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, anyhow::Result<Value>>> {
+        let is_other = ["customer", "notify", "ask", "bot"].contains(&&*step.request.verb);
+        (!is_other).then(|| Box::pin(step::run(node, step)) as _)
+    }
+
+    fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
+        let setup = Box::new(Setup::of(of.config, of.directory));
+        let differs = *setup != Setup::latest(db)?.1;
+        Ok(differs.then(|| {
+            tandem_store::entry::<Self>(None, &OrderCommand::SetUp { setup, seen: of.seen })
+        }))
+    }
+
+    fn fingerprint(&self, config: &Config) -> Vec<u8> {
+        postcard::to_stdvec(&Setup::of(config, &Directory::default()))
+            .expect("a setup has a postcard form")
+    }
+
+    fn problems(&self, db: &Connection, now: i64) -> rusqlite::Result<Vec<(Kind, String)>> {
+        let unknown = query::provisional(db)?.map(|order| {
+            (Kind::HolidaysUnknown, format!("order {order} is due in a year without holidays"))
+        });
+        // An hour is more than a query waits.
+        let misdated = misdated_order(db, now + 3_600_000)?
+            .map(|order| (Kind::OrdersMisdated, format!("order {order} is dated in the future")));
+        Ok(unknown.into_iter().chain(misdated).collect())
+    }
+}
+
+impl Feature for Orders {
+    fn routes(&self) -> &'static [&'static [Endpoint]] {
+        &[http::files::ROUTES, http::ROUTES]
+    }
+
+    fn topics<'a>(
+        &self,
+        api: &'a Api,
+        who: &'a Claims,
+        phone: &'a str,
+    ) -> LocalBoxFuture<'a, Result<String, ErrorBody>> {
+        Box::pin(http::open_orders(api, who, phone))
+    }
+}

@@ -1,0 +1,80 @@
+//! What a feature adds to the server. The server knows no feature: the program hands it a list.
+
+use std::net::IpAddr;
+
+use futures_util::future::LocalBoxFuture;
+use tandem_center::AgentId;
+use tandem_node::features::{Features, Service};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::happened::EventView;
+use tandem_protocol::token::Claims;
+use tandem_store::Catalog;
+
+use crate::endpoint::Endpoint;
+use crate::shared::Api;
+
+/// A whole feature: its rows ([`tandem_store::Data`]), its work on a node ([`Service`]) and its routes.
+pub trait Feature: Service {
+    /// Its tables of routes.
+    fn routes(&self) -> &'static [&'static [Endpoint]];
+
+    /// Adds what it knows of the caller to the calls that are offered to this agent.
+    fn introduce<'a>(
+        &self,
+        _api: &'a Api,
+        _agent: &'a str,
+        _events: &'a mut [EventView],
+    ) -> LocalBoxFuture<'a, ()> {
+        Box::pin(async {})
+    }
+
+    /// What the caller with this number is probably calling about, as far as this person may know it. It ranks articles.
+    fn topics<'a>(
+        &self,
+        _api: &'a Api,
+        _who: &'a Claims,
+        _phone: &'a str,
+    ) -> LocalBoxFuture<'a, Result<String, ErrorBody>> {
+        Box::pin(async { Ok(String::new()) })
+    }
+
+    /// Lets a visitor of a web site open a phone, if it has visitors. Answers their name and the number that they may call.
+    fn admit_caller<'a>(
+        &self,
+        _api: &'a Api,
+        _visitor: Visitor<'a>,
+    ) -> Option<LocalBoxFuture<'a, Result<(AgentId, String), ErrorBody>>> {
+        None
+    }
+}
+
+/// Somebody without a login who opens a phone.
+#[derive(Clone, Copy, Debug)]
+pub struct Visitor<'a> {
+    /// The channel that they come through.
+    pub channel: &'a str,
+    /// Their `Authorization` at that channel.
+    pub authorization: &'a str,
+    /// Their address.
+    pub client: Option<IpAddr>,
+    /// Whether they continue a call.
+    pub resumes: bool,
+}
+
+/// The features of a program.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct FeatureList(pub &'static [&'static dyn Feature]);
+
+impl FeatureList {
+    /// For a node that starts.
+    #[must_use]
+    pub fn for_node(self) -> Features {
+        Features::new(self.0.iter().map(|&feature| feature as _).collect())
+    }
+
+    /// Their rules.
+    #[must_use]
+    pub fn catalog(self) -> Catalog {
+        Catalog::of(&self.0.iter().map(|&feature| feature as _).collect::<Vec<_>>())
+    }
+}

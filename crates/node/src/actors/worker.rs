@@ -1,0 +1,83 @@
+//! One actor for each background loop of the node and its features.
+//!
+//! Owns the loop's task: the actor fails when the loop panics, and the loop ends when the actor does. Loses nothing with it,
+//! because a [`Worker`] reads what it needs from the log and the rows.
+
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use ractor::{Actor, ActorProcessingErr, ActorRef};
+use tokio::task::{AbortHandle, JoinError};
+
+use crate::node::Node;
+use crate::workers::Worker;
+
+/// What a worker's actor is told.
+#[derive(Debug)]
+pub enum Message {
+    /// The loop has ended, or panicked.
+    Ended(Result<(), JoinError>),
+    /// A test of the supervision: die.
+    Panic,
+}
+
+/// What it is started from.
+#[derive(Debug)]
+pub struct Arguments {
+    /// The node.
+    pub node: Arc<Node>,
+    /// The loop.
+    pub worker: Worker,
+    /// How long it waits before it begins.
+    pub pause: Duration,
+}
+
+/// The behaviour of a worker.
+#[derive(Debug)]
+pub struct WorkerActor;
+
+/// The loop's task, which ends with this.
+#[derive(Debug)]
+pub struct State(AbortHandle);
+
+impl Drop for State {
+    fn drop(&mut self) {
+        self.0.abort();
+    }
+}
+
+impl Actor for WorkerActor {
+    type Msg = Message;
+    type State = State;
+    type Arguments = Arguments;
+
+    async fn pre_start(
+        &self,
+        me: ActorRef<Message>,
+        Arguments { node, worker, pause }: Arguments,
+    ) -> Result<State, ActorProcessingErr> {
+        let node: Weak<Node> = Arc::downgrade(&node);
+        let task = tokio::spawn(async move {
+            tokio::time::sleep(pause).await;
+            (worker.run)(node).await;
+        });
+        let state = State(task.abort_handle());
+        tokio::spawn(async move { drop(me.send_message(Message::Ended(task.await))) });
+        Ok(state)
+    }
+
+    async fn handle(
+        &self,
+        me: ActorRef<Message>,
+        message: Message,
+        _: &mut State,
+    ) -> Result<(), ActorProcessingErr> {
+        match message {
+            Message::Ended(Err(error)) if error.is_panic() => return Err(error.into()),
+            Message::Ended(_) => me.stop(None),
+            #[expect(clippy::panic, reason = "the hook that tests of the supervision pull")]
+            Message::Panic => panic!("the test hook was pulled"),
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,131 @@
+//! What a feature does on a running node. The node knows no feature: the program hands it a list at the start.
+
+mod steps;
+
+use std::any::Any;
+use std::pin::Pin;
+use std::sync::{Arc, Mutex};
+
+use rusqlite::Connection;
+use tandem_center::Directory;
+use tandem_center::entry::Entry;
+use tandem_center::task::Roster;
+use tandem_protocol::alarm::Kind;
+use tandem_settings::config::Config;
+use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, OutboundDelivery};
+use tandem_store::{Catalog, Data};
+use tokio::sync::watch;
+
+pub use self::steps::{Step, StepRequest};
+use crate::alarms::Condition;
+use crate::node::Node;
+use crate::workers::{Preparation, Worker};
+
+/// A future that may run on any thread.
+pub type Later<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
+
+/// A feature on a node. It overrides what it needs.
+pub trait Service: Data {
+    /// What it keeps in this node's memory, for [`Features::state`]. A restart loses it.
+    fn state(&self) -> Option<Box<dyn Any + Send + Sync>> {
+        None
+    }
+
+    /// Its background loops.
+    fn workers(&self) -> Vec<Worker> {
+        Vec::new()
+    }
+
+    /// Runs a step of a flow, if the step is its own. The result's fields become variables of the flow.
+    fn step<'a>(
+        &self,
+        _node: &'a Node,
+        _step: &'a Step,
+    ) -> Option<Later<'a, anyhow::Result<serde_json::Value>>> {
+        None
+    }
+
+    /// Makes one attempt at a delivery of the outbox, unless that is a webhook for a partner.
+    fn deliver(
+        &self,
+        _node: &Arc<Node>,
+        _attempt: DeliveryAttempt,
+        _delivery: &OutboundDelivery,
+    ) -> Option<Later<'static, DeliveryStatus>> {
+        None
+    }
+
+    /// The command that gives its rows this configuration; none if they have it.
+    fn setup(
+        &self,
+        _db: &Connection,
+        _configured: &Configured<'_>,
+    ) -> rusqlite::Result<Option<Entry>> {
+        Ok(None)
+    }
+
+    /// Its part of a node's configuration file, as bytes. Nodes whose bytes differ do not set it up.
+    fn fingerprint(&self, _config: &Config) -> Vec<u8> {
+        Vec::new()
+    }
+
+    /// Adds what the ACD must know of people from its rows.
+    fn amend_roster(&self, _db: &Connection, _roster: &mut Roster) -> rusqlite::Result<()> {
+        Ok(())
+    }
+
+    /// Alarms about its rows at this time, in Unix milliseconds. The job leader asks every ten seconds.
+    fn problems(&self, _db: &Connection, _now: i64) -> rusqlite::Result<Vec<(Kind, String)>> {
+        Ok(Vec::new())
+    }
+
+    /// Alarms about what this node has in memory. Every node asks often.
+    fn alarms(&self, _node: &Node) -> Vec<Condition> {
+        Vec::new()
+    }
+}
+
+/// The configuration in force.
+#[derive(Clone, Copy, Debug)]
+pub struct Configured<'a> {
+    /// Its sections.
+    pub config: &'a Config,
+    /// What the centre has made of them.
+    pub directory: &'a Directory,
+    /// The index of the log at which it was read, so that a late command cannot undo a newer one.
+    pub seen: i64,
+}
+
+/// The features of a node.
+#[derive(Debug)]
+pub struct Features {
+    /// Their rules.
+    pub catalog: Catalog,
+    pub(crate) services: Vec<&'static dyn Service>,
+    states: Vec<Box<dyn Any + Send + Sync>>,
+    /// What is wrong with their rows, while this node is the job leader.
+    pub(crate) problems: Mutex<Vec<(Kind, String)>>,
+    pub(crate) preparation: watch::Sender<Preparation>,
+}
+
+impl Features {
+    /// For one node.
+    #[must_use]
+    pub fn new(services: Vec<&'static dyn Service>) -> Self {
+        let data: Vec<&'static dyn Data> = services.iter().map(|&service| service as _).collect();
+        Self {
+            catalog: Catalog::of(&data),
+            states: services.iter().filter_map(|service| service.state()).collect(),
+            services,
+            problems: Mutex::default(),
+            preparation: watch::Sender::new(Preparation::Done),
+        }
+    }
+
+    /// What a feature's [`Service::state`] has made.
+    #[must_use]
+    pub fn state<T: Any>(&self) -> &T {
+        let found = self.states.iter().find_map(|state| state.downcast_ref());
+        found.expect("a feature asks only for the state that it has made")
+    }
+}

@@ -1,0 +1,97 @@
+//! What every feature must answer about its rows, and the list of all features.
+//!
+//! No question has a default, so the compiler asks each new feature.
+
+use std::fmt::Debug;
+use std::sync::Arc;
+
+use rusqlite::Connection;
+
+use crate::deadlines::Deadlines;
+use crate::files::Files;
+use crate::outbox::Outbox;
+use crate::{AccessLog, Handler, SCHEMA};
+
+/// A feature's rows.
+pub trait Data: Debug + Sync {
+    /// The feature's name, which is also that of its folder.
+    fn name(&self) -> &'static str;
+
+    /// Its commands and tables.
+    fn rules(&self) -> Vec<Handler>;
+
+    /// Checks its rows against each other, for `tandem audit`.
+    fn audit(&self, db: &Connection) -> rusqlite::Result<Audit>;
+}
+
+/// What a feature's audit has found.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Audit {
+    /// What holds, in a sentence; none if there was nothing to check.
+    pub proven: Option<String>,
+    /// What is wrong.
+    pub findings: Vec<String>,
+}
+
+/// The features of a program, and the rules of all their commands.
+#[derive(Clone, Debug)]
+pub struct Catalog {
+    features: Arc<[&'static dyn Data]>,
+    handlers: Arc<[Handler]>,
+}
+
+impl Default for Catalog {
+    fn default() -> Self {
+        Self::of(&[])
+    }
+}
+
+impl Catalog {
+    /// Of these features and the store's own commands.
+    #[must_use]
+    pub fn of(features: &[&'static dyn Data]) -> Self {
+        let own = [Handler::of::<Deadlines>(), Handler::of::<Outbox>(), Handler::of::<Files>()];
+        let handlers = own.into_iter().chain(features.iter().flat_map(|feature| feature.rules()));
+        Self { features: features.into(), handlers: handlers.collect() }
+    }
+
+    /// The same with commands that belong to no feature.
+    #[must_use]
+    pub fn with(self, handler: Handler) -> Self {
+        Self { handlers: self.handlers.iter().copied().chain([handler]).collect(), ..self }
+    }
+
+    /// The features, in the order in which the program lists them.
+    #[must_use]
+    pub fn features(&self) -> &[&'static dyn Data] {
+        &self.features
+    }
+
+    /// The rules of this name.
+    #[must_use]
+    pub fn handler(&self, name: &str) -> Option<&Handler> {
+        self.handlers.iter().find(|handler| handler.name == name)
+    }
+
+    /// The features' tables whose old rows are deleted with the call records.
+    pub fn access_logs(&self) -> impl Iterator<Item = AccessLog> {
+        self.handlers.iter().flat_map(|handler| handler.access_logs).copied()
+    }
+
+    /// Creates the tables that are missing.
+    pub fn create_tables(&self, db: &Connection) -> rusqlite::Result<()> {
+        db.execute_batch(SCHEMA)?;
+        self.handlers.iter().try_for_each(|handler| db.execute_batch(handler.schema))
+    }
+
+    /// Runs the migrations of the versions after `from`, up to and including `to`.
+    pub fn migrate(&self, db: &Connection, (from, to): (u8, u8)) -> rusqlite::Result<()> {
+        for version in from.saturating_add(1)..=to {
+            let migrations = self.handlers.iter().flat_map(|handler| handler.migrations);
+            for migration in migrations.filter(|migration| migration.version == version) {
+                db.execute_batch(migration.sql)?;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,112 @@
+//! Runs queries on the rows of one node, on threads that may block and within a time limit.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use rusqlite::{Connection, ErrorCode, InterruptHandle, OpenFlags};
+use tandem_protocol::error::Unavailable;
+use tokio::sync::oneshot;
+
+/// How long a query may take. Past it, it is stopped and answered with an error.
+pub const QUERY_TIME_MAX: Duration = Duration::from_secs(10);
+
+/// How long a query waits for a writer. Writers hold the file for milliseconds.
+const BUSY_WAIT: Duration = Duration::from_secs(2);
+
+/// Connections that a reader keeps between queries.
+const IDLE_MAX: usize = 8;
+
+/// Reads the records of one node, with a connection of its own for each query.
+#[derive(Debug, Clone)]
+pub struct Reader {
+    pub(crate) file: PathBuf,
+    /// Those that earlier queries have left: a new one reads the whole schema, which takes longer than most queries.
+    idle: Arc<Mutex<Vec<Connection>>>,
+    /// See [`Self::damage`].
+    pub(crate) damage: Arc<Mutex<Option<String>>>,
+}
+
+impl Reader {
+    /// For the file that the replica writes.
+    pub fn new(file: &Path) -> Self {
+        Self { file: file.into(), idle: Arc::default(), damage: Arc::default() }
+    }
+
+    /// For the node with this data directory.
+    #[must_use]
+    pub fn of_node(data: &Path) -> Self {
+        Self::new(&data.join("replica").join("records.sqlite"))
+    }
+
+    /// The file.
+    #[must_use]
+    pub fn file(&self) -> &Path {
+        &self.file
+    }
+
+    /// A connection that changes nothing.
+    ///
+    /// # Errors
+    /// The file cannot be opened.
+    pub fn connect(&self) -> rusqlite::Result<Connection> {
+        let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_NO_MUTEX;
+        let connection = Connection::open_with_flags(&self.file, flags)?;
+        connection.busy_timeout(BUSY_WAIT)?;
+        connection.set_prepared_statement_cache_capacity(64);
+        Ok(connection)
+    }
+
+    /// Asks the records on a thread that may block, for at most [`QUERY_TIME_MAX`].
+    ///
+    /// # Errors
+    /// The records cannot be read, or not in time.
+    pub async fn ask<T: Send + 'static>(
+        &self,
+        question: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
+    ) -> Result<T, Unavailable> {
+        self.ask_within(QUERY_TIME_MAX, question).await
+    }
+
+    /// The same, for at most `limit`.
+    ///
+    /// # Errors
+    /// The records cannot be read, or not in time.
+    pub async fn ask_within<T: Send + 'static>(
+        &self,
+        limit: Duration,
+        question: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
+    ) -> Result<T, Unavailable> {
+        let reader = self.clone();
+        let (sender, begins) = oneshot::channel::<InterruptHandle>();
+        // A task of its own: who asked may have gone, and the query must end all the same.
+        let watch = tokio::spawn(async move {
+            // Whoever cannot open the file has nothing to be stopped.
+            let Ok(stop) = begins.await else { return };
+            tokio::time::sleep(limit).await;
+            stop.interrupt();
+        });
+        let work = tokio::task::spawn_blocking(move || {
+            let idle = || reader.idle.lock().unwrap_or_else(PoisonError::into_inner);
+            let left = idle().pop();
+            let connection = left.map_or_else(|| reader.connect(), Ok)?;
+            drop(sender.send(connection.get_interrupt_handle()));
+            let answer = question(&connection);
+            watch.abort();
+            if answer.is_ok() && connection.is_autocommit() && idle().len() < IDLE_MAX {
+                idle().push(connection);
+            }
+            answer
+        });
+        let answer = work.await.map_err(|_| Unavailable::Stopping)?;
+        answer.map_err(|error| {
+            if error.sqlite_error_code() == Some(ErrorCode::OperationInterrupted) {
+                tracing::warn!("a query of the records took too long");
+                return Unavailable::Slow;
+            }
+            tracing::error!(%error, "the records cannot be read");
+            self.note_failure(error);
+            Unavailable::Store
+        })
+    }
+}
