@@ -158,7 +158,7 @@ drill-long: drilled
 
 fuzz:
 	TANDEM_MUTATIONS=$${TANDEM_MUTATIONS:-5000000} cargo test --release --locked -p tandem-sip -p tandem-cluster -p tandem-center
-	TANDEM_MUTATIONS=$${TANDEM_MUTATIONS:-1000000} TANDEM_SEEDS=$${TANDEM_SEEDS:-200} cargo test --release --locked -p tandem-records orders::
-	TANDEM_MESSAGES=$${TANDEM_MESSAGES:-100000} cargo test --release --locked -p tandem-records conversations::tests::storm
+	TANDEM_MUTATIONS=$${TANDEM_MUTATIONS:-1000000} TANDEM_SEEDS=$${TANDEM_SEEDS:-200} cargo test --release --locked -p tandem-work-orders --lib
+	TANDEM_MESSAGES=$${TANDEM_MESSAGES:-100000} cargo test --release --locked -p tandem-conversations --lib tests::stress
 	TANDEM_SEEDS=$${TANDEM_SEEDS:-5000} cargo test --release --locked -p tandem-media --lib port::tests::changes
 	EVENTS=$${EVENTS:-1000000} cargo test --release --locked -p tandem-center --test distribution
