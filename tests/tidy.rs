@@ -73,6 +73,13 @@ fn no_crate_has_more_than_a_fifth_of_the_code() {
     assert!(crates.is_empty(), "of {all} lines: {crates:#?}");
 }
 
+/// Many crates enable it by default. It takes longer to compile than any other dependency, and ring does the same.
+#[test]
+fn aws_lc_is_not_built() {
+    let lock = fs::read_to_string(root().join("Cargo.lock")).unwrap();
+    assert!(!lock.contains("name = \"aws-lc-sys\""), "see `cargo tree -i aws-lc-sys -e features`");
+}
+
 #[test]
 fn dashboard_rules_and_documents_name_metrics_that_exist() {
     let mut unknown = Vec::new();
