@@ -126,7 +126,7 @@ fn read(folder: &Path) -> anyhow::Result<Draft> {
 }
 
 /// A fault as compilers say it.
-fn place(folder: &Path, Fault { flow, line, column, message }: &Fault) -> String {
+fn place(folder: &Path, Fault { flow, line, column, message, .. }: &Fault) -> String {
     let file = match flow {
         Some(flow) => folder.join("flows").join(format!("{flow}.toml")),
         None => folder.join(TEXT),

@@ -20,6 +20,7 @@ pub mod calendar;
 pub mod call;
 pub mod clock;
 mod command;
+pub mod diagnostic;
 mod dial_failure;
 pub mod directory;
 pub mod entry;

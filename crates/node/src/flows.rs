@@ -270,7 +270,7 @@ fn judge(
     text: &Result<Arc<str>, String>,
     around: &Surroundings,
 ) -> Result<Good, Vec<FlowError>> {
-    let whole = |message: String| vec![FlowError { line: 1, column: 1, message }];
+    let whole = |message: String| vec![FlowError::of_file(message)];
     let text = text.as_ref().map_err(|message| whole(message.clone()))?;
     let name = path.file_stem().unwrap_or_default().to_string_lossy();
     let name: Name = name

@@ -13,15 +13,17 @@ use rustix::process::setpriority_process;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::directory::{DIRECTORY_BYTES_MAX, PasswordHash};
 use tandem_center::flow::{Flow, FlowError};
 use tandem_center::publication::{PUBLISHED_BYTES_MAX, Written};
 use tandem_center::{AgentId, Directory, Index};
 use tandem_cluster::driver::PROPOSAL_BYTES_MAX;
+use tandem_protocol::error::ErrorReason;
 use tandem_settings::config::entries::Role;
 use tandem_settings::config::published::{completed, entries, hashed, shown};
 use tandem_settings::config::types::{Name, Secret};
-use tandem_settings::config::{Config, Problem, new_keys};
+use tandem_settings::config::{Config, Problem, messages, new_keys};
 use tandem_settings::passwords::{HASH_BYTES, hash, is_password};
 
 use crate::in_force::{around, own_flows};
@@ -42,6 +44,14 @@ static HASHING: Mutex<()> = Mutex::new(());
 
 /// A text and its directory stand in one entry of the log, with a note and names beside them.
 const _: () = assert!(PUBLISHED_BYTES_MAX + DIRECTORY_BYTES_MAX + (64 << 10) <= PROPOSAL_BYTES_MAX);
+
+tandem_center::diagnostics! {
+    config_needs_upgrade(keys): "upgrade all nodes before you use {keys}", "请先升级所有节点，再使用 {keys}";
+    config_locks_out():
+        "this would lock you out: at least one administrator needs a password",
+        "至少需要一位有密码的管理员，否则以后无法修改配置";
+    config_too_large(bytes, max): "the text has {bytes} bytes, at most {max} are published", "文本有 {bytes} 字节，最多 {max} 字节";
+}
 
 /// The texts that can be edited and published.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -64,6 +74,9 @@ pub struct Fault {
     pub column: Option<usize>,
     /// The error.
     pub message: String,
+    /// Its stable code, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<ErrorReason>,
 }
 
 /// A draft with its entries and errors.
@@ -179,7 +192,7 @@ impl Publisher {
         if keys.is_empty() || self.node.is_alone() {
             return Ok(());
         }
-        Err(vec![fault(format!("upgrade all nodes before you use {}", keys.join(", ")))])
+        Err(vec![fault(config_needs_upgrade(keys.join(", ")))])
     }
 
     fn read(&self, draft: &Draft) -> Result<(String, Config), Vec<Fault>> {
@@ -197,13 +210,14 @@ impl Publisher {
         let of_flows = draft.flows.iter().flat_map(|(name, text)| {
             let errors = match name.parse::<Name>() {
                 Ok(_) => Flow::parse_in(name, text, &around).err().unwrap_or_default(),
-                Err(error) => vec![FlowError { line: 1, column: 1, message: error.to_string() }],
+                Err(error) => vec![FlowError::of_file(error.to_string())],
             };
             errors.into_iter().map(|error| Fault {
                 flow: Some(name.clone()),
                 line: Some(error.line),
                 column: Some(error.column),
                 message: error.message,
+                reason: error.reason.map(Into::into),
             })
         });
         let mut faults: Vec<Fault> = of_flows.collect();
@@ -228,20 +242,17 @@ fn together(config: &Config, draft: &Draft) -> Result<(), Vec<Fault>> {
         agent.role == Role::Administrator && can_log_in
     });
     if administrators.next().is_none() {
-        let message = "this would lock you out: at least one administrator needs a password";
-        return Err(vec![fault(message.to_owned())]);
+        return Err(vec![fault(config_locks_out())]);
     }
     let directory = config.with_hashes_to_come().directory(texts(draft));
-    directory.check().map_err(|error| vec![fault(error.to_string())])
+    directory.check().map_err(|error| vec![fault(messages::of_directory(&error))])
 }
 
 fn fits(bytes: usize) -> Result<(), Vec<Fault>> {
     if bytes <= PUBLISHED_BYTES_MAX {
         return Ok(());
     }
-    let message =
-        format!("the text has {bytes} bytes, at most {PUBLISHED_BYTES_MAX} are published");
-    Err(vec![fault(message)])
+    Err(vec![fault(config_too_large(bytes, PUBLISHED_BYTES_MAX))])
 }
 
 /// Does what takes the processor for long.
@@ -314,13 +325,14 @@ fn texts(draft: &Draft) -> BTreeMap<Arc<str>, Arc<str>> {
 }
 
 fn of_text(problems: Vec<Problem>) -> Vec<Fault> {
-    let fault = |Problem { at, message }| {
+    let fault = |Problem { at, message, reason }| {
         let (line, column) = at.unzip();
-        Fault { flow: None, line, column, message }
+        Fault { flow: None, line, column, message, reason: reason.map(Into::into) }
     };
     problems.into_iter().map(fault).collect()
 }
 
-fn fault(message: String) -> Fault {
-    Fault { flow: None, line: None, column: None, message }
+fn fault(message: impl Into<Diagnostic>) -> Fault {
+    let Diagnostic { message, reason } = message.into();
+    Fault { flow: None, line: None, column: None, message, reason: reason.map(Into::into) }
 }

@@ -1,6 +1,9 @@
 //! Errors of the API: one body for HTTP and WebSocket, with a code for programs, words for
 //! people, and what was and what was needed where a state was wrong.
+//!
+//! New errors are declared with [`errors!`](crate::errors), which gives them an [`ErrorReason`].
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use actix_web::http::StatusCode;
@@ -8,7 +11,9 @@ use actix_web::http::header::RETRY_AFTER;
 use actix_web::{HttpResponse, ResponseError};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::service::InstructionError;
+use tandem_center::diagnostic::{Diagnostic, Reason};
+#[doc(hidden)]
+pub use tandem_center::fill_diagnostic;
 use tandem_center::{ParseIdError, Rejected};
 use thiserror::Error;
 
@@ -79,13 +84,74 @@ pub struct ErrorBody {
     /// The state that was needed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub needed: Option<String>,
+    /// Exactly which error this is. Not every error has a reason.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<Box<ErrorReason>>,
+}
+
+/// A stable code for one error, with the values that its message contains.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ErrorReason {
+    /// One of the codes in `docs/reference/errors.md`. Later releases add codes.
+    pub code: String,
+    /// The values, by name.
+    pub params: BTreeMap<String, String>,
+}
+
+impl From<Reason> for ErrorReason {
+    fn from(Reason { name, params }: Reason) -> Self {
+        let params = params.into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
+        Self { code: name.replace('_', "-"), params }
+    }
+}
+
+/// Declares functions that make an [`ErrorBody`] with a reason.
+///
+/// ```
+/// tandem_protocol::errors! {
+///     fax_not_found(number): NotFound, "there is no fax {number}", "没有传真 {number}";
+/// }
+/// assert_eq!(fax_not_found(7).message, "there is no fax 7");
+/// assert_eq!(fax_not_found(7).reason.unwrap().code, "fax-not-found");
+/// ```
+///
+/// The name is the stable code, and is unique in the project. `make generated` copies the texts to
+/// the desk and to `docs/reference/errors.md`.
+#[macro_export]
+macro_rules! errors {
+    ($(
+        $(#[doc = $doc:literal])*
+        $vis:vis $name:ident($($param:ident),*): $code:ident, $message:literal, $chinese:literal;
+    )*) => {$(
+        #[doc = concat!("The error `", stringify!($name), "`.")]
+        $(#[doc = $doc])*
+        #[must_use]
+        $vis fn $name($($param: impl ::std::fmt::Display),*) -> $crate::error::ErrorBody {
+            $crate::error::ErrorBody::of(
+                $crate::error::ErrorCode::$code,
+                $crate::error::fill_diagnostic!($name($($param),*), $message),
+            )
+        }
+    )*};
 }
 
 impl ErrorBody {
     /// An error without states.
     #[must_use]
     pub fn new(code: ErrorCode, message: impl Into<String>) -> Self {
-        Self { code, message: message.into(), state: None, needed: None }
+        Self { code, message: message.into(), state: None, needed: None, reason: None }
+    }
+
+    /// An error with the reason of a declared message.
+    #[must_use]
+    pub fn of(code: ErrorCode, Diagnostic { message, reason }: Diagnostic) -> Self {
+        Self { reason: reason.map(|reason| Box::new(reason.into())), ..Self::new(code, message) }
+    }
+
+    /// The error as format version 4 stores it.
+    #[must_use]
+    pub fn without_reason(self) -> Self {
+        Self { reason: None, ..self }
     }
 
     /// With what was and what was needed.
@@ -199,97 +265,8 @@ pub enum Unavailable {
     Store,
 }
 
-impl From<SubmitError> for ErrorBody {
-    fn from(error: SubmitError) -> Self {
-        match error {
-            SubmitError::Rejected(rejected) => rejected.into(),
-            SubmitError::Unavailable(unavailable) => unavailable.into(),
-            SubmitError::Unknown => Self::new(ErrorCode::Unknown, error.to_string()),
-        }
-    }
-}
-
-impl From<Unavailable> for ErrorBody {
-    fn from(error: Unavailable) -> Self {
-        Self::new(ErrorCode::Unavailable, error.to_string())
-    }
-}
-
 impl From<ParseIdError> for ErrorBody {
     fn from(error: ParseIdError) -> Self {
         Self::new(ErrorCode::BadRequest, error.to_string())
-    }
-}
-
-impl From<Rejected> for ErrorBody {
-    fn from(rejected: Rejected) -> Self {
-        let error = |code| Self::new(code, rejected.to_string());
-        match &rejected {
-            Rejected::NoSuchCall { .. }
-            | Rejected::NoSuchPhone { .. }
-            | Rejected::NoSuchAgent { .. }
-            | Rejected::NoSuchQueue { .. }
-            | Rejected::EmptySlot { .. }
-            | Rejected::NoSuchMessage { .. }
-            | Rejected::NoSuchNode { .. } => error(ErrorCode::NotFound),
-            Rejected::NotKeys { .. } => error(ErrorCode::BadRequest),
-            Rejected::NoSlot { .. } | Rejected::PhoneTaken { .. } => error(ErrorCode::Conflict),
-            Rejected::MayNotRefer { .. }
-            | Rejected::NoAdministrator { .. }
-            | Rejected::NotYourAgent { .. }
-            | Rejected::NotYourQueue { .. }
-            | Rejected::NotYourMessage { .. } => error(ErrorCode::WrongRole),
-            Rejected::PasswordChanged { .. }
-            | Rejected::CallExists { .. }
-            | Rejected::PublishedMeanwhile { .. }
-            | Rejected::Late { .. }
-            | Rejected::Held { .. }
-            | Rejected::NotOver { .. }
-            | Rejected::LateInstruction { .. }
-            | Rejected::OnlyNode { .. }
-            | Rejected::LastNode { .. }
-            | Rejected::NobodyTakesOver { .. } => error(ErrorCode::Conflict),
-            Rejected::NoSuchSession { .. } | Rejected::NotYourSession { .. } => {
-                error(ErrorCode::NotSignedIn).between("signed out", "signed in")
-            }
-            Rejected::NotYourCall { .. } | Rejected::NotWithService { .. } => {
-                error(ErrorCode::NotYourCall)
-            }
-            Rejected::Instruction(
-                InstructionError::MayNot { .. } | InstructionError::MayNotTransfer { .. },
-            ) => error(ErrorCode::WrongRole),
-            Rejected::Instruction(_) => error(ErrorCode::BadRequest),
-            Rejected::WrongState { is, needs, .. } => {
-                error(ErrorCode::WrongState).between(*is, *needs)
-            }
-            Rejected::WrongPhase { is, needs, .. } => {
-                error(ErrorCode::WrongPhase).between(*is, *needs)
-            }
-            Rejected::DispositionMissing { .. } => {
-                error(ErrorCode::WrongState).between("in wrap-up", "a disposition")
-            }
-            Rejected::NoLongerWrapUp { .. } => error(ErrorCode::NotAllowed),
-            Rejected::HeldAtPhone { .. } => {
-                error(ErrorCode::WrongState).between("held at the phone", "held at the desk")
-            }
-            Rejected::NoSuchReason { .. } | Rejected::NoSuchDisposition { .. } => {
-                error(ErrorCode::NotAllowed)
-            }
-            Rejected::NoWayTo { number } if tandem_center::numbering::is_number(number) => {
-                error(ErrorCode::CannotDial).between("no trunk", "a trunk")
-            }
-            Rejected::NoWayTo { .. } | Rejected::NoDevice { .. } | Rejected::NotAPerson { .. } => {
-                error(ErrorCode::CannotDial)
-            }
-            Rejected::NodeIsLost { .. }
-            | Rejected::TooManyCalls { .. }
-            | Rejected::CallMoved { .. }
-            | Rejected::NoTrunkFree { .. }
-            | Rejected::NobodyReady { .. }
-            | Rejected::AddressMoved { .. } => error(ErrorCode::Unavailable),
-            // Nodes report, clients do not.
-            Rejected::TooLarge { .. } => error(ErrorCode::TooLarge),
-            Rejected::Directory(_) | Rejected::Flow { .. } => error(ErrorCode::BadConfiguration),
-        }
     }
 }

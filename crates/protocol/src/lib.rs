@@ -13,6 +13,7 @@ pub mod frame;
 pub mod happened;
 pub mod instructions;
 pub mod metrics;
+mod rejections;
 pub mod subscription;
 pub mod token;
 pub mod view;

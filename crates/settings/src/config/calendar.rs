@@ -9,8 +9,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::Millis;
 use tandem_center::calendar::{self as center, Zone};
+use tandem_center::diagnostic::Diagnostic;
 
 use super::days::{WEEKDAYS, dates, open_hours, weekdays};
+use super::messages;
 use super::types::{Dates, Name, OpenHours, Weekdays, ZoneName};
 use crate::clock::unix_ms;
 use crate::zones::Zones;
@@ -76,19 +78,19 @@ impl Calendar {
     }
 
     /// What is said twice of a weekday or of a date: the key, and what is wrong.
-    pub(super) fn problems(&self) -> Vec<(&'static str, String)> {
+    pub(super) fn problems(&self) -> Vec<(&'static str, Diagnostic)> {
         let mut problems = Vec::new();
         let mut seen = BTreeSet::new();
         for day in self.hours.keys().filter_map(|days| weekdays(days.as_str())).flatten() {
             if !seen.insert(day) {
-                problems.push(("hours", format!("{} exists already", WEEKDAYS[day])));
+                problems.push(("hours", messages::config_listed_twice(WEEKDAYS[day])));
             }
         }
         let mut seen = BTreeSet::new();
         let closed = self.closed.iter().map(|dates| ("closed", dates));
         for (key, dates) in closed.chain(self.special.keys().map(|dates| ("special", dates))) {
             if self::dates(dates.as_str()).into_iter().flatten().any(|day| !seen.insert(day)) {
-                problems.push((key, format!("{dates} contains a day that is listed already")));
+                problems.push((key, messages::calendar_day_twice(dates)));
             }
         }
         problems

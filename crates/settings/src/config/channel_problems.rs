@@ -2,10 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use super::Config;
+use tandem_center::diagnostic::Diagnostic;
+
 use super::channels::{Channel, ChannelKind};
 use super::check::Whole;
 use super::types::Name;
+use super::{Config, messages};
 
 /// Bytes of all templates, which stand in one entry of the log with the channels and their flows.
 const TEMPLATES_BYTES_MAX: usize = 384 << 10;
@@ -50,16 +52,13 @@ impl Whole<'_> {
         for (at, of) in config.capacity.iter().enumerate() {
             let mut wrong = |key, what| self.note(("capacity", Some(at), key), what);
             if of.people.is_empty() && std::mem::replace(&mut has_usual, true) {
-                wrong(
-                    "id",
-                    "another capacity names nobody already, and is that of all others".to_owned(),
-                );
+                wrong("id", messages::capacity_default_twice());
             }
             for person in &of.people {
                 if !people.contains(person) {
-                    wrong("people", format!("there is no agent {person}"));
+                    wrong("people", messages::config_agent_unknown(person));
                 } else if !named.insert(person) {
-                    wrong("people", format!("{person} has another capacity already"));
+                    wrong("people", messages::capacity_person_twice(person));
                 }
             }
             let points = [
@@ -69,19 +68,16 @@ impl Whole<'_> {
                 ("order_points", of.order_points),
             ];
             for (key, _) in points.into_iter().filter(|(_, points)| points.get() > 100) {
-                wrong(key, "a person has 100 points".to_owned());
+                wrong(key, messages::capacity_points_too_high());
             }
         }
     }
 }
 
-fn of_channel(channel: &Channel, config: &Config) -> Vec<(&'static str, String)> {
+fn of_channel(channel: &Channel, config: &Config) -> Vec<(&'static str, Diagnostic)> {
     let [(table, _)] = channel.tables().collect::<Vec<_>>()[..] else {
         let kinds = "chat, form, mail, sms, smpp, cmpp, wechat, wecom and hook";
-        return vec![(
-            "id",
-            format!("a channel has exactly one of the tables {kinds}, such as [channel.chat]"),
-        )];
+        return vec![("id", messages::channel_kind_unclear(kinds))];
     };
     let secrets = &channel.secrets();
     let own = [
@@ -93,25 +89,29 @@ fn of_channel(channel: &Channel, config: &Config) -> Vec<(&'static str, String)>
         channel.wecom.as_ref().map(|of| of.problems(secrets)),
         channel.hook.as_ref().map(|of| of.problems(secrets)),
     ];
-    let mut problems: Vec<_> =
-        own.into_iter().flatten().flatten().map(|what| (table, what)).collect();
+    let mut problems: Vec<_> = own
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|what| (table, messages::of_adapter(what)))
+        .collect();
     if channel.chat.is_some() && (1..16).contains(&secrets.secret.len()) {
-        problems.push(("secret", "the secret is shorter than 16 bytes".to_owned()));
+        problems.push(("secret", messages::channel_secret_too_short(16)));
     }
     if let Some(name) = channel.form.as_ref().map(|form| &form.answers_by)
         && config.channel(name.as_str()).map(Channel::kind) != Some(ChannelKind::Mail)
     {
-        problems.push(("form", format!("there is no channel {name} that is a mailbox")));
+        problems.push(("form", messages::config_mailbox_unknown(name)));
     }
     if let Some(number) = channel.chat.as_ref().and_then(|chat| chat.call.as_ref())
         && !config.number.iter().any(|of| of.number.as_str() == number.as_str())
     {
-        problems.push(("chat", format!("there is no number {number}")));
+        problems.push(("chat", messages::config_number_unknown(number)));
     }
     if let Some(name) = &channel.sending_hours
         && !config.calendar.iter().any(|of| of.name == *name)
     {
-        problems.push(("sending_hours", format!("there is no calendar {name}")));
+        problems.push(("sending_hours", messages::config_calendar_unknown(name)));
     }
     problems
 }

@@ -11,6 +11,7 @@ use std::path::Path;
 
 use serde::Deserialize;
 use serde_json::Value;
+use tandem_center::diagnostic::{Diagnostic, Reason};
 use tandem_center::names::NAME_LETTERS_MAX;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -20,7 +21,7 @@ use super::entries::AgentRange;
 use super::published::SECTIONS;
 use super::sections::MemberRole;
 use super::types::{Name, SipUri};
-use super::{Config, spoken};
+use super::{Config, messages, spoken};
 use crate::address::settings::TakeoverMode;
 use crate::config::shared::SettingsError;
 
@@ -38,11 +39,18 @@ pub struct Problem {
     pub at: Option<(usize, usize)>,
     /// What is wrong.
     pub message: String,
+    /// The code of the message, if it has one.
+    pub reason: Option<Reason>,
 }
 
 impl Problem {
-    pub(super) fn of_file(message: String) -> Self {
-        Self { at: None, message }
+    pub(super) fn new(at: Option<(usize, usize)>, message: impl Into<Diagnostic>) -> Self {
+        let Diagnostic { message, reason } = message.into();
+        Self { at, message, reason }
+    }
+
+    pub(super) fn of_file(message: impl Into<Diagnostic>) -> Self {
+        Self::new(None, message)
     }
 }
 
@@ -85,9 +93,9 @@ pub(super) fn read_held(text: &str, node: &Config) -> Result<Config, Vec<Problem
     for (key, _) in table.get_ref() {
         let name = key.get_ref().as_ref();
         if !SECTIONS.contains(&name) && schema()["properties"].get(name).is_some() {
-            let message = format!("[{name}] is set for each node separately, in its own file");
+            let message = messages::config_section_of_node(name);
             let at = Some(whole.places.at(key.span().start));
-            whole.problems.push(Problem { at, message });
+            whole.problems.push(Problem::new(at, message));
         }
     }
     if !whole.problems.is_empty() {
@@ -115,8 +123,8 @@ fn values(text: &str, table: &Spanned<DeTable<'_>>) -> Result<Config, Vec<Proble
 }
 
 fn of_toml(text: &str, error: &toml::de::Error) -> Problem {
-    let message = error.message().trim().to_owned();
-    Problem { at: error.span().map(|span| Places::of(text).at(span.start)), message }
+    let at = error.span().map(|span| Places::of(text).at(span.start));
+    Problem::new(at, messages::of_deserializer(error.message().trim()))
 }
 
 /// Where the lines of a text begin, so that each of many problems is found at once.
@@ -164,7 +172,7 @@ impl Keys<'_> {
                 None => {
                     let message = unknown(name, section, properties.keys());
                     let at = Some(self.places.at(key.span().start));
-                    self.problems.push(Problem { at, message });
+                    self.problems.push(Problem::new(at, message));
                 }
             }
         }
@@ -187,16 +195,16 @@ impl Keys<'_> {
     }
 }
 
-fn unknown<'a>(key: &str, section: &str, valid: impl Iterator<Item = &'a String>) -> String {
+fn unknown<'a>(key: &str, section: &str, valid: impl Iterator<Item = &'a String>) -> Diagnostic {
     let place = if section.is_empty() { "the file".to_owned() } else { format!("[{section}]") };
     let nearest = valid
         .map(|name| (strsim::jaro_winkler(key, name), name))
         .max_by(|(left, _), (right, _)| left.total_cmp(right));
     match nearest {
         Some((likeness, name)) if likeness >= NEAR => {
-            format!("unknown key `{key}` in {place}; the nearest valid key is `{name}`")
+            messages::config_key_misspelled(key, place, name)
         }
-        Some(_) | None => format!("unknown key `{key}` in {place}"),
+        Some(_) | None => messages::config_key_unknown(key, place),
     }
 }
 
@@ -231,10 +239,10 @@ impl<'a> Whole<'a> {
     pub(super) fn note(
         &mut self,
         (section, index, key): (&str, Option<usize>, &str),
-        message: String,
+        message: impl Into<Diagnostic>,
     ) {
         let at = self.span(section, index, key).map(|span| self.places.at(span.start));
-        self.problems.push(Problem { at, message });
+        self.problems.push(Problem::new(at, message));
     }
 
     fn span(&self, section: &str, index: Option<usize>, key: &str) -> Option<Range<usize>> {
@@ -304,7 +312,7 @@ impl<'a> Whole<'a> {
         }
         let (sip, mut refused) = (&config.sip, Vec::new());
         self.table.values().for_each(|value| spoken::refused(value, sip, &mut refused));
-        let problem = |(at, message)| Problem { at: Some(self.places.at(at)), message };
+        let problem = |(at, message)| Problem::new(Some(self.places.at(at)), message);
         self.problems.extend(refused.into_iter().map(problem));
     }
 
@@ -324,8 +332,7 @@ impl<'a> Whole<'a> {
         for (section, entry, key, name) in agents.chain(queues).chain(reasons) {
             let letters = name.chars().count();
             if letters > NAME_LETTERS_MAX {
-                let message =
-                    format!("a name has at most {NAME_LETTERS_MAX} characters, this one {letters}");
+                let message = messages::config_name_too_long(letters, NAME_LETTERS_MAX);
                 self.note((section, entry, key), message);
             }
         }
@@ -358,7 +365,7 @@ impl<'a> Whole<'a> {
             );
             let at = self.table.get_key_value(section.as_str());
             let at = at.map(|(key, _)| self.places.at(key.span().start));
-            self.problems.push(Problem { at, message });
+            self.problems.push(Problem::new(at, message));
         }
     }
 
@@ -453,8 +460,7 @@ impl<'a> Whole<'a> {
         let people: BTreeSet<Name> = config.people().into_iter().map(|agent| agent.id).collect();
         for (index, phone) in config.phone.iter().enumerate() {
             if people.contains(&phone.name) {
-                let message =
-                    format!("an agent is called {}, and has a phone of that name", phone.name);
+                let message = messages::phone_named_like_agent(&phone.name);
                 self.note(("phone", Some(index), "name"), message);
             }
         }
@@ -465,7 +471,7 @@ impl<'a> Whole<'a> {
                 if !seen.insert(id.clone()) {
                     self.note(
                         ("agent_range", Some(index), "prefix"),
-                        format!("agent {id} exists already"),
+                        messages::agent_range_overlaps(id),
                     );
                     break;
                 }
@@ -482,7 +488,7 @@ impl<'a> Whole<'a> {
         let mut seen = BTreeSet::new();
         for (index, value) in values.enumerate() {
             if !seen.insert(value.clone()) {
-                self.note((section, Some(index), key), format!("{key} {value:?} exists already"));
+                self.note((section, Some(index), key), messages::config_duplicate(key, value));
             }
         }
     }
@@ -521,10 +527,7 @@ impl<'a> Whole<'a> {
         }
         for (index, queue) in config.queue.iter().enumerate() {
             if let (Some(flow), false) = (&queue.waiting_flow, queue.answer) {
-                let message = format!(
-                    "unanswered callers hear ringing instead of flow {flow}: remove waiting_flow, \
-                     or answer = false"
-                );
+                let message = messages::queue_flow_unheard(flow);
                 self.note(("queue", Some(index), "waiting_flow"), message);
             }
             if let Some(number) = &queue.overflow
@@ -532,7 +535,7 @@ impl<'a> Whole<'a> {
             {
                 self.note(
                     ("queue", Some(index), "overflow"),
-                    format!("there is no number {number}"),
+                    messages::config_number_unknown(number),
                 );
             }
         }
@@ -553,7 +556,7 @@ impl<'a> Whole<'a> {
         config: &Config,
     ) {
         if !config.queue.iter().any(|known| known.id == *queue) {
-            self.note(place, format!("there is no queue {queue}"));
+            self.note(place, messages::config_queue_unknown(queue));
         }
     }
 }

@@ -54,7 +54,7 @@ impl Config {
             let before = &error.as_bytes()[..error.utf8_error().valid_up_to()];
             let line = before.iter().filter(|byte| **byte == b'\n').count() + 1;
             let message = "this line is not UTF-8: save the file in that encoding".to_owned();
-            wrong(Problem { at: Some((line, 1)), message })
+            wrong(Problem::new(Some((line, 1)), message))
         })?;
         Self::parse(&text, file)
     }

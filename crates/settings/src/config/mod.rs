@@ -22,6 +22,7 @@ pub mod http;
 pub mod https;
 mod load;
 pub mod media;
+pub mod messages;
 pub mod new_keys;
 pub mod numbering;
 mod order_problems;

@@ -2,13 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use super::Config;
+use tandem_center::diagnostic::Diagnostic;
+
 use super::check::Whole;
 use super::entries::Role;
 use super::orders::{
     CountedIn, Holds, Occasion, Office, OrderCheck, OrderType, Unit, Verb, covers,
 };
 use super::types::Name;
+use super::{Config, messages};
 
 /// Bytes of all types and units, which stand in one entry of the log with their calendars.
 const BYTES_MAX: usize = 768 << 10;
@@ -35,15 +37,16 @@ const COLUMNS: [&str; 14] = [
 ];
 
 /// Each with its key.
-type Problems = Vec<(String, String)>;
+type Problems = Vec<(String, Diagnostic)>;
 
 impl Whole<'_> {
     pub(super) fn check_orders(&mut self, config: &Config) {
         self.unique("order_type", "id", config.order_type.iter().map(|of| of.id.to_string()));
         self.unique("unit", "id", config.unit.iter().map(|of| of.id.to_string()));
         self.unique("partner", "id", config.partner.iter().map(|of| of.id.to_string()));
-        let mut note =
-            |section, at, (key, what): (String, String)| self.note((section, Some(at), &key), what);
+        let mut note = |section, at, (key, what): (String, Diagnostic)| {
+            self.note((section, Some(at), &key), what)
+        };
         for (at, kind) in config.order_type.iter().enumerate() {
             let problems = [of_type(kind, config), of_fields(kind), of_course(kind)].concat();
             problems.into_iter().for_each(|problem| note("order_type", at, problem));
@@ -56,27 +59,23 @@ impl Whole<'_> {
         }
         for (at, partner) in config.partner.iter().enumerate() {
             if partner.webhook.is_some() && partner.secret.is_none() {
-                note("partner", at, ("secret".into(), "a webhook needs a secret".into()));
+                note("partner", at, ("secret".into(), messages::partner_without_secret()));
             }
             if let Some(name) =
                 partner.hands_in.as_ref().filter(|name| !config.has_order_type(name))
             {
-                note(
-                    "partner",
-                    at,
-                    ("hands_in".into(), format!("there is no type of order {name}")),
-                );
+                note("partner", at, ("hands_in".into(), messages::config_order_type_unknown(name)));
             }
         }
         for (at, person) in config.agent.iter().enumerate() {
             if person.role == Role::Handler && !person.queues.is_empty() {
-                note("agent", at, ("queues".into(), "a handler takes no calls".into()));
+                note("agent", at, ("queues".into(), messages::handler_with_queues()));
             }
         }
         let bytes =
             serde_json::to_vec(&(&config.order_type, &config.unit)).map_or(0, |all| all.len());
         if bytes > BYTES_MAX {
-            let what = format!("types and units have {bytes} bytes, at most {BYTES_MAX} are kept");
+            let what = messages::order_types_too_large(bytes, BYTES_MAX);
             note("order_type", 0, ("id".into(), what));
         }
     }
@@ -93,29 +92,28 @@ fn of_type(kind: &OrderType, config: &Config) -> Problems {
     let calendar = config.calendar.iter().find(|of| Some(&of.name) == kind.calendar.as_ref());
     let has_days = calendar.is_some_and(|of| of.hours.values().any(|hours| !hours.is_empty()));
     if let (Some(name), None) = (&kind.calendar, calendar) {
-        problems.push(("calendar".into(), format!("there is no calendar {name}")));
+        problems.push(("calendar".into(), messages::config_calendar_unknown(name)));
     } else if kind.counted_in == CountedIn::WorkingDays && !has_days {
-        problems
-            .push(("calendar".into(), "working days need a calendar with opening hours".into()));
+        problems.push(("calendar".into(), messages::order_type_without_hours()));
     }
     for (at, notice) in kind.notice.iter().enumerate() {
-        let mut wrong = |key, what: String| problems.push((format!("notice.{at}.{key}"), what));
+        let mut wrong = |key, what: Diagnostic| problems.push((format!("notice.{at}.{key}"), what));
         let is_for_staff =
             matches!(notice.on, Occasion::Warning | Occasion::Overdue | Occasion::Escalation);
         match (&notice.partner, &notice.channel) {
             (Some(name), None)
                 if !config.partner.iter().any(|of| of.id == *name && of.webhook.is_some()) =>
             {
-                wrong("partner", format!("there is no partner {name} with a webhook"));
+                wrong("partner", messages::notice_partner_unknown(name));
             }
             (None, Some(name)) if config.channel(name.as_str()).is_none() => {
-                wrong("channel", format!("there is no channel {name}"));
+                wrong("channel", messages::config_channel_unknown(name));
             }
             (None, Some(_)) if is_for_staff => {
-                wrong("channel", "this occasion is for staff, whom only a partner reaches".into());
+                wrong("channel", messages::notice_for_staff());
             }
             (Some(_), Some(_)) | (None, None) => {
-                wrong("partner", "a notice has either a partner or a channel".into());
+                wrong("partner", messages::notice_recipient_unclear());
             }
             (Some(_), None) | (None, Some(_)) => (),
         }
@@ -123,17 +121,17 @@ fn of_type(kind: &OrderType, config: &Config) -> Problems {
             Some(name)
                 if notice.channel.is_none() || !config.template.iter().any(|of| of.id == *name) =>
             {
-                wrong("template", format!("this needs a channel, and a template {name}"));
+                wrong("template", messages::notice_template_unknown(name));
             }
             None if notice.text.is_empty() => {
-                wrong("text", "a notice needs a text or a template".into());
+                wrong("text", messages::notice_without_text());
             }
             Some(_) | None => (),
         }
         let places =
             notice.text.split('{').skip(1).filter_map(|rest| Some(rest.split_once('}')?.0));
         for place in places.filter(|place| !["number", "due", "answer"].contains(place)) {
-            let what = format!("a notice knows number, due and answer, not {place}");
+            let what = messages::notice_placeholder_unknown(place);
             problems.push((format!("notice.{at}.text"), what));
         }
     }
@@ -143,18 +141,18 @@ fn of_type(kind: &OrderType, config: &Config) -> Problems {
 fn of_fields(kind: &OrderType) -> Problems {
     let (mut problems, mut seen) = (Problems::new(), BTreeSet::from(COLUMNS));
     if kind.field.len() > FIELDS_MAX {
-        problems.push(("field".into(), format!("a type has at most {FIELDS_MAX} fields")));
+        problems.push(("field".into(), messages::order_fields_too_many(FIELDS_MAX)));
     }
     for (at, field) in kind.field.iter().enumerate() {
-        let mut wrong = |key, what: String| problems.push((format!("field.{at}.{key}"), what));
+        let mut wrong = |key, what: Diagnostic| problems.push((format!("field.{at}.{key}"), what));
         if !seen.insert(field.id.as_str()) {
-            wrong("id", format!("every order of this type has a field {} already", field.id));
+            wrong("id", messages::order_field_twice(&field.id));
         }
         if matches!(field.holds, Holds::Choice | Holds::Tree) == field.values.is_empty() {
-            wrong("values", "a choice or a tree needs values, and other fields have none".into());
+            wrong("values", messages::order_field_values_wrong());
         }
         if ![0, field.values.len()].contains(&field.values_zh.len()) {
-            wrong("values_zh", "each value needs its Chinese name, or none".into());
+            wrong("values_zh", messages::order_field_translations_wrong());
         }
     }
     problems
@@ -172,11 +170,11 @@ fn of_course(kind: &OrderType) -> Problems {
     for (at, stage) in kind.stage.iter().enumerate() {
         let leads_on = stage.last || kind.stage.iter().any(|next| next.follows.contains(&stage.id));
         let what = match stage.follows.iter().find(|id| kind.stage.iter().all(|of| of.id != **id)) {
-            Some(name) => format!("there is no stage {name}"),
-            None if !seen.insert(&stage.id) => format!("{} exists already", stage.id),
-            None if !reached.contains(&stage.id) => format!("no order reaches stage {}", stage.id),
+            Some(name) => messages::order_stage_unknown(name),
+            None if !seen.insert(&stage.id) => messages::config_listed_twice(&stage.id),
+            None if !reached.contains(&stage.id) => messages::order_stage_unreached(&stage.id),
             None if !leads_on && kind.stage.iter().any(|of| of.last) => {
-                format!("no order leaves stage {}", stage.id)
+                messages::order_stage_dead_end(&stage.id)
             }
             None => continue,
         };
@@ -193,8 +191,7 @@ fn of_course(kind: &OrderType) -> Problems {
         needed.map(|(_, verb)| verb).chain([Verb::Assign, Verb::Reply]).collect();
     for (at, rule) in kind.rule.iter().enumerate() {
         if rule.by.is_empty() && needed.contains(&rule.verb) {
-            problems
-                .push((format!("rule.{at}.by"), "no order gets through without this verb".into()));
+            problems.push((format!("rule.{at}.by"), messages::order_rule_blocks()));
         }
     }
     problems
@@ -204,30 +201,27 @@ fn of_unit(unit: &Unit, config: &Config, people: &BTreeSet<Name>) -> Problems {
     let mut problems = Problems::new();
     for (key, names) in [("people", &unit.people), ("leaders", &unit.leaders)] {
         let strangers = names.iter().filter(|name| !people.contains(name));
-        problems.extend(strangers.map(|name| (key.into(), format!("there is no agent {name}"))));
+        problems.extend(strangers.map(|name| (key.into(), messages::config_agent_unknown(name))));
     }
     let unknown = unit.types.iter().filter(|name| !config.has_order_type(name));
     problems
-        .extend(unknown.map(|name| ("types".into(), format!("there is no type of order {name}"))));
+        .extend(unknown.map(|name| ("types".into(), messages::config_order_type_unknown(name))));
     for duty in &unit.duties {
         let has = |kind: &OrderType| {
             let mut values = kind.field.iter().flat_map(|field| &field.values);
             kind.id.as_str() == duty || values.any(|value| covers(duty, value))
         };
         if !config.order_type.iter().any(has) {
-            problems.push((
-                "duties".into(),
-                format!("no type and no value of a field is called {duty}"),
-            ));
+            problems.push(("duties".into(), messages::unit_duty_unknown(duty)));
         }
     }
     if unit.offices.contains(&Office::Unit) {
-        problems.push(("offices".into(), "a unit has this office for its own orders only".into()));
+        problems.push(("offices".into(), messages::unit_office_invalid()));
     }
     if let Some(name) =
         unit.partner.as_ref().filter(|name| config.partner.iter().all(|of| of.id != **name))
     {
-        problems.push(("partner".into(), format!("there is no partner {name}")));
+        problems.push(("partner".into(), messages::config_partner_unknown(name)));
     }
     problems
 }

@@ -5,19 +5,20 @@
 
 use std::collections::BTreeSet;
 
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::directory::TRUNKS_OF_PREFIX_MAX;
 
-use super::Config;
 use super::distribution::Staffing;
 use super::plan::Answers;
 use super::services::{SECRET_BYTES_MIN, Service};
 use super::trunk::Trunk;
 use super::types::{Dialled, Name};
+use super::{Config, messages};
 
 impl Config {
     /// What is wrong with numbers and their rules: the number of the entry, the key in it, and what
     /// is wrong there.
-    pub(super) fn number_problems(&self) -> Vec<(usize, String, String)> {
+    pub(super) fn number_problems(&self) -> Vec<(usize, String, Diagnostic)> {
         let people: BTreeSet<Name> = self.people().into_iter().map(|agent| agent.id).collect();
         let mut problems = Vec::new();
         for (index, entry) in self.number.iter().enumerate() {
@@ -35,7 +36,7 @@ impl Config {
                 });
                 for (key, name) in [("open", &when.open), ("closed", &when.closed)] {
                     if let Some(name) = name.as_ref().filter(|name| !self.has_calendar(name)) {
-                        note(at(Some(key)), format!("there is no calendar {name}"));
+                        note(at(Some(key)), messages::config_calendar_unknown(name));
                     }
                 }
                 // A cluster that was restored or recovered has lost sites, and must start without them.
@@ -48,7 +49,7 @@ impl Config {
                             .any(|member| member.site.as_ref() == Some(site))
                 };
                 if let Some(site) = when.site.as_ref().filter(|site| !stands(site)) {
-                    note(at(Some("site")), format!("no member of the cluster is at site {site}"));
+                    note(at(Some("site")), messages::config_site_unknown(site));
                 }
             }
         }
@@ -60,30 +61,31 @@ impl Config {
         people: &BTreeSet<Name>,
         answers: &Answers<'_>,
         what: &str,
-        note: &mut dyn FnMut(Option<&str>, String),
+        note: &mut dyn FnMut(Option<&str>, Diagnostic),
     ) {
         let given = answers.given();
-        if given.len() != 1 {
-            let found = if given.is_empty() { "none".to_owned() } else { given.join(" and ") };
-            let keys = Answers::KEYS.join(", ");
-            note(None, format!("{what} has exactly one of {keys}; this has {found}"));
+        let keys = || Answers::KEYS.join(", ");
+        match given.len() {
+            0 => note(None, messages::number_unanswered(what, keys())),
+            1 => (),
+            _ => note(None, messages::number_answered_twice(what, keys(), given.join(" and "))),
         }
         if let Some(agent) = answers.agent.filter(|agent| !people.contains(*agent)) {
-            note(Some("agent"), format!("there is no agent {agent}"));
+            note(Some("agent"), messages::config_agent_unknown(agent));
         }
         let known = |queue: &&Name| self.queue.iter().any(|known| known.id == **queue);
         if let Some(queue) = answers.queue.filter(|queue| !known(queue)) {
-            note(Some("queue"), format!("there is no queue {queue}"));
+            note(Some("queue"), messages::config_queue_unknown(queue));
         }
         let leads = |number: &Dialled| {
             self.trunk.iter().any(|trunk| number.as_str().starts_with(trunk.prefix.as_str()))
         };
         if let Some(number) = answers.outside.filter(|number| !leads(number)) {
-            note(Some("outside"), format!("no trunk leads to {number}"));
+            note(Some("outside"), messages::number_without_trunk(number));
         }
         let known = |service: &&Name| self.service.iter().any(|known| known.id == **service);
         if let Some(service) = answers.service.filter(|service| !known(service)) {
-            note(Some("service"), format!("there is no service {service}"));
+            note(Some("service"), messages::config_service_unknown(service));
         }
     }
 
@@ -93,7 +95,7 @@ impl Config {
 
     /// What is wrong with calendars and with queues that go by them: section, number and key in the
     /// file, and what is wrong there.
-    pub(super) fn calendar_problems(&self) -> Vec<(&'static str, usize, &'static str, String)> {
+    pub(super) fn calendar_problems(&self) -> Vec<(&'static str, usize, &'static str, Diagnostic)> {
         let mut problems = Vec::new();
         for (number, calendar) in self.calendar.iter().enumerate() {
             let found = calendar.problems().into_iter();
@@ -101,11 +103,11 @@ impl Config {
         }
         for (number, queue) in self.queue.iter().enumerate() {
             if let Some(name) = queue.calendar.as_ref().filter(|name| !self.has_calendar(name)) {
-                let message = format!("there is no calendar {name}");
+                let message = messages::config_calendar_unknown(name);
                 problems.push(("queue", number, "calendar", message));
             }
             if queue.calendar.is_none() && queue.overflow_closed.is_some() {
-                let message = "the queue never closes: it needs a calendar".to_owned();
+                let message = messages::queue_never_closes();
                 problems.push(("queue", number, "overflow_closed", message));
             }
         }
@@ -114,28 +116,24 @@ impl Config {
 
     /// What is wrong with the distribution of each queue, by its number in the file: the key, and
     /// what is wrong with it.
-    pub(super) fn distribution_problems(&self) -> Vec<(usize, &'static str, String)> {
+    pub(super) fn distribution_problems(&self) -> Vec<(usize, &'static str, Diagnostic)> {
         let people: Vec<_> = self.people().into_iter().map(|agent| agent.id).collect();
         let mut problems = Vec::new();
         for (number, queue) in self.queue.iter().enumerate() {
             for member in queue.member.iter().filter(|member| !people.contains(&member.agent)) {
-                problems.push((number, "member", format!("there is no agent {}", member.agent)));
+                problems.push((number, "member", messages::config_agent_unknown(&member.agent)));
             }
             let mut earliest = 0;
             for (place, ring) in queue.ring.iter().enumerate() {
                 let after = ring.after_seconds.get();
                 if after < earliest || (place == 0 && after > 0) {
-                    let message = format!(
-                        "ring {} begins after {after} s: the first must begin after 0 s, and each \
-                         later than the one before",
-                        place + 1
-                    );
+                    let message = messages::queue_rings_out_of_order(place + 1, after);
                     problems.push((number, "ring", message));
                 }
                 earliest = after + 1;
                 let known = |name: &&Name| self.queue.iter().any(|queue| queue.id == **name);
                 for name in ring.queues.iter().filter(|name| !known(name)) {
-                    problems.push((number, "ring", format!("there is no queue {name}")));
+                    problems.push((number, "ring", messages::config_queue_unknown(name)));
                 }
             }
             let ways = [
@@ -147,45 +145,42 @@ impl Config {
             for (key, way) in ways {
                 let known = |to: &Dialled| self.number.iter().any(|entry| entry.number == *to);
                 if let Some(to) = way.as_ref().filter(|to| !known(to)) {
-                    problems.push((number, key, format!("there is no number {to}")));
+                    problems.push((number, key, messages::config_number_unknown(to)));
                 }
             }
             let needs =
                 queue.join_needs != Staffing::Nothing || queue.stay_needs != Staffing::Nothing;
             if needs && queue.overflow_empty.is_none() && queue.overflow.is_none() {
-                let message = "callers have nowhere to go when no agent is there: set \
-                               overflow_empty or overflow";
-                problems.push((number, "overflow_empty", message.to_owned()));
+                problems.push((number, "overflow_empty", messages::queue_without_overflow()));
             }
             let asks = queue.ring.first().is_some_and(|ring| !ring.skills.is_empty());
             if queue.strategy == super::entries::Strategy::HighestLevel && !asks {
-                let message = "there is no level to choose by: the first ring must ask for skills";
-                problems.push((number, "strategy", message.to_owned()));
+                problems.push((number, "strategy", messages::queue_without_level()));
             }
         }
         problems
     }
 
     /// What is wrong with services, each with its place in the list and its key.
-    pub(super) fn service_problems(&self) -> Vec<(usize, &'static str, String)> {
+    pub(super) fn service_problems(&self) -> Vec<(usize, &'static str, Diagnostic)> {
         let mut problems = Vec::new();
         let people = self.people();
         for (index, service) in self.service.iter().enumerate() {
             let Service { id, secret, fallback, .. } = service;
             if secret.as_ref().is_none_or(|secret| secret.reveal().len() < SECRET_BYTES_MIN) {
-                let message = format!("a secret of at least {SECRET_BYTES_MIN} bytes is needed");
+                let message = messages::config_secret_too_short(SECRET_BYTES_MIN);
                 problems.push((index, "secret", message));
             }
             if people.iter().any(|person| person.id == *id) {
-                problems.push((index, "id", format!("{id} is an agent")));
+                problems.push((index, "id", messages::service_named_like_agent(id)));
             }
             let number = self.number.iter().find(|entry| entry.number == *fallback);
             match number {
                 None => {
-                    problems.push((index, "fallback", format!("there is no number {fallback}")));
+                    problems.push((index, "fallback", messages::config_number_unknown(fallback)));
                 }
                 Some(entry) if entry.service.as_ref() == Some(id) => {
-                    let message = format!("number {fallback} leads back to the service");
+                    let message = messages::service_fallback_loops(fallback);
                     problems.push((index, "fallback", message));
                 }
                 Some(_) => (),
@@ -195,42 +190,35 @@ impl Config {
     }
 
     /// What is wrong with the trunks: the entry's number, its key, and why.
-    pub(super) fn trunk_problems(&self) -> Vec<(usize, &'static str, String)> {
+    pub(super) fn trunk_problems(&self) -> Vec<(usize, &'static str, Diagnostic)> {
         let mut problems = Vec::new();
         for (index, trunk) in self.trunk.iter().enumerate() {
             let before = &self.trunk[..index];
             if trunk.password.is_some() && trunk.user.is_none() {
-                problems.push((index, "password", "a password needs a user".to_owned()));
+                problems.push((index, "password", messages::trunk_password_without_user()));
             }
             if trunk.register_seconds.is_some()
                 && (trunk.user.is_none() || trunk.password.is_none())
             {
-                let message = "a registration needs a user and a password".to_owned();
+                let message = messages::trunk_account_incomplete();
                 problems.push((index, "register_seconds", message));
             }
             let is_limited = trunk.calls_in_max.is_some() || trunk.calls_in_per_second.is_some();
             let brings_calls = !trunk.sources.is_empty() || trunk.register_seconds.is_some();
             if is_limited && !brings_calls {
-                let message = "this trunk has a limit for incoming calls but no sources, so no \
-                               call would belong to it: add sources"
-                    .to_owned();
-                problems.push((index, "sources", message));
+                problems.push((index, "sources", messages::trunk_limit_without_sources()));
             }
             let equals = |of: &&Trunk| of.prefix == trunk.prefix;
             if before.iter().filter(equals).count() == TRUNKS_OF_PREFIX_MAX {
-                let message = format!("at most {TRUNKS_OF_PREFIX_MAX} trunks share a prefix");
+                let message = messages::trunk_prefix_full(TRUNKS_OF_PREFIX_MAX);
                 problems.push((index, "prefix", message));
             }
             if trunk.trusted && !brings_calls {
-                let message =
-                    "this trunk is trusted but has no sources, so no call would belong to it: add \
-                     sources"
-                        .to_owned();
-                problems.push((index, "trusted", message));
+                problems.push((index, "trusted", messages::trunk_trust_without_sources()));
             }
             for source in &trunk.sources {
                 if before.iter().any(|of| of.sources.contains(source)) {
-                    let message = format!("calls from {source} already belong to another trunk");
+                    let message = messages::trunk_source_taken(source);
                     problems.push((index, "sources", message));
                 }
             }

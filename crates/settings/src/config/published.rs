@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use toml_edit::{DocumentMut, Item, TableLike};
 
 use super::types::Secret;
-use super::{Config, Problem, check, redaction};
+use super::{Config, Problem, check, messages, redaction};
 use crate::passwords::HASH_BYTES;
 
 /// The sections of the call centre. All others are each node's own.
@@ -179,8 +179,8 @@ pub fn completed(text: &str, before: &str) -> Result<String, Vec<Problem>> {
                         }
                         entry.insert(known_as, toml_edit::value(secret));
                     }
-                    None => problems.push(Problem::of_file(format!(
-                        "{section} {id} has no earlier {key}: give one, or leave the key out"
+                    None => problems.push(Problem::of_file(messages::config_secret_not_kept(
+                        section, &id, key,
                     ))),
                 }
             }

@@ -2,7 +2,7 @@
 //!
 //! Errors quote wrong values. Two kinds of them can hold a secret: a secret of the wrong type, and a URL.
 
-use super::Problem;
+use super::{Problem, messages};
 
 const MASK: &str = "…";
 
@@ -11,13 +11,17 @@ const SECRET_KEYS: [&str; 5] = ["password", "password_hash", "secret", "token", 
 
 /// The problems of this text without the secrets that they quote.
 pub(super) fn problems(text: &str, mut problems: Vec<Problem>) -> Vec<Problem> {
-    for Problem { at, message } in &mut problems {
-        let is_secret = || at.is_some_and(|at| is_value_of_secret(text, at));
-        *message = if message.starts_with("invalid type") && is_secret() {
-            "a password or secret must be text in quotes".to_owned()
-        } else {
-            message.split(' ').map(without_credentials).collect::<Vec<_>>().join(" ")
-        };
+    let redact = |text: &mut String| {
+        *text = text.split(' ').map(without_credentials).collect::<Vec<_>>().join(" ");
+    };
+    for problem in &mut problems {
+        let is_secret = || problem.at.is_some_and(|at| is_value_of_secret(text, at));
+        if problem.message.starts_with("invalid type") && is_secret() {
+            *problem = Problem::new(problem.at, messages::config_secret_unquoted());
+        }
+        redact(&mut problem.message);
+        let params = problem.reason.iter_mut().flat_map(|reason| &mut reason.params);
+        params.for_each(|(_, value)| redact(value));
     }
     problems
 }

@@ -5,8 +5,10 @@ use std::borrow::Cow;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
+use tandem_center::diagnostic::Diagnostic;
 use tandem_sip::leg::{HeaderError, check_header};
 
+use super::messages;
 use super::trunk::{Forwarded, Trunk};
 
 /// Headers of a trunk, and bytes of each. An INVITE should fit one datagram (RFC 3261 §18.1.1).
@@ -69,9 +71,9 @@ impl JsonSchema for Header {
 
 impl Trunk {
     /// What is wrong with its headers as a whole.
-    pub(super) fn header_problem(&self) -> Option<String> {
+    pub(super) fn header_problem(&self) -> Option<Diagnostic> {
         if self.headers.len() > HEADERS_MAX {
-            return Some(format!("a trunk has at most {HEADERS_MAX} extra headers"));
+            return Some(messages::trunk_headers_too_many(HEADERS_MAX));
         }
         let forwarding = match self.forwarded {
             Forwarded::Unsaid => None,
@@ -84,7 +86,7 @@ impl Trunk {
         written.into_iter().find_map(|(key, name)| {
             let name = name?;
             let is_twice = self.headers.iter().any(|of| of.name().eq_ignore_ascii_case(name));
-            is_twice.then(|| format!("`{key}` already writes {name}: remove one of the two"))
+            is_twice.then(|| messages::trunk_header_twice(key, name))
         })
     }
 }

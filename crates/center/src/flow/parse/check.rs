@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
+    messages,
     reader::Notes,
     steps::{Kind, ReadStep},
 };
@@ -28,7 +29,7 @@ pub(super) fn check<'a>(
     for (target, at) in steps.iter().flat_map(|step| &step.targets).chain(&start) {
         if !by_name.contains_key(target) {
             let near = notes.hint(target, by_name.keys().copied());
-            notes.error(*at, format!("there is no step `{target}`{near}"));
+            notes.error(*at, messages::step_unknown(target, near));
         }
     }
     // Where a step could not be read, it is not known where it leads; what could be said of
@@ -39,7 +40,7 @@ pub(super) fn check<'a>(
     }
     let reached = reach(start, &by_name, |_| true);
     for step in steps.iter().filter(|step| !reached.contains(step.name)) {
-        notes.error(step.at, format!("step `{}` is never reached", step.name));
+        notes.error(step.at, messages::step_unreached(step.name));
     }
     if is_called {
         check_answered(start, &by_name, notes);
@@ -65,7 +66,7 @@ fn check_variables(notes: &Notes<'_>) {
         if !set.contains_key(&name) && !given.contains(&name.as_str()) {
             let near =
                 notes.hint(&name, set.keys().map(String::as_str).chain(given.iter().copied()));
-            notes.error(at, format!("no step sets variable `{name}`{near}"));
+            notes.error(at, messages::flow_variable_unset(&name, near));
         }
     }
     if set.len() > most
@@ -111,12 +112,7 @@ fn is_heard(step: &ReadStep<'_>) -> bool {
 fn check_answered(start: &str, steps: &Steps<'_, '_>, notes: &Notes<'_>) {
     let unanswered = reach(start, steps, |step| step.kind != Some(Kind::Answer));
     for step in unanswered.iter().filter_map(|name| steps.get(name)).filter(|step| is_heard(step)) {
-        let message = format!(
-            "step `{}` is heard before the call is answered: put a step with `do = \"answer\"` \
-             before it",
-            step.name
-        );
-        notes.error(step.at, message);
+        notes.error(step.at, messages::step_before_answer(step.name));
     }
 }
 
@@ -154,11 +150,7 @@ fn check_loops<'a>(steps: &[ReadStep<'a>], by_name: &Steps<'a, '_>, notes: &Note
                 Some(from) => {
                     let names: Vec<_> =
                         path[from..].iter().map(|(step, _)| format!("`{}`", step.name)).collect();
-                    let message = format!(
-                        "the loop {} → `{}` has no prompt and no key: the call would never end",
-                        names.join(" → "),
-                        target.name
-                    );
+                    let message = messages::flow_loop_silent(names.join(" → "), target.name);
                     notes.error(target.at, message);
                 }
                 None => path.push((target, 0)),

@@ -6,6 +6,7 @@
 //! does not exist comes with the nearest one that does.
 
 mod check;
+mod messages;
 mod nearest;
 mod of_records;
 mod reader;
@@ -47,7 +48,7 @@ impl Flow {
     pub fn parse_in(name: &str, text: &str, around: &Surroundings) -> Result<Self, Vec<FlowError>> {
         if text.len() > FLOW_BYTES_MAX {
             let message = format!("a flow has at most {FLOW_BYTES_MAX} bytes, not {}", text.len());
-            return Err(vec![FlowError { line: 1, column: 1, message }]);
+            return Err(vec![FlowError::of_file(message)]);
         }
         let (table, errors) = DeTable::parse_recoverable(text);
         let notes = Notes::new(around);

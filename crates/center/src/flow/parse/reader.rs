@@ -12,7 +12,8 @@ use toml::{
     de::{DeTable, DeValue},
 };
 
-use super::nearest::hint;
+use super::{messages, nearest::hint};
+use crate::diagnostic::{Diagnostic, Reason};
 
 /// Nearest names that are looked for in one file. Each costs a comparison with every valid
 /// name; a file with more mistakes does without.
@@ -27,6 +28,15 @@ pub struct FlowError {
     /// In characters, from 1.
     pub column: usize,
     pub message: String,
+    /// The code of the message, if it has one.
+    pub reason: Option<Reason>,
+}
+
+impl FlowError {
+    /// An error of the file as a whole.
+    pub fn of_file(message: String) -> Self {
+        Self { line: 1, column: 1, message, reason: None }
+    }
 }
 
 /// What exists around a flow. What is `None` is not checked.
@@ -51,7 +61,9 @@ pub struct Surroundings {
 pub(super) struct Notes<'a> {
     pub(super) around: &'a Surroundings,
     /// Place in bytes → what is wrong there.
-    errors: RefCell<BTreeSet<(usize, String)>>,
+    errors: RefCell<BTreeSet<(usize, Diagnostic)>>,
+    /// The name of the step that is being read, once steps are.
+    step: RefCell<Option<String>>,
     /// Variables that are put in somewhere, with the place.
     used: RefCell<Vec<(String, usize)>>,
     /// Variables that are set somewhere, with the first place.
@@ -86,14 +98,24 @@ impl<'a> Notes<'a> {
         Self {
             around,
             errors: RefCell::default(),
+            step: RefCell::default(),
             used: RefCell::default(),
             set: RefCell::default(),
             hints: Cell::default(),
         }
     }
 
-    pub(super) fn error(&self, at: usize, message: impl Into<String>) {
+    pub(super) fn error(&self, at: usize, message: impl Into<Diagnostic>) {
         self.errors.borrow_mut().insert((at, message.into()));
+    }
+
+    /// The following errors are in this step.
+    pub(super) fn begin_step(&self, name: &str) {
+        self.step.replace(Some(name.to_owned()));
+    }
+
+    pub(super) fn step(&self) -> String {
+        self.step.borrow().clone().unwrap_or_default()
     }
 
     /// What to add to an error about a name: the nearest valid one.
@@ -132,9 +154,9 @@ impl<'a> Notes<'a> {
     pub(super) fn into_errors(self, text: &str, most: usize) -> Vec<FlowError> {
         let errors = self.errors.into_inner();
         (errors.into_iter().take(most))
-            .map(|(at, message)| {
+            .map(|(at, Diagnostic { message, reason })| {
                 let (line, column) = place(text, at);
-                FlowError { line, column, message }
+                FlowError { line, column, message, reason }
             })
             .collect()
     }
@@ -175,7 +197,11 @@ impl<'a> Fields<'a> {
     }
 
     pub(super) fn missing(&self, key: &str) {
-        self.notes.error(self.at, format!("{} has no `{key}`", self.what));
+        let message = match &*self.notes.step.borrow() {
+            Some(step) => messages::step_key_missing(&self.what, step, key),
+            None => messages::flow_key_missing(key),
+        };
+        self.notes.error(self.at, message);
     }
 
     /// The number of a key, or `default`.
@@ -204,7 +230,7 @@ impl<'a> Fields<'a> {
         let known = self.known.into_inner();
         for key in self.table.keys().filter(|key| !known.contains(&key.get_ref().as_ref())) {
             let near = self.notes.hint(key.get_ref(), known.iter().copied());
-            let message = format!("{} knows no `{}`{near}", self.what, key.get_ref());
+            let message = messages::flow_key_unknown(&self.what, key.get_ref(), near);
             self.notes.error(key.span().start, message);
         }
     }
@@ -228,7 +254,7 @@ impl<'a> Value<'a> {
         self.value.get_ref()
     }
 
-    pub(super) fn error(&self, message: impl Into<String>) {
+    pub(super) fn error(&self, message: impl Into<Diagnostic>) {
         self.notes.error(self.at(), message);
     }
 
@@ -278,8 +304,8 @@ impl<'a> Value<'a> {
         let number = self.integer()?;
         let fitting = u32::try_from(number).ok().filter(|number| range.contains(number));
         if fitting.is_none() {
-            let (least, most) = (range.start(), range.end());
-            self.error(format!("{} must be {least} to {most}, not {number}", self.what));
+            let (step, min, max) = (self.notes.step(), range.start(), range.end());
+            self.error(messages::step_value_out_of_range(&self.what, step, number, min, max));
         }
         fitting
     }

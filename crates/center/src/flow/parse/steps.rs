@@ -4,6 +4,7 @@ use std::{cell::RefCell, ops::RangeInclusive};
 
 use toml::de::{DeTable, DeValue};
 
+use super::messages;
 use super::of_records;
 use super::reader::{Fields, Notes, Value};
 use crate::flow::{
@@ -134,9 +135,9 @@ pub(super) fn read<'a>(
 ) -> ReadStep<'a> {
     let good = |c: char| c.is_alphanumeric() || matches!(c, '_' | '-');
     if name.is_empty() || name.len() > STEP_NAME_BYTES_MAX || !name.chars().all(good) {
-        let rule = "letters, digits, `_` and `-`, at most 64 bytes";
-        notes.error(at, format!("`{name}` is no name of a step: {rule}"));
+        notes.error(at, messages::step_name_invalid(name));
     }
+    notes.begin_step(name);
     let fields = Fields::new(notes, table, at, format!("step `{name}`"));
     let kind = fields.required("do").and_then(|kind| kind.one_of(&KINDS));
     let Some(kind) = kind else {
@@ -225,7 +226,7 @@ impl<'a> Reading<'a> {
         let value = self.fields.required("prompts");
         let prompts = value.as_ref().and_then(|prompts| prompts.prompts(self.language));
         if let (Some(value), Some([])) = (value, prompts.as_deref()) {
-            value.error(format!("{} has no prompt", value.what));
+            value.error(messages::step_without_prompt(&value.what, value.notes.step()));
         }
         let barge_in = self.fields.boolean("barge_in", true);
         let next = self.target("next");
@@ -259,7 +260,7 @@ impl<'a> Reading<'a> {
         let value = self.fields.required("choices")?;
         let table = value.table()?;
         if table.is_empty() {
-            value.error(format!("{} has no choice", value.what));
+            value.error(messages::step_without_choice(&value.what, value.notes.step()));
             return None;
         }
         let read = (table.iter()).map(|(keys, target)| {
@@ -268,8 +269,7 @@ impl<'a> Reading<'a> {
             let keys_good = (1..=CHOICE_KEYS_MAX).contains(&keys.get_ref().len())
                 && keys.get_ref().chars().all(is_key);
             if !keys_good {
-                let rule = "one to four of the keys 0 to 9, * and #";
-                let message = format!("`{}` cannot be pressed: {rule}", keys.get_ref());
+                let message = messages::step_choice_invalid(keys.get_ref());
                 self.fields.notes.error(keys.span().start, message);
                 return None;
             }
@@ -392,7 +392,7 @@ impl<'a> Reading<'a> {
             && !known.contains(name)
         {
             let near = self.fields.notes.hint(name, known.iter().map(String::as_str));
-            calendar.error(format!("there is no calendar `{name}`{near}"));
+            calendar.error(messages::flow_calendar_unknown(name, near));
             return None;
         }
         Some(When::Calendar { name: name.to_owned(), open: open? })
@@ -419,8 +419,7 @@ impl<'a> Reading<'a> {
         }
         let mut tests = tests.into_iter().flatten();
         let (Some(test), None) = (tests.next(), tests.next()) else {
-            let names = "`equals`, `matches`, `below`, `at_most`, `at_least`, `above`";
-            case.error(format!("a case needs one of {names}"));
+            case.error(messages::step_case_incomplete());
             return None;
         };
         Some(When::Variable { name: variable?, test: test? })
@@ -476,7 +475,7 @@ impl<'a> Reading<'a> {
         let name = value.text()?;
         if let Some(known) = known.filter(|known| !known.contains(name)) {
             let near = self.fields.notes.hint(name, known.iter().map(String::as_str));
-            value.error(format!("there is no {key} `{name}`{near}"));
+            value.error(messages::flow_reference_unknown(key, name, near));
             return None;
         }
         Some(value)

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use toml::de::DeValue;
 
+use super::messages;
 use super::reader::{Fields, Value};
 use crate::flow::{Json, PROMPTS_MAX, Prompt, Say, Template};
 
@@ -117,7 +118,7 @@ impl Value<'_> {
             && !known.contains(name)
         {
             let near = self.notes.hint(name, known.iter().map(String::as_str));
-            self.error(format!("there is no prompt file `{name}`{near}"));
+            self.error(messages::flow_prompt_unknown(name, near));
             return None;
         }
         Some(name.to_owned())
