@@ -46,7 +46,7 @@ help:
 	@echo "make test   every check: format, lints, unit tests, simulation, real peers"
 	@echo "make lint   only formats, lints and types, of Rust and of the desk"
 	@echo "make package  a Debian package and an archive in target/package"
-	@echo "make generated  write schemas, clients and the configuration's reference from the types"
+	@echo "make generated  write schemas, clients, and the references of the configuration and of errors"
 	@echo "make bench  measure, print the table, write target/bench/results.json"
 	@echo "make bench-build  measure how long building and testing take"
 	@echo "make drill  kill, freeze and cut off nodes of a real cluster, ten rounds of each kind; the"
@@ -81,6 +81,7 @@ generated:
 	TANDEM_WRITE_DOCS=1 cargo test --workspace --locked --test protocol
 	$(NPM) --prefix web/client ci --no-audit --no-fund
 	$(NPM) --prefix web/client run generate
+	$(NPM) --prefix web/desk run generate
 
 lint: lint-web lint-rust
 

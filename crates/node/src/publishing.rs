@@ -77,6 +77,9 @@ pub struct Fault {
     /// Its stable code, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<ErrorReason>,
+    /// The step of the flow that has the error, if one has.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub step: Option<String>,
 }
 
 /// A draft with its entries and errors.
@@ -218,6 +221,7 @@ impl Publisher {
                 column: Some(error.column),
                 message: error.message,
                 reason: error.reason.map(Into::into),
+                step: error.step,
             })
         });
         let mut faults: Vec<Fault> = of_flows.collect();
@@ -327,12 +331,19 @@ fn texts(draft: &Draft) -> BTreeMap<Arc<str>, Arc<str>> {
 fn of_text(problems: Vec<Problem>) -> Vec<Fault> {
     let fault = |Problem { at, message, reason }| {
         let (line, column) = at.unzip();
-        Fault { flow: None, line, column, message, reason: reason.map(Into::into) }
+        Fault { flow: None, line, column, message, reason: reason.map(Into::into), step: None }
     };
     problems.into_iter().map(fault).collect()
 }
 
 fn fault(message: impl Into<Diagnostic>) -> Fault {
     let Diagnostic { message, reason } = message.into();
-    Fault { flow: None, line: None, column: None, message, reason: reason.map(Into::into) }
+    Fault {
+        flow: None,
+        line: None,
+        column: None,
+        message,
+        reason: reason.map(Into::into),
+        step: None,
+    }
 }

@@ -841,6 +841,10 @@ export type ErrorBody = {
    */
   needed?: string | null;
   /**
+   * Exactly which error this is. Not every error has a reason.
+   */
+  reason?: ErrorReason | null;
+  /**
    * The present state, which does not allow it.
    */
   state?: string | null;
@@ -863,6 +867,20 @@ export type ErrorFrame = {
    * The client's id of the command, if it could be read.
    */
   id?: string | null;
+};
+
+/**
+ * A stable code for one error, with the values that its message contains.
+ */
+export type ErrorReason = {
+  /**
+   * One of the codes in `docs/reference/errors.md`. Later releases add codes.
+   */
+  code: string;
+  /**
+   * The values, by name.
+   */
+  params: Record<string, string>;
 };
 
 /**

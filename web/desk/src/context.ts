@@ -2,7 +2,7 @@
 
 import { App } from "antd";
 import { createContext, useCallback, useContext, type ReactNode } from "react";
-import { NotDone, type Do } from "tandem-client";
+import type { Do } from "tandem-client";
 
 import { Shown, useShown, wrong, type Desk } from "./desk";
 import type { Key, Language } from "./text";
@@ -43,15 +43,13 @@ export function useNow(): number {
 export function useCommand(): (command: Do) => Promise<boolean> {
   const desk = useDesk();
   const { message } = App.useApp();
-  const { t } = useText();
   return useCallback(async (command) => {
     try {
       await desk.command(command);
       return true;
     } catch (error) {
-      const lacksTrunk = error instanceof NotDone && error.error.needed === "a trunk" && "to" in command;
-      void message.error(lacksTrunk ? t("noTrunk", { number: command.to ?? "" }) : wrong(error));
+      void message.error(wrong(error));
       return false;
     }
-  }, [desk, message, t]);
+  }, [desk, message]);
 }

@@ -3,6 +3,7 @@
 import { Client, NotDone, type Change, type Do, type News, type ResultView } from "tandem-client";
 
 import { Refused, type Api, type Person } from "./api";
+import { errorText, pageLanguage } from "./errors";
 import { after, emptyFloor, type Floor, type Last } from "./floor";
 import { Directory } from "./house";
 import { Notes } from "./notes";
@@ -209,5 +210,7 @@ export class Desk {
 
 /** What went wrong, for people. */
 export function wrong(error: unknown): string {
-  return error instanceof NotDone || error instanceof Refused || error instanceof Error ? error.message : String(error);
+  const body = error instanceof NotDone ? error.error : error instanceof Refused ? error.body : undefined;
+  if (body) return errorText(pageLanguage(), body);
+  return error instanceof Error ? error.message : String(error);
 }

@@ -3,6 +3,8 @@
 // It keeps one connection, whichever node is there, and what it needs to go on with its call at the next
 // one: when a node dies, or the page is reloaded, the audio is back by itself.
 
+import { errorText, pageLanguage } from "./errors";
+
 export type PhoneState =
   | { is: "off" }
   | { is: "connecting" }
@@ -219,7 +221,7 @@ export class BrowserPhone {
         this.disconnect();
         return this.tell({ is: "taken" });
       case "refused":
-        return this.tell({ is: "failed", why: said.error.message });
+        return this.tell({ is: "failed", why: errorText(pageLanguage(), said.error) });
       case "pong":
         return;
     }

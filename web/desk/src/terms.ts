@@ -104,7 +104,6 @@ export const terms = {
   o_notReached: ["Not reached", "未能回拨"],
   o_leftMessage: ["Left a message", "已留言"],
   dialFailed: ["{number} was not reached: {reason}", "未能接通 {number}：{reason}"],
-  noTrunk: ["No trunk takes the number {number}. An administrator has to add a trunk whose prefix is empty or matches it.", "没有可呼叫 {number} 的中继。请管理员添加一条前缀为空或与该号码匹配的中继。"],
   trunkUnavailable: ["The trunk did not respond or has no free line. If this continues, tell your administrator.", "中继无响应或没有空闲线路。如持续出现，请联系管理员。"],
   providerRefused: ["The provider may have refused this call, not the customer. Your administrator finds the provider's answer under Lines.", "可能是运营商拒绝了此呼叫，而非客户拒接。管理员可在“线路”页面查看运营商的答复。"],
   f_busy: ["Busy", "占线"],

@@ -1,6 +1,6 @@
 // Everything that can be configured has a name and its use in both languages, and a place in its form.
 
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { expect, test } from "vitest";
@@ -8,7 +8,6 @@ import { expect, test } from "vitest";
 import { isHidden, type Schema } from "../src/admin/field";
 import { hasHelp } from "../src/admin/help";
 import { COLUMNS, FIRST, LAYOUTS, REST, TOGETHER } from "../src/admin/layout";
-import { MESSAGES, plain } from "../src/admin/messages";
 import { PROVIDERS } from "../src/admin/providers";
 import { isWord } from "../src/admin/words";
 import { STEPS } from "../src/designer/steps";
@@ -54,20 +53,6 @@ test("each key stands once in its form, and says what it is for", () => {
   }
   expect(all.map(([name]) => name).filter((name) => !LAYOUTS[name])).toEqual([]);
   expect(SECTIONS.filter((name) => !hasHelp(`section:${name}`) || (name !== "reasons" && !COLUMNS[name]))).toEqual([]);
-});
-
-test("what nodes say is said in Chinese, and nothing that they do not say", () => {
-  const folders = ["crates/settings/src/config", "crates/node/src", "crates/center/src/flow/parse", "crates/center/src", "crates/center/src/directory"];
-  const files = folders.flatMap((folder) => readdirSync(join(root, folder)).filter((file) => file.endsWith(".rs")).map((file) => readFileSync(join(root, folder, file), "utf8")));
-  const source = files.join("\n").replace(/\\\n\s*/g, "").replace(/\s+/g, " ");
-  // The parser of TOML says the first; the others have a part that is filled in.
-  const others = ["missing field `{}`", "{} has exactly one of {}; this has none", "{} of step `{}` has no choice"];
-  const unsaid = MESSAGES.map(([said]) => said).filter((said) => !others.includes(said) && !said.split("{}").every((part) => source.includes(part.trim())));
-  expect(unsaid).toEqual([]);
-  expect(plain("zh", "there is no queue sales")).toBe("没有队列 sales");
-  expect(plain("en", "step `end` is never reached")).toBe("Nothing leads to step end");
-  expect(plain("en", "number has exactly one of `flow` and `queue`; this has none")).toBe("Choose who answers");
-  expect(plain("zh", "something that is new")).toBe("Something that is new");
 });
 
 test("what is known of providers stands in the documents", () => {

@@ -150,7 +150,13 @@ impl fmt::Debug for Options {
 
 impl NotDone {
     pub(crate) fn new(code: ErrorCode, message: &str) -> Self {
-        Self(ErrorBody { code, message: message.to_owned(), state: None, needed: None })
+        Self(ErrorBody {
+            code,
+            message: message.to_owned(),
+            state: None,
+            needed: None,
+            reason: None,
+        })
     }
 }
 

@@ -655,6 +655,9 @@ pub struct ErrorBody {
     /// The state that was needed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needed: Option<String>,
+    /// Exactly which error this is. Not every error has a reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<Box<ErrorReason>>,
     /// The present state, which does not allow it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<String>,
@@ -706,6 +709,15 @@ pub enum ErrorCode {
     Unknown,
     /// An internal error of the node.
     Internal,
+}
+
+/// A stable code for one error, with the values that its message contains.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ErrorReason {
+    /// One of the codes in `docs/reference/errors.md`. Later releases add codes.
+    pub code: String,
+    /// The values, by name.
+    pub params: BTreeMap<String, String>,
 }
 
 /// Something was not done.

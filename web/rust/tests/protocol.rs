@@ -87,11 +87,11 @@ fn is_current(file: &str, (what, from): (&str, &str), types: &Map<String, Value>
     for (name, node) in types {
         definition(&mut text, name, node);
     }
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
+    let file = Path::new(file);
     if std::env::var_os("TANDEM_WRITE_DOCS").is_some() {
-        fs::write(&file, &text).unwrap();
+        fs::write(file, &text).unwrap();
     }
-    let is = fs::read_to_string(&file).unwrap();
+    let is = fs::read_to_string(file).unwrap();
     assert!(is == text, "the schema has changed: see the head of {}", file.display());
 }
 
@@ -187,7 +187,8 @@ fn type_of(node: &Value) -> String {
     }
     if let Some([of, null]) = node["anyOf"].as_array().map(Vec::as_slice) {
         assert_eq!(null["type"], "null", "{node}");
-        return format!("Option<{}>", type_of(of));
+        // Boxed, so that a `Result` with an error stays small.
+        return format!("Option<{}>", type_of(of).replace("ErrorReason", "Box<ErrorReason>"));
     }
     if let Some([of, null]) = node["type"].as_array().map(Vec::as_slice) {
         assert_eq!(null, "null", "{node}");

@@ -5,18 +5,17 @@ import { useEffect, useState } from "react";
 
 import { useDesk, useText } from "../context";
 import { useShown, wrong } from "../desk";
+import { errorText, sentence } from "../errors";
 import { Mark } from "../parts";
 import type { Language } from "../text";
 import { fieldFault } from "./channel-faults";
 import { difference } from "./difference";
 import { changed, draftsOf, type Draft, type Drafts, type Fault, type Texts } from "./drafts";
 import { called, listOf, placeOf, touched } from "./entries";
-import { plain } from "./messages";
 import { word, wordOf } from "./words";
 
 /** The draft of whoever is signed in, loaded when it is first asked for. */
 export function useDraft(): { drafts: Drafts; draft: Draft | undefined; tries: (work: Promise<unknown>) => Promise<boolean> } {
-  const { language } = useText();
   const drafts = draftsOf(useDesk());
   const draft = useShown(drafts.draft);
   const { message } = App.useApp();
@@ -25,7 +24,7 @@ export function useDraft(): { drafts: Drafts; draft: Draft | undefined; tries: (
       await work;
       return true;
     } catch (error) {
-      void message.error(plain(language, wrong(error)), 8);
+      void message.error(sentence(wrong(error)), 8);
       return false;
     }
   }
@@ -93,14 +92,14 @@ export function Publish({ draft }: { draft: Draft }) {
 
 /** What stands in the way of publishing, with the way to where it can be mended. The form of `openChannel` shows its own. */
 export function Faults({ draft, openChannel }: { draft: Draft; openChannel?: number | undefined }) {
-  const { t, language } = useText();
+  const { t } = useText();
   const faults = draft.faults.filter((fault) => openChannel === undefined || fieldFault(draft, fault)?.entry !== openChannel);
   const clashes = (draft.clashes ?? []).map((name) => name || t("theText")).join(", ");
   if (faults.length === 0 && !draft.isUnheard && !draft.refused && !clashes) return null;
   return (
     <div className="set-faults">
       {draft.isUnheard && <Alert type="warning" showIcon title={t("unheard")} />}
-      {draft.refused && <Alert type="error" showIcon title={plain(language, draft.refused)} />}
+      {draft.refused && <Alert type="error" showIcon title={sentence(draft.refused)} />}
       {clashes && <Alert type="warning" showIcon title={t("clash", { what: clashes })} />}
       {faults.map((fault, number) => <FaultLine key={number} draft={draft} fault={fault} />)}
     </div>
@@ -115,7 +114,7 @@ function FaultLine({ draft, fault }: { draft: Draft; fault: Fault }) {
   const named = entry && (called(place!.section, entry) || String(place!.entry! + 1));
   const who = fault.flow ?? (entry ? `${word(language, `section:${place!.section}`)}: ${named}` : fault.line ? t("line", { line: fault.line }) : "");
   const field = fieldFault(draft, fault);
-  const message = field ? wordOf(language, field.of, field.key) + t("colon") + (field.isMissing ? t("isNeeded") : field.reason) : plain(language, fault.message, (key) => (place ? wordOf(language, place.section, key) : key));
+  const message = field ? wordOf(language, field.of, field.key) + t("colon") + (field.isMissing ? t("isNeeded") : field.reason) : sentence(errorText(language, fault, (key) => (place ? wordOf(language, place.section, key) : key)));
   return <Alert type="error" showIcon title={who ? `${who} · ${message}` : message} action={(who || fault.line) && <Button size="small" href={to}>{t("show")}</Button>} />;
 }
 

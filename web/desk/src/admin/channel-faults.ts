@@ -1,4 +1,4 @@
-// A node reports what is wrong with a channel's table at the table, as `key: reason`. This finds the field that is meant.
+// A node reports what is wrong with a channel's table at the table, and names the key in its reason. This finds the field that is meant.
 
 import type { Draft, Fault } from "./drafts";
 import { placeOf } from "./entries";
@@ -18,10 +18,10 @@ export interface FieldFault {
 
 const has = (of: string, key: string) => [LAYOUTS[of]!.usual, ...Object.values(LAYOUTS[of]!.more)].flat().includes(key);
 
-export function fieldFault({ text }: Pick<Draft, "text">, { flow, line, message }: Fault): FieldFault | undefined {
+export function fieldFault({ text }: Pick<Draft, "text">, { flow, line, reason: coded }: Fault): FieldFault | undefined {
   const place = flow ? undefined : placeOf(text, line);
-  const [, key, reason] = /^(\w+): (.+)$/s.exec(message) ?? [];
+  const { key, problem: reason } = coded?.params ?? {};
   if (place?.section !== "channel" || !place.key || !TOGETHER["+kind"]!.includes(place.key) || !key || !reason) return undefined;
   const of = [place.key, "channel"].find((of) => has(of, key));
-  return of ? { entry: place.entry, table: place.key, of, key, reason, isMissing: /^"" |is missing$/.test(reason) } : undefined;
+  return of ? { entry: place.entry, table: place.key, of, key, reason, isMissing: coded?.code === "channel-setting-missing" } : undefined;
 }

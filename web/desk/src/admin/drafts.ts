@@ -7,7 +7,8 @@
 import { applyPatch, structuredPatch } from "diff";
 
 import { Refused } from "../api";
-import { Shown, type Desk } from "../desk";
+import { Shown, wrong, type Desk } from "../desk";
+import type { Explained } from "../errors";
 import { renaming, type Change } from "./entries";
 
 export interface Texts {
@@ -17,11 +18,11 @@ export interface Texts {
   flows: Record<string, string>;
 }
 
-export interface Fault {
+export interface Fault extends Explained {
   flow?: string | null;
   line?: number | null;
   column?: number | null;
-  message: string;
+  step?: string | null;
 }
 
 export type Entry = Record<string, unknown>;
@@ -123,7 +124,7 @@ export class Drafts {
     const typed = new Map([...kept.typed, ...this.typed]);
     const judged = await this.judged(texts, [...typed.values()]).catch(async (error: unknown) => {
       if (!isRefusal(error)) throw error;
-      return { ...(await this.judged(texts, [])), refused: error.message };
+      return { ...(await this.judged(texts, [])), refused: wrong(error) };
     });
     this.typed.clear();
     return clashes.length > 0 ? { ...judged, clashes } : judged;
@@ -251,7 +252,7 @@ export class Drafts {
         const isUnheard = !isRefusal(error);
         if (isUnheard) this.typed = new Map([...typed, ...this.typed]);
         if (isUnheard && this.typed.size > 0) this.tellIn(TELL_AGAIN_MS);
-        this.draft.set({ ...this.draft.get()!, isBusy: false, ...(isUnheard ? { isUnheard } : { refused: (error as Error).message }) });
+        this.draft.set({ ...this.draft.get()!, isBusy: false, ...(isUnheard ? { isUnheard } : { refused: wrong(error) }) });
         throw error;
       } finally {
         this.sent = new Map();

@@ -4,6 +4,7 @@ import { Button, Popconfirm } from "antd";
 import { useEffect, useMemo, useRef, useState } from "react";
 
 import { useText } from "../context";
+import { errorText, sentence } from "../errors";
 import { Sheet } from "../parts";
 import { useDraft } from "./bar";
 import { fieldFault } from "./channel-faults";
@@ -13,7 +14,6 @@ import { Fields, type Schema } from "./field";
 import { fresh, idOf } from "./fresh";
 import { help } from "./help";
 import { NEEDED, TOGETHER } from "./layout";
-import { plain } from "./messages";
 import { Own } from "./special";
 import { EntryStatus, Statuses } from "./status";
 import { word, wordOf } from "./words";
@@ -86,12 +86,12 @@ export function EntryPage({ section, schema, draft, place, home }: Props) {
     for (const fault of ofFields) {
       // Empty fields of a new table are no errors before Done.
       if (fault.isMissing && !(missing.includes(fault) && (isTried || before?.[fault.table]))) continue;
-      (all[pathOf(fault)] ??= []).push(fault.isMissing ? t("isNeeded") : plain(language, fault.reason));
+      (all[pathOf(fault)] ??= []).push(fault.isMissing ? t("isNeeded") : sentence(fault.reason));
     }
-    for (const { flow, line, message } of draft.faults.filter((fault) => !fieldFault(draft, fault))) {
+    for (const { flow, line, ...error } of draft.faults.filter((fault) => !fieldFault(draft, fault))) {
       const found = flow ? undefined : placeOf(draft.text, line);
       if (found?.section !== section || found.entry !== at || !found.key) continue;
-      all[found.key] = [...(all[found.key] ?? []), plain(language, message, (key) => wordOf(language, section, key))];
+      all[found.key] = [...(all[found.key] ?? []), sentence(errorText(language, error, (key) => wordOf(language, section, key)))];
     }
     return all;
   }, [draft.faults, isTried, needed.join(), missing.length, language]);

@@ -87,7 +87,7 @@ export default function DesignerPage() {
             {isText ? (
               <Editor key={flow} label={flow} text={draft.flows[flow]!} faults={faults} write={(text) => void tries(drafts.write(text, flow))} />
             ) : (
-              <Graph key={flow} flow={flow} file={file} now={now} wrong={faults.map(({ message }) => message)} selected={selected} select={setSelected} />
+              <Graph key={flow} flow={flow} file={file} now={now} wrong={faults.flatMap(({ step }) => step ?? [])} selected={selected} select={setSelected} />
             )}
             <Faults draft={draft} />
           </div>
@@ -152,7 +152,7 @@ function Graph({ flow, file, now, wrong, selected, select }: { flow: string; fil
       const place = (name: string) => stands[name] ?? (before.length > 0 ? (stands[name] = free(at[name]!, Object.values(stands))) : at[name]!);
       return Object.entries(steps).map(([name, step]) => ({
         id: name, type: "step", position: place(name),
-        data: { name, step, isStart: file.start === name, isNow: now === name, isWrong: wrong.some((message) => message.includes(name)) },
+        data: { name, step, isStart: file.start === name, isNow: now === name, isWrong: wrong.includes(name) },
       }));
     });
   }, [file, now, wrong.join()]);

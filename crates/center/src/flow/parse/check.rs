@@ -26,12 +26,16 @@ pub(super) fn check<'a>(
     let by_name: Steps<'a, '_> = steps.iter().map(|step| (step.name, step)).collect();
     check_variables(notes);
     let start = start.map(|(at, name)| (name, at));
-    for (target, at) in steps.iter().flat_map(|step| &step.targets).chain(&start) {
+    let check_target = |(target, at): &(&'a str, usize)| {
         if !by_name.contains_key(target) {
             let near = notes.hint(target, by_name.keys().copied());
             notes.error(*at, messages::step_unknown(target, near));
         }
+    };
+    for step in steps {
+        notes.in_step(step.name, || step.targets.iter().for_each(check_target));
     }
+    start.iter().for_each(check_target);
     // Where a step could not be read, it is not known where it leads; what could be said of
     // the others would be a guess.
     let Some((start, _)) = start else { return };
@@ -40,7 +44,7 @@ pub(super) fn check<'a>(
     }
     let reached = reach(start, &by_name, |_| true);
     for step in steps.iter().filter(|step| !reached.contains(step.name)) {
-        notes.error(step.at, messages::step_unreached(step.name));
+        notes.error_in(step.name, step.at, messages::step_unreached(step.name));
     }
     if is_called {
         check_answered(start, &by_name, notes);
@@ -112,7 +116,7 @@ fn is_heard(step: &ReadStep<'_>) -> bool {
 fn check_answered(start: &str, steps: &Steps<'_, '_>, notes: &Notes<'_>) {
     let unanswered = reach(start, steps, |step| step.kind != Some(Kind::Answer));
     for step in unanswered.iter().filter_map(|name| steps.get(name)).filter(|step| is_heard(step)) {
-        notes.error(step.at, messages::step_before_answer(step.name));
+        notes.error_in(step.name, step.at, messages::step_before_answer(step.name));
     }
 }
 
@@ -124,7 +128,7 @@ fn check_waits(steps: &[ReadStep<'_>], notes: &Notes<'_>) {
              `waiting_flow` of a queue only",
             step.name
         );
-        notes.error(step.at, message);
+        notes.error_in(step.name, step.at, message);
     }
 }
 
@@ -151,7 +155,7 @@ fn check_loops<'a>(steps: &[ReadStep<'a>], by_name: &Steps<'a, '_>, notes: &Note
                     let names: Vec<_> =
                         path[from..].iter().map(|(step, _)| format!("`{}`", step.name)).collect();
                     let message = messages::flow_loop_silent(names.join(" → "), target.name);
-                    notes.error(target.at, message);
+                    notes.error_in(target.name, target.at, message);
                 }
                 None => path.push((target, 0)),
             }

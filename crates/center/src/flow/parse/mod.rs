@@ -113,10 +113,15 @@ fn read_steps<'a>(
         .map(|(name, value)| {
             let at = name.span().start;
             let DeValue::Table(table) = value.get_ref() else {
-                notes.error(at, format!("step `{}` must be a table", name.get_ref()));
+                notes.error_in(
+                    name.get_ref(),
+                    at,
+                    format!("step `{}` must be a table", name.get_ref()),
+                );
                 return ReadStep::unreadable(name.get_ref(), at);
             };
-            steps::read(notes, name.get_ref(), at, table, language)
+            notes
+                .in_step(name.get_ref(), || steps::read(notes, name.get_ref(), at, table, language))
         })
         .collect()
 }

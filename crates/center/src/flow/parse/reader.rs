@@ -30,12 +30,14 @@ pub struct FlowError {
     pub message: String,
     /// The code of the message, if it has one.
     pub reason: Option<Reason>,
+    /// The step that has the error, if one has.
+    pub step: Option<String>,
 }
 
 impl FlowError {
     /// An error of the file as a whole.
     pub fn of_file(message: String) -> Self {
-        Self { line: 1, column: 1, message, reason: None }
+        Self { line: 1, column: 1, message, reason: None, step: None }
     }
 }
 
@@ -60,9 +62,9 @@ pub struct Surroundings {
 #[derive(Debug)]
 pub(super) struct Notes<'a> {
     pub(super) around: &'a Surroundings,
-    /// Place in bytes → what is wrong there.
-    errors: RefCell<BTreeSet<(usize, Diagnostic)>>,
-    /// The name of the step that is being read, once steps are.
+    /// Place in bytes → what is wrong there, and in which step.
+    errors: RefCell<BTreeSet<(usize, Diagnostic, Option<String>)>>,
+    /// The step that is being read or checked.
     step: RefCell<Option<String>>,
     /// Variables that are put in somewhere, with the place.
     used: RefCell<Vec<(String, usize)>>,
@@ -106,12 +108,20 @@ impl<'a> Notes<'a> {
     }
 
     pub(super) fn error(&self, at: usize, message: impl Into<Diagnostic>) {
-        self.errors.borrow_mut().insert((at, message.into()));
+        self.errors.borrow_mut().insert((at, message.into(), self.step.borrow().clone()));
     }
 
-    /// The following errors are in this step.
-    pub(super) fn begin_step(&self, name: &str) {
+    /// The errors that `work` notes are in this step.
+    pub(super) fn in_step<T>(&self, name: &str, work: impl FnOnce() -> T) -> T {
         self.step.replace(Some(name.to_owned()));
+        let done = work();
+        self.step.replace(None);
+        done
+    }
+
+    /// An error of a step as a whole.
+    pub(super) fn error_in(&self, step: &str, at: usize, message: impl Into<Diagnostic>) {
+        self.in_step(step, || self.error(at, message));
     }
 
     pub(super) fn step(&self) -> String {
@@ -154,9 +164,9 @@ impl<'a> Notes<'a> {
     pub(super) fn into_errors(self, text: &str, most: usize) -> Vec<FlowError> {
         let errors = self.errors.into_inner();
         (errors.into_iter().take(most))
-            .map(|(at, Diagnostic { message, reason })| {
+            .map(|(at, Diagnostic { message, reason }, step)| {
                 let (line, column) = place(text, at);
-                FlowError { line, column, message, reason }
+                FlowError { line, column, message, reason, step }
             })
             .collect()
     }

@@ -137,7 +137,6 @@ pub(super) fn read<'a>(
     if name.is_empty() || name.len() > STEP_NAME_BYTES_MAX || !name.chars().all(good) {
         notes.error(at, messages::step_name_invalid(name));
     }
-    notes.begin_step(name);
     let fields = Fields::new(notes, table, at, format!("step `{name}`"));
     let kind = fields.required("do").and_then(|kind| kind.one_of(&KINDS));
     let Some(kind) = kind else {

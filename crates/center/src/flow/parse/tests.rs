@@ -42,6 +42,22 @@ cause = "busy"
 "##;
 
 #[test]
+fn an_error_has_its_reason_and_its_step() {
+    let first = |right: &str, wrong: &str| {
+        let error = Flow::parse("shop", &RIGHT.replace(right, wrong)).unwrap_err().remove(0);
+        (error.reason.map(|reason| reason.name), error.step)
+    };
+    let step = |name: &str| Some(name.to_owned());
+    assert_eq!(first("next = \"menu\"", ""), (Some("step_key_missing"), step("hello")));
+    assert_eq!(
+        first("on_error = \"bye\"", "on_error = \"x\""),
+        (Some("step_unknown"), step("look_up"))
+    );
+    assert_eq!(first("2 = \"number\"", "2 = \"bye\""), (Some("step_unreached"), step("number")));
+    assert_eq!(first("start = \"hello\"", ""), (Some("flow_key_missing"), None));
+}
+
+#[test]
 fn a_right_flow_has_its_steps_and_a_version_of_its_content() {
     let flow = Flow::parse_in("shop", RIGHT, &around()).unwrap();
     assert_eq!(
