@@ -109,6 +109,8 @@ fn the_test_of_a_trunk_names_the_step_that_fails() {
         dead["steps"][2]["detail"],
         "this trunk does not register, so its password was not checked"
     );
+    assert_eq!(result["steps"][1]["findings"][0]["reason"]["code"], "trunk-options-answered");
+    assert_eq!(dead["steps"][1]["findings"][0]["reason"]["params"]["server"], format!("{ip}:5099"));
     let probes =
         format!("the probes of node 1 fail: {ip}:5099 does not answer OPTIONS, or refuses them");
     wait_until("the errors are shown", SOON, || {

@@ -11,9 +11,11 @@ use std::time::Duration;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::Command;
+use tandem_center::diagnostic::Diagnostic;
 use tandem_center::names::tidied;
 use tandem_center::trunk::Registered;
 use tandem_center::trunk_status::TrunkReport;
+use tandem_protocol::error::ErrorReason;
 use tandem_settings::stations::Station;
 use tandem_sip::wire::{Peer, Response};
 use tokio::runtime::Handle;
@@ -39,6 +41,28 @@ const SERVERS_MAX: usize = 3;
 /// How long to wait after each transmission of OPTIONS, in milliseconds: timer E, for 3.5 s.
 const WAITS_MS: [u64; 3] = [500, 1_000, 2_000];
 
+tandem_center::diagnostics! {
+    trunk_dns_silent(): "no name server answers", "域名服务器没有响应";
+    trunk_host_unknown(address): "the host of {address:?} is not known", "无法解析 {address} 的主机名";
+    trunk_no_sip_address(): "this node has no SIP address at the moment", "本节点当前没有 SIP 地址";
+    trunk_options_answered(server, status, phrase):
+        "{server} answers OPTIONS with {status} {phrase}", "{server} 对 OPTIONS 的响应为 {status} {phrase}";
+    trunk_options_unanswered(server): "{server} does not answer OPTIONS", "{server} 没有响应 OPTIONS";
+    trunk_server_unreachable(server): "{server} cannot be reached", "无法连接 {server}";
+    trunk_register_answered(): "but REGISTER is answered", "但 REGISTER 有响应";
+    trunk_password_unchecked():
+        "this trunk does not register, so its password was not checked", "该中继无需注册，因此未检查密码";
+    trunk_registered(node): "node {node} is registered", "节点 {node} 已注册";
+    trunk_not_registered_yet(): "no node has registered yet", "尚无节点注册";
+    /// `problem` is the provider's answer, and a hint in English.
+    trunk_registration_failed(problem): "{problem}", "注册失败：{problem}";
+    trunk_registration_slow(): "the registration did not finish in time", "注册未能按时完成";
+    trunk_registration_not_asked(problem):
+        "the cluster cannot be asked to register: {problem}", "无法请求集群注册：{problem}";
+    trunk_registration_not_repeated():
+        "this is the result of the last attempt, as it is too early for another", "这是上次尝试的结果，暂时还不能再次尝试";
+}
+
 /// The result of testing a trunk.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TrunkTest {
@@ -57,6 +81,17 @@ pub struct TrunkTestStep {
     pub ok: bool,
     /// What was found, in English.
     pub detail: String,
+    /// The parts of `detail`, each with its code.
+    pub findings: Vec<TrunkFinding>,
+}
+
+/// One thing that a step of a trunk's test found.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct TrunkFinding {
+    /// In English.
+    pub message: String,
+    /// Its stable code, if it has one.
+    pub reason: Option<ErrorReason>,
 }
 
 /// What a step of a trunk's test tests.
@@ -89,8 +124,8 @@ pub(super) struct Tests {
 /// The result of a test, once it has ended.
 type PendingTest = watch::Receiver<Option<TrunkTest>>;
 
-/// The detail of a step that succeeded, or of one that failed.
-type Finding = Result<String, String>;
+/// What a step found that succeeded, or one that failed.
+type Finding = Result<Vec<Diagnostic>, Vec<Diagnostic>>;
 
 impl TrunkTester {
     /// Tests a trunk, or joins its test that runs or has just ended. None if there is no such trunk.
@@ -142,17 +177,20 @@ impl Tests {
 async fn run(node: &Node, trunk: &Trunk) -> TrunkTest {
     let deadline = Instant::now() + TEST_WITHIN;
     let servers = timeout(DNS_WITHIN, servers(node, trunk)).await;
-    let servers = match servers.unwrap_or_else(|_| Err("no name server answers".to_owned())) {
+    let servers = match servers.unwrap_or_else(|_| Err(trunk_dns_silent())) {
         Ok(servers) => servers,
-        Err(why) => return result(vec![(TrunkStep::Dns, Err(why))]),
+        Err(why) => return result(vec![(TrunkStep::Dns, Err(vec![why]))]),
     };
     let listed: Vec<_> = servers.iter().map(describe).collect();
-    let mut steps = vec![(TrunkStep::Dns, Ok(listed.join(", ")))];
+    let mut steps = vec![(TrunkStep::Dns, Ok(vec![listed.join(", ").into()]))];
     if trunk.registers.is_none() {
         steps.push((TrunkStep::Reach, reach(node, trunk, &servers).await));
-        let unchecked = "this trunk does not register, so its password was not checked";
+
         steps.extend(
-            trunk.credentials.as_ref().map(|_| (TrunkStep::Register, Ok(unchecked.into()))),
+            trunk
+                .credentials
+                .as_ref()
+                .map(|_| (TrunkStep::Register, Ok(vec![trunk_password_unchecked()]))),
         );
         return result(steps);
     }
@@ -160,12 +198,14 @@ async fn run(node: &Node, trunk: &Trunk) -> TrunkTest {
         tokio::join!(reach(node, trunk, &servers), timeout_at(deadline, renew(node, trunk)));
     let (registered, is_new) = match renewed {
         Ok(Ok(attempted)) => (registration(node, trunk, attempted), attempted),
-        Ok(Err(why)) => (Err(why), false),
-        Err(_) => (Err("the registration did not finish in time".to_owned()), false),
+        Ok(Err(why)) => (Err(vec![why]), false),
+        Err(_) => (Err(vec![trunk_registration_slow()]), false),
     };
     // Some providers ignore OPTIONS.
     let reached = match reached {
-        Err(why) if is_new && registered.is_ok() => Ok(format!("{why}, but REGISTER is answered")),
+        Err(why) if is_new && registered.is_ok() => {
+            Ok([why, vec![trunk_register_answered()]].concat())
+        }
         reached => reached,
     };
     steps.extend([(TrunkStep::Reach, reached), (TrunkStep::Register, registered)]);
@@ -173,10 +213,15 @@ async fn run(node: &Node, trunk: &Trunk) -> TrunkTest {
 }
 
 fn result(findings: Vec<(TrunkStep, Finding)>) -> TrunkTest {
-    let step = |(step, finding): (TrunkStep, Finding)| TrunkTestStep {
-        step,
-        ok: finding.is_ok(),
-        detail: finding.unwrap_or_else(|why| why),
+    let step = |(step, finding): (TrunkStep, Finding)| {
+        let ok = finding.is_ok();
+        let (Ok(found) | Err(found)) = finding;
+        let detail = found.iter().map(|one| one.message.as_str()).collect::<Vec<_>>().join("; ");
+        let findings = found.into_iter().map(|Diagnostic { message, reason }| TrunkFinding {
+            message,
+            reason: reason.map(Into::into),
+        });
+        TrunkTestStep { step, ok, detail, findings: findings.collect() }
     };
     let steps: Vec<_> = findings.into_iter().map(step).collect();
     TrunkTest { ok: steps.iter().all(|step| step.ok), steps }
@@ -186,22 +231,29 @@ fn describe(server: &Hop) -> String {
     format!("{} ({})", server.address, server.transport.via_name())
 }
 
-async fn servers(node: &Node, trunk: &Trunk) -> Result<Vec<Hop>, String> {
+async fn servers(node: &Node, trunk: &Trunk) -> Result<Vec<Hop>, Diagnostic> {
     let preferred = node.prober.accounts.route(node, trunk).map(|route| route.server);
     loop {
         let found = node.in_force().routes.servers(trunk, preferred);
         if !matches!(found, Err(RouteError::NotYet(_))) {
-            return found.map_err(|error| error.to_string());
+            return found.map_err(|error| unroutable(&error));
         }
         sleep(LOOK_EVERY).await;
     }
 }
 
+fn unroutable(error: &RouteError) -> Diagnostic {
+    if let RouteError::UnknownHost(address) = error {
+        return trunk_host_unknown(address);
+    }
+    error.to_string().into()
+}
+
 /// Sends OPTIONS to one server after the other, until one answers.
 async fn reach(node: &Node, trunk: &Trunk, servers: &[Hop]) -> Finding {
-    let station = from(node).ok_or("this node has no SIP address at the moment")?;
+    let station = from(node).ok_or_else(|| vec![trunk_no_sip_address()])?;
     let way = node.in_force().routes.to_trunk(&trunk.name, station.sip);
-    let mut way = node.by_registration(way.map_err(|error| error.to_string())?, station.sip);
+    let mut way = node.by_registration(way.map_err(|error| vec![unroutable(&error)])?, station.sip);
     let mut found = Vec::new();
     for server in servers.iter().take(SERVERS_MAX) {
         way.peer = Peer { transport: server.transport, remote: server.address, ..way.peer };
@@ -209,23 +261,21 @@ async fn reach(node: &Node, trunk: &Trunk, servers: &[Hop]) -> Finding {
         // As for probes: any other status shows that the server is there (RFC 3261 §11.2).
         let is_reached = answer.as_ref().is_ok_and(|(status, _)| !matches!(status, 408 | 503));
         found.push(match answer {
-            Ok((status, phrase)) => {
-                format!("{} answers OPTIONS with {status} {}", server.address, tidied(&phrase))
-            }
-            Err(why) => format!("{} {why}", server.address),
+            Ok((status, phrase)) => trunk_options_answered(server.address, status, tidied(&phrase)),
+            Err(why) => why,
         });
         if is_reached {
-            return Ok(found.join("; "));
+            return Ok(found);
         }
     }
-    Err(found.join("; "))
+    Err(found)
 }
 
 /// The status and the reason phrase of the answer.
-async fn options(node: &Node, way: &Way, station: &Station) -> Result<(u16, String), &'static str> {
-    const UNREACHABLE: &str = "cannot be reached";
+async fn options(node: &Node, way: &Way, station: &Station) -> Result<(u16, String), Diagnostic> {
+    let unreachable = || trunk_server_unreachable(way.peer.remote);
     let call_id = format!("{:032x}", rand::random::<u128>());
-    let (peer, bytes) = request(way, station, &call_id).ok_or(UNREACHABLE)?;
+    let (peer, bytes) = request(way, station, &call_id).ok_or_else(unreachable)?;
     let (sender, mut answer) = oneshot::channel();
     locked(&node.prober.tests.waiting).insert(call_id.clone(), sender);
     for (sent, wait_ms) in WAITS_MS.into_iter().enumerate() {
@@ -233,15 +283,15 @@ async fn options(node: &Node, way: &Way, station: &Station) -> Result<(u16, Stri
             node.send_sip(&peer, bytes.clone());
         }
         if let Ok(answer) = timeout(Duration::from_millis(wait_ms), &mut answer).await {
-            return answer.map_err(|_| UNREACHABLE);
+            return answer.map_err(|_| unreachable());
         }
     }
     node.prober.tests.unreachable(&call_id);
-    Err("does not answer OPTIONS")
+    Err(trunk_options_unanswered(way.peer.remote))
 }
 
 /// Asks for a new registration and waits for the answer: whether an attempt was made.
-async fn renew(node: &Node, trunk: &Trunk) -> Result<bool, String> {
+async fn renew(node: &Node, trunk: &Trunk) -> Result<bool, Diagnostic> {
     if node.version() < 5 {
         return Ok(false);
     }
@@ -251,7 +301,7 @@ async fn renew(node: &Node, trunk: &Trunk) -> Result<bool, String> {
     };
     let report = TrunkReport::RenewalRequested;
     let proposal = node.propose(&Command::TrunkReport { trunk: trunk.name.clone(), report });
-    proposal.await.map_err(|error| format!("the cluster cannot be asked to register: {error}"))?;
+    proposal.await.map_err(trunk_registration_not_asked)?;
     let request = status().renewals_requested;
     loop {
         let status = status();
@@ -264,12 +314,13 @@ async fn renew(node: &Node, trunk: &Trunk) -> Result<bool, String> {
 
 fn registration(node: &Node, trunk: &Trunk, is_new: bool) -> Finding {
     let standing = node.replica.read_local(|of| of.center().trunk_standing(&trunk.name).cloned());
-    let age =
-        if is_new { "" } else { " (result of the last attempt; it is too early for another)" };
+    let with_age = |found: Diagnostic| -> Vec<Diagnostic> {
+        [found].into_iter().chain((!is_new).then(trunk_registration_not_repeated)).collect()
+    };
     match standing.map(|standing| (standing.node, standing.registered)) {
-        Some((by, Registered::Yes)) => Ok(format!("node {} is registered{age}", by.0)),
-        Some((_, Registered::No { why })) => Err(format!("{why}{age}")),
-        Some((_, Registered::Unwanted)) | None => Err("no node has registered yet".to_owned()),
+        Some((by, Registered::Yes)) => Ok(with_age(trunk_registered(by.0))),
+        Some((_, Registered::No { why })) => Err(with_age(trunk_registration_failed(why))),
+        Some((_, Registered::Unwanted)) | None => Err(vec![trunk_not_registered_yet()]),
     }
 }
 

@@ -28,7 +28,7 @@ use tandem_sip::wire::{
 use tokio::time::MissedTickBehavior;
 
 pub use brought::Brought;
-pub use diagnosis::{TrunkStep, TrunkTest, TrunkTestStep, TrunkTester};
+pub use diagnosis::{TrunkFinding, TrunkStep, TrunkTest, TrunkTestStep, TrunkTester};
 pub use probe::{Asked, Pace, Probe};
 pub use trunk::{Forwarding, Said, Trunk, is_hidden};
 

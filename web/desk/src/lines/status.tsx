@@ -5,6 +5,7 @@ import { useState, type ReactNode } from "react";
 
 import { useDesk, useFloor, useText } from "../context";
 import { wrong } from "../desk";
+import { errorText, type Explained } from "../errors";
 import type { Colour } from "../frame/theme";
 import { Mark, When } from "../parts";
 import type { Key } from "../text";
@@ -62,7 +63,7 @@ interface Props {
 
 export function TrunkStatus({ trunk, ...props }: Props & { trunk: Trunk }) {
   const { api } = useDesk();
-  const { t } = useText();
+  const { t, language } = useText();
   const nodes = Object.keys(useFloor().nodes).length;
   /** The worst that is known of it. */
   function state(hasFailedTest: boolean) {
@@ -74,9 +75,9 @@ export function TrunkStatus({ trunk, ...props }: Props & { trunk: Trunk }) {
     return trunk.registers ? <Mark tone="free">{t("registered")}</Mark> : <Mark>{t("noFaultKnown")}</Mark>;
   }
   async function test(): Promise<Outcome> {
-    type Tested = { ok: boolean; steps: { step: keyof typeof STEPS; ok: boolean; detail: string }[] };
+    type Tested = { ok: boolean; steps: { step: keyof typeof STEPS; ok: boolean; findings: Explained[] }[] };
     const { ok, steps } = await api.ask<Tested>(`/api/v1/trunks/${encodeURIComponent(trunk.name)}/test`, { method: "POST", within: TEST_WITHIN_MS });
-    return { ...verdictOf(ok), details: steps.map(({ step, ok, detail }) => `${ok ? "✓" : "✗"} ${t(STEPS[step])}${t("colon")}${detail}`) };
+    return { ...verdictOf(ok), details: steps.map(({ step, ok, findings }) => `${ok ? "✓" : "✗"} ${t(STEPS[step])}${t("colon")}${findings.map((one) => errorText(language, one)).join("; ")}`) };
   }
   const error = trunk.last_error;
   return (
