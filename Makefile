@@ -39,7 +39,7 @@ NPM          = $(WITH_NODE) npm
 # npm writes this file at the end of an installation.
 INSTALLED    := node_modules/.package-lock.json
 
-.PHONY: help build run package test test-tools generated lint lint-web lint-rust screenshots bench bench-build drill drill-long fuzz
+.PHONY: help build run package test test-tools openapi generated lint lint-web lint-rust screenshots bench bench-build drill drill-long fuzz
 
 help:
 	@echo "make run    build and start a complete single node on loopback"
@@ -47,6 +47,7 @@ help:
 	@echo "make lint   only formats, lints and types, of Rust and of the desk"
 	@echo "make package  a Debian package and an archive in target/package"
 	@echo "make generated  write schemas, clients, and the references of the configuration and of errors"
+	@echo "make openapi  validate the API with openapi-generator, and run a generated client against a node"
 	@echo "make bench  measure, print the table, write target/bench/results.json"
 	@echo "make bench-build  measure how long building and testing take"
 	@echo "make drill  kill, freeze and cut off nodes of a real cluster, ten rounds of each kind; the"
@@ -104,6 +105,12 @@ test:
 
 test-tools: lint-web $(DESK) crates/channels/tests/sms/$(INSTALLED)
 	$(call install,$(TEST_PACKAGES))
+
+# Not part of `make test`, because the generator needs Java.
+openapi:
+	$(call install,$(RUN_PACKAGES) default-jre-headless python3-venv)
+	cargo build --locked
+	tests/openapi/run $${CARGO_TARGET_DIR:-target}/debug/tandem $${CARGO_TARGET_DIR:-target}/openapi
 
 # Chinese needs a font that a server does not have.
 screenshots:

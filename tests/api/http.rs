@@ -10,6 +10,7 @@ use tandem_audio::recordings::Recordings;
 use tandem_center::{Command, Directory};
 use tandem_http::backend::Readiness;
 use tandem_http::client::{ClientError, Server};
+use tandem_http::feature::FeatureList;
 use tandem_media::wav;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
@@ -52,17 +53,9 @@ async fn every_route_is_served_and_refuses_those_who_may_not() {
     let mut checked = 0;
     for (path, operations) in description()["paths"].as_object().unwrap() {
         for (method, operation) in operations.as_object().unwrap() {
-            let mut place = [
-                "{node}",
-                "{conversation}",
-                "{article}",
-                "{library}",
-                "{bank}",
-                "{exam}",
-                "{sitting}",
-            ]
-            .iter()
-            .fold(path.replace("{id}", "0000000000000001"), |path, name| path.replace(name, "1"));
+            let integers = path_parameters(operation).filter(|(_, is_integer)| *is_integer);
+            let place = integers.fold(path.clone(), |path, (name, _)| path.replace(&name, "1"));
+            let mut place = place.replace("{id}", "0000000000000001");
             place += match path.as_str() {
                 "/api/v1/reports/adherence" => "?calendar=always",
                 "/api/v1/reports/orders" | "/api/v1/reports/conversations" => "?from=0&to=1",
@@ -101,6 +94,50 @@ async fn every_route_is_served_and_refuses_those_who_may_not() {
     assert!(checked >= 10, "{checked}");
     let status = reqwest::get(format!("{}/api/v1/nothing", script.base())).await.unwrap().status();
     assert_eq!(status, StatusCode::NOT_FOUND);
+}
+
+/// Each as it stands in the path, and whether it is described as an integer.
+fn path_parameters(operation: &Value) -> impl Iterator<Item = (String, bool)> {
+    let all = operation["parameters"].as_array().into_iter().flatten();
+    all.filter(|one| one["in"] == "path").map(|one| {
+        (format!("{{{}}}", one["name"].as_str().unwrap()), one["schema"]["type"] == "integer")
+    })
+}
+
+#[tokio::test]
+async fn the_parameters_of_paths_have_the_types_that_their_handlers_read() {
+    let (script, client) = (Script::new(), reqwest::Client::new());
+    let (agent, role) = ("admin".to_owned(), Role::Administrator);
+    let token = script.key.sign(&Claims { agent, role, expires: u64::MAX });
+    let (mut wrong, mut checked) = (Vec::new(), 0);
+    for (path, operations) in description()["paths"].as_object().unwrap() {
+        for (method, operation) in operations.as_object().unwrap() {
+            for (name, is_integer) in path_parameters(operation) {
+                let place = path_parameters(operation)
+                    .fold(path.replace(&name, "x"), |path, (other, _)| path.replace(&other, "1"));
+                let method = reqwest::Method::from_bytes(method.to_uppercase().as_bytes()).unwrap();
+                let request = client.request(method, format!("{}{place}", script.base()));
+                let answer = request.bearer_auth(&token).json(&json!({})).send().await.unwrap();
+                if answer.text().await.unwrap().contains("\"path-invalid\"") != is_integer {
+                    wrong.push(format!("{} {name}", operation["operationId"]));
+                }
+                checked += 1;
+            }
+        }
+    }
+    assert!(checked > 40, "{checked}");
+    assert_eq!(wrong, [""; 0], "correct `.with_integers(…)` of these routes");
+}
+
+#[tokio::test]
+async fn each_server_describes_its_own_features() {
+    let bare = Script::with(|config| config.features = FeatureList::default());
+    for (script, has_orders) in [(bare, false), (Script::new(), true)] {
+        let answer = reqwest::get(format!("{}/api/v1/openapi.json", script.base())).await.unwrap();
+        let described: Value = answer.json().await.unwrap();
+        assert_eq!(described["paths"]["/api/v1/orders"].is_object(), has_orders);
+        assert_eq!(described["components"]["schemas"]["Page25"].is_object(), has_orders);
+    }
 }
 
 #[tokio::test]

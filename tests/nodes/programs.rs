@@ -119,7 +119,8 @@ fn requests_and_answers_are_still_there(released: &str) {
                 let new = new.pointer(&format!("/responses/200{schema}")).unwrap_or(&Value::Null);
                 judge(Way::Given, "gives", old, new);
             }
-            for name in needed(new).iter().filter(|name| !needed(old).contains(name)) {
+            let was_needed = [needed(old), needed_by_query(&before, old)].concat();
+            for name in needed(new).iter().filter(|name| !was_needed.contains(name)) {
                 judge(Way::Sent, &format!("without {name}"), old, &Value::Null);
             }
             for old in old["parameters"].as_array().into_iter().flatten() {
@@ -132,6 +133,22 @@ fn requests_and_answers_are_still_there(released: &str) {
                 }
                 judge(Way::Sent, &old["name"].to_string(), &old["schema"], new);
             }
+        }
+    }
+    assert!(lost.is_empty(), "{lost:#?}");
+}
+
+/// A schema is named after its Rust type. `#[schemars(rename = "…")]` keeps the name when the type gets another.
+#[test]
+fn released_schemas_keep_their_names_and_their_meaning() {
+    let mut lost = Vec::new();
+    for (file, place) in [("openapi.json", "/components/schemas"), ("cti-schema.json", "/$defs")] {
+        let (before, now) = (read(RELEASED[1], file), read("docs", file));
+        for (name, old) in before.pointer(place).unwrap().as_object().unwrap() {
+            let new = now.pointer(&format!("{place}/{name}")).unwrap_or(&Value::Null);
+            let mut judge =
+                Judge { before: &before, now: &now, way: Way::Given, under_way: Vec::new() };
+            lost.extend(judge.lost(&format!("{file}: {name}"), old, new));
         }
     }
     assert!(lost.is_empty(), "{lost:#?}");
@@ -177,6 +194,18 @@ fn what_is_gone_or_new_and_needed_is_noticed() {
 fn needed(operation: &Value) -> Vec<&Value> {
     let all = list(&operation["parameters"]).into_iter();
     all.filter(|one| one["required"] == true).map(|one| &one["name"]).collect()
+}
+
+/// Released descriptions marked no parameter of a query as required. They said it only in the schema of the query,
+/// which is the one with exactly these fields.
+fn needed_by_query<'a>(description: &'a Value, operation: &Value) -> Vec<&'a Value> {
+    let parameters = list(&operation["parameters"]).into_iter().filter(|one| one["in"] == "query");
+    let names: Vec<_> = parameters.filter_map(|one| one["name"].as_str()).collect();
+    let is_query = |schema: &&Value| {
+        schema["properties"].as_object().is_some_and(|all| all.keys().eq(names.iter().copied()))
+    };
+    let schemas = description["components"]["schemas"].as_object().unwrap().values();
+    schemas.filter(is_query).flat_map(|schema| list(&schema["required"])).collect()
 }
 
 fn read(folder: &str, name: &str) -> Value {

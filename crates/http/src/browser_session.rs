@@ -14,7 +14,7 @@ use super::rights::{Standing, holder, of_request};
 use super::shared::Api;
 
 /// Its name, and where browsers send it.
-const COOKIE: &str = "tandem";
+pub(crate) const COOKIE: &str = "tandem";
 const PATH: &str = "/api/v1/session";
 
 /// `GET /api/v1/session`. What has changed since the log-in holds from here on: whoever is not in the

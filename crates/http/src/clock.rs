@@ -26,6 +26,7 @@ pub(super) const ROUTES: &[Endpoint] = &[
     post("/api/v1/clock", "Sets the cluster's time to that of the nodes' clocks", || {
         web::post().to(set)
     })
+    .named("setClock")
     .of_role(Role::Administrator)
     .gives(Content::Json(|schemas| schemas.subschema_for::<ClockSet>())),
 ];

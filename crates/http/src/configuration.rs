@@ -16,7 +16,7 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
 use tandem_records::revisions;
 use tandem_records::revisions::RevisionView;
-use tandem_settings::config::edits::{Edit, edited};
+use tandem_settings::config::edits::{Edit, EditError, edited};
 use tandem_settings::config::published;
 
 use super::backend::{Freshness, read};
@@ -27,6 +27,12 @@ use super::routes::{Who, described, text_of};
 use super::sessions::submit_patiently;
 use super::shared::Api;
 use super::submit::reader;
+
+tandem_protocol::errors! {
+    draft_not_toml(): BadRequest, "the text is no TOML", "文本中有格式错误，请先在“文本”中改正";
+    /// `first` is in English.
+    draft_has_faults(count, first): BadConfiguration, "{count} faults, the first: {first}", "有 {count} 处错误，第一处：{first}";
+}
 
 /// Bytes of a draft with its edits: all texts that fit into a publication, written as JSON.
 pub(super) const DRAFT_BYTES_MAX: usize = 20 << 20;
@@ -129,7 +135,10 @@ pub(super) async fn judge(
             None => &mut draft.text,
             Some(flow) => draft.flows.entry(flow.clone()).or_default(),
         };
-        let wrong = |error| ErrorBody::new(ErrorCode::BadRequest, format!("{error}"));
+        let wrong = |error: EditError| match error == EditError::Text {
+            true => draft_not_toml(),
+            false => ErrorBody::new(ErrorCode::BadRequest, error.to_string()),
+        };
         *text = edited(text, &[edit]).map_err(wrong)?;
     }
     let judged = at_publisher(&api, move |publisher| publisher.judge(draft)).await?;
@@ -179,8 +188,7 @@ async fn why_not(api: &Api, over: u64, faults: &[Fault]) -> Result<ErrorBody, Er
         return Ok(Rejected::PublishedMeanwhile { revision }.into());
     }
     let first = faults.first().map(|fault| fault.message.clone()).unwrap_or_default();
-    let message = format!("{} faults, the first: {first}", faults.len());
-    Ok(ErrorBody::new(ErrorCode::BadConfiguration, message))
+    Ok(draft_has_faults(faults.len(), first))
 }
 
 pub(super) async fn history(

@@ -12,10 +12,16 @@ pub struct Endpoint {
     pub method: Method,
     pub path: &'static str,
     pub summary: &'static str,
-    /// The least role that is let in; nobody has to log in without one.
-    pub role: Option<Role>,
+    /// Its `operationId`, if the one that follows from its method and path reads badly.
+    pub name: Option<&'static str>,
+    /// Its tag, if that is not the first word of its path.
+    pub tag: Option<&'static str>,
+    /// Who is let in. The handler checks it.
+    pub authorization: Authorization,
+    /// The parameters of its path that are integers. The others are strings.
+    pub integers: &'static [&'static str],
     pub query: Option<SchemaOf>,
-    pub body: Option<SchemaOf>,
+    pub body: Option<Body>,
     pub answer: Content,
     pub handler: fn() -> Route,
 }
@@ -28,6 +34,32 @@ pub enum Method {
     Put,
 }
 
+/// What a request proves its sender with.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Authorization {
+    /// Nothing, or something that OpenAPI cannot describe.
+    Public,
+    /// A token of at least this role.
+    Token(Role),
+    /// Any token, or the cookie of a browser.
+    TokenOrCookie,
+    /// The secret of a web chat's visitor.
+    Visitor,
+    /// A partner's signature of the body.
+    Partner,
+}
+
+/// What a request holds.
+#[derive(Clone, Copy, Debug)]
+pub enum Body {
+    /// JSON of this schema.
+    Json(SchemaOf),
+    /// The same, or its fields as a browser sends a form.
+    Form(SchemaOf),
+    /// The bytes of a file.
+    File,
+}
+
 /// What a success holds.
 #[derive(Debug)]
 pub enum Content {
@@ -35,7 +67,8 @@ pub enum Content {
     /// JSON that is described elsewhere.
     Document,
     Text,
-    Wav,
+    /// A file of one of these media types.
+    Download(&'static [&'static str]),
     /// Whatever was uploaded.
     File,
     /// Comma-separated values, or a workbook.
@@ -45,9 +78,19 @@ pub enum Content {
 }
 
 pub const fn get(path: &'static str, summary: &'static str, handler: fn() -> Route) -> Endpoint {
-    let method = Method::Get;
-    let (role, query, body, answer) = (None, None, None, Content::Text);
-    Endpoint { method, path, summary, role, query, body, answer, handler }
+    Endpoint {
+        method: Method::Get,
+        path,
+        summary,
+        name: None,
+        tag: None,
+        authorization: Authorization::Public,
+        integers: &[],
+        query: None,
+        body: None,
+        answer: Content::Text,
+        handler,
+    }
 }
 
 pub const fn post(path: &'static str, summary: &'static str, handler: fn() -> Route) -> Endpoint {
@@ -64,7 +107,23 @@ pub const fn put(path: &'static str, summary: &'static str, handler: fn() -> Rou
 
 impl Endpoint {
     pub const fn of_role(self, role: Role) -> Self {
-        Self { role: Some(role), ..self }
+        self.authorized_by(Authorization::Token(role))
+    }
+
+    pub const fn authorized_by(self, authorization: Authorization) -> Self {
+        Self { authorization, ..self }
+    }
+
+    pub const fn named(self, name: &'static str) -> Self {
+        Self { name: Some(name), ..self }
+    }
+
+    pub const fn tagged(self, tag: &'static str) -> Self {
+        Self { tag: Some(tag), ..self }
+    }
+
+    pub const fn with_integers(self, integers: &'static [&'static str]) -> Self {
+        Self { integers, ..self }
     }
 
     pub const fn asks(self, query: SchemaOf) -> Self {
@@ -72,7 +131,15 @@ impl Endpoint {
     }
 
     pub const fn takes(self, body: SchemaOf) -> Self {
-        Self { body: Some(body), ..self }
+        Self { body: Some(Body::Json(body)), ..self }
+    }
+
+    pub const fn takes_form(self, body: SchemaOf) -> Self {
+        Self { body: Some(Body::Form(body)), ..self }
+    }
+
+    pub const fn takes_file(self) -> Self {
+        Self { body: Some(Body::File), ..self }
     }
 
     pub const fn gives(self, answer: Content) -> Self {

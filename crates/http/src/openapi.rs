@@ -1,12 +1,13 @@
 //! The description of the HTTP interface in OpenAPI 3.1.
 //!
-//! `docs/openapi.json` is made from the table that the server registers, and from the schemas of the types
+//! `docs/openapi.json` is made from the routes that the server registers, and from the schemas of the types
 //! that the handlers read and write. OpenAPI 3.1 takes JSON Schema as it is, so one derive serves the
-//! WebSocket, HTTP and the configuration.
+//! WebSocket, HTTP and the configuration. `names` names the operations, and `schemas` prepares the schemas
+//! for generators of clients.
 
-use std::sync::OnceLock;
+mod names;
+mod schemas;
 
-use actix_web::web::Bytes;
 use actix_web::{HttpResponse, web};
 use schemars::generate::SchemaSettings;
 use schemars::{Schema, SchemaGenerator};
@@ -14,11 +15,15 @@ use serde_json::{Map, Value, json};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
 
-use super::endpoint::{Content, Endpoint, Method};
+use super::endpoint::{Authorization, Body, Content, Endpoint, Method};
 use super::feature::FeatureList;
 use super::routes::described;
 use super::shared::Api;
-use super::table;
+use super::{browser_session, table};
+
+const JSON: &str = "application/json";
+const XLSX: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet";
+const LICENSE: &str = "MIT OR Apache-2.0";
 
 /// The description, as `docs/openapi.json` holds it.
 #[must_use]
@@ -27,94 +32,138 @@ pub fn text(features: FeatureList) -> String {
     text.expect("a JSON value can be written") + "\n"
 }
 
+pub(super) async fn served(api: web::Data<Api>) -> HttpResponse {
+    described(api.description.get_or_init(|| text(api.config.features).into()))
+}
+
 fn description(features: FeatureList) -> Value {
     let mut settings = SchemaSettings::draft2020_12();
     settings.definitions_path = "/components/schemas".into();
     settings.meta_schema = None;
-    let mut schemas = settings.into_generator();
+    let mut generator = settings.into_generator();
     let mut paths: Map<String, Value> = Map::new();
-    for entry in table::all(features) {
-        let method = match entry.method {
+    for endpoint in table::all(features) {
+        let method = match endpoint.method {
             Method::Get => "get",
             Method::Post => "post",
             Method::Delete => "delete",
             Method::Put => "put",
         };
-        let path = paths.entry(entry.path).or_insert_with(|| json!({}));
-        path[method] = operation(entry, &mut schemas);
+        let path = paths.entry(endpoint.path).or_insert_with(|| json!({}));
+        path[method] = operation(endpoint, &mut generator);
     }
-    json!({
+    let mut definitions = generator.take_definitions(true);
+    schemas::title_variants(&mut definitions);
+    schemas::add_aliases(&mut definitions);
+    let mut description = json!({
         "openapi": "3.1.0",
         "info": {
             "title": "Tandem",
             "version": "1",
             "description": "The HTTP interface of a Tandem node. Times are Unix milliseconds.",
-            "license": { "name": "MIT OR Apache-2.0" },
+            "license": { "name": LICENSE, "identifier": LICENSE },
         },
         "servers": [{ "url": "http://127.0.0.1:8080" }],
         "paths": paths,
-        "components": {
-            "schemas": schemas.take_definitions(true),
-            "securitySchemes": {
-                "token": { "type": "http", "scheme": "bearer", "bearerFormat": "JWT" },
-            },
-        },
+        "components": { "schemas": definitions, "securitySchemes": security_schemes() },
+    });
+    schemas::widen_integers(&mut description);
+    description
+}
+
+/// The visitor's scheme is declared as a key, because generators support no custom HTTP scheme.
+fn security_schemes() -> Value {
+    let key = |place: &str, name: &str, description: &str| json!({ "type": "apiKey", "in": place, "name": name, "description": description });
+    json!({
+        "token": { "type": "http", "scheme": "bearer", "bearerFormat": "JWT" },
+        "cookie": key("cookie", browser_session::COOKIE, "Set by this route. It only renews a token."),
+        "visitor": key(
+            "header",
+            "Authorization",
+            "`Visitor` and a random secret of 32 to 64 bytes, or `User` and an account that the site \
+             has signed, with a space between them.",
+        ),
+        "partner": key(
+            "header",
+            "Tandem-Signature",
+            "`sha256=` and the hexadecimal HMAC-SHA-256 of the body with the partner's secret.",
+        ),
     })
 }
 
-fn operation(entry: &Endpoint, schemas: &mut SchemaGenerator) -> Value {
-    let mut operation = json!({ "summary": entry.summary });
-    let mut parameters: Vec<Value> = path_parameters(entry.path).collect();
-    if let Some(query) = entry.query {
-        parameters.extend(query_parameters(&query(schemas), schemas));
+fn operation(endpoint: &Endpoint, generator: &mut SchemaGenerator) -> Value {
+    let (status, answer) = success(&endpoint.answer, generator);
+    let is_list = schemas::is_list(&answer["content"][JSON]["schema"]);
+    let error = json!({ JSON: { "schema": generator.subschema_for::<ErrorBody>() } });
+    let mut operation = json!({
+        "operationId": names::operation_id(endpoint, is_list),
+        "tags": [names::tag(endpoint)],
+        "summary": endpoint.summary,
+        "security": match endpoint.authorization {
+            Authorization::Public => json!([]),
+            Authorization::Token(_) => json!([{ "token": [] }]),
+            Authorization::TokenOrCookie => json!([{ "token": [] }, { "cookie": [] }]),
+            Authorization::Visitor => json!([{ "visitor": [] }]),
+            Authorization::Partner => json!([{ "partner": [] }]),
+        },
+        "responses": {
+            status: answer,
+            "default": { "description": "What went wrong", "content": error },
+        },
+    });
+    if let Authorization::Token(role) = endpoint.authorization {
+        operation["x-role"] = word(&role).into();
+    }
+    let mut parameters: Vec<Value> = path_parameters(endpoint).collect();
+    if let Some(query) = endpoint.query {
+        parameters.extend(query_parameters(&query(generator), generator));
     }
     if !parameters.is_empty() {
         operation["parameters"] = parameters.into();
     }
-    if let Some(body) = entry.body {
-        let content = json!({ "application/json": { "schema": body(schemas) } });
-        operation["requestBody"] = json!({ "required": true, "content": content });
+    if let Some(body) = endpoint.body {
+        operation["requestBody"] = json!({ "required": true, "content": request(body, generator) });
     }
-    if let Some(role) = entry.role {
-        operation["security"] = json!([{ "token": [] }]);
-        operation["x-role"] = word(&role).into();
-    }
-    let (status, answer) = success(&entry.answer, schemas);
-    let error = json!({ "application/json": { "schema": schemas.subschema_for::<ErrorBody>() } });
-    operation["responses"] = json!({
-        status: answer,
-        "default": { "description": "What went wrong", "content": error },
-    });
     operation
 }
 
-fn success(answer: &Content, schemas: &mut SchemaGenerator) -> (&'static str, Value) {
-    let ok = |kind: &str, schema: Value| {
-        ("200", json!({ "description": "Done", "content": { kind: { "schema": schema } } }))
-    };
-    match answer {
-        Content::Json(schema) => ok("application/json", schema(schemas).to_value()),
-        Content::Document => ok("application/json", json!({ "type": "object" })),
-        Content::Text => ok("text/plain", json!({ "type": "string" })),
-        Content::Sheet => ok("text/csv", json!({ "type": "string" })),
-        Content::Wav => ok("audio/wav", json!({ "type": "string", "format": "binary" })),
-        Content::File => ok("*/*", json!({ "type": "string", "format": "binary" })),
-        Content::Nothing => ("204", json!({ "description": "Done" })),
-        Content::WebSocket => ("101", json!({ "description": "The connection is a WebSocket" })),
+fn request(body: Body, generator: &mut SchemaGenerator) -> Value {
+    match body {
+        Body::Json(schema) => json!({ JSON: { "schema": schema(generator) } }),
+        Body::Form(schema) => {
+            let content = json!({ "schema": schema(generator) });
+            json!({ JSON: content, "application/x-www-form-urlencoded": content })
+        }
+        Body::File => binary(&["application/octet-stream"]),
     }
 }
 
-/// What paths name by a number.
-const NUMBERED: [&str; 8] =
-    ["node", "order", "conversation", "article", "library", "bank", "exam", "sitting"];
+fn success(answer: &Content, generator: &mut SchemaGenerator) -> (&'static str, Value) {
+    let content = match answer {
+        Content::Json(schema) => json!({ JSON: { "schema": schema(generator) } }),
+        Content::Document => json!({ JSON: { "schema": { "type": "object" } } }),
+        Content::Text => json!({ "text/plain": { "schema": { "type": "string" } } }),
+        Content::Sheet => binary(&["text/csv", XLSX]),
+        Content::File => binary(&["*/*"]),
+        Content::Download(media_types) => binary(media_types),
+        Content::Nothing => return ("204", json!({ "description": "Done" })),
+        Content::WebSocket => {
+            return ("101", json!({ "description": "The connection is a WebSocket" }));
+        }
+    };
+    ("200", json!({ "description": "Done", "content": content }))
+}
 
-/// What stands in a path: numbers of nodes, orders and revisions, else texts.
-fn path_parameters(path: &str) -> impl Iterator<Item = Value> {
-    let names = path.split('/').filter_map(|part| part.split_once('{')?.1.strip_suffix('}'));
-    let is_revision = path.contains("/revisions/");
-    names.map(move |name| {
-        let schema = if is_revision || NUMBERED.contains(&name) {
-            json!({ "type": "integer", "minimum": 0 })
+fn binary(media_types: &[&str]) -> Value {
+    let content = json!({ "schema": { "type": "string", "format": "binary" } });
+    media_types.iter().map(|media_type| (*media_type, content.clone())).collect()
+}
+
+fn path_parameters(endpoint: &Endpoint) -> impl Iterator<Item = Value> {
+    let parts = endpoint.path.split('/');
+    parts.filter_map(|part| part.split_once('{')?.1.strip_suffix('}')).map(move |name| {
+        let schema = if endpoint.integers.contains(&name) {
+            json!({ "type": "integer", "format": "int64", "minimum": 0 })
         } else {
             json!({ "type": "string" })
         };
@@ -123,20 +172,20 @@ fn path_parameters(path: &str) -> impl Iterator<Item = Value> {
 }
 
 /// A query's struct as parameters; its schema stands in the definitions.
-fn query_parameters(query: &Schema, schemas: &SchemaGenerator) -> Vec<Value> {
+fn query_parameters(query: &Schema, generator: &SchemaGenerator) -> Vec<Value> {
     let reference = query.get("$ref").and_then(Value::as_str).unwrap_or_default();
     let name = reference.rsplit('/').next().unwrap_or_default();
-    let schema = schemas.definitions().get(name);
-    let properties = schema.and_then(|schema| schema.get("properties")).and_then(Value::as_object);
+    let query = generator.definitions().get(name).unwrap_or(query.as_value());
     let parameter = |(name, schema): (&String, &Value)| {
-        let mut schema = schema.clone();
-        let words = schema.as_object_mut().and_then(|schema| schema.remove("description"));
-        json!({ "name": name, "in": "query", "description": words, "schema": schema })
+        let mut parameter = json!({ "name": name, "in": "query", "schema": schema });
+        let schema = parameter["schema"].as_object_mut();
+        if let Some(description) = schema.and_then(|schema| schema.remove("description")) {
+            parameter["description"] = description;
+        }
+        if query["required"].as_array().is_some_and(|all| all.contains(&json!(name))) {
+            parameter["required"] = true.into();
+        }
+        parameter
     };
-    properties.into_iter().flatten().map(parameter).collect()
-}
-
-pub(super) async fn served(api: web::Data<Api>) -> HttpResponse {
-    static MADE: OnceLock<Bytes> = OnceLock::new();
-    described(MADE.get_or_init(|| text(api.config.features).into()))
+    query["properties"].as_object().into_iter().flatten().map(parameter).collect()
 }

@@ -14,7 +14,7 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 use super::body::in_time;
 use super::connections::attend;
 use super::feature::FeatureList;
-use super::routes::bad_request;
+
 use super::shared::Api;
 use super::table;
 use super::{origins, pages, recordings};
@@ -22,14 +22,21 @@ use super::{origins, pages, recordings};
 /// Bytes of a request's body. Commands and log-ins are a few hundred.
 const BODY_BYTES_MAX: usize = 16 << 10;
 
+tandem_protocol::errors! {
+    /// `problem` is in English.
+    path_invalid(problem): BadRequest, "{problem}", "请求路径无效：{problem}";
+    /// `problem` is in English.
+    query_invalid(problem): BadRequest, "{problem}", "请求参数无效：{problem}";
+}
+
 /// Registers the routes of the table.
 pub(super) fn configure(config: &mut web::ServiceConfig, features: FeatureList) {
     let json = web::JsonConfig::default()
         .limit(BODY_BYTES_MAX)
         .error_handler(|error, _| bad_body(&error).into());
     config.app_data(json);
-    config.app_data(web::QueryConfig::default().error_handler(|e, _| bad_request(&e).into()));
-    config.app_data(web::PathConfig::default().error_handler(|e, _| bad_request(&e).into()));
+    config.app_data(web::QueryConfig::default().error_handler(|e, _| query_invalid(e).into()));
+    config.app_data(web::PathConfig::default().error_handler(|e, _| path_invalid(e).into()));
     // The last one wraps all others.
     let all = web::scope("").wrap(from_fn(in_time)).wrap(from_fn(origins::admit));
     let mut all = all.wrap(from_fn(count)).wrap(from_fn(attend));

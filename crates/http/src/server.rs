@@ -123,6 +123,7 @@ impl ApiConfig {
             desks: Desks::default(),
             entries: Entries::default(),
             connections: AtomicUsize::new(0),
+            description: std::sync::OnceLock::new(),
             draining,
             config: self,
         });

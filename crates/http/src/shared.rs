@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use actix_web::web::Bytes;
 use tandem_center::Millis;
 use tandem_center::recordings::Action;
 use tandem_protocol::metrics::Metrics;
@@ -99,6 +100,8 @@ pub struct Api {
     pub waiting: Arc<super::visitors::Waiting>,
     pub config: ApiConfig,
     pub(crate) connections: AtomicUsize,
+    /// The OpenAPI description of this server's routes, once somebody has asked for it.
+    pub(crate) description: OnceLock<Bytes>,
     /// Becomes true when clients are to go elsewhere.
     pub draining: watch::Receiver<bool>,
 }

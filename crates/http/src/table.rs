@@ -22,7 +22,7 @@ use super::cdr_view::CdrView;
 use super::configuration::{self, Changes, Edition, PublishedAs, RevisionsQuery, ToPublish};
 use super::cti;
 use super::demo::{self, DemoAt, DemoView, LostNode};
-use super::endpoint::{Content, Endpoint, delete, get, post, put};
+use super::endpoint::{Authorization, Content, Endpoint, delete, get, post, put};
 use super::feature::FeatureList;
 use super::flow_trial::{self, FlowTrial, FlowTrialView};
 use super::kept::{self, Kept, Why};
@@ -50,26 +50,37 @@ pub(super) fn all(features: FeatureList) -> impl Iterator<Item = &'static Endpoi
 }
 
 const TABLE: &[Endpoint] = &[
-    get("/healthz", "Whether the process answers", || web::get().to(routes::healthz)),
+    get("/healthz", "Whether the process answers", || web::get().to(routes::healthz))
+        .named("getHealth")
+        .tagged("monitoring"),
     get(
         "/readyz",
         "Whether the node takes new calls and clients: 200, or 503 with the reasons",
         || web::get().to(routes::readyz),
-    ),
-    get("/metrics", "Figures in the text format of Prometheus", || web::get().to(routes::metrics)),
+    )
+    .named("getReadiness")
+    .tagged("monitoring"),
+    get("/metrics", "Figures in the text format of Prometheus", || web::get().to(routes::metrics))
+        .tagged("monitoring"),
     get("/cti", "The agents' WebSocket; its frames are described in cti-schema.json", || {
         web::get().to(cti::upgrade)
     })
+    .named("openCtiSocket")
+    .tagged("websockets")
     .gives(Content::WebSocket),
     get("/phone", "The WebSocket of a phone in a browser; see cti.md", || {
         web::get().to(phone_socket::upgrade)
     })
+    .named("openPhoneSocket")
+    .tagged("websockets")
     .gives(Content::WebSocket),
     get(
         "/api/v1/session",
         "A new token for a page: by its present token, or after a reload by its cookie",
         || web::get().to(browser_session::renew),
     )
+    .named("renewSession")
+    .authorized_by(Authorization::TokenOrCookie)
     .gives(Content::Json(|schemas| schemas.subschema_for::<LoginAnswer>())),
     delete("/api/v1/session", "Ends the login of this browser", || {
         web::delete().to(browser_session::forget)
@@ -78,11 +89,15 @@ const TABLE: &[Endpoint] = &[
     post("/api/v1/login", "Logs in; the token is valid on every node", || {
         web::post().to(routes::login)
     })
+    .named("login")
+    .tagged("session")
     .takes(|schemas| schemas.subschema_for::<LoginRequest>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<LoginAnswer>())),
     put("/api/v1/password", "Changes your own password; all your other tokens end", || {
         web::put().to(own_password::change)
     })
+    .named("changePassword")
+    .tagged("session")
     .of_role(Role::Handler)
     .takes(|schemas| schemas.subschema_for::<NewPassword>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<LoginAnswer>())),
@@ -97,6 +112,7 @@ const TABLE: &[Endpoint] = &[
         "Starts a demonstration beside this centre, if it has had no calls yet",
         || web::post().to(demo::begin),
     )
+    .named("startDemo")
     .of_role(Role::Administrator)
     .gives(Content::Json(|schemas| schemas.subschema_for::<DemoAt>())),
     post(
@@ -104,17 +120,20 @@ const TABLE: &[Endpoint] = &[
         "In a demonstration of three nodes: ends the node that has your call",
         || web::post().to(demo::lose_node),
     )
+    .named("loseDemoNode")
     .of_role(Role::Agent)
     .gives(Content::Json(|schemas| schemas.subschema_for::<LostNode>())),
     post("/api/v1/commands", "Does any command of the WebSocket", || {
         web::post().to(routes::command)
     })
+    .named("sendCommand")
     .of_role(Role::Service)
     .takes(|schemas| schemas.subschema_for::<CommandFrame>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ReplyFrame>())),
     get("/api/v1/status", "The node and its cluster in a few numbers", || {
         web::get().to(routes::status)
     })
+    .tagged("monitoring")
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<ReadQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Status>())),
@@ -126,6 +145,7 @@ const TABLE: &[Endpoint] = &[
         "Adds a node, which gets the state and does not vote yet; only the leader accepts this",
         || web::post().to(members::add),
     )
+    .named("addMember")
     .of_role(Role::Administrator)
     .takes(|schemas| schemas.subschema_for::<NewMember>())
     .gives(Content::Nothing),
@@ -134,6 +154,7 @@ const TABLE: &[Endpoint] = &[
         "Lets an added node vote when it has caught up; only the leader accepts this",
         || web::post().to(members::promote),
     )
+    .with_integers(&["node"])
     .of_role(Role::Administrator)
     .gives(Content::Nothing),
     delete(
@@ -141,6 +162,7 @@ const TABLE: &[Endpoint] = &[
         "Removes a node that is drained or lost; only the leader accepts this",
         || web::delete().to(members::remove),
     )
+    .with_integers(&["node"])
     .of_role(Role::Administrator)
     .gives(Content::Nothing),
     get("/api/v1/calls", "Calls in progress, the oldest first", || web::get().to(routes::calls))
@@ -158,6 +180,7 @@ const TABLE: &[Endpoint] = &[
     get("/api/v1/audit", "Whether every call has exactly one end and one record", || {
         web::get().to(routes::audit)
     })
+    .tagged("monitoring")
     .of_role(Role::Administrator)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Report>())),
     get("/api/v1/agents", "Agents and their states", || web::get().to(routes::agents))
@@ -177,6 +200,7 @@ const TABLE: &[Endpoint] = &[
     get("/api/v1/messages", "Voicemail messages for your queues, the newest first", || {
         web::get().to(messages::list)
     })
+    .named("listVoicemails")
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<MessagesQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<MessageView>>())),
@@ -197,7 +221,7 @@ const TABLE: &[Endpoint] = &[
     )
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<RecordingQuery>())
-    .gives(Content::Wav),
+    .gives(Content::Download(&["audio/wav", "audio/ogg", "audio/mpeg"])),
     get(
         "/api/v1/recordings/{id}/parts",
         "The files of a recording, the nodes that have them, and the gaps between them",
@@ -219,6 +243,7 @@ const TABLE: &[Endpoint] = &[
         "Protects a recording from deletion until it is released",
         || web::post().to(kept::hold),
     )
+    .named("holdRecording")
     .of_role(Role::Supervisor)
     .takes(|schemas| schemas.subschema_for::<Why>())
     .gives(Content::Nothing),
@@ -232,15 +257,20 @@ const TABLE: &[Endpoint] = &[
     get("/api/v1/access", "Every access to recordings, refused ones included", || {
         web::get().to(access::list)
     })
+    .named("listRecordingAccesses")
+    .tagged("recordings")
     .of_role(Role::Administrator)
     .asks(|schemas| schemas.subschema_for::<AccessesQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<AccessView>>())),
     get("/api/v1/alarms", "The active alarms, as this node sees them", || {
         web::get().to(routes::alarms)
     })
+    .tagged("monitoring")
     .of_role(Role::Supervisor)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Alarm>>())),
     post("/api/v1/leader", "Hands the leadership to a node", || web::post().to(routes::transfer))
+        .named("transferLeadership")
+        .tagged("members")
         .of_role(Role::Administrator)
         .takes(|schemas| schemas.subschema_for::<LeaderRequest>())
         .gives(Content::Nothing),
@@ -265,6 +295,7 @@ const TABLE: &[Endpoint] = &[
     .of_role(Role::Supervisor)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<RegistrationView>>())),
     get("/api/v1/team", "Colleagues, and whether they are free", || web::get().to(team::team))
+        .named("listColleagues")
         .of_role(Role::Agent)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Colleague>>())),
     get("/api/v1/numbers", "Internal numbers, and whether somebody is free there", || {
@@ -278,6 +309,7 @@ const TABLE: &[Endpoint] = &[
     post("/api/v1/route", "Where a call would go, and why; no call is made", || {
         web::post().to(plans::try_route)
     })
+    .named("tryRoute")
     .of_role(Role::Supervisor)
     .takes(|schemas| schemas.subschema_for::<Trial>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<WayView>())),
@@ -286,12 +318,14 @@ const TABLE: &[Endpoint] = &[
         "Moves a node's calls to other nodes, so that it can be stopped; /api/v1/nodes shows when",
         || web::post().to(nodes::drain),
     )
+    .with_integers(&["node"])
     .of_role(Role::Administrator)
     .asks(|schemas| schemas.subschema_for::<DrainQuery>())
     .gives(Content::Nothing),
     post("/api/v1/nodes/{node}/resume", "Lets a node that drains take calls again", || {
         web::post().to(nodes::resume)
     })
+    .with_integers(&["node"])
     .of_role(Role::Administrator)
     .gives(Content::Nothing),
     get("/api/v1/configuration", "The configuration in force, without passwords", || {
@@ -304,6 +338,7 @@ const TABLE: &[Endpoint] = &[
         "Publishes a configuration for all nodes, or withdraws it",
         || web::put().to(configuration::publish),
     )
+    .named("publishConfiguration")
     .of_role(Role::Administrator)
     .takes(|schemas| schemas.subschema_for::<ToPublish>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<PublishedAs>())),
@@ -312,6 +347,7 @@ const TABLE: &[Endpoint] = &[
         "Edits a draft, which the client keeps, and returns all errors in it",
         || web::post().to(configuration::judge),
     )
+    .named("editConfigurationDraft")
     .of_role(Role::Administrator)
     .takes(|schemas| schemas.subschema_for::<Changes>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Judged>())),
@@ -324,6 +360,7 @@ const TABLE: &[Endpoint] = &[
     get("/api/v1/configuration/revisions/{id}", "The texts of a revision", || {
         web::get().to(configuration::revision)
     })
+    .with_integers(&["id"])
     .of_role(Role::Administrator)
     .gives(Content::Json(|schemas| schemas.subschema_for::<RevisionText>())),
     get("/api/v1/configuration/schema", "The schema of the configuration, in JSON Schema", || {
@@ -337,12 +374,13 @@ const TABLE: &[Endpoint] = &[
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<PromptView>>())),
     get("/api/v1/prompts/{id}", "An uploaded prompt", || web::get().to(prompts::file))
         .of_role(Role::Administrator)
-        .gives(Content::Wav),
+        .gives(Content::Download(&["audio/wav"])),
     put(
         "/api/v1/prompts/{id}",
         "Uploads a recorded prompt, a WAV file of a minute at most, under the name that flows use",
         || web::put().to(prompts::put),
     )
+    .takes_file()
     .of_role(Role::Administrator)
     .asks(|schemas| schemas.subschema_for::<PromptQuery>())
     .gives(Content::Nothing),
@@ -354,18 +392,24 @@ const TABLE: &[Endpoint] = &[
     post("/api/v1/flows/try", "A test of a flow: what a caller would hear", || {
         web::post().to(flow_trial::tried)
     })
+    .named("tryFlow")
     .of_role(Role::Administrator)
     .takes(|schemas| schemas.subschema_for::<FlowTrial>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<FlowTrialView>())),
     post("/api/v1/files", "Uploads a file of 25 MiB at most, to be attached within a day", || {
         web::post().to(submit::upload)
     })
+    .named("uploadFile")
+    .takes_file()
     .of_role(Role::Handler)
     .gives(Content::Json(|schemas| schemas.subschema_for::<StoredFile>())),
     get("/api/v1/openapi.json", "This description", || web::get().to(openapi::served))
+        .named("getOpenApi")
+        .tagged("schemas")
         .gives(Content::Document),
     get("/api/v1/cti-schema.json", "The frames of the WebSocket, in JSON Schema", || {
         web::get().to(routes::cti_schema_json)
     })
+    .tagged("schemas")
     .gives(Content::Document),
 ];

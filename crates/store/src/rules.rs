@@ -234,7 +234,11 @@ fn write_of<S: Rules>(tx: &Transaction<'_>, bytes: &[u8]) -> rusqlite::Result<bo
     let Some(entry) = entry else { return Ok(false) };
     let (verb, about) = S::describe(&entry);
     let about: String = about.chars().take(ABOUT_CHARACTERS_MAX).collect();
-    let done = tx.atomically(|| S::apply(tx, entry))?;
+    let mut done = tx.atomically(|| S::apply(tx, entry))?;
+    // Version 4 stores no reasons, and all nodes must write the same row.
+    if done.is_err() && tx.version()? < 5 {
+        done = done.map_err(ErrorBody::without_reason);
+    }
     let came_to = done.as_ref().map_or_else(json, json);
     tx.run(
         "INSERT OR REPLACE INTO entry VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)",

@@ -60,8 +60,8 @@ fn the_types_of_subjects_are_those_of_the_description() {
             );
         }
     }
-    // Pages have numbers for names, which change. Errors are those of the WebSocket.
-    types.retain(|name, _| !name.starts_with("Page") && !name.starts_with("Error"));
+    // Errors are those of the WebSocket.
+    types.retain(|name, _| !name.starts_with("Error"));
     is_current("src/subjects.rs", ("The bodies of the records' subjects in HTTP", from), &types);
 }
 
@@ -196,7 +196,7 @@ fn type_of(node: &Value) -> String {
         inner["type"] = of.clone();
         return format!("Option<{}>", type_of(&inner));
     }
-    match (node["type"].as_str(), node["format"].as_str()) {
+    match (node["type"].as_str(), node.get("x-format").unwrap_or(&node["format"]).as_str()) {
         (Some("string"), _) => "String".to_owned(),
         (Some("boolean"), _) => "bool".to_owned(),
         (Some("integer"), Some("uint") | None) => "u64".to_owned(),

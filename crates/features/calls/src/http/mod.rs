@@ -35,18 +35,21 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/reports/queues", "The figures of queues over an interval", || {
         web::get().to(reports::queues)
     })
+    .named("getQueueReport")
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<Interval>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<QueueReport>>())),
     get("/api/v1/reports/agents", "The figures of agents over an interval", || {
         web::get().to(reports::agents)
     })
+    .named("getAgentReport")
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<Interval>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<AgentReport>>())),
     get("/api/v1/reports/numbers", "The figures of numbers that called or were called", || {
         web::get().to(reports::numbers)
     })
+    .named("getNumberReport")
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<NumbersQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<NumberReport>>())),
@@ -55,6 +58,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         "How many agents queues need in each half hour of a week",
         || web::get().to(reports::staffing),
     )
+    .named("getStaffingReport")
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<Plan>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Slot>>())),
@@ -63,6 +67,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         "How far agents worked in their planned hours, which a calendar gives",
         || web::get().to(reports::adherence),
     )
+    .named("getAdherenceReport")
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<Schedule>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Adherence>>())),

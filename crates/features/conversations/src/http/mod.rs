@@ -60,12 +60,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/conversations/{conversation}", "A conversation with its messages", || {
         web::get().to(detail)
     })
+    .with_integers(&["conversation"])
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<MessagesBefore>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ConversationDetail>())),
     post("/api/v1/conversations/{conversation}", "Does something with a conversation", || {
         web::post().to(act)
     })
+    .with_integers(&["conversation"])
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<EditQuery>())
     .takes(|schemas| schemas.subschema_for::<ConversationAct>())
@@ -73,9 +75,12 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/conversations/{conversation}/files/{hash}", "A file of a conversation", || {
         web::get().to(file)
     })
+    .with_integers(&["conversation"])
     .of_role(Role::Agent)
     .gives(Content::File),
     post("/api/v1/notices", "Sends a notice", || web::post().to(notify))
+        .named("sendNotice")
+        .tagged("conversations")
         .of_role(Role::Supervisor)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<NewNotice>())
@@ -83,10 +88,13 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/history", "The calls, conversations and work orders of a customer", || {
         web::get().to(history)
     })
+    .named("getCustomerHistory")
+    .tagged("customers")
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<HistoryQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerHistory>())),
     get("/api/v1/reports/conversations", "The figures of each channel", || web::get().to(report))
+        .named("getConversationReport")
         .of_role(Role::Supervisor)
         .asks(|schemas| schemas.subschema_for::<ChannelFiguresQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ChannelFigures>>())),

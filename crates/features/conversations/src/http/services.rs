@@ -25,13 +25,33 @@ const PUSH_BYTES_MAX: usize = 36 << 20;
 
 pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/channels/{id}/hook", "A request of a channel's service", || web::get().to(pushed)),
-    post("/api/v1/channels/{id}/hook", "The same, with a body", || web::post().to(pushed)),
+    post(
+        "/api/v1/channels/{id}/hook",
+        "A request of a channel's service, with a body in the service's own format",
+        || web::post().to(pushed),
+    )
+    .named("postChannelHook")
+    .takes_file(),
     post(
         "/api/v1/channels/{id}/form",
         "A web form with `email` and `text`, as browsers send it or in JSON",
         || web::post().to(form),
-    ),
+    )
+    .named("submitForm")
+    .takes_form(form_schema),
 ];
+
+/// Further fields are appended to the text.
+fn form_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+    let text = serde_json::json!({ "type": "string" });
+    schemars::json_schema!({
+        "title": "FormSubmission",
+        "type": "object",
+        "properties": { "email": text, "name": text, "phone": text, "subject": text, "text": text },
+        "required": ["email"],
+        "additionalProperties": text,
+    })
+}
 
 async fn pushed(
     api: web::Data<Api>,

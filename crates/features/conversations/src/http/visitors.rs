@@ -14,7 +14,7 @@ use tandem_center::{AgentId, Center};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::{Whole, whole_of};
 use tandem_http::client_address::neighbours;
-use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::endpoint::{Authorization, Content, Endpoint, get, post};
 use tandem_http::routes::bad_request;
 use tandem_http::sessions::servers;
 use tandem_http::shared::Api;
@@ -45,20 +45,33 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         "What a visitor of a web chat sees: docs/administer/chat.md",
         || web::get().to(view),
     )
+    .named("getChat")
+    .authorized_by(Authorization::Visitor)
+    .tagged("chat")
     .asks(|schemas| schemas.subschema_for::<ChatQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ChatView>())),
     post("/api/v1/channels/{id}/chat", "A visitor writes, types or reads", || {
         web::post().to(write)
     })
+    .named("postToChat")
+    .authorized_by(Authorization::Visitor)
+    .tagged("chat")
     .takes(|schemas| schemas.subschema_for::<ChatPost>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ConversationResult>())),
     post("/api/v1/channels/{id}/chat/files", "A visitor uploads a file of 25 MiB at most", || {
         web::post().to(upload)
     })
+    .named("uploadVisitorFile")
+    .authorized_by(Authorization::Visitor)
+    .tagged("chat")
+    .takes_file()
     .gives(Content::Json(|schemas| schemas.subschema_for::<StoredFile>())),
     get("/api/v1/channels/{id}/chat/files/{hash}", "A file of a visitor's chat", || {
         web::get().to(file)
     })
+    .named("getVisitorFile")
+    .authorized_by(Authorization::Visitor)
+    .tagged("chat")
     .gives(Content::File),
 ];
 

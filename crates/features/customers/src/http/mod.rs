@@ -35,6 +35,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/callers/{number}", "The customer with this number, and the latest calls", || {
         web::get().to(callers::caller)
     })
+    .tagged("customers")
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<CallerQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnownCaller>())),
@@ -49,6 +50,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         "Adds and changes the customers of a CSV, XLSX or vCard file, which is the body",
         || web::post().to(files::imported),
     )
+    .takes_file()
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<ImportQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Imported>())),

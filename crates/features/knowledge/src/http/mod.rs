@@ -54,21 +54,27 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/articles/{article}", "An article, its history, and what you can do", || {
         web::get().to(articles::detail)
     })
+    .with_integers(&["article"])
     .of_role(Role::Handler)
     .asks(|schemas| schemas.subschema_for::<articles::ArticleQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ArticleDetail>())),
-    edit(post("/api/v1/articles/{article}", "Does something with an article", || {
-        web::post().to(articles::act)
-    }))
+    edit(
+        post("/api/v1/articles/{article}", "Does something with an article", || {
+            web::post().to(articles::act)
+        })
+        .with_integers(&["article"]),
+    )
     .takes(|schemas| schemas.subschema_for::<ArticleAct>()),
     get("/api/v1/articles/{article}/readers", "Who has read an article, and who has not", || {
         web::get().to(usage::readers)
     })
+    .with_integers(&["article"])
     .of_role(Role::Handler)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ArticleReader>>())),
     get("/api/v1/articles/{article}/files/{hash}", "A picture or attachment of an article", || {
         web::get().to(files::file)
     })
+    .with_integers(&["article"])
     .of_role(Role::Handler)
     .gives(Content::File),
     get("/api/v1/libraries", "The libraries that you read, with their trees", || {
@@ -76,18 +82,27 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .of_role(Role::Handler)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<LibraryView>>())),
-    edit(post("/api/v1/libraries", "Makes or changes a library", || {
-        web::post().to(articles::set_library)
-    }))
+    edit(
+        post("/api/v1/libraries", "Makes or changes a library", || {
+            web::post().to(articles::set_library)
+        })
+        .named("saveLibrary"),
+    )
     .of_role(Role::Administrator)
     .takes(|schemas| schemas.subschema_for::<Library>()),
-    edit(delete("/api/v1/libraries/{library}", "Deletes an empty library", || {
-        web::delete().to(articles::close_library)
-    }))
+    edit(
+        delete("/api/v1/libraries/{library}", "Deletes an empty library", || {
+            web::delete().to(articles::close_library)
+        })
+        .with_integers(&["library"]),
+    )
     .of_role(Role::Administrator),
-    edit(post("/api/v1/knowledge/moves", "Renames or moves a folder", || {
-        web::post().to(articles::move_folder)
-    }))
+    edit(
+        post("/api/v1/knowledge/moves", "Renames or moves a folder", || {
+            web::post().to(articles::move_folder)
+        })
+        .named("moveFolder"),
+    )
     .takes(|schemas| schemas.subschema_for::<LibraryMove>()),
     get("/api/v1/knowledge/duties", "How much waits for you to read or approve", || {
         web::get().to(usage::duties)
@@ -104,24 +119,32 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .of_role(Role::Handler)
     .asks(|schemas| schemas.subschema_for::<usage::KnowledgeFeedbackQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<KnowledgeFeedback>>())),
-    edit(post(
-        "/api/v1/knowledge/feedback",
-        "Makes a suggestion, or calls an article wrong",
-        || web::post().to(usage::suggest),
-    ))
+    edit(
+        post("/api/v1/knowledge/feedback", "Makes a suggestion, or calls an article wrong", || {
+            web::post().to(usage::suggest)
+        })
+        .named("createKnowledgeFeedback"),
+    )
     .takes(|schemas| schemas.subschema_for::<KnowledgeSuggestion>()),
-    edit(post("/api/v1/knowledge/feedback/{number}", "Answers a suggestion", || {
-        web::post().to(usage::answer)
-    }))
+    edit(
+        post("/api/v1/knowledge/feedback/{number}", "Answers a suggestion", || {
+            web::post().to(usage::answer)
+        })
+        .named("answerKnowledgeFeedback")
+        .with_integers(&["number"]),
+    )
     .takes(|schemas| schemas.subschema_for::<usage::KnowledgeAnswer>()),
     get("/api/v1/knowledge/phrasings", "The questions that wait to become phrasings", || {
         web::get().to(usage::proposals)
     })
     .of_role(Role::Handler)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<BotProposal>>())),
-    edit(post("/api/v1/knowledge/phrasings", "Approves or rejects a phrasing", || {
-        web::post().to(usage::judge)
-    }))
+    edit(
+        post("/api/v1/knowledge/phrasings", "Approves or rejects a phrasing", || {
+            web::post().to(usage::judge)
+        })
+        .named("reviewPhrasing"),
+    )
     .takes(|schemas| schemas.subschema_for::<BotVerdict>()),
     get("/api/v1/knowledge/candidates", "The articles that the bot offers for a question", || {
         web::get().to(usage::candidates)
@@ -132,11 +155,13 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/knowledge/answers/{article}", "What the bot says of an article", || {
         web::get().to(usage::said)
     })
+    .with_integers(&["article"])
     .of_role(Role::Handler)
     .gives(Content::Json(|schemas| schemas.subschema_for::<BotAnswer>())),
     get("/api/v1/reports/knowledge", "What is asked and not found, read and does not help", || {
         web::get().to(usage::figures)
     })
+    .named("getKnowledgeReport")
     .of_role(Role::Handler)
     .asks(|schemas| schemas.subschema_for::<usage::KnowledgeFiguresQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnowledgeFigures>())),
@@ -145,19 +170,24 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         "Reads a Word, Excel, PDF, HTML or Markdown file as the content of an article",
         || web::post().to(files::document),
     )
+    .named("convertDocument")
+    .takes_file()
     .of_role(Role::Handler)
     .asks(|schemas| schemas.subschema_for::<files::KnowledgeDocumentQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ArticleContent>())),
     get("/api/v1/knowledge/archive", "All libraries as one ZIP file", || {
         web::get().to(files::export)
     })
+    .named("exportKnowledgeArchive")
     .of_role(Role::Administrator)
-    .gives(Content::File),
+    .gives(Content::Download(&["application/zip"])),
     post(
         "/api/v1/knowledge/archive",
         "Takes the articles of such a file that are not here",
         || web::post().to(files::import),
     )
+    .named("importKnowledgeArchive")
+    .takes_file()
     .of_role(Role::Administrator)
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnowledgeResult>())),
     post(
@@ -165,6 +195,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         "Publishes articles in a public library, once for each key",
         || web::post().to(files::samples),
     )
+    .named("createKnowledgeSamples")
     .of_role(Role::Administrator)
     .takes(|schemas| schemas.subschema_for::<Vec<KnowledgeSample>>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnowledgeSampled>())),

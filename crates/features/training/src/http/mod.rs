@@ -38,6 +38,7 @@ const SAMPLES: (usize, &str) = (900 << 10, "a set of samples");
 
 pub(crate) const ROUTES: &[Endpoint] = &[
     post("/api/v1/learning", "Sets up, reads, sits, marks or revokes", || web::post().to(act))
+        .named("actOnLearning")
         .of_role(Role::Handler)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<LearningAct>())
@@ -45,15 +46,18 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/learning", "Banks, courses, exams, plans, and what waits for marks", || {
         web::get().to(set_up)
     })
+    .named("getLearningSetup")
     .of_role(Role::Supervisor)
     .gives(Content::Json(|schemas| schemas.subschema_for::<LearningSetup>())),
     post("/api/v1/learning/samples", "Makes a first bank, course, exam and plan, once", || {
         web::post().to(samples)
     })
+    .named("createLearningSamples")
     .of_role(Role::Administrator)
     .takes(|schemas| schemas.subschema_for::<LearningSamples>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<LearningResult>())),
     get("/api/v1/learning/banks/{bank}", "The questions of a bank", || web::get().to(bank))
+        .with_integers(&["bank"])
         .of_role(Role::Supervisor)
         .gives(Content::Json(|schemas| schemas.subschema_for::<ExamQuestions>())),
     post(
@@ -61,29 +65,38 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         "Takes the questions of a CSV or XLSX file",
         || web::post().to(files::import),
     )
+    .named("importQuestions")
+    .takes_file()
+    .with_integers(&["bank"])
     .of_role(Role::Supervisor)
     .gives(Content::Json(|schemas| schemas.subschema_for::<LearningResult>())),
     get("/api/v1/learning/banks/{bank}/export.{format}", "A bank as a file: csv or xlsx", || {
         web::get().to(files::export)
     })
+    .named("exportQuestions")
+    .with_integers(&["bank"])
     .of_role(Role::Supervisor)
     .gives(Content::Sheet),
     get("/api/v1/learning/exams/{exam}", "An exam's results by person and by question", || {
         web::get().to(results)
     })
+    .with_integers(&["exam"])
     .of_role(Role::Supervisor)
     .gives(Content::Json(|schemas| schemas.subschema_for::<ExamAnalysis>())),
     get("/api/v1/learning/sittings/{sitting}", "Your paper; for trainers, anybody's", || {
         web::get().to(sitting)
     })
+    .with_integers(&["sitting"])
     .of_role(Role::Handler)
     .gives(Content::Json(|schemas| schemas.subschema_for::<SittingPaper>())),
     get("/api/v1/learning/trainees", "How far everybody is", || web::get().to(trainees))
+        .named("listTrainees")
         .of_role(Role::Supervisor)
         .gives(Content::Json(|schemas| schemas.subschema_for::<TraineeList>())),
     get("/api/v1/learning/trainees/{id}", "Your file; for trainers, anybody's", || {
         web::get().to(file)
     })
+    .named("getTrainee")
     .of_role(Role::Handler)
     .gives(Content::Json(|schemas| schemas.subschema_for::<TraineeFile>())),
 ];

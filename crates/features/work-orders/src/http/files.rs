@@ -38,6 +38,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         "Takes the orders or feedback of a CSV, XLSX or JSON file",
         || web::post().to(import),
     )
+    .takes_file()
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<OrdersImportQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<OrderResult>())),
@@ -48,6 +49,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .asks(|schemas| schemas.subschema_for::<OrdersQuery>())
     .gives(Content::Sheet),
     get("/api/v1/orders/{order}/files/{hash}", "A file of a work order", || web::get().to(file))
+        .with_integers(&["order"])
         .of_role(Role::Handler)
         .gives(Content::File),
 ];

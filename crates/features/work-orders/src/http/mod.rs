@@ -9,7 +9,7 @@ pub(crate) mod files;
 use actix_web::{HttpRequest, HttpResponse, web};
 use tandem_http::body::json;
 use tandem_http::commands::require;
-use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::endpoint::{Authorization, Content, Endpoint, get, post};
 use tandem_http::page::{Page, rows};
 use tandem_http::records::read_zone;
 use tandem_http::routes::{Person, Who, bad_request};
@@ -48,20 +48,25 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/orders/{order}", "A work order, its history, and what you can do", || {
         web::get().to(detail)
     })
+    .with_integers(&["order"])
     .of_role(Role::Handler)
     .gives(Content::Json(|schemas| schemas.subschema_for::<OrderDetail>())),
     post("/api/v1/orders/{order}", "Does something with a work order", || web::post().to(act))
+        .with_integers(&["order"])
         .of_role(Role::Handler)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<OrderAct>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<OrderResult>())),
     get("/api/v1/reports/orders", "The figures of work orders", || web::get().to(report))
+        .named("getOrderReport")
         .of_role(Role::Supervisor)
         .asks(|schemas| schemas.subschema_for::<FiguresQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<OrderFigures>())),
     post("/api/v1/partners/{id}", "A partner's message, signed in Tandem-Signature", || {
         web::post().to(receive)
     })
+    .named("receivePartnerMessage")
+    .authorized_by(Authorization::Partner)
     .takes(|schemas| schemas.subschema_for::<PartnerMessage>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<OrderResult>())),
 ];

@@ -1,0 +1,90 @@
+//! What generators of clients need beyond the derived schemas: stable names, and integers of the right size.
+
+use serde_json::{Map, Value, json};
+
+use super::names::pascal;
+
+const DEFINITIONS: &str = "#/components/schemas/";
+
+/// The numbered names of version 4, and what they meant there. This list does not grow.
+const ALIASES: [(&str, &str); 28] = [
+    ("Page", "PageOfMemberView"),
+    ("Page2", "PageOfCallView"),
+    ("Page3", "PageOfAgent"),
+    ("Page4", "PageOfQueueView"),
+    ("Page5", "PageOfCdrView"),
+    ("Page6", "PageOfCallback"),
+    ("Page7", "PageOfQueueReport"),
+    ("Page8", "PageOfAgentReport"),
+    ("Page9", "PageOfNumberReport"),
+    ("Page10", "PageOfSlot"),
+    ("Page11", "PageOfAdherence"),
+    ("Page12", "PageOfMessageView"),
+    ("Page13", "PageOfKept"),
+    ("Page14", "PageOfAccessView"),
+    ("Page15", "PageOfAlarm"),
+    ("Page16", "PageOfNodeView"),
+    ("Page17", "PageOfTrunkView"),
+    ("Page18", "PageOfRegistrationView"),
+    ("Page19", "PageOfColleague"),
+    ("Page20", "PageOfNumberView"),
+    ("Page21", "PageOfPhoneView"),
+    ("Page22", "PageOfCustomerView"),
+    ("Page23", "PageOfRevisionView"),
+    ("Page24", "PageOfPromptView"),
+    ("Page25", "PageOfWorkOrder"),
+    ("Page26", "PageOfConversation"),
+    ("Page27", "PageOfArticleItem"),
+    ("Page28", "PageOfKnowledgeFeedback"),
+];
+
+/// Whether an answer of this schema is a page or an array.
+pub(super) fn is_list(schema: &Value) -> bool {
+    let name = schema["$ref"].as_str().and_then(|reference| reference.strip_prefix(DEFINITIONS));
+    schema["type"] == "array" || name.is_some_and(|name| name.starts_with("PageOf"))
+}
+
+/// Keeps the released names of the pages that this server has.
+pub(super) fn add_aliases(definitions: &mut Map<String, Value>) {
+    for (alias, name) in ALIASES {
+        if definitions.contains_key(name) {
+            let schema = json!({
+                "$ref": format!("{DEFINITIONS}{name}"),
+                "deprecated": true,
+                "description": format!("The old name of `{name}`."),
+            });
+            definitions.insert(alias.to_owned(), schema);
+        }
+    }
+}
+
+/// Names each variant of an enum after its tag, as in `DoAccept`. A generator would number them, and a new variant
+/// would change what `DoOneOf17` means.
+pub(super) fn title_variants(definitions: &mut Map<String, Value>) {
+    for (name, schema) in definitions {
+        for variant in schema.get_mut("oneOf").and_then(Value::as_array_mut).into_iter().flatten() {
+            let Some(properties) = variant["properties"].as_object() else { continue };
+            let tag = properties.values().find_map(|property| property["const"].as_str());
+            // Without a tag, the variant is an object whose one key is its name.
+            let Some(word) = tag.or_else(|| variant["required"][0].as_str()) else { continue };
+            let title = format!("{name}{}", pascal(word));
+            variant["title"] = title.into();
+        }
+    }
+}
+
+/// OpenAPI has no unsigned formats, and for an unknown one generators choose 32 bits, which do not hold a time in
+/// milliseconds. `x-format` keeps the exact type.
+pub(super) fn widen_integers(value: &mut Value) {
+    if let Value::Array(items) = value {
+        items.iter_mut().for_each(widen_integers);
+    } else if let Value::Object(object) = value {
+        let format = object.get("format").and_then(Value::as_str);
+        if let Some(exact @ ("uint" | "uint32" | "uint64" | "int")) = format {
+            let exact = Value::from(exact);
+            object.insert("x-format".to_owned(), exact);
+            object.insert("format".to_owned(), "int64".into());
+        }
+        object.values_mut().for_each(widen_integers);
+    }
+}

@@ -1,0 +1,106 @@
+"""A client that openapi-generator made from docs/openapi.json works with a real node. `run` generates it."""
+
+import hashlib
+import hmac
+import json
+import os
+import socket
+import subprocess
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+import tandem
+import urllib3
+
+HOTLINE = Path("config/solutions/hotline").resolve()
+PARTNER_SECRET = "sixteen bytes or more"
+PICTURE = b"\x89PNG\r\n\x1a\n" + bytes(range(256))
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return listener.getsockname()[1]
+
+
+def setUpModule():
+    global HOST
+    folder = tempfile.TemporaryDirectory()
+    unittest.addModuleCleanup(folder.cleanup)
+    config, port = Path(folder.name, "node.toml"), free_port()
+    # The solution ends with its partner.
+    config.write_text(
+        f"[sip]\nudp = ['127.0.0.1:{free_port()}']\ntcp = []\n[http]\nlisten = '127.0.0.1:{port}'\n"
+        f"[flows]\ndirectory = '{HOTLINE}/flows'\n"
+        f"{(HOTLINE / 'centre.toml').read_text('utf-8')}secret = '{PARTNER_SECRET}'\n",
+        "utf-8",
+    )
+    command = [os.environ["TANDEM"], "run", "--config", config, "--data", Path(folder.name, "data")]
+    node = subprocess.Popen(command, stdout=subprocess.DEVNULL, env={**os.environ, "RUST_LOG": "warn"})
+    unittest.addModuleCleanup(node.wait)
+    unittest.addModuleCleanup(node.kill)
+    HOST = f"http://127.0.0.1:{port}"
+    until(lambda: tandem.MonitoringApi(client()).get_readiness())
+    until(lambda: tandem.OrdersApi(logged_in("sue")).get_order_setup().types)
+
+
+def until(question):
+    deadline = time.monotonic() + 60
+    while time.monotonic() < deadline:
+        try:
+            if question():
+                return
+        except (tandem.ApiException, urllib3.exceptions.HTTPError):
+            pass
+        time.sleep(0.05)
+    raise TimeoutError("the node did not start")
+
+
+def client(**authorization):
+    return tandem.ApiClient(tandem.Configuration(host=HOST, retries=0, **authorization))
+
+
+def logged_in(user):
+    answer = tandem.SessionApi(client()).login(tandem.LoginRequest(user=user, password=user))
+    return client(access_token=answer.token)
+
+
+class GeneratedClient(unittest.TestCase):
+    def test_logs_in_uploads_a_file_and_opens_an_order(self):
+        sue = logged_in("sue")
+        file = tandem.FilesApi(sue).upload_file(PICTURE)
+        self.assertEqual(file.hash, hashlib.sha256(PICTURE).hexdigest())
+
+        orders = tandem.OrdersApi(sue)
+        attachment = tandem.Attachment(hash=file.hash, name="bus.png")
+        order = tandem.NewOrder(type="enquiry", text="When does the night bus run?", files=[attachment])
+        number = orders.create_order(order, command="first").number
+        self.assertEqual(orders.create_order(order, command="first").number, number)
+        self.assertEqual(orders.get_order(number).order.text, order.text)
+        self.assertIn(number, [item.number for item in orders.list_orders().items])
+        self.assertEqual(orders.get_order_file(number, file.hash), PICTURE)
+        self.assertEqual(orders.export_orders("xlsx")[:2], b"PK")
+
+    def test_a_visitor_uploads_a_file(self):
+        visitor = client(api_key={"visitor": "Visitor " + "7" * 32})
+        file = tandem.ChatApi(visitor).upload_visitor_file("chat", PICTURE)
+        self.assertEqual(file.media_type, "image/png")
+
+    def test_a_partner_signs_a_message(self):
+        order = tandem.NewOrder(type="enquiry", text="Is the pass open?", reference="P-1")
+        message = tandem.PartnerMessage(tandem.PartnerMessageOrder(what="order", order=order))
+        body = json.dumps(client().sanitize_for_serialization(message)).encode()
+        signature = "sha256=" + hmac.new(PARTNER_SECRET.encode(), body, "sha256").hexdigest()
+        partner = tandem.PartnersApi(client(api_key={"partner": signature}))
+        self.assertGreater(partner.receive_partner_message("province", message).number, 0)
+
+    def test_an_error_has_its_reason(self):
+        with self.assertRaises(tandem.ApiException) as refused:
+            tandem.NodesApi(logged_in("admin")).drain_node(1)
+        error = tandem.ErrorBody.from_json(refused.exception.body)
+        self.assertEqual((error.reason.code, error.reason.params), ("node-is-only-one", {"node": "1"}))
+
+
+if __name__ == "__main__":
+    unittest.main()
