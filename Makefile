@@ -12,7 +12,7 @@ RUN_PACKAGES   := cmake pkg-config espeak-ng sox libsox-fmt-mp3 $(NODE_PACKAGES)
 TEST_PACKAGES  := $(RUN_PACKAGES) sip-tester baresip-core opus-tools prometheus prometheus-alertmanager \
                   iproute2 iptables libfaketime chromium procps xz-utils mmdebstrap systemd openssl pebble \
                   kamailio kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql pgbouncer \
-                  dovecot-imapd dovecot-submissiond
+                  dovecot-imapd dovecot-submissiond python3-venv
 PACK_PACKAGES  := $(RUN_PACKAGES) binutils xz-utils
 BENCH_PACKAGES := $(TEST_PACKAGES) etcd-server
 DRILL_PACKAGES := $(RUN_PACKAGES) iproute2 iptables libfaketime
@@ -105,6 +105,13 @@ test:
 
 test-tools: lint-web $(DESK) crates/channels/tests/sms/$(INSTALLED)
 	$(call install,$(TEST_PACKAGES))
+	$(MAKE) --no-print-directory target/s3/installed
+
+# The S3 server of the tests. Debian has none that is quick to set up.
+target/s3/installed: tests/support/s3-server.txt
+	python3 -m venv --clear target/s3
+	target/s3/bin/pip install --quiet --disable-pip-version-check --no-compile --requirement $<
+	touch $@
 
 # Not part of `make test`, because the generator needs Java.
 openapi:

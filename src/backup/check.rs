@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use anyhow::Context as _;
+use tandem_bucket::BucketError;
 use tandem_store::Reader;
 
 use super::folder::Folder;
@@ -28,7 +29,7 @@ pub struct Checked {
 /// Checks all backups of a folder.
 ///
 /// # Errors
-/// The backups cannot be listed.
+/// The backups cannot be listed, or their object store fails.
 pub fn check(folder: &Folder) -> anyhow::Result<Checked> {
     let mut pieces = Pieces { folder, good: BTreeSet::new(), bytes: 0 };
     let (backups, mut bad) = (folder.backups()?, Vec::new());
@@ -41,7 +42,12 @@ pub fn check(folder: &Folder) -> anyhow::Result<Checked> {
             }
             check_state(folder, backup)
         });
-        bad.extend(result.err().map(|why| (folder.path_of(backup), why)));
+        match result {
+            // An outage of the store says nothing about the backup.
+            Err(why) if why.is::<BucketError>() => return Err(why),
+            Err(why) => bad.push((folder.path_of(backup), why)),
+            Ok(()) => (),
+        }
     }
     Ok(Checked { backups: backups.len(), bytes: pieces.bytes, bad })
 }
@@ -74,10 +80,10 @@ impl Pieces<'_> {
         for file in &backup.files {
             self.read(&file.kept).with_context(|| file.name.clone())?;
         }
-        for (_, list) in &backup.recordings {
+        for (_, list) in &backup.lists {
             self.read(list)?;
             for file in self.folder.list(list)? {
-                self.read(&file.kept).with_context(|| format!("the recording {}", file.name))?;
+                self.read(&file.kept).with_context(|| file.name.clone())?;
             }
         }
         backup.log.iter().chain([&backup.state]).try_for_each(|kept| self.read(kept))

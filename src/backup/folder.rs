@@ -1,7 +1,7 @@
 //! The folder of backups: pieces by the hash of their bytes, and one file for each backup.
 //!
 //! ```text
-//! tandem-backups       says what the folder is; locked by who writes
+//! tandem-backups       says what the folder is
 //! pieces/ab/ab12…      bytes, named by their SHA-256
 //! backups/TIME-nodeN   what makes up one backup, written when all of it is there
 //! ```
@@ -10,15 +10,18 @@
 //! leaves nothing that looks like a backup. Does not know what is backed up.
 
 use std::collections::BTreeSet;
-use std::fs::{self, File, Permissions};
-use std::io::{ErrorKind, Read, Write as _};
+use std::fs::{self, Permissions};
+use std::io::Read;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use anyhow::{Context as _, bail};
 use ring::digest::{SHA256, digest};
 
+use super::lock::Lock;
+use super::storage::Storage;
 use super::{Backup, FORMAT, Filed, Kept, PIECE_BYTES, said};
 
 const MARK: &str = "tandem-backups";
@@ -26,9 +29,11 @@ const MARK: &str = "tandem-backups";
 /// See the file.
 #[derive(Debug)]
 pub struct Folder {
-    root: PathBuf,
-    /// Held for its lock.
-    _lock: File,
+    /// Comes first, because it uses the storage when it is dropped.
+    lock: Lock,
+    storage: Storage,
+    /// The pieces of a bucket that is written to. One listing is much cheaper than a request for each.
+    listed: Mutex<BTreeSet<String>>,
 }
 
 /// What becomes of the folder while it is open.
@@ -43,39 +48,49 @@ pub enum Use {
 }
 
 impl Folder {
-    /// Opens it; waits while somebody else writes there, and says so by `waits`.
+    /// Opens one on a disk. See [`Self::open_in`].
     ///
     /// # Errors
     /// It is no folder of backups, or cannot be used.
     pub fn open(root: &Path, how: Use, waits: impl FnOnce()) -> anyhow::Result<Self> {
-        let mark = root.join(MARK);
-        if how == Use::Begin && !mark.exists() {
-            begin(root)?;
-        }
-        let opened = File::options().read(true).write(how != Use::Read).open(&mark);
-        let lock = match opened {
-            Err(error) if error.kind() == ErrorKind::NotFound => bail!(
-                "{} has no backups. Is the right disk mounted? Use --create to start a new backup \
-                 folder",
-                root.display()
+        Self::open_in(Storage::Disk(root.to_owned()), how, waits)
+    }
+
+    /// Opens it; waits while somebody else writes there, and says so by `waits`.
+    ///
+    /// # Errors
+    /// It is no folder of backups, or cannot be used.
+    pub fn open_in(storage: Storage, how: Use, waits: impl FnOnce()) -> anyhow::Result<Self> {
+        let root = storage.root();
+        let text = match storage.read(MARK)? {
+            Some(text) => String::from_utf8_lossy(&text).into_owned(),
+            None if how == Use::Begin => begin(&storage)?,
+            None => bail!(
+                "{} has no backups. {} Use --create to start a new backup folder",
+                root.display(),
+                match storage {
+                    Storage::Disk(_) => "Is the right disk mounted?",
+                    Storage::Bucket(..) => "Is that the right prefix?",
+                }
             ),
-            opened => opened.with_context(|| mark.display().to_string())?,
         };
-        let text = fs::read_to_string(&mark).with_context(|| mark.display().to_string())?;
         let format =
             text.lines().find_map(|line| line.strip_prefix("format ")?.parse::<u32>().ok());
         match format {
             Some(FORMAT) => (),
             Some(newer) => bail!("{} is of format {newer}: use a newer program", root.display()),
-            None => bail!("{} is damaged: it names no format", mark.display()),
+            None => bail!("{} is damaged: it names no format", root.join(MARK).display()),
         }
-        let taken = if how == Use::Read { lock.try_lock_shared() } else { lock.try_lock() };
-        if taken.is_err() {
-            waits();
-            let taken = if how == Use::Read { lock.lock_shared() } else { lock.lock() };
-            taken.with_context(|| format!("{} cannot be locked", mark.display()))?;
+        let lock = Lock::take(&storage, MARK, how != Use::Read, waits)?;
+        let folder = Self { lock, storage, listed: Mutex::default() };
+        if how != Use::Read && matches!(folder.storage, Storage::Bucket(..)) {
+            *folder.listed() = folder.storage.list("pieces")?.into_keys().collect();
         }
-        Ok(Self { root: root.to_owned(), _lock: lock })
+        Ok(folder)
+    }
+
+    fn listed(&self) -> MutexGuard<'_, BTreeSet<String>> {
+        self.listed.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Keeps all bytes of a file or stream; how many of them are new here. Rests for as long as it
@@ -101,19 +116,27 @@ impl Folder {
     }
 
     fn keep_piece(&self, piece: &[u8]) -> anyhow::Result<(String, bool)> {
-        let name = hash(piece);
-        let path = self.piece(&name);
-        // A piece that has rotted must not become part of a new backup.
-        if fs::read(&path).is_ok_and(|found| found == piece) {
-            return Ok((name, false));
+        let hash = hash(piece);
+        let name = piece_name(&hash);
+        let is_there = match &self.storage {
+            // A piece that has rotted must not become part of a new backup.
+            Storage::Disk(root) => fs::read(root.join(&name)).is_ok_and(|found| found == piece),
+            // Comparing would download all records at every run. `backup check` does that.
+            Storage::Bucket(..) => self.listed().contains(&name),
+        };
+        if !is_there {
+            self.storage.write(&name, piece)?;
+            self.listed().insert(name);
         }
-        write_whole(&path, piece)?;
-        Ok((name, true))
+        Ok((hash, !is_there))
     }
 
-    /// Whether all its pieces exist. Does not read them.
+    /// Whether all its pieces exist. Does not read them. For a folder that is open for writing.
     pub(super) fn has(&self, kept: &Kept) -> bool {
-        kept.pieces.iter().all(|name| self.piece(name).exists())
+        kept.pieces.iter().map(|hash| piece_name(hash)).all(|name| match &self.storage {
+            Storage::Disk(root) => root.join(name).exists(),
+            Storage::Bucket(..) => self.listed().contains(&name),
+        })
     }
 
     /// Gives back what was kept, piece by piece, each compared with its hash.
@@ -126,8 +149,9 @@ impl Folder {
         mut take: impl FnMut(&[u8]) -> anyhow::Result<()>,
     ) -> anyhow::Result<()> {
         for name in &kept.pieces {
-            let path = self.piece(name);
-            let piece = fs::read(&path).with_context(|| path.display().to_string())?;
+            let path = self.storage.root().join(piece_name(name));
+            let piece = self.storage.read(&piece_name(name))?;
+            let piece = piece.with_context(|| format!("{} is missing", path.display()))?;
             if hash(&piece) != *name {
                 bail!(
                     "{} is damaged. Remove it: the next backup writes it again if the node still has \
@@ -158,11 +182,7 @@ impl Folder {
     /// # Errors
     /// As [`Self::give`].
     pub fn list(&self, kept: &Kept) -> anyhow::Result<Vec<Filed>> {
-        serde_json::from_slice(&self.bytes(kept)?).context("a list of recordings")
-    }
-
-    fn piece(&self, name: &str) -> PathBuf {
-        self.root.join("pieces").join(name.get(..2).unwrap_or("")).join(name)
+        serde_json::from_slice(&self.bytes(kept)?).context("a list of files")
     }
 
     /// Everything of a backup is there: from now on it is one.
@@ -172,13 +192,19 @@ impl Folder {
     pub fn add(&self, backup: &Backup) -> anyhow::Result<()> {
         let text = serde_json::to_string(backup)?;
         let text = format!("{}\n{text}\n", hash(text.as_bytes()));
-        write_whole(&self.path_of(backup), text.as_bytes())
+        self.lock.ensure_held()?;
+        self.storage.write(&backup_name(backup), text.as_bytes())
+    }
+
+    /// Removes a backup, but not its pieces.
+    pub(super) fn remove(&self, backup: &Backup) -> anyhow::Result<()> {
+        self.lock.ensure_held()?;
+        self.storage.remove(&backup_name(backup))
     }
 
     /// The file that describes a backup.
     pub(super) fn path_of(&self, backup: &Backup) -> PathBuf {
-        let (at, node) = (said(backup.made_ms).replace(':', "-"), backup.node);
-        self.root.join("backups").join(format!("{at}-{:03}-node{node}", backup.made_ms % 1_000))
+        self.storage.root().join(backup_name(backup))
     }
 
     /// All backups, the oldest first.
@@ -186,14 +212,12 @@ impl Folder {
     /// # Errors
     /// One is damaged, or of a newer program.
     pub fn backups(&self) -> anyhow::Result<Vec<Backup>> {
-        let folder = self.root.join("backups");
         let mut backups = Vec::new();
-        for entry in fs::read_dir(&folder).with_context(|| folder.display().to_string())? {
-            let path = entry?.path();
-            if path.extension().is_some_and(|extension| extension == "tmp") {
-                continue;
-            }
-            backups.push(read(&path).with_context(|| path.display().to_string())?);
+        for name in self.storage.list("backups")?.keys().filter(|name| !name.ends_with(".tmp")) {
+            let text = self.storage.read(name)?.context("it was removed just now");
+            let backup = text.and_then(|text| parse(&String::from_utf8_lossy(&text)));
+            let path = self.storage.root().join(name);
+            backups.push(backup.with_context(|| path.display().to_string())?);
         }
         backups.sort_by_key(|backup: &Backup| (backup.made_ms, backup.node));
         Ok(backups)
@@ -203,7 +227,7 @@ impl Folder {
     pub(super) fn sweep(&self, backups: &[Backup]) -> anyhow::Result<u64> {
         let mut needed: BTreeSet<String> = BTreeSet::new();
         for backup in backups {
-            for (_, list) in &backup.recordings {
+            for (_, list) in &backup.lists {
                 // Most lists are the same in all backups.
                 if !list.pieces.iter().all(|piece| needed.contains(piece)) {
                     let files = self.list(list)?;
@@ -216,22 +240,43 @@ impl Folder {
             needed.extend(whole.flat_map(|kept| kept.pieces.iter().cloned()));
         }
         let mut freed = 0;
-        let pieces = self.root.join("pieces");
-        for folder in fs::read_dir(&pieces).with_context(|| pieces.display().to_string())? {
-            for piece in fs::read_dir(folder?.path())? {
-                let piece = piece?;
-                if !needed.contains(&*piece.file_name().to_string_lossy()) {
-                    freed += piece.metadata()?.len();
-                    fs::remove_file(piece.path())?;
-                }
+        for (name, bytes) in self.storage.list("pieces")? {
+            if !needed.contains(name.rsplit('/').next().unwrap_or_default()) {
+                self.lock.ensure_held()?;
+                self.storage.remove(&name)?;
+                self.listed().remove(&name);
+                freed += bytes;
             }
         }
         Ok(freed)
     }
 }
 
-/// Makes a folder of backups of an empty one, or of none in a folder that is there.
-fn begin(root: &Path) -> anyhow::Result<()> {
+fn piece_name(hash: &str) -> String {
+    format!("pieces/{}/{hash}", hash.get(..2).unwrap_or(""))
+}
+
+fn backup_name(backup: &Backup) -> String {
+    let (at, node) = (said(backup.made_ms).replace(':', "-"), backup.node);
+    format!("backups/{at}-{:03}-node{node}", backup.made_ms % 1_000)
+}
+
+/// Makes a folder of backups in an empty place. Returns the text of its mark.
+fn begin(storage: &Storage) -> anyhow::Result<String> {
+    match storage {
+        Storage::Disk(root) => make_folders(root)?,
+        Storage::Bucket(..) if storage.list("")?.is_empty() => (),
+        Storage::Bucket(bucket, _) => {
+            bail!("{} has other things in it: choose an empty prefix for backups", bucket.url())
+        }
+    }
+    let mark = format!("tandem backups\nformat {FORMAT}\n");
+    storage.write(MARK, mark.as_bytes())?;
+    Ok(mark)
+}
+
+/// The folder is empty, or only its parent exists.
+fn make_folders(root: &Path) -> anyhow::Result<()> {
     let named = || root.display().to_string();
     if !root.exists() {
         fs::create_dir(root).with_context(named)?;
@@ -246,11 +291,10 @@ fn begin(root: &Path) -> anyhow::Result<()> {
         // They have passwords' hashes, numbers and voices.
         fs::set_permissions(&folder, Permissions::from_mode(0o700))?;
     }
-    write_whole(&root.join(MARK), format!("tandem backups\nformat {FORMAT}\n").as_bytes())
+    Ok(())
 }
 
-fn read(path: &Path) -> anyhow::Result<Backup> {
-    let text = fs::read_to_string(path)?;
+fn parse(text: &str) -> anyhow::Result<Backup> {
     let (sum, text) = text.split_once('\n').context("it is damaged: it has no lines")?;
     if hash(text.trim_end().as_bytes()) != sum {
         bail!(
@@ -262,26 +306,6 @@ fn read(path: &Path) -> anyhow::Result<Backup> {
         bail!("it is of format {}: use a newer program", backup.format);
     }
     Ok(backup)
-}
-
-/// Bytes under their name, whole and synced, or nothing.
-fn write_whole(path: &Path, bytes: &[u8]) -> anyhow::Result<()> {
-    let part = path.with_extension("tmp");
-    let folder = path.parent().context("a file in a folder")?;
-    let write = || {
-        if !folder.exists() {
-            fs::create_dir(folder)?;
-        }
-        let mut file = File::create(&part)?;
-        file.write_all(bytes)?;
-        file.sync_all()?;
-        fs::rename(&part, path)?;
-        File::open(folder)?.sync_all()
-    };
-    write().map_err(|error: std::io::Error| {
-        drop(fs::remove_file(&part));
-        anyhow::Error::new(error).context(format!("{} cannot be written", path.display()))
-    })
 }
 
 fn hash(bytes: &[u8]) -> String {

@@ -1,15 +1,18 @@
 //! Backups of a node's data folder, and what is made of them elsewhere.
 //!
-//! A backup is the state at an entry of the log, the log behind it, the records and the recordings, in
-//! a folder that keeps equal bytes once ([`folder`]). [`take`] makes one beside the node, whether that
-//! runs or not, and changes nothing of what it reads; [`points`] says to which moments a folder leads
-//! back; [`restore`] makes a data folder of it; [`check`] reads everything back; `thin` removes old
-//! backups. Decides nothing about calls: that they end with the restore is [`tandem_center`]'s.
+//! A backup is the state at an entry of the log, the log behind it, the records, and the recordings and stored
+//! [`files`]. It is in a [`folder`] that stores equal bytes once, on a disk or in a bucket ([`storage`]). [`take`]
+//! makes one beside the node, whether that runs or not, and changes nothing of what it reads; [`points`] says to
+//! which moments a folder leads back; [`restore`] makes a data folder of it; [`check`] reads everything back;
+//! `thin` removes old backups. Decides nothing about calls: that they end with the restore is [`tandem_center`]'s.
 
 pub mod check;
+pub mod files;
 pub mod folder;
+mod lock;
 pub mod points;
 pub mod restore;
+pub mod storage;
 pub mod take;
 mod thin;
 
@@ -77,8 +80,10 @@ pub struct Backup {
     /// Whether the records passed the integrity check when the backup was made. Older programs made none.
     #[serde(default)]
     pub records_checked: bool,
-    /// Lists of recordings that this node had, by how their names begin. Each is JSON of [`Filed`].
-    pub recordings: Vec<(String, Kept)>,
+    /// Labelled lists of recordings and stored files. Each is JSON of [`Filed`]. Both kinds are under the one
+    /// name that older programs know, so that those keep their pieces when they remove old backups.
+    #[serde(rename = "recordings")]
+    pub lists: Vec<(String, Kept)>,
     /// Certificates and configuration, named by where they go in a new data folder.
     pub files: Vec<Filed>,
 }

@@ -6,12 +6,13 @@
 //!
 //! [`Center::begin_elsewhere`]: tandem_center::Center::begin_elsewhere
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
+use tandem_bucket::BucketError;
 use tandem_center::{Center, Index};
 use tandem_cluster::records::{Records, Rows};
 use tandem_cluster::snapshot::SnapshotFiles;
@@ -23,10 +24,11 @@ use tandem_store::Reader;
 use tandem_store::integrity::CheckError;
 use toml_edit::{DocumentMut, Item};
 
+use super::files::{self, Count};
 use super::folder::Folder;
 use super::points::{Way, rows};
 use super::take::CONFIGURATION;
-use super::{Backup, Filed, Kept, Point, said};
+use super::{Backup, Kept, Point, said};
 use crate::features::FEATURES;
 
 /// Rows that are written to the records at once.
@@ -57,10 +59,10 @@ pub struct Restored {
     pub point: Point,
     /// The calls that were under way there and ended.
     pub calls: usize,
-    /// Recordings that are there again.
-    pub recordings: usize,
-    /// Recordings that the records name and no backup of the folder has.
-    pub missing: usize,
+    /// The recordings and stored files that are there again.
+    pub files: Count,
+    /// Those that the records need, and that no backup of the folder has.
+    pub missing: Count,
     /// What `[cluster] recovery` has to say, if the centre had several nodes: those that are left must
     /// not take this one for one of theirs.
     pub code: Option<String>,
@@ -121,6 +123,8 @@ fn lay_records<'a>(
         let way = Way::avoiding(request.at, backups, &damaged)?;
         // Reading comes first, so that a full disk here is not taken for a damaged backup.
         let why = match folder.give(&way.base.sqlite, |_| Ok(())) {
+            // Nor is an outage of the store.
+            Err(error) if error.is::<BucketError>() => return Err(error),
             Err(error) => error,
             Ok(()) => {
                 write(folder, &way.base.sqlite, to)?;
@@ -174,7 +178,8 @@ fn fill(
     if let Some(code) = &code {
         store.recovered(code)?;
     }
-    let (recordings, missing) = lay_recordings(folder, part, way.base, backups)?;
+    let needed = files::needed(&Reader::of_node(part).connect()?).context("the records")?;
+    let (files, missing) = files::restore(folder, part, &needed, backups)?;
     for file in &configured(folder, node, point, backups).unwrap_or(way.base).files {
         write(folder, &file.kept, &part.join(&file.name))?;
     }
@@ -186,7 +191,7 @@ fn fill(
     fs::write(part.join(APART), text).context(APART)?;
     let skipped = skipped.into_iter().map(|backup| folder.path_of(backup)).collect();
     let newest = backups.iter().map(|backup| backup.last).max().unwrap_or_default();
-    Ok(Restored { point, calls, recordings, missing, code, skipped, newest })
+    Ok(Restored { point, calls, files, missing, code, skipped, newest })
 }
 
 /// The backup whose configuration is restored: this node's own from about that time, or else the one
@@ -234,51 +239,6 @@ fn begin_log(store: &Store, center: &Center, index: Index, node: u64) -> anyhow:
     let hard_state = HardState { term: TERM, commit: index, ..HardState::default() };
     log.install(&snapshot, &Write { hard_state: Some(hard_state), ..Write::default() })?;
     Ok(())
-}
-
-/// Every recording that the records name, from whichever node it was backed up; how many there are,
-/// and how many are nowhere.
-fn lay_recordings(
-    folder: &Folder,
-    part: &Path,
-    base: &Backup,
-    backups: &[Backup],
-) -> anyhow::Result<(usize, usize)> {
-    let mut wanted = known_recordings(part)?;
-    let all = wanted.len();
-    let mut found: BTreeSet<String> = BTreeSet::new();
-    let mut lists = BTreeSet::new();
-    let mut files: BTreeMap<String, Filed> = BTreeMap::new();
-    for (_, list) in std::iter::once(base).chain(backups).flat_map(|from| &from.recordings) {
-        if !lists.insert(&list.pieces) {
-            continue;
-        }
-        for file in folder.list(list)? {
-            let name = file.name.split('.').next().unwrap_or_default();
-            if !wanted.contains(name) {
-                continue;
-            }
-            found.insert(name.to_owned());
-            // One that was still written then is longer in a later backup.
-            let longer = files.get(&file.name).is_none_or(|had| had.kept.bytes < file.kept.bytes);
-            if longer {
-                files.insert(file.name.clone(), file);
-            }
-        }
-    }
-    for file in files.values() {
-        write(folder, &file.kept, &part.join("recordings").join(&file.name))?;
-    }
-    wanted.retain(|name| !found.contains(name));
-    Ok((all - wanted.len(), wanted.len()))
-}
-
-fn known_recordings(data: &Path) -> anyhow::Result<BTreeSet<String>> {
-    let records = Reader::of_node(data).connect()?;
-    let text = "SELECT recording FROM recording WHERE deleted_ms IS NULL";
-    let mut statement = records.prepare(text)?;
-    let names = statement.query_map([], |row| row.get(0))?;
-    names.collect::<Result<_, _>>().context("the records")
 }
 
 pub(super) fn write(folder: &Folder, kept: &Kept, to: &Path) -> anyhow::Result<()> {

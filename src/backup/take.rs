@@ -6,12 +6,14 @@
 //!
 //! The records get the integrity check in that same transaction, before anything is written.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
 use anyhow::{Context as _, bail};
+use tandem_bucket::{Bucket, BucketError};
 use tandem_center::Index;
 use tandem_cluster::records::{self, Pages};
 use tandem_cluster::replay::Replay;
@@ -19,6 +21,7 @@ use tandem_records::audit::offline::Places;
 use tandem_settings::clock::unix_ms;
 use tandem_store::integrity::{self, CheckError};
 
+use super::files::{self, Count};
 use super::folder::Folder;
 use super::{Backup, FORMAT, Filed, Kept, Point, said};
 
@@ -28,9 +31,6 @@ const ENTRIES: Index = 10_000;
 
 /// How often it is begun again because the log was compacted beyond the records meanwhile.
 const TRIES: u32 = 5;
-
-/// Characters of a recording's name by which they are listed together: those of about four hours.
-const GROUP: usize = 6;
 
 /// Where the configuration is in a restored data folder, for people: no node reads it there.
 pub const CONFIGURATION: &str = "configuration";
@@ -42,6 +42,8 @@ pub struct Source {
     pub data: PathBuf,
     /// Where the recordings are.
     pub recordings: PathBuf,
+    /// The object store that holds the cluster's files, if one does.
+    pub bucket: Option<Bucket>,
     /// Whose it is.
     pub node: u64,
     /// Files and folders of the configuration, with where they go below [`CONFIGURATION`].
@@ -51,12 +53,16 @@ pub struct Source {
 }
 
 /// What came of it.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct Taken {
     /// The backup.
     pub backup: Backup,
-    /// Recordings in it.
-    pub recordings: usize,
+    /// The recordings and stored files in it.
+    pub held: Count,
+    /// Those that its records need, and that it lacks.
+    pub missing: Count,
+    /// Why those that are only in the object store are missing.
+    pub outage: Option<BucketError>,
     /// Bytes of all of it.
     pub bytes: u64,
     /// Bytes that the folder did not have.
@@ -72,7 +78,6 @@ impl Source {
         let made_ms = unix_ms();
         let backups = to.backups()?;
         let newest = backups.iter().map(|backup| backup.last).max().unwrap_or_default();
-        let before = backups.into_iter().rev().find(|backup| backup.node == self.node);
         let (records, log) = self.pin()?;
         let records_checked = match integrity::check(records.connection()) {
             Ok(()) => true,
@@ -83,10 +88,15 @@ impl Source {
                 Places::of(&self.data).records.display()
             ),
         };
+        let needed = match files::needed(records.connection()) {
+            Err(_) if !records_checked => BTreeSet::new(),
+            needed => needed.context("the records")?,
+        };
         let mut tally = Tally { to, bytes: 0, new: 0 };
         let log = tally.log(&log, records.applied(), newest)?;
         let sqlite = tally.keep(records)?;
-        let (count, recordings) = tally.recordings(&self.recordings, before.as_ref())?;
+        let files::Listed { lists, held, missing, outage } =
+            files::keep(&mut tally, self, &needed, &backups)?;
         let mut files = Vec::new();
         tally.tree("certificates", &self.data.join("certificates"), &mut files)?;
         for (place, path) in &self.configuration {
@@ -104,12 +114,12 @@ impl Source {
             log: log.parts,
             sqlite,
             records_checked,
-            recordings,
+            lists,
             files,
         };
         let Tally { bytes, new, .. } = tally;
         to.add(&backup)?;
-        Ok(Taken { backup, recordings: count, bytes, new })
+        Ok(Taken { backup, held, missing, outage, bytes, new })
     }
 
     /// The records of this moment, and a log that begins before it and does not end before it.
@@ -146,14 +156,14 @@ struct Logged {
 }
 
 /// Keeps things, and counts.
-struct Tally<'a> {
-    to: &'a Folder,
-    bytes: u64,
+pub(super) struct Tally<'a> {
+    pub(super) to: &'a Folder,
+    pub(super) bytes: u64,
     new: u64,
 }
 
 impl Tally<'_> {
-    fn keep(&mut self, from: impl Read) -> anyhow::Result<Kept> {
+    pub(super) fn keep(&mut self, from: impl Read) -> anyhow::Result<Kept> {
         let (kept, new) = self.to.keep(from)?;
         self.bytes += kept.bytes;
         self.new += new;
@@ -203,8 +213,12 @@ impl Tally<'_> {
     }
 
     /// The files of a folder; what is as it was before is not read again.
-    fn files(&mut self, folder: &Path, before: &[Filed]) -> anyhow::Result<Vec<Filed>> {
-        let mut files = Vec::new();
+    pub(super) fn files(
+        &mut self,
+        folder: &Path,
+        before: &BTreeMap<String, Filed>,
+    ) -> anyhow::Result<BTreeMap<String, Filed>> {
+        let mut files = BTreeMap::new();
         let entries = match fs::read_dir(folder) {
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(files),
             entries => entries.with_context(|| folder.display().to_string())?,
@@ -219,9 +233,8 @@ impl Tally<'_> {
             }
             let written = found.modified()?.duration_since(UNIX_EPOCH).unwrap_or_default();
             let written_ns = u64::try_from(written.as_nanos()).unwrap_or(u64::MAX);
-            let same = before.binary_search_by(|file| file.name.cmp(&name)).ok();
-            let same = same
-                .map(|at| &before[at])
+            let same = before
+                .get(&name)
                 .filter(|file| file.written_ns == written_ns && file.kept.bytes == found.len())
                 .filter(|file| self.to.has(&file.kept));
             let kept = match same {
@@ -234,9 +247,8 @@ impl Tally<'_> {
                     file => self.keep(file.with_context(|| entry.path().display().to_string())?)?,
                 },
             };
-            files.push(Filed { name, written_ns, kept });
+            files.insert(name.clone(), Filed { name, written_ns, kept });
         }
-        files.sort_by(|a, b| a.name.cmp(&b.name));
         Ok(files)
     }
 
@@ -253,26 +265,6 @@ impl Tally<'_> {
             files.push(Filed { name: place.to_owned(), written_ns: 0, kept });
         }
         Ok(())
-    }
-
-    fn recordings(
-        &mut self,
-        folder: &Path,
-        before: Option<&Backup>,
-    ) -> anyhow::Result<(usize, Vec<(String, Kept)>)> {
-        let mut known = Vec::new();
-        for (_, list) in before.iter().flat_map(|before| &before.recordings) {
-            // If a list is damaged, its recordings are read again, and it is written again.
-            known.extend(self.to.list(list).unwrap_or_default());
-        }
-        let mut files = self.files(folder, &known)?;
-        files.retain(|file| tandem_audio::recordings::PartId::parse(&file.name).is_ok());
-        let group = |file: &Filed| file.name.get(..GROUP).unwrap_or_default().to_owned();
-        let mut lists = Vec::new();
-        for files in files.chunk_by(|a, b| group(a) == group(b)) {
-            lists.push((group(&files[0]), self.keep(&*serde_json::to_vec(files)?)?));
-        }
-        Ok((files.len(), lists))
     }
 }
 

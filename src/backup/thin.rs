@@ -4,9 +4,8 @@
 //! read back. So a good backup never ages out behind damaged ones. Nor does it when the clock jumps ahead.
 
 use std::collections::BTreeMap;
-use std::fs;
 
-use anyhow::{Context as _, bail};
+use anyhow::bail;
 
 use super::Backup;
 use super::check::{check_records, check_state};
@@ -53,8 +52,7 @@ impl Folder {
                     .is_none()
             };
             if age >= DAY_MS && (at + 1..backups.len()).rev().filter(can_replace).any(is_good) {
-                let path = self.path_of(backup);
-                fs::remove_file(&path).with_context(|| path.display().to_string())?;
+                self.remove(backup)?;
                 faults.remove(&at);
                 gone += 1;
             } else {
@@ -72,7 +70,7 @@ impl Folder {
         Ok((gone, freed))
     }
 
-    /// Recordings are left out: backups share their pieces, so an older backup has no better copy.
+    /// Recordings and stored files are left out: backups share their pieces, so an older backup has no better copy.
     fn read_back(&self, backup: &Backup) -> anyhow::Result<()> {
         if backup.records_checked {
             self.give(&backup.sqlite, |_| Ok(()))?;

@@ -9,9 +9,12 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
 use clap::{Args, Subcommand};
+use tandem_bucket::Bucket;
 use tandem_cluster::shared::directory::SharedDirectory;
-use tandem_node::apart::mark_of;
+use tandem_node::apart::{is_apart, mark_of};
 use tandem_settings::clock::unix_ms;
+use tandem_settings::config::Config;
+use tandem_settings::config::object_store::BucketUrl;
 use tandem_store::integrity;
 
 use super::init::restored::NewPlace;
@@ -20,8 +23,12 @@ use crate::backup::check::check;
 use crate::backup::folder::{Folder, Use};
 use crate::backup::points::Way;
 use crate::backup::restore::{Request, Restored, restore};
-use crate::backup::said;
+use crate::backup::storage::Storage;
 use crate::backup::take::{CONFIGURATION, Source};
+use crate::backup::{files, said};
+
+/// What to do about missing recordings and files.
+const ALL_NODES: &str = "Back up every node into this folder.";
 
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true)]
@@ -34,7 +41,7 @@ pub(super) struct Arguments {
 
 #[derive(Debug, Args)]
 struct Make {
-    /// The folder of the backups.
+    /// The folder of the backups, or s3://BUCKET/PREFIX at the configuration's object store.
     #[arg(long, value_name = "FOLDER")]
     to: Option<PathBuf>,
     /// The configuration of the node, which is backed up with its flows and prompts.
@@ -61,9 +68,24 @@ struct Make {
 enum Command {
     /// Check all backups of a folder by reading them. Fails, and names the file, if one cannot be
     /// restored.
-    Check { folder: PathBuf },
+    Check(Backups),
     /// List the backups of a folder, and the times that can be restored.
-    List { folder: PathBuf },
+    List(Backups),
+}
+
+#[derive(Debug, Args)]
+struct Backups {
+    /// The folder of the backups, or s3://BUCKET/PREFIX.
+    folder: PathBuf,
+    /// A configuration with the section `object_store`, for backups in a bucket.
+    #[arg(long, value_name = "FILE")]
+    config: Option<PathBuf>,
+}
+
+impl Backups {
+    fn read(&self) -> anyhow::Result<Folder> {
+        open(&self.folder, &super::load(self.config.as_ref())?, Use::Read)
+    }
 }
 
 impl Arguments {
@@ -71,8 +93,8 @@ impl Arguments {
     pub(super) fn run(self) -> anyhow::Result<()> {
         integrity::yield_to_calls();
         match self.command {
-            Some(Command::Check { folder }) => check_all(&open(&folder, Use::Read)?),
-            Some(Command::List { folder }) => list(&open(&folder, Use::Read)?),
+            Some(Command::Check(backups)) => check_all(&backups.read()?),
+            Some(Command::List(backups)) => list(&backups.read()?),
             None => self.make.run(),
         }
     }
@@ -86,7 +108,7 @@ impl Make {
         }
         config.node.data = held(config.node.data)?;
         let to = self.to.context("--to names the folder of the backups")?;
-        let folder = open(&to, if self.create { Use::Begin } else { Use::Write })?;
+        let folder = open(&to, &config, if self.create { Use::Begin } else { Use::Write })?;
         let recordings = config.recordings();
         let mut configuration = Vec::new();
         if let Some(file) = self.config {
@@ -95,20 +117,32 @@ impl Make {
             configuration.push(("prompts", config.input(&config.prompts.directory)));
         }
         let node = config.node.id.get().into();
+        let url = config.object_store.files.as_ref().filter(|_| !is_apart(&config.node.data));
+        let bucket = url.map(|url| Bucket::new(&config, url)).transpose()?;
         let (data, even_if_damaged) = (config.node.data, self.even_if_damaged);
-        let source = Source { data, recordings, node, configuration, even_if_damaged };
+        let source = Source { data, recordings, bucket, node, configuration, even_if_damaged };
         let taken = source.back_up(&folder)?;
         say(&format!(
-            "Backed up node {} as of {}: {} recordings, {} in all, of which {} are new in {}.",
+            "Backed up node {} as of {}: {}, {} in all, of which {} are new in {}.",
             taken.backup.node,
             said(taken.backup.last.at),
-            taken.recordings,
+            taken.held,
             megabytes(taken.bytes),
             megabytes(taken.new),
             to.display()
         ));
         if !taken.backup.records_checked {
-            say("Its records are damaged: only its log and its recordings can be restored.");
+            say("Its records are damaged: only its log, recordings and files can be restored.");
+        }
+        if let Some(outage) = taken.outage {
+            bail!(
+                "the backup was made, but the object store failed, and {} are missing. No old \
+                 backup was removed: {outage}",
+                taken.missing
+            );
+        }
+        if !taken.missing.is_empty() {
+            say(&format!("{} are not on this node. {ALL_NODES}", taken.missing));
         }
         if let Some(days) = self.keep_days {
             let (gone, freed) = folder.thin(days, unix_ms())?;
@@ -128,8 +162,12 @@ fn held(data: PathBuf) -> anyhow::Result<PathBuf> {
     entries.filter(is_held).max().with_context(|| format!("{} holds no data yet", data.display()))
 }
 
-fn open(folder: &Path, how: Use) -> anyhow::Result<Folder> {
-    Folder::open(folder, how, || say("Another backup is using the folder: waiting."))
+fn open(folder: &Path, config: &Config, how: Use) -> anyhow::Result<Folder> {
+    let storage = match folder.to_str().filter(|text| text.starts_with(BucketUrl::SCHEME)) {
+        Some(url) => Storage::bucket(Bucket::new(config, &url.to_owned().try_into()?)?)?,
+        None => Storage::Disk(folder.to_owned()),
+    };
+    Folder::open_in(storage, how, || say("Another backup is using the folder: waiting."))
 }
 
 fn check_all(folder: &Folder) -> anyhow::Result<()> {
@@ -144,15 +182,25 @@ fn check_all(folder: &Folder) -> anyhow::Result<()> {
         bail!("{} of {backups} backups cannot be restored:\n{}", lines.len(), lines.join("\n"));
     }
     say(&format!("All {backups} backups are whole: {bytes} were read and compared."));
+    let backups = folder.backups()?;
+    for (backup, missing) in backups.iter().zip(files::missing(folder, &backups)?) {
+        if !missing.is_empty() {
+            let (made, node) = (said(backup.made_ms), backup.node);
+            say(&format!(
+                "{made}  node {node}: {missing} are in no backup of this folder. {ALL_NODES}"
+            ));
+        }
+    }
     Ok(())
 }
 
 fn list(folder: &Folder) -> anyhow::Result<()> {
     let backups = folder.backups()?;
-    for backup in &backups {
+    for (backup, missing) in backups.iter().zip(files::missing(folder, &backups)?) {
         let (from, to) = (said(backup.records.at), said(Way::of(backup, &backups).end().at));
         let reach = if from == to { from } else { format!("any moment from {from} to {to}") };
-        say(&format!("{}  node {}  {reach}", said(backup.made_ms), backup.node));
+        let lacks = if missing.is_empty() { String::new() } else { format!("{missing} missing  ") };
+        say(&format!("{}  node {}  {lacks}{reach}", said(backup.made_ms), backup.node));
     }
     Ok(())
 }
@@ -163,8 +211,8 @@ fn megabytes(bytes: u64) -> String {
 
 #[derive(Debug, Args)]
 pub(super) struct RestoreArguments {
-    /// The folder of the backups.
-    folder: PathBuf,
+    #[command(flatten)]
+    backups: Backups,
     /// The data folder to make: a new one.
     #[arg(long, value_name = "DIR")]
     data: PathBuf,
@@ -191,7 +239,7 @@ impl RestoreArguments {
     /// Restores, and says what comes next.
     pub(super) fn run(self) -> anyhow::Result<()> {
         let at = self.at.map(|at| u64::try_from(at.as_millisecond())).transpose()?;
-        let folder = open(&self.folder, Use::Read)?;
+        let folder = self.backups.read()?;
         let request = Request { node: self.node, at, skip_damaged: self.skip_damaged };
         let restored = restore(&folder, &self.data, request)?;
         self.describe(&restored);
@@ -219,12 +267,12 @@ impl RestoreArguments {
             ));
         }
         say(&format!(
-            "{} calls were under way: each has ended, and has its record. {} recordings are there.",
-            restored.calls, restored.recordings
+            "{} calls were under way: each has ended, and has its record. {} are there.",
+            restored.calls, restored.files
         ));
-        if restored.missing > 0 {
+        if !restored.missing.is_empty() {
             say(&format!(
-                "{} recordings are in no backup of this folder: their nodes were not backed up into it.",
+                "{} are in no backup of this folder: their nodes were not backed up into it.",
                 restored.missing
             ));
         }

@@ -464,6 +464,7 @@ pub(super) fn check(file: Option<&PathBuf>) -> anyhow::Result<()> {
     if !problems.is_empty() {
         bail!("{} problems in the flows", problems.len());
     }
+    super::object_store::check(&config)?;
     screen::say("the configuration and its flows are valid");
     Ok(())
 }

@@ -19,6 +19,7 @@ mod init;
 pub mod login;
 mod manual;
 mod members;
+mod object_store;
 mod phones;
 mod recordings;
 mod recover;

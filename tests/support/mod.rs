@@ -18,6 +18,7 @@ pub mod line;
 pub mod linphone;
 pub mod network;
 pub mod person;
+pub mod s3;
 pub mod side;
 pub mod socket;
 pub mod softphone;

@@ -43,8 +43,8 @@ impl NewPlace<'_> {
         fs::write(file, text.to_string()).with_context(named)?;
         let config = Config::load(file)?;
         let (https, music) = (&config.https, &config.media.music);
-        let files =
-            [&https.certificate, &https.key, &https.acme_root, &config.history.authority, music];
+        let (history, store) = (&config.history.authority, &config.object_store.authority);
+        let files = [&https.certificate, &https.key, &https.acme_root, history, store, music];
         for path in files.into_iter().flatten().map(|path| config.input(path)) {
             ensure!(path.exists(), "{} is in no backup: copy it there", path.display());
         }

@@ -62,7 +62,7 @@ fn a_piece_that_has_rotted_is_written_again_and_nothing_is_removed_before() {
     back_up(&data, &to, &[]);
     let folder = Folder::open(&to, Use::Read, || ()).unwrap();
     let newest = folder.backups().unwrap().pop().unwrap();
-    let recording = folder.list(&newest.recordings[0].1).unwrap().remove(0);
+    let recording = folder.list(&newest.lists[0].1).unwrap().remove(0);
     drop(folder);
     let piece = |name: &str| to.join("pieces").join(&name[..2]).join(name);
     let mut bytes = fs::read(piece(&newest.sqlite.pieces[0])).unwrap();

@@ -286,6 +286,9 @@ impl<'a> Whole<'a> {
         for (key, message) in config.history.problems() {
             self.note(("history", None, key), message);
         }
+        for (key, message) in config.object_store.problems() {
+            self.note(("object_store", None, key), message.to_owned());
+        }
         self.check_numbers(config);
         self.check_queues(config);
         self.check_retention(config);

@@ -25,6 +25,7 @@ pub mod media;
 pub mod messages;
 pub mod new_keys;
 pub mod numbering;
+pub mod object_store;
 mod order_problems;
 pub mod orders;
 pub mod plan;
@@ -61,6 +62,7 @@ use http::Http;
 use https::Https;
 pub use load::ConfigError;
 use media::{BrowserPhone, Media};
+use object_store::ObjectStore;
 use orders::{OrderType, Partner, Unit};
 use sections::{
     Alarms, Cluster, Flows, Limits, Log, MemberRole, Node, Prompts, Recording, Records, Speech,
@@ -118,6 +120,8 @@ pub struct Config {
     pub records: Records,
     /// A copy of the records in a database.
     pub history: History,
+    /// An S3-compatible store for files and backups.
+    pub object_store: ObjectStore,
     /// How telephone numbers are written here.
     pub numbering: Numbering,
     /// Logging.

@@ -37,6 +37,8 @@ impl Whole<'_> {
         let history = &mut config.history;
         let file = history.password_file.as_deref();
         self.secret(("history", None, "password_file"), folder, file, &mut history.password);
+        let (store, place) = (&mut config.object_store, ("object_store", None, "secret_key_file"));
+        self.secret(place, folder, store.secret_key_file.as_deref(), &mut store.secret_key);
         for (index, agent) in config.agent.iter_mut().enumerate() {
             let place = ("agent", Some(index), "phone_password_file");
             self.secret(
