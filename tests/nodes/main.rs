@@ -12,6 +12,7 @@ mod addresses;
 mod after;
 mod agreed;
 mod alarms;
+mod attachments;
 mod audit;
 mod backup;
 mod bad_input;

@@ -38,6 +38,17 @@ pub trait Feature: Service {
         Box::pin(async { Ok(String::new()) })
     }
 
+    /// Whether this person can download this file from its item of this number. They may then attach it elsewhere.
+    fn can_read_file<'a>(
+        &self,
+        _api: &'a Api,
+        _who: &'a Claims,
+        _number: i64,
+        _hash: &'a str,
+    ) -> LocalBoxFuture<'a, Result<bool, ErrorBody>> {
+        Box::pin(async { Ok(false) })
+    }
+
     /// Lets a visitor of a web site open a phone, if it has visitors. Answers their name and the number that they may call.
     fn admit_caller<'a>(
         &self,

@@ -8,6 +8,7 @@
 
 mod access;
 mod alarm_feed;
+pub mod attachments;
 pub mod backend;
 pub mod body;
 pub mod browser_phone;

@@ -3,8 +3,6 @@
 
 use std::time::Duration;
 
-use actix_web::http::header;
-use actix_web::{HttpRequest, HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::{Center, Command, Index, Reply};
@@ -12,13 +10,11 @@ use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_store::Reader;
 use tandem_store::Rules;
-use tandem_store::files::{FILE_BYTES_MAX, Files, StoredFile};
+use tandem_store::files::{Files, StoredFile};
 use tokio::time::timeout;
 
 use super::backend::{Freshness, read};
-use super::body::whole;
 use super::commands::command_id;
-use super::routes::Person;
 use super::sessions::submit_patiently;
 use super::shared::Api;
 
@@ -85,29 +81,8 @@ fn used() -> ErrorBody {
     ErrorBody::new(ErrorCode::Conflict, "this id was already used for another command")
 }
 
-/// `POST /api/v1/files`.
-pub async fn upload(
-    api: web::Data<Api>,
-    Person(who): Person,
-    request: HttpRequest,
-    payload: web::Payload,
-) -> Result<HttpResponse, ErrorBody> {
-    let said = request
-        .headers()
-        .get("content-length")
-        .and_then(|of| of.to_str().ok()?.parse::<usize>().ok());
-    if said > Some(FILE_BYTES_MAX) {
-        return Err(ErrorBody::new(
-            ErrorCode::TooLarge,
-            format!("a file has at most {FILE_BYTES_MAX} bytes"),
-        ));
-    }
-    let content = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
-    Ok(HttpResponse::Ok().json(store(&api, &who, content).await?))
-}
-
-/// Gives all nodes a file.
-pub async fn store<'a>(
+/// Puts bytes into the rows of all nodes, through the log, so that a command can read them.
+pub async fn stage<'a>(
     api: &Api,
     who: impl Into<Option<&'a Claims>>,
     content: impl std::ops::Deref<Target = [u8]> + Send + 'static,
@@ -125,16 +100,4 @@ pub async fn store<'a>(
         submit::<Files>(api, who, None, &part).await?;
     }
     Ok(file)
-}
-
-/// A file for somebody, which their browser saves and never runs.
-pub fn download(found: Option<(StoredFile, Vec<u8>)>) -> Result<HttpResponse, ErrorBody> {
-    let (file, content) =
-        found.ok_or_else(|| ErrorBody::not_found("there is no such file here"))?;
-    Ok(HttpResponse::Ok()
-        .content_type(file.media_type)
-        .insert_header((header::CONTENT_DISPOSITION, "attachment"))
-        .insert_header((header::X_CONTENT_TYPE_OPTIONS, "nosniff"))
-        .insert_header((header::CONTENT_SECURITY_POLICY, "sandbox; default-src 'none'"))
-        .body(content))
 }

@@ -39,7 +39,6 @@ use super::prompts::{self, PromptQuery};
 use super::recordings::{self, RecordingQuery, RecordingView};
 use super::registrations::{self, RegistrationView};
 use super::routes::{self, LeaderRequest, LoginAnswer, LoginRequest, Status};
-use super::submit::{self};
 use super::team::{self, Colleague, NumberView};
 use super::trunks::{self, TrunkView};
 
@@ -397,7 +396,7 @@ const TABLE: &[Endpoint] = &[
     .takes(|schemas| schemas.subschema_for::<FlowTrial>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<FlowTrialView>())),
     post("/api/v1/files", "Uploads a file of 25 MiB at most, to be attached within a day", || {
-        web::post().to(submit::upload)
+        web::post().to(crate::attachments::upload)
     })
     .named("uploadFile")
     .takes_file()

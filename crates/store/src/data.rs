@@ -8,7 +8,7 @@ use std::sync::Arc;
 use rusqlite::Connection;
 
 use crate::deadlines::Deadlines;
-use crate::files::Files;
+use crate::files::{self, Files};
 use crate::outbox::Outbox;
 use crate::{AccessLog, Handler, SCHEMA};
 
@@ -22,6 +22,10 @@ pub trait Data: Debug + Sync {
 
     /// Checks its rows against each other, for `tandem audit`.
     fn audit(&self, db: &Connection) -> rusqlite::Result<Audit>;
+
+    /// The hashes of the files that its own tables name and the file store must keep: at most `limit` of those after
+    /// `after`, ascending. The store knows those from [`crate::Transaction::attach_file`] already.
+    fn files(&self, db: &Connection, after: &str, limit: usize) -> rusqlite::Result<Vec<String>>;
 }
 
 /// What a feature's audit has found.
@@ -76,6 +80,30 @@ impl Catalog {
     /// The features' tables whose old rows are deleted with the call records.
     pub fn access_logs(&self) -> impl Iterator<Item = AccessLog> {
         self.handlers.iter().flat_map(|handler| handler.access_logs).copied()
+    }
+
+    /// The hashes of all files that the file store must keep: at most `limit` of those after `after`, ascending.
+    pub fn files(
+        &self,
+        db: &Connection,
+        after: &str,
+        limit: usize,
+    ) -> rusqlite::Result<Vec<String>> {
+        let mut hashes = files::stored(db, after, limit)?;
+        for feature in self.features.iter() {
+            hashes.extend(feature.files(db, after, limit)?);
+        }
+        hashes.sort_unstable();
+        hashes.dedup();
+        hashes.truncate(limit);
+        Ok(hashes)
+    }
+
+    /// Whether a hash is one of [`Self::files`].
+    pub fn needs_file(&self, db: &Connection, hash: &str) -> rusqlite::Result<bool> {
+        // At most 16 hashes differ from it only in the last digit.
+        let before = hash.get(..hash.len().saturating_sub(1)).unwrap_or_default();
+        Ok(self.files(db, before, 16)?.iter().any(|needed| needed == hash))
     }
 
     /// Creates the tables that are missing.

@@ -1,17 +1,17 @@
 //! Files, known by the hash of their content and kept once, for as long as something uses them.
 //!
-//! They go through the log in parts and lie in the records. So a file that was acknowledged is on a majority
-//! of disks, in every backup and at every node that joins, with no second way of copying. The price is room at
-//! each node, hence the limit. Who may have a file is for the thing that uses it to say.
+//! The rows say what a file is and which items use it. From cluster version 5 its bytes are in the file store. Before
+//! that they go through the log in parts and lie in the rows, as does the data of an import, which a command must
+//! read. Who may have a file is for the item that uses it to say; until then, the access log says whose it is.
 
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use tandem_center::Wire;
-use tandem_protocol::error::ErrorCode;
+use tandem_protocol::error::ErrorBody;
 
-use super::rules::{Failure, Rules, Transaction, all, refuse};
+use super::rules::{Failure, Rules, Transaction, all};
 
 /// Bytes of a file: a photograph has five million, a minute of video from a messenger ten.
 pub const FILE_BYTES_MAX: usize = 25 << 20;
@@ -22,7 +22,10 @@ const PART_BYTES: usize = 256 << 10;
 /// How long a file stays that nothing uses: somebody is still filling in the form.
 const UNUSED_MS: i64 = 86_400_000;
 
-/// The subject of uploads.
+/// The action in the access log by which an upload's owner is known. `schema.sql` has an index of it.
+pub const UPLOAD: &str = "upload";
+
+/// The rules of uploads.
 #[derive(Debug)]
 pub struct Files;
 
@@ -37,7 +40,7 @@ pub struct StoredFile {
     pub bytes: i64,
 }
 
-/// A part of a file, which may come again.
+/// A part of a file, which may come again. From version 5, a part without content says that the file store has the file.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Part {
     of: StoredFile,
@@ -65,6 +68,12 @@ impl StoredFile {
         let parts = (0..).zip(content.chunks(PART_BYTES));
         parts.map(|(number, content)| Part { of: self.clone(), number, content: content.into() })
     }
+
+    /// The command that says that the file store has it. Needs cluster version 5.
+    #[must_use]
+    pub fn in_store(&self) -> Part {
+        Part { of: self.clone(), number: 0, content: Wire::default() }
+    }
 }
 
 impl Rules for Files {
@@ -74,23 +83,26 @@ impl Rules for Files {
     type Output = ();
 
     fn describe(part: &Part) -> (String, String) {
-        ("upload".to_owned(), part.of.hash.clone())
+        (UPLOAD.to_owned(), part.of.hash.clone())
     }
 
     fn apply(tx: &Transaction<'_>, Part { of, number, content }: Part) -> Result<(), Failure> {
-        let values = (&of.hash, &of.media_type, of.bytes);
-        tx.run("INSERT OR IGNORE INTO file VALUES (NULL, ?1, ?2, ?3)", values)?;
-        let file =
-            tx.db.query_row("SELECT number FROM file WHERE hash = ?1", [&of.hash], |row| {
-                row.get(0)
-            })?;
-        tx.run("INSERT OR IGNORE INTO file_part VALUES (?1, ?2, ?3)", (file, number, &*content.0))?;
+        let file = tx.add_file(&of)?;
+        if content.0.is_empty() && tx.version()? >= 5 {
+            tx.run("INSERT OR IGNORE INTO file_stored VALUES (?1)", [&of.hash])?;
+        } else {
+            let values = (file, number, &*content.0);
+            tx.run("INSERT OR IGNORE INTO file_part VALUES (?1, ?2, ?3)", values)?;
+        }
         Ok(tx.looks_again_at(file)?)
     }
 
     fn fire(tx: &Transaction<'_>, file: i64, _: &str) -> Result<(), Failure> {
         if !tx.db.prepare_cached("SELECT 1 FROM file_use WHERE file = ?1")?.exists([file])? {
             tx.run("DELETE FROM file_part WHERE file = ?1", [file])?;
+            let text =
+                "DELETE FROM file_stored WHERE hash = (SELECT hash FROM file WHERE number = ?1)";
+            tx.run(text, [file])?;
             tx.run("DELETE FROM file WHERE number = ?1", [file])?;
         }
         Ok(())
@@ -98,11 +110,9 @@ impl Rules for Files {
 }
 
 impl Transaction<'_> {
-    /// A thing uses a file from now on.
+    /// An item uses a file from now on. The route that took the hash has checked who may attach it.
     pub fn attach_file(&self, about: i64, hash: &str) -> Result<(), Failure> {
-        let Some((file, _)) = complete(self.db, hash)? else {
-            return refuse(ErrorCode::NotFound, "a file is not there any more: upload it again");
-        };
+        let (file, _) = complete(self.db, hash)?.ok_or_else(gone)?;
         Ok(self.run(
             "INSERT OR IGNORE INTO file_use VALUES (?1, ?2, ?3)",
             (self.subject, about, file),
@@ -110,10 +120,25 @@ impl Transaction<'_> {
     }
 
     /// A thing uses no files any more.
-    pub(super) fn release_files(&self, about: i64) -> rusqlite::Result<()> {
+    pub fn release_files(&self, about: i64) -> rusqlite::Result<()> {
         let text = "DELETE FROM file_use WHERE subject = ?1 AND about = ?2 RETURNING file";
         let files = all(self.db, text, (self.subject, about), |row| row.get(0))?;
         files.into_iter().try_for_each(|file| self.looks_again_at(file))
+    }
+
+    /// The file store has this file now, so its bytes leave the rows. Needs cluster version 5.
+    pub fn move_file_to_store(&self, of: &StoredFile) -> rusqlite::Result<()> {
+        let file = self.add_file(of)?;
+        self.run("INSERT OR IGNORE INTO file_stored VALUES (?1)", [&of.hash])?;
+        self.run("DELETE FROM file_part WHERE file = ?1", [file])?;
+        // Its last use may have ended meanwhile.
+        self.looks_again_at(file)
+    }
+
+    fn add_file(&self, of: &StoredFile) -> rusqlite::Result<i64> {
+        let values = (&of.hash, &of.media_type, of.bytes);
+        self.run("INSERT OR IGNORE INTO file VALUES (NULL, ?1, ?2, ?3)", values)?;
+        self.db.query_row("SELECT number FROM file WHERE hash = ?1", [&of.hash], |row| row.get(0))
     }
 
     fn looks_again_at(&self, file: i64) -> rusqlite::Result<()> {
@@ -122,9 +147,32 @@ impl Transaction<'_> {
     }
 }
 
+/// The error for a file that cannot be attached. The access log of version 4 has the same text.
+#[must_use]
+pub fn gone() -> ErrorBody {
+    ErrorBody::not_found("a file is not there any more: upload it again")
+}
+
+/// Whether the rows have all bytes of a `file`.
+const HAS_ALL_PARTS: &str =
+    "bytes = (SELECT sum(length(content)) FROM file_part WHERE file = file.number)";
+
+/// A file that is in the file store or wholly in the rows, with its number.
 pub fn complete(from: &Connection, hash: &str) -> rusqlite::Result<Option<(i64, StoredFile)>> {
-    let text = "SELECT * FROM file WHERE hash = ?1
-                AND bytes = (SELECT sum(length(content)) FROM file_part WHERE file = file.number)";
+    find(from, hash, &format!("hash IN file_stored OR {HAS_ALL_PARTS}"))
+}
+
+/// The same without its number.
+pub fn describe(from: &Connection, hash: &str) -> rusqlite::Result<Option<StoredFile>> {
+    Ok(complete(from, hash)?.map(|(_, file)| file))
+}
+
+fn find(
+    from: &Connection,
+    hash: &str,
+    condition: &str,
+) -> rusqlite::Result<Option<(i64, StoredFile)>> {
+    let text = &format!("SELECT * FROM file WHERE hash = ?1 AND ({condition})");
     let mut found = all(from, text, [hash], |row| {
         Ok((
             row.get(0)?,
@@ -134,12 +182,56 @@ pub fn complete(from: &Connection, hash: &str) -> rusqlite::Result<Option<(i64, 
     Ok(found.pop())
 }
 
-/// A file of which all parts are there, with its content.
+/// A file whose bytes are in the rows, with those. `None` if they are only in the file store.
 pub fn content(from: &Connection, hash: &str) -> rusqlite::Result<Option<(StoredFile, Vec<u8>)>> {
-    let Some((number, file)) = complete(from, hash)? else { return Ok(None) };
+    let Some((number, file)) = find(from, hash, HAS_ALL_PARTS)? else { return Ok(None) };
     let text = "SELECT content FROM file_part WHERE file = ?1 ORDER BY part";
     let parts: Vec<Vec<u8>> = all(from, text, [number], |row| row.get(0))?;
-    Ok(Some((file, parts.concat())))
+    // It may have moved to the file store between the two queries.
+    Ok((!parts.is_empty()).then(|| (file, parts.concat())))
+}
+
+/// The hashes of attached files whose bytes are still in the rows, and their sizes.
+pub fn attached_in_rows(from: &Connection, limit: i64) -> rusqlite::Result<Vec<(String, i64)>> {
+    let text = "SELECT hash, bytes FROM file_part CROSS JOIN file ON number = file_part.file
+                WHERE part = 0 AND EXISTS (SELECT 1 FROM file_use WHERE file_use.file = number)
+                ORDER BY file_part.file LIMIT ?1";
+    all(from, text, [limit], |row| Ok((row.get(0)?, row.get(1)?)))
+}
+
+/// The hashes after `after` of the files that the file store must keep, ascending.
+pub(crate) fn stored(
+    from: &Connection,
+    after: &str,
+    limit: usize,
+) -> rusqlite::Result<Vec<String>> {
+    let text = "SELECT hash FROM file_stored WHERE hash > ?1 ORDER BY hash LIMIT ?2";
+    all(from, text, (after, i64::try_from(limit).unwrap_or(i64::MAX)), |row| row.get(0))
+}
+
+/// The items that use a file, by the name of their rules and their number, highest numbers first.
+pub fn items_with(
+    from: &Connection,
+    hash: &str,
+    limit: usize,
+) -> rusqlite::Result<Vec<(String, i64)>> {
+    let text = "SELECT subject, about FROM file CROSS JOIN file_use ON file_use.file = number
+                WHERE hash = ?1 ORDER BY about DESC LIMIT ?2";
+    all(from, text, (hash, limit as i64), |row| Ok((row.get(0)?, row.get(1)?)))
+}
+
+/// Whether this person has uploaded this content, which proves that they have it. The access log is kept for at least
+/// as long as an upload that is not attached.
+pub fn is_upload_of_person(from: &Connection, hash: &str, person: &str) -> rusqlite::Result<bool> {
+    let text =
+        "SELECT 1 FROM entry WHERE verb = 'upload' AND about = ?1 AND agent = ?2 AND subject = ?3";
+    from.prepare_cached(text)?.exists((hash, person, Files::NAME))
+}
+
+/// Whether these rules have noted an [`UPLOAD`] about this, for somebody without a login.
+pub fn is_upload_noted(from: &Connection, rules: &str, about: &str) -> rusqlite::Result<bool> {
+    let text = "SELECT 1 FROM entry WHERE verb = 'upload' AND about = ?1 AND agent IS NULL AND subject = ?2";
+    from.prepare_cached(text)?.exists((about, rules))
 }
 
 #[cfg(test)]

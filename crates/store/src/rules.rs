@@ -153,7 +153,8 @@ type Step = Result<(), Failure>;
 /// [`Rules`] without their types, for the catalog.
 #[derive(Clone, Copy, Debug)]
 pub struct Handler {
-    pub(super) name: &'static str,
+    /// See [`Rules::NAME`].
+    pub name: &'static str,
     pub(crate) schema: &'static str,
     pub(crate) migrations: &'static [Migration],
     pub(crate) access_logs: &'static [AccessLog],

@@ -11,6 +11,7 @@ CREATE TABLE IF NOT EXISTS entry (          -- who did or read what, and what ca
     came_to      TEXT NOT NULL              -- JSON: the result, or the error
 );
 CREATE INDEX IF NOT EXISTS entry_by_time ON entry (at_ms);
+CREATE INDEX IF NOT EXISTS entry_by_upload ON entry (about, agent) WHERE verb = 'upload';
 
 CREATE TABLE IF NOT EXISTS deadline (       -- what has not fired yet
     subject      TEXT NOT NULL,
@@ -61,7 +62,10 @@ CREATE TABLE IF NOT EXISTS file (
     media_type   TEXT NOT NULL,             -- by its content
     bytes        INTEGER NOT NULL
 );
-CREATE TABLE IF NOT EXISTS file_part (
+CREATE TABLE IF NOT EXISTS file_stored (    -- files whose bytes are in the file store
+    hash         TEXT PRIMARY KEY NOT NULL
+) WITHOUT ROWID;
+CREATE TABLE IF NOT EXISTS file_part (      -- the bytes of the others
     file         INTEGER NOT NULL,
     part         INTEGER NOT NULL,
     content      BLOB NOT NULL,

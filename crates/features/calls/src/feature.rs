@@ -17,6 +17,10 @@ impl Data for Calls {
         Vec::new()
     }
 
+    fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
     fn audit(&self, _: &Connection) -> rusqlite::Result<Audit> {
         Ok(Audit::default())
     }

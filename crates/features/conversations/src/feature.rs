@@ -19,6 +19,7 @@ use tandem_node::node::Node;
 use tandem_node::workers::{Place, Worker};
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
+use tandem_protocol::token::Claims;
 use tandem_settings::config::Config;
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, OutboundDelivery};
 use tandem_store::{Audit, Data, Handler};
@@ -36,6 +37,10 @@ impl Data for Conversations {
 
     fn rules(&self) -> Vec<Handler> {
         vec![Handler::of::<Self>(), Handler::of::<ChannelStatus>()]
+    }
+
+    fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
     }
 
     fn audit(&self, db: &Connection) -> rusqlite::Result<Audit> {
@@ -128,6 +133,16 @@ impl Feature for Conversations {
             http::services::ROUTES,
             http::channel_status::ROUTES,
         ]
+    }
+
+    fn can_read_file<'a>(
+        &self,
+        api: &'a Api,
+        who: &'a Claims,
+        number: i64,
+        hash: &'a str,
+    ) -> LocalBoxFuture<'a, Result<bool, ErrorBody>> {
+        Box::pin(http::can_read_file(api, who, number, hash.to_owned()))
     }
 
     fn admit_caller<'a>(

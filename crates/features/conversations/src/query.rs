@@ -65,12 +65,12 @@ fn file_of(
     condition: &str,
     values: impl Params,
     hash: &str,
-) -> rusqlite::Result<Option<(StoredFile, Vec<u8>)>> {
+) -> rusqlite::Result<Option<StoredFile>> {
     let text = format!(
         "SELECT file.value ->> 'hash' FROM said, json_each(said.body, '$.files') AS file WHERE {condition}"
     );
     let hashes: Vec<String> = all(from, &text, values, |row| row.get(0))?;
-    if hashes.iter().any(|of| of == hash) { files::content(from, hash) } else { Ok(None) }
+    if hashes.iter().any(|of| of == hash) { files::describe(from, hash) } else { Ok(None) }
 }
 
 pub(super) fn document(from: &Connection, number: i64) -> rusqlite::Result<Option<Document>> {
@@ -244,7 +244,7 @@ impl Viewer<'_> {
     ///
     /// # Errors
     /// The records cannot be read.
-    pub fn file(&self, number: i64, hash: &str) -> rusqlite::Result<Option<(StoredFile, Vec<u8>)>> {
+    pub fn file(&self, number: i64, hash: &str) -> rusqlite::Result<Option<StoredFile>> {
         self.read(number)?.map_or(Ok(None), |_| file_of(self.from, MERGED, [number], hash))
     }
 }
@@ -306,7 +306,7 @@ pub fn file_of_visitor(
     from: &Connection,
     visitor: (&str, &str),
     hash: &str,
-) -> rusqlite::Result<Option<(StoredFile, Vec<u8>)>> {
+) -> rusqlite::Result<Option<StoredFile>> {
     file_of(from, OF_VISITOR, visitor, hash)
 }
 

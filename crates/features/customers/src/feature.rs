@@ -24,6 +24,10 @@ impl Data for Customers {
         vec![Handler::of::<Self>()]
     }
 
+    fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
     fn audit(&self, _: &Connection) -> rusqlite::Result<Audit> {
         Ok(Audit::default())
     }

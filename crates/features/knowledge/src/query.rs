@@ -453,12 +453,12 @@ impl<'a> Viewer<'a> {
     }
 
     /// A file of a revision that they see.
-    pub fn file(&self, number: i64, hash: &str) -> rusqlite::Result<Option<(StoredFile, Vec<u8>)>> {
+    pub fn file(&self, number: i64, hash: &str) -> rusqlite::Result<Option<StoredFile>> {
         let Some((_, _, works)) = self.seen(number)? else { return Ok(None) };
         let text = "SELECT 1 FROM article_revision, json_each(content, '$.files') AS file
                     WHERE article = ?1 AND file.value ->> 'hash' = ?2 AND (?3 OR head ->> 'published_at' NOT NULL)";
         match self.from.prepare_cached(text)?.exists((number, hash, works))? {
-            true => files::content(self.from, hash),
+            true => files::describe(self.from, hash),
             false => Ok(None),
         }
     }

@@ -20,6 +20,10 @@ impl Data for Learning {
         vec![Handler::of::<Self>()]
     }
 
+    fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
     fn audit(&self, _: &Connection) -> rusqlite::Result<Audit> {
         Ok(Audit::default())
     }

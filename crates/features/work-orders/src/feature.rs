@@ -32,6 +32,10 @@ impl Data for Orders {
         vec![Handler::of::<Self>()]
     }
 
+    fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
     fn audit(&self, db: &Connection) -> rusqlite::Result<Audit> {
         let (proven, findings) = crate::audit::audit(db)?;
         Ok(Audit { proven, findings })
@@ -71,6 +75,16 @@ impl Service for Orders {
 impl Feature for Orders {
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         &[http::files::ROUTES, http::ROUTES]
+    }
+
+    fn can_read_file<'a>(
+        &self,
+        api: &'a Api,
+        who: &'a Claims,
+        number: i64,
+        hash: &'a str,
+    ) -> LocalBoxFuture<'a, Result<bool, ErrorBody>> {
+        Box::pin(http::can_read_file(api, who, number, hash.to_owned()))
     }
 
     fn topics<'a>(

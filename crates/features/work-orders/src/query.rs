@@ -414,7 +414,7 @@ impl<'a> Viewer<'a> {
     }
 
     /// A file of an order that they see, or of one that was merged into it.
-    pub fn file(&self, number: i64, hash: &str) -> rusqlite::Result<Option<(StoredFile, Vec<u8>)>> {
+    pub fn file(&self, number: i64, hash: &str) -> rusqlite::Result<Option<StoredFile>> {
         let Some(order) = order::read(self.from, number)?.filter(|of| self.person().sees(of))
         else {
             return Ok(None);
@@ -422,7 +422,7 @@ impl<'a> Viewer<'a> {
         let mut attached =
             order::merged(self.from, number)?.into_iter().chain([order]).flat_map(|of| of.files);
         if attached.any(|file| file.hash == hash) {
-            files::content(self.from, hash)
+            files::describe(self.from, hash)
         } else {
             Ok(None)
         }

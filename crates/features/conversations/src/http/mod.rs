@@ -12,6 +12,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::task::TaskId;
 use tandem_center::{AgentId, Center, QueueId};
+use tandem_http::attachments::{download, require_attachable};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
 use tandem_http::commands::require;
@@ -20,11 +21,12 @@ use tandem_http::page::{Page, rows};
 use tandem_http::records::normalise;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
-use tandem_http::submit::{EditQuery, done, download, reader, recorded, submit};
+use tandem_http::submit::{EditQuery, done, reader, recorded, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_store::Reader;
+use tandem_store::Rules as _;
 use tandem_store::search::Search;
 
 use crate::command::{
@@ -239,7 +241,22 @@ async fn file(
 ) -> Result<HttpResponse, ErrorBody> {
     let (number, hash) = path.into_inner();
     let records = noted(&api, &who, "downloaded", format!("{number} {hash}")).await?;
-    download(ask((&api, &who), records, move |viewer, _| viewer.file(number, &hash)).await?)
+    let found = ask((&api, &who), records, move |viewer, _| viewer.file(number, &hash)).await?;
+    download(&api, found).await
+}
+
+/// Whether this person can download this file of a conversation.
+pub(crate) async fn can_read_file(
+    api: &Api,
+    who: &Claims,
+    number: i64,
+    hash: String,
+) -> Result<bool, ErrorBody> {
+    if require(who, Role::Agent).is_err() {
+        return Ok(false);
+    }
+    let records = reader(api, false).await?;
+    Ok(ask((api, who), records, move |viewer, _| viewer.file(number, &hash)).await?.is_some())
 }
 
 async fn act(
@@ -273,6 +290,8 @@ async fn act(
     if let Some(lacking) = read(&*api.backend, Freshness::Local, lacks).await? {
         return Err(ErrorBody::not_found(lacking));
     }
+    let target = Some((Conversations::NAME, *number));
+    require_attachable(&api, &who, target, act.files.iter().map(|file| &file.hash)).await?;
     enter(
         &api,
         &who,
@@ -289,7 +308,9 @@ async fn begin(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Agent)?;
-    enter(&api, &who, query.0, &ConversationCommand::Begin(json(&who, payload, BODY).await?)).await
+    let new: Box<NewConversation> = json(&who, payload, BODY).await?;
+    require_attachable(&api, &who, None, new.files.iter().map(|file| &file.hash)).await?;
+    enter(&api, &who, query.0, &ConversationCommand::Begin(new)).await
 }
 
 async fn notify(

@@ -11,6 +11,7 @@ use ring::{digest, hmac};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::{AgentId, Center};
+use tandem_http::attachments::{download, store};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::{Whole, whole_of};
 use tandem_http::client_address::neighbours;
@@ -18,16 +19,17 @@ use tandem_http::endpoint::{Authorization, Content, Endpoint, get, post};
 use tandem_http::routes::bad_request;
 use tandem_http::sessions::servers;
 use tandem_http::shared::Api;
-use tandem_http::submit::{done, download, reader, store};
+use tandem_http::submit::{done, reader, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_settings::config::channels::Channel;
-use tandem_store::files::{FILE_BYTES_MAX, StoredFile};
+use tandem_store::Rules as _;
+use tandem_store::files::{self, FILE_BYTES_MAX, StoredFile};
 use tokio::time::sleep;
 
 use super::{BODY, position};
 use crate::Conversations;
 use crate::command::{ChannelNews, ChatPost, ConversationCommand, ConversationResult, Received};
-use crate::conversation::{CALLER, ChatView, ConversationState};
+use crate::conversation::{CALLER, ChatView, ConversationState, SaidFile};
 use crate::query::{file_of_visitor, of_visitor, version};
 use crate::workers::channels::Channels;
 
@@ -267,6 +269,7 @@ async fn write(
             ));
         };
         crate::check(&text, &files)?;
+        require_attachable(&api, (&channel, &address), &files).await?;
         let message =
             Received { id, from: address.clone(), account, text, files, ..Received::default() };
         let entry = ConversationCommand::Hear {
@@ -295,10 +298,46 @@ async fn upload(
     request: HttpRequest,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    visitor(&api, &id, &request)?;
+    let (address, _) = visitor(&api, &id, &request)?;
     let content = brought(&api, &request, payload, (FILE_BYTES_MAX, "a file")).await?;
     api.waiting.stores(content.len())?;
-    Ok(HttpResponse::Ok().json(store(&api, None, content).await?))
+    let file = store(&api, None, content).await?;
+    // This command does nothing but write to the access log, and every version has it.
+    let about = upload_note((&id, &address), &file.hash);
+    let note = ConversationCommand::Read { how: files::UPLOAD.to_owned(), about };
+    submit::<Conversations>(&api, None, None, &note).await?;
+    Ok(HttpResponse::Ok().json(file))
+}
+
+/// What the access log says about a visitor's upload. It names the visitor by a digest, since an account may be too
+/// long for it.
+fn upload_note((channel, address): (&str, &str), hash: &str) -> String {
+    format!("{hash} by {}", StoredFile::of(format!("{channel} {address}").as_bytes()).hash)
+}
+
+/// Fails unless the visitor has uploaded each file, or can see it in their chat.
+async fn require_attachable(
+    api: &Api,
+    (channel, address): (&str, &str),
+    attached: &[SaidFile],
+) -> Result<(), ErrorBody> {
+    if attached.is_empty() {
+        return Ok(());
+    }
+    let (channel, address, attached) = (channel.to_owned(), address.to_owned(), attached.to_vec());
+    let may_attach_all = move |from: &rusqlite::Connection| {
+        let visitor = (channel.as_str(), address.as_str());
+        for SaidFile { hash, .. } in &attached {
+            if !files::is_upload_noted(from, Conversations::NAME, &upload_note(visitor, hash))?
+                && file_of_visitor(from, visitor, hash)?.is_none()
+            {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    };
+    // The upload may have gone to another node.
+    reader(api, true).await?.ask(may_attach_all).await?.then_some(()).ok_or_else(files::gone)
 }
 
 async fn file(
@@ -312,11 +351,9 @@ async fn file(
         .await?
         .ask(move |from| file_of_visitor(from, (&id, &address), &hash))
         .await?;
-    api.waiting.admit(
-        api.client_of(&request),
-        found.as_ref().map_or(0, |(_, content)| content.len() / 4),
-    )?;
-    download(found)
+    api.waiting
+        .admit(api.client_of(&request), found.as_ref().map_or(0, |file| file.bytes as usize / 4))?;
+    download(&api, found).await
 }
 
 #[cfg(test)]

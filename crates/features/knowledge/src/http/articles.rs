@@ -3,6 +3,7 @@
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_http::attachments::require_attachable;
 use tandem_http::body::json;
 use tandem_http::commands::require;
 use tandem_http::page::{Page, rows};
@@ -12,9 +13,11 @@ use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, reader};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
+use tandem_store::Rules as _;
 
 use super::{BODY, ask, enter, no_article};
-use crate::command::{KnowledgeCommand, LibraryMove};
+use crate::Knowledge;
+use crate::command::{ArticleAct, ArticleDraft, KnowledgeCommand, LibraryMove};
 use crate::query::ArticlesQuery;
 
 /// Results of a search when nothing is said.
@@ -68,7 +71,9 @@ pub(super) async fn write(
     query: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    enter(&api, &who, query, KnowledgeCommand::Write(json(&who, payload, BODY).await?)).await
+    let draft: Box<ArticleDraft> = json(&who, payload, BODY).await?;
+    require_attachable(&api, &who, None, draft.content.files.iter().map(|file| &file.hash)).await?;
+    enter(&api, &who, query, KnowledgeCommand::Write(draft)).await
 }
 
 pub(super) async fn act(
@@ -78,7 +83,10 @@ pub(super) async fn act(
     query: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (number, act) = (number.into_inner(), json(&who, payload, BODY).await?);
+    let (number, act): (_, Box<ArticleAct>) =
+        (number.into_inner(), json(&who, payload, BODY).await?);
+    let hashes = act.content.iter().flat_map(|content| &content.files).map(|file| &file.hash);
+    require_attachable(&api, &who, Some((Knowledge::NAME, number)), hashes).await?;
     enter(&api, &who, query, KnowledgeCommand::Act { number, act }).await
 }
 

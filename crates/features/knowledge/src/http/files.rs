@@ -11,13 +11,14 @@ use actix_web::{HttpResponse, web};
 use futures_util::{StreamExt as _, stream};
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_http::attachments::{download, require_attachable, store};
 use tandem_http::body::{json, whole};
 use tandem_http::commands::require;
 use tandem_http::conversion::convert;
 use tandem_http::records::beside;
 use tandem_http::routes::{Person, bad_request};
 use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader, recorded, store, submit};
+use tandem_http::submit::{done, reader, recorded, stage, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
@@ -29,7 +30,7 @@ use super::{ask, no_article};
 use crate::archive::{self, ARCHIVE_BYTES_MAX, Piece};
 use crate::article::{ArticleContent, ArticleFile, BODY_BYTES_MAX, FILES_MAX};
 use crate::command::{KnowledgeCommand, KnowledgeResult};
-use crate::samples::KnowledgeSampled;
+use crate::samples::{KnowledgeSample, KnowledgeSampled};
 use crate::{Knowledge, samples};
 
 /// Bytes of samples: some five thousand articles.
@@ -70,13 +71,7 @@ pub(super) async fn file(
     let found = ask(&api, who, move |viewer| viewer.file(number, &hash)).await?;
     let missing =
         || ErrorBody::not_found(format!("{}, or it has no such file", no_article(number).message));
-    let (file, content) = found.ok_or_else(missing)?;
-    Ok(HttpResponse::Ok()
-        .content_type(file.media_type)
-        .insert_header((header::CONTENT_DISPOSITION, "attachment"))
-        .insert_header((header::X_CONTENT_TYPE_OPTIONS, "nosniff"))
-        .insert_header((header::CONTENT_SECURITY_POLICY, "sandbox; default-src 'none'"))
-        .body(content))
+    download(&api, Some(found.ok_or_else(missing)?)).await
 }
 
 pub(super) async fn document(
@@ -179,7 +174,11 @@ pub(super) async fn samples(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Administrator)?;
-    let (samples, owner) = (json(&who, payload, SAMPLES).await?, who.agent.clone());
+    let samples: Vec<KnowledgeSample> = json(&who, payload, SAMPLES).await?;
+    let contents = samples.iter().flat_map(|sample| sample.zh.iter().chain(&sample.en));
+    let hashes = contents.flat_map(|content| &content.files).map(|file| &file.hash);
+    require_attachable(&api, &who, None, hashes).await?;
+    let owner = who.agent.clone();
     let mut sampled = KnowledgeSampled::default();
     for batch in blocking(move || samples::batches(samples, &owner)).await?? {
         sampled.add(take(&api, &who, batch).await?);
@@ -188,6 +187,6 @@ pub(super) async fn samples(
 }
 
 async fn take(api: &Api, who: &Claims, batch: Vec<u8>) -> Result<KnowledgeResult, ErrorBody> {
-    let entry = KnowledgeCommand::Import { file: store(api, who, batch).await?.hash };
+    let entry = KnowledgeCommand::Import { file: stage(api, who, batch).await?.hash };
     done::<Knowledge>(api, Some(who), None, &entry).await
 }

@@ -211,6 +211,16 @@ async fn ask<T: Send + 'static>(
     Ok(records.ask(move |from| question(&Viewer::new(from, (&who.agent, who.role), now)?)).await?)
 }
 
+/// Whether this person can download this file of an article.
+pub(crate) async fn can_read_file(
+    api: &Api,
+    who: &Claims,
+    number: i64,
+    hash: String,
+) -> Result<bool, ErrorBody> {
+    Ok(ask(api, who.clone(), move |viewer| viewer.file(number, &hash)).await?.is_some())
+}
+
 /// Makes an entry, and answers what came of it.
 async fn enter(
     api: &Api,

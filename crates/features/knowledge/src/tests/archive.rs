@@ -64,7 +64,7 @@ fn numbers_revisions_history_files_rights_and_dates_arrive_and_only_once() {
     assert_eq!(here.viewer("tao").libraries().unwrap().len(), 1);
     here.waits(2 * DAY);
     assert_eq!(here.reads("ana", 2).unwrap().content.title, "新路线图");
-    assert_eq!(here.viewer("ana").file(2, &hash).unwrap().unwrap().0.media_type, "image/png");
+    assert_eq!(here.viewer("ana").file(2, &hash).unwrap().unwrap().media_type, "image/png");
     assert_eq!(here.viewer("ana").file(3, &hash), Ok(None));
 }
 

@@ -6,7 +6,7 @@ use tandem_http::commands::require;
 use tandem_http::records::{FileFormat, beside, not_written};
 use tandem_http::routes::Person;
 use tandem_http::shared::Api;
-use tandem_http::submit::{done, reader, store};
+use tandem_http::submit::{done, reader, stage};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::words::Role;
 use tandem_store::sheets::{csv, workbook};
@@ -40,7 +40,7 @@ pub(super) async fn import(
         let message = format!("the questions of a file have at most {FILE_BYTES_MAX} bytes");
         return Err(ErrorBody::new(ErrorCode::TooLarge, message));
     }
-    let entry = TrainingCommand::Import { bank: *bank, file: store(&api, &who, lines).await?.hash };
+    let entry = TrainingCommand::Import { bank: *bank, file: stage(&api, &who, lines).await?.hash };
     Ok(HttpResponse::Ok().json(done::<Learning>(&api, Some(&who), None, &entry).await?))
 }
 

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_http::attachments::download;
 use tandem_http::body::whole;
 use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post};
@@ -12,7 +13,7 @@ use tandem_http::records::normalise;
 use tandem_http::records::{FileFormat, beside, not_written, read_zone};
 use tandem_http::routes::{Person, Who};
 use tandem_http::shared::Api;
-use tandem_http::submit::{done, download, recorded, store};
+use tandem_http::submit::{done, recorded, stage};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::words::Role;
 use tandem_store::sheets::{csv, workbook};
@@ -87,7 +88,7 @@ async fn import(
         }
     }
     let lines = serde_json::to_vec(&lines).map_err(|error| not_written(&error))?;
-    let entry = OrderCommand::Import { partner, file: store(&api, &who, lines).await?.hash };
+    let entry = OrderCommand::Import { partner, file: stage(&api, &who, lines).await?.hash };
     Ok(HttpResponse::Ok().json(done::<Orders>(&api, Some(&who), None, &entry).await?))
 }
 
@@ -148,5 +149,6 @@ async fn file(
     let (number, hash) = path.into_inner();
     let records =
         recorded(&api, note(&api, &who, "downloaded", format!("{number} {hash}")).await?).await?;
-    download(ask((&api, &who), records, move |viewer, _| viewer.file(number, &hash)).await?)
+    let found = ask((&api, &who), records, move |viewer, _| viewer.file(number, &hash)).await?;
+    download(&api, found).await
 }

@@ -7,6 +7,7 @@ use tandem_http::records::normalise;
 pub(crate) mod files;
 
 use actix_web::{HttpRequest, HttpResponse, web};
+use tandem_http::attachments::require_attachable;
 use tandem_http::body::json;
 use tandem_http::commands::require;
 use tandem_http::endpoint::{Authorization, Content, Endpoint, get, post};
@@ -19,6 +20,7 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_store::Reader;
+use tandem_store::Rules as _;
 use tandem_store::search::Search;
 
 use crate::Orders;
@@ -94,6 +96,17 @@ pub(crate) async fn open_orders(api: &Api, who: &Claims, phone: &str) -> Result<
     Ok(open.iter().flat_map(|order| order.text.chars().take(80).chain([' '])).collect())
 }
 
+/// Whether this person can download this file of an order.
+pub(crate) async fn can_read_file(
+    api: &Api,
+    who: &Claims,
+    number: i64,
+    hash: String,
+) -> Result<bool, ErrorBody> {
+    let records = reader(api, false).await?;
+    Ok(ask((api, who), records, move |viewer, _| viewer.file(number, &hash)).await?.is_some())
+}
+
 /// Writes down that somebody reads, and answers where in the log.
 pub(super) async fn note(
     api: &Api,
@@ -151,6 +164,7 @@ async fn open(
 ) -> Result<HttpResponse, ErrorBody> {
     let mut order: Box<NewOrder> = json(&who, payload, BODY).await?;
     normalise(&api, &mut order.reporter.phone);
+    require_attachable(&api, &who, None, order.files.iter().map(|file| &file.hash)).await?;
     let entry = OrderCommand::Open { source: "desk".to_owned(), order };
     Ok(HttpResponse::Ok().json(done::<Orders>(&api, Some(&who), query.0.command, &entry).await?))
 }
@@ -164,6 +178,9 @@ async fn act(
 ) -> Result<HttpResponse, ErrorBody> {
     let mut act: Box<OrderAct> = json(&who, payload, BODY).await?;
     act.edited.iter_mut().for_each(|order| normalise(&api, &mut order.reporter.phone));
+    let files = act.edited.iter().flat_map(|order| &order.files).chain(&act.files);
+    let target = Some((Orders::NAME, *number));
+    require_attachable(&api, &who, target, files.map(|file| &file.hash)).await?;
     let entry = OrderCommand::Act { number: number.into_inner(), act };
     Ok(HttpResponse::Ok().json(done::<Orders>(&api, Some(&who), query.0.command, &entry).await?))
 }

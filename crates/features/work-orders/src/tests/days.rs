@@ -267,7 +267,8 @@ fn after_its_time_an_order_goes_with_its_words_its_letters_and_the_files_that_no
         line.column("SELECT hash FROM file UNION SELECT body FROM outbox WHERE about = 1001"),
         [&*shared]
     );
-    assert_eq!(line.viewer("ana").file(staying, &shared).unwrap().unwrap().1, photo);
+    assert_eq!(line.viewer("ana").file(staying, &shared).unwrap().unwrap().hash, shared);
+    assert_eq!(tandem_store::files::content(&line.from, &shared).unwrap().unwrap().1, photo);
     assert!(audit(&line.from).unwrap().0.unwrap().contains("1 open + 1 deleted"));
 }
 

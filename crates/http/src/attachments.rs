@@ -1,0 +1,120 @@
+//! Uploads and downloads of attached files, and who may attach one.
+//!
+//! Knowing a hash gives no right to a file. A person may attach a file that they have uploaded, or one that they can
+//! download already. That is decided here, before the log, so it also holds in a cluster of an older version.
+
+use std::collections::BTreeSet;
+use std::ops::Deref;
+
+use actix_web::http::header;
+use actix_web::{HttpRequest, HttpResponse, web};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::token::Claims;
+use tandem_store::files::{self, FILE_BYTES_MAX, StoredFile};
+
+use crate::body::whole;
+use crate::routes::Person;
+use crate::shared::Api;
+use crate::submit::{reader, stage};
+
+/// How many of the items that use a file are tried, newest first, to find one in which a person can read it. If
+/// they can read it only in an older one, they have to upload it again.
+const ITEMS_TRIED_MAX: usize = 100;
+
+/// `POST /api/v1/files`.
+pub(crate) async fn upload(
+    api: web::Data<Api>,
+    Person(who): Person,
+    request: HttpRequest,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let said = request
+        .headers()
+        .get("content-length")
+        .and_then(|of| of.to_str().ok()?.parse::<usize>().ok());
+    if said > Some(FILE_BYTES_MAX) {
+        return Err(ErrorBody::new(
+            ErrorCode::TooLarge,
+            format!("a file has at most {FILE_BYTES_MAX} bytes"),
+        ));
+    }
+    let content = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
+    Ok(HttpResponse::Ok().json(store(&api, &who, content).await?))
+}
+
+/// Stores a file that can then be attached. The access log notes who uploaded it.
+pub async fn store<'a>(
+    api: &Api,
+    who: impl Into<Option<&'a Claims>>,
+    content: impl Deref<Target = [u8]> + Send + 'static,
+) -> Result<StoredFile, ErrorBody> {
+    stage(api, who, content).await
+}
+
+/// The content of an attached or uploaded file. The caller has checked the rights.
+pub async fn content(api: &Api, hash: &str) -> Result<Vec<u8>, ErrorBody> {
+    let hash = hash.to_owned();
+    let found = reader(api, false).await?.ask(move |from| files::content(from, &hash)).await?;
+    found.map(|(_, content)| content).ok_or_else(files::gone)
+}
+
+/// A file for somebody, which their browser saves and never runs.
+pub async fn download(api: &Api, found: Option<StoredFile>) -> Result<HttpResponse, ErrorBody> {
+    let file = found.ok_or_else(|| ErrorBody::not_found("there is no such file here"))?;
+    let content = content(api, &file.hash).await?;
+    Ok(HttpResponse::Ok()
+        .content_type(file.media_type)
+        .insert_header((header::CONTENT_DISPOSITION, "attachment"))
+        .insert_header((header::X_CONTENT_TYPE_OPTIONS, "nosniff"))
+        .insert_header((header::CONTENT_SECURITY_POLICY, "sandbox; default-src 'none'"))
+        .body(content))
+}
+
+/// Fails unless this person may attach all of these files. Every route that takes hashes from a person calls this.
+///
+/// `target` is the existing item that gets them, by the name of its rules and its number. The error is that of a file
+/// that does not exist, so it does not tell whether somebody else has uploaded this content.
+pub async fn require_attachable<'a>(
+    api: &Api,
+    who: &Claims,
+    target: Option<(&str, i64)>,
+    hashes: impl IntoIterator<Item = &'a String>,
+) -> Result<(), ErrorBody> {
+    let hashes: BTreeSet<&String> = hashes.into_iter().collect();
+    if hashes.is_empty() {
+        return Ok(());
+    }
+    // The upload may have gone to another node.
+    let records = reader(api, true).await?;
+    for hash in hashes {
+        let (asked, person) = (hash.clone(), who.agent.clone());
+        let items = records.ask(move |from| {
+            let is_own = files::is_upload_of_person(from, &asked, &person)?;
+            (!is_own).then(|| files::items_with(from, &asked, ITEMS_TRIED_MAX)).transpose()
+        });
+        let Some(items) = items.await? else { continue };
+        let items = items.iter().map(|(rules, number)| (rules.as_str(), *number));
+        if !can_read(api, who, hash, target.into_iter().chain(items)).await? {
+            return Err(files::gone());
+        }
+    }
+    Ok(())
+}
+
+async fn can_read(
+    api: &Api,
+    who: &Claims,
+    hash: &str,
+    items: impl Iterator<Item = (&str, i64)>,
+) -> Result<bool, ErrorBody> {
+    for (rules, number) in items {
+        let mut features = api.config.features.0.iter();
+        let owner = features.find(|feature| feature.rules().iter().any(|of| of.name == rules));
+        if let Some(owner) = owner
+            && owner.can_read_file(api, who, number, hash).await?
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
