@@ -14,7 +14,8 @@ pub fn asked(text: &str) -> Vec<String> {
 }
 
 /// What a text is found by: the same, and each character that is a word by itself.
-pub(super) fn indexed(text: &str) -> String {
+#[must_use]
+pub fn indexed(text: &str) -> String {
     let mut words = String::with_capacity(text.len() * 4);
     cut(text, |word| words.extend(word.iter().chain(&[' '])));
     words.extend(text.chars().filter(|letter| is_dense(*letter)).flat_map(|letter| [letter, ' ']));

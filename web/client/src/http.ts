@@ -1784,6 +1784,10 @@ export type Conversation = {
    */
   queue?: string | null;
   /**
+   * Where answers by mail or SMS go, if not to `address`.
+   */
+  recipient?: string | null;
+  /**
    * Who has to act.
    */
   state: ConversationState;
@@ -1857,6 +1861,10 @@ export type ConversationAct = {
    * Of `say` and `whisper`; with `hand` and `move` it is whispered.
    */
   text?: string;
+  /**
+   * Of `redirect`: the mail address or telephone number.
+   */
+  to?: string | null;
   /**
    * Of `snooze`: when it wakes, within a year.
    */
@@ -1934,7 +1942,7 @@ export type ConversationState = "flow" | "waiting" | "given" | "open" | "answere
 /**
  * The verbs. What a colleague has can be read, joined, whispered in and identified; only supervisors do the rest with it.
  */
-export type ConversationVerb = "read" | "type" | "say" | "whisper" | "take" | "join" | "hand" | "move" | "snooze" | "close" | "merge" | "identify" | "resend";
+export type ConversationVerb = "read" | "type" | "say" | "whisper" | "take" | "join" | "hand" | "move" | "snooze" | "close" | "merge" | "identify" | "resend" | "redirect";
 
 /**
  * Which conversations are listed.
@@ -6361,6 +6369,10 @@ export type Said = {
    */
   is_automatic: boolean;
   /**
+   * Whether it is a notice about a confidential work order. Only its recipient gets the text.
+   */
+  is_sealed?: boolean;
+  /**
    * Its number, which rises over all conversations.
    */
   number: number;
@@ -6369,6 +6381,10 @@ export type Said = {
    * `merged`, `joined`, `called` or `opted-out`, and maybe a space and whom or what that concerns.
    */
   text: string;
+  /**
+   * Of ours: where it was sent, if not to the conversation's `address`.
+   */
+  to?: string | null;
 };
 
 /**

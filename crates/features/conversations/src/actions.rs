@@ -10,9 +10,12 @@ use tandem_store::events::Audience;
 use tandem_store::{Failure, all, refuse};
 
 use super::command::{ConversationAct, ConversationResult, ConversationVerb as Verb, Reach};
-use super::conversation::{Conversation, ConversationState as State, Said, SaidBy, Writer};
+use super::conversation::{Conversation, ConversationState as State, Said, SaidBy};
+use super::errors;
+use super::identity::REDIRECTED;
 use super::outgoing::{How, check};
 use super::query::last_of;
+use super::sealed::{self, Sealed};
 use super::work::{Step, TYPING_MS, Work, missing};
 
 /// People who follow one conversation.
@@ -120,11 +123,8 @@ impl Work<'_> {
             }
             Verb::Close => self.closes()?,
             Verb::Merge => self.merges(me, needed(act.into, "into")?, reach)?,
-            Verb::Identify => {
-                self.it.who = Writer::default();
-                self.knows(needed(act.who, "who")?)?;
-                self.tx.reindex(self.it.number)?;
-            }
+            Verb::Identify => self.identify(needed(act.who, "who")?)?,
+            Verb::Redirect => self.redirect(&needed(act.to, "to")?)?,
             Verb::Resend => self.resends(needed(act.message, "message")?)?,
         }
         Ok(())
@@ -195,6 +195,11 @@ impl Work<'_> {
             all(self.tx.db, text, (self.it.number, seen, me), |row| row.get::<_, String>(0))?.pop()
         {
             return unseen(format!("{other} has answered meanwhile"));
+        }
+        let text = "SELECT 1 FROM said WHERE conversation = ?1 AND number > ?2 AND who = 'event'
+                    AND body ->> 'agent' <> ?3 AND body ->> 'text' LIKE ?4 || ' %'";
+        if self.tx.db.prepare_cached(text)?.exists((self.it.number, seen, me, REDIRECTED))? {
+            return Err(errors::recipient_changed().between("unseen", "seen").into());
         }
         let has_seen_all = self.last("customer")? <= seen;
         if !has_seen_all && (closes || self.is_mail()) {
@@ -276,7 +281,7 @@ impl Work<'_> {
                 format!("no person has conversation {into}: take it first"),
             );
         }
-        target.knows(self.it.who.clone())?;
+        target.borrow_customer(self)?;
         target.event(format!("merged {}", self.it.number))?;
         target.it.unread += self.it.unread;
         match (self.it.due_since, target.it.state) {
@@ -287,7 +292,7 @@ impl Work<'_> {
                 State::Flow | State::Waiting | State::Given | State::Open | State::Closed,
             ) => target.is_due(),
         }
-        self.knows(target.it.who.clone())?;
+        self.borrow_customer(&target)?;
         target.save("changed")?;
         self.becomes(State::Closed);
         self.it.merged_into = Some(into);
@@ -308,6 +313,12 @@ impl Work<'_> {
                 "only a message that failed, or of which nobody knows, is sent again",
             );
         };
+        if let Some(Sealed { text, subject }) = sealed::open(self.tx.db, number)? {
+            let notice = Said { by: SaidBy::Notice, text, ..Said::default() };
+            let message = self.says(notice, How::as_result(true))?;
+            self.message = Some(message);
+            return self.seal(message, subject);
+        }
         let said = Said { by: SaidBy::Agent, text, files, article, ..Said::default() };
         self.message = Some(self.says(said, How::as_result(true))?);
         Ok(())

@@ -137,6 +137,16 @@ pub struct ConversationAct {
     /// Of `resend`: the number of the message.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<i64>,
+    /// Of `redirect`: the mail address or telephone number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+}
+
+impl ConversationAct {
+    /// Whether a node of version 4 cannot read it.
+    pub(crate) fn needs_version_5(&self) -> bool {
+        self.verb == ConversationVerb::Redirect || self.to.is_some()
+    }
 }
 
 /// The verbs. What a colleague has can be read, joined, whispered in and identified; only supervisors do the rest with it.
@@ -148,7 +158,8 @@ pub enum ConversationVerb {
     Read,
     /// You count as typing for six seconds.
     Type,
-    /// You answer, and take it if nobody has it. `conflict` if a colleague has answered behind `seen`, or a mail has come.
+    /// You answer, and take it if nobody has it. `conflict` if a colleague has answered or changed the recipient
+    /// after `seen`, or a mail has come.
     Say,
     /// You write for colleagues alone. One whom you name is called to it.
     Whisper,
@@ -166,10 +177,12 @@ pub enum ConversationVerb {
     Close,
     /// It is closed, and its messages are shown in another one.
     Merge,
-    /// You say who the customer is.
+    /// You say who the customer is. If they have another mail address than the sender, answers go there.
     Identify,
     /// A message that failed, or of which nobody knows, is sent as a new one.
     Resend,
+    /// Answers by mail or SMS go to another address from now on.
+    Redirect,
 }
 
 /// A person's first message, by mail or SMS.

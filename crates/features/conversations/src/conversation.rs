@@ -24,8 +24,11 @@ pub struct Conversation {
     pub channel: String,
     /// The kind of that.
     pub kind: ChannelKind,
-    /// Where the customer is reached there.
+    /// The address that wrote first, or that was written to.
     pub address: String,
+    /// Where answers by mail or SMS go, if not to `address`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recipient: Option<String>,
     /// Who the customer is, as far as that is known.
     pub who: Writer,
     /// Of a mail or a form.
@@ -126,7 +129,7 @@ pub struct Said {
     /// The log-in name of the person who wrote or did it.
     pub agent: Option<String>,
     /// Plain text. Of an event: `given`, `taken`, `back`, `handed`, `moved`, `snoozed`, `woke`, `closed`, `reopened`,
-    /// `merged`, `joined`, `called` or `opted-out`, and maybe a space and whom or what that concerns.
+    /// `merged`, `joined`, `called`, `opted-out`, `redirected` or `unlinked`, and maybe a space and whom or what that concerns.
     pub text: String,
     /// Of a mail: all of it, as HTML that runs and fetches nothing.
     pub html: Option<String>,
@@ -144,6 +147,12 @@ pub struct Said {
     pub fate: Option<String>,
     /// What went wrong with it last.
     pub detail: String,
+    /// Of ours: where it was sent, if not to the conversation's `address`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
+    /// Whether it is a notice about a confidential work order. Only its recipient gets the text.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_sealed: bool,
 }
 
 /// What a message is.

@@ -7,6 +7,7 @@ use tandem_channels::{Attachment, Outgoing};
 use tandem_store::{all, files, of_json};
 
 use super::conversation::{Said, SaidBy};
+use super::sealed::{self, Sealed};
 use super::setup::Terms;
 use super::work;
 
@@ -62,8 +63,11 @@ pub fn outgoing(
     let text = "SELECT body, coalesce(template, 'null') FROM said WHERE number = ?1";
     let found: Option<(Said, _)> =
         all(from, text, [number], |row| Ok((of_json(row, 0)?, of_json(row, 1)?)))?.pop();
-    let Some((said, template)) = found else { return Ok(None) };
-    let Some((it, _)) = work::read(from, said.conversation)? else { return Ok(None) };
+    let Some((mut said, template)) = found else { return Ok(None) };
+    let Some((mut it, _)) = work::read(from, said.conversation)? else { return Ok(None) };
+    if let Some(Sealed { text, subject }) = sealed::open(from, number)? {
+        (said.text, it.subject) = (text, subject.unwrap_or(it.subject));
+    }
     let text = "SELECT body ->> 'id' FROM said WHERE conversation = ?1 AND number < ?2 AND who = 'customer' ORDER BY number DESC LIMIT ?3";
     let earlier: Vec<Option<String>> =
         all(from, text, [it.number, number, REFERENCES_MAX], |row| row.get(0))?;
@@ -79,7 +83,7 @@ pub fn outgoing(
     let outgoing = Outgoing {
         delivery,
         conversation: it.number,
-        to: it.address,
+        to: said.to.take().unwrap_or(it.address),
         subject: if earlier.is_empty() || is_named {
             it.subject
         } else {

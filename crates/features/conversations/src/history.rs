@@ -1,7 +1,8 @@
 //! Everything of one customer, whatever the channel. Only reads.
 //!
-//! A customer is what leads from one address to another: their entry among the customers, and conversations that have two. Of what is
-//! in another queue, and of work orders, the asker learns that it is there.
+//! A customer's record, and conversations that have two addresses, lead from one address to another. The address of a sender
+//! who wrote for somebody else leads nowhere, and no history has two customers. Of conversations in other queues, and of
+//! work orders, the viewer only learns that they exist.
 
 use std::collections::BTreeSet;
 
@@ -9,11 +10,13 @@ use tandem_center::directory::DialPlan;
 use tandem_center::numbering::is_number;
 use tandem_protocol::words::word;
 use tandem_records::dial_failures;
+use tandem_settings::config::channels::ChannelKind;
 use tandem_store::{all, json, of_json};
 
 use super::conversation::{CALLER, Conversation, CustomerContact, CustomerHistory, Writer};
+use super::identity::{contacts, is_about_sender, name_of, owners};
 use super::query::Viewer;
-use super::work;
+use super::work::{self, Course};
 
 const CONTACTS_MAX: usize = 100;
 
@@ -25,14 +28,29 @@ const ROUNDS: usize = 2;
 
 const AMONG: &str = "IN (SELECT value FROM json_each(?1))";
 
+/// A conversation that an address leads to.
+struct Found {
+    it: Conversation,
+    /// What it says about its customer.
+    details: Writer,
+    /// Its customer, unless they were deleted.
+    customer: Option<String>,
+}
+
 impl Viewer<'_> {
     /// Who writes in a conversation; none if there is none for this person.
     ///
     /// # Errors
     /// The file cannot be read.
     pub fn writer(&self, number: i64) -> rusqlite::Result<Option<(Writer, String, String)>> {
-        let Some((it, _)) = work::read(self.from, number)? else { return Ok(None) };
-        Ok(self.may_read(&it)?.then_some((it.who, it.channel, it.address)))
+        let Some((it, course)) = work::read(self.from, number)? else { return Ok(None) };
+        Ok(if !self.may_read(&it)? {
+            None
+        } else if is_about_sender(self.from, &it, &course)? {
+            Some((it.who, it.channel, it.address))
+        } else {
+            Some((it.who_without_sender(), String::new(), String::new()))
+        })
     }
 
     /// Of somebody, who may have written at an address of a channel. `dialled` is their number as it
@@ -52,34 +70,8 @@ impl Viewer<'_> {
         );
         let mut written: Vec<Conversation> = Vec::new();
         for _ in 0..=ROUNDS {
-            let text = format!(
-                "SELECT id, name, customer_contact.address FROM customer LEFT JOIN customer_contact ON customer = number WHERE number IN
-                 (SELECT number FROM customer WHERE id {AMONG} UNION SELECT min(customer) FROM customer_contact WHERE address {AMONG}
-                  GROUP BY address HAVING count(DISTINCT customer) = 1)"
-            );
-            let found: Vec<(String, String, Option<String>)> =
-                all(self.from, &text, [json(&known)], |row| row.try_into())?;
-            let mut more: Vec<String> = Vec::new();
-            for (id, name, address) in found {
-                (who.customer, who.name) =
-                    (who.customer.or(Some(id.clone())), who.name.or(Some(name)));
-                more.extend(address.into_iter().chain([id]));
-            }
-            let text = format!(
-                "SELECT body FROM conversation WHERE customer {AMONG} OR phone {AMONG} OR email {AMONG}
-                 OR channel = ?2 AND address = ?3 ORDER BY number DESC LIMIT {CONTACTS_MAX}"
-            );
-            written =
-                all(self.from, &text, (json(&known), &channel, &address), |row| of_json(row, 0))?;
-            for Writer { name, phone, email, customer } in written.iter().map(|it| it.who.clone()) {
-                more.extend([&phone, &email, &customer].into_iter().flatten().cloned());
-                who = Writer {
-                    name: who.name.or(name),
-                    phone: who.phone.or(phone),
-                    email: who.email.or(email),
-                    ..who
-                };
-            }
+            let mut more;
+            (written, more) = self.follow(&mut who, &known, (&channel, &address))?;
             more.retain(|address| !known.contains(address));
             known.extend(more.into_iter().take(ADDRESSES_MAX.saturating_sub(known.len())));
         }
@@ -106,6 +98,71 @@ impl Viewer<'_> {
         Ok(CustomerHistory { who, contacts })
     }
 
+    /// The conversations that the known addresses lead to. Adds to `who`, and gives the addresses that they lead to in turn.
+    fn follow(
+        &self,
+        who: &mut Writer,
+        known: &BTreeSet<String>,
+        sender: (&str, &str),
+    ) -> rusqlite::Result<(Vec<Conversation>, Vec<String>)> {
+        let (owners, mut more) = (owners(self.from, &Vec::from_iter(known))?, Vec::new());
+        let mut found = self.conversations(known, sender)?;
+        let named: BTreeSet<&String> = found.iter().filter_map(|of| of.customer.as_ref()).collect();
+        let candidates = if owners.is_empty() { named } else { owners.iter().collect() };
+        if who.customer.is_none() && candidates.len() == 1 {
+            who.customer = candidates.into_iter().next().cloned();
+        }
+        if let Some(id) = &who.customer {
+            who.name = who.name.take().or(name_of(self.from, id)?);
+            more.extend(contacts(self.from, id)?.into_iter().map(|of| of.1).chain([id.clone()]));
+            found.retain(|of| of.customer.as_ref().is_none_or(|other| other == id));
+        }
+        for Found { it, details, .. } in &found {
+            // Another customer's, or a deleted one's.
+            if it.who.customer.is_some() && it.who.customer != who.customer {
+                continue;
+            }
+            more.extend(details.phone.iter().chain(&details.email).cloned());
+            // An agent may have put a customer's name in place of the sender's.
+            let name = details.name.clone().filter(|_| it.kind != ChannelKind::Mail);
+            who.name = who.name.take().or(name);
+            who.phone = who.phone.take().or(details.phone.clone());
+            who.email = who.email.take().or(details.email.clone());
+        }
+        Ok((found.into_iter().map(|of| of.it).collect(), more))
+    }
+
+    fn conversations(
+        &self,
+        known: &BTreeSet<String>,
+        (channel, address): (&str, &str),
+    ) -> rusqlite::Result<Vec<Found>> {
+        let text = format!(
+            "SELECT body, course FROM conversation WHERE customer {AMONG} OR phone {AMONG} OR email {AMONG}
+             OR channel = ?2 AND address = ?3 ORDER BY number DESC LIMIT {CONTACTS_MAX}"
+        );
+        let rows: Vec<(Conversation, Course)> =
+            all(self.from, &text, (json(known), channel, address), |row| {
+                Ok((of_json(row, 0)?, of_json(row, 1)?))
+            })?;
+        let mut found = Vec::new();
+        for (it, course) in rows {
+            let is_senders = is_about_sender(self.from, &it, &course)?;
+            let details = if is_senders { it.who.clone() } else { it.who_without_sender() };
+            let addresses = [&details.customer, &details.phone, &details.email];
+            if is_senders || addresses.into_iter().flatten().any(|address| known.contains(address))
+            {
+                let name = it.who.customer.as_ref().map(|id| name_of(self.from, id)).transpose()?;
+                found.push(Found {
+                    customer: name.flatten().and(it.who.customer.clone()),
+                    details,
+                    it,
+                });
+            }
+        }
+        Ok(found)
+    }
+
     fn calls_and_orders(
         &self,
         numbers: &BTreeSet<String>,
@@ -118,7 +175,8 @@ impl Viewer<'_> {
             )
         };
         let orders = "SELECT 'order', CAST(number AS TEXT), opened_ms, body ->> 'state', NULL, NULL, NULL FROM work_order
-                      WHERE phone = ?1 AND body ->> 'concealed' IS NOT 1";
+                      WHERE phone = ?1 AND body ->> 'concealed' IS NOT 1
+                      AND NOT EXISTS (SELECT 1 FROM order_step WHERE work_order = work_order.number AND what = 'reveal')";
         let mut contacts = Vec::new();
         for text in
             [calls("from_number"), calls("direction = 'outbound' AND to_number"), orders.to_owned()]

@@ -101,7 +101,7 @@ fn take(
     let id = Some(id).filter(|_| terms.answers_by.is_none());
     let said = Said { text: text.clone(), html, files, is_automatic, id, ..Said::default() };
     work.message = Some(work.add(said, Some(&known_as))?);
-    if is_aside || work.opts(&text)? {
+    if is_aside || work.opts(&message.from, &text)? {
         return work.save("changed");
     }
     work.it.unread += 1;
@@ -129,7 +129,9 @@ fn goes_on<'a>(
     for number in named {
         // Who was sent a copy and answers is another customer.
         let is_theirs = |of: &(super::conversation::Conversation, _)| {
-            (&of.0.channel, &of.0.address) == (&terms.id, &message.from)
+            let it = &of.0;
+            it.channel == terms.id
+                && (it.address == message.from || it.recipient.as_ref() == Some(&message.from))
         };
         let Some((it, _)) = work::read(tx.db, number)?.filter(is_theirs) else { continue };
         let is_recent = it.first_answered.is_some() && it.closed > Some(tx.at - terms.reopen_ms);
@@ -215,14 +217,14 @@ impl Work<'_> {
             it.who.customer = found.or(it.who.customer.take());
             self.course.variables.set(tandem_center::flow::OF_CONVERSATIONS[3], account);
         }
-        self.knows(message.who.clone())
+        if self.course.is_identified { Ok(()) } else { self.knows(message.who.clone()) }
     }
 
     /// Adds to what is known of the customer, and finds them among the customers if one alone has such an address.
     pub(super) fn knows(&mut self, told: Writer) -> Step {
-        let Self { it, terms, .. } = self;
+        let Self { it, terms, course, .. } = self;
         let (who, own) = (&mut it.who, |kinds: &[ChannelKind]| {
-            kinds.contains(&it.kind).then(|| it.address.clone())
+            (kinds.contains(&it.kind) && !course.is_identified).then(|| it.address.clone())
         });
         let line = |text: Option<String>| {
             text.map(|text| cut(text.trim(), LINE_CHARACTERS_MAX)).filter(|text| !text.is_empty())
@@ -262,9 +264,8 @@ impl Work<'_> {
     }
 
     /// Whether a message only says that notices are wanted no more, or again.
-    fn opts(&mut self, text: &str) -> Result<bool, Failure> {
-        let (name, word) =
-            (opted_out(&self.it.channel, &self.it.address), squeezed(&cut(text, 40)));
+    fn opts(&mut self, sender: &str, text: &str) -> Result<bool, Failure> {
+        let (name, word) = (opted_out(&self.it.channel, sender), squeezed(&cut(text, 40)));
         if word == "start" {
             self.tx.run("DELETE FROM channel_state WHERE name = ?1", [name])?;
             return Ok(self.tx.db.changes() > 0);
@@ -275,9 +276,7 @@ impl Work<'_> {
                 .run("INSERT OR REPLACE INTO channel_state VALUES (?1, ?2)", (name, self.tx.at))?;
             let waiting = "SELECT letter FROM said CROSS JOIN outbox ON outbox.number = letter WHERE who = 'notice' AND state = 'waiting'
                            AND conversation IN (SELECT number FROM conversation WHERE channel = ?1 AND address = ?2)";
-            for letter in
-                all(self.tx.db, waiting, [&self.it.channel, &self.it.address], |row| row.get(0))?
-            {
+            for letter in all(self.tx.db, waiting, [&*self.it.channel, sender], |row| row.get(0))? {
                 self.tx.cancel_delivery(letter, "the customer has opted out")?;
             }
             self.event("opted-out".to_owned())?;

@@ -11,13 +11,16 @@ pub mod channel_status;
 pub mod command;
 pub mod conversation;
 pub mod delivery;
+mod errors;
 mod feature;
 mod flow;
 pub mod history;
 mod http;
+mod identity;
 mod incoming;
 mod outgoing;
 pub mod query;
+pub mod sealed;
 pub mod setup;
 #[cfg(test)]
 mod tests;
@@ -129,17 +132,28 @@ impl Rules for Conversations {
 }
 
 /// Sends a notice for another subject, to whichever of a number and a mail address its channel reaches. Says why not, if
-/// that is something to mend.
+/// that is something to mend. Only its recipient can read a confidential notice.
 pub fn notify(
     tx: &Transaction<'_>,
     (phone, email): (Option<&str>, Option<&str>),
     notice: NewNotice,
+    is_confidential: bool,
 ) -> rusqlite::Result<Option<String>> {
     let is_mail =
         setup::Terms::read(tx.db, &notice.channel)?.is_some_and(|of| of.kind == ChannelKind::Mail);
     let Some(to) = (if is_mail { email } else { phone }) else { return Ok(None) };
     let own = tx.of_feature(Conversations::NAME);
-    let sent =
-        own.atomically(|| outgoing::notify(&own, NewNotice { to: to.to_owned(), ..notice }))?;
+    let sent = own.atomically(|| {
+        let sent = outgoing::notify(&own, NewNotice { to: to.to_owned(), ..notice })?;
+        if let Some(message) = sent.message
+            && is_confidential
+            && tx.version()? >= 5
+        {
+            let mut work = Work::load(&own, sent.number)?;
+            work.seal(message, None)?;
+            work.save("changed")?;
+        }
+        Ok(())
+    })?;
     Ok(sent.err().filter(|error| error.code != ErrorCode::NotAllowed).map(|error| error.message))
 }

@@ -71,6 +71,8 @@ impl Work<'_> {
     /// Sends a message of ours.
     pub(super) fn says(&mut self, mut said: Said, how: How) -> Result<i64, Failure> {
         check(&said.text, &said.files)?;
+        // A notice names its own address.
+        said.to = self.it.recipient.clone().filter(|_| said.by != SaidBy::Notice);
         let is_counted = self.it.kind == ChannelKind::Wechat && how.registered.is_none();
         let is_persons = said.by == SaidBy::Agent;
         if is_counted
@@ -144,7 +146,9 @@ impl Work<'_> {
         let (it, text) = (&self.it, self.terms.signed(&delivery::with_choices(said)));
         let left =
             it.budget.filter(|budget| budget.until > self.tx.at).map_or(0, |budget| budget.left);
+        let to = said.to.as_ref().unwrap_or(&it.address);
         let is_unasked = said.by == SaidBy::Notice
+            || said.to.is_some()
             || super::query::last_of(self.tx.db, it.number, "who = 'customer'")? == 0;
         let mut bytes = 0;
         for file in &said.files {
@@ -154,7 +158,7 @@ impl Work<'_> {
         Ok(Some(if self.terms.id.is_empty() {
             format!("channel {} is configured no more", it.channel)
         } else if is_unasked
-            && setup::state::<i64>(self.tx.db, &opted_out(&it.channel, &it.address))?.is_some()
+            && setup::state::<i64>(self.tx.db, &opted_out(&it.channel, to))?.is_some()
         {
             "the customer has opted out".to_owned()
         } else if it.kind == ChannelKind::Sms && !said.files.is_empty() {
@@ -286,6 +290,7 @@ pub(super) fn begin(
         work.it.subject = cut(new.subject.trim(), 300);
     }
     work.knows(new.who)?;
+    work.set_recipient(None)?;
     work.answers(Said { text: new.text, files: new.files, ..Said::default() }, false, true)?;
     work.save("message")
 }

@@ -272,6 +272,11 @@ pub fn of_visitor(
     )?;
     for said in messages.iter_mut().filter(|of| of.by != SaidBy::Customer) {
         said.fate = (said.number <= course.customer_read).then(|| "read".to_owned());
+        if said.is_sealed
+            && let Some(sealed) = super::sealed::open(from, said.number)?
+        {
+            said.text = sealed.text;
+        }
     }
     let typing = it.typing.iter().filter(|(who, _)| !who.is_empty()).map(|(_, until)| until - now);
     Ok(Some(ChatView {

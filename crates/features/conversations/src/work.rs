@@ -2,6 +2,7 @@
 //!
 //! The deadline is derived from its state whenever it is saved, so none outlives its reason. Knows nothing of who may do what.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use rusqlite::{Connection, params};
@@ -17,7 +18,9 @@ use tandem_store::{Failure, Transaction, all, files, json, of_json};
 
 use super::bot::Bot;
 use super::command::ConversationResult;
-use super::conversation::{Conversation, ConversationState as State, Said, SaidBy, SaidFile};
+use super::conversation::{
+    Conversation, ConversationState as State, Said, SaidBy, SaidFile, Writer,
+};
 use super::setup::Terms;
 
 /// How long an answered chat still takes its agent's room: the next line usually comes within it.
@@ -60,6 +63,12 @@ pub(super) struct Course {
     pub(super) customer_read: i64,
     /// Of a form: where it waits in place of its mailbox's queue.
     pub(super) home: Option<String>,
+    /// Whether an agent has said who the customer is. The sender's address then adds nothing to that.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_identified: bool,
+    /// The details of its customer that came by a merge, by the other conversation. Each detail is there once at most.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) borrowed: BTreeMap<i64, Writer>,
 }
 
 /// One conversation at work.
@@ -72,6 +81,8 @@ pub(super) struct Work<'a> {
     pub(super) called: Option<String>,
     /// The message that this entry is about.
     pub(super) message: Option<i64>,
+    /// Its `merged_into` when it was read.
+    was_merged_into: Option<i64>,
 }
 
 pub(super) fn read(
@@ -106,10 +117,12 @@ impl<'a> Work<'a> {
         let (it, course) = read(tx.db, number)?.ok_or_else(|| missing(number))?;
         let terms = Terms::read(tx.db, &it.channel)?
             .unwrap_or_else(|| Terms { kind: it.kind, ..Terms::default() });
-        Ok(Self { tx, terms, it, course, called: None, message: None })
+        let was_merged_into = it.merged_into;
+        Ok(Self { tx, terms, it, course, called: None, message: None, was_merged_into })
     }
 
-    /// A new one, closed as yet, which knows of its customer what the last one with this address knew.
+    /// A new conversation, still closed. It has the budget and language of the last one with this address, but not its
+    /// customer: the sender may forward for somebody else this time.
     pub(super) fn new(
         tx: &'a Transaction<'a>,
         terms: Terms,
@@ -135,12 +148,20 @@ impl<'a> Work<'a> {
             address: address.to_owned(),
             began: tx.at,
             closed: Some(tx.at),
-            who,
+            who: if tx.version()? >= 5 { Writer::default() } else { who },
             budget,
             language,
             ..Conversation::default()
         };
-        Ok(Self { tx, terms, it, course: Course::default(), called: None, message: None })
+        Ok(Self {
+            tx,
+            terms,
+            it,
+            course: Course::default(),
+            called: None,
+            message: None,
+            was_merged_into: None,
+        })
     }
 
     pub(super) fn becomes(&mut self, state: State) {
@@ -310,6 +331,9 @@ impl<'a> Work<'a> {
     /// Writes it, and tells those who have or follow it.
     pub(super) fn save(mut self, what: &str) -> Result<ConversationResult, Failure> {
         let (tx, number) = (self.tx, self.it.number);
+        if let Some(target) = self.was_merged_into.filter(|of| self.it.merged_into != Some(*of)) {
+            self.undo_merge(target)?;
+        }
         self.it.version += 1;
         self.it.typing.retain(|_, until| *until > tx.at);
         let (it, who) = (&self.it, &self.it.who);

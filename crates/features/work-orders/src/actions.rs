@@ -71,7 +71,7 @@ impl Work<'_> {
     /// Whatever reaches a merged order is its target's.
     fn add(&self, order: WorkOrder, mut act: OrderAct) -> Result<OrderResult, Failure> {
         if order.merged_into.is_some() && order.concealed {
-            act.text = order.reporter.masked(&act.text);
+            act.text = order.masked(&act.text);
         }
         let (mut order, what) = (order::target(self.tx.db, order)?, word(&act.verb));
         let (number, call) =

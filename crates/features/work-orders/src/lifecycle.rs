@@ -6,6 +6,7 @@ use tandem_settings::config::orders::{Occasion, Office, OrderCheck, Unit};
 use tandem_store::Failure;
 
 use super::command::{NewOrder, OrderResult, PartnerMessage};
+use super::confidential::{Mask, revealed_to};
 use super::order::{self, Ending, Extension, OrderState, Reporter, WorkOrder};
 use super::work::{Step, Work};
 
@@ -76,8 +77,9 @@ impl Work<'_> {
     pub(super) fn assign(&self, order: &mut WorkOrder, unit: &Unit, words: &str) -> Step {
         let (terms, at) = (self.terms(order)?, self.tx.at);
         self.unanswer(order)?;
-        order.concealed |=
-            terms.kind.confidential && order.unit.as_deref() != Some(unit.id.as_str());
+        if order.unit.as_deref() != Some(unit.id.as_str()) {
+            order.concealed |= terms.kind.confidential || self.ends_revealing(order)?;
+        }
         (order.unit, order.handler, order.stage) = (Some(unit.id.to_string()), None, None);
         (order.assigned, order.came_back) = (Some(at), false);
         order.assignments += 1;
@@ -87,8 +89,9 @@ impl Work<'_> {
             if unit.partner.is_some() { OrderState::Working } else { OrderState::Assigned };
         self.notify(order, Occasion::Assigned, &self.people(Office::Unit, order))?;
         let text = format!("{}\n{words}", order.text).trim().to_owned();
-        let WorkOrder { kind, text, fields, reporter, major, .. } =
-            WorkOrder { text, ..order.clone() }.for_unit();
+        let mut handed = WorkOrder { text, ..order.clone() };
+        self.related_reporters(order)?.apply(&mut handed);
+        let WorkOrder { kind, text, fields, reporter, major, .. } = handed.for_unit();
         let reporter = Reporter { call: None, context: Default::default(), ..reporter };
         let reference = Some(order.handed_as());
         let handed = Box::new(NewOrder {
@@ -104,6 +107,20 @@ impl Work<'_> {
         self.post(about, self.setup.partner_of(order), &PartnerMessage::Order { order: handed })
     }
 
+    /// Whether an order that leaves its unit is concealed again because its reporter was revealed.
+    fn ends_revealing(&self, order: &WorkOrder) -> rusqlite::Result<bool> {
+        Ok(self.tx.version()? >= 5 && !revealed_to(self.tx.db, order.number)?.is_empty())
+    }
+
+    /// The other confidential reporters of the same matter, whom no message about this order may name.
+    pub(crate) fn related_reporters(&self, order: &WorkOrder) -> rusqlite::Result<Mask> {
+        if self.tx.version()? >= 5 {
+            Mask::of_related(self.tx.db, order)
+        } else {
+            Ok(Mask::default())
+        }
+    }
+
     /// A partner that works on it need not go on.
     pub(super) fn withdraw(&self, order: &WorkOrder) -> Step {
         let partner = self.setup.partner_of(order).filter(|_| order.is_with_unit());
@@ -114,6 +131,7 @@ impl Work<'_> {
     /// It is the dispatcher's again.
     pub(super) fn unassign(&self, order: &mut WorkOrder) -> Step {
         (order.state, order.came_back) = (OrderState::Unassigned, true);
+        order.concealed |= self.ends_revealing(order)?;
         (order.unit, order.handler, order.stage, order.unit_due) = (None, None, None, None);
         self.unanswer(order)
     }
@@ -156,8 +174,9 @@ impl Work<'_> {
 
     /// The caller's clock stops and they are told, and so is everybody whose order was merged into this one.
     pub(super) fn answer(&self, order: &mut WorkOrder, answer: &str, on: Occasion) -> Step {
-        let for_others = order.reporter.masked(answer);
-        self.answer_one(order, answer, on)?;
+        let mask = self.related_reporters(order)?;
+        self.answer_one(order, &mask.masked(answer), on)?;
+        let for_others = mask.with(order).masked(answer);
         for mut other in order::merged(self.tx.db, order.number)? {
             self.answer_one(&mut other, &for_others, on)?;
             self.save(&mut other)?;

@@ -36,8 +36,9 @@ impl Work<'_> {
         } else {
             (order.merged_into, order.merged_in) = (Some(into), Some(order.state));
             self.close(order, Ending::Merged);
-            let answer = target.answer.map(|answer| target.reporter.masked(&answer));
-            return answer.map_or(Ok(()), |answer| self.answer(order, &answer, Occasion::Answered));
+            let Some(answer) = &target.answer else { return Ok(()) };
+            let answer = self.related_reporters(&target)?.with(&target).masked(answer);
+            return self.answer(order, &answer, Occasion::Answered);
         };
         refuse(ErrorCode::WrongState, why)
     }
@@ -81,6 +82,7 @@ impl Work<'_> {
                 fields,
                 major,
                 reporter,
+                former_reporters: order.former_reporters.clone(),
                 concealed,
                 source,
                 due,

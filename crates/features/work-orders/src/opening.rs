@@ -83,7 +83,16 @@ impl Work<'_> {
     pub(super) fn allow(&self, verb: Verb, order: &WorkOrder) -> Step {
         let kind = &self.terms(order)?.kind;
         let offices: Vec<String> = offices(verb, order, kind).iter().map(word).collect();
-        if self.person().map_or(!offices.is_empty(), |person| person.may(verb, order, kind)) {
+        let is_allowed = match self.person() {
+            None => !offices.is_empty(),
+            Some(person) if self.tx.version()? >= 5 => {
+                person.may(verb, order, kind, person.knows_reporter(self.tx.db, order)?)
+            }
+            Some(person) => {
+                person.may(verb, order, kind, person.knows_reporter_in_version_4(order))
+            }
+        };
+        if is_allowed {
             return Ok(());
         }
         let who = if offices.is_empty() {
@@ -109,6 +118,11 @@ impl Work<'_> {
             self.classify(order, &new.kind)?;
         }
         self.fill(order, new, true)?;
+        if self.tx.version()? >= 5 && !order.remember_reporter(before.reporter.clone()) {
+            return Err(
+                super::errors::reporter_changed_too_often(order::FORMER_REPORTERS_MAX).into()
+            );
+        }
         if order.major && !before.major {
             if order.state == OrderState::Unassigned && self.checks(order, OrderCheck::Approval)? {
                 order.state = OrderState::Approval;
@@ -121,7 +135,7 @@ impl Work<'_> {
         let said = said.filter(|(then, now)| then != now).map(|(then, _)| then.clone());
         let said: Vec<String> =
             said.chain(changed.map(|(id, value)| format!("{id}: {value}"))).collect();
-        Ok(before.reporter.masked(&said.join("\n")))
+        Ok(before.masked(&said.join("\n")))
     }
 
     /// The caller's clock runs from the opening, whatever the type turns out to be.

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use tandem_settings::config::orders::Office;
 use tandem_store::{Document, all, of_json};
 
+use super::confidential::Mask;
 use super::due::Due;
 
 pub(super) const SUBJECT: &str = "orders";
@@ -17,6 +18,9 @@ pub(super) const DISSATISFIED: u8 = 2;
 
 /// Digits at the end of a number by which it is recognised in a text, however it is written.
 const TELLING_DIGITS: usize = 7;
+
+/// Former reporters of an order. An edit that would add one more is refused.
+pub(crate) const FORMER_REPORTERS_MAX: usize = 50;
 
 /// A work order. Times are Unix milliseconds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -45,6 +49,9 @@ pub struct WorkOrder {
     pub major: bool,
     /// Who wants it; empty in lists and for those who may not know.
     pub reporter: Reporter,
+    /// Names, numbers and addresses that edits removed from `reporter`. Texts may still have them, so they stay masked.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub former_reporters: Vec<Reporter>,
     /// Whether its unit does not see who reported it.
     pub concealed: bool,
     /// Where it came from: `desk`, `flow`, `file`, `split`, or `partner:` and an id.
@@ -220,18 +227,33 @@ impl WorkOrder {
     /// As its unit sees it.
     pub(super) fn for_unit(mut self) -> Self {
         if self.concealed {
-            let reporter = std::mem::take(&mut self.reporter);
-            let names = self.files.iter_mut().map(|file| &mut file.name);
-            let texts = self
-                .fields
-                .values_mut()
-                .chain(names)
-                .chain(&mut self.answer)
-                .chain(&mut self.reply);
-            texts.chain([&mut self.text]).for_each(|text| *text = reporter.masked(text));
+            Mask::default().with(&self).apply(&mut self);
+            (self.reporter, self.former_reporters) = Default::default();
             self.reference = None;
         }
         self
+    }
+
+    /// A text without its present and former reporters.
+    pub(crate) fn masked(&self, text: &str) -> String {
+        Mask::default().with(self).masked(text)
+    }
+
+    /// Keeps those details of a reporter that the order has no more. False if there is no room for them.
+    pub(crate) fn remember_reporter(&mut self, former: Reporter) -> bool {
+        let gone = |then: Option<String>, now: &Option<String>| {
+            then.filter(|then| !then.is_empty() && Some(then) != now.as_ref())
+        };
+        let former = Reporter {
+            name: gone(former.name, &self.reporter.name),
+            phone: gone(former.phone, &self.reporter.phone),
+            email: gone(former.email, &self.reporter.email),
+            ..Reporter::default()
+        };
+        let is_new = former != Reporter::default() && !self.former_reporters.contains(&former);
+        let has_room = self.former_reporters.len() < FORMER_REPORTERS_MAX;
+        self.former_reporters.extend((is_new && has_room).then_some(former));
+        has_room || !is_new
     }
 
     /// What is concealed is not in the index, where a unit could try names.
@@ -249,11 +271,33 @@ impl WorkOrder {
 }
 
 impl Reporter {
+    pub(crate) fn is_same_as(&self, other: &Self) -> bool {
+        (&self.name, &self.phone, &self.email) == (&other.name, &other.phone, &other.email)
+    }
+
+    /// False only if [`Self::masked`] would change nothing in a text, which is given in lower case and as its digits.
+    pub(crate) fn may_be_in(&self, lower: &str, digits: &str) -> bool {
+        let has = |word: &str| {
+            lower.contains(&word.chars().flat_map(char::to_lowercase).collect::<String>())
+        };
+        self.words().any(has) || self.phone.is_some() && digits.contains(&self.telling_digits())
+    }
+
+    fn words(&self) -> impl Iterator<Item = &str> {
+        let words = self.name.iter().flat_map(|name| name.split([' ', ',']));
+        self.email.as_deref().into_iter().chain(words)
+    }
+
+    fn telling_digits(&self) -> String {
+        let mut digits: String =
+            self.phone.iter().flat_map(|of| of.chars()).filter(char::is_ascii_digit).collect();
+        digits.split_off(digits.len().saturating_sub(TELLING_DIGITS))
+    }
+
     /// A text without their name, number and address: agents write them there, too.
     pub(super) fn masked(&self, text: &str) -> String {
         let mut letters: Vec<char> = text.chars().collect();
-        let words = self.name.iter().flat_map(|name| name.split([' ', ',']));
-        for word in self.email.as_deref().into_iter().chain(words) {
+        for word in self.words() {
             let word: Vec<char> = word.chars().collect();
             for at in (0..letters.len()).filter(|_| word.len() > 1) {
                 let goes_on = |at: usize| letters.get(at).is_some_and(char::is_ascii_alphabetic);
@@ -270,9 +314,7 @@ impl Reporter {
                 }
             }
         }
-        let digits: String =
-            self.phone.iter().flat_map(|of| of.chars()).filter(char::is_ascii_digit).collect();
-        let end = &digits[digits.len().saturating_sub(TELLING_DIGITS)..];
+        let end = &self.telling_digits();
         for run in
             letters.split_mut(|letter| !letter.is_ascii_digit() && !" -/().".contains(*letter))
         {

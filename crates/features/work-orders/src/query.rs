@@ -173,7 +173,7 @@ impl<'a> Viewer<'a> {
             .setup
             .types
             .iter()
-            .filter(|kind| self.person().may(Verb::Open, &blank(kind), kind));
+            .filter(|kind| self.person().may(Verb::Open, &blank(kind), kind, true));
         OrderSetup {
             may_open: open.map(|kind| kind.id.to_string()).collect(),
             types: self.setup.types.clone(),
@@ -262,9 +262,25 @@ impl<'a> Viewer<'a> {
             None => found.sort_by_key(|order| (order.next_due, order.number)),
         }
         found.dedup_by_key(|order| order.number);
-        let person = self.person();
-        found.retain(|order| query.phone.is_none() || person.knows_reporter(order));
-        Ok(found.into_iter().take(limit).map(|order| seen_by(&person, order)).collect())
+        let shown = found.into_iter().filter_map(|order| self.shown(order, query).transpose());
+        shown.take(limit).collect()
+    }
+
+    /// An order as they may see it. None if they found it by something that is hidden from them.
+    fn shown(&self, order: WorkOrder, query: &OrdersQuery) -> rusqlite::Result<Option<WorkOrder>> {
+        let hidden = self.person().hidden(self.from, &order)?;
+        if hidden.has_reporter && query.phone.is_some() {
+            return Ok(None);
+        }
+        let Some(text) = &query.q else { return Ok(Some(hidden.apply(order))) };
+        let (before, order) = (order.document().text, hidden.apply(order));
+        let (after, asked) = (order.document().text, words::asked(text));
+        let has_words = || {
+            let indexed = words::indexed(&after);
+            asked.iter().all(|word| indexed.split(' ').any(|of| of == word))
+        };
+        let is_found = before == after || asked.concat() == order.number.to_string() || has_words();
+        Ok(is_found.then_some(order))
     }
 
     fn conditions(&self, query: &OrdersQuery, hits: Option<&[i64]>) -> (String, Vec<Value>) {
@@ -329,7 +345,10 @@ impl<'a> Viewer<'a> {
         };
         let kind = Setup::at(from, order.setup)?.1.kind(&order.kind).cloned();
         let kind = kind.ok_or(rusqlite::Error::QueryReturnedNoRows)?;
-        let can = |verb: &Verb| fits(*verb, &order, &kind) && person.may(*verb, &order, &kind);
+        let hidden = person.hidden(from, &order)?;
+        let can = |verb: &Verb| {
+            fits(*verb, &order, &kind) && person.may(*verb, &order, &kind, !hidden.has_reporter)
+        };
         let mut verbs: Vec<Verb> = Verb::ALL.iter().copied().filter(can).collect();
         // Giving it to another unit is not what one usually does with a reply.
         verbs.sort_by_key(|verb| {
@@ -343,13 +362,15 @@ impl<'a> Viewer<'a> {
         })?;
         steps.reverse();
         let mut letters = outbox::about(from, SUBJECT, number)?;
-        if !person.knows_reporter(&order) {
-            let texts = steps.iter_mut().map(|step| &mut step.text);
-            let texts = texts.chain(letters.iter_mut().map(|letter| &mut letter.detail));
-            texts.for_each(|text| *text = order.reporter.masked(text));
+        let texts = steps.iter_mut().map(|step| &mut step.text);
+        for text in texts.chain(letters.iter_mut().map(|letter| &mut letter.detail)) {
+            *text = hidden.mask.masked(text);
         }
-        let family =
-            [order::those(from, "parent = ?1", [number])?, order::merged(from, number)?].concat();
+        // These steps name a call, whose record has the caller's number.
+        let names_call = |step: &&mut OrderStep| ["urge", "call", "note"].contains(&&*step.what);
+        if !hidden.mask.is_empty() {
+            steps.iter_mut().filter(names_call).for_each(|step| step.detail.clear());
+        }
         let duplicates = if verbs.contains(&Verb::Merge) {
             self.duplicates(search, &order, &kind)?
         } else {
@@ -359,8 +380,8 @@ impl<'a> Viewer<'a> {
         Ok(Some(OrderDetail {
             need_words: verbs.iter().copied().filter(|verb| needs_words(*verb, &order)).collect(),
             on_duty: self.setup.on_duty(&order).map(|unit| unit.id.to_string()),
-            family: family.into_iter().map(|other| listed(other.for_unit())).collect(),
-            order: seen_by(&person, order),
+            family: self.family(number)?,
+            order: hidden.apply(order),
             kind,
             verbs,
             stages,
@@ -368,6 +389,16 @@ impl<'a> Viewer<'a> {
             duplicates,
             letters,
         }))
+    }
+
+    /// The parts of an order, and what was merged into it.
+    fn family(&self, number: i64) -> rusqlite::Result<Vec<WorkOrder>> {
+        let (parts, person) = (order::those(self.from, "parent = ?1", [number])?, self.person());
+        let shown = |other: WorkOrder| {
+            let concealed = person.is_confidential(self.from, &other)?;
+            Ok(listed(WorkOrder { concealed, ..other }.for_unit()))
+        };
+        parts.into_iter().chain(order::merged(self.from, number)?).map(shown).collect()
     }
 
     fn duplicates(
@@ -387,9 +418,14 @@ impl<'a> Viewer<'a> {
             Question { subject: SUBJECT, text, needs_all: false, marks, limit: CANDIDATES },
         )?;
         let of_caller = "phone = ?1 AND ending IS NULL ORDER BY number DESC LIMIT 6";
-        let (mut found, person) =
-            (order::those(self.from, of_caller, [&order.reporter.phone])?, self.person());
-        found.retain(|other| person.knows_reporter(other) && person.knows_reporter(order));
+        let (mut found, person) = (Vec::new(), self.person());
+        for other in order::those(self.from, of_caller, [&order.reporter.phone])? {
+            if person.knows_reporter(self.from, &other)?
+                && person.knows_reporter(self.from, order)?
+            {
+                found.push(other);
+            }
+        }
         let words = |of: &WorkOrder| {
             words::asked(&of.text).into_iter().collect::<std::collections::BTreeSet<_>>()
         };
@@ -406,11 +442,8 @@ impl<'a> Viewer<'a> {
         found.retain(|other| {
             other.number != order.number && other.closed.is_none() && person.sees(other)
         });
-        Ok(found
-            .into_iter()
-            .take(DUPLICATES_MAX)
-            .map(|other| listed(seen_by(&person, other)))
-            .collect())
+        let shown = |other| Ok(listed(person.hidden(self.from, &other)?.apply(other)));
+        found.into_iter().take(DUPLICATES_MAX).map(shown).collect()
     }
 
     /// A file of an order that they see, or of one that was merged into it.
@@ -444,14 +477,10 @@ pub fn place(order: &WorkOrder) -> String {
     format!("{}-{}", order.next_due, order.number)
 }
 
-fn seen_by(person: &Person<'_>, order: WorkOrder) -> WorkOrder {
-    if person.knows_reporter(&order) { order } else { order.for_unit() }
-}
-
 /// Lists are not in the access log, so they do not say who reported.
 #[must_use]
 pub fn listed(order: WorkOrder) -> WorkOrder {
-    WorkOrder { reporter: Reporter::default(), ..order }
+    WorkOrder { reporter: Reporter::default(), former_reporters: Vec::new(), ..order }
 }
 
 /// What a caller is told by a flow.

@@ -32,7 +32,7 @@ impl<'a> Person<'a> {
         }
     }
 
-    fn is(&self, office: Office, order: &WorkOrder) -> bool {
+    pub(crate) fn is(&self, office: Office, order: &WorkOrder) -> bool {
         let gives = |unit: &&Unit| match office == Office::Unit {
             true => order.unit.as_deref() == Some(unit.id.as_str()),
             false => unit.offices.contains(&office) && unit.takes(&order.kind),
@@ -44,15 +44,15 @@ impl<'a> Person<'a> {
         Office::ALL.iter().any(|office| self.is(*office, order))
     }
 
-    /// Taking calls does not tell the unit that is complained about who did.
-    pub(super) fn knows_reporter(&self, order: &WorkOrder) -> bool {
-        !order.concealed || !self.is(Office::Unit, order) || self.is(Office::Approver, order)
-    }
-
-    pub(super) fn may(&self, verb: Verb, order: &WorkOrder, kind: &OrderType) -> bool {
+    pub(crate) fn may(
+        &self,
+        verb: Verb,
+        order: &WorkOrder,
+        kind: &OrderType,
+        knows_reporter: bool,
+    ) -> bool {
         // Who does not see all of an order would write over the rest, or judge their own work.
-        let is_blind =
-            [Verb::Edit, Verb::Rate, Verb::Call].contains(&verb) && !self.knows_reporter(order);
+        let is_blind = [Verb::Edit, Verb::Rate, Verb::Call].contains(&verb) && !knows_reporter;
         !is_blind && offices(verb, order, kind).iter().any(|office| self.is(*office, order))
     }
 }

@@ -92,14 +92,19 @@ impl Setup {
 
     /// The one unit of whose duties an order has most.
     pub(super) fn on_duty(&self, order: &WorkOrder) -> Option<&Unit> {
-        let has =
-            |duty: &&String| order.fields.values().chain([&order.kind]).any(|of| covers(duty, of));
-        let fits = |unit: &Unit| unit.duties.iter().filter(has).count();
+        let fits = |unit: &Unit| duties_met(unit, order);
         let able = self.units.iter().filter(|unit| unit.takes(&order.kind));
         let most = able.clone().map(fits).max().filter(|most| *most > 0)?;
         let mut best = able.filter(|unit| fits(unit) == most);
         best.next().filter(|_| best.next().is_none())
     }
+}
+
+/// How many of a unit's duties an order falls under.
+pub(crate) fn duties_met(unit: &Unit, order: &WorkOrder) -> usize {
+    let has =
+        |duty: &&String| order.fields.values().chain([&order.kind]).any(|of| covers(duty, of));
+    unit.duties.iter().filter(has).count()
 }
 
 /// Whether what somebody wrote is an id or one of its names.

@@ -230,7 +230,11 @@ impl<'a> Work<'a> {
         on: Occasion,
         people: &BTreeSet<String>,
     ) -> Step {
-        self.notices(order, on, &json!({ "people": people, "unit": order.unit }))
+        let mut order = order.clone();
+        if self.tx.version()? >= 5 && order.concealed {
+            order.answer = order.answer.as_ref().map(|answer| order.masked(answer));
+        }
+        self.notices(&order, on, &json!({ "people": people, "unit": order.unit }))
     }
 
     /// The same to the caller, if there is a way to. Of parts the parent speaks.
@@ -279,10 +283,12 @@ impl<'a> Work<'a> {
             ..NewNotice::default()
         };
         let who = &order.reporter;
+        let is_confidential = order.concealed || terms.kind.confidential;
         let why = tandem_conversations::notify(
             self.tx,
             (who.phone.as_deref(), who.email.as_deref()),
             new,
+            is_confidential,
         )?;
         why.map_or(Ok(()), |why| self.step(order.number, "undelivered", &word(&notice.on), &why))
     }

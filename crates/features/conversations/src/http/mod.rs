@@ -268,6 +268,9 @@ async fn act(
 ) -> Result<HttpResponse, ErrorBody> {
     let (reach, act): (_, Box<ConversationAct>) =
         (reach(&api, &who).await?, json(&who, payload, BODY).await?);
+    if act.needs_version_5() && read(&*api.backend, Freshness::Local, Center::version).await? < 5 {
+        return Err(crate::errors::recipient_needs_upgrade());
+    }
     let taker = (act.verb == ConversationVerb::Take).then(|| who.agent.clone());
     let (agent, queue, hands) = (
         taker.or(act.agent.clone()),

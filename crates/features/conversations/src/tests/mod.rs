@@ -3,6 +3,7 @@
 mod channels;
 mod flows;
 mod inbox;
+mod privacy;
 mod shop;
 mod stress;
 

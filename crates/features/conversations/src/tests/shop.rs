@@ -39,7 +39,10 @@ agent = [
 ]
 calendar = [{ name = "day", zone = "Asia/Shanghai", hours = { mon-sun = ["08:00-21:00"] } }]
 template = [{ id = "ready", text = "Order {number} is ready.", subject = "Order {number}", registered = "T1" }]
-order_type = [{ id = "repair", counted_in = "days", checks = ["review"], review_queue = "support", notice = [{ channel = "sms", template = "ready" }] }]
+order_type = [
+  { id = "complaint", counted_in = "days", confidential = true, notice = [{ channel = "mail", template = "ready" }] },
+  { id = "repair", counted_in = "days", checks = ["review"], review_queue = "support", notice = [{ channel = "sms", template = "ready" }] },
+]
 unit = [{ id = "office", people = ["ana", "ben"], offices = ["reviewer", "dispatcher"] }]
 
 [[channel]]
@@ -115,6 +118,10 @@ pub(super) struct Shop {
 impl Shop {
     /// At ten in the morning in Shanghai, with nobody at a desk.
     pub(super) fn new() -> Self {
+        Self::at_version(5)
+    }
+
+    pub(super) fn at_version(version: u8) -> Self {
         let _folder = tempfile::tempdir().unwrap();
         let path = _folder.path().join("records.sqlite");
         let records = Records::open(&path, Box::new(Sink::new(crate::tests::catalog()))).unwrap();
@@ -130,8 +137,9 @@ impl Shop {
             Setup::of(&config, &directory),
             tandem_work_orders::setup::Setup::of(&config, &directory),
         );
-        shop.center.begin(4);
+        shop.center.begin(3);
         shop.gives(Command::NodeUp { node: NodeId(1), homes: Vec::new(), sockets_are_lost: true });
+        shop.agrees_on(version);
         shop.gives(Command::Configure(Box::new(directory)));
         shop.enters::<Conversations>(
             "",
@@ -141,6 +149,16 @@ impl Shop {
         shop.enters::<Orders>("", &OrderCommand::SetUp { setup: Box::new(of_orders), seen: 0 })
             .unwrap();
         shop
+    }
+
+    fn agrees_on(&mut self, version: u8) {
+        self.gives(Command::Reads {
+            node: NodeId(1),
+            reads: tandem_center::version::Reads::HERE,
+            witness: false,
+        });
+        self.gives(Command::Agree { version, nodes: vec![NodeId(1)] });
+        assert_eq!(tandem_store::cluster_version(&self.from), Ok(version));
     }
 
     fn gives(&mut self, command: Command) -> u64 {

@@ -73,6 +73,10 @@ impl Hotline {
     }
 
     pub(super) fn of(text: &str) -> Self {
+        Self::at_version(text, 5)
+    }
+
+    pub(super) fn at_version(text: &str, version: u8) -> Self {
         let _folder = tempfile::tempdir().unwrap();
         let path = _folder.path().join("records.sqlite");
         let records = Records::open(&path, Box::new(Sink::new(crate::tests::catalog()))).unwrap();
@@ -87,8 +91,15 @@ impl Hotline {
             records,
             _folder,
         };
+        hotline.agrees_on(version);
         hotline.publishes(text);
         hotline
+    }
+
+    fn agrees_on(&mut self, version: u8) {
+        let index = self.log.len() as u64 + 1;
+        self.log.push((index, vec![Row::encode(&tandem_center::Record::Agreed { version })]));
+        self.records.write(&self.log[index as usize - 1..], index).unwrap();
     }
 
     pub(super) fn publishes(&mut self, text: &str) {

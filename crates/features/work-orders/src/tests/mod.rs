@@ -1,6 +1,7 @@
 //! The shipped hotline under virtual time: the days of single orders, calendars, partners, files, and storms.
 
 mod calendars;
+mod confidential;
 mod days;
 mod hotline;
 mod outside;

@@ -1,0 +1,174 @@
+//! Who a conversation is about, and where its answers go.
+//!
+//! The sender is not always the customer: one address may forward the messages of many people. So nothing that is known
+//! about one conversation passes to another because of the sender's address alone.
+
+use rusqlite::Connection;
+use tandem_settings::config::channels::ChannelKind;
+use tandem_store::all;
+
+use super::conversation::{Conversation, Writer};
+use super::work::{self, Course, Step, Work, cut};
+use super::{errors, is_mail_address};
+
+/// The first word of the event that records a new recipient.
+pub(crate) const REDIRECTED: &str = "redirected";
+
+/// The ids of the customers who have any of these addresses, two at most.
+pub(crate) fn owners(from: &Connection, addresses: &[&String]) -> rusqlite::Result<Vec<String>> {
+    let text = "SELECT id FROM customer WHERE number IN
+                (SELECT customer FROM customer_contact WHERE address IN (SELECT value FROM json_each(?1))) LIMIT 2";
+    all(from, text, [tandem_store::json(&addresses)], |row| row.get(0))
+}
+
+/// A customer's name; none if the customer was deleted.
+pub(crate) fn name_of(from: &Connection, id: &str) -> rusqlite::Result<Option<String>> {
+    Ok(all(from, "SELECT name FROM customer WHERE id = ?1", [id], |row| row.get(0))?.pop())
+}
+
+/// A customer's addresses with their kinds, the preferred one first.
+pub(crate) fn contacts(from: &Connection, id: &str) -> rusqlite::Result<Vec<(String, String)>> {
+    let text = "SELECT channel, address FROM customer_contact
+                WHERE customer = (SELECT number FROM customer WHERE id = ?1) ORDER BY place";
+    all(from, text, [id], |row| row.try_into())
+}
+
+/// Whether a conversation is about the person who owns its address, as far as anybody can tell.
+pub(crate) fn is_about_sender(
+    from: &Connection,
+    it: &Conversation,
+    course: &Course,
+) -> rusqlite::Result<bool> {
+    let (own, other) = match it.kind {
+        ChannelKind::Mail | ChannelKind::Form => (&it.who.email, &it.who.phone),
+        ChannelKind::Sms => (&it.who.phone, &it.who.email),
+        // The address is one person's browser or account.
+        ChannelKind::Chat | ChannelKind::Wechat | ChannelKind::Hook => return Ok(true),
+    };
+    if let Some(id) = &it.who.customer {
+        return Ok(owners(from, &[&it.address])? == [id.as_str()]);
+    }
+    let has_other_address = other.is_some() || own.as_ref().is_some_and(|own| *own != it.address);
+    // What people type into a form or an SMS about themselves is theirs.
+    Ok(!has_other_address || it.kind != ChannelKind::Mail && !course.is_identified)
+}
+
+impl Conversation {
+    /// Who it is about, without the sender's address.
+    pub(crate) fn who_without_sender(&self) -> Writer {
+        let mut who = self.who.clone();
+        for address in [&mut who.phone, &mut who.email] {
+            address.take_if(|address| *address == self.address);
+        }
+        who
+    }
+}
+
+impl Work<'_> {
+    /// An agent says who the customer is. Answers to a forwarded mail go to that customer from now on.
+    pub(crate) fn identify(&mut self, told: Writer) -> Step {
+        let before = std::mem::take(&mut self.it.who);
+        self.tx.reindex(self.it.number)?;
+        if self.tx.version()? < 5 {
+            return self.knows(told);
+        }
+        // A name alone says who the sender is, so the sender's address stays.
+        self.course.is_identified =
+            told.customer.is_some() || told.phone.is_some() || told.email.is_some();
+        self.knows(told)?;
+        self.course.is_identified = true;
+        self.course.borrowed.clear();
+        let who = &self.it.who;
+        if (&before.customer, &before.email) == (&who.customer, &who.email) {
+            return Ok(());
+        }
+        let recipient = self.customers_mail_address()?;
+        self.set_recipient(recipient)
+    }
+
+    /// None if the sender's address is one of the customer's, or if they have no other.
+    fn customers_mail_address(&self) -> rusqlite::Result<Option<String>> {
+        let Conversation { who, address, .. } = &self.it;
+        let known = who.customer.as_ref().map(|id| contacts(self.tx.db, id)).transpose()?;
+        let known = known.into_iter().flatten().filter(|(kind, _)| kind == "email");
+        let known: Vec<String> = known.map(|(_, address)| address).collect();
+        // A customer's first telephone number may be a landline, so an SMS is never redirected by itself.
+        if !self.is_mail() || known.contains(address) {
+            return Ok(None);
+        }
+        Ok(who.email.iter().chain(&known).find(|of| *of != address && is_mail_address(of)).cloned())
+    }
+
+    /// An agent says where answers go.
+    pub(crate) fn redirect(&mut self, to: &str) -> Step {
+        let to = to.trim();
+        let checked = match self.it.kind {
+            ChannelKind::Mail | ChannelKind::Form => is_mail_address(to).then(|| to.to_lowercase()),
+            ChannelKind::Sms => self.terms.number(to),
+            ChannelKind::Chat | ChannelKind::Wechat | ChannelKind::Hook => {
+                return Err(errors::recipient_is_fixed().into());
+            }
+        };
+        self.set_recipient(Some(checked.ok_or_else(|| errors::recipient_invalid(cut(to, 80)))?))
+    }
+
+    /// None: the sender.
+    pub(crate) fn set_recipient(&mut self, to: Option<String>) -> Step {
+        let to = to.filter(|to| *to != self.it.address);
+        if to == self.it.recipient {
+            return Ok(());
+        }
+        let event = format!("{REDIRECTED} {}", to.as_ref().unwrap_or(&self.it.address));
+        self.it.recipient = to;
+        self.event(event)
+    }
+
+    /// Fills in what is missing about the customer from the other conversation of a merge.
+    pub(crate) fn borrow_customer(&mut self, other: &Work<'_>) -> Step {
+        if self.tx.version()? < 5 {
+            return self.knows(other.it.who.clone());
+        }
+        let (before, theirs) = (self.it.who.clone(), &other.it.who);
+        if let Some(id) = &theirs.customer
+            && (before.customer.as_ref().is_some_and(|own| own != id)
+                || name_of(self.tx.db, id)?.is_none())
+        {
+            return Ok(());
+        }
+        let is_theirs = !other.is_mail() && is_about_sender(self.tx.db, &other.it, &other.course)?;
+        self.knows(if is_theirs { theirs.clone() } else { other.it.who_without_sender() })?;
+        let borrowed = without(self.it.who.clone(), &before);
+        if borrowed != Writer::default() {
+            self.course.borrowed.insert(other.it.number, borrowed);
+        }
+        Ok(())
+    }
+
+    /// A merge is undone, so both conversations forget what they learned from each other.
+    pub(crate) fn undo_merge(&mut self, target: i64) -> Step {
+        let own = self.it.number;
+        self.give_back(target)?;
+        if work::read(self.tx.db, target)?.is_some_and(|of| of.1.borrowed.contains_key(&own)) {
+            let mut target = Work::load(self.tx, target)?;
+            target.give_back(own)?;
+            target.save("changed")?;
+        }
+        Ok(())
+    }
+
+    fn give_back(&mut self, lender: i64) -> Step {
+        let Some(borrowed) = self.course.borrowed.remove(&lender) else { return Ok(()) };
+        self.it.who = without(std::mem::take(&mut self.it.who), &borrowed);
+        Ok(self.tx.reindex(self.it.number)?)
+    }
+}
+
+/// Keeps the details that `other` does not have.
+fn without(who: Writer, other: &Writer) -> Writer {
+    Writer {
+        name: who.name.filter(|_| other.name.is_none()),
+        phone: who.phone.filter(|_| other.phone.is_none()),
+        email: who.email.filter(|_| other.email.is_none()),
+        customer: who.customer.filter(|_| other.customer.is_none()),
+    }
+}
