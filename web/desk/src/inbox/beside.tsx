@@ -55,6 +55,8 @@ export function Beside({ detail: { conversation: it, messages }, done, showsOrde
     setOrder(undefined);
     if (!number) return;
     setOpened(number);
+    // Its number here would tell colleagues in the unit who reported a confidential order.
+    if (setup?.types.find(({ id }) => id === order?.type)?.confidential) return;
     // The order stands without this word for colleagues, too.
     act(it.number, { verb: "whisper", text: t("orderOpened", { number }) }).then(done, () => undefined);
   }
@@ -96,7 +98,10 @@ function Identify({ it, close }: { it: Http.Conversation; close: () => void }) {
 
   function isCustomer({ id, name, contacts }: CustomerView) {
     const at = (wanted: string) => contacts.find(({ channel }) => channel === wanted)?.address;
-    is({ customer: id, name, phone: at("phone") ?? who.phone, email: at("email") ?? who.email });
+    // Neither the details of the customer before nor the address of a sender, who may only have forwarded, become theirs.
+    const kept = (address?: string | null) => (who.customer && who.customer !== id) || address === it.address ? null : address;
+    const own = (wanted: string) => contacts.find(({ channel, address }) => channel === wanted && address === it.address)?.address ?? at(wanted);
+    is({ customer: id, name, phone: own("phone") ?? kept(who.phone), email: own("email") ?? kept(who.email) });
   }
   const contacts = (["phone", "email"] as const).flatMap((channel) => (who[channel] ? [{ channel, address: who[channel] }] : []));
   return (
@@ -104,7 +109,7 @@ function Identify({ it, close }: { it: Http.Conversation; close: () => void }) {
       <Input.Search autoFocus allowClear aria-label={t("inboxFind")} placeholder={t("inboxFind")} onSearch={(text) => setSought(text.trim())} />
       {found.answer?.items.length === 0 && <Hint>{t("customersNotFound", { text: sought })}</Hint>}
       {found.answer?.items.map((one) => <Button key={one.id} onClick={() => isCustomer(one)}><span className="order-short">{one.name} <span className="soft">{one.contacts[0]?.address}</span></span></Button>)}
-      <Form send={() => is(who)}>
+      <Form send={() => is(who.name === it.who.name ? who : { ...who, customer: null })}>
         {([["name", "name"], ["phone", "number"], ["email", "email"]] as const).map(([key, label]) => (
           <label key={key} className="order-field">{t(label)}<Input type={key === "email" ? "email" : "text"} value={who[key] ?? ""} onChange={(event) => setWho({ ...who, [key]: event.target.value || null })} /></label>
         ))}

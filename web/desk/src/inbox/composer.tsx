@@ -14,6 +14,7 @@ import { Form, Pick, useUpload, Wrong } from "../orders/parts";
 import { Mark } from "../parts";
 import { isUnseen, useAct, useKeys, useNames } from "./asking";
 import { Box, Parts } from "./box";
+import { Recipient } from "./recipient";
 import { allowed, PARTS_MAX, partsOf, unfilled } from "./writing";
 
 /** The node counts somebody as typing for six seconds. */
@@ -147,6 +148,7 @@ export function Composer({ ref, it, seen, setup, mayAct, bySms, done }: Props) {
       onDragOver={(event) => event.dataTransfer.types.includes("Files") && event.preventDefault()}
       onDrop={(event) => event.dataTransfer.files.length > 0 && (event.preventDefault(), isSms || [...event.dataTransfer.files].forEach(attach))}
     >
+      {says && <Recipient conversation={it} mayChange={mayAct} changed={done} />}
       <Form send={() => send(false)}>
         <div className="row">
           <Segmented size="small" aria-label={t("inboxText")} title="Alt+W" value={verb} onChange={(verb) => put({ verb })} options={[{ value: "say", label: t("inboxReply") }, { value: "whisper", label: t("inboxWhisper") }] as const satisfies unknown[]} />

@@ -93,7 +93,7 @@ function Event({ said }: { said: Http.Said }) {
   const names = useNames();
   const [what = "", ...rest] = said.text.split(" ");
   const of = rest.join(" ");
-  const about = !of ? "" : what === "snoozed" && Number(of) ? `→ ${time(Number(of))}` : what === "moved" ? names.queue(of) : what === "merged" ? of : names.person(of);
+  const about = !of ? "" : what === "snoozed" && Number(of) ? `→ ${time(Number(of))}` : what === "moved" ? names.queue(of) : what === "merged" || what === "redirected" ? of : names.person(of);
   return <div id={`said-${said.number}`} className="inbox-event soft small">{say(EVENTS[what]) || what} {about}{said.agent && said.agent !== of && ` · ${names.person(said.agent)}`} · <When at={said.at} /></div>;
 }
 
@@ -112,10 +112,11 @@ function Message({ said, isRecent, detail: { conversation: it, messages }, mayAc
   return (
     <article id={`said-${said.number}`} className="inbox-said" data-by={by}>
       <div className="soft small">
-        {[writer, by === "whisper" && t("inboxWhispered"), said.is_automatic && t("inboxAutomatic"), said.conversation !== it.number && `${t("inboxConversation")} ${said.conversation}`].filter(Boolean).join(" · ")} · <When at={said.at} />
+        {[writer, said.to && t("inboxSentTo", { address: said.to }), by === "whisper" && t("inboxWhispered"), said.is_automatic && t("inboxAutomatic"), said.conversation !== it.number && `${t("inboxConversation")} ${said.conversation}`].filter(Boolean).join(" · ")} · <When at={said.at} />
       </div>
       <div className="inbox-bubble">
         {said.text && <p dir="auto">{said.text.split(LINK).map((piece, place) => (place % 2 ? <a key={place} href={piece} target="_blank" rel="noreferrer">{piece}</a> : <Fragment key={place}>{piece}</Fragment>))}</p>}
+        {said.is_sealed && <p className="soft">{t("inboxSealed")}</p>}
         {said.choices.length > 0 && <div className="row small">{said.choices.map(({ key, label }) => <span key={key} className="order-said">{key} {label}</span>)}</div>}
         {said.files.map(({ hash, name, media_type = "", bytes = 0 }, place) => (
           <Attached key={place} path={`${CONVERSATIONS}/${it.number}/files/${hash}`} name={name} atOnce={isRecent && bytes <= AT_ONCE_BYTES && (/^(image|audio)\//.test(media_type) || (media_type.startsWith("video/") && isVoiceNote(name)))} />

@@ -29,6 +29,7 @@ export const EVENTS: Record<string, Pair> = {
   given: ["Given to", "已分配给"], taken: ["Taken", "已接手"], back: ["Back in the queue, from", "已退回队列，原坐席"], handed: ["Handed over to", "已转交给"],
   moved: ["Moved to", "已转到"], snoozed: ["Snoozed", "已挂起"], woke: ["Woke up", "挂起结束"], closed: ["Closed", "已结束"],
   reopened: ["Opened again", "已重新打开"], merged: ["Merged", "已合并"], joined: ["Joined", "已加入"], called: ["The customer calls from the page", "客户从网页发起通话"],
+  redirected: ["Answers now go to", "回复改为发往"], unlinked: ["Customer details copied from an earlier conversation were removed", "已移除从先前会话复制的客户信息"],
   "opted-out": ["The customer wants no more messages", "客户已退订"],
 };
 
