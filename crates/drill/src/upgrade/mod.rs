@@ -1,10 +1,15 @@
 //! A rolling upgrade under load: node after node is drained, stopped and started with another
-//! build, while calls come in at an even rate and others go on throughout.
+//! build, while calls come in at an even rate, others go on throughout, and [`traffic`] plays chats,
+//! mails and work orders.
 //!
 //! Owns the order of events and the claims. Believes no node about calls: what counts is what the
 //! phones of [`load`] saw, and the records.
 
+mod cases;
+mod client;
 mod load;
+mod mail_server;
+mod traffic;
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -19,13 +24,16 @@ use tandem_http::page::Page;
 use tandem_http::{NodeView, Status};
 use tandem_records::audit::report::Report;
 use tandem_settings::config::types::Secret;
+use tandem_settings::passwords;
 use tokio::time::sleep;
 
 use self::load::{Call, Load, Played};
+use self::mail_server::MailServer;
+use self::traffic::Traffic;
 use super::addresses::{Addresses, NODES};
 use super::cast::Cast;
 use super::cluster::Cluster;
-use super::config::{ADMINISTRATOR, PASSWORD};
+use super::config::{self, ADMINISTRATOR, PASSWORD};
 use super::judge::{Claim, Figures, Judged};
 
 /// The name of the drill.
@@ -79,10 +87,13 @@ pub(super) async fn play(
     ([old, new], addresses): ([&Path; 2], Addresses),
     folder: &Path,
 ) -> anyhow::Result<Judged> {
-    let mut cluster = Cluster::begin_as(old, &Cast::default(), addresses, folder).await?;
+    let mail_server = MailServer::start(addresses.web()).await?;
+    let mut cluster = start(old, addresses, folder, &mail_server).await?;
+    let bases = (0..NODES).map(|node| cluster.base(node)).collect();
+    let traffic = Traffic::start(bases, mail_server).await?;
     let nodes = (0..NODES).map(|node| cluster.sip(node)).collect();
     let load = Load::start(addresses.callers(), nodes, LONG * NODES)?;
-    sleep(BASELINE).await;
+    settle(&traffic).await?;
     // Not at once: an older build is ready a moment before it has risen to its own version.
     let before = agreed(&cluster, 0).await?;
     let leader = cluster.leader().await?;
@@ -90,7 +101,7 @@ pub(super) async fn play(
     // Until the last node has the new build, one that has worked with it can go back.
     for build in [new, old] {
         upgrade(&mut cluster, (leader + 1) % NODES, build).await?;
-        sleep(BASELINE).await;
+        settle(&traffic).await?;
     }
     // The leader last, so that the leadership moves once.
     for step in 1..=NODES {
@@ -98,19 +109,54 @@ pub(super) async fn play(
         let begun = Instant::now();
         upgrade(&mut cluster, node, new).await?;
         took.push((node, begun.elapsed()));
+        settle(&traffic).await?;
     }
     let after = agree(&cluster, before).await?;
     let nodes: Page<NodeView> = operator(&cluster, 0).await?.get("/api/v1/nodes").await?;
     let newest = nodes.items.iter().map(|node| node.reads[1]).max().unwrap_or_default();
-    sleep(BASELINE).await;
+    settle(&traffic).await?;
     let played = tokio::task::spawn_blocking(move || load.stop()).await??;
+    let of_traffic = traffic.stop().await?;
     let audits = audits(&cluster).await?;
     let mut records = Vec::new();
     for node in 0..NODES {
         records.push(records_of(&cluster, node, played.calls.len()).await?);
     }
     let pages = pages(folder)?;
-    Ok(judge(round, &Evidence { played, before, after, newest, took, audits, records, pages }))
+    let evidence = Evidence { played, before, after, newest, took, audits, records, pages };
+    let mut judged = judge(round, &evidence);
+    judged.claims.extend(of_traffic);
+    Ok(judged)
+}
+
+/// Starts the usual cluster of drills, with the channels, people and order type that the traffic needs.
+async fn start(
+    program: &Path,
+    addresses: Addresses,
+    folder: &Path,
+    mail_server: &MailServer,
+) -> anyhow::Result<Cluster> {
+    // No call of this drill goes to the flow that asks the web service.
+    let web = (addresses.web(), 9).into();
+    let files = config::write(folder, (addresses, NODES), &Cast::default(), web)?;
+    let hash = passwords::hash(&Secret::new(PASSWORD));
+    let agents = cases::AGENTS.map(|id| {
+        format!("[[agent]]\nid = '{id}'\npassword_hash = '{hash}'\nqueues = ['written']\n")
+    });
+    let more = [&agents.concat(), cases::CONFIGURATION, &mail_server.settings].concat();
+    for file in &files {
+        fs::write(file, fs::read_to_string(file)? + &more)?;
+    }
+    let mut cluster = Cluster::start_in(program, (None, Vec::new()), &files, addresses, false)?;
+    for node in 0..NODES {
+        cluster.wait_ready(node).await?;
+    }
+    Ok(cluster)
+}
+
+/// Lets calls and every kind of traffic meet the builds that run now.
+async fn settle(traffic: &Traffic) -> anyhow::Result<()> {
+    tokio::join!(sleep(BASELINE), traffic.full_round()).1
 }
 
 /// What the nodes' logs in this folder say at the level of a page.

@@ -3,9 +3,10 @@
 
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
-use std::collections::BTreeSet;
+mod world;
 
-use crate::world::{Streams, World};
+use std::collections::BTreeSet;
+use world::{Streams, World};
 
 const SEEDS: u64 = 20;
 

@@ -1,0 +1,139 @@
+//! An HTTP client that goes on at the next node when one is away, as desks and chat pages do.
+//!
+//! Every request that changes something carries an id, so repeating it is safe.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, bail, ensure};
+use reqwest::{Method, StatusCode};
+use serde_json::{Value, json};
+use tokio::time::sleep;
+
+use crate::config::PASSWORD;
+
+/// How long one node may take to answer.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
+
+/// How long a request is repeated, and how long anything is waited for. A mail that a stopped node was sending waits for
+/// its lease.
+const TIMEOUT: Duration = Duration::from_secs(90);
+
+const RETRY_PAUSE: Duration = Duration::from_millis(100);
+
+/// One person or visitor.
+#[derive(Clone, Debug)]
+pub(super) struct Client {
+    http: reqwest::Client,
+    /// The base address of each node.
+    nodes: Vec<String>,
+    /// The node that is asked first.
+    first: usize,
+    authorization: String,
+}
+
+impl Client {
+    pub(super) fn new(nodes: Vec<String>) -> anyhow::Result<Self> {
+        let http = reqwest::Client::builder().timeout(REQUEST_TIMEOUT).no_proxy();
+        let http = http.tls_certs_only([]).build()?;
+        Ok(Self { http, nodes, first: 0, authorization: String::new() })
+    }
+
+    pub(super) async fn logged_in(&self, user: &str) -> anyhow::Result<Self> {
+        let answer = self.post("login", &json!({ "user": user, "password": PASSWORD })).await?;
+        let token = answer["token"].as_str().context("the login gave no token")?;
+        Ok(Self { authorization: format!("Bearer {token}"), ..self.clone() })
+    }
+
+    pub(super) fn visitor(&self, number: usize) -> Self {
+        Self { authorization: format!("Visitor {number:032}"), ..self.clone() }
+    }
+
+    /// The same person, who asks this node first.
+    pub(super) fn at(&self, node: usize) -> Self {
+        Self { first: node % self.nodes.len(), ..self.clone() }
+    }
+
+    /// The same person, who asks no other node.
+    pub(super) fn only_at(&self, node: usize) -> Self {
+        Self { nodes: vec![self.nodes[node].clone()], first: 0, ..self.clone() }
+    }
+
+    pub(super) async fn get(&self, path: &str) -> anyhow::Result<Value> {
+        Ok(serde_json::from_slice(&self.download(path).await?)?)
+    }
+
+    pub(super) async fn download(&self, path: &str) -> anyhow::Result<Vec<u8>> {
+        accepted(path, self.send(Method::GET, path, Vec::new()).await?)
+    }
+
+    pub(super) async fn post(&self, path: &str, body: &Value) -> anyhow::Result<Value> {
+        self.upload(path, body.to_string().into_bytes()).await
+    }
+
+    pub(super) async fn upload(&self, path: &str, body: Vec<u8>) -> anyhow::Result<Value> {
+        Ok(serde_json::from_slice(&accepted(path, self.send(Method::POST, path, body).await?)?)?)
+    }
+
+    /// Gives a command, which has to be accepted.
+    pub(super) async fn command(&self, path: &str, body: &Value) -> anyhow::Result<Value> {
+        self.post(&with_id(path), body).await.with_context(|| body["verb"].to_string())
+    }
+
+    /// Gives a command, and says whether it was accepted.
+    pub(super) async fn try_command(&self, path: &str, body: &Value) -> anyhow::Result<bool> {
+        let body = body.to_string().into_bytes();
+        Ok(self.send(Method::POST, &with_id(path), body).await?.0.is_success())
+    }
+
+    async fn send(
+        &self,
+        method: Method,
+        path: &str,
+        body: Vec<u8>,
+    ) -> anyhow::Result<(StatusCode, Vec<u8>)> {
+        let (deadline, mut node) = (Instant::now() + TIMEOUT, self.first);
+        loop {
+            let url = format!("{}/api/v1/{path}", self.nodes[node % self.nodes.len()]);
+            let request = self.http.request(method.clone(), url).body(body.clone());
+            let request = request.header("Authorization", &self.authorization);
+            let answer = async {
+                let response = request.header("Content-Type", "application/json").send().await?;
+                Ok::<_, reqwest::Error>((response.status(), response.bytes().await?.to_vec()))
+            };
+            let why = match answer.await {
+                // A node that has just started may not have the row yet.
+                Ok((StatusCode::NOT_FOUND, _)) if method == Method::GET => "not found".to_owned(),
+                Ok((status, body)) if status.as_u16() <= 500 => return Ok((status, body)),
+                Ok((_, body)) => String::from_utf8_lossy(&body).into_owned(),
+                Err(error) => error.to_string(),
+            };
+            ensure!(Instant::now() < deadline, "{method} {path}: {why}");
+            node += 1;
+            sleep(RETRY_PAUSE).await;
+        }
+    }
+}
+
+fn with_id(path: &str) -> String {
+    format!("{path}?command={:032x}", rand::random::<u128>())
+}
+
+fn accepted(path: &str, (status, body): (StatusCode, Vec<u8>)) -> anyhow::Result<Vec<u8>> {
+    ensure!(status.is_success(), "{path}: {status} {}", String::from_utf8_lossy(&body));
+    Ok(body)
+}
+
+/// Asks until there is an answer.
+pub(super) async fn until<T, F: Future<Output = anyhow::Result<Option<T>>>>(
+    what: &str,
+    ask: impl Fn() -> F,
+) -> anyhow::Result<T> {
+    let deadline = Instant::now() + TIMEOUT;
+    while Instant::now() < deadline {
+        if let Some(found) = ask().await? {
+            return Ok(found);
+        }
+        sleep(RETRY_PAUSE).await;
+    }
+    bail!("waited in vain for {what}")
+}

@@ -1,0 +1,186 @@
+//! Plays chats, mails and work orders one after the other throughout an upgrade, and judges them.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context as _;
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tokio::time::sleep;
+
+use super::cases::{AGENTS, Kind, Observed, People, RULES_CHANGED_IN};
+use super::client::{Client, until};
+use super::mail_server::MailServer;
+use crate::addresses::NODES;
+use crate::config::SUPERVISOR;
+use crate::judge::Claim;
+
+/// Between two cases of a kind. It keeps the visitors within what a node accepts from one network.
+const PAUSE: Duration = Duration::from_millis(300);
+
+/// A case that has ended.
+#[derive(Debug)]
+struct Case {
+    kind: Kind,
+    number: usize,
+    /// The cluster's version before and after it.
+    versions: [u64; 2],
+    observed: Observed,
+}
+
+#[derive(Debug, Default)]
+struct Progress {
+    cases: Vec<Case>,
+    /// The first failure of a kind ends its cases.
+    failures: Vec<(Kind, String)>,
+    is_stopping: bool,
+}
+
+impl Progress {
+    fn count(&self, kind: Kind) -> usize {
+        self.cases.iter().filter(|case| case.kind == kind).count()
+    }
+}
+
+/// The running traffic.
+#[derive(Debug)]
+pub(super) struct Traffic {
+    people: People,
+    progress: watch::Sender<Progress>,
+    players: JoinSet<()>,
+}
+
+impl Traffic {
+    pub(super) async fn start(nodes: Vec<String>, server: MailServer) -> anyhow::Result<Self> {
+        let client = Client::new(nodes)?;
+        let people = People {
+            agent: client.logged_in(AGENTS[0]).await?,
+            member: client.logged_in(AGENTS[1]).await?,
+            supervisor: client.logged_in(SUPERVISOR).await?,
+        };
+        for (path, first) in [("conversations/setup", "/channels/0"), ("orders/setup", "/types/0")]
+        {
+            let ask = || async { Ok(people.agent.get(path).await?.pointer(first).map(drop)) };
+            until("the configuration", ask).await?;
+        }
+        let (progress, server) = (watch::Sender::<Progress>::default(), Arc::new(server));
+        let mut players = JoinSet::new();
+        for kind in Kind::ALL {
+            players.spawn(play(kind, people.clone(), Arc::clone(&server), progress.clone()));
+        }
+        Ok(Self { people, progress, players })
+    }
+
+    /// Waits until a case of each kind has begun and ended, so that all rules meet the builds that run now.
+    pub(super) async fn full_round(&self) -> anyhow::Result<()> {
+        let before = Kind::ALL.map(|kind| (kind, self.progress.borrow().count(kind)));
+        let is_done = |now: &Progress| {
+            before.iter().all(|(kind, count)| {
+                now.count(*kind) >= count + 2 || now.failures.iter().any(|of| of.0 == *kind)
+            })
+        };
+        self.progress.subscribe().wait_for(is_done).await?;
+        Ok(())
+    }
+
+    /// Lets the running cases end, and downloads every attachment from every node.
+    pub(super) async fn stop(mut self) -> anyhow::Result<Vec<Claim>> {
+        self.progress.send_modify(|progress| progress.is_stopping = true);
+        while let Some(ended) = self.players.join_next().await {
+            ended?;
+        }
+        let progress = self.progress.send_replace(Progress::default());
+        let files: Vec<_> = progress.cases.iter().flat_map(|case| &case.observed.files).collect();
+        let mut wrong = Vec::new();
+        'nodes: for node in 0..NODES {
+            let client = self.people.supervisor.only_at(node);
+            for (path, content) in &files {
+                match client.download(path).await {
+                    Ok(bytes) if bytes == content.as_bytes() => (),
+                    Ok(_) => wrong.push(format!("node {}: {path} has other bytes", node + 1)),
+                    Err(error) => {
+                        // Each failure takes the whole timeout.
+                        wrong.push(format!("node {}: {error:#}", node + 1));
+                        break 'nodes;
+                    }
+                }
+            }
+        }
+        let attachments = Claim::against("every node serves every attachment", wrong)
+            .with_figures(format!("{} attachments", files.len()));
+        Ok(vec![completion_claim(&progress), rules_claim(&progress.cases), attachments])
+    }
+}
+
+async fn play(kind: Kind, people: People, server: Arc<MailServer>, to: watch::Sender<Progress>) {
+    for number in 0.. {
+        let case = async {
+            let before = version(&people).await?;
+            let observed = kind.play(number, &people, &server).await?;
+            anyhow::Ok(Case { kind, number, versions: [before, version(&people).await?], observed })
+        };
+        match case.await {
+            Ok(case) => to.send_modify(|progress| progress.cases.push(case)),
+            Err(error) => {
+                let why = format!("{kind:?} {number}: {error:#}");
+                return to.send_modify(|progress| progress.failures.push((kind, why)));
+            }
+        }
+        if to.borrow().is_stopping {
+            return;
+        }
+        sleep(PAUSE).await;
+    }
+}
+
+async fn version(people: &People) -> anyhow::Result<u64> {
+    let status = people.supervisor.get("status?linear=true").await?;
+    status["agreed"].as_u64().context("the status has no version")
+}
+
+fn completion_claim(progress: &Progress) -> Claim {
+    let [chats, mails, orders] = Kind::ALL.map(|kind| progress.count(kind));
+    let failures = progress.failures.iter().map(|(_, why)| why.clone()).collect();
+    Claim::against("every chat, mail and work order is handled to its end", failures).with_figures(
+        format!("{chats} chat visitors, {mails} pairs of mails, {orders} work orders"),
+    )
+}
+
+fn rules_claim(cases: &[Case]) -> Claim {
+    let (mut wrong, mut counts) = (Vec::new(), [0; 2]);
+    for Case { kind, number, versions, observed } in cases {
+        let [is_new, ends_new] = versions.map(|version| version >= RULES_CHANGED_IN);
+        // A case during which the version rose may meet either branch.
+        for (rule, was_new) in observed.rules.iter().filter(|_| is_new == ends_new) {
+            counts[usize::from(is_new)] += 1;
+            if *was_new != is_new {
+                let version = versions[0];
+                wrong.push(format!(
+                    "{kind:?} {number} at version {version}: \"{rule}\" is {was_new}"
+                ));
+            }
+        }
+    }
+    let [old, new] = counts;
+    Claim::against("changed rules follow the cluster's version, not a node's build", wrong)
+        .with_figures(format!(
+            "{old} observations below version {RULES_CHANGED_IN}, {new} from it on"
+        ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::judge::Verdict;
+
+    #[test]
+    fn a_rule_that_changes_too_early_or_too_late_fails_the_drill() {
+        let passes = |versions, was_new| {
+            let observed = Observed { rules: vec![("rule", was_new)], files: Vec::new() };
+            let case = Case { kind: Kind::Mail, number: 0, versions, observed };
+            rules_claim(&[case]).verdict == Verdict::Passed
+        };
+        assert_eq!([[4, 4], [4, 5], [5, 5]].map(|of| passes(of, false)), [true, true, false]);
+        assert_eq!([[4, 4], [4, 5], [5, 5]].map(|of| passes(of, true)), [false, true, true]);
+    }
+}
