@@ -95,10 +95,11 @@ lint-rust:
 	cargo clippy --workspace --all-targets --locked -- -D warnings
 
 # Downloads and tests mostly wait, so the compiler works beside them.
+# The inner `make` is not $(MAKE), because `make -n` would then run the whole line.
 test:
 	$(call install,$(RUN_PACKAGES))
 	cargo fmt --all -- --check
-	tests/lanes --build & trap wait EXIT; $(MAKE) --no-print-directory test-tools; wait $$!
+	tests/lanes --build & trap wait EXIT; make --no-print-directory test-tools; wait $$!
 	$(NPM) --prefix web/desk test
 	TANDEM=$$(realpath $${CARGO_TARGET_DIR:-target}/debug/tandem) $(NPM) --prefix web/client test
 	MEANWHILE='make lint-rust && cargo test --workspace --locked --doc' $(WITH_NODE) tests/lanes
