@@ -143,7 +143,7 @@ groups:
           runbook_url: "docs/operate/runbook.md#node-lagging"
 
   - name: tandem-alarms
-    # What a node alarms stands long enough already. node-missed and no-leader have rules above, for all nodes.
+    # What a node alarms stands long enough already. node-missed, no-leader and the queues' alarms have rules of their own, for all nodes.
     rules:
       - alert: TandemAlarmNow
         expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"lease-lost|address-missing|clock-jumped|disk-low|disk-failing|records-damaged|overload|calls-full|trunk-unreached|trunk-unregistered"}[2m])) > 0

@@ -16,8 +16,8 @@ use tandem_audio::speech::PromptStore;
 use tandem_center::flow::IvrResult;
 use tandem_center::flow::{HttpRequest, Prompt};
 use tandem_center::{
-    AgentId, CallId, Center, Command, Directory, HomeId, Millis, NodeId, Party, Queue, QueueId,
-    Rejected, Reply, Role,
+    AgentId, CallId, Center, Command, Directory, HomeId, Millis, NodeId, Party, Rejected, Reply,
+    Role,
 };
 use tandem_history::Copier;
 use tandem_protocol::instructions::WhatNext;
@@ -415,15 +415,6 @@ impl Node {
         let Some(asked) = asked else { return };
         let within = Duration::from_millis(asked.until.saturating_sub(unix_ms()));
         self.in_force().services.tell(&asked, within);
-    }
-
-    /// How long the first caller of a queue has been waiting; none if nobody waits.
-    pub fn longest_wait(&self, queue: &QueueId) -> Option<Duration> {
-        let since = self.replica.read_local(|machine| {
-            let center = machine.center();
-            center.queue(queue).and_then(Queue::first_since)
-        })?;
-        Some(Duration::from_millis(unix_ms().saturating_sub(since.0)))
     }
 
     /// The leader proposes what follows from its files, or from what was published, if another

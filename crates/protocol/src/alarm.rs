@@ -66,6 +66,10 @@ pub enum Kind {
     PartnerUnreached,
     /// A written channel cannot receive or cannot send.
     ChannelFailing,
+    /// Callers wait in a queue that no agent serves.
+    QueueUnserved,
+    /// Callers of a queue wait long, or many hang up.
+    CallersWait,
 }
 
 /// What holds for all alarms of a kind.
@@ -85,7 +89,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 24] = [
+    pub const ALL: [Self; 26] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodeLagging,
@@ -110,6 +114,8 @@ impl Kind {
         Self::OrdersMisdated,
         Self::PartnerUnreached,
         Self::ChannelFailing,
+        Self::QueueUnserved,
+        Self::CallersWait,
     ];
 
     /// See [`Facts`].
@@ -279,6 +285,20 @@ impl Kind {
                 "Callers notice nothing, and nothing is lost: the nodes keep the records. Look at the \
                  database in [history]; the copy then goes on by itself.",
             ),
+            Self::QueueUnserved => (
+                "nobody-serves-a-queue",
+                page,
+                true,
+                120_000,
+                "Call agents to the queue. Agents whose phone did not answer are set to not ready, so look for a fault in the phones' network too.",
+            ),
+            Self::CallersWait => (
+                "callers-wait",
+                ticket,
+                true,
+                0,
+                "Call more agents to the queue, or let it overflow earlier.",
+            ),
             Self::HolidaysUnknown => (
                 "holidays-unknown",
                 ticket,
@@ -349,7 +369,7 @@ mod tests {
         let rules = std::fs::read_to_string(format!("{root}/grafana/alerts.yml")).unwrap();
         let lists: Vec<&str> = rules.split("tandem_alarm{name=~\"").skip(1).collect();
         // They are the cluster's, and have a rule for all nodes together.
-        let of_all = ["node-missed", "no-leader"];
+        let of_all = ["node-missed", "no-leader", "nobody-serves-a-queue", "callers-wait"];
         let named = |severity| {
             let of = Kind::ALL.map(Kind::facts).into_iter().filter(|of| of.severity == severity);
             let names = of.map(|facts| facts.name).filter(|name| !of_all.contains(name));

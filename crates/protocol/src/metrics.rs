@@ -134,6 +134,8 @@ metrics! {
         "Agents of the queue who are signed in and not on a break: ready, in a call or in wrap-up", ["queue"];
     queue_expected_wait_seconds: GaugeVec, "tandem_queue_expected_wait_seconds",
         "Expected wait of a caller who enters the queue now", ["queue"];
+    queue_abandon_ratio: GaugeVec, "tandem_queue_abandon_ratio",
+        "Share of the callers of the last 15 minutes who hung up while they waited", ["queue"];
     queue_messages_waiting: IntGaugeVec, "tandem_queue_messages_waiting",
         "Unhandled voicemail messages of the queue", ["queue"];
     tasks_waiting: IntGaugeVec, "tandem_tasks_waiting",

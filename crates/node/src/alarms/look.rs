@@ -63,7 +63,7 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
     }
     let mut found = of_the_cluster(node);
     found.extend(part_in_the_cluster(node).into_iter().chain(of_rows(node)));
-    found.extend(of_features(node).chain(of_clocks(node)));
+    found.extend(of_features(node).chain(of_clocks(node)).chain(node.alarms.of_queues()));
     let own = |kind, detail: String| Condition { kind, about: None, detail, mark: None };
     if node.has_no_room() {
         let free = node.metrics.disk_free_bytes.get() >> 20;

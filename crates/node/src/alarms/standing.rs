@@ -2,22 +2,28 @@
 //!
 //! Only keeps and tells: what is raised or cleared is the board's business.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use tandem_center::QueueId;
 use tandem_protocol::alarm::Alarm;
 use tokio::sync::watch as changes;
+
+use super::Condition;
 
 /// What stands at this node, for everybody who asks.
 #[derive(Debug)]
 pub struct Alarms {
     standing: Mutex<Arc<Vec<Alarm>>>,
     changed: changes::Sender<u64>,
+    /// What the queues' actors have found.
+    of_queues: Mutex<BTreeMap<QueueId, Vec<Condition>>>,
 }
 
 impl Default for Alarms {
     fn default() -> Self {
         let (changed, _) = changes::channel(0);
-        Self { standing: Mutex::default(), changed }
+        Self { standing: Mutex::default(), changed, of_queues: Mutex::default() }
     }
 }
 
@@ -30,6 +36,28 @@ impl Alarms {
     /// Tells when there are others.
     pub fn follow(&self) -> changes::Receiver<u64> {
         self.changed.subscribe()
+    }
+
+    /// These conditions hold for a queue from now on.
+    pub(crate) fn set_of_queue(&self, queue: &QueueId, conditions: Vec<Condition>) {
+        let mut all = self.of_queues.lock().unwrap_or_else(PoisonError::into_inner);
+        if conditions.is_empty() {
+            all.remove(queue)
+        } else {
+            all.insert(queue.clone(), conditions)
+        };
+    }
+
+    /// One condition of each kind, which names all its queues.
+    pub(super) fn of_queues(&self) -> impl Iterator<Item = Condition> {
+        let mut kinds = BTreeMap::new();
+        for found in
+            self.of_queues.lock().unwrap_or_else(PoisonError::into_inner).values().flatten()
+        {
+            let add = |known: &mut Condition| known.detail += &format!("; {}", found.detail);
+            kinds.entry(found.kind).and_modify(add).or_insert_with(|| found.clone());
+        }
+        kinds.into_values()
     }
 
     /// From now on these stand.
