@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use tandem::start::start;
 use tandem_audio::media_engine::PortKey;
+use tandem_center::flow::{FeatureRequest, IvrResult, Operation};
 use tandem_center::{AgentId, QueueId};
 use tandem_node::actors::supervisor::Serves;
 use tandem_settings::config::Config;
@@ -17,7 +18,7 @@ const PATIENCE: Duration = Duration::from_secs(20);
 #[test]
 fn a_call_outlives_the_death_of_any_actor() {
     let runtime = tokio::runtime::Runtime::new().unwrap();
-    let running = runtime.block_on(start(config())).unwrap();
+    let running = runtime.block_on(start(config("127.0.0.8"))).unwrap();
     let node = &running.node;
     wait_until("the directory holds", PATIENCE, || {
         node.replica.read_local(|machine| !machine.center().directory().numbers.is_empty())
@@ -37,7 +38,11 @@ fn a_call_outlives_the_death_of_any_actor() {
         Serves::Replica,
         Serves::Queue(QueueId::parse("queue").unwrap()),
         Serves::Agent(AgentId::parse("agent001").unwrap()),
+        Serves::Worker("deadlines"),
+        Serves::Worker("outbox"),
+        Serves::Worker("channels"),
         Serves::Call(call),
+        Serves::Worker("deadlines"),
     ];
     for (deaths, actor) in actors.iter().enumerate() {
         let before = restarts(node, actor.kind());
@@ -64,6 +69,23 @@ fn a_call_outlives_the_death_of_any_actor() {
     });
 }
 
+#[test]
+fn a_step_tells_an_unknown_caller_from_a_cluster_that_cannot_answer() {
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    let running = runtime.block_on(start(config("127.0.0.9"))).unwrap();
+    let node = &running.node;
+    wait_until("the node writes the newest version", PATIENCE, || node.version() >= 5);
+    let run = |operation| {
+        let arguments = [("caller".to_owned(), "0101".to_owned())].into();
+        let request = FeatureRequest { operation, arguments, fields: None, save: [].into() };
+        runtime.block_on(node.run_step(request, None, "step".to_owned()))
+    };
+    let refused = IvrResult::Http { ok: false, fields: [].into() };
+    assert_eq!([Operation::Customer, Operation::Notify].map(run), [refused.clone(), refused]);
+    node.replica.shutdown();
+    assert!(matches!(run(Operation::Notify), IvrResult::Failed { .. }));
+}
+
 /// The call that two legs talk in.
 fn bridged(node: &tandem_node::node::Node) -> Option<tandem_center::CallId> {
     node.replica.read_local(|machine| {
@@ -79,7 +101,7 @@ fn restarts(node: &tandem_node::node::Node, kind: &str) -> u64 {
 }
 
 /// The configuration of the load tests on an address of this test.
-fn config() -> Config {
+fn config(address: &str) -> Config {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let shipped = fs::read_to_string(root.join("config/bench.toml")).unwrap();
     let flows = format!("{:?}", root.join("config/flows/bench"));
@@ -89,5 +111,5 @@ fn config() -> Config {
         .replace("\"flows/bench\"", &flows)
         + "\n[sip]\nudp = [\"127.0.0.8:5060\"]\ntcp = [\"127.0.0.8:5060\"]\n\
            [media]\naddress = \"127.0.0.8\"\n";
-    Config::parse(&text, &root.join("config/bench.toml")).unwrap()
+    Config::parse(&text.replace("127.0.0.8", address), &root.join("config/bench.toml")).unwrap()
 }

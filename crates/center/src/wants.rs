@@ -330,6 +330,7 @@ impl InFlow {
             Action::Play { .. }
             | Action::Collect { .. }
             | Action::Http(_)
+            | Action::Feature(_)
             | Action::Record { .. }
             | Action::Await(_) => Hears::Prompts { seq: self.act.seq },
         }

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_center::flow::VERSION_4_URL;
 use tandem_center::flow::{
     self, Action, CALLED_NUMBER, CALLER_NUMBER, Context, Flow, IvrResult, Next, Position, Prompt,
     Variables,
@@ -56,8 +57,10 @@ pub(super) enum Deed {
     Waited,
     /// The web service answered with these variables.
     Answered { fields: BTreeMap<String, String> },
-    /// The web service or the program failed.
+    /// The web service or the program failed, or the customer or order was not found.
     Failed,
+    /// The customers, orders or channels could not be asked.
+    Unavailable,
 }
 
 /// The course of the flow so far.
@@ -186,6 +189,7 @@ fn place(position: &Position, action: Action) -> TrialPlace {
         Action::Play { prompts, .. } => (Waits::Prompts, prompts, None),
         Action::Collect { prompts, .. } => (Waits::Keys, prompts, None),
         Action::Http(request) => (Waits::Web, Vec::new(), Some(request.url)),
+        Action::Feature(_) => (Waits::Web, Vec::new(), Some(VERSION_4_URL.to_owned())),
         Action::Record { .. } => (Waits::Message, Vec::new(), None),
         Action::Music { .. } => (Waits::Prompts, vec![Prompt::File("♪".to_owned())], None),
         Action::Await(_) => (Waits::Service, Vec::new(), None),
@@ -209,7 +213,7 @@ fn result(deed: Deed, waits: Option<Waits>) -> IvrResult {
         Deed::Failed if waits == Some(Waits::Web) => {
             IvrResult::Http { ok: false, fields: BTreeMap::new() }
         }
-        Deed::Failed => IvrResult::Failed { reason: "tried".to_owned() },
+        Deed::Failed | Deed::Unavailable => IvrResult::Failed { reason: "tried".to_owned() },
     }
 }
 

@@ -12,6 +12,9 @@ use tandem_store::Rules;
 
 use crate::node::Node;
 
+/// How long [`Node::ask_promptly`] waits for the rows to catch up.
+const PROMPT_WAIT: Duration = Duration::from_millis(50);
+
 impl Node {
     /// Whether this node runs the jobs: the first that takes calls and does not lead, or else the leader.
     pub fn is_job_leader(&self) -> bool {
@@ -30,6 +33,16 @@ impl Node {
     ) -> Result<T, Unavailable> {
         let applied = self.replica.read_local(|machine| machine.center().index());
         self.replica.recorded(applied).await.map_err(|_| Unavailable::Stopping)?;
+        self.records.ask(question).await
+    }
+
+    /// Runs a query for somebody who waits on the phone. Rows that are a moment old serve them better than a long wait.
+    pub async fn ask_promptly<T: Send + 'static>(
+        &self,
+        question: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
+    ) -> Result<T, Unavailable> {
+        let applied = self.replica.read_local(|machine| machine.center().index());
+        let _behind = tokio::time::timeout(PROMPT_WAIT, self.replica.recorded(applied)).await;
         self.records.ask(question).await
     }
 

@@ -37,7 +37,7 @@ test("the steps have the keys that their description has", () => {
 
 test("the steps that ask the records lead on, too", () => {
   for (const kind of ["customer", "order"]) {
-    expect(links({ do: kind, next: "menu" })).toEqual([{ handle: "next", to: "menu" }, { handle: "on_failure", to: "" }]);
+    expect(links({ do: kind, next: "menu" })).toEqual([{ handle: "next", to: "menu" }, { handle: "on_failure", to: "" }, { handle: "on_unavailable", to: "" }]);
   }
 });
 

@@ -148,6 +148,16 @@ impl Center {
             self.note(turn, id, What::ActionFailed { reason: reason.clone().into() });
             return self.go_on(turn, id, (key, position), IvrResult::Failed { reason });
         }
+        let action = match action {
+            Action::Feature(request) if self.version() < 5 => Action::Http(request.for_version_4()),
+            Action::Feature(_)
+            | Action::Http(_)
+            | Action::Play { .. }
+            | Action::Collect { .. }
+            | Action::Record { .. }
+            | Action::Music { .. }
+            | Action::Await(_) => action,
+        };
         self.begin_act(turn, id, (key, position), action);
     }
 

@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use super::{Arrived, Command, Order, Seen, WantedState, entries_3};
 use crate::directory::Role;
-use crate::flow::{Flow, IvrResult};
+use crate::flow::IvrResult;
 use crate::publication::Publication;
 use crate::recordings::Use;
 use crate::service::Instruct;
@@ -40,16 +40,11 @@ pub(super) fn read(bytes: &[u8]) -> Result<Command, String> {
 }
 
 /// Whether the directory that it brings, if any, has only roles and steps of flows that version 3 knows.
-#[expect(clippy::wildcard_enum_match_arm, reason = "the others bring none")]
 fn is_understood(command: &Command) -> bool {
-    let directory = match command {
-        Command::Configure(directory) | Command::Reconfigure { directory, .. } => directory,
-        Command::Publish(publication) => &publication.directory,
-        _ => return true,
-    };
-    let mut flows = directory.flows.iter().filter_map(|(name, text)| Flow::parse(name, text).ok());
-    directory.agents.values().all(|person| person.role != Role::Handler)
-        && !flows.any(|flow| flow.asks_records())
+    super::version_4::directory(command).is_none_or(|directory| {
+        directory.agents.values().all(|person| person.role != Role::Handler)
+            && !super::version_4::flows(directory).any(|flow| flow.feature_steps().next().is_some())
+    })
 }
 
 fn numbered(number: u8, fields: impl Serialize) -> Option<Vec<u8>> {

@@ -4,12 +4,32 @@
 //! fields, and new variants go at the end.
 
 use super::{Command, Seen};
+use crate::Directory;
+use crate::flow::Flow;
 
 /// Whether a node of version 4 can read this command.
 pub(super) fn has(command: &Command) -> bool {
+    let is_new = |flow: Flow| flow.feature_steps().any(|step| step.on_unavailable.is_some());
+    if directory(command).is_some_and(|directory| flows(directory).any(is_new)) {
+        return false;
+    }
     if matches!(command, Command::Entry(entry) if &*entry.subject == "channel-status") {
         return false;
     }
     !matches!(command.seen(), Some(Seen::HandedOver | Seen::InviteFailed { .. }))
         && !matches!(command, Command::SetClock | Command::TrunkReport { .. })
+}
+
+/// The directory that a command brings.
+#[expect(clippy::wildcard_enum_match_arm, reason = "the others bring none")]
+pub(super) fn directory(command: &Command) -> Option<&Directory> {
+    match command {
+        Command::Configure(directory) | Command::Reconfigure { directory, .. } => Some(directory),
+        Command::Publish(publication) => Some(&publication.directory),
+        _ => None,
+    }
+}
+
+pub(super) fn flows(directory: &Directory) -> impl Iterator<Item = Flow> {
+    directory.flows.iter().filter_map(|(name, text)| Flow::parse(name, text).ok())
 }

@@ -129,6 +129,8 @@ pub enum Action {
     /// Wait for what a program outside says next, with what it said last and how that ended. Before
     /// it has said anything, tell it of the call. Ended by the program, or by its patience.
     Await(Option<Box<Ended>>),
+    /// Ask a feature. Answered by [`IvrResult::Http`], or by [`IvrResult::Failed`] if it is unavailable. Since version 5.
+    Feature(super::FeatureRequest),
 }
 
 /// One thing to hear.

@@ -7,8 +7,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    Action, Again, Collect, DIGITS_MAX, Digits, Flow, HangUpCause, IvrResult, Listen, Menu,
-    MessageStep, Next, Position, Rate, Rated, SCORE_MAX, Step, StepName, Template, Variables, When,
+    Action, Again, Collect, DIGITS_MAX, Digits, FeatureStep, Flow, HangUpCause, IvrResult, Listen,
+    Menu, MessageStep, Next, Position, Rate, Rated, SCORE_MAX, Step, StepName, Template, Variables,
+    When,
     render::{dialable, passes, request, said},
 };
 
@@ -81,16 +82,12 @@ pub fn resume(
             walk.goes(&position.step, went)
         }
         Some(Step::Http(http)) => {
-            let IvrResult::Http { ok: true, mut fields } = result else {
+            let IvrResult::Http { ok: true, fields } = result else {
                 return walk.run(http.on_error.clone());
             };
-            // A field that this answer lacks is empty: what an earlier answer left must not
-            // pass for this one's.
-            for name in http.save.keys() {
-                walk.variables.set(name, &fields.remove(name).unwrap_or_default());
-            }
-            walk.run(http.on_ok.clone())
+            walk.save(&http.save, fields).run(http.on_ok.clone())
         }
+        Some(Step::Feature(step)) => walk.after_feature(step, result),
         Some(Step::Record(step)) => match result {
             IvrResult::Left { message } => {
                 if let Some(variable) = &step.variable {
@@ -136,6 +133,7 @@ pub fn action_at(flow: &Flow, position: &Position, variables: &Variables) -> Opt
             Some(listening(&collect.listen, collect.digits, position, variables))
         }
         Step::Http(http) => request(http, variables).map(Action::Http),
+        Step::Feature(step) => step.request(variables).map(Action::Feature),
         Step::Record(MessageStep { queue, max_ms, silence_ms, terminator, .. }) => {
             let (queue, terminator) = (queue.clone(), *terminator);
             Some(Action::Record { queue, terminator, max_ms: *max_ms, silence_ms: *silence_ms })
@@ -275,6 +273,10 @@ impl<'a> Walk<'a> {
                     Some(_) => return self.waits(&name, 0, Again::First),
                     None => http.on_error.clone(),
                 },
+                Step::Feature(step) if step.request(self.variables).is_none() => {
+                    step.on_failure.clone()
+                }
+                Step::Feature(_) => return self.waits(&name, 0, Again::First),
                 Step::Service { service, .. } => return self.waits(&name, 0, Again::by(service)),
                 Step::Set { variables, next } => {
                     self.set(variables);
@@ -304,6 +306,23 @@ impl<'a> Walk<'a> {
             };
         }
         self.hangs_up(HangUpCause::Failure)
+    }
+
+    /// A field that the answer lacks is empty: what an earlier answer left must not pass for this one's.
+    fn save(self, save: &BTreeMap<String, String>, mut fields: BTreeMap<String, String>) -> Self {
+        for name in save.keys() {
+            self.variables.set(name, &fields.remove(name).unwrap_or_default());
+        }
+        self
+    }
+
+    fn after_feature(self, step: &FeatureStep, result: IvrResult) -> Next {
+        if let IvrResult::Http { ok: true, fields } = result {
+            return self.save(&step.save, fields).run(step.next.clone());
+        }
+        let unavailable =
+            step.on_unavailable.as_ref().filter(|_| matches!(result, IvrResult::Failed { .. }));
+        self.run(unavailable.unwrap_or(&step.on_failure).clone())
     }
 
     /// Judges the keys of a menu.
@@ -414,6 +433,7 @@ impl<'a> Walk<'a> {
             | Step::Set { .. }
             | Step::Branch { .. }
             | Step::Http(_)
+            | Step::Feature(_)
             | Step::Rate(_)
             | Step::Record(_)
             | Step::Music { .. }

@@ -12,6 +12,7 @@
 //! `docs/administer/flows.md`.
 
 mod action;
+mod feature;
 mod interpret;
 mod model;
 mod names;
@@ -26,13 +27,14 @@ pub use action::{
     Action, Again, BEEP_MS, Control, DIGITS_MAX, Ended, HangUpCause, HttpMethod, HttpRequest,
     IvrResult, Next, PROMPTS_MAX, Position, Prompt, Rated, SCORE_MAX,
 };
+pub use feature::{FEATURE_TIMEOUT_MS, FeatureRequest, FeatureStep, Operation, VERSION_4_URL};
 pub(crate) use interpret::is_key;
 pub use interpret::{
     Context, STEPS_PER_TRANSITION_MAX, action_at, go_to, resume, start, start_after,
 };
 pub use model::{
-    Case, Collect, Comparison, Digits, Flow, HttpStep, Json, Listen, Menu, MessageStep, RECORDS,
-    Rate, Say, Step, Test, When,
+    Case, Collect, Comparison, Digits, Flow, HttpStep, Json, Listen, Menu, MessageStep, Rate, Say,
+    Step, Test, When,
 };
 pub use names::{FlowName, FlowVersion, StepName};
 pub use parse::{FLOW_BYTES_MAX, FlowError, STEPS_MAX, Surroundings};

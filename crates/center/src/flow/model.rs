@@ -10,6 +10,7 @@ use std::{
 
 use serde::{Deserialize, Serialize};
 
+use super::FeatureStep;
 use super::names::{FlowName, FlowVersion, StepName};
 use super::{DIGITS_MAX, HangUpCause, HttpMethod, Prompt, Template, Variables, render::said};
 use crate::ids::ServiceId;
@@ -61,6 +62,8 @@ pub enum Step {
     CallBack { number: Option<Template>, on_failure: StepName },
     /// Give the call to a program outside, until that gives it back or fails.
     Service { service: ServiceId, next: StepName, on_error: StepName },
+    /// Ask a feature.
+    Feature(FeatureStep),
 }
 
 /// A prompt before the variables are put in.
@@ -198,9 +201,6 @@ pub struct HttpStep {
     pub on_error: StepName,
 }
 
-/// The address at which the steps `customer` and `order` ask: the node answers from its records. No `http` step has it.
-pub const RECORDS: &str = "tandem:records";
-
 /// A JSON document whose texts may hold variables.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Json {
@@ -218,11 +218,11 @@ impl Flow {
         self.steps.get(name)
     }
 
-    /// Whether a step asks for customers or work orders.
-    pub(crate) fn asks_records(&self) -> bool {
-        let asks =
-            |step: &Step| matches!(step, Step::Http(of) if of.url.as_fixed() == Some(RECORDS));
-        self.steps.values().any(asks)
+    /// The steps that ask a feature.
+    pub(crate) fn feature_steps(&self) -> impl Iterator<Item = &FeatureStep> {
+        self.steps
+            .values()
+            .filter_map(|step| if let Step::Feature(step) = step { Some(step) } else { None })
     }
 
     /// The ids of all queues that it leads to.
@@ -240,6 +240,7 @@ impl Flow {
                 | Step::Set { .. }
                 | Step::Branch { .. }
                 | Step::Http(_)
+                | Step::Feature(_)
                 | Step::Transfer { .. }
                 | Step::HangUp { .. }
                 | Step::Rate(_)
@@ -285,6 +286,9 @@ impl Step {
                 cases.iter().map(|case| &case.next).chain([otherwise]).collect()
             }
             Self::Http(http) => vec![&http.on_ok, &http.on_error],
+            Self::Feature(step) => {
+                [&step.next, &step.on_failure].into_iter().chain(&step.on_unavailable).collect()
+            }
             Self::Rate(rate) => vec![&rate.next, &rate.on_failure],
             Self::Record(message) => vec![&message.next, &message.on_failure],
             Self::Service { next, on_error, .. } => vec![next, on_error],
@@ -305,6 +309,7 @@ impl Step {
             | Self::Set { .. }
             | Self::Branch { .. }
             | Self::Http(_)
+            | Self::Feature(_)
             | Self::Enqueue { .. }
             | Self::Transfer { .. }
             | Self::HangUp { .. }

@@ -14,7 +14,7 @@ const SPOKEN_CHARS_MAX: usize = 1000;
 const URL_BYTES_MAX: usize = 2048;
 
 /// Bytes of a request's body: past it the step fails.
-const BODY_BYTES_MAX: usize = 64 * 1024;
+pub(super) const BODY_BYTES_MAX: usize = 64 * 1024;
 
 /// Characters of a number to be dialled: past it there is no such number. E.164 has 15 digits;
 /// a SIP address is longer.
@@ -117,7 +117,7 @@ pub(super) fn dialable(number: &str) -> Option<String> {
 
 impl Json {
     /// The document with its variables put in.
-    fn render(&self, variables: &Variables) -> String {
+    pub(super) fn render(&self, variables: &Variables) -> String {
         let mut out = String::new();
         self.render_into(variables, &mut out);
         out

@@ -93,6 +93,8 @@ pub enum Found {
     Fields(Option<BTreeMap<String, String>>),
     /// Articles for the bot.
     Articles(Vec<Candidate>),
+    /// The feature that was asked could not answer. Since version 5.
+    Unavailable,
 }
 
 /// What is done with a conversation.

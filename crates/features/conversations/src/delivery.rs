@@ -2,7 +2,7 @@
 
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
-use tandem_center::flow::HttpRequest;
+use tandem_center::flow::{FeatureRequest, HttpRequest};
 use tandem_channels::{Attachment, Outgoing};
 use tandem_store::{all, files, of_json};
 
@@ -23,8 +23,10 @@ const REFERENCES_MAX: i64 = 10;
 pub enum OutboxTask {
     /// Send the message of this number.
     Send(i64),
-    /// Ask a web service or the records, for a step.
+    /// Ask a web service for a step; below version 5 also a feature.
     Ask { number: i64, step: u32, request: HttpRequest },
+    /// Ask a feature for a step. Since version 5.
+    Feature { number: i64, step: u32, request: FeatureRequest },
     /// Find articles, for a step.
     Find { number: i64, step: u32, question: String, language: String },
 }

@@ -2,11 +2,11 @@
 
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
-use serde_json::Value;
 use std::any::Any;
 use std::sync::Arc;
 use tandem_center::AgentId;
 use tandem_center::entry::Entry;
+use tandem_center::flow::Operation;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
 use tandem_http::feature::Visitor;
@@ -14,6 +14,7 @@ use tandem_http::shared::Api;
 use tandem_node::alarms::Condition;
 use tandem_node::features::Configured;
 use tandem_node::features::Service;
+use tandem_node::features::StepResult;
 use tandem_node::features::{Later, Step};
 use tandem_node::node::Node;
 use tandem_node::workers::{Place, Worker};
@@ -65,8 +66,9 @@ impl Service for Conversations {
         ]
     }
 
-    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, anyhow::Result<Value>>> {
-        (step.request.verb == "notify").then(|| Box::pin(workers::notify(node, step)) as _)
+    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
+        (step.request.operation == Operation::Notify)
+            .then(|| Box::pin(workers::notify(node, step)) as _)
     }
 
     fn deliver(

@@ -5,10 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use serde::Deserialize;
 use tandem_center::flow::{
-    self, Action, CALLER_NAME, CALLER_NUMBER, Context, Flow, HangUpCause, HttpRequest, IvrResult,
-    Next, Position, Prompt, RECORDS,
+    self, Action, CALLER_NAME, CALLER_NUMBER, Context, FeatureRequest, Flow, HangUpCause,
+    IvrResult, Next, Operation, Position, Prompt,
 };
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::words::{narrow, squeezed};
@@ -26,19 +25,6 @@ const STEPS_MAX: usize = 32;
 /// What customers write alone who want a person.
 const PERSON: [&str; 9] =
     ["人工", "转人工", "人工客服", "人工服务", "客服", "person", "aperson", "human", "agent"];
-
-/// What a step of the centre's own says of itself.
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Own {
-    verb: String,
-    text: String,
-}
-
-fn own(request: &HttpRequest) -> Own {
-    let body = request.body.as_deref().filter(|_| request.url == RECORDS);
-    body.and_then(|body| serde_json::from_str(body).ok()).unwrap_or_default()
-}
 
 /// A flow at work, with what it is going to say as one message.
 pub(super) struct Walk<'a, 'b> {
@@ -107,6 +93,11 @@ impl Work<'_> {
         match (flow, found) {
             (None, _) => walk.enqueue()?,
             (Some(flow), Found::Fields(fields)) => walk.goes_on(&flow, &position, fields)?,
+            (Some(flow), Found::Unavailable) => {
+                let next =
+                    walk.resumes(&flow, &position, IvrResult::Failed { reason: String::new() });
+                walk.follow(&flow, next)?;
+            }
             (Some(flow), Found::Articles(found)) => {
                 let ended = walk.bot_has_found(found)?;
                 walk.after_bot(&flow, &position, ended)?;
@@ -188,24 +179,20 @@ impl Walk<'_, '_> {
                 self.is_puzzled |= matches!(next, Next::HangUp { .. }) && position.attempt > 0;
                 self.follow(flow, next)
             }
-            Some(Action::Http(request)) => match &*own(&request).verb {
-                "ask" => {
-                    self.work.course.question = None;
-                    self.goes_on(
-                        flow,
-                        position,
-                        Some(
-                            request.save.into_keys().map(|name| (name, text.to_owned())).collect(),
-                        ),
-                    )
-                }
-                "bot" => {
-                    let ended = self.bot_hears(text)?;
-                    self.after_bot(flow, position, ended)
-                }
-                // A node is at work for it.
-                _ => Ok(()),
-            },
+            Some(Action::Feature(request)) if request.operation == Operation::Ask => {
+                self.work.course.question = None;
+                self.goes_on(
+                    flow,
+                    position,
+                    Some(request.save.into_keys().map(|name| (name, text.to_owned())).collect()),
+                )
+            }
+            Some(Action::Feature(request)) if request.operation == Operation::Bot => {
+                let ended = self.bot_hears(text)?;
+                self.after_bot(flow, position, ended)
+            }
+            // A node is at work for it.
+            Some(Action::Feature(_) | Action::Http(_)) => Ok(()),
             // The flow has changed under it.
             Some(_) | None => self.enqueue(),
         }
@@ -241,7 +228,7 @@ impl Walk<'_, '_> {
                     self.work.it.queue = Some(queue);
                     break;
                 }
-                Action::Collect { .. } | Action::Http(_) => {
+                Action::Collect { .. } | Action::Http(_) | Action::Feature(_) => {
                     self.work.course.place = Some((flow.name.to_string(), position));
                     return self.waits_for(action);
                 }
@@ -253,22 +240,41 @@ impl Walk<'_, '_> {
 
     fn waits_for(&mut self, action: Action) -> Step {
         self.work.course.was_served = false;
-        let Action::Http(request) = action else {
-            let Action::Collect { prompts, .. } = action else { return self.enqueue() };
-            let text = written(&prompts);
-            self.line(&text);
-            self.said.choices = choices(&text);
-            return if text.is_empty() || !self.may_speak { self.enqueue() } else { self.speak() };
-        };
-        let Own { verb, text } = own(&request);
-        match &*verb {
-            "ask" | "bot" if !self.may_speak => return self.enqueue(),
-            "ask" => self.line(&text),
-            "bot" => self.bot_begins(&text)?,
-            _ => self.sends_for(
-                request.url == RECORDS || request.may_be_repeated(),
-                |number, step| OutboxTask::Ask { number, step, request },
-            )?,
+        if let Action::Feature(request) = action {
+            return self.asks_feature(request);
+        }
+        if let Action::Http(request) = action {
+            self.sends_for(request.may_be_repeated(), |number, step| OutboxTask::Ask {
+                number,
+                step,
+                request,
+            })?;
+            return self.speak();
+        }
+        let Action::Collect { prompts, .. } = action else { return self.enqueue() };
+        let text = written(&prompts);
+        self.line(&text);
+        self.said.choices = choices(&text);
+        if text.is_empty() || !self.may_speak { self.enqueue() } else { self.speak() }
+    }
+
+    fn asks_feature(&mut self, request: FeatureRequest) -> Step {
+        let is_version_4 = self.work.tx.version()? < 5;
+        match request.operation {
+            Operation::Ask | Operation::Bot if !self.may_speak => return self.enqueue(),
+            Operation::Ask => self.line(request.argument("text")),
+            Operation::Bot => self.bot_begins(request.argument("text"))?,
+            Operation::Customer
+            | Operation::Find
+            | Operation::Urge
+            | Operation::Rate
+            | Operation::Open
+            | Operation::Notify => {
+                self.sends_for(true, |number, step| match is_version_4 {
+                    true => OutboxTask::Ask { number, step, request: request.for_version_4() },
+                    false => OutboxTask::Feature { number, step, request },
+                })?;
+            }
         }
         self.speak()
     }

@@ -2,11 +2,12 @@
 
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
-use serde_json::Value;
+use tandem_center::flow::Operation;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
 use tandem_http::shared::Api;
 use tandem_node::features::Service;
+use tandem_node::features::StepResult;
 use tandem_node::features::{Later, Step};
 use tandem_node::node::Node;
 use tandem_protocol::happened::EventView;
@@ -34,8 +35,9 @@ impl Data for Customers {
 }
 
 impl Service for Customers {
-    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, anyhow::Result<Value>>> {
-        (step.request.verb == "customer").then(|| Box::pin(step::run(node, step)) as _)
+    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
+        (step.request.operation == Operation::Customer)
+            .then(|| Box::pin(step::run(node, step)) as _)
     }
 }
 

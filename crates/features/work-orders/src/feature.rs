@@ -2,14 +2,15 @@
 
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
-use serde_json::Value;
 use tandem_center::Directory;
 use tandem_center::entry::Entry;
+use tandem_center::flow::Operation;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
 use tandem_http::shared::Api;
 use tandem_node::features::Configured;
 use tandem_node::features::Service;
+use tandem_node::features::StepResult;
 use tandem_node::features::{Later, Step};
 use tandem_node::node::Node;
 use tandem_protocol::alarm::Kind;
@@ -43,9 +44,12 @@ impl Data for Orders {
 }
 
 impl Service for Orders {
-    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, anyhow::Result<Value>>> {
-        let is_other = ["customer", "notify", "ask", "bot"].contains(&&*step.request.verb);
-        (!is_other).then(|| Box::pin(step::run(node, step)) as _)
+    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
+        matches!(
+            step.request.operation,
+            Operation::Find | Operation::Urge | Operation::Rate | Operation::Open
+        )
+        .then(|| Box::pin(step::run(node, step)) as _)
     }
 
     fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {

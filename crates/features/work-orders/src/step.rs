@@ -2,9 +2,9 @@
 //!
 //! Anybody who types an order's number learns its state. Only its reporter hears the answer, and may send a reminder or rate it.
 
-use anyhow::{Context as _, ensure};
-use serde_json::{Value, json};
-use tandem_node::features::{Step, StepRequest};
+use serde_json::json;
+use tandem_center::flow::Operation;
+use tandem_node::features::{Step, StepResult};
 use tandem_node::node::Node;
 use tandem_settings::config::orders::Verb;
 
@@ -13,20 +13,27 @@ use crate::command::{NewOrder, OrderAct, OrderCommand};
 use crate::order::Reporter;
 use crate::query::{Told, for_caller};
 
-pub(crate) async fn run(node: &Node, step: &Step) -> anyhow::Result<Value> {
+pub(crate) async fn run(node: &Node, step: &Step) -> StepResult {
     let (call, reference, phone) = (step.call, step.reference.clone(), step.phone.clone());
-    let StepRequest { verb, number, value, r#type: kind, text, fields, .. } = step.request.clone();
+    let (request, operation) = (&step.request, step.request.operation);
+    let typed = Some(request.argument("number")).filter(|typed| !typed.is_empty());
     let mut number =
-        Some(number).filter(|typed| !typed.is_empty()).map(|typed| typed.parse()).transpose()?;
-    if verb == "open" {
+        typed.map(str::parse).transpose().map_err(|_| "that is no number of an order")?;
+    if operation == Operation::Open {
         let reporter = Reporter {
             phone: phone.clone(),
             call: call.map(|call| call.to_string()),
             ..Reporter::default()
         };
         let reference = Some(reference.clone());
-        let order =
-            Box::new(NewOrder { kind, text, reference, fields, reporter, ..NewOrder::default() });
+        let order = Box::new(NewOrder {
+            kind: request.argument("type").to_owned(),
+            text: request.argument("text").to_owned(),
+            reference,
+            fields: request.fields.clone().unwrap_or_default(),
+            reporter,
+            ..NewOrder::default()
+        });
         number = Some(
             node.execute_patiently::<Orders>(&OrderCommand::Open {
                 source: "flow".to_owned(),
@@ -38,15 +45,19 @@ pub(crate) async fn run(node: &Node, step: &Step) -> anyhow::Result<Value> {
     }
     let known = phone.clone().unwrap_or_default();
     let told = node.ask(move |from| for_caller(from, number, &known)).await?;
-    let Told { order, state, due } = told.context("there is no such order")?;
+    let Told { order, state, due } = told.ok_or("there is no such order")?;
     let is_own = phone.is_some() && order.reporter.phone == phone;
-    if let Some(verb) =
-        [("urge", Verb::Urge), ("rate", Verb::Rate)].iter().find(|of| of.0 == verb).map(|of| of.1)
+    if let Some(verb) = [(Operation::Urge, Verb::Urge), (Operation::Rate, Verb::Rate)]
+        .iter()
+        .find(|of| of.0 == operation)
+        .map(|of| of.1)
     {
-        ensure!(is_own, "the order is of another number");
+        if !is_own {
+            return Err("the order is of another number".into());
+        }
         let (version, score, call) = (
             Some(order.version),
-            value.parse().ok(),
+            request.argument("value").parse().ok(),
             Some(call.map_or(reference, |call| call.to_string())),
         );
         let act = Box::new(OrderAct { verb, version, score, call, ..OrderAct::default() });

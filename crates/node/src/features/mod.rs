@@ -16,7 +16,7 @@ use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, OutboundDelivery};
 use tandem_store::{Catalog, Data};
 use tokio::sync::watch;
 
-pub use self::steps::{Step, StepRequest};
+pub use self::steps::{Step, StepError, StepResult, stored_by_version_4};
 use crate::alarms::Condition;
 use crate::node::Node;
 use crate::workers::{Preparation, Worker};
@@ -37,11 +37,7 @@ pub trait Service: Data {
     }
 
     /// Runs a step of a flow, if the step is its own. The result's fields become variables of the flow.
-    fn step<'a>(
-        &self,
-        _node: &'a Node,
-        _step: &'a Step,
-    ) -> Option<Later<'a, anyhow::Result<serde_json::Value>>> {
+    fn step<'a>(&self, _node: &'a Node, _step: &'a Step) -> Option<Later<'a, StepResult>> {
         None
     }
 

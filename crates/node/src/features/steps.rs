@@ -1,4 +1,4 @@
-//! Gives the steps `customer`, `order` and `notify` of flows to the feature that owns them.
+//! Gives a flow's request to the feature that owns it, and tells the flow whether it was answered, refused or not possible.
 //!
 //! A node that takes a call over runs its step again, so features do each step once under its reference.
 
@@ -6,12 +6,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::Context as _;
 use serde::Deserialize;
-use serde_json::Value;
 use tandem_center::CallId;
-use tandem_center::flow::{HttpRequest, IvrResult};
+use tandem_center::flow::{
+    FEATURE_TIMEOUT_MS, FeatureRequest, HttpRequest, IvrResult, Operation, VERSION_4_URL,
+};
 use tandem_center::numbering::is_number;
+use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tokio::time::timeout;
 
 use crate::ivr_http::fields;
@@ -27,69 +28,129 @@ pub struct Step {
     /// The caller's number, unless it is hidden.
     pub phone: Option<String>,
     /// What is asked.
-    pub request: StepRequest,
+    pub request: FeatureRequest,
 }
 
-/// The keys of the step, with their variables filled in.
-#[derive(Clone, Debug, Default, Deserialize)]
-#[serde(default)]
-pub struct StepRequest {
-    pub verb: String,
-    pub caller: String,
-    pub number: String,
-    pub value: String,
-    pub r#type: String,
-    pub text: String,
-    pub fields: BTreeMap<String, String>,
-    pub channel: String,
-    pub to: Option<String>,
-    pub template: Option<String>,
+/// The object whose fields become variables of the flow.
+pub type StepResult = Result<serde_json::Value, StepError>;
+
+/// Why a step has no result.
+#[derive(Debug, thiserror::Error)]
+pub enum StepError {
+    /// Nothing was found, or the request is not allowed. Asking again would not help.
+    #[error("{0}")]
+    Refused(String),
+    /// The feature could not find out.
+    #[error("{0}")]
+    Unavailable(String),
+}
+
+impl From<&str> for StepError {
+    fn from(why: &str) -> Self {
+        Self::Refused(why.to_owned())
+    }
+}
+
+impl From<Unavailable> for StepError {
+    fn from(error: Unavailable) -> Self {
+        Self::Unavailable(error.to_string())
+    }
+}
+
+/// Of [`Node::execute`]: only the rules refuse.
+impl From<anyhow::Error> for StepError {
+    fn from(error: anyhow::Error) -> Self {
+        match error.downcast::<ErrorBody>() {
+            Ok(refusal) if refusal.code != ErrorCode::Internal => Self::Refused(refusal.message),
+            Ok(failure) => Self::Unavailable(failure.message),
+            Err(error) => Self::Unavailable(error.to_string()),
+        }
+    }
+}
+
+/// The request to a feature that versions 3 and 4 have stored as one to a web service; none if it is a real one.
+#[must_use]
+pub fn stored_by_version_4(request: &HttpRequest) -> Option<FeatureRequest> {
+    #[derive(Deserialize)]
+    struct Body {
+        verb: Operation,
+        fields: Option<BTreeMap<String, String>>,
+        #[serde(flatten)]
+        arguments: BTreeMap<String, String>,
+    }
+    let body = request.body.as_deref().filter(|_| request.url == VERSION_4_URL)?;
+    let Body { verb, fields, arguments } = serde_json::from_str(body).ok()?;
+    Some(FeatureRequest { operation: verb, arguments, fields, save: request.save.clone() })
 }
 
 impl Node {
-    /// Does the step of this number of a call; `then` runs on the runtime.
-    pub(crate) fn ask_records(
+    /// Runs the step of this number of a call; `then` runs on the runtime.
+    pub(crate) fn ask_feature(
         self: &Arc<Self>,
-        step: (CallId, u32),
-        request: HttpRequest,
+        (call, number): (CallId, u32),
+        request: FeatureRequest,
         then: impl FnOnce(IvrResult) + Send + 'static,
     ) {
-        let node = Arc::clone(self);
-        let step = (Some(step.0), format!("{}-{}", step.0, step.1));
-        tokio::spawn(async move { then(node.answer_step(&request, step).await) });
+        let (node, reference) = (Arc::clone(self), format!("{call}-{number}"));
+        tokio::spawn(async move { then(node.run_step(request, Some(call), reference).await) });
     }
 
-    /// Does a step of a call or a conversation, once under its reference.
-    pub async fn answer_step(
+    /// Runs a step of a call or a conversation, once under its reference.
+    pub async fn run_step(
         &self,
-        request: &HttpRequest,
-        step: (Option<CallId>, String),
+        request: FeatureRequest,
+        call: Option<CallId>,
+        reference: String,
     ) -> IvrResult {
-        let reference = step.1.clone();
-        let answer =
-            timeout(Duration::from_millis(request.timeout_ms.into()), self.answer(step, request))
-                .await;
-        let answer = answer.unwrap_or_else(|late| Err(late.into()));
-        let answer = answer.inspect_err(
-            |error| tracing::info!(step = reference, %error, "a flow goes to on_failure"),
-        );
-        IvrResult::Http {
-            ok: answer.is_ok(),
-            fields: fields(&answer.unwrap_or_default(), &request.save),
+        let caller = request.argument("caller");
+        let phone = is_number(caller).then(|| self.config.numbering.rule().normal(caller));
+        let step = Step { call, reference, phone, request };
+        let result = match self.features.services.iter().find_map(|of| of.step(self, &step)) {
+            Some(running) => timeout(Duration::from_millis(FEATURE_TIMEOUT_MS.into()), running)
+                .await
+                .unwrap_or_else(|_| Err(Unavailable::Slow.into())),
+            None => Err("calls have no such step".into()),
+        };
+        match result {
+            Ok(found) => IvrResult::Http { ok: true, fields: fields(&found, &step.request.save) },
+            Err(StepError::Refused(why)) => {
+                tracing::info!(step = step.reference, why, "a flow goes to on_failure");
+                IvrResult::Http { ok: false, fields: BTreeMap::new() }
+            }
+            Err(StepError::Unavailable(reason)) => {
+                tracing::warn!(step = step.reference, reason, "a flow's step is unavailable");
+                IvrResult::Failed { reason }
+            }
         }
     }
+}
 
-    async fn answer(
-        &self,
-        (call, reference): (Option<CallId>, String),
-        request: &HttpRequest,
-    ) -> anyhow::Result<Value> {
-        let request: StepRequest =
-            serde_json::from_str(request.body.as_deref().unwrap_or_default())?;
-        let phone = is_number(&request.caller)
-            .then(|| self.config.numbering.rule().normal(&request.caller));
-        let step = Step { call, reference, phone, request };
-        let running = self.features.services.iter().find_map(|service| service.step(self, &step));
-        running.context("calls have no such step")?.await
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_request_that_version_4_has_stored_is_read_back_whole() {
+        let texts = |name: &str| BTreeMap::from([(name.to_owned(), "a \"{b}\"".to_owned())]);
+        let request = FeatureRequest {
+            operation: Operation::Open,
+            arguments: texts("text"),
+            fields: Some(texts("line")),
+            save: texts("order_number"),
+        };
+        let stored = request.for_version_4();
+        assert_eq!(stored_by_version_4(&stored), Some(request));
+        assert_eq!(
+            stored_by_version_4(&HttpRequest { url: "http://crm.example/".into(), ..stored }),
+            None
+        );
+    }
+
+    #[test]
+    fn only_a_refusal_by_the_rules_counts_as_an_answer() {
+        let is_refused = |error: anyhow::Error| matches!(error.into(), StepError::Refused(_));
+        assert!(is_refused(ErrorBody::not_found("there is no such order").into()));
+        assert!(!is_refused(ErrorBody::new(ErrorCode::Internal, "a fault of ours").into()));
+        assert!(!is_refused(Unavailable::Store.into()));
     }
 }

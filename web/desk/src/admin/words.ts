@@ -109,6 +109,7 @@ const WORDS: Record<string, [string, string]> = {
   choices: ["Choices", "选项"], data: ["Shown to the agent", "坐席可见数据"], digits_max: ["Digits at most", "最多位数"], digits_min: ["Digits at least", "最少位数"],
   first_digit_ms: ["Wait for a key", "等待首键"], headers: ["Headers", "请求头"], invalid: ["After a wrong key", "输入错误提示"], json: ["Body", "请求体"],
   method: ["Method", "方法"], next: ["Next", "下一步"], no_input: ["After no key", "无输入提示"], on_error: ["On error", "出错时"], on_failure: ["On failure", "失败时"],
+  on_unavailable: ["If unavailable", "暂不可用时"],
   on_ok: ["On success", "成功时"], otherwise: ["Otherwise", "否则"], prompts: ["Prompts", "提示音"], question: ["Question", "问题"], retries: ["Ask again", "重试次数"],
   save: ["Keep from the answer", "保存结果"], seconds: ["Seconds", "秒数"], seconds_max: ["Seconds at most", "最长秒数"],
   silence_seconds: ["Ends after silence", "静音结束"], terminator: ["Ending key", "结束键"], timeout_ms: ["Answers within", "超时"], url: ["Address", "地址"],

@@ -169,7 +169,7 @@ function Graph({ flow, file, now, wrong, selected, select }: { flow: string; fil
     const present = await heard();
     const name = unused(present, kind);
     const open = selected && present[selected];
-    const way = open && links(open).find(({ to }) => !to);
+    const way = open && links(open).find(({ handle, to }) => !to && handle !== "on_unavailable");
     const leads = way ? [{ key: "steps", entry: selected, value: connected(open, way.handle, name) }] : [];
     if (await tries(drafts.edit([{ key: "steps", entry: name, value: { do: kind } }, ...leads], flow))) select(name);
   }

@@ -14,7 +14,7 @@ const number = (minimum: number, maximum: number, value: number, unit = ""): Sch
 });
 
 /** Where a step leads is the name of another one. */
-export const TARGETS = ["next", "on_failure", "on_ok", "on_error", "otherwise"];
+export const TARGETS = ["next", "on_failure", "on_unavailable", "on_ok", "on_error", "otherwise"];
 
 const LISTEN: Record<string, Schema> = {
   retries: number(0, 10, 2), invalid: PROMPTS, no_input: PROMPTS, first_digit_ms: number(100, 60_000, 5_000, "ms"),
@@ -50,14 +50,14 @@ const KINDS: Record<string, Record<string, Schema>> = {
   music: { seconds: number(1, 600, 30, "seconds"), next: TEXT },
   call_back: { number: TEXT, on_failure: TEXT },
   hang_up: { cause: { enum: ["normal", "busy", "rejected", "unavailable", "no_such_number", "failure"], default: "normal" } },
-  customer: { save: PAIRS, next: TEXT, on_failure: TEXT },
+  customer: { save: PAIRS, next: TEXT, on_failure: TEXT, on_unavailable: TEXT },
   order: {
     verb: { enum: ["find", "urge", "rate", "open"], default: "find" }, number: TEXT, value: TEXT, type: TEXT, text: TEXT, fields: PAIRS, next: TEXT,
-    on_failure: TEXT,
+    on_failure: TEXT, on_unavailable: TEXT,
   },
   ask: { text: TEXT, variable: TEXT, next: TEXT, on_failure: TEXT },
   bot: { text: TEXT, next: TEXT, on_failure: TEXT },
-  notify: { channel: TEXT, to: TEXT, template: TEXT, text: TEXT, values: PAIRS, next: TEXT, on_failure: TEXT },
+  notify: { channel: TEXT, to: TEXT, template: TEXT, text: TEXT, values: PAIRS, next: TEXT, on_failure: TEXT, on_unavailable: TEXT },
   service: { service: TEXT, next: TEXT, on_error: TEXT },
 };
 

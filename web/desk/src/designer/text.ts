@@ -3,6 +3,7 @@
 export const designer = {
   beginHere: ["Begin here", "设为起始步骤"],
   fails: ["It fails", "失败"],
+  isUnavailable: ["It is unavailable", "暂不可用"],
   flowsHint: ["A flow is what callers hear before somebody answers. Give the first one a name above.", "流程是客户在接通坐席之前听到的内容。请在上方为第一个流程命名。"],
   goesOn: ["Listens to the end", "听完"],
   graph: ["Graph", "图形"],

@@ -14,7 +14,7 @@ import { saved } from "./steps";
 const RECORDS = "tandem:records";
 
 type Deed =
-  | { deed: "listened" | "waited" | "failed" }
+  | { deed: "listened" | "waited" | "failed" | "unavailable" }
   | { deed: "pressed"; keys: string }
   | { deed: "answered"; fields: Record<string, string> };
 
@@ -99,6 +99,7 @@ export function Trial({ text, file, at }: { text: string; file: FlowFile | undef
             {waits === "keys" && <Button onClick={() => does({ deed: "waited" })}>{t("pressesNothing")}</Button>}
             {waits === "web" && <Button onClick={() => does({ deed: "answered", fields })}>{t("succeeds")}</Button>}
             {(waits === "web" || waits === "service") && <Button onClick={() => does({ deed: "failed" })}>{t("fails")}</Button>}
+            {waits === "web" && view!.places.at(-1)!.url === RECORDS && <Button onClick={() => does({ deed: "unavailable" })}>{t("isUnavailable")}</Button>}
           </div>
         )}
       </div>
@@ -108,5 +109,5 @@ export function Trial({ text, file, at }: { text: string; file: FlowFile | undef
 
 function said(deed: Deed, t: ReturnType<typeof useText>["t"]): string {
   if (deed.deed === "pressed") return deed.keys;
-  return t(({ listened: "goesOn", waited: "pressesNothing", failed: "fails", answered: "succeeds" } as const)[deed.deed]);
+  return t(({ listened: "goesOn", waited: "pressesNothing", failed: "fails", unavailable: "isUnavailable", answered: "succeeds" } as const)[deed.deed]);
 }

@@ -1,23 +1,23 @@
-//! The steps `customer`, `order`, `notify`, `ask` and `bot`. They are requests like those to a web service, which the centre itself
-//! answers: they wait, fail and are taken over in the same way. The last two need a customer who writes, and fail in a call.
+//! The steps `customer`, `order`, `notify`, `ask` and `bot`, each read as a [`FeatureStep`]. The last two need a customer who
+//! writes, and fail in a call.
 
 use std::collections::BTreeMap;
 
-use super::reader::Fields;
+use super::reader::{Fields, Value};
 use super::steps::Kind;
-use crate::flow::{
-    HttpMethod, HttpStep, Json, RECORDS, Step, StepName, Template, is_variable_name,
-};
+use crate::flow::{FeatureStep, Operation, Step, StepName, Template, is_variable_name};
 
-/// Longer than an election, which an order has to wait for.
-const PATIENCE_MS: u32 = 5_000;
+type Templates = BTreeMap<String, Template>;
+
+/// The operation, its arguments and its fields.
+type Asked = (Operation, Templates, Option<Templates>);
 
 /// What `order` can do, each with the keys that it needs and those that it may have.
-const VERBS: [(&str, &[&str], &[&str]); 4] = [
-    ("find", &[], &["number"]),
-    ("urge", &[], &["number"]),
-    ("rate", &["value"], &["number"]),
-    ("open", &["type", "text"], &[]),
+const VERBS: [(Operation, &[&str], &[&str]); 4] = [
+    (Operation::Find, &[], &["number"]),
+    (Operation::Urge, &[], &["number"]),
+    (Operation::Rate, &["value"], &["number"]),
+    (Operation::Open, &["type", "text"], &[]),
 ];
 
 /// The variables that each step sets.
@@ -27,82 +27,77 @@ const OF_CUSTOMERS: [&str; 3] = ["customer_name", "customer_account", "customer_
 pub(super) fn step(
     fields: &Fields<'_>,
     kind: Kind,
-    targets: Option<(StepName, StepName)>,
+    targets: Option<((StepName, StepName), Option<StepName>)>,
 ) -> Option<Step> {
     let at = fields.optional("do")?.at();
     let sets = |names: &[&str]| -> BTreeMap<_, _> {
         names.iter().for_each(|name| fields.notes.sets(name, at));
         names.iter().map(|name| ((*name).to_owned(), format!("/{name}"))).collect()
     };
-    let verb = |verb| BTreeMap::from([("verb".to_owned(), Json::Text(Template::fixed(verb)))]);
-    let (save, mut body) = if kind == Kind::Order {
+    let (save, (operation, mut arguments, fields)) = if kind == Kind::Order {
         (sets(&OF_ORDERS), of_order(fields)?)
     } else if kind == Kind::Customer {
         let mut save = sets(&OF_CUSTOMERS);
         save.extend(fields.optional("save").map_or(Some(BTreeMap::new()), |of| of.save())?);
-        (save, verb("customer"))
+        (save, (Operation::Customer, Templates::new(), None))
     } else if kind == Kind::Notify {
         (BTreeMap::new(), of_notice(fields)?)
     } else if kind == Kind::Ask {
-        let (text, variable) = (fields.required("text"), fields.required("variable"));
-        let (mut body, variable) = (verb("ask"), variable?);
+        let (text, variable) = (arguments(fields, &["text"], &[]), fields.required("variable")?);
         let name = variable.text()?;
         if !is_variable_name(name) {
             return variable
                 .must_be("small letters, digits and underscores, beginning with a letter");
         }
-        let save = sets(&[name]);
-        body.insert("text".to_owned(), Json::Text(text?.template()?));
-        (save, body)
+        (sets(&[name]), (Operation::Ask, text?, None))
     } else {
-        let mut body = verb("bot");
-        if let Some(text) = fields.optional("text") {
-            body.insert("text".to_owned(), Json::Text(text.template()?));
-        }
-        (BTreeMap::new(), body)
+        (BTreeMap::new(), (Operation::Bot, arguments(fields, &[], &["text"])?, None))
     };
-    body.insert("caller".to_owned(), Json::Text(Template::parse("{caller_number}").ok()?));
-    let (on_ok, on_error) = targets?;
-    Some(Step::Http(HttpStep {
-        method: HttpMethod::Post,
-        url: Template::fixed(RECORDS),
-        headers: Vec::new(),
-        body: Some(Json::Object(body)),
-        timeout_ms: PATIENCE_MS,
+    arguments.insert("caller".to_owned(), Template::parse("{caller_number}").ok()?);
+    let ((next, on_failure), on_unavailable) = targets?;
+    Some(Step::Feature(FeatureStep {
+        operation,
+        arguments,
+        fields,
         save,
-        on_ok,
-        on_error,
+        next,
+        on_failure,
+        on_unavailable,
     }))
 }
 
-fn of_order(fields: &Fields<'_>) -> Option<BTreeMap<String, Json>> {
-    let named = VERBS.map(|verb| (verb.0, verb));
-    let (verb, needed, others) =
+fn of_order(fields: &Fields<'_>) -> Option<Asked> {
+    let named = VERBS.map(|verb| (verb.0.name(), verb));
+    let (operation, needed, others) =
         fields.optional("verb").map_or(Some(VERBS[0]), |of| of.one_of(&named))?;
-    let needed = needed.iter().map(|key| (*key, fields.required(key)));
-    let others = others.iter().filter_map(|key| Some((*key, Some(fields.optional(key)?))));
-    let text = |(key, value): (&str, Option<super::reader::Value<'_>>)| {
-        Some((key.to_owned(), Json::Text(value?.template()?)))
-    };
-    let mut body: Vec<_> = needed.chain(others).map(text).collect();
-    if let Some(given) = (verb == "open").then(|| fields.optional("fields")).flatten() {
-        let given = given.templates()?.into_iter().map(|(name, of)| (name, Json::Text(of)));
-        body.push(Some(("fields".to_owned(), Json::Object(given.collect()))));
-    }
-    body.push(Some(("verb".to_owned(), Json::Text(Template::fixed(verb)))));
-    body.into_iter().collect()
+    let arguments = arguments(fields, needed, others);
+    let given = table((operation == Operation::Open).then(|| fields.optional("fields")).flatten());
+    Some((operation, arguments?, given?))
 }
 
-fn of_notice(fields: &Fields<'_>) -> Option<BTreeMap<String, Json>> {
+fn of_notice(fields: &Fields<'_>) -> Option<Asked> {
     let words = if fields.optional("template").is_some() { "template" } else { "text" };
-    let to = fields.optional("to").map(|to| ("to", Some(to)));
-    let given = ["channel", words].map(|key| (key, fields.required(key))).into_iter().chain(to);
-    let mut body: Vec<_> =
-        given.map(|(key, value)| Some((key.to_owned(), Json::Text(value?.template()?)))).collect();
-    if let Some(values) = fields.optional("values") {
-        let values = values.templates()?.into_iter().map(|(name, of)| (name, Json::Text(of)));
-        body.push(Some(("fields".to_owned(), Json::Object(values.collect()))));
-    }
-    body.push(Some(("verb".to_owned(), Json::Text(Template::fixed("notify")))));
-    body.into_iter().collect()
+    let (arguments, values) =
+        (arguments(fields, &["channel", words], &["to"]), table(fields.optional("values")));
+    Some((Operation::Notify, arguments?, values?))
+}
+
+/// Reads all keys before it gives up, so that one mistake does not hide another.
+fn arguments(
+    fields: &Fields<'_>,
+    needed: &[&'static str],
+    others: &[&'static str],
+) -> Option<Templates> {
+    let needed = needed.iter().map(|key| (*key, fields.required(key)));
+    let others = others.iter().filter_map(|key| Some((*key, Some(fields.optional(key)?))));
+    let read: Vec<_> = needed
+        .chain(others)
+        .map(|(key, value)| Some((key.to_owned(), value?.template()?)))
+        .collect();
+    read.into_iter().collect()
+}
+
+/// Nothing if it is wrong; an empty inner value if it is not given.
+fn table(value: Option<Value<'_>>) -> Option<Option<Templates>> {
+    value.map_or(Some(None), |value| Some(Some(value.templates()?.into_iter().collect())))
 }

@@ -6,9 +6,9 @@
 //! does not exist comes with the nearest one that does.
 
 mod check;
+mod feature;
 mod messages;
 mod nearest;
-mod of_records;
 mod reader;
 mod steps;
 #[cfg(test)]

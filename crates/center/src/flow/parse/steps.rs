@@ -4,8 +4,8 @@ use std::{cell::RefCell, ops::RangeInclusive};
 
 use toml::de::{DeTable, DeValue};
 
+use super::feature;
 use super::messages;
-use super::of_records;
 use super::reader::{Fields, Notes, Value};
 use crate::flow::{
     Case, Collect, Comparison, DIGITS_MAX, Digits, HangUpCause, HttpMethod, HttpStep, Listen, Menu,
@@ -199,7 +199,12 @@ impl<'a> Reading<'a> {
             Kind::Service => self.service(),
             Kind::Customer | Kind::Order | Kind::Ask | Kind::Bot | Kind::Notify => {
                 let targets = self.target("next").zip(self.target("on_failure"));
-                of_records::step(&self.fields, kind, targets)
+                let may_be_unavailable = !matches!(kind, Kind::Ask | Kind::Bot);
+                let unavailable =
+                    may_be_unavailable.then(|| self.fields.optional("on_unavailable")).flatten();
+                let unavailable =
+                    unavailable.map_or(Some(None), |value| self.target_of(&value).map(Some));
+                feature::step(&self.fields, kind, targets.zip(unavailable))
             }
         }
     }

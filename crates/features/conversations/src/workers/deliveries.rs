@@ -5,9 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::ensure;
-use tandem_center::flow::{HttpRequest, IvrResult, RECORDS};
+use tandem_center::flow::IvrResult;
 use tandem_channels::{Adapter, Outgoing, SEND_TIMEOUT, Sent};
 use tandem_knowledge::bot::{Candidate, candidates};
+use tandem_node::features::stored_by_version_4;
 use tandem_node::node::Node;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::channels::ChannelKind;
@@ -37,10 +38,22 @@ pub(crate) async fn run(
     let (number, step, found) = match errand {
         OutboxTask::Send(message) => return send(&node, message, of, delivery).await,
         OutboxTask::Ask { number, step, request } => {
-            let fields =
-                timeout(TIMEOUT, ask(&node, &request, format!("conversation-{number}-{step}")))
-                    .await;
-            (number, step, Found::Fields(fields.ok().flatten()))
+            let result = match stored_by_version_4(&request) {
+                Some(request) => node.run_step(request, None, reference(number, step)).await,
+                None => {
+                    timeout(TIMEOUT, node.web.execute(&request)).await.unwrap_or(IvrResult::NoInput)
+                }
+            };
+            (number, step, Found::Fields(fields(result)))
+        }
+        OutboxTask::Feature { number, step, request } => {
+            let result = node.run_step(request, None, reference(number, step)).await;
+            let is_unavailable = matches!(result, IvrResult::Failed { .. });
+            (
+                number,
+                step,
+                if is_unavailable { Found::Unavailable } else { Found::Fields(fields(result)) },
+            )
         }
         OutboxTask::Find { number, step, question, language } => {
             match model::helped(&node, &question, &language).await {
@@ -133,15 +146,11 @@ async fn send_leased(
     }
 }
 
-async fn ask(
-    node: &Node,
-    request: &HttpRequest,
-    reference: String,
-) -> Option<std::collections::BTreeMap<String, String>> {
-    let result = match request.url == RECORDS {
-        true => node.answer_step(request, (None, reference)).await,
-        false => node.web.execute(request).await,
-    };
+fn reference(conversation: i64, step: u32) -> String {
+    format!("conversation-{conversation}-{step}")
+}
+
+fn fields(result: IvrResult) -> Option<std::collections::BTreeMap<String, String>> {
     if let IvrResult::Http { ok: true, fields } = result { Some(fields) } else { None }
 }
 

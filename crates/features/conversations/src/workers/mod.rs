@@ -6,9 +6,8 @@ pub(crate) mod model;
 
 use std::sync::Mutex;
 
-use anyhow::Context as _;
 use serde_json::Value;
-use tandem_node::features::{Step, StepRequest};
+use tandem_node::features::{Step, StepResult};
 use tandem_node::node::Node;
 
 use crate::Conversations;
@@ -27,11 +26,16 @@ fn state(node: &Node) -> &State {
 }
 
 /// The step `notify` of flows.
-pub(crate) async fn notify(node: &Node, step: &Step) -> anyhow::Result<Value> {
-    let StepRequest { channel, to, template, text, fields, .. } = step.request.clone();
-    let to = to.or(step.phone.clone()).context("the number is hidden")?;
-    let reference = Some(step.reference.clone());
-    let notice = Box::new(NewNotice { channel, to, template, text, values: fields, reference });
+pub(crate) async fn notify(node: &Node, step: &Step) -> StepResult {
+    let given = |key: &str| step.request.arguments.get(key).cloned();
+    let notice = Box::new(NewNotice {
+        channel: given("channel").unwrap_or_default(),
+        to: given("to").or(step.phone.clone()).ok_or("the number is hidden")?,
+        template: given("template"),
+        text: given("text").unwrap_or_default(),
+        values: step.request.fields.clone().unwrap_or_default(),
+        reference: Some(step.reference.clone()),
+    });
     node.execute_patiently::<Conversations>(&ConversationCommand::Notify(notice)).await?;
     Ok(Value::Null)
 }

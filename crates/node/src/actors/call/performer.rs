@@ -16,6 +16,7 @@ use tandem_center::{LegNumber, Seen, Wants};
 
 use super::dictation::Dictation;
 use super::{Message, State};
+use crate::features::stored_by_version_4;
 
 /// Digits kept for the next action of the flow. More are dropped: nobody types that far ahead.
 const DIGITS_AHEAD_MAX: usize = 32;
@@ -180,20 +181,25 @@ impl State {
                 let is_over = left.is_zero() || !self.performer.typed.is_empty();
                 if is_over { self.report_interrupted() } else { self.wait_for_digit(left) }
             }
-            // It may have been sent already; only what is safe is sent again (RFC 9110 §9.2.1).
-            Action::Http(request) if resumes && !request.may_be_repeated() => {
-                self.report(IvrResult::Http { ok: false, fields: BTreeMap::new() });
-            }
             Action::Await(ended) => self.await_program(ended.is_none()),
-            Action::Http(request) => {
-                self.performer.stage = Stage::Asking;
-                let (seq, me) = (*seq, self.me.clone());
-                let then = move |result| drop(me.send_message(Message::ActEnded { seq, result }));
-                match request.url == tandem_center::flow::RECORDS {
-                    true => self.node.ask_records((self.id, seq), request.clone(), then),
-                    false => self.node.ask_web_service(request.clone(), then),
-                }
+            Action::Feature(request) => {
+                let then = self.begin_asking(*seq);
+                self.node.ask_feature((self.id, *seq), request.clone(), then);
             }
+            Action::Http(request) => match stored_by_version_4(request) {
+                Some(request) => {
+                    let then = self.begin_asking(*seq);
+                    self.node.ask_feature((self.id, *seq), request, then);
+                }
+                // It may have been sent already; only what is safe is sent again (RFC 9110 §9.2.1).
+                None if resumes && !request.may_be_repeated() => {
+                    self.report(IvrResult::Http { ok: false, fields: BTreeMap::new() });
+                }
+                None => {
+                    let then = self.begin_asking(*seq);
+                    self.node.ask_web_service(request.clone(), then);
+                }
+            },
             Action::Record { terminator, max_ms, silence_ms, queue: _ } => {
                 let is_said = self.call.as_ref().is_some_and(|call| call.has_spoken());
                 let so_far = (self.performer.from_ms, is_said);
@@ -204,6 +210,13 @@ impl State {
                 self.wait_for_digit(message.lasts(Instant::now()));
             }
         }
+    }
+
+    /// Waits for a web service or a feature. Answers what takes its result.
+    fn begin_asking(&mut self, seq: u32) -> impl FnOnce(IvrResult) + Send + use<> {
+        self.performer.stage = Stage::Asking;
+        let me = self.me.clone();
+        move |result| drop(me.send_message(Message::ActEnded { seq, result }))
     }
 
     /// What is pressed meanwhile counts for the program's next question.
