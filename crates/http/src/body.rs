@@ -141,9 +141,8 @@ pub async fn whole_of(
         let bytes = bytes.map_err(broken)?;
         if whole.len() + bytes.len() > max {
             let in_mib = (max % (1 << 20) == 0).then(|| format!("{} MiB", max >> 20));
-            let message =
-                format!("{what} has at most {}", in_mib.unwrap_or(format!("{max} bytes")));
-            return Err(ErrorBody::new(ErrorCode::TooLarge, message));
+            let limit = in_mib.unwrap_or_else(|| format!("{max} bytes"));
+            return Err(crate::errors::body_too_large(what, limit));
         }
         whole.add(&bytes)?;
     }

@@ -185,8 +185,7 @@ pub fn require(who: &Claims, needed: Role) -> Result<(), ErrorBody> {
         return Ok(());
     }
     let (is, needs) = (word(&who.role), word(&needed));
-    let message = format!("{} has the role {is}, this needs {needs}", who.agent);
-    Err(ErrorBody::new(ErrorCode::WrongRole, message).between(is, needs))
+    Err(crate::errors::role_too_low(&who.agent, &is, &needs).between(is, needs))
 }
 
 /// Whether a repetition, here or elsewhere, may have another result.

@@ -22,17 +22,12 @@ use tandem_settings::config::published;
 use super::backend::{Freshness, read};
 use super::body::json;
 use super::commands::{command_id, require};
+use super::errors::{draft_has_faults, draft_not_toml};
 use super::page::{Page, rows};
 use super::routes::{Who, described, text_of};
 use super::sessions::submit_patiently;
 use super::shared::Api;
 use super::submit::reader;
-
-tandem_protocol::errors! {
-    draft_not_toml(): BadRequest, "the text is no TOML", "文本中有格式错误，请先在“文本”中改正";
-    /// `first` is in English.
-    draft_has_faults(count, first): BadConfiguration, "{count} faults, the first: {first}", "有 {count} 处错误，第一处：{first}";
-}
 
 /// Bytes of a draft with its edits: all texts that fit into a publication, written as JSON.
 pub(super) const DRAFT_BYTES_MAX: usize = 20 << 20;

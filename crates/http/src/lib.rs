@@ -25,6 +25,7 @@ mod cti;
 pub mod demo;
 mod desks;
 pub mod endpoint;
+mod errors;
 pub mod feature;
 mod flow_trial;
 pub mod following;

@@ -15,7 +15,6 @@ use tandem_center::{AgentId, Millis};
 use tandem_settings::config::http::Network;
 use tandem_settings::config::types::Secret;
 use tandem_settings::passwords::is_right;
-use thiserror::Error;
 use tokio::sync::Semaphore;
 
 /// Passwords that are checked at once: no more than the cores that calls can spare.
@@ -36,19 +35,16 @@ const KEPT: usize = 10_000;
 const STRANGERS_FAILURES: u32 = 10;
 
 /// Why a log-in failed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LoginError {
     /// The name or the password.
-    #[error("wrong name or password")]
     Wrong,
     /// Too many failures.
-    #[error("too many wrong passwords: wait {seconds} seconds")]
     Locked {
         /// For how long.
         seconds: u64,
     },
     /// Too many log-ins at once.
-    #[error("too many log-ins at once")]
     Busy,
 }
 

@@ -14,6 +14,7 @@ use tandem_settings::passwords;
 use tandem_settings::passwords::PASSWORD_BYTES_MAX;
 
 use super::commands::command_id;
+use super::errors;
 use super::rights::Standing;
 use super::routes::{Person, known_by};
 use super::sessions::submit_patiently;
@@ -57,15 +58,14 @@ pub(super) async fn change(
 
 fn check(new: &Secret, name: &str) -> Result<(), ErrorBody> {
     let new = new.reveal();
-    let refused = |why: String| Err(ErrorBody::new(ErrorCode::NotAllowed, why));
     if new.chars().count() < PASSWORD_CHARS_MIN {
-        return refused(format!("a password needs at least {PASSWORD_CHARS_MIN} characters"));
+        return Err(errors::password_too_short(PASSWORD_CHARS_MIN));
     }
     if new.len() > PASSWORD_BYTES_MAX {
-        return refused(format!("a password can have at most {PASSWORD_BYTES_MAX} bytes"));
+        return Err(errors::password_too_long(PASSWORD_BYTES_MAX));
     }
     if new.eq_ignore_ascii_case(name) {
-        return refused("the password must not be the name".to_owned());
+        return Err(errors::password_is_name());
     }
     Ok(())
 }

@@ -15,19 +15,13 @@ use super::body::in_time;
 use super::connections::attend;
 use super::feature::FeatureList;
 
+use super::errors::{path_invalid, query_invalid};
 use super::shared::Api;
 use super::table;
 use super::{origins, pages, recordings};
 
 /// Bytes of a request's body. Commands and log-ins are a few hundred.
 const BODY_BYTES_MAX: usize = 16 << 10;
-
-tandem_protocol::errors! {
-    /// `problem` is in English.
-    path_invalid(problem): BadRequest, "{problem}", "请求路径无效：{problem}";
-    /// `problem` is in English.
-    query_invalid(problem): BadRequest, "{problem}", "请求参数无效：{problem}";
-}
 
 /// Registers the routes of the table.
 pub(super) fn configure(config: &mut web::ServiceConfig, features: FeatureList) {

@@ -27,6 +27,7 @@ use super::backend::{Freshness, Readiness, read};
 use super::cdr_view::CdrView;
 use super::client_address::neighbours;
 use super::commands::{self, require};
+use super::errors;
 use super::login::LoginError;
 use super::page::{CallsQuery, CdrsQuery, Page, ReadQuery};
 use super::rights::{Standing, asker, unsure};
@@ -129,7 +130,7 @@ pub(super) async fn known_by(
     user: &str,
     password: Secret,
 ) -> Result<Standing, ErrorBody> {
-    let wrong = || ErrorBody::new(ErrorCode::WrongPassword, LoginError::Wrong.to_string());
+    let wrong = errors::login_wrong;
     let agent = AgentId::parse(user).map_err(|_| wrong())?;
     let asked = agent.clone();
     let known = read(&*api.backend, Freshness::Local, move |center| {
@@ -149,15 +150,15 @@ pub(super) async fn known_by(
     let result = api.logins.check((&agent, neighbours(from)), password, stored, now).await;
     let (label, error) = match result {
         Ok(()) => ("done", None),
-        Err(error @ LoginError::Wrong) => ("wrong", Some((ErrorCode::WrongPassword, error))),
-        Err(error @ LoginError::Locked { .. }) => ("locked", Some((ErrorCode::Locked, error))),
-        Err(error @ LoginError::Busy) => ("busy", Some((ErrorCode::Unavailable, error))),
+        Err(LoginError::Wrong) => ("wrong", Some(wrong())),
+        Err(LoginError::Locked { seconds }) => ("locked", Some(errors::login_locked(seconds))),
+        Err(LoginError::Busy) => ("busy", Some(errors::login_busy())),
     };
     api.metrics.logins_total.with_label_values(&[label]).inc();
-    if let Some((code, error)) = error {
-        tracing::info!(agent = %agent, %from, "log-in refused: {error}");
-        let unsure = if error == LoginError::Wrong { unsure(api) } else { None };
-        return Err(unsure.unwrap_or_else(|| ErrorBody::new(code, error.to_string())));
+    if let Some(error) = error {
+        tracing::info!(agent = %agent, %from, "log-in refused: {}", error.message);
+        let unsure = if error.code == ErrorCode::WrongPassword { unsure(api) } else { None };
+        return Err(unsure.unwrap_or(error));
     }
     known.ok_or_else(wrong)
 }

@@ -13,6 +13,8 @@ pub mod files;
 pub mod integrity;
 pub mod outbox;
 mod reader;
+#[cfg(test)]
+mod reason_tests;
 mod rules;
 pub mod search;
 pub mod sheets;
