@@ -1,8 +1,8 @@
 //! The mutant that acknowledges before it syncs must be caught: else the power cuts prove nothing.
 //!
-//! In a file of its own, since it silences panics: a lost vote makes raft-rs itself panic.
+//! It silences panics while it runs, because a lost vote makes raft-rs itself panic.
 
-mod world;
+use crate::world;
 
 #[test]
 fn a_program_that_acknowledges_before_it_syncs_is_caught() {

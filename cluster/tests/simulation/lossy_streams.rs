@@ -3,10 +3,9 @@
 
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
-mod world;
-
 use std::collections::BTreeSet;
-use world::{Streams, World};
+
+use crate::world::{Streams, World};
 
 const SEEDS: u64 = 20;
 

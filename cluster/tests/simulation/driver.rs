@@ -1,13 +1,12 @@
 //! The driver among its peers: elections, the leader's clock, reads, members, snapshots.
 
-mod world;
-
 use std::collections::BTreeSet;
 use tandem_cluster::driver::{ChangeError, Lost, PROPOSAL_BYTES_MAX, ProposeError};
 use tandem_cluster::{
     Entry, MembershipChange, MemoryLog, Message, MessageType, Options, ProposalId,
 };
-use world::World;
+
+use crate::world::{self, World};
 
 fn data(history: &world::History) -> Vec<&[u8]> {
     history.iter().map(|(_, _, data)| data.as_slice()).collect()

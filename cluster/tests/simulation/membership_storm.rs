@@ -4,12 +4,11 @@
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 #![allow(clippy::print_stdout, reason = "whoever replays a seed wants to read it")]
 
-mod world;
-
 use raft::eraftpb::EntryType;
 use std::collections::BTreeSet;
 use tandem_cluster::{ConfState, Log, MembershipChange, MemoryLog, Millis, NodeId, ProposalId};
-use world::World;
+
+use crate::world::{self, World};
 
 /// Seeds of a run, unless `TANDEM_SEEDS` says another number.
 const SEEDS: u64 = 250;
@@ -326,7 +325,7 @@ fn members_change_in_a_storm_and_nothing_is_lost() {
     assert!(mean(|counts| counts.disk_failures) > 20, "failed disks of ten seeds");
 }
 
-/// `TANDEM_SEED=42 cargo test -p tandem-cluster --test membership_storm replay -- --nocapture`
+/// `TANDEM_SEED=42 cargo test -p tandem-cluster --test simulation membership_storm::replay -- --nocapture`
 #[test]
 fn replay() {
     let seed = environment("TANDEM_SEED").unwrap_or(0);

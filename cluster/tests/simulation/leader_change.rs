@@ -1,11 +1,10 @@
 //! Reads and proposals while the leader changes: each is answered, refused, or known to be
 //! undecided, in bounded time.
 
-mod world;
-
 use tandem_cluster::driver::ProposeError;
 use tandem_cluster::{Entry, Log, Message, MessageType, NodeId, Output, ProposalId, ReadId};
-use world::{TICK_MS, World};
+
+use crate::world::{TICK_MS, World};
 
 /// A read is given up after so many ticks: four election time-outs.
 const READ_TICKS_MAX: u64 = 48;
