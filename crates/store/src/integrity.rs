@@ -155,6 +155,7 @@ mod tests {
         records(&file);
         let writer = Connection::open(&file).unwrap();
         writer.execute_batch("PRAGMA synchronous = OFF").unwrap();
+        writer.execute_batch(include_str!("../../features/customers/src/schema.sql")).unwrap();
         for step in 0..300 {
             let number = step * 7 % 40;
             writer.execute("DELETE FROM customer_words WHERE rowid = ?1", [number]).unwrap();

@@ -354,11 +354,13 @@ impl Shop {
                     ));
                     continue;
                 }
-                OutboxTask::Ask { number, step, .. } => (
-                    number,
-                    step,
-                    Found::Fields(sum.map(|sum| [("sum".into(), sum.into())].into())),
-                ),
+                OutboxTask::Ask { number, step, .. } | OutboxTask::Feature { number, step, .. } => {
+                    (
+                        number,
+                        step,
+                        Found::Fields(sum.map(|sum| [("sum".into(), sum.into())].into())),
+                    )
+                }
                 OutboxTask::Find { number, step, question, language } => {
                     self.search.follow(&self.from).unwrap();
                     (
