@@ -130,6 +130,8 @@ pub enum Command {
     SetClock,
     /// A node reports the route or an error of a trunk, or asks for a new registration.
     TrunkReport { trunk: Arc<str>, report: TrunkReport },
+    /// A person is erased: the centre forgets these numbers, at most [`crate::erasure::FORGOTTEN_NUMBERS_MAX`].
+    ForgetCaller { numbers: Vec<Arc<str>> },
 }
 
 /// Why bytes are not a command.

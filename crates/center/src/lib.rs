@@ -24,6 +24,7 @@ pub mod diagnostic;
 mod dial_failure;
 pub mod directory;
 pub mod entry;
+pub mod erasure;
 pub mod event;
 pub mod flow;
 pub mod hash;

@@ -111,7 +111,7 @@ impl Center {
         Ok(Reply::Done)
     }
 
-    fn end_message(
+    pub(crate) fn end_message(
         &mut self,
         turn: &mut Turn,
         queue: &QueueId,

@@ -336,6 +336,27 @@ impl Timeline {
         self.first.iter().chain(&self.latest)
     }
 
+    /// Removes every number, address and foreign text from the notes. What happened and when stays.
+    pub fn anonymise(&mut self) {
+        for Note { what, .. } in self.first.iter_mut().chain(&mut self.latest) {
+            if let What::ActionFailed { reason: text }
+            | What::SentOn { to: text }
+            | What::Invited { target: text, .. }
+            | What::Consults { to: text, .. }
+            | What::Transfers { to: Some(text), .. }
+            | What::Deflected { to: text, .. }
+            | What::NoTrunkFree { number: text }
+            | What::Planned { to: text, .. }
+            | What::ToBeCalledBack { to: text }
+            | What::Instructed { what: text, .. } = what
+            {
+                *text = crate::erasure::ERASED.into();
+            } else if let What::Redirected { targets, .. } = what {
+                **targets = TargetSet::default();
+            }
+        }
+    }
+
     /// The times of the notes.
     pub(crate) fn times_mut(&mut self) -> impl Iterator<Item = &mut Millis> {
         self.first.iter_mut().chain(&mut self.latest).map(|note| &mut note.at)

@@ -144,6 +144,12 @@ metrics! {
         "Conversations and work orders that a person has and has to act on", ["queue", "medium"];
     tasks_longest_wait_seconds: GaugeVec, "tandem_tasks_longest_wait_seconds",
         "How long the oldest of those that wait has been without an answer", ["queue", "medium"];
+    feature_waiting: IntGaugeVec, "tandem_feature_waiting",
+        "Calls, voicemail, conversations and work orders that wait in any queue", ["feature", "kind"];
+    feature_longest_wait_seconds: GaugeVec, "tandem_feature_longest_wait_seconds",
+        "How long the oldest of them has waited", ["feature", "kind"];
+    feature_items: IntGaugeVec, "tandem_feature_items",
+        "The live totals of each feature, such as its open or overdue items", ["feature", "name"];
     channel_sends_total: IntCounterVec, "tandem_channel_sends_total",
         "Tries of this node to send a message: accepted, refused, later or unknown", ["channel", "result"];
     channel_failing: IntGaugeVec, "tandem_channel_failing",

@@ -57,6 +57,7 @@ impl Center {
             Command::Wants(wants) => self.take_wants(turn, wants),
             Command::Roster(roster) => self.take_roster(turn, *roster),
             Command::Expire { period, due } => Ok(self.expire(turn, period, due)),
+            Command::ForgetCaller { numbers } => self.forget_caller(turn, &numbers),
             Command::SetClock => Ok(self.set_clock(turn)),
         }
     }

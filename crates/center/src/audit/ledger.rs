@@ -117,6 +117,7 @@ impl Ledger {
             match known.get(&call) {
                 None => self.faults.push(Fault::RowMissing { call, index }),
                 Some(row) if *row == of_log => {}
+                Some(row) if row.index == index && row.cdr.is_anonymised(&of_log.cdr) => {}
                 Some(row) => {
                     let what = difference(row, of_log);
                     self.faults.push(Fault::RowDiffers { call, index, what });

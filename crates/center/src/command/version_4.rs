@@ -18,6 +18,7 @@ pub(super) fn has(command: &Command) -> bool {
     }
     !matches!(command.seen(), Some(Seen::HandedOver | Seen::InviteFailed { .. }))
         && !matches!(command, Command::SetClock | Command::TrunkReport { .. })
+        && !matches!(command, Command::ForgetCaller { .. })
 }
 
 /// The directory that a command brings.

@@ -242,6 +242,20 @@ fn a_message_that_ends_by_a_key_or_silence_is_left_once_and_the_flow_knows_its_n
 }
 
 #[test]
+fn the_voicemail_of_an_erased_caller_leaves_its_queue() {
+    let mut script = Script::with(with_both());
+    let call = script.dials("voicemail");
+    speaks(&mut script, call);
+    script.caller_hangs_up(call);
+    let forget = |number: &str| Command::ForgetCaller { numbers: vec![number.into()] };
+    script.gives(forget("101"));
+    assert_eq!(messages(&script).len(), 1);
+    script.gives(forget("100"));
+    assert_eq!(messages(&script), []);
+    assert!(forget("100").encode(4).is_err());
+}
+
+#[test]
 fn silence_is_no_message() {
     let mut script = Script::with(with_both());
     let silent = script.dials("voicemail");

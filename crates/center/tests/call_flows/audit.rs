@@ -54,6 +54,23 @@ fn ended() -> (Script, CallId, Row) {
 }
 
 #[test]
+fn an_erasure_may_remove_the_caller_from_a_record_and_nothing_else() {
+    let faults = |change: fn(&mut Cdr)| {
+        let (mut script, _, mut row) = ended();
+        change(&mut row.cdr);
+        script.ledger.compare(&[row], script.index);
+        script.ledger.faults().len()
+    };
+    assert_eq!(faults(|cdr| cdr.anonymise(Some("erased-1"), None)), 0);
+    assert_eq!(faults(|cdr| cdr.anonymise(Some("200"), None)), 1);
+    let with_other_times = |cdr: &mut Cdr| {
+        cdr.anonymise(Some("erased-1"), None);
+        cdr.talk_ms += 1;
+    };
+    assert_eq!(faults(with_other_times), 1);
+}
+
+#[test]
 fn a_sound_run_has_no_faults_and_its_account_is_that_of_the_records() {
     let (mut script, call, row) = ended();
     script.dials("sales");

@@ -441,6 +441,17 @@ fn an_agent_of_several_queues_takes_the_preferred_one_first() {
 }
 
 #[test]
+fn an_erased_caller_has_no_last_agent() {
+    let mut directory = team(Strategy::LongestIdle);
+    directory.queues.get_mut(&queue("team")).unwrap().distribution.last_agent_seconds = 20;
+    let mut script = ready(directory);
+    assert_eq!(talks(&mut script, 5), "ann");
+    script.gives(Command::ForgetCaller { numbers: vec!["100".into()] });
+    let call = script.dials("team");
+    assert_eq!(script.offered_to(call).as_deref(), Some("ben"));
+}
+
+#[test]
 fn a_caller_who_returns_waits_a_while_for_the_agent_of_last_time() {
     let mut directory = team(Strategy::LongestIdle);
     directory.queues.get_mut(&queue("team")).unwrap().distribution.last_agent_seconds = 20;
