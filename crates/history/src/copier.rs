@@ -12,6 +12,7 @@ use tokio::time::{sleep, timeout};
 use tokio_postgres::Client;
 
 use crate::database::{self, Error, REMOVED, Standing, Target};
+use crate::erasure::{self, Erasure, Position};
 use crate::rows::{self, Mark, Records};
 use crate::tables::{TABLES, Table};
 
@@ -65,6 +66,7 @@ impl Progress {
 #[derive(Debug)]
 pub struct Copier {
     task: JoinHandle<()>,
+    target: Target,
     progress: Arc<Mutex<Progress>>,
 }
 
@@ -89,11 +91,24 @@ impl Copier {
         let work = Work {
             node: i64::try_from(node).unwrap_or(i64::MAX),
             records: Records::new(records),
-            target,
+            target: target.clone(),
             progress: Arc::clone(&progress),
             removals_seen: -1,
         };
-        Self { task: tokio::spawn(work.run()), progress }
+        Self { task: tokio::spawn(work.run()), target, progress }
+    }
+
+    /// Takes one step of erasing a person in the database, whichever node copies. Returns the next position, if any.
+    ///
+    /// # Errors
+    /// The database cannot be reached, or the copy is behind. The step can be repeated.
+    pub async fn erase(
+        &self,
+        erasure: &Erasure,
+        is_mentioned_in: impl Fn(&str) -> bool,
+        position: Position,
+    ) -> Result<Option<Position>, Error> {
+        erasure::step(&self.target, erasure, is_mentioned_in, position).await
     }
 
     /// How far it is.

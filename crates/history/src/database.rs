@@ -132,7 +132,7 @@ pub(crate) async fn connect(target: &Target) -> Result<Client, Error> {
     Ok(client)
 }
 
-async fn begin(client: &mut Client) -> Result<Transaction<'_>, Error> {
+pub(crate) async fn begin(client: &mut Client) -> Result<Transaction<'_>, Error> {
     let transaction = client.transaction().await?;
     transaction.batch_execute(TIMEOUTS).await?;
     Ok(transaction)

@@ -7,11 +7,12 @@
 //! is their turn spoil nothing.
 //!
 //! [`tables`] owns what is copied and how it is called there, [`rows`] reads the records, [`database`]
-//! writes. Changes nothing in the records, and knows nothing of calls: nobody ever waits for the copy.
+//! writes, [`erasure`] removes a person. Changes nothing in the records, and no call ever waits for the copy.
 
 pub mod address;
 pub mod copier;
 pub mod database;
+pub mod erasure;
 pub mod rows;
 pub mod tables;
 mod tls;
