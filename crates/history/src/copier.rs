@@ -99,13 +99,14 @@ impl Copier {
     }
 
     /// Takes one step of erasing a person in the database, whichever node copies. Returns the next position, if any.
+    /// `is_mentioned_in` gets each text of the access logs, and whether it is a search.
     ///
     /// # Errors
     /// The database cannot be reached, or the copy is behind. The step can be repeated.
     pub async fn erase(
         &self,
         erasure: &Erasure,
-        is_mentioned_in: impl Fn(&str) -> bool,
+        is_mentioned_in: impl Fn(&str, bool) -> bool,
         position: Position,
     ) -> Result<Option<Position>, Error> {
         erasure::step(&self.target, erasure, is_mentioned_in, position).await

@@ -21,10 +21,10 @@ const SCANNED_ROWS_MAX: usize = 50_000;
 /// Statements over the rows that are linked to a person. `person` is the row of [`PERSON`].
 const LINKED: [&str; 3] = [
     "theirs AS (UPDATE tandem.cdr SET variables = '{}',
-         from_name = CASE WHEN NOT pseudonyms ? from_number THEN from_name END,
-         from_number = coalesce(pseudonyms ->> from_number, from_number),
-         to_number = coalesce(pseudonyms ->> to_number, to_number)
-       FROM person WHERE pseudonyms ? from_number OR pseudonyms ? to_number RETURNING call),
+         from_name = CASE direction WHEN 'inbound' THEN NULL ELSE from_name END,
+         from_number = CASE direction WHEN 'inbound' THEN pseudonyms ->> from_number ELSE from_number END,
+         to_number = CASE direction WHEN 'inbound' THEN to_number ELSE pseudonyms ->> to_number END
+       FROM person WHERE pseudonyms ? CASE direction WHEN 'inbound' THEN from_number ELSE to_number END RETURNING call),
      notes AS (UPDATE tandem.disposition SET note = NULL WHERE call IN (SELECT call FROM theirs)),
      steps AS (UPDATE tandem.timelines SET notes = '[]' WHERE call IN (SELECT call FROM theirs))
      UPDATE tandem.message SET number = pseudonyms ->> number, name = NULL FROM person WHERE pseudonyms ? number",
@@ -32,7 +32,7 @@ const LINKED: [&str; 3] = [
          WHERE key IN ('number', 'channel', 'kind', 'state', 'queue', 'agent', 'began', 'first_answered', 'closed', 'merged_into'))
        FROM person WHERE body #>> '{who,customer}' = customer OR body #>> '{who,customer}' IS NULL
          AND (pseudonyms ? (body #>> '{who,phone}') OR body #>> '{who,email}' = ANY(addresses)
-              OR body ->> 'kind' = 'wechat' AND lower(body ->> 'address') = ANY(addresses)) RETURNING number)
+              OR body ->> 'kind' = 'wechat' AND body ->> 'address' = ANY(addresses)) RETURNING number)
      UPDATE tandem.said SET body = (SELECT jsonb_object_agg(key, value) FROM jsonb_each(body)
          WHERE key IN ('conversation', 'at', 'by', 'agent')) WHERE conversation IN (SELECT number FROM theirs)",
     "theirs AS (UPDATE tandem.work_order SET body = (SELECT jsonb_object_agg(key, value) FROM jsonb_each(body)
@@ -46,12 +46,12 @@ const LINKED: [&str; 3] = [
 const PERSON: &str =
     "WITH person (customer, pseudonyms, addresses) AS (SELECT $1::text, $2::jsonb, $3::text[])";
 
-/// The texts of access logs: the table, the text, and the assignment that erases it.
+/// The texts of access logs: the table, the text with whether it is a search, and the assignment that erases it.
 const TEXTS: [(&str, &str, &str); 4] = [
-    ("entry", "about", "about = '[erased]'"),
-    ("entry", "came_to ->> 'message'", ERASED_ERROR),
-    ("customer_access", "question", "question = '[erased]'"),
-    ("access", "detail", "detail = '[erased]'"),
+    ("entry", "about, verb = 'searched'", "about = '[erased]'"),
+    ("entry", "CASE WHEN refused THEN came_to ->> 'message' END, false", ERASED_ERROR),
+    ("customer_access", "question, true", "question = '[erased]'"),
+    ("access", "detail, false", "detail = '[erased]'"),
 ];
 
 const ERASED_ERROR: &str =
@@ -64,7 +64,7 @@ pub struct Erasure {
     pub customer: String,
     /// Each of their telephone numbers, with the pseudonym that replaces it.
     pub pseudonyms: Vec<(String, String)>,
-    /// Their mail and messenger addresses, in lower case.
+    /// Their mail addresses in lower case, and their messenger ids.
     pub addresses: Vec<String>,
     /// The log index up to which the records were erased. Older rows must not be copied after the erasure.
     pub through: i64,
@@ -77,7 +77,7 @@ pub type Position = (usize, i64);
 pub(crate) async fn step(
     target: &Target,
     erasure: &Erasure,
-    is_mentioned_in: impl Fn(&str) -> bool,
+    is_mentioned_in: impl Fn(&str, bool) -> bool,
     (step, after): Position,
 ) -> Result<Option<Position>, Error> {
     let mut client = database::connect(target).await?;
@@ -93,7 +93,9 @@ pub(crate) async fn step(
         "SELECT log_index, {text} FROM tandem.{table} WHERE log_index > $1 ORDER BY log_index LIMIT {SCANNED_ROWS_MAX}"
     );
     let rows = transaction.query_typed(&read, &[(&after, Type::INT8)]).await?;
-    let found = rows.iter().filter(|row| row.get::<_, Option<&str>>(1).is_some_and(&is_mentioned_in));
+    let found = rows.iter().filter(|row| {
+        row.get::<_, Option<&str>>(1).is_some_and(|text| is_mentioned_in(text, row.get(2)))
+    });
     let found: Vec<i64> = found.map(|row| row.get(0)).collect();
     let write = format!("UPDATE tandem.{table} SET {erased} WHERE log_index = ANY($1)");
     transaction.execute_typed(&write, &[(&found, Type::INT8_ARRAY)]).await?;

@@ -42,6 +42,7 @@ mod nodes;
 pub mod of_node;
 pub mod openapi;
 mod origins;
+pub mod overview;
 mod own_password;
 mod pace;
 pub mod page;

@@ -408,6 +408,7 @@ pub(super) async fn metrics(api: web::Data<Api>) -> HttpResponse {
     if let Ok(Ok(counts)) = timeout(SCRAPE_PATIENCE, counts).await {
         counts.show(&api.metrics, api.backend.now());
     }
+    super::overview::show(&api, SCRAPE_PATIENCE).await;
     api.backend.measure();
     scrape::show_cluster(&api.metrics, &api.backend.cluster(), api.backend.node());
     // The text format of Prometheus names its version in the type.

@@ -205,7 +205,8 @@ pub fn callbacks(
 ) -> rusqlite::Result<Vec<Callback>> {
     let mut statement = connection.prepare(
         "SELECT call, from_number, from_name, queue, entered_ms, waited_ms, why FROM callback
-         WHERE entered_ms >= ?1 AND entered_ms < ?2 ORDER BY entered_ms DESC, call LIMIT ?3",
+         WHERE entered_ms >= ?1 AND entered_ms < ?2 AND from_number NOT GLOB 'erased-*'
+         ORDER BY entered_ms DESC, call LIMIT ?3",
     )?;
     let of = [sql_time(from), sql_time(to), PAGE_ROWS_MAX as i64];
     let rows = statement.query_map(of, |row| {

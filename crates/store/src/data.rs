@@ -6,11 +6,16 @@ use std::fmt::Debug;
 use std::sync::Arc;
 
 use rusqlite::Connection;
+use tandem_center::Center;
 
 use crate::deadlines::Deadlines;
+use crate::erasure::{Batch, Erasable, ErasureReport};
 use crate::files::{self, Files};
 use crate::outbox::Outbox;
-use crate::{AccessLog, Handler, SCHEMA};
+use crate::views::{
+    EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
+};
+use crate::{AccessLog, DataSubject, Failure, Handler, PersonalData, SCHEMA, Transaction};
 
 /// A feature's rows.
 pub trait Data: Debug + Sync {
@@ -19,6 +24,56 @@ pub trait Data: Debug + Sync {
 
     /// Its commands and tables.
     fn rules(&self) -> Vec<Handler>;
+
+    /// Further caller IDs under which calls know this person, such as those of calls from a web chat.
+    fn caller_ids(&self, db: &Connection, subject: &DataSubject) -> rusqlite::Result<Vec<String>>;
+
+    /// Its items for a page of a customer's timeline, as far as the requester may see them, in any order.
+    fn timeline(
+        &self,
+        db: &Connection,
+        query: &TimelineQuery<'_>,
+    ) -> rusqlite::Result<Vec<TimelineItem>>;
+
+    /// Adds everything that it has about a person, except what is confidential from the requester.
+    fn export(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        requester: &Requester,
+        data: &mut PersonalData,
+    ) -> rusqlite::Result<()>;
+
+    /// Finds as many rows about a person as one command can erase. `after` is 0, or the [`Erasable::next`] of the last part.
+    fn erasable(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        after: i64,
+    ) -> rusqlite::Result<Erasable>;
+
+    /// Erases the person in those rows, and reports what it has erased and kept. Totals and the audit must not change.
+    fn erase(
+        &self,
+        tx: &Transaction<'_>,
+        batch: &Batch,
+        report: &mut ErasureReport,
+    ) -> Result<(), Failure>;
+
+    /// Moves some rows from a duplicate customer's id to that of the customer who stays. Returns true when none is left.
+    fn merge(&self, tx: &Transaction<'_>, duplicate: &str, kept: &str) -> Result<bool, Failure>;
+
+    /// What matches the words and may be seen by the requester, the best first.
+    fn search(&self, db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>>;
+
+    /// The events that it publishes. Debug builds check this in [`Transaction::publish`].
+    fn events(&self) -> Vec<EventKind>;
+
+    /// What waits for an agent in each queue. It must be quick: the centre applies nothing meanwhile.
+    fn waiting(&self, center: &Center) -> Vec<WaitingItems>;
+
+    /// Its live totals at this time, in Unix milliseconds. Every scrape of the metrics asks.
+    fn totals(&self, db: &Connection, now: i64) -> rusqlite::Result<Totals>;
 
     /// Checks its rows against each other, for `tandem audit`.
     fn audit(&self, db: &Connection) -> rusqlite::Result<Audit>;
@@ -69,6 +124,14 @@ impl Catalog {
     #[must_use]
     pub fn features(&self) -> &[&'static dyn Data] {
         &self.features
+    }
+
+    /// Whether the feature of these rules lists this event. True for rules that belong to no feature.
+    pub(crate) fn declares(&self, subject: &str, event: &str) -> bool {
+        let owns = |feature: &&&dyn Data| feature.rules().iter().any(|rules| rules.name == subject);
+        self.features.iter().find(owns).is_none_or(|feature| {
+            feature.events().iter().any(|kind| kind.subject == Some(subject) && kind.name == event)
+        })
     }
 
     /// The rules of this name.

@@ -62,6 +62,10 @@ impl ChangeEvent {
 
 impl Transaction<'_> {
     pub fn publish(&self, about: i64, what: &str, audience: &Audience) -> rusqlite::Result<()> {
+        debug_assert!(
+            self.catalog.declares(self.subject, what),
+            "add {what:?} to the feature's `Data::events`"
+        );
         let values = (self.at, self.subject, about, what, json(audience));
         self.run("INSERT INTO news VALUES (NULL, ?1, ?2, ?3, ?4, ?5)", values)?;
         self.run("DELETE FROM news WHERE number <= ?1", [self.db.last_insert_rowid() - KEPT])

@@ -8,6 +8,7 @@
 pub mod clock;
 mod data;
 pub mod deadlines;
+pub mod erasure;
 pub mod events;
 pub mod files;
 pub mod integrity;
@@ -19,8 +20,10 @@ mod rules;
 pub mod search;
 pub mod sheets;
 pub mod sql;
+mod subject;
 pub mod tasks;
 pub mod testing;
+pub mod views;
 pub mod words;
 
 pub use self::data::{Audit, Catalog, Data};
@@ -29,6 +32,7 @@ pub use self::rules::{
     AccessLog, Document, Failure, Handler, Migration, Rules, Transaction, all, cluster_version,
     entry, json, of_json, outcome, record, refusal, refuse, write,
 };
+pub use self::subject::{DataSubject, Mentions, PersonalData};
 
 /// The tables that all features share.
 pub const SCHEMA: &str = include_str!("schema.sql");

@@ -1,12 +1,17 @@
 //! What this feature answers and adds: to the store, to the node and to the server.
 
 use rusqlite::Connection;
+use tandem_center::Center;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
 use tandem_node::features::Service;
-use tandem_store::{Audit, Data, Handler};
+use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::views::{
+    EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
+};
+use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
-use crate::{Calls, http};
+use crate::{Calls, erasure, events, http, overview, timeline};
 
 impl Data for Calls {
     fn name(&self) -> &'static str {
@@ -19,6 +24,67 @@ impl Data for Calls {
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
         Ok(Vec::new())
+    }
+
+    fn caller_ids(&self, _: &Connection, _: &DataSubject) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    fn timeline(
+        &self,
+        db: &Connection,
+        query: &TimelineQuery<'_>,
+    ) -> rusqlite::Result<Vec<TimelineItem>> {
+        timeline::page(db, query)
+    }
+
+    fn export(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        _: &Requester,
+        data: &mut PersonalData,
+    ) -> rusqlite::Result<()> {
+        timeline::export(db, subject, data)
+    }
+
+    fn erasable(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        after: i64,
+    ) -> rusqlite::Result<Erasable> {
+        erasure::find(db, subject, after)
+    }
+
+    fn erase(
+        &self,
+        tx: &Transaction<'_>,
+        batch: &Batch,
+        report: &mut ErasureReport,
+    ) -> Result<(), Failure> {
+        erasure::erase(tx, batch, report)
+    }
+
+    /// Calls are linked by telephone number, and the customer who stays gets all numbers.
+    fn merge(&self, _: &Transaction<'_>, _: &str, _: &str) -> Result<bool, Failure> {
+        Ok(true)
+    }
+
+    fn search(&self, db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
+        overview::search(db, query)
+    }
+
+    fn events(&self) -> Vec<EventKind> {
+        events::all()
+    }
+
+    fn waiting(&self, center: &Center) -> Vec<WaitingItems> {
+        overview::waiting(center)
+    }
+
+    fn totals(&self, db: &Connection, now: i64) -> rusqlite::Result<Totals> {
+        overview::totals(db, now)
     }
 
     fn audit(&self, _: &Connection) -> rusqlite::Result<Audit> {

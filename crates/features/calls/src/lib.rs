@@ -2,8 +2,12 @@
 //!
 //! The tables of calls are in [`tandem_records`], because the node itself writes, audits and expires them.
 
+mod erasure;
+mod events;
 mod feature;
 mod http;
+mod overview;
+mod timeline;
 
 /// The feature.
 #[derive(Debug)]

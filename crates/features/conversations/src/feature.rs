@@ -5,6 +5,7 @@ use rusqlite::Connection;
 use std::any::Any;
 use std::sync::Arc;
 use tandem_center::AgentId;
+use tandem_center::Center;
 use tandem_center::entry::Entry;
 use tandem_center::flow::Operation;
 use tandem_http::endpoint::Endpoint;
@@ -22,14 +23,18 @@ use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::token::Claims;
 use tandem_settings::config::Config;
+use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, OutboundDelivery};
-use tandem_store::{Audit, Data, Handler};
+use tandem_store::views::{
+    EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
+};
+use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
 use crate::channel_status::ChannelStatus;
 use crate::command::ConversationCommand;
 use crate::setup::Setup;
 use crate::workers::{self, State};
-use crate::{Conversations, delivery, http};
+use crate::{Conversations, delivery, erasure, events, http, overview, timeline};
 
 impl Data for Conversations {
     fn name(&self) -> &'static str {
@@ -42,6 +47,66 @@ impl Data for Conversations {
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
         Ok(Vec::new())
+    }
+
+    fn caller_ids(&self, db: &Connection, subject: &DataSubject) -> rusqlite::Result<Vec<String>> {
+        timeline::caller_ids(db, subject)
+    }
+
+    fn timeline(
+        &self,
+        db: &Connection,
+        query: &TimelineQuery<'_>,
+    ) -> rusqlite::Result<Vec<TimelineItem>> {
+        timeline::page(db, query)
+    }
+
+    fn export(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        _: &Requester,
+        data: &mut PersonalData,
+    ) -> rusqlite::Result<()> {
+        timeline::export(db, subject, data)
+    }
+
+    fn erasable(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        after: i64,
+    ) -> rusqlite::Result<Erasable> {
+        erasure::find(db, subject, after)
+    }
+
+    fn erase(
+        &self,
+        tx: &Transaction<'_>,
+        batch: &Batch,
+        report: &mut ErasureReport,
+    ) -> Result<(), Failure> {
+        erasure::erase(tx, batch, report)
+    }
+
+    fn merge(&self, tx: &Transaction<'_>, duplicate: &str, kept: &str) -> Result<bool, Failure> {
+        erasure::merge(tx, duplicate, kept)
+    }
+
+    fn search(&self, db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
+        overview::search(db, query)
+    }
+
+    fn events(&self) -> Vec<EventKind> {
+        events::all()
+    }
+
+    fn waiting(&self, center: &Center) -> Vec<WaitingItems> {
+        overview::waiting(center)
+    }
+
+    fn totals(&self, db: &Connection, now: i64) -> rusqlite::Result<Totals> {
+        overview::totals(db, now)
     }
 
     fn audit(&self, db: &Connection) -> rusqlite::Result<Audit> {

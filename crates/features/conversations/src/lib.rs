@@ -11,7 +11,9 @@ pub mod channel_status;
 pub mod command;
 pub mod conversation;
 pub mod delivery;
+mod erasure;
 mod errors;
+mod events;
 mod feature;
 mod flow;
 pub mod history;
@@ -19,11 +21,13 @@ mod http;
 mod identity;
 mod incoming;
 mod outgoing;
+mod overview;
 pub mod query;
 pub mod sealed;
 pub mod setup;
 #[cfg(test)]
 mod tests;
+mod timeline;
 mod work;
 mod workers;
 

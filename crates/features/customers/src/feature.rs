@@ -2,6 +2,7 @@
 
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
+use tandem_center::Center;
 use tandem_center::flow::Operation;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
@@ -11,10 +12,14 @@ use tandem_node::features::StepResult;
 use tandem_node::features::{Later, Step};
 use tandem_node::node::Node;
 use tandem_protocol::happened::EventView;
-use tandem_store::{Audit, Data, Handler};
+use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::views::{
+    EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
+};
+use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
 use crate::rows::Customers;
-use crate::{http, step};
+use crate::{erasure, http, overview, step};
 
 impl Data for Customers {
     fn name(&self) -> &'static str {
@@ -27,6 +32,68 @@ impl Data for Customers {
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
         Ok(Vec::new())
+    }
+
+    fn caller_ids(&self, _: &Connection, _: &DataSubject) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    /// The customer's record heads the timeline, and is no item of it.
+    fn timeline(
+        &self,
+        _: &Connection,
+        _: &TimelineQuery<'_>,
+    ) -> rusqlite::Result<Vec<TimelineItem>> {
+        Ok(Vec::new())
+    }
+
+    fn export(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        _: &Requester,
+        data: &mut PersonalData,
+    ) -> rusqlite::Result<()> {
+        erasure::export(db, subject, data)
+    }
+
+    fn erasable(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        after: i64,
+    ) -> rusqlite::Result<Erasable> {
+        erasure::find(db, subject, after)
+    }
+
+    fn erase(
+        &self,
+        tx: &Transaction<'_>,
+        batch: &Batch,
+        report: &mut ErasureReport,
+    ) -> Result<(), Failure> {
+        erasure::erase(tx, batch, report)
+    }
+
+    /// The command that merges writes both records itself.
+    fn merge(&self, _: &Transaction<'_>, _: &str, _: &str) -> Result<bool, Failure> {
+        Ok(true)
+    }
+
+    fn search(&self, db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
+        overview::search(db, query)
+    }
+
+    fn events(&self) -> Vec<EventKind> {
+        Vec::new()
+    }
+
+    fn waiting(&self, _: &Center) -> Vec<WaitingItems> {
+        Vec::new()
+    }
+
+    fn totals(&self, db: &Connection, _: i64) -> rusqlite::Result<Totals> {
+        overview::totals(db)
     }
 
     fn audit(&self, _: &Connection) -> rusqlite::Result<Audit> {
@@ -43,7 +110,7 @@ impl Service for Customers {
 
 impl Feature for Customers {
     fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES]
+        &[http::ROUTES, http::views::ROUTES]
     }
 
     fn introduce<'a>(

@@ -7,16 +7,19 @@
 
 mod cells;
 pub mod command;
+mod erasure;
 pub mod export;
 mod feature;
 pub mod headings;
 pub mod http;
 pub mod import;
 pub mod json;
+mod overview;
 mod reading;
 mod row;
 pub mod rows;
 mod step;
+mod subject;
 pub mod validation;
 mod vcard;
 pub mod words;

@@ -138,7 +138,13 @@ impl Rules for Customers {
             Edit::Import { import, parts } => (take_in(tx, import, parts)?, None, None),
             Edit::Read { how, question } => {
                 let question = (how == Reading::Search).then_some(question);
-                (Ok(Done::default()), (how == Reading::Look).then_some(about), question)
+                // The export of one customer's data names them; that of all customers names nobody.
+                let is_of_one = how == Reading::Export && !about.is_empty() && tx.version()? >= 5;
+                (
+                    Ok(Done::default()),
+                    (how == Reading::Look || is_of_one).then_some(about),
+                    question,
+                )
             }
         };
         let (came_to, customer) = match result {
@@ -233,7 +239,7 @@ fn put_contacts(to: &Connection, number: i64, contacts: &[Contact]) -> rusqlite:
     Ok(())
 }
 
-fn remove(to: &Connection, id: CustomerId, over: Index) -> rusqlite::Result<EditResult> {
+pub(crate) fn remove(to: &Connection, id: CustomerId, over: Index) -> rusqlite::Result<EditResult> {
     let number: Option<i64> = to
         .prepare_cached("DELETE FROM customer WHERE id = ?1 AND version = ?2 RETURNING number")?
         .query_row(params![id.to_string(), over as i64], |row| row.get(0))

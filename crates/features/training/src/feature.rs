@@ -3,13 +3,18 @@
 use rusqlite::Connection;
 use std::sync::Arc;
 use tandem_center::AgentId;
+use tandem_center::Center;
 use tandem_center::task::Roster;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
 use tandem_node::features::Service;
-use tandem_store::{Audit, Data, Handler};
+use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::views::{
+    EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
+};
+use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
-use crate::{Learning, certified, http};
+use crate::{Learning, certified, events, http, overview};
 
 impl Data for Learning {
     fn name(&self) -> &'static str {
@@ -22,6 +27,57 @@ impl Data for Learning {
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
         Ok(Vec::new())
+    }
+
+    fn caller_ids(&self, _: &Connection, _: &DataSubject) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    /// Training is about staff, and has nothing about customers.
+    fn timeline(
+        &self,
+        _: &Connection,
+        _: &TimelineQuery<'_>,
+    ) -> rusqlite::Result<Vec<TimelineItem>> {
+        Ok(Vec::new())
+    }
+
+    fn export(
+        &self,
+        _: &Connection,
+        _: &DataSubject,
+        _: &Requester,
+        _: &mut PersonalData,
+    ) -> rusqlite::Result<()> {
+        Ok(())
+    }
+
+    fn erasable(&self, _: &Connection, _: &DataSubject, _: i64) -> rusqlite::Result<Erasable> {
+        Ok(Erasable::default())
+    }
+
+    fn erase(&self, _: &Transaction<'_>, _: &Batch, _: &mut ErasureReport) -> Result<(), Failure> {
+        Ok(())
+    }
+
+    fn merge(&self, _: &Transaction<'_>, _: &str, _: &str) -> Result<bool, Failure> {
+        Ok(true)
+    }
+
+    fn search(&self, db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
+        overview::search(db, query)
+    }
+
+    fn events(&self) -> Vec<EventKind> {
+        events::all()
+    }
+
+    fn waiting(&self, _: &Center) -> Vec<WaitingItems> {
+        Vec::new()
+    }
+
+    fn totals(&self, db: &Connection, _: i64) -> rusqlite::Result<Totals> {
+        overview::totals(db)
     }
 
     fn audit(&self, _: &Connection) -> rusqlite::Result<Audit> {

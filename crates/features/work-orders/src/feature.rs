@@ -2,6 +2,7 @@
 
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
+use tandem_center::Center;
 use tandem_center::Directory;
 use tandem_center::entry::Entry;
 use tandem_center::flow::Operation;
@@ -18,11 +19,15 @@ use tandem_protocol::error::ErrorBody;
 use tandem_protocol::token::Claims;
 use tandem_settings::config::Config;
 use tandem_store::clock::misdated_order;
-use tandem_store::{Audit, Data, Handler};
+use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::views::{
+    EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
+};
+use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
 use crate::command::OrderCommand;
 use crate::setup::Setup;
-use crate::{Orders, http, query, step};
+use crate::{Orders, erasure, events, http, overview, query, step, timeline};
 
 impl Data for Orders {
     fn name(&self) -> &'static str {
@@ -35,6 +40,67 @@ impl Data for Orders {
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
         Ok(Vec::new())
+    }
+
+    fn caller_ids(&self, _: &Connection, _: &DataSubject) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    fn timeline(
+        &self,
+        db: &Connection,
+        query: &TimelineQuery<'_>,
+    ) -> rusqlite::Result<Vec<TimelineItem>> {
+        timeline::page(db, query)
+    }
+
+    fn export(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        requester: &Requester,
+        data: &mut PersonalData,
+    ) -> rusqlite::Result<()> {
+        timeline::export(db, subject, requester, data)
+    }
+
+    fn erasable(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        after: i64,
+    ) -> rusqlite::Result<Erasable> {
+        erasure::find(db, subject, after)
+    }
+
+    fn erase(
+        &self,
+        tx: &Transaction<'_>,
+        batch: &Batch,
+        report: &mut ErasureReport,
+    ) -> Result<(), Failure> {
+        erasure::erase(tx, batch, report)
+    }
+
+    /// Orders are linked by number and mail address, and the customer who stays gets them all.
+    fn merge(&self, _: &Transaction<'_>, _: &str, _: &str) -> Result<bool, Failure> {
+        Ok(true)
+    }
+
+    fn search(&self, db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
+        overview::search(db, query)
+    }
+
+    fn events(&self) -> Vec<EventKind> {
+        events::all()
+    }
+
+    fn waiting(&self, center: &Center) -> Vec<WaitingItems> {
+        overview::waiting(center)
+    }
+
+    fn totals(&self, db: &Connection, now: i64) -> rusqlite::Result<Totals> {
+        overview::totals(db, now)
     }
 
     fn audit(&self, db: &Connection) -> rusqlite::Result<Audit> {

@@ -11,7 +11,9 @@ mod clock;
 pub mod command;
 mod confidential;
 pub mod due;
+mod erasure;
 mod errors;
+mod events;
 mod feature;
 mod fields;
 mod http;
@@ -19,6 +21,7 @@ mod lifecycle;
 mod merge;
 mod opening;
 pub mod order;
+mod overview;
 mod partners;
 pub mod query;
 pub mod reports;
@@ -29,6 +32,7 @@ pub mod sheets;
 mod step;
 #[cfg(test)]
 mod tests;
+mod timeline;
 mod work;
 
 use rusqlite::Connection;

@@ -42,6 +42,8 @@ CREATE INDEX IF NOT EXISTS order_by_log ON work_order (log_index);
 CREATE INDEX IF NOT EXISTS order_by_type ON work_order (type);
 CREATE INDEX IF NOT EXISTS order_by_unit ON work_order (unit) WHERE unit IS NOT NULL;
 CREATE INDEX IF NOT EXISTS order_by_phone ON work_order (phone) WHERE phone IS NOT NULL;
+CREATE INDEX IF NOT EXISTS order_by_email ON work_order (lower(body ->> '$.reporter.email'))
+    WHERE lower(body ->> '$.reporter.email') IS NOT NULL;
 CREATE INDEX IF NOT EXISTS order_by_parent ON work_order (parent) WHERE parent IS NOT NULL;
 CREATE INDEX IF NOT EXISTS order_by_target ON work_order (merged_into) WHERE merged_into IS NOT NULL;
 CREATE UNIQUE INDEX IF NOT EXISTS order_by_reference ON work_order (reference) WHERE reference IS NOT NULL;

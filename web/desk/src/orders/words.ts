@@ -28,6 +28,7 @@ export const STEPS: Record<string, Pair> = {
   split: ["Split", "已拆分"], reveal: ["Reporter shown to", "解除保密"], refuse: ["Refused", "不予受理"], close: ["Closed", "已办结"],
   warning: ["Due soon", "即将到期"], overdue: ["Overdue", "已超期"], escalation: ["Escalated", "已上报督办"], joined: ["Joined by", "并入工单"],
   left: ["Left by", "移出工单"], gathered: ["All parts are closed", "子工单已全部办结"], orphaned: ["Its unit was removed", "承办单位已撤销"],
+  erased: ["Personal data erased", "个人数据已清除"],
   recounted: ["Counted again, it was due", "已按新日历重算，原期限"], feedback: ["Feedback", "对方反馈"],
   withdrawn: ["Withdrawn by its sender", "对方已撤回"], undelivered: ["Not known to have arrived", "未确认送达"],
 };

@@ -4,6 +4,7 @@
 
 mod callers;
 mod files;
+pub(crate) mod views;
 
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;

@@ -1,0 +1,151 @@
+//! Erases a person from calls. Each call stays, under a pseudonym, so that reports and the audit do not change.
+//!
+//! Recordings are deleted by the centre, which knows the legal holds, before the rows are changed.
+
+use rusqlite::Connection;
+use serde::{Deserialize, Serialize};
+use tandem_center::erasure::{ERASED, FORGOTTEN_NUMBERS_MAX};
+use tandem_center::record::Ended;
+use tandem_center::recordings::{DELETED_MAX, Doing, Use};
+use tandem_center::{Cdr, Command, Direction, Millis, RecordingId};
+use tandem_records::unpack;
+use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason, Scan};
+use tandem_store::{DataSubject, Failure, Transaction, all, json};
+
+use crate::timeline::SIDES;
+
+/// Calls that one command erases. Each has about five rows.
+const CALLS_MAX: usize = 50;
+
+const LEGAL_HOLD: Reason =
+    ("legal-hold", "These recordings are on legal hold. Delete them after the hold is released.");
+
+tandem_protocol::errors! {
+    /// The job tries again by itself.
+    recording_not_erased_yet(recording): Unavailable, "recording {recording} is not deleted yet", "录音 {recording} 尚未删除";
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct Rows {
+    /// Each with its pseudonym.
+    calls: Vec<(String, String)>,
+    /// The same. A voicemail may outlive the record of its call.
+    voicemail: Vec<(String, String)>,
+    accesses: Vec<i64>,
+}
+
+pub(crate) fn find(
+    db: &Connection,
+    subject: &DataSubject,
+    after: i64,
+) -> rusqlite::Result<Erasable> {
+    let mut rows = Rows::default();
+    let text = "SELECT recording, number FROM message WHERE number IN (SELECT value FROM json_each(?1)) LIMIT ?2";
+    let voicemail: Vec<(String, String)> =
+        all(db, text, (json(&subject.numbers), ROWS_MAX as i64), |row| row.try_into())?;
+    for (number, pseudonym) in subject.pseudonyms() {
+        let theirs = voicemail.iter().filter(|(_, from)| from == number);
+        rows.voicemail.extend(theirs.map(|(id, _)| (id.clone(), pseudonym.clone())));
+        for side in SIDES {
+            let values = (number, (CALLS_MAX - rows.calls.len()) as i64);
+            let text = format!("SELECT call FROM {side} LIMIT ?2");
+            rows.calls.extend(all(db, &text, values, |row| Ok((row.get(0)?, pseudonym.clone())))?);
+        }
+    }
+    let numbers: Vec<_> = subject.numbers.iter().map(|number| number.as_str().into()).collect();
+    let mut commands = Vec::new();
+    if after == 0 {
+        let parts = numbers.chunks(FORGOTTEN_NUMBERS_MAX);
+        commands.extend(parts.map(|numbers| Command::ForgetCaller { numbers: numbers.to_vec() }));
+    }
+    for some in recordings(db, &rows)?.chunks(DELETED_MAX) {
+        let recordings =
+            some.iter().map(|id| (RecordingId(id.as_str().into()), Millis(0))).collect();
+        let what =
+            Doing::Delete { recordings, why: "erasure of a customer".into(), directory: None };
+        commands.push(Command::Recordings(Box::new(Use { by: None, from: "".into(), what })));
+    }
+    let scan = Scan::of(db, subject, ("access", "detail, 0"), after)?;
+    let is_done = rows.calls.is_empty() && rows.voicemail.is_empty() && scan.is_complete;
+    rows.accesses = scan.found;
+    Ok(Erasable { batch: Batch::of(&rows), commands, next: (!is_done).then_some(scan.through) })
+}
+
+/// The recordings of these rows that are not deleted.
+fn recordings(db: &Connection, rows: &Rows) -> rusqlite::Result<Vec<String>> {
+    let text = "SELECT recording FROM recording WHERE deleted_ms IS NULL AND call IN (SELECT value ->> 0 FROM json_each(?1))
+          UNION SELECT recording FROM recording WHERE +deleted_ms IS NULL AND recording IN (SELECT value ->> 0 FROM json_each(?2))";
+    all(db, text, [json(&rows.calls), json(&rows.voicemail)], |row| row.get(0))
+}
+
+pub(crate) fn erase(
+    tx: &Transaction<'_>,
+    batch: &Batch,
+    report: &mut ErasureReport,
+) -> Result<(), Failure> {
+    let rows: Rows = batch.read()?;
+    for recording in recordings(tx.db, &rows)? {
+        let last = "SELECT action FROM access WHERE recording = ?1 AND action IN ('hold', 'release') AND NOT refused
+                    ORDER BY log_index DESC LIMIT 1";
+        if all(tx.db, last, [&recording], |row| row.get::<_, String>(0))? != ["hold"] {
+            // Its call has only just ended, or its hold has only just been released.
+            return Err(recording_not_erased_yet(recording).into());
+        }
+        report.keep(LEGAL_HOLD, Some(recording));
+    }
+    for (call, pseudonym) in &rows.calls {
+        erase_call(tx, call, pseudonym)?;
+        let deleted = "SELECT 1 FROM recording WHERE call = ?1 AND deleted_ms IS NOT NULL";
+        report.count("recordings", all(tx.db, deleted, [call], |_| Ok(()))?.len());
+    }
+    for (id, pseudonym) in &rows.voicemail {
+        tx.run(
+            "UPDATE message SET number = ?2, name = NULL WHERE recording = ?1",
+            [id, pseudonym],
+        )?;
+    }
+    for index in &rows.accesses {
+        tx.run("UPDATE access SET detail = ?2 WHERE log_index = ?1", (index, ERASED))?;
+    }
+    report.count("calls", rows.calls.len());
+    report.count("voicemail", rows.voicemail.len());
+    report.count("access-log-texts", rows.accesses.len());
+    Ok(())
+}
+
+fn erase_call(tx: &Transaction<'_>, call: &str, pseudonym: &str) -> rusqlite::Result<()> {
+    let whole = |table: &str| {
+        let text = format!("SELECT whole FROM {table} WHERE call = ?1");
+        all(tx.db, &text, [call], |row| row.get::<_, Vec<u8>>(0)).map(|mut rows| rows.pop())
+    };
+    // It may have expired since it was found.
+    let Some(mut cdr) = whole("cdr")?.map(|of| unpack::<Cdr>(&of)).transpose()? else {
+        return Ok(());
+    };
+    let before = cdr.from.number.clone();
+    match cdr.direction {
+        Direction::Inbound => cdr.anonymise(Some(pseudonym), None),
+        Direction::Outbound => cdr.anonymise(None, Some(pseudonym)),
+    }
+    tx.run(
+        "UPDATE helped SET number = ?2 WHERE queue IN (SELECT queue FROM segment WHERE call = ?1)
+         AND number = ?3 AND ended_ms = ?4 AND call = ?1",
+        (call, pseudonym, &*before, cdr.ended.0 as i64),
+    )?;
+    tx.run(
+        "UPDATE cdr SET from_number = ?2, from_name = ?3, to_number = ?4, variables = '{}', whole = ?5 WHERE call = ?1",
+        (call, &*cdr.from.number, cdr.from.name.as_deref(), &*cdr.to, pack(&cdr)),
+    )?;
+    tx.run("UPDATE disposition SET note = NULL WHERE call = ?1", [call])?;
+    let Some(mut ended) = whole("timelines")?.map(|of| unpack::<Ended>(&of)).transpose()? else {
+        return Ok(());
+    };
+    ended.timeline.anonymise();
+    let notes = ended.timeline.notes().map(|note| (note.at.0, note.index, note.what.to_string()));
+    let values = (call, json(&notes.collect::<Vec<_>>()), pack(&ended));
+    tx.run("UPDATE timelines SET notes = ?2, whole = ?3 WHERE call = ?1", values)
+}
+
+fn pack(record: &impl Serialize) -> Vec<u8> {
+    postcard::to_stdvec(record).expect("a record has a postcard form")
+}

@@ -1,0 +1,172 @@
+//! Erases a person from conversations, and moves conversations from a duplicate customer to the one who stays.
+//!
+//! An erased conversation is closed and keeps its times, people and delivery statuses, so reports and the audit do not change.
+//! Rows are rebuilt from the fields that stay, so a field that is added later is erased without a change here.
+
+use rusqlite::Connection;
+use serde::{Deserialize, Serialize};
+use tandem_center::erasure::ERASED;
+use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason};
+use tandem_store::{DataSubject, Failure, Transaction, all, json};
+
+use crate::conversation::{Conversation, ConversationState, SUBJECT, Said, SaidBy};
+use crate::query::messages;
+use crate::timeline::{candidates, opt_outs, theirs};
+use crate::work::{self, Course, Work};
+
+/// Conversations that one command erases or moves.
+const CONVERSATIONS_MAX: usize = 20;
+
+/// The messages of conversation `?1` that are not erased.
+const NOT_ERASED: &str = "conversation = ?1 AND known_as IS NOT 'erased-' || number";
+
+/// Events whose second word is an agent, a queue, a time or a conversation.
+const IMPERSONAL_EVENTS: [&str; 6] = ["given", "back", "handed", "moved", "snoozed", "merged"];
+
+const OTHER_CUSTOMER: Reason = (
+    "other-customer",
+    "These conversations have one of the person's addresses, but are about somebody else.",
+);
+
+const OPT_OUT: Reason = (
+    "opt-out",
+    "The person has opted out of notices on these channels. The address is kept so that none is sent.",
+);
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct Rows {
+    conversations: Vec<i64>,
+    of_others: Vec<i64>,
+    /// Channels.
+    opt_outs: Vec<String>,
+}
+
+pub(crate) fn find(
+    db: &Connection,
+    subject: &DataSubject,
+    after: i64,
+) -> rusqlite::Result<Erasable> {
+    let (mut rows, mut messages, mut next) = (Rows::default(), 0, None);
+    for (_, number) in candidates(db, subject)?.into_iter().filter(|(_, number)| *number > after) {
+        if theirs(db, subject, number)?.is_some() {
+            let text = format!("SELECT count(*) FROM said WHERE {NOT_ERASED}");
+            messages += db.query_row(&text, [number], |row| row.get::<_, i64>(0))? as usize;
+            rows.conversations.push(number);
+        } else {
+            rows.of_others.push(number);
+        }
+        // A long conversation takes several commands, and is found again until it is erased.
+        if messages >= ROWS_MAX
+            || rows.conversations.len() == CONVERSATIONS_MAX
+            || rows.of_others.len() == ROWS_MAX
+        {
+            break;
+        }
+    }
+    let (first, last_of_others) = (rows.conversations.first(), rows.of_others.last());
+    if let Some(position) = first.map(|number| number - 1).or(last_of_others.copied()) {
+        rows.of_others.retain(|number| *number <= position);
+        next = Some(position);
+    } else {
+        rows.opt_outs = opt_outs(db, subject)?.into_iter().map(|(channel, ..)| channel).collect();
+    }
+    Ok(Erasable { batch: Batch::of(&rows), commands: Vec::new(), next })
+}
+
+pub(crate) fn erase(
+    tx: &Transaction<'_>,
+    batch: &Batch,
+    report: &mut ErasureReport,
+) -> Result<(), Failure> {
+    let (tx, rows): (_, Rows) = (tx.of_feature(SUBJECT), batch.read()?);
+    for number in rows.conversations {
+        for said in messages(tx.db, NOT_ERASED, [number])? {
+            erase_message(&tx, said)?;
+            report.count("messages", 1);
+        }
+        let has_more = tx
+            .db
+            .prepare_cached(&format!("SELECT 1 FROM said WHERE {NOT_ERASED}"))?
+            .exists([number])?;
+        // It may have expired since it was found.
+        if !has_more && work::read(tx.db, number)?.is_some() {
+            tx.erase_item(number, report)?;
+            erase_conversation(Work::load(&tx, number)?)?;
+            report.count("conversations", 1);
+        }
+    }
+    rows.of_others.iter().for_each(|number| report.keep(OTHER_CUSTOMER, Some(number.to_string())));
+    rows.opt_outs.into_iter().for_each(|channel| report.keep(OPT_OUT, Some(channel)));
+    Ok(())
+}
+
+/// Its delivery is deleted, so the message keeps the status itself.
+fn erase_message(tx: &Transaction<'_>, said: Said) -> rusqlite::Result<()> {
+    let Said { number, conversation, at, by, agent, article, is_automatic, .. } = said;
+    let event = said.text.split(' ').next().unwrap_or_default();
+    let text = match by == SaidBy::Event {
+        true if IMPERSONAL_EVENTS.contains(&event) => said.text.clone(),
+        true => event.to_owned(),
+        false => ERASED.to_owned(),
+    };
+    let fate = said.fate.map(|status| match status.as_str() {
+        "waiting" => "failed".to_owned(),
+        "sending" => "unknown".to_owned(),
+        _ => status,
+    });
+    let said =
+        Said { conversation, at, by, agent, text, article, is_automatic, fate, ..Said::default() };
+    let letter = "(SELECT letter FROM said WHERE number = ?1)";
+    tx.run(&format!("DELETE FROM outbox_part WHERE letter = {letter}"), [number])?;
+    tx.run(&format!("DELETE FROM outbox WHERE number = {letter}"), [number])?;
+    tx.run(
+        "UPDATE said SET log_index = ?2, known_as = 'erased-' || number, letter = NULL, template = NULL, body = ?3 WHERE number = ?1",
+        (number, tx.index, json(&said)),
+    )
+}
+
+fn erase_conversation(mut work: Work<'_>) -> Result<(), Failure> {
+    if work.it.state != ConversationState::Closed {
+        work.closes()?;
+    }
+    let (tx, it) = (work.tx, std::mem::take(&mut work.it));
+    tx.run(
+        "DELETE FROM said_by_machine WHERE channel = ?1 AND address = ?2",
+        [&it.channel, &it.address],
+    )?;
+    tx.run("UPDATE conversation SET address = ?2 WHERE number = ?1", (it.number, ERASED))?;
+    work.it = Conversation {
+        number: it.number,
+        version: it.version,
+        channel: it.channel,
+        kind: it.kind,
+        address: ERASED.to_owned(),
+        language: it.language,
+        state: it.state,
+        queue: it.queue,
+        agent: it.agent,
+        colleagues: it.colleagues,
+        began: it.began,
+        first_answered: it.first_answered,
+        closed: it.closed,
+        merged_into: it.merged_into,
+        last_at: it.last_at,
+        last_text: ERASED.to_owned(),
+        ..Conversation::default()
+    };
+    work.course = Course::default();
+    work.save("changed").map(drop)
+}
+
+pub(crate) fn merge(tx: &Transaction<'_>, duplicate: &str, kept: &str) -> Result<bool, Failure> {
+    let tx = tx.of_feature(SUBJECT);
+    let text = "SELECT number FROM conversation WHERE customer = ?1 ORDER BY number LIMIT ?2";
+    let numbers: Vec<i64> =
+        all(tx.db, text, (duplicate, CONVERSATIONS_MAX as i64), |row| row.get(0))?;
+    for number in &numbers {
+        let mut work = Work::load(&tx, *number)?;
+        work.it.who.customer = Some(kept.to_owned());
+        work.save("changed")?;
+    }
+    Ok(numbers.len() < CONVERSATIONS_MAX)
+}

@@ -1,0 +1,44 @@
+//! Conversations in the search across features and in the live totals.
+
+use rusqlite::Connection;
+use tandem_center::Center;
+use tandem_center::task::Medium;
+use tandem_protocol::words::Role;
+use tandem_store::views::{self, SearchHit, SearchQuery, Totals, WaitingItems};
+
+use crate::command::ConversationsQuery;
+use crate::conversation::SUBJECT;
+use crate::query::Viewer;
+use crate::timeline::title;
+
+pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
+    let mut hits: Vec<SearchHit> = Vec::new();
+    if query.requester.role < Role::Agent {
+        return Ok(hits);
+    }
+    let viewer = Viewer { from: db, person: &query.requester.user, reach: &query.requester.queues };
+    // The index has a customer's number in normal form, and messages as they were typed.
+    for text in query.phone().into_iter().chain([query.text.to_owned()]) {
+        let wanted = ConversationsQuery { q: Some(text), ..ConversationsQuery::default() };
+        for it in viewer.list(query.index, &wanted, query.limit)? {
+            let (id, title) = (it.number.to_string(), title(&it));
+            if hits.iter().all(|hit| hit.id != id) {
+                let detail = it.who.name.or(it.who.email).or(it.who.phone).unwrap_or_default();
+                hits.push(SearchHit { kind: SUBJECT, id, title, detail, at: Some(it.began) });
+            }
+        }
+    }
+    Ok(hits)
+}
+
+pub(crate) fn waiting(center: &Center) -> Vec<WaitingItems> {
+    [Medium::Chat, Medium::Mail].map(|medium| WaitingItems::tasks(center, medium)).concat()
+}
+
+pub(crate) fn totals(db: &Connection, now: i64) -> rusqlite::Result<Totals> {
+    let text = "SELECT count(*) AS open, count(*) FILTER (WHERE state = 'flow') AS with_bot,
+                       count(*) FILTER (WHERE state IN ('given', 'open')) AS with_agent,
+                       (SELECT count(*) FROM conversation WHERE began_ms >= ?1 - 3600000) AS begun_last_hour
+                FROM conversation INDEXED BY conversation_open WHERE state <> 'closed'";
+    views::totals(db, text, [now])
+}

@@ -1,0 +1,131 @@
+//! A customer's conversations: those that name the customer, and those with one of their addresses that name nobody else.
+
+use rusqlite::Connection;
+use tandem_protocol::words::word;
+use tandem_store::views::{TimelineItem, TimelineQuery, preview};
+use tandem_store::{DataSubject, PersonalData, all, json};
+
+use crate::conversation::{CALLER, Conversation, SUBJECT, Writer};
+use crate::identity::is_about_sender;
+use crate::query::{Viewer, messages};
+use crate::work;
+
+/// The table `channels`: all that ever had a conversation, with one look at the index for each.
+pub(crate) const CHANNELS: &str = "WITH RECURSIVE channels (id) AS (SELECT min(channel) FROM conversation UNION ALL
+    SELECT (SELECT min(channel) FROM conversation WHERE channel > id) FROM channels WHERE id IS NOT NULL)";
+
+/// The beginnings and numbers of the conversations that have the person's id or one of their addresses, by number.
+pub(crate) fn candidates(
+    db: &Connection,
+    subject: &DataSubject,
+) -> rusqlite::Result<Vec<(i64, i64)>> {
+    // The addresses of web chats and bridges are ids of their own, which may look like a number.
+    let text = format!(
+        "{CHANNELS}, known (value) AS (SELECT value FROM json_each(?2) UNION SELECT value FROM json_each(?3))
+               SELECT began_ms, number FROM conversation WHERE customer = ?1
+         UNION SELECT began_ms, number FROM conversation WHERE phone IN known
+         UNION SELECT began_ms, number FROM conversation WHERE email IN known
+         UNION SELECT began_ms, number FROM channels CROSS JOIN known CROSS JOIN conversation
+               ON channel = id AND address = value WHERE body ->> 'kind' NOT IN ('chat', 'hook') ORDER BY 2"
+    );
+    let values = (&subject.customer, json(&subject.numbers), json(&subject.addresses));
+    all(db, &text, values, |row| row.try_into())
+}
+
+/// A candidate, unless it is about somebody else: the person may have forwarded another customer's mail.
+pub(crate) fn theirs(
+    db: &Connection,
+    subject: &DataSubject,
+    number: i64,
+) -> rusqlite::Result<Option<Conversation>> {
+    let Some((it, course)) = work::read(db, number)? else { return Ok(None) };
+    let is_theirs = match &it.who.customer {
+        Some(id) => *id == subject.customer,
+        None => {
+            let Writer { phone, email, .. } = it.who_without_sender();
+            let is_known = |address: String| {
+                subject.numbers.contains(&address) || subject.addresses.contains(&address)
+            };
+            phone.into_iter().chain(email).any(is_known) || is_about_sender(db, &it, &course)?
+        }
+    };
+    Ok(is_theirs.then_some(it))
+}
+
+pub(crate) fn caller_ids(db: &Connection, subject: &DataSubject) -> rusqlite::Result<Vec<String>> {
+    let (mut ids, mut called) =
+        (Vec::new(), db.prepare_cached("SELECT 1 FROM cdr WHERE from_number = ?1")?);
+    for (_, number) in candidates(db, subject)? {
+        let id = format!("{CALLER}{number}");
+        if called.exists([&id])? && theirs(db, subject, number)?.is_some() {
+            ids.push(id);
+        }
+    }
+    Ok(ids)
+}
+
+/// Of a conversation in another queue, the requester only learns that it exists.
+pub(crate) fn page(
+    db: &Connection,
+    query: &TimelineQuery<'_>,
+) -> rusqlite::Result<Vec<TimelineItem>> {
+    let viewer = Viewer { from: db, person: &query.requester.user, reach: &query.requester.queues };
+    let numbers = query.in_order(SUBJECT, candidates(db, query.subject)?);
+    let found = numbers.filter_map(|number| theirs(db, query.subject, number).transpose());
+    let item = |it: Conversation| {
+        Ok(TimelineItem {
+            kind: SUBJECT,
+            id: it.number.to_string(),
+            at: it.began,
+            category: word(&it.kind),
+            state: word(&it.state),
+            text: if viewer.may_read(&it)? { title(&it) } else { String::new() },
+            queue: it.queue,
+            agent: it.agent,
+            recordings: Vec::new(),
+        })
+    };
+    found.take(query.limit).map(|it| item(it?)).collect()
+}
+
+pub(crate) fn title(it: &Conversation) -> String {
+    preview(if it.subject.is_empty() { &it.last_text } else { &it.subject })
+}
+
+pub(crate) fn export(
+    db: &Connection,
+    subject: &DataSubject,
+    data: &mut PersonalData,
+) -> rusqlite::Result<()> {
+    for (_, number) in candidates(db, subject)? {
+        let Some(it) = theirs(db, subject, number)? else { continue };
+        data.add("conversations", &it);
+        let text = "SELECT number FROM said WHERE conversation = ?1 ORDER BY number";
+        for message in all(db, text, [number], |row| row.get::<_, i64>(0))? {
+            messages(db, "number = ?1", [message])?
+                .iter()
+                .for_each(|said| data.add("messages", said));
+        }
+    }
+    for (channel, address, at) in opt_outs(db, subject)? {
+        data.add(
+            "opt-outs",
+            &serde_json::json!({ "channel": channel, "address": address, "at": at }),
+        );
+    }
+    Ok(())
+}
+
+/// The channels and addresses at which the person wants no notices, and since when.
+pub(crate) fn opt_outs(
+    db: &Connection,
+    subject: &DataSubject,
+) -> rusqlite::Result<Vec<(String, String, i64)>> {
+    let text = format!(
+        "{CHANNELS} SELECT channel.id, known.value, state.value FROM
+           (SELECT id FROM channels UNION SELECT substr(name, 9) FROM channel_setup WHERE name GLOB 'channel *') AS channel
+           CROSS JOIN (SELECT value FROM json_each(?1) UNION SELECT value FROM json_each(?2)) AS known
+           CROSS JOIN channel_state AS state ON name = 'out ' || channel.id || ' ' || known.value"
+    );
+    all(db, &text, [json(&subject.numbers), json(&subject.addresses)], |row| row.try_into())
+}

@@ -1,0 +1,73 @@
+//! Makes a customer's record into the [`DataSubject`] by which all features find their rows.
+
+use rusqlite::Connection;
+use tandem_center::CustomerId;
+use tandem_center::directory::DialPlan;
+use tandem_store::{Catalog, DataSubject, all};
+
+use crate::command::{Channel, Contact, Customer};
+use crate::rows::{self, Kept, Wanted};
+
+/// A customer by id.
+pub(crate) fn customer(db: &Connection, id: CustomerId) -> rusqlite::Result<Option<Kept>> {
+    Ok(rows::find(db, &Wanted::Id(id), (0, 1))?.pop())
+}
+
+/// The customers who have a number or an address.
+pub(crate) fn owners(
+    db: &Connection,
+    address: &str,
+    limit: usize,
+) -> rusqlite::Result<Vec<CustomerId>> {
+    let text = "SELECT DISTINCT customer FROM customer_contact WHERE address = ?1 LIMIT ?2";
+    let mut ids = Vec::new();
+    for number in all(db, text, (address, limit as i64), |row| row.get::<_, i64>(0))? {
+        ids.extend(all(db, "SELECT id FROM customer WHERE number = ?1", [number], |row| {
+            row.get::<_, String>(0)
+        })?);
+    }
+    Ok(ids.iter().filter_map(|id| CustomerId::parse(id).ok()).collect())
+}
+
+/// Removes the contacts that another customer has too, and returns them. What is stored under them may be the other's.
+pub(crate) fn take_shared(
+    db: &Connection,
+    customer: &mut Customer,
+) -> rusqlite::Result<Vec<(Contact, CustomerId)>> {
+    let mut shared = Vec::new();
+    for contact in std::mem::take(&mut customer.contacts) {
+        match owners(db, &contact.address, 2)?.into_iter().find(|id| *id != customer.id) {
+            Some(other) => shared.push((contact, other)),
+            None => customer.contacts.push(contact),
+        }
+    }
+    Ok(shared)
+}
+
+pub(crate) fn of(
+    db: &Connection,
+    catalog: &Catalog,
+    plan: &DialPlan,
+    customer: Customer,
+) -> rusqlite::Result<DataSubject> {
+    let mut subject = DataSubject {
+        customer: customer.id.to_string(),
+        name: customer.name,
+        account: customer.account,
+        postal_address: customer.address,
+        salt: rand::random(),
+        ..DataSubject::default()
+    };
+    for Contact { channel, address } in customer.contacts {
+        match channel {
+            Channel::Phone | Channel::Fax => subject.numbers.extend(plan.as_recorded(&address)),
+            Channel::Email => subject.addresses.extend([address.to_lowercase()]),
+            Channel::Wechat => subject.addresses.extend([address]),
+        }
+    }
+    for feature in catalog.features() {
+        let ids = feature.caller_ids(db, &subject)?;
+        subject.numbers.extend(ids);
+    }
+    Ok(subject)
+}

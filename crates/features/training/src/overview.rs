@@ -1,0 +1,40 @@
+//! Courses and exams in the search across features, and training in the live totals.
+
+use rusqlite::Connection;
+use tandem_protocol::words::Role;
+use tandem_store::views::{self, SearchHit, SearchQuery, Totals};
+use tandem_store::words;
+
+use crate::items::{Course, Exam, LearningPlan};
+use crate::setup::every;
+
+/// By parts of their titles. Everybody may read any course. Only trainers see exams that are not for them.
+pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
+    let (who, asked) = (query.requester, words::asked(query.text));
+    let mut plans = every::<LearningPlan>(db)?;
+    plans.retain(|plan| plan.it.is_for((&who.user, who.role)));
+    let mut exams = every::<Exam>(db)?;
+    exams.retain(|exam| {
+        let is_planned = plans.iter().any(|plan| plan.it.exams.contains(&exam.number));
+        who.role >= Role::Supervisor || exam.it.for_all || is_planned
+    });
+    let courses = every::<Course>(db)?.into_iter().map(|of| ("course", of.number, of.it.title));
+    let all = courses.chain(exams.into_iter().map(|of| ("exam", of.number, of.it.title)));
+    let found = all.filter(|(_, _, title)| {
+        let title: String = words::folded(title).collect();
+        !asked.is_empty() && asked.iter().all(|word| title.contains(word))
+    });
+    let hit = |(kind, number, title): (_, i64, _)| SearchHit {
+        kind,
+        id: number.to_string(),
+        title,
+        ..SearchHit::default()
+    };
+    Ok(found.take(query.limit).map(hit).collect())
+}
+
+pub(crate) fn totals(db: &Connection) -> rusqlite::Result<Totals> {
+    let text = "SELECT (SELECT count(*) FROM exam_sitting WHERE state = 'marking') AS attempts_to_mark,
+                       (SELECT count(*) FROM certificate WHERE state = 'holds') AS valid_certificates";
+    views::totals(db, text, [])
+}

@@ -1,0 +1,185 @@
+//! Erases a person from work orders.
+//!
+//! An erased order keeps its state, clocks, area and rating, so reports and the audit do not change. It is rebuilt from the
+//! fields that stay, so a field that is added later is erased without a change here.
+
+use rusqlite::Connection;
+use serde::{Deserialize, Serialize};
+use tandem_center::erasure::ERASED;
+use tandem_store::erasure::{Batch, Erasable, ErasureReport, Reason};
+use tandem_store::{DataSubject, Failure, Mentions, Transaction, all, outbox};
+
+use crate::confidential::Mask;
+use crate::lifecycle::sender;
+use crate::order::{self, SUBJECT, WorkOrder};
+use crate::timeline::reported_by;
+use crate::work::{Step, Work};
+
+/// Orders that one command erases, each with its history.
+const ORDERS_MAX: usize = 10;
+
+/// Orders that one step reads in search of former reporters, which have no index.
+const SCANNED_ORDERS_MAX: i64 = 50_000;
+
+const OPEN_ORDER: Reason = (
+    "open-order",
+    "These orders have lost their content but are still open, because other work may depend on them. Close them.",
+);
+
+const PARTNER: Reason = (
+    "partner",
+    "These partners have sent or received some of the person's orders. Ask them to erase their copies.",
+);
+
+#[derive(Debug, Serialize, Deserialize)]
+struct Rows {
+    orders: Vec<i64>,
+    /// Orders from which an edit has removed the person as the reporter, each with a place in its former reporters.
+    corrected: Vec<(i64, usize)>,
+}
+
+pub(crate) fn find(
+    db: &Connection,
+    subject: &DataSubject,
+    after: i64,
+) -> rusqlite::Result<Erasable> {
+    let numbers = reported_by(db, subject)?.into_iter().map(|(_, number)| number);
+    let mut orders: Vec<i64> = numbers.filter(|number| *number > after).collect();
+    let mut through =
+        orders.get(ORDERS_MAX - 1).copied().unwrap_or(i64::MAX).min(after + SCANNED_ORDERS_MAX);
+    let (mentions, mut corrected) = (Mentions::of(subject), Vec::new());
+    let edited =
+        "number > ?1 AND number <= ?2 AND instr(body, '\"former_reporters\"') ORDER BY number";
+    for order in
+        order::those(db, edited, [after, through])?.iter().filter(|of| !orders.contains(&of.number))
+    {
+        // The last first, so that removing one does not move the others.
+        let former = order.former_reporters.iter().enumerate().rev();
+        let theirs = former.filter(|(_, of)| {
+            [&of.name, &of.phone, &of.email]
+                .into_iter()
+                .flatten()
+                .any(|text| mentions.are_in(text, false))
+        });
+        corrected.extend(theirs.map(|(place, _)| (order.number, place)));
+        if corrected.len() >= ORDERS_MAX {
+            through = order.number;
+            break;
+        }
+    }
+    orders.retain(|number| *number <= through);
+    let has_more =
+        db.prepare_cached("SELECT 1 FROM work_order WHERE number > ?1")?.exists([through])?;
+    Ok(Erasable {
+        batch: Batch::of(&Rows { orders, corrected }),
+        commands: Vec::new(),
+        next: has_more.then_some(through),
+    })
+}
+
+pub(crate) fn erase(
+    tx: &Transaction<'_>,
+    batch: &Batch,
+    report: &mut ErasureReport,
+) -> Result<(), Failure> {
+    let tx = tx.of_feature(SUBJECT);
+    let work = Work::of(&tx)?;
+    let Rows { orders, corrected } = batch.read()?;
+    for (number, place) in corrected {
+        erase_former_reporter(&work, number, place)?;
+        report.count("former-reporters", 1);
+    }
+    for number in orders {
+        // It may have expired since it was found.
+        let Some(order) = order::read(tx.db, number)? else { continue };
+        if order.closed.is_none() {
+            report.keep(OPEN_ORDER, Some(number.to_string()));
+        }
+        let receivers = outbox::about(tx.db, SUBJECT, number)?.into_iter().map(|of| of.partner);
+        for partner in receivers.chain(sender(&order).map(str::to_owned)) {
+            report.keep(PARTNER, Some(partner));
+        }
+        // Notes on a merged order are written into the history of the order that it was merged into.
+        if order.merged_into.is_some() {
+            let target = order::target(tx.db, order.clone())?.number;
+            mask_history(&tx, target, &Mask::default().with(&order))?;
+        }
+        tx.erase_item(number, report)?;
+        let text =
+            "UPDATE order_step SET log_index = ?2, text = ?3 WHERE work_order = ?1 AND text <> ''";
+        tx.run(text, (number, tx.index, ERASED))?;
+        work.step(number, "erased", "", "")?;
+        tx.publish(number, "erased", &work.audience(&order, &[]))?;
+        work.save(&mut WorkOrder { version: tx.index, ..emptied(order) })?;
+        report.count("orders", 1);
+    }
+    Ok(())
+}
+
+/// The order is somebody else's now, so only the person's details are masked in it.
+fn erase_former_reporter(work: &Work<'_>, number: i64, place: usize) -> Step {
+    let (tx, found) = (work.tx, order::read(work.tx.db, number)?);
+    let Some(mut order) = found.filter(|order| place < order.former_reporters.len()) else {
+        return Ok(());
+    };
+    let reporter = order.former_reporters.remove(place);
+    let mask = Mask::default().with(&WorkOrder { reporter, ..WorkOrder::default() });
+    mask.apply(&mut order);
+    order.reporter.context.values_mut().for_each(|value| *value = mask.masked(value));
+    mask_history(tx, number, &mask)?;
+    let text = "SELECT number, body FROM outbox WHERE subject = ?1 AND about = ?2";
+    let deliveries: Vec<(i64, String)> = all(tx.db, text, (SUBJECT, number), |row| row.try_into())?;
+    for (delivery, _) in deliveries.iter().filter(|(_, body)| mask.masked(body) != *body) {
+        tx.run("DELETE FROM outbox WHERE number = ?1", [delivery])?;
+    }
+    work.save(&mut WorkOrder { version: tx.index, ..order }).map(drop)
+}
+
+fn mask_history(tx: &Transaction<'_>, order: i64, mask: &Mask) -> rusqlite::Result<()> {
+    let text = "SELECT number, text FROM order_step WHERE work_order = ?1 AND text <> ''";
+    let steps: Vec<(i64, String)> = all(tx.db, text, [order], |row| row.try_into())?;
+    let change = "UPDATE order_step SET log_index = ?2, text = ?3 WHERE number = ?1 AND text <> ?3";
+    steps.iter().try_for_each(|(step, text)| tx.run(change, (step, tx.index, mask.masked(text))))
+}
+
+fn emptied(mut order: WorkOrder) -> WorkOrder {
+    order.fields.retain(|name, _| name == "area");
+    // A partner that has sent the order still gets its answer under this reference.
+    let reference = sender(&order).and(order.reference.clone());
+    WorkOrder {
+        number: order.number,
+        kind: order.kind,
+        setup: order.setup,
+        state: order.state,
+        ending: order.ending,
+        text: ERASED.to_owned(),
+        fields: order.fields,
+        major: order.major,
+        concealed: order.concealed,
+        source: order.source,
+        reference,
+        opened: order.opened,
+        opened_by: order.opened_by,
+        unit: order.unit,
+        handler: order.handler,
+        stage: order.stage,
+        assignments: order.assignments,
+        redone: order.redone,
+        urged: order.urged,
+        came_back: order.came_back,
+        due: order.due,
+        unit_due: order.unit_due,
+        assigned: order.assigned,
+        next_due: order.next_due,
+        extension: order.extension,
+        reply: order.reply.map(|_| ERASED.to_owned()),
+        answer: order.answer.map(|_| ERASED.to_owned()),
+        answered: order.answered,
+        rating: order.rating,
+        closed: order.closed,
+        parent: order.parent,
+        merged_into: order.merged_into,
+        merged_in: order.merged_in,
+        ..WorkOrder::default()
+    }
+}

@@ -1,0 +1,90 @@
+//! A customer's work orders: those whose reporter has one of their numbers or mail addresses.
+//!
+//! An order here tells who reported it, so it is left out for anybody who may not know that.
+
+use rusqlite::Connection;
+use serde_json::Value;
+use tandem_protocol::words::word;
+use tandem_store::views::{Requester, TimelineItem, TimelineQuery, preview};
+use tandem_store::{DataSubject, PersonalData, all, json, of_json};
+
+use crate::confidential::Mask;
+use crate::order::{self, WorkOrder};
+use crate::rights::Person;
+use crate::setup::Setup;
+
+/// When the person's orders were opened, and their numbers, by number.
+pub(crate) fn reported_by(
+    db: &Connection,
+    subject: &DataSubject,
+) -> rusqlite::Result<Vec<(i64, i64)>> {
+    let text = "SELECT opened_ms, number FROM work_order INDEXED BY order_by_phone WHERE phone IN (SELECT value FROM json_each(?1))
+          UNION SELECT opened_ms, number FROM work_order INDEXED BY order_by_email
+                WHERE lower(body ->> '$.reporter.email') IN (SELECT value FROM json_each(?2)) ORDER BY 2";
+    all(db, text, [json(&subject.numbers), json(&subject.addresses)], |row| row.try_into())
+}
+
+/// An order with what is masked in it, if this person may see it and know its reporter.
+fn shown(db: &Connection, person: &Person<'_>, number: i64) -> rusqlite::Result<Option<WorkOrder>> {
+    let Some(order) = order::read(db, number)?.filter(|order| person.sees(order)) else {
+        return Ok(None);
+    };
+    let hidden = person.hidden(db, &order)?;
+    Ok((!hidden.has_reporter).then(|| hidden.apply(order)))
+}
+
+pub(crate) fn page(
+    db: &Connection,
+    query: &TimelineQuery<'_>,
+) -> rusqlite::Result<Vec<TimelineItem>> {
+    let (_, setup) = Setup::latest(db)?;
+    let person = Person::of(&setup, &query.requester.user, query.requester.role);
+    let mut items = Vec::new();
+    for number in query.in_order("order", reported_by(db, query.subject)?) {
+        // The parts of a split order are shown with their parent.
+        let Some(order) = shown(db, &person, number)?.filter(|order| order.parent.is_none()) else {
+            continue;
+        };
+        items.push(TimelineItem {
+            kind: "order",
+            id: number.to_string(),
+            at: order.opened,
+            category: order.kind,
+            state: word(&order.state),
+            queue: order.unit,
+            agent: order.handler,
+            text: preview(&order.text),
+            recordings: Vec::new(),
+        });
+        if items.len() == query.limit {
+            break;
+        }
+    }
+    Ok(items)
+}
+
+pub(crate) fn export(
+    db: &Connection,
+    subject: &DataSubject,
+    requester: &Requester,
+    data: &mut PersonalData,
+) -> rusqlite::Result<()> {
+    let (_, setup) = Setup::latest(db)?;
+    let person = Person::of(&setup, &requester.user, requester.role);
+    for (_, number) in reported_by(db, subject)? {
+        let Some(order) = shown(db, &person, number)? else { continue };
+        // The export goes to the person, who must not learn of other confidential reporters, whoever asks for it.
+        let others = Mask::of_related(db, &order)?;
+        let mut order = WorkOrder { former_reporters: Vec::new(), ..order };
+        others.apply(&mut order);
+        data.add("orders", &order);
+        let text = "SELECT json_object('order', work_order, 'at', at_ms, 'by', agent, 'what', what, 'detail', detail, 'text', text)
+                    FROM order_step WHERE work_order = ?1 ORDER BY number";
+        let steps: Vec<Value> = all(db, text, [number], |row| of_json(row, 0))?;
+        for mut step in steps {
+            step["text"] = others.masked(step["text"].as_str().unwrap_or_default()).into();
+            data.add("order-history", &step);
+        }
+    }
+    Ok(())
+}

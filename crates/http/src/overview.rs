@@ -1,0 +1,120 @@
+//! The routes that every feature answers together: the list of events and the live totals, which also feed the metrics.
+
+use std::time::Duration;
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::Serialize;
+use tandem_center::Center;
+use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
+use tandem_records::condition::Condition;
+use tandem_store::views::{EventKind, Requester, Totals, WaitingItems};
+use tokio::time::timeout;
+
+use crate::backend::{Freshness, read};
+use crate::commands::require;
+use crate::endpoint::{Content, Endpoint, get};
+use crate::messages::heard_by;
+use crate::routes::{Person, Who};
+use crate::shared::Api;
+use crate::subscription::reach;
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/event-kinds", "The events that each feature publishes", || web::get().to(events))
+        .of_role(Role::Handler)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<FeatureEvents>>())),
+    get("/api/v1/totals", "What waits now in each feature, and its totals", || {
+        web::get().to(totals)
+    })
+    .of_role(Role::Supervisor)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<FeatureTotals>>())),
+];
+
+/// The events of one feature.
+#[derive(Debug, Serialize, JsonSchema)]
+struct FeatureEvents {
+    /// The feature.
+    feature: &'static str,
+    /// Its events.
+    events: Vec<EventKind>,
+}
+
+/// The live figures of one feature.
+#[derive(Debug, Serialize, JsonSchema)]
+struct FeatureTotals {
+    /// The feature.
+    feature: &'static str,
+    /// What waits in each queue that you supervise.
+    waiting: Vec<WaitingItems>,
+    /// Its totals by name, for the whole call centre.
+    totals: Totals,
+}
+
+/// The user of a request with their rights, for questions to features.
+pub async fn requester(api: &Api, who: &Claims) -> Result<Requester, ErrorBody> {
+    let supervised = reach(api, who).await?.and_then(|reach| {
+        let Condition::Of(supervised) = reach.condition() else { return None };
+        Some((supervised.queues, supervised.agents))
+    });
+    let queues = heard_by(api, who.agent_id()).await?.map(|queues| queues.into_iter().collect());
+    let now = api.backend.now().0 as i64;
+    Ok(Requester { user: who.agent.clone(), role: who.role, queues, supervised, now })
+}
+
+async fn events(api: web::Data<Api>, _: Person) -> HttpResponse {
+    let features = api.config.features.0.iter();
+    let events = features.map(|of| FeatureEvents { feature: of.name(), events: of.events() });
+    HttpResponse::Ok().json(events.collect::<Vec<_>>())
+}
+
+async fn totals(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    let reach = reach(&api, &who).await?;
+    let answers = waiting(&api).await?.into_iter().zip(counted(&api).await?);
+    let figures = answers.map(|((feature, mut waiting), (_, totals))| {
+        waiting.retain(|of| reach.as_ref().is_none_or(|reach| reach.has_queue_named(&of.queue)));
+        FeatureTotals { feature, waiting, totals }
+    });
+    Ok(HttpResponse::Ok().json(figures.collect::<Vec<_>>()))
+}
+
+async fn waiting(api: &Api) -> Result<Vec<(&'static str, Vec<WaitingItems>)>, Unavailable> {
+    let features = api.config.features.0;
+    let ask =
+        move |center: &Center| features.iter().map(|of| (of.name(), of.waiting(center))).collect();
+    read(&*api.backend, Freshness::Local, ask).await
+}
+
+async fn counted(api: &Api) -> Result<Vec<(&'static str, Totals)>, Unavailable> {
+    let (features, now) = (api.config.features.0, api.backend.now().0 as i64);
+    let records = api.backend.records().ok_or(Unavailable::Store)?;
+    records
+        .ask(move |db| features.iter().map(|of| Ok((of.name(), of.totals(db, now)?))).collect())
+        .await
+}
+
+/// Sets the gauges of all features. Figures that cannot be read in time are absent, not stale.
+pub(crate) async fn show(api: &Api, limit: Duration) {
+    let (waiting, totals) =
+        tokio::join!(timeout(limit, waiting(api)), timeout(limit, counted(api)));
+    let (metrics, now) = (&api.metrics, api.backend.now().0);
+    metrics.feature_waiting.reset();
+    metrics.feature_longest_wait_seconds.reset();
+    metrics.feature_items.reset();
+    for (feature, queues) in waiting.into_iter().flatten().flatten() {
+        for WaitingItems { kind, count, since, .. } in queues {
+            let labels = [feature, kind.as_str()];
+            metrics.feature_waiting.with_label_values(&labels).add(count as i64);
+            let longest = metrics.feature_longest_wait_seconds.with_label_values(&labels);
+            let wait = since.map_or(0, |since| now.saturating_sub(since));
+            longest.set(longest.get().max(wait as f64 / 1000.0));
+        }
+    }
+    for (feature, totals) in totals.into_iter().flatten().flatten() {
+        for (name, total) in totals {
+            metrics.feature_items.with_label_values(&[feature, name.as_str()]).set(total);
+        }
+    }
+}
