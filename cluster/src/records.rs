@@ -4,13 +4,22 @@
 //! Owns the applied index, written in the same transaction as the rows, so that each row is
 //! written exactly once however often the log is replayed. Transactions are not synced one by
 //! one, since the log has the rows; before the log is compacted, [`Records::sync`] is called.
+//!
+//! [`digest`] and [`comparison`] find rows that differ between nodes. Such a node is in [`quarantine`]
+//! until [`Records::repair`] has replaced its rows.
 
+pub mod comparison;
+pub mod digest;
 mod pages;
+pub mod quarantine;
+mod written;
 
+use self::digest::Scope;
 pub use self::pages::{Pages, Source};
+pub use self::written::Written;
 use crate::entry::Index;
 use crate::store::StoreError;
-use rusqlite::{Connection, Transaction, TransactionBehavior};
+use rusqlite::{Connection, ErrorCode, Transaction, TransactionBehavior};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -20,13 +29,18 @@ pub trait RecordSink: Send + 'static {
     fn prepare(&mut self, transaction: &Transaction<'_>) -> rusqlite::Result<()>;
 
     /// Writes one row. A row that cannot be understood must be kept somewhere (a table of its
-    /// own), not dropped; an error stops the node.
+    /// own), not dropped; an error stops the records or the node.
     fn write(
         &mut self,
         transaction: &Transaction<'_>,
         index: Index,
         row: &[u8],
     ) -> rusqlite::Result<()>;
+
+    /// Which rows must be equal on all nodes.
+    fn scope(&self) -> Scope {
+        |_, _| Ok(None)
+    }
 }
 
 /// The rows of one entry.
@@ -49,28 +63,53 @@ pub struct Records {
     applied: Index,
     /// Up to where they came from another node.
     received: Index,
+    written: Written,
 }
 
 impl Records {
     /// Opens the records, or begins them.
     pub fn open(path: &Path, mut sink: Box<dyn RecordSink>) -> Result<Self, StoreError> {
-        let failed = |error| failed(path, error);
-        let mut connection = Connection::open(path).map_err(failed)?;
-        connection
-            .execute_batch(
-                // A reader never waits for us, nor we for a reader. Somebody with a tool may write for a while.
-                "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;
-                 PRAGMA journal_size_limit = 67108864; PRAGMA busy_timeout = 60000;",
-            )
-            .and_then(|()| connection.pragma_update(None, "wal_autocheckpoint", CHECKPOINT_PAGES))
-            .map_err(failed)?;
-        // One that reads first and writes then is refused at once if somebody else wrote in between; this one waits.
-        connection.set_transaction_behavior(TransactionBehavior::Immediate);
-        let transaction = connection.transaction().map_err(failed)?;
-        let (applied, received) = prepare(&transaction, path)?;
-        sink.prepare(&transaction).map_err(failed)?;
-        transaction.commit().map_err(failed)?;
-        Ok(Self { path: path.to_owned(), connection, sink, applied, received })
+        let connected = connect(path, &mut *sink)?;
+        Self::of(path, connected, sink)
+    }
+
+    /// The same, but a file that is too damaged to be opened is set aside, and empty records in
+    /// [`quarantine`] take its place. For a node that can fetch a copy from another one.
+    pub fn open_or_set_aside(
+        path: &Path,
+        mut sink: Box<dyn RecordSink>,
+    ) -> Result<Self, StoreError> {
+        let connected = match connect(path, &mut *sink) {
+            Err(StoreError::Damaged { why, .. }) => {
+                quarantine::begin(path, &format!("{} cannot be opened: {why}", path.display()))
+                    .and_then(|()| quarantine::set_aside(path))
+                    .map_err(|error| StoreError::Disk { path: path.to_owned(), error })?;
+                connect(path, &mut *sink)?
+            }
+            connected => connected?,
+        };
+        Self::of(path, connected, sink)
+    }
+
+    fn of(
+        path: &Path,
+        (connection, applied, received): (Connection, Index, Index),
+        sink: Box<dyn RecordSink>,
+    ) -> Result<Self, StoreError> {
+        let written = Written::default();
+        written.restart(applied);
+        written.attach(&connection).map_err(|error| failed(path, error))?;
+        Ok(Self { path: path.to_owned(), connection, sink, applied, received, written })
+    }
+
+    /// Which rows were written lately.
+    pub fn written(&self) -> &Written {
+        &self.written
+    }
+
+    /// Which rows must be equal on all nodes.
+    pub fn scope(&self) -> Scope {
+        self.sink.scope()
     }
 
     /// The last entry whose rows are in it.
@@ -92,9 +131,12 @@ impl Records {
         }
         let failed = |error| failed(&self.path, error);
         let transaction = self.connection.transaction().map_err(failed)?;
+        self.written.begin(&transaction, applied).map_err(failed)?;
         for (index, rows) in rows.iter().filter(|(index, _)| *index > self.applied) {
+            self.written.entry(*index);
             for row in rows {
-                self.sink.write(&transaction, *index, row).map_err(failed)?;
+                let written = self.sink.write(&transaction, *index, row);
+                written.map_err(|error| not_written(&self.path, *index, error))?;
             }
         }
         mark(&transaction, applied).map_err(failed)?;
@@ -124,12 +166,34 @@ impl Records {
     /// Its pages pass through the write-ahead log, and into the file only when the copy is gone: the
     /// disk has them twice at most.
     pub fn take_in(&mut self, copy: &Path) -> Result<(), StoreError> {
+        self.take(copy, false)
+    }
+
+    /// The same for records that are wrong: the copy replaces them even if it has less, and
+    /// [`repaired_at`] changes.
+    pub fn repair(&mut self, copy: &Path) -> Result<(), StoreError> {
+        self.take(copy, true)
+    }
+
+    /// Checks the pages of a copy from another node.
+    pub fn check_copy(copy: &Path) -> Result<(), StoreError> {
+        let check = |copy: Connection| {
+            copy.query_row("PRAGMA quick_check(1)", [], |row| row.get::<_, String>(0))
+        };
+        let why = Connection::open(copy).and_then(check).map_err(|error| failed(copy, error))?;
+        if why == "ok" { Ok(()) } else { Err(StoreError::Damaged { path: copy.to_owned(), why }) }
+    }
+
+    fn take(&mut self, copy: &Path, is_repair: bool) -> Result<(), StoreError> {
         let path = self.path.clone();
         let run = |of: &Self, text: &str| {
             of.connection.execute_batch(text).map_err(|error| failed(&path, error))
         };
-        mark_received(copy).map_err(|error| failed(copy, error))?;
-        if Self::applied_at(copy)? > self.applied {
+        let repaired = is_repair.then(|| repaired_at(&self.connection).unwrap_or_default());
+        mark_received(copy, repaired).map_err(|error| failed(copy, error))?;
+        if is_repair || Self::applied_at(copy)? > self.applied {
+            // Changing `temp_store` drops the temporary triggers, whose tables the copy may lack.
+            run(self, "PRAGMA temp_store = FILE; PRAGMA temp_store = DEFAULT")?;
             run(self, "PRAGMA wal_autocheckpoint = 0")?;
             self.replace_by(copy)?;
         }
@@ -150,6 +214,7 @@ impl Records {
             .prepare(&transaction)
             .and_then(|()| transaction.commit())
             .map_err(|error| failed(&self.path, error))?;
+        self.written.restart(self.applied);
         self.sync()
     }
 
@@ -160,10 +225,7 @@ impl Records {
             rusqlite::OpenFlags::SQLITE_OPEN_READ_ONLY | rusqlite::OpenFlags::SQLITE_OPEN_NO_MUTEX,
         )
         .map_err(|error| failed(path, error))?;
-        connection
-            .query_row("SELECT applied FROM tandem_mark", [], |row| row.get::<_, i64>(0))
-            .map(|applied| applied as Index)
-            .map_err(|error| failed(path, error))
+        digest::applied(&connection).map_err(|error| failed(path, error))
     }
 }
 
@@ -174,6 +236,44 @@ impl std::fmt::Debug for Records {
             .field("applied", &self.applied)
             .finish_non_exhaustive()
     }
+}
+
+/// A number that rises whenever a repair replaces the rows, and is 0 before the first: about the log
+/// index of the copy. What was derived from the rows under another number must be derived again.
+pub fn repaired_at(records: &Connection) -> rusqlite::Result<Index> {
+    if !records.table_exists(None, "tandem_repaired")? {
+        return Ok(0);
+    }
+    let index = records.query_row("SELECT applied FROM tandem_repaired", [], |row| row.get(0));
+    index.map(i64::cast_unsigned)
+}
+
+/// Whether an error says that the file is damaged.
+pub fn is_damage(error: &rusqlite::Error) -> bool {
+    matches!(error.sqlite_error_code(), Some(ErrorCode::NotADatabase | ErrorCode::DatabaseCorrupt))
+}
+
+fn connect(
+    path: &Path,
+    sink: &mut dyn RecordSink,
+) -> Result<(Connection, Index, Index), StoreError> {
+    let failed = |error| failed(path, error);
+    let mut connection = Connection::open(path).map_err(failed)?;
+    connection
+        .execute_batch(
+            // A reader never waits for us, nor we for a reader. Somebody with a tool may write for a while.
+            "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;
+             PRAGMA journal_size_limit = 67108864; PRAGMA busy_timeout = 60000;",
+        )
+        .and_then(|()| connection.pragma_update(None, "wal_autocheckpoint", CHECKPOINT_PAGES))
+        .map_err(failed)?;
+    // One that reads first and writes then is refused at once if somebody else wrote in between; this one waits.
+    connection.set_transaction_behavior(TransactionBehavior::Immediate);
+    let transaction = connection.transaction().map_err(failed)?;
+    let (applied, received) = prepare(&transaction, path)?;
+    sink.prepare(&transaction).map_err(failed)?;
+    transaction.commit().map_err(failed)?;
+    Ok((connection, applied, received))
 }
 
 /// What is applied, and what of it came from another node.
@@ -207,12 +307,20 @@ fn prepare(transaction: &Transaction<'_>, path: &Path) -> Result<(Index, Index),
 }
 
 /// The copy says itself that it is one, so that taking it over is a single step.
-fn mark_received(copy: &Path) -> rusqlite::Result<()> {
+fn mark_received(copy: &Path, repaired: Option<Index>) -> rusqlite::Result<()> {
     let copy = Connection::open(copy)?;
     copy.execute_batch(
         "PRAGMA journal_mode = DELETE;
          INSERT OR REPLACE INTO tandem_received SELECT 1, applied FROM tandem_mark;",
     )?;
+    if let Some(before) = repaired {
+        copy.execute_batch(&format!(
+            "CREATE TABLE IF NOT EXISTS tandem_repaired (
+                 only INTEGER PRIMARY KEY CHECK (only = 1), applied INTEGER NOT NULL) STRICT;
+             INSERT OR REPLACE INTO tandem_repaired
+             SELECT 1, max(applied, {before} + 1) FROM tandem_mark;"
+        ))?;
+    }
     copy.close().map_err(|(_, error)| error)
 }
 
@@ -225,12 +333,19 @@ fn mark(transaction: &Transaction<'_>, applied: Index) -> rusqlite::Result<()> {
 
 fn failed(path: &Path, error: rusqlite::Error) -> StoreError {
     let path = path.to_owned();
-    match error.sqlite_error_code() {
-        Some(rusqlite::ErrorCode::NotADatabase | rusqlite::ErrorCode::DatabaseCorrupt) => {
-            StoreError::Damaged { path, why: error.to_string() }
-        }
-        Some(_) | None => StoreError::Disk { path, error: std::io::Error::other(error) },
+    if is_damage(&error) {
+        return StoreError::Damaged { path, why: error.to_string() };
     }
+    StoreError::Disk { path, error: std::io::Error::other(error) }
+}
+
+/// A row that contradicts the rows or the tables before it shows that those are wrong.
+fn not_written(path: &Path, index: Index, error: rusqlite::Error) -> StoreError {
+    let of_rows = [ErrorCode::ConstraintViolation, ErrorCode::TypeMismatch, ErrorCode::Unknown];
+    if error.sqlite_error_code().is_some_and(|code| !of_rows.contains(&code)) {
+        return failed(path, error);
+    }
+    StoreError::Damaged { path: path.to_owned(), why: format!("entry {index} fails: {error}") }
 }
 
 #[cfg(test)]

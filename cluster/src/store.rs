@@ -7,6 +7,7 @@
 //! snapshots/          one file each
 //! cache/              sled; may be deleted while the node is stopped
 //! records.sqlite      what people query
+//! records.quarantined why the records must not be used, while that is so
 //! ```
 
 use std::fs::File;

@@ -79,7 +79,12 @@ impl Source {
         let backups = to.backups()?;
         let newest = backups.iter().map(|backup| backup.last).max().unwrap_or_default();
         let (records, log) = self.pin()?;
-        let records_checked = match integrity::check(records.connection()) {
+        let quarantine = records::quarantine::reason(&Places::of(&self.data).records);
+        let checked = match quarantine {
+            Some(why) => Err(CheckError::Damaged(format!("quarantined: {why}"))),
+            None => integrity::check(records.connection()),
+        };
+        let records_checked = match checked {
             Ok(()) => true,
             Err(CheckError::Damaged(_)) if self.even_if_damaged => false,
             Err(error) => bail!(

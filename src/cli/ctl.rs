@@ -34,6 +34,7 @@ use super::login::{Login, on_one_thread};
 use super::members::Change;
 use super::phones;
 use super::recordings::{self, Deed};
+use super::records;
 use super::screen;
 use super::table::{Table, ago};
 
@@ -138,6 +139,11 @@ enum What {
         #[command(subcommand)]
         files: Files,
     },
+    /// Decide between nodes whose records differ.
+    Records {
+        #[command(subcommand)]
+        action: records::Action,
+    },
     /// Let a node that drains take calls again.
     Resume {
         /// The node's number.
@@ -192,6 +198,7 @@ impl Arguments {
             }
             What::Configuration { publishing } => publishing.make(&server).await?,
             What::Customers { files } => files.make(&server).await?,
+            What::Records { action } => action.make(&server).await?,
             What::Drain { node, within } => drain(&server, *node, *within).await?,
             What::Resume { node } => {
                 server.post(&format!("/api/v1/nodes/{node}/resume"), &json!({})).await?
@@ -225,6 +232,7 @@ impl Arguments {
             What::Recordings { .. } => recordings::table(&serde_json::from_value(answer)?, now),
             What::Configuration { publishing } => publishing.show(answer, now)?,
             What::Customers { files } => files.show(answer)?,
+            What::Records { action } => vec![action.done()],
             What::Drain { node, .. } => {
                 vec![format!(
                     "node {node} is drained: it has no address and no call left, and can be stopped"

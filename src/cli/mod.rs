@@ -22,6 +22,7 @@ mod members;
 mod object_store;
 mod phones;
 mod recordings;
+mod records;
 mod recover;
 mod replay;
 mod run;

@@ -17,7 +17,7 @@ use crate::prometheus::grafana;
 use crate::support::cluster::Cluster;
 use crate::support::damage::zero_a_page;
 use crate::support::line::Line;
-use crate::support::{Node, fresh_directory, get, program, wait_until};
+use crate::support::{Node, fresh_directory, program, wait_until};
 
 /// Sections below this title are procedures, not alarms.
 const PROCEDURES: &str = "# What has more than one step";
@@ -196,20 +196,22 @@ fn a_lost_node_comes_back_and_a_lost_machine_is_replaced_by_what_is_written_ther
 }
 
 #[test]
-fn damaged_records_raise_an_alarm_and_are_replaced_by_what_is_written_there() {
+fn damaged_records_raise_an_alarm_and_heal_and_can_be_replaced_by_what_is_written_there() {
     let _alone = alone();
     let mut cluster = Cluster::by_init("127.10.5.", 3, |text| text);
     calls_echo(&cluster, 1);
     cluster.nodes[0].end();
     zero_a_page(&cluster.nodes[0].data);
-    cluster.restart(1);
+    cluster.starts(1);
     let alarm = |cluster: &Cluster| cluster.metric(1, "tandem_alarm{name=\"records-damaged\"}");
     wait_until("the alarm", Duration::from_secs(30), || alarm(&cluster) == Some(1.0));
-    let (status, text) = get(cluster.http(1), "/readyz", None).unwrap();
-    assert!(status == 200 && text.contains("the records are damaged"), "{status} {text}");
+    let repairs = |cluster: &Cluster| cluster.metric(1, "tandem_records_repairs_total");
+    wait_until("the repair", Duration::from_secs(30), || repairs(&cluster) == Some(1.0));
+    tandem_store::Reader::of_node(&cluster.nodes[0].data).check().unwrap();
+    cluster.nodes[0].wait_ready();
     calls_echo(&cluster, 1);
 
-    // The file of node 1 names no other member.
+    // The procedure for a node that cannot repair itself. The file of node 1 names no other member.
     let said = Runbook::read().follow(("records-damaged", &mut cluster, 1), |cluster, what| {
         if what == "stop tandem" {
             return cluster.nodes[0].end();

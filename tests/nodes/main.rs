@@ -55,6 +55,7 @@ mod recordings;
 mod recover;
 mod reinvite;
 mod released;
+mod repair;
 mod replaces;
 mod replaces_cluster;
 mod retention;

@@ -156,6 +156,13 @@ fn cluster_starts(version: u8) {
         assert_eq!(before.0["cdr"].len(), 40, "the archive is what it is said to be");
         is_whole(&data(node), before);
     }
+    let admin = Person::at(nodes[0].http, "admin");
+    wait_until("the upgraded nodes are found equal", HALF_A_MINUTE, || {
+        let audit = admin.gets("audit");
+        assert_eq!(audit["good"], true, "{audit}");
+        audit["covers"].to_string().contains("the rows of nodes 1, 2, 3 are equal")
+    });
+    assert!(nodes.iter().all(|node| !node.log_text().contains("quarantined")));
 }
 
 #[tokio::test]

@@ -7,6 +7,7 @@ mod failing;
 mod killed;
 mod large;
 mod recovery;
+mod repair;
 mod stalled;
 
 use counter::{addresses, count, counted, leader, start, steps, stop, wait_for};

@@ -25,7 +25,7 @@ pub enum Frame {
     Offer(Box<SnapshotOffer>),
     /// The receiver has the beginning already: go on after these bytes.
     Resume { bytes: u64 },
-    /// The next bytes of the snapshot.
+    /// The next bytes of the snapshot. On a connection for records: of a copy, or one message.
     Chunk(Vec<u8>),
     /// It was all; this is the CRC-32 of the whole.
     End { checksum: u32 },

@@ -35,6 +35,8 @@ pub enum Purpose {
     Messages,
     /// One snapshot from the dialer.
     Snapshot,
+    /// The dialer compares or fetches records. Builds of version 4 refuse it.
+    Records,
 }
 
 /// The dialer's side.
@@ -148,6 +150,7 @@ impl Dialing {
         hello[24] = match purpose {
             Purpose::Messages => 1,
             Purpose::Snapshot => 2,
+            Purpose::Records => 3,
         };
         hello[25..].copy_from_slice(&nonce()?);
         Ok(Self { secret, hello })
@@ -225,6 +228,7 @@ impl Accepting {
         match self.hello[24] {
             1 => Some(Purpose::Messages),
             2 => Some(Purpose::Snapshot),
+            3 => Some(Purpose::Records),
             _ => None,
         }
     }

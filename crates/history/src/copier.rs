@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
+use tandem_cluster::records::repaired_at;
 use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 use tokio_postgres::Client;
@@ -158,11 +159,26 @@ impl Work {
     async fn follow(&mut self) -> Result<std::convert::Infallible, Error> {
         let mut client = step(database::connect(&self.target)).await?;
         step(database::prepare(&mut client)).await?;
-        let mut had_turn = false;
+        let (mut had_turn, mut repair_seen) = (false, 0);
         loop {
+            if self.records.is_quarantined() {
+                // With less than any mark it does not take the turn, so another node does.
+                self.note(&step(database::turn(&client, self.node, i64::MIN)).await?, i64::MAX);
+                had_turn = false;
+                sleep(LOOK_EVERY).await;
+                continue;
+            }
             let applied = self.records.ask(rows::applied).await?;
             let standing = step(database::turn(&client, self.node, applied)).await?;
+            let repaired = self.records.ask(repaired_at).await?;
+            if repaired != repair_seen && standing.index <= applied {
+                // This node may have copied wrong rows, or missed some, before its repair.
+                self.compare(&client).await?;
+                step(database::copy_again(&client, repaired)).await?;
+                (repair_seen, had_turn) = (repaired, false);
+            }
             if standing.is_ours && !had_turn {
+                self.removals_seen = -1;
                 self.records.index().await?;
                 self.compare(&client).await?;
                 tracing::info!(from = standing.copied, "this node copies the records");
@@ -232,6 +248,9 @@ impl Work {
         let mut mark = step(database::mark(client, table.name)).await?;
         let mut kept = Instant::now();
         loop {
+            if self.records.is_quarantined() {
+                return Ok(false);
+            }
             let from = mark.clone();
             let read = move |records: &rusqlite::Connection| rows::behind(records, table, &from);
             let Some(batch) = self.records.ask(read).await? else { return Ok(true) };

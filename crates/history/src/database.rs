@@ -266,6 +266,17 @@ pub(crate) async fn whole(client: &Client, node: i64, applied: i64) -> Result<()
     Ok(())
 }
 
+/// Has all tables copied again, over what is there, unless that was done for this repair or a later one.
+pub(crate) async fn copy_again(client: &Client, repaired: u64) -> Result<(), Error> {
+    let text = "WITH new AS (
+                  INSERT INTO tandem.mark VALUES ('repaired', -1, $1, now()) ON CONFLICT (name)
+                  DO UPDATE SET place = $1 WHERE mark.place::bigint < $1::bigint RETURNING 1)
+                UPDATE tandem.mark SET log_index = -1, place = ''
+                WHERE name <> 'repaired' AND EXISTS (SELECT 1 FROM new)";
+    client.execute_typed(text, &[(&repaired.to_string(), Type::TEXT)]).await?;
+    Ok(())
+}
+
 /// Up to where a table is copied.
 pub(crate) async fn mark(client: &Client, name: &str) -> Result<Mark, Error> {
     let text = "SELECT log_index, place FROM tandem.mark WHERE name = $1";

@@ -71,6 +71,11 @@ impl Records {
         Self { file: file.into() }
     }
 
+    /// Whether the rows are damaged or differ from those of other nodes, so that none may be copied.
+    pub(crate) fn is_quarantined(&self) -> bool {
+        tandem_cluster::records::quarantine::reason(&self.file).is_some()
+    }
+
     /// Makes the indexes that the questions go by.
     pub(crate) async fn index(&self) -> rusqlite::Result<()> {
         self.on(OpenFlags::SQLITE_OPEN_READ_WRITE, |records| records.execute_batch(INDEXES)).await

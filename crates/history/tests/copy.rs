@@ -145,6 +145,26 @@ async fn every_row_is_copied_once_over_crashes_of_the_database_and_changes_of_th
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_quarantined_node_copies_nothing_and_its_wrong_rows_are_corrected_after_its_repair() {
+    use tandem_cluster::records::quarantine;
+    let folder = tempfile::tempdir().unwrap();
+    let mut past = Past::new(folder.path(), 2);
+    past.go_on(100);
+    let (file, server) = (past.files[0].clone(), Server::start(&[]).await);
+    let wrong = "UPDATE cdr SET from_number = 'wrong'; DELETE FROM stint WHERE log_index < 500";
+    Connection::open(&file).unwrap().execute_batch(wrong).unwrap();
+    let copier = Copier::start(1, &file, target(server.address()));
+    until("the wrong rows are copied", &[&copier], || is_whole(&copier, &file)).await;
+    quarantine::begin(&file, "outvoted").unwrap();
+    until("it gives up its turn", &[&copier], || !copier.progress().is_ours).await;
+    past.go_on(10);
+    past.repair();
+    quarantine::end(&file).unwrap();
+    until("all is copied again", &[&copier], || is_whole(&copier, &file)).await;
+    compare(&server, &past.files[1]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_server_is_believed_as_the_address_says_and_a_refusal_names_its_cause() {
     let folder = tempfile::tempdir().unwrap();
     let mut past = Past::new(folder.path(), 1);

@@ -54,6 +54,7 @@ mod prompts;
 mod recordings;
 pub mod records;
 mod registrations;
+mod repair;
 mod rights;
 mod router;
 pub mod routes;

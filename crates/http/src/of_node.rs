@@ -122,6 +122,10 @@ impl Backend for NodeBackend {
         if !self.serves_desks() {
             return Box::pin(async { Err(Unavailable::Witness.into()) });
         }
+        // Its result could not be read here.
+        if matches!(command, Command::Entry(_)) && self.node.replica.records().is_quarantined() {
+            return Box::pin(async { Err(Unavailable::Quarantined.into()) });
+        }
         let proposal = self.node.propose(&command);
         Box::pin(async move {
             let answer = proposal.await.map_err(unavailable)?;
@@ -140,12 +144,7 @@ impl Backend for NodeBackend {
                     Ok(())
                 }
                 Freshness::Linear => {
-                    self.node.replica.read_linear(|machine| reader(machine.center())).await.map_err(
-                        |error| match error {
-                            tandem_replica::ReadError::NoLeader => Unavailable::NoLeader,
-                            tandem_replica::ReadError::Stopped => Unavailable::Stopping,
-                        },
-                    )
+                    Ok(self.node.replica.read_linear(|machine| reader(machine.center())).await?)
                 }
             }
         })
@@ -180,7 +179,7 @@ impl Backend for NodeBackend {
 
     fn recorded(&self, index: Index) -> Answer<'_, Result<tandem_store::Reader, Unavailable>> {
         Box::pin(async move {
-            self.node.replica.recorded(index).await.map_err(|_| Unavailable::Stopping)?;
+            self.node.replica.recorded(index).await?;
             Ok(self.records.clone())
         })
     }
@@ -194,7 +193,7 @@ impl Backend for NodeBackend {
                 return Ok(live);
             }
             catch_up(self).await?;
-            let ended = blocking(move || tandem_records::ended(&records.connect()?, call)).await?;
+            let ended = records.ask(move |from| tandem_records::ended(from, call)).await?;
             Ok(ended.and_then(|(cdr, ended)| Some(Story::of_ended(&cdr, &ended?.timeline))))
         })
     }
@@ -209,7 +208,11 @@ impl Backend for NodeBackend {
             let wire = blocking(move || Wire::read(&journal)).await?;
             let center = read(self, Freshness::Linear, Center::clone).await?;
             let (wire, catalog) = (Some((wire, at)), self.node.features.catalog.clone());
-            blocking(move || online::audit(node, &center, wire, records.file(), &catalog)).await
+            let calls = move || online::audit(node, &center, wire, records.file(), &catalog);
+            let is_quarantined = self.node.replica.records().is_quarantined();
+            let calls =
+                if is_quarantined { Err(Unavailable::Quarantined) } else { blocking(calls).await };
+            self.node.audit_records(calls).await
         })
     }
 
@@ -314,6 +317,9 @@ impl Backend for NodeBackend {
         if self.node.stations.of(self.node.home.as_ref().map(|(id, _)| *id)).is_none() {
             reasons.push("another node still holds the service address".to_owned());
         }
+        if self.node.has_better_records_elsewhere() {
+            reasons.push("the records are quarantined".to_owned());
+        }
         if self.node.has_no_room() {
             reasons.push("the disk is full".to_owned());
         }
@@ -339,7 +345,7 @@ impl Backend for NodeBackend {
                     .to_owned(),
             );
         }
-        if self.records.damage().is_some() {
+        if self.node.replica.records().fault().is_some() {
             lacks.push("the records are damaged: see the alarm records-damaged".to_owned());
         }
         lacks

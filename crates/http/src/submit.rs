@@ -72,9 +72,16 @@ pub async fn done<S: Rules + 'static>(
 ) -> Result<S::Output, ErrorBody> {
     let index = submit::<S>(api, who, command, entry).await?;
     let message = "the result is not recorded yet; repeat the request with the same id";
-    let reader = timeout(DONE_PATIENCE, api.backend.recorded(index)).await;
-    let reader = reader.map_err(|_| ErrorBody::new(ErrorCode::Unknown, message))??;
-    reader.ask(move |from| tandem_store::outcome::<S>(from, index)).await?.ok_or_else(used)?
+    // The command is committed, so it must not look as if it had been refused.
+    let unknown = || ErrorBody::new(ErrorCode::Unknown, message);
+    let outcome = async {
+        let reader = api.backend.recorded(index).await?;
+        reader.ask(move |from| tandem_store::outcome::<S>(from, index)).await
+    };
+    match timeout(DONE_PATIENCE, outcome).await {
+        Ok(Err(Unavailable::Quarantined)) | Err(_) => Err(unknown()),
+        Ok(outcome) => outcome?.ok_or_else(used)?,
+    }
 }
 
 fn used() -> ErrorBody {

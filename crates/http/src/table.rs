@@ -176,12 +176,18 @@ const TABLE: &[Endpoint] = &[
     })
     .of_role(Role::Supervisor)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Story>())),
-    get("/api/v1/audit", "Whether every call has exactly one end and one record", || {
+    get("/api/v1/audit", "Checks calls, database pages and the rows of all nodes", || {
         web::get().to(routes::audit)
     })
     .tagged("monitoring")
     .of_role(Role::Administrator)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Report>())),
+    post("/api/v1/records/replace", "Replaces one node's records by those of another", || {
+        web::post().to(super::repair::replace)
+    })
+    .of_role(Role::Administrator)
+    .takes(|schemas| schemas.subschema_for::<super::repair::ReplaceRecords>())
+    .gives(Content::Nothing),
     get("/api/v1/agents", "Agents and their states", || web::get().to(routes::agents))
         .of_role(Role::Supervisor)
         .asks(|schemas| schemas.subschema_for::<ReadQuery>())

@@ -154,6 +154,8 @@ pub struct Node {
     pub search: Arc<tandem_store::search::Search>,
     /// Its features.
     pub features: crate::features::Features,
+    /// What the checks of the records have found.
+    pub(crate) findings: Mutex<crate::integrity::Findings>,
     /// See [`Self::in_force`].
     pub(crate) in_force: RwLock<Arc<InForce>>,
     /// See [`Self::is_alone`].

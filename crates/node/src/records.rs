@@ -16,14 +16,18 @@ use crate::node::Node;
 const PROMPT_WAIT: Duration = Duration::from_millis(50);
 
 impl Node {
-    /// Whether this node runs the jobs: the first that takes calls and does not lead, or else the leader.
+    /// Whether this node runs the jobs: the first that takes calls and does not lead, or else the leader. Never one whose
+    /// records are quarantined.
     pub fn is_job_leader(&self) -> bool {
         let leader = self.replica.status().role.leader.map(NodeId);
+        let quarantined = self.replica.records().quarantined_nodes();
         let chosen = self.replica.read_local(|machine| {
             let up = machine.center().nodes().filter(|(_, node)| node.up).map(|(id, _)| id);
-            up.filter(|node| Some(*node) != leader).min().or(leader)
+            up.filter(|node| Some(*node) != leader && !quarantined.contains(&node.0))
+                .min()
+                .or(leader)
         });
-        chosen == Some(self.id)
+        chosen == Some(self.id) && !self.replica.records().is_quarantined()
     }
 
     /// Runs a query once the rows have everything that this node has applied.
@@ -32,7 +36,7 @@ impl Node {
         question: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
     ) -> Result<T, Unavailable> {
         let applied = self.replica.read_local(|machine| machine.center().index());
-        self.replica.recorded(applied).await.map_err(|_| Unavailable::Stopping)?;
+        self.replica.recorded(applied).await?;
         self.records.ask(question).await
     }
 
@@ -51,6 +55,9 @@ impl Node {
         &self,
         entry: &S::Command,
     ) -> anyhow::Result<S::Output> {
+        if self.replica.records().is_quarantined() {
+            return Err(Unavailable::Quarantined.into());
+        }
         let answer =
             self.propose(&Command::Entry(Box::new(tandem_store::entry::<S>(None, entry)))).await?;
         answer.reply?;

@@ -138,6 +138,7 @@ impl Running {
             nonce_key,
             alone: AtomicBool::new(config.cluster.member.len() < 2 && !config.cluster.join),
             refused_phones: Arc::default(),
+            findings: Mutex::default(),
             files: Mutex::new(OwnFiles::new(&config, directory, &features)),
             features,
             sockets,

@@ -40,8 +40,10 @@ pub enum Kind {
     DiskLow,
     /// Writing fails, or takes very long.
     DiskFailing,
-    /// This node's database of records is damaged.
+    /// This node's records are damaged, or differ from those of the majority.
     RecordsDamaged,
+    /// The rows of some nodes differ, and no majority says which are right.
+    RecordsDiffer,
     /// Complete recordings are on this node only.
     CopiesWaiting,
     /// Calls are refused since tasks run late or commits wait.
@@ -89,7 +91,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 26] = [
+    pub const ALL: [Self; 27] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodeLagging,
@@ -102,6 +104,7 @@ impl Kind {
         Self::DiskLow,
         Self::DiskFailing,
         Self::RecordsDamaged,
+        Self::RecordsDiffer,
         Self::CopiesWaiting,
         Self::Overload,
         Self::CallsFull,
@@ -218,8 +221,16 @@ impl Kind {
                 page,
                 false,
                 0,
-                "Backups of this node fail, and the node stops if it writes to the damaged part. In a \
-                 cluster, drain it and replace its data. On a single node, restore a backup.",
+                "Check the disk of this node. In a cluster, the node fetches a good copy by itself. On \
+                 a single node, restore a backup.",
+            ),
+            Self::RecordsDiffer => (
+                "records-differ",
+                page,
+                false,
+                0,
+                "Start the nodes that are down, so that a majority can decide. Otherwise choose the \
+                 right copy with `tandem ctl records replace`.",
             ),
             Self::CopiesWaiting => (
                 "copies-waiting",

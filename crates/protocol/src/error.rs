@@ -263,6 +263,11 @@ pub enum Unavailable {
     /// The store does not answer.
     #[error("the records cannot be read")]
     Store,
+    /// The node's records are damaged, or differ from those of the other nodes.
+    #[error(
+        "the records of this node are out of service until they are repaired; use another node"
+    )]
+    Quarantined,
 }
 
 impl From<ParseIdError> for ErrorBody {

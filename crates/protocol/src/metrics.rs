@@ -228,6 +228,12 @@ metrics! {
         "Duration of writing the log to the disk";
     snapshots_total: IntCounterVec, "tandem_snapshots_total",
         "Snapshots, by whether they were written or not, sent or installed", ["kind"];
+    records_comparisons_total: IntCounter, "tandem_records_comparisons_total",
+        "Rounds in which this node's rows were compared with those of other nodes";
+    records_quarantined: IntGauge, "tandem_records_quarantined",
+        "1 while this node's records are not served because they are damaged or differ";
+    records_repairs_total: IntCounter, "tandem_records_repairs_total",
+        "Times that this node's records were replaced by a good copy";
     shared_active: IntGauge, "tandem_shared_active",
         "1 if this machine holds the shared directory";
     shared_generation: IntGauge, "tandem_shared_generation",

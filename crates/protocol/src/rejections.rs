@@ -83,6 +83,8 @@ crate::errors! {
     node_removed(): Unavailable, "this node was removed from its cluster; go to another one", "该节点已从集群中移除，请使用其他节点";
     query_too_slow(): Unavailable, "the query took too long; ask for less at a time", "查询时间过长，请缩小范围";
     records_unreadable(): Unavailable, "the records cannot be read", "暂时无法读取记录";
+    /// The node's records are damaged, or differ from those of the other nodes. Other nodes can answer.
+    records_quarantined(): Unavailable, "the records of this node are out of service until they are repaired; use another node", "此节点的记录在修复前暂停使用，请使用其他节点";
     /// Repeat the command with the same id: it is done once.
     result_unknown(): Unknown, "it is not known whether the command was applied", "无法确定命令是否已执行";
 }
@@ -108,6 +110,7 @@ impl From<Unavailable> for ErrorBody {
             Unavailable::Removed => node_removed(),
             Unavailable::Slow => query_too_slow(),
             Unavailable::Store => records_unreadable(),
+            Unavailable::Quarantined => records_quarantined(),
         };
         Self { message: error.to_string(), ..coded }
     }

@@ -36,6 +36,7 @@ pub mod reports;
 pub mod retention;
 pub mod revisions;
 pub mod schema;
+mod scope;
 pub mod staffing;
 mod ways;
 

@@ -146,6 +146,10 @@ impl RecordSink for Sink {
                 .map(drop),
         }
     }
+
+    fn scope(&self) -> tandem_cluster::records::digest::Scope {
+        crate::scope::scope
+    }
 }
 
 fn version(of: &Transaction<'_>) -> rusqlite::Result<u32> {

@@ -160,7 +160,7 @@ fn sum_latest(of: &Connection) {
 }
 
 /// What sums.sql has made, the views first.
-fn added(of: &Connection) -> Vec<(String, String)> {
+pub(crate) fn added(of: &Connection) -> Vec<(String, String)> {
     let made = include_str!("sums.sql").split("EXISTS ").skip(1);
     let made: BTreeSet<&str> = made.filter_map(|name| name.split([' ', ';']).next()).collect();
     let text = "SELECT type, name FROM sqlite_master ORDER BY type = 'table'";

@@ -5,10 +5,12 @@
 
 use tandem_cluster::driver::{ChangeError, MembershipChange, Status};
 use tandem_cluster::{Index, Message, Millis, NodeId};
+use tandem_protocol::error::Unavailable;
 use tandem_protocol::metrics::Metrics;
 
 use super::machine::Machine;
 use super::presence::{Lease, Present};
+use super::records::{Fault, Order, RecordsHandle};
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicUsize, Ordering};
@@ -25,11 +27,12 @@ pub const PROPOSALS_WAITING_MAX: usize = 65_536;
 #[derive(Debug)]
 pub struct ReplicaHandle<M: Machine> {
     pub(super) shared: Arc<Shared<M>>,
+    pub(super) records: RecordsHandle,
 }
 
 impl<M: Machine> Clone for ReplicaHandle<M> {
     fn clone(&self) -> Self {
-        Self { shared: Arc::clone(&self.shared) }
+        Self { shared: Arc::clone(&self.shared), records: self.records.clone() }
     }
 }
 
@@ -84,6 +87,8 @@ pub(super) enum Input<M: Machine> {
     Snapshot,
     /// Somebody waits for the records to have this.
     Awaited(Index),
+    /// A comparison or a repair of the records needs this.
+    Records(Order),
     /// End the thread.
     Stop,
 }
@@ -123,15 +128,28 @@ pub enum ProposalError {
     Stopped,
 }
 
-/// Why there is no answer to a linearizable read.
+/// Why there is no answer to a linearizable read, or to waiting for the records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReadError {
     /// No leader confirmed in time that it still leads.
     #[error("no leader confirmed the read in time")]
     NoLeader,
+    /// This node's records must not be used until they are repaired.
+    #[error("the records of this node are quarantined")]
+    Quarantined,
     /// The replica has ended.
     #[error("the replica has stopped")]
     Stopped,
+}
+
+impl From<ReadError> for Unavailable {
+    fn from(error: ReadError) -> Self {
+        match error {
+            ReadError::NoLeader => Self::NoLeader,
+            ReadError::Quarantined => Self::Quarantined,
+            ReadError::Stopped => Self::Stopping,
+        }
+    }
 }
 
 /// Why a membership change did not happen.
@@ -273,15 +291,28 @@ impl<M: Machine> ReplicaHandle<M> {
     /// second after it is applied.
     ///
     /// # Errors
-    /// The replica has ended before.
+    /// The replica has ended before, or the records are quarantined.
     pub async fn recorded(&self, index: Index) -> Result<(), ReadError> {
         let mut written = self.shared.recorded.clone();
         if *written.borrow() < index {
             // If it finds no place, they are written in their usual time.
             let _full = self.shared.inputs.try_send(Input::Awaited(index));
         }
-        let reached = written.wait_for(|written| *written >= index).await;
-        reached.map(drop).map_err(|_| ReadError::Stopped)
+        let mut fault = self.records.watch();
+        let is_quarantined =
+            |fault: &Option<Fault>| fault.as_ref().is_some_and(|its| !its.is_served);
+        tokio::select! {
+            biased;
+            _ = fault.wait_for(is_quarantined) => Err(ReadError::Quarantined),
+            reached = written.wait_for(|written| *written >= index) => {
+                reached.map(drop).map_err(|_| ReadError::Stopped)
+            }
+        }
+    }
+
+    /// The health of this node's records, and their comparison and repair.
+    pub fn records(&self) -> &RecordsHandle {
+        &self.records
     }
 
     /// Proposals of this node that wait to be applied.

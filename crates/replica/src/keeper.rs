@@ -6,23 +6,24 @@
 //! behind it then.
 //!
 //! Goes on without a cache and without a new snapshot, since the log has what they lack; never
-//! without the records, nor after a panic.
+//! after a panic, or when the disk fails under the records. Damaged records are the business of
+//! [`Writer`].
 
 use tandem_cluster::cache::{Cache, Change, Mark};
 use tandem_cluster::log::Purger;
-use tandem_cluster::records::{Records, Rows};
+use tandem_cluster::records::Rows;
 use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::store::StoreError;
-use tandem_cluster::{Index, Snapshot};
+use tandem_cluster::{Index, ProposalId, Snapshot};
 
 use super::directory_lease::LEASE_OVER;
 use super::fatal::{Fatal, run_or_fail};
+use super::records::{RepairStep, Writer};
 use crate::directory_lease::DirectoryLease;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::thread::JoinHandle;
-use tokio::sync::watch;
 
 /// Jobs that wait. The Raft thread gives the next changes only when none is left, so that few
 /// are needed; past it the Raft thread waits.
@@ -30,8 +31,10 @@ const JOBS_MAX: usize = 8;
 
 /// What the keeper is asked to do.
 pub(super) enum Job {
-    /// Write what changed up to the mark.
-    Keep { changes: Vec<Change>, rows: Vec<Rows>, mark: Mark },
+    /// Write what changed up to the mark, and stop at each marker for those who compare there.
+    Keep { changes: Vec<Change>, rows: Vec<Rows>, markers: Vec<(Index, ProposalId)>, mark: Mark },
+    /// Take a step of a repair.
+    Repair(RepairStep),
     /// Make a snapshot durable.
     Snapshot { snapshot: Snapshot, state: Vec<u8> },
     /// The log was compacted: what only it needed may go.
@@ -48,13 +51,11 @@ pub(super) type Done = Box<dyn Fn(Option<Snapshot>) + Send>;
 /// What the keeper works with.
 pub(super) struct Keeper {
     pub(super) cache: Option<Cache>,
-    pub(super) records: Option<Records>,
+    pub(super) records: Option<Writer>,
     pub(super) files: SnapshotFiles,
     pub(super) purger: Purger,
     pub(super) fatal: Fatal,
     pub(super) directory: DirectoryLease,
-    /// Up to where the records are written, for those who wait for them.
-    pub(super) recorded: watch::Sender<Index>,
 }
 
 /// The keeper, from the Raft thread.
@@ -88,7 +89,17 @@ impl Keeper {
                 return Err(LEASE_OVER.to_owned());
             }
             match job {
-                Job::Keep { changes, rows, mark } => self.keep(&changes, &rows, mark)?,
+                Job::Keep { changes, rows, markers, mark } => {
+                    if let Some(records) = &mut self.records {
+                        records.write(rows, &markers, mark.index).map_err(text)?;
+                    }
+                    self.keep(&changes, mark);
+                }
+                Job::Repair(step) => {
+                    if let Some(records) = &mut self.records {
+                        records.repair(step).map_err(text)?;
+                    }
+                }
                 Job::Snapshot { snapshot, state } => done(self.snapshot(snapshot, &state)?),
                 Job::Compacted { snapshot } => self.compacted(snapshot)?,
                 Job::Restored { snapshot } => self.restored(snapshot)?,
@@ -113,11 +124,7 @@ impl Keeper {
         std::mem::forget(self.cache.take());
     }
 
-    fn keep(&mut self, changes: &[Change], rows: &[Rows], mark: Mark) -> Result<(), String> {
-        if let Some(records) = &mut self.records {
-            records.write(rows, mark.index).map_err(text)?;
-            self.recorded.send_replace(records.applied());
-        }
+    fn keep(&mut self, changes: &[Change], mark: Mark) {
         if let Some(cache) = self.cache.take() {
             match cache.write(changes, mark) {
                 Ok(()) => self.cache = Some(cache),
@@ -131,13 +138,15 @@ impl Keeper {
                 }
             }
         }
-        Ok(())
     }
 
     /// The snapshot, once it is durable; `None` if it could not be written.
     fn snapshot(&mut self, snapshot: Snapshot, state: &[u8]) -> Result<Option<Snapshot>, String> {
-        if let Some(records) = &mut self.records {
-            records.sync().map_err(text)?;
+        if let Some(records) = &mut self.records
+            && !records.sync().map_err(text)?
+        {
+            // The log has the only copy of the rows that could not be written.
+            return Ok(None);
         }
         match self.files.write(&snapshot, state) {
             Ok(()) => Ok(Some(snapshot)),
@@ -156,8 +165,7 @@ impl Keeper {
 
     fn restored(&mut self, snapshot: Index) -> Result<(), String> {
         if let Some(records) = &mut self.records {
-            take_in_records(records, &self.files, snapshot).map_err(text)?;
-            self.recorded.send_replace(records.applied());
+            records.restored(snapshot, &self.files.records_path(snapshot)).map_err(text)?;
         }
         if let Some(cache) = self.cache.take() {
             let path = cache.path().to_owned();
@@ -168,16 +176,6 @@ impl Keeper {
         }
         self.files.remove_before(snapshot).map_err(text)
     }
-}
-
-/// Records that came with a snapshot replace ours, at once or after a crash in between.
-pub(super) fn take_in_records(
-    records: &mut Records,
-    files: &SnapshotFiles,
-    snapshot: Index,
-) -> Result<(), StoreError> {
-    let copy = files.records_path(snapshot);
-    if copy.exists() { records.take_in(&copy) } else { Ok(()) }
 }
 
 fn text(error: StoreError) -> String {

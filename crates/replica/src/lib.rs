@@ -3,7 +3,7 @@
 //! Owns the threads, the sockets and the clock around [`tandem_cluster`]. Does not know what the
 //! state means: that is a [`Machine`]. Read: `machine` (what is replicated), `handle` (what others
 //! hold), `start` (what is believed of the disk), `thread` (the loop), `keeper` (what is written
-//! later than the log), `links` and `beats` (the sockets).
+//! later than the log), `records` (their comparison and repair), `links` and `beats` (the sockets).
 
 mod beats;
 mod catching_up;
@@ -19,6 +19,7 @@ mod machine;
 mod pending;
 mod place;
 mod presence;
+mod records;
 mod recovery;
 mod refusal;
 mod start;
@@ -33,15 +34,17 @@ pub use handle::{
 pub use machine::{Applied, Machine, RestoreError};
 pub use place::Place;
 pub use presence::Lease;
+pub use records::{Compared, Fault, RecordsHandle};
 pub use recovery::{RecoverError, Recovery};
 
 use fatal::run_or_fail;
-use handle::Shared;
+use handle::{Input, Shared};
 use keeper::Keeper;
 use links::Links;
 use links::common::{Common, Inbox};
 use pending::Pending;
 use presence::Present;
+use records::{Checks, Order, Writer};
 use start::{Recovered, recover};
 use state::State;
 use std::net::{SocketAddr, TcpListener};
@@ -69,6 +72,12 @@ fn listener(address: SocketAddr) -> Result<TcpListener, StartError> {
     TcpListener::bind(address).map_err(|error| StartError::Listen { address, error })
 }
 
+fn spawn<M: Machine>(raft: RaftThread<M>) -> Result<std::thread::JoinHandle<()>, StartError> {
+    let fatal = Arc::clone(&raft.config.fatal);
+    let run = move || run_or_fail("Raft", &fatal, || raft.run());
+    std::thread::Builder::new().name("raft".to_owned()).spawn(run).map_err(StartError::Thread)
+}
+
 impl Replica {
     /// Opens the data directory, brings `machine` to where it was, and starts.
     pub fn start<M: Machine>(
@@ -83,6 +92,10 @@ impl Replica {
         let present = Arc::new(Present::new(presence, Arc::clone(&config.clock)));
         let (sender, inputs) = sync_channel(INPUTS_WAITING_MAX);
         let (recorded, written) = watch::channel(records.as_ref().map_or(0, Records::applied));
+        let source = records.as_ref().map(|_| Arc::new(Source::new(&store.records())));
+        let orders = sender.clone();
+        let orders = Box::new(move |order: Order| drop(orders.try_send(Input::Records(order))));
+        let checks = Checks::new(&config, &store, records.as_ref().zip(source.as_ref()), orders);
         let shared = Arc::new(Shared {
             inputs: sender,
             machine: RwLock::new(machine),
@@ -99,29 +112,27 @@ impl Replica {
         let gaps = config.metrics.beat_gap_seconds.clone();
         let own = Arc::clone(&present);
         let common = Arc::new(Common::new(config.node, secret, files.clone(), inbox, own));
+        let handle = RecordsHandle::new(&common, &checks, records.is_some());
+        let handle = ReplicaHandle { shared: Arc::clone(&shared), records: handle };
         let beats =
             beats::start(Arc::clone(&common), config.listen, gaps).map_err(StartError::Thread)?;
         let links = Links::start(common, listener).map_err(StartError::Thread)?;
-        let source = records.as_ref().map(|_| Arc::new(Source::new(&store.records())));
+        let snapshot = driver.log().snapshot().map_or(0, |s| s.get_metadata().index);
         let keeper = Keeper {
             cache,
-            records,
+            records: records.map(|its| Writer::new(its, (snapshot, kept), checks, recorded)),
             files: files.clone(),
             purger: driver.log().purger(),
             fatal: Arc::clone(&config.fatal),
             directory: config.directory.clone(),
-            recorded,
         };
         let snapshotted: Arc<Mutex<Vec<_>>> = Arc::default();
         let made = Arc::clone(&snapshotted);
         let done = move |it| made.lock().unwrap_or_else(PoisonError::into_inner).push(it);
         let keeper = keeper.start(Box::new(done)).map_err(StartError::Thread)?;
-        let snapshot = driver.log().snapshot().map_or(0, |s| s.get_metadata().index);
-        let pending = Pending::new(config.node, incarnation, config.proposal_timeout);
-        let fatal = Arc::clone(&config.fatal);
-        let state = State::new(kept, snapshot);
-        let handle = ReplicaHandle { shared: Arc::clone(&shared) };
         let raft = RaftThread {
+            pending: Pending::new(config.node, incarnation, config.proposal_timeout),
+            state: State::new(kept, snapshot),
             config,
             store,
             driver,
@@ -132,14 +143,8 @@ impl Replica {
             keeper,
             records: source,
             snapshotted,
-            pending,
-            state,
         };
-        let thread = std::thread::Builder::new()
-            .name("raft".to_owned())
-            .spawn(move || run_or_fail("Raft", &fatal, || raft.run()))
-            .map_err(StartError::Thread)?;
-        Ok((handle, Self { thread, present, beats }))
+        Ok((handle, Self { thread: spawn(raft)?, present, beats }))
     }
 
     /// Waits for the end of the thread after [`ReplicaHandle::shutdown`]: state and records are

@@ -7,7 +7,7 @@
 mod accept;
 pub(super) mod common;
 mod copies;
-mod dial;
+pub(super) mod dial;
 mod interrupted;
 mod senders;
 mod snapshots;

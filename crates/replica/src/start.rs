@@ -5,7 +5,7 @@
 
 use tandem_cluster::cache::{Cache, Mark};
 use tandem_cluster::driver::{begin, genesis};
-use tandem_cluster::records::Records;
+use tandem_cluster::records::{RecordSink, Records, quarantine};
 use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::store::{Store, StoreError};
 use tandem_cluster::{
@@ -13,7 +13,6 @@ use tandem_cluster::{
 };
 
 use super::config::{ReplicaConfig, StartError};
-use super::keeper::take_in_records;
 use super::logger::logger;
 use super::machine::Machine;
 use std::collections::BTreeMap;
@@ -50,14 +49,8 @@ pub(super) fn recover<M: Machine>(
         begin(&mut log, &genesis).map_err(DriverError::Log)?;
     }
     let snapshot = log.snapshot().map_or(0, |snapshot| snapshot.get_metadata().index);
-    let mut records = match config.records.take() {
-        Some(sink) => Some(Records::open(&store.records(), sink)?),
-        None => None,
-    };
-    if let Some(records) = &mut records {
-        take_in_records(records, &files, snapshot)?;
-        check_records(&store, records, snapshot, log.last_index())?;
-    }
+    let records = config.records.take().map(|sink| open_records(&store, &files, &log, sink));
+    let records = records.transpose()?;
     let cached = from_cache(&store, &log, records.as_ref(), &mut machine)?;
     let (cache, (applied, applied_at)) = match cached {
         Some((cache, mark)) => (Some(cache), (mark.index, mark.at)),
@@ -120,22 +113,45 @@ fn addresses(
     addresses
 }
 
-fn check_records(
+/// A node that can fetch good records from another one starts with damaged ones, in quarantine.
+fn open_records(
     store: &Store,
-    records: &Records,
-    snapshot: Index,
-    last: Index,
-) -> Result<(), StartError> {
-    let applied = records.applied();
+    files: &SnapshotFiles,
+    log: &EngineLog,
+    sink: Box<dyn RecordSink>,
+) -> Result<Records, StartError> {
+    let path = store.records();
+    let can_repair = log.membership().conf_state.voters.len() > 1;
+    let open = if can_repair { Records::open_or_set_aside } else { Records::open };
+    let mut records = open(&path, sink)?;
+    let snapshot = log.snapshot().map_or(0, |snapshot| snapshot.get_metadata().index);
+    // The process may have ended before it took in the records that came with the snapshot.
+    let copy = files.records_path(snapshot);
+    if copy.exists() {
+        match records.take_in(&copy) {
+            Err(StoreError::Damaged { .. }) if can_repair => (),
+            taken => taken?,
+        }
+    }
+    let (applied, last) = (records.applied(), log.last_index());
     // The leader copied them after it had made the snapshot that they came with.
     if applied > last && !records.are_received() {
         return Err(DriverError::LogLost { applied, last }.into());
     }
-    if applied < snapshot && snapshot > tandem_cluster::driver::GENESIS_INDEX {
+    if has_gap(&records, snapshot) && !(can_repair && quarantine::reason(&path).is_some()) {
         let why = format!("it ends at entry {applied}, before the snapshot at {snapshot}");
-        return Err(StoreError::Damaged { path: store.records(), why }.into());
+        if !can_repair {
+            return Err(StoreError::Damaged { path, why }.into());
+        }
+        quarantine::begin(&path, &format!("{} is damaged: {why}", path.display()))
+            .map_err(|error| StoreError::Disk { path, error })?;
     }
-    Ok(())
+    Ok(records)
+}
+
+/// Whether the records lack entries that the log no longer has.
+pub(super) fn has_gap(records: &Records, snapshot: Index) -> bool {
+    records.applied() < snapshot && snapshot > tandem_cluster::driver::GENESIS_INDEX
 }
 
 /// The cache, if the state was restored from it.

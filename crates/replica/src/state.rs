@@ -9,7 +9,7 @@ use std::time::Instant;
 
 use tandem_cluster::driver::MembershipChange;
 use tandem_cluster::records::Rows;
-use tandem_cluster::{Committed, Index, Message, NodeId, ReadId};
+use tandem_cluster::{Committed, Index, Message, NodeId, ProposalId, ReadId};
 use tokio::sync::oneshot;
 
 use super::catching_up::CatchingUp;
@@ -28,6 +28,10 @@ pub(super) struct State<M: Machine> {
     pub(super) commits: Vec<Committed>,
     pub(super) rows: Vec<Rows>,
     pub(super) rows_waiting: usize,
+    /// Applied entries at which nodes compare their rows.
+    pub(super) markers: Vec<(Index, ProposalId)>,
+    /// A leader with faulty records does not hand over again before this.
+    pub(super) hand_over_pause: Instant,
     /// Up to where somebody waits for the records.
     pub(super) awaited: Index,
     /// What the keeper was given last, and when.
@@ -70,6 +74,8 @@ impl<M: Machine> State<M> {
             commits: Vec::new(),
             rows: Vec::new(),
             rows_waiting: 0,
+            markers: Vec::new(),
+            hand_over_pause: now,
             awaited: 0,
             kept,
             kept_when: now,

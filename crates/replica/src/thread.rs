@@ -21,6 +21,7 @@ use super::links::{Links, SendSnapshot};
 use super::machine::{Applied, Machine};
 use super::pending::{Pending, Reply};
 use super::place::Place;
+use super::records::is_marker;
 use super::state::{Change, State};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -163,6 +164,7 @@ impl<M: Machine> RaftThread<M> {
                 self.driver.report_snapshot(to, arrived);
             }
             Input::Snapshot => self.snapshot(),
+            Input::Records(order) => self.handle_order(order),
             Input::Stop => self.hand_over_and_stop(),
         }
     }
@@ -366,6 +368,9 @@ impl<M: Machine> RaftThread<M> {
             return;
         }
         let to = message.to;
+        if self.links.common().has_faulty_records() {
+            return self.refuse_snapshot(to);
+        }
         self.state.catching_up.sending(to, message.get_snapshot().get_metadata().index);
         match self.links.address(to) {
             Some(address) => self.links.send_snapshot(SendSnapshot {
@@ -397,6 +402,10 @@ impl<M: Machine> RaftThread<M> {
             if !records.is_empty() {
                 self.state.rows_waiting += records.len();
                 self.state.rows.push((committed.index, records));
+            }
+            if is_marker(committed.proposal) {
+                self.state.markers.push((committed.index, committed.proposal));
+                self.state.awaited = self.state.awaited.max(committed.index);
             }
             if let Some((waiter, since)) = self.pending.take(committed.proposal) {
                 self.shared.metrics.commit_seconds.observe(since.elapsed().as_secs_f64());
@@ -432,7 +441,8 @@ impl<M: Machine> RaftThread<M> {
         let rows = std::mem::take(&mut self.state.rows);
         self.state.rows_waiting = 0;
         let term = self.driver.log().term(index).ok().flatten().unwrap_or(0);
-        self.keeper.give(Job::Keep { changes, rows, mark: Mark { index, term, at } });
+        let markers = std::mem::take(&mut self.state.markers);
+        self.keeper.give(Job::Keep { changes, rows, markers, mark: Mark { index, term, at } });
         self.state.kept = index;
         self.state.kept_when = Instant::now();
     }
@@ -487,6 +497,7 @@ impl<M: Machine> RaftThread<M> {
         drop(machine);
         self.state.time.forget();
         self.state.rows.clear();
+        self.state.markers.clear();
         self.state.rows_waiting = 0;
         self.keeper.give(Job::Restored { snapshot: index });
         self.state.snapshot_index = index;
@@ -529,6 +540,9 @@ impl<M: Machine> RaftThread<M> {
             peers.clone_from(&self.config.members);
         }
         self.shared.present.set_members(&members.voters, &peers);
+        if let Some(checks) = self.links.common().checks.get() {
+            checks.set_members(&members.voters, &peers);
+        }
         self.links.set_peers(&peers);
     }
 

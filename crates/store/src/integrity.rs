@@ -3,11 +3,12 @@
 //! SQLite notices a damaged page only when a query reads it, and old pages are rarely read. The check
 //! here reads all of them: SQLite's `integrity_check` follows every table and index, and uploaded files
 //! are compared with their hashes. SQLite keeps no checksums, so a changed byte within a value that is
-//! in no index goes unnoticed. Repairs nothing.
+//! in no index is found only by the comparison with other nodes. Repairs nothing.
 
 use std::sync::PoisonError;
 
-use rusqlite::{Connection, ErrorCode};
+use rusqlite::Connection;
+use tandem_cluster::records::is_damage;
 
 use crate::Reader;
 use crate::all;
@@ -30,8 +31,7 @@ pub enum CheckError {
 
 impl From<rusqlite::Error> for CheckError {
     fn from(error: rusqlite::Error) -> Self {
-        let code = error.sqlite_error_code();
-        if matches!(code, Some(ErrorCode::DatabaseCorrupt | ErrorCode::NotADatabase)) {
+        if is_damage(&error) {
             return Self::Damaged(error.to_string());
         }
         Self::Failed(error)
@@ -49,11 +49,22 @@ pub fn yield_to_calls() {
 /// # Errors
 /// It is damaged, or cannot be checked.
 pub fn check(database: &Connection) -> Result<(), CheckError> {
-    let verdict: String = database.query_row("PRAGMA integrity_check(1)", [], |row| row.get(0))?;
+    check_pages(database, "1")?;
+    check_files(database)
+}
+
+/// `what` is the number of errors to look for, or the quoted name of a table.
+fn check_pages(database: &Connection, what: &str) -> Result<(), CheckError> {
+    let check = format!("PRAGMA integrity_check({what})");
+    let verdict: String = database.query_row(&check, [], |row| row.get(0))?;
     if verdict != "ok" {
         // A line that names the database may come first.
         return Err(CheckError::Damaged(verdict.lines().last().unwrap_or_default().to_owned()));
     }
+    Ok(())
+}
+
+fn check_files(database: &Connection) -> Result<(), CheckError> {
     // Version 3 has no uploaded files.
     if !database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'file'")?.exists([])? {
         return Ok(());
@@ -72,35 +83,40 @@ pub fn check(database: &Connection) -> Result<(), CheckError> {
 }
 
 impl Reader {
-    /// Checks the whole database, and remembers the result for [`Self::damage`]. Blocks on the disk.
+    /// Checks the whole database in one transaction. Blocks on the disk.
     ///
     /// # Errors
     /// As [`check`].
     pub fn check(&self) -> Result<(), CheckError> {
-        let result = self.connect().map_err(CheckError::from).and_then(|new| check(&new));
-        match &result {
-            Ok(()) => self.set_damage(None),
-            Err(CheckError::Damaged(why)) => self.set_damage(Some(why.clone())),
-            Err(CheckError::Failed(_)) => (),
-        }
-        result
+        check(&self.connect()?)
     }
 
-    /// The damage that the last check found, or a query since then.
+    /// Checks one table at a time, so that the write-ahead log of a running node can restart in between.
+    /// Unlike [`Self::check`], it misses pages that belong to no table or to two.
+    ///
+    /// # Errors
+    /// As [`check`].
+    pub fn scrub(&self) -> Result<(), CheckError> {
+        let database = self.connect()?;
+        // SQLite checks the free pages along with the schema.
+        let names = "SELECT 'sqlite_schema' UNION ALL
+                     SELECT name FROM sqlite_schema WHERE type = 'table'";
+        for table in all(&database, names, [], |row| row.get::<_, String>(0))? {
+            check_pages(&database, &format!("'{}'", table.replace('\'', "''")))?;
+        }
+        check_files(&database)
+    }
+
+    /// The damage that a query has met since the last call.
     #[must_use]
-    pub fn damage(&self) -> Option<String> {
-        let why = self.damage.lock().unwrap_or_else(PoisonError::into_inner).clone()?;
-        Some(format!("{} is damaged: {why}", self.file.display()))
+    pub fn take_damage(&self) -> Option<String> {
+        self.damage.lock().unwrap_or_else(PoisonError::into_inner).take()
     }
 
     pub(crate) fn note_failure(&self, error: rusqlite::Error) {
         if let CheckError::Damaged(why) = error.into() {
-            self.set_damage(Some(why));
+            *self.damage.lock().unwrap_or_else(PoisonError::into_inner) = Some(why);
         }
-    }
-
-    fn set_damage(&self, why: Option<String>) {
-        *self.damage.lock().unwrap_or_else(PoisonError::into_inner) = why;
     }
 }
 
@@ -138,13 +154,13 @@ mod tests {
         let (whole, reader) = (records(&file), Reader::new(&file));
         for page in 0..whole.len() / PAGE_BYTES {
             fs::write(&file, without_page(&whole, page)).unwrap();
-            let result = reader.check();
-            assert!(matches!(result, Err(CheckError::Damaged(_))), "page {page}: {result:?}");
+            for result in [reader.check(), reader.scrub()] {
+                assert!(matches!(result, Err(CheckError::Damaged(_))), "page {page}: {result:?}");
+            }
         }
-        assert!(reader.damage().unwrap().contains("records.sqlite is damaged: "));
         fs::write(&file, whole).unwrap();
         reader.check().unwrap();
-        assert_eq!(reader.damage(), None);
+        reader.scrub().unwrap();
     }
 
     /// SQLite checks its full-text index too, here through a connection that cannot write.
@@ -166,6 +182,7 @@ mod tests {
             }
             if step % 20 == 0 {
                 Reader::new(&file).check().unwrap();
+                Reader::new(&file).scrub().unwrap();
             }
         }
     }
@@ -182,8 +199,13 @@ mod tests {
             reader.ask(move |from| from.prepare(text)?.exists([])).await.is_err()
         };
         assert!(fails("SELECT nothing FROM nowhere").await);
-        assert_eq!(reader.damage(), None);
+        assert_eq!(reader.take_damage(), None);
         assert!(fails("SELECT content FROM file_part").await);
-        assert!(reader.damage().unwrap().contains("malformed"));
+        assert!(reader.take_damage().unwrap().contains("malformed"));
+        tandem_cluster::records::quarantine::begin(&file, "a page").unwrap();
+        assert_eq!(
+            reader.ask(|_| Ok(())).await,
+            Err(tandem_protocol::error::Unavailable::Quarantined)
+        );
     }
 }

@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use rusqlite::{Connection, ErrorCode, InterruptHandle, OpenFlags};
+use tandem_cluster::records::quarantine;
 use tandem_protocol::error::Unavailable;
 use tokio::sync::oneshot;
 
@@ -23,7 +24,7 @@ pub struct Reader {
     pub(crate) file: PathBuf,
     /// Those that earlier queries have left: a new one reads the whole schema, which takes longer than most queries.
     idle: Arc<Mutex<Vec<Connection>>>,
-    /// See [`Self::damage`].
+    /// See [`Self::take_damage`].
     pub(crate) damage: Arc<Mutex<Option<String>>>,
 }
 
@@ -45,7 +46,13 @@ impl Reader {
         &self.file
     }
 
-    /// A connection that changes nothing.
+    /// Whether the rows must not be used, because they are damaged or differ from those of other nodes.
+    #[must_use]
+    pub fn is_quarantined(&self) -> bool {
+        quarantine::reason(&self.file).is_some()
+    }
+
+    /// A connection that changes nothing. It also reads quarantined rows.
     ///
     /// # Errors
     /// The file cannot be opened.
@@ -77,6 +84,9 @@ impl Reader {
         limit: Duration,
         question: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
     ) -> Result<T, Unavailable> {
+        if self.is_quarantined() {
+            return Err(Unavailable::Quarantined);
+        }
         let reader = self.clone();
         let (sender, begins) = oneshot::channel::<InterruptHandle>();
         // A task of its own: who asked may have gone, and the query must end all the same.

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError, RwLock};
 
 use rusqlite::Connection;
+use tandem_cluster::records::repaired_at;
 use tantivy::collector::TopDocs;
 use tantivy::directory::MmapDirectory;
 use tantivy::query::{BooleanQuery, BoostQuery, ConstScoreQuery, FuzzyTermQuery, Query, TermQuery};
@@ -47,6 +48,8 @@ struct Writing {
     reader: IndexReader,
     /// The number and the time of the last row of `written` that is in.
     through: (i64, i64),
+    /// The repair of the records after which the index was built.
+    repaired: u64,
 }
 
 /// What is looked for.
@@ -121,6 +124,10 @@ impl Search {
     /// The records cannot be read, or the index not be written. The next try opens it again.
     pub fn follow(&self, from: &Connection) -> anyhow::Result<bool> {
         let mut place = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let repaired = repaired_at(from)?;
+        if place.take_if(|writing| writing.repaired != repaired).is_some() {
+            *self.reader.write().unwrap_or_else(PoisonError::into_inner) = None;
+        }
         let mut writing = match place.take() {
             Some(writing) => writing,
             None if !from.prepare("SELECT 1 FROM written")?.exists([])? => return Ok(false),
@@ -174,16 +181,21 @@ impl Search {
         anyhow::ensure!(index.validate_checksum()?.is_empty(), "it is damaged");
         let through =
             index.load_metas()?.payload.map(|said| serde_json::from_str(&said)).transpose()?;
+        let (repaired, noted) = (repaired_at(from)?, self.folder.join("repaired"));
         if let Some(through @ (_, _)) = through {
+            let built =
+                std::fs::read_to_string(&noted).map_or(Ok(0), |text| text.parse::<u64>())?;
+            anyhow::ensure!(built == repaired, "the records were repaired");
             let mut last = from.prepare(
                 "SELECT 1 FROM (SELECT * FROM written WHERE number >= ?1 ORDER BY number LIMIT 1)
                  WHERE number > ?1 OR at_ms = ?2",
             )?;
             anyhow::ensure!(last.exists(through)?, "it may be of other records");
         }
+        std::fs::write(noted, repaired.to_string())?;
         let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
         let writer = index.writer_with_num_threads(1, WRITER_BYTES)?;
-        Ok(Writing { writer, reader, through: through.unwrap_or_default() })
+        Ok(Writing { writer, reader, through: through.unwrap_or_default(), repaired })
     }
 
     /// The numbers of what is found, the best first. Blocks on the disk.

@@ -23,6 +23,9 @@ impl Fates {
         &self,
         question: impl Fn(&Connection) -> rusqlite::Result<T>,
     ) -> Option<T> {
+        if self.reader.is_quarantined() {
+            return None;
+        }
         let mut connection = self.connection.lock().unwrap_or_else(PoisonError::into_inner);
         if connection.is_none() && self.reader.file().exists() {
             *connection = self.reader.connect().ok();

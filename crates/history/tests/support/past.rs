@@ -66,6 +66,14 @@ impl Past {
         }
     }
 
+    /// The first node takes the records of the second.
+    pub(crate) fn repair(&mut self) {
+        let copy = self.files[0].with_extension("copy");
+        let good = rusqlite::Connection::open(&self.files[1]).unwrap();
+        good.execute("VACUUM INTO ?1", [copy.to_str().unwrap()]).unwrap();
+        self.records[0].repair(&copy).unwrap();
+    }
+
     /// Customer 1 wants to be forgotten, and message 1 was heard.
     pub(crate) fn settle(&mut self) {
         let at = Millis(NOON + self.at * 1_000);

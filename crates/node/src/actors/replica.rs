@@ -501,7 +501,8 @@ impl State {
             return self.versions.look(&node);
         }
         self.confirm_lease(up);
-        self.node.desks_go.send_if_modified(|go| std::mem::replace(go, draining) != draining);
+        let leave = draining || self.node.has_better_records_elsewhere();
+        self.node.desks_go.send_if_modified(|go| std::mem::replace(go, leave) != leave);
         if draining && is_bare {
             self.lead_no_more();
         }

@@ -135,8 +135,7 @@ fn of_features(node: &Node) -> impl Iterator<Item = Condition> {
 fn of_rows(node: &Node) -> impl Iterator<Item = Condition> {
     let problems =
         node.features.problems.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone();
-    let damage = node.records.damage().map(|detail| (Kind::RecordsDamaged, detail));
-    problems.into_iter().chain(damage).map(|(kind, detail)| Condition {
+    problems.into_iter().chain(crate::integrity::alarms(node)).map(|(kind, detail)| Condition {
         kind,
         about: None,
         detail,

@@ -7,6 +7,7 @@
 //! gathers the evidence of a data directory, [`online`] that of a running node. [`story`] tells
 //! one call. Changes nothing of what it reads.
 
+pub mod copies;
 pub mod journal;
 pub mod offline;
 pub mod online;

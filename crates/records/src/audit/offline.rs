@@ -9,9 +9,11 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use anyhow::{Context as _, bail};
 use tandem_center::audit::Ledger;
 use tandem_center::{CallId, Center, Command, Index, Millis, Outcome};
+use tandem_cluster::records::quarantine;
 use tandem_cluster::replay::Replay;
 use tandem_store::Catalog;
 use tandem_store::Reader;
+use tandem_store::integrity::CheckError;
 
 use super::report::{Finding, Report};
 use super::rows;
@@ -57,6 +59,26 @@ struct Replayed {
 /// There is no evidence, or it cannot be read.
 pub fn audit(data: &Path, catalog: &Catalog) -> anyhow::Result<Report> {
     let places = Places::of(data);
+    let mut findings = Vec::new();
+    if let Some(why) = quarantine::reason(&places.records) {
+        findings.push(Finding::records(None, format!("they are quarantined: {why}")));
+    }
+    let pages = Reader::new(&places.records).check();
+    let mut report = match audit_calls(&places, catalog) {
+        Ok(report) => report,
+        Err(error) if findings.is_empty() && !matches!(pages, Err(CheckError::Damaged(_))) => {
+            return Err(error);
+        }
+        Err(error) => {
+            Report { gaps: vec![format!("calls are not audited: {error:#}")], ..Report::default() }
+        }
+    };
+    report.add(findings);
+    report.add_pages(&pages);
+    Ok(report)
+}
+
+fn audit_calls(places: &Places, catalog: &Catalog) -> anyhow::Result<Report> {
     // In this order what is younger is read later, should the node be running.
     let wire = match Wire::read(&places.journal) {
         Ok(wire) => Some(wire),
@@ -66,7 +88,7 @@ pub fn audit(data: &Path, catalog: &Catalog) -> anyhow::Result<Report> {
     let unreadable = || format!("{} cannot be read", places.records.display());
     let mut records = Reader::new(&places.records).connect().with_context(unreadable)?;
     let ahead = rows::mark(&records)?;
-    let Replayed { center, ledger, marked, last, notes } = replay(&places, Some(&records))?;
+    let Replayed { center, ledger, marked, last, notes } = replay(places, Some(&records))?;
     let node = wire.as_ref().map_or(0, |wire| wire.node);
     let case = Case { node, center: &center, ledger: Some(ledger), wire, marked };
     let answer = rows::read(&mut records, catalog, &case.question()).with_context(unreadable)?;
@@ -148,7 +170,7 @@ fn uncommitted(through: Index, last: Index) -> String {
     )
 }
 
-fn scratch() -> PathBuf {
+pub(super) fn scratch() -> PathBuf {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |now| now.as_nanos());
     std::env::temp_dir().join(format!("tandem-replay-{}-{now}", std::process::id()))
 }

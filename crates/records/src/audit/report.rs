@@ -1,9 +1,12 @@
 //! What an audit says: what it found, what it covers, and what its evidence lacks.
 
+use std::collections::BTreeSet;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::CallId;
 use tandem_center::audit::Fault;
+use tandem_store::integrity::CheckError;
 
 /// Findings that a report holds. More are counted.
 pub const FINDINGS_MAX: usize = 1_000;
@@ -17,7 +20,7 @@ pub struct Report {
     pub index: u64,
     /// A hash of the state: equal on all nodes at equal commands.
     pub state_hash: String,
-    /// Whether every call has exactly one end and one record.
+    /// Whether every call has exactly one end and one record, no page is damaged, and the nodes' rows are equal.
     pub good: bool,
     /// What is wrong.
     pub findings: Vec<Finding>,
@@ -92,6 +95,24 @@ impl Report {
         self.good = self.findings.is_empty();
     }
 
+    /// Takes in the result of a check of the database's pages.
+    pub fn add_pages(&mut self, result: &Result<(), CheckError>) {
+        let Err(error) = result else {
+            return self.covers.push("no page of the database is damaged".to_owned());
+        };
+        self.add([Finding::records(None, error.to_string())]);
+    }
+
+    /// Notes the tables that a comparison of nodes had to leave out.
+    pub fn add_incomparable(&mut self, tables: &BTreeSet<String>) {
+        if !tables.is_empty() {
+            let tables = Vec::from_iter(tables.iter().map(String::as_str)).join(", ");
+            self.gaps.push(format!(
+                "these tables were compared only between nodes that define them alike: {tables}"
+            ));
+        }
+    }
+
     /// The report for people.
     #[must_use]
     pub fn lines(&self) -> Vec<String> {
@@ -107,7 +128,7 @@ impl Report {
         if self.findings_more > 0 {
             lines.push(format!("  WRONG    and {} more", self.findings_more));
         }
-        let words = if self.good { "no call is lost or double" } else { "calls are lost or wrong" };
+        let words = if self.good { "no call is lost or double" } else { "the audit found errors" };
         lines.push(words.to_owned());
         lines
     }

@@ -58,6 +58,7 @@ fn serve_connection(common: &Arc<Common>, mut stream: TcpStream) -> Result<(), W
             receive(common, node, stream)
         }
         Purpose::Snapshot => snapshots::receive(common, node, stream),
+        Purpose::Records => Ok(crate::records::serve(common, node, stream)?),
     }
 }
 

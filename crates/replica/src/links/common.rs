@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::net::TcpStream;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use tandem_cluster::copies::{BatchId, Taken};
@@ -16,6 +16,7 @@ use tandem_cluster::wire::Secret;
 use tandem_cluster::{Message, NodeId};
 
 use super::super::presence::Present;
+use super::super::records::Checks;
 use super::interrupted::Interrupted;
 use super::senders::Senders;
 use super::strangers::Strangers;
@@ -68,6 +69,8 @@ pub(crate) struct Common {
     interrupted: Mutex<Interrupted>,
     pub(super) strangers: Strangers,
     pub(crate) senders: Senders,
+    /// Set at the start, if the node has records.
+    pub(crate) checks: OnceLock<Arc<Checks>>,
 }
 
 /// What was taken, either way.
@@ -119,6 +122,7 @@ impl Common {
             interrupted: Mutex::default(),
             strangers: Strangers::default(),
             senders: Senders::default(),
+            checks: OnceLock::new(),
         }
     }
 
@@ -131,8 +135,12 @@ impl Common {
         self.interrupted.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn is_stopped(&self) -> bool {
+    pub(crate) fn is_stopped(&self) -> bool {
         self.stopped.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn has_faulty_records(&self) -> bool {
+        self.checks.get().is_some_and(|checks| checks.fault().is_some())
     }
 
     /// Notes a connection; `None` if there are too many.

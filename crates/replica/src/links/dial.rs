@@ -139,7 +139,7 @@ fn closed(stream: &TcpStream) -> std::io::Result<()> {
 }
 
 /// Connects within that time, and shakes hands.
-pub(super) fn dial(
+pub(crate) fn dial(
     common: &Arc<Common>,
     (node, address): (NodeId, SocketAddr),
     purpose: Purpose,

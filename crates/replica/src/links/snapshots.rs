@@ -91,7 +91,7 @@ fn send_all(
     // Both logs grow for as long as this takes. They must not fill the disk.
     let has_room = || common.free_bytes.load(Ordering::Relaxed) > 0;
     let had_room = has_room();
-    let may_go_on = || !had_room || has_room();
+    let may_go_on = || (!had_room || has_room()) && !common.has_faulty_records();
     let mut result = Ok(());
     for _ in 0..ATTEMPTS_MAX {
         result = send_once(common, send, &offer, &mut parts, &may_go_on);
@@ -178,7 +178,8 @@ fn send_part(
         Frame::Chunk(chunk).encode(&mut bytes);
         stream.write_all(&bytes)?;
     }
-    Err(std::io::Error::other("the disk of this node is nearly full").into())
+    Err(std::io::Error::other("the disk of this node is nearly full, or its records are faulty")
+        .into())
 }
 
 /// Receives one snapshot, and hands its message to Raft when it is on the disk.

@@ -122,3 +122,16 @@ fn the_call_ranks_and_what_was_not_found_is_counted() {
     assert_eq!(office.viewer("sue").figures(365).unwrap().asked, 0);
     assert_eq!(office.lists("ana", json!({ "caller": "+861" })), [0; 0]);
 }
+
+#[test]
+fn the_index_is_built_again_when_the_records_were_repaired() {
+    let (mut office, [.., lost]) = stocked();
+    let good = office.path.with_extension("good");
+    office.from.execute("VACUUM INTO ?1", [good.to_str().unwrap()]).unwrap();
+    office.from.execute("DELETE FROM written WHERE about = ?1", [lost - 1]).unwrap();
+    office.indexes();
+    assert_eq!(office.finds("ana", "refund"), [lost]);
+    office.records.repair(&good).unwrap();
+    office.indexes();
+    assert_eq!(office.finds("ana", "refund"), [lost - 1, lost]);
+}

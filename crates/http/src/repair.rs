@@ -1,0 +1,40 @@
+//! The operator's choice between nodes whose records differ. The node that is named does the repair.
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_protocol::words::Role;
+
+use crate::commands::require;
+use crate::routes::Who;
+use crate::shared::Api;
+
+tandem_protocol::errors! {
+    /// One of the two nodes does not answer, or the records of the source are faulty themselves.
+    pub(crate) records_not_replaced(why): Conflict, "the records were not replaced: {why}", "记录未被替换：{why}";
+}
+
+/// Whose records are discarded, and whose are copied.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ReplaceRecords {
+    /// The node whose records are wrong.
+    node: u64,
+    /// The node whose records are right.
+    from: u64,
+}
+
+pub(crate) async fn replace(
+    api: web::Data<Api>,
+    who: Who,
+    body: web::Json<ReplaceRecords>,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who.0, Role::Administrator)?;
+    let ReplaceRecords { node, from } = body.into_inner();
+    let records = api.backend.running().ok_or(Unavailable::Store)?.replica.records().clone();
+    let replaced = tokio::task::spawn_blocking(move || records.replace(node, from)).await;
+    replaced.map_err(|_| Unavailable::Stopping)?.map_err(|error| records_not_replaced(error))?;
+    tracing::warn!(node, from, by = who.0.agent, "the records of a node are replaced");
+    Ok(HttpResponse::NoContent().finish())
+}
