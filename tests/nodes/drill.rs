@@ -25,6 +25,11 @@ fn no_call_is_lost_with_its_node_that_leads() {
 }
 
 #[test]
+fn a_changed_row_and_a_damaged_page_heal_under_calls() {
+    passes(&["row-changed", "page-damaged"]);
+}
+
+#[test]
 fn nobody_hears_that_a_leader_is_lost() {
     passes(&["leader-killed", "leader-frozen"]);
 }

@@ -15,6 +15,7 @@ mod cast;
 mod cluster;
 mod commands;
 mod config;
+mod damage;
 pub mod demo;
 mod desks;
 mod exchange;
@@ -72,12 +73,14 @@ enum Drill {
     SharedStorage(shared_storage::Drill),
     /// A node that is left without a majority: [`no_quorum`].
     NoQuorum(&'static str, Survivor),
+    /// One node's records are damaged under calls: [`damage`].
+    Damage(&'static str, damage::Damage),
     /// Node after node is started with another build: [`upgrade`].
     Upgrade,
 }
 
 /// All drills.
-const DRILLS: [Drill; 36] = [
+const DRILLS: [Drill; 38] = [
     calls("node-killed", Fault::Killed, Place::Carrier),
     calls("node-frozen", Fault::Frozen, Place::Carrier),
     calls("node-cut-off", Fault::CutOff, Place::Carrier),
@@ -92,6 +95,8 @@ const DRILLS: [Drill; 36] = [
     witness("witness-leading-node-frozen", Fault::Frozen, Place::LeadingCarrier),
     witness("witness-leading-node-cut-off", Fault::CutOff, Place::LeadingCarrier),
     witness("witness-killed", Fault::Killed, Place::Witness),
+    Drill::Damage("row-changed", damage::Damage::Row),
+    Drill::Damage("page-damaged", damage::Damage::Page),
     Drill::NoQuorum("no-quorum", Survivor::Follower),
     Drill::NoQuorum("no-quorum-leading", Survivor::Leader),
     under("full-disk", Fault::FullDisk, Place::Carrier, Under::SmallDisks),
@@ -153,7 +158,7 @@ impl Drill {
             Self::Commands(drill) => drill.name,
             Self::Busy(drill) => drill.name,
             Self::SharedStorage(drill) => drill.name,
-            Self::NoQuorum(name, _) => name,
+            Self::NoQuorum(name, _) | Self::Damage(name, _) => name,
             Self::Upgrade => upgrade::NAME,
         }
     }
@@ -171,6 +176,7 @@ impl Drill {
             | Self::Busy(_)
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
+            | Self::Damage(..)
             | Self::Upgrade => false,
         }
     }
@@ -186,7 +192,8 @@ impl Drill {
             | Self::Commands(_)
             | Self::Busy(_)
             | Self::SharedStorage(_)
-            | Self::NoQuorum(..) => None,
+            | Self::NoQuorum(..)
+            | Self::Damage(..) => None,
             Self::Upgrade => {
                 let none = order.other.is_none() && order.earlier.is_none();
                 none.then(|| "there is no other build; name its program with --other".to_owned())
@@ -202,6 +209,7 @@ impl Drill {
             | Self::Commands(_)
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
+            | Self::Damage(..)
             | Self::Upgrade => true,
             Self::Busy(_) => false,
         }
@@ -214,6 +222,7 @@ impl Drill {
             | Self::Queue(_)
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
+            | Self::Damage(..)
             | Self::Upgrade => false,
             Self::Commands(_) | Self::Busy(_) => true,
         }
@@ -228,9 +237,11 @@ impl Drill {
             },
             Self::Queue(_) => Bounds { gap: Gap::NotJudged, decision: Some(queue::FREE) },
             Self::Commands(_) => Bounds { gap: Gap::NotJudged, decision: Some(judge::DECISION) },
-            Self::Busy(_) | Self::SharedStorage(_) | Self::NoQuorum(..) | Self::Upgrade => {
-                Bounds::default()
-            }
+            Self::Busy(_)
+            | Self::SharedStorage(_)
+            | Self::NoQuorum(..)
+            | Self::Damage(..)
+            | Self::Upgrade => Bounds::default(),
         }
     }
 
@@ -243,6 +254,7 @@ impl Drill {
             | Self::Busy(_)
             | Self::SharedStorage(_)
             | Self::NoQuorum(..)
+            | Self::Damage(..)
             | Self::Upgrade => Means::Loopback,
         }
     }
@@ -270,6 +282,7 @@ impl Drill {
             Self::SharedStorage(drill) => {
                 shared_storage::play(drill, round, (order.calls, addresses), folder).await
             }
+            Self::Damage(name, how) => damage::play((name, how), round, addresses, folder).await,
             Self::NoQuorum(name, survivor) => {
                 let outage = no_quorum::play(survivor, order.calls, addresses, folder).await?;
                 Ok(judge::no_quorum::judge(name, round, &outage))

@@ -34,20 +34,20 @@ const CALLS_MAX: usize = 12_000;
 
 /// What became of a call.
 #[derive(Debug)]
-pub(super) struct Call {
-    pub(super) number: String,
+pub(crate) struct Call {
+    pub(crate) number: String,
     /// The node whose address was called.
-    pub(super) node: usize,
-    pub(super) is_long: bool,
-    pub(super) begun: Instant,
-    pub(super) answered: Option<Instant>,
+    pub(crate) node: usize,
+    pub(crate) is_long: bool,
+    pub(crate) begun: Instant,
+    pub(crate) answered: Option<Instant>,
     /// We said BYE.
-    pub(super) ended: Option<Instant>,
+    pub(crate) ended: Option<Instant>,
     /// It was answered.
-    pub(super) over: Option<Instant>,
-    pub(super) losses: Vec<String>,
+    pub(crate) over: Option<Instant>,
+    pub(crate) losses: Vec<String>,
     /// When what was said came back.
-    pub(super) heard: Vec<Instant>,
+    pub(crate) heard: Vec<Instant>,
 }
 
 /// A call, and the phone that makes it.
@@ -63,22 +63,22 @@ struct Caller {
 
 /// What was played.
 #[derive(Debug)]
-pub(super) struct Played {
-    pub(super) calls: Vec<Call>,
+pub(crate) struct Played {
+    pub(crate) calls: Vec<Call>,
     /// How late the thread was at most.
-    pub(super) late: Duration,
+    pub(crate) late: Duration,
 }
 
 /// The running thread.
 #[derive(Debug)]
-pub(super) struct Load {
+pub(crate) struct Load {
     ends: Arc<AtomicBool>,
     thread: JoinHandle<io::Result<Played>>,
 }
 
 impl Load {
     /// Begins so many long calls, and short ones from now on, to all nodes in turn.
-    pub(super) fn start(here: Ipv4Addr, nodes: Vec<SocketAddr>, long: usize) -> io::Result<Self> {
+    pub(crate) fn start(here: Ipv4Addr, nodes: Vec<SocketAddr>, long: usize) -> io::Result<Self> {
         let ends = Arc::new(AtomicBool::new(false));
         let told = Arc::clone(&ends);
         let thread = thread::Builder::new().name("callers".to_owned());
@@ -87,7 +87,7 @@ impl Load {
     }
 
     /// Begins no more calls, ends all, and waits until their ends are answered.
-    pub(super) fn stop(self) -> anyhow::Result<Played> {
+    pub(crate) fn stop(self) -> anyhow::Result<Played> {
         self.ends.store(true, Ordering::Relaxed);
         let played = self.thread.join().map_err(|_| anyhow::anyhow!("the callers' thread died"))?;
         Ok(played?)

@@ -7,7 +7,7 @@
 
 mod cases;
 mod client;
-mod load;
+pub(crate) mod load;
 mod mail_server;
 mod traffic;
 
@@ -200,7 +200,7 @@ async fn upgrade(cluster: &mut Cluster, node: usize, other: &Path) -> anyhow::Re
     cluster.wait_ready(node).await
 }
 
-async fn operator(cluster: &Cluster, node: usize) -> anyhow::Result<Server> {
+pub(crate) async fn operator(cluster: &Cluster, node: usize) -> anyhow::Result<Server> {
     let mut server = Server::new(&cluster.base(node))?;
     server.log_in(ADMINISTRATOR, &Secret::new(PASSWORD)).await?;
     Ok(server)
@@ -243,7 +243,7 @@ async fn audits(cluster: &Cluster) -> anyhow::Result<Vec<Report>> {
     }
 }
 
-async fn records_of(
+pub(crate) async fn records_of(
     cluster: &Cluster,
     node: usize,
     calls: usize,
@@ -320,14 +320,14 @@ fn title(call: &Call) -> String {
     format!("call {} to node {}", call.number, call.node + 1)
 }
 
-fn loss(call: &Call) -> Option<String> {
+pub(crate) fn loss(call: &Call) -> Option<String> {
     let why = call.losses.first().cloned();
     let why = why.or_else(|| call.answered.is_none().then(|| "it was never answered".to_owned()));
     why.map(|why| format!("{}: {why}", title(call)))
 }
 
 /// Between answer and end, the longest time without hearing oneself.
-fn longest_gap(call: &Call) -> Duration {
+pub(crate) fn longest_gap(call: &Call) -> Duration {
     let (Some(from), Some(to)) = (call.answered, call.ended) else { return Duration::MAX };
     let mut last = from;
     let mut longest = Duration::ZERO;
