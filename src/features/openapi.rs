@@ -76,6 +76,18 @@ fn every_variant_with_fields_has_a_name_of_its_own() {
 }
 
 #[test]
+fn words_are_plain_enums_and_no_default_is_null() {
+    let schemas = DESCRIPTION["components"]["schemas"].as_object().unwrap();
+    let roles = json!(["service", "handler", "agent", "supervisor", "administrator"]);
+    assert_eq!(schemas["Role"]["enum"], roles);
+    for (name, schema) in schemas {
+        let mut variants = schema["oneOf"].as_array().into_iter().flatten();
+        assert!(variants.all(|variant| variant["type"] != "string"), "{name}: document each word");
+    }
+    assert!(!DESCRIPTION.to_string().contains("\"default\":null"));
+}
+
+#[test]
 fn times_have_64_bits_for_generators() {
     let expires = &DESCRIPTION["components"]["schemas"]["LoginAnswer"]["properties"]["expires"];
     assert_eq!((&expires["format"], &expires["x-format"]), (&json!("int64"), &json!("uint64")));

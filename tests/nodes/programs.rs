@@ -148,7 +148,7 @@ fn released_schemas_keep_their_names_and_their_meaning() {
             let new = now.pointer(&format!("{place}/{name}")).unwrap_or(&Value::Null);
             let mut judge =
                 Judge { before: &before, now: &now, way: Way::Given, under_way: Vec::new() };
-            lost.extend(judge.lost(&format!("{file}: {name}"), old, new));
+            lost.extend(judge.lost(&format!("{file}: {name}"), old, followed(&now, new)));
         }
     }
     assert!(lost.is_empty(), "{lost:#?}");

@@ -1,9 +1,11 @@
 """A client that openapi-generator made from docs/openapi.json works with a real node. `run` generates it."""
 
+import contextlib
 import hashlib
 import hmac
 import json
 import os
+import re
 import socket
 import subprocess
 import tempfile
@@ -37,7 +39,7 @@ def setUpModule():
         "utf-8",
     )
     command = [os.environ["TANDEM"], "run", "--config", config, "--data", Path(folder.name, "data")]
-    node = subprocess.Popen(command, stdout=subprocess.DEVNULL, env={**os.environ, "RUST_LOG": "warn"})
+    node = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     unittest.addModuleCleanup(node.wait)
     unittest.addModuleCleanup(node.kill)
     HOST = f"http://127.0.0.1:{port}"
@@ -81,6 +83,19 @@ class GeneratedClient(unittest.TestCase):
         self.assertIn(number, [item.number for item in orders.list_orders().items])
         self.assertEqual(orders.get_order_file(number, file.hash), PICTURE)
         self.assertEqual(orders.export_orders("xlsx")[:2], b"PK")
+
+    def test_reads_every_answer_that_needs_no_parameter(self):
+        admin, read = logged_in("admin"), 0
+        for operations in json.loads(Path("docs/openapi.json").read_text("utf-8"))["paths"].values():
+            get = operations.get("get", {})
+            if "x-role" not in get or any(one.get("required") for one in get.get("parameters", [])):
+                continue
+            api = getattr(tandem, get["tags"][0].title().replace("-", "") + "Api")(admin)
+            # Some need one of several parameters, and say so.
+            with self.subTest(get["operationId"]), contextlib.suppress(tandem.exceptions.BadRequestException):
+                getattr(api, re.sub("([A-Z])", r"_\1", get["operationId"]).lower())()
+                read += 1
+        self.assertGreater(read, 30)
 
     def test_a_visitor_uploads_a_file(self):
         visitor = client(api_key={"visitor": "Visitor " + "7" * 32})

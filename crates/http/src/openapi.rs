@@ -53,6 +53,7 @@ fn description(features: FeatureList) -> Value {
         path[method] = operation(endpoint, &mut generator);
     }
     let mut definitions = generator.take_definitions(true);
+    schemas::flatten_enums(&mut definitions);
     schemas::title_variants(&mut definitions);
     schemas::add_aliases(&mut definitions);
     let mut description = json!({
@@ -67,7 +68,7 @@ fn description(features: FeatureList) -> Value {
         "paths": paths,
         "components": { "schemas": definitions, "securitySchemes": security_schemes() },
     });
-    schemas::widen_integers(&mut description);
+    schemas::correct_scalars(&mut description);
     description
 }
 

@@ -98,7 +98,8 @@ fn is_current(file: &str, (what, from): (&str, &str), types: &Map<String, Value>
 fn definition(text: &mut String, name: &str, node: &Value) {
     text.push('\n');
     docs(text, "", node);
-    let Some(variants) = node["oneOf"].as_array() else {
+    let words = node["enum"].as_array().map(|words| described(words, &node["x-enum-descriptions"]));
+    let Some(variants) = words.as_ref().or(node["oneOf"].as_array()) else {
         text.push_str("#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]\n");
         writeln!(text, "pub struct {name} {{").unwrap();
         fields(text, "    pub ", node, None);
@@ -133,6 +134,13 @@ fn definition(text: &mut String, name: &str, node: &Value) {
         );
     }
     text.push_str("}\n");
+}
+
+/// The words of an `enum` as variants.
+fn described(words: &[Value], descriptions: &Value) -> Vec<Value> {
+    let variant =
+        |(at, word): (usize, &Value)| json!({ "const": word, "description": descriptions[at] });
+    words.iter().enumerate().map(variant).collect()
 }
 
 /// The property that says which variant it is.
