@@ -1,0 +1,124 @@
+//! The optional object store. A file that is in it needs no second copy on a node, and the nodes'
+//! disks are a cache. The client is implemented elsewhere.
+
+use std::collections::VecDeque;
+use std::fmt::Debug;
+use std::io;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use crate::Files;
+use crate::key::Key;
+use crate::owners::Pending;
+
+/// The folder of objects that are named by their hash.
+pub(crate) const HASHED: &str = "files";
+
+/// The folder of objects that keep their name.
+pub(crate) const NAMED: &str = "recordings";
+
+/// How long a download waits for another one of the same file.
+const SLOT_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// An object store. Objects are `files/<hash>` and `recordings/<name>`. Every call needs a timeout.
+pub trait Bucket: Debug + Send + Sync {
+    /// Stores a local file as an object.
+    fn upload<'a>(&'a self, object: &'a str, from: &'a Path) -> Pending<'a, io::Result<()>>;
+
+    /// Writes an object to a local file. Fails with [`io::ErrorKind::NotFound`] if there is none.
+    fn download<'a>(&'a self, object: &'a str, to: &'a Path) -> Pending<'a, io::Result<()>>;
+
+    /// Deletes an object if it exists.
+    fn delete<'a>(&'a self, object: &'a str) -> Pending<'a, io::Result<()>>;
+
+    /// Up to 1,000 objects in `folder` whose full names sort after `after`, ascending, with the
+    /// times of their upload. Empty at the end.
+    fn list<'a>(
+        &'a self,
+        folder: &'a str,
+        after: &'a str,
+    ) -> Pending<'a, io::Result<Vec<(String, SystemTime)>>>;
+}
+
+/// Walks the bucket's listing beside the needed files, which come in the same order.
+#[derive(Debug, Default)]
+pub(crate) struct Listing {
+    folder: &'static str,
+    page: VecDeque<String>,
+    after: String,
+    has_ended: bool,
+}
+
+impl Listing {
+    /// Whether the bucket has a file. Keys must be asked in ascending order.
+    pub(crate) async fn has(&mut self, bucket: &dyn Bucket, key: &Key) -> io::Result<bool> {
+        if self.folder != folder(key) {
+            *self = Self { folder: folder(key), ..Self::default() };
+        }
+        let object = object(key);
+        loop {
+            match self.page.front() {
+                Some(next) if *next < object => drop(self.page.pop_front()),
+                Some(next) => return Ok(*next == object),
+                None if self.has_ended => return Ok(false),
+                None => {
+                    let page = bucket.list(self.folder, &self.after).await?;
+                    self.page = page.into_iter().map(|(name, _)| name).collect();
+                    self.has_ended = self.page.is_empty();
+                    self.after = self.page.back().cloned().unwrap_or_default();
+                }
+            }
+        }
+    }
+}
+
+fn folder(key: &Key) -> &'static str {
+    if key.name.is_some() { NAMED } else { HASHED }
+}
+
+fn object(key: &Key) -> String {
+    format!("{}/{key}", folder(key))
+}
+
+impl Files {
+    /// Uploads this node's copy after verifying it. False if there is no bucket or no good copy.
+    pub(crate) async fn upload(self: &Arc<Self>, key: &Key) -> io::Result<bool> {
+        let Some((bucket, _)) = self.bucket.get() else { return Ok(false) };
+        if !self.is_good_here(key).await? {
+            return Ok(false);
+        }
+        bucket.upload(&object(key), &self.disk.path(key)?).await.map(|()| true)
+    }
+
+    /// Brings a file from the bucket to this node's disk. False if there is no bucket, or the file
+    /// is not in it.
+    ///
+    /// # Errors
+    /// The bucket or the disk fails, or the object has the wrong hash.
+    pub async fn download(self: &Arc<Self>, key: &Key) -> io::Result<bool> {
+        let Some((bucket, _)) = self.bucket.get() else { return Ok(false) };
+        let slot = tokio::time::timeout(SLOT_TIMEOUT, async {
+            loop {
+                match self.slot(key) {
+                    Some(slot) => return slot,
+                    None => tokio::time::sleep(Duration::from_millis(50)).await,
+                }
+            }
+        });
+        let slot = slot.await?;
+        if self.is_good_here(key).await? {
+            return Ok(true);
+        }
+        if self.is_full() {
+            return Err(io::ErrorKind::StorageFull.into());
+        }
+        let partial = self.on_disk(key, |disk, key| disk.partial(key)).await?;
+        match bucket.download(&object(key), &partial).await {
+            Ok(()) => (),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(false),
+            Err(error) => return Err(error),
+        }
+        slot.accept(None).await.map(|()| true)
+    }
+}
