@@ -47,6 +47,12 @@ impl Arguments {
         let catalog = FEATURES.catalog();
         let reports = self.data.iter().map(|data| offline::audit(data, &catalog));
         let mut reports = reports.collect::<anyhow::Result<Vec<_>>>()?;
+        for (report, data) in reports.iter_mut().zip(&self.data) {
+            tandem_node::files::audit(
+                report,
+                &tandem_files::last_report(data)?.unwrap_or_default(),
+            );
+        }
         if let [_, .., last] = &mut reports[..] {
             copies::compare(&self.data, &catalog, last);
         }

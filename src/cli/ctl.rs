@@ -29,6 +29,7 @@ use super::clock;
 use super::configuration::Publishing;
 use super::customers::Files;
 use super::end_call;
+use super::file_store;
 use super::health;
 use super::login::{Login, on_one_thread};
 use super::members::Change;
@@ -60,6 +61,11 @@ enum What {
     Members {
         #[command(subcommand)]
         change: Option<Change>,
+    },
+    /// Check that every recording, attachment and prompt has its copies, and make missing ones.
+    Files {
+        #[command(subcommand)]
+        action: Option<file_store::Action>,
     },
     /// Calls in progress.
     Calls,
@@ -176,6 +182,7 @@ impl Arguments {
             What::Status => server.get("/api/v1/status?linear=false").await?,
             What::Members { change: None } => server.get("/api/v1/members").await?,
             What::Members { change: Some(change) } => change.make(&server).await?,
+            What::Files { action } => file_store::ask(&server, *action).await?,
             What::Calls => all_calls(&server).await?,
             What::End { call } => end_call::end(&server, call).await?,
             What::Agents => server.get("/api/v1/agents").await?,
@@ -217,6 +224,7 @@ impl Arguments {
         Ok(match &self.what {
             What::Status => status(&serde_json::from_value(answer)?),
             What::Members { .. } => members(&serde_json::from_value(answer)?),
+            What::Files { .. } => file_store::show(&serde_json::from_value(answer)?),
             What::Calls => calls(&serde_json::from_value(answer)?, now),
             What::End { call } => vec![format!("call {call} has ended")],
             What::Agents => agents(&serde_json::from_value(answer)?, now),

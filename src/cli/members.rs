@@ -15,6 +15,7 @@ use tandem_http::{MemberView, NodeView};
 use tandem_protocol::error::ErrorCode;
 use tokio::time::sleep;
 
+use super::file_store::Progress;
 use super::{ctl, screen};
 
 /// Between two questions.
@@ -38,13 +39,17 @@ pub(super) enum Change {
         #[arg(long)]
         yes: bool,
     },
-    /// Drain a node and remove it from the cluster.
+    /// Drain a node, move its files to the other members, and remove it from the cluster.
     Remove {
         /// The node's number.
         node: u64,
-        /// How long to wait until nothing is left on it. It continues to drain afterwards.
+        /// How long to wait until no call is left on it. It continues to drain afterwards. Moving its
+        /// files has no time limit.
         #[arg(long, value_name = "SECONDS", default_value_t = 30)]
         within: u64,
+        /// Remove it even if some of its files cannot be moved, for example because its disk is gone.
+        #[arg(long)]
+        accept_loss: bool,
         /// Do not ask.
         #[arg(long)]
         yes: bool,
@@ -69,14 +74,16 @@ impl Change {
                 }
                 promote(server, node, Duration::from_secs(*within)).await?;
             }
-            Self::Remove { node, within, yes } => {
+            Self::Remove { node, within, accept_loss, yes } => {
                 let begun = members(server).await?;
                 if begun.iter().all(|member| member.node != *node) {
                     bail!("node {node} is not a member");
                 }
-                confirm(*yes, *node, &removed(&begun, *node))?;
+                let loss =
+                    if *accept_loss { " Files that only this node has are lost." } else { "" };
+                confirm(*yes, *node, &(removed(&begun, *node) + loss))?;
                 drain(server, *node, *within).await?;
-                leave(server, *node, Duration::from_secs(*within)).await?;
+                leave(server, *node, Duration::from_secs(*within), *accept_loss).await?;
             }
         }
         // The leader knows it first.
@@ -119,13 +126,23 @@ async fn promote(server: &Server, node: u64, within: Duration) -> anyhow::Result
     }
 }
 
-/// Lets it be a member no more as soon as the others are heard: draining it may have made another
-/// node lead just now.
-async fn leave(server: &Server, node: u64, within: Duration) -> anyhow::Result<()> {
-    let deadline = Instant::now() + within;
-    let path = format!("/api/v1/members/{node}");
+/// Removes it as soon as its files are moved and the others are heard: draining it may have made
+/// another node lead just now.
+async fn leave(
+    server: &Server,
+    node: u64,
+    within: Duration,
+    accept_loss: bool,
+) -> anyhow::Result<()> {
+    let mut deadline = Instant::now() + within;
+    let path = format!("/api/v1/members/{node}?accept_loss={accept_loss}");
+    let mut progress = Progress::default();
     loop {
         let answer = leader(server).await?.delete::<Value>(&path).await;
+        if progress.continues(&answer) {
+            deadline = Instant::now() + within;
+            continue;
+        }
         if is_done(answer, deadline).context("the node is drained, and still a member")? {
             return Ok(());
         }
@@ -185,7 +202,7 @@ fn added(members: &[MemberView], node: u64, address: SocketAddr) -> String {
 fn removed(members: &[MemberView], node: u64) -> String {
     let voters = members.iter().filter(|member| member.voter && member.node != node).count();
     format!(
-        "Node {node} gives its calls and addresses to the others and is removed. It can come back \
+        "Node {node} gives its calls, addresses and files to the others and is removed. It can come back \
          only with a new data directory. The cluster then has {voters} voters, of which {} are \
          needed.",
         voters / 2 + 1

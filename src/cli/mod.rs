@@ -14,6 +14,7 @@ mod ctl;
 mod customers;
 mod drill;
 mod end_call;
+mod file_store;
 mod health;
 mod init;
 pub mod login;

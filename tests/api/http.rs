@@ -1,12 +1,9 @@
 //! HTTP requests: who may ask what, and what is answered, checked against the published
 //! description.
 
-use std::sync::Arc;
-
 use jsonschema::Validator;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
-use tandem_audio::recordings::Recordings;
 use tandem_center::{Command, Directory};
 use tandem_http::backend::Readiness;
 use tandem_http::client::{ClientError, Server};
@@ -337,9 +334,7 @@ async fn a_recording_is_sent_whole_or_in_ranges_and_nothing_else_is() {
     let mut file = wav::part_header(8_000, 2, 200_000, &stamp).to_vec();
     file.extend(&pcm);
     std::fs::write(folder.path().join("0000000000000001.0.wav"), file).unwrap();
-    let opened = Recordings::open(1, folder.path().into(), folder.path(), None).unwrap();
-    tokio::spawn(Arc::clone(&opened.0).keep(opened.1));
-    script.backend.serve_recordings(opened.0);
+    crate::recordings::serve(&script, folder.path().into(), folder.path());
     let sue = script.logged_in("sue").await;
     let client = reqwest::Client::new();
     let get = async |id: &str, range: &str| {

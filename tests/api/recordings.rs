@@ -1,5 +1,6 @@
 //! Recordings over HTTP: who may have which, what is written down of it, holds and deletion.
 
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use reqwest::StatusCode;
@@ -12,6 +13,8 @@ use tandem_http::backend::Backend as _;
 use tandem_http::client::Server;
 use tandem_media::port::PortKey;
 use tandem_media::wav;
+use tandem_node::files::PartRows;
+use tandem_store::Reader;
 use tempfile::TempDir;
 
 use crate::http::{is_described, refused};
@@ -30,6 +33,15 @@ pub(crate) fn configure(script: &Script, change: impl FnOnce(&mut Directory)) {
     script.gives(Command::Configure(Box::new(directory)));
 }
 
+/// Serves the recordings in a folder, with their index and the records in `data`.
+pub(crate) fn serve(script: &Script, folder: PathBuf, data: &Path) {
+    let rows = Arc::new(PartRows::read_only(Reader::of_node(data)));
+    let opened = Recordings::open(script.backend.files(), rows, folder, data, Default::default());
+    let recordings = opened.unwrap();
+    tokio::spawn(Arc::clone(&recordings).maintain());
+    script.backend.serve_recordings(recordings);
+}
+
 impl Archive {
     fn new() -> Self {
         let script = Script::new();
@@ -39,9 +51,7 @@ impl Archive {
         });
         script.backend.keep_records(folder.path(), tandem::features::FEATURES.catalog()).unwrap();
         let place = folder.path().join("recordings");
-        let (recordings, chores) = Recordings::open(1, place, folder.path(), None).unwrap();
-        tokio::spawn(Arc::clone(&recordings).keep(chores));
-        script.backend.serve_recordings(recordings);
+        serve(&script, place, folder.path());
         Self { script, folder }
     }
 

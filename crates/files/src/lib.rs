@@ -312,6 +312,9 @@ impl Files {
     }
 
     async fn has_here(self: &Arc<Self>, keys: Vec<Key>, is_removal: bool) -> io::Result<Vec<bool>> {
+        if self.disk.folder.get().is_some_and(|folder| !folder.is_ready()) {
+            return Err(io::Error::other("the node is still indexing its recordings"));
+        }
         if is_removal {
             lock(&self.state).removal_seen = Some(Instant::now());
         }

@@ -62,6 +62,10 @@ pub trait Folder: Debug + Send + Sync {
     /// The store has removed a damaged or surplus copy.
     fn removed(&self, name: &str) -> io::Result<()>;
 
+    /// Whether [`Self::hash_of`] knows the files that were there at the start. Until then this node
+    /// does not say what it has, so that nothing is taken for lost.
+    fn is_ready(&self) -> bool;
+
     /// How many of its files [`Needs`] may not list yet.
     fn unlisted(&self) -> u64;
 }

@@ -115,6 +115,9 @@ pub trait Backend: fmt::Debug + Send + Sync + 'static {
         false
     }
 
+    /// The file store.
+    fn files(&self) -> Arc<tandem_files::Files>;
+
     /// The recordings of this node, for the others.
     fn recordings(&self) -> Option<Arc<Recordings>>;
 

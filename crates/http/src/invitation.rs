@@ -23,7 +23,7 @@ use ring::agreement::{EphemeralPrivateKey, UnparsedPublicKey, X25519, agree_ephe
 use ring::rand::SystemRandom;
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
-use tandem_audio::recordings::{Asked, PeerKey};
+use tandem_files::{Asked, PeerKey};
 use tandem_node::node::Node;
 use tandem_protocol::token::{Claims, TokenKey};
 use tandem_protocol::words::Role;

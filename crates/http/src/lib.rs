@@ -27,6 +27,7 @@ mod desks;
 pub mod endpoint;
 mod errors;
 pub mod feature;
+mod file_store;
 mod flow_trial;
 pub mod following;
 mod frames_in;

@@ -17,6 +17,7 @@ use tandem_settings::config::types::NodeNumber;
 
 use super::backend::{Cluster, Freshness};
 use super::commands::require;
+use super::file_store;
 use super::nodes::views;
 use super::page::Page;
 use super::routes::Who;
@@ -54,6 +55,14 @@ pub(super) struct NewMember {
     address: SocketAddr,
     /// Its `http.listen`, told to clients of nodes whose configuration does not name it.
     http: Option<SocketAddr>,
+}
+
+/// How a member is removed.
+#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(super) struct RemovalQuery {
+    /// Remove it even if some of its files cannot be moved to the other members.
+    accept_loss: bool,
 }
 
 pub(super) async fn members(api: web::Data<Api>, _: Who) -> HttpResponse {
@@ -94,6 +103,7 @@ pub(super) async fn remove(
     api: web::Data<Api>,
     who: Who,
     node: web::Path<u64>,
+    query: web::Query<RemovalQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Administrator)?;
     let node = *node;
@@ -111,7 +121,13 @@ pub(super) async fn remove(
         return Err(ErrorBody::new(ErrorCode::Conflict, message));
     }
     check_majority(&cluster, NodeId(node))?;
-    change(&api, &who, MembershipChange::Remove { node }).await
+    let mut lost = Vec::new();
+    if cluster.members.iter().any(|member| member.node.0 == node && !member.witness) {
+        lost = file_store::vacate(&api, node, query.accept_loss).await?;
+    }
+    let removed = change(&api, &who, MembershipChange::Remove { node }).await?;
+    file_store::record_loss(&api, &who.0, &lost).await?;
+    Ok(removed)
 }
 
 async fn change(api: &Api, who: &Who, change: MembershipChange) -> Result<HttpResponse, ErrorBody> {

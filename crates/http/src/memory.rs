@@ -18,6 +18,7 @@ use tandem_center::{
 use tandem_cluster::driver::{ChangeError, MembershipChange};
 use tandem_cluster::records::Records;
 use tandem_cluster::store::StoreError;
+use tandem_files::Files;
 use tandem_node::alarms::Alarms;
 use tandem_node::events::EventLog;
 use tandem_protocol::error::{SubmitError, Unavailable};
@@ -44,6 +45,8 @@ pub struct MemoryBackend {
     made: AtomicU64,
     has_leader: AtomicBool,
     readiness: Mutex<Readiness>,
+    /// The store, and its folder if that was made here.
+    files: OnceLock<(Arc<Files>, Option<tempfile::TempDir>)>,
     recordings: OnceLock<Arc<Recordings>>,
     records: OnceLock<tandem_store::Reader>,
 }
@@ -78,6 +81,7 @@ impl MemoryBackend {
             made: AtomicU64::new(0),
             has_leader: AtomicBool::new(true),
             readiness: Mutex::new(Readiness::Ready),
+            files: OnceLock::new(),
             recordings: OnceLock::new(),
             records: OnceLock::new(),
         });
@@ -140,6 +144,11 @@ impl MemoryBackend {
     /// What [`Backend::readiness`] answers.
     pub fn set_readiness(&self, readiness: Readiness) {
         *lock(&self.readiness) = readiness;
+    }
+
+    /// What [`Backend::files`] returns, instead of a store in a temporary folder. Once.
+    pub fn serve_files(&self, files: Arc<Files>) {
+        let _ = self.files.set((files, None));
     }
 
     /// Where [`Backend::recording`] finds recordings. Once.
@@ -306,6 +315,14 @@ impl Backend for MemoryBackend {
     fn recorded(&self, _: Index) -> Answer<'_, Result<tandem_store::Reader, Unavailable>> {
         let records = Backend::records(self);
         Box::pin(async move { records.ok_or(Unavailable::Store) })
+    }
+
+    fn files(&self) -> Arc<Files> {
+        let (files, _) = self.files.get_or_init(|| {
+            let folder = tempfile::tempdir().expect("tests have a temporary folder");
+            (Files::alone(folder.path()), Some(folder))
+        });
+        Arc::clone(files)
     }
 
     fn recordings(&self) -> Option<Arc<Recordings>> {

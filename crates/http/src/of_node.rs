@@ -212,7 +212,11 @@ impl Backend for NodeBackend {
             let is_quarantined = self.node.replica.records().is_quarantined();
             let calls =
                 if is_quarantined { Err(Unavailable::Quarantined) } else { blocking(calls).await };
-            self.node.audit_records(calls).await
+            let (mut report, files) =
+                (self.node.audit_records(calls).await?, &self.node.file_store);
+            let checked = files.check(None, crate::file_store::CHECK_WAIT).await;
+            tandem_node::files::audit(&mut report, checked.as_ref().unwrap_or(&files.report()));
+            Ok(report)
         })
     }
 
@@ -248,6 +252,10 @@ impl Backend for NodeBackend {
 
     fn has_no_room(&self) -> bool {
         self.node.has_no_room()
+    }
+
+    fn files(&self) -> Arc<tandem_files::Files> {
+        Arc::clone(&self.node.file_store)
     }
 
     fn recordings(&self) -> Option<Arc<Recordings>> {

@@ -1,31 +1,31 @@
 //! Recordings over HTTP: as one file, any range of it; and what the nodes ask each other.
 //!
 //! The routes below `/node/v1` are for the cluster's own nodes. They are not in the table of routes,
-//! take a signature instead of a token, and are not there on a node that is alone.
+//! and take a signature instead of a token.
 
 use std::io;
 use std::ops::Range;
+use std::sync::Arc;
 
 use actix_web::body::SizedStream;
 use actix_web::http::StatusCode;
 use actix_web::http::header::{
-    ACCEPT_RANGES, AUTHORIZATION, CONTENT_DISPOSITION, CONTENT_RANGE, ETAG, IF_RANGE, RANGE,
+    ACCEPT_RANGES, CONTENT_DISPOSITION, CONTENT_RANGE, ETAG, IF_RANGE, RANGE,
 };
 use actix_web::{HttpRequest, HttpResponse, web};
 use futures_util::stream;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_audio::recordings::{
-    Asked, Download, Format, Gap, Keeps, NoRecording, Part, PartId, Recordings,
-};
+use tandem_audio::recordings::{Download, Format, Gap, NoRecording, Part, PartId, Recordings};
 use tandem_center::RecordingId;
 use tandem_center::recordings::{Action, Reading};
+use tandem_files::Received;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
-use tandem_settings::clock::unix_ms;
 use tandem_settings::config::types::Name;
 
 use super::access::Asker;
+use super::file_store;
 use super::routes::{Who, bad_request};
 use super::shared::Api;
 
@@ -209,23 +209,20 @@ pub(super) fn configure(config: &mut web::ServiceConfig) {
     config
         .route("/node/v1/recordings/{id}", web::get().to(known))
         .route("/node/v1/parts/{file}", web::get().to(bytes))
+        .route(tandem_files::ROUTE, web::post().to(file_store::answer))
+        // Only clusters at version 4 use these two.
         .route("/node/v1/told", web::post().to(told))
         .route("/node/v1/copies", web::post().to(copies));
 }
 
-type Shared = std::sync::Arc<Recordings>;
-
 /// The recordings, and the node that asks.
-fn peer(api: &Api, request: &HttpRequest, body: &[u8]) -> Result<(Shared, u64), ErrorBody> {
-    let alone = || ErrorBody::not_found("this node is not in a cluster");
-    let recordings = api.backend.recordings().ok_or_else(alone)?;
-    let key = recordings.key().ok_or_else(alone)?;
-    let header = request.headers().get(AUTHORIZATION).and_then(|value| value.to_str().ok());
-    let target = request.uri().path_and_query().map_or("", |target| target.as_str());
-    let asked = Asked { method: request.method().as_str(), target, body };
-    let node = header.and_then(|header| key.verify(header, unix_ms(), &asked));
-    let refused = "this is for the nodes of the cluster; their secret and their clocks must agree";
-    let node = node.ok_or_else(|| ErrorBody::new(ErrorCode::NotLoggedIn, refused))?;
+fn peer(
+    api: &Api,
+    request: &HttpRequest,
+    body: &[u8],
+) -> Result<(Arc<Recordings>, u64), ErrorBody> {
+    let node = file_store::peer(api, request, body)?;
+    let recordings = api.backend.recordings().ok_or(NoRecording::Index)?;
     Ok((recordings, node))
 }
 
@@ -291,10 +288,12 @@ async fn copies(
     body: web::Bytes,
 ) -> Result<HttpResponse, ErrorBody> {
     let (recordings, node) = peer(&api, &request, &body)?;
-    match recordings.keep_copy(node, part_of(&body)?).await {
-        Keeps::Yes => Ok(HttpResponse::Ok().finish()),
-        Keeps::Soon => Ok(HttpResponse::Accepted().finish()),
-        Keeps::NotNow => Err(ErrorBody::new(ErrorCode::Unavailable, "no copy is kept now")),
+    let refused = |why| Err(ErrorBody::new(ErrorCode::Unavailable, why));
+    match recordings.keep_copy(node, &part_of(&body)?).await {
+        Received::Complete => Ok(HttpResponse::Ok().finish()),
+        Received::Partly | Received::Busy => Ok(HttpResponse::Accepted().finish()),
+        Received::Full => refused("there is no room for a copy".to_owned()),
+        Received::Failed(why) => refused(why),
     }
 }
 

@@ -24,9 +24,10 @@ use super::cti;
 use super::demo::{self, DemoAt, DemoView, LostNode};
 use super::endpoint::{Authorization, Content, Endpoint, delete, get, post, put};
 use super::feature::FeatureList;
+use super::file_store;
 use super::flow_trial::{self, FlowTrial, FlowTrialView};
 use super::kept::{self, Kept, Why};
-use super::members::{self, MemberView, NewMember};
+use super::members::{self, MemberView, NewMember, RemovalQuery};
 use super::messages::{self, MessagesQuery};
 use super::nodes::{self, DrainQuery, NodeView};
 use super::openapi;
@@ -158,12 +159,23 @@ const TABLE: &[Endpoint] = &[
     .gives(Content::Nothing),
     delete(
         "/api/v1/members/{node}",
-        "Removes a node that is drained or lost; only the leader accepts this",
+        "Moves the files of a node that is drained or lost, and removes it; only the leader accepts this",
         || web::delete().to(members::remove),
     )
     .with_integers(&["node"])
     .of_role(Role::Administrator)
+    .asks(|schemas| schemas.subschema_for::<RemovalQuery>())
     .gives(Content::Nothing),
+    post("/api/v1/file-store/check", "Counts the copies of all files, and makes missing ones", || {
+        web::post().to(file_store::check)
+    })
+    .of_role(Role::Administrator)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<tandem_files::Report>())),
+    post("/api/v1/file-store/accept-loss", "Accepts that lost files are gone for good", || {
+        web::post().to(file_store::accept_loss)
+    })
+    .of_role(Role::Administrator)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<tandem_files::Report>())),
     get("/api/v1/calls", "Calls in progress, the oldest first", || web::get().to(routes::calls))
         .of_role(Role::Supervisor)
         .asks(|schemas| schemas.subschema_for::<CallsQuery>())

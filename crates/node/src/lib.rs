@@ -14,6 +14,7 @@ pub mod clock;
 pub mod drain;
 pub mod events;
 pub mod features;
+pub mod files;
 pub mod flows;
 pub mod in_force;
 mod integrity;

@@ -65,6 +65,14 @@ impl Node {
         let (copied, waiting) = self.recordings.copies();
         raise(&metrics.recording_copies_total, copied);
         metrics.recording_parts_waiting.set(waiting as i64);
+        let (report, figures) = (self.file_store.report(), self.file_store.figures());
+        metrics.files_needed.set(report.needed as i64);
+        let at_risk = figures.waiting.max(report.under_replicated + report.unreachable);
+        metrics.files_under_replicated.set(at_risk as i64);
+        metrics.files_lost.set(report.lost as i64);
+        raise(&metrics.files_copied_total, figures.copied);
+        raise(&metrics.files_damaged_total, figures.damaged);
+        raise(&metrics.files_scrubbed_bytes_total, figures.scrubbed_bytes);
     }
 
     /// Counts a call that ended, at the node that owned it: the others apply the same record.

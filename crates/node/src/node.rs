@@ -119,6 +119,8 @@ pub struct Node {
     pub lease: Lease,
     /// Look for tones in the audio where no telephone-event was agreed on.
     pub in_band_dtmf: bool,
+    /// Recordings, attachments and prompts.
+    pub file_store: Arc<tandem_files::Files>,
     /// Recordings.
     pub recordings: Arc<Recordings>,
     /// Copies the records to a database, if one is configured.

@@ -2,13 +2,15 @@
 //! name them.
 //!
 //! Owns what follows here from a change of members: whether another node could go on with a call, and where
-//! recordings are copied to. Who is a member, the log says.
+//! files are copied to. Who is a member, the log says.
 
+use std::net::SocketAddr;
 use std::sync::atomic::Ordering;
 
+use tandem_center::NodeId;
 use tandem_cluster::driver::Members;
 use tandem_replica::Place;
-use tandem_settings::config::sections::{Member, MemberRole};
+use tandem_settings::config::sections::MemberRole;
 
 use crate::node::Node;
 
@@ -24,22 +26,30 @@ impl Node {
         if members.voters.is_empty() {
             return false; // It waits to be one.
         }
-        let file = &self.config.cluster.member;
-        let id = |member: &Member| u64::from(member.id.get());
-        let in_file = |node: &u64| file.iter().any(|member| id(member) == *node);
         let all = members.voters.iter().chain(&members.learners).copied();
-        let told = all.filter(|node| !in_file(node)).map(|node| (node, http(&members, node)));
-        // A witness has no recordings. What the file says comes first: a node may move.
-        let with_calls = file.iter().filter(|member| member.role == MemberRole::Calls);
-        let known = with_calls
-            .map(|member| (id(member), member.http.or_else(|| http(&members, id(member)))));
-        self.recordings.know(known.chain(told).collect());
+        self.file_store
+            .set_members(all.filter_map(|node| self.file_holder(&members, node)).collect());
         let alone = members.voters.len() + members.learners.len() < 2;
         self.alone.swap(alone, Ordering::Relaxed) && !alone
+    }
+
+    /// A member with its HTTP address, unless it is a witness, which stores no files. The
+    /// configuration comes first, because a node may move.
+    fn file_holder(&self, members: &Members, node: u64) -> Option<(u64, Option<SocketAddr>)> {
+        let configured = &self.config.cluster.member;
+        let configured = configured.iter().find(|member| u64::from(member.id.get()) == node);
+        let is_witness = match configured {
+            Some(member) => member.role != MemberRole::Calls,
+            None => self.replica.read_local(|machine| {
+                machine.center().node(NodeId(node)).is_some_and(|node| node.witness)
+            }),
+        };
+        let address = configured.and_then(|member| member.http).or_else(|| http(members, node));
+        (!is_witness).then_some((node, address))
     }
 }
 
 /// Its HTTP address, as it was told when it was added.
-fn http(members: &Members, node: u64) -> Option<std::net::SocketAddr> {
+fn http(members: &Members, node: u64) -> Option<SocketAddr> {
     Place::decode(members.addresses.get(&node)?)?.http
 }

@@ -86,7 +86,7 @@ impl Running {
         let events = Arc::new(EventLog::default());
         let Place { backend, sockets, home, own } = place(&config, id)?;
         // Before anything is recorded: what lies there is what a former life left.
-        let (recordings, chores) = Recordings::of_config(&config, &data)?;
+        let (file_store, recordings) = crate::files::open(&config, &outlet)?;
         let machine = CenterMachine::new(id, Arc::clone(&events), Arc::clone(&outlet));
         let replica_config = replica_config(&config, &metrics, &directory_lease, &features)?;
         let (handle, replica) = Replica::start(replica_config, machine)?;
@@ -115,7 +115,8 @@ impl Running {
             prober: Prober::new(in_force::paces(&config)),
             capabilities: capabilities(&config),
             in_band_dtmf: config.media.in_band_dtmf,
-            recordings: Arc::clone(&recordings),
+            file_store,
+            recordings,
             history: copier(&config),
             music: sounds::music(&config)?,
             ringback: sounds::ringback(&config)?,
@@ -148,7 +149,6 @@ impl Running {
         // From here on it follows what is applied.
         node.replica.read_local(|machine| machine.tell_version(&node));
         Supervisor::start(&node).await?;
-        tokio::spawn(recordings.keep(chores));
         crate::workers::start(&node);
         follow_flows(&node, folder);
         Ok(Self { node, replica })
@@ -422,7 +422,7 @@ pub(crate) async fn watch_disk(node: Weak<Node>) {
         node.metrics.disk_free_bytes.set(i64::try_from(free).unwrap_or(i64::MAX));
         let least = node.config.limits.disk_free_mb_min.get() << 20;
         let is_full = free < least;
-        node.recordings.set_full(is_full);
+        node.file_store.set_full(is_full);
         if node.disk_full.swap(is_full, Ordering::Relaxed) != is_full {
             if is_full {
                 tracing::error!(free, least, "the disk is full: new calls are refused");

@@ -44,8 +44,10 @@ pub enum Kind {
     RecordsDamaged,
     /// The rows of some nodes differ, and no majority says which are right.
     RecordsDiffer,
-    /// Complete recordings are on this node only.
+    /// Files have no second copy.
     CopiesWaiting,
+    /// No member has a good copy of some files.
+    FilesLost,
     /// Calls are refused since tasks run late or commits wait.
     Overload,
     /// There are as many calls as are configured.
@@ -91,7 +93,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 27] = [
+    pub const ALL: [Self; 28] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodeLagging,
@@ -106,6 +108,7 @@ impl Kind {
         Self::RecordsDamaged,
         Self::RecordsDiffer,
         Self::CopiesWaiting,
+        Self::FilesLost,
         Self::Overload,
         Self::CallsFull,
         Self::TrunkUnreached,
@@ -238,7 +241,15 @@ impl Kind {
                 false,
                 15 * 60_000,
                 "See why in the log: the other nodes' HTTP addresses in [[cluster.member]], their \
-                 disks, the clocks. Do not remove this node's disk.",
+                 disks, the clocks. Do not discard any node's disk meanwhile.",
+            ),
+            Self::FilesLost => (
+                "files-lost",
+                page,
+                true,
+                10_000,
+                "`tandem ctl files` names them. Copy them back from a backup or a removed node's \
+                 disk. If they are gone for good, run `tandem ctl files accept-loss`.",
             ),
             Self::Overload => (
                 "overload",

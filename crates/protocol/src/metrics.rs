@@ -106,6 +106,18 @@ metrics! {
         "Parts of recordings that were copied to a second node";
     recording_parts_waiting: IntGauge, "tandem_recording_parts_waiting",
         "Complete parts of recordings that are on this node only";
+    files_needed: IntGauge, "tandem_files_needed",
+        "Files that recordings, attachments and prompts need, at the last check";
+    files_under_replicated: IntGauge, "tandem_files_under_replicated",
+        "Files with fewer than two copies on members that answer";
+    files_lost: IntGauge, "tandem_files_lost",
+        "Files that no member has, without accepted losses";
+    files_copied_total: IntCounter, "tandem_files_copied_total",
+        "Copies of files that this node made or ordered";
+    files_damaged_total: IntCounter, "tandem_files_damaged_total",
+        "Damaged files that were found on this node";
+    files_scrubbed_bytes_total: IntCounter, "tandem_files_scrubbed_bytes_total",
+        "Bytes of files that the scrub has verified";
     history_behind_seconds: Gauge, "tandem_history_behind_seconds",
         "How long ago the copy of the records in PostgreSQL was complete; 0 without one";
     prompts_spoken_total: IntCounterVec, "tandem_prompts_spoken_total",

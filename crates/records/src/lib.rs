@@ -25,6 +25,7 @@ pub mod audit;
 pub mod condition;
 pub mod dial_failures;
 pub mod export;
+pub mod file_list;
 pub mod grain;
 pub mod headings;
 pub mod messages;

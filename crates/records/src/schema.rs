@@ -18,6 +18,7 @@ use tandem_cluster::records::RecordSink;
 use tandem_store::{Catalog, Handler};
 
 use super::{dial_failures, retention, revisions};
+use crate::file_list::FileList;
 use crate::prompts::Prompts;
 
 /// The version of the tables that every file begins with, in `PRAGMA user_version`.
@@ -80,7 +81,7 @@ impl Sink {
     /// For a program with these features.
     #[must_use]
     pub fn new(catalog: Catalog) -> Self {
-        Self(catalog.with(Handler::of::<Prompts>()))
+        Self(catalog.with(Handler::of::<Prompts>()).with(Handler::of::<FileList>()))
     }
 }
 

@@ -17,12 +17,13 @@ const OTHERS: u32 = 0o077;
 const STICKY: u32 = 0o1000;
 
 /// What a node has in its folder. Other things that are there are somebody's, and are only behind its door.
-const OURS: [&str; 8] = [
+const OURS: [&str; 9] = [
     "replica",
     "journal",
     "speech",
     "prompts",
     "recordings",
+    "files",
     "converted",
     "certificates",
     "token-key",

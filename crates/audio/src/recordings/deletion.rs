@@ -12,10 +12,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_center::{Index, RecordingId};
-use tandem_records::recordings as fates;
 use tokio::task::spawn_blocking;
 
-use super::{PartId, Recordings};
+use super::Recordings;
 
 /// How often deletions are looked for.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -27,14 +26,14 @@ impl Recordings {
     /// Whether a recording was deleted, as far as it is known here: what is not known yet is
     /// followed when it is. Blocks on the disk.
     pub fn is_deleted(&self, recording: &str) -> bool {
-        self.fates.ask(|from| fates::deleted_at(from, recording)).flatten().is_some()
+        self.folder.catalog.is_deleted(recording)
     }
 
     /// Removes what was deleted, as long as the runtime lives.
-    pub(super) async fn follow_deletions(self: Arc<Self>) {
+    pub(super) async fn follow_deletions(self: &Arc<Self>) {
         let mut behind = None;
         loop {
-            let own = Arc::clone(&self);
+            let own = Arc::clone(self);
             match spawn_blocking(move || own.follow(behind)).await {
                 Ok(Ok(followed)) => behind = followed,
                 Ok(Err(error)) => {
@@ -51,10 +50,10 @@ impl Recordings {
     /// yet what was followed looks through everything that is here.
     fn follow(&self, behind: Option<Index>) -> io::Result<Option<Index>> {
         let Some(behind) = behind else {
-            let Some(last) = self.fates.ask(fates::last_deletion) else { return Ok(None) };
+            let Some(last) = self.folder.catalog.last_deletion() else { return Ok(None) };
             if last > 0 {
-                let mut names = self.index.names().map_err(io::Error::other)?;
-                for path in self.files()? {
+                let mut names = self.folder.index.names().map_err(io::Error::other)?;
+                for path in self.paths()? {
                     names.extend(recording_of(&path).map(str::to_owned));
                 }
                 names.retain(|name| self.is_deleted(name));
@@ -62,7 +61,7 @@ impl Recordings {
             }
             return Ok(Some(last));
         };
-        let found = self.fates.ask(|from| fates::deleted_behind(from, behind));
+        let found = self.folder.catalog.deleted_after(behind);
         let Some((names, last)) = found else { return Ok(Some(behind)) };
         self.remove(&names.into_iter().collect())?;
         Ok(Some(last))
@@ -74,9 +73,12 @@ impl Recordings {
         if names.is_empty() {
             return Ok(());
         }
-        names.iter().try_for_each(|name| self.index.forget(name)).map_err(io::Error::other)?;
+        names
+            .iter()
+            .try_for_each(|name| self.folder.index.forget(name))
+            .map_err(io::Error::other)?;
         let mut files = 0;
-        for path in self.files()? {
+        for path in self.paths()? {
             if recording_of(&path).is_some_and(|name| names.contains(name)) {
                 remove_if_there(&path)?;
                 files += 1;
@@ -86,23 +88,9 @@ impl Recordings {
         Ok(())
     }
 
-    /// Removes a part that has just become whole if its recording was deleted meanwhile: a node may
-    /// have been frozen, or down, or has fetched a copy all the time.
-    pub(super) fn removes_late(&self, id: &PartId) -> bool {
-        if !self.is_deleted(&id.recording) {
-            return false;
-        }
-        tracing::info!(part = %id, "a part of a deleted recording is removed");
-        let removed = remove_if_there(&self.path(id));
-        let forgotten = self.index.forget(&id.recording).map_err(io::Error::other);
-        if let Err(error) = removed.and(forgotten) {
-            tracing::error!(part = %id, %error, "a part of a deleted recording stays");
-        }
-        true
-    }
-
     /// The oldest recordings on this disk that have to go for all of them to fit into `bytes_max`, at
-    /// most `limit`, without those that have to stay. Blocks on the disk.
+    /// most `limit`, without those that have to stay. Also tells the file store how much room is
+    /// left. Blocks on the disk.
     ///
     /// # Errors
     /// The index cannot be read.
@@ -111,12 +99,15 @@ impl Recordings {
         (bytes_max, limit): (u64, usize),
         must_stay: impl Fn(&RecordingId) -> bool,
     ) -> rusqlite::Result<Vec<RecordingId>> {
-        let mut excess = self.index.bytes_here()?.saturating_sub(bytes_max);
+        let bytes = self.folder.index.bytes_here()?;
+        // Otherwise the copies that a repair brings would have old recordings deleted.
+        self.files.set_folder_room(bytes_max.saturating_sub(bytes));
+        let mut excess = bytes.saturating_sub(bytes_max);
         let mut surplus = Vec::new();
         if excess == 0 {
             return Ok(surplus);
         }
-        for (name, bytes) in self.index.oldest_here()? {
+        for (name, bytes) in self.folder.index.oldest_here()? {
             if excess == 0 || surplus.len() == limit {
                 break;
             }
@@ -130,9 +121,11 @@ impl Recordings {
     }
 
     /// Every file that is of some recording.
-    fn files(&self) -> io::Result<Vec<PathBuf>> {
+    fn paths(&self) -> io::Result<Vec<PathBuf>> {
         let mut files = Vec::new();
-        for folder in [&self.folder, &self.incoming(), &self.converter.folder] {
+        for folder in
+            [&self.folder.path, &self.folder.path.join("incoming"), &self.converter.folder]
+        {
             let entries = match fs::read_dir(folder) {
                 Ok(entries) => entries,
                 Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
@@ -152,7 +145,7 @@ fn recording_of(path: &Path) -> Option<&str> {
     Some(recording).filter(|recording| !recording.is_empty())
 }
 
-fn remove_if_there(path: &Path) -> io::Result<()> {
+pub(super) fn remove_if_there(path: &Path) -> io::Result<()> {
     match fs::remove_file(path) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
         Ok(()) | Err(_) => Ok(()),

@@ -5,20 +5,17 @@
 
 use std::fs::File;
 use std::io;
-use std::os::unix::fs::FileExt;
-use std::path::Path;
 use std::sync::Arc;
 
-use sha2::{Digest as _, Sha256};
 use tandem_center::RecordingId;
+use tandem_files::{CHUNK_BYTES, Folder as _, Hash, Key, read_at};
 use tandem_media::codec::g711::alaw_encode;
 use tandem_media::wav::PART_HEADER_BYTES;
 
 use super::convert::Format;
 use super::joined::{FRAME_BYTES, Gap, Layout, Piece, double, frames_to_double};
 use super::part::Part;
-use super::peers::{CHUNK_BYTES_MAX, hex};
-use super::{PartId, Recordings};
+use super::{ANSWER_TIMEOUT, PartId, Recordings};
 
 /// Bytes before the samples of an A-law file.
 const ALAW_HEADER_BYTES: u64 = 58;
@@ -60,13 +57,12 @@ impl Download {
         let layout = Arc::new(Layout::of(&parts, lost));
         let grows = |(at, part): (usize, &Part)| part.sha256.is_none() && !lost.contains(&at);
         let is_growing = parts.iter().enumerate().any(grows);
-        let mut hash = Sha256::new();
-        hash.update(id.0.as_bytes());
+        let mut text = id.to_string();
         for (at, part) in parts.iter().enumerate() {
             let is_lost = lost.contains(&at);
-            hash.update(format!("\n{} {} {is_lost} {:?}", part.id, part.bytes, part.sha256));
+            text += &format!("\n{} {} {is_lost} {:?}", part.id, part.bytes, part.sha256);
         }
-        let etag = format!("\"{}\"", &hex(&hash.finalize())[..32]).into();
+        let etag = format!("\"{}\"", &Hash::of(text.as_bytes()).to_string()[..32]).into();
         Self {
             recordings,
             id: Arc::clone(&id.0),
@@ -156,8 +152,8 @@ impl Download {
             Form::Pcm => self.read_pcm(at, max).await,
             Form::Alaw => self.read_alaw(at, max).await,
             Form::File { file, .. } => {
-                let (file, max) = (Arc::clone(file), max.min(CHUNK_BYTES_MAX) as usize);
-                let read = tokio::task::spawn_blocking(move || read_from(&file, at, max));
+                let (file, max) = (Arc::clone(file), max.min(CHUNK_BYTES));
+                let read = tokio::task::spawn_blocking(move || read_at(&file, at, max));
                 read.await.map_err(io::Error::other)?
             }
         }
@@ -178,7 +174,7 @@ impl Download {
     }
 
     async fn read_pcm(&self, at: u64, max: u64) -> io::Result<Vec<u8>> {
-        let max = max.clamp(1, CHUNK_BYTES_MAX / 2);
+        let max = max.clamp(1, CHUNK_BYTES / 2);
         let Some((piece, offset)) = self.layout.piece(at) else { return Ok(Vec::new()) };
         let bytes = max.min(piece.bytes() - offset);
         match piece {
@@ -241,39 +237,34 @@ fn alaw_header(rate_hz: u32, samples: u64) -> Vec<u8> {
 }
 
 impl Recordings {
-    /// Some bytes of a file of this node's or another's.
-    async fn bytes_at(
-        self: &Arc<Self>,
+    /// Some bytes of a part on any node; fewer at its end.
+    pub(super) async fn bytes_at(
+        &self,
         node: u64,
         id: &PartId,
         from: u64,
         bytes: u64,
     ) -> io::Result<Vec<u8>> {
-        if node == self.node {
+        if node == self.files.node() {
             return self.bytes(id, from, bytes).await;
         }
-        let peers = self.peers.as_ref().ok_or(io::ErrorKind::NotConnected)?;
-        peers.bytes(node, id, from, bytes).await.map_err(io::Error::other)
+        let target = format!("/node/v1/parts/{id}?from={from}&bytes={bytes}");
+        Ok(self.files.peers().call(node, &target, None, ANSWER_TIMEOUT).await?.1)
     }
 
-    /// Some bytes of a file of this node's; fewer at its end.
+    /// Some bytes of a part on this node; fewer at its end. A complete part is verified first.
     ///
     /// # Errors
-    /// It is not here, or the disk fails.
+    /// It is not here or is damaged ([`io::ErrorKind::NotFound`]), or the disk fails.
     pub async fn bytes(&self, id: &PartId, from: u64, bytes: u64) -> io::Result<Vec<u8>> {
-        let (path, bytes) = (self.path(id), bytes.min(CHUNK_BYTES_MAX));
-        let read = tokio::task::spawn_blocking(move || read_some(&path, from, bytes as usize));
-        read.await.map_err(io::Error::other)?
+        let (path, bytes) = (self.path(id), bytes.min(CHUNK_BYTES));
+        let (folder, name) = (Arc::clone(&self.folder), id.to_string());
+        let Some(hash) = tokio::task::spawn_blocking(move || folder.hash_of(&name)).await?? else {
+            return tokio::task::spawn_blocking(move || read_at(&File::open(path)?, from, bytes))
+                .await?;
+        };
+        let key = Key { name: Some(id.to_string()), hash };
+        let read = self.files.read_here(&key, from, bytes).await?;
+        read.ok_or_else(|| io::ErrorKind::NotFound.into())
     }
-}
-
-fn read_some(path: &Path, from: u64, bytes: usize) -> io::Result<Vec<u8>> {
-    read_from(&File::open(path)?, from, bytes)
-}
-
-fn read_from(file: &File, from: u64, bytes: usize) -> io::Result<Vec<u8>> {
-    let left = file.metadata()?.len().saturating_sub(from);
-    let mut read = vec![0; bytes.min(usize::try_from(left).unwrap_or(usize::MAX))];
-    file.read_exact_at(&mut read, from)?;
-    Ok(read)
 }

@@ -11,7 +11,7 @@ use rusqlite::{Connection, Row, params};
 
 use super::part::{Part, PartId};
 
-/// The tables; documented in `docs/operate/operations.md`.
+/// The tables; documented in `docs/operate/operations.md`. Only version 4 copies by `settled`.
 const SCHEMA: &str = "
 PRAGMA journal_mode = WAL;
 PRAGMA synchronous = NORMAL;
@@ -58,6 +58,18 @@ impl Index {
 
     pub(super) fn get(&self, id: &PartId) -> rusqlite::Result<Option<Part>> {
         Ok(self.of(&id.recording)?.into_iter().find(|part| part.id == *id))
+    }
+
+    /// The next parts after this one, in their order.
+    pub(super) fn page(&self, after: Option<&PartId>, limit: usize) -> rusqlite::Result<Vec<Part>> {
+        let (recording, epoch, number) =
+            after.map_or(("", 0, 0), |id| (&*id.recording, id.epoch, id.number));
+        let connection = self.lock();
+        let mut statement = connection.prepare_cached(
+            "SELECT * FROM part WHERE (recording, epoch, number) > (?1, ?2, ?3)
+             ORDER BY recording, epoch, number LIMIT ?4",
+        )?;
+        statement.query_map(params![recording, epoch, number, limit as i64], read)?.collect()
     }
 
     /// Keeps what is known of a part, along with what was known before.

@@ -21,7 +21,7 @@ const SILENCE_MS_MAX: u64 = 24 * 3_600_000;
 /// The lengths in a WAV header have 32 bits.
 const AUDIO_BYTES_MAX: u64 = u32::MAX as u64 - (1 << 20);
 
-/// Why nothing was recorded between two parts.
+/// Why a stretch of a recording has no audio.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum GapReason {
@@ -29,7 +29,7 @@ pub enum GapReason {
     Takeover,
     /// The call was not recorded, or its node was restarted.
     Pause,
-    /// A part is lost: the node that had it is not a member of the cluster any more.
+    /// A part is lost: no member of the cluster has a good copy.
     Lost,
 }
 
@@ -89,28 +89,32 @@ impl Layout {
     pub(super) fn of(parts: &[Part], lost: &[usize]) -> Self {
         let present = || (0..parts.len()).filter(|at| !lost.contains(at));
         let rate_hz = present().map(|at| parts[at].rate_hz).max().unwrap_or(8_000);
-        let began_ms = present().map(|at| parts[at].began_ms).next().unwrap_or_default();
+        let began_ms = parts.first().map_or(0, |part| part.began_ms);
         let (mut pieces, mut gaps, mut audio) = (Vec::new(), Vec::new(), 0);
-        let mut before: Option<usize> = None;
+        let ms = |bytes: u64| bytes / FRAME_BYTES * 1_000 / u64::from(rate_hz);
+        let bytes =
+            |ms: u64| (ms.saturating_mul(rate_hz.into()) / 1_000).saturating_mul(FRAME_BYTES);
+        // Silence from the end of the audio so far until a time. A loss is reported even if its
+        // length is not known.
+        let mut fill = |audio: u64, until_ms: u64, reason: GapReason| {
+            let due = bytes(until_ms.saturating_sub(began_ms));
+            let room = AUDIO_BYTES_MAX.saturating_sub(audio) / FRAME_BYTES * FRAME_BYTES;
+            let silence = due.saturating_sub(audio).min(bytes(SILENCE_MS_MAX)).min(room);
+            if silence > 0 || reason == GapReason::Lost {
+                gaps.push(Gap { at_ms: ms(audio), length_ms: ms(silence), reason });
+            }
+            Some(Piece::Silence(silence)).filter(|_| silence > 0)
+        };
         for at in present() {
             let part = &parts[at];
-            let offset_ms = part.began_ms.saturating_sub(began_ms);
-            let due = (offset_ms * u64::from(rate_hz) / 1_000).saturating_mul(FRAME_BYTES);
-            let silence_max = SILENCE_MS_MAX * u64::from(rate_hz) / 1_000 * FRAME_BYTES;
-            let room = AUDIO_BYTES_MAX.saturating_sub(audio) / FRAME_BYTES * FRAME_BYTES;
-            let silence = due.saturating_sub(audio).min(silence_max).min(room);
-            let ms = |bytes: u64| bytes / FRAME_BYTES * 1_000 / u64::from(rate_hz);
-            if let (Some(before), true) = (before, silence > 0) {
-                let reason = if (before + 1..at).any(|between| lost.contains(&between)) {
-                    GapReason::Lost
-                } else if parts[before].id.epoch == part.id.epoch {
-                    GapReason::Pause
-                } else {
-                    GapReason::Takeover
-                };
-                gaps.push(Gap { at_ms: ms(audio), length_ms: ms(silence), reason });
-                pieces.push(Piece::Silence(silence));
-                audio += silence;
+            let reason = match at.checked_sub(1) {
+                Some(before) if lost.contains(&before) => GapReason::Lost,
+                Some(before) if parts[before].id.epoch != part.id.epoch => GapReason::Takeover,
+                Some(_) | None => GapReason::Pause,
+            };
+            if let Some(silence) = fill(audio, part.began_ms, reason) {
+                audio += silence.bytes();
+                pieces.push(silence);
             }
             let is_doubled = part.rate_hz * 2 == rate_hz;
             let held = part.bytes.saturating_sub(PART_HEADER_BYTES as u64);
@@ -119,7 +123,12 @@ impl Layout {
             let piece = Piece::Audio { part: at, bytes, is_doubled };
             audio += piece.bytes();
             pieces.push(piece);
-            before = Some(at);
+        }
+        if let Some(last) = parts.last().filter(|_| lost.contains(&(parts.len() - 1)))
+            && let Some(silence) = fill(audio, last.began_ms + last.length_ms(), GapReason::Lost)
+        {
+            audio += silence.bytes();
+            pieces.push(silence);
         }
         let comment = comment(began_ms, &gaps);
         let header = wav::commented_header(rate_hz, 2, audio, &comment);

@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use tandem_center::RecordingId;
+use tandem_files::Key;
 use tandem_media::wav::PART_HEADER_BYTES;
 use thiserror::Error;
 
@@ -106,6 +107,17 @@ impl Part {
     pub fn length_ms(&self) -> u64 {
         let frames = self.bytes.saturating_sub(PART_HEADER_BYTES as u64) / 4;
         frames * 1_000 / u64::from(self.rate_hz.max(1))
+    }
+
+    /// What the file store calls it, once it is complete.
+    pub fn key(&self) -> Option<Key> {
+        Some(Key { name: Some(self.id.to_string()), hash: self.sha256.as_ref()?.parse().ok()? })
+    }
+
+    /// Whether this replaces a listed row of the same part: it has a hash, and the row has none or
+    /// describes a shorter file.
+    pub(super) fn completes(&self, row: &Self) -> bool {
+        self.sha256.is_some() && (row.sha256.is_none() || self.bytes > row.bytes)
     }
 
     /// Takes over what another node knows of the same part: the complete beats the begun.

@@ -9,10 +9,11 @@ use super::{ConvertError, NoRecording};
 impl From<NoRecording> for ErrorBody {
     fn from(error: NoRecording) -> Self {
         let code = match error {
-            NoRecording::Nobody => ErrorCode::NotFound,
-            NoRecording::Unsure(_) | NoRecording::Down { .. } | NoRecording::Index => {
-                ErrorCode::Unavailable
-            }
+            NoRecording::Nobody | NoRecording::Lost => ErrorCode::NotFound,
+            NoRecording::Unsure(_)
+            | NoRecording::Down { .. }
+            | NoRecording::Index
+            | NoRecording::Bucket(_) => ErrorCode::Unavailable,
         };
         Self::new(code, error.to_string())
     }

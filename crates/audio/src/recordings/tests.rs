@@ -4,10 +4,12 @@ mod formats;
 
 use std::fs;
 
+use tandem_center::RecordingId;
+use tandem_files::{Folder as _, Hash, Pending};
 use tandem_media::wav::{self, PART_HEADER_BYTES, Stamp};
 use tokio::time::sleep;
 
-use super::keeper::{checksum, repair};
+use super::sealing::repair;
 use super::*;
 
 const BEGAN: u64 = 1_780_000_000_000;
@@ -46,16 +48,52 @@ fn r() -> RecordingId {
     RecordingId("r".into())
 }
 
-/// One node over this folder, with what lies there made complete.
+/// Rows in memory, in which nothing is deleted.
+#[derive(Debug, Default)]
+struct Rows(Mutex<Vec<Part>>);
+
+impl Catalog for Rows {
+    fn is_deleted(&self, _: &str) -> bool {
+        false
+    }
+
+    fn last_deletion(&self) -> Option<u64> {
+        None
+    }
+
+    fn deleted_after(&self, _: u64) -> Option<(Vec<String>, u64)> {
+        None
+    }
+
+    fn lists_parts(&self) -> bool {
+        true
+    }
+
+    fn parts(&self, recording: &str) -> Option<Vec<Part>> {
+        Some(
+            lock(&self.0).iter().filter(|part| &*part.id.recording == recording).cloned().collect(),
+        )
+    }
+
+    fn list(&self, parts: Vec<Part>) -> Pending<'_, io::Result<()>> {
+        let mut rows = lock(&self.0);
+        rows.retain(|row| parts.iter().all(|part| part.id != row.id));
+        rows.extend(parts.into_iter().map(|part| Part { places: BTreeSet::new(), ..part }));
+        Box::pin(async { Ok(()) })
+    }
+}
+
+/// One node over this folder, with what lies there sealed and listed.
 async fn alone(folder: &Path) -> Arc<Recordings> {
-    let (recordings, chores) = Recordings::open(1, folder.join("r"), folder, None).unwrap();
-    let names: Vec<_> = chores.left.iter().map(ToString::to_string).collect();
-    tokio::spawn(Arc::clone(&recordings).keep(chores));
-    let all_are_known = || {
-        let known = recordings.index.complete_here().unwrap();
-        names.iter().all(|name| known.contains(name) || !folder.join("r").join(name).exists())
-    };
-    until(all_are_known).await;
+    converting(folder, Converting::default()).await
+}
+
+async fn converting(data: &Path, converting: Converting) -> Arc<Recordings> {
+    let rows = Arc::new(Rows::default());
+    let opened = Recordings::open(Files::alone(data), rows, data.join("r"), data, converting);
+    let recordings = opened.unwrap();
+    tokio::spawn(Arc::clone(&recordings).maintain());
+    until(|| recordings.folder.unlisted() == 0).await;
     recordings
 }
 
@@ -132,6 +170,49 @@ async fn every_range_of_a_file_of_two_rates_is_what_the_whole_file_has_there() {
     assert!(download.read(file.len() as u64, 1).await.unwrap().is_empty());
 }
 
+#[tokio::test]
+async fn a_lost_part_is_a_gap_whether_it_is_the_first_a_middle_or_the_last() {
+    let parts = [voice(8_000, 3), voice(8_000, 5), voice(8_000, 7)];
+    for lost in 0..3 {
+        let folder = tempfile::tempdir().unwrap();
+        let place = folder.path().join("r");
+        for (epoch, pcm) in (0..).zip(&parts) {
+            part(&place, &format!("r.{epoch}.wav"), (1, BEGAN + epoch * 1_000), 8_000, pcm);
+        }
+        let recordings = alone(folder.path()).await;
+        // Only the rows still know of it.
+        fs::remove_file(place.join(format!("r.{lost}.wav"))).unwrap();
+        recordings.folder.removed(&format!("r.{lost}.wav")).unwrap();
+        let download = recordings.get(&r()).await.unwrap();
+        let gap = Gap { at_ms: lost as u64 * 1_000, length_ms: 1_000, reason: GapReason::Lost };
+        assert_eq!(download.gaps(), [gap]);
+        let mut expected = parts.clone();
+        expected[lost].fill(0);
+        assert!(wav::read(&whole(&download).await).unwrap().samples() == expected.concat());
+        fs::remove_dir_all(place).unwrap();
+        assert_eq!(recordings.get(&r()).await.unwrap_err(), NoRecording::Lost);
+    }
+}
+
+#[tokio::test]
+async fn the_index_of_version_4_is_listed_with_the_parts_that_it_only_heard_of() {
+    let folder = tempfile::tempdir().unwrap();
+    let known = |epoch: u32| Part {
+        id: PartId::first(&r(), epoch),
+        node: 2,
+        began_ms: BEGAN,
+        rate_hz: 8_000,
+        bytes: 1_000,
+        sha256: Some(Hash::of(&epoch.to_le_bytes()).to_string()),
+        places: BTreeSet::new(),
+    };
+    let index = Index::open(&folder.path().join("recordings.sqlite"), 1).unwrap();
+    (0..250).for_each(|epoch| index.learn(known(epoch)).unwrap());
+    let recordings = alone(folder.path()).await;
+    let all: Vec<Part> = (0..250).map(known).collect();
+    assert_eq!(recordings.folder.catalog.parts("r").unwrap(), all);
+}
+
 #[test]
 fn a_file_that_was_cut_anywhere_is_repaired_to_all_whole_frames() {
     let folder = tempfile::tempdir().unwrap();
@@ -177,7 +258,8 @@ async fn what_is_being_written_is_served_as_far_as_it_is() {
     assert_eq!(after.parts()[0].sha256, None);
     recordings.hear(&PortEvent::RecordingEnded { key, path: path.clone() });
     until(|| recordings.known("r").unwrap()[0].sha256.is_some()).await;
-    assert_eq!(recordings.known("r").unwrap()[0].sha256, checksum(&path).ok());
+    let hash = Hash::of(&fs::read(&path).unwrap());
+    assert_eq!(recordings.known("r").unwrap()[0].sha256, Some(hash.to_string()));
 }
 
 #[tokio::test]

@@ -19,7 +19,7 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use sha2::Sha256;
-use tandem_audio::recordings::{Asked, PeerKey};
+use tandem_files::{Asked, PeerKey};
 use tandem_node::certificate::Shown;
 use tandem_node::certificate::identity::{Identity, IdentityError};
 use tandem_replica::Place;

@@ -1,4 +1,4 @@
-//! Recordings of three nodes, which copy, fetch and delete them over HTTP.
+//! Recordings of three nodes in a cluster at version 4, which copy, fetch and delete them over HTTP.
 
 mod deletion;
 
@@ -9,17 +9,20 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_audio::recordings::{
-    Asked, Cluster, Download, Format, Gap, GapReason, Keeps, NoRecording, Part, PartId, PeerKey,
-    Recordings,
+    Download, Format, Gap, GapReason, NoRecording, Part, PartId, Recordings,
 };
 use tandem_center::{Directory, RecordingId};
+use tandem_files::{Asked, Cluster, Files, PeerKey, Received};
 use tandem_media::wav::{self, Stamp};
+use tandem_node::files::PartRows;
 use tandem_protocol::metrics::Metrics;
 use tandem_protocol::token::TokenKey;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::http::Http;
+use tandem_store::Reader;
 use tokio::time::sleep;
 
+use crate::backend::Backend as _;
 use crate::memory::MemoryBackend;
 use crate::{ApiConfig, ApiHandle, serve};
 
@@ -96,15 +99,23 @@ impl Site {
         self.folder.path().join(node.to_string()).join("r")
     }
 
+    fn fills_up(&self, node: u64) {
+        self.nodes[node as usize - 1].1.files().set_full(true);
+    }
+
     fn starts(&self, node: u64) -> Arc<Recordings> {
         let key = PeerKey::from_secret(b"secret of the cluster");
         let cluster = Cluster { members: self.members.clone(), key };
         let data = self.folder.path().join(node.to_string());
         fs::create_dir_all(&data).unwrap();
-        let opened = Recordings::open(node, self.place(node), &data, Some(cluster));
-        let (recordings, chores) = opened.unwrap();
-        self.nodes[node as usize - 1].1.serve_recordings(Arc::clone(&recordings));
-        tokio::spawn(Arc::clone(&recordings).keep(chores));
+        let files = Files::open(node, &data, Some(cluster)).unwrap();
+        let rows = Arc::new(PartRows::read_only(Reader::of_node(&data)));
+        let opened =
+            Recordings::open(files.clone(), rows, self.place(node), &data, Default::default());
+        let (recordings, backend) = (opened.unwrap(), &self.nodes[node as usize - 1].1);
+        backend.serve_files(files);
+        backend.serve_recordings(Arc::clone(&recordings));
+        tokio::spawn(Arc::clone(&recordings).maintain());
         recordings
     }
 }
@@ -154,28 +165,32 @@ async fn a_copy_goes_on_where_it_stopped_and_is_taken_only_with_the_right_checks
     let incoming = &site.place(2).join("incoming");
     fs::create_dir_all(incoming).unwrap();
     fs::write(incoming.join("r.0.wav"), &file[..2 << 20]).unwrap();
-    let (one, chores) = {
-        let cluster = Cluster {
-            members: site.members.clone(),
-            key: PeerKey::from_secret(b"secret of the cluster"),
-        };
-        let data = site.folder.path().join("1");
-        Recordings::open(1, site.place(1), &data, Some(cluster)).unwrap()
-    };
-    site.nodes[0].1.serve_recordings(Arc::clone(&one));
-    let part = one.seal(&chores.left[0]).unwrap();
-    two.fetch(1, part.clone()).await.unwrap();
-    assert_eq!(fs::read(site.place(2).join("r.0.wav")).unwrap(), file);
-    assert_eq!(two.keep_copy(1, part.clone()).await, Keeps::Yes);
+    let one = site.starts(1);
+    until(|| one.copies() == (1, 0)).await;
+    assert!(fs::read(site.place(2).join("r.0.wav")).unwrap() == file);
+    let part = one.known("r").unwrap().remove(0);
+    assert_eq!(two.keep_copy(1, &part).await, Received::Complete);
 
     // A partial copy that is not of this file: it is thrown away, and the next attempt is good.
-    let other = Part { id: PartId::parse("r.5.wav").unwrap(), ..part };
+    let other = Part { id: part_id("r.5.wav"), ..part };
     fs::copy(one.path(&part_id("r.0.wav")), one.path(&other.id)).unwrap();
     fs::write(incoming.join("r.5.wav"), vec![7; 1 << 20]).unwrap();
-    assert!(two.fetch(1, other.clone()).await.is_err());
+    let wrong = Received::Failed("the copy has the wrong hash".into());
+    assert_eq!(fetched(&two, &other).await, wrong);
     assert!(!two.path(&other.id).exists());
-    two.fetch(1, other.clone()).await.unwrap();
-    assert_eq!(fs::read(two.path(&other.id)).unwrap(), file);
+    assert_eq!(fetched(&two, &other).await, Received::Complete);
+    assert!(fs::read(two.path(&other.id)).unwrap() == file);
+}
+
+/// Asks for a copy from node 1 for as long as it makes progress.
+async fn fetched(by: &Recordings, part: &Part) -> Received {
+    loop {
+        let received = by.keep_copy(1, part).await;
+        if ![Received::Partly, Received::Busy].contains(&received) {
+            return received;
+        }
+        sleep(Duration::from_millis(10)).await;
+    }
 }
 
 fn part_id(name: &str) -> PartId {
@@ -187,7 +202,7 @@ async fn while_no_node_takes_a_copy_the_part_waits_and_the_next_node_gets_it() {
     let site = Site::new();
     part(&site.place(1), "r.0.wav", (1, BEGAN), 8_000, &voice(800, 3));
     let (two, three) = (site.starts(2), site.starts(3));
-    two.set_full(true);
+    site.fills_up(2);
     let one = site.starts(1);
     until(|| one.copies() == (1, 0)).await;
     assert!(!two.path(&part_id("r.0.wav")).exists(), "its disk is full");
@@ -214,6 +229,7 @@ async fn a_part_of_a_node_that_left_the_cluster_is_marked_as_lost() {
     part(&site.place(1), "r.0.wav", (1, BEGAN), 8_000, &parts[0]);
     part(&site.place(1), "r.2.wav", (1, BEGAN + 3_000), 8_000, &parts[1]);
     let one = site.starts(1);
+    let _others = [2, 3].map(|node| site.starts(node));
     let lost = Part {
         id: part_id("r.1.wav"),
         node: 9,
@@ -246,7 +262,9 @@ async fn strangers_are_told_nothing_and_change_nothing() {
             assert_eq!(answer.status(), 401);
         }
     }
-    let post = client.post(format!("http://{address}/node/v1/told")).body("{}");
-    assert_eq!(post.send().await.unwrap().status(), 401);
+    for target in ["/node/v1/told", "/node/v1/copies", tandem_files::ROUTE] {
+        let post = client.post(format!("http://{address}{target}")).body("{}");
+        assert_eq!(post.send().await.unwrap().status(), 401);
+    }
     assert_eq!(one.known("other").unwrap(), []);
 }

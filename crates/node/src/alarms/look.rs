@@ -33,7 +33,7 @@ const WINDOW_LOOKS: u32 = 50;
 #[derive(Debug, Default)]
 pub(super) struct Before {
     disk: Disk,
-    /// Parts of recordings that were copied until the last look.
+    /// Files that were copied until the last look.
     copied: u64,
 }
 
@@ -72,13 +72,8 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
     if let Some(why) = before.disk.failure(Written::of(node)) {
         found.push(own(Kind::DiskFailing, why));
     }
-    // Where there are many calls some part always waits: what matters is that none is copied.
-    let (copied, waiting) = node.recordings.copies();
-    let is_stuck = std::mem::replace(&mut before.copied, copied) == copied;
-    if waiting > 0 && is_stuck && !node.is_alone() {
-        let detail = format!("{waiting} parts of recordings are on this node only");
-        found.push(own(Kind::CopiesWaiting, detail));
-    }
+    let of_files = crate::files::problems(node, &mut before.copied);
+    found.extend(of_files.into_iter().map(|(kind, detail)| own(kind, detail)));
     let verdicts = node.prober.verdicts().into_iter();
     let unreached = verdicts.filter(|(_, reached)| *reached == Some(false));
     let unreached: Vec<String> = unreached.map(|(name, _)| name.to_string()).collect();

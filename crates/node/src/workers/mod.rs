@@ -72,6 +72,10 @@ const OWN: &[Worker] = &[
     Worker::new("address", Place::Serving, |node| Box::pin(own_address::follow::watch(node))),
     Worker::new("trunks", Place::Serving, |node| Box::pin(trunks::watch(node))),
     Worker::new("retention", Place::Serving, |node| Box::pin(retention::watch(node))),
+    Worker::new("files", Place::Everywhere, |node| Box::pin(crate::files::maintain_store(node))),
+    Worker::new("recordings", Place::Serving, |node| {
+        Box::pin(crate::files::maintain_recordings(node))
+    }),
     Worker::new("prompts", Place::Serving, |node| Box::pin(uploaded_prompts::follow(node))),
     Worker::new("setup", Place::Serving, |node| Box::pin(setup::follow_configuration(node))),
     Worker::new("readiness", Place::Serving, |node| Box::pin(readiness::watch(node))),

@@ -91,11 +91,8 @@ async fn what_was_converted_is_kept_for_the_next_range_and_the_folder_has_a_boun
         part(&folder.path().join("r"), &format!("{id}.0.wav"), (1, BEGAN), 8_000, &pcm);
     }
     // Room for two of the three: an ADPCM file of five seconds has 40 kB.
-    let converting = Converting { bytes_max: 100_000, ..Converting::default() };
-    let place = folder.path().join("r");
-    let (one, chores) = Recordings::open_with(1, place, folder.path(), None, converting).unwrap();
-    tokio::spawn(Arc::clone(&one).keep(chores));
-    until(|| one.index.complete_here().unwrap().len() == 3).await;
+    let one =
+        converting(folder.path(), Converting { bytes_max: 100_000, ..Default::default() }).await;
     let kept = || {
         let files = fs::read_dir(folder.path().join("converted")).unwrap();
         let mut names: Vec<_> =
@@ -119,13 +116,8 @@ async fn what_was_converted_is_kept_for_the_next_range_and_the_folder_has_a_boun
 async fn without_its_program_a_format_is_refused_with_what_to_install() {
     let folder = tempfile::tempdir().unwrap();
     part(&folder.path().join("r"), "r.0.wav", (1, BEGAN), 8_000, &tones(8_000));
-    let open = |converting: Converting| {
-        let place = folder.path().join("r");
-        Recordings::open_with(1, place, folder.path(), None, converting).unwrap()
-    };
-    let (one, chores) = open(Converting { sox: "/nowhere/sox".into(), ..Default::default() });
-    tokio::spawn(Arc::clone(&one).keep(chores));
-    until(|| one.index.complete_here().unwrap().len() == 1).await;
+    let open = |settings| converting(folder.path(), settings);
+    let one = open(Converting { sox: "/nowhere/sox".into(), ..Default::default() }).await;
     let taken = async |from: &Arc<Recordings>, format| {
         from.get(&r()).await.unwrap().in_format(format).await.map(|download| download.bytes())
     };
@@ -139,7 +131,7 @@ async fn without_its_program_a_format_is_refused_with_what_to_install() {
     fs::write(&hangs, "#!/bin/sh\nexec sleep 600\n").unwrap();
     fs::set_permissions(&hangs, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
     let within = Duration::from_millis(300);
-    let (two, _) = open(Converting { sox: hangs, within, ..Default::default() });
+    let two = open(Converting { sox: hangs, within, ..Default::default() }).await;
     let error = taken(&two, Format::Gsm).await.unwrap_err();
     assert!(matches!(error, ConvertError::Slow(_)), "{error}");
 }

@@ -5,7 +5,6 @@ use tandem_center::Record;
 use tandem_center::recordings::{Access, Action};
 use tandem_cluster::records::Records;
 use tandem_records::{Row, Sink};
-use tandem_store::Reader;
 
 use super::*;
 
@@ -73,7 +72,7 @@ async fn a_node_that_was_down_deletes_when_it_is_back_and_nobody_takes_its_copy(
     let one = site.starts(1);
     until(|| site.files(2) == ["other.0.wav"]).await;
     let stale = one.known("r").unwrap().remove(0);
-    assert_eq!(two.keep_copy(1, stale.clone()).await, Keeps::NotNow);
+    assert_eq!(fetched(&two, &stale).await, Received::Failed("it was deleted".into()));
     two.told(stale).unwrap();
     assert_eq!(two.known("r").unwrap(), []);
     assert!(site.files(1).contains(&"r.0.wav".to_owned()));

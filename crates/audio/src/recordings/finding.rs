@@ -1,0 +1,124 @@
+//! Finds the parts of a recording: which it has, who has them now, and which are lost.
+//!
+//! The catalog says which parts exist. Every member is asked which it has, and how long those are
+//! that it still writes. A recording is never served without a part that may still exist.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use tandem_center::RecordingId;
+use tokio::task::spawn_blocking;
+
+use super::{Download, NoRecording, Part, PartId, Recordings};
+
+/// How long the others may take to say what they have.
+const ASK_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// What each node that answered knows of a recording. This node is first.
+type Answers = Vec<(u64, Vec<Part>)>;
+
+impl Recordings {
+    /// A recording as one file, from wherever its parts are.
+    ///
+    /// # Errors
+    /// Nobody has it, or those who may have it do not answer.
+    pub async fn get(self: &Arc<Self>, id: &RecordingId) -> Result<Download, NoRecording> {
+        let (own, name) = (Arc::clone(self), Arc::clone(&id.0));
+        let here = spawn_blocking(move || {
+            let known = own.known(&name);
+            let known =
+                known.inspect_err(|error| tracing::error!(%error, "the index of recordings"));
+            Some((own.folder.catalog.parts(&name).unwrap_or_default(), known.ok()?))
+        });
+        let (listed, known) = here.await.ok().flatten().ok_or(NoRecording::Index)?;
+        let (mut answers, silent) = self.ask_others(id).await;
+        answers.insert(0, (self.files.node(), known));
+        let (parts, mut sources) = merge(listed, &answers, &silent);
+        if parts.is_empty() {
+            return Err(match silent.is_empty() {
+                true => NoRecording::Nobody,
+                false => NoRecording::Unsure(silent.into_iter().collect()),
+            });
+        }
+        let mut lost = Vec::new();
+        for (at, part) in parts.iter().enumerate() {
+            if !sources[at].is_empty() {
+                continue;
+            }
+            if self.restore(part).await.map_err(|error| NoRecording::Bucket(error.to_string()))? {
+                sources[at].push(self.files.node());
+                continue;
+            }
+            // Only its writer has an unfinished part. Any member may have a finished one.
+            let mut nodes = silent.clone();
+            nodes.retain(|node| part.sha256.is_some() || *node == part.node);
+            if !nodes.is_empty() {
+                return Err(NoRecording::Down { part: part.id.to_string(), nodes });
+            }
+            lost.push(at);
+        }
+        if lost.len() == parts.len() {
+            return Err(NoRecording::Lost);
+        }
+        Ok(Download::new(Arc::clone(self), id, parts, sources, &lost))
+    }
+
+    /// Fetches a part from the object store, if there is one.
+    async fn restore(&self, part: &Part) -> io::Result<bool> {
+        let Some(key) = part.key() else { return Ok(false) };
+        self.files.download(&key).await
+    }
+
+    /// The answers of the other members, and those who do not answer.
+    async fn ask_others(&self, id: &RecordingId) -> (Answers, BTreeSet<u64>) {
+        let (peers, target) = (self.files.peers(), format!("/node/v1/recordings/{id}"));
+        let others = peers.others();
+        let asked: Vec<_> =
+            others.iter().map(|node| peers.call(*node, &target, None, ASK_TIMEOUT)).collect();
+        let (mut answers, mut silent) = (Vec::new(), BTreeSet::new());
+        for (node, answer) in others.into_iter().zip(join_all(asked).await) {
+            let parts = answer.map_err(io::Error::from);
+            match parts.and_then(|(_, body)| Ok(serde_json::from_slice::<Vec<Part>>(&body)?)) {
+                Ok(mut parts) => {
+                    parts.retain(|part| part.id.recording == id.0);
+                    answers.push((node, parts));
+                }
+                Err(error) => {
+                    tracing::info!(node, %error, "a node does not say what it has of a recording");
+                    silent.insert(node);
+                }
+            }
+        }
+        (answers, silent)
+    }
+}
+
+/// The parts in their order, and for each the nodes that have it now.
+fn merge(
+    listed: Vec<Part>,
+    answers: &Answers,
+    silent: &BTreeSet<u64>,
+) -> (Vec<Part>, Vec<Vec<u64>>) {
+    let mut merged: BTreeMap<PartId, Part> =
+        listed.into_iter().map(|part| (part.id.clone(), part)).collect();
+    let told =
+        || answers.iter().flat_map(|(node, parts)| parts.iter().map(move |part| (*node, part)));
+    for (_, part) in told() {
+        merged.entry(part.id.clone()).or_insert_with(|| part.clone()).learn(part.clone());
+    }
+    let with_sources = |known: Part| {
+        let copies =
+            told().filter(|(node, part)| part.id == known.id && part.places.contains(node));
+        // A restored node may have a shorter copy than the listed one. It is better than none.
+        let best = copies.clone().max_by_key(|(_, part)| (part.sha256 == known.sha256, part.bytes));
+        let best = best.map_or(&known, |(_, part)| part);
+        let same = copies.filter(|(_, part)| part.sha256 == best.sha256);
+        let sources: Vec<u64> = same.map(|(node, _)| node).collect();
+        let places = known.places.intersection(silent).chain(&sources).copied().collect();
+        (Part { places, ..best.clone() }, sources)
+    };
+    merged.into_values().map(with_sources).unzip()
+}

@@ -1,0 +1,122 @@
+//! The file store on a node: opening it, its workers, and its alarms, metrics and audit.
+
+mod needs;
+mod parts;
+
+use std::sync::{Arc, OnceLock, Weak};
+
+use anyhow::Context as _;
+use tandem_audio::recordings::Recordings;
+use tandem_files::{Cluster, Files, PeerKey, Report};
+use tandem_protocol::alarm::Kind;
+use tandem_records::audit::report::{self, Finding};
+use tandem_settings::config::Config;
+use tandem_settings::config::sections::MemberRole;
+use tandem_store::Reader;
+
+use self::needs::NeededFiles;
+pub use self::parts::PartRows;
+use crate::node::Node;
+
+/// The node, once it is there.
+type Outlet = Arc<OnceLock<Weak<Node>>>;
+
+/// Opens the store and the recordings in it. Call it before anything is recorded.
+pub(crate) fn open(
+    config: &Config,
+    outlet: &Outlet,
+) -> anyhow::Result<(Arc<Files>, Arc<Recordings>)> {
+    let (id, data) = (config.node.id.get().into(), &config.node.data);
+    let files = Files::open(id, data, cluster(config)).context("no HTTP client for files")?;
+    files.use_needs(Arc::new(NeededFiles(Arc::clone(outlet))));
+    let rows = Arc::new(PartRows::of_node(Reader::of_node(data), Arc::clone(outlet)));
+    let recordings = Recordings::of_config(config, Arc::clone(&files), rows)?;
+    Ok((files, recordings))
+}
+
+/// The members according to the configuration, until the log says who they are. A single node with a
+/// secret may be joined by others.
+fn cluster(config: &Config) -> Option<Cluster> {
+    let key = PeerKey::from_secrets(&config.cluster.recording_secrets());
+    let members = config.cluster.member.iter().filter(|member| member.role == MemberRole::Calls);
+    let members = members.map(|member| (member.id.get().into(), member.http)).collect();
+    Some(Cluster { members, key: key.filter(|_| !config.is_witness())? })
+}
+
+/// The repair loop and the scrub.
+pub(crate) async fn maintain_store(node: Weak<Node>) {
+    let Some(files) = node.upgrade().map(|node| Arc::clone(&node.file_store)) else { return };
+    files.maintain().await;
+}
+
+/// Sealing, listing and deleting parts of recordings.
+pub(crate) async fn maintain_recordings(node: Weak<Node>) {
+    let Some(recordings) = node.upgrade().map(|node| Arc::clone(&node.recordings)) else { return };
+    recordings.maintain().await;
+}
+
+/// What is wrong with the files now. `copied_before` is the number of copies at the last look.
+pub(crate) fn problems(node: &Node, copied_before: &mut u64) -> Vec<(Kind, String)> {
+    let (report, figures) = (node.file_store.report(), node.file_store.figures());
+    let (parts_copied, parts_waiting) = node.recordings.copies();
+    let copied = figures.copied + parts_copied;
+    // On a busy node some file always waits. What matters is that none is copied.
+    let is_stuck = std::mem::replace(copied_before, copied) == copied;
+    let waiting = if is_stuck { figures.waiting.max(parts_waiting) } else { 0 };
+    let mut found = Vec::new();
+    if report.lost > 0 {
+        found.push((Kind::FilesLost, lost(&report)));
+    }
+    let at_risk = waiting.max(report.under_replicated + report.unreachable);
+    if let Some(error) = &report.bucket_error {
+        found.push((Kind::CopiesWaiting, format!("the object store fails: {error}")));
+    } else if at_risk > 0 {
+        found.push((Kind::CopiesWaiting, format!("{at_risk} files have no second copy")));
+    }
+    found
+}
+
+fn lost(report: &Report) -> String {
+    let examples = report.lost_examples[..report.lost_examples.len().min(3)].join(", ");
+    format!("{} files are lost, for example {examples}", report.lost)
+}
+
+/// Adds the result of a check of the files to an audit.
+pub fn audit(audit: &mut report::Report, files: &Report) {
+    let Report { needed, under_replicated, unreachable, loss_accepted, .. } = *files;
+    let safe = needed.saturating_sub(under_replicated + unreachable + loss_accepted + files.lost);
+    if safe > 0 {
+        audit
+            .covers
+            .push(format!("{safe} of {needed} files had all their copies at the last check"));
+    }
+    let gaps = [
+        (under_replicated, "files have no second copy"),
+        (unreachable, "files are on no node that answers"),
+        (loss_accepted, "files are lost, and an administrator has accepted that"),
+    ];
+    let gaps = gaps.into_iter().filter(|(count, _)| *count > 0);
+    audit.gaps.extend(gaps.map(|(count, what)| format!("{count} {what}")));
+    if files.lost > 0 {
+        audit.add([Finding::records(None, lost(files))]);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_audit_fails_for_lost_files_and_names_those_at_risk() {
+        let mut files = Report { needed: 9, under_replicated: 2, ..Report::default() };
+        let mut found = report::Report { good: true, ..Default::default() };
+        audit(&mut found, &files);
+        assert!(found.good);
+        assert_eq!(found.covers, ["7 of 9 files had all their copies at the last check"]);
+        assert_eq!(found.gaps, ["2 files have no second copy"]);
+        (files.lost, files.lost_examples) = (1, vec!["r.0.wav".into()]);
+        audit(&mut found, &files);
+        assert!(!found.good);
+        assert_eq!(found.findings[0].what, "1 files are lost, for example r.0.wav");
+    }
+}
