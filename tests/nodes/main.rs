@@ -28,6 +28,7 @@ mod demo;
 mod drain;
 mod drill;
 mod exam;
+mod file_store;
 mod files_differ;
 mod floor;
 mod flow_reload;

@@ -124,7 +124,7 @@ impl Disk {
         let is_plain = name.starts_with(|first: char| first != '.')
             && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte));
         let folder = self.folder.get().filter(|_| is_plain).ok_or(io::ErrorKind::InvalidInput)?;
-        Ok(Some((&**folder, name)))
+        Ok(Some((&**folder, name.as_str())))
     }
 
     pub(crate) fn path(&self, key: &Key) -> io::Result<PathBuf> {

@@ -57,7 +57,7 @@ impl Files {
             }
             Request::Read { key, from } => match self.read_here(&key, from, CHUNK_BYTES - 1).await?
             {
-                Some(chunk) => [&[1], &chunk[..]].concat(),
+                Some(chunk) => [&[1][..], &chunk[..]].concat(),
                 None => vec![0],
             },
             Request::Verify { key } => serde_json::to_vec(&self.is_good_here(&key).await?)?,

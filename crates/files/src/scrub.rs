@@ -41,8 +41,7 @@ impl Files {
     pub(crate) async fn scrub_round(self: &Arc<Self>) -> io::Result<()> {
         let saved =
             self.blocking(|files| std::fs::read(files.disk.root().join(POSITION_FILE))).await;
-        let mut after: Option<Key> =
-            saved.ok().and_then(|text| serde_json::from_slice(&text).ok()).flatten();
+        let mut after: Option<Key> = saved.ok().and_then(|text| serde_json::from_slice(&text).ok());
         loop {
             let page = self.needs()?.page(after.clone()).await?;
             if page.is_empty() && after.is_none() {

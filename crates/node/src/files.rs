@@ -68,9 +68,7 @@ pub(crate) fn problems(node: &Node, copied_before: &mut u64) -> Vec<(Kind, Strin
         found.push((Kind::FilesLost, lost(&report)));
     }
     let at_risk = waiting.max(report.under_replicated + report.unreachable);
-    if let Some(error) = &report.bucket_error {
-        found.push((Kind::CopiesWaiting, format!("the object store fails: {error}")));
-    } else if at_risk > 0 {
+    if at_risk > 0 {
         found.push((Kind::CopiesWaiting, format!("{at_risk} files have no second copy")));
     }
     found

@@ -85,8 +85,7 @@ fn need(db: &Connection, catalog: &Catalog, key: &Key) -> rusqlite::Result<Need>
     let file = key.to_string();
     let is_needed = match key.name {
         Some(_) => file_list::has_part(db, &file)?,
-        // Without its last digit, a hash sorts just before the 16 that begin like it.
-        None => catalog.files(db, &file[..file.len() - 1], 16)?.contains(&file),
+        None => catalog.needs_file(db, &file)?,
     };
     Ok(match is_needed {
         false => Need::Unused,
