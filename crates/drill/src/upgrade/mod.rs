@@ -9,6 +9,7 @@ mod cases;
 mod client;
 pub(crate) mod load;
 mod mail_server;
+mod rows;
 mod traffic;
 
 use std::collections::BTreeMap;
@@ -126,6 +127,7 @@ pub(super) async fn play(
     let evidence = Evidence { played, before, after, newest, took, audits, records, pages };
     let mut judged = judge(round, &evidence);
     judged.claims.extend(of_traffic);
+    judged.claims.push(rows::claim(&cluster).await?);
     Ok(judged)
 }
 
