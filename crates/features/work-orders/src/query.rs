@@ -14,6 +14,7 @@ use tandem_store::search::{Question, Search};
 use tandem_store::{all, json, of_json, words};
 
 use super::actions::needs_words;
+use super::confidential::Mask;
 use super::order::{self, Reporter, SUBJECT, WorkOrder};
 use super::rights::{Person, fits, next_stages};
 use super::setup::Setup;
@@ -264,6 +265,14 @@ impl<'a> Viewer<'a> {
         found.dedup_by_key(|order| order.number);
         let shown = found.into_iter().filter_map(|order| self.shown(order, query).transpose());
         shown.take(limit).collect()
+    }
+
+    /// Masks the reporters of the orders that were merged with these, for a file that goes to a unit.
+    pub fn mask_related(&self, orders: &mut [WorkOrder]) -> rusqlite::Result<()> {
+        for order in orders {
+            Mask::of_related(self.from, order)?.apply(order);
+        }
+        Ok(())
     }
 
     /// An order as they may see it. None if they found it by something that is hidden from them.

@@ -112,7 +112,7 @@ async fn export(
     let records = recorded(&api, index).await?;
     let folder = beside(&records);
     let file = ask((&api, &who), records, move |viewer, search| {
-        let orders = viewer.list(search, &query, ROWS_MAX + 1)?;
+        let mut orders = viewer.list(search, &query, ROWS_MAX + 1)?;
         if orders.len() > ROWS_MAX {
             return Ok(Err(ErrorBody::new(
                 ErrorCode::TooLarge,
@@ -120,6 +120,9 @@ async fn export(
             )));
         }
         // The file of one unit is made to be given to it.
+        if query.unit.is_some() {
+            viewer.mask_related(&mut orders)?;
+        }
         let rows = sheets::rows(orders, query.unit.is_some(), &zone);
         Ok(match format {
             Some(FileFormat::Csv) => Ok(csv(rows.into_iter()).into_bytes()),

@@ -163,6 +163,9 @@ fn the_reporter_of_a_merged_order_is_named_to_no_unit_partner_or_other_caller() 
         line.plays(target, "rui retract, rui assign, tao reply");
         assert_eq!(line.tells("tao", target), [false; 4]);
         line.tries("rui", "accept", target, json!({ "text": TEXT })).unwrap();
+        let mut file = [line.order(target)];
+        line.viewer("sue").mask_related(&mut file).unwrap();
+        assert!(!names_reporter(&json!(file)));
         let answers = [target, third].map(|of| names_reporter(&json!(line.order(of).answer)));
         assert_eq!(answers, [version == 4; 2]);
     }
