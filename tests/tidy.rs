@@ -143,6 +143,26 @@ fn documents_name_configuration_keys_that_exist() {
     assert!(unknown.is_empty(), "not in docs/reference/configuration.md: {unknown:#?}");
 }
 
+#[test]
+fn links_lead_to_files_and_the_index_has_every_page() {
+    let mut wrong = Vec::new();
+    let index = fs::read_to_string(root().join("docs/README.md")).unwrap();
+    for (file, text) in documents().into_iter().filter(|(file, _)| file.ends_with(".md")) {
+        let prose = text.split('`').step_by(2).collect::<String>();
+        for link in prose.split("](").skip(1).filter_map(|rest| rest.split([')', '#']).next()) {
+            if !link.contains(':') && !root().join(&file).parent().unwrap().join(link).exists() {
+                wrong.push(format!("{file} links to {link}"));
+            }
+        }
+        let page = file.strip_prefix("docs/").filter(|page| *page != "README.md");
+        wrong.extend(
+            page.filter(|page| !index.contains(&format!("]({page})")))
+                .map(|page| format!("the index lacks {page}")),
+        );
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
 fn is_declared(word: &str) -> bool {
     Metrics::NAMES.contains(&word) || Metrics::NAMES.contains(&base(word))
 }
