@@ -75,6 +75,7 @@ export class Desk {
     this.phone = new BrowserPhone({
       servers: () => api.servers,
       token: () => api.token(),
+      explain: (error) => errorText(pageLanguage(), error),
       tell: (phone) => {
         this.lights.set({ ...this.lights.get(), phone });
         if (phone.is === "ringing" && Date.now() < this.lifts) this.phone.answer();

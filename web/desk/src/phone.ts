@@ -3,7 +3,7 @@
 // It keeps one connection, whichever node is there, and what it needs to go on with its call at the next
 // one: when a node dies, or the page is reloaded, the audio is back by itself.
 
-import { errorText, pageLanguage } from "./errors";
+import type { Explained } from "./errors";
 
 export type PhoneState =
   | { is: "off" }
@@ -46,6 +46,8 @@ const KEPT = "tandem.phone";
 const DEVICE = "tandem.microphone";
 
 export interface PhoneOptions {
+  /** Translates a refusal. The chat on a customer's site has no room for the texts of all errors. */
+  explain?: (error: Explained) => string;
   servers: () => string[];
   token: () => Promise<string | undefined>;
   tell: (state: PhoneState) => void;
@@ -221,7 +223,7 @@ export class BrowserPhone {
         this.disconnect();
         return this.tell({ is: "taken" });
       case "refused":
-        return this.tell({ is: "failed", why: errorText(pageLanguage(), said.error) });
+        return this.tell({ is: "failed", why: this.options.explain?.(said.error) ?? said.error.message });
       case "pong":
         return;
     }
