@@ -1712,7 +1712,7 @@ export type ContactView = {
  */
 export type Conversation = {
   /**
-   * Where the customer is reached there.
+   * The address that wrote first, or that was written to.
    */
   address: string;
   /**
@@ -2224,6 +2224,8 @@ export type Deed = {
   fields: Record<string, string>;
 } | {
   deed: "failed";
+} | {
+  deed: "unavailable";
 };
 
 /**
@@ -2746,6 +2748,10 @@ export type ErrorBody = {
    */
   needed?: string | null;
   /**
+   * Exactly which error this is. Not every error has a reason.
+   */
+  reason?: ErrorReason | null;
+  /**
    * The present state, which does not allow it.
    */
   state?: string | null;
@@ -2755,6 +2761,38 @@ export type ErrorBody = {
  * What went wrong, for programs.
  */
 export type ErrorCode = "bad-request" | "unknown-frame" | "unknown-command" | "wrong-version" | "too-large" | "not-logged-in" | "wrong-password" | "locked" | "wrong-role" | "not-signed-in" | "not-found" | "not-your-call" | "wrong-state" | "wrong-phase" | "not-allowed" | "cannot-dial" | "conflict" | "bad-configuration" | "unavailable" | "unknown" | "internal";
+
+/**
+ * A stable code for one error, with the values that its message contains.
+ */
+export type ErrorReason = {
+  /**
+   * One of the codes in `docs/reference/errors.md`. Later releases add codes.
+   */
+  code: string;
+  /**
+   * The values, by name.
+   */
+  params: Record<string, string>;
+};
+
+/**
+ * A kind of event that clients get on the WebSocket.
+ */
+export type EventKind = {
+  /**
+   * When it is published.
+   */
+  description: string;
+  /**
+   * The `what` of a change, or the `event` of an event.
+   */
+  name: string;
+  /**
+   * The `subject` of a change. Absent for the events of calls and agents.
+   */
+  subject?: string | null;
+};
 
 /**
  * A kind of evidence.
@@ -2985,6 +3023,64 @@ export type Fault = {
    * The error.
    */
   message: string;
+  /**
+   * Its stable code, if it has one.
+   */
+  reason?: ErrorReason | null;
+  /**
+   * The step of the flow that has the error, if one has.
+   */
+  step?: string | null;
+};
+
+/**
+ * The events of one feature.
+ */
+export type FeatureEvents = {
+  /**
+   * Its events.
+   */
+  events: Array<EventKind>;
+  /**
+   * The feature.
+   */
+  feature: string;
+};
+
+/**
+ * What one feature has found.
+ */
+export type FeatureHits = {
+  /**
+   * The feature.
+   */
+  feature: string;
+  /**
+   * Whether it has more.
+   */
+  has_more: boolean;
+  /**
+   * Its hits, the best first.
+   */
+  hits: Array<SearchHit>;
+};
+
+/**
+ * The live figures of one feature.
+ */
+export type FeatureTotals = {
+  /**
+   * The feature.
+   */
+  feature: string;
+  /**
+   * Its totals by name, for the whole call centre.
+   */
+  totals: Record<string, number>;
+  /**
+   * What waits in each queue that you supervise.
+   */
+  waiting: Array<WaitingItems>;
 };
 
 /**
@@ -3013,6 +3109,52 @@ export type FiguresQuery = {
  * A kind of file.
  */
 export type FileFormat = "csv" | "xlsx";
+
+/**
+ * The state of the cluster's files at the last check.
+ */
+export type FileReport = {
+  /**
+   * When the check ended, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * Why the object store could not be used, if so.
+   */
+  bucket_error?: string | null;
+  /**
+   * Copies that the check made.
+   */
+  copied: number;
+  /**
+   * Lost files whose loss an administrator has accepted.
+   */
+  loss_accepted: number;
+  /**
+   * Files that no member has, without those whose loss was accepted.
+   */
+  lost: number;
+  /**
+   * The names or hashes of up to 20 lost files.
+   */
+  lost_examples: Array<string>;
+  /**
+   * Files that recordings, attachments and prompts need.
+   */
+  needed: number;
+  /**
+   * Members that did not answer.
+   */
+  silent: Array<number>;
+  /**
+   * Files that have one copy and should have two.
+   */
+  under_replicated: number;
+  /**
+   * Files that only members that do not answer, or a failing object store, may have.
+   */
+  unreachable: number;
+};
 
 /**
  * Something that contradicts the claim.
@@ -3136,9 +3278,23 @@ export type Gap = {
 };
 
 /**
- * Why nothing was recorded between two parts.
+ * Why a stretch of a recording has no audio.
  */
 export type GapReason = "takeover" | "pause" | "lost";
+
+/**
+ * What to search for.
+ */
+export type GlobalSearchQuery = {
+  /**
+   * The number of hits for each feature, 50 at most; 5 by default.
+   */
+  limit?: number | null;
+  /**
+   * Words, a telephone number, a mail address, or the number of an account, an order or a conversation.
+   */
+  q: string;
+};
 
 /**
  * How long a part is.
@@ -5248,79 +5404,149 @@ export type OrdersQuery = {
 export type Outcome = "answered" | "abandoned" | "rejected" | "busy" | "no-answer" | "ivr-completed" | "waited-too-long" | "queue-full" | "failed" | "closed" | "not-reached" | "left-message";
 
 /**
- * A page of a list.
+ * The old name of `PageOfMemberView`.
  */
-export type Page = {
-  /**
-   * The rows.
-   */
-  items: Array<MemberView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
+export type Page = PageOfMemberView;
+
+/**
+ * The old name of `PageOfSlot`.
+ */
+export type Page10 = PageOfSlot;
+
+/**
+ * The old name of `PageOfAdherence`.
+ */
+export type Page11 = PageOfAdherence;
+
+/**
+ * The old name of `PageOfMessageView`.
+ */
+export type Page12 = PageOfMessageView;
+
+/**
+ * The old name of `PageOfKept`.
+ */
+export type Page13 = PageOfKept;
+
+/**
+ * The old name of `PageOfAccessView`.
+ */
+export type Page14 = PageOfAccessView;
+
+/**
+ * The old name of `PageOfAlarm`.
+ */
+export type Page15 = PageOfAlarm;
+
+/**
+ * The old name of `PageOfNodeView`.
+ */
+export type Page16 = PageOfNodeView;
+
+/**
+ * The old name of `PageOfTrunkView`.
+ */
+export type Page17 = PageOfTrunkView;
+
+/**
+ * The old name of `PageOfRegistrationView`.
+ */
+export type Page18 = PageOfRegistrationView;
+
+/**
+ * The old name of `PageOfColleague`.
+ */
+export type Page19 = PageOfColleague;
+
+/**
+ * The old name of `PageOfCallView`.
+ */
+export type Page2 = PageOfCallView;
+
+/**
+ * The old name of `PageOfNumberView`.
+ */
+export type Page20 = PageOfNumberView;
+
+/**
+ * The old name of `PageOfPhoneView`.
+ */
+export type Page21 = PageOfPhoneView;
+
+/**
+ * The old name of `PageOfCustomerView`.
+ */
+export type Page22 = PageOfCustomerView;
+
+/**
+ * The old name of `PageOfRevisionView`.
+ */
+export type Page23 = PageOfRevisionView;
+
+/**
+ * The old name of `PageOfPromptView`.
+ */
+export type Page24 = PageOfPromptView;
+
+/**
+ * The old name of `PageOfWorkOrder`.
+ */
+export type Page25 = PageOfWorkOrder;
+
+/**
+ * The old name of `PageOfConversation`.
+ */
+export type Page26 = PageOfConversation;
+
+/**
+ * The old name of `PageOfArticleItem`.
+ */
+export type Page27 = PageOfArticleItem;
+
+/**
+ * The old name of `PageOfKnowledgeFeedback`.
+ */
+export type Page28 = PageOfKnowledgeFeedback;
+
+/**
+ * The old name of `PageOfAgent`.
+ */
+export type Page3 = PageOfAgent;
+
+/**
+ * The old name of `PageOfQueueView`.
+ */
+export type Page4 = PageOfQueueView;
+
+/**
+ * The old name of `PageOfCdrView`.
+ */
+export type Page5 = PageOfCdrView;
+
+/**
+ * The old name of `PageOfCallback`.
+ */
+export type Page6 = PageOfCallback;
+
+/**
+ * The old name of `PageOfQueueReport`.
+ */
+export type Page7 = PageOfQueueReport;
+
+/**
+ * The old name of `PageOfAgentReport`.
+ */
+export type Page8 = PageOfAgentReport;
+
+/**
+ * The old name of `PageOfNumberReport`.
+ */
+export type Page9 = PageOfNumberReport;
 
 /**
  * A page of a list.
  */
-export type Page10 = {
-  /**
-   * The rows.
-   */
-  items: Array<Slot>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page11 = {
-  /**
-   * The rows.
-   */
-  items: Array<Adherence>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page12 = {
-  /**
-   * The rows.
-   */
-  items: Array<MessageView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page13 = {
-  /**
-   * The rows.
-   */
-  items: Array<Kept>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page14 = {
+export type PageOfAccessView = {
   /**
    * The rows.
    */
@@ -5334,11 +5560,11 @@ export type Page14 = {
 /**
  * A page of a list.
  */
-export type Page15 = {
+export type PageOfAdherence = {
   /**
    * The rows.
    */
-  items: Array<Alarm>;
+  items: Array<Adherence>;
   /**
    * The `after` of the next page, if there is one.
    */
@@ -5348,217 +5574,7 @@ export type Page15 = {
 /**
  * A page of a list.
  */
-export type Page16 = {
-  /**
-   * The rows.
-   */
-  items: Array<NodeView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page17 = {
-  /**
-   * The rows.
-   */
-  items: Array<TrunkView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page18 = {
-  /**
-   * The rows.
-   */
-  items: Array<RegistrationView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page19 = {
-  /**
-   * The rows.
-   */
-  items: Array<Colleague>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page2 = {
-  /**
-   * The rows.
-   */
-  items: Array<CallView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page20 = {
-  /**
-   * The rows.
-   */
-  items: Array<NumberView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page21 = {
-  /**
-   * The rows.
-   */
-  items: Array<PhoneView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page22 = {
-  /**
-   * The rows.
-   */
-  items: Array<CustomerView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page23 = {
-  /**
-   * The rows.
-   */
-  items: Array<RevisionView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page24 = {
-  /**
-   * The rows.
-   */
-  items: Array<PromptView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page25 = {
-  /**
-   * The rows.
-   */
-  items: Array<WorkOrder>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page26 = {
-  /**
-   * The rows.
-   */
-  items: Array<Conversation>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page27 = {
-  /**
-   * The rows.
-   */
-  items: Array<ChannelView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page28 = {
-  /**
-   * The rows.
-   */
-  items: Array<ArticleItem>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page29 = {
-  /**
-   * The rows.
-   */
-  items: Array<KnowledgeFeedback>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page3 = {
+export type PageOfAgent = {
   /**
    * The rows.
    */
@@ -5572,63 +5588,7 @@ export type Page3 = {
 /**
  * A page of a list.
  */
-export type Page4 = {
-  /**
-   * The rows.
-   */
-  items: Array<QueueView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page5 = {
-  /**
-   * The rows.
-   */
-  items: Array<CdrView>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page6 = {
-  /**
-   * The rows.
-   */
-  items: Array<Callback>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page7 = {
-  /**
-   * The rows.
-   */
-  items: Array<QueueReport>;
-  /**
-   * The `after` of the next page, if there is one.
-   */
-  next?: string | null;
-};
-
-/**
- * A page of a list.
- */
-export type Page8 = {
+export type PageOfAgentReport = {
   /**
    * The rows.
    */
@@ -5642,11 +5602,361 @@ export type Page8 = {
 /**
  * A page of a list.
  */
-export type Page9 = {
+export type PageOfAlarm = {
+  /**
+   * The rows.
+   */
+  items: Array<Alarm>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfArticleItem = {
+  /**
+   * The rows.
+   */
+  items: Array<ArticleItem>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfCallView = {
+  /**
+   * The rows.
+   */
+  items: Array<CallView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfCallback = {
+  /**
+   * The rows.
+   */
+  items: Array<Callback>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfCdrView = {
+  /**
+   * The rows.
+   */
+  items: Array<CdrView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfChannelView = {
+  /**
+   * The rows.
+   */
+  items: Array<ChannelView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfColleague = {
+  /**
+   * The rows.
+   */
+  items: Array<Colleague>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfConversation = {
+  /**
+   * The rows.
+   */
+  items: Array<Conversation>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfCustomerView = {
+  /**
+   * The rows.
+   */
+  items: Array<CustomerView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfKept = {
+  /**
+   * The rows.
+   */
+  items: Array<Kept>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfKnowledgeFeedback = {
+  /**
+   * The rows.
+   */
+  items: Array<KnowledgeFeedback>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfMemberView = {
+  /**
+   * The rows.
+   */
+  items: Array<MemberView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfMessageView = {
+  /**
+   * The rows.
+   */
+  items: Array<MessageView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfNodeView = {
+  /**
+   * The rows.
+   */
+  items: Array<NodeView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfNumberReport = {
   /**
    * The rows.
    */
   items: Array<NumberReport>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfNumberView = {
+  /**
+   * The rows.
+   */
+  items: Array<NumberView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfPhoneView = {
+  /**
+   * The rows.
+   */
+  items: Array<PhoneView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfPromptView = {
+  /**
+   * The rows.
+   */
+  items: Array<PromptView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfQueueReport = {
+  /**
+   * The rows.
+   */
+  items: Array<QueueReport>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfQueueView = {
+  /**
+   * The rows.
+   */
+  items: Array<QueueView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfRegistrationView = {
+  /**
+   * The rows.
+   */
+  items: Array<RegistrationView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfRevisionView = {
+  /**
+   * The rows.
+   */
+  items: Array<RevisionView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfSlot = {
+  /**
+   * The rows.
+   */
+  items: Array<Slot>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfTimelineItem = {
+  /**
+   * The rows.
+   */
+  items: Array<TimelineItem>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfTrunkView = {
+  /**
+   * The rows.
+   */
+  items: Array<TrunkView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfWorkOrder = {
+  /**
+   * The rows.
+   */
+  items: Array<WorkOrder>;
   /**
    * The `after` of the next page, if there is one.
    */
@@ -5771,6 +6081,28 @@ export type PastCall = {
    * Milliseconds of conversation.
    */
   talk_ms: number;
+};
+
+/**
+ * Everything that is stored about a customer.
+ */
+export type PersonalDataExport = {
+  /**
+   * When it was made, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * The sections that lack records because the export reached 64 MiB.
+   */
+  incomplete: Array<string>;
+  /**
+   * The records by section, such as `customer`, `calls` or `messages`. Sections without records are absent.
+   */
+  sections: Record<string, Array<unknown>>;
+  /**
+   * The customer's numbers and addresses that another customer has too. What is linked only by them is left out.
+   */
+  shared_contacts: Array<string>;
 };
 
 /**
@@ -6136,6 +6468,16 @@ export type RegistrationView = {
 };
 
 /**
+ * How a member is removed.
+ */
+export type RemovalQuery = {
+  /**
+   * Remove it even if some of its files cannot be moved to the other members.
+   */
+  accept_loss?: boolean;
+};
+
+/**
  * How a customer is removed.
  */
 export type RemoveQuery = {
@@ -6147,6 +6489,20 @@ export type RemoveQuery = {
    * The version that the client has read.
    */
   version?: number;
+};
+
+/**
+ * Whose records are discarded, and whose are copied.
+ */
+export type ReplaceRecords = {
+  /**
+   * The node whose records are right.
+   */
+  from: number;
+  /**
+   * The node whose records are wrong.
+   */
+  node: number;
 };
 
 /**
@@ -6189,7 +6545,7 @@ export type Report = {
    */
   gaps: Array<string>;
   /**
-   * Whether every call has exactly one end and one record.
+   * Whether every call has exactly one end and one record, no page is damaged, and the nodes' rows are equal.
    */
   good: boolean;
   /**
@@ -6378,7 +6734,7 @@ export type Said = {
   number: number;
   /**
    * Plain text. Of an event: `given`, `taken`, `back`, `handed`, `moved`, `snoozed`, `woke`, `closed`, `reopened`,
-   * `merged`, `joined`, `called` or `opted-out`, and maybe a space and whom or what that concerns.
+   * `merged`, `joined`, `called`, `opted-out`, `redirected` or `unlinked`, and maybe a space and whom or what that concerns.
    */
   text: string;
   /**
@@ -6444,6 +6800,32 @@ export type Schedule = {
    * The end, in Unix milliseconds; now by default.
    */
   to?: number | null;
+};
+
+/**
+ * Something that a search has found.
+ */
+export type SearchHit = {
+  /**
+   * When it began or last changed, in Unix milliseconds.
+   */
+  at?: number | null;
+  /**
+   * What tells it from similar hits, such as its state or an excerpt.
+   */
+  detail: string;
+  /**
+   * Its id or number.
+   */
+  id: string;
+  /**
+   * `customer`, `call`, `conversation`, `order`, `article`, `course` or `exam`. Later versions add kinds.
+   */
+  kind: string;
+  /**
+   * Its name, subject or first words.
+   */
+  title: string;
 };
 
 /**
@@ -6870,6 +7252,62 @@ export type SupervisionView = {
 };
 
 /**
+ * A call, a conversation or a work order of a customer.
+ */
+export type TimelineItem = {
+  /**
+   * Who handled it last.
+   */
+  agent?: string | null;
+  /**
+   * When it began, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * The direction of a call, the kind of a conversation's channel, or the type of an order.
+   */
+  category: string;
+  /**
+   * The id of the call, or the number of the conversation or order.
+   */
+  id: string;
+  /**
+   * `call`, `conversation` or `order`. Later versions add kinds.
+   */
+  kind: string;
+  /**
+   * Its queue, or the unit of an order.
+   */
+  queue?: string | null;
+  /**
+   * The recordings and voicemail of a call whose record you may open.
+   */
+  recordings: Array<string>;
+  /**
+   * The outcome of a call, or the state of a conversation or order.
+   */
+  state: string;
+  /**
+   * The beginning of its note, subject or text. Empty if there is none, or you may not read it.
+   */
+  text: string;
+};
+
+/**
+ * Which page of a timeline.
+ */
+export type TimelinePageQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: string | null;
+  /**
+   * The number of items, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+};
+
+/**
  * A draft to publish.
  */
 export type ToPublish = {
@@ -7190,6 +7628,20 @@ export type TrunkError = {
 };
 
 /**
+ * One thing that a step of a trunk's test found.
+ */
+export type TrunkFinding = {
+  /**
+   * In English.
+   */
+  message: string;
+  /**
+   * Its stable code, if it has one.
+   */
+  reason?: ErrorReason | null;
+};
+
+/**
  * What a step of a trunk's test tests.
  */
 export type TrunkStep = "dns" | "reach" | "register";
@@ -7216,6 +7668,10 @@ export type TrunkTestStep = {
    * What was found, in English.
    */
   detail: string;
+  /**
+   * The parts of `detail`, each with its code.
+   */
+  findings: Array<TrunkFinding>;
   /**
    * Whether it succeeded.
    */
@@ -7331,6 +7787,28 @@ export type Unit = {
 export type Verb = "open" | "review" | "approve" | "grant" | "deny" | "assign" | "sign" | "advance" | "reply" | "accept" | "rate" | "call" | "answer" | "redo" | "return" | "extend" | "retract" | "urge" | "note" | "edit" | "merge" | "unmerge" | "split" | "reveal" | "refuse" | "close";
 
 /**
+ * What waits for an agent in one queue.
+ */
+export type WaitingItems = {
+  /**
+   * How many wait.
+   */
+  count: number;
+  /**
+   * `call`, `voicemail`, `chat`, `mail` or `order`.
+   */
+  kind: string;
+  /**
+   * The queue.
+   */
+  queue: string;
+  /**
+   * Since when the oldest has waited, in Unix milliseconds.
+   */
+  since?: number | null;
+};
+
+/**
  * What a flow waits for.
  */
 export type Waits = "prompts" | "keys" | "web" | "message" | "service";
@@ -7415,6 +7893,10 @@ export type WorkOrder = {
    * What is attached.
    */
   files: Array<Attachment>;
+  /**
+   * Names, numbers and addresses that edits removed from `reporter`. Texts may still have them, so they stay masked.
+   */
+  former_reporters?: Array<Reporter>;
   /**
    * Who signed for it, or answered it.
    */

@@ -711,15 +711,6 @@ pub enum ErrorCode {
     Internal,
 }
 
-/// A stable code for one error, with the values that its message contains.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ErrorReason {
-    /// One of the codes in `docs/reference/errors.md`. Later releases add codes.
-    pub code: String,
-    /// The values, by name.
-    pub params: BTreeMap<String, String>,
-}
-
 /// Something was not done.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ErrorFrame {
@@ -728,6 +719,15 @@ pub struct ErrorFrame {
     /// The client's id of the command, if it could be read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
+}
+
+/// A stable code for one error, with the values that its message contains.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ErrorReason {
+    /// One of the codes in `docs/reference/errors.md`. Later releases add codes.
+    pub code: String,
+    /// The values, by name.
+    pub params: BTreeMap<String, String>,
 }
 
 /// Something that happened.

@@ -190,6 +190,10 @@ fn fields(text: &mut String, before: &str, node: &Value, tag: Option<&str>) {
 }
 
 fn type_of(node: &Value) -> String {
+    let is_annotation = |key: &String| ["description", "default"].contains(&key.as_str());
+    if *node == true || node.as_object().is_some_and(|keys| keys.keys().all(is_annotation)) {
+        return "serde_json::Value".to_owned();
+    }
     if let Some(of) = node["$ref"].as_str() {
         return referred(of);
     }

@@ -33,7 +33,10 @@ pub(super) fn operation_id(endpoint: &Endpoint, is_list: bool) -> String {
         Method::Put => format!("put{owner}{own}"),
         Method::Delete => format!("delete{owner}{own}"),
         Method::Post if own.is_empty() => format!("actOn{owner}"),
-        Method::Post if is_action => format!("{}{}", last.replace('-', ""), whole()),
+        Method::Post if is_action => {
+            let (verb, object) = last.split_once('-').unwrap_or((last, ""));
+            format!("{verb}{}{}", whole(), pascal(object))
+        }
         Method::Post => format!("create{owner}{}", singular(&own)),
     }
 }
@@ -79,6 +82,7 @@ mod tests {
             (post("/api/v1/libraries", "", web::post), false, "createLibrary"),
             (post("/api/v1/jobs/{job}", "", web::post), false, "actOnJob"),
             (post("/api/v1/jobs/{job}/cancel", "", web::post), false, "cancelJob"),
+            (post("/api/v1/jobs/accept-loss", "", web::post), false, "acceptJobsLoss"),
             (post("/api/v1/jobs/import", "", web::post), false, "importJobs"),
             (put("/api/v1/jobs/{job}", "", web::put), false, "putJob"),
             (delete("/api/v1/jobs/{job}", "", web::delete), false, "deleteJob"),
