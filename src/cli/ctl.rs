@@ -31,6 +31,7 @@ use super::customers::Files;
 use super::end_call;
 use super::file_store;
 use super::health;
+use super::jobs;
 use super::login::{Login, on_one_thread};
 use super::members::Change;
 use super::phones;
@@ -104,6 +105,11 @@ enum What {
     Clock {
         #[command(subcommand)]
         action: Option<clock::Action>,
+    },
+    /// List imports, erasures and migrations with their progress; show or cancel one.
+    Jobs {
+        #[command(subcommand)]
+        action: Option<jobs::Action>,
     },
     /// Wait until all nodes take calls and no urgent alarm is active.
     Wait {
@@ -195,6 +201,7 @@ impl Arguments {
             What::Registrations => server.get("/api/v1/registrations").await?,
             What::Alarms => server.get("/api/v1/alarms").await?,
             What::Clock { action } => clock::ask(&server, *action).await?,
+            What::Jobs { action } => jobs::ask(&server, *action).await?,
             What::Route { from, to, at, site } => {
                 let (from, to, at, site) = (from.clone(), to.clone(), at.clone(), site.clone());
                 server.post("/api/v1/route", &Trial { from, to, at, site }).await?
@@ -235,6 +242,7 @@ impl Arguments {
             What::Registrations => phones::table(&serde_json::from_value(answer)?, now),
             What::Alarms => health::alarms(&serde_json::from_value(answer)?, now),
             What::Clock { action } => clock::show(*action, answer)?,
+            What::Jobs { action } => jobs::show(*action, answer, now)?,
             What::Route { .. } => way(serde_json::from_value(answer)?),
             What::Recordings { deed: Some(deed), .. } => vec![deed.done()],
             What::Recordings { .. } => recordings::table(&serde_json::from_value(answer)?, now),

@@ -34,6 +34,7 @@ mod frames_in;
 mod guests;
 pub mod https;
 pub mod invitation;
+pub mod jobs;
 mod kept;
 mod login;
 mod members;

@@ -119,6 +119,12 @@ fn operation(endpoint: &Endpoint, generator: &mut SchemaGenerator) -> Value {
     if let Some(query) = endpoint.query {
         parameters.extend(query_parameters(&query(generator), generator));
     }
+    if parameters.iter().any(|parameter| parameter["name"] == "background") {
+        let job =
+            json!({ JSON: { "schema": generator.subschema_for::<tandem_store::jobs::JobView>() } });
+        operation["responses"]["202"] =
+            json!({ "description": "The job has started", "content": job });
+    }
     if !parameters.is_empty() {
         operation["parameters"] = parameters.into();
     }

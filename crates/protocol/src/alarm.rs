@@ -66,6 +66,8 @@ pub enum Kind {
     HolidaysUnknown,
     /// An open work order was dated by a clock that was ahead.
     OrdersMisdated,
+    /// A job has failed, or makes no progress.
+    JobFailing,
     /// Letters to a partner fail again and again.
     PartnerUnreached,
     /// A written channel cannot receive or cannot send.
@@ -93,7 +95,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 28] = [
+    pub const ALL: [Self; 29] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodeLagging,
@@ -118,6 +120,7 @@ impl Kind {
         Self::HistoryStopped,
         Self::HolidaysUnknown,
         Self::OrdersMisdated,
+        Self::JobFailing,
         Self::PartnerUnreached,
         Self::ChannelFailing,
         Self::QueueUnserved,
@@ -336,6 +339,14 @@ impl Kind {
                 0,
                 "It was opened while the clock was ahead, so it is due too late. Deal with it now, or open \
                  it again and merge it into the new order.",
+            ),
+            Self::JobFailing => (
+                "job-failing",
+                ticket,
+                false,
+                0,
+                "Open Jobs at the desk, or run `tandem ctl jobs`, to see the error. Remove its cause; a job \
+                 that is stuck then continues by itself, and one that has failed can be started again.",
             ),
             Self::PartnerUnreached => (
                 "partner-unreached",

@@ -168,6 +168,8 @@ metrics! {
         "1 while a channel cannot receive or send; the same at every node", ["channel"];
     channel_breaks_total: IntCounterVec, "tandem_channel_breaks_total",
         "Times that this node could not connect to a channel's service or read from it", ["channel"];
+    jobs: IntGaugeVec, "tandem_jobs",
+        "Jobs of the last 30 days by kind and state; reported by the job leader only", ["kind", "state"];
     queue_entered: IntGaugeVec, "tandem_queue_entered",
         "Calls that entered the queue since it was configured", ["queue"];
     queue_answered: IntGaugeVec, "tandem_queue_answered",

@@ -11,6 +11,7 @@ use tandem_center::Center;
 use crate::deadlines::Deadlines;
 use crate::erasure::{Batch, Erasable, ErasureReport};
 use crate::files::{self, Files};
+use crate::jobs::{JobKind, Jobs};
 use crate::outbox::Outbox;
 use crate::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
@@ -110,7 +111,8 @@ impl Catalog {
     #[must_use]
     pub fn of(features: &[&'static dyn Data]) -> Self {
         let own = [Handler::of::<Deadlines>(), Handler::of::<Outbox>(), Handler::of::<Files>()];
-        let handlers = own.into_iter().chain(features.iter().flat_map(|feature| feature.rules()));
+        let own = own.into_iter().chain([Handler::of::<Jobs>()]);
+        let handlers = own.chain(features.iter().flat_map(|feature| feature.rules()));
         Self { features: features.into(), handlers: handlers.collect() }
     }
 
@@ -138,6 +140,11 @@ impl Catalog {
     #[must_use]
     pub fn handler(&self, name: &str) -> Option<&Handler> {
         self.handlers.iter().find(|handler| handler.name == name)
+    }
+
+    /// All kinds of jobs, each with the name of its rules.
+    pub(crate) fn jobs(&self) -> impl Iterator<Item = (&'static str, &'static JobKind)> {
+        self.handlers.iter().flat_map(|handler| handler.jobs.iter().map(|job| (handler.name, job)))
     }
 
     /// The features' tables whose old rows are deleted with the call records.

@@ -2,8 +2,8 @@
 //!
 //! Read [`Rules`] first. A feature's rules say which commands it has and apply them to its tables, on every node alike.
 //! Through its [`Transaction`] a command sets [`deadlines`] that fire once, queues deliveries in the [`outbox`], publishes
-//! [`events`] for desks, requests routing as [`tasks`], attaches [`files`] and updates the [`search`] index. [`Data`] is
-//! what every feature must answer about its rows. A [`Reader`] runs queries, and [`sheets`] reads and writes spreadsheets.
+//! [`events`] for desks, requests routing as [`tasks`], attaches [`files`] and updates the [`search`] index. Long work is
+//! done by [`jobs`]. [`Data`] is what every feature must answer about its rows. A [`Reader`] runs queries, and [`sheets`] reads and writes spreadsheets.
 
 pub mod clock;
 mod data;
@@ -12,6 +12,7 @@ pub mod erasure;
 pub mod events;
 pub mod files;
 pub mod integrity;
+pub mod jobs;
 pub mod outbox;
 mod reader;
 #[cfg(test)]
@@ -45,4 +46,12 @@ impl Transaction<'_> {
         self.release_files(about)?;
         self.reindex(about)
     }
+}
+
+/// Makes the queries until its end see the same rows. Does nothing if the connection has a transaction already.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn snapshot(db: &rusqlite::Connection) -> rusqlite::Result<Option<rusqlite::Transaction<'_>>> {
+    db.is_autocommit().then(|| db.unchecked_transaction()).transpose()
 }

@@ -15,6 +15,7 @@ use tandem_center::{AgentId, CommandId, Index, Millis, Record, Wire};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 use crate::Catalog;
+use crate::jobs::JobKind;
 
 /// Characters of what the access log says that an entry is about.
 const ABOUT_CHARACTERS_MAX: usize = 200;
@@ -32,6 +33,8 @@ pub trait Rules {
     const MIGRATIONS: &[Migration] = &[];
     /// Its tables whose old rows are deleted with the call records.
     const ACCESS_LOGS: &[AccessLog] = &[];
+    /// Its kinds of jobs.
+    const JOBS: &[JobKind] = &[];
     /// Commands are JSON, to which later versions can add. Those that carry files, or were released so, are postcard.
     const IS_BINARY: bool = false;
 
@@ -158,6 +161,7 @@ pub struct Handler {
     pub(crate) schema: &'static str,
     pub(crate) migrations: &'static [Migration],
     pub(crate) access_logs: &'static [AccessLog],
+    pub(crate) jobs: &'static [JobKind],
     write: fn(&Transaction<'_>, &[u8]) -> rusqlite::Result<bool>,
     pub(super) fire: fn(&Transaction<'_>, i64, &str) -> Step,
     pub(super) settled: fn(&Transaction<'_>, i64, &str, Option<&str>) -> Step,
@@ -172,6 +176,7 @@ impl Handler {
             schema: S::SCHEMA,
             migrations: S::MIGRATIONS,
             access_logs: S::ACCESS_LOGS,
+            jobs: S::JOBS,
             write: write_of::<S>,
             fire: S::fire,
             settled: S::settled,

@@ -12,6 +12,7 @@ use tandem_center::entry::Entry;
 use tandem_center::task::Roster;
 use tandem_protocol::alarm::Kind;
 use tandem_settings::config::Config;
+use tandem_store::jobs::JobRow;
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, OutboundDelivery};
 use tandem_store::{Catalog, Data};
 use tokio::sync::watch;
@@ -48,6 +49,16 @@ pub trait Service: Data {
         _attempt: DeliveryAttempt,
         _delivery: &OutboundDelivery,
     ) -> Option<Later<'static, DeliveryStatus>> {
+        None
+    }
+
+    /// Does the I/O that the next step of a job needs, if the job is its own. The step gets the bytes, 512 KiB at most.
+    /// This may run twice for one step, and an error is shown and retried.
+    fn prepare_step(
+        &self,
+        _node: &Arc<Node>,
+        _job: &JobRow,
+    ) -> Option<Later<'static, anyhow::Result<Vec<u8>>>> {
         None
     }
 

@@ -17,7 +17,7 @@ use crate::node::Node;
 const BUSY_POLL_EVERY: Duration = Duration::from_millis(10);
 
 /// Waits for the next entry, or until it is time to look again. That entry is still news afterwards.
-async fn rest(entries: &mut watch::Receiver<()>, leads: bool) {
+pub(super) async fn rest(entries: &mut watch::Receiver<()>, leads: bool) {
     sleep(if leads { BUSY_POLL_EVERY } else { POLL_EVERY }).await;
     match timeout(POLL_EVERY, entries.changed()).await {
         Ok(Ok(())) => entries.mark_changed(),

@@ -4,6 +4,7 @@
 //! on. Two nodes that both believe they lead do no harm, because the commands decide.
 
 mod due;
+mod jobs;
 mod outbox;
 mod readiness;
 mod setup;
@@ -80,6 +81,7 @@ const OWN: &[Worker] = &[
     Worker::new("setup", Place::Serving, |node| Box::pin(setup::follow_configuration(node))),
     Worker::new("readiness", Place::Serving, |node| Box::pin(readiness::watch(node))),
     Worker::new("routing", Place::Serving, |node| Box::pin(due::route_tasks(node))),
+    Worker::new("jobs", Place::Serving, |node| Box::pin(jobs::run(node))),
     Worker::new("deadlines", Place::Serving, |node| {
         Box::pin(when_due(node, deadlines::next, fire))
     }),

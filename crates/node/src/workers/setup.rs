@@ -9,7 +9,7 @@ use tandem_center::entry::Entry;
 use tandem_center::task::Roster;
 use tandem_protocol::alarm::Kind;
 use tandem_protocol::error::Unavailable;
-use tandem_store::outbox;
+use tandem_store::{jobs, outbox};
 use tokio::time::{Instant, sleep};
 
 use super::{POLL_EVERY, RETRY_AFTER};
@@ -28,6 +28,7 @@ pub(super) async fn follow_configuration(node: Weak<Node>) {
         if !node.is_job_leader() {
             known = None;
             node.features.problems.lock().unwrap_or_else(PoisonError::into_inner).clear();
+            node.metrics.jobs.reset();
             continue;
         }
         let hash = node.replica.read_local(|machine| machine.center().directory_hash());
@@ -51,10 +52,12 @@ async fn check(node: &Node) -> anyhow::Result<()> {
             found.extend(service.problems(db, now)?);
         }
         found.extend(outbox::stuck(db)?.map(|why| (Kind::PartnerUnreached, why)));
+        found.extend(jobs::trouble(db, now)?.map(|why| (Kind::JobFailing, why)));
         Ok(found)
     };
     let found = node.ask(find).await?;
     *node.features.problems.lock().unwrap_or_else(PoisonError::into_inner) = found;
+    super::jobs::measure(node).await?;
     if node.version() < 4 {
         // Version 3 has neither work orders nor channels.
         return Ok(());

@@ -1,0 +1,240 @@
+//! Jobs over HTTP: the routes that list, read and cancel them, and how a feature's route starts one and waits for it.
+//!
+//! People see and cancel their own jobs, and administrators all. Reading those of others is in the access log.
+
+use std::time::Duration;
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
+use tandem_store::jobs::{self, Job, JobCommand, JobState, JobView, Jobs, NewJob, errors};
+use tokio::time::{Instant, sleep};
+
+use super::backend::catch_up;
+use super::endpoint::{Content, Endpoint, get, post};
+use super::page::{Page, rows};
+use super::routes::Person;
+use super::shared::Api;
+use super::submit::{done, reader, submit};
+
+/// How often a request looks at the job that it waits for.
+const POLL_EVERY: Duration = Duration::from_millis(25);
+
+/// How long a request waits for a job that makes no progress. The job goes on after that.
+const STALL_TIMEOUT: Duration = Duration::from_secs(120);
+
+pub(super) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/jobs", "Your jobs, the newest first; for administrators all jobs", || {
+        web::get().to(list)
+    })
+    .of_role(Role::Handler)
+    .asks(|schemas| schemas.subschema_for::<JobsQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<JobView>>())),
+    get("/api/v1/jobs/{job}", "A job with its progress and result", || web::get().to(one))
+        .with_integers(&["job"])
+        .of_role(Role::Handler)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<JobView>())),
+    post("/api/v1/jobs/{job}/cancel", "Cancels a job", || web::post().to(cancel))
+        .with_integers(&["job"])
+        .of_role(Role::Handler)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<JobView>())),
+];
+
+/// Which page of jobs.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+struct JobsQuery {
+    /// The number of rows, 1,000 at most; 100 by default.
+    limit: Option<usize>,
+    /// The `next` of the previous page.
+    after: Option<i64>,
+}
+
+/// How an import is started.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub struct StartJobQuery {
+    /// Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
+    /// ignored until all nodes are upgraded to a version with jobs.
+    pub background: bool,
+    /// Different for each import, 1 to 64 bytes. A request that is repeated with the same id, at any
+    /// node, starts no second job and gets the result of the first.
+    pub command: Option<String>,
+}
+
+async fn list(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<JobsQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    let owner = (who.role < Role::Administrator).then(|| who.agent.clone());
+    if owner.is_none() && are_available(&api).await? {
+        submit::<Jobs>(&api, Some(&who), None, &JobCommand::Read { job: None }).await?;
+    }
+    catch_up(&*api.backend).await?;
+    let (before, limit) = (query.after.unwrap_or(i64::MAX), rows(query.limit));
+    let records = reader(&api, false).await?;
+    // One more tells whether there is a next page.
+    let found = records.ask(move |db| jobs::list(db, owner.as_deref(), before, limit + 1)).await?;
+    Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, |job| job.id.to_string())))
+}
+
+async fn one(
+    api: web::Data<Api>,
+    Person(who): Person,
+    id: web::Path<i64>,
+) -> Result<HttpResponse, ErrorBody> {
+    let job = view(&api, *id).await?;
+    if job.owner.as_ref() != Some(&who.agent) {
+        if who.role < Role::Administrator {
+            return Err(errors::job_not_found(*id));
+        }
+        submit::<Jobs>(&api, Some(&who), None, &JobCommand::Read { job: Some(*id) }).await?;
+    }
+    Ok(HttpResponse::Ok().json(job))
+}
+
+async fn cancel(
+    api: web::Data<Api>,
+    Person(who): Person,
+    id: web::Path<i64>,
+) -> Result<HttpResponse, ErrorBody> {
+    // Where there is a job, all nodes can read the command.
+    view(&api, *id).await?;
+    done::<Jobs>(&api, Some(&who), None, &JobCommand::Cancel { job: *id }).await?;
+    Ok(HttpResponse::Ok().json(view(&api, *id).await?))
+}
+
+/// A job, even if it was just started at another node.
+async fn view(api: &Api, id: i64) -> Result<JobView, ErrorBody> {
+    for linear in [false, true] {
+        if let Some(job) = reader(api, linear).await?.ask(move |db| jobs::read(db, id)).await? {
+            return Ok(job.view);
+        }
+    }
+    Err(errors::job_not_found(id))
+}
+
+/// Whether the cluster's version has jobs.
+pub async fn are_available(api: &Api) -> Result<bool, ErrorBody> {
+    catch_up(&*api.backend).await?;
+    Ok(reader(api, false).await?.ask(tandem_store::cluster_version).await? >= jobs::SINCE_VERSION)
+}
+
+/// The input of a job on its way into the log.
+#[derive(Debug)]
+pub struct Upload<'a> {
+    api: &'a Api,
+    who: &'a Claims,
+    input: i64,
+    parts: u32,
+    chunks: u32,
+}
+
+impl<'a> Upload<'a> {
+    /// An empty input. Check [`are_available`] first.
+    #[must_use]
+    pub fn new(api: &'a Api, who: &'a Claims) -> Self {
+        Self { api, who, input: rand::random::<i64>() | i64::MIN, parts: 0, chunks: 0 }
+    }
+
+    /// Adds what one step reads.
+    pub async fn add(&mut self, part: &impl Serialize) -> Result<(), ErrorBody> {
+        self.add_json(tandem_store::json(part).as_bytes()).await
+    }
+
+    /// The same for a part that is JSON already.
+    pub async fn add_json(&mut self, part: &[u8]) -> Result<(), ErrorBody> {
+        if self.api.backend.has_no_room() {
+            return Err(ErrorBody::new(ErrorCode::Unavailable, "the disk is full"));
+        }
+        for command in JobCommand::upload(self.input, self.parts, part) {
+            submit::<Jobs>(self.api, Some(self.who), None, &command).await?;
+            self.chunks += 1;
+        }
+        self.parts += 1;
+        Ok(())
+    }
+
+    /// How many parts were added.
+    #[must_use]
+    pub fn parts(&self) -> u32 {
+        self.parts
+    }
+
+    /// Starts the job and returns its id. If `command` was used before, that is the id of the earlier job.
+    pub async fn start(self, job: NewJob, command: Option<String>) -> Result<i64, ErrorBody> {
+        let start = JobCommand::Start { job, input: self.input, chunks: self.chunks };
+        done::<Jobs>(self.api, Some(self.who), command, &start).await
+    }
+}
+
+/// Answers a request that has started a job: at once with the job, or at its end with its result.
+pub async fn answer<J: Job>(
+    api: &Api,
+    id: i64,
+    background: bool,
+) -> Result<HttpResponse, ErrorBody> {
+    match background {
+        true => accepted(api, id).await,
+        false => Ok(HttpResponse::Ok().json(wait::<J>(api, id).await?)),
+    }
+}
+
+/// Answers 202 with the job.
+pub async fn accepted(api: &Api, id: i64) -> Result<HttpResponse, ErrorBody> {
+    let location = ("Location", format!("/api/v1/jobs/{id}"));
+    Ok(HttpResponse::Accepted().insert_header(location).json(view(api, id).await?))
+}
+
+/// Waits for the end of a job, and returns its result or its error.
+pub async fn wait<J: Job>(api: &Api, id: i64) -> Result<J::Output, ErrorBody> {
+    let other =
+        || ErrorBody::new(ErrorCode::Conflict, "this id was already used for another command");
+    let job = wait_for_end(api, J::KIND, id).await?;
+    if job.kind != J::KIND {
+        return Err(other());
+    }
+    match job.state {
+        JobState::Done => {
+            serde_json::from_value(job.result.unwrap_or_default()).map_err(|_| other())
+        }
+        JobState::Running | JobState::Undoing | JobState::Failed | JobState::Cancelled => {
+            Err(job.error.unwrap_or_else(errors::job_cancelled))
+        }
+    }
+}
+
+/// Waits until the jobs of a kind that exist now have ended, so that a file is compared with what they have imported.
+pub async fn wait_for_earlier<J: Job>(api: &Api) -> Result<(), ErrorBody> {
+    let earlier = reader(api, true).await?.ask(|db| jobs::unfinished(db, J::KIND)).await?;
+    for job in earlier {
+        wait_for_end(api, J::KIND, job.view.id).await.map_err(|_| Unavailable::Busy)?;
+    }
+    Ok(())
+}
+
+/// The progress of an older job of the kind counts, too: this one waits for it.
+async fn wait_for_end(api: &Api, kind: &'static str, id: i64) -> Result<JobView, ErrorBody> {
+    let (mut updated, mut seen) = (None, Instant::now());
+    loop {
+        let look = move |db: &rusqlite::Connection| {
+            let latest = jobs::unfinished(db, kind)?.first().map(|first| first.view.updated);
+            Ok((jobs::read(db, id)?, latest))
+        };
+        let (job, latest) = reader(api, false).await?.ask(look).await?;
+        let job = job.ok_or_else(|| errors::job_not_found(id))?.view;
+        if !job.state.is_unfinished() {
+            return Ok(job);
+        }
+        if latest != updated {
+            (updated, seen) = (latest, Instant::now());
+        } else if seen.elapsed() > STALL_TIMEOUT {
+            return Err(errors::job_stalled(id));
+        }
+        sleep(POLL_EVERY).await;
+    }
+}
