@@ -221,7 +221,8 @@ pub(crate) fn handled(records: &Connection, waiting: &[String]) -> rusqlite::Res
 /// that was looked at.
 pub(crate) fn removed(records: &Connection, index: i64) -> rusqlite::Result<(Vec<String>, i64)> {
     let mut statement = records.prepare(&format!(
-        "SELECT log_index, customer, customer IN (SELECT id FROM customer) FROM customer_access
+        "SELECT log_index, customer, EXISTS (SELECT 1 FROM customer_current WHERE id = customer)
+         FROM customer_access
          WHERE log_index > ?1 AND what = 'removed' AND came_to = 'done'
          ORDER BY log_index LIMIT {ROWS_MAX}"
     ))?;

@@ -295,7 +295,7 @@ const FORCED: Table = Table {
 const CUSTOMER: Table = Table {
     name: "customer",
     says: "Customers as they are now; who is removed at the centre is removed here",
-    from: "customer",
+    from: "customer_current AS customer",
     index: "version",
     place: "id",
     key: "id",
@@ -314,7 +314,7 @@ const CUSTOMER: Table = Table {
             "contacts",
             Json,
             "(SELECT json_group_array(json_object('channel', channel, 'address', address))
-              FROM (SELECT channel, customer_contact.address FROM customer_contact
+              FROM (SELECT channel, its.address, place FROM customer_contact_current AS its
                     WHERE customer = customer.number ORDER BY place))",
             "Numbers and addresses, the preferred one first",
         ),

@@ -69,7 +69,7 @@ pub(crate) fn erase(
 /// Removes a record. The row in the access log also removes it from the PostgreSQL copy.
 pub(crate) fn remove(tx: &Transaction<'_>, kept: &Kept) -> Result<(), Failure> {
     let id = kept.customer.id;
-    rows::remove(tx.db, id, kept.version)?.map_err(ErrorBody::from)?;
+    rows::remove(tx, id, kept.version)?.map_err(ErrorBody::from)?;
     Ok(tx.run(
         "INSERT INTO customer_access VALUES (?1, ?2, coalesce(?3, ''), 'removed', ?4, NULL, 'done', 0, 0)",
         params![tx.index, tx.at, tx.person(), id.to_string()],

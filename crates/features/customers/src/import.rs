@@ -21,7 +21,7 @@ use super::reading::{self, Table};
 use super::row::Said;
 use super::rows::{self, Kept, Wanted};
 
-/// Customers of one file. Its rows are written in one transaction, and other records wait for it.
+/// Customers of one file. They are in memory while they are compared.
 pub const CUSTOMERS_MAX: usize = 100_000;
 
 /// Problems that are told at a time.

@@ -3,7 +3,9 @@
 //! [`rows`] writes edits of the log and finds customers by id, account, number or [`words`].
 //! [`numbering`] is how numbers are written here, and [`validation`] says what a customer may be made of.
 //! [`tandem_store::sheets`] reads CSV and XLSX, `vcard` the cards of telephones; `reading` finds the table in them,
-//! and [`headings`] say what its columns are. [`import`] makes edits of its rows, [`export`] files of customers. What an edit is stands in [`command`]; who may make it is the API's.
+//! and [`headings`] say what its columns are. [`import`] makes edits of its rows, [`export`] files of customers.
+//! [`import_job`] writes an import in short steps, through the side tables of `pending`.
+//! What an edit is stands in [`command`]; who may make it is the API's.
 
 mod cells;
 pub mod command;
@@ -13,8 +15,10 @@ mod feature;
 pub mod headings;
 pub mod http;
 pub mod import;
+pub mod import_job;
 pub mod json;
 mod overview;
+mod pending;
 mod reading;
 mod row;
 pub mod rows;
@@ -24,6 +28,8 @@ pub mod validation;
 mod vcard;
 pub mod words;
 
+#[cfg(test)]
+mod import_tests;
 #[cfg(test)]
 mod sample_files;
 #[cfg(test)]

@@ -42,5 +42,8 @@ pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Resu
 }
 
 pub(crate) fn totals(db: &Connection) -> rusqlite::Result<Totals> {
-    views::totals(db, "SELECT count(*) AS customers FROM customer", [])
+    // Counting the view would read every row.
+    let text = "SELECT (SELECT count(*) FROM customer) + (SELECT count(*) FROM customer_published
+                WHERE number NOT IN (SELECT number FROM customer)) AS customers";
+    views::totals(db, text, [])
 }

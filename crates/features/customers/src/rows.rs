@@ -12,10 +12,13 @@ use serde::{Deserialize, Serialize};
 use tandem_center::entry::Care;
 use tandem_center::{CustomerId, Index, Millis};
 use tandem_protocol::error::ErrorBody;
+use tandem_store::jobs::JobKind;
 use tandem_store::{AccessLog, Migration};
 use tandem_store::{Failure, Rules, Transaction};
 
 use super::command::{Channel, Contact, Customer, Edit, Reading};
+use super::import_job::CustomerImport;
+use super::pending::{self, NEXT_NUMBER};
 use super::words;
 
 /// How long the parts of an import that is not completed are kept: its node died.
@@ -34,7 +37,7 @@ pub struct Done {
 }
 
 /// Why an edit was not done.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Refusal {
     /// The customer was edited or removed since, or is there already.
     #[error("customer {0} has just been changed by somebody else: review your changes again")]
@@ -103,6 +106,7 @@ impl Rules for Customers {
         sql: "CREATE INDEX customer_access_by_time ON customer_access (at_ms)",
     }];
     const ACCESS_LOGS: &[AccessLog] = &[AccessLog { table: "customer_access", time: "at_ms" }];
+    const JOBS: &[JobKind] = &[JobKind::of::<CustomerImport>()];
     const IS_BINARY: bool = true;
     type Command = Edit;
     type Output = Done;
@@ -130,7 +134,7 @@ impl Rules for Customers {
         let (verb, about) = Self::describe(&edit);
         let (result, customer, question) = match edit {
             Edit::Put { customer, over } => (put(tx, &customer, over)?, Some(about), None),
-            Edit::Remove { customer, over } => (remove(tx.db, customer, over)?, Some(about), None),
+            Edit::Remove { customer, over } => (remove(tx, customer, over)?, Some(about), None),
             Edit::Stage { import, part, customers } => {
                 stage(tx, (import, part), &customers)?;
                 return Ok(Done::default());
@@ -147,23 +151,39 @@ impl Rules for Customers {
                 )
             }
         };
-        let (came_to, customer) = match result {
-            Ok(_) => ("done", customer),
-            Err(Refusal::ChangedMeanwhile(id)) => ("changed-meanwhile", Some(id.to_string())),
-            Err(Refusal::AccountTaken(id)) => ("account-taken", Some(id.to_string())),
-            Err(Refusal::Incomplete) => ("incomplete", None),
-        };
-        let (Done { added, changed }, by) = (result.unwrap_or_default(), tx.person());
-        tx.run(
-            "INSERT OR IGNORE INTO customer_access VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)",
-            params![tx.index, tx.at, by, verb, customer, question, came_to, added, changed],
-        )?;
+        log_access(tx, &verb, result, customer, question)?;
         result.map_err(|refusal| Failure::Noted(refusal.into()))
     }
 }
 
-fn put(tx: &Transaction<'_>, customer: &Customer, over: Index) -> rusqlite::Result<EditResult> {
+/// Writes the row of `customer_access` for this command.
+pub(crate) fn log_access(
+    tx: &Transaction<'_>,
+    verb: &str,
+    result: EditResult,
+    customer: Option<String>,
+    question: Option<String>,
+) -> rusqlite::Result<()> {
+    let (came_to, customer) = match result {
+        Ok(_) => ("done", customer),
+        Err(Refusal::ChangedMeanwhile(id)) => ("changed-meanwhile", Some(id.to_string())),
+        Err(Refusal::AccountTaken(id)) => ("account-taken", Some(id.to_string())),
+        Err(Refusal::Incomplete) => ("incomplete", None),
+    };
+    let (Done { added, changed }, by) = (result.unwrap_or_default(), tx.person());
+    tx.run(
+        "INSERT OR IGNORE INTO customer_access VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)",
+        params![tx.index, tx.at, by, verb, customer, question, came_to, added, changed],
+    )
+}
+
+pub(crate) fn put(
+    tx: &Transaction<'_>,
+    customer: &Customer,
+    over: Index,
+) -> rusqlite::Result<EditResult> {
     let to = tx.db;
+    pending::before_edit(tx, customer.id, customer.account.as_deref())?;
     let id = customer.id.to_string();
     let present = to
         .prepare_cached(
@@ -180,15 +200,16 @@ fn put(tx: &Transaction<'_>, customer: &Customer, over: Index) -> rusqlite::Resu
     if let Some(other) = who_has(to, customer)? {
         return Ok(Err(Refusal::AccountTaken(other)));
     }
+    pending::after_edit(tx, customer.id, customer.account.as_deref())?;
     let fields: serde_json::Map<_, _> =
         customer.fields.iter().map(|(name, value)| (name.clone(), value.as_str().into())).collect();
     let number: i64 = to
-        .prepare_cached(
-            "INSERT INTO customer VALUES (NULL, ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)
+        .prepare_cached(&format!(
+            "INSERT INTO customer VALUES ({NEXT_NUMBER}, ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)
              ON CONFLICT (id) DO UPDATE SET version = ?2, account = ?3, name = ?4, address = ?5,
                class = ?6, fields = ?7, note = ?8, changed_ms = ?9, changed_by = ?10
-             RETURNING number",
-        )?
+             RETURNING number"
+        ))?
         .query_row(
             params![
                 id,
@@ -220,7 +241,10 @@ fn put(tx: &Transaction<'_>, customer: &Customer, over: Index) -> rusqlite::Resu
 }
 
 /// Another customer with the same account.
-fn who_has(to: &Connection, customer: &Customer) -> rusqlite::Result<Option<CustomerId>> {
+pub(crate) fn who_has(
+    to: &Connection,
+    customer: &Customer,
+) -> rusqlite::Result<Option<CustomerId>> {
     let Some(account) = &customer.account else { return Ok(None) };
     let other: Option<String> = to
         .prepare_cached("SELECT id FROM customer WHERE account = ?1 AND id <> ?2")?
@@ -239,12 +263,19 @@ fn put_contacts(to: &Connection, number: i64, contacts: &[Contact]) -> rusqlite:
     Ok(())
 }
 
-pub(crate) fn remove(to: &Connection, id: CustomerId, over: Index) -> rusqlite::Result<EditResult> {
+pub(crate) fn remove(
+    tx: &Transaction<'_>,
+    id: CustomerId,
+    over: Index,
+) -> rusqlite::Result<EditResult> {
+    let to = tx.db;
+    pending::before_edit(tx, id, None)?;
     let number: Option<i64> = to
         .prepare_cached("DELETE FROM customer WHERE id = ?1 AND version = ?2 RETURNING number")?
         .query_row(params![id.to_string(), over as i64], |row| row.get(0))
         .optional()?;
     let Some(number) = number else { return Ok(Err(Refusal::ChangedMeanwhile(id))) };
+    pending::after_edit(tx, id, None)?;
     put_contacts(to, number, &[])?;
     to.prepare_cached("DELETE FROM customer_words WHERE rowid = ?1")?.execute([number])?;
     Ok(Ok(Done::default()))
@@ -325,39 +356,35 @@ pub fn list(
     order: Order,
     (after, limit): (i64, usize),
 ) -> rusqlite::Result<Vec<Kept>> {
-    const WITH_WORDS: &str =
-        "number IN (SELECT rowid FROM customer_words WHERE customer_words MATCH ?1)";
     let limit = i64::try_from(limit).unwrap_or(i64::MAX);
     let mut values = vec![Value::Null, Value::from(after), Value::from(limit)];
+    let with_phone = |address: &str| {
+        format!(
+            "number IN (SELECT customer FROM customer_contact_current
+                        WHERE channel IN ('phone', 'fax') AND ({address}))"
+        )
+    };
     let (condition, value) = match wanted {
-        Wanted::Id(id) => ("id = ?1", id.to_string()),
-        Wanted::Account(account) => ("account = ?1", account.clone()),
-        Wanted::Number(number) => (
-            "number IN (SELECT customer FROM customer_contact
-                        WHERE address = ?1 AND channel IN ('phone', 'fax'))",
-            number.clone(),
-        ),
+        Wanted::Id(id) => ("id = ?1".to_owned(), id.to_string()),
+        Wanted::Account(account) => ("account = ?1".to_owned(), account.clone()),
+        Wanted::Number(number) => (with_phone("address = ?1"), number.clone()),
         Wanted::Words(text) => match words::question(text) {
             // As soon as there are enough, the index is read no further.
-            Some(question) if order == Order::Added => (
-                "number IN (SELECT rowid FROM customer_words WHERE customer_words MATCH ?1
-                            AND rowid > ?2 ORDER BY rowid LIMIT ?3)",
-                question,
-            ),
-            Some(question) => (WITH_WORDS, question),
+            Some(question) if order == Order::Added => {
+                (with_words("AND rowid > ?2 ORDER BY rowid LIMIT ?3"), question)
+            }
+            Some(question) => (with_words(""), question),
             None => return Ok(Vec::new()),
         },
         Wanted::Digits { text, last, normal } => {
             values.extend([Value::from(format!("%{last}")), Value::from(normal.clone())]);
-            (
-                "(number IN (SELECT rowid FROM customer_words WHERE customer_words MATCH ?1)
-                  OR number IN (SELECT customer FROM customer_contact WHERE channel IN ('phone', 'fax')
-                                AND (address LIKE ?4 OR address = ?5)))",
-                words::question(text).unwrap_or_default(),
-            )
+            let phone = with_phone("address LIKE ?4 OR address = ?5");
+            (format!("({} OR {phone})", with_words("")), words::question(text).unwrap_or_default())
         }
-        Wanted::All => ("?1 = ''", String::new()),
+        Wanted::All => ("?1 = ''".to_owned(), String::new()),
     };
+    // A step of an import may run between the query for a customer and that for their contacts.
+    let _snapshot = tandem_store::snapshot(connection)?;
     values[0] = Value::from(value);
     let order = match order {
         Order::Added => "AND number > ?2 ORDER BY number LIMIT ?3",
@@ -366,7 +393,7 @@ pub fn list(
     };
     let mut statement = connection.prepare_cached(&format!(
         "SELECT number, id, version, account, name, address, class, fields, note, changed_ms,
-           changed_by FROM customer WHERE {condition} {order}"
+           changed_by FROM customer_current WHERE {condition} {order}"
     ))?;
     let rows = statement.query_map(rusqlite::params_from_iter(values), read)?;
     let mut found: Vec<Kept> = rows.collect::<Result<_, _>>()?;
@@ -374,6 +401,17 @@ pub fn list(
         kept.customer.contacts = contacts(connection, kept.number)?;
     }
     Ok(found)
+}
+
+/// The condition that a customer's words match `?1`. A published import has an index of its own until it ends.
+fn with_words(limit: &str) -> String {
+    let is_published = "EXISTS (SELECT 1 FROM customer_published WHERE number = words.rowid)";
+    format!(
+        "number IN (SELECT * FROM (SELECT rowid FROM customer_words AS words
+                                   WHERE customer_words MATCH ?1 AND NOT {is_published} {limit})
+          UNION ALL SELECT * FROM (SELECT rowid FROM customer_pending_words AS words
+                                   WHERE customer_pending_words MATCH ?1 AND {is_published} {limit}))"
+    )
 }
 
 fn read(row: &rusqlite::Row<'_>) -> rusqlite::Result<Kept> {
@@ -400,7 +438,7 @@ fn read(row: &rusqlite::Row<'_>) -> rusqlite::Result<Kept> {
 
 fn contacts(connection: &Connection, number: i64) -> rusqlite::Result<Vec<Contact>> {
     let mut statement = connection.prepare_cached(
-        "SELECT channel, address FROM customer_contact WHERE customer = ?1 ORDER BY place",
+        "SELECT channel, address, place FROM customer_contact_current WHERE customer = ?1 ORDER BY place",
     )?;
     let rows = statement.query_map([number], |row| {
         let name: String = row.get(0)?;

@@ -46,3 +46,54 @@ CREATE TABLE IF NOT EXISTS customer_staged ( -- parts of imports that are under 
     whole        BLOB NOT NULL,             -- in the node's own encoding
     UNIQUE (import, part)
 );
+
+-- An import prepares its customers in the tables `customer_pending*`, publishes them by setting one version, and then
+-- moves them into `customer`. The views show them from the publication on.
+
+CREATE TABLE IF NOT EXISTS customer_import ( -- the import that has pending customers
+    job          INTEGER PRIMARY KEY NOT NULL,
+    agent        TEXT NOT NULL,
+    version      INTEGER,                   -- the log index of the publication; null before it
+    changed_ms   INTEGER,
+    conflict     TEXT                       -- JSON: the edit that prevents the publication
+);
+
+CREATE TABLE IF NOT EXISTS customer_pending (
+    number       INTEGER PRIMARY KEY NOT NULL, -- the number that it has or will have in `customer`
+    id           TEXT NOT NULL UNIQUE,
+    account      TEXT UNIQUE,
+    name         TEXT NOT NULL,
+    address      TEXT,
+    class        TEXT,
+    fields       TEXT NOT NULL,
+    note         TEXT
+);
+
+CREATE TABLE IF NOT EXISTS customer_pending_contact (
+    customer     INTEGER NOT NULL,
+    place        INTEGER NOT NULL,
+    channel      TEXT NOT NULL,
+    address      TEXT NOT NULL,
+    PRIMARY KEY (customer, place)
+) WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS customer_pending_by_address ON customer_pending_contact (address, channel);
+
+-- It is emptied at the end of the import, so until then it also has customers that were moved.
+CREATE VIRTUAL TABLE IF NOT EXISTS customer_pending_words USING fts5(tokens, content = '', prefix = '1 2');
+
+CREATE VIEW IF NOT EXISTS customer_published AS -- the pending customers that readers see
+    SELECT number FROM customer_pending WHERE (SELECT version FROM customer_import) IS NOT NULL;
+
+CREATE VIEW IF NOT EXISTS customer_current AS
+    SELECT number, id, version, account, name, address, class, fields, note, changed_ms, changed_by FROM customer
+    WHERE NOT EXISTS (SELECT 1 FROM customer_published AS newer WHERE newer.number = customer.number)
+    UNION ALL
+    SELECT number, id, version, account, name, address, class, fields, note, changed_ms, agent
+    FROM customer_import CROSS JOIN customer_pending WHERE version IS NOT NULL;
+
+CREATE VIEW IF NOT EXISTS customer_contact_current AS
+    SELECT customer, place, channel, address FROM customer_contact
+    WHERE NOT EXISTS (SELECT 1 FROM customer_published WHERE number = customer)
+    UNION ALL
+    SELECT customer, place, channel, address FROM customer_import CROSS JOIN customer_pending_contact
+    WHERE version IS NOT NULL;

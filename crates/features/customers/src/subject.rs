@@ -19,13 +19,9 @@ pub(crate) fn owners(
     address: &str,
     limit: usize,
 ) -> rusqlite::Result<Vec<CustomerId>> {
-    let text = "SELECT DISTINCT customer FROM customer_contact WHERE address = ?1 LIMIT ?2";
-    let mut ids = Vec::new();
-    for number in all(db, text, (address, limit as i64), |row| row.get::<_, i64>(0))? {
-        ids.extend(all(db, "SELECT id FROM customer WHERE number = ?1", [number], |row| {
-            row.get::<_, String>(0)
-        })?);
-    }
+    let text = "SELECT id FROM customer_current WHERE number IN
+                (SELECT customer FROM customer_contact_current WHERE address = ?1) LIMIT ?2";
+    let ids: Vec<String> = all(db, text, (address, limit as i64), |row| row.get(0))?;
     Ok(ids.iter().filter_map(|id| CustomerId::parse(id).ok()).collect())
 }
 

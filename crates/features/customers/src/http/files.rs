@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use tandem_center::{CustomerId, Index};
 use tandem_http::body::whole;
 use tandem_http::commands::require;
+use tandem_http::jobs::{self, Upload};
 use tandem_http::records::{FileFormat, beside, not_written};
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
@@ -16,7 +17,9 @@ use tandem_http::submit::{done, reader, submit};
 use tandem_protocol::customer::CustomerBody;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
+use tandem_store::jobs::NewJob;
 use tokio::time::timeout;
 
 use super::note;
@@ -24,6 +27,7 @@ use crate::command::{Customer, Edit, PART_BYTES_MAX, Reading};
 use crate::export;
 use crate::import;
 use crate::import::{CUSTOMERS_MAX, ColumnSaid, FirstRow};
+use crate::import_job::CustomerImport;
 use crate::rows;
 use crate::rows::{Customers, Done, Kept, Wanted};
 
@@ -53,6 +57,9 @@ pub(super) struct ImportQuery {
     skip_bad: bool,
     /// As for an edit.
     command: Option<String>,
+    /// Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
+    /// ignored in a dry run, and until all nodes are upgraded to a version with jobs.
+    background: bool,
 }
 
 /// The result of an import, or of a dry run.
@@ -106,8 +113,11 @@ pub(super) async fn imported(
     require(&who.0, Role::Supervisor)?;
     let bytes = whole(&who.0, payload, (FILE_BYTES_MAX, "a file")).await?;
     // Not before: how long that takes is up to whoever sends it.
-    let _alone = timeout(TIMEOUT, ONE_FILE.lock()).await.map_err(|_| Unavailable::Busy)?;
-    let ImportQuery { encoding, dry_run, skip_bad, command } = query.into_inner();
+    let alone = timeout(TIMEOUT, ONE_FILE.lock()).await.map_err(|_| Unavailable::Busy)?;
+    let ImportQuery { encoding, dry_run, skip_bad, command, background } = query.into_inner();
+    if !dry_run {
+        jobs::wait_for_earlier::<CustomerImport>(&api).await?;
+    }
     // Compared with everything that is committed: else it would be refused in the end.
     let reader = reader(&api, true).await?;
     let numbering = api.config.numbering.rule();
@@ -121,18 +131,51 @@ pub(super) async fn imported(
         told.first = plan.first.into_iter().map(Into::into).collect();
         return Ok(HttpResponse::Ok().json(told));
     }
-    let customers = if skip_bad { plan } else { plan.whole()? }.customers;
+    let plan = if skip_bad { plan } else { plan.whole()? };
+    (told.added, told.changed) = if jobs::are_available(&api).await? {
+        let job = start_job(&api, &who.0, plan, command).await?;
+        drop(alone);
+        if background {
+            return jobs::accepted(&api, job).await;
+        }
+        let counts = jobs::wait::<CustomerImport>(&api, job).await?;
+        (counts.added, counts.changed)
+    } else {
+        let Done { added, changed } = import_at_once(&api, &who.0, plan, command).await?;
+        (added, changed)
+    };
+    Ok(HttpResponse::Ok().json(told))
+}
+
+async fn start_job(
+    api: &Api,
+    who: &Claims,
+    plan: import::Plan,
+    command: Option<String>,
+) -> Result<i64, ErrorBody> {
+    let (parts, total, cursor) = CustomerImport::input(&plan);
+    let mut upload = Upload::new(api, who);
+    for part in parts {
+        upload.add(&part).await?;
+    }
+    upload.start(NewJob::of::<CustomerImport>("", total, &cursor), command).await
+}
+
+/// The import of cluster versions without jobs, which is one long command.
+async fn import_at_once(
+    api: &Api,
+    who: &Claims,
+    plan: import::Plan,
+    command: Option<String>,
+) -> Result<Done, ErrorBody> {
     let import: u64 = rand::random();
     let mut parts = 0;
-    for customers in in_parts(customers) {
+    for customers in in_parts(plan.customers) {
         let edit = Edit::Stage { import, part: parts, customers };
-        submit::<Customers>(&api, Some(&who.0), None, &edit).await?;
+        submit::<Customers>(api, Some(who), None, &edit).await?;
         parts += 1;
     }
-    let edit = Edit::Import { import, parts };
-    let Done { added, changed } = done::<Customers>(&api, Some(&who.0), command, &edit).await?;
-    (told.added, told.changed) = (added, changed);
-    Ok(HttpResponse::Ok().json(told))
+    done::<Customers>(api, Some(who), command, &Edit::Import { import, parts }).await
 }
 
 impl Imported {

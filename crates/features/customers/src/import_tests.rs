@@ -1,0 +1,204 @@
+//! The import as a job: what readers see between its steps, and what becomes of edits that are made meanwhile.
+
+use std::collections::BTreeSet;
+
+use rusqlite::Connection;
+use tandem_center::directory::Role;
+use tandem_center::numbering::Numbering;
+use tandem_center::{AgentId, CustomerId, Index, Millis, Record};
+use tandem_cluster::records::Records;
+use tandem_protocol::error::ErrorBody;
+use tandem_records::{Row, Sink};
+use tandem_store::jobs::{self, JobCommand, JobState, JobView, Jobs, NewJob};
+use tandem_store::{Catalog, Rules, all, outcome, record};
+
+use crate::command::{Customer, Edit};
+use crate::import::plan;
+use crate::import_job::CustomerImport;
+use crate::rows::{self, Customers, Done, Kept, Order, Refusal, Wanted};
+
+/// Three steps prepare them, one publishes, and three move them.
+const COUNT: usize = 500;
+
+#[test]
+fn readers_see_nothing_and_then_everything() {
+    let mut node = Node::with_alice();
+    let before = node.sees();
+    let id = node.imports();
+    let mut seen = Vec::new();
+    while node.job(id).state == JobState::Running {
+        node.steps(1);
+        seen.push(node.sees());
+    }
+    let after = node.sees();
+    assert_eq!(seen, [vec![before; 3], vec![after.clone(); 4]].concat());
+    let counts: Vec<usize> = after.iter().map(Vec::len).collect();
+    assert_eq!(counts, [COUNT, COUNT, 3, 1, 0, 1, 0, COUNT, 3, 1]);
+    assert_eq!(after[0].iter().map(|of| of.version).collect::<BTreeSet<_>>().len(), 1);
+    assert_eq!(node.job(id).result.unwrap()["added"], COUNT - 1);
+    assert_eq!((node.leftovers(), node.imported()), (0, vec![("done".to_owned(), 499, 1)]));
+}
+
+#[test]
+fn a_cancelled_import_leaves_nothing() {
+    let mut node = Node::with_alice();
+    let (before, id) = (node.sees(), node.imports());
+    node.steps(3);
+    node.sends::<Jobs>(&JobCommand::Cancel { job: id }).unwrap();
+    node.steps(100);
+    assert_eq!((node.job(id).state, node.leftovers()), (JobState::Cancelled, 0));
+    assert_eq!(node.sees(), before);
+}
+
+#[test]
+fn an_edit_before_the_publication_stays_and_the_import_fails() {
+    let bob = Customer { account: Some("7".to_owned()), ..named(2, "Bob") };
+    let edits = [
+        (
+            Edit::Put { customer: named(1, "Alice Jones"), over: 3 },
+            Refusal::ChangedMeanwhile(CustomerId(1)),
+        ),
+        (
+            Edit::Remove { customer: CustomerId(1), over: 3 },
+            Refusal::ChangedMeanwhile(CustomerId(1)),
+        ),
+        (Edit::Put { customer: bob, over: 0 }, Refusal::AccountTaken(CustomerId(2))),
+    ];
+    // Before and after the import has prepared that customer.
+    for ((edit, refusal), steps) in edits.iter().flat_map(|edit| [(edit, 0), (edit, 3)]) {
+        let mut node = Node::with_alice();
+        let id = node.imports();
+        node.steps(steps);
+        node.sends::<Customers>(edit).unwrap();
+        let edited = node.sees();
+        node.steps(100);
+        let job = node.job(id);
+        assert_eq!((job.state, job.error), (JobState::Failed, Some((*refusal).into())));
+        assert_eq!((node.sees(), node.leftovers(), node.imported().len()), (edited, 0, 1));
+    }
+}
+
+#[test]
+fn edits_of_other_customers_and_edits_after_the_publication_are_kept_with_the_import() {
+    let mut node = Node::with_alice();
+    let id = node.imports();
+    node.steps(1);
+    node.sends::<Customers>(&Edit::Put { customer: named(2, "Bob"), over: 0 }).unwrap();
+    node.steps(3);
+    let [edited, removed, holder] =
+        ["497", "498", "499"].map(|account| node.finds(Wanted::Account(account.into())).remove(0));
+    let customer = Customer { name: "Carol".to_owned(), ..edited.customer };
+    let changed = node.sends::<Customers>(&Edit::Put { customer, over: edited.version });
+    assert_eq!(changed, Ok(Done { added: 0, changed: 1 }));
+    let remove = Edit::Remove { customer: removed.customer.id, over: removed.version };
+    node.sends::<Customers>(&remove).unwrap();
+    let taker = Customer { account: Some("499".to_owned()), ..named(3, "Dan") };
+    let refused = node.sends::<Customers>(&Edit::Put { customer: taker, over: 0 });
+    assert_eq!(refused, Err(Refusal::AccountTaken(holder.customer.id).into()));
+    let stale = node.sends::<Customers>(&Edit::Put { customer: named(1, "Alice"), over: 3 });
+    assert_eq!(stale, Err(Refusal::ChangedMeanwhile(CustomerId(1)).into()));
+
+    let edited = node.sees();
+    node.steps(100);
+    assert_eq!((node.job(id).state, node.sees()), (JobState::Done, edited));
+    let found = ["bob", "carol", "person"].map(|word| node.finds(Wanted::Words(word.into())).len());
+    assert_eq!(found, [1, 1, COUNT - 2]);
+}
+
+fn named(id: u64, name: &str) -> Customer {
+    Customer { id: CustomerId(id), name: name.to_owned(), ..Customer::default() }
+}
+
+struct Node {
+    db: Connection,
+    records: Records,
+    index: Index,
+    _folder: tempfile::TempDir,
+}
+
+impl Node {
+    /// Her version is 3, and the import gives her another name and number.
+    fn with_alice() -> Self {
+        let _folder = tempfile::tempdir().unwrap();
+        let path = _folder.path().join("records.sqlite");
+        let records =
+            Records::open(&path, Box::new(Sink::new(Catalog::of(&[&Customers])))).unwrap();
+        let mut node = Self { db: Connection::open(&path).unwrap(), records, index: 0, _folder };
+        node.appends(&Record::Agreed { version: 4 });
+        node.appends(&Record::Agreed { version: 5 });
+        let (account, contacts) = (Some("0".to_owned()), vec![crate::tests::phone("+4930123456")]);
+        let customer = Customer { account, contacts, ..named(1, "Alice") };
+        node.sends::<Customers>(&Edit::Put { customer, over: 0 }).unwrap();
+        node
+    }
+
+    fn appends(&mut self, record: &Record) {
+        self.index += 1;
+        self.records.write(&[(self.index, vec![Row::encode(record)])], self.index).unwrap();
+    }
+
+    fn sends<R: Rules>(&mut self, command: &R::Command) -> Result<R::Output, ErrorBody> {
+        let sue = (AgentId::parse("sue").unwrap(), Role::Supervisor);
+        self.appends(&record::<R>(Millis(self.index), Some(sue), command));
+        outcome::<R>(&self.db, self.index).unwrap().unwrap()
+    }
+
+    fn imports(&mut self) -> i64 {
+        let rows: String = (0..COUNT).map(|n| format!("{n},Person {n},+493055{n:04}\n")).collect();
+        let (file, mut ids) = (format!("account,name,phone\n{rows}"), (1_000..).map(CustomerId));
+        let file = (file.as_bytes(), None);
+        let plan = plan(&self.db, file, &Numbering::default(), || ids.next().unwrap());
+        let plan = plan.unwrap().unwrap().whole().unwrap();
+        let (parts, total, cursor) = CustomerImport::input(&plan);
+        let commands =
+            JobCommand::whole(NewJob::of::<CustomerImport>("", total, &cursor), -1, &parts);
+        commands.iter().map(|command| self.sends::<Jobs>(command).unwrap()).fold(0, i64::max)
+    }
+
+    fn steps(&mut self, count: usize) {
+        for _ in 0..count {
+            let Some(step) = jobs::next_step(&self.db).unwrap() else { return };
+            self.sends::<Jobs>(&step).unwrap();
+        }
+    }
+
+    fn job(&self, id: i64) -> JobView {
+        jobs::read(&self.db, id).unwrap().unwrap().view
+    }
+
+    fn finds(&self, wanted: Wanted) -> Vec<Kept> {
+        rows::find(&self.db, &wanted, (0, 1_000)).unwrap()
+    }
+
+    /// The answers to every kind of query.
+    fn sees(&self) -> Vec<Vec<Kept>> {
+        let list = |wanted, order, page| rows::list(&self.db, &wanted, order, page).unwrap();
+        let (text, normal) = ("550499".to_owned(), String::new());
+        vec![
+            self.finds(Wanted::All),
+            list(Wanted::All, Order::Name, (0, 1_000)),
+            list(Wanted::All, Order::Newest, (0, 3)),
+            self.finds(Wanted::Account("499".into())),
+            self.finds(Wanted::Number("+4930123456".into())),
+            self.finds(Wanted::Number("+4930550000".into())),
+            self.finds(Wanted::Words("alice".into())),
+            self.finds(Wanted::Words("person".into())),
+            list(Wanted::Words("person".into()), Order::Added, (199, 3)),
+            self.finds(Wanted::Digits { last: text.clone(), text, normal }),
+        ]
+    }
+
+    fn leftovers(&self) -> i64 {
+        let count = |table: &str| -> i64 {
+            let text = format!("SELECT count(*) FROM customer_{table}");
+            self.db.query_row(&text, [], |row| row.get(0)).unwrap()
+        };
+        ["import", "pending", "pending_contact", "pending_words"].map(count).iter().sum()
+    }
+
+    /// What the access log says about imports.
+    fn imported(&self) -> Vec<(String, i64, i64)> {
+        let text = "SELECT came_to, added, changed FROM customer_access WHERE what = 'imported'";
+        all(&self.db, text, [], |row| row.try_into()).unwrap()
+    }
+}

@@ -1,0 +1,162 @@
+//! The customers of an import between its first and its last step; `schema.sql` has their tables.
+//!
+//! Edits never wait for an import. Before the publication, an edit of one of its customers makes the import fail.
+//! After it, the edit first moves that customer into place and then applies to the imported version.
+
+use rusqlite::{Connection, OptionalExtension as _, params};
+use tandem_center::{CustomerId, Index};
+use tandem_store::{Transaction, all, json, of_json};
+
+use crate::command::Customer;
+use crate::rows::{self, Refusal};
+use crate::words;
+
+/// The number of the next new customer. Pending customers have theirs already.
+pub(crate) const NEXT_NUMBER: &str = "(1 + max((SELECT coalesce(max(number), 0) FROM customer),
+     (SELECT coalesce(max(number), 0) FROM customer_pending)))";
+
+/// Adds customers to the import, if each still has the version that the file was compared with.
+pub(crate) fn add(
+    tx: &Transaction<'_>,
+    job: i64,
+    customers: &[(Customer, Index)],
+) -> rusqlite::Result<Result<(), Refusal>> {
+    let begin = "INSERT OR IGNORE INTO customer_import VALUES (?1, ?2, NULL, NULL, NULL)";
+    tx.run(begin, (job, tx.person().unwrap_or_default()))?;
+    let mut next: i64 = tx.db.query_row(&format!("SELECT {NEXT_NUMBER}"), [], |row| row.get(0))?;
+    let mut tokens = Vec::new();
+    for (customer, over) in customers {
+        let id = customer.id.to_string();
+        let text = "SELECT number, version FROM customer WHERE id = ?1";
+        let present: Option<(i64, i64)> = all(tx.db, text, [&id], |row| row.try_into())?.pop();
+        if present.map_or(0, |(_, version)| version as Index) != *over {
+            return Ok(Err(Refusal::ChangedMeanwhile(customer.id)));
+        }
+        if let Some(other) = rows::who_has(tx.db, customer)? {
+            return Ok(Err(Refusal::AccountTaken(other)));
+        }
+        let number = present.map_or(next, |(number, _)| number);
+        next += i64::from(present.is_none());
+        let Customer { account, name, address, class, fields, note, contacts, .. } = customer;
+        tx.run(
+            "INSERT INTO customer_pending VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)",
+            params![number, id, account, name, address, class, json(fields), note],
+        )?;
+        for (place, contact) in (0_i64..).zip(contacts) {
+            let values = (number, place, contact.channel.name(), &contact.address);
+            tx.run("INSERT INTO customer_pending_contact VALUES (?1, ?2, ?3, ?4)", values)?;
+        }
+        tokens.push((number, tokens_of(name, account.as_deref(), address.as_deref())));
+    }
+    // FTS5 writes a segment whenever another statement opens a savepoint, so its rows are inserted together.
+    for row in tokens {
+        tx.run("INSERT INTO customer_pending_words (rowid, tokens) VALUES (?1, ?2)", row)?;
+    }
+    Ok(Ok(()))
+}
+
+/// The edit that has made the import fail, if there was one.
+pub(crate) fn conflict(from: &Connection) -> rusqlite::Result<Option<Refusal>> {
+    let text = "SELECT conflict FROM customer_import WHERE conflict IS NOT NULL";
+    from.query_row(text, [], |row| of_json(row, 0)).optional()
+}
+
+/// Shows all pending customers to readers at once.
+pub(crate) fn publish(tx: &Transaction<'_>) -> rusqlite::Result<()> {
+    tx.run("UPDATE customer_import SET version = ?1, changed_ms = ?2", (tx.index, tx.at))
+}
+
+/// Moves the first published customers into place, and returns how many.
+pub(crate) fn move_first(tx: &Transaction<'_>, limit: usize) -> rusqlite::Result<usize> {
+    let numbers = first(tx.db, limit)?;
+    if let (Some(first), Some(last)) = (numbers.first(), numbers.last()) {
+        move_range(tx, [*first, *last])?;
+    }
+    Ok(numbers.len())
+}
+
+/// Deletes the first unpublished customers, and returns how many.
+pub(crate) fn discard_first(tx: &Transaction<'_>, limit: usize) -> rusqlite::Result<usize> {
+    let numbers = first(tx.db, limit)?;
+    numbers.last().map_or(Ok(()), |last| delete_range(tx, [0, *last]))?;
+    Ok(numbers.len())
+}
+
+/// Ends an import that has no pending customers left.
+pub(crate) fn finish(tx: &Transaction<'_>) -> rusqlite::Result<()> {
+    let words = "INSERT INTO customer_pending_words (customer_pending_words) VALUES ('delete-all')";
+    tx.run(words, [])?;
+    tx.run("DELETE FROM customer_import", [])
+}
+
+/// Moves the published customers into place that an edit of this id and account depends on.
+pub(crate) fn before_edit(
+    tx: &Transaction<'_>,
+    id: CustomerId,
+    account: Option<&str>,
+) -> rusqlite::Result<()> {
+    let text = "SELECT number FROM customer_published WHERE number IN
+                (SELECT number FROM customer_pending WHERE id = ?1 OR account = ?2
+                 UNION SELECT number FROM customer WHERE account = ?2) ORDER BY number";
+    let numbers: Vec<i64> = all(tx.db, text, (id.to_string(), account), |row| row.get(0))?;
+    numbers.into_iter().try_for_each(|number| move_range(tx, [number, number]))
+}
+
+/// Makes an unpublished import fail if it has the customer or the account that was just written.
+pub(crate) fn after_edit(
+    tx: &Transaction<'_>,
+    id: CustomerId,
+    account: Option<&str>,
+) -> rusqlite::Result<()> {
+    let text =
+        "SELECT id = ?1 FROM customer_pending WHERE id = ?1 OR account = ?2 ORDER BY id = ?1";
+    let refusal = match all(tx.db, text, (id.to_string(), account), |row| row.get(0))?.pop() {
+        Some(true) => Refusal::ChangedMeanwhile(id),
+        Some(false) => Refusal::AccountTaken(id),
+        None => return Ok(()),
+    };
+    tx.run("UPDATE customer_import SET conflict = ?1 WHERE conflict IS NULL", [json(&refusal)])
+}
+
+fn first(from: &Connection, limit: usize) -> rusqlite::Result<Vec<i64>> {
+    let text = "SELECT number FROM customer_pending ORDER BY number LIMIT ?1";
+    all(from, text, [limit as i64], |row| row.get(0))
+}
+
+fn move_range(tx: &Transaction<'_>, range: [i64; 2]) -> rusqlite::Result<()> {
+    let changed = "SELECT number, new.name, new.account, new.address, old.id IS NOT NULL
+        FROM customer_pending AS new LEFT JOIN customer AS old USING (number) WHERE number BETWEEN ?1 AND ?2
+        AND (old.name, old.account, old.address) IS NOT (new.name, new.account, new.address) ORDER BY number";
+    let changed: Vec<(i64, String, Option<String>, Option<String>, bool)> =
+        all(tx.db, changed, range, |row| row.try_into())?;
+    for text in [
+        "INSERT INTO customer SELECT number, id, version, account, name, address, class, fields, note, changed_ms, agent
+         FROM customer_import CROSS JOIN customer_pending WHERE number BETWEEN ?1 AND ?2
+         ON CONFLICT (number) DO UPDATE SET version = excluded.version, account = excluded.account,
+           name = excluded.name, address = excluded.address, class = excluded.class, fields = excluded.fields,
+           note = excluded.note, changed_ms = excluded.changed_ms, changed_by = excluded.changed_by",
+        "DELETE FROM customer_contact
+         WHERE customer IN (SELECT number FROM customer_pending WHERE number BETWEEN ?1 AND ?2)",
+        "INSERT INTO customer_contact SELECT * FROM customer_pending_contact WHERE customer BETWEEN ?1 AND ?2",
+    ] {
+        tx.run(text, range)?;
+    }
+    delete_range(tx, range)?;
+    for (number, ..) in changed.iter().filter(|(.., exists)| *exists) {
+        tx.run("DELETE FROM customer_words WHERE rowid = ?1", [number])?;
+    }
+    for (number, name, account, address, _) in changed {
+        let tokens = tokens_of(&name, account.as_deref(), address.as_deref());
+        tx.run("INSERT INTO customer_words (rowid, tokens) VALUES (?1, ?2)", (number, tokens))?;
+    }
+    Ok(())
+}
+
+fn delete_range(tx: &Transaction<'_>, range: [i64; 2]) -> rusqlite::Result<()> {
+    tx.run("DELETE FROM customer_pending_contact WHERE customer BETWEEN ?1 AND ?2", range)?;
+    tx.run("DELETE FROM customer_pending WHERE number BETWEEN ?1 AND ?2", range)
+}
+
+fn tokens_of(name: &str, account: Option<&str>, address: Option<&str>) -> String {
+    words::tokens(&[name, account.unwrap_or_default(), address.unwrap_or_default()])
+}
