@@ -34,9 +34,9 @@ const UNPACKED_BYTES_MAX: u64 = 16 << 30;
 /// Bytes of an article with all its revisions.
 const LINE_BYTES_MAX: u64 = 128 << 20;
 
-/// What one entry takes. Other entries wait meanwhile.
-pub(super) const BATCH_ARTICLES: usize = 500;
-const BATCH_BYTES: usize = 2 << 20;
+/// What one command imports.
+pub(super) const BATCH_ARTICLES: usize = 50;
+const BATCH_BYTES: usize = 256 << 10;
 
 /// An article keeps its number if that is free and below this.
 const NUMBER_MAX: i64 = 1 << 31;
@@ -234,9 +234,16 @@ impl Packed {
 
 pub(super) fn import(tx: &Transaction<'_>, file: &str) -> Result<KnowledgeResult, Failure> {
     let batch = files::content(tx.db, file)?.and_then(|(_, of)| serde_json::from_slice(&of).ok());
-    let Some(Batch { libraries, articles }) = batch else {
+    let Some(batch) = batch else {
         return refuse(ErrorCode::NotFound, "the file is not there any more: upload it again");
     };
+    take(tx, batch)
+}
+
+pub(super) fn take(
+    tx: &Transaction<'_>,
+    Batch { libraries, articles }: Batch,
+) -> Result<KnowledgeResult, Failure> {
     let mut places = Vec::new();
     for library in libraries {
         places.push((library.number, place_for(tx, library)?));

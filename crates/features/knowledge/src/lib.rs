@@ -2,7 +2,7 @@
 //!
 //! Read [`library`], [`article`] and [`command`] first. `rights` says who may do what, `lifecycle` moves an article from
 //! state to state, `notes` keeps what readers do and say. [`query`], `search`, [`bot`] and [`reports`] read, with
-//! the `terms` that a text is found by. [`archive`] and [`samples`] bring many articles at once.
+//! the `terms` that a text is found by. [`archive`] and [`samples`] bring many articles, by `jobs`.
 
 pub mod archive;
 pub mod article;
@@ -12,6 +12,7 @@ mod erasure;
 mod events;
 mod feature;
 mod http;
+mod jobs;
 pub mod library;
 mod lifecycle;
 mod notes;
@@ -28,6 +29,7 @@ mod tests;
 use rusqlite::{Connection, OptionalExtension as _};
 use tandem_center::entry::Care;
 use tandem_protocol::words::word;
+use tandem_store::jobs::JobKind;
 use tandem_store::{Document, Failure, Rules, Transaction};
 
 use self::command::{KnowledgeCommand, KnowledgeResult};
@@ -39,6 +41,8 @@ pub struct Knowledge;
 impl Rules for Knowledge {
     const NAME: &str = "article";
     const SCHEMA: &str = include_str!("schema.sql");
+    const JOBS: &[JobKind] =
+        &[JobKind::of::<jobs::ArticleImport>(), JobKind::of::<jobs::FolderMove>()];
     type Command = KnowledgeCommand;
     type Output = KnowledgeResult;
 

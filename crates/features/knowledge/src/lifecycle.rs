@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use tandem_protocol::error::ErrorCode;
 use tandem_protocol::words::{Role, word};
 use tandem_store::events::Audience;
+use tandem_store::jobs::SINCE_VERSION;
 use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
 
 use super::article::{
@@ -15,6 +16,7 @@ use super::article::{
     ArticleState, ArticleStep,
 };
 use super::command::{ArticleAct, ArticleDraft, ArticleVerb, KnowledgeResult, LibraryMove};
+use super::jobs::{FolderMove, IN_FOLDER, STEP_MOVED, moved};
 use super::library::{self, Library};
 use super::rights::{Person, fits, needs_lock};
 
@@ -26,7 +28,7 @@ const REMARK_CHARACTERS_MAX: usize = 2_000;
 /// Revisions of an article: one a day for five years.
 pub(super) const REVISIONS_MAX: i64 = 2_000;
 
-/// Articles that one entry moves. Other entries wait meanwhile.
+/// Articles of a folder that is moved.
 const MOVED_MAX: usize = 10_000;
 
 /// An article during an entry.
@@ -169,26 +171,27 @@ pub(super) fn move_folder(
     if !Person::of(tx)?.is_in(&library.publishers) {
         return refuse(ErrorCode::WrongRole, "only who publishes in a library changes its tree");
     }
-    let from = article::folder(&folder.from)?;
-    let text = "SELECT head FROM article WHERE library = ?1
-                AND (folder = ?2 OR folder > ?2 || '/' AND folder < ?2 || '0') ORDER BY number LIMIT ?3";
-    let values = (library.number, &from, MOVED_MAX as i64 + 1);
-    let mut articles: Vec<Article> = all(tx.db, text, values, |row| of_json(row, 0))?;
-    if articles.len() > MOVED_MAX {
+    let folder = LibraryMove { from: article::folder(&folder.from)?, ..folder.clone() };
+    let text = format!("SELECT folder, count(*) FROM article WHERE {IN_FOLDER} GROUP BY folder");
+    let values = (library.number, &folder.from);
+    let branches: Vec<(String, u32)> = all(tx.db, &text, values, |row| row.try_into())?;
+    let taken: u32 = branches.iter().map(|(_, count)| count).sum();
+    if taken as usize > MOVED_MAX {
         let why =
             format!("at most {MOVED_MAX} articles move at once: move the branches one by one");
         return refuse(ErrorCode::TooLarge, why);
     }
-    for article in &mut articles {
-        let below = &article.place.folder[from.len()..];
-        article.place.folder = article::folder(&format!("{}/{below}", folder.to))?;
-        article::keep(tx, article)?;
+    if taken as usize > STEP_MOVED && tx.version()? >= SINCE_VERSION {
+        branches.iter().try_for_each(|(path, _)| moved(&folder, path).map(drop))?;
+        tx.start_job::<FolderMove>("", taken.into(), &(folder, 0))?;
+    } else {
+        let text = format!("SELECT head FROM article WHERE {IN_FOLDER} ORDER BY number");
+        for mut article in all(tx.db, &text, values, |row| of_json::<Article>(row, 0))? {
+            article.place.folder = moved(&folder, &article.place.folder)?;
+            article::keep(tx, &mut article)?;
+        }
     }
-    Ok(KnowledgeResult {
-        number: library.number,
-        taken: articles.len() as u32,
-        ..Default::default()
-    })
+    Ok(KnowledgeResult { number: library.number, taken, ..Default::default() })
 }
 
 impl Work<'_> {

@@ -87,14 +87,29 @@ pub(super) fn import(
     take(tx, bank, lines)
 }
 
-/// A line replaces the question with its number, or else the one with the same text and options.
 pub(super) fn take(
     tx: &Transaction<'_>,
     bank: i64,
     lines: Vec<Line>,
 ) -> Result<LearningResult, Failure> {
+    let (changes, result) = changes(tx.db, bank, lines)?;
+    for (number, question) in changes {
+        write(tx, bank, number, &question)?;
+    }
+    has_changed(tx, bank)?;
+    Ok(result)
+}
+
+/// The lines that change a bank, each with the number of the question that it replaces: the one with the same text and
+/// options, or else the one with its number.
+pub(super) fn changes(
+    from: &Connection,
+    bank: i64,
+    lines: Vec<Line>,
+) -> Result<(Vec<Line>, LearningResult), Failure> {
+    let mut changes = Vec::new();
     let said = |question: &ExamQuestion| (question.text.clone(), question.options.clone());
-    let known = read(tx.db, bank)?.into_iter().flatten().map(|of| (of.number, of.it));
+    let known = read(from, bank)?.into_iter().flatten().map(|of| (of.number, of.it));
     let known: BTreeMap<i64, ExamQuestion> = known.collect();
     let by_words: BTreeMap<_, i64> = known.iter().map(|(number, of)| (said(of), *number)).collect();
     let (mut result, mut taken) = (LearningResult::of(bank), BTreeSet::new());
@@ -110,10 +125,9 @@ pub(super) fn take(
             Some(_) => result.changed += 1,
             None => result.added += 1,
         }
-        write(tx, bank, number, &question)?;
+        changes.push((number, question));
     }
-    has_changed(tx, bank)?;
-    Ok(result)
+    Ok((changes, result))
 }
 
 fn present(tx: &Transaction<'_>, bank: i64, number: i64) -> Result<i64, Failure> {
@@ -122,7 +136,7 @@ fn present(tx: &Transaction<'_>, bank: i64, number: i64) -> Result<i64, Failure>
     Ok(found.ok_or_else(|| ErrorBody::not_found(format!("the bank has no question {number}")))?)
 }
 
-fn write(
+pub(super) fn write(
     tx: &Transaction<'_>,
     bank: i64,
     number: Option<i64>,
@@ -137,7 +151,7 @@ fn write(
     Ok(number.unwrap_or(tx.db.last_insert_rowid()))
 }
 
-fn has_changed(tx: &Transaction<'_>, bank: i64) -> Result<(), Failure> {
+pub(super) fn has_changed(tx: &Transaction<'_>, bank: i64) -> Result<(), Failure> {
     one::<ExamBank>(tx.db, bank)?;
     let count = pool(tx.db, &ExamPart { bank, kind: None, count: None })?.len();
     needs(count <= QUESTIONS_MAX, format!("a bank has at most {QUESTIONS_MAX} questions"))?;

@@ -13,6 +13,7 @@ pub mod command;
 mod events;
 mod feature;
 mod http;
+mod import_job;
 pub mod items;
 mod overview;
 pub mod paper;
@@ -27,6 +28,7 @@ pub mod trainee;
 use tandem_center::directory::Role;
 use tandem_center::entry::Care;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_store::jobs::JobKind;
 use tandem_store::{Failure, Rules, Transaction, refuse};
 
 pub use self::certificate::certified;
@@ -41,6 +43,7 @@ pub struct Learning;
 impl Rules for Learning {
     const NAME: &str = "learning";
     const SCHEMA: &str = include_str!("schema.sql");
+    const JOBS: &[JobKind] = &[JobKind::of::<import_job::QuestionImport>()];
     type Command = TrainingCommand;
     type Output = LearningResult;
 

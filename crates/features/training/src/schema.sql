@@ -18,7 +18,7 @@ CREATE TABLE IF NOT EXISTS course_read (
 CREATE TABLE IF NOT EXISTS exam_question (  -- every wording of every question: papers name them
     revision     INTEGER PRIMARY KEY NOT NULL,
     number       INTEGER NOT NULL,          -- its first revision
-    bank         INTEGER,                   -- null: replaced or removed
+    bank         INTEGER,                   -- null: replaced or removed; negative: the job that imports it
     kind         TEXT NOT NULL,
     body         TEXT NOT NULL              -- JSON
 );

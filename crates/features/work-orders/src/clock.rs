@@ -2,9 +2,11 @@
 
 use tandem_settings::config::orders::Occasion;
 use tandem_store::events::Audience;
+use tandem_store::jobs::{self, Job as _};
 use tandem_store::{Failure, Transaction, all, json};
 
 use super::command::OrderResult;
+use super::jobs::{OrderImport, OrderRecount, RecountCursor, STEP_ORDERS};
 use super::order;
 use super::setup::Setup;
 use super::work::{FORGET, Step, Work};
@@ -15,7 +17,8 @@ pub(super) fn set_up(
     seen: i64,
 ) -> Result<OrderResult, Failure> {
     let (version, before) = Setup::latest(tx.db)?;
-    if seen < version || before == *setup {
+    // An import needs the setup with which its lines were tried. The job leader proposes the new one again.
+    if seen < version || before == *setup || jobs::is_committed(tx.db, OrderImport::KIND)? {
         return Ok(OrderResult::default());
     }
     tx.run("INSERT INTO order_setup VALUES (?1, ?2)", (tx.index, json(setup)))?;
@@ -25,20 +28,30 @@ pub(super) fn set_up(
     let has_lost_units =
         before.units.iter().any(|unit| setup.unit(Some(unit.id.as_str())).is_none());
     if has_lost_units || before.calendars != setup.calendars {
-        let work = Work::of(tx)?;
-        // Merged ones first: their targets have their dates.
-        let text =
-            "SELECT number FROM work_order INDEXED BY order_unanswered WHERE answered_ms IS NULL
-                    ORDER BY merged_into IS NULL, number";
-        all(tx.db, text, [], |row| row.get(0))?
-            .into_iter()
-            .try_for_each(|number| work.look_again(number))?;
+        recount(tx)?;
     }
     Ok(OrderResult { version: tx.index, ..OrderResult::default() })
 }
 
+/// Looks at all unanswered orders again: at once if they are few, and otherwise by a job.
+fn recount(tx: &Transaction<'_>) -> Step {
+    const UNANSWERED: &str =
+        "FROM work_order INDEXED BY order_unanswered WHERE answered_ms IS NULL";
+    let count: i64 =
+        tx.db.query_row(&format!("SELECT count(*) {UNANSWERED}"), [], |row| row.get(0))?;
+    if count > STEP_ORDERS as i64 && tx.version()? >= jobs::SINCE_VERSION {
+        return tx.start_job::<OrderRecount>("", count, &RecountCursor::default()).map(drop);
+    }
+    let work = Work::of(tx)?;
+    // Merged ones first: their targets have their dates.
+    let text = format!("SELECT number {UNANSWERED} ORDER BY merged_into IS NULL, number");
+    all(tx.db, &text, [], |row| row.get(0))?
+        .into_iter()
+        .try_for_each(|number| work.look_again(number))
+}
+
 impl Work<'_> {
-    fn look_again(&self, number: i64) -> Step {
+    pub(super) fn look_again(&self, number: i64) -> Step {
         let mut order = self.load(number)?;
         let before = order.due.at;
         if order.is_with_unit() && self.setup.unit(order.unit.as_deref()).is_none() {

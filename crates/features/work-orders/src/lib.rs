@@ -3,7 +3,8 @@
 //! Read [`order`] and [`command`] first. [`setup`] is what was configured, `rights` who may do what, [`due`] how time
 //! is counted. `work` reads and writes an order with all that follows from it, `lifecycle` moves it from state to
 //! state, `opening` and `actions` are what people do, `merge` merges and splits, `clock` what time does, `partners`
-//! what partners do, `routing` what queues do. [`query`], [`reports`], [`sheets`] and [`audit`] only read.
+//! what partners do, `routing` what queues do, `jobs` what takes many commands.
+//! [`query`], [`reports`], [`sheets`] and [`audit`] only read.
 
 mod actions;
 pub mod audit;
@@ -17,6 +18,7 @@ mod events;
 mod feature;
 mod fields;
 mod http;
+mod jobs;
 mod lifecycle;
 mod merge;
 mod opening;
@@ -39,6 +41,7 @@ use rusqlite::Connection;
 use tandem_center::entry::Care;
 use tandem_center::task::Moved;
 use tandem_protocol::words::word;
+use tandem_store::jobs::JobKind;
 use tandem_store::{Document, Failure, Rules, Transaction};
 
 use self::command::{OrderCommand, OrderResult};
@@ -51,6 +54,8 @@ pub struct Orders;
 impl Rules for Orders {
     const NAME: &str = order::SUBJECT;
     const SCHEMA: &str = include_str!("schema.sql");
+    const JOBS: &[JobKind] =
+        &[JobKind::of::<jobs::OrderImport>(), JobKind::of::<jobs::OrderRecount>()];
     type Command = OrderCommand;
     type Output = OrderResult;
 

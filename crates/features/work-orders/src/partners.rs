@@ -2,6 +2,7 @@
 //!
 //! A partner reaches only the orders that it handed in or was handed. Who it is was checked before the log.
 
+use serde::{Deserialize, Serialize};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::config::orders::Office;
 use tandem_store::{Failure, files, refuse};
@@ -13,6 +14,28 @@ use super::work::{Step, Work};
 
 /// Wrong lines of a file that are named.
 const NAMED_MAX: usize = 20;
+
+/// What has come of the lines of a file so far.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Progress {
+    pub(crate) result: OrderResult,
+    /// The first errors, each with its line.
+    pub(crate) wrong: Vec<String>,
+}
+
+impl Progress {
+    pub(crate) fn has_enough_errors(&self) -> bool {
+        self.wrong.len() >= NAMED_MAX
+    }
+
+    /// Refuses a file with a wrong line.
+    pub(crate) fn all_or_nothing(&self) -> Step {
+        if self.wrong.is_empty() {
+            return Ok(());
+        }
+        refuse(ErrorCode::BadRequest, format!("nothing was imported\n{}", self.wrong.join("\n")))
+    }
+}
 
 impl Work<'_> {
     pub(super) fn receive(
@@ -139,30 +162,34 @@ impl Work<'_> {
             files::content(self.tx.db, file)?.and_then(|(_, of)| serde_json::from_slice(&of).ok());
         let lines: Vec<Line> =
             lines.ok_or_else(|| ErrorBody::not_found("the file did not arrive whole"))?;
-        let (mut all, mut wrong) = (OrderResult::default(), Vec::new());
+        let mut progress = Progress::default();
+        self.take(partner, lines, &mut progress)?;
+        progress.all_or_nothing().map(|()| progress.result)
+    }
+
+    /// Applies lines of a file. One that is refused leaves nothing, and the others go on.
+    pub(crate) fn take(
+        &self,
+        partner: Option<&str>,
+        lines: Vec<Line>,
+        progress: &mut Progress,
+    ) -> Step {
         for (line, message) in lines {
-            let taken = match (partner, message) {
+            let taken = self.tx.atomically(|| match (partner, message) {
                 (Some(partner), message) => self.receive(partner, message),
                 (None, PartnerMessage::Order { order }) => self.open("file", *order),
                 (None, _) => {
                     refuse(ErrorCode::BadRequest, "feedback comes from a partner: name it")
                 }
-            };
+            })?;
+            let all = &mut progress.result;
             match taken {
-                Ok(one) => all = OrderResult { taken: all.taken + one.taken, ..one },
-                Err(Failure::Refused(error)) => {
-                    wrong.push(format!("line {line}: {}", error.message));
-                }
-                Err(failure) => return Err(failure),
-            }
-            if wrong.len() == NAMED_MAX {
-                break;
+                Ok(one) => *all = OrderResult { taken: all.taken + one.taken, ..one },
+                Err(error) if error.code == ErrorCode::Internal => return Err(error.into()),
+                Err(_) if progress.has_enough_errors() => (),
+                Err(error) => progress.wrong.push(format!("line {line}: {}", error.message)),
             }
         }
-        if wrong.is_empty() {
-            Ok(all)
-        } else {
-            refuse(ErrorCode::BadRequest, format!("nothing was imported\n{}", wrong.join("\n")))
-        }
+        Ok(())
     }
 }

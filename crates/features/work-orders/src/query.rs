@@ -148,7 +148,7 @@ pub struct Viewer<'a> {
     pub(super) now: i64,
     id: String,
     role: Role,
-    _moment: rusqlite::Transaction<'a>,
+    _moment: Option<rusqlite::Transaction<'a>>,
 }
 
 impl<'a> Viewer<'a> {
@@ -157,7 +157,7 @@ impl<'a> Viewer<'a> {
     /// # Errors
     /// Here and below: the file cannot be read.
     pub fn new(from: &'a Connection, (id, role): (&str, Role), now: i64) -> rusqlite::Result<Self> {
-        let _moment = from.unchecked_transaction()?;
+        let _moment = tandem_store::snapshot(from)?;
         Ok(Self { from, setup: Setup::latest(from)?.1, now, id: id.to_owned(), role, _moment })
     }
 

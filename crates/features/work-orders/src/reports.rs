@@ -130,7 +130,7 @@ pub fn figures(
     zone: &TimeZone,
     now: i64,
 ) -> rusqlite::Result<Option<OrderFigures>> {
-    let _moment = from.unchecked_transaction()?;
+    let _moment = tandem_store::snapshot(from)?;
     let local =
         |ms| Timestamp::from_millisecond(ms).ok().map(|at| at.to_zoned_datetime(zone.clone()));
     let Some((begin, end)) =

@@ -20,7 +20,7 @@ use super::command::{Line, NewOrder, PartnerMessage};
 use super::order::{Reporter, WorkOrder};
 use super::setup::squeezed;
 
-/// Lines of a file that comes in. It is one entry, for which other rows wait.
+/// Lines of a file that comes in. Lists of orders wait while they are written.
 pub const LINES_MAX: usize = 10_000;
 
 /// Rows among which the headings are: above them stand titles.

@@ -124,5 +124,7 @@ pub(super) async fn move_folder(
     query: web::Query<EditQuery>,
     folder: web::Json<LibraryMove>,
 ) -> Result<HttpResponse, ErrorBody> {
-    enter(&api, &who, query, KnowledgeCommand::Move(folder.into_inner())).await
+    let answer = enter(&api, &who, query, KnowledgeCommand::Move(folder.into_inner())).await?;
+    tandem_http::jobs::wait_for_earlier::<crate::jobs::FolderMove>(&api).await?;
+    Ok(answer)
 }

@@ -15,6 +15,7 @@ use tandem_http::attachments::{download, require_attachable, store};
 use tandem_http::body::{json, whole};
 use tandem_http::commands::require;
 use tandem_http::conversion::convert;
+use tandem_http::jobs::{self, StartJobQuery, Upload};
 use tandem_http::records::beside;
 use tandem_http::routes::{Person, bad_request};
 use tandem_http::shared::Api;
@@ -23,6 +24,7 @@ use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_store::files::FILE_BYTES_MAX;
+use tandem_store::jobs::NewJob;
 use tokio::sync::{Mutex, mpsc};
 use tokio::task::spawn_blocking;
 
@@ -30,6 +32,7 @@ use super::{ask, no_article};
 use crate::archive::{self, ARCHIVE_BYTES_MAX, Piece};
 use crate::article::{ArticleContent, ArticleFile, BODY_BYTES_MAX, FILES_MAX};
 use crate::command::{KnowledgeCommand, KnowledgeResult};
+use crate::jobs::{ArticleImport, ImportCursor};
 use crate::samples::{KnowledgeSample, KnowledgeSampled};
 use crate::{Knowledge, samples};
 
@@ -136,6 +139,7 @@ pub(super) async fn export(
 pub(super) async fn import(
     api: web::Data<Api>,
     Person(who): Person,
+    web::Query(query): web::Query<StartJobQuery>,
     mut payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Administrator)?;
@@ -154,18 +158,28 @@ pub(super) async fn import(
         }
         file = blocking(move || file.write_all(&chunk).map(|()| file)).await?.map_err(of_disk)?;
     }
-    let _alone = ONE_ARCHIVE.lock().await;
+    let alone = ONE_ARCHIVE.lock().await;
+    let mut upload = jobs::are_available(&api).await?.then(|| Upload::new(&api, &who));
     let ((sender, mut pieces), mut taken) = (mpsc::channel(1), 0);
     let reading =
         spawn_blocking(move || archive::unpack(file, |piece| sender.blocking_send(piece).is_ok()));
     while let Some(piece) = pieces.recv().await {
         match piece {
             Piece::File(content) => drop(store(&api, &who, content).await?),
-            Piece::Batch(batch) => taken += take(&api, &who, batch).await?.taken,
+            Piece::Batch(batch) => match &mut upload {
+                Some(upload) => upload.add_json(&batch).await?,
+                None => taken += take(&api, &who, batch).await?.taken,
+            },
         }
     }
     reading.await.map_err(|_| Unavailable::Stopping)??;
-    Ok(HttpResponse::Ok().json(KnowledgeResult { taken, ..Default::default() }))
+    let Some(upload) = upload else {
+        return Ok(HttpResponse::Ok().json(KnowledgeResult { taken, ..Default::default() }));
+    };
+    let job = NewJob::of::<ArticleImport>("", upload.parts().into(), &ImportCursor::default());
+    let job = upload.start(job, query.command).await?;
+    drop(alone);
+    jobs::answer::<ArticleImport>(&api, job, query.background).await
 }
 
 pub(super) async fn samples(
@@ -180,12 +194,24 @@ pub(super) async fn samples(
     require_attachable(&api, &who, None, hashes).await?;
     let owner = who.agent.clone();
     let mut sampled = KnowledgeSampled::default();
-    for batch in blocking(move || samples::batches(samples, &owner)).await?? {
-        sampled.add(take(&api, &who, batch).await?);
+    let batches = blocking(move || samples::batches(samples, &owner)).await??;
+    if jobs::are_available(&api).await? {
+        let mut upload = Upload::new(&api, &who);
+        for batch in batches {
+            upload.add_json(&batch).await?;
+        }
+        let job =
+            NewJob::of::<ArticleImport>("", upload.parts().into(), &ImportCursor::of_samples());
+        sampled.add(jobs::wait::<ArticleImport>(&api, upload.start(job, None).await?).await?);
+    } else {
+        for batch in batches {
+            sampled.add(take(&api, &who, batch).await?);
+        }
     }
     Ok(HttpResponse::Ok().json(sampled))
 }
 
+/// Imports a batch in a cluster whose version has no jobs.
 async fn take(api: &Api, who: &Claims, batch: Vec<u8>) -> Result<KnowledgeResult, ErrorBody> {
     let entry = KnowledgeCommand::Import { file: stage(api, who, batch).await?.hash };
     done::<Knowledge>(api, Some(who), None, &entry).await

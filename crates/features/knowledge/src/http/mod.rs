@@ -189,6 +189,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .named("importKnowledgeArchive")
     .takes_file()
     .of_role(Role::Administrator)
+    .asks(|schemas| schemas.subschema_for::<tandem_http::jobs::StartJobQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnowledgeResult>())),
     post(
         "/api/v1/knowledge/samples",

@@ -2,6 +2,7 @@
 
 mod archive;
 mod bot;
+mod jobs;
 mod lifecycle;
 mod office;
 mod search;

@@ -3,12 +3,14 @@
 use actix_web::{HttpResponse, web};
 use tandem_http::body::whole;
 use tandem_http::commands::require;
+use tandem_http::jobs::{self, StartJobQuery, Upload};
 use tandem_http::records::{FileFormat, beside, not_written};
 use tandem_http::routes::Person;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader, stage};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::words::Role;
+use tandem_store::jobs::NewJob;
 use tandem_store::sheets::{csv, workbook};
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
@@ -16,6 +18,7 @@ use tokio::task::spawn_blocking;
 use super::questions;
 use crate::Learning;
 use crate::command::TrainingCommand;
+use crate::import_job::{self, QuestionImport, STEP_QUESTIONS};
 use crate::sheets;
 
 /// Bytes of a file that comes in.
@@ -28,20 +31,36 @@ pub(super) async fn import(
     api: web::Data<Api>,
     Person(who): Person,
     bank: web::Path<i64>,
+    web::Query(query): web::Query<StartJobQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     let bytes = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
-    let _alone = ONE_FILE.lock().await;
+    let alone = ONE_FILE.lock().await;
     let lines = spawn_blocking(move || sheets::lines(&bytes)).await;
     let lines = lines.map_err(|_| Unavailable::Stopping)??;
-    let lines = serde_json::to_vec(&lines).map_err(|error| not_written(&error))?;
-    if lines.len() > FILE_BYTES_MAX {
+    let json = serde_json::to_vec(&lines).map_err(|error| not_written(&error))?;
+    if json.len() > FILE_BYTES_MAX {
         let message = format!("the questions of a file have at most {FILE_BYTES_MAX} bytes");
         return Err(ErrorBody::new(ErrorCode::TooLarge, message));
     }
-    let entry = TrainingCommand::Import { bank: *bank, file: stage(&api, &who, lines).await?.hash };
-    Ok(HttpResponse::Ok().json(done::<Learning>(&api, Some(&who), None, &entry).await?))
+    let bank = bank.into_inner();
+    if !jobs::are_available(&api).await? {
+        let entry = TrainingCommand::Import { bank, file: stage(&api, &who, json).await?.hash };
+        let result = done::<Learning>(&api, Some(&who), query.command, &entry).await?;
+        return Ok(HttpResponse::Ok().json(result));
+    }
+    jobs::wait_for_earlier::<QuestionImport>(&api).await?;
+    let records = reader(&api, false).await?;
+    let (changes, cursor) = records.ask(move |from| import_job::plan(from, bank, lines)).await??;
+    let mut upload = Upload::new(&api, &who);
+    for part in changes.chunks(STEP_QUESTIONS) {
+        upload.add(&part).await?;
+    }
+    let job = NewJob::of::<QuestionImport>("", changes.len() as i64, &cursor);
+    let job = upload.start(job, query.command).await?;
+    drop((json, changes, alone));
+    jobs::answer::<QuestionImport>(&api, job, query.background).await
 }
 
 pub(super) async fn export(

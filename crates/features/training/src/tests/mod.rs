@@ -2,6 +2,7 @@
 
 mod days;
 mod files;
+mod import_job;
 mod stress;
 
 use rusqlite::Connection;

@@ -9,6 +9,7 @@ use tandem_http::attachments::download;
 use tandem_http::body::whole;
 use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::jobs::{self, Upload};
 use tandem_http::records::normalise;
 use tandem_http::records::{FileFormat, beside, not_written, read_zone};
 use tandem_http::routes::{Person, Who};
@@ -16,11 +17,13 @@ use tandem_http::shared::Api;
 use tandem_http::submit::{done, recorded, stage};
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::words::Role;
+use tandem_store::jobs::NewJob;
 use tandem_store::sheets::{csv, workbook};
 use tokio::sync::Mutex;
 
-use super::{ask, note};
+use super::{ask, ask_all, note};
 use crate::command::{OrderCommand, OrderResult, PartnerMessage};
+use crate::jobs::{ImportCursor, OrderImport, STEP_ORDERS};
 use crate::query::OrdersQuery;
 use crate::{Orders, sheets};
 
@@ -65,6 +68,11 @@ struct OrdersImportQuery {
     feedback: bool,
     /// The type of rows that name none.
     r#type: Option<String>,
+    /// Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
+    /// ignored until all nodes are upgraded to a version with jobs.
+    background: bool,
+    /// As for an edit.
+    command: Option<String>,
 }
 
 async fn import(
@@ -74,9 +82,10 @@ async fn import(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
-    let OrdersImportQuery { partner, feedback, r#type: usual } = query.into_inner();
+    let OrdersImportQuery { partner, feedback, r#type: usual, background, command } =
+        query.into_inner();
     let bytes = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
-    let _alone = ONE_FILE.lock().await;
+    let alone = ONE_FILE.lock().await;
     let lines = tokio::task::spawn_blocking(move || sheets::lines(&bytes, feedback)).await;
     let mut lines = lines.map_err(|_| Unavailable::Stopping)??;
     for (_, message) in &mut lines {
@@ -87,9 +96,21 @@ async fn import(
             }
         }
     }
+    if jobs::are_available(&api).await? {
+        let mut upload = Upload::new(&api, &who);
+        for part in lines.chunks(STEP_ORDERS) {
+            upload.add(&part).await?;
+        }
+        // Each line is tried, and then imported.
+        let (about, total) = (partner.clone().unwrap_or_default(), 2 * lines.len() as i64);
+        let job = NewJob::of::<OrderImport>(&about, total, &ImportCursor::new(partner));
+        let job = upload.start(job, command).await?;
+        drop((lines, alone));
+        return jobs::answer::<OrderImport>(&api, job, background).await;
+    }
     let lines = serde_json::to_vec(&lines).map_err(|error| not_written(&error))?;
     let entry = OrderCommand::Import { partner, file: stage(&api, &who, lines).await?.hash };
-    Ok(HttpResponse::Ok().json(done::<Orders>(&api, Some(&who), None, &entry).await?))
+    Ok(HttpResponse::Ok().json(done::<Orders>(&api, Some(&who), command, &entry).await?))
 }
 
 async fn export(
@@ -111,7 +132,7 @@ async fn export(
     let index = note(&api, &who, "exported", serde_json::json!(query).to_string()).await?;
     let records = recorded(&api, index).await?;
     let folder = beside(&records);
-    let file = ask((&api, &who), records, move |viewer, search| {
+    let file = ask_all((&api, &who), records, move |viewer, search| {
         let mut orders = viewer.list(search, &query, ROWS_MAX + 1)?;
         if orders.len() > ROWS_MAX {
             return Ok(Err(ErrorBody::new(

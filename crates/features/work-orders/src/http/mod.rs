@@ -21,10 +21,12 @@ use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_store::Reader;
 use tandem_store::Rules as _;
+use tandem_store::jobs::{Job as _, ask_between_imports};
 use tandem_store::search::Search;
 
 use crate::Orders;
 use crate::command::{NewOrder, OrderAct, OrderCommand, OrderResult, PartnerMessage};
+use crate::jobs::OrderImport;
 use crate::order::WorkOrder;
 use crate::query::{OrderDetail, OrderSetup, OrdersQuery, Tray, Viewer, listed, place};
 use crate::reports::{FiguresQuery, OrderFigures, figures};
@@ -86,6 +88,20 @@ pub(super) async fn ask<T: Send + 'static>(
         .await?)
 }
 
+/// The same for a query over many orders, which must not see half of an import.
+pub(super) async fn ask_all<T: Send + 'static>(
+    (api, who): (&Api, &Claims),
+    records: Reader,
+    question: impl FnOnce(&Viewer<'_>, &Search) -> rusqlite::Result<T> + Send + 'static,
+) -> Result<T, ErrorBody> {
+    let (search, who, now) =
+        (api.following.search(&records), who.clone(), api.backend.now().0 as i64);
+    let query = move |from: &rusqlite::Connection| {
+        question(&Viewer::new(from, (&who.agent, who.role), now)?, &search)
+    };
+    Ok(ask_between_imports(&records, OrderImport::KIND, query).await?)
+}
+
 /// How a caller's three latest open orders begin, as far as this person may know whose they are.
 pub(crate) async fn open_orders(api: &Api, who: &Claims, phone: &str) -> Result<String, ErrorBody> {
     let query =
@@ -133,7 +149,8 @@ async fn list(
     // One more tells whether there is a next page.
     let (most, records) = (limit + usize::from(query.q.is_none()), reader(&api, false).await?);
     let found =
-        ask((&api, &who), records, move |viewer, search| viewer.list(search, &query, most)).await?;
+        ask_all((&api, &who), records, move |viewer, search| viewer.list(search, &query, most))
+            .await?;
     Ok(HttpResponse::Ok().json(Page::of(found.into_iter().map(listed), limit, place)))
 }
 
@@ -192,8 +209,10 @@ async fn report(
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     let (zone, now) = (read_zone(query.zone.as_deref())?, api.backend.now().0 as i64);
-    let found =
-        reader(&api, false).await?.ask(move |from| figures(from, &query, &zone, now)).await?;
+    let found = ask_between_imports(&reader(&api, false).await?, OrderImport::KIND, move |from| {
+        figures(from, &query, &zone, now)
+    })
+    .await?;
     let wrong = || ErrorBody::new(ErrorCode::BadRequest, "`from` and `to` are no period");
     Ok(HttpResponse::Ok().json(found.ok_or_else(wrong)?))
 }

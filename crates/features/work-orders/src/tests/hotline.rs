@@ -127,6 +127,12 @@ impl Hotline {
         done
     }
 
+    pub(super) fn appends(&mut self, row: Vec<u8>) {
+        let index = self.log.len() as u64 + 1;
+        self.log.push((index, vec![row]));
+        self.records.write(&self.log[index as usize - 1..], index).unwrap();
+    }
+
     pub(super) fn says(&mut self, who: &str, entry: Value) -> Result<OrderResult, ErrorBody> {
         self.enters::<Orders>(who, &serde_json::from_value(entry).unwrap())
     }

@@ -4,6 +4,7 @@ mod calendars;
 mod confidential;
 mod days;
 mod hotline;
+mod jobs;
 mod outside;
 mod stress;
 
