@@ -11,6 +11,7 @@ import { customers } from "./customers/text";
 import { demo } from "./demo/text";
 import { designer } from "./designer/text";
 import { inbox } from "./inbox/text";
+import { jobs } from "./jobs/text";
 import { knowledge } from "./knowledge/text";
 import { learning } from "./learning/text";
 import { lines } from "./lines/text";
@@ -22,6 +23,7 @@ import { supervisor } from "./supervisor/text";
 import { terms } from "./terms";
 
 export const texts = {
+  ...jobs,
   ...terms, ...admin, ...agent, ...calls, ...cluster, ...customers, ...demo, ...designer, ...inbox, ...knowledge, ...learning, ...lines, ...me, ...messages, ...orders, ...reports, ...supervisor,
 };
 

@@ -4,8 +4,10 @@ import { Alert, App, Button, Drawer, Flex, Table, Upload } from "antd";
 import { useState } from "react";
 import type { CustomerView } from "tandem-client";
 
-import { useDesk, useText } from "../context";
+import { useText } from "../context";
 import { wrong } from "../desk";
+import { useJob } from "../jobs/follow";
+import { JobProgress } from "../jobs/progress";
 import { Figure, Hint, Sheet } from "../parts";
 import type { Key } from "../text";
 import { saveAs } from "./save";
@@ -33,7 +35,7 @@ const MEANINGS: Record<string, Key> = {
 };
 
 export default function ImportFile({ close }: { close: (isDone: boolean) => void }) {
-  const { api } = useDesk();
+  const { job, run } = useJob();
   const { t } = useText();
   const { message } = App.useApp();
   const [file, setFile] = useState<File>();
@@ -45,7 +47,7 @@ export default function ImportFile({ close }: { close: (isDone: boolean) => void
     setBusy(true);
     setFault(undefined);
     try {
-      const done = await api.ask<Imported>(`/api/v1/customers/import?dry_run=${isTrial}&skip_bad=true`, { method: "POST", body, within: WITHIN_MS });
+      const done = await run<Imported>(`/api/v1/customers/import?dry_run=${isTrial}&skip_bad=true`, body, WITHIN_MS);
       if (isTrial) return setTrial(done);
       void message.success(t("importedNow", { added: done.added, changed: done.changed }));
       close(true);
@@ -75,6 +77,7 @@ export default function ImportFile({ close }: { close: (isDone: boolean) => void
           <b>{file?.name ?? t("importFile")}</b>
           <div><Hint>{t("importHint")}</Hint></div>
         </Upload.Dragger>
+        {job && <JobProgress job={job} />}
         {fault && <Alert type="error" showIcon title={<span style={{ whiteSpace: "pre-line" }}>{fault}</span>} />}
         {trial && <Trial trial={trial} />}
       </Flex>

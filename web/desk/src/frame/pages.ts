@@ -62,6 +62,7 @@ export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
     pages: [
       { path: "lines", title: "lines", least: "supervisor", Shows: lazy(() => import("../lines/page")) },
       { path: "cluster", title: "nodes", least: "supervisor", Shows: lazy(() => import("../cluster/page")) },
+      { path: "jobs", title: "jobs", least: "administrator", Shows: lazy(() => import("../jobs/page")) },
     ],
   },
 ];

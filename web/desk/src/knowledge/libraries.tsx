@@ -5,6 +5,8 @@ import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import { useShown } from "../desk";
+import { useJob } from "../jobs/follow";
+import { JobProgress } from "../jobs/progress";
 import { useDraft, useWork } from "../orders/asking";
 import { Form, Pick, Wrong } from "../orders/parts";
 import { Sheet } from "../parts";
@@ -62,8 +64,9 @@ export function Libraries({ libraries }: { libraries: Http.LibraryView[] }) {
   const { message } = App.useApp();
   const [edited, edit] = useDraft<Http.Library>("library");
   const { isBusy, error, does } = useWork();
+  const { job, run } = useJob();
   const take = (body: File) => does(async () => {
-    const { taken } = await api.ask<Http.KnowledgeResult>(`${KNOWLEDGE}/archive`, { method: "POST", body, within: IMPORT_WITHIN_MS }).finally(changed);
+    const { taken } = await run<Http.KnowledgeResult>(`${KNOWLEDGE}/archive`, body, IMPORT_WITHIN_MS).finally(changed);
     void message.success(t("knowTaken", { count: taken }));
   });
   return (
@@ -87,6 +90,7 @@ export function Libraries({ libraries }: { libraries: Http.LibraryView[] }) {
             <Button disabled={isBusy} onClick={() => does(async () => save(await api.file(`${KNOWLEDGE}/archive`), "knowledge.zip"))}>{t("knowExport")}</Button>
             <Pick label={t("knowImport")} isBusy={isBusy} take={take} />
           </div>
+          {job && <JobProgress job={job} />}
           <Wrong error={error} />
         </Sheet>
       </div>

@@ -5,6 +5,8 @@ import { useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
+import { useJob } from "../jobs/follow";
+import { JobProgress } from "../jobs/progress";
 import { useDraft, useWork } from "../orders/asking";
 import { Form, Pick, UPLOAD_WITHIN_MS, Wrong } from "../orders/parts";
 import { Sheet, Vacant } from "../parts";
@@ -30,13 +32,14 @@ export function Bank({ bank }: { bank: number }) {
   const { isBusy, error, does } = useWork();
   const { answer, again, error: unread } = useLearning<Http.ExamQuestions>(`/banks/${bank}`);
   const [draft, setDraft] = useDraft<Draft>(`question.${bank}`);
+  const { job, run } = useJob();
   const [sought, setSought] = useState("");
   const [taken, setTaken] = useState<Http.LearningResult>();
   const all = answer?.items ?? [];
   const found = all.filter(({ it }) => [it.text, ...(it.options ?? [])].join("\n").toLowerCase().includes(sought.trim().toLowerCase())).toReversed();
   const take = (file: File) => does(async () => {
     setTaken(undefined);
-    setTaken(await api.ask<Http.LearningResult>(`${LEARNING}/banks/${bank}/import`, { method: "POST", body: file, within: UPLOAD_WITHIN_MS }));
+    setTaken(await run<Http.LearningResult>(`${LEARNING}/banks/${bank}/import`, file, UPLOAD_WITHIN_MS));
     again();
   });
   if (draft) return <Question bank={bank} draft={draft} change={setDraft} close={() => (setDraft(undefined), again())} />;
@@ -47,6 +50,7 @@ export function Bank({ bank }: { bank: number }) {
       <Button autoFocus type="primary" onClick={() => setDraft({ it: { kind: all.at(-1)?.it.kind ?? "one", text: "", points: all.at(-1)?.it.points ?? 1 } })}>{t("learnQuestionNew")}</Button>
     </>}>
       <div className="stack">
+        {job && <JobProgress job={job} />}
         {taken && <div role="status">{t("learnImported", { added: taken.added, changed: taken.changed })}</div>}
         <Wrong error={error ?? unread} />
         {all.length === 0 ? answer && <Vacant title={t("learnNone")} hint={t("learnImportHint")} />

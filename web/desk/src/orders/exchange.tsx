@@ -5,6 +5,8 @@ import { useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk } from "../context";
+import { useJob } from "../jobs/follow";
+import { JobProgress } from "../jobs/progress";
 import { Sheet } from "../parts";
 import { save } from "../reports/workbook";
 import { ORDERS, useWork } from "./asking";
@@ -15,6 +17,7 @@ export function Exchange({ setup, query }: { setup: Http.OrderSetup; query: URLS
   const { api } = useDesk();
   const { t, name } = useWords();
   const { isBusy, error, does } = useWork();
+  const { job, run } = useJob();
   const [partner, setPartner] = useState<string>();
   const [type, setType] = useState<string>();
   const [feedback, setFeedback] = useState(false);
@@ -22,7 +25,7 @@ export function Exchange({ setup, query }: { setup: Http.OrderSetup; query: URLS
   const take = (file: File) => does(async () => {
     setCount(undefined);
     const how = new URLSearchParams({ ...(partner ? { partner, feedback: String(feedback) } : {}), ...(type ? { type } : {}) });
-    setCount((await api.ask<Http.OrderResult>(`${ORDERS}/import?${how}`, { method: "POST", body: file, within: UPLOAD_WITHIN_MS })).taken);
+    setCount((await run<Http.OrderResult>(`${ORDERS}/import?${how}`, file, UPLOAD_WITHIN_MS)).taken);
   });
   const zone = encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone);
   const lists = partner
@@ -45,6 +48,7 @@ export function Exchange({ setup, query }: { setup: Http.OrderSetup; query: URLS
           <Pick label={t("orderImport")} isBusy={isBusy} take={take} />
         </div>
         <div className="soft small">{t("orderImportHint")}</div>
+        {job && <JobProgress job={job} />}
         {count !== undefined && <div role="status">{t("orderImported", { count })}</div>}
         <Wrong error={error} />
       </div>

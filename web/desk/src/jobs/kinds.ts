@@ -1,0 +1,21 @@
+// The names of the kinds and states of jobs. A kind that is not listed is shown as the node calls it.
+
+import type { Key } from "../text";
+import type { Job } from "./follow";
+
+export const KINDS: Record<string, Key> = {
+  "article-import": "jobArticleImport",
+  "customer-import": "jobCustomerImport",
+  "folder-move": "jobFolderMove",
+  "order-import": "jobOrderImport",
+  "order-recount": "jobOrderRecount",
+  "question-import": "jobQuestionImport",
+};
+
+export const STATES: Record<Job["state"], Key> = {
+  running: "jobRunning",
+  undoing: "jobUndoing",
+  done: "jobDone",
+  failed: "jobFailed",
+  cancelled: "jobCancelled",
+};

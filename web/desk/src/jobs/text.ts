@@ -1,0 +1,26 @@
+// The texts of jobs.
+
+export const jobs = {
+  jobs: ["Jobs", "后台任务"],
+  jobsNone: ["No jobs in the last 30 days.", "最近 30 天没有后台任务。"],
+  jobsHint: ["Imports, erasures and migrations appear here.", "导入、删除和迁移任务会显示在这里。"],
+  jobsOlder: ["Older jobs", "更早的任务"],
+  jobsNewest: ["Newest jobs", "最新的任务"],
+  job: ["Job", "任务"],
+  jobOwner: ["Started by", "发起人"],
+  jobSystem: ["System", "系统"],
+  jobStarted: ["Started", "开始时间"],
+  jobProgress: ["Progress", "进度"],
+  jobRunning: ["Running", "进行中"],
+  jobUndoing: ["Rolling back", "正在回滚"],
+  jobDone: ["Done", "已完成"],
+  jobFailed: ["Failed", "失败"],
+  jobCancelled: ["Cancelled", "已取消"],
+  jobWasCancelled: ["The import was cancelled.", "导入已取消。"],
+  jobArticleImport: ["Import of articles", "导入文章"],
+  jobCustomerImport: ["Import of customers", "导入客户"],
+  jobFolderMove: ["Move of a knowledge folder", "移动知识库文件夹"],
+  jobOrderImport: ["Import of work orders", "导入工单"],
+  jobOrderRecount: ["Update of open work orders", "更新未办结工单"],
+  jobQuestionImport: ["Import of exam questions", "导入试题"],
+} as const;
