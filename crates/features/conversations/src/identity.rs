@@ -16,20 +16,20 @@ pub(crate) const REDIRECTED: &str = "redirected";
 
 /// The ids of the customers who have any of these addresses, two at most.
 pub(crate) fn owners(from: &Connection, addresses: &[&String]) -> rusqlite::Result<Vec<String>> {
-    let text = "SELECT id FROM customer WHERE number IN
-                (SELECT customer FROM customer_contact WHERE address IN (SELECT value FROM json_each(?1))) LIMIT 2";
+    let text = "SELECT id FROM customer_current WHERE number IN
+                (SELECT customer FROM customer_contact_current WHERE address IN (SELECT value FROM json_each(?1))) LIMIT 2";
     all(from, text, [tandem_store::json(&addresses)], |row| row.get(0))
 }
 
 /// A customer's name; none if the customer was deleted.
 pub(crate) fn name_of(from: &Connection, id: &str) -> rusqlite::Result<Option<String>> {
-    Ok(all(from, "SELECT name FROM customer WHERE id = ?1", [id], |row| row.get(0))?.pop())
+    Ok(all(from, "SELECT name FROM customer_current WHERE id = ?1", [id], |row| row.get(0))?.pop())
 }
 
 /// A customer's addresses with their kinds, the preferred one first.
 pub(crate) fn contacts(from: &Connection, id: &str) -> rusqlite::Result<Vec<(String, String)>> {
-    let text = "SELECT channel, address FROM customer_contact
-                WHERE customer = (SELECT number FROM customer WHERE id = ?1) ORDER BY place";
+    let text = "SELECT channel, address, place FROM customer_contact_current
+                WHERE customer = (SELECT number FROM customer_current WHERE id = ?1) ORDER BY place";
     all(from, text, [id], |row| row.try_into())
 }
 

@@ -209,11 +209,13 @@ impl Work<'_> {
             it.budget = Some(ConversationBudget { left: new.messages, until: new.until });
         }
         if let Some(account) = &message.account {
-            let found =
-                all(self.tx.db, "SELECT id FROM customer WHERE account = ?1", [account], |row| {
-                    row.get(0)
-                })?
-                .pop();
+            let found = all(
+                self.tx.db,
+                "SELECT id FROM customer_current WHERE account = ?1",
+                [account],
+                |row| row.get(0),
+            )?
+            .pop();
             it.who.customer = found.or(it.who.customer.take());
             self.course.variables.set(tandem_center::flow::OF_CONVERSATIONS[3], account);
         }
@@ -246,8 +248,8 @@ impl Work<'_> {
             .into_iter()
             .flatten()
         {
-            let text = "SELECT DISTINCT id FROM customer_contact CROSS JOIN customer ON number = customer_contact.customer
-                        WHERE customer_contact.address = ?1 LIMIT 2";
+            let text = "SELECT id FROM customer_current WHERE number IN
+                        (SELECT customer FROM customer_contact_current WHERE address = ?1) LIMIT 2";
             if let (None, [id]) = (
                 &who.customer,
                 &all(self.tx.db, text, [address], |row| row.get::<_, String>(0))?[..],
@@ -257,8 +259,10 @@ impl Work<'_> {
         }
         if let (None, Some(id)) = (&who.name, &who.customer) {
             who.name =
-                all(self.tx.db, "SELECT name FROM customer WHERE id = ?1", [id], |row| row.get(0))?
-                    .pop();
+                all(self.tx.db, "SELECT name FROM customer_current WHERE id = ?1", [id], |row| {
+                    row.get(0)
+                })?
+                .pop();
         }
         Ok(())
     }
