@@ -136,6 +136,7 @@ bench:
 	cargo bench --locked --bench orders
 	cargo bench --locked --bench conversations
 	cargo bench --locked --bench knowledge
+	TANDEM_CUSTOMERS=100000 cargo test --release --locked --test nodes jobs::chats -- --nocapture
 	cargo bench --locked -p tandem-center --bench mixed
 	cargo bench --locked --bench calls
 	cargo bench --locked --bench supervision

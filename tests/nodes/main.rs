@@ -37,6 +37,7 @@ mod hold;
 mod hook;
 mod https;
 mod init;
+mod jobs;
 mod journal;
 mod knowledge;
 mod let_go;

@@ -1,0 +1,140 @@
+//! Jobs on three nodes: an import outlives its job leader, can be cancelled, and holds up nobody.
+//!
+//! `TANDEM_CUSTOMERS=100000` with `--release` makes the last test a benchmark.
+
+use std::net::SocketAddr;
+use std::process::Command;
+use std::time::{Duration, Instant};
+
+use serde_json::{Value, json};
+
+use crate::support::cluster::{Cluster, others};
+use crate::support::person::{A_MINUTE, Person};
+use crate::support::visitor::to_channel;
+use crate::support::{program, request_within, wait_until};
+
+/// The slowest chat message or lookup during an import, in a release build.
+const LATENCY_MAX: Duration = Duration::from_millis(250);
+
+#[test]
+fn an_import_outlives_the_job_leader_and_another_is_cancelled() {
+    let mut cluster = Cluster::start("127.0.36.1", 15);
+    let leader = cluster.leader();
+    let job_leader = others(leader).into_iter().min().unwrap();
+    let [sue, ana, admin] =
+        ["sue", "ana", "admin"].map(|who| Person::at(cluster.http(leader), who));
+    let start = "customers/import?background=true&command=first";
+    let (status, job) = sue.tries("POST", start, &customers(0..4_000));
+    assert_eq!((status, &job["kind"]), (202, &json!("customer-import")), "{job}");
+    let path = format!("jobs/{}", job["id"]);
+    wait_until("the import has begun", A_MINUTE, || sue.gets(&path)["done"] != 0);
+    cluster.nodes[job_leader - 1].kill();
+    assert_eq!(sue.gets(&path)["state"], "running");
+
+    // The first and the last customer appear together.
+    wait_until("the import is published", A_MINUTE, || finds(&ana, 0));
+    assert!(finds(&ana, 3_999));
+    let (status, again) = sue.tries("POST", "customers/import?command=first", &customers(0..1));
+    assert_eq!((status, &again["added"]), (200, &json!(4_000)), "{again}");
+    assert_eq!(sue.gets(&path)["result"]["added"], 4_000);
+    assert_eq!(sue.tries("POST", &format!("{path}/cancel"), "").0, 409);
+
+    let (_, second) =
+        sue.tries("POST", "customers/import?background=true", &customers(4_000..8_000));
+    let (id, path) = (second["id"].to_string(), format!("jobs/{}", second["id"]));
+    assert_eq!(ana.tries("POST", &format!("{path}/cancel"), "").0, 404);
+    admin.posts(&format!("{path}/cancel"), &json!({}));
+    sue.sees(&path, "/state", "cancelled");
+    assert!(!finds(&ana, 4_000));
+    assert_eq!((ana.tries("GET", &path, "").0, &ana.gets("jobs")["items"]), (404, &json!([])));
+    assert_eq!(admin.gets("jobs?limit=1")["next"], id);
+
+    let listed = ctl(cluster.http(leader), &["jobs"]);
+    let rows = listed.lines().skip(1).map(|row| row.split_whitespace().skip(1).take(3).collect());
+    let states = ["cancelled", "done"].map(|state| vec!["customer-import", "sue", state]);
+    assert_eq!(rows.collect::<Vec<Vec<_>>>(), states, "{listed}");
+    assert!(ctl(cluster.http(leader), &["jobs", "cancel", &id]).contains("cancelled"));
+
+    cluster.restart(job_leader);
+    let returned = Person::at(cluster.http(job_leader), "ana");
+    assert_eq!([3_999, 4_000].map(|number| finds(&returned, number)), [true, false]);
+    let done = "tandem_jobs{kind=\"customer-import\",state=\"done\"}";
+    wait_until("the job leader counts the job", A_MINUTE, || {
+        (1..=3).any(|node| cluster.metric(node, done) == Some(1.0))
+    });
+}
+
+#[test]
+#[expect(clippy::print_stdout, reason = "it reports what it has measured")]
+fn chats_and_lookups_go_on_during_an_import() {
+    let count = std::env::var("TANDEM_CUSTOMERS").map_or(2_000, |count| count.parse().unwrap());
+    let cluster = Cluster::start_with("127.0.36.2", 15, |_, text| {
+        let text = text.replacen("[http]\n", "[http]\ntrusted_proxies = ['127.0.0.0/8']\n", 1);
+        text + "\n[[channel]]\nid = 'chat'\nqueue = 'support'\nchat = {}\n"
+    });
+    let sue = Person::at(cluster.http(1), "sue");
+    let agents = [1, 2, 3].map(|node| Person::at(cluster.http(node), "ana"));
+    agents.iter().for_each(|ana| ana.sees("conversations/setup", "/channels/0/id", "chat"));
+    let (file, began, mut times) = (customers(0..count), Instant::now(), [Vec::new(), Vec::new()]);
+    let (status, answer) = std::thread::scope(|scope| {
+        let import = ("POST", "/api/v1/customers/import");
+        let (at, token) = (sue.at, Some(sue.token.as_str()));
+        let file = file.as_str();
+        let import = scope.spawn(move || request_within(30 * A_MINUTE, at, import, token, file));
+        for (round, ana) in (0..).zip(agents.iter().cycle()).take_while(|_| !import.is_finished()) {
+            times[0].push(timed(|| writes(ana.at, round)));
+            times[1].push(timed(|| ana.gets("customers?number=%2B49305000001")));
+            std::thread::sleep(Duration::from_millis(50));
+        }
+        import.join().unwrap().unwrap()
+    });
+    let added = serde_json::from_str::<Value>(&answer).unwrap()["added"].clone();
+    assert_eq!((status, added), (200, json!(count)), "{answer}");
+    println!("{count} customers were imported in {:.1?}", began.elapsed());
+    for (what, mut times) in ["chat message", "customer lookup"].into_iter().zip(times) {
+        times.sort();
+        let (median, p99) = (times[times.len() / 2], times[times.len() * 99 / 100]);
+        let slowest = times[times.len() - 1];
+        println!(
+            "{what}: p50 {median:.0?}, p99 {p99:.0?}, slowest {slowest:.0?} of {}",
+            times.len()
+        );
+        assert!(cfg!(debug_assertions) || slowest < LATENCY_MAX);
+    }
+    let steps = "SELECT steps FROM job WHERE kind = 'customer-import'";
+    let records = tandem_store::Reader::of_node(&cluster.nodes[0].data).connect().unwrap();
+    let steps: u32 = records.query_row(steps, [], |row| row.get(0)).unwrap();
+    assert!(steps >= count / 100, "{steps} steps are too few to be short");
+}
+
+fn customers(numbers: std::ops::Range<u32>) -> String {
+    let row = |n| format!("{n},Customer {n} Smith,+49305{n:06},c{n}@shop.example,{n} Lime Road\n");
+    format!("account,name,phone,email,address\n{}", numbers.map(row).collect::<String>())
+}
+
+fn finds(who: &Person, account: u32) -> bool {
+    who.gets(&format!("customers?linear=true&account={account}"))["items"] != json!([])
+}
+
+/// The first message of a new visitor, each from an address of their own.
+fn writes(at: SocketAddr, visitor: u32) {
+    let from = std::net::Ipv4Addr::from(0x0a00_0000 + visitor);
+    let head = format!("Authorization: Visitor {visitor:032}\r\nX-Forwarded-For: {from}");
+    let message = json!({ "id": "1", "text": "Where is my parcel?" }).to_string();
+    let (status, answer) = to_channel(at, ("POST", "chat/chat"), &head, &message).unwrap();
+    assert_eq!(status, 200, "{answer}");
+}
+
+fn timed<T>(work: impl FnOnce() -> T) -> Duration {
+    let began = Instant::now();
+    work();
+    began.elapsed()
+}
+
+fn ctl(at: SocketAddr, words: &[&str]) -> String {
+    let mut command = Command::new(program());
+    command.args(["ctl", "--server", &format!("http://{at}")]).args(words);
+    let output = command.env("TANDEM_PASSWORD", "admin").output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).unwrap()
+}

@@ -1,0 +1,67 @@
+// An import shows its progress and is cancelled; an administrator finds it among the jobs, in both languages.
+
+import type { ChildProcess } from "node:child_process";
+
+import type { Browser, Page } from "playwright-core";
+import { afterAll, beforeAll, expect, test } from "vitest";
+
+import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
+
+const SERVER = "127.0.36.31:8080";
+
+/** Enough that the import is still running when Cancel is pressed. */
+const CUSTOMERS = 20_000;
+
+const CENTRE = `
+[[agent]]
+id = "admin"
+name = "Admin"
+password = "admin"
+role = "administrator"
+`;
+
+let node: ChildProcess;
+let chromium: Browser;
+
+beforeAll(async () => {
+  node = await singleNode(SERVER, CENTRE);
+  chromium = await browser(600);
+});
+afterAll(async () => {
+  await chromium?.close();
+  node?.kill("SIGKILL");
+  cleanUp();
+});
+
+async function imports(page: Page, count: number): Promise<void> {
+  const rows = Array.from({ length: count }, (_, n) => `${n},Customer ${n}\n`);
+  const buffer = Buffer.from(`account,name\n${rows.join("")}`);
+  await page.locator("input[type=file]").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer });
+  await page.getByRole("button", { name: `Import now (${count})` }).click();
+}
+
+test("an import is cancelled at its progress bar, and both imports are in the list of jobs", async () => {
+  const page = await signsIn(await chromium.newContext(), SERVER, "admin");
+  await page.getByRole("link", { name: "Jobs" }).click();
+  await page.getByText("No jobs in the last 30 days.").waitFor();
+  await page.getByRole("link", { name: "Customers" }).click();
+  await page.getByRole("button", { name: "Import" }).first().click();
+  await imports(page, CUSTOMERS);
+  const progress = page.getByTestId("job-progress");
+  await progress.getByRole("progressbar", { name: "Progress" }).waitFor();
+  await progress.getByRole("button", { name: "Cancel" }).click();
+  await page.getByText("The import was cancelled.").waitFor();
+
+  await imports(page, 2);
+  await page.getByRole("button", { name: "Customer 1", exact: true }).waitFor();
+  expect(await page.getByRole("button", { name: /^Customer \d+$/ }).count()).toBe(2);
+
+  await page.getByRole("link", { name: "Jobs" }).click();
+  await page.getByRole("row", { name: /Import of customers.*Admin.*Done/ }).waitFor();
+  await page.getByRole("row", { name: /Import of customers.*Admin.*Cancelled/ }).waitFor();
+  expect(await serious(page)).toEqual([]);
+
+  const chinese = await signsIn(await chromium.newContext(), SERVER, "admin", "zh");
+  await chinese.getByRole("link", { name: "后台任务" }).click();
+  await chinese.getByRole("row", { name: /导入客户.*已取消/ }).waitFor();
+});
