@@ -13,8 +13,8 @@ use anyhow::Context as _;
 use rusqlite::Connection;
 use tandem_audio::recordings::PartId;
 use tandem_bucket::{Bucket, BucketError};
+use tandem_files::Hash;
 use tandem_settings::clock::unix_ms;
-use tandem_store::files::StoredFile;
 
 use super::folder::Folder;
 use super::restore::write;
@@ -78,10 +78,6 @@ fn id_of(name: &str) -> &str {
     name.split('.').next().unwrap_or_default()
 }
 
-fn path_of(data: &Path, hash: &str) -> std::path::PathBuf {
-    data.join(STORED).join(hash.get(..2).unwrap_or_default()).join(hash)
-}
-
 /// The ids of everything that these records need. They may be of an older version, which lacks the tables.
 pub(super) fn needed(records: &Connection) -> rusqlite::Result<BTreeSet<String>> {
     let mut ids = BTreeSet::new();
@@ -112,13 +108,8 @@ pub(super) fn keep(
 
     let mut held = tally.files(&source.recordings, &own)?;
     held.retain(|name, _| PartId::parse(name).is_ok());
-    let mut here = BTreeSet::new();
-    for folder in fs::read_dir(source.data.join(STORED)).into_iter().flatten() {
-        for file in fs::read_dir(folder?.path()).into_iter().flatten() {
-            let name = file?.file_name().into_string().ok().filter(|name| name.len() == 64);
-            here.extend(name.map(|hash| format!("{STORED}{hash}")));
-        }
-    }
+    let here = tandem_files::list(&source.data).context("the file store cannot be listed")?;
+    let here: BTreeSet<String> = here.iter().map(|hash| format!("{STORED}{hash}")).collect();
     for (name, file) in earlier {
         if (needed.contains(id_of(&name)) || here.contains(&name)) && !held.contains_key(&name) {
             tally.bytes += file.kept.bytes;
@@ -127,7 +118,7 @@ pub(super) fn keep(
     }
     for name in here {
         if !held.contains_key(&name) {
-            let path = path_of(&source.data, &name[STORED.len()..]);
+            let path = tandem_files::path(&source.data, name[STORED.len()..].parse()?);
             held.extend(keep_stored(tally, name, &path)?);
         }
     }
@@ -151,7 +142,7 @@ fn keep_stored(
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         read => read.with_context(|| path.display().to_string())?,
     };
-    if name != format!("{STORED}{}", StoredFile::of(&content).hash) {
+    if name != format!("{STORED}{}", Hash::of(&content)) {
         return Ok(None);
     }
     let (kept, written_ns) = (tally.keep(&*content)?, unix_ms() * 1_000_000);
@@ -272,7 +263,7 @@ pub(super) fn restore(
     files.retain(|name, _| needed.contains(id_of(name)));
     for (name, file) in &files {
         let path = match name.strip_prefix(STORED) {
-            Some(hash) => path_of(data, hash),
+            Some(hash) => tandem_files::path(data, hash.parse()?),
             None => data.join("recordings").join(name),
         };
         write(folder, &file.kept, &path)?;

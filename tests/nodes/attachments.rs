@@ -1,5 +1,6 @@
 //! Attachments and prompts on real nodes: whose an upload is, before and after an upgrade, and where its bytes are.
 
+mod channels;
 mod object_store;
 
 use std::fs;
@@ -33,6 +34,10 @@ password = "ben"
 id = "rui"
 password = "rui"
 role = "handler"
+[[agent]]
+id = "boss"
+password = "boss"
+role = "administrator"
 [[order_type]]
 id = "device"
 name = "Device"
@@ -114,7 +119,7 @@ fn succeeds(line: &str) -> String {
 /// Tries every route that takes a hash. Uploads go to one node and everything else to the other. Returns the hash of
 /// the file that visitor `a` has sent.
 fn only_owners_and_readers_attach([there, here]: [SocketAddr; 2], content: &str) -> String {
-    let [ana, ben, admin] = ["ana", "ben", "admin"].map(|name| Person::at(here, name));
+    let [ana, ben, admin] = ["ana", "ben", "boss"].map(|name| Person::at(here, name));
     let (owner, stranger) = (Visitor(here, 'a'), Visitor(here, 'b'));
     let order = |hash: &str| json!({ "type": "device", "text": "broken", "files": attached(hash) });
     let mut number = Value::Null;
@@ -187,25 +192,122 @@ fn released(version: u8, archive: &str) -> PathBuf {
     folder
 }
 
+/// Adds [`CENTRE`] to the configuration of the released cluster, which is that of a drill.
+fn publish_centre(at: SocketAddr) {
+    let nobody = Person { at, token: String::new() };
+    let login = nobody.posts("login", &json!({ "user": "operator", "password": "drill" }));
+    let operator = Person { at, token: login["token"].as_str().unwrap().to_owned() };
+    let present = operator.gets("configuration");
+    let text = present["text"].as_str().unwrap().to_owned() + CENTRE;
+    let draft = json!({ "text": text, "flows": present["flows"] });
+    let body = json!({ "over": present["revision"], "note": "chat", "draft": draft });
+    let (status, answer) = operator.tries("PUT", "configuration", &body.to_string());
+    assert_eq!(status, 200, "{answer}");
+}
+
 /// The cluster stays at version 4 until its third node has been started with this program.
 #[test]
 fn a_hash_gives_no_right_to_a_file_and_an_upgrade_moves_the_bytes_out_of_the_rows() {
     let folder = released(4, "cluster.tar.xz");
     let start = |node: u8| {
         let config = folder.join(format!("node{node}.toml"));
-        fs::write(&config, fs::read_to_string(&config).unwrap() + CENTRE).unwrap();
         let data = folder.join(format!("data{node}"));
         Node::start_in(&config, &format!("127.0.0.3{node}:8080"), &data)
     };
     let mut nodes = vec![start(1), start(2)];
     nodes.iter_mut().for_each(Node::wait_ready);
     let two = [nodes[0].http, nodes[1].http];
+    publish_centre(two[1]);
+    let admin = Person::at(two[1], "boss");
     let old = only_owners_and_readers_attach(two, "a passport");
     let pending = Visitor(two[0], 'c').uploads("not sent yet");
-    let rows = |data: &Path| ["file_part", "file_stored"].map(|table| count(data, table));
+    let old_prompt = put_prompt(two[0], "old.wav");
     assert_eq!(count(&nodes[0].data, "agreed WHERE version > 4"), 0);
-    assert_eq!(rows(&nodes[1].data)[1], 0);
-    assert!(nodes.iter().all(|node| !stored(&node.data, &old).exists()));
-    // UPGRADE
-    drop(pending);
+    assert_eq!(count(&nodes[0].data, "file_stored"), 0);
+    assert_eq!(holders(&nodes, &old), [0; 0]);
+
+    nodes.push(start(3));
+    let is_moved = |node: &Node, left: i64| {
+        count(&node.data, "file_part") == left && count(&node.data, "prompt WHERE file <> x''") == 0
+    };
+    wait_until("all attached files are moved", A_MINUTE, || {
+        let are_moved = nodes[..2].iter().all(|node| is_moved(node, 1));
+        assert_eq!(Visitor(two[1], 'a').downloads(&old), (200, "a passport".to_owned()));
+        assert_eq!(admin.gets("prompts/old.wav"), old_prompt);
+        are_moved
+    });
+    assert!(holders(&nodes, &old).len() >= 2);
+    assert_eq!(Visitor(two[1], 'c').sends(&pending).0, 200);
+    wait_until("the late one is moved", A_MINUTE, || nodes.iter().all(|node| is_moved(node, 0)));
+    assert_eq!(Visitor(two[0], 'c').downloads(&pending).1, "not sent yet");
+
+    // New files never enter the log or the rows.
+    let new = only_owners_and_readers_attach(two, "a payslip");
+    let new_prompt = put_prompt(two[0], "new.wav");
+    for (name, sound) in [("old.wav", &old_prompt), ("new.wav", &new_prompt)] {
+        wait_until("each node can play the prompt", A_MINUTE, || {
+            let file = |node: &Node| fs::read_to_string(node.data.join("prompts").join(name));
+            nodes.iter().all(|node| file(node).is_ok_and(|file| file == *sound))
+        });
+    }
+    assert_eq!(admin.gets("prompts")["items"][0]["bytes"], new_prompt.len());
+    for node in &nodes {
+        let grep = Command::new("grep")
+            .args(["-rqE", "a payslip|new.wavnew.wav"])
+            .arg(node.data.join("replica"))
+            .status();
+        assert_eq!(grep.unwrap().code(), Some(1));
+    }
+    are_backed_up_and_restored(&nodes, &folder);
+    let lost = holders(&nodes, &new)[0];
+    nodes.remove(lost).kill();
+    for node in &nodes {
+        assert_eq!(Visitor(node.http, 'a').downloads(&new), (200, "a payslip".to_owned()));
+    }
+}
+
+/// The places in `nodes` of those that have a file.
+fn holders(nodes: &[Node], hash: &str) -> Vec<usize> {
+    (0..nodes.len()).filter(|at| stored(&nodes[*at].data, hash).exists()).collect()
+}
+
+/// Uploads a WAV file that is also a valid text, and returns it.
+fn put_prompt(at: SocketAddr, name: &str) -> String {
+    let format = "fmt \x10\0\0\0\x01\0\x01\0\x40\x1f\0\0\x40\x1f\0\0\x01\0\x08\0";
+    let sound = format!("RIFF\x24\x07\0\0WAVE{format}data\0\x07\0\0{}", name.repeat(256));
+    let (status, answer) = Person::at(at, "boss").tries("PUT", &format!("prompts/{name}"), &sound);
+    assert_eq!(status, 204, "{answer}");
+    sound
+}
+
+/// One node's backup lacks files and says so. With those of all nodes, any moment is restored with its files.
+fn are_backed_up_and_restored(nodes: &[Node], folder: &Path) {
+    let (root, visitor) = (folder.display(), Visitor(nodes[0].http, 'd'));
+    let back_up = |at: usize, more: &str| {
+        let (node, data) = (at + 1, nodes[at].data.display());
+        succeeds(&format!(
+            "backup --config {root}/node{node}.toml --data {data} --to {root}/to{more}"
+        ))
+    };
+    let first = visitor.attaches("before the backup");
+    let lacking = (0..3).find(|at| !holders(nodes, &first).contains(at)).unwrap();
+    assert_eq!(Visitor(nodes[lacking].http, 'd').sends(&first).0, 200);
+    assert!(back_up(lacking, " --create").contains("files are not on this node"));
+    let (list, check) = (format!("backup list {root}/to"), format!("backup check {root}/to"));
+    assert!(succeeds(&list).contains(" files missing"));
+    assert!(succeeds(&check).contains(" files are in no backup of this folder"));
+    let said = succeeds(&format!("restore {root}/to --data {root}/partly"));
+    assert!(said.contains(" files are in no backup of this folder"), "{said}");
+
+    let between = visitor.attaches("between the backups");
+    let moment = jiff::Timestamp::now();
+    let later = visitor.attaches("too late");
+    (0..3).for_each(|at| drop(back_up(at, "")));
+    assert!(!succeeds(&list).contains("missing"));
+    assert!(!succeeds(&check).contains("no backup"));
+    let said = succeeds(&format!("restore {root}/to --data {root}/then --at {moment}"));
+    assert!(!said.contains("no backup of this folder"), "{said}");
+    let restored = |hash: &str| fs::read_to_string(stored(&folder.join("then"), hash)).ok();
+    let contents = [Some("before the backup".into()), Some("between the backups".into()), None];
+    assert_eq!([&first, &between, &later].map(|hash| restored(hash)), contents);
 }

@@ -52,11 +52,23 @@ fn records(data: &Path, like: Option<&Connection>) -> Tables {
             return BTreeSet::new();
         }
         let query = format!("SELECT \"{}\" FROM \"{table}\"", columns.join("\", \""));
+        // The sound of a prompt counts whether it is still in its row or in the file store.
+        let value = |row: &rusqlite::Row<'_>, at: usize| match row.get(at)? {
+            Value::Blob(sound) if table == "prompt" && sound.is_empty() => {
+                let text = "SELECT hash FROM file_use JOIN file ON number = file
+                            WHERE subject = 'prompts' AND about = ?1";
+                let hash: String =
+                    records.query_row(text, [row.get::<_, i64>("log_index")?], |row| row.get(0))?;
+                Ok(Value::Blob(
+                    std::fs::read(tandem_files::path(data, hash.parse().unwrap())).unwrap(),
+                ))
+            }
+            value => rusqlite::Result::Ok(value),
+        };
         let mut statement = records.prepare(&query).unwrap();
         let row = |row: &rusqlite::Row<'_>| -> rusqlite::Result<String> {
             let values = columns.iter().enumerate();
-            let values =
-                values.map(|(at, name)| Ok(format!("{name}={:?}", row.get::<_, Value>(at)?)));
+            let values = values.map(|(at, name)| Ok(format!("{name}={:?}", value(row, at)?)));
             values.collect::<rusqlite::Result<Vec<_>>>().map(|values| values.join(" "))
         };
         statement.query_map([], row).unwrap().map(Result::unwrap).collect()
@@ -82,6 +94,15 @@ fn is_whole(data: &Path, (before, like): &(Tables, Connection)) {
         let missing: Vec<_> = rows.difference(&after[table]).collect();
         assert!(missing.is_empty(), "gone from {table}: {missing:#?}");
     }
+}
+
+/// How many files the migration has taken out of the rows, once it has ended.
+fn has_moved(data: &Path) -> i64 {
+    let records = Connection::open(data.join("replica/records.sqlite")).unwrap();
+    let text =
+        "SELECT count(*) FROM file_stored WHERE NOT EXISTS (SELECT 1 FROM prompt WHERE file <> x'')
+                AND NOT EXISTS (SELECT 1 FROM file_part JOIN file_use USING (file))";
+    records.query_row(text, [], |row| row.get(0)).unwrap()
 }
 
 #[test]
@@ -129,6 +150,8 @@ fn node_goes_on(version: u8, killed_at: i64, live: [&str; 2]) {
         serde_json::from_str::<serde_json::Value>(&status).unwrap()["agreed"] == NEWEST
     });
     is_whole(&data, &before);
+    wait_until("the prompt is moved", HALF_A_MINUTE, || has_moved(&data) == 1);
+    is_whole(&data, &before);
     // And what it has written since is read again.
     node.kill();
     let mut node = Node::start_in(&folder.join("node.toml"), "127.0.5.1:8080", &data);
@@ -171,6 +194,12 @@ async fn orders_chats_articles_and_exams_of_version_4_are_all_there() {
     let (config, data) = (folder.join("node.toml"), folder.join("data"));
     let mut node = Node::start_under(&at_time(1_798_262_040), &config, "127.0.0.1:8080", &data);
     node.wait_ready();
+    has_all_subjects(&node).await;
+    wait_until("the attachments are moved", HALF_A_MINUTE, || has_moved(&data) == 3);
+    has_all_subjects(&node).await;
+}
+
+async fn has_all_subjects(node: &Node) {
     let expected: Vec<serde_json::Value> =
         serde_json::from_str(include_str!("../released/4/subjects-expected.json")).unwrap();
     assert_eq!(expected.len(), 17);

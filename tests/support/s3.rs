@@ -1,6 +1,7 @@
 //! An S3 server that is not ours (moto), behind a relay that can be cut to play an outage.
 //!
-//! `make test` installs it into `target/s3`. It keeps its objects in memory, and does not verify signatures.
+//! `make test` installs it into `target/s3`; `TANDEM_MOTO_SERVER` names another copy. It keeps its objects in memory,
+//! and does not verify signatures.
 
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
 use std::path::Path;
@@ -26,7 +27,8 @@ pub struct S3 {
 impl S3 {
     /// At this address of the loopback.
     pub fn start(ip: &str) -> Self {
-        let program = Path::new(env!("CARGO_MANIFEST_DIR")).join("target/s3/bin/moto_server");
+        let installed = Path::new(env!("CARGO_MANIFEST_DIR")).join("target/s3/bin/moto_server");
+        let program = std::env::var_os("TANDEM_MOTO_SERVER").unwrap_or(installed.into());
         let server = Command::new(program)
             .args(["-H", ip, "-p", "9000"])
             .stdout(Stdio::null())

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures_util::TryStreamExt as _;
+use futures_util::{StreamExt as _, TryStreamExt as _};
 use object_store::aws::AmazonS3Builder;
 use object_store::buffered::BufWriter;
 use object_store::path::Path as Key;
@@ -31,6 +31,9 @@ const RETRIES_MAX: usize = 3;
 
 /// No request is repeated later than this after its first attempt.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// A longer explanation of a failure is cut.
+const REASON_CHARACTERS_MAX: usize = 1_000;
 
 /// A prefix in a bucket. Keys are relative to it, with `/` between their parts.
 #[derive(Clone)]
@@ -176,13 +179,31 @@ impl Bucket {
     /// # Errors
     /// As [`Self::put`].
     pub async fn list(&self, folder: &str) -> Result<Vec<Object>, BucketError> {
+        self.list_after(folder, "", usize::MAX).await
+    }
+
+    /// The first `limit` of those whose keys sort after `after`, in that order.
+    ///
+    /// # Errors
+    /// As [`Self::put`].
+    pub async fn list_after(
+        &self,
+        folder: &str,
+        after: &str,
+        limit: usize,
+    ) -> Result<Vec<Object>, BucketError> {
         let object = |found: ObjectMeta| Object {
             key: found.location.into(),
             bytes: found.size,
             modified_ms: found.last_modified.timestamp_millis(),
         };
-        let listing = self.store.list(Some(&Key::from(folder))).map_ok(object);
-        listing.try_collect().await.map_err(|error| self.failed(&error))
+        let (folder, after) =
+            (Key::from(folder), Key::parse(after).map_err(|error| self.failed(&error))?);
+        let listing = match after.as_ref() {
+            "" => self.store.list(Some(&folder)),
+            _ => self.store.list_with_offset(Some(&folder), &after),
+        };
+        listing.take(limit).map_ok(object).try_collect().await.map_err(|error| self.failed(&error))
     }
 
     /// Deletes an object, if there is one.
@@ -237,5 +258,25 @@ fn with_cause(error: &(dyn Error + 'static)) -> String {
     let cause = std::iter::successors(error.source(), |&error| error.source()).last();
     let cause = cause.map(ToString::to_string).filter(|cause| !message.contains(cause));
     let whole = cause.map_or_else(|| message.clone(), |cause| format!("{message}: {cause}"));
-    whole.split_whitespace().collect::<Vec<_>>().join(" ")
+    // The rest of the store's answer may quote the access key.
+    let (request, answer) = whole.split_once('<').unwrap_or((&whole, ""));
+    let field = |tag: &str| answer.split_once(tag)?.1.split('<').next();
+    let parts = [Some(request), field("Code>"), field("Message>")];
+    let words: Vec<&str> = parts.into_iter().flatten().flat_map(str::split_whitespace).collect();
+    words.join(" ").chars().take(REASON_CHARACTERS_MAX).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_error_has_the_code_and_message_of_the_answer_and_not_the_access_key() {
+        let answer = "403: <?xml?>\n<Error><Code>InvalidAccessKeyId</Code><Message>No such\nkey.</Message>\
+                      <AWSAccessKeyId>hidden</AWSAccessKeyId></Error>";
+        assert_eq!(
+            with_cause(&std::io::Error::other(answer)),
+            "403: InvalidAccessKeyId No such key."
+        );
+    }
 }

@@ -8,14 +8,18 @@ use std::ops::Deref;
 
 use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_center::Center;
+use tandem_node::attachments::{self, STORE_SINCE_VERSION};
+use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_store::files::{self, FILE_BYTES_MAX, StoredFile};
+use tokio::task::spawn_blocking;
 
+use crate::backend::{Freshness, read};
 use crate::body::whole;
 use crate::routes::Person;
 use crate::shared::Api;
-use crate::submit::{reader, stage};
+use crate::submit::{reader, stage, submit};
 
 /// How many of the items that use a file are tried, newest first, to find one in which a person can read it. If
 /// they can read it only in an older one, they have to upload it again.
@@ -48,20 +52,30 @@ pub async fn store<'a>(
     who: impl Into<Option<&'a Claims>>,
     content: impl Deref<Target = [u8]> + Send + 'static,
 ) -> Result<StoredFile, ErrorBody> {
-    stage(api, who, content).await
+    if content.is_empty() {
+        return Err(ErrorBody::new(ErrorCode::BadRequest, "the file is empty"));
+    }
+    if !has_file_store(api).await? {
+        return stage(api, who, content).await;
+    }
+    // `content` counts against the uploader's share of memory until it is stored.
+    let hashed = spawn_blocking(move || (StoredFile::of(&content), content)).await;
+    let (file, content) = hashed.map_err(|_| Unavailable::Stopping)?;
+    api.backend.files().put(content.to_vec()).await?;
+    submit::<files::Files>(api, who.into(), None, &file.in_store()).await?;
+    Ok(file)
 }
 
-/// The content of an attached or uploaded file. The caller has checked the rights.
-pub async fn content(api: &Api, hash: &str) -> Result<Vec<u8>, ErrorBody> {
-    let hash = hash.to_owned();
-    let found = reader(api, false).await?.ask(move |from| files::content(from, &hash)).await?;
-    found.map(|(_, content)| content).ok_or_else(files::gone)
+/// Whether all nodes can read files from the file store.
+pub(crate) async fn has_file_store(api: &Api) -> Result<bool, ErrorBody> {
+    Ok(read(&*api.backend, Freshness::Local, Center::version).await? >= STORE_SINCE_VERSION)
 }
 
 /// A file for somebody, which their browser saves and never runs.
 pub async fn download(api: &Api, found: Option<StoredFile>) -> Result<HttpResponse, ErrorBody> {
     let file = found.ok_or_else(|| ErrorBody::not_found("there is no such file here"))?;
-    let content = content(api, &file.hash).await?;
+    let content =
+        attachments::read(&reader(api, false).await?, &api.backend.files(), &file.hash).await?;
     Ok(HttpResponse::Ok()
         .content_type(file.media_type)
         .insert_header((header::CONTENT_DISPOSITION, "attachment"))

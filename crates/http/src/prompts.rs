@@ -8,10 +8,12 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::Wire;
 use tandem_media::clip::Clip;
+use tandem_node::attachments::read_prompt;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
-use tandem_records::prompts::{self, PROMPT_BYTES_MAX, PROMPT_NAME_BYTES_MAX, Prompts};
+use tandem_records::prompts::{self, Change, PROMPT_BYTES_MAX, PROMPT_NAME_BYTES_MAX, Prompts};
 
+use super::attachments::{has_file_store, store};
 use super::body::whole;
 use super::commands::require;
 use super::page::Page;
@@ -48,7 +50,7 @@ pub(super) async fn file(
     require(&who.0, Role::Administrator)?;
     let name = name.into_inner();
     let missing = ErrorBody::not_found(format!("there is no uploaded prompt {name}"));
-    let file = reader(&api, true).await?.ask(move |from| prompts::file(from, &name)).await?;
+    let file = read_prompt(&reader(&api, true).await?, &api.backend.files(), &name).await?;
     let file = file.ok_or(missing)?;
     Ok(HttpResponse::Ok().insert_header((CONTENT_TYPE, "audio/wav")).body(file))
 }
@@ -77,7 +79,11 @@ pub(super) async fn put(
     let judged = tokio::task::spawn_blocking(move || Clip::from_wav(&file).map(drop)).await;
     let judged = judged.map_err(|error| ErrorBody::new(ErrorCode::Internal, error.to_string()))?;
     judged.map_err(|error| ErrorBody::new(ErrorCode::BadRequest, error.to_string()))?;
-    upload(&api, &who, name.into_inner(), Some(Wire::from(&**bytes))).await
+    let change = match has_file_store(&api).await? {
+        true => Change::File(store(&api, &who.0, bytes.to_vec()).await?.hash),
+        false => Change::Bytes(Wire::from(&**bytes)),
+    };
+    upload(&api, &who, name.into_inner(), change).await
 }
 
 pub(super) async fn remove(
@@ -86,16 +92,16 @@ pub(super) async fn remove(
     name: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Administrator)?;
-    upload(&api, &who, name.into_inner(), None).await
+    upload(&api, &who, name.into_inner(), Change::Remove).await
 }
 
 async fn upload(
     api: &Api,
     who: &Who,
     name: String,
-    file: Option<Wire>,
+    change: Change,
 ) -> Result<HttpResponse, ErrorBody> {
-    done::<Prompts>(api, Some(&who.0), None, &(name, file)).await?;
+    done::<Prompts>(api, Some(&who.0), None, &(name, change)).await?;
     Ok(HttpResponse::NoContent().finish())
 }
 

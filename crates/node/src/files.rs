@@ -1,6 +1,7 @@
 //! The file store on a node: opening it, its workers, and its alarms, metrics and audit.
 
 mod needs;
+mod object_store;
 mod parts;
 
 use std::sync::{Arc, OnceLock, Weak};
@@ -15,23 +16,25 @@ use tandem_settings::config::sections::MemberRole;
 use tandem_store::Reader;
 
 use self::needs::NeededFiles;
+pub(crate) use self::object_store::{ObjectStore, watch as watch_object_store};
 pub use self::parts::PartRows;
 use crate::node::Node;
 
 /// The node, once it is there.
 type Outlet = Arc<OnceLock<Weak<Node>>>;
 
-/// Opens the store and the recordings in it. Call it before anything is recorded.
+/// Opens the store, the recordings in it and its object store. Call it before anything is recorded.
 pub(crate) fn open(
     config: &Config,
     outlet: &Outlet,
-) -> anyhow::Result<(Arc<Files>, Arc<Recordings>)> {
+) -> anyhow::Result<(Arc<Files>, Arc<Recordings>, Option<Arc<ObjectStore>>)> {
     let (id, data) = (config.node.id.get().into(), &config.node.data);
     let files = Files::open(id, data, cluster(config)).context("no HTTP client for files")?;
     files.use_needs(Arc::new(NeededFiles(Arc::clone(outlet))));
     let rows = Arc::new(PartRows::of_node(Reader::of_node(data), Arc::clone(outlet)));
     let recordings = Recordings::of_config(config, Arc::clone(&files), rows)?;
-    Ok((files, recordings))
+    let object_store = ObjectStore::open(config, &files)?;
+    Ok((files, recordings, object_store))
 }
 
 /// The members according to the configuration, until the log says who they are. A single node with a
@@ -67,6 +70,9 @@ pub(crate) fn problems(node: &Node, copied_before: &mut u64) -> Vec<(Kind, Strin
     if report.lost > 0 {
         found.push((Kind::FilesLost, lost(&report)));
     }
+    let failure = node.object_store.as_ref().and_then(|store| store.failure());
+    found
+        .extend(failure.or(report.bucket_error.clone()).map(|why| (Kind::ObjectStoreFailing, why)));
     let at_risk = waiting.max(report.under_replicated + report.unreachable);
     if at_risk > 0 {
         found.push((Kind::CopiesWaiting, format!("{at_risk} files have no second copy")));

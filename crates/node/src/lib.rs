@@ -9,6 +9,7 @@ pub mod actors;
 pub mod advice;
 pub mod alarms;
 pub mod apart;
+pub mod attachments;
 pub mod certificate;
 pub mod clock;
 pub mod drain;

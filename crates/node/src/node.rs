@@ -121,6 +121,8 @@ pub struct Node {
     pub in_band_dtmf: bool,
     /// Recordings, attachments and prompts.
     pub file_store: Arc<tandem_files::Files>,
+    /// Where the file store uploads them, if that is configured.
+    pub(crate) object_store: Option<Arc<crate::files::ObjectStore>>,
     /// Recordings.
     pub recordings: Arc<Recordings>,
     /// Copies the records to a database, if one is configured.

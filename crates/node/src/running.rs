@@ -86,7 +86,7 @@ impl Running {
         let events = Arc::new(EventLog::default());
         let Place { backend, sockets, home, own } = place(&config, id)?;
         // Before anything is recorded: what lies there is what a former life left.
-        let (file_store, recordings) = crate::files::open(&config, &outlet)?;
+        let (file_store, recordings, object_store) = crate::files::open(&config, &outlet)?;
         let machine = CenterMachine::new(id, Arc::clone(&events), Arc::clone(&outlet));
         let replica_config = replica_config(&config, &metrics, &directory_lease, &features)?;
         let (handle, replica) = Replica::start(replica_config, machine)?;
@@ -116,6 +116,7 @@ impl Running {
             capabilities: capabilities(&config),
             in_band_dtmf: config.media.in_band_dtmf,
             file_store,
+            object_store,
             recordings,
             history: copier(&config),
             music: sounds::music(&config)?,

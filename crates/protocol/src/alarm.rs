@@ -48,6 +48,8 @@ pub enum Kind {
     CopiesWaiting,
     /// No member has a good copy of some files.
     FilesLost,
+    /// This node cannot use the object store.
+    ObjectStoreFailing,
     /// Calls are refused since tasks run late or commits wait.
     Overload,
     /// There are as many calls as are configured.
@@ -95,7 +97,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 29] = [
+    pub const ALL: [Self; 30] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodeLagging,
@@ -111,6 +113,7 @@ impl Kind {
         Self::RecordsDiffer,
         Self::CopiesWaiting,
         Self::FilesLost,
+        Self::ObjectStoreFailing,
         Self::Overload,
         Self::CallsFull,
         Self::TrunkUnreached,
@@ -245,6 +248,14 @@ impl Kind {
                 15 * 60_000,
                 "See why in the log: the other nodes' HTTP addresses in [[cluster.member]], their \
                  disks, the clocks. Do not discard any node's disk meanwhile.",
+            ),
+            Self::ObjectStoreFailing => (
+                "object-store-failing",
+                ticket,
+                false,
+                10_000,
+                "Nothing is lost: new files go to two nodes. Older files cannot be read meanwhile. \
+                 Run `tandem check` on this node, and repair the store or [object_store].",
             ),
             Self::FilesLost => (
                 "files-lost",

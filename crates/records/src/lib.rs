@@ -26,6 +26,7 @@ pub mod condition;
 pub mod dial_failures;
 pub mod export;
 pub mod file_list;
+pub mod file_migration;
 pub mod grain;
 pub mod headings;
 pub mod messages;

@@ -19,6 +19,7 @@ use tandem_store::{Catalog, Handler};
 
 use super::{dial_failures, retention, revisions};
 use crate::file_list::FileList;
+use crate::file_migration::FileMigration;
 use crate::prompts::Prompts;
 
 /// The version of the tables that every file begins with, in `PRAGMA user_version`.
@@ -81,7 +82,12 @@ impl Sink {
     /// For a program with these features.
     #[must_use]
     pub fn new(catalog: Catalog) -> Self {
-        Self(catalog.with(Handler::of::<Prompts>()).with(Handler::of::<FileList>()))
+        Self(
+            catalog
+                .with(Handler::of::<Prompts>())
+                .with(Handler::of::<FileList>())
+                .with(Handler::of::<FileMigration>()),
+        )
     }
 }
 

@@ -7,8 +7,78 @@ use tandem::backup::storage::Storage;
 use tandem_bucket::Bucket;
 use tandem_settings::config::Config;
 
-use super::{count, released, succeeds, tandem};
+use super::{CENTRE, Visitor, count, released, stored, succeeds, tandem};
+use crate::support::person::{A_MINUTE, Person};
 use crate::support::s3::S3;
+use crate::support::{Node, fresh_directory, request, wait_until};
+
+#[test]
+fn files_go_to_the_bucket_and_an_outage_raises_an_alarm_and_loses_nothing() {
+    let (s3, folder) = (S3::start("127.0.41.2"), fresh_directory("bucket"));
+    let (root, config, http) = (folder.display(), folder.join("node.toml"), "127.0.41.2:8080");
+    let own =
+        format!("[http]\nlisten = '{http}'\n[sip]\nudp = ['127.0.41.2:5060']\ntcp = []\n{CENTRE}");
+    fs::write(&config, own + &s3.section() + "files = 's3://tandem/live'\ncache_days = 0\n")
+        .unwrap();
+    let check = format!("check {root}/node.toml");
+    assert!(succeeds(&check).contains("the object store works"));
+    assert_eq!(s3.keys("live"), [""; 0]);
+    let mut node = Node::start_in(&config, http, &folder.join("data"));
+    node.wait_ready();
+    let (visitor, admin) = (Visitor(node.http, 'a'), Person::at(node.http, "boss"));
+    let object = |hash: &str| format!("live/files/{hash}");
+    let first = visitor.attaches("first");
+    assert_eq!(s3.keys("live/files"), [object(&first)]);
+    let evict = |hash: &str| drop(fs::remove_file(stored(&folder.join("data"), hash)));
+    evict(&first);
+    assert_eq!(visitor.downloads(&first), (200, "first".to_owned()));
+
+    s3.set_reachable(false);
+    evict(&first);
+    let second = visitor.attaches("second");
+    assert_eq!(visitor.downloads(&second), (200, "second".to_owned()));
+    let chat = format!("/api/v1/conversations/1/files/{first}");
+    assert_eq!(request(node.http, "GET", &chat, Some(&admin.token), "").unwrap().0, 503);
+    assert!(tandem(&check).1.contains("the object store cannot be used"));
+    let backup = format!("backup --config {root}/node.toml --data {root}/data --to {root}/to");
+    let (is_good, said) = tandem(&format!("{backup} --create"));
+    assert!(!is_good && said.contains("0 recordings and 1 files are missing"), "{said}");
+    let alarms = || admin.gets("alarms").to_string();
+    wait_until("the alarm", A_MINUTE, || alarms().contains("object-store-failing"));
+    assert!(!alarms().contains("files-lost"));
+
+    s3.set_reachable(true);
+    wait_until("the upload", A_MINUTE, || s3.keys("live/files").contains(&object(&second)));
+    wait_until("the alarm ends", A_MINUTE, || !alarms().contains("object-store-failing"));
+    // The backup takes what is only in the bucket, and the restored node leaves the bucket alone.
+    node.end();
+    assert!(succeeds(&backup).contains("0 recordings and 2 files"));
+    succeeds(&format!("restore {root}/to --data {root}/new"));
+    let mut node = Node::start_in(&config, http, &folder.join("new"));
+    node.wait_ready();
+    assert_eq!([&first, &second].map(|hash| visitor.downloads(hash).1), ["first", "second"]);
+    visitor.attaches("third");
+    assert_eq!(s3.keys("live/files").len(), 2);
+}
+
+#[tokio::test]
+async fn a_large_file_goes_in_parts_and_a_listing_goes_on_after_a_key() {
+    let (s3, folder) = (S3::start("127.0.41.3"), fresh_directory("bucket"));
+    let config = Config::parse(&s3.section(), &folder.join("node.toml")).unwrap();
+    let bucket = Bucket::new(&config, &"s3://tandem/p".to_owned().try_into().unwrap()).unwrap();
+    let large: Vec<u8> = (0..251).collect::<Vec<u8>>().repeat(36_000);
+    fs::write(folder.join("large"), &large).unwrap();
+    bucket.upload("a/2", &folder.join("large")).await.unwrap();
+    assert!(bucket.get("a/2").await.unwrap() == Some(large));
+    for key in ["a/1", "a/3", "a/4", "ab/1"] {
+        bucket.put(key, "x".into()).await.unwrap();
+    }
+    for (after, keys) in [("", &["a/1", "a/2"][..]), ("a/2", &["a/3", "a/4"]), ("a/4", &[])] {
+        let page = bucket.list_after("a", after, 2).await.unwrap();
+        assert_eq!(page.iter().map(|object| &*object.key).collect::<Vec<_>>(), keys);
+    }
+    assert_eq!(bucket.get("a/5").await.unwrap(), None);
+}
 
 #[test]
 fn backups_in_a_bucket_are_made_checked_thinned_and_restored() {

@@ -3,10 +3,10 @@
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::flow::{FeatureRequest, HttpRequest};
-use tandem_channels::{Attachment, Outgoing};
-use tandem_store::{all, files, of_json};
+use tandem_channels::Outgoing;
+use tandem_store::{all, of_json};
 
-use super::conversation::{Said, SaidBy};
+use super::conversation::{Said, SaidBy, SaidFile};
 use super::sealed::{self, Sealed};
 use super::setup::Terms;
 use super::work;
@@ -53,7 +53,7 @@ pub(super) fn with_choices(said: &Said) -> String {
         .fold(said.text.clone(), |text, choice| format!("{text}\n{} {}", choice.key, choice.label))
 }
 
-/// A message with the id of its channel; none if it was deleted.
+/// The id of a channel, a message for it, and the files that are still to be read for that; none if it was deleted.
 ///
 /// # Errors
 /// The file cannot be read.
@@ -61,7 +61,7 @@ pub fn outgoing(
     from: &Connection,
     number: i64,
     delivery: String,
-) -> rusqlite::Result<Option<(String, Outgoing)>> {
+) -> rusqlite::Result<Option<(String, Outgoing, Vec<SaidFile>)>> {
     let text = "SELECT body, coalesce(template, 'null') FROM said WHERE number = ?1";
     let found: Option<(Said, _)> =
         all(from, text, [number], |row| Ok((of_json(row, 0)?, of_json(row, 1)?)))?.pop();
@@ -75,13 +75,6 @@ pub fn outgoing(
         all(from, text, [it.number, number, REFERENCES_MAX], |row| row.get(0))?;
     let is_named =
         ["re:", "回复", "答复"].iter().any(|mark| it.subject.to_lowercase().starts_with(mark));
-    let mut attached = Vec::new();
-    for file in &said.files {
-        attached.extend(
-            files::content(from, &file.hash)?
-                .map(|(_, content)| Attachment { name: file.name.clone(), content }),
-        );
-    }
     let outgoing = Outgoing {
         delivery,
         conversation: it.number,
@@ -92,10 +85,10 @@ pub fn outgoing(
             format!("Re: {}", it.subject)
         },
         text: Terms::read(from, &it.channel)?.unwrap_or_default().signed(&with_choices(&said)),
-        files: attached,
+        files: Vec::new(),
         references: earlier.into_iter().flatten().collect(),
         is_automatic: said.by != SaidBy::Agent,
         template,
     };
-    Ok(Some((it.channel, outgoing)))
+    Ok(Some((it.channel, outgoing, said.files)))
 }

@@ -75,11 +75,41 @@ pub fn scratch(folder: &Path) -> io::Result<File> {
     tempfile::tempfile_in(folder)
 }
 
-/// Everything as it is at one moment, in a [`scratch`] file that is ready to be read.
+/// An archive that has its articles, and still needs their files.
+#[derive(Debug)]
+pub struct Export {
+    zip: ZipWriter<BufWriter<File>>,
+    /// The hashes of the files to add.
+    pub files: BTreeSet<String>,
+}
+
+impl Export {
+    /// Adds one of the files.
+    ///
+    /// # Errors
+    /// It cannot be written.
+    pub fn add(&mut self, hash: &str, content: &[u8]) -> anyhow::Result<()> {
+        let stored = SimpleFileOptions::default().compression_method(CompressionMethod::Stored);
+        self.zip.start_file(format!("files/{hash}"), stored)?;
+        Ok(self.zip.write_all(content)?)
+    }
+
+    /// The archive, ready to be read.
+    ///
+    /// # Errors
+    /// It cannot be written.
+    pub fn finish(self) -> anyhow::Result<File> {
+        let mut file = self.zip.finish()?.into_inner()?;
+        file.rewind()?;
+        Ok(file)
+    }
+}
+
+/// All articles as they are at one moment, in a [`scratch`] file.
 ///
 /// # Errors
 /// The records cannot be read, or the file not be written.
-pub fn export(from: &Connection, folder: &Path) -> anyhow::Result<File> {
+pub fn export(from: &Connection, folder: &Path) -> anyhow::Result<Export> {
     let _moment = from.unchecked_transaction()?;
     let (mut zip, packed) =
         (ZipWriter::new(BufWriter::new(scratch(folder)?)), SimpleFileOptions::default());
@@ -97,19 +127,7 @@ pub fn export(from: &Connection, folder: &Path) -> anyhow::Result<File> {
         let (steps, learnt) = (article::steps(from, number)?, article::learnt(from, number)?);
         writeln!(zip, "{}", json(&Packed { article, revisions, steps, learnt }))?;
     }
-    for hash in hashes {
-        let Some((_, content)) = files::content(from, &hash)? else {
-            anyhow::bail!("file {hash} is missing")
-        };
-        zip.start_file(
-            format!("files/{hash}"),
-            packed.compression_method(CompressionMethod::Stored),
-        )?;
-        zip.write_all(&content)?;
-    }
-    let mut file = zip.finish()?.into_inner()?;
-    file.rewind()?;
-    Ok(file)
+    Ok(Export { zip, files: hashes })
 }
 
 /// Checks all of an archive, and then hands on its pieces for as long as they are taken.

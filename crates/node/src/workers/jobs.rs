@@ -8,7 +8,8 @@ use std::panic::resume_unwind;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use tandem_store::jobs::{self, JobCommand, JobRow, JobState, Jobs};
+use tandem_records::file_migration::FileMigration;
+use tandem_store::jobs::{self, Job as _, JobCommand, JobRow, JobState, Jobs};
 use tokio::sync::Mutex;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
@@ -88,6 +89,9 @@ async fn propose(node: &Arc<Node>, job: &JobRow, turn: &Mutex<()>) -> anyhow::Re
 async fn prepare(node: &Arc<Node>, job: &JobRow) -> anyhow::Result<Vec<u8>> {
     if job.view.state != JobState::Running {
         return Ok(Vec::new());
+    }
+    if job.view.kind == FileMigration::KIND {
+        return crate::attachments::prepare_migration(node).await;
     }
     let work = node.features.services.iter().find_map(|service| service.prepare_step(node, job));
     match work {

@@ -78,6 +78,12 @@ const OWN: &[Worker] = &[
         Box::pin(crate::files::maintain_recordings(node))
     }),
     Worker::new("prompts", Place::Serving, |node| Box::pin(uploaded_prompts::follow(node))),
+    Worker::new("file-migration", Place::Serving, |node| {
+        Box::pin(crate::attachments::start_migrations(node))
+    }),
+    Worker::new("object-store", Place::Outbound, |node| {
+        Box::pin(crate::files::watch_object_store(node))
+    }),
     Worker::new("setup", Place::Serving, |node| Box::pin(setup::follow_configuration(node))),
     Worker::new("readiness", Place::Serving, |node| Box::pin(readiness::watch(node))),
     Worker::new("routing", Place::Serving, |node| Box::pin(due::route_tasks(node))),

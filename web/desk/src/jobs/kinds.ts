@@ -6,6 +6,7 @@ import type { Job } from "./follow";
 export const KINDS: Record<string, Key> = {
   "article-import": "jobArticleImport",
   "customer-import": "jobCustomerImport",
+  "file-migration": "jobFileMigration",
   "folder-move": "jobFolderMove",
   "order-import": "jobOrderImport",
   "order-recount": "jobOrderRecount",

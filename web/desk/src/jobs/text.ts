@@ -19,6 +19,7 @@ export const jobs = {
   jobWasCancelled: ["The import was cancelled.", "导入已取消。"],
   jobArticleImport: ["Import of articles", "导入文章"],
   jobCustomerImport: ["Import of customers", "导入客户"],
+  jobFileMigration: ["Move of attachments to the file store", "将附件迁移到文件存储"],
   jobFolderMove: ["Move of a knowledge folder", "移动知识库文件夹"],
   jobOrderImport: ["Import of work orders", "导入工单"],
   jobOrderRecount: ["Update of open work orders", "更新未办结工单"],

@@ -16,7 +16,7 @@ use tandem_node::node::Node;
 use tandem_node::workers::POLL_EVERY;
 use tandem_protocol::error::Unavailable;
 use tandem_settings::config::channels::Channel;
-use tandem_store::files::{FILE_BYTES_MAX, Files, StoredFile};
+use tandem_store::files::FILE_BYTES_MAX;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
@@ -231,11 +231,7 @@ async fn received(node: &Node, mut message: Incoming) -> anyhow::Result<Received
         .filter(|of| (1..=FILE_BYTES_MAX).contains(&of.content.len()))
         .take(FILES_MAX)
     {
-        let (file, content) =
-            tokio::task::spawn_blocking(move || (StoredFile::of(&content), content)).await?;
-        for part in file.parts(&content) {
-            node.execute::<Files>(&part).await?;
-        }
+        let file = tandem_node::attachments::store(node, content).await?;
         files.push(SaidFile { name: line(&name), hash: file.hash, ..SaidFile::default() });
     }
     Ok(Received {

@@ -6,10 +6,12 @@ use std::time::Duration;
 
 use anyhow::ensure;
 use tandem_center::flow::IvrResult;
-use tandem_channels::{Adapter, Outgoing, SEND_TIMEOUT, Sent};
+use tandem_channels::{Adapter, Attachment, Outgoing, SEND_TIMEOUT, Sent};
 use tandem_knowledge::bot::{Candidate, candidates};
+use tandem_node::attachments;
 use tandem_node::features::stored_by_version_4;
 use tandem_node::node::Node;
+use tandem_protocol::error::ErrorCode;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, LEASE_MS, Outbox, OutboxCommand};
@@ -18,12 +20,16 @@ use tokio::time::{sleep, timeout};
 use super::model;
 use crate::Conversations;
 use crate::command::{ConversationCommand, Found};
+use crate::conversation::SaidFile;
 use crate::delivery::{OutboxTask, outgoing};
 use crate::workers::channels::adapter;
 use crate::workers::channels::status::note_send;
 
 /// How long an errand may take. It leaves a third of the lease to say what came of it.
 const TIMEOUT: Duration = Duration::from_secs(20);
+
+/// How long reading a message's files from other nodes or the object store may take: 25 MiB at 2 Mbit/s.
+const FILES_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// How often the lease of a message is renewed while its service is slow, and how soon after a renewal has failed.
 const RENEW_EVERY: Duration = Duration::from_millis(LEASE_MS as u64 / 3);
@@ -73,11 +79,22 @@ pub(crate) async fn run(
 }
 
 async fn send(node: &Node, message: i64, of: DeliveryAttempt, delivery: String) -> DeliveryStatus {
-    let (channel, mut message) = match node.ask(move |from| outgoing(from, message, delivery)).await
-    {
-        Ok(Some(found)) => found,
-        Ok(None) => return DeliveryStatus::Refused("it was deleted".to_owned()),
-        Err(error) => return DeliveryStatus::Later(error.to_string()),
+    let (channel, mut message, files) =
+        match node.ask(move |from| outgoing(from, message, delivery)).await {
+            Ok(Some(found)) => found,
+            Ok(None) => return DeliveryStatus::Refused("it was deleted".to_owned()),
+            Err(error) => return DeliveryStatus::Later(error.to_string()),
+        };
+    message.files = tokio::select! {
+        read = timeout(FILES_TIMEOUT, read_files(node, files)) => match read {
+            Ok(Ok(files)) => files,
+            Ok(Err(status)) => return status,
+            Err(_) => return DeliveryStatus::Later("its files could not be read in time".to_owned()),
+        },
+        // Before version 5 the files are in this node's rows, and there is no renewal.
+        () = keep_lease(node, of), if node.version() >= 5 => {
+            return DeliveryStatus::Later("its lease has ended".to_owned());
+        }
     };
     let adapter = match adapter(&node, &channel).await {
         Ok(adapter) => adapter,
@@ -126,24 +143,44 @@ async fn send_leased(
         ensure!(!held.is_empty(), "its lease has ended");
         Ok(())
     });
-    let renewing = async {
-        let mut pause = RENEW_EVERY;
-        loop {
-            sleep(pause).await;
-            pause = match node.execute::<Outbox>(&OutboxCommand::Renew(of)).await {
-                Ok(held) if held.is_empty() => {
-                    return Sent::Unknown("its lease has ended".to_owned());
-                }
-                Ok(_) => RENEW_EVERY,
-                Err(_) => RENEW_AGAIN_AFTER,
-            };
-        }
-    };
     let limit = adapter.send_timeout();
     tokio::select! {
         sent = adapter.send_within(message, limit, permit) => sent,
-        lost = renewing, if limit > SEND_TIMEOUT => lost,
+        () = keep_lease(node, of), if limit > SEND_TIMEOUT => Sent::Unknown("its lease has ended".to_owned()),
     }
+}
+
+/// Renews the lease of an attempt, and returns when it is lost.
+async fn keep_lease(node: &Node, of: DeliveryAttempt) {
+    let mut pause = RENEW_EVERY;
+    loop {
+        sleep(pause).await;
+        pause = match node.execute::<Outbox>(&OutboxCommand::Renew(of)).await {
+            Ok(held) if held.is_empty() => return,
+            Ok(_) => RENEW_EVERY,
+            Err(_) => RENEW_AGAIN_AFTER,
+        };
+    }
+}
+
+/// A message is never sent without one of its files: it waits for one that is unreachable, and fails for a lost one.
+async fn read_files(node: &Node, files: Vec<SaidFile>) -> Result<Vec<Attachment>, DeliveryStatus> {
+    let mut read = Vec::new();
+    for SaidFile { name, hash, .. } in files {
+        match attachments::read(&node.records, &node.file_store, &hash).await {
+            Ok(content) => read.push(Attachment { name, content }),
+            Err(error) => {
+                let (is_lost, why) =
+                    (error.code == ErrorCode::NotFound, format!("{name}: {}", error.message));
+                return Err(if is_lost {
+                    DeliveryStatus::Refused(why)
+                } else {
+                    DeliveryStatus::Later(why)
+                });
+            }
+        }
+    }
+    Ok(read)
 }
 
 fn reference(conversation: i64, step: u32) -> String {

@@ -20,6 +20,7 @@ use tandem_http::records::beside;
 use tandem_http::routes::{Person, bad_request};
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader, recorded, stage, submit};
+use tandem_node::attachments;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
@@ -118,9 +119,19 @@ pub(super) async fn export(
     let index = submit::<Knowledge>(&api, Some(&who), None, &KnowledgeCommand::Export).await?;
     let records = recorded(&api, index).await?;
     let folder = beside(&records);
-    let file =
+    let export =
         records.ask_within(EXPORT_TIMEOUT, move |from| Ok(archive::export(from, &folder))).await?;
-    let file = file.map_err(of_disk)?;
+    let mut export = export.map_err(of_disk)?;
+    for hash in std::mem::take(&mut export.files) {
+        let content = attachments::read(&records, &api.backend.files(), &hash).await;
+        let content = content.map_err(|error| {
+            ErrorBody::new(error.code, format!("file {hash}: {}", error.message))
+        })?;
+        export = blocking(move || export.add(&hash, &content).map(|()| export))
+            .await?
+            .map_err(of_disk)?;
+    }
+    let file = blocking(move || export.finish()).await?.map_err(of_disk)?;
     let bytes = file.metadata().map_err(of_disk)?.len();
     let chunks = stream::try_unfold(file, async |file| {
         let read = spawn_blocking(move || {

@@ -31,7 +31,12 @@ fn stocked() -> (Office, String) {
 }
 
 fn exported(office: &Office) -> File {
-    archive::export(&office.from, office.path.parent().unwrap()).unwrap()
+    let mut export = archive::export(&office.from, office.path.parent().unwrap()).unwrap();
+    for hash in export.files.clone() {
+        let (_, content) = tandem_store::files::content(&office.from, &hash).unwrap().unwrap();
+        export.add(&hash, &content).unwrap();
+    }
+    export.finish().unwrap()
 }
 
 fn imports(office: &mut Office, file: File) -> Result<u32, ErrorBody> {
