@@ -49,6 +49,7 @@ mod orders;
 mod outcomes;
 mod outside_of_calls;
 mod package;
+mod personal_data;
 mod places;
 mod programs;
 mod providers;

@@ -10,6 +10,8 @@ use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_records::condition::Condition;
+use tandem_store::Rules as _;
+use tandem_store::jobs::Jobs;
 use tandem_store::views::{EventKind, Requester, Totals, WaitingItems};
 use tokio::time::timeout;
 
@@ -30,6 +32,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .of_role(Role::Supervisor)
     .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<FeatureTotals>>())),
+];
+
+/// Jobs belong to the store, and to no feature.
+const JOB_EVENTS: &[(&str, &str)] = &[
+    ("started", "A job has started."),
+    ("done", "The job has succeeded."),
+    ("failed", "The job has failed."),
+    ("cancelled", "The job was cancelled."),
 ];
 
 /// The events of one feature.
@@ -66,7 +76,9 @@ pub async fn requester(api: &Api, who: &Claims) -> Result<Requester, ErrorBody> 
 async fn events(api: web::Data<Api>, _: Person) -> HttpResponse {
     let features = api.config.features.0.iter();
     let events = features.map(|of| FeatureEvents { feature: of.name(), events: of.events() });
-    HttpResponse::Ok().json(events.collect::<Vec<_>>())
+    let of_jobs =
+        FeatureEvents { feature: Jobs::NAME, events: EventKind::changes(Jobs::NAME, JOB_EVENTS) };
+    HttpResponse::Ok().json(events.chain([of_jobs]).collect::<Vec<_>>())
 }
 
 async fn totals(api: web::Data<Api>, Who(who): Who) -> Result<HttpResponse, ErrorBody> {

@@ -140,7 +140,7 @@ impl Scan {
 }
 
 /// A text of the table `entry`, the access log of all features.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum EntryText {
     /// What a command was about, such as a search.
     About,

@@ -1,5 +1,7 @@
 //! What this feature answers and adds: to the store, to the node and to the server.
 
+use std::sync::Arc;
+
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
 use tandem_center::Center;
@@ -13,11 +15,14 @@ use tandem_node::features::{Later, Step};
 use tandem_node::node::Node;
 use tandem_protocol::happened::EventView;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::jobs::JobRow;
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
 };
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
+use crate::erasure_job::{self, CustomerErasure};
+use crate::everywhere::Everywhere;
 use crate::rows::Customers;
 use crate::{erasure, http, overview, step};
 
@@ -27,7 +32,7 @@ impl Data for Customers {
     }
 
     fn rules(&self) -> Vec<Handler> {
-        vec![Handler::of::<Self>()]
+        vec![Handler::of::<Self>(), Handler::of::<Everywhere>()]
     }
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
@@ -102,6 +107,15 @@ impl Data for Customers {
 }
 
 impl Service for Customers {
+    fn prepare_step(
+        &self,
+        node: &Arc<Node>,
+        job: &JobRow,
+    ) -> Option<Later<'static, anyhow::Result<Vec<u8>>>> {
+        let cursor = job.cursor::<CustomerErasure>()?;
+        Some(Box::pin(erasure_job::prepare(Arc::clone(node), cursor)))
+    }
+
     fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
         (step.request.operation == Operation::Customer)
             .then(|| Box::pin(step::run(node, step)) as _)
@@ -110,7 +124,7 @@ impl Service for Customers {
 
 impl Feature for Customers {
     fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES, http::views::ROUTES]
+        &[http::ROUTES, http::views::ROUTES, http::everywhere::ROUTES]
     }
 
     fn introduce<'a>(

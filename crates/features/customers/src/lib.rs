@@ -10,6 +10,8 @@
 mod cells;
 pub mod command;
 mod erasure;
+mod erasure_job;
+mod everywhere;
 pub mod export;
 mod feature;
 pub mod headings;
@@ -17,6 +19,7 @@ pub mod http;
 pub mod import;
 pub mod import_job;
 pub mod json;
+mod merge;
 mod overview;
 mod pending;
 mod reading;

@@ -5,6 +5,7 @@ import type { Job } from "./follow";
 
 export const KINDS: Record<string, Key> = {
   "article-import": "jobArticleImport",
+  "customer-erasure": "jobCustomerErasure",
   "customer-import": "jobCustomerImport",
   "file-migration": "jobFileMigration",
   "folder-move": "jobFolderMove",

@@ -18,6 +18,7 @@ export const jobs = {
   jobCancelled: ["Cancelled", "已取消"],
   jobWasCancelled: ["The import was cancelled.", "导入已取消。"],
   jobArticleImport: ["Import of articles", "导入文章"],
+  jobCustomerErasure: ["Erasure of a customer", "清除客户数据"],
   jobCustomerImport: ["Import of customers", "导入客户"],
   jobFileMigration: ["Move of attachments to the file store", "将附件迁移到文件存储"],
   jobFolderMove: ["Move of a knowledge folder", "移动知识库文件夹"],

@@ -3,6 +3,7 @@
 //! Owns who may do what. Who reads is written down before they are answered; when nobody leads, nothing is given.
 
 mod callers;
+pub(crate) mod everywhere;
 mod files;
 pub(crate) mod views;
 

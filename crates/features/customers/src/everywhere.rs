@@ -1,0 +1,114 @@
+//! The commands that change a customer in all features: merging a duplicate, and starting an erasure. Since version 5.
+
+use serde::{Deserialize, Serialize};
+use tandem_center::directory::Role;
+use tandem_center::entry::Care;
+use tandem_center::{CustomerId, Index};
+use tandem_protocol::error::ErrorBody;
+use tandem_store::jobs::JobKind;
+use tandem_store::{DataSubject, Failure, Rules, Transaction};
+
+use crate::command::Customer;
+use crate::erasure_job::{self, CustomerErasure};
+use crate::rows::{self, Kept, Refusal};
+use crate::{erasure, subject};
+
+tandem_protocol::errors! {
+    merge_not_allowed(): WrongRole, "only supervisors may merge customers", "只有主管可以合并客户";
+}
+
+/// The rules.
+#[derive(Debug)]
+pub(crate) struct Everywhere;
+
+/// A customer's id, and the version that was read.
+pub(crate) type Seen = (CustomerId, Index);
+
+/// A command. It is refused if a customer has another version.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) enum EverywhereCommand {
+    /// Moves some rows of each feature from the duplicate to the customer. When none is left, removes the duplicate and
+    /// writes the customer.
+    Merge { duplicate: Seen, customer: Box<Customer>, version: Index },
+    /// Starts an erasure.
+    Erase { customer: Seen, subject: Box<DataSubject>, shared_with: Vec<String> },
+}
+
+/// What a command has done.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Outcome {
+    /// The merge must be repeated.
+    Merging,
+    /// The merge is complete.
+    Merged,
+    /// This job erases the customer.
+    Job(i64),
+}
+
+impl Rules for Everywhere {
+    const NAME: &str = "customer-data";
+    const JOBS: &[JobKind] = &[JobKind::of::<CustomerErasure>()];
+    type Command = EverywhereCommand;
+    type Output = Outcome;
+
+    fn care(command: &EverywhereCommand) -> Care {
+        match command {
+            EverywhereCommand::Merge { .. } => Care::Once,
+            EverywhereCommand::Erase { .. } => Care::OfAdministrator,
+        }
+    }
+
+    fn describe(command: &EverywhereCommand) -> (String, String) {
+        match command {
+            EverywhereCommand::Merge { duplicate, customer, .. } => {
+                ("merge".to_owned(), format!("{} into {}", duplicate.0, customer.id))
+            }
+            EverywhereCommand::Erase { customer, .. } => {
+                ("erase".to_owned(), customer.0.to_string())
+            }
+        }
+    }
+
+    fn apply(tx: &Transaction<'_>, command: EverywhereCommand) -> Result<Outcome, Failure> {
+        match command {
+            EverywhereCommand::Merge { duplicate, customer, version } => {
+                merge(tx, duplicate, &customer, version)
+            }
+            EverywhereCommand::Erase { customer, subject, shared_with } => {
+                unchanged(tx, customer)?;
+                erasure_job::start(tx, *subject, shared_with).map(Outcome::Job)
+            }
+        }
+    }
+}
+
+fn unchanged(tx: &Transaction<'_>, (id, version): Seen) -> Result<Kept, Failure> {
+    let found = subject::customer(tx.db, id)?.filter(|kept| kept.version == version);
+    Ok(found.ok_or_else(|| ErrorBody::from(Refusal::ChangedMeanwhile(id)))?)
+}
+
+fn merge(
+    tx: &Transaction<'_>,
+    duplicate: Seen,
+    customer: &Customer,
+    version: Index,
+) -> Result<Outcome, Failure> {
+    if tx.by.is_none_or(|(_, role)| role < Role::Supervisor) {
+        return Err(merge_not_allowed().into());
+    }
+    customer.check().map_err(ErrorBody::from)?;
+    unchanged(tx, (customer.id, version))?;
+    let (duplicate, mut is_moved) = (unchanged(tx, duplicate)?, true);
+    for feature in tx.catalog.features() {
+        is_moved &=
+            feature.merge(tx, &duplicate.customer.id.to_string(), &customer.id.to_string())?;
+    }
+    if !is_moved {
+        return Ok(Outcome::Merging);
+    }
+    // First, because an account number belongs to one customer.
+    erasure::remove(tx, &duplicate)?;
+    rows::put(tx, customer, version)?.map_err(ErrorBody::from)?;
+    Ok(Outcome::Merged)
+}

@@ -1,0 +1,159 @@
+//! The routes that merge two customers and erase one.
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use tandem_center::{Center, CustomerId, Direction};
+use tandem_http::backend::{Freshness, read};
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, post};
+use tandem_http::jobs::{answer, are_available};
+use tandem_http::records::dial_plan;
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
+use tandem_http::submit::{done, reader};
+use tandem_protocol::customer::CustomerView;
+use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_protocol::words::Role;
+use tandem_store::erasure::ErasureReport;
+use tandem_store::jobs::errors::jobs_need_upgrade;
+
+use super::by_id;
+use super::views::customer_not_found;
+use crate::erasure_job::CustomerErasure;
+use crate::everywhere::{Everywhere, EverywhereCommand, Outcome};
+use crate::merge::merged;
+use crate::subject;
+
+/// Commands of one merge. After so many the request fails as busy, and a repetition continues.
+const MERGE_COMMANDS_MAX: usize = 1_000;
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    post("/api/v1/customers/{id}/merge", "Merges a duplicate into this customer", || {
+        web::post().to(merge)
+    })
+    .of_role(Role::Supervisor)
+    .takes(|schemas| schemas.subschema_for::<CustomerMerge>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<CustomerView>())),
+    post("/api/v1/customers/{id}/erase", "Erases a customer in all features, as a job", || {
+        web::post().to(erase)
+    })
+    .of_role(Role::Administrator)
+    .asks(|schemas| schemas.subschema_for::<CustomerErasureQuery>())
+    .takes(|schemas| schemas.subschema_for::<CustomerErasureRequest>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<ErasureReport>())),
+];
+
+tandem_protocol::errors! {
+    merge_with_itself(): BadRequest, "a customer cannot be merged with itself", "客户不能与自身合并";
+    /// The record of a call is written when it ends, and would have the customer's number.
+    customer_in_call(call): Conflict, "the customer is in call {call}; erase them after it has ended", "客户正在通话 {call} 中，请在通话结束后再清除";
+}
+
+/// A merge of two customers.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CustomerMerge {
+    /// The version of the customer who stays, as you have read it.
+    version: u64,
+    /// The id of the customer who is removed.
+    duplicate: String,
+    /// Their version.
+    duplicate_version: u64,
+}
+
+/// An erasure of a customer.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CustomerErasureRequest {
+    /// The version of the customer, as you have read it.
+    version: u64,
+}
+
+/// How an erasure is answered.
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+struct CustomerErasureQuery {
+    /// Answers 202 with the job as soon as it has started, instead of waiting for the result.
+    background: bool,
+}
+
+async fn merge(
+    api: web::Data<Api>,
+    Who(who): Who,
+    id: web::Path<String>,
+    body: web::Json<CustomerMerge>,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    let (id, other) = (CustomerId::parse(&id)?, CustomerId::parse(&body.duplicate)?);
+    if id == other {
+        return Err(merge_with_itself());
+    }
+    let records = reader(&api, true).await?;
+    if !are_available(&api).await? {
+        return Err(jobs_need_upgrade());
+    }
+    let (kept, duplicate) = records
+        .ask(move |db| Ok((subject::customer(db, id)?, subject::customer(db, other)?)))
+        .await?;
+    let kept = kept.ok_or_else(|| customer_not_found(id))?.customer;
+    let customer =
+        Box::new(merged(kept, duplicate.ok_or_else(|| customer_not_found(other))?.customer));
+    let command = EverywhereCommand::Merge {
+        duplicate: (other, body.duplicate_version),
+        customer,
+        version: body.version,
+    };
+    for _ in 0..MERGE_COMMANDS_MAX {
+        if matches!(done::<Everywhere>(&api, Some(&who), None, &command).await?, Outcome::Merged) {
+            return Ok(HttpResponse::Ok().json(by_id(&records, id).await?));
+        }
+    }
+    Err(Unavailable::Busy.into())
+}
+
+async fn erase(
+    api: web::Data<Api>,
+    Who(who): Who,
+    id: web::Path<String>,
+    query: web::Query<CustomerErasureQuery>,
+    body: web::Json<CustomerErasureRequest>,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Administrator)?;
+    let (id, records) = (CustomerId::parse(&id)?, reader(&api, true).await?);
+    if !are_available(&api).await? {
+        return Err(jobs_need_upgrade());
+    }
+    let (catalog, plan) = (api.config.features.catalog(), dial_plan(&api).await?);
+    let found = records.ask(move |db| {
+        let Some(mut kept) = subject::customer(db, id)? else { return Ok(None) };
+        let shared = subject::take_shared(db, &mut kept.customer)?;
+        let shared_with: Vec<String> = shared.iter().map(|(_, other)| other.to_string()).collect();
+        Ok(Some((subject::of(db, &catalog, &plan, kept.customer)?, shared_with)))
+    });
+    let (subject, shared_with) = found.await?.ok_or_else(|| customer_not_found(id))?;
+    let numbers = subject.numbers.clone();
+    let in_call = move |center: &Center| {
+        let theirs = center.calls().filter(|call| !call.has_ended()).find(|call| {
+            let number = if call.direction == Direction::Inbound {
+                &call.caller.number
+            } else {
+                &call.called
+            };
+            numbers.contains(&**number)
+        });
+        theirs.map(|call| call.id)
+    };
+    if let Some(call) = read(&*api.backend, Freshness::Local, in_call).await? {
+        return Err(customer_in_call(call));
+    }
+    let command = EverywhereCommand::Erase {
+        customer: (id, body.version),
+        subject: Box::new(subject),
+        shared_with,
+    };
+    match done::<Everywhere>(&api, Some(&who), None, &command).await? {
+        Outcome::Job(job) => answer::<CustomerErasure>(&api, job, query.background).await,
+        Outcome::Merging | Outcome::Merged => Err(Unavailable::Store.into()),
+    }
+}
