@@ -11,6 +11,7 @@ use rusqlite::Connection;
 use rusqlite::types::ValueRef;
 use support::past::Past;
 use support::server::Server;
+use tandem_history::erasure::Erasure;
 use tandem_history::tables::{Kind, TABLES, Table};
 use tandem_history::{Copier, Target};
 use tokio_postgres::Client;
@@ -250,6 +251,48 @@ async fn what_has_expired_here_stays_there_and_the_copy_goes_on() {
         past.expire();
         let there = server.ask().await.query_one("SELECT count(*) FROM tandem.cdr", &[]).await;
         assert_eq!(there.unwrap().get::<_, i64>(0), calls);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_person_is_erased_there_also_in_rows_that_have_expired_here() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut past = Past::new(folder.path(), 1);
+    let (file, server) = (past.files[0].clone(), Server::start(&[]).await);
+    past.go_on(20);
+    let copier = Copier::start(1, &file, target(server.address()));
+    until("all is copied", &[&copier], || is_whole(&copier, &file)).await;
+    past.expire();
+    let client = server.ask().await;
+    let link = r#"UPDATE tandem.work_order SET body = body || '{"reporter": {"email": "Zoe@example.com"}}' WHERE number = 1001;
+                  UPDATE tandem.conversation SET body = body || '{"who": {"phone": "010010"}}'"#;
+    client.batch_execute(link).await.unwrap();
+    let erasure = Erasure {
+        customer: "000000000000000a".into(),
+        pseudonyms: vec![("010010".into(), "erased-1".into())],
+        addresses: vec!["zoe@example.com".into()],
+        through: applied(&file) as i64,
+    };
+    let mut next = Some((0, 0));
+    while let Some(position) = next {
+        next = copier
+            .erase(&erasure, |text, is_search| is_search && text == "zoë", position)
+            .await
+            .unwrap();
+    }
+    for (rows, count) in [
+        ("cdr WHERE from_number = 'erased-1' AND from_name IS NULL AND variables = '{}'", 1),
+        ("cdr WHERE from_name IS NOT NULL", 19),
+        ("disposition WHERE note IS NULL", 1),
+        ("message WHERE number = 'erased-1' AND name IS NULL", 1),
+        ("work_order WHERE body ? 'text'", 1),
+        ("conversation WHERE body ? 'who'", 0),
+        ("said WHERE body ? 'text'", 0),
+        ("customer_access WHERE question = '[erased]'", 2),
+        ("entry WHERE about = '[erased]'", 2),
+    ] {
+        let found = client.query_one(&format!("SELECT count(*) FROM tandem.{rows}"), &[]).await;
+        assert_eq!(found.unwrap().get::<_, i64>(0), count, "{rows}");
     }
 }
 

@@ -72,10 +72,12 @@ pub(crate) fn export(
     let (_, setup) = Setup::latest(db)?;
     let person = Person::of(&setup, &requester.user, requester.role);
     for (_, number) in reported_by(db, subject)? {
-        let Some(order) = shown(db, &person, number)? else { continue };
+        let Some(mut order) = shown(db, &person, number)? else { continue };
         // The export goes to the person, who must not learn of other confidential reporters, whoever asks for it.
-        let others = Mask::of_related(db, &order)?;
-        let mut order = WorkOrder { former_reporters: Vec::new(), ..order };
+        let mut former_reporters = std::mem::take(&mut order.former_reporters);
+        former_reporters.retain(|_| order.concealed);
+        let former = WorkOrder { former_reporters, ..WorkOrder::default() };
+        let others = Mask::of_related(db, &order)?.with(&former);
         others.apply(&mut order);
         data.add("orders", &order);
         let text = "SELECT json_object('order', work_order, 'at', at_ms, 'by', agent, 'what', what, 'detail', detail, 'text', text)

@@ -3,6 +3,7 @@
 mod calendars;
 mod confidential;
 mod days;
+mod erasure;
 mod hotline;
 mod jobs;
 mod outside;

@@ -1,0 +1,82 @@
+//! A person's conversations in an erasure, an export and a merge of customers.
+
+use serde_json::json;
+use tandem_store::outbox::DeliveryStatus::Accepted;
+use tandem_store::testing::{erase, transaction};
+use tandem_store::{Data as _, DataSubject, PersonalData, all};
+
+use super::catalog;
+use super::shop::Shop;
+use crate::query::figures;
+use crate::{Conversations, timeline};
+
+const PHONE: &str = "+8613800138000";
+const MAIL: &str = "wang@example.com";
+
+fn wang() -> DataSubject {
+    let (numbers, addresses) = ([PHONE.into()].into(), [MAIL.into(), "oWang".into()].into());
+    DataSubject {
+        customer: "00000000000000a1".into(),
+        numbers,
+        addresses,
+        ..DataSubject::default()
+    }
+}
+
+#[test]
+fn a_long_conversation_is_erased_in_parts_and_its_figures_stay() {
+    let (mut shop, catalog) = (Shop::new(), catalog());
+    let sms = shop.writes(("sms", PHONE), "secret");
+    shop.says("sue", sms, "secret answer").unwrap();
+    shop.sends(&Accepted);
+    for _ in 0..450 {
+        shop.writes(("sms", PHONE), "secret");
+    }
+    shop.writes(("wechat", "oWang"), "secret");
+    let before = figures(&shop.from, (0, i64::MAX)).unwrap();
+    let (report, steps) = erase(&transaction(&shop.from, &catalog, shop.now), &wang()).unwrap();
+    assert_eq!((report.erased["conversations"], steps), (2, 4));
+    let texts =
+        "SELECT body FROM said UNION ALL SELECT address || body || course FROM conversation";
+    let texts: String = all(&shop.from, texts, [], |row| row.get::<_, String>(0)).unwrap().concat();
+    assert_eq!(["secret", "138001", "oWang"].map(|trace| texts.contains(trace)), [false; 3]);
+    assert_eq!((shop.is(sms), shop.fates(sms)), ("closed sue".into(), vec!["accepted".into()]));
+    let closed = before.into_iter().map(|of| crate::conversation::ChannelFigures { open: 0, ..of });
+    assert_eq!(figures(&shop.from, (0, i64::MAX)).unwrap(), closed.collect::<Vec<_>>());
+    shop.brings_wants();
+    shop.is_sound();
+}
+
+#[test]
+fn mail_that_was_forwarded_for_somebody_else_and_an_opt_out_are_kept_and_reported() {
+    let (mut shop, catalog) = (Shop::new(), catalog());
+    let forwarded = shop.writes(("mail", MAIL), "From my neighbour");
+    let own = shop.writes(("mail", MAIL), "From me");
+    let identify = json!({ "verb": "identify", "who": { "email": "li@example.com" } });
+    shop.acts("sue", forwarded, identify).unwrap();
+    let sms = shop.writes(("sms", PHONE), "STOP");
+    // A bridge's ids are no telephone numbers.
+    let bridged = shop.writes(("hook", PHONE), "From a stranger");
+    let mut data = PersonalData::default();
+    timeline::export(&shop.from, &wang(), &mut data).unwrap();
+    let exported = data.sections["conversations"].iter().map(|it| it["number"].as_i64().unwrap());
+    assert_eq!((exported.collect(), data.sections["opt-outs"].len()), (vec![own, sms], 1));
+    let (report, _) = erase(&transaction(&shop.from, &catalog, shop.now), &wang()).unwrap();
+    assert_eq!(report.kept["other-customer"].items, [forwarded.to_string()]);
+    assert_eq!(report.kept["opt-out"].items, ["sms"]);
+    let addresses = [forwarded, own, sms, bridged].map(|number| shop.it(number).address);
+    assert_eq!(addresses, [MAIL, "[erased]", "[erased]", PHONE]);
+    assert_eq!(shop.fates(own), ["failed"], "its acknowledgement is no longer sent");
+}
+
+#[test]
+fn a_merge_moves_conversations_a_few_at_a_time() {
+    let (mut shop, catalog) = (Shop::new(), catalog());
+    for visitor in 0..25 {
+        shop.writes(("chat", &visitor.to_string()), "Hello");
+    }
+    shop.from.execute("UPDATE conversation SET customer = 'duplicate'", []).unwrap();
+    let tx = transaction(&shop.from, &catalog, shop.now);
+    let is_done = [(); 2].map(|()| Conversations.merge(&tx, "duplicate", "kept").unwrap());
+    assert_eq!((is_done, shop.it(25).who.customer), ([false, true], Some("kept".into())));
+}
