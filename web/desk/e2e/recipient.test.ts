@@ -114,7 +114,7 @@ test("the answer follows the identified customer, and the next one goes where th
   await presses(english, "Identify");
   await english.getByTestId("identify").getByLabel("Name").fill("Mei");
   await english.getByTestId("identify").locator("input[type=email]").fill("mei@example.com");
-  await presses(english, "Save");
+  await presses(english, "Apply");
   await shows(english, "To: mei@example.com");
   expect(await answers(english)).toBe("mei@example.com");
   await english.getByRole("log").getByText("Answers now go to mei@example.com").waitFor();
