@@ -118,6 +118,7 @@ pub(super) async fn play(
     settle(&traffic).await?;
     let played = tokio::task::spawn_blocking(move || load.stop()).await??;
     let of_traffic = traffic.stop().await?;
+    let migrations = migrations_claim(&cluster).await?;
     let audits = audits(&cluster).await?;
     let mut records = Vec::new();
     for node in 0..NODES {
@@ -127,7 +128,7 @@ pub(super) async fn play(
     let evidence = Evidence { played, before, after, newest, took, audits, records, pages };
     let mut judged = judge(round, &evidence);
     judged.claims.extend(of_traffic);
-    judged.claims.push(rows::claim(&cluster).await?);
+    judged.claims.extend([migrations, rows::claim(&cluster).await?]);
     Ok(judged)
 }
 
@@ -223,6 +224,22 @@ async fn agree(cluster: &Cluster, before: u8) -> anyhow::Result<Vec<u8>> {
         }
         if all.iter().all(|version| *version > before) || Instant::now() > deadline {
             return Ok(all);
+        }
+        sleep(LOOK).await;
+    }
+}
+
+/// Waits for the jobs that the new version has started.
+async fn migrations_claim(cluster: &Cluster) -> anyhow::Result<Claim> {
+    let (server, deadline) = (operator(cluster, 0).await?, Instant::now() + QUIET_WITHIN);
+    loop {
+        let jobs: Page<serde_json::Value> = server.get("/api/v1/jobs").await?;
+        let unfinished = jobs.items.iter().filter(|job| job["state"] != "done");
+        let unfinished: Vec<String> = unfinished.map(ToString::to_string).collect();
+        if unfinished.is_empty() || Instant::now() > deadline {
+            let claim =
+                Claim::against("the jobs that migrate stored rows come to their end", unfinished);
+            return Ok(claim.with_figures(format!("{} jobs", jobs.items.len())));
         }
         sleep(LOOK).await;
     }
