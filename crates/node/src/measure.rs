@@ -77,7 +77,8 @@ impl Node {
 
     /// Counts a call that ended, at the node that owned it: the others apply the same record.
     pub fn count_record(&self, record: &Record) {
-        if matches!(record, Record::Entry(_) | Record::Moved(_)) {
+        // The migrations of a new version may start jobs.
+        if matches!(record, Record::Entry(_) | Record::Moved(_) | Record::Agreed { .. }) {
             self.events.entered();
         }
         let Record::Cdr(cdr) = record else { return };

@@ -20,6 +20,7 @@ pub mod history;
 mod http;
 mod identity;
 mod incoming;
+mod migration;
 mod outgoing;
 mod overview;
 pub mod query;
@@ -37,6 +38,7 @@ use tandem_center::task::Moved;
 use tandem_protocol::error::ErrorCode;
 use tandem_protocol::words::word;
 use tandem_settings::config::channels::ChannelKind;
+use tandem_store::jobs::JobKind;
 use tandem_store::{Document, Failure, Rules, Transaction};
 
 use self::command::{
@@ -52,6 +54,8 @@ pub struct Conversations;
 impl Rules for Conversations {
     const NAME: &str = conversation::SUBJECT;
     const SCHEMA: &str = include_str!("schema.sql");
+    const JOBS: &[JobKind] = &[JobKind::of::<migration::UnlinkCopiedCustomers>()];
+    const MIGRATIONS: &[tandem_store::Migration] = &[migration::START];
     type Command = Entry;
     type Output = ConversationResult;
 

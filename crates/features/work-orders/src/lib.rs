@@ -21,6 +21,7 @@ mod http;
 mod jobs;
 mod lifecycle;
 mod merge;
+mod migration;
 mod opening;
 pub mod order;
 mod overview;
@@ -54,8 +55,12 @@ pub struct Orders;
 impl Rules for Orders {
     const NAME: &str = order::SUBJECT;
     const SCHEMA: &str = include_str!("schema.sql");
-    const JOBS: &[JobKind] =
-        &[JobKind::of::<jobs::OrderImport>(), JobKind::of::<jobs::OrderRecount>()];
+    const MIGRATIONS: &[tandem_store::Migration] = &[migration::START];
+    const JOBS: &[JobKind] = &[
+        JobKind::of::<migration::ProtectReporters>(),
+        JobKind::of::<jobs::OrderImport>(),
+        JobKind::of::<jobs::OrderRecount>(),
+    ];
     type Command = OrderCommand;
     type Output = OrderResult;
 

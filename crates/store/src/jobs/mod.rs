@@ -59,6 +59,22 @@ pub trait Job: 'static {
     }
 }
 
+/// A [`crate::Migration`] that starts a job if a table has rows. The job cannot be cancelled, and `$cursor` is JSON.
+#[macro_export]
+macro_rules! job_migration {
+    (version $version:literal, kind $kind:literal, cursor $cursor:literal, if_rows_in $table:literal) => {
+        $crate::Migration {
+            version: $version,
+            // A migration has no clock, so the job begins at the time of the last command.
+            sql: concat!(
+                "INSERT INTO job (kind, about, role, state, committed, steps, done, total, cursor, started_ms, updated_ms)
+                 SELECT '", $kind, "', '', 'null', 'running', 1, 0, 0, 0, '", $cursor, "', at_ms, at_ms
+                 FROM (SELECT coalesce(max(at_ms), 0) AS at_ms FROM entry) WHERE EXISTS (SELECT 1 FROM ", $table, ")"
+            ),
+        }
+    };
+}
+
 /// What follows a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Next<T> {

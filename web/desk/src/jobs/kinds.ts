@@ -11,6 +11,8 @@ export const KINDS: Record<string, Key> = {
   "folder-move": "jobFolderMove",
   "order-import": "jobOrderImport",
   "order-recount": "jobOrderRecount",
+  "protect-reporters": "jobProtectReporters",
+  "unlink-copied-customers": "jobUnlinkCustomers",
   "question-import": "jobQuestionImport",
 };
 

@@ -23,6 +23,8 @@ export const jobs = {
   jobFileMigration: ["Move of attachments to the file store", "将附件迁移到文件存储"],
   jobFolderMove: ["Move of a knowledge folder", "移动知识库文件夹"],
   jobOrderImport: ["Import of work orders", "导入工单"],
+  jobProtectReporters: ["Protection of confidential reporters", "保护保密工单的来电人"],
+  jobUnlinkCustomers: ["Removal of copied customer details", "移除复制的客户信息"],
   jobOrderRecount: ["Update of open work orders", "更新未办结工单"],
   jobQuestionImport: ["Import of exam questions", "导入试题"],
 } as const;

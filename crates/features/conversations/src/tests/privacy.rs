@@ -235,3 +235,42 @@ fn only_its_recipient_reads_the_notice_of_a_confidential_order() {
         assert_eq!(shop.has_new_keys(), version == 5);
     }
 }
+
+#[test]
+fn the_upgrade_removes_copied_customers_and_keeps_those_that_an_agent_confirmed() {
+    let mut shop = Shop::at_version(4);
+    shop.has_customer("li", &[("phone", PHONE)]);
+    let first = shop.writes(OFFICE, "For Li");
+    shop.identifies(first, json!({ "customer": "li", "phone": PHONE }));
+    let confirmed = shop.writes(OFFICE, "For Li again");
+    shop.identifies(confirmed, json!({ "customer": "li", "phone": PHONE }));
+    let own = [(); 2].map(|()| shop.writes(("form", "wu@example.com"), "Mine"));
+    let copied: Vec<i64> = (0..120).map(|_| shop.writes(OFFICE, "For others")).collect();
+    let kept = [first, confirmed, own[0], own[1]];
+    let before = kept.map(|of| shop.it(of));
+    shop.upgrades();
+    assert_eq!(kept.map(|of| shop.it(of)), before);
+    for number in copied {
+        let mut detail = shop.detail(number);
+        let sender = Writer { email: Some(OFFICE.1.into()), ..Writer::default() };
+        assert_eq!(
+            (detail.conversation.who, &*detail.messages.pop().unwrap().text),
+            (sender, "unlinked")
+        );
+    }
+    assert_eq!((shop.linked(first), shop.finds("Li others")), (vec![first, confirmed], 0));
+}
+
+#[test]
+fn the_upgrade_hides_a_confidential_order_in_its_reporters_conversations() {
+    let mut shop = Shop::at_version(4);
+    let chat = shop.writes(("chat", "li"), "The driver was rude");
+    shop.opens_complaint(json!({ "email": "Li@example.com", "context": { "Conversation": "1" } }));
+    for text in ["Order 1001 was opened", "Parcel 91001"] {
+        shop.acts("ana", chat, json!({ "verb": "whisper", "text": text })).unwrap();
+    }
+    assert_eq!(shop.finds("1001"), 2);
+    shop.upgrades();
+    assert_eq!([shop.finds("1001"), shop.finds("91001")], [0, 1]);
+    assert_eq!(shop.sends(&Accepted)[0].subject, "Order 1001", "what waited is still sent whole");
+}

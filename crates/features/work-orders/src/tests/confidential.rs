@@ -170,3 +170,15 @@ fn the_reporter_of_a_merged_order_is_named_to_no_unit_partner_or_other_caller() 
         assert_eq!(answers, [version == 4; 2]);
     }
 }
+
+#[test]
+fn the_upgrade_recovers_a_reporter_whom_version_4_forgot() {
+    let mut line = Hotline::at_version(&shipped(), 4);
+    let orders: Vec<i64> = (0..60).map(|_| line.opens_complaint()).collect();
+    let (untouched, edited) = (line.order(orders[0]), orders[59]);
+    line.edits_reporter(edited, &json!({}));
+    line.plays(edited, "rui review, rui assign");
+    assert_eq!(line.tells("tao", edited), [true, true, true, false]);
+    line.upgrades();
+    assert_eq!((line.tells("tao", edited), line.order(orders[0])), ([false; 4], untouched));
+}

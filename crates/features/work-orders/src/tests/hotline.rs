@@ -96,6 +96,16 @@ impl Hotline {
         hotline
     }
 
+    /// The cluster reaches version 5, and the jobs of its migrations run to their end.
+    pub(super) fn upgrades(&mut self) {
+        self.agrees_on(5);
+        while let Some(step) = tandem_store::jobs::next_step(&self.from).unwrap() {
+            self.enters::<tandem_store::jobs::Jobs>("", &step).unwrap();
+            let errors = "SELECT group_concat(error) FROM job";
+            assert_eq!(self.from.query_row(errors, [], |row| row.get(0)), Ok(None::<String>));
+        }
+    }
+
     fn agrees_on(&mut self, version: u8) {
         let index = self.log.len() as u64 + 1;
         self.log.push((index, vec![Row::encode(&tandem_center::Record::Agreed { version })]));
