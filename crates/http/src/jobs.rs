@@ -221,11 +221,12 @@ pub async fn wait_for_earlier<J: Job>(api: &Api) -> Result<(), ErrorBody> {
 async fn wait_for_end(api: &Api, kind: &'static str, id: i64) -> Result<JobView, ErrorBody> {
     let (mut updated, mut seen) = (None, Instant::now());
     loop {
-        let look = move |db: &rusqlite::Connection| {
+        let records = reader(api, false).await?;
+        let look = records.ask(move |db| {
             let latest = jobs::unfinished(db, kind)?.first().map(|first| first.view.updated);
             Ok((jobs::read(db, id)?, latest))
-        };
-        let (job, latest) = reader(api, false).await?.ask(look).await?;
+        });
+        let (job, latest) = look.await?;
         let job = job.ok_or_else(|| errors::job_not_found(id))?.view;
         if !job.state.is_unfinished() {
             return Ok(job);

@@ -61,7 +61,10 @@ impl Node {
         let answer =
             self.propose(&Command::Entry(Box::new(tandem_store::entry::<S>(None, entry)))).await?;
         answer.reply?;
-        let outcome = self.ask(move |from| tandem_store::outcome::<S>(from, answer.index)).await?;
+        // Later commands are not waited for.
+        self.replica.recorded(answer.index).await.map_err(Unavailable::from)?;
+        let outcome =
+            self.records.ask(move |db| tandem_store::outcome::<S>(db, answer.index)).await?;
         Ok(outcome.context("the entry was not read")??)
     }
 

@@ -6,7 +6,6 @@
 use std::collections::BTreeSet;
 use std::panic::resume_unwind;
 use std::sync::{Arc, Weak};
-use std::time::Duration;
 
 use tandem_records::file_migration::FileMigration;
 use tandem_store::jobs::{self, Job as _, JobCommand, JobRow, JobState, Jobs};
