@@ -169,6 +169,7 @@ fn cluster_starts(version: u8) {
     let folder = unpacked(version, "cluster.tar.xz");
     let data = |node: u8| folder.join(format!("data{node}"));
     let before: Vec<_> = (1..=3).map(|node| as_stored(&data(node))).collect();
+    let parts: BTreeSet<String> = (1..=3).flat_map(|node| recording_parts(&data(node))).collect();
     let start = |node: u8| {
         let config = folder.join(format!("node{node}.toml"));
         Node::start_in(&config, &format!("127.0.0.3{node}:8080"), &data(node))
@@ -186,6 +187,22 @@ fn cluster_starts(version: u8) {
         audit["covers"].to_string().contains("the rows of nodes 1, 2, 3 are equal")
     });
     assert!(nodes.iter().all(|node| !node.log_text().contains("quarantined")));
+
+    assert!(!parts.is_empty());
+    wait_until("all recordings are in the file store", HALF_A_MINUTE, || {
+        let report = admin.posts("file-store/check", &serde_json::json!({}));
+        report["needed"] == parts.len() && report["under_replicated"] == 0 && report["lost"] == 0
+    });
+    for part in &parts {
+        let copies = (1..=3).filter(|node| recording_parts(&data(*node)).contains(part));
+        assert!(copies.count() >= 2, "{part}");
+    }
+}
+
+fn recording_parts(data: &Path) -> Vec<String> {
+    let entries = std::fs::read_dir(data.join("recordings")).unwrap();
+    let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
+    names.filter(|name| name.ends_with(".wav")).collect()
 }
 
 #[tokio::test]

@@ -180,7 +180,6 @@ async fn a_lost_part_is_a_gap_whether_it_is_the_first_a_middle_or_the_last() {
             part(&place, &format!("r.{epoch}.wav"), (1, BEGAN + epoch * 1_000), 8_000, pcm);
         }
         let recordings = alone(folder.path()).await;
-        // Only the rows still know of it.
         fs::remove_file(place.join(format!("r.{lost}.wav"))).unwrap();
         recordings.folder.removed(&format!("r.{lost}.wav")).unwrap();
         let download = recordings.get(&r()).await.unwrap();
