@@ -241,7 +241,9 @@ impl std::fmt::Debug for Records {
 /// A number that rises whenever a repair replaces the rows, and is 0 before the first: about the log
 /// index of the copy. What was derived from the rows under another number must be derived again.
 pub fn repaired_at(records: &Connection) -> rusqlite::Result<Index> {
-    if !records.table_exists(None, "tandem_repaired")? {
+    // `table_exists` would answer from the schema that the connection read before the repair.
+    let has_table = "SELECT 1 FROM sqlite_schema WHERE name = 'tandem_repaired'";
+    if !records.prepare_cached(has_table)?.exists([])? {
         return Ok(0);
     }
     let index = records.query_row("SELECT applied FROM tandem_repaired", [], |row| row.get(0));

@@ -67,11 +67,12 @@ pub(crate) async fn play(
     let healed = reaches(&cluster, victim, REPAIRS, 1.0).await;
     let played = tokio::task::spawn_blocking(move || load.stop()).await??;
 
-    let mut wrong = Vec::new();
+    let (mut wrong, answered) =
+        (Vec::new(), played.calls.iter().filter(|call| call.answered.is_some()));
     for node in 0..NODES {
         ensure!(!cluster.has_ended(node)?, "node {} has ended", node + 1);
-        let records = records_of(&cluster, node, played.calls.len()).await?;
-        let lacking = played.calls.iter().filter(|call| records.get(&call.number) != Some(&1));
+        let records = records_of(&cluster, node, answered.clone().count()).await?;
+        let lacking = answered.clone().filter(|call| records.get(&call.number) != Some(&1));
         wrong.extend(lacking.map(|call| format!("node {}: call {}", node + 1, call.number)));
     }
     let customer: Value = server.get(CUSTOMER).await?;

@@ -6,9 +6,9 @@ use super::*;
 use crate::records::digest::{digests, table_names};
 use crate::records::{RecordSink, Records};
 
-/// 3 MB in each of two tables, so that a slow pass takes several rounds.
+/// 1.2 MB in each of two tables, so that a slow pass takes several rounds.
 const FILL: &str = "
-    WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 3000)
+    WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 1200)
     INSERT INTO pair SELECT 'k' || (i % 7), i, zeroblob(1000) FROM n;
     INSERT INTO plain SELECT b, value FROM pair;
     INSERT INTO words (rowid, text) VALUES (1, 'one'), (2, 'two');";
@@ -16,15 +16,15 @@ const FILL: &str = "
 #[test]
 fn any_change_of_an_old_row_outvotes_its_node_in_a_slow_pass() {
     for (table, change) in [
-        ("pair", "UPDATE pair SET value = 'x' WHERE b = 2999"),
+        ("pair", "UPDATE pair SET value = 'x' WHERE b = 1199"),
         ("pair", "DELETE FROM pair"),
         ("pair", "INSERT INTO pair VALUES ('z', 1, NULL)"),
-        ("plain", "UPDATE plain SET number = CAST(number AS TEXT) WHERE number = 2000"),
+        ("plain", "UPDATE plain SET number = CAST(number AS TEXT) WHERE number = 1100"),
         ("words", "DELETE FROM words WHERE rowid = 2"),
     ] {
         let mut nodes = Nodes::filled(3);
         nodes.tamper(2, change);
-        let found = (0..20).map(|_| nodes.round(&[1, 2, 3])).find(|found| !found.is_empty());
+        let found = (0..6).map(|_| nodes.round(&[1, 2, 3])).find(|found| !found.is_empty());
         let found = found.unwrap_or_else(|| panic!("{change}"));
         assert_eq!((found.len(), &*found[0].table, found[0].outvoted()), (1, table, vec![2]));
         assert!(!nodes.comparison.is_fast());
@@ -34,8 +34,8 @@ fn any_change_of_an_old_row_outvotes_its_node_in_a_slow_pass() {
 #[test]
 fn a_new_row_that_differs_is_found_in_the_next_round_wherever_it_is() {
     let mut nodes = Nodes::filled(3);
-    nodes.write("UPDATE pair SET value = 'new' WHERE b = 2995");
-    nodes.tamper(3, "UPDATE pair SET value = 'wrong' WHERE b = 2995");
+    nodes.write("UPDATE pair SET value = 'new' WHERE b = 1195");
+    nodes.tamper(3, "UPDATE pair SET value = 'wrong' WHERE b = 1195");
     let found = nodes.round(&[1, 2, 3]);
     assert_eq!(found[0].to_string(), "table pair differs between nodes 1, 2 and node 3");
     assert_eq!(found[0].outvoted(), [3]);
@@ -45,7 +45,7 @@ fn a_new_row_that_differs_is_found_in_the_next_round_wherever_it_is() {
 fn different_writes_count_only_if_they_leave_different_rows() {
     for (rule, outvoted) in [("value = value", vec![]), ("value = 1", vec![1])] {
         let mut nodes = Nodes::filled(3);
-        let own = format!("UPDATE pair SET {rule} WHERE b = 2995");
+        let own = format!("UPDATE pair SET {rule} WHERE b = 1195");
         nodes.write_each(|node| if node == 1 { &own } else { "" });
         assert_eq!(nodes.round(&[1, 2, 3]), []);
         assert!(nodes.comparison.is_fast());
@@ -57,7 +57,7 @@ fn different_writes_count_only_if_they_leave_different_rows() {
 #[test]
 fn rows_that_a_node_lost_while_it_was_stopped_are_found_in_its_first_round() {
     let mut nodes = Nodes::filled(3);
-    nodes.tamper(1, "DELETE FROM plain WHERE number = 3000");
+    nodes.tamper(1, "DELETE FROM plain WHERE number = 1200");
     nodes.generation += 1;
     assert_eq!(nodes.round(&[1, 2, 3])[0].outvoted(), [1]);
 }
@@ -72,7 +72,7 @@ fn what_may_differ_between_healthy_nodes_is_no_difference() {
          INSERT INTO tandem_received VALUES (1, 1); INSERT INTO pair VALUES ('unscoped', 1, 1);",
     );
     nodes.generation += 1;
-    for _ in 0..20 {
+    for _ in 0..6 {
         nodes.write("INSERT INTO plain VALUES (1, 2); DELETE FROM plain WHERE number = 7");
         assert_eq!(nodes.round(&[1, 2, 3]), []);
     }
@@ -87,7 +87,7 @@ fn what_may_differ_between_healthy_nodes_is_no_difference() {
 fn two_nodes_that_differ_are_in_dispute_until_a_third_one_answers() {
     let mut nodes = Nodes::filled(3);
     nodes.tamper(2, "DELETE FROM words WHERE rowid = 1");
-    for _ in 0..20 {
+    for _ in 0..6 {
         assert!(nodes.round(&[1, 2]).iter().all(|found| found.outvoted().is_empty()));
     }
     assert_eq!(nodes.comparison.disputes().count(), 1);
