@@ -63,7 +63,7 @@ fn records(data: &Path, like: Option<&Connection>) -> Tables {
                     std::fs::read(tandem_files::path(data, hash.parse().unwrap())).unwrap(),
                 ))
             }
-            value => rusqlite::Result::Ok(value),
+            value => Ok::<_, rusqlite::Error>(value),
         };
         let mut statement = records.prepare(&query).unwrap();
         let row = |row: &rusqlite::Row<'_>| -> rusqlite::Result<String> {
