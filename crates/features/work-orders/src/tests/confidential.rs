@@ -19,7 +19,7 @@ fn with_ana_beside(colleague: &str, version: u8) -> Hotline {
 }
 
 fn names_reporter(seen: &Value) -> bool {
-    ["小明", "0013", "wang@"].iter().any(|part| seen.to_string().contains(part))
+    ["小明", "0013 8000", "00138000", "wang@"].iter().any(|part| seen.to_string().contains(part))
 }
 
 impl Hotline {
