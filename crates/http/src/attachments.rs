@@ -109,7 +109,7 @@ pub async fn require_attachable<'a>(
         let Some(items) = items.await? else { continue };
         let items = items.iter().map(|(rules, number)| (rules.as_str(), *number));
         if !can_read(api, who, hash, target.into_iter().chain(items)).await? {
-            return Err(files::gone());
+            return Err(files::file_gone());
         }
     }
     Ok(())

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use tandem_files::{FileError, Files};
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::error::ErrorBody;
 use tandem_records::file_migration::{self, FileMigration, Moved, Source};
 use tandem_records::prompts::{self, Content};
 use tandem_store::files::{self, StoredFile};
@@ -31,16 +31,12 @@ pub async fn read(records: &Reader, store: &Arc<Files>, hash: &str) -> Result<Ve
     if let Some((_, content)) = records.ask(move |from| files::content(from, &asked)).await? {
         return Ok(content);
     }
-    store.get(hash.parse().map_err(|_| files::gone())?).await.map_err(|error| {
-        // That is mostly an outage of the object store.
-        if let FileError::Io(_) = error {
-            tracing::warn!(file = hash, %error, "a file cannot be read");
-            return ErrorBody::new(
-                ErrorCode::Unavailable,
-                "the file cannot be read now: try again later",
-            );
+    store.get(hash.parse().map_err(|_| files::file_gone())?).await.map_err(|error| {
+        if let FileError::Lost = error {
+            return error.into();
         }
-        error.into()
+        tracing::warn!(file = hash, %error, "a file cannot be read");
+        files::file_unreachable()
     })
 }
 

@@ -9,7 +9,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use tandem_center::Wire;
-use tandem_protocol::error::ErrorBody;
 
 use super::rules::{Failure, Rules, Transaction, all};
 
@@ -112,7 +111,7 @@ impl Rules for Files {
 impl Transaction<'_> {
     /// An item uses a file from now on. The route that took the hash has checked who may attach it.
     pub fn attach_file(&self, about: i64, hash: &str) -> Result<(), Failure> {
-        let (file, _) = complete(self.db, hash)?.ok_or_else(gone)?;
+        let (file, _) = complete(self.db, hash)?.ok_or_else(file_gone)?;
         Ok(self.run(
             "INSERT OR IGNORE INTO file_use VALUES (?1, ?2, ?3)",
             (self.subject, about, file),
@@ -147,10 +146,11 @@ impl Transaction<'_> {
     }
 }
 
-/// The error for a file that cannot be attached. The access log of version 4 has the same text.
-#[must_use]
-pub fn gone() -> ErrorBody {
-    ErrorBody::not_found("a file is not there any more: upload it again")
+tandem_protocol::errors! {
+    /// It has expired, or you have neither uploaded it nor may download it.
+    pub file_gone(): NotFound, "a file is not there any more: upload it again", "文件已不存在，请重新上传";
+    /// The nodes or the object store that have it do not answer.
+    pub file_unreachable(): Unavailable, "the file cannot be read now: try again later", "暂时无法读取文件，请稍后重试";
 }
 
 /// Whether the rows have all bytes of a `file`.

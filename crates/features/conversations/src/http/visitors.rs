@@ -337,7 +337,7 @@ async fn require_attachable(
         Ok(true)
     };
     // The upload may have gone to another node.
-    reader(api, true).await?.ask(may_attach_all).await?.then_some(()).ok_or_else(files::gone)
+    reader(api, true).await?.ask(may_attach_all).await?.then_some(()).ok_or_else(files::file_gone)
 }
 
 async fn file(
