@@ -251,6 +251,8 @@ impl Shop {
             let due = [
                 deadlines::next(&self.from).unwrap(),
                 self.center.next_deadline().map(|at| at.0 as i64),
+                // A long gap between two commands would count as a wrong clock, and stop all deadlines.
+                Some(self.now + 24 * HOUR),
             ];
             let Some(due) = due.into_iter().flatten().min().filter(|due| *due <= until) else {
                 break;
