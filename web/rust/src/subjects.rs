@@ -733,6 +733,36 @@ pub struct OrderType {
     pub warn_before: Option<u64>,
 }
 
+/// A page of a list.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PageOfCustomerView {
+    /// The rows.
+    pub items: Vec<CustomerView>,
+    /// The `after` of the next page, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// A page of a list.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PageOfTimelineItem {
+    /// The rows.
+    pub items: Vec<TimelineItem>,
+    /// The `after` of the next page, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// A page of a list.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PageOfWorkOrder {
+    /// The rows.
+    pub items: Vec<WorkOrder>,
+    /// The `after` of the next page, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
 /// What organisations tell each other of work orders.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "what", rename_all = "kebab-case")]
@@ -760,6 +790,19 @@ pub enum PartnerMessage {
     /// Something that a newer node says.
     #[serde(other)]
     Unknown,
+}
+
+/// Everything that is stored about a customer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PersonalDataExport {
+    /// When it was made, in Unix milliseconds.
+    pub at: i64,
+    /// The sections that lack records because the export reached 64 MiB.
+    pub incomplete: Vec<String>,
+    /// The records by section, such as `customer`, `calls` or `messages`. Sections without records are absent.
+    pub sections: BTreeMap<String, Vec<serde_json::Value>>,
+    /// The customer's numbers and addresses that another customer has too. What is linked only by them is left out.
+    pub shared_contacts: Vec<String>,
 }
 
 /// Who wants something, and the call in which they said so.
@@ -791,6 +834,31 @@ pub struct StoredFile {
     pub hash: String,
     /// What it is, by its content. Anything but pictures, sound, video and PDF is `application/octet-stream`.
     pub media_type: String,
+}
+
+/// A call, a conversation or a work order of a customer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TimelineItem {
+    /// Who handled it last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub agent: Option<String>,
+    /// When it began, in Unix milliseconds.
+    pub at: i64,
+    /// The direction of a call, the kind of a conversation's channel, or the type of an order.
+    pub category: String,
+    /// The id of the call, or the number of the conversation or order.
+    pub id: String,
+    /// `call`, `conversation` or `order`. Later versions add kinds.
+    pub kind: String,
+    /// Its queue, or the unit of an order.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
+    /// The recordings and voicemail of a call whose record you may open.
+    pub recordings: Vec<String>,
+    /// The outcome of a call, or the state of a conversation or order.
+    pub state: String,
+    /// The beginning of its note, subject or text. Empty if there is none, or you may not read it.
+    pub text: String,
 }
 
 /// A list of work orders.
@@ -932,6 +1000,9 @@ pub struct WorkOrder {
     pub fields: BTreeMap<String, String>,
     /// What is attached.
     pub files: Vec<Attachment>,
+    /// Names, numbers and addresses that edits removed from `reporter`. Texts may still have them, so they stay masked.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub former_reporters: Vec<Reporter>,
     /// Who signed for it, or answered it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub handler: Option<String>,
