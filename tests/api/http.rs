@@ -104,7 +104,7 @@ fn path_parameters(operation: &Value) -> impl Iterator<Item = (String, bool)> {
 #[tokio::test]
 async fn the_parameters_of_paths_have_the_types_that_their_handlers_read() {
     let (script, client) = (Script::new(), reqwest::Client::new());
-    let (agent, role) = ("admin".to_owned(), Role::Administrator);
+    let (agent, role) = ("root".to_owned(), Role::Administrator);
     let token = script.key.sign(&Claims { agent, role, expires: u64::MAX });
     let (mut wrong, mut checked) = (Vec::new(), 0);
     for (path, operations) in description()["paths"].as_object().unwrap() {

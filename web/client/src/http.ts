@@ -2084,6 +2084,26 @@ export type CustomerContact = {
 };
 
 /**
+ * How an erasure is answered.
+ */
+export type CustomerErasureQuery = {
+  /**
+   * Answers 202 with the job as soon as it has started, instead of waiting for the result.
+   */
+  background?: boolean;
+};
+
+/**
+ * An erasure of a customer.
+ */
+export type CustomerErasureRequest = {
+  /**
+   * The version of the customer, as you have read it.
+   */
+  version: number;
+};
+
+/**
  * Everything of one customer.
  */
 export type CustomerHistory = {
@@ -2095,6 +2115,24 @@ export type CustomerHistory = {
    * Who they are.
    */
   who: Writer;
+};
+
+/**
+ * A merge of two customers.
+ */
+export type CustomerMerge = {
+  /**
+   * The id of the customer who is removed.
+   */
+  duplicate: string;
+  /**
+   * Their version.
+   */
+  duplicate_version: number;
+  /**
+   * The version of the customer who stays, as you have read it.
+   */
+  version: number;
 };
 
 /**
@@ -2732,6 +2770,20 @@ export type Ending = "answered" | "refused" | "merged" | "finished";
 export type Entry = number | string;
 
 /**
+ * The result of an erasure.
+ */
+export type ErasureReport = {
+  /**
+   * How many records of each kind were erased.
+   */
+  erased: Record<string, number>;
+  /**
+   * What was kept, by reason.
+   */
+  kept: Record<string, KeptData>;
+};
+
+/**
  * An error.
  */
 export type ErrorBody = {
@@ -3366,6 +3418,11 @@ export type HotSpot = {
  */
 export type ImportQuery = {
   /**
+   * Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
+   * ignored in a dry run, and until all nodes are upgraded to a version with jobs.
+   */
+  background?: boolean;
+  /**
    * As for an edit.
    */
   command?: string | null;
@@ -3518,6 +3575,79 @@ export type Interval = {
 };
 
 /**
+ * The state of a job.
+ */
+export type JobState = "running" | "undoing" | "done" | "failed" | "cancelled";
+
+/**
+ * A job: an import, an erasure or other long work.
+ */
+export type JobView = {
+  /**
+   * What it works on, if the kind does not say.
+   */
+  about: string;
+  /**
+   * Whether it can still be cancelled.
+   */
+  can_cancel: boolean;
+  /**
+   * How much of `total` is done.
+   */
+  done: number;
+  /**
+   * Why it failed; for a running job, why its last step has to be repeated.
+   */
+  error?: ErrorBody | null;
+  /**
+   * Its id.
+   */
+  id: number;
+  /**
+   * What it does, such as `customer-import`.
+   */
+  kind: string;
+  /**
+   * Who started it; absent if a node did.
+   */
+  owner?: string | null;
+  /**
+   * The result of a job that is done. Its form depends on the kind.
+   */
+  result?: unknown;
+  /**
+   * When it was started, in Unix milliseconds.
+   */
+  started: number;
+  /**
+   * Its state.
+   */
+  state: JobState;
+  /**
+   * The amount of work. Only the ratio of `done` to `total` has a meaning.
+   */
+  total: number;
+  /**
+   * When it last made progress or ended, in Unix milliseconds.
+   */
+  updated: number;
+};
+
+/**
+ * Which page of jobs.
+ */
+export type JobsQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: number | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+};
+
+/**
  * A draft with its entries and errors.
  */
 export type Judged = {
@@ -3559,6 +3689,24 @@ export type Kept = {
    * Its name.
    */
   recording: string;
+};
+
+/**
+ * Something that an erasure has kept.
+ */
+export type KeptData = {
+  /**
+   * The first 100 items concerned, if they can be named.
+   */
+  items: Array<string>;
+  /**
+   * The number of further items.
+   */
+  more: number;
+  /**
+   * What it is, why it was kept, and what can be done about it.
+   */
+  why: string;
 };
 
 /**
@@ -5335,6 +5483,15 @@ export type OrderType = {
  */
 export type OrdersImportQuery = {
   /**
+   * Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
+   * ignored until all nodes are upgraded to a version with jobs.
+   */
+  background?: boolean;
+  /**
+   * As for an edit.
+   */
+  command?: string | null;
+  /**
    * Whether it has that partner's answers to orders that were handed out.
    */
   feedback?: boolean;
@@ -5719,6 +5876,20 @@ export type PageOfCustomerView = {
    * The rows.
    */
   items: Array<CustomerView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfJobView = {
+  /**
+   * The rows.
+   */
+  items: Array<JobView>;
   /**
    * The `after` of the next page, if there is one.
    */
@@ -7073,6 +7244,22 @@ export type Slot = {
    * The day of the week, from 1, Monday, to 7.
    */
   weekday: number;
+};
+
+/**
+ * How an import is started.
+ */
+export type StartJobQuery = {
+  /**
+   * Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
+   * ignored until all nodes are upgraded to a version with jobs.
+   */
+  background?: boolean;
+  /**
+   * Different for each import, 1 to 64 bytes. A request that is repeated with the same id, at any
+   * node, starts no second job and gets the result of the first.
+   */
+  command?: string | null;
 };
 
 /**

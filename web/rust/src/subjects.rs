@@ -124,6 +124,24 @@ pub struct CustomerBody {
     pub version: u64,
 }
 
+/// An erasure of a customer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CustomerErasureRequest {
+    /// The version of the customer, as you have read it.
+    pub version: u64,
+}
+
+/// A merge of two customers.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CustomerMerge {
+    /// The id of the customer who is removed.
+    pub duplicate: String,
+    /// Their version.
+    pub duplicate_version: u64,
+    /// The version of the customer who stays, as you have read it.
+    pub version: u64,
+}
+
 /// In which order customers are listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -200,6 +218,15 @@ pub enum Ending {
     Merged,
     /// It was worked on to its end.
     Finished,
+}
+
+/// The result of an erasure.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ErasureReport {
+    /// How many records of each kind were erased.
+    pub erased: BTreeMap<String, u64>,
+    /// What was kept, by reason.
+    pub kept: BTreeMap<String, KeptData>,
 }
 
 /// What became of asking for more time, which is done once.
@@ -311,6 +338,65 @@ pub struct Imported {
     pub to_mend: Option<String>,
     /// Existing customers that are the same in the file.
     pub unchanged: u32,
+}
+
+/// The state of a job.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum JobState {
+    /// It is running, or waits for an older job of its kind.
+    Running,
+    /// It was cancelled or has failed, and is removing what it had prepared.
+    Undoing,
+    /// It has succeeded; see `result`.
+    Done,
+    /// It has failed; see `error`.
+    Failed,
+    /// It was cancelled.
+    Cancelled,
+}
+
+/// A job: an import, an erasure or other long work.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct JobView {
+    /// What it works on, if the kind does not say.
+    pub about: String,
+    /// Whether it can still be cancelled.
+    pub can_cancel: bool,
+    /// How much of `total` is done.
+    pub done: i64,
+    /// Why it failed; for a running job, why its last step has to be repeated.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub error: Option<ErrorBody>,
+    /// Its id.
+    pub id: i64,
+    /// What it does, such as `customer-import`.
+    pub kind: String,
+    /// Who started it; absent if a node did.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owner: Option<String>,
+    /// The result of a job that is done. Its form depends on the kind.
+    #[serde(default)]
+    pub result: serde_json::Value,
+    /// When it was started, in Unix milliseconds.
+    pub started: i64,
+    /// Its state.
+    pub state: JobState,
+    /// The amount of work. Only the ratio of `done` to `total` has a meaning.
+    pub total: i64,
+    /// When it last made progress or ended, in Unix milliseconds.
+    pub updated: i64,
+}
+
+/// Something that an erasure has kept.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeptData {
+    /// The first 100 items concerned, if they can be named.
+    pub items: Vec<String>,
+    /// The number of further items.
+    pub more: u64,
+    /// What it is, why it was kept, and what can be done about it.
+    pub why: String,
 }
 
 /// A message to a partner, and what became of it.
