@@ -18,6 +18,9 @@ use crate::{CHUNK_BYTES, lock, unix_ms};
 /// A node that does not accept a connection in this time is down.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// A node closes an idle connection after 5 s. A request on one of about that age could be lost.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
+
 /// The members of a cluster that store files.
 #[derive(Clone, Debug)]
 pub struct Cluster {
@@ -73,6 +76,7 @@ impl Peers {
             .tls_certs_only([])
             .redirect(reqwest::redirect::Policy::none())
             .connect_timeout(CONNECT_TIMEOUT)
+            .pool_idle_timeout(IDLE_TIMEOUT)
             .tcp_nodelay(true)
             .build()?;
         let peers = Self { signer: Some((cluster.key, client)), ..Self::alone(node) };

@@ -23,6 +23,9 @@ use crate::LoginAnswer;
 /// How long a request may take, and a connection until it is there.
 const PATIENCE: Duration = Duration::from_secs(10);
 
+/// A node closes an idle connection after 5 s. A request on one of about that age could be lost.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
+
 /// How long an audit of all records may take.
 const LONG_PATIENCE: Duration = Duration::from_secs(600);
 
@@ -63,7 +66,8 @@ impl Server {
         let base = if base.contains("://") { base } else { format!("http://{base}") };
         // Another part of the process may have chosen already; either choice is good.
         let _chosen = rustls::crypto::ring::default_provider().install_default();
-        let builder = || reqwest::Client::builder().timeout(PATIENCE);
+        let builder =
+            || reqwest::Client::builder().timeout(PATIENCE).pool_idle_timeout(IDLE_TIMEOUT);
         // A machine without certificate authorities can still speak http.
         let client = builder().build().or_else(|_| builder().tls_certs_only([]).build());
         let client = client.map_err(|error| unreachable(&base, &error))?;
