@@ -102,7 +102,7 @@ next = "wait"
 [steps.wait]
 do = "enqueue"
 queue = "sales"
-data = { who = "{caller}" }
+data = { who = "{caller_number}" }
 "#;
 
 const VOICEMAIL: &str = r#"
@@ -176,7 +176,8 @@ fn a_person_is_seen_across_features_and_erased_from_every_table_while_a_node_die
     }
     assert_eq!(copied(), BTreeSet::new());
     let after = reports();
-    assert_eq!((&after[0], &after[2]), (&before[0], &before[2]));
+    assert_eq!((&after[0], &after[2]["groups"]), (&before[0], &before[2]["groups"]));
+    assert_eq!(after[2]["words"], json!([]), "the mark of an erasure is no frequent word");
     for figure in ["conversations", "received", "sent", "answered"] {
         assert_eq!(column(&after[1], figure), column(&before[1], figure), "{figure}");
     }

@@ -10,6 +10,7 @@ use jiff::{Span, Timestamp, ToSpan as _, ZonedDateTime};
 use rusqlite::{Connection, Row};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_center::erasure::ERASED;
 use tandem_store::{all, words};
 
 use super::order::{self, DISSATISFIED};
@@ -226,7 +227,8 @@ impl OrderCounts {
 fn hot_words(from: &Connection, query: &FiguresQuery) -> rusqlite::Result<Vec<HotSpot>> {
     let latest = "opened_ms >= ?1 AND opened_ms < ?2 ORDER BY opened_ms DESC LIMIT ?3";
     let mut counts: BTreeMap<String, u32> = BTreeMap::new();
-    for order in order::those(from, latest, [query.from, query.to, READ_MAX])? {
+    let orders = order::those(from, latest, [query.from, query.to, READ_MAX])?;
+    for order in orders.into_iter().filter(|order| order.text != ERASED) {
         let words: BTreeSet<String> = words::asked(&order.for_unit().text).into_iter().collect();
         words.into_iter().for_each(|word| *counts.entry(word).or_default() += 1);
     }
