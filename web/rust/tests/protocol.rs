@@ -84,6 +84,9 @@ fn read(file: &str) -> Value {
 
 fn is_current(file: &str, (what, from): (&str, &str), types: &Map<String, Value>) {
     let mut text = HEAD.replace("WHAT", what).replace("SCHEMA", from);
+    if !types.contains_key("ErrorBody") {
+        text.push_str("\nuse crate::protocol::ErrorBody;\n");
+    }
     for (name, node) in types {
         definition(&mut text, name, node);
     }
