@@ -14,21 +14,21 @@ use crate::support::{Node, fresh_directory, wait_until};
 
 const SECRET: &str = "sixteen bytes or more";
 
-/// The body of the next request.
-fn receive(bridge: &TcpListener) -> Value {
-    let mut accepted = None;
-    wait_until("the bridge gets a message", A_MINUTE, || {
-        accepted = bridge.accept().ok();
-        accepted.is_some()
-    });
-    let mut stream = BufReader::new(accepted.unwrap().0);
-    let head: Vec<String> =
-        (&mut stream).lines().map(Result::unwrap).take_while(|line| !line.is_empty()).collect();
-    let length = head.iter().find_map(|line| line.strip_prefix("content-length: ")).unwrap();
-    let mut body = vec![0; length.parse().unwrap()];
-    stream.read_exact(&mut body).unwrap();
-    stream.get_mut().write_all(b"HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n").unwrap();
-    serde_json::from_slice(&body).unwrap()
+/// The body of the next request, if one is waiting. The node also connects without one, to check the channel.
+fn receive(bridge: &TcpListener) -> Option<Value> {
+    bridge.incoming().map_while(Result::ok).find_map(|stream| {
+        let mut stream = BufReader::new(stream);
+        let lines = (&mut stream).lines().map_while(Result::ok);
+        let head: Vec<String> = lines.take_while(|line| !line.is_empty()).collect();
+        let length = head.iter().find_map(|line| line.strip_prefix("content-length: "))?;
+        let mut body = vec![0; length.parse().unwrap()];
+        stream.read_exact(&mut body).unwrap();
+        stream
+            .get_mut()
+            .write_all(b"HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n")
+            .unwrap();
+        serde_json::from_slice(&body).ok()
+    })
 }
 
 #[test]
@@ -60,7 +60,12 @@ fn a_received_file_is_stored_and_a_reply_is_never_sent_without_its_file() {
 
     let reply = json!({ "verb": "say", "seen": 1_000, "files": attached(hash) });
     ana.posts("conversations/1", &reply);
-    assert_eq!(receive(&bridge)["files"], files);
+    let mut sent = None;
+    wait_until("the bridge gets the reply", A_MINUTE, || {
+        sent = receive(&bridge);
+        sent.is_some()
+    });
+    assert_eq!(sent.unwrap()["files"], files);
 
     fs::remove_file(stored(data, hash)).unwrap();
     ana.posts("conversations/1", &reply);
@@ -68,6 +73,6 @@ fn a_received_file_is_stored_and_a_reply_is_never_sent_without_its_file() {
         || ana.gets("conversations/1")["messages"].as_array().unwrap().last().cloned().unwrap();
     wait_until("the reply fails", A_MINUTE, || last()["fate"] == "failed");
     assert_eq!(last()["detail"], "a.txt: the file is lost: no node has a good copy");
-    assert!(bridge.accept().is_err());
+    assert_eq!(receive(&bridge), None);
     assert_eq!(ana.tries("GET", &format!("conversations/1/files/{hash}"), "").0, 404);
 }
