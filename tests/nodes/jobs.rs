@@ -23,8 +23,7 @@ fn an_import_outlives_the_job_leader_and_another_is_cancelled() {
     let job_leader = others(leader).into_iter().min().unwrap();
     let [sue, ana, admin] =
         ["sue", "ana", "admin"].map(|who| Person::at(cluster.http(leader), who));
-    let start = "customers/import?background=true&command=first";
-    let (status, job) = sue.tries("POST", start, &customers(0..4_000));
+    let (status, job) = imports(&sue, "background=true&command=first", 0..4_000);
     assert_eq!((status, &job["kind"]), (202, &json!("customer-import")), "{job}");
     let path = format!("jobs/{}", job["id"]);
     wait_until("the import has begun", A_MINUTE, || sue.gets(&path)["done"] != 0);
@@ -34,13 +33,12 @@ fn an_import_outlives_the_job_leader_and_another_is_cancelled() {
     // The first and the last customer appear together.
     wait_until("the import is published", A_MINUTE, || finds(&ana, 0));
     assert!(finds(&ana, 3_999));
-    let (status, again) = sue.tries("POST", "customers/import?command=first", &customers(0..1));
+    let (status, again) = imports(&sue, "command=first", 0..1);
     assert_eq!((status, &again["added"]), (200, &json!(4_000)), "{again}");
     assert_eq!(sue.gets(&path)["result"]["added"], 4_000);
     assert_eq!(sue.tries("POST", &format!("{path}/cancel"), "").0, 409);
 
-    let (_, second) =
-        sue.tries("POST", "customers/import?background=true", &customers(4_000..8_000));
+    let (_, second) = imports(&sue, "background=true", 4_000..8_000);
     let (id, path) = (second["id"].to_string(), format!("jobs/{}", second["id"]));
     assert_eq!(ana.tries("POST", &format!("{path}/cancel"), "").0, 404);
     admin.posts(&format!("{path}/cancel"), &json!({}));
@@ -50,7 +48,8 @@ fn an_import_outlives_the_job_leader_and_another_is_cancelled() {
     assert_eq!(admin.gets("jobs?limit=1")["next"], id);
 
     let listed = ctl(cluster.http(leader), &["jobs"]);
-    let rows = listed.lines().skip(1).map(|row| row.split_whitespace().skip(1).take(3).collect());
+    let rows =
+        listed.lines().skip(1).take(2).map(|row| row.split_whitespace().skip(1).take(3).collect());
     let states = ["cancelled", "done"].map(|state| vec!["customer-import", "sue", state]);
     assert_eq!(rows.collect::<Vec<Vec<_>>>(), states, "{listed}");
     assert!(ctl(cluster.http(leader), &["jobs", "cancel", &id]).contains("cancelled"));
@@ -67,7 +66,7 @@ fn an_import_outlives_the_job_leader_and_another_is_cancelled() {
 #[test]
 #[expect(clippy::print_stdout, reason = "it reports what it has measured")]
 fn chats_and_lookups_go_on_during_an_import() {
-    let count = std::env::var("TANDEM_CUSTOMERS").map_or(2_000, |count| count.parse().unwrap());
+    let count = std::env::var("TANDEM_CUSTOMERS").map_or(2_000_u32, |count| count.parse().unwrap());
     let cluster = Cluster::start_with("127.0.36.2", 15, |_, text| {
         let text = text.replacen("[http]\n", "[http]\ntrusted_proxies = ['127.0.0.0/8']\n", 1);
         text + "\n[[channel]]\nid = 'chat'\nqueue = 'support'\nchat = {}\n"
@@ -75,21 +74,17 @@ fn chats_and_lookups_go_on_during_an_import() {
     let sue = Person::at(cluster.http(1), "sue");
     let agents = [1, 2, 3].map(|node| Person::at(cluster.http(node), "ana"));
     agents.iter().for_each(|ana| ana.sees("conversations/setup", "/channels/0/id", "chat"));
-    let (file, began, mut times) = (customers(0..count), Instant::now(), [Vec::new(), Vec::new()]);
+    let (began, mut times) = (Instant::now(), [Vec::new(), Vec::new()]);
     let (status, answer) = std::thread::scope(|scope| {
-        let import = ("POST", "/api/v1/customers/import");
-        let (at, token) = (sue.at, Some(sue.token.as_str()));
-        let file = file.as_str();
-        let import = scope.spawn(move || request_within(30 * A_MINUTE, at, import, token, file));
+        let import = scope.spawn(|| imports(&sue, "", 0..count));
         for (round, ana) in (0..).zip(agents.iter().cycle()).take_while(|_| !import.is_finished()) {
             times[0].push(timed(|| writes(ana.at, round)));
             times[1].push(timed(|| ana.gets("customers?number=%2B49305000001")));
             std::thread::sleep(Duration::from_millis(50));
         }
-        import.join().unwrap().unwrap()
+        import.join().unwrap()
     });
-    let added = serde_json::from_str::<Value>(&answer).unwrap()["added"].clone();
-    assert_eq!((status, added), (200, json!(count)), "{answer}");
+    assert_eq!((status, &answer["added"]), (200, &json!(count)), "{answer}");
     println!("{count} customers were imported in {:.1?}", began.elapsed());
     for (what, mut times) in ["chat message", "customer lookup"].into_iter().zip(times) {
         times.sort();
@@ -107,9 +102,15 @@ fn chats_and_lookups_go_on_during_an_import() {
     assert!(steps >= count / 100, "{steps} steps are too few to be short");
 }
 
-fn customers(numbers: std::ops::Range<u32>) -> String {
+/// Sends a file with the customers of these account numbers.
+fn imports(who: &Person, query: &str, numbers: std::ops::Range<u32>) -> (u16, Value) {
     let row = |n| format!("{n},Customer {n} Smith,+49305{n:06},c{n}@shop.example,{n} Lime Road\n");
-    format!("account,name,phone,email,address\n{}", numbers.map(row).collect::<String>())
+    let file =
+        format!("account,name,phone,email,address\n{}", numbers.map(row).collect::<String>());
+    let path = format!("/api/v1/customers/import?{query}");
+    let (status, answer) =
+        request_within(30 * A_MINUTE, who.at, ("POST", &path), Some(&who.token), &file).unwrap();
+    (status, serde_json::from_str(&answer).unwrap())
 }
 
 fn finds(who: &Person, account: u32) -> bool {

@@ -356,6 +356,7 @@ pub fn list(
     order: Order,
     (after, limit): (i64, usize),
 ) -> rusqlite::Result<Vec<Kept>> {
+    // SQLite compiles a statement anew for every value of a bare `LIMIT ?3`, and an import asks twice for each row.
     let limit = i64::try_from(limit).unwrap_or(i64::MAX);
     let mut values = vec![Value::Null, Value::from(after), Value::from(limit)];
     let with_phone = |address: &str| {
@@ -371,7 +372,7 @@ pub fn list(
         Wanted::Words(text) => match words::question(text) {
             // As soon as there are enough, the index is read no further.
             Some(question) if order == Order::Added => {
-                (with_words("AND rowid > ?2 ORDER BY rowid LIMIT ?3"), question)
+                (with_words("AND rowid > ?2 ORDER BY rowid LIMIT ?3 + 0"), question)
             }
             Some(question) => (with_words(""), question),
             None => return Ok(Vec::new()),
@@ -387,9 +388,9 @@ pub fn list(
     let _snapshot = tandem_store::snapshot(connection)?;
     values[0] = Value::from(value);
     let order = match order {
-        Order::Added => "AND number > ?2 ORDER BY number LIMIT ?3",
-        Order::Newest => "AND (?2 = 0 OR number < ?2) ORDER BY number DESC LIMIT ?3",
-        Order::Name => "ORDER BY name COLLATE NOCASE, number LIMIT ?3 OFFSET ?2",
+        Order::Added => "AND number > ?2 ORDER BY number LIMIT ?3 + 0",
+        Order::Newest => "AND (?2 = 0 OR number < ?2) ORDER BY number DESC LIMIT ?3 + 0",
+        Order::Name => "ORDER BY name COLLATE NOCASE, number LIMIT ?3 + 0 OFFSET ?2",
     };
     let mut statement = connection.prepare_cached(&format!(
         "SELECT number, id, version, account, name, address, class, fields, note, changed_ms,
