@@ -256,7 +256,8 @@ mod tests {
         let maintained = ["prompt"];
         let evidence = ["recording", "doubles", "unread", "summed", "agreed", "expired"];
         // These go with their things, by the rules of their subjects.
-        let schemas = [tandem_store::SCHEMA].into_iter();
+        let jobs = <tandem_store::jobs::Jobs as tandem_store::Rules>::SCHEMA;
+        let schemas = [tandem_store::SCHEMA, jobs].into_iter();
         let tables = schemas.flat_map(|schema| schema.split("CREATE TABLE IF NOT EXISTS ").skip(1));
         let of_subjects: Vec<_> = tables.filter_map(|rest| rest.split(' ').next()).collect();
         let ageing = AGEING.map(|rows| rows.table);

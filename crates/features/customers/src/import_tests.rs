@@ -52,7 +52,7 @@ fn a_cancelled_import_leaves_nothing() {
 
 #[test]
 fn an_edit_before_the_publication_stays_and_the_import_fails() {
-    let bob = Customer { account: Some("7".to_owned()), ..named(2, "Bob") };
+    let bob = Customer { account: Some("K7".to_owned()), ..named(2, "Bob") };
     let edits = [
         (
             Edit::Put { customer: named(1, "Alice Jones"), over: 3 },
@@ -85,14 +85,14 @@ fn edits_of_other_customers_and_edits_after_the_publication_are_kept_with_the_im
     node.steps(1);
     node.sends::<Customers>(&Edit::Put { customer: named(2, "Bob"), over: 0 }).unwrap();
     node.steps(3);
-    let [edited, removed, holder] =
-        ["497", "498", "499"].map(|account| node.finds(Wanted::Account(account.into())).remove(0));
+    let [edited, removed, holder] = ["K497", "K498", "K499"]
+        .map(|account| node.finds(Wanted::Account(account.into())).remove(0));
     let customer = Customer { name: "Carol".to_owned(), ..edited.customer };
     let changed = node.sends::<Customers>(&Edit::Put { customer, over: edited.version });
     assert_eq!(changed, Ok(Done { added: 0, changed: 1 }));
     let remove = Edit::Remove { customer: removed.customer.id, over: removed.version };
     node.sends::<Customers>(&remove).unwrap();
-    let taker = Customer { account: Some("499".to_owned()), ..named(3, "Dan") };
+    let taker = Customer { account: Some("K499".to_owned()), ..named(3, "Dan") };
     let refused = node.sends::<Customers>(&Edit::Put { customer: taker, over: 0 });
     assert_eq!(refused, Err(Refusal::AccountTaken(holder.customer.id).into()));
     let stale = node.sends::<Customers>(&Edit::Put { customer: named(1, "Alice"), over: 3 });
@@ -126,7 +126,7 @@ impl Node {
         let mut node = Self { db: Connection::open(&path).unwrap(), records, index: 0, _folder };
         node.appends(&Record::Agreed { version: 4 });
         node.appends(&Record::Agreed { version: 5 });
-        let (account, contacts) = (Some("0".to_owned()), vec![crate::tests::phone("+4930123456")]);
+        let (account, contacts) = (Some("K0".to_owned()), vec![crate::tests::phone("+4930123456")]);
         let customer = Customer { account, contacts, ..named(1, "Alice") };
         node.sends::<Customers>(&Edit::Put { customer, over: 0 }).unwrap();
         node
@@ -144,7 +144,7 @@ impl Node {
     }
 
     fn imports(&mut self) -> i64 {
-        let rows: String = (0..COUNT).map(|n| format!("{n},Person {n},+493055{n:04}\n")).collect();
+        let rows: String = (0..COUNT).map(|n| format!("K{n},Person {n},+493055{n:04}\n")).collect();
         let (file, mut ids) = (format!("account,name,phone\n{rows}"), (1_000..).map(CustomerId));
         let file = (file.as_bytes(), None);
         let plan = plan(&self.db, file, &Numbering::default(), || ids.next().unwrap());
@@ -178,7 +178,7 @@ impl Node {
             self.finds(Wanted::All),
             list(Wanted::All, Order::Name, (0, 1_000)),
             list(Wanted::All, Order::Newest, (0, 3)),
-            self.finds(Wanted::Account("499".into())),
+            self.finds(Wanted::Account("K499".into())),
             self.finds(Wanted::Number("+4930123456".into())),
             self.finds(Wanted::Number("+4930550000".into())),
             self.finds(Wanted::Words("alice".into())),
