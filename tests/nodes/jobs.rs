@@ -30,8 +30,8 @@ fn an_import_outlives_the_job_leader_and_another_is_cancelled() {
     cluster.nodes[job_leader - 1].kill();
     assert_eq!(sue.gets(&path)["state"], "running");
 
-    // The first and the last customer appear together.
-    wait_until("the import is published", A_MINUTE, || finds(&ana, 0));
+    // Customers from both ends of the file appear together.
+    wait_until("the import is published", A_MINUTE, || finds(&ana, 1));
     assert!(finds(&ana, 3_999));
     let (status, again) = imports(&sue, "command=first", 0..1);
     assert_eq!((status, &again["added"]), (200, &json!(4_000)), "{again}");
