@@ -15,6 +15,7 @@ mod traffic;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
@@ -88,10 +89,11 @@ pub(super) async fn play(
     ([old, new], addresses): ([&Path; 2], Addresses),
     folder: &Path,
 ) -> anyhow::Result<Judged> {
-    let mail_server = MailServer::start(addresses.web()).await?;
+    // It outlives the nodes, which would raise an alarm without it.
+    let mail_server = Arc::new(MailServer::start(addresses.web()).await?);
     let mut cluster = start(old, addresses, folder, &mail_server).await?;
     let bases = (0..NODES).map(|node| cluster.base(node)).collect();
-    let traffic = Traffic::start(bases, mail_server).await?;
+    let traffic = Traffic::start(bases, &mail_server).await?;
     let nodes = (0..NODES).map(|node| cluster.sip(node)).collect();
     let load = Load::start(addresses.callers(), nodes, LONG * NODES)?;
     settle(&traffic).await?;

@@ -51,7 +51,10 @@ pub(super) struct Traffic {
 }
 
 impl Traffic {
-    pub(super) async fn start(nodes: Vec<String>, server: MailServer) -> anyhow::Result<Self> {
+    pub(super) async fn start(
+        nodes: Vec<String>,
+        server: &Arc<MailServer>,
+    ) -> anyhow::Result<Self> {
         let client = Client::new(nodes)?;
         let people = People {
             agent: client.logged_in(AGENTS[0]).await?,
@@ -63,10 +66,10 @@ impl Traffic {
             let ask = || async { Ok(people.agent.get(path).await?.pointer(first).map(drop)) };
             until("the configuration", ask).await?;
         }
-        let (progress, server) = (watch::Sender::<Progress>::default(), Arc::new(server));
+        let progress = watch::Sender::<Progress>::default();
         let mut players = JoinSet::new();
         for kind in Kind::ALL {
-            players.spawn(play(kind, people.clone(), Arc::clone(&server), progress.clone()));
+            players.spawn(play(kind, people.clone(), Arc::clone(server), progress.clone()));
         }
         Ok(Self { people, progress, players })
     }
