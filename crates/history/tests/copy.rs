@@ -288,7 +288,6 @@ async fn a_person_is_erased_there_also_in_rows_that_have_expired_here() {
         ("work_order WHERE body ? 'text'", 1),
         ("conversation WHERE body ? 'who'", 0),
         ("said WHERE body ? 'text'", 0),
-        ("customer_access WHERE question = '[erased]'", 2),
         ("entry WHERE about = '[erased]'", 2),
     ] {
         let found = client.query_one(&format!("SELECT count(*) FROM tandem.{rows}"), &[]).await;

@@ -40,7 +40,9 @@ fn a_long_conversation_is_erased_in_parts_and_its_figures_stay() {
         "SELECT body FROM said UNION ALL SELECT address || body || course FROM conversation";
     let texts: String = all(&shop.from, texts, [], |row| row.get::<_, String>(0)).unwrap().concat();
     assert_eq!(["secret", "138001", "oWang"].map(|trace| texts.contains(trace)), [false; 3]);
-    assert_eq!((shop.is(sms), shop.fates(sms)), ("closed sue".into(), vec!["accepted".into()]));
+    let statuses = "SELECT body ->> 'fate' FROM said WHERE who = 'agent'";
+    let statuses: Vec<String> = all(&shop.from, statuses, [], |row| row.get(0)).unwrap();
+    assert_eq!((shop.is(sms), statuses), ("closed".into(), vec!["accepted".into()]));
     let closed = before.into_iter().map(|of| crate::conversation::ChannelFigures { open: 0, ..of });
     assert_eq!(figures(&shop.from, (0, i64::MAX)).unwrap(), closed.collect::<Vec<_>>());
     shop.brings_wants();
@@ -52,6 +54,7 @@ fn mail_that_was_forwarded_for_somebody_else_and_an_opt_out_are_kept_and_reporte
     let (mut shop, catalog) = (Shop::new(), catalog());
     let forwarded = shop.writes(("mail", MAIL), "From my neighbour");
     let own = shop.writes(("mail", MAIL), "From me");
+    shop.says("sue", own, "Thank you").unwrap();
     let identify = json!({ "verb": "identify", "who": { "email": "li@example.com" } });
     shop.acts("sue", forwarded, identify).unwrap();
     let sms = shop.writes(("sms", PHONE), "STOP");
@@ -66,7 +69,7 @@ fn mail_that_was_forwarded_for_somebody_else_and_an_opt_out_are_kept_and_reporte
     assert_eq!(report.kept["opt-out"].items, ["sms"]);
     let addresses = [forwarded, own, sms, bridged].map(|number| shop.it(number).address);
     assert_eq!(addresses, [MAIL, "[erased]", "[erased]", PHONE]);
-    assert_eq!(shop.fates(own), ["failed"], "its acknowledgement is no longer sent");
+    assert_eq!(shop.fates(own), ["failed"], "the answer is no longer sent");
 }
 
 #[test]
