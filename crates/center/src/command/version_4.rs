@@ -7,13 +7,26 @@ use super::{Command, Seen};
 use crate::Directory;
 use crate::flow::Flow;
 
+/// The rules that it has. The commands of any other feature wait until all nodes are upgraded.
+const RULES: [&str; 9] = [
+    "article",
+    "conversation",
+    "customers",
+    "deadlines",
+    "files",
+    "learning",
+    "orders",
+    "outbox",
+    "prompts",
+];
+
 /// Whether a node of version 4 can read this command.
 pub(super) fn has(command: &Command) -> bool {
     let is_new = |flow: Flow| flow.feature_steps().any(|step| step.on_unavailable.is_some());
     if directory(command).is_some_and(|directory| flows(directory).any(is_new)) {
         return false;
     }
-    if matches!(command, Command::Entry(entry) if &*entry.subject == "channel-status") {
+    if matches!(command, Command::Entry(entry) if !RULES.contains(&&*entry.subject)) {
         return false;
     }
     !matches!(command.seen(), Some(Seen::HandedOver | Seen::InviteFailed { .. }))
