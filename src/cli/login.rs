@@ -11,7 +11,7 @@ const TOKEN_VARIABLE: &str = "TANDEM_TOKEN";
 
 /// Which node is asked, and as whom.
 #[derive(Debug, clap::Args)]
-pub struct Login {
+pub(crate) struct Login {
     /// The node.
     #[arg(
         long,
@@ -35,7 +35,7 @@ impl Login {
     ///
     /// # Errors
     /// What stands in the way.
-    pub async fn server(&self) -> anyhow::Result<Server> {
+    pub(crate) async fn server(&self) -> anyhow::Result<Server> {
         let mut server = Server::new(&self.server)?;
         if let Ok(token) = std::env::var(TOKEN_VARIABLE) {
             server.set_token(token);
@@ -52,7 +52,7 @@ impl Login {
 ///
 /// # Errors
 /// What the command says.
-pub fn on_one_thread<T>(ask: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
+pub(crate) fn on_one_thread<T>(ask: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(ask)
 }
