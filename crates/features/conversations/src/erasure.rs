@@ -28,6 +28,11 @@ const OTHER_CUSTOMER: Reason = (
     "These conversations have one of the person's addresses, but are about somebody else.",
 );
 
+const SAME_VISITOR: Reason = (
+    "same-visitor",
+    "These conversations came from the same browser or messenger id, but name no customer. Check whether they are the person's.",
+);
+
 const OPT_OUT: Reason = (
     "opt-out",
     "The person has opted out of notices on these channels. The address is kept so that none is sent.",
@@ -90,6 +95,9 @@ pub(crate) fn erase(
             .exists([number])?;
         // It may have expired since it was found.
         if !has_more && work::read(tx.db, number)?.is_some() {
+            for other in of_same_visitor(tx.db, number)? {
+                report.keep(SAME_VISITOR, Some(other.to_string()));
+            }
             tx.erase_item(number, report)?;
             erase_conversation(Work::load(&tx, number)?)?;
             report.count("conversations", 1);
@@ -98,6 +106,14 @@ pub(crate) fn erase(
     rows.of_others.iter().for_each(|number| report.keep(OTHER_CUSTOMER, Some(number.to_string())));
     rows.opt_outs.into_iter().for_each(|channel| report.keep(OPT_OUT, Some(channel)));
     Ok(())
+}
+
+/// The anonymous conversations of this one's visitor. A browser may be shared, so a person has to decide whose they are.
+fn of_same_visitor(db: &Connection, number: i64) -> rusqlite::Result<Vec<i64>> {
+    let text = "SELECT other.number FROM conversation AS own CROSS JOIN conversation AS other USING (channel, address)
+                WHERE own.number = ?1 AND other.number <> ?1 AND own.body ->> 'kind' IN ('chat', 'hook')
+                  AND coalesce(other.customer, other.phone, other.email) IS NULL ORDER BY 1";
+    all(db, text, [number], |row| row.get(0))
 }
 
 /// Its delivery is deleted, so the message keeps the status itself.

@@ -6,7 +6,7 @@
 use rusqlite::Connection;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::ERASED;
-use tandem_store::erasure::{Batch, Erasable, ErasureReport, Reason};
+use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason};
 use tandem_store::{DataSubject, Failure, Mentions, Transaction, all, outbox};
 
 use crate::confidential::Mask;
@@ -26,6 +26,11 @@ const OPEN_ORDER: Reason = (
     "These orders have lost their content but are still open, because other work may depend on them. Close them.",
 );
 
+const SAME_NAME: Reason = (
+    "same-name",
+    "The reporters of these orders have the person's name, but no number or address. Check whether they are the person's.",
+);
+
 const PARTNER: Reason = (
     "partner",
     "These partners have sent or received some of the person's orders. Ask them to erase their copies.",
@@ -36,6 +41,8 @@ struct Rows {
     orders: Vec<i64>,
     /// Orders from which an edit has removed the person as the reporter, each with a place in its former reporters.
     corrected: Vec<(i64, usize)>,
+    /// Orders whose reporter is known only by the same name.
+    same_name: Vec<i64>,
 }
 
 pub(crate) fn find(
@@ -68,10 +75,14 @@ pub(crate) fn find(
         }
     }
     orders.retain(|number| *number <= through);
+    let named = "SELECT number FROM work_order WHERE number > ?1 AND number <= ?2 AND phone IS NULL
+                 AND body ->> '$.reporter.name' = ?3 AND body ->> '$.reporter.email' IS NULL ORDER BY number LIMIT ?4";
+    let same_name =
+        all(db, named, (after, through, &subject.name, ROWS_MAX as i64), |row| row.get(0))?;
     let has_more =
         db.prepare_cached("SELECT 1 FROM work_order WHERE number > ?1")?.exists([through])?;
     Ok(Erasable {
-        batch: Batch::of(&Rows { orders, corrected }),
+        batch: Batch::of(&Rows { orders, corrected, same_name }),
         commands: Vec::new(),
         next: has_more.then_some(through),
     })
@@ -84,7 +95,8 @@ pub(crate) fn erase(
 ) -> Result<(), Failure> {
     let tx = tx.of_feature(SUBJECT);
     let work = Work::of(&tx)?;
-    let Rows { orders, corrected } = batch.read()?;
+    let Rows { orders, corrected, same_name } = batch.read()?;
+    same_name.iter().for_each(|number| report.keep(SAME_NAME, Some(number.to_string())));
     for (number, place) in corrected {
         erase_former_reporter(&work, number, place)?;
         report.count("former-reporters", 1);

@@ -73,6 +73,19 @@ fn mail_that_was_forwarded_for_somebody_else_and_an_opt_out_are_kept_and_reporte
 }
 
 #[test]
+fn an_anonymous_chat_of_the_same_visitor_is_kept_and_reported() {
+    let (mut shop, catalog) = (Shop::new(), catalog());
+    let [own, later, _stranger] =
+        ["a", "b", "c"].map(|visitor| shop.writes(("chat", visitor), "Hello"));
+    let identify = "UPDATE conversation SET customer = ?2, body = json_set(body, '$.who.customer', ?2) WHERE number = ?1";
+    shop.from.execute(identify, (own, wang().customer)).unwrap();
+    shop.from.execute("UPDATE conversation SET address = 'a' WHERE number = ?1", [later]).unwrap();
+    let (report, _) = erase(&transaction(&shop.from, &catalog, shop.now), &wang()).unwrap();
+    assert_eq!(report.erased["conversations"], 1);
+    assert_eq!(report.kept["same-visitor"].items, [later.to_string()]);
+}
+
+#[test]
 fn a_merge_moves_conversations_a_few_at_a_time() {
     let (mut shop, catalog) = (Shop::new(), catalog());
     for visitor in 0..25 {

@@ -47,3 +47,14 @@ fn a_reporter_is_erased_also_from_corrected_orders_and_from_those_that_theirs_we
     line.waits_until(now + 30 * DAY);
     assert_eq!(audit::audit(&line.from).unwrap().1, [""; 0]);
 }
+
+#[test]
+fn an_order_with_only_the_same_name_is_kept_and_reported() {
+    let (mut line, catalog) = (Hotline::new(), catalog());
+    let [named, _other] =
+        ["王小明", "李四"].map(|name| line.opens(json!({ "reporter": { "name": name } })));
+    let wang = person("王小明", "+8613800138000");
+    let (report, _) = erase(&transaction(&line.from, &catalog, line.now), &wang).unwrap();
+    assert_eq!(report.kept["same-name"].items, [named.to_string()]);
+    assert_eq!(line.order(named).reporter.name.as_deref(), Some("王小明"));
+}
