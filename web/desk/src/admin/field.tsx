@@ -141,7 +141,7 @@ export function Row({ label, help, isNeeded, faults = [], children }: { label: s
 const ADDRESSES: Record<string, string[]> = { address: ["trunk"], proxy: ["trunk"], device: ["agent", "phone", "agent_range"] };
 
 /** Texts of several lines, and lists whose values have spaces and commas. */
-const LONG = ["template.text", "chat.greeting", "channel.signature", "channel.acknowledgement", "mail.ca_pem", "smpp.trusted_certificates", "sms.json", "sms.template_json", "do:ask.text", "do:bot.text", "do:notify.text"];
+const LONG = ["template.text", "chat.greeting", "channel.signature", "channel.acknowledgement", "mail.ca_pem", "smpp.trusted_certificates", "sms.json", "sms.template_json", "do:ask.text", "do:bot.text", "do:notify.text", "customer.address", "customer.note"];
 const BY_LINE = ["sms.form", "sms.template_form", "sms.headers", "trunk.headers"];
 
 export function Field({ of, name, schema, value, change }: Props) {

@@ -54,7 +54,7 @@ export default function CustomerForm({ customer, close }: { customer: Customer; 
 
   return (
     <Drawer open size={520} title={t("customer")} onClose={leave} mask={{ closable: !isChanged }} extra={<Button type="primary" loading={isBusy} disabled={!edited["name"]} onClick={() => void save()}>{t("keep")}</Button>}>
-      <Fields schema={CUSTOMER} value={edited} change={setEdited} />
+      <Fields of="customer" schema={CUSTOMER} value={edited} change={setEdited} />
     </Drawer>
   );
 }
