@@ -16,7 +16,7 @@ use crate::features::FEATURES;
 pub(super) struct Arguments {
     /// Audit the directory of a node (what `tandem run --data` names), running, stopped or a copy,
     /// instead of asking a node. Repeat it to compare the rows of several nodes.
-    #[arg(long, value_name = "DIR", conflicts_with = "server")]
+    #[arg(long, value_name = "DIR")]
     data: Vec<PathBuf>,
     #[command(flatten)]
     login: Login,

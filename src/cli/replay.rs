@@ -29,7 +29,7 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "TIME|INDEX")]
     at: Option<Instant>,
     /// Read the directory of a node (what `tandem run --data` names) instead of asking a node.
-    #[arg(long, value_name = "DIR", conflicts_with = "server")]
+    #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
     #[command(flatten)]
     login: Login,
