@@ -57,7 +57,7 @@ test("an import is cancelled at its progress bar, and both imports are in the li
   expect(await page.getByRole("button", { name: /^Customer \d+$/ }).count()).toBe(2);
 
   await page.getByRole("link", { name: "Jobs" }).click();
-  await page.getByRole("row", { name: /Import of customers.*Admin.*Done/ }).waitFor();
+  await page.getByRole("row", { name: /Import of customers.*Admin.*Done.*added 2 · changed 0/ }).waitFor();
   await page.getByRole("row", { name: /Import of customers.*Admin.*Cancelled/ }).waitFor();
   expect(await serious(page)).toEqual([]);
 

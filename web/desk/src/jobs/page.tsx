@@ -14,6 +14,7 @@ import type { Page } from "../records";
 import { isUnfinished, JOBS, type Job } from "./follow";
 import { KINDS, STATES } from "./kinds";
 import { JobProgress } from "./progress";
+import { JobResult } from "./result";
 
 /** Every request for the list is in the access log, so it is polled only while a job runs. */
 const POLL_MS = 2_000;
@@ -79,6 +80,7 @@ function State({ job }: { job: Job }): ReactElement {
   return (
     <>
       <Mark tone={tone}>{t(STATES[job.state])}</Mark>
+      <JobResult job={job} />
       <Wrong error={job.error && new Refused(job.error)} />
     </>
   );
