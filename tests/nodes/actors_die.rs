@@ -83,7 +83,9 @@ fn a_step_tells_an_unknown_caller_from_a_cluster_that_cannot_answer() {
     let refused = IvrResult::Http { ok: false, fields: [].into() };
     assert_eq!([Operation::Customer, Operation::Notify].map(run), [refused.clone(), refused]);
     node.replica.shutdown();
-    assert!(matches!(run(Operation::Notify), IvrResult::Failed { .. }));
+    wait_until("the step is unavailable", PATIENCE, || {
+        matches!(run(Operation::Notify), IvrResult::Failed { .. })
+    });
 }
 
 /// The call that two legs talk in.

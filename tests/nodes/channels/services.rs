@@ -306,7 +306,7 @@ impl WeChat {
     }
 
     fn start(is_wecom: bool) -> Self {
-        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/channels/tests/wechat/mock.mjs");
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/crates/channels/tests/wechat/mock.mjs");
         let mut mock = Command::new("node").arg(script).stdout(Stdio::piped()).spawn().unwrap();
         let said = BufReader::new(mock.stdout.take().unwrap()).lines().next().unwrap().unwrap();
         Self { is_wecom, mock, at: said.rsplit('/').next().unwrap().parse().unwrap() }
