@@ -24,6 +24,8 @@ fn customers_deleted_from_a_stopped_node_fail_the_audit_and_come_back_by_themsel
     let folders: Vec<_> = cluster.nodes.iter().map(|node| node.data.clone()).collect();
     let mut audit = vec!["audit"];
     audit.extend(folders.iter().flat_map(|data| ["--data", data.to_str().unwrap()]));
+    // A new cluster makes a snapshot soon after it has agreed on its version. That drops the log before it.
+    wait_until("the first snapshots", A_MINUTE, || folders.iter().all(|data| has_snapshot(data)));
     cluster.nodes[1].end();
     // The stopped node is behind now, which is no difference.
     put(&cluster, SECOND);
@@ -108,6 +110,14 @@ fn with_a_customer(prefix: &str) -> Cluster {
         admin.sees(FIRST, "/name", "Name");
     }
     cluster
+}
+
+/// Whether a node has a snapshot beyond the empty one, at index 1, that it began with.
+fn has_snapshot(data: &Path) -> bool {
+    std::fs::read_dir(data.join("replica/snapshots")).unwrap().flatten().any(|file| {
+        let name = file.file_name().into_string().unwrap();
+        name.ends_with(".snapshot") && name.split('-').next().unwrap().parse::<u64>().unwrap() > 1
+    })
 }
 
 fn put(cluster: &Cluster, path: &str) {
