@@ -64,7 +64,6 @@ fn an_import_outlives_the_job_leader_and_another_is_cancelled() {
 }
 
 #[test]
-#[expect(clippy::print_stdout, reason = "it reports what it has measured")]
 fn chats_and_lookups_go_on_during_an_import() {
     let count = std::env::var("TANDEM_CUSTOMERS").map_or(2_000_u32, |count| count.parse().unwrap());
     let cluster = Cluster::start_with("127.0.36.2", 15, |_, text| {

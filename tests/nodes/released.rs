@@ -63,7 +63,11 @@ fn records(data: &Path, like: Option<&Connection>) -> Tables {
                     std::fs::read(tandem_files::path(data, hash.parse().unwrap())).unwrap(),
                 ))
             }
-            value => Ok::<_, rusqlite::Error>(value),
+            value @ (Value::Null
+            | Value::Integer(_)
+            | Value::Real(_)
+            | Value::Text(_)
+            | Value::Blob(_)) => Ok::<_, rusqlite::Error>(value),
         };
         let mut statement = records.prepare(&query).unwrap();
         let row = |row: &rusqlite::Row<'_>| -> rusqlite::Result<String> {

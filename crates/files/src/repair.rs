@@ -68,8 +68,11 @@ pub(crate) struct State {
     /// Each waiting file with its last pause and the time of its next attempt.
     waiting: BTreeMap<Key, (Duration, Instant)>,
     /// Requested passes by the member that leaves, with the result once there is one.
-    requests: BTreeMap<Option<u64>, Option<(Instant, Result<Report, CheckError>)>>,
+    requests: BTreeMap<Option<u64>, Option<Finished>>,
 }
+
+/// When a pass ended, and its result.
+type Finished = (Instant, Result<Report, CheckError>);
 
 impl Files {
     /// Runs the repair loop and the scrub. Never returns. It can be dropped and started again.

@@ -34,7 +34,7 @@ pub(crate) async fn replace(
     let ReplaceRecords { node, from } = body.into_inner();
     let records = api.backend.running().ok_or(Unavailable::Store)?.replica.records().clone();
     let replaced = tokio::task::spawn_blocking(move || records.replace(node, from)).await;
-    replaced.map_err(|_| Unavailable::Stopping)?.map_err(|error| records_not_replaced(error))?;
+    replaced.map_err(|_| Unavailable::Stopping)?.map_err(records_not_replaced)?;
     tracing::warn!(node, from, by = who.0.agent, "the records of a node are replaced");
     Ok(HttpResponse::NoContent().finish())
 }

@@ -23,11 +23,10 @@ use crate::node::Node;
 /// The node, once it is there.
 type Outlet = Arc<OnceLock<Weak<Node>>>;
 
+type Opened = (Arc<Files>, Arc<Recordings>, Option<Arc<ObjectStore>>);
+
 /// Opens the store, the recordings in it and its object store. Call it before anything is recorded.
-pub(crate) fn open(
-    config: &Config,
-    outlet: &Outlet,
-) -> anyhow::Result<(Arc<Files>, Arc<Recordings>, Option<Arc<ObjectStore>>)> {
+pub(crate) fn open(config: &Config, outlet: &Outlet) -> anyhow::Result<Opened> {
     let (id, data) = (config.node.id.get().into(), &config.node.data);
     let files = Files::open(id, data, cluster(config)).context("no HTTP client for files")?;
     files.use_needs(Arc::new(NeededFiles(Arc::clone(outlet))));

@@ -82,8 +82,7 @@ impl Running {
     ) -> anyhow::Result<Self> {
         let data = data_directory(&config)?;
         let id = NodeId(config.node.id.get().into());
-        let outlet = Arc::new(OnceLock::new());
-        let events = Arc::new(EventLog::default());
+        let (outlet, events) = (Arc::new(OnceLock::new()), Arc::new(EventLog::default()));
         let Place { backend, sockets, home, own } = place(&config, id)?;
         // Before anything is recorded: what lies there is what a former life left.
         let (file_store, recordings, object_store) = crate::files::open(&config, &outlet)?;
@@ -147,10 +146,7 @@ impl Running {
             config,
         });
         let _ = outlet.set(Arc::downgrade(&node));
-        // From here on it follows what is applied.
-        node.replica.read_local(|machine| machine.tell_version(&node));
-        Supervisor::start(&node).await?;
-        crate::workers::start(&node);
+        start_actors(&node).await?;
         follow_flows(&node, folder);
         Ok(Self { node, replica })
     }
@@ -187,6 +183,14 @@ impl Running {
         };
         let _ = tokio::task::spawn_blocking(stop).await;
     }
+}
+
+async fn start_actors(node: &Arc<Node>) -> anyhow::Result<()> {
+    // From here on it follows what is applied.
+    node.replica.read_local(|machine| machine.tell_version(node));
+    Supervisor::start(node).await?;
+    crate::workers::start(node);
+    Ok(())
 }
 
 async fn until(is_so: impl Fn() -> bool) {

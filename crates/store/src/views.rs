@@ -193,7 +193,7 @@ pub type Totals = BTreeMap<String, i64>;
 /// Runs a query for one row, whose columns are the totals by name.
 pub fn totals(db: &Connection, query: &str, values: impl Params) -> rusqlite::Result<Totals> {
     let mut statement = db.prepare_cached(query)?;
-    let names: Vec<String> = statement.column_names().into_iter().map(str::to_owned).collect();
+    let names: Vec<String> = statement.column_names().map(str::to_owned).collect();
     statement.query_row(values, |row| {
         names.into_iter().enumerate().map(|(at, name)| Ok((name, row.get(at)?))).collect()
     })

@@ -273,10 +273,10 @@ impl<'a> Walk<'a> {
                     Some(_) => return self.waits(&name, 0, Again::First),
                     None => http.on_error.clone(),
                 },
-                Step::Feature(step) if step.request(self.variables).is_none() => {
-                    step.on_failure.clone()
-                }
-                Step::Feature(_) => return self.waits(&name, 0, Again::First),
+                Step::Feature(step) => match step.request(self.variables) {
+                    Some(_) => return self.waits(&name, 0, Again::First),
+                    None => step.on_failure.clone(),
+                },
                 Step::Service { service, .. } => return self.waits(&name, 0, Again::by(service)),
                 Step::Set { variables, next } => {
                     self.set(variables);
@@ -291,21 +291,21 @@ impl<'a> Walk<'a> {
                     self.ahead.clear(); // What was pressed before is no part of a message.
                     return self.waits(&name, 0, Again::First);
                 }
-                Step::CallBack { number, on_failure } => {
-                    let render = |number: &Template| dialable(&number.render(self.variables));
-                    let number = number.as_ref().map(render);
-                    if number == Some(None) {
-                        on_failure.clone()
-                    } else {
-                        return self.wants_call_back(number.flatten(), on_failure);
-                    }
-                }
+                Step::CallBack { number, on_failure } => match self.number(number.as_ref()) {
+                    Some(None) => on_failure.clone(),
+                    number => return self.wants_call_back(number.flatten(), on_failure),
+                },
                 Step::Enqueue { .. } | Step::Transfer { .. } | Step::HangUp { .. } => {
                     return self.leaves(step);
                 }
             };
         }
         self.hangs_up(HangUpCause::Failure)
+    }
+
+    /// The number that a step names, if it names one; the inner value is none if it cannot be dialled.
+    fn number(&self, number: Option<&Template>) -> Option<Option<String>> {
+        number.map(|number| dialable(&number.render(self.variables)))
     }
 
     /// A field that the answer lacks is empty: what an earlier answer left must not pass for this one's.

@@ -34,7 +34,7 @@ fn judge(is_good: bool, printed: &str, repairs: &[Option<f64>]) -> Claim {
     for (node, count) in (1..).zip(repairs) {
         match count {
             Some(count) if *count > 0.0 => {
-                against.push(format!("node {node} had to repair its rows"))
+                against.push(format!("node {node} had to repair its rows"));
             }
             Some(_) => (),
             None => against.push(format!("node {node} does not report {REPAIRS}")),

@@ -121,7 +121,7 @@ impl Job for CustomerErasure {
             }
             Stage::AccessLog(text) => text.erase(tx, &batch, report)?,
             Stage::Copy if batch.read()? => {
-                report.count("postgresql-copies", next.is_none().into())
+                report.count("postgresql-copies", next.is_none().into());
             }
             Stage::Copy => report.keep(NO_COPY, None),
         }

@@ -127,8 +127,8 @@ fn move_range(tx: &Transaction<'_>, range: [i64; 2]) -> rusqlite::Result<()> {
     let changed = "SELECT number, new.name, new.account, new.address, old.id IS NOT NULL
         FROM customer_pending AS new LEFT JOIN customer AS old USING (number) WHERE number BETWEEN ?1 AND ?2
         AND (old.name, old.account, old.address) IS NOT (new.name, new.account, new.address) ORDER BY number";
-    let changed: Vec<(i64, String, Option<String>, Option<String>, bool)> =
-        all(tx.db, changed, range, |row| row.try_into())?;
+    type Changed = (i64, String, Option<String>, Option<String>, bool);
+    let changed: Vec<Changed> = all(tx.db, changed, range, |row| row.try_into())?;
     for text in [
         "INSERT INTO customer SELECT number, id, version, account, name, address, class, fields, note, changed_ms, agent
          FROM customer_import CROSS JOIN customer_pending WHERE number BETWEEN ?1 AND ?2

@@ -45,7 +45,7 @@ impl Whole<'_> {
         self.unique("unit", "id", config.unit.iter().map(|of| of.id.to_string()));
         self.unique("partner", "id", config.partner.iter().map(|of| of.id.to_string()));
         let mut note = |section, at, (key, what): (String, Diagnostic)| {
-            self.note((section, Some(at), &key), what)
+            self.note((section, Some(at), &key), what);
         };
         for (at, kind) in config.order_type.iter().enumerate() {
             let problems = [of_type(kind, config), of_fields(kind), of_course(kind)].concat();

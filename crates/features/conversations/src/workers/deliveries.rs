@@ -96,7 +96,7 @@ async fn send(node: &Node, message: i64, of: DeliveryAttempt, delivery: String) 
             return DeliveryStatus::Later("its lease has ended".to_owned());
         }
     };
-    let adapter = match adapter(&node, &channel).await {
+    let adapter = match adapter(node, &channel).await {
         Ok(adapter) => adapter,
         Err(error) => return DeliveryStatus::Later(format!("channel {channel}: {error:#}")),
     };
@@ -128,7 +128,7 @@ async fn send(node: &Node, message: i64, of: DeliveryAttempt, delivery: String) 
         Sent::Unknown(why) => ("unknown", DeliveryStatus::Unknown(why)),
     };
     node.metrics.channel_sends_total.with_label_values(&[&*channel, result]).inc();
-    note_send(&node, &channel, fate)
+    note_send(node, &channel, fate)
 }
 
 /// Gives the adapter all the time that it asks for, and keeps other nodes from repeating the message meanwhile.

@@ -29,12 +29,12 @@ pub(super) async fn helped(
     question: &str,
     language: &str,
 ) -> anyhow::Result<Vec<Candidate>> {
-    let mut found = articles(&node, question, language).await?;
+    let mut found = articles(node, question, language).await?;
     if found.first().is_some_and(|best| best.is_sure) {
         return Ok(found);
     }
     let Some(title) = ask(node, REPHRASE, question).await else { return Ok(found) };
-    for more in articles(&node, &title, language).await? {
+    for more in articles(node, &title, language).await? {
         if found.iter().all(|known| known.article != more.article) {
             found.push(Candidate { is_sure: false, ..more });
         }

@@ -186,20 +186,7 @@ impl State {
                 let then = self.begin_asking(*seq);
                 self.node.ask_feature((self.id, *seq), request.clone(), then);
             }
-            Action::Http(request) => match stored_by_version_4(request) {
-                Some(request) => {
-                    let then = self.begin_asking(*seq);
-                    self.node.ask_feature((self.id, *seq), request, then);
-                }
-                // It may have been sent already; only what is safe is sent again (RFC 9110 §9.2.1).
-                None if resumes && !request.may_be_repeated() => {
-                    self.report(IvrResult::Http { ok: false, fields: BTreeMap::new() });
-                }
-                None => {
-                    let then = self.begin_asking(*seq);
-                    self.node.ask_web_service(request.clone(), then);
-                }
-            },
+            Action::Http(request) => self.ask_web_service(*seq, request, resumes),
             Action::Record { terminator, max_ms, silence_ms, queue: _ } => {
                 let is_said = self.call.as_ref().is_some_and(|call| call.has_spoken());
                 let so_far = (self.performer.from_ms, is_said);
@@ -208,6 +195,28 @@ impl State {
                 self.performer.typed.clear(); // Keys of before are no part of it.
                 self.performer.stage = Stage::Dictating(message);
                 self.wait_for_digit(message.lasts(Instant::now()));
+            }
+        }
+    }
+
+    fn ask_web_service(
+        &mut self,
+        seq: u32,
+        request: &tandem_center::flow::HttpRequest,
+        resumes: bool,
+    ) {
+        match stored_by_version_4(request) {
+            Some(request) => {
+                let then = self.begin_asking(seq);
+                self.node.ask_feature((self.id, seq), request, then);
+            }
+            // It may have been sent already; only what is safe is sent again (RFC 9110 §9.2.1).
+            None if resumes && !request.may_be_repeated() => {
+                self.report(IvrResult::Http { ok: false, fields: BTreeMap::new() });
+            }
+            None => {
+                let then = self.begin_asking(seq);
+                self.node.ask_web_service(request.clone(), then);
             }
         }
     }

@@ -208,7 +208,7 @@ async fn keep_checking(node: &Weak<Node>, channel: &Channel, link: &Link) {
 }
 
 async fn check(node: &Node, channel: &Channel) -> ChannelTest {
-    let adapter = adapter(&node, channel.id.as_str()).await;
+    let adapter = adapter(node, channel.id.as_str()).await;
     let checking = timeout(CHECK_TIMEOUT, isolated(async move { adapter?.check().await }));
     let (result, detail) = match checking.await {
         Ok(Ok(Some(verified))) => (ChannelTestResult::Passed, verified),

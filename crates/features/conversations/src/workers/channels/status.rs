@@ -160,7 +160,7 @@ pub(crate) fn note_send(node: &Node, id: &str, mut fate: DeliveryStatus) -> Deli
             Some(shown(channel, why))
         }
     };
-    statuses(&node).sent(id, error);
+    statuses(node).sent(id, error);
     fate
 }
 
@@ -177,7 +177,7 @@ pub(super) fn note_push(node: &Node, id: &str, answer: &Answer) {
             (ChannelState::Failing, Some(shown(channel, &reason)))
         }
     };
-    statuses(&node).observe((id, ChannelPart::Push), Some(state), error);
+    statuses(node).observe((id, ChannelPart::Push), Some(state), error);
 }
 
 /// For each failing channel: a number that identifies this failure at every node, the node that noticed it, and why.
@@ -187,13 +187,13 @@ pub(crate) fn failing_channels(node: &Node) -> Vec<(u64, u64, String)> {
         let mark = ((since as u64 / 1_000) << 32) | u64::from(crc32fast::hash(id.as_bytes()));
         Some((mark, node, format!("channel {id}: {}", error.reason)))
     };
-    statuses(&node).health.iter().filter_map(failure).collect()
+    statuses(node).health.iter().filter_map(failure).collect()
 }
 
 /// Reports what is pending.
 pub(super) async fn report_statuses(node: &Node) -> anyhow::Result<()> {
     let now = unix_ms() as i64;
-    let changes = statuses(&node).news(now);
+    let changes = statuses(node).news(now);
     if changes.is_empty() {
         return Ok(());
     }
@@ -201,12 +201,12 @@ pub(super) async fn report_statuses(node: &Node) -> anyhow::Result<()> {
         let report = Report { node: node.id.0, changes: changes.clone() };
         node.execute::<ChannelStatus>(&report).await?;
     } else {
-        let mut known = statuses(&node);
+        let mut known = statuses(node);
         for (id, change) in changes.clone() {
             known.health.entry(id).or_default().apply(change, node.id.0, (now, 0));
         }
     }
-    statuses(&node).reported(&changes);
+    statuses(node).reported(&changes);
     Ok(())
 }
 
@@ -215,7 +215,7 @@ pub(super) async fn read_statuses(node: &Node) -> Result<BTreeMap<String, Health
     let in_force = node.in_force();
     let ids: Vec<String> = in_force.config.channel.iter().map(|of| of.id.to_string()).collect();
     if node.version() < SINCE_VERSION || ids.is_empty() {
-        let known = statuses(&node);
+        let known = statuses(node);
         return Ok(ids.iter().map(|id| (id.clone(), known.health(id))).collect());
     }
     node.ask(move |from| {
@@ -225,7 +225,7 @@ pub(super) async fn read_statuses(node: &Node) -> Result<BTreeMap<String, Health
 }
 
 fn show_statuses(node: &Node, health: BTreeMap<String, Health>) {
-    let (mut known, gauge) = (statuses(&node), &node.metrics.channel_failing);
+    let (mut known, gauge) = (statuses(node), &node.metrics.channel_failing);
     for gone in known.health.keys().filter(|id| !health.contains_key(*id)) {
         drop(gauge.remove_label_values(&[gone]));
     }
