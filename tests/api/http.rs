@@ -79,6 +79,11 @@ async fn every_route_is_served_and_refuses_those_who_may_not() {
                     "/api/v1/members" => json!({ "node": 4, "address": "127.0.0.1:7000" }),
                     "/api/v1/route" => json!({ "from": "1", "to": "2" }),
                     "/api/v1/recordings/{id}/hold" => json!({}),
+                    "/api/v1/records/replace" => json!({ "node": 1, "from": 2 }),
+                    "/api/v1/customers/{id}/erase" => json!({ "version": 1 }),
+                    "/api/v1/customers/{id}/merge" => {
+                        json!({ "version": 1, "duplicate": "2", "duplicate_version": 1 })
+                    }
                     _ => json!({ "node": 1 }),
                 };
                 let token = script.key.sign(&claims);
