@@ -83,6 +83,7 @@ fn an_anonymous_chat_of_the_same_visitor_is_kept_and_reported() {
     let (report, _) = erase(&transaction(&shop.from, &catalog, shop.now), &wang()).unwrap();
     assert_eq!(report.erased["conversations"], 1);
     assert_eq!(report.kept["same-visitor"].items, [later.to_string()]);
+    shop.brings_wants();
 }
 
 #[test]
