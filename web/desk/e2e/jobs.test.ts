@@ -13,6 +13,9 @@ const SERVER = "127.0.36.31:8080";
 const CUSTOMERS = 20_000;
 
 const CENTRE = `
+[[queue]]
+id = "sales"
+
 [[agent]]
 id = "admin"
 name = "Admin"
@@ -34,7 +37,7 @@ afterAll(async () => {
 });
 
 async function imports(page: Page, count: number): Promise<void> {
-  const rows = Array.from({ length: count }, (_, n) => `${n},Customer ${n}\n`);
+  const rows = Array.from({ length: count }, (_, n) => `A${n},Customer ${n}\n`);
   const buffer = Buffer.from(`account,name\n${rows.join("")}`);
   await page.locator("input[type=file]").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer });
   await page.getByRole("button", { name: `Import now (${count})` }).click();
