@@ -66,7 +66,7 @@ pub enum NoRecording {
     Down {
         /// The part.
         part: String,
-        /// Who has it.
+        /// The nodes that have it.
         nodes: BTreeSet<u64>,
     },
     /// This node's own index cannot be read.

@@ -37,7 +37,7 @@ pub(super) fn partner(channel: &str) -> String {
 
 /// What a letter to a partner says, if it is of a conversation.
 #[must_use]
-pub fn errand(partner: &str, body: &str) -> Option<OutboxTask> {
+pub fn task_of(partner: &str, body: &str) -> Option<OutboxTask> {
     serde_json::from_str(body).ok().filter(|_| partner.contains(':'))
 }
 

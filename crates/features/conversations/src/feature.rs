@@ -142,7 +142,7 @@ impl Service for Conversations {
         attempt: DeliveryAttempt,
         of: &OutboundDelivery,
     ) -> Option<Later<'static, DeliveryStatus>> {
-        let task = delivery::errand(&of.partner, &of.body)?;
+        let task = delivery::task_of(&of.partner, &of.body)?;
         Some(Box::pin(workers::deliveries::run(
             Arc::clone(node),
             task,

@@ -283,11 +283,11 @@ impl Walk<'_, '_> {
     pub(super) fn sends_for(
         &mut self,
         repeats: bool,
-        errand: impl FnOnce(i64, u32) -> OutboxTask,
+        task: impl FnOnce(i64, u32) -> OutboxTask,
     ) -> Step {
         let Work { tx, it, course, .. } = &mut *self.work;
         (course.step, course.may_speak) = (course.step + 1, self.may_speak);
-        let body = json(&errand(it.number, course.step));
+        let body = json(&task(it.number, course.step));
         let about = (it.number, &*course.step.to_string());
         tx.enqueue_at(
             tandem_store::outbox::BEFORE_ALL,

@@ -38,7 +38,7 @@ struct Found {
 }
 
 impl Viewer<'_> {
-    /// Who writes in a conversation; none if there is none for this person.
+    /// A conversation's author; none if it does not exist or this person may not read it.
     ///
     /// # Errors
     /// The file cannot be read.

@@ -22,7 +22,7 @@ use tandem_work_orders::command::OrderCommand;
 
 use crate::command::{ConversationCommand, ConversationResult, Found, Reach};
 use crate::conversation::{ChatView, Conversation, ConversationDetail, SaidBy};
-use crate::delivery::{OutboxTask, errand, outgoing};
+use crate::delivery::{OutboxTask, outgoing, task_of};
 use crate::query::{Viewer, of_visitor};
 use crate::setup::Setup;
 use crate::{Conversations, audit};
@@ -358,7 +358,7 @@ impl Shop {
         let (taken, mut messages) =
             (self.enters::<Outbox>("", &OutboxCommand::Take).unwrap(), Vec::new());
         for (of, letter) in outbox::letters(&self.from, &taken).unwrap() {
-            let (number, step, found) = match errand(&letter.partner, &letter.body).unwrap() {
+            let (number, step, found) = match task_of(&letter.partner, &letter.body).unwrap() {
                 OutboxTask::Send(said) => {
                     messages.push((
                         of,

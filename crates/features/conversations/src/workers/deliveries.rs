@@ -1,5 +1,5 @@
-//! Does what the letters of conversations ask for: sends a message by its channel, asks a web service for a flow, finds articles
-//! for the bot. Says what came of one try, and decides nothing else.
+//! Runs the outbox tasks of conversations: sends a message through its channel, asks a web service or a feature for a flow, or
+//! finds articles for the bot. Reports the outcome of one attempt, and decides nothing else.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -25,7 +25,7 @@ use crate::delivery::{OutboxTask, outgoing};
 use crate::workers::channels::adapter;
 use crate::workers::channels::status::note_send;
 
-/// How long an errand may take. It leaves a third of the lease to say what came of it.
+/// How long a task may take. A third of the lease is left for reporting its outcome.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// How long reading a message's files from other nodes or the object store may take: 25 MiB at 2 Mbit/s.
@@ -37,11 +37,11 @@ const RENEW_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 pub(crate) async fn run(
     node: Arc<Node>,
-    errand: OutboxTask,
+    task: OutboxTask,
     of: DeliveryAttempt,
     delivery: String,
 ) -> DeliveryStatus {
-    let (number, step, found) = match errand {
+    let (number, step, found) = match task {
         OutboxTask::Send(message) => return send(&node, message, of, delivery).await,
         OutboxTask::Ask { number, step, request } => {
             let result = match stored_by_version_4(&request) {
