@@ -8,12 +8,14 @@
 //! proposal that is handed to the leader is not appended twice and a datagram that somebody
 //! recorded does nothing.
 //!
-//! Owns no socket and no clock. Does not repeat, order or acknowledge anything: Raft does.
+//! Owns no socket and no clock. Raft repeats every lost message except a proposal that a follower
+//! forwards to the leader; [`Unanswered`] repeats those.
 //!
 //! Datagrams alone would not do: Raft repeats what is lost only with the next heartbeat, and long
 //! appends need a stream. A second connection for heartbeats stalls in the same way, and dialling anew
 //! takes three packets of which none may be lost.
 
+use crate::entry::{Context, ProposalId};
 use crate::presence::Moment;
 use protobuf::Message as _;
 use raft::eraftpb::{Message, MessageType};
@@ -39,6 +41,9 @@ const PARTS_MAX: usize = 16;
 /// Numbers of batches that are remembered above a gap. What comes later than so many others is out
 /// of date.
 const REMEMBERED_MAX: usize = 1024;
+
+/// How long a forwarded proposal waits before it is sent again. Each later pause is twice as long.
+const REPEAT_AFTER_MS: u64 = 100;
 
 /// A batch of messages that goes both ways.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -166,6 +171,58 @@ fn is_of_leadership(message: &Message) -> bool {
             | MessageType::MsgRequestVoteResponse
             | MessageType::MsgTimeoutNow
     )
+}
+
+/// Datagrams with proposals that were forwarded to the leader and have no outcome yet.
+///
+/// Both copies can be lost: the datagram on the network, and the other with a connection that is replaced. The
+/// proposer would then wait for its whole timeout. A repeated datagram has the same number, so it is taken once.
+#[derive(Debug)]
+pub struct Unanswered<D>(Vec<Forwarded<D>>);
+
+#[derive(Debug)]
+struct Forwarded<D> {
+    datagram: D,
+    proposals: Vec<ProposalId>,
+    due: Moment,
+    pause_ms: u64,
+}
+
+impl<D> Default for Unanswered<D> {
+    fn default() -> Self {
+        Self(Vec::new())
+    }
+}
+
+impl<D> Unanswered<D> {
+    /// Remembers a datagram that was just sent, if its messages contain proposals.
+    pub fn sent(&mut self, now: Moment, messages: &[Message], datagram: D) {
+        let proposals: Vec<_> = messages
+            .iter()
+            .filter(|message| message.get_msg_type() == MessageType::MsgPropose)
+            .flat_map(Message::get_entries)
+            .filter_map(|entry| Some(Context::decode(&entry.context)?.proposal))
+            .collect();
+        if !proposals.is_empty() {
+            let (due, pause_ms) = (now + REPEAT_AFTER_MS, REPEAT_AFTER_MS);
+            self.0.push(Forwarded { datagram, proposals, due, pause_ms });
+        }
+    }
+
+    /// Sends the datagrams that are due again, and forgets those for which nobody waits any more.
+    pub fn repeat(
+        &mut self,
+        now: Moment,
+        is_awaited: impl Fn(ProposalId) -> bool,
+        mut send: impl FnMut(&D),
+    ) {
+        self.0.retain(|forwarded| forwarded.proposals.iter().copied().any(&is_awaited));
+        for forwarded in self.0.iter_mut().filter(|forwarded| forwarded.due <= now) {
+            send(&forwarded.datagram);
+            forwarded.pause_ms *= 2;
+            forwarded.due = now + forwarded.pause_ms;
+        }
+    }
 }
 
 /// The batches from one node.

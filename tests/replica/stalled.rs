@@ -1,11 +1,13 @@
 //! Two nodes whose connections stand still while datagrams pass.
 
 use tandem_cluster::wire::COPY_BYTES_MAX;
+use tandem_replica::ReplicaConfig;
 
-use crate::counter::{addresses, count, counted, start, stop, wait_for};
+use crate::counter::{Node, addresses, count, counted, leader, start, stop, wait_for};
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream, UdpSocket};
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -13,7 +15,10 @@ use std::time::Duration;
 /// How often a thread of the relay looks whether it is over.
 const LOOK: Duration = Duration::from_millis(20);
 
-/// What stands between a node and those that dial it. Datagrams pass always.
+/// The first datagram that contains this is lost.
+const LOST_ONCE: &str = "lost once";
+
+/// What stands between a node and those that dial it. Datagrams pass even while connections stand still.
 struct Relay {
     address: SocketAddr,
     stands_still: Arc<AtomicBool>,
@@ -30,9 +35,12 @@ impl Relay {
         let (stands_still, is_over) = (Arc::<AtomicBool>::default(), Arc::<AtomicBool>::default());
         let over = Arc::clone(&is_over);
         std::thread::spawn(move || {
-            let mut buffer = vec![0; 65_536];
+            let (mut buffer, mut has_lost) = (vec![0; 65_536], false);
             while !over.load(Ordering::Relaxed) {
-                if let Ok(length) = datagrams.recv(&mut buffer) {
+                let Ok(length) = datagrams.recv(&mut buffer) else { continue };
+                if !has_lost && String::from_utf8_lossy(&buffer[..length]).contains(LOST_ONCE) {
+                    has_lost = true;
+                } else {
                     let _lost = datagrams.send_to(&buffer[..length], node);
                 }
             }
@@ -87,9 +95,8 @@ fn pass(
     let _closed = (from.shutdown(Shutdown::Both), to.shutdown(Shutdown::Both));
 }
 
-#[test]
-fn nodes_whose_connections_stand_still_agree_by_datagrams_and_do_nothing_twice() {
-    let data = tempfile::tempdir().unwrap();
+/// Two nodes with a leader, whose connections now stand still.
+fn stalled(data: &Path, election_ticks: usize) -> ([Node; 2], [Relay; 2]) {
     let own = addresses(2);
     let relays = [1, 2].map(|node| Relay::before(own[&node]));
     let as_seen_by = |node: usize| {
@@ -97,14 +104,35 @@ fn nodes_whose_connections_stand_still_agree_by_datagrams_and_do_nothing_twice()
         let relay = relays[other as usize - 1].address;
         BTreeMap::from([(node as u64, own[&(node as u64)]), (other, relay)])
     };
-    let nodes =
-        [1, 2].map(|node| start(node as u64, data.path(), &as_seen_by(node), |_| ()).unwrap());
+    let adjust = |config: &mut ReplicaConfig| config.election_ticks = election_ticks;
+    let nodes = [1, 2].map(|node| start(node as u64, data, &as_seen_by(node), adjust).unwrap());
     nodes.iter().for_each(|node| {
         count(node, "before");
     });
     // By then each knows that the other hears it.
     wait_for("leases", || nodes.iter().all(|node| node.0.lease_number() > 0));
     relays.iter().for_each(|relay| relay.stands_still.store(true, Ordering::Relaxed));
+    (nodes, relays)
+}
+
+#[test]
+fn a_proposal_that_is_lost_on_its_way_to_the_leader_is_sent_again_and_done_once() {
+    let data = tempfile::tempdir().unwrap();
+    // A new election would leave the outcome unknown, so a busy machine must not cause one.
+    let (nodes, relays) = stalled(data.path(), 120);
+    let follower = &nodes[1 - leader(&[&nodes[0], &nodes[1]])];
+    let answer = follower.0.propose(LOST_ONCE.as_bytes().to_vec()).wait();
+    assert_eq!(answer.map(|answer| answer.reply), Ok(1));
+    relays.iter().for_each(|relay| relay.stands_still.store(false, Ordering::Relaxed));
+    count(follower, &"too long for a datagram".repeat(COPY_BYTES_MAX / 20));
+    assert_eq!(counted(follower, LOST_ONCE), 1);
+    nodes.into_iter().for_each(stop);
+}
+
+#[test]
+fn nodes_whose_connections_stand_still_agree_by_datagrams_and_do_nothing_twice() {
+    let data = tempfile::tempdir().unwrap();
+    let (nodes, relays) = stalled(data.path(), 12);
     let mut once = Vec::new();
     for number in 0..40 {
         let name = format!("step {number}");

@@ -154,3 +154,21 @@ fn a_long_proposal_goes_in_several_and_what_is_longer_or_cannot_be_cut_in_none()
     assert_eq!(parts(&[long(MessageType::MsgAppend, 7 * 17)], 8_000), None);
     assert_eq!(parts(&[long(MessageType::MsgReadIndexResp, 20)], 8_000), None);
 }
+
+#[test]
+fn a_forwarded_proposal_is_repeated_at_growing_pauses_until_it_has_an_outcome() {
+    let proposal = ProposalId { node: 2, sequence: 7 };
+    let context = Context { at: 0, sets_clock: false, proposal }.encode().into();
+    let mut message = append();
+    message.mut_entries()[0] = Entry { context, ..Entry::default() };
+    let mut unanswered = Unanswered::default();
+    unanswered.sent(0, &[message.clone(), heartbeat()], "an append");
+    message.set_msg_type(MessageType::MsgPropose);
+    unanswered.sent(0, &[heartbeat(), message], "a proposal");
+    let mut sent = Vec::new();
+    for now in (0..5_000).step_by(25) {
+        let is_awaited = |id| id == proposal && now < 1_000;
+        unanswered.repeat(now, is_awaited, |datagram| sent.push((now, *datagram)));
+    }
+    assert_eq!(sent, [100, 300, 700].map(|at| (at, "a proposal")));
+}

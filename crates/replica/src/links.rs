@@ -27,7 +27,7 @@ use std::time::Duration;
 
 pub(super) use snapshots::SendSnapshot;
 use tandem_cluster::presence::Moment;
-use tandem_cluster::{Message, NodeId};
+use tandem_cluster::{Message, NodeId, ProposalId};
 
 /// Batches of messages that wait for one peer. Each is what one turn of the Raft thread
 /// produced; past it the peer is slower than its heartbeats, the batch is dropped and Raft told.
@@ -148,6 +148,11 @@ impl Links {
             Ok(()) => true,
             Err(TrySendError::Full(_) | TrySendError::Disconnected(_)) => false,
         })
+    }
+
+    /// Sends forwarded proposals again if they have had no outcome for a while.
+    pub(super) fn repeat_proposals(&mut self, is_awaited: impl Fn(ProposalId) -> bool) {
+        self.copies.repeat_proposals(is_awaited);
     }
 
     /// Sends a snapshot on a connection of its own; the inbox is told what came of it.

@@ -38,6 +38,10 @@ impl<R> Pending<R> {
         self.waiting.insert(id.sequence, Entry { waiter, term, until });
     }
 
+    pub(super) fn contains(&self, id: ProposalId) -> bool {
+        id.node == self.node && self.waiting.contains_key(&id.sequence)
+    }
+
     /// The one who waits for this proposal, if it is here, and since when.
     pub(super) fn take(&mut self, id: ProposalId) -> Option<(Waiter<R>, Instant)> {
         if id.node != self.node {

@@ -215,6 +215,7 @@ impl<M: Machine> RaftThread<M> {
                 self.shared.answered(1, Proposed::Unknown);
                 waiter(Err(ProposalError::Unknown));
             }
+            self.links.repeat_proposals(|id| self.pending.contains(id));
             if let Some(change) = self.state.change.take_if(|change| change.until <= now) {
                 drop(change.done.send(Err(ChangeFailed::Unknown)));
             }

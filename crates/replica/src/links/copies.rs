@@ -3,9 +3,9 @@
 //! Owns the sockets' side of [`tandem_cluster::copies`]. What cannot be sent or taken at once is
 //! lost, as the network would lose it.
 
-use tandem_cluster::copies::{BatchId, Copied, parts};
+use tandem_cluster::copies::{BatchId, Copied, Unanswered, parts};
 use tandem_cluster::wire::{COPY_ROOM_BYTES, Datagram, open_copy, seal_copy};
-use tandem_cluster::{Message, NodeId};
+use tandem_cluster::{Message, NodeId, ProposalId};
 
 use super::super::presence::moment;
 use super::accept;
@@ -20,6 +20,7 @@ pub(super) struct Copies {
     socket: Option<UdpSocket>,
     /// For each node that was a member since the process began: numbers are used once.
     copied: BTreeMap<NodeId, Copied>,
+    unanswered: Unanswered<(Vec<u8>, SocketAddr)>,
 }
 
 impl Copies {
@@ -29,7 +30,7 @@ impl Copies {
         if let Some(socket) = &socket {
             socket.set_nonblocking(true)?;
         }
-        Ok(Self { socket, copied: BTreeMap::new() })
+        Ok(Self { socket, copied: BTreeMap::new(), unanswered: Unanswered::default() })
     }
 
     /// What goes on the connection: parts that went as datagrams, too, or everything as it is.
@@ -43,6 +44,13 @@ impl Copies {
             Some(batches) => batches,
             None => vec![Batch { copied: None, messages }],
         }
+    }
+
+    pub(super) fn repeat_proposals(&mut self, is_awaited: impl Fn(ProposalId) -> bool) {
+        let Some(socket) = &self.socket else { return };
+        self.unanswered.repeat(moment(), is_awaited, |(bytes, address)| {
+            let _lost = socket.send_to(bytes, address);
+        });
     }
 
     fn copy(
@@ -61,6 +69,7 @@ impl Copies {
             let batch = BatchId { incarnation, number };
             let bytes = seal_copy(&common.secret, (common.node, to), of, batch, &messages);
             let _lost = socket.send_to(&bytes, address);
+            self.unanswered.sent(moment(), &messages, (bytes, address));
             Batch { copied: Some(batch), messages }
         });
         Some(sent.collect())
