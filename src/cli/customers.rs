@@ -96,6 +96,9 @@ fn told(done: &Imported, is_trial: bool, bad_rows: Option<&Path>) -> Vec<String>
         "{would}{added} new, {changed} changed, {unchanged} as they were ({by_number} found by their \
          number), {refused} rows not taken"
     ));
+    if done.merged > 0 {
+        lines.push(format!("{} rows skipped: they were merged into other customers", done.merged));
+    }
     if let Some(file) = bad_rows.filter(|_| done.to_mend.is_some()) {
         lines
             .push(format!("those are in {}: mend them there and import that file", file.display()));

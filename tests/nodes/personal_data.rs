@@ -138,7 +138,7 @@ fn a_person_is_seen_across_features_and_erased_from_every_table_while_a_node_die
     let copied = || runtime.block_on(traces_in_copy(&database));
     wait_until("the copy has her", A_MINUTE, || copied().contains("said"));
     let traced = "access article_context article_feedback article_question cdr conversation customer \
-        customer_access customer_contact disposition entry helped message order_step outbox said work_order";
+        customer_access customer_alias customer_contact disposition entry helped message order_step outbox said work_order";
     let found = traces(&cluster, leader);
     let expected = traced.split_whitespace();
     assert_eq!(Vec::from_iter(expected.filter(|table| !found.contains(*table))), [""; 0]);

@@ -33,7 +33,7 @@ pub use self::rules::{
     AccessLog, Document, Failure, Handler, Migration, Rules, Transaction, all, cluster_version,
     entry, json, of_json, outcome, record, refusal, refuse, write,
 };
-pub use self::subject::{DataSubject, Mentions, PersonalData};
+pub use self::subject::{Alias, DataSubject, Mentions, PersonalData};
 
 /// The tables that all features share.
 pub const SCHEMA: &str = include_str!("schema.sql");

@@ -32,11 +32,32 @@ pub struct DataSubject {
     pub numbers: BTreeSet<String>,
     /// Their mail addresses in lower case, and their messenger ids.
     pub addresses: BTreeSet<String>,
+    /// The duplicates that were merged into them.
+    pub aliases: Vec<Alias>,
     /// A random number from which an erasure makes pseudonyms.
     pub salt: u32,
 }
 
+/// Another name and account number of the same person.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Alias {
+    /// The name.
+    pub name: String,
+    /// The account number.
+    pub account: Option<String>,
+}
+
 impl DataSubject {
+    /// Their name, and those of their aliases.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        [&*self.name].into_iter().chain(self.aliases.iter().map(|alias| &*alias.name))
+    }
+
+    fn accounts(&self) -> impl Iterator<Item = &str> {
+        let others = self.aliases.iter().filter_map(|alias| alias.account.as_deref());
+        self.account.as_deref().into_iter().chain(others)
+    }
+
     /// Each number with the pseudonym that replaces it. Repeated calls stay recognisable as such, so reports do not change.
     pub fn pseudonyms(&self) -> impl Iterator<Item = (&str, String)> {
         let pseudonym = |place| format!("{PSEUDONYM_PREFIX}{:08x}-{place}", self.salt);
@@ -47,10 +68,10 @@ impl DataSubject {
 /// Recognises a person in free text.
 #[derive(Clone, Debug)]
 pub struct Mentions {
-    name: Vec<String>,
-    /// The name, the first line of the postal address, a long account number: a text must have all words of one.
+    names: Vec<Vec<String>>,
+    /// A name, the first line of the postal address, a long account number: a text must have all words of one.
     phrases: Vec<Vec<String>>,
-    account: Option<String>,
+    accounts: Vec<String>,
     addresses: Vec<String>,
     number_ends: BTreeSet<String>,
 }
@@ -61,18 +82,16 @@ impl Mentions {
     pub fn of(subject: &DataSubject) -> Self {
         let street = subject.postal_address.as_deref().and_then(|of| of.lines().next());
         let street = street.map(words::asked).filter(|words| words.len() > 1);
-        let account =
-            subject.account.as_deref().filter(|of| of.len() >= TELLING_ACCOUNT_CHARACTERS);
-        let name = words::asked(&subject.name);
-        let phrases = [Some(name.clone()), street, account.map(words::asked)].into_iter().flatten();
+        let accounts = subject.accounts().filter(|of| of.len() >= TELLING_ACCOUNT_CHARACTERS);
+        let phrases = subject.names().chain(accounts).map(words::asked).chain(street);
         let end = |number: &String| {
             let end = number.get(number.len().checked_sub(TELLING_DIGITS)?..)?;
             end.bytes().all(|byte| byte.is_ascii_digit()).then(|| end.to_owned())
         };
         Self {
             phrases: phrases.filter(|words| !words.is_empty()).collect(),
-            name,
-            account: subject.account.as_deref().map(words::squeezed),
+            names: subject.names().map(words::asked).collect(),
+            accounts: subject.accounts().map(words::squeezed).collect(),
             addresses: subject.addresses.iter().map(|address| address.to_lowercase()).collect(),
             number_ends: subject.numbers.iter().filter_map(end).collect(),
         }
@@ -95,12 +114,14 @@ impl Mentions {
 
     fn is_search_for_them(&self, words: &[String]) -> bool {
         let whole = words.concat();
-        let is_of_name = |word: &String| self.name.iter().any(|name| name.starts_with(word));
+        let is_part_of = |name: &Vec<String>| {
+            words.iter().all(|word| name.iter().any(|part| part.starts_with(word)))
+        };
         // In bytes: three Latin letters, or one Chinese character.
         whole.len() >= 3
-            && (words.iter().all(is_of_name)
+            && (self.names.iter().any(is_part_of)
                 || self.number_ends.iter().any(|of| of.ends_with(&whole)))
-            || !whole.is_empty() && self.account.as_ref() == Some(&whole)
+            || !whole.is_empty() && self.accounts.contains(&whole)
     }
 }
 
@@ -140,6 +161,7 @@ mod tests {
             postal_address: Some("7 Lime Road\nBerlin".into()),
             numbers: ["+49305551601".into(), "chat-12".into()].into(),
             addresses: ["alice@example.com".into()].into(),
+            aliases: vec![Alias { name: "Ally Jones".into(), account: Some("K900001".into()) }],
             ..DataSubject::default()
         });
         for (text, in_text, in_search) in [
@@ -151,6 +173,10 @@ mod tests {
             ("smi", false, true),
             ("1601", false, true),
             ("42", false, true),
+            ("Ally Jones called", true, true),
+            ("about K900001", true, true),
+            ("jon", false, true),
+            ("Alice Jones", false, false),
             ("Bob Smith", false, false),
             ("Berlin", false, false),
             ("030 5551602", false, false),

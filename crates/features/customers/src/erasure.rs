@@ -30,6 +30,7 @@ pub(crate) fn export(
     if let Some(kept) = read(db, &subject.customer)? {
         data.add("customer", &CustomerView::from(kept));
     }
+    subject.aliases.iter().for_each(|alias| data.add("aliases", alias));
     let text = "SELECT json_object('at', at_ms, 'agent', agent, 'what', what) FROM customer_access
                 WHERE customer = ?1 ORDER BY log_index";
     let accesses: Vec<serde_json::Value> =

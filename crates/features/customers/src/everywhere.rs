@@ -11,7 +11,7 @@ use tandem_store::{DataSubject, Failure, Rules, Transaction};
 use crate::command::Customer;
 use crate::erasure_job::{self, CustomerErasure};
 use crate::rows::{self, Kept, Refusal};
-use crate::{erasure, subject};
+use crate::{aliases, erasure, subject};
 
 tandem_protocol::errors! {
     merge_not_allowed(): WrongRole, "only supervisors may merge customers", "只有主管可以合并客户";
@@ -107,6 +107,7 @@ fn merge(
     if !is_moved {
         return Ok(Outcome::Merging);
     }
+    aliases::add(tx, &duplicate.customer, customer.id)?;
     // First, because an account number belongs to one customer.
     erasure::remove(tx, &duplicate)?;
     rows::put(tx, customer, version)?.map_err(ErrorBody::from)?;

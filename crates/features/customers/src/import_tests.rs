@@ -13,6 +13,7 @@ use tandem_store::jobs::{self, JobCommand, JobState, JobView, Jobs, NewJob};
 use tandem_store::{Catalog, Rules, all, outcome, record};
 
 use crate::command::{Customer, Edit};
+use crate::everywhere::{Everywhere, EverywhereCommand};
 use crate::import::plan;
 use crate::import_job::CustomerImport;
 use crate::rows::{self, Customers, Done, Kept, Order, Refusal, Wanted};
@@ -103,6 +104,42 @@ fn edits_of_other_customers_and_edits_after_the_publication_are_kept_with_the_im
     assert_eq!((node.job(id).state, node.sees()), (JobState::Done, edited));
     let found = ["bob", "carol", "person"].map(|word| node.finds(Wanted::Words(word.into())).len());
     assert_eq!(found, [1, 1, COUNT - 2]);
+}
+
+#[test]
+fn a_merged_duplicate_is_found_by_its_account_number_and_no_import_brings_it_back() {
+    let mut node = Node::with_alice();
+    let phone = |number| vec![crate::tests::phone(number)];
+    // The second is merged into the third, and the third into Alice.
+    let second = Customer { account: Some("K2".into()), ..named(2, "A. Smith") };
+    let third = Customer { contacts: phone("+4930999999"), ..named(3, "Ally") };
+    for customer in [second, third] {
+        node.sends::<Customers>(&Edit::Put { customer, over: 0 }).unwrap();
+    }
+    for ids in [[3, 2], [1, 3]] {
+        let [stays, duplicate] = ids.map(|id| node.finds(Wanted::Id(CustomerId(id))).remove(0));
+        let merge = EverywhereCommand::Merge {
+            duplicate: (duplicate.customer.id, duplicate.version),
+            customer: crate::merge::merged(stays.customer, duplicate.customer).into(),
+            version: stays.version,
+        };
+        node.sends::<Everywhere>(&merge).unwrap();
+    }
+    let alice = node.finds(Wanted::All);
+    assert_eq!((alice.len(), &node.finds(Wanted::Account("K2".into()))), (1, &alice));
+    for file in [
+        "account,name\nK2,A. Smith\nK0,Alice\n",
+        "name,phone\nAlly,+4930999999\nAlice,+4930123456\n",
+        "name,phone\nAlice,+4930123456\nAlly,+4930999999\n",
+        "id,name\n0000000000000001,Alice\n0000000000000002,A. Smith\n",
+    ] {
+        let plan = plan(&node.db, (file.as_bytes(), None), &Numbering::default(), || CustomerId(9));
+        let plan = plan.unwrap().unwrap().whole().unwrap();
+        assert_eq!((plan.customers, plan.unchanged, plan.merged), (Vec::new(), 1, 1), "{file}");
+    }
+    let remove = Edit::Remove { customer: CustomerId(1), over: alice[0].version };
+    node.sends::<Customers>(&remove).unwrap();
+    assert_eq!(crate::aliases::of(&node.db, CustomerId(1)).unwrap(), []);
 }
 
 fn named(id: u64, name: &str) -> Customer {

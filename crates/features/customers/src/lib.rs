@@ -7,6 +7,7 @@
 //! [`import_job`] writes an import in short steps, through the side tables of `pending`.
 //! What an edit is stands in [`command`]; who may make it is the API's.
 
+mod aliases;
 mod cells;
 pub mod command;
 mod erasure;
@@ -19,6 +20,7 @@ pub mod http;
 pub mod import;
 pub mod import_job;
 pub mod json;
+mod matching;
 mod merge;
 mod overview;
 mod pending;

@@ -89,11 +89,12 @@ impl Said {
         })
     }
 
-    pub(super) fn phones(&self) -> impl Iterator<Item = &str> {
-        self.contacts.get(&Channel::Phone).into_iter().flatten().map(|contact| &*contact.address)
+    /// Telephone numbers come first.
+    pub(super) fn contacts(&self) -> impl Iterator<Item = &Contact> {
+        self.contacts.values().flatten()
     }
 
-    /// The customer with what the row says. Who was found by a number keeps their others.
+    /// The customer with what the row says. One who was found by a contact keeps their other contacts.
     ///
     /// # Errors
     /// What is wrong, with its place.

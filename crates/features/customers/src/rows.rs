@@ -19,7 +19,7 @@ use tandem_store::{Failure, Rules, Transaction};
 use super::command::{Channel, Contact, Customer, Edit, Reading};
 use super::import_job::CustomerImport;
 use super::pending::{self, NEXT_NUMBER};
-use super::words;
+use super::{aliases, words};
 
 /// How long the parts of an import that is not completed are kept: its node died.
 const STAGED_MS_MAX: i64 = 60 * 60 * 1000;
@@ -70,10 +70,12 @@ pub struct Kept {
 pub enum Wanted {
     /// By id.
     Id(CustomerId),
-    /// By account number.
+    /// By account number. If nobody has it, by that of a duplicate that was merged.
     Account(String),
     /// By a telephone or fax number in its normal form.
     Number(String),
+    /// By a number or address in its normal form.
+    Contact(Contact),
     /// By parts of the words of name, account and postal address.
     Words(String),
     /// By the same, or by the last digits of a telephone or fax number, or all in its normal form.
@@ -277,6 +279,7 @@ pub(crate) fn remove(
     let Some(number) = number else { return Ok(Err(Refusal::ChangedMeanwhile(id))) };
     pending::after_edit(tx, id, None)?;
     put_contacts(to, number, &[])?;
+    aliases::remove_all(tx, id)?;
     to.prepare_cached("DELETE FROM customer_words WHERE rowid = ?1")?.execute([number])?;
     Ok(Ok(Done::default()))
 }
@@ -359,16 +362,16 @@ pub fn list(
     // SQLite compiles a statement anew for every value of a bare `LIMIT ?3`, and an import asks twice for each row.
     let limit = i64::try_from(limit).unwrap_or(i64::MAX);
     let mut values = vec![Value::Null, Value::from(after), Value::from(limit)];
-    let with_phone = |address: &str| {
-        format!(
-            "number IN (SELECT customer FROM customer_contact_current
-                        WHERE channel IN ('phone', 'fax') AND ({address}))"
-        )
-    };
     let (condition, value) = match wanted {
         Wanted::Id(id) => ("id = ?1".to_owned(), id.to_string()),
         Wanted::Account(account) => ("account = ?1".to_owned(), account.clone()),
         Wanted::Number(number) => (with_phone("address = ?1"), number.clone()),
+        Wanted::Contact(Contact { channel, address }) => {
+            values.push(Value::from(channel.name().to_owned()));
+            let holders =
+                "SELECT customer FROM customer_contact_current WHERE address = ?1 AND channel = ?4";
+            (format!("number IN ({holders})"), address.clone())
+        }
         Wanted::Words(text) => match words::question(text) {
             // As soon as there are enough, the index is read no further.
             Some(question) if order == Order::Added => {
@@ -398,10 +401,24 @@ pub fn list(
     ))?;
     let rows = statement.query_map(rusqlite::params_from_iter(values), read)?;
     let mut found: Vec<Kept> = rows.collect::<Result<_, _>>()?;
+    if let Wanted::Account(account) = wanted
+        && found.is_empty()
+        && after == 0
+        && let Some(id) = aliases::by_account(connection, account)?
+    {
+        return find(connection, &Wanted::Id(id), (0, 1));
+    }
     for kept in &mut found {
         kept.customer.contacts = contacts(connection, kept.number)?;
     }
     Ok(found)
+}
+
+fn with_phone(address: &str) -> String {
+    format!(
+        "number IN (SELECT customer FROM customer_contact_current
+                    WHERE channel IN ('phone', 'fax') AND ({address}))"
+    )
 }
 
 /// The condition that a customer's words match `?1`. A published import has an index of its own until it ends.

@@ -174,3 +174,18 @@ fn bad_rows_come_back_as_a_file_that_can_be_mended() {
         matches!(plan(&node, text.as_bytes()).whole(), Err(import::ImportError::Rows(of)) if of.len() == 2)
     );
 }
+
+#[test]
+fn importing_the_same_file_again_changes_nothing() {
+    let mut node = Node::in_china();
+    let file = "name,phone,email,wechat\nAnn,,ann@shop.example,\n李娜,13912345678,,\n李娜,13912345678,,\n\
+        Bob,13800138000,info@shop.example,\nEve,13800138001,info@shop.example,\n小王,,,wxid_wang\n";
+    let first = plan(&node, file.as_bytes());
+    assert_eq!((first.customers.len(), first.unchanged), (5, 1));
+    node.imports(first).unwrap();
+    let again = plan(&node, file.as_bytes());
+    assert_eq!((again.customers, again.unchanged), (Vec::new(), 6));
+    // A colleague with a number of their own is not the only other holder of a shared address.
+    let colleague = plan(&node, b"name,phone,email\nZoe,13800138002,ann@shop.example\n");
+    assert_eq!((colleague.customers[0].1, colleague.by_number), (0, 0));
+}

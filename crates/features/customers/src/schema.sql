@@ -25,6 +25,15 @@ CREATE INDEX IF NOT EXISTS customer_contact_by_address ON customer_contact (addr
 CREATE VIRTUAL TABLE IF NOT EXISTS customer_words
     USING fts5(tokens, content = '', contentless_delete = 1, prefix = '1 2');
 
+CREATE TABLE IF NOT EXISTS customer_alias ( -- duplicates that were merged into a customer
+    id           TEXT PRIMARY KEY NOT NULL, -- the duplicate's id, name and account number
+    name         TEXT NOT NULL,
+    account      TEXT,
+    customer     TEXT NOT NULL              -- the id of the customer who stayed
+) WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS customer_alias_by_customer ON customer_alias (customer);
+CREATE INDEX IF NOT EXISTS customer_alias_by_account ON customer_alias (account);
+
 CREATE TABLE IF NOT EXISTS customer_access ( -- who did what with which customers
     log_index    INTEGER PRIMARY KEY NOT NULL,
     at_ms        INTEGER NOT NULL,

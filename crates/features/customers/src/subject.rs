@@ -5,6 +5,7 @@ use tandem_center::CustomerId;
 use tandem_center::directory::DialPlan;
 use tandem_store::{Catalog, DataSubject, all};
 
+use crate::aliases;
 use crate::command::{Channel, Contact, Customer};
 use crate::rows::{self, Kept, Wanted};
 
@@ -51,6 +52,7 @@ pub(crate) fn of(
         name: customer.name,
         account: customer.account,
         postal_address: customer.address,
+        aliases: aliases::of(db, customer.id)?,
         salt: rand::random(),
         ..DataSubject::default()
     };

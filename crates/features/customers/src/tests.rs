@@ -2,7 +2,6 @@
 //! files of people and spreadsheets come in whole.
 
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
 
 use tandem_center::directory::Role;
 use tandem_center::numbering::Numbering;
@@ -362,60 +361,6 @@ fn who_reads_is_written_down() {
     let searched = entry("searched", None, Some("smith"));
     let looked = entry("looked", Some("0000000000000001"), None);
     assert_eq!(rows, [searched, looked, entry("exported", None, None)]);
-}
-
-/// Figures of `docs/use/customers.md`. Run with `--release`, on a machine that does nothing else.
-#[test]
-#[ignore = "a measurement"]
-fn among_a_hundred_thousand_customers() {
-    const SURNAMES: [&str; 8] = ["王", "李", "张", "刘", "Müller", "Schmidt", "Smith", "Jones"];
-    const NAMES: [&str; 8] = ["小明", "伟", "丽华", "建国", "Anna", "Ben", "Clara", "David"];
-    const TOWNS: [&str; 4] = ["北京市朝阳区", "上海市", "Berlin", "Springfield"];
-    let mut node = Node::new();
-    let mut text = "account,name,phone,address\n".to_owned();
-    for number in 0..100_000_usize {
-        let (surname, name) = (SURNAMES[number % 8], NAMES[number / 8 % 8]);
-        let (town, street) = (TOWNS[number / 64 % 4], number / 256);
-        text +=
-            &format!("K{number:06},{name} {surname},030{number:07},{street} Lindenweg {town}\n");
-    }
-    let begun = Instant::now();
-    let plan = node.plans(&text).unwrap();
-    let read = begun.elapsed();
-    let parts: Vec<_> = plan.customers.chunks(1_000).map(<[_]>::to_vec).collect();
-    for (part, customers) in (0..).zip(parts) {
-        node.edits(Edit::Stage { import: 5, part, customers });
-    }
-    let staged = begun.elapsed() - read;
-    node.edits(Edit::Import { import: 5, parts: 100 }).unwrap().unwrap();
-    let put = begun.elapsed() - read - staged;
-    println!("read {read:?}, staged {staged:?}, put {put:?}");
-    let reader = Reader::new(&node.path);
-    let asked =
-        ["王", "丽华", "张 北京", "müll", "smith clara", "K0123", "lindenweg 7 berlin", "xy"];
-    for words in asked {
-        let wanted = Wanted::Words(words.to_owned());
-        measured(words, || {
-            let connection = reader.connect().unwrap();
-            rows::find(&connection, &wanted, (0, 101)).unwrap().len()
-        });
-    }
-    measured("a number", || {
-        let connection = reader.connect().unwrap();
-        rows::find(&connection, &Wanted::Number("+49300012345".into()), (0, 10)).unwrap().len()
-    });
-}
-
-fn measured(what: &str, ask: impl Fn() -> usize) {
-    let mut times: Vec<Duration> = Vec::new();
-    let mut found = 0;
-    for _ in 0..500 {
-        let begun = Instant::now();
-        found = ask();
-        times.push(begun.elapsed());
-    }
-    times.sort();
-    println!("{what}: {found} found, p50 {:?}, p99 {:?}", times[250], times[495]);
 }
 
 #[test]

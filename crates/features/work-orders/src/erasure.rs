@@ -76,9 +76,10 @@ pub(crate) fn find(
     }
     orders.retain(|number| *number <= through);
     let named = "SELECT number FROM work_order WHERE number > ?1 AND number <= ?2 AND phone IS NULL
-                 AND body ->> '$.reporter.name' = ?3 AND body ->> '$.reporter.email' IS NULL ORDER BY number LIMIT ?4";
-    let same_name =
-        all(db, named, (after, through, &subject.name, ROWS_MAX as i64), |row| row.get(0))?;
+                 AND body ->> '$.reporter.name' IN (SELECT value FROM json_each(?3))
+                 AND body ->> '$.reporter.email' IS NULL ORDER BY number LIMIT ?4";
+    let names = tandem_store::json(&Vec::from_iter(subject.names()));
+    let same_name = all(db, named, (after, through, names, ROWS_MAX as i64), |row| row.get(0))?;
     let has_more =
         db.prepare_cached("SELECT 1 FROM work_order WHERE number > ?1")?.exists([through])?;
     Ok(Erasable {

@@ -18,6 +18,7 @@ interface Imported {
   changed: number;
   unchanged: number;
   by_number: number;
+  merged: number;
   refused: number;
   columns: { heading: string; becomes: string }[];
   problems?: string[];
@@ -96,6 +97,7 @@ function Trial({ trial }: { trial: Imported }) {
         {!!trial.refused && <Figure title={t("importBad")} value={trial.refused} tone="talks" />}
       </Flex>
       {!!trial.by_number && <Hint>{t("importByNumber", { count: trial.by_number })}</Hint>}
+      {!!trial.merged && <Hint>{t("importMerged", { count: trial.merged })}</Hint>}
       {trial.to_mend && (
         <Sheet title={t("importBad")} extra={<Button size="small" onClick={() => saveAs(new Blob([trial.to_mend!], { type: "text/csv" }), "to-mend.csv")}>{t("importSaveBad")}</Button>}>
           <Hint>{t("importBadHint")}</Hint>

@@ -71,9 +71,12 @@ pub struct Imported {
     pub changed: u32,
     /// Existing customers that are the same in the file.
     pub unchanged: u32,
-    /// How many existing customers were found by a telephone number, and not by id or account.
+    /// How many existing customers were found by a number or an address, and not by id or account.
     #[serde(default)]
     pub by_number: u32,
+    /// Rows that were skipped because they are duplicates that were merged into another customer.
+    #[serde(default)]
+    pub merged: u32,
     /// How each column was used.
     #[serde(default)]
     pub columns: Vec<ColumnSaid>,
@@ -188,6 +191,7 @@ impl Imported {
             changed: count(plan.customers.len() - added),
             unchanged: plan.unchanged,
             by_number: plan.by_number,
+            merged: plan.merged,
             columns: plan.columns.clone(),
             refused: count(plan.refused.len()),
             problems: plan.problems(),

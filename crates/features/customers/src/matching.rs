@@ -1,0 +1,171 @@
+//! Decides which customer a row of an import is: by id, else by account number, else by a number or an address.
+//!
+//! Importing the same file again changes nothing, as long as each row has one of these.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use rusqlite::Connection;
+use tandem_center::CustomerId;
+use tandem_center::numbering::Numbering;
+use tandem_store::sheets::sheet::Row;
+
+use crate::aliases;
+use crate::command::{Channel, Contact, Customer};
+use crate::import::place;
+use crate::reading::Table;
+use crate::row::Said;
+use crate::rows::{self, Kept, Refusal, Wanted};
+
+/// Customers with one number among whom a name is looked for.
+const CANDIDATES_MAX: usize = 50;
+
+/// What a row is.
+pub(crate) enum Match {
+    /// A customer as the row makes them, and as they are now unless they are new.
+    Customer { before: Option<Box<Kept>>, customer: Box<Customer>, by_contact: bool },
+    /// An earlier row has the same name and contacts. Lists often have people twice.
+    Repeated,
+    /// A duplicate that was merged into another customer.
+    Merged,
+}
+
+/// What the records have for a row.
+enum Existing {
+    Nobody,
+    Customer(Box<Kept>),
+    Merged,
+}
+
+/// Matches the rows of one file, in order.
+pub(crate) struct Matcher<'a> {
+    db: &'a Connection,
+    table: &'a Table,
+    numbering: &'a Numbering,
+    /// The line of each customer and of each account number so far.
+    lines: BTreeMap<CustomerId, usize>,
+    account_lines: BTreeMap<String, usize>,
+    /// The names and contacts of the rows that have neither id nor account number.
+    unnumbered: BTreeSet<(String, Vec<Contact>)>,
+}
+
+impl<'a> Matcher<'a> {
+    pub(crate) fn new(db: &'a Connection, table: &'a Table, numbering: &'a Numbering) -> Self {
+        let (lines, account_lines, unnumbered) = Default::default();
+        Self { db, table, numbering, lines, account_lines, unnumbered }
+    }
+
+    /// How many different customers the rows so far are.
+    pub(crate) fn customers(&self) -> usize {
+        self.lines.len()
+    }
+
+    /// Matches the next row. The inner error says what is wrong in it, and where.
+    pub(crate) fn next(
+        &mut self,
+        row: &Row,
+        new_id: impl FnOnce() -> CustomerId,
+    ) -> rusqlite::Result<Result<Match, String>> {
+        let values = match Said::of(self.table, row, self.numbering) {
+            Ok(values) => values,
+            Err(problem) => return Ok(Err(problem)),
+        };
+        let contacts: Vec<Contact> = values.contacts().cloned().collect();
+        let is_unnumbered = values.id.is_none() && values.account.is_none() && !contacts.is_empty();
+        let person = is_unnumbered.then(|| (values.name.clone(), contacts));
+        if person.as_ref().is_some_and(|person| self.unnumbered.contains(person)) {
+            return Ok(Ok(Match::Repeated));
+        }
+        let (existing, by_contact) = match self.by_id_or_account(row, &values)? {
+            Ok(Existing::Nobody) if values.id.is_none() => (self.by_contact(&values)?, true),
+            Ok(existing) => (existing, false),
+            Err(problem) => return Ok(Err(problem)),
+        };
+        let before = match existing {
+            Existing::Customer(before) => Some(before),
+            Existing::Nobody => None,
+            Existing::Merged => return Ok(Ok(Match::Merged)),
+        };
+        let by_contact = by_contact && before.is_some();
+        let present = match &before {
+            Some(before) => before.customer.clone(),
+            // A customer who is restored from an export keeps their id.
+            None => Customer { id: values.id.unwrap_or_else(new_id), ..Customer::default() },
+        };
+        Ok(values.apply(self.table, row, (present, by_contact)).and_then(|customer| {
+            self.remember(&customer, row.line)?;
+            self.unnumbered.extend(person);
+            Ok(Match::Customer { before, customer: Box::new(customer), by_contact })
+        }))
+    }
+
+    fn remember(&mut self, customer: &Customer, line: usize) -> Result<(), String> {
+        let account = customer.account.clone();
+        let first = account.and_then(|account| self.account_lines.insert(account, line));
+        let first = self.lines.insert(customer.id, line).or(first);
+        first
+            .map_or(Ok(()), |first| Err(format!("line {line}: the customer of line {first} again")))
+    }
+
+    fn by_id_or_account(
+        &self,
+        row: &Row,
+        values: &Said,
+    ) -> rusqlite::Result<Result<Existing, String>> {
+        let find = |wanted| rows::find(self.db, &wanted, (0, 1)).map(|mut found| found.pop());
+        let by_id = values.id.map(|id| find(Wanted::Id(id))).transpose()?.flatten();
+        if let (Some(id), None) = (values.id, &by_id)
+            && aliases::has_id(self.db, id)?
+        {
+            return Ok(Ok(Existing::Merged));
+        }
+        let Some((column, account)) = &values.account else {
+            return Ok(
+                Ok(by_id.map_or(Existing::Nobody, |found| Existing::Customer(found.into()))),
+            );
+        };
+        let by_account = find(Wanted::Account(account.clone()))?;
+        let has_it = |found: &Kept| found.customer.account.as_ref() == Some(account);
+        Ok(match (by_id, by_account) {
+            (Some(one), Some(other)) if has_it(&other) && one.customer.id != other.customer.id => {
+                Err(place(row, *column, &Refusal::AccountTaken(other.customer.id)))
+            }
+            (None, Some(found)) if !has_it(&found) => Ok(Existing::Merged),
+            (Some(found), _) | (None, Some(found)) => Ok(Existing::Customer(found.into())),
+            (None, None) => Ok(Existing::Nobody),
+        })
+    }
+
+    /// Among those who have a contact of the row: the one with this name, else the only one. Customers with another
+    /// account number, and those of earlier rows, do not count.
+    fn by_contact(&self, values: &Said) -> rusqlite::Result<Existing> {
+        let has_phone = values.contacts().any(|contact| contact.channel == Channel::Phone);
+        let is_named = |name: &str| name.to_lowercase() == values.name.to_lowercase();
+        for contact in values.contacts().filter(|contact| contact.channel != Channel::Fax) {
+            let wanted = match contact.channel {
+                Channel::Phone | Channel::Fax => Wanted::Number(contact.address.clone()),
+                Channel::Email | Channel::Wechat => Wanted::Contact(contact.clone()),
+            };
+            let mut holders = rows::find(self.db, &wanted, (0, CANDIDATES_MAX))?;
+            holders.retain(|holder| values.account.is_none() || holder.customer.account.is_none());
+            let is_free = |holder: &Kept| !self.lines.contains_key(&holder.customer.id);
+            let named = |holder: &Kept| is_free(holder) && is_named(&holder.customer.name);
+            if let Some(place) = holders.iter().position(named) {
+                return Ok(Existing::Customer(holders.swap_remove(place).into()));
+            }
+            for holder in &holders {
+                if aliases::of(self.db, holder.customer.id)?
+                    .iter()
+                    .any(|alias| is_named(&alias.name))
+                {
+                    return Ok(Existing::Merged);
+                }
+            }
+            holders.retain(is_free);
+            // Colleagues share a mail address, so it is not enough where the row has a number of its own.
+            if holders.len() == 1 && (contact.channel == Channel::Phone || !has_phone) {
+                return Ok(Existing::Customer(holders.swap_remove(0).into()));
+            }
+        }
+        Ok(Existing::Nobody)
+    }
+}
