@@ -178,7 +178,9 @@ fn replay(call: &str, arguments: &[&str]) -> String {
 }
 
 fn tandem(arguments: &[&str]) -> Output {
-    Command::new(program()).args(arguments).env("TANDEM_PASSWORD", "admin").output().unwrap()
+    // An operator's shell often has both. Options win over them, `--data` included.
+    let shell = [("TANDEM_PASSWORD", "admin".to_owned()), ("TANDEM_SERVER", server())];
+    Command::new(program()).args(arguments).envs(shell).output().unwrap()
 }
 
 fn server() -> String {

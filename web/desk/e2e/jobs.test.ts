@@ -68,3 +68,19 @@ test("an import is cancelled at its progress bar, and both imports are in the li
   await chinese.getByRole("link", { name: "后台任务" }).click();
   await chinese.getByRole("row", { name: /导入客户.*已取消/ }).waitFor();
 });
+
+test("an imported address keeps its lines when the customer is edited", async () => {
+  const page = await signsIn(await chromium.newContext(), SERVER, "admin");
+  await page.getByRole("link", { name: "Customers" }).click();
+  await page.getByRole("button", { name: "Import" }).first().click();
+  const buffer = Buffer.from('name,address\nWanda Wolf,"7 Lime Road\nBonn"\n');
+  await page.locator("input[type=file]").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer });
+  await page.getByRole("button", { name: "Import now (1)" }).click();
+  await page.getByRole("button", { name: "Wanda Wolf" }).click();
+  const address = page.getByRole("textbox", { name: "Postal address" });
+  await address.press("Control+End");
+  await address.pressSequentially(" West");
+  const saved = page.waitForResponse((response) => response.request().method() === "PUT");
+  await page.getByRole("button", { name: "Save" }).click();
+  expect((await (await saved).json()).address).toBe("7 Lime Road\nBonn West");
+});
