@@ -64,5 +64,9 @@ pub(super) fn show(report: &Report) -> Vec<String> {
     lines.extend(report.silent.iter().map(|node| format!("node {node} does not answer")));
     lines.extend(report.bucket_error.iter().map(|why| format!("the object store fails: {why}")));
     lines.extend(report.lost_examples.iter().map(|file| format!("lost: {file}")));
+    lines.push(
+        "Contents are verified in the background. Damage that is not found yet is not counted."
+            .into(),
+    );
     lines
 }
