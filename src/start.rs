@@ -10,7 +10,7 @@ use tandem_http::ApiConfig;
 use tandem_http::backend::{Backend as _, Readiness};
 use tandem_http::browser_phone::BrowserPhones;
 use tandem_http::https::front::Front;
-use tandem_http::https::keeper;
+use tandem_http::https::renewal;
 use tandem_http::https::shared::Office;
 use tandem_http::invitation::Host;
 use tandem_http::of_node::NodeBackend;
@@ -45,7 +45,7 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
     let voice = voice(&config).await;
     let Some((config, holder)) = hold(config, &metrics).await? else { return Ok(()) };
     let lease = holder.as_ref().map_or_else(DirectoryLease::alone, Holder::lease);
-    let https = keeper::at_start(&config)?;
+    let https = renewal::at_start(&config)?;
     let running =
         Running::start(config, metrics, lease, (voice, https), FEATURES.for_node()).await?;
     let config = &running.node.config;
@@ -56,7 +56,7 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
         Some(BrowserPhones::start(Arc::clone(&running.node)).await?)
     };
     let office = Arc::new(Office::new(config, Arc::clone(&running.node.https)));
-    tokio::spawn(keeper::keep(Arc::downgrade(&running.node), Arc::clone(&office)));
+    tokio::spawn(renewal::keep(Arc::downgrade(&running.node), Arc::clone(&office)));
     let mut front = Front::new(config, Arc::clone(&running.node.https), office);
     let key = token_key(config);
     front.host = Some(Arc::new(Host::new(Arc::clone(&running.node), key.clone())));
@@ -162,7 +162,7 @@ async fn told_to_end() -> std::io::Result<()> {
 /// # Errors
 /// What stands in the way, and what to do about it.
 pub async fn start(config: Config) -> anyhow::Result<Running> {
-    let (voice, https) = (voice(&config).await, keeper::at_start(&config)?);
+    let (voice, https) = (voice(&config).await, renewal::at_start(&config)?);
     Running::start(
         config,
         Arc::new(Metrics::new()),

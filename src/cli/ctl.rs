@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use tandem_audio::speech;
 use tandem_center::flow::{FlowName, Surroundings};
 use tandem_http::client::Server;
-use tandem_http::https::keeper;
+use tandem_http::https::renewal;
 use tandem_http::page::Page;
 use tandem_http::{Load, MemberView, NodeView, Status, Trial, TrunkView, WayView};
 use tandem_media::clip::Clip;
@@ -476,7 +476,7 @@ fn queues(page: &Page<QueueView>, now: u64) -> Vec<String> {
 /// Checks a configuration and the flows that it names.
 pub(super) fn check(file: Option<&PathBuf>) -> anyhow::Result<()> {
     let config = super::load(file)?;
-    keeper::at_start(&config)?;
+    renewal::at_start(&config)?;
     let machine = machine::addresses().context("the addresses of this machine are not known")?;
     let silent = advice::advice(&config, &machine);
     let here = silent.iter().map(ToString::to_string);

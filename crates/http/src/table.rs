@@ -26,7 +26,6 @@ use super::endpoint::{Authorization, Content, Endpoint, delete, get, post, put};
 use super::feature::FeatureList;
 use super::file_store;
 use super::flow_trial::{self, FlowTrial, FlowTrialView};
-use super::kept::{self, Kept, Why};
 use super::members::{self, MemberView, NewMember, RemovalQuery};
 use super::messages::{self, MessagesQuery};
 use super::nodes::{self, DrainQuery, NodeView};
@@ -37,6 +36,7 @@ use super::phone_socket;
 use super::phones::{self, PhoneView};
 use super::plans::{self, Trial, WayView};
 use super::prompts::{self, PromptQuery};
+use super::recording_list::{self, Kept, Why};
 use super::recordings::{self, RecordingQuery, RecordingView};
 use super::registrations::{self, RegistrationView};
 use super::routes::{self, LeaderRequest, LoginAnswer, LoginRequest, Status};
@@ -228,7 +228,7 @@ const TABLE: &[Endpoint] = &[
         "/api/v1/recordings",
         "The recordings with the records of their calls, the newest first; agents see their own, \
          supervisors those of their queues and agents",
-        || web::get().to(kept::list),
+        || web::get().to(recording_list::list),
     )
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<CdrsQuery>())
@@ -253,7 +253,7 @@ const TABLE: &[Endpoint] = &[
         "/api/v1/recordings/{id}",
         "Deletes a recording on every node, unless it is protected or its call is still in \
          progress",
-        || web::delete().to(kept::delete),
+        || web::delete().to(recording_list::delete),
     )
     .of_role(Role::Administrator)
     .asks(|schemas| schemas.subschema_for::<Why>())
@@ -261,7 +261,7 @@ const TABLE: &[Endpoint] = &[
     post(
         "/api/v1/recordings/{id}/hold",
         "Protects a recording from deletion until it is released",
-        || web::post().to(kept::hold),
+        || web::post().to(recording_list::hold),
     )
     .named("holdRecording")
     .of_role(Role::Supervisor)
@@ -270,7 +270,7 @@ const TABLE: &[Endpoint] = &[
     delete(
         "/api/v1/recordings/{id}/hold",
         "Ends the protection of a recording from deletion",
-        || web::delete().to(kept::release),
+        || web::delete().to(recording_list::release),
     )
     .of_role(Role::Supervisor)
     .gives(Content::Nothing),

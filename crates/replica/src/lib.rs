@@ -5,6 +5,7 @@
 //! hold), `start` (what is believed of the disk), `thread` (the loop), `keeper` (what is written
 //! later than the log), `records` (their comparison and repair), `links` and `beats` (the sockets).
 
+mod background_writer;
 mod beats;
 mod catching_up;
 mod clock;
@@ -12,7 +13,6 @@ mod config;
 pub mod directory_lease;
 mod fatal;
 mod handle;
-mod keeper;
 mod links;
 mod logger;
 mod machine;
@@ -37,9 +37,9 @@ pub use presence::Lease;
 pub use records::{Compared, Fault, RecordsHandle};
 pub use recovery::{RecoverError, Recovery};
 
+use background_writer::Keeper;
 use fatal::run_or_fail;
 use handle::{Input, Shared};
-use keeper::Keeper;
 use links::Links;
 use links::common::{Common, Inbox};
 use pending::Pending;

@@ -13,10 +13,10 @@ use tandem_cluster::{
     Snapshot, SnapshotData,
 };
 
+use super::background_writer::{Job, KeeperHandle};
 use super::config::ReplicaConfig;
 use super::directory_lease::LEASE_OVER;
 use super::handle::{ChangeFailed, Input, ProposalError, Proposed, ReadError, Shared, Waiter};
-use super::keeper::{Job, KeeperHandle};
 use super::links::{Links, SendSnapshot};
 use super::machine::{Applied, Machine};
 use super::pending::{Pending, Reply};

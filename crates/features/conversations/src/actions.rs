@@ -16,7 +16,7 @@ use super::identity::REDIRECTED;
 use super::outgoing::{How, check};
 use super::query::last_of;
 use super::sealed::{self, Sealed};
-use super::work::{Step, TYPING_MS, Work, missing};
+use super::update::{Step, TYPING_MS, Work, missing};
 
 /// People who follow one conversation.
 const COLLEAGUES_MAX: usize = 50;

@@ -11,7 +11,7 @@ use tandem_store::words::squeezed;
 use super::conversation::SaidChoice;
 use super::delivery::OutboxTask;
 use super::flow::Walk;
-use super::work::{Step, cut};
+use super::update::{Step, cut};
 
 /// Characters of a question that count.
 const QUESTION_CHARACTERS_MAX: usize = 300;

@@ -9,7 +9,7 @@ use tandem_store::{all, of_json};
 use super::conversation::{Said, SaidBy, SaidFile};
 use super::sealed::{self, Sealed};
 use super::setup::Terms;
-use super::work;
+use super::update;
 
 /// The partner of what flows want found out. No configured one can be called so.
 pub(super) const ERRANDS: &str = "flows:";
@@ -66,7 +66,7 @@ pub fn outgoing(
     let found: Option<(Said, _)> =
         all(from, text, [number], |row| Ok((of_json(row, 0)?, of_json(row, 1)?)))?.pop();
     let Some((mut said, template)) = found else { return Ok(None) };
-    let Some((mut it, _)) = work::read(from, said.conversation)? else { return Ok(None) };
+    let Some((mut it, _)) = update::read(from, said.conversation)? else { return Ok(None) };
     if let Some(Sealed { text, subject }) = sealed::open(from, number)? {
         (said.text, it.subject) = (text, subject.unwrap_or(it.subject));
     }

@@ -12,7 +12,7 @@ use tandem_store::{DataSubject, Failure, Transaction, all, json};
 use crate::conversation::{Conversation, ConversationState, SUBJECT, Said, SaidBy};
 use crate::query::messages;
 use crate::timeline::{candidates, opt_outs, theirs};
-use crate::work::{self, Course, Work};
+use crate::update::{self, Course, Work};
 
 /// Conversations that one command erases or moves.
 const CONVERSATIONS_MAX: usize = 20;
@@ -94,7 +94,7 @@ pub(crate) fn erase(
             .prepare_cached(&format!("SELECT 1 FROM said WHERE {NOT_ERASED}"))?
             .exists([number])?;
         // It may have expired since it was found.
-        if !has_more && work::read(tx.db, number)?.is_some() {
+        if !has_more && update::read(tx.db, number)?.is_some() {
             for other in of_same_visitor(tx.db, number)? {
                 report.keep(SAME_VISITOR, Some(other.to_string()));
             }

@@ -17,7 +17,7 @@ use super::command::{ConversationResult, Found};
 use super::conversation::{ConversationState as State, Said, SaidChoice, Writer};
 use super::delivery::{self, OutboxTask};
 use super::setup;
-use super::work::{Step, Work};
+use super::update::{Step, Work};
 
 /// Steps that wait for nothing, between two that do: announcements that go round would never end in writing.
 const STEPS_MAX: usize = 32;

@@ -16,7 +16,7 @@ use tandem_store::{all, json, of_json};
 use super::conversation::{CALLER, Conversation, CustomerContact, CustomerHistory, Writer};
 use super::identity::{contacts, is_about_sender, name_of, owners};
 use super::query::Viewer;
-use super::work::{self, Course};
+use super::update::{self, Course};
 
 const CONTACTS_MAX: usize = 100;
 
@@ -43,7 +43,7 @@ impl Viewer<'_> {
     /// # Errors
     /// The file cannot be read.
     pub fn writer(&self, number: i64) -> rusqlite::Result<Option<(Writer, String, String)>> {
-        let Some((it, course)) = work::read(self.from, number)? else { return Ok(None) };
+        let Some((it, course)) = update::read(self.from, number)? else { return Ok(None) };
         Ok(if !self.may_read(&it)? {
             None
         } else if is_about_sender(self.from, &it, &course)? {

@@ -8,7 +8,7 @@ use tandem_settings::config::channels::ChannelKind;
 use tandem_store::all;
 
 use super::conversation::{Conversation, Writer};
-use super::work::{self, Course, Step, Work, cut};
+use super::update::{self, Course, Step, Work, cut};
 use super::{errors, is_mail_address};
 
 /// The first word of the event that records a new recipient.
@@ -148,7 +148,7 @@ impl Work<'_> {
     pub(crate) fn undo_merge(&mut self, target: i64) -> Step {
         let own = self.it.number;
         self.give_back(target)?;
-        if work::read(self.tx.db, target)?.is_some_and(|of| of.1.borrowed.contains_key(&own)) {
+        if update::read(self.tx.db, target)?.is_some_and(|of| of.1.borrowed.contains_key(&own)) {
             let mut target = Work::load(self.tx, target)?;
             target.give_back(own)?;
             target.save("changed")?;

@@ -10,7 +10,7 @@ use tandem_store::{Failure, Transaction, all, refuse};
 use super::command::{ChannelNews, ConversationResult, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
 use super::conversation::{ConversationBudget, ConversationState as State, Said, Writer};
 use super::setup::Terms;
-use super::work::{self, Step, TYPING_MS, Work, cut};
+use super::update::{self, Step, TYPING_MS, Work, cut};
 
 /// Characters of a name or a subject.
 const LINE_CHARACTERS_MAX: usize = 300;
@@ -124,7 +124,7 @@ fn goes_on<'a>(
             .extend(taken(tx, &format!("{} {} {id}", terms.id, message.from))?.map(|of| of.number));
     }
     if !is_mail {
-        named = work::latest(tx.db, &terms.id, &message.from)?.into_iter().collect();
+        named = update::latest(tx.db, &terms.id, &message.from)?.into_iter().collect();
     }
     for number in named {
         // Who was sent a copy and answers is another customer.
@@ -133,7 +133,7 @@ fn goes_on<'a>(
             it.channel == terms.id
                 && (it.address == message.from || it.recipient.as_ref() == Some(&message.from))
         };
-        let Some((it, _)) = work::read(tx.db, number)?.filter(is_theirs) else { continue };
+        let Some((it, _)) = update::read(tx.db, number)?.filter(is_theirs) else { continue };
         let is_recent = it.first_answered.is_some() && it.closed > Some(tx.at - terms.reopen_ms);
         if is_mail || message.is_aside || it.state != State::Closed || is_recent {
             return Work::load(tx, number).map(Some);
@@ -148,7 +148,7 @@ pub(super) fn sign(
     typing: bool,
     read: Option<i64>,
 ) -> Result<ConversationResult, Failure> {
-    let Some(number) = work::latest(tx.db, channel, address)? else {
+    let Some(number) = update::latest(tx.db, channel, address)? else {
         return Ok(ConversationResult::default());
     };
     let mut work = Work::load(tx, number)?;
@@ -166,7 +166,7 @@ pub(super) fn call(
     (id, address): (&str, &str),
     goes_on: bool,
 ) -> Result<ConversationResult, Failure> {
-    let mut work = match work::latest(tx.db, id, address)? {
+    let mut work = match update::latest(tx.db, id, address)? {
         Some(number) if goes_on => return Ok(ConversationResult { number, message: None }),
         Some(number) => Work::load(tx, number)?,
         None => Work::new(tx, channel(tx, id)?, address)?,

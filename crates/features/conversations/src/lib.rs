@@ -29,7 +29,7 @@ pub mod setup;
 #[cfg(test)]
 mod tests;
 mod timeline;
-mod work;
+mod update;
 mod workers;
 
 use rusqlite::Connection;
@@ -45,7 +45,7 @@ use self::command::{
     ConversationCommand as Entry, ConversationResult, ConversationVerb, NewNotice,
 };
 pub use self::outgoing::{check, is_mail_address};
-use self::work::Work;
+use self::update::Work;
 
 /// The subject.
 #[derive(Debug)]

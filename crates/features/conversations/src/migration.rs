@@ -10,7 +10,7 @@ use tandem_store::{Failure, Migration, Transaction, all, job_migration};
 use super::conversation::{SUBJECT, Writer};
 use super::identity::{is_about_sender, name_of};
 use super::query::last_of;
-use super::work::{self, Work};
+use super::update::{self, Work};
 
 /// Log indexes of the access log that one step reads, and the identifications among them that it notes.
 const INDEXES_PER_STEP: i64 = 20_000;
@@ -103,7 +103,7 @@ fn unlink(mut work: Work<'_>, log_begins: i64) -> Result<(), Failure> {
     let text = "SELECT coalesce(max(number), 0) FROM conversation WHERE channel = ?1 AND address = ?2 AND number < ?3";
     let values = (&it.channel, &it.address, it.number);
     let previous = db.prepare_cached(text)?.query_row(values, |row| row.get(0))?;
-    let Some((previous, _)) = work::read(db, previous)? else { return Ok(()) };
+    let Some((previous, _)) = update::read(db, previous)? else { return Ok(()) };
     let (own, theirs) = (it.who_without_sender(), previous.who);
     let is_copy =
         [(&own.customer, theirs.customer), (&own.phone, theirs.phone), (&own.email, theirs.email)]

@@ -18,7 +18,7 @@ use super::conversation::{ConversationState as State, Said, SaidBy, SaidFile};
 use super::delivery::{self, OutboxTask};
 use super::incoming::{channel, opted_out, taken};
 use super::setup::{self, Terms};
-use super::work::{self, Step, Work, cut};
+use super::update::{self, Step, Work, cut};
 
 /// How long an agent's line waits for the next one, where each message counts.
 const JOINED_WITHIN_MS: i64 = 3_000;
@@ -260,7 +260,7 @@ fn with<'a>(tx: &'a Transaction<'a>, terms: Terms, to: &str) -> Result<Work<'a>,
             address
         }
     };
-    let last = work::latest(tx.db, &terms.id, &address)?
+    let last = update::latest(tx.db, &terms.id, &address)?
         .map(|number| Work::load(tx, number))
         .transpose()?;
     last.filter(|last| last.it.state != State::Closed)

@@ -11,7 +11,7 @@ use super::conversation::{
     ChannelFigures, ChatView, Conversation, ConversationDetail, SUBJECT, Said, SaidBy,
 };
 use super::setup::Terms;
-use super::work;
+use super::update;
 
 /// Messages that a desk gets at a time; a visitor gets half.
 const MESSAGES_MAX: usize = 200;
@@ -74,7 +74,7 @@ fn file_of(
 }
 
 pub(super) fn document(from: &Connection, number: i64) -> rusqlite::Result<Option<Document>> {
-    let Some((it, _)) = work::read(from, number)? else { return Ok(None) };
+    let Some((it, _)) = update::read(from, number)? else { return Ok(None) };
     let said = messages(from, "conversation = ?1 AND who <> 'event'", [number])?;
     let who = [it.who.name, it.who.phone, it.who.email, Some(it.subject), Some(number.to_string())];
     let text = who
@@ -126,8 +126,8 @@ impl Viewer<'_> {
         Ok(it.is_for(self.person, self.reach, &home))
     }
 
-    fn read(&self, number: i64) -> rusqlite::Result<Option<(Conversation, work::Course)>> {
-        let Some(found) = work::read(self.from, number)? else { return Ok(None) };
+    fn read(&self, number: i64) -> rusqlite::Result<Option<(Conversation, update::Course)>> {
+        let Some(found) = update::read(self.from, number)? else { return Ok(None) };
         Ok(self.may_read(&found.0)?.then_some(found))
     }
 
@@ -262,8 +262,9 @@ pub fn of_visitor(
     let Some(terms) = Terms::read(from, channel)?.filter(|of| of.kind == ChannelKind::Chat) else {
         return Ok(None);
     };
-    let last =
-        work::latest(from, channel, address)?.map(|number| work::read(from, number)).transpose()?;
+    let last = update::latest(from, channel, address)?
+        .map(|number| update::read(from, number))
+        .transpose()?;
     let (it, course) = last.flatten().unwrap_or_default();
     let mut messages = messages(
         from,

@@ -8,7 +8,7 @@ use tandem_store::{Failure, Transaction, all, json};
 
 use super::conversation::{Conversation, SUBJECT, SaidBy, Writer};
 use super::query::{last_of, messages};
-use super::work::{self, Step, Work};
+use super::update::{self, Step, Work};
 
 /// What a sealed notice says.
 pub(crate) struct Sealed {
@@ -83,5 +83,5 @@ pub fn hide_order(
 /// # Errors
 /// The rows cannot be read.
 pub fn writer_of(from: &Connection, number: i64) -> rusqlite::Result<Option<Writer>> {
-    Ok(work::read(from, number)?.map(|(Conversation { who, .. }, _)| who))
+    Ok(update::read(from, number)?.map(|(Conversation { who, .. }, _)| who))
 }

@@ -8,7 +8,7 @@ use tandem_store::{DataSubject, PersonalData, all, json};
 use crate::conversation::{CALLER, Conversation, SUBJECT, Writer};
 use crate::identity::is_about_sender;
 use crate::query::{Viewer, messages};
-use crate::work;
+use crate::update;
 
 /// The table `channels`: all that ever had a conversation, with one look at the index for each.
 pub(crate) const CHANNELS: &str = "WITH RECURSIVE channels (id) AS (SELECT min(channel) FROM conversation UNION ALL
@@ -38,7 +38,7 @@ pub(crate) fn theirs(
     subject: &DataSubject,
     number: i64,
 ) -> rusqlite::Result<Option<Conversation>> {
-    let Some((it, course)) = work::read(db, number)? else { return Ok(None) };
+    let Some((it, course)) = update::read(db, number)? else { return Ok(None) };
     let is_theirs = match &it.who.customer {
         Some(id) => *id == subject.customer,
         None => {

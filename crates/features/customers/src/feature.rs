@@ -21,8 +21,8 @@ use tandem_store::views::{
 };
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
+use crate::customer_data::Everywhere;
 use crate::erasure_job::{self, CustomerErasure};
-use crate::everywhere::Everywhere;
 use crate::rows::Customers;
 use crate::{erasure, http, overview, step};
 
@@ -124,7 +124,7 @@ impl Service for Customers {
 
 impl Feature for Customers {
     fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES, http::views::ROUTES, http::everywhere::ROUTES]
+        &[http::ROUTES, http::views::ROUTES, http::customer_data::ROUTES]
     }
 
     fn introduce<'a>(

@@ -13,7 +13,7 @@ use tandem_store::jobs::{self, JobCommand, JobState, JobView, Jobs, NewJob};
 use tandem_store::{Catalog, Rules, all, outcome, record};
 
 use crate::command::{Customer, Edit};
-use crate::everywhere::{Everywhere, EverywhereCommand};
+use crate::customer_data::{Everywhere, EverywhereCommand};
 use crate::import::plan;
 use crate::import_job::CustomerImport;
 use crate::rows::{self, Customers, Done, Kept, Order, Refusal, Wanted};

@@ -10,9 +10,9 @@
 mod aliases;
 mod cells;
 pub mod command;
+mod customer_data;
 mod erasure;
 mod erasure_job;
-mod everywhere;
 pub mod export;
 mod feature;
 pub mod headings;

@@ -9,7 +9,7 @@ use super::command::{OrderAct, OrderResult};
 use super::fields::{NAME_CHARACTERS_MAX, TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, DISSATISFIED, Ending, Extension, OrderState, WorkOrder};
 use super::rights::{fits, next_stages};
-use super::work::{Step, Work, missing};
+use super::update::{Step, Work, missing};
 
 /// Verbs that only add to the history: they need no version, and spoil nobody's.
 const ADDING: [Verb; 3] = [Verb::Note, Verb::Urge, Verb::Call];

@@ -9,7 +9,7 @@ use super::command::OrderResult;
 use super::jobs::{OrderImport, OrderRecount, RecountCursor, STEP_ORDERS};
 use super::order;
 use super::setup::Setup;
-use super::work::{FORGET, Step, Work};
+use super::update::{FORGET, Step, Work};
 
 pub(super) fn set_up(
     tx: &Transaction<'_>,

@@ -13,7 +13,7 @@ use crate::confidential::Mask;
 use crate::lifecycle::sender;
 use crate::order::{self, SUBJECT, WorkOrder};
 use crate::timeline::reported_by;
-use crate::work::{Step, Work};
+use crate::update::{Step, Work};
 
 /// Orders that one command erases, each with its history.
 const ORDERS_MAX: usize = 10;

@@ -11,7 +11,7 @@ use tandem_store::{Failure, Transaction, all};
 
 use crate::command::{Line, OrderResult};
 use crate::partners::Progress;
-use crate::work::Work;
+use crate::update::Work;
 
 /// Orders of one step.
 pub(crate) const STEP_ORDERS: usize = 50;

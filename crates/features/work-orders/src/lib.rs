@@ -36,7 +36,7 @@ mod step;
 #[cfg(test)]
 mod tests;
 mod timeline;
-mod work;
+mod update;
 
 use rusqlite::Connection;
 use tandem_center::entry::Care;
@@ -46,7 +46,7 @@ use tandem_store::jobs::JobKind;
 use tandem_store::{Document, Failure, Rules, Transaction};
 
 use self::command::{OrderCommand, OrderResult};
-use self::work::Work;
+use self::update::Work;
 
 /// The subject.
 #[derive(Debug)]

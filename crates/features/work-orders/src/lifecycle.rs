@@ -8,7 +8,7 @@ use tandem_store::Failure;
 use super::command::{NewOrder, OrderResult, PartnerMessage};
 use super::confidential::{Mask, revealed_to};
 use super::order::{self, Ending, Extension, OrderState, Reporter, WorkOrder};
-use super::work::{Step, Work};
+use super::update::{Step, Work};
 
 impl Work<'_> {
     /// Saves an order in a new version and tells the desks. The last part that closes wakes its parent.

@@ -9,7 +9,7 @@ use tandem_store::refuse;
 
 use super::fields::{TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, Ending, MERGED, OrderState, WorkOrder};
-use super::work::{Step, Work, missing};
+use super::update::{Step, Work, missing};
 
 /// Orders that are merged into one: a district without water. Each is written to when it is answered.
 const MERGED_MAX: i64 = 2_000;

@@ -10,7 +10,7 @@ use tandem_store::{Failure, Migration, Transaction, all, job_migration};
 
 use super::confidential::revealed_to;
 use super::order::{self, Reporter, SUBJECT, WorkOrder};
-use super::work::Work;
+use super::update::Work;
 
 /// Orders that one step looks at.
 const ORDERS_PER_STEP: i64 = 50;

@@ -18,7 +18,7 @@ use super::lifecycle::sender;
 use super::order::{self, Attachment, Ending, OrderState, Reporter, WorkOrder};
 use super::rights::offices;
 use super::setup::is_called;
-use super::work::{Step, Work};
+use super::update::{Step, Work};
 
 /// Numbers begin behind it: callers type them, and none is taken for a key of a menu.
 const FIRST: i64 = 1_000;

@@ -10,7 +10,7 @@ use tandem_store::{Failure, files, refuse};
 use super::command::{Line, NewOrder, OrderResult, PartnerMessage};
 use super::fields::{TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, Ending, OrderState};
-use super::work::{Step, Work};
+use super::update::{Step, Work};
 
 /// Wrong lines of a file that are named.
 const NAMED_MAX: usize = 20;

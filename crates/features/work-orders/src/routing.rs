@@ -9,7 +9,7 @@ use tandem_store::events::Audience;
 use tandem_store::{Transaction, tasks};
 
 use super::order::WorkOrder;
-use super::work::Step;
+use super::update::Step;
 
 /// Asks for a person, or for none any more, if an order has come to another office.
 pub(super) fn follow(

@@ -15,10 +15,10 @@
 
 mod crypto;
 pub(crate) mod frames;
-mod kept;
 mod line;
 mod peer;
 mod registering;
+mod saved;
 mod seam;
 mod session;
 
@@ -36,9 +36,9 @@ use tokio::net::UdpSocket;
 use tokio::sync::mpsc;
 
 use self::frames::{PageSays, PhoneSays};
-use self::kept::Seal;
 pub use self::peer::PeerError;
 use self::peer::{Peer, Ways};
+use self::saved::Seal;
 use self::session::Session;
 
 /// Datagrams that wait for one phone: a second and more of audio. Full: the newest is lost, as on any

@@ -5,7 +5,7 @@
 //! files, by ACME, or of an authority of one's own. Knows nothing of what is served.
 //!
 //! Read in this order: [`identity`] (a certificate), [`shown`] (the one that holds), [`door`]
-//! (connections), [`guard`] (what may be asked in clear), [`keeper`] (files and renewal), [`acme`] (an
+//! (connections), [`guard`] (what may be asked in clear), [`renewal`] (files and renewal), [`acme`] (an
 //! order), [`shared`] (one certificate for all nodes), [`authority`] (for trying), [`front`] (all of it
 //! before the API).
 
@@ -14,5 +14,5 @@ pub mod authority;
 pub mod door;
 pub mod front;
 pub mod guard;
-pub mod keeper;
+pub mod renewal;
 pub mod shared;

@@ -3,7 +3,7 @@
 //! Owns who may do what. Who reads is written down before they are answered; when nobody leads, nothing is given.
 
 mod callers;
-pub(crate) mod everywhere;
+pub(crate) mod customer_data;
 mod files;
 pub(crate) mod views;
 

@@ -20,8 +20,8 @@ use tandem_store::jobs::errors::jobs_need_upgrade;
 
 use super::by_id;
 use super::views::customer_not_found;
+use crate::customer_data::{Everywhere, EverywhereCommand, Outcome};
 use crate::erasure_job::CustomerErasure;
-use crate::everywhere::{Everywhere, EverywhereCommand, Outcome};
 use crate::merge::merged;
 use crate::subject;
 
