@@ -13,7 +13,7 @@ use tandem_store::Reader;
 use super::folder::Folder;
 use super::points::Way;
 use super::restore::write;
-use super::{Backup, Kept};
+use super::{Backup, Blob};
 
 /// What was read.
 #[derive(Debug, Default)]
@@ -89,10 +89,10 @@ impl Pieces<'_> {
         backup.log.iter().chain([&backup.state]).try_for_each(|kept| self.read(kept))
     }
 
-    fn read(&mut self, kept: &Kept) -> anyhow::Result<()> {
+    fn read(&mut self, kept: &Blob) -> anyhow::Result<()> {
         for piece in &kept.pieces {
             if !self.good.contains(piece) {
-                let one = Kept { bytes: 0, pieces: vec![piece.clone()] };
+                let one = Blob { bytes: 0, pieces: vec![piece.clone()] };
                 self.bytes += self.folder.bytes(&one)?.len() as u64;
                 self.good.insert(piece.clone());
             }

@@ -19,7 +19,7 @@ use tandem_settings::clock::unix_ms;
 use super::folder::Folder;
 use super::restore::write;
 use super::take::{Source, Tally};
-use super::{Backup, Filed, Kept};
+use super::{Backup, Blob, Filed};
 use crate::features::FEATURES;
 
 /// How the name of a stored file begins, in lists and in the object store. Its hash follows.
@@ -66,7 +66,7 @@ impl std::fmt::Display for Count {
 /// What a new backup has of them.
 #[derive(Debug)]
 pub(super) struct Listed {
-    pub(super) lists: Vec<(String, Kept)>,
+    pub(super) lists: Vec<(String, Blob)>,
     pub(super) held: Count,
     pub(super) missing: Count,
     /// Why the object store was not read to the end.
@@ -101,7 +101,7 @@ pub(super) fn keep(
 ) -> anyhow::Result<Listed> {
     let newest: BTreeMap<u64, &Backup> = backups.iter().map(|of| (of.node, of)).collect();
     // If a list is damaged, its files are read again, and it is written again.
-    let readable = |list: &Kept| Ok(tally.to.list(list).unwrap_or_default());
+    let readable = |list: &Blob| Ok(tally.to.list(list).unwrap_or_default());
     let own = longest(newest.get(&source.node).copied(), readable)?;
     let mut earlier = longest(newest.values().copied(), readable)?;
     earlier.retain(|_, file| tally.to.has(&file.kept));
@@ -192,7 +192,7 @@ fn write_lists(
     tally: &mut Tally<'_>,
     held: &BTreeMap<String, Filed>,
     missing: &[&str],
-) -> anyhow::Result<Vec<(String, Kept)>> {
+) -> anyhow::Result<Vec<(String, Blob)>> {
     let mut groups: BTreeMap<String, Vec<Filed>> = BTreeMap::new();
     for (name, file) in held {
         let label = match name.starts_with(STORED) {
@@ -203,7 +203,7 @@ fn write_lists(
     }
     for id in missing {
         // The prefix keeps older programs from restoring it as an empty recording.
-        let file = Filed { name: format!("{MISSING}/{id}"), written_ns: 0, kept: Kept::default() };
+        let file = Filed { name: format!("{MISSING}/{id}"), written_ns: 0, kept: Blob::default() };
         groups.entry(MISSING.to_owned()).or_default().push(file);
     }
     let list =
@@ -214,7 +214,7 @@ fn write_lists(
 /// Everything that these backups have, by name. A recording that was still written then is longer in a later one.
 fn longest<'a>(
     backups: impl IntoIterator<Item = &'a Backup>,
-    read: impl Fn(&Kept) -> anyhow::Result<Vec<Filed>>,
+    read: impl Fn(&Blob) -> anyhow::Result<Vec<Filed>>,
 ) -> anyhow::Result<BTreeMap<String, Filed>> {
     let (mut files, mut seen) = (BTreeMap::<String, Filed>::new(), BTreeSet::new());
     for (label, list) in backups.into_iter().flat_map(|backup| &backup.lists) {

@@ -22,7 +22,7 @@ use ring::digest::{SHA256, digest};
 
 use super::lock::Lock;
 use super::storage::Storage;
-use super::{Backup, FORMAT, Filed, Kept, PIECE_BYTES, said};
+use super::{Backup, Blob, FORMAT, Filed, PIECE_BYTES, said};
 
 const MARK: &str = "tandem-backups";
 
@@ -98,8 +98,8 @@ impl Folder {
     ///
     /// # Errors
     /// They cannot be read or written.
-    pub fn keep(&self, mut from: impl Read) -> anyhow::Result<(Kept, u64)> {
-        let (mut kept, mut new) = (Kept::default(), 0);
+    pub fn keep(&self, mut from: impl Read) -> anyhow::Result<(Blob, u64)> {
+        let (mut kept, mut new) = (Blob::default(), 0);
         loop {
             let begun = Instant::now();
             let mut piece = Vec::with_capacity(PIECE_BYTES);
@@ -132,7 +132,7 @@ impl Folder {
     }
 
     /// Whether all its pieces exist. Does not read them. For a folder that is open for writing.
-    pub(super) fn has(&self, kept: &Kept) -> bool {
+    pub(super) fn has(&self, kept: &Blob) -> bool {
         kept.pieces.iter().map(|hash| piece_name(hash)).all(|name| match &self.storage {
             Storage::Disk(root) => root.join(name).exists(),
             Storage::Bucket(..) => self.listed().contains(&name),
@@ -145,7 +145,7 @@ impl Folder {
     /// A piece is missing or damaged, or `take` fails.
     pub fn give(
         &self,
-        kept: &Kept,
+        kept: &Blob,
         mut take: impl FnMut(&[u8]) -> anyhow::Result<()>,
     ) -> anyhow::Result<()> {
         for name in &kept.pieces {
@@ -168,7 +168,7 @@ impl Folder {
     ///
     /// # Errors
     /// As [`Self::give`].
-    pub fn bytes(&self, kept: &Kept) -> anyhow::Result<Vec<u8>> {
+    pub fn bytes(&self, kept: &Blob) -> anyhow::Result<Vec<u8>> {
         let mut bytes = Vec::new();
         self.give(kept, |piece| {
             bytes.extend_from_slice(piece);
@@ -181,7 +181,7 @@ impl Folder {
     ///
     /// # Errors
     /// As [`Self::give`].
-    pub fn list(&self, kept: &Kept) -> anyhow::Result<Vec<Filed>> {
+    pub fn list(&self, kept: &Blob) -> anyhow::Result<Vec<Filed>> {
         serde_json::from_slice(&self.bytes(kept)?).context("a list of files")
     }
 

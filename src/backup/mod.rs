@@ -27,7 +27,7 @@ const PIECE_BYTES: usize = 1024 * 1024;
 
 /// Something that was kept: its pieces, each by the hash of its bytes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Kept {
+pub struct Blob {
     /// All of it.
     pub bytes: u64,
     /// SHA-256 in hexadecimal.
@@ -42,7 +42,7 @@ pub struct Filed {
     /// When it was written last, in Unix nanoseconds: with the length, whether it has to be read again.
     pub written_ns: u64,
     /// What is in it.
-    pub kept: Kept,
+    pub kept: Blob,
 }
 
 /// An entry of the log, and the leader's clock there in Unix milliseconds.
@@ -72,18 +72,18 @@ pub struct Backup {
     /// Where the log ends.
     pub last: Point,
     /// The state, as the replicated machine saves it; nothing: the beginning of everything.
-    pub state: Kept,
+    pub state: Blob,
     /// The log behind the state, in parts.
-    pub log: Vec<Kept>,
+    pub log: Vec<Blob>,
     /// The records.
-    pub sqlite: Kept,
+    pub sqlite: Blob,
     /// Whether the records passed the integrity check when the backup was made. Older programs made none.
     #[serde(default)]
     pub records_checked: bool,
     /// Labelled lists of recordings and stored files. Each is JSON of [`Filed`]. Both kinds are under the one
     /// name that older programs know, so that those keep their pieces when they remove old backups.
     #[serde(rename = "recordings")]
-    pub lists: Vec<(String, Kept)>,
+    pub lists: Vec<(String, Blob)>,
     /// Certificates and configuration, named by where they go in a new data folder.
     pub files: Vec<Filed>,
 }

@@ -28,7 +28,7 @@ use super::files::{self, Count};
 use super::folder::Folder;
 use super::points::{Way, rows};
 use super::take::CONFIGURATION;
-use super::{Backup, Kept, Point, said};
+use super::{Backup, Blob, Point, said};
 use crate::features::FEATURES;
 
 /// Rows that are written to the records at once.
@@ -241,7 +241,7 @@ fn begin_log(store: &Store, center: &Center, index: Index, node: u64) -> anyhow:
     Ok(())
 }
 
-pub(super) fn write(folder: &Folder, kept: &Kept, to: &Path) -> anyhow::Result<()> {
+pub(super) fn write(folder: &Folder, kept: &Blob, to: &Path) -> anyhow::Result<()> {
     let named = || format!("{} cannot be written", to.display());
     if let Some(parent) = to.parent() {
         fs::create_dir_all(parent).with_context(named)?;

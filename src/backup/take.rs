@@ -23,7 +23,7 @@ use tandem_store::integrity::{self, CheckError};
 
 use super::files::{self, Count};
 use super::folder::Folder;
-use super::{Backup, FORMAT, Filed, Kept, Point, said};
+use super::{Backup, Blob, FORMAT, Filed, Point, said};
 
 /// Entries of the log that are kept together, by their index, so that most are the same in the next
 /// backup and in those of other nodes.
@@ -156,8 +156,8 @@ struct Logged {
     snapshot: Point,
     records: Point,
     last: Point,
-    state: Kept,
-    parts: Vec<Kept>,
+    state: Blob,
+    parts: Vec<Blob>,
 }
 
 /// Keeps things, and counts.
@@ -168,7 +168,7 @@ pub(super) struct Tally<'a> {
 }
 
 impl Tally<'_> {
-    pub(super) fn keep(&mut self, from: impl Read) -> anyhow::Result<Kept> {
+    pub(super) fn keep(&mut self, from: impl Read) -> anyhow::Result<Blob> {
         let (kept, new) = self.to.keep(from)?;
         self.bytes += kept.bytes;
         self.new += new;

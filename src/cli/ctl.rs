@@ -35,7 +35,7 @@ use super::jobs;
 use super::login::{Login, on_one_thread};
 use super::members::Change;
 use super::phones;
-use super::recordings::{self, Deed};
+use super::recordings::{self, RecordingAction};
 use super::records;
 use super::screen;
 use super::table::{Table, ago};
@@ -139,7 +139,7 @@ enum What {
         #[arg(long = "where", value_name = "CONDITION")]
         condition: Option<String>,
         #[command(subcommand)]
-        deed: Option<Deed>,
+        deed: Option<RecordingAction>,
     },
     /// Export and publish the configuration of all nodes, and show its history.
     Configuration {

@@ -6,14 +6,14 @@ use std::path::PathBuf;
 use anyhow::Context as _;
 use clap::Subcommand;
 use serde_json::{Value, json};
-use tandem_http::Kept;
+use tandem_http::RecordingItem;
 use tandem_http::client::Server;
 use tandem_http::page::Page;
 
 use super::table::{Table, ago};
 
 #[derive(Debug, Subcommand)]
-pub(super) enum Deed {
+pub(super) enum RecordingAction {
     /// Save a recording as a file.
     Save {
         /// Its name.
@@ -39,7 +39,7 @@ pub(super) enum Deed {
     },
 }
 
-impl Deed {
+impl RecordingAction {
     /// Does it; what the node answered.
     pub(super) async fn make(&self, server: &Server) -> anyhow::Result<Value> {
         match self {
@@ -84,10 +84,10 @@ pub(super) async fn list(server: &Server, condition: Option<&str>) -> anyhow::Re
     Ok(server.get(&format!("/api/v1/recordings{}", condition.unwrap_or_default())).await?)
 }
 
-pub(super) fn table(page: &Page<Kept>, now: u64) -> Vec<String> {
+pub(super) fn table(page: &Page<RecordingItem>, now: u64) -> Vec<String> {
     let header = ["RECORDING", "AGO", "CALLER", "CALLED", "QUEUE", "AGENT", "SECONDS", "HELD BY"];
     let mut table = Table::new(&header);
-    for Kept { recording, held, call } in &page.items {
+    for RecordingItem { recording, held, call } in &page.items {
         let held = held.as_ref().map(|held| held.by.clone().unwrap_or_else(|| "nobody".into()));
         table.add(vec![
             recording.clone(),

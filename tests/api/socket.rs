@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 use tandem_center::{AgentId, Center, Command, NodeId};
-use tandem_http::Patience;
+use tandem_http::Timeouts;
 use tandem_http::backend::Backend as _;
 use tandem_http::memory::START;
 
@@ -211,7 +211,7 @@ async fn a_client_that_says_nothing_is_ended() {
 
 #[tokio::test]
 async fn a_client_that_does_not_read_is_let_go_and_resumes() {
-    let patience = Patience { send: Duration::from_millis(200), ..Patience::default() };
+    let patience = Timeouts { send: Duration::from_millis(200), ..Patience::default() };
     let script = Script::with(|api| api.patience = patience);
     let sue = script.desk("sue").await;
     let closed = || script.metrics.cti_closed_total.with_label_values(&["too-slow"]).get();

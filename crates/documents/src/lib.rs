@@ -31,7 +31,7 @@ const MARKDOWN_BYTES_MAX: usize = 16 << 20;
 const DEPTH_MAX: usize = 200;
 
 /// Letters of a title.
-const TITLE_LETTERS_MAX: usize = 200;
+const TITLE_CHARACTERS_MAX: usize = 200;
 
 /// A document.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -90,6 +90,6 @@ pub fn read(name: &str, content: &[u8]) -> Result<Document, Unreadable> {
     let title = if document.title.trim().is_empty() { stem } else { &document.title };
     let title = title.split_whitespace().collect::<Vec<_>>().join(" ");
     let letters = title.chars().filter(|letter| !letter.is_control());
-    document.title = letters.take(TITLE_LETTERS_MAX).collect();
+    document.title = letters.take(TITLE_CHARACTERS_MAX).collect();
     Ok(document)
 }

@@ -9,7 +9,7 @@ use crate::letters::is_chinese;
 const INDENTS_MAX: usize = 8;
 
 /// Letters of a column's head that are repeated in each row.
-const HEAD_LETTERS_MAX: usize = 60;
+const HEAD_CHARACTERS_MAX: usize = 60;
 
 #[derive(Default)]
 struct Plain {
@@ -124,7 +124,7 @@ impl Plain {
             if is_pair || head.is_empty() {
                 cell
             } else {
-                format!("{head:.HEAD_LETTERS_MAX$}{colon}{cell}")
+                format!("{head:.HEAD_CHARACTERS_MAX$}{colon}{cell}")
             }
         });
         let line = named.collect::<Vec<_>>().join(if is_pair { colon } else { semicolon });

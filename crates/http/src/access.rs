@@ -16,7 +16,7 @@ use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::{Role, word};
-use tandem_records::condition::{Condition, Said};
+use tandem_records::condition::{Annotations, Condition};
 use tandem_records::query::CdrQuery;
 use tandem_records::recordings::{AccessQuery, accesses, deleted_at};
 
@@ -42,13 +42,13 @@ const DETAIL_BYTES_MAX: usize = 500;
 
 /// Somebody who asks for recordings, and from where.
 #[derive(Debug)]
-pub(super) struct Asker<'a> {
+pub(super) struct Viewer<'a> {
     api: &'a Api,
     who: &'a Claims,
     from: Arc<str>,
 }
 
-impl<'a> Asker<'a> {
+impl<'a> Viewer<'a> {
     pub(super) fn new(api: &'a Api, who: &'a Who, request: &HttpRequest) -> Self {
         let from = api.client_of(request).map(|from| from.to_string());
         Self { api, who: &who.0, from: from.unwrap_or_default().into() }
@@ -135,7 +135,7 @@ impl<'a> Asker<'a> {
             return Ok(may || self.who.role == Role::Administrator);
         }
         let Some(scope) = self.scope().await? else { return Ok(true) };
-        Ok(scope.holds(&self.record(id).await?, Said::default()))
+        Ok(scope.holds(&self.record(id).await?, Annotations::default()))
     }
 
     async fn refused(&self, action: Action, id: &RecordingId) -> ErrorBody {

@@ -21,13 +21,13 @@ use tokio_tungstenite::{MaybeTlsStream, WebSocketStream};
 use crate::LoginAnswer;
 
 /// How long a request may take, and a connection until it is there.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A node closes an idle connection after 5 s. A request on one of about that age could be lost.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long an audit of all records may take.
-const LONG_PATIENCE: Duration = Duration::from_secs(600);
+const LONG_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// How long a WebSocket may be silent. The node gives a sign of life every four seconds.
 const SILENCE: Duration = Duration::from_secs(13);
@@ -67,7 +67,7 @@ impl Server {
         // Another part of the process may have chosen already; either choice is good.
         let _chosen = rustls::crypto::ring::default_provider().install_default();
         let builder =
-            || reqwest::Client::builder().timeout(PATIENCE).pool_idle_timeout(IDLE_TIMEOUT);
+            || reqwest::Client::builder().timeout(TIMEOUT).pool_idle_timeout(IDLE_TIMEOUT);
         // A machine without certificate authorities can still speak http.
         let client = builder().build().or_else(|_| builder().tls_certs_only([]).build());
         let client = client.map_err(|error| unreachable(&base, &error))?;
@@ -119,7 +119,7 @@ impl Server {
     /// # Errors
     /// What stands in the way.
     pub async fn get_patiently<T: DeserializeOwned>(&self, path: &str) -> Result<T, ClientError> {
-        self.ask(self.request(Method::GET, path).timeout(LONG_PATIENCE)).await
+        self.ask(self.request(Method::GET, path).timeout(LONG_TIMEOUT)).await
     }
 
     /// Writes a resource to a file as it comes; how many bytes it has.
@@ -128,7 +128,7 @@ impl Server {
     /// What stands in the way.
     pub async fn save(&self, path: &str, to: &mut File) -> Result<u64, ClientError> {
         let lost = |error: reqwest::Error| unreachable(&self.base, &error);
-        let request = self.request(Method::GET, path).timeout(LONG_PATIENCE);
+        let request = self.request(Method::GET, path).timeout(LONG_TIMEOUT);
         let mut response = request.send().await.map_err(lost)?;
         let status = response.status();
         if !status.is_success() {
@@ -167,7 +167,7 @@ impl Server {
         path: &str,
         file: Vec<u8>,
     ) -> Result<T, ClientError> {
-        self.ask(self.request(Method::POST, path).timeout(LONG_PATIENCE).body(file)).await
+        self.ask(self.request(Method::POST, path).timeout(LONG_TIMEOUT).body(file)).await
     }
 
     /// Puts `body` in the place of a resource.
@@ -231,7 +231,7 @@ impl Server {
     pub async fn connect(&self) -> Result<Cti, ClientError> {
         let address = format!("{}/cti", self.base.replacen("http", "ws", 1));
         let lost = |reason: String| ClientError::Unreachable { server: self.base.clone(), reason };
-        match timeout(PATIENCE, tokio_tungstenite::connect_async(address)).await {
+        match timeout(TIMEOUT, tokio_tungstenite::connect_async(address)).await {
             Ok(Ok((socket, _))) => Ok(Cti { socket }),
             Ok(Err(error)) => Err(lost(error.to_string())),
             Err(_) => Err(lost("no answer".to_owned())),
@@ -293,6 +293,6 @@ impl Cti {
 
     /// Ends the connection in order.
     pub async fn close(mut self) {
-        let _lost = timeout(PATIENCE, self.socket.close(None)).await;
+        let _lost = timeout(TIMEOUT, self.socket.close(None)).await;
     }
 }

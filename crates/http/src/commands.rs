@@ -61,16 +61,16 @@ pub(super) async fn command_id(
 }
 
 /// The order that `wish` stands for.
-async fn order(api: &Api, who: &Claims, wish: &Do) -> Result<Order, ErrorBody> {
-    if supervised(who, wish).is_some() {
+async fn order(api: &Api, who: &Claims, effect: &Do) -> Result<Order, ErrorBody> {
+    if supervised(who, effect).is_some() {
         require(who, Role::Supervisor)?;
     }
     let id = CallId::parse;
     let text = |text: &str| Arc::<str>::from(text);
-    Ok(match wish {
-        Do::Ready(_) => set_state(who, wish, WantedState::Ready)?,
+    Ok(match effect {
+        Do::Ready(_) => set_state(who, effect, WantedState::Ready)?,
         Do::NotReady(why) => {
-            set_state(who, wish, WantedState::NotReady { reason: text(&why.reason) })?
+            set_state(who, effect, WantedState::NotReady { reason: text(&why.reason) })?
         }
         Do::Accept(of) => Order::AcceptOffer { call: id(&of.call)? },
         Do::Decline(of) => Order::DeclineOffer { call: id(&of.call)? },
@@ -97,7 +97,7 @@ async fn order(api: &Api, who: &Claims, wish: &Do) -> Result<Order, ErrorBody> {
         Do::UsePhone(of) => {
             Order::UsePhone { phone: of.phone.as_deref().map(AgentId::parse).transpose()? }
         }
-        Do::SignOut(_) => match supervised(who, wish) {
+        Do::SignOut(_) => match supervised(who, effect) {
             Some(of) => Order::ForceLogOut { of: AgentId::parse(of)? },
             None => Order::SignOut { session: session_of(api, who.agent_id()).await? },
         },
@@ -129,8 +129,8 @@ async fn order(api: &Api, who: &Claims, wish: &Do) -> Result<Order, ErrorBody> {
 }
 
 /// One's own state, or for supervisors another's.
-fn set_state(who: &Claims, wish: &Do, state: WantedState) -> Result<Order, ErrorBody> {
-    Ok(match supervised(who, wish) {
+fn set_state(who: &Claims, effect: &Do, state: WantedState) -> Result<Order, ErrorBody> {
+    Ok(match supervised(who, effect) {
         Some(of) => Order::ForceState { of: AgentId::parse(of)?, state },
         None => Order::SetState { state },
     })
@@ -139,8 +139,8 @@ fn set_state(who: &Claims, wish: &Do, state: WantedState) -> Result<Order, Error
 /// The agent or call that a wish is about, if it is for supervisors only. The centre checks whom
 /// they supervise.
 #[expect(clippy::wildcard_enum_match_arm, reason = "the others are about one's own calls")]
-fn supervised<'a>(who: &Claims, wish: &'a Do) -> Option<&'a str> {
-    match wish {
+fn supervised<'a>(who: &Claims, effect: &'a Do) -> Option<&'a str> {
+    match effect {
         Do::Ready(Whom { agent })
         | Do::SignOut(Whom { agent })
         | Do::NotReady(NotReady { agent, .. }) => {
@@ -156,16 +156,21 @@ fn supervised<'a>(who: &Claims, wish: &'a Do) -> Option<&'a str> {
 }
 
 /// What supervisors do to others, and what is tried by those who may not, stands in the log.
-fn log_supervision(who: &Claims, wish: &Do, id: &str, result: Result<(Index, Reply), &ErrorBody>) {
-    let Some(of) = supervised(who, wish) else { return };
-    let (by, wish) = (&who.agent, serde_json::to_string(wish).unwrap_or_default());
+fn log_supervision(
+    who: &Claims,
+    effect: &Do,
+    id: &str,
+    result: Result<(Index, Reply), &ErrorBody>,
+) {
+    let Some(of) = supervised(who, effect) else { return };
+    let (by, effect) = (&who.agent, serde_json::to_string(effect).unwrap_or_default());
     match result {
         Ok((index, _)) => {
-            tracing::info!(%by, %of, %wish, command = id, index, "a supervisor's command was done");
+            tracing::info!(%by, %of, %effect, command = id, index, "a supervisor's command was done");
         }
         Err(error) => {
             let code = word(&error.code);
-            tracing::warn!(%by, %of, %wish, command = id, %code, "a supervisor's command was refused");
+            tracing::warn!(%by, %of, %effect, command = id, %code, "a supervisor's command was refused");
         }
     }
 }

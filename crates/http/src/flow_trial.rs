@@ -42,13 +42,14 @@ pub(super) struct FlowTrial {
     pub(super) closed: bool,
     /// What the caller did, at each place where the flow waits, 500 at most.
     #[serde(default)]
-    pub(super) deeds: Vec<Deed>,
+    pub(super) deeds: Vec<TrialInput>,
 }
 
 /// What happened where a flow waited.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "deed", rename_all = "kebab-case", deny_unknown_fields)]
-pub(super) enum Deed {
+#[schemars(rename = "Deed")]
+pub(super) enum TrialInput {
     /// The caller listened to the end, said the message, or the program gave the call back.
     Listened,
     /// The caller pressed these keys.
@@ -201,19 +202,21 @@ fn place(position: &Position, action: Action) -> TrialPlace {
     TrialPlace { step: position.step.to_string(), waits, hears: hears.collect(), url }
 }
 
-fn result(deed: Deed, waits: Option<Waits>) -> IvrResult {
+fn result(deed: TrialInput, waits: Option<Waits>) -> IvrResult {
     match deed {
-        Deed::Listened if waits == Some(Waits::Message) => {
+        TrialInput::Listened if waits == Some(Waits::Message) => {
             IvrResult::Left { message: "message".to_owned() }
         }
-        Deed::Listened => IvrResult::Finished,
-        Deed::Pressed { keys } => IvrResult::Digits { digits: keys },
-        Deed::Waited => IvrResult::NoInput,
-        Deed::Answered { fields } => IvrResult::Http { ok: true, fields },
-        Deed::Failed if waits == Some(Waits::Web) => {
+        TrialInput::Listened => IvrResult::Finished,
+        TrialInput::Pressed { keys } => IvrResult::Digits { digits: keys },
+        TrialInput::Waited => IvrResult::NoInput,
+        TrialInput::Answered { fields } => IvrResult::Http { ok: true, fields },
+        TrialInput::Failed if waits == Some(Waits::Web) => {
             IvrResult::Http { ok: false, fields: BTreeMap::new() }
         }
-        Deed::Failed | Deed::Unavailable => IvrResult::Failed { reason: "tried".to_owned() },
+        TrialInput::Failed | TrialInput::Unavailable => {
+            IvrResult::Failed { reason: "tried".to_owned() }
+        }
     }
 }
 
@@ -233,7 +236,7 @@ fn ended(next: &Next) -> Option<TrialEnd> {
 mod tests {
     use super::*;
 
-    fn demo(deeds: Vec<Deed>) -> FlowTrialView {
+    fn demo(deeds: Vec<TrialInput>) -> FlowTrialView {
         let text = include_str!("../../../config/flows/demo.toml").to_owned();
         let flow = Flow::parse("demo", &text).unwrap();
         let (caller, called) = ("4711".to_owned(), "1000".to_owned());
@@ -245,7 +248,7 @@ mod tests {
         let first = demo(vec![]);
         assert_eq!((first.places.len(), first.end), (1, None));
         assert_eq!(first.places[0].hears[0].text, "Welcome to Tandem.");
-        let view = demo(vec![Deed::Listened, Deed::Pressed { keys: "1".into() }]);
+        let view = demo(vec![TrialInput::Listened, TrialInput::Pressed { keys: "1".into() }]);
         assert_eq!(view.places[1].waits, Waits::Keys);
         let data = [("reason".to_owned(), "sales".to_owned())].into();
         assert_eq!(view.end, Some(TrialEnd::Queue { queue: "sales".into(), data }));
@@ -253,12 +256,13 @@ mod tests {
 
     #[test]
     fn web_services_say_what_is_tried() {
-        let account = Deed::Pressed { keys: "12345".into() };
-        let mut deeds = vec![Deed::Listened, Deed::Pressed { keys: "2".into() }, account];
+        let account = TrialInput::Pressed { keys: "12345".into() };
+        let mut deeds =
+            vec![TrialInput::Listened, TrialInput::Pressed { keys: "2".into() }, account];
         let asked = demo(deeds.clone());
         let url = asked.places.last().unwrap().url.as_deref();
         assert_eq!(url, Some("http://127.0.0.1:8099/customers/12345?caller=4711"));
-        deeds.push(Deed::Answered { fields: [("tier".into(), "gold".into())].into() });
+        deeds.push(TrialInput::Answered { fields: [("tier".into(), "gold".into())].into() });
         assert_eq!(demo(deeds).places.last().unwrap().step, "greet_gold");
     }
 }

@@ -22,7 +22,7 @@ use super::visitors::Waiting;
 /// Between two commits of the index, each of which syncs several files.
 const INDEXED_EVERY: Duration = Duration::from_millis(300);
 
-const INDEX_PATIENCE: Duration = Duration::from_secs(600);
+const INDEX_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// After a failure.
 const AGAIN_AFTER: Duration = Duration::from_secs(10);
@@ -69,7 +69,7 @@ impl Following {
     async fn index(self: Arc<Self>, records: Reader) -> anyhow::Result<bool> {
         let search = self.search(&records);
         let is_more =
-            records.ask_within(INDEX_PATIENCE, move |from| Ok(search.follow(from))).await??;
+            records.ask_within(INDEX_TIMEOUT, move |from| Ok(search.follow(from))).await??;
         sleep(INDEXED_EVERY).await;
         Ok(is_more)
     }

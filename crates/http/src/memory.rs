@@ -24,7 +24,7 @@ use tandem_node::events::EventLog;
 use tandem_protocol::error::{SubmitError, Unavailable};
 use tandem_records::audit::report::{Evidence, Finding, Report};
 use tandem_records::audit::story::Story;
-use tandem_records::condition::Said;
+use tandem_records::condition::Annotations;
 use tandem_records::query::{CdrQuery, CdrRow};
 use tandem_records::{Row, Sink};
 use tandem_replica::ChangeFailed;
@@ -214,7 +214,7 @@ impl State {
     }
 
     fn rows(&self, query: &CdrQuery) -> Vec<CdrRow> {
-        let said = |cdr: &Cdr| Said {
+        let said = |cdr: &Cdr| Annotations {
             disposition: self.said.get(&cdr.call).map(|(said, _)| &**said),
             scores: self.scores.get(&cdr.call),
         };

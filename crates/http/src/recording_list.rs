@@ -12,7 +12,7 @@ use tandem_records as records;
 use tandem_records::recordings::deleted_at;
 use tokio::time::timeout;
 
-use super::access::Asker;
+use super::access::Viewer;
 use super::backend::{Freshness, WRITTEN_WITHIN, read};
 use super::cdr_view::CdrView;
 use super::page::{CdrsQuery, Page};
@@ -23,7 +23,8 @@ use super::shared::Api;
 
 /// A recording.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
-pub struct Kept {
+#[schemars(rename = "Kept")]
+pub struct RecordingItem {
     /// Its name.
     pub recording: String,
     /// The protection from deletion, if there is one.
@@ -51,8 +52,8 @@ pub(super) async fn list(
     request: HttpRequest,
 ) -> Result<HttpResponse, ErrorBody> {
     let mut wanted = query.to_query(&crate::records::dial_plan(&api).await?)?;
-    let asker = Asker::new(&api, &who, &request);
-    if let Some(scope) = asker.scope().await? {
+    let viewer = Viewer::new(&api, &who, &request);
+    if let Some(scope) = viewer.scope().await? {
         wanted.only(scope);
     }
     let limit = wanted.limit;
@@ -61,7 +62,7 @@ pub(super) async fn list(
     let asked = request.query_string().split('&');
     let asked: Vec<_> =
         asked.filter(|part| !part.starts_with("after=") && !part.starts_with("limit=")).collect();
-    asker.reads(Reading::List, None, &asked.join("&")).await?;
+    viewer.reads(Reading::List, None, &asked.join("&")).await?;
     let reader = reader(&api).await?;
     let rows = reader.ask(move |from| records::recorded(from, &wanted)).await?;
     let holds = read(&*api.backend, Freshness::Local, |center: &Center| center.holds().clone());
@@ -73,7 +74,7 @@ pub(super) async fn list(
             since: hold.since.0,
             reason: hold.reason.to_string(),
         });
-        Some(Kept { recording: recording.to_string(), held, call: CdrView::of(row) })
+        Some(RecordingItem { recording: recording.to_string(), held, call: CdrView::of(row) })
     });
     Ok(HttpResponse::Ok().json(Page::of(kept, limit, |kept| CdrsQuery::cursor(&kept.call))))
 }
@@ -93,15 +94,15 @@ pub(super) async fn hold(
     why: web::Json<Why>,
     request: HttpRequest,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (id, asker) = (named(&id)?, Asker::new(&api, &who, &request));
-    asker.may((Action::Hold, Role::Supervisor), &id).await?;
-    asker.record(&id).await?;
+    let (id, viewer) = (named(&id)?, Viewer::new(&api, &who, &request));
+    viewer.may((Action::Hold, Role::Supervisor), &id).await?;
+    viewer.record(&id).await?;
     let reason = why.into_inner().reason.into();
-    let hold = asker.command(Doing::Hold { recording: id.clone(), reason });
+    let hold = viewer.command(Doing::Hold { recording: id.clone(), reason });
     let held = api.backend.submit(hold).await?;
     // It may have been deleted by a command just before, which the records did not have yet.
     if let Some(at) = deleted_by(&api, held.index, &id).await? {
-        let release = asker.command(Doing::Release { recording: id.clone() });
+        let release = viewer.command(Doing::Release { recording: id.clone() });
         api.backend.submit(release).await?;
         return Err(ErrorBody::not_found(format!("recording {id} was deleted at {at}")));
     }
@@ -129,9 +130,9 @@ pub(super) async fn release(
     id: web::Path<String>,
     request: HttpRequest,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (id, asker) = (named(&id)?, Asker::new(&api, &who, &request));
-    asker.may((Action::Release, Role::Supervisor), &id).await?;
-    api.backend.submit(asker.command(Doing::Release { recording: id })).await?;
+    let (id, viewer) = (named(&id)?, Viewer::new(&api, &who, &request));
+    viewer.may((Action::Release, Role::Supervisor), &id).await?;
+    api.backend.submit(viewer.command(Doing::Release { recording: id })).await?;
     Ok(HttpResponse::NoContent().finish())
 }
 
@@ -142,11 +143,11 @@ pub(super) async fn delete(
     why: web::Query<Why>,
     request: HttpRequest,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (id, asker) = (named(&id)?, Asker::new(&api, &who, &request));
-    asker.may((Action::Delete, Role::Administrator), &id).await?;
-    asker.record(&id).await?;
+    let (id, viewer) = (named(&id)?, Viewer::new(&api, &who, &request));
+    viewer.may((Action::Delete, Role::Administrator), &id).await?;
+    viewer.record(&id).await?;
     let (recordings, why) = (vec![(id, Millis(0))], why.into_inner().reason.into());
-    let delete = asker.command(Doing::Delete { recordings, why, directory: None });
+    let delete = viewer.command(Doing::Delete { recordings, why, directory: None });
     api.backend.submit(delete).await?;
     Ok(HttpResponse::NoContent().finish())
 }

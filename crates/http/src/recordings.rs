@@ -24,7 +24,7 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
 use tandem_settings::config::types::Name;
 
-use super::access::Asker;
+use super::access::Viewer;
 use super::file_store;
 use super::routes::{Who, bad_request};
 use super::shared::Api;
@@ -107,15 +107,15 @@ pub(super) async fn recording(
     query: web::Query<RecordingQuery>,
     request: HttpRequest,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (id, asker) = (named(&id)?, Asker::new(&api, &who, &request));
+    let (id, viewer) = (named(&id)?, Viewer::new(&api, &who, &request));
     let (how, place) = match query.download {
         true => (Reading::Download, "attachment"),
         false => (Reading::Listen, "inline"),
     };
-    asker.may((how.into(), Role::Agent), &id).await?;
+    viewer.may((how.into(), Role::Agent), &id).await?;
     let download = api.backend.recording(id.clone()).await?.in_format(query.format).await?;
     // Committed before the first byte leaves.
-    asker.reads(how, Some(&id), query.format.name()).await?;
+    viewer.reads(how, Some(&id), query.format.name()).await?;
     let (kind, suffix) = query.format.kind();
     let bytes = download.bytes();
     let header = |name| request.headers().get(name).and_then(|value| value.to_str().ok());
@@ -193,7 +193,7 @@ pub(super) async fn parts(
     request: HttpRequest,
 ) -> Result<HttpResponse, ErrorBody> {
     let id = named(&id)?;
-    Asker::new(&api, &who, &request).may((Action::List, Role::Agent), &id).await?;
+    Viewer::new(&api, &who, &request).may((Action::List, Role::Agent), &id).await?;
     let download = api.backend.recording(id.clone()).await?;
     Ok(HttpResponse::Ok().json(RecordingView {
         id: id.to_string(),

@@ -58,7 +58,7 @@ impl Standing {
 }
 
 /// Who sends a request, with the role that they have now. It is their turn until the request is dropped.
-pub(super) async fn asker(request: &HttpRequest) -> Result<Claims, ErrorBody> {
+pub(super) async fn viewer(request: &HttpRequest) -> Result<Claims, ErrorBody> {
     let (claims, _) = of_request(request).await?;
     if let Some(api) = request.app_data::<web::Data<Api>>() {
         let turn = api.guests().turn(&claims.agent).await?;

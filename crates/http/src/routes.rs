@@ -30,13 +30,13 @@ use super::commands::{self, require};
 use super::errors;
 use super::login::LoginError;
 use super::page::{CallsQuery, CdrsQuery, Page, ReadQuery};
-use super::rights::{Standing, asker, unsure};
+use super::rights::{Standing, unsure, viewer};
 use super::scrape;
 use super::shared::Api;
 use super::subscription::{Wanted, reach};
 
 /// How long `/metrics` waits for the state. After it, what was known before is answered.
-const SCRAPE_PATIENCE: Duration = Duration::from_secs(2);
+const SCRAPE_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub fn bad_request(error: &dyn std::error::Error) -> ErrorBody {
     ErrorBody::new(ErrorCode::BadRequest, error.to_string())
@@ -56,7 +56,7 @@ impl FromRequest for Who {
     fn from_request(request: &HttpRequest, _: &mut Payload) -> Self::Future {
         let request = request.clone();
         let who = async move {
-            let claims = asker(&request).await?;
+            let claims = viewer(&request).await?;
             require(&claims, Role::Agent)?;
             Ok(Self(claims))
         };
@@ -84,7 +84,7 @@ impl FromRequest for Anybody {
 
     fn from_request(request: &HttpRequest, _: &mut Payload) -> Self::Future {
         let request = request.clone();
-        async move { asker(&request).await.map(Self) }.boxed_local()
+        async move { viewer(&request).await.map(Self) }.boxed_local()
     }
 }
 
@@ -405,10 +405,10 @@ pub(super) async fn readyz(api: web::Data<Api>) -> HttpResponse {
 
 pub(super) async fn metrics(api: web::Data<Api>) -> HttpResponse {
     let counts = read(&*api.backend, Freshness::Local, scrape::Counts::of);
-    if let Ok(Ok(counts)) = timeout(SCRAPE_PATIENCE, counts).await {
+    if let Ok(Ok(counts)) = timeout(SCRAPE_TIMEOUT, counts).await {
         counts.show(&api.metrics, api.backend.now());
     }
-    super::overview::show(&api, SCRAPE_PATIENCE).await;
+    super::overview::show(&api, SCRAPE_TIMEOUT).await;
     api.backend.measure();
     scrape::show_cluster(&api.metrics, &api.backend.cluster(), api.backend.node());
     // The text format of Prometheus names its version in the type.

@@ -16,7 +16,7 @@ use super::commands::{command_id, is_passing};
 use super::shared::Api;
 
 /// How long a sign-in is tried again while nobody leads. An election takes a third of a second.
-const SIGN_IN_PATIENCE: Duration = Duration::from_secs(5);
+const SIGN_IN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Between two tries while nobody leads.
 const RETRY_EVERY: Duration = Duration::from_millis(200);
@@ -52,7 +52,7 @@ async fn owner_of(api: &Api, session: SessionId) -> Result<Option<AgentId>, Unav
             center.session(session).map(|session| session.agent.clone())
         });
         match owner.await {
-            Err(_) if begun.elapsed() < SIGN_IN_PATIENCE => sleep(RETRY_EVERY).await,
+            Err(_) if begun.elapsed() < SIGN_IN_TIMEOUT => sleep(RETRY_EVERY).await,
             result => return result,
         }
     }
@@ -63,7 +63,7 @@ pub(super) async fn submit_patiently(api: &Api, command: Command) -> Result<Appl
     let begun = Instant::now();
     loop {
         match api.backend.submit(command.clone()).await {
-            Err(error) if is_passing(&error) && begun.elapsed() < SIGN_IN_PATIENCE => {
+            Err(error) if is_passing(&error) && begun.elapsed() < SIGN_IN_TIMEOUT => {
                 sleep(RETRY_EVERY).await;
             }
             result => return result,

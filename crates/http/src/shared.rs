@@ -37,7 +37,7 @@ pub struct ApiConfig {
     /// Visitors of web chats who wait at a time.
     pub visitors_max: usize,
     /// How patient it is with WebSocket clients.
-    pub patience: Patience,
+    pub patience: Timeouts,
     /// How telephone numbers are written.
     pub numbering: Numbering,
     /// Proxies whose word on where a client is counts.
@@ -48,7 +48,7 @@ pub struct ApiConfig {
 
 /// How patient the server is with WebSocket clients.
 #[derive(Clone, Copy, Debug)]
-pub struct Patience {
+pub struct Timeouts {
     /// From the upgrade to hello.
     pub hello: Duration,
     /// Between two signs of life that the server gives.
@@ -59,7 +59,7 @@ pub struct Patience {
     pub send: Duration,
 }
 
-impl Default for Patience {
+impl Default for Timeouts {
     fn default() -> Self {
         Self {
             hello: Duration::from_secs(10),
@@ -79,7 +79,7 @@ impl From<&Http> for ApiConfig {
             lock_seconds: http.lock_seconds.get(),
             sessions_max: http.sessions_max.get() as usize,
             visitors_max: http.visitors_max.get() as usize,
-            patience: Patience::default(),
+            patience: Timeouts::default(),
             numbering: Numbering::default(),
             trusted_proxies: http.trusted_proxies.clone(),
             features: FeatureList::default(),

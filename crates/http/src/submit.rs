@@ -20,10 +20,10 @@ use super::shared::Api;
 
 /// How long somebody waits for the records to have what is committed. They are written at once,
 /// but for a while after a large import.
-const READ_PATIENCE: Duration = Duration::from_secs(10);
+const READ_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The same for an entry, which may be that import.
-const DONE_PATIENCE: Duration = Duration::from_secs(120);
+const DONE_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// How an edit is made.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
@@ -44,7 +44,7 @@ pub async fn reader(api: &Api, linear: bool) -> Result<Reader, ErrorBody> {
 
 /// The same, with everything up to an index.
 pub async fn recorded(api: &Api, index: Index) -> Result<Reader, ErrorBody> {
-    Ok(timeout(READ_PATIENCE, api.backend.recorded(index))
+    Ok(timeout(READ_TIMEOUT, api.backend.recorded(index))
         .await
         .map_err(|_| Unavailable::Busy)??)
 }
@@ -78,7 +78,7 @@ pub async fn done<S: Rules + 'static>(
         let reader = api.backend.recorded(index).await?;
         reader.ask(move |from| tandem_store::outcome::<S>(from, index)).await
     };
-    match timeout(DONE_PATIENCE, outcome).await {
+    match timeout(DONE_TIMEOUT, outcome).await {
         Ok(Err(Unavailable::Quarantined)) | Err(_) => Err(unknown()),
         Ok(outcome) => outcome?.ok_or_else(used)?,
     }

@@ -36,7 +36,7 @@ use super::phone_socket;
 use super::phones::{self, PhoneView};
 use super::plans::{self, Trial, WayView};
 use super::prompts::{self, PromptQuery};
-use super::recording_list::{self, Kept, Why};
+use super::recording_list::{self, RecordingItem, Why};
 use super::recordings::{self, RecordingQuery, RecordingView};
 use super::registrations::{self, RegistrationView};
 use super::routes::{self, LeaderRequest, LoginAnswer, LoginRequest, Status};
@@ -232,7 +232,7 @@ const TABLE: &[Endpoint] = &[
     )
     .of_role(Role::Agent)
     .asks(|schemas| schemas.subschema_for::<CdrsQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Kept>>())),
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<RecordingItem>>())),
     get(
         "/api/v1/recordings/{id}",
         "A recording, in one of several formats; ranges are served. Agents get their own and the \

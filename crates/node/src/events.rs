@@ -83,9 +83,9 @@ struct Inner {
     floor: Index,
     /// The last index applied, with or without events.
     head: Index,
-    all: VecDeque<Kept>,
+    all: VecDeque<EncodedEvent>,
     /// Those of one agent or service each, and those of every agent.
-    own: BTreeMap<Audience, VecDeque<Kept>>,
+    own: BTreeMap<Audience, VecDeque<EncodedEvent>>,
     /// Where the bytes of the next events go.
     piece: BytesMut,
     followers_of_all: Vec<Weak<Follower>>,
@@ -94,7 +94,7 @@ struct Inner {
 
 /// An event, encoded.
 #[derive(Clone, Debug)]
-struct Kept {
+struct EncodedEvent {
     index: Index,
     at: Millis,
     /// Who sees it.
@@ -219,9 +219,10 @@ impl EventLog {
             Scope::Service(_) => (own(scope.audience()), &empty),
             Scope::Everything => (&inner.all, &empty),
         };
-        let behind = |kept: &VecDeque<Kept>| kept.partition_point(|kept| kept.index <= after);
+        let behind =
+            |kept: &VecDeque<EncodedEvent>| kept.partition_point(|kept| kept.index <= after);
         let (own, common) = (own.range(behind(own)..), common.range(behind(common)..));
-        let mut wanted: Vec<Kept> = Vec::new();
+        let mut wanted: Vec<EncodedEvent> = Vec::new();
         let mut complete = inner.head;
         for kept in in_order(own, common).filter(|kept| scope.sees(&kept.audience)) {
             let last = wanted.last().map(|last| last.index);
@@ -232,7 +233,7 @@ impl EventLog {
             wanted.push(kept.clone());
         }
         drop(inner);
-        let events = wanted.iter().map(Kept::decode).collect::<Result<_, _>>()?;
+        let events = wanted.iter().map(EncodedEvent::decode).collect::<Result<_, _>>()?;
         Ok((events, complete))
     }
 
@@ -244,9 +245,9 @@ impl EventLog {
 
 /// Both by index; of one index first the former.
 fn in_order<'a>(
-    one: impl Iterator<Item = &'a Kept>,
-    other: impl Iterator<Item = &'a Kept>,
-) -> impl Iterator<Item = &'a Kept> {
+    one: impl Iterator<Item = &'a EncodedEvent>,
+    other: impl Iterator<Item = &'a EncodedEvent>,
+) -> impl Iterator<Item = &'a EncodedEvent> {
     let (mut one, mut other) = (one.peekable(), other.peekable());
     std::iter::from_fn(move || match (one.peek(), other.peek()) {
         (Some(first), Some(second)) if second.index < first.index => other.next(),
@@ -255,7 +256,7 @@ fn in_order<'a>(
     })
 }
 
-impl Kept {
+impl EncodedEvent {
     fn decode(&self) -> Result<Arc<Logged>, CannotResume> {
         match postcard::from_bytes(&self.event) {
             Ok(event) => Ok(Arc::new(Logged { index: self.index, at: self.at, event })),
@@ -278,7 +279,7 @@ impl Inner {
             }
         };
         let audience = self.known(&event.audience);
-        let kept = Kept { index, at, audience, event: event_bytes };
+        let kept = EncodedEvent { index, at, audience, event: event_bytes };
         if kept.audience != Audience::Supervisors {
             self.own.entry(kept.audience.clone()).or_default().push_back(kept.clone());
         }
@@ -341,7 +342,7 @@ impl Inner {
         }
     }
 
-    fn forget(&mut self, kept: &Kept) {
+    fn forget(&mut self, kept: &EncodedEvent) {
         if let Some(events) = self.own.get_mut(&kept.audience) {
             events.pop_front();
             if events.is_empty() {

@@ -8,7 +8,7 @@ use std::os::unix::net::{SocketAddr, UnixDatagram};
 use std::time::Duration;
 
 /// How long the service manager waits for the next word before it ends the process.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Between two words of something that takes its time.
 const EVERY: Duration = Duration::from_secs(5);
@@ -34,7 +34,7 @@ impl TakesTime {
     pub fn begin() -> Self {
         Self(tokio::spawn(async {
             loop {
-                say(&format!("EXTEND_TIMEOUT_USEC={}", PATIENCE.as_micros()));
+                say(&format!("EXTEND_TIMEOUT_USEC={}", TIMEOUT.as_micros()));
                 tokio::time::sleep(EVERY).await;
             }
         }))

@@ -78,7 +78,7 @@ pub enum Condition {
 
 /// What was said about a call beside its record.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Said<'a> {
+pub struct Annotations<'a> {
     /// What an agent said last that it came to.
     pub disposition: Option<&'a str>,
     /// The caller's scores by question.
@@ -171,7 +171,7 @@ impl Condition {
 
     /// Whether it holds of a record, and of what was said about it.
     #[must_use]
-    pub fn holds(&self, cdr: &Cdr, said: Said<'_>) -> bool {
+    pub fn holds(&self, cdr: &Cdr, said: Annotations<'_>) -> bool {
         let any_score = |of: &dyn Fn(u8) -> bool| {
             said.scores.into_iter().flatten().any(|(_, score)| of(*score))
         };

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use tandem_center::{AgentId, CallId, CallResult, Cdr, DialFailure, Millis, QueueId};
 
-use super::condition::{Condition, Said};
+use super::condition::{Annotations, Condition};
 
 /// Which call-detail records are asked for. Every condition that is given must hold.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -62,7 +62,7 @@ impl CdrQuery {
     /// Whether a record is asked for, of which this was said, the limit aside. The store in SQL must
     /// agree with this.
     #[must_use]
-    pub fn matches(&self, cdr: &Cdr, said: Said<'_>) -> bool {
+    pub fn matches(&self, cdr: &Cdr, said: Annotations<'_>) -> bool {
         let number = |number: &str| {
             [&*cdr.from.number, &*cdr.to].iter().any(|of| {
                 if self.number_is_prefix { of.starts_with(number) } else { *of == number }

@@ -11,7 +11,7 @@ use tandem_cluster::records::Records;
 use tandem_store::Reader;
 use tandem_store::testing::Random;
 
-use super::condition::{Condition, Said};
+use super::condition::{Annotations, Condition};
 use super::reports::{Interval, agents, agents_by_rows, queues, queues_by_rows, summed_from};
 use super::tests::{NOON, cdr, then};
 use super::ways::{NUMBERED, TAGGED};
@@ -241,5 +241,5 @@ fn is_meant(record: &Record, all: &[Record], query: &CdrQuery) -> Option<(Millis
             disposition = Some(&*said.disposition);
         }
     }
-    query.matches(cdr, Said { disposition, scores: None }).then_some((cdr.arrived, cdr.call))
+    query.matches(cdr, Annotations { disposition, scores: None }).then_some((cdr.arrived, cdr.call))
 }

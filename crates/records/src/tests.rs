@@ -15,7 +15,7 @@ use tandem_cluster::records::Records;
 use tandem_protocol::error::Unavailable;
 use tandem_store::Reader;
 
-use super::condition::{CONDITIONS_MAX, Condition, Said, Supervised, TooMuch};
+use super::condition::{Annotations, CONDITIONS_MAX, Condition, Supervised, TooMuch};
 use super::grain::Grain;
 use super::messages::{MessageQuery, messages, queue_of};
 use super::numbers::{NumbersOf, numbers};
@@ -351,7 +351,7 @@ fn a_condition_means_the_same_in_memory_and_in_the_tables() {
             Record::Cdr(cdr) => {
                 let scores = scores(cdr.call);
                 let disposition = (cdr.call == CallId(2)).then_some("sold");
-                let said = Said { disposition, scores: Some(&scores) };
+                let said = Annotations { disposition, scores: Some(&scores) };
                 query.matches(cdr, said).then_some(cdr.call)
             }
             Record::Disposition(_)

@@ -49,7 +49,7 @@ pub(super) enum Job {
 pub(super) type Done = Box<dyn Fn(Option<Snapshot>) + Send>;
 
 /// What the keeper works with.
-pub(super) struct Keeper {
+pub(super) struct BackgroundWriter {
     pub(super) cache: Option<Cache>,
     pub(super) records: Option<Writer>,
     pub(super) files: SnapshotFiles,
@@ -59,22 +59,22 @@ pub(super) struct Keeper {
 }
 
 /// The keeper, from the Raft thread.
-pub(super) struct KeeperHandle {
+pub(super) struct BackgroundWriterHandle {
     jobs: SyncSender<Job>,
     waiting: Arc<AtomicUsize>,
     thread: JoinHandle<()>,
 }
 
-impl Keeper {
+impl BackgroundWriter {
     /// Starts the thread; `done` is called there with what came of each snapshot.
-    pub(super) fn start(self, done: Done) -> std::io::Result<KeeperHandle> {
+    pub(super) fn start(self, done: Done) -> std::io::Result<BackgroundWriterHandle> {
         let (jobs, receiver) = sync_channel(JOBS_MAX);
         let waiting = Arc::new(AtomicUsize::new(0));
         let counted = Arc::clone(&waiting);
         let fatal = Arc::clone(&self.fatal);
         let run = move || run_or_fail("keeper", &fatal, || self.run(&receiver, &counted, &done));
         let thread = std::thread::Builder::new().name("keeper".to_owned()).spawn(run)?;
-        Ok(KeeperHandle { jobs, waiting, thread })
+        Ok(BackgroundWriterHandle { jobs, waiting, thread })
     }
 
     fn run(
@@ -182,7 +182,7 @@ fn text(error: StoreError) -> String {
     error.to_string()
 }
 
-impl KeeperHandle {
+impl BackgroundWriterHandle {
     /// Whether all jobs are done.
     pub(super) fn is_idle(&self) -> bool {
         self.waiting.load(Ordering::Acquire) == 0

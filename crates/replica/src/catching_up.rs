@@ -10,7 +10,7 @@ use tandem_cluster::driver::PeerProgress;
 use tandem_cluster::{Index, NodeId};
 
 /// How long a node may take to catch up once it has the snapshot. Past it, it has died.
-const PATIENCE: Duration = Duration::from_secs(3_600);
+const TIMEOUT: Duration = Duration::from_secs(3_600);
 
 /// By node: the index of its snapshot, and when that arrived.
 #[derive(Debug, Default)]
@@ -32,7 +32,7 @@ impl CatchingUp {
         let mut through = wanted;
         self.0.retain(|node, (snapshot, arrived)| {
             let Some(peer) = peers.iter().find(|peer| peer.node == *node) else { return false };
-            let is_over = arrived.is_some_and(|at| peer.matched >= wanted || now > at + PATIENCE);
+            let is_over = arrived.is_some_and(|at| peer.matched >= wanted || now > at + TIMEOUT);
             if !is_over {
                 through = through.min(peer.matched.max(*snapshot));
             }
@@ -54,7 +54,7 @@ mod tests {
     fn what_follows_a_snapshot_is_kept_until_its_receiver_has_it() {
         let (mut log, now) = (CatchingUp::default(), Instant::now());
         log.sending(2, 100);
-        let later = now + 2 * PATIENCE;
+        let later = now + 2 * TIMEOUT;
         assert_eq!(log.through(500, &has(0), later), 100, "however long it is under way");
         log.sent(2, true, later);
         assert_eq!(log.through(600, &has(300), later), 300);
@@ -66,7 +66,7 @@ mod tests {
     fn nothing_is_kept_for_a_node_that_did_not_get_it_died_or_was_removed() {
         let now = Instant::now();
         for (arrived, peers, at) in
-            [(false, &has(0)[..], now), (true, &has(0), now + 2 * PATIENCE), (true, &[], now)]
+            [(false, &has(0)[..], now), (true, &has(0), now + 2 * TIMEOUT), (true, &[], now)]
         {
             let mut log = CatchingUp::default();
             log.sending(2, 100);

@@ -37,7 +37,7 @@ pub use presence::Lease;
 pub use records::{Compared, Fault, RecordsHandle};
 pub use recovery::{RecoverError, Recovery};
 
-use background_writer::Keeper;
+use background_writer::BackgroundWriter;
 use fatal::run_or_fail;
 use handle::{Input, Shared};
 use links::Links;
@@ -118,7 +118,7 @@ impl Replica {
             beats::start(Arc::clone(&common), config.listen, gaps).map_err(StartError::Thread)?;
         let links = Links::start(common, listener).map_err(StartError::Thread)?;
         let snapshot = driver.log().snapshot().map_or(0, |s| s.get_metadata().index);
-        let keeper = Keeper {
+        let keeper = BackgroundWriter {
             cache,
             records: records.map(|its| Writer::new(its, (snapshot, kept), checks, recorded)),
             files: files.clone(),

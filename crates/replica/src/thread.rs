@@ -13,7 +13,7 @@ use tandem_cluster::{
     Snapshot, SnapshotData,
 };
 
-use super::background_writer::{Job, KeeperHandle};
+use super::background_writer::{BackgroundWriterHandle, Job};
 use super::config::ReplicaConfig;
 use super::directory_lease::LEASE_OVER;
 use super::handle::{ChangeFailed, Input, ProposalError, Proposed, ReadError, Shared, Waiter};
@@ -65,7 +65,7 @@ pub(super) struct RaftThread<M: Machine> {
     pub(super) inputs: Receiver<Input<M>>,
     pub(super) links: Links,
     pub(super) files: SnapshotFiles,
-    pub(super) keeper: KeeperHandle,
+    pub(super) keeper: BackgroundWriterHandle,
     /// For other nodes. Outlives the keeper, whose locks end with it.
     pub(super) records: Option<Arc<Source>>,
     /// Snapshots that the keeper has made durable; `None` for one that it could not write. Not an

@@ -117,7 +117,8 @@ pub struct OutboundDelivery {
 
 /// A message to a partner, and what became of it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct LetterView {
+#[schemars(rename = "LetterView")]
+pub struct DeliveryView {
     /// When it was written, in Unix milliseconds.
     pub at: i64,
     /// To which partner.
@@ -365,11 +366,11 @@ pub fn stuck(from: &Connection) -> rusqlite::Result<Option<String>> {
     Ok(all(from, text, [], |row| row.get(0))?.pop())
 }
 
-pub fn about(from: &Connection, subject: &str, about: i64) -> rusqlite::Result<Vec<LetterView>> {
+pub fn about(from: &Connection, subject: &str, about: i64) -> rusqlite::Result<Vec<DeliveryView>> {
     let text = "SELECT at_ms, partner, state, detail FROM outbox WHERE subject = ?1 AND about = ?2
                 ORDER BY number";
     all(from, text, (subject, about), |row| {
-        Ok(LetterView {
+        Ok(DeliveryView {
             at: row.get(0)?,
             partner: row.get(1)?,
             state: row.get(2)?,

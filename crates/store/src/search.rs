@@ -82,7 +82,7 @@ pub enum Key {
 
 /// A question whose subject says itself what counts, and how much.
 #[derive(Clone, Debug)]
-pub struct Weighed<'a> {
+pub struct WeightedQuery<'a> {
     pub subject: &'a str,
     /// A thing meets a wish by any of its keys, each of which has a weight.
     pub wishes: Vec<Vec<(Key, f32)>>,
@@ -207,7 +207,7 @@ impl Search {
         let words = words::asked(text).into_iter().take(WORDS_MAX);
         let wishes: Vec<_> = words.map(|word| vec![(Key::Word(word), 1.0)]).collect();
         let needed = if needs_all { wishes.len() } else { 1 };
-        let found = self.view().rank(&Weighed { subject, wishes, needed, marks, limit })?;
+        let found = self.view().rank(&WeightedQuery { subject, wishes, needed, marks, limit })?;
         Ok(found.into_iter().map(|(number, _)| number).collect())
     }
 
@@ -220,7 +220,7 @@ impl Search {
 
 impl View {
     /// The numbers of what is found with their scores, the best first.
-    pub fn rank(&self, question: &Weighed<'_>) -> tantivy::Result<Vec<(i64, f32)>> {
+    pub fn rank(&self, question: &WeightedQuery<'_>) -> tantivy::Result<Vec<(i64, f32)>> {
         let Some(searcher) = &self.searcher else { return Ok(Vec::new()) };
         let wishes: Vec<_> = question.wishes.iter().map(|keys| any(keys)).collect();
         let wishes = match question.needed {

@@ -18,20 +18,24 @@ pub fn asked(text: &str) -> Vec<String> {
 pub fn indexed(text: &str) -> String {
     let mut words = String::with_capacity(text.len() * 4);
     cut(text, |word| words.extend(word.iter().chain(&[' '])));
-    words.extend(text.chars().filter(|letter| is_dense(*letter)).flat_map(|letter| [letter, ' ']));
+    words.extend(
+        text.chars()
+            .filter(|character| is_dense(*character))
+            .flat_map(|character| [character, ' ']),
+    );
     words.pop();
     words
 }
 
 fn cut(text: &str, mut take: impl FnMut(&[char])) {
-    let letters: Vec<char> = folded(text).collect();
-    let class = |letter: &char| match is_dense(*letter) {
+    let characters: Vec<char> = folded(text).collect();
+    let class = |character: &char| match is_dense(*character) {
         // The tables of Unicode are slow, and all of Han is letters.
-        true => (('一'..='鿿').contains(letter) || letter.is_alphanumeric(), true),
-        false => (letter.is_alphanumeric(), false),
+        true => (('一'..='鿿').contains(character) || character.is_alphanumeric(), true),
+        false => (character.is_alphanumeric(), false),
     };
-    let bytes = |run: &[char]| run.iter().map(|letter| letter.len_utf8()).sum::<usize>();
-    for run in letters.chunk_by(|left, right| class(left) == class(right)) {
+    let bytes = |run: &[char]| run.iter().map(|character| character.len_utf8()).sum::<usize>();
+    for run in characters.chunk_by(|left, right| class(left) == class(right)) {
         match class(&run[0]) {
             (true, true) if run.len() > 1 => run.windows(2).for_each(&mut take),
             (true, _) if bytes(run) <= WORD_BYTES_MAX => take(run),
@@ -46,23 +50,23 @@ pub fn folded(text: &str) -> impl Iterator<Item = char> {
 }
 
 /// Chinese keyboards give Latin letters and digits in a wide form, too.
-pub fn narrow(letter: char) -> char {
-    let is_wide = ('！'..='～').contains(&letter);
-    is_wide.then(|| char::from_u32(u32::from(letter) - 0xfee0)).flatten().unwrap_or(letter)
+pub fn narrow(character: char) -> char {
+    let is_wide = ('！'..='～').contains(&character);
+    is_wide.then(|| char::from_u32(u32::from(character) - 0xfee0)).flatten().unwrap_or(character)
 }
 
 /// Without what people type in different ways.
 pub fn squeezed(text: &str) -> String {
     text.chars()
         .map(narrow)
-        .filter(|letter| letter.is_alphanumeric())
+        .filter(|character| character.is_alphanumeric())
         .flat_map(char::to_lowercase)
         .collect()
 }
 
 /// Thai, kana, Han and Hangul.
-pub fn is_dense(letter: char) -> bool {
-    matches!(u32::from(letter), 0xe00..=0xe7f | 0x3040..=0x30ff | 0x3400..=0x9fff | 0xac00..=0xd7af | 0x2_0000..=0x3_ffff)
+pub fn is_dense(character: char) -> bool {
+    matches!(u32::from(character), 0xe00..=0xe7f | 0x3040..=0x30ff | 0x3400..=0x9fff | 0xac00..=0xd7af | 0x2_0000..=0x3_ffff)
 }
 
 #[cfg(test)]

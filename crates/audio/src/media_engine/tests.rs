@@ -11,7 +11,7 @@ use super::{CodecKind, CodecSpec, Engine, EngineConfig, PortKey, PortPlan, Sourc
 
 const HERE: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const CALLER: PortKey = PortKey { call: 1, leg: 0 };
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Longer than packets are apart, and shorter than a port is doubted.
 const A_MOMENT: Duration = Duration::from_millis(300);
@@ -121,7 +121,7 @@ impl Site {
         self.is_described();
         let begin = Instant::now();
         while self.engine.stats().ports_open == 0 {
-            assert!(begin.elapsed() < PATIENCE, "the port does not open");
+            assert!(begin.elapsed() < TIMEOUT, "the port does not open");
             std::thread::yield_now();
         }
         port
@@ -132,7 +132,7 @@ impl Site {
         self.lease.set(false);
         let silent = Instant::now();
         while self.hears_within(A_MOMENT) {
-            assert!(silent.elapsed() < PATIENCE, "it goes on without a lease");
+            assert!(silent.elapsed() < TIMEOUT, "it goes on without a lease");
         }
     }
 
@@ -160,14 +160,14 @@ impl Site {
     }
 
     fn is_heard(&self) {
-        assert!(self.hears_within(PATIENCE), "nothing is heard");
+        assert!(self.hears_within(TIMEOUT), "nothing is heard");
     }
 
     /// In a round of the engine after the one that did all that was asked.
     fn is_heard_anew(&self) {
         let (done, is_done) = std::sync::mpsc::channel();
         self.engine.export(CALLER, move |_| done.send(()).unwrap());
-        is_done.recv_timeout(PATIENCE).unwrap();
+        is_done.recv_timeout(TIMEOUT).unwrap();
         self.phone.set_nonblocking(true).unwrap();
         while self.phone.recv(&mut [0; 2_048]).is_ok() {}
         self.phone.set_nonblocking(false).unwrap();

@@ -5,7 +5,7 @@ use tandem_center::CallId;
 use tandem_http::cdr_view::CdrView;
 use tandem_protocol::words::{Role, word};
 use tandem_records::cdrs;
-use tandem_records::condition::{Condition, Said, Supervised};
+use tandem_records::condition::{Annotations, Condition, Supervised};
 use tandem_records::query::{CdrQuery, CdrRow};
 use tandem_store::views::{Requester, TimelineItem, TimelineQuery, preview};
 use tandem_store::{DataSubject, PersonalData, all, json};
@@ -33,7 +33,8 @@ pub(crate) fn page(
     let (mut items, readable) = (Vec::new(), readable(query.requester));
     for call in latest(db, query.subject, query.before, query.limit as i64)? {
         let Some(row) = record(db, &call)? else { continue };
-        let may_open = readable.as_ref().is_none_or(|of| of.holds(&row.cdr, Said::default()));
+        let may_open =
+            readable.as_ref().is_none_or(|of| of.holds(&row.cdr, Annotations::default()));
         let kept = "SELECT recording FROM recording WHERE call = ?1 AND deleted_ms IS NULL AND ?2 ORDER BY 1";
         let call = CdrView::of(&row);
         items.push(TimelineItem {

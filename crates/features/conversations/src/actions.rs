@@ -4,19 +4,21 @@
 //! supervisor may do everything with what they see.
 
 use tandem_center::directory::Role;
-use tandem_knowledge::bot::{self, Heard};
+use tandem_knowledge::bot::{self, BotOutcome};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_store::events::Audience;
 use tandem_store::{Failure, all, refuse};
 
-use super::command::{ConversationAct, ConversationResult, ConversationVerb as Verb, Reach};
-use super::conversation::{Conversation, ConversationState as State, Said, SaidBy};
+use super::command::{
+    ConversationAct, ConversationResult, ConversationVerb as Verb, VisibleQueues,
+};
+use super::conversation::{Conversation, ConversationState as State, Message, MessageSource};
 use super::errors;
 use super::identity::REDIRECTED;
-use super::outgoing::{How, check};
+use super::outgoing::{SendOptions, check};
 use super::query::last_of;
 use super::sealed::{self, Sealed};
-use super::update::{Step, TYPING_MS, Work, missing};
+use super::update::{ConversationUpdate, Step, TYPING_MS, missing};
 
 /// People who follow one conversation.
 const COLLEAGUES_MAX: usize = 50;
@@ -25,7 +27,7 @@ const SNOOZE_MS_MAX: i64 = 366 * 86_400_000;
 
 impl Conversation {
     /// Whether a person may read it. One that is still in its flow, or was only a notice, belongs to its channel's queue.
-    pub(super) fn is_for(&self, person: &str, reach: &Reach, home: &str) -> bool {
+    pub(super) fn is_for(&self, person: &str, reach: &VisibleQueues, home: &str) -> bool {
         let queue = self.queue.as_deref().unwrap_or(home);
         reach.as_ref().is_none_or(|queues| queues.contains(queue))
             || self.agent.as_deref() == Some(person)
@@ -37,11 +39,11 @@ fn needed<T>(value: Option<T>, name: &str) -> Result<T, Failure> {
     value.map_or_else(|| refuse(ErrorCode::BadRequest, format!("this needs `{name}`")), Ok)
 }
 
-impl Work<'_> {
+impl ConversationUpdate<'_> {
     pub(super) fn act(
         mut self,
         act: ConversationAct,
-        reach: &Reach,
+        reach: &VisibleQueues,
     ) -> Result<ConversationResult, Failure> {
         let me = self.tx.person().unwrap_or_default();
         if !self.it.is_for(me, reach, &self.terms.queue) {
@@ -62,18 +64,21 @@ impl Work<'_> {
                 &Audience { watching: [agent].into(), ..Audience::default() },
             )?;
         }
-        let told = [
+        let details = [
             (Verb::Type, "typing"),
             (Verb::Say, "message"),
             (Verb::Whisper, "whisper"),
             (Verb::Hand, "given"),
         ];
-        self.save(told.iter().find(|of| of.0 == verb).map_or("changed", |of| of.1))
+        self.save(details.iter().find(|of| of.0 == verb).map_or("changed", |of| of.1))
     }
 
-    fn does(&mut self, me: &str, act: ConversationAct, reach: &Reach) -> Step {
-        let said =
-            Said { text: act.text.trim_end().to_owned(), files: act.files, ..Said::default() };
+    fn does(&mut self, me: &str, act: ConversationAct, reach: &VisibleQueues) -> Step {
+        let message = Message {
+            text: act.text.trim_end().to_owned(),
+            files: act.files,
+            ..Message::default()
+        };
         match act.verb {
             Verb::Read => self.reads(me, act.seen)?,
             Verb::Type => {
@@ -81,10 +86,15 @@ impl Work<'_> {
                 self.it.typing.insert(me.to_owned(), self.tx.at + TYPING_MS);
             }
             Verb::Say => {
-                self.says_knowing(me, said, (needed(act.seen, "seen")?, act.closes), act.article)?;
+                self.says_knowing(
+                    me,
+                    message,
+                    (needed(act.seen, "seen")?, act.closes),
+                    act.article,
+                )?;
             }
             Verb::Whisper => {
-                self.whispers(said)?;
+                self.whispers(message)?;
                 [me].into_iter()
                     .chain(act.agent.as_deref())
                     .try_for_each(|person| self.follows(person))?;
@@ -100,16 +110,16 @@ impl Work<'_> {
             }
             Verb::Hand => {
                 let agent = needed(act.agent, "agent")?;
-                self.passes_on(format!("handed {agent}"), said)?;
+                self.passes_on(format!("handed {agent}"), message)?;
                 self.is_held(&agent, State::Given)?;
             }
             Verb::Move => {
                 let queue = needed(act.queue.or(self.it.queue.clone()), "queue")?;
-                self.passes_on(format!("moved {queue}"), said)?;
+                self.passes_on(format!("moved {queue}"), message)?;
                 self.it.priority =
                     act.priority.filter(|_| self.leads()).map_or(self.it.priority, |of| of.min(9));
                 if self.it.queue.replace(queue) != self.it.queue {
-                    self.course.needs.clear();
+                    self.lifecycle.needs.clear();
                 }
                 self.waits(false)?;
             }
@@ -171,21 +181,21 @@ impl Work<'_> {
         if self.it.state == State::Given {
             self.is_held(me, State::Open)?;
         }
-        self.course.agent_read =
-            self.course.agent_read.max(seen.unwrap_or(i64::MAX).min(self.last("customer")?));
+        self.lifecycle.agent_read =
+            self.lifecycle.agent_read.max(seen.unwrap_or(i64::MAX).min(self.last("customer")?));
         let text = "SELECT count(*) FROM said WHERE conversation = ?1 AND number > ?2 AND who = 'customer'";
         self.it.unread = self
             .tx
             .db
             .prepare_cached(text)?
-            .query_row([self.it.number, self.course.agent_read], |row| row.get(0))?;
+            .query_row([self.it.number, self.lifecycle.agent_read], |row| row.get(0))?;
         Ok(())
     }
 
     fn says_knowing(
         &mut self,
         me: &str,
-        mut said: Said,
+        mut message: Message,
         (seen, closes): (i64, bool),
         article: Option<i64>,
     ) -> Step {
@@ -206,23 +216,27 @@ impl Work<'_> {
             return unseen("the customer has written meanwhile");
         }
         if let Some(article) = article {
-            said.article = Some((
+            message.article = Some((
                 article,
                 bot::answer(self.tx.db, article, self.tx.at)?.map_or(0, |of| of.revision),
             ));
-            if let Some(question) = self.course.bot.question.take().or(self.course.question.take())
+            if let Some(question) =
+                self.lifecycle.bot.question.take().or(self.lifecycle.question.take())
             {
-                bot::heard(self.tx, &question, Heard::SentByAgent(article))?;
+                bot::heard(self.tx, &question, BotOutcome::SentByAgent(article))?;
             }
         }
-        self.answers(said, closes, has_seen_all)?;
+        self.answers(message, closes, has_seen_all)?;
         self.reads(me, Some(seen))
     }
 
     /// A person's message, with what follows from it. A supervisor who steps in leaves it with its agent.
-    pub(super) fn answers(&mut self, said: Said, closes: bool, has_seen_all: bool) -> Step {
+    pub(super) fn answers(&mut self, message: Message, closes: bool, has_seen_all: bool) -> Step {
         let me = self.tx.person().unwrap_or_default();
-        self.message = Some(self.says(Said { by: SaidBy::Agent, ..said }, How::as_result(closes))?);
+        self.message = Some(self.says(
+            Message { by: MessageSource::Agent, ..message },
+            SendOptions::as_result(closes),
+        )?);
         self.it.first_answered.get_or_insert(self.tx.at);
         self.it.typing.remove(me);
         if has_seen_all {
@@ -241,13 +255,13 @@ impl Work<'_> {
         Ok(())
     }
 
-    fn whispers(&mut self, said: Said) -> Step {
-        check(&said.text, &said.files)?;
-        self.message = Some(self.add(Said { by: SaidBy::Whisper, ..said }, None)?);
+    fn whispers(&mut self, message: Message) -> Step {
+        check(&message.text, &message.files)?;
+        self.message = Some(self.add(Message { by: MessageSource::Whisper, ..message }, None)?);
         Ok(())
     }
 
-    fn passes_on(&mut self, event: String, note: Said) -> Step {
+    fn passes_on(&mut self, event: String, note: Message) -> Step {
         self.event(event)?;
         self.is_due();
         if note.text.is_empty() { Ok(()) } else { self.whispers(note) }
@@ -267,11 +281,11 @@ impl Work<'_> {
     }
 
     /// An edge, not a copy: whoever takes it again undoes this.
-    fn merges(&mut self, me: &str, into: i64, reach: &Reach) -> Step {
+    fn merges(&mut self, me: &str, into: i64, reach: &VisibleQueues) -> Step {
         if into == self.it.number {
             return refuse(ErrorCode::BadRequest, "a conversation is merged into another one");
         }
-        let mut target = Work::load(self.tx, into)?;
+        let mut target = ConversationUpdate::load(self.tx, into)?;
         if !target.it.is_for(me, reach, &target.terms.queue) {
             return Err(missing(into).into());
         }
@@ -305,7 +319,7 @@ impl Work<'_> {
             "said.number = ?1 AND conversation = ?2",
             (number, self.it.number),
         )?;
-        let Some(Said { text, files, article, .. }) =
+        let Some(Message { text, files, article, .. }) =
             found.pop().filter(|of| matches!(of.fate.as_deref(), Some("failed" | "unknown")))
         else {
             return refuse(
@@ -314,13 +328,14 @@ impl Work<'_> {
             );
         };
         if let Some(Sealed { text, subject }) = sealed::open(self.tx.db, number)? {
-            let notice = Said { by: SaidBy::Notice, text, ..Said::default() };
-            let message = self.says(notice, How::as_result(true))?;
+            let notice = Message { by: MessageSource::Notice, text, ..Message::default() };
+            let message = self.says(notice, SendOptions::as_result(true))?;
             self.message = Some(message);
             return self.seal(message, subject);
         }
-        let said = Said { by: SaidBy::Agent, text, files, article, ..Said::default() };
-        self.message = Some(self.says(said, How::as_result(true))?);
+        let stored =
+            Message { by: MessageSource::Agent, text, files, article, ..Message::default() };
+        self.message = Some(self.says(stored, SendOptions::as_result(true))?);
         Ok(())
     }
 }

@@ -44,11 +44,11 @@ const FAULTS: [(&str, &str, &str); 6] = [
 /// The file cannot be read.
 pub fn audit(from: &Connection) -> rusqlite::Result<(Option<String>, Vec<String>)> {
     let mut wrong = Vec::new();
-    let said = from
+    let written = from
         .table_exists(None, "channel_state")?
         .then(|| state::<i64>(from, "said"))
         .transpose()?;
-    let Some(said) = said.flatten() else { return Ok((None, wrong)) };
+    let Some(written) = written.flatten() else { return Ok((None, wrong)) };
     for (thing, fault, question) in FAULTS {
         let numbers: Vec<i64> =
             all(from, &format!("{question} LIMIT {NAMED_MAX}"), [], |row| row.get(0))?;
@@ -64,10 +64,10 @@ pub fn audit(from: &Connection) -> rusqlite::Result<(Option<String>, Vec<String>
     ));
     let sum =
         fates.iter().map(|(count, fate)| format!("{count} {fate}")).collect::<Vec<_>>().join(" + ");
-    if said != fates.iter().map(|(count, _)| count).sum::<i64>() {
-        wrong.push(format!("{said} messages were written, which is not {sum}"));
+    if written != fates.iter().map(|(count, _)| count).sum::<i64>() {
+        wrong.push(format!("{written} messages were written, which is not {sum}"));
     }
     let proven =
-        format!("from the records: {said} messages = {sum}; no conversation is with nobody");
+        format!("from the records: {written} messages = {sum}; no conversation is with nobody");
     Ok((wrong.is_empty().then_some(proven), wrong))
 }

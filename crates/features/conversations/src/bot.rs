@@ -4,13 +4,13 @@
 //! another's; whether one may be said, and what it says, is read from the records at the moment of saying.
 
 use serde::{Deserialize, Serialize};
-use tandem_knowledge::bot::{self, Candidate, Heard};
+use tandem_knowledge::bot::{self, BotOutcome, Candidate};
 use tandem_store::Failure;
 use tandem_store::words::squeezed;
 
-use super::conversation::SaidChoice;
+use super::conversation::MessageChoice;
 use super::delivery::OutboxTask;
-use super::flow::Walk;
+use super::flow::FlowRun;
 use super::update::{Step, cut};
 
 /// Characters of a question that count.
@@ -52,7 +52,7 @@ pub(super) struct Bot {
 /// Whether it has helped; none while it goes on.
 type Ended = Result<Option<bool>, Failure>;
 
-impl Walk<'_, '_> {
+impl FlowRun<'_, '_> {
     fn word(&self, words: Words) -> &'static str {
         words[usize::from(self.work.it.language == "zh")]
     }
@@ -61,13 +61,13 @@ impl Walk<'_, '_> {
         self.line(self.word(question));
         let choices = (1..).zip(choices).chain([(0, self.word(last).to_owned())]);
         self.said.choices = choices
-            .map(|(key, label): (u8, _)| SaidChoice { key: key.to_string(), label })
+            .map(|(key, label): (u8, _)| MessageChoice { key: key.to_string(), label })
             .collect();
     }
 
-    fn notes(&self, came_to: Heard) -> Step {
+    fn notes(&self, came_to: BotOutcome) -> Step {
         self.work
-            .course
+            .lifecycle
             .bot
             .question
             .as_ref()
@@ -75,15 +75,20 @@ impl Walk<'_, '_> {
     }
 
     pub(super) fn bot_begins(&mut self, greeting: &str) -> Step {
-        self.work.course.bot = Bot::default();
+        self.work.lifecycle.bot = Bot::default();
         self.line(greeting);
-        match self.work.course.question.take().filter(|text| !GREETINGS.contains(&&*squeezed(text)))
+        match self
+            .work
+            .lifecycle
+            .question
+            .take()
+            .filter(|text| !GREETINGS.contains(&&*squeezed(text)))
         {
             Some(question) => self.looks_for(&question),
             None => {
                 self.asks(if greeting.is_empty() { ASK } else { [""; 2] }, [], PERSON);
                 // Who says hello and goes away has asked for nothing.
-                self.work.course.was_served = self.work.it.unread < 2;
+                self.work.lifecycle.was_served = self.work.it.unread < 2;
                 Ok(())
             }
         }
@@ -92,25 +97,29 @@ impl Walk<'_, '_> {
     fn looks_for(&mut self, question: &str) -> Step {
         let (question, language) =
             (cut(question, QUESTION_CHARACTERS_MAX), self.work.it.language.clone());
-        let course = &mut self.work.course;
-        (course.bot, course.was_served) = (
-            Bot { question: Some(question.clone()), misses: course.bot.misses, ..Bot::default() },
+        let lifecycle = &mut self.work.lifecycle;
+        (lifecycle.bot, lifecycle.was_served) = (
+            Bot {
+                question: Some(question.clone()),
+                misses: lifecycle.bot.misses,
+                ..Bot::default()
+            },
             false,
         );
         self.sends_for(true, |number, step| OutboxTask::Find { number, step, question, language })
     }
 
     pub(super) fn bot_hears(&mut self, text: &str) -> Ended {
-        let (word, bot) = (squeezed(text), &self.work.course.bot);
-        self.work.course.question = None;
+        let (word, bot) = (squeezed(text), &self.work.lifecycle.bot);
+        self.work.lifecycle.question = None;
         if let Some(article) =
             bot.said.filter(|_| THANKS.contains(&&*word) || DENIALS.contains(&&*word))
         {
             let has_helped = THANKS.contains(&&*word);
             self.notes(if has_helped {
-                Heard::Helped(article)
+                BotOutcome::Helped(article)
             } else {
-                Heard::NotHelped(article)
+                BotOutcome::NotHelped(article)
             })?;
             return Ok(Some(has_helped));
         }
@@ -119,7 +128,7 @@ impl Walk<'_, '_> {
             offered.find(|(key, of)| word == key.to_string() || word == squeezed(&of.title))
         {
             let article = chosen.article;
-            self.notes(Heard::Chosen(article))?;
+            self.notes(BotOutcome::Chosen(article))?;
             return self.answers(article);
         }
         // A picture or a voice note is for a person.
@@ -139,15 +148,15 @@ impl Walk<'_, '_> {
             Some(best) if best.is_sure => return self.answers(best.article),
             Some(_) => self.asks(WHICH, offered.iter().map(|of| of.title.clone()), PERSON),
             None => {
-                self.notes(Heard::Nothing)?;
-                self.work.course.bot.misses += 1;
-                if self.work.course.bot.misses >= MISSES_MAX {
+                self.notes(BotOutcome::Nothing)?;
+                self.work.lifecycle.bot.misses += 1;
+                if self.work.lifecycle.bot.misses >= MISSES_MAX {
                     return Ok(Some(false));
                 }
                 self.asks(NOTHING, [], PERSON);
             }
         }
-        self.work.course.bot.offered = offered;
+        self.work.lifecycle.bot.offered = offered;
         Ok(None)
     }
 
@@ -158,9 +167,9 @@ impl Walk<'_, '_> {
         self.line(&format!("{}\n\n{}\n", answer.title, answer.text.trim()));
         self.said.article = Some((article, answer.revision));
         self.asks(HELPED, [self.word(YES).to_owned()], NO);
-        let course = &mut self.work.course;
-        (course.bot.said, course.bot.misses, course.was_served) = (Some(article), 0, true);
-        course.bot.offered.clear();
+        let lifecycle = &mut self.work.lifecycle;
+        (lifecycle.bot.said, lifecycle.bot.misses, lifecycle.was_served) = (Some(article), 0, true);
+        lifecycle.bot.offered.clear();
         Ok(None)
     }
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use tandem_channels::{Budget, Delivery};
 use tandem_knowledge::bot::Candidate;
 
-use super::conversation::{SaidFile, Writer};
+use super::conversation::{MessageFile, Writer};
 use super::setup::Setup;
 
 /// Characters of a message. A customer's longer one is cut, and a mail has all of it in its HTML.
@@ -17,7 +17,7 @@ pub const TEXT_CHARACTERS_MAX: usize = 20_000;
 pub const FILES_MAX: usize = 100;
 
 /// The queues whose conversations somebody may see. None: all.
-pub type Reach = Option<BTreeSet<String>>;
+pub type VisibleQueues = Option<BTreeSet<String>>;
 
 /// An entry.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -26,13 +26,13 @@ pub enum ConversationCommand {
     /// This was configured when the log was at `seen`. The first `key` stays.
     SetUp { setup: Box<Setup>, seen: i64, key: String },
     /// A channel has heard these, and has read its service up to the cursor.
-    Hear { channel: String, news: Vec<ChannelNews>, cursor: Option<String> },
+    Hear { channel: String, news: Vec<ChannelEvent>, cursor: Option<String> },
     /// A visitor types, or has read up to a message.
     Sign { channel: String, address: String, typing: bool, read: Option<i64> },
     /// A visitor calls, or goes on with their call at another node.
     Call { channel: String, address: String, goes_on: bool },
     /// A person does something.
-    Act { number: i64, act: Box<ConversationAct>, reach: Reach },
+    Act { number: i64, act: Box<ConversationAct>, reach: VisibleQueues },
     /// A person writes first.
     Begin(Box<NewConversation>),
     /// A notice is sent.
@@ -46,7 +46,7 @@ pub enum ConversationCommand {
 /// What a service says.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum ChannelNews {
+pub enum ChannelEvent {
     /// A customer wrote.
     Message(Box<Received>),
     /// What became of one of ours.
@@ -72,7 +72,7 @@ pub struct Received {
     /// Of a mail.
     pub html: Option<String>,
     /// Its files.
-    pub files: Vec<SaidFile>,
+    pub files: Vec<MessageFile>,
     /// That which it says it answers.
     pub conversation: Option<i64>,
     /// The ids of mails before it.
@@ -108,7 +108,7 @@ pub struct ConversationAct {
     pub text: String,
     /// Of `say` and `whisper`: uploaded files.
     #[serde(default)]
-    pub files: Vec<SaidFile>,
+    pub files: Vec<MessageFile>,
     /// Of `say`, `read` and `close`: the number of the last message on the screen.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seen: Option<i64>,
@@ -202,7 +202,7 @@ pub struct NewConversation {
     pub text: String,
     /// Uploaded files.
     #[serde(default)]
-    pub files: Vec<SaidFile>,
+    pub files: Vec<MessageFile>,
     /// Who the customer is.
     #[serde(default)]
     pub who: Writer,
@@ -235,7 +235,7 @@ pub struct ChatPost {
     /// Its words.
     pub text: String,
     /// Its files, uploaded to this chat.
-    pub files: Vec<SaidFile>,
+    pub files: Vec<MessageFile>,
     /// The visitor is typing. Every five seconds at most.
     pub typing: bool,
     /// They have read up to this message.

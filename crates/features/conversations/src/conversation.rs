@@ -117,7 +117,8 @@ pub struct ConversationBudget {
 
 /// A message of a conversation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct Said {
+#[schemars(rename = "Said")]
+pub struct Message {
     /// Its number, which rises over all conversations.
     pub number: i64,
     /// Its conversation: that which was asked for, or one that was merged into it.
@@ -125,7 +126,7 @@ pub struct Said {
     /// When it was taken.
     pub at: i64,
     /// What it is.
-    pub by: SaidBy,
+    pub by: MessageSource,
     /// The log-in name of the person who wrote or did it.
     pub agent: Option<String>,
     /// Plain text. Of an event: `given`, `taken`, `back`, `handed`, `moved`, `snoozed`, `woke`, `closed`, `reopened`,
@@ -134,9 +135,9 @@ pub struct Said {
     /// Of a mail: all of it, as HTML that runs and fetches nothing.
     pub html: Option<String>,
     /// Its files.
-    pub files: Vec<SaidFile>,
+    pub files: Vec<MessageFile>,
     /// What the customer can answer with a click.
-    pub choices: Vec<SaidChoice>,
+    pub choices: Vec<MessageChoice>,
     /// The article and the revision that it quotes.
     pub article: Option<(i64, i64)>,
     /// Whether a machine of the customer's wrote it.
@@ -158,7 +159,8 @@ pub struct Said {
 /// What a message is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub enum SaidBy {
+#[schemars(rename = "SaidBy")]
+pub enum MessageSource {
     /// The customer's.
     #[default]
     Customer,
@@ -177,7 +179,8 @@ pub enum SaidBy {
 /// A file of a message.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct SaidFile {
+#[schemars(rename = "SaidFile")]
+pub struct MessageFile {
     /// What its sender calls it.
     pub name: String,
     /// As its upload answered.
@@ -192,7 +195,8 @@ pub struct SaidFile {
 
 /// An answer that is offered. The customer sends either of both as text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct SaidChoice {
+#[schemars(rename = "SaidChoice")]
+pub struct MessageChoice {
     /// A digit.
     pub key: String,
     /// What it means.
@@ -205,7 +209,7 @@ pub struct ConversationDetail {
     /// It.
     pub conversation: Conversation,
     /// The last 200, or those before the one that was named; the oldest first.
-    pub messages: Vec<Said>,
+    pub messages: Vec<Message>,
     /// Whether there are earlier ones.
     pub has_more: bool,
     /// Its place in its queue, from 1, while it waits.
@@ -237,7 +241,7 @@ pub struct ChatView {
     pub read: i64,
     /// The last 100 messages of all their conversations, or those before the one that was named; the oldest first.
     /// `agent` is the person's name.
-    pub messages: Vec<Said>,
+    pub messages: Vec<Message>,
     /// Whether there are earlier ones.
     pub has_more: bool,
 }

@@ -6,13 +6,13 @@ use tandem_center::flow::{FeatureRequest, HttpRequest};
 use tandem_channels::Outgoing;
 use tandem_store::{all, of_json};
 
-use super::conversation::{Said, SaidBy, SaidFile};
+use super::conversation::{Message, MessageFile, MessageSource};
 use super::sealed::{self, Sealed};
-use super::setup::Terms;
+use super::setup::ChannelSettings;
 use super::update;
 
 /// The partner of what flows want found out. No configured one can be called so.
-pub(super) const ERRANDS: &str = "flows:";
+pub(super) const OUTBOX_TASKS: &str = "flows:";
 
 /// Ids of earlier mails that one names.
 const REFERENCES_MAX: i64 = 10;
@@ -42,15 +42,16 @@ pub fn task_of(partner: &str, body: &str) -> Option<OutboxTask> {
 }
 
 /// Its words for a channel without buttons.
-pub(super) fn with_choices(said: &Said) -> String {
-    let unsaid = said.choices.iter().filter(|of| {
-        !said
+pub(super) fn with_choices(message: &Message) -> String {
+    let unsaid = message.choices.iter().filter(|of| {
+        !message
             .text
             .lines()
             .any(|line| line.trim().starts_with(&of.key) && line.trim().ends_with(&of.label))
     });
-    unsaid
-        .fold(said.text.clone(), |text, choice| format!("{text}\n{} {}", choice.key, choice.label))
+    unsaid.fold(message.text.clone(), |text, choice| {
+        format!("{text}\n{} {}", choice.key, choice.label)
+    })
 }
 
 /// The id of a channel, a message for it, and the files that are still to be read for that; none if it was deleted.
@@ -61,14 +62,14 @@ pub fn outgoing(
     from: &Connection,
     number: i64,
     delivery: String,
-) -> rusqlite::Result<Option<(String, Outgoing, Vec<SaidFile>)>> {
+) -> rusqlite::Result<Option<(String, Outgoing, Vec<MessageFile>)>> {
     let text = "SELECT body, coalesce(template, 'null') FROM said WHERE number = ?1";
-    let found: Option<(Said, _)> =
+    let found: Option<(Message, _)> =
         all(from, text, [number], |row| Ok((of_json(row, 0)?, of_json(row, 1)?)))?.pop();
-    let Some((mut said, template)) = found else { return Ok(None) };
-    let Some((mut it, _)) = update::read(from, said.conversation)? else { return Ok(None) };
+    let Some((mut message, template)) = found else { return Ok(None) };
+    let Some((mut it, _)) = update::read(from, message.conversation)? else { return Ok(None) };
     if let Some(Sealed { text, subject }) = sealed::open(from, number)? {
-        (said.text, it.subject) = (text, subject.unwrap_or(it.subject));
+        (message.text, it.subject) = (text, subject.unwrap_or(it.subject));
     }
     let text = "SELECT body ->> 'id' FROM said WHERE conversation = ?1 AND number < ?2 AND who = 'customer' ORDER BY number DESC LIMIT ?3";
     let earlier: Vec<Option<String>> =
@@ -78,17 +79,19 @@ pub fn outgoing(
     let outgoing = Outgoing {
         delivery,
         conversation: it.number,
-        to: said.to.take().unwrap_or(it.address),
+        to: message.to.take().unwrap_or(it.address),
         subject: if earlier.is_empty() || is_named {
             it.subject
         } else {
             format!("Re: {}", it.subject)
         },
-        text: Terms::read(from, &it.channel)?.unwrap_or_default().signed(&with_choices(&said)),
+        text: ChannelSettings::read(from, &it.channel)?
+            .unwrap_or_default()
+            .signed(&with_choices(&message)),
         files: Vec::new(),
         references: earlier.into_iter().flatten().collect(),
-        is_automatic: said.by != SaidBy::Agent,
+        is_automatic: message.by != MessageSource::Agent,
         template,
     };
-    Ok(Some((it.channel, outgoing, said.files)))
+    Ok(Some((it.channel, outgoing, message.files)))
 }

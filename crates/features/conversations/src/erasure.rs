@@ -9,10 +9,10 @@ use tandem_center::erasure::ERASED;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason};
 use tandem_store::{DataSubject, Failure, Transaction, all, json};
 
-use crate::conversation::{Conversation, ConversationState, SUBJECT, Said, SaidBy};
+use crate::conversation::{Conversation, ConversationState, Message, MessageSource, SUBJECT};
 use crate::query::messages;
 use crate::timeline::{candidates, opt_outs, theirs};
-use crate::update::{self, Course, Work};
+use crate::update::{self, ConversationUpdate, Lifecycle};
 
 /// Conversations that one command erases or moves.
 const CONVERSATIONS_MAX: usize = 20;
@@ -85,8 +85,8 @@ pub(crate) fn erase(
 ) -> Result<(), Failure> {
     let (tx, rows): (_, Rows) = (tx.of_feature(SUBJECT), batch.read()?);
     for number in rows.conversations {
-        for said in messages(tx.db, NOT_ERASED, [number])? {
-            erase_message(&tx, said)?;
+        for message in messages(tx.db, NOT_ERASED, [number])? {
+            erase_message(&tx, message)?;
             report.count("messages", 1);
         }
         let has_more = tx
@@ -99,7 +99,7 @@ pub(crate) fn erase(
                 report.keep(SAME_VISITOR, Some(other.to_string()));
             }
             tx.erase_item(number, report)?;
-            erase_conversation(Work::load(&tx, number)?)?;
+            erase_conversation(ConversationUpdate::load(&tx, number)?)?;
             report.count("conversations", 1);
         }
     }
@@ -117,41 +117,50 @@ fn of_same_visitor(db: &Connection, number: i64) -> rusqlite::Result<Vec<i64>> {
 }
 
 /// Its delivery is deleted, so the message keeps the status itself.
-fn erase_message(tx: &Transaction<'_>, said: Said) -> rusqlite::Result<()> {
-    let Said { number, conversation, at, by, agent, article, is_automatic, .. } = said;
-    let event = said.text.split(' ').next().unwrap_or_default();
-    let text = match by == SaidBy::Event {
-        true if IMPERSONAL_EVENTS.contains(&event) => said.text.clone(),
+fn erase_message(tx: &Transaction<'_>, message: Message) -> rusqlite::Result<()> {
+    let Message { number, conversation, at, by, agent, article, is_automatic, .. } = message;
+    let event = message.text.split(' ').next().unwrap_or_default();
+    let text = match by == MessageSource::Event {
+        true if IMPERSONAL_EVENTS.contains(&event) => message.text.clone(),
         true => event.to_owned(),
         false => ERASED.to_owned(),
     };
-    let fate = said.fate.map(|status| match status.as_str() {
+    let fate = message.fate.map(|status| match status.as_str() {
         "waiting" => "failed".to_owned(),
         "sending" => "unknown".to_owned(),
         _ => status,
     });
-    let said =
-        Said { conversation, at, by, agent, text, article, is_automatic, fate, ..Said::default() };
+    let message = Message {
+        conversation,
+        at,
+        by,
+        agent,
+        text,
+        article,
+        is_automatic,
+        fate,
+        ..Message::default()
+    };
     let letter = "(SELECT letter FROM said WHERE number = ?1)";
     tx.run(&format!("DELETE FROM outbox_part WHERE letter = {letter}"), [number])?;
     tx.run(&format!("DELETE FROM outbox WHERE number = {letter}"), [number])?;
     tx.run(
         "UPDATE said SET log_index = ?2, known_as = 'erased-' || number, letter = NULL, template = NULL, body = ?3 WHERE number = ?1",
-        (number, tx.index, json(&said)),
+        (number, tx.index, json(&message)),
     )
 }
 
-fn erase_conversation(mut work: Work<'_>) -> Result<(), Failure> {
-    if work.it.state != ConversationState::Closed {
-        work.closes()?;
+fn erase_conversation(mut update: ConversationUpdate<'_>) -> Result<(), Failure> {
+    if update.it.state != ConversationState::Closed {
+        update.closes()?;
     }
-    let (tx, it) = (work.tx, std::mem::take(&mut work.it));
+    let (tx, it) = (update.tx, std::mem::take(&mut update.it));
     tx.run(
         "DELETE FROM said_by_machine WHERE channel = ?1 AND address = ?2",
         [&it.channel, &it.address],
     )?;
     tx.run("UPDATE conversation SET address = ?2 WHERE number = ?1", (it.number, ERASED))?;
-    work.it = Conversation {
+    update.it = Conversation {
         number: it.number,
         version: it.version,
         channel: it.channel,
@@ -170,8 +179,8 @@ fn erase_conversation(mut work: Work<'_>) -> Result<(), Failure> {
         last_text: ERASED.to_owned(),
         ..Conversation::default()
     };
-    work.course = Course::default();
-    work.save("changed").map(drop)
+    update.lifecycle = Lifecycle::default();
+    update.save("changed").map(drop)
 }
 
 pub(crate) fn merge(tx: &Transaction<'_>, duplicate: &str, kept: &str) -> Result<bool, Failure> {
@@ -180,9 +189,9 @@ pub(crate) fn merge(tx: &Transaction<'_>, duplicate: &str, kept: &str) -> Result
     let numbers: Vec<i64> =
         all(tx.db, text, (duplicate, CONVERSATIONS_MAX as i64), |row| row.get(0))?;
     for number in &numbers {
-        let mut work = Work::load(&tx, *number)?;
-        work.it.who.customer = Some(kept.to_owned());
-        work.save("changed")?;
+        let mut update = ConversationUpdate::load(&tx, *number)?;
+        update.it.who.customer = Some(kept.to_owned());
+        update.save("changed")?;
     }
     Ok(numbers.len() < CONVERSATIONS_MAX)
 }

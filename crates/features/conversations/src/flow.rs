@@ -14,10 +14,10 @@ use tandem_store::words::{narrow, squeezed};
 use tandem_store::{Failure, json};
 
 use super::command::{ConversationResult, Found};
-use super::conversation::{ConversationState as State, Said, SaidChoice, Writer};
+use super::conversation::{ConversationState as State, Message, MessageChoice, Writer};
 use super::delivery::{self, OutboxTask};
 use super::setup;
-use super::update::{Step, Work};
+use super::update::{ConversationUpdate, Step};
 
 /// Steps that wait for nothing, between two that do: announcements that go round would never end in writing.
 const STEPS_MAX: usize = 32;
@@ -27,15 +27,15 @@ const PERSON: [&str; 9] =
     ["人工", "转人工", "人工客服", "人工服务", "客服", "person", "aperson", "human", "agent"];
 
 /// A flow at work, with what it is going to say as one message.
-pub(super) struct Walk<'a, 'b> {
-    pub(super) work: &'b mut Work<'a>,
-    pub(super) said: Said,
+pub(super) struct FlowRun<'a, 'b> {
+    pub(super) work: &'b mut ConversationUpdate<'a>,
+    pub(super) said: Message,
     may_speak: bool,
     /// The last input was none of a menu's choices.
     is_puzzled: bool,
 }
 
-impl Work<'_> {
+impl ConversationUpdate<'_> {
     fn flow(&self, name: &str) -> rusqlite::Result<Option<Flow>> {
         let text: Option<String> = setup::read(self.tx.db, "flow", name)?;
         Ok(text.and_then(|text| Flow::parse(name, &text).ok()))
@@ -43,14 +43,15 @@ impl Work<'_> {
 
     /// Begins the flow of this name with what the customer wrote, or goes on with it.
     pub(super) fn walk(&mut self, first: Option<&str>, text: &str, may_speak: bool) -> Step {
-        let place = self.course.place.clone();
+        let place = self.lifecycle.place.clone();
         let name = place.as_ref().map(|(name, _)| name.as_str()).or(first);
         let flow = name.map(|name| self.flow(name)).transpose()?.flatten();
         let may_speak = may_speak && self.may_answer()?;
         self.becomes(State::Flow);
         self.tell_flow(text);
-        self.course.question = Some(format!("{} {text}", self.it.subject).trim().to_owned());
-        let mut walk = Walk { work: self, said: Said::default(), may_speak, is_puzzled: false };
+        self.lifecycle.question = Some(format!("{} {text}", self.it.subject).trim().to_owned());
+        let mut walk =
+            FlowRun { work: self, said: Message::default(), may_speak, is_puzzled: false };
         match (flow.filter(|_| !PERSON.contains(&&*squeezed(text))), place) {
             (None, _) => walk.enqueue(),
             (Some(flow), None) => {
@@ -64,7 +65,7 @@ impl Work<'_> {
 
     /// The number of an SMS is the customer's; one that they typed proves nothing, and is not the caller's.
     fn tell_flow(&mut self, text: &str) {
-        let (it, variables) = (&self.it, &mut self.course.variables);
+        let (it, variables) = (&self.it, &mut self.lifecycle.variables);
         let [channel, message, written_in, _] = flow::OF_CONVERSATIONS;
         if it.kind == ChannelKind::Sms {
             variables.set(CALLER_NUMBER, &it.address);
@@ -82,14 +83,15 @@ impl Work<'_> {
 
     /// Goes on with what a node has found out for a step.
     pub(super) fn resume(mut self, step: u32, found: Found) -> Result<ConversationResult, Failure> {
-        let Some((name, position)) = self.course.place.clone().filter(|_| self.course.step == step)
+        let Some((name, position)) =
+            self.lifecycle.place.clone().filter(|_| self.lifecycle.step == step)
         else {
             return Ok(ConversationResult::default());
         };
-        self.course.step += 1;
-        let (flow, may_speak) = (self.flow(&name)?, self.course.may_speak);
+        self.lifecycle.step += 1;
+        let (flow, may_speak) = (self.flow(&name)?, self.lifecycle.may_speak);
         let mut walk =
-            Walk { work: &mut self, said: Said::default(), may_speak, is_puzzled: false };
+            FlowRun { work: &mut self, said: Message::default(), may_speak, is_puzzled: false };
         match (flow, found) {
             (None, _) => walk.enqueue()?,
             (Some(flow), Found::Fields(fields)) => walk.goes_on(&flow, &position, fields)?,
@@ -107,18 +109,20 @@ impl Work<'_> {
     }
 
     pub(super) fn enqueue(&mut self) -> Step {
-        Walk { work: self, said: Said::default(), may_speak: false, is_puzzled: false }.enqueue()
+        FlowRun { work: self, said: Message::default(), may_speak: false, is_puzzled: false }
+            .enqueue()
     }
 }
 
-impl Walk<'_, '_> {
+impl FlowRun<'_, '_> {
     fn interpret(&mut self, run: impl FnOnce(&mut flow::Variables, Context<'_>) -> Next) -> Next {
         let tx = self.work.tx;
         let open = |calendar: &str| {
             setup::opens(tx.db, calendar, tx.at).is_ok_and(|opens| opens == Some(tx.at))
         };
         let mut rated = Vec::new();
-        let next = run(&mut self.work.course.variables, Context { open: &open, rated: &mut rated });
+        let next =
+            run(&mut self.work.lifecycle.variables, Context { open: &open, rated: &mut rated });
         self.work
             .it
             .data
@@ -161,7 +165,7 @@ impl Walk<'_, '_> {
         if !self.may_speak {
             return self.enqueue();
         }
-        match flow::action_at(flow, position, &self.work.course.variables) {
+        match flow::action_at(flow, position, &self.work.lifecycle.variables) {
             Some(Action::Collect { prompts, .. }) => {
                 let clicked = choices(&written(&prompts))
                     .into_iter()
@@ -173,14 +177,14 @@ impl Walk<'_, '_> {
                 let digits = clicked.map_or_else(|| typed.collect(), |choice| choice.key);
                 self.is_puzzled =
                     digits.is_empty() || !digits.chars().all(|of| of.is_ascii_digit() || of == '*');
-                self.work.course.question.take_if(|_| !self.is_puzzled);
+                self.work.lifecycle.question.take_if(|_| !self.is_puzzled);
                 let digits = if self.is_puzzled { String::new() } else { digits };
                 let next = self.resumes(flow, position, IvrResult::Digits { digits });
                 self.is_puzzled |= matches!(next, Next::HangUp { .. }) && position.attempt > 0;
                 self.follow(flow, next)
             }
             Some(Action::Feature(request)) if request.operation == Operation::Ask => {
-                self.work.course.question = None;
+                self.work.lifecycle.question = None;
                 self.goes_on(
                     flow,
                     position,
@@ -229,7 +233,7 @@ impl Walk<'_, '_> {
                     break;
                 }
                 Action::Collect { .. } | Action::Http(_) | Action::Feature(_) => {
-                    self.work.course.place = Some((flow.name.to_string(), position));
+                    self.work.lifecycle.place = Some((flow.name.to_string(), position));
                     return self.waits_for(action);
                 }
             };
@@ -239,7 +243,7 @@ impl Walk<'_, '_> {
     }
 
     fn waits_for(&mut self, action: Action) -> Step {
-        self.work.course.was_served = false;
+        self.work.lifecycle.was_served = false;
         if let Action::Feature(request) = action {
             return self.asks_feature(request);
         }
@@ -285,14 +289,14 @@ impl Walk<'_, '_> {
         repeats: bool,
         task: impl FnOnce(i64, u32) -> OutboxTask,
     ) -> Step {
-        let Work { tx, it, course, .. } = &mut *self.work;
-        (course.step, course.may_speak) = (course.step + 1, self.may_speak);
-        let body = json(&task(it.number, course.step));
-        let about = (it.number, &*course.step.to_string());
+        let ConversationUpdate { tx, it, lifecycle, .. } = &mut *self.work;
+        (lifecycle.step, lifecycle.may_speak) = (lifecycle.step + 1, self.may_speak);
+        let body = json(&task(it.number, lifecycle.step));
+        let about = (it.number, &*lifecycle.step.to_string());
         tx.enqueue_at(
             tandem_store::outbox::BEFORE_ALL,
             about,
-            (delivery::ERRANDS, repeats),
+            (delivery::OUTBOX_TASKS, repeats),
             &body,
         )?;
         Ok(())
@@ -304,19 +308,21 @@ impl Walk<'_, '_> {
     }
 
     fn speak(&mut self) -> Step {
-        let said = std::mem::take(&mut self.said);
-        if self.may_speak { self.work.machine_says(said) } else { Ok(()) }
+        let message = std::mem::take(&mut self.said);
+        if self.may_speak { self.work.machine_says(message) } else { Ok(()) }
     }
 
     /// What the flow has asked for under the names `name`, `phone` and `email` says who the customer is.
     fn enqueue(&mut self) -> Step {
-        let Work { course, terms, .. } = &mut *self.work;
-        let (told, acknowledgement) =
-            (|name| course.variables.get(name).map(str::to_owned), terms.acknowledgement.clone());
-        let phone = told("phone").or(told(CALLER_NUMBER));
-        let email = told("email").filter(|typed| super::is_mail_address(typed.trim()));
-        let who = Writer { name: told("name"), phone, email, customer: None };
-        course.needs = flow::skills_asked(&course.variables);
+        let ConversationUpdate { lifecycle, terms, .. } = &mut *self.work;
+        let (details, acknowledgement) = (
+            |name| lifecycle.variables.get(name).map(str::to_owned),
+            terms.acknowledgement.clone(),
+        );
+        let phone = details("phone").or(details(CALLER_NUMBER));
+        let email = details("email").filter(|typed| super::is_mail_address(typed.trim()));
+        let who = Writer { name: details("name"), phone, email, customer: None };
+        lifecycle.needs = flow::skills_asked(&lifecycle.variables);
         self.said.choices.clear();
         self.line(&acknowledgement.unwrap_or_default());
         self.speak()?;
@@ -333,12 +339,12 @@ fn written(prompts: &[Prompt]) -> String {
 }
 
 /// The lines that begin with one digit, as in `1 Invoices`.
-fn choices(text: &str) -> Vec<SaidChoice> {
+fn choices(text: &str) -> Vec<MessageChoice> {
     let choice = |line: &str| {
         let (key, label) = line.trim().split_once([' ', '.', '、', ')', ':', '：'])?;
         let label = Some(label.trim())
             .filter(|label| key.len() == 1 && key.parse::<u8>().is_ok() && !label.is_empty())?;
-        Some(SaidChoice { key: key.to_owned(), label: label.to_owned() })
+        Some(MessageChoice { key: key.to_owned(), label: label.to_owned() })
     };
     text.lines().filter_map(choice).collect()
 }

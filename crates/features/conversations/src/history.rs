@@ -16,7 +16,7 @@ use tandem_store::{all, json, of_json};
 use super::conversation::{CALLER, Conversation, CustomerContact, CustomerHistory, Writer};
 use super::identity::{contacts, is_about_sender, name_of, owners};
 use super::query::Viewer;
-use super::update::{self, Course};
+use super::update::{self, Lifecycle};
 
 const CONTACTS_MAX: usize = 100;
 
@@ -43,10 +43,10 @@ impl Viewer<'_> {
     /// # Errors
     /// The file cannot be read.
     pub fn writer(&self, number: i64) -> rusqlite::Result<Option<(Writer, String, String)>> {
-        let Some((it, course)) = update::read(self.from, number)? else { return Ok(None) };
+        let Some((it, lifecycle)) = update::read(self.from, number)? else { return Ok(None) };
         Ok(if !self.may_read(&it)? {
             None
-        } else if is_about_sender(self.from, &it, &course)? {
+        } else if is_about_sender(self.from, &it, &lifecycle)? {
             Some((it.who, it.channel, it.address))
         } else {
             Some((it.who_without_sender(), String::new(), String::new()))
@@ -141,13 +141,13 @@ impl Viewer<'_> {
             "SELECT body, course FROM conversation WHERE customer {AMONG} OR phone {AMONG} OR email {AMONG}
              OR channel = ?2 AND address = ?3 ORDER BY number DESC LIMIT {CONTACTS_MAX}"
         );
-        let rows: Vec<(Conversation, Course)> =
+        let rows: Vec<(Conversation, Lifecycle)> =
             all(self.from, &text, (json(known), channel, address), |row| {
                 Ok((of_json(row, 0)?, of_json(row, 1)?))
             })?;
         let mut found = Vec::new();
-        for (it, course) in rows {
-            let is_senders = is_about_sender(self.from, &it, &course)?;
+        for (it, lifecycle) in rows {
+            let is_senders = is_about_sender(self.from, &it, &lifecycle)?;
             let details = if is_senders { it.who.clone() } else { it.who_without_sender() };
             let addresses = [&details.customer, &details.phone, &details.email];
             if is_senders || addresses.into_iter().flatten().any(|address| known.contains(address))

@@ -8,7 +8,7 @@ use tandem_settings::config::channels::ChannelKind;
 use tandem_store::all;
 
 use super::conversation::{Conversation, Writer};
-use super::update::{self, Course, Step, Work, cut};
+use super::update::{self, ConversationUpdate, Lifecycle, Step, cut};
 use super::{errors, is_mail_address};
 
 /// The first word of the event that records a new recipient.
@@ -37,7 +37,7 @@ pub(crate) fn contacts(from: &Connection, id: &str) -> rusqlite::Result<Vec<(Str
 pub(crate) fn is_about_sender(
     from: &Connection,
     it: &Conversation,
-    course: &Course,
+    lifecycle: &Lifecycle,
 ) -> rusqlite::Result<bool> {
     let (own, other) = match it.kind {
         ChannelKind::Mail | ChannelKind::Form => (&it.who.email, &it.who.phone),
@@ -50,7 +50,7 @@ pub(crate) fn is_about_sender(
     }
     let has_other_address = other.is_some() || own.as_ref().is_some_and(|own| *own != it.address);
     // What people type into a form or an SMS about themselves is theirs.
-    Ok(!has_other_address || it.kind != ChannelKind::Mail && !course.is_identified)
+    Ok(!has_other_address || it.kind != ChannelKind::Mail && !lifecycle.is_identified)
 }
 
 impl Conversation {
@@ -64,20 +64,20 @@ impl Conversation {
     }
 }
 
-impl Work<'_> {
+impl ConversationUpdate<'_> {
     /// An agent says who the customer is. Answers to a forwarded mail go to that customer from now on.
-    pub(crate) fn identify(&mut self, told: Writer) -> Step {
+    pub(crate) fn identify(&mut self, details: Writer) -> Step {
         let before = std::mem::take(&mut self.it.who);
         self.tx.reindex(self.it.number)?;
         if self.tx.version()? < 5 {
-            return self.knows(told);
+            return self.knows(details);
         }
         // A name alone says who the sender is, so the sender's address stays.
-        self.course.is_identified =
-            told.customer.is_some() || told.phone.is_some() || told.email.is_some();
-        self.knows(told)?;
-        self.course.is_identified = true;
-        self.course.borrowed.clear();
+        self.lifecycle.is_identified =
+            details.customer.is_some() || details.phone.is_some() || details.email.is_some();
+        self.knows(details)?;
+        self.lifecycle.is_identified = true;
+        self.lifecycle.borrowed.clear();
         let who = &self.it.who;
         if (&before.customer, &before.email) == (&who.customer, &who.email) {
             return Ok(());
@@ -124,7 +124,7 @@ impl Work<'_> {
     }
 
     /// Fills in what is missing about the customer from the other conversation of a merge.
-    pub(crate) fn borrow_customer(&mut self, other: &Work<'_>) -> Step {
+    pub(crate) fn borrow_customer(&mut self, other: &ConversationUpdate<'_>) -> Step {
         if self.tx.version()? < 5 {
             return self.knows(other.it.who.clone());
         }
@@ -135,11 +135,12 @@ impl Work<'_> {
         {
             return Ok(());
         }
-        let is_theirs = !other.is_mail() && is_about_sender(self.tx.db, &other.it, &other.course)?;
+        let is_theirs =
+            !other.is_mail() && is_about_sender(self.tx.db, &other.it, &other.lifecycle)?;
         self.knows(if is_theirs { theirs.clone() } else { other.it.who_without_sender() })?;
         let borrowed = without(self.it.who.clone(), &before);
         if borrowed != Writer::default() {
-            self.course.borrowed.insert(other.it.number, borrowed);
+            self.lifecycle.borrowed.insert(other.it.number, borrowed);
         }
         Ok(())
     }
@@ -149,7 +150,7 @@ impl Work<'_> {
         let own = self.it.number;
         self.give_back(target)?;
         if update::read(self.tx.db, target)?.is_some_and(|of| of.1.borrowed.contains_key(&own)) {
-            let mut target = Work::load(self.tx, target)?;
+            let mut target = ConversationUpdate::load(self.tx, target)?;
             target.give_back(own)?;
             target.save("changed")?;
         }
@@ -157,7 +158,7 @@ impl Work<'_> {
     }
 
     fn give_back(&mut self, lender: i64) -> Step {
-        let Some(borrowed) = self.course.borrowed.remove(&lender) else { return Ok(()) };
+        let Some(borrowed) = self.lifecycle.borrowed.remove(&lender) else { return Ok(()) };
         self.it.who = without(std::mem::take(&mut self.it.who), &borrowed);
         Ok(self.tx.reindex(self.it.number)?)
     }

@@ -7,10 +7,10 @@ use tandem_settings::config::channels::ChannelKind;
 use tandem_store::words::squeezed;
 use tandem_store::{Failure, Transaction, all, refuse};
 
-use super::command::{ChannelNews, ConversationResult, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
-use super::conversation::{ConversationBudget, ConversationState as State, Said, Writer};
-use super::setup::Terms;
-use super::update::{self, Step, TYPING_MS, Work, cut};
+use super::command::{ChannelEvent, ConversationResult, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
+use super::conversation::{ConversationBudget, ConversationState as State, Message, Writer};
+use super::setup::ChannelSettings;
+use super::update::{self, ConversationUpdate, Step, TYPING_MS, cut};
 
 /// Characters of a name or a subject.
 const LINE_CHARACTERS_MAX: usize = 300;
@@ -21,26 +21,26 @@ const CALL_MS: i64 = 300_000;
 /// Earlier mails that are looked for.
 const REFERENCES_MAX: usize = 50;
 
-pub(super) fn channel(tx: &Transaction<'_>, id: &str) -> Result<Terms, Failure> {
-    Terms::read(tx.db, id)?
+pub(super) fn channel(tx: &Transaction<'_>, id: &str) -> Result<ChannelSettings, Failure> {
+    ChannelSettings::read(tx.db, id)?
         .map_or_else(|| refuse(ErrorCode::NotFound, format!("there is no channel {id}")), Ok)
 }
 
 pub(super) fn hear(
     tx: &Transaction<'_>,
     id: &str,
-    news: Vec<ChannelNews>,
+    news: Vec<ChannelEvent>,
     cursor: Option<String>,
 ) -> Result<ConversationResult, Failure> {
     // The node knows it, and the records will.
-    let Some(terms) = Terms::read(tx.db, id)? else {
+    let Some(terms) = ChannelSettings::read(tx.db, id)? else {
         return refuse(ErrorCode::Unavailable, format!("channel {id} is not set up yet"));
     };
     let mut last = ConversationResult::default();
     for one in news {
         match one {
-            ChannelNews::Message(message) => last = take(tx, &terms, *message)?,
-            ChannelNews::Receipt { id: part, delivery, detail } => {
+            ChannelEvent::Message(message) => last = take(tx, &terms, *message)?,
+            ChannelEvent::Receipt { id: part, delivery, detail } => {
                 tx.receipt(
                     (&super::delivery::partner(id), &part),
                     delivery,
@@ -72,7 +72,7 @@ pub(super) fn taken(
 
 fn take(
     tx: &Transaction<'_>,
-    terms: &Terms,
+    terms: &ChannelSettings,
     mut message: Received,
 ) -> Result<ConversationResult, Failure> {
     message.from = terms
@@ -83,40 +83,46 @@ fn take(
     if let Some(first) = taken(tx, &known_as)? {
         return Ok(first);
     }
-    let mut work = match &terms.answers_by {
+    let mut update = match &terms.answers_by {
         Some(mailbox) => {
-            let mut work = Work::new(tx, channel(tx, mailbox)?, &message.from)?;
-            (work.it.kind, work.course.home) = (ChannelKind::Form, Some(terms.queue.clone()));
-            work
+            let mut update = ConversationUpdate::new(tx, channel(tx, mailbox)?, &message.from)?;
+            (update.it.kind, update.lifecycle.home) =
+                (ChannelKind::Form, Some(terms.queue.clone()));
+            update
         }
         None => match goes_on(tx, terms, &message)? {
-            Some(work) => work,
-            None => Work::new(tx, terms.clone(), &message.from)?,
+            Some(update) => update,
+            None => ConversationUpdate::new(tx, terms.clone(), &message.from)?,
         },
     };
-    work.learns(&message)?;
+    update.learns(&message)?;
     message.files.truncate(FILES_MAX);
     let Received { id, html, files, is_automatic, is_aside, .. } = message;
     let text = cut(message.text.trim(), TEXT_CHARACTERS_MAX);
     let id = Some(id).filter(|_| terms.answers_by.is_none());
-    let said = Said { text: text.clone(), html, files, is_automatic, id, ..Said::default() };
-    work.message = Some(work.add(said, Some(&known_as))?);
-    if is_aside || work.opts(&message.from, &text)? {
-        return work.save("changed");
+    let stored =
+        Message { text: text.clone(), html, files, is_automatic, id, ..Message::default() };
+    update.message = Some(update.add(stored, Some(&known_as))?);
+    if is_aside || update.opts(&message.from, &text)? {
+        return update.save("changed");
     }
-    work.it.unread += 1;
-    work.it.typing.remove("");
+    update.it.unread += 1;
+    update.it.typing.remove("");
     // Anybody can type another's address into a form.
-    work.is_written_to(terms.flow.as_deref(), &text, is_automatic || terms.answers_by.is_some())?;
-    work.save("message")
+    update.is_written_to(
+        terms.flow.as_deref(),
+        &text,
+        is_automatic || terms.answers_by.is_some(),
+    )?;
+    update.save("message")
 }
 
 /// The conversation that a message belongs to, if it is not the first of one.
 fn goes_on<'a>(
     tx: &'a Transaction<'a>,
-    terms: &Terms,
+    terms: &ChannelSettings,
     message: &Received,
-) -> Result<Option<Work<'a>>, Failure> {
+) -> Result<Option<ConversationUpdate<'a>>, Failure> {
     let (is_mail, mut named) =
         (terms.kind == ChannelKind::Mail, Vec::from_iter(message.conversation));
     for id in message.references.iter().take(REFERENCES_MAX) {
@@ -136,7 +142,7 @@ fn goes_on<'a>(
         let Some((it, _)) = update::read(tx.db, number)?.filter(is_theirs) else { continue };
         let is_recent = it.first_answered.is_some() && it.closed > Some(tx.at - terms.reopen_ms);
         if is_mail || message.is_aside || it.state != State::Closed || is_recent {
-            return Work::load(tx, number).map(Some);
+            return ConversationUpdate::load(tx, number).map(Some);
         }
     }
     Ok(None)
@@ -151,12 +157,13 @@ pub(super) fn sign(
     let Some(number) = update::latest(tx.db, channel, address)? else {
         return Ok(ConversationResult::default());
     };
-    let mut work = Work::load(tx, number)?;
+    let mut work = ConversationUpdate::load(tx, number)?;
     if typing {
         work.it.typing.insert(String::new(), tx.at + TYPING_MS);
     }
     let last = super::query::last_of(tx.db, number, "who <> 'event'")?;
-    work.course.customer_read = work.course.customer_read.max(read.unwrap_or_default().min(last));
+    work.lifecycle.customer_read =
+        work.lifecycle.customer_read.max(read.unwrap_or_default().min(last));
     work.save(if read.is_some() { "changed" } else { "typing" })
 }
 
@@ -168,8 +175,8 @@ pub(super) fn call(
 ) -> Result<ConversationResult, Failure> {
     let mut work = match update::latest(tx.db, id, address)? {
         Some(number) if goes_on => return Ok(ConversationResult { number, message: None }),
-        Some(number) => Work::load(tx, number)?,
-        None => Work::new(tx, channel(tx, id)?, address)?,
+        Some(number) => ConversationUpdate::load(tx, number)?,
+        None => ConversationUpdate::new(tx, channel(tx, id)?, address)?,
     };
     work.event("called".to_owned())?;
     if work.it.due_since.is_some() || work.it.state == State::Flow {
@@ -186,7 +193,7 @@ pub(super) fn opted_out(channel: &str, address: &str) -> String {
     format!("out {channel} {address}")
 }
 
-impl Work<'_> {
+impl ConversationUpdate<'_> {
     /// What a message says of its customer and its budget.
     fn learns(&mut self, message: &Received) -> Step {
         let (it, text) = (&mut self.it, &message.text);
@@ -217,33 +224,33 @@ impl Work<'_> {
             )?
             .pop();
             it.who.customer = found.or(it.who.customer.take());
-            self.course.variables.set(tandem_center::flow::OF_CONVERSATIONS[3], account);
+            self.lifecycle.variables.set(tandem_center::flow::OF_CONVERSATIONS[3], account);
         }
-        if self.course.is_identified { Ok(()) } else { self.knows(message.who.clone()) }
+        if self.lifecycle.is_identified { Ok(()) } else { self.knows(message.who.clone()) }
     }
 
     /// Adds to what is known of the customer, and finds them among the customers if one alone has such an address.
-    pub(super) fn knows(&mut self, told: Writer) -> Step {
-        let Self { it, terms, course, .. } = self;
+    pub(super) fn knows(&mut self, details: Writer) -> Step {
+        let Self { it, terms, lifecycle, .. } = self;
         let (who, own) = (&mut it.who, |kinds: &[ChannelKind]| {
-            (kinds.contains(&it.kind) && !course.is_identified).then(|| it.address.clone())
+            (kinds.contains(&it.kind) && !lifecycle.is_identified).then(|| it.address.clone())
         });
         let line = |text: Option<String>| {
             text.map(|text| cut(text.trim(), LINE_CHARACTERS_MAX)).filter(|text| !text.is_empty())
         };
-        who.name = who.name.take().or(line(told.name));
+        who.name = who.name.take().or(line(details.name));
         who.phone = who
             .phone
             .take()
-            .or(told.phone.and_then(|typed| terms.number(&typed)))
+            .or(details.phone.and_then(|typed| terms.number(&typed)))
             .or(own(&[ChannelKind::Sms]));
         who.email = who
             .email
             .take()
-            .or(line(told.email))
+            .or(line(details.email))
             .or(own(&[ChannelKind::Mail, ChannelKind::Form]))
             .map(|of| of.to_lowercase());
-        who.customer = who.customer.take().or(line(told.customer));
+        who.customer = who.customer.take().or(line(details.customer));
         for address in [who.phone.clone(), who.email.clone(), own(&[ChannelKind::Wechat])]
             .into_iter()
             .flatten()

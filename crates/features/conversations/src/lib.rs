@@ -45,7 +45,7 @@ use self::command::{
     ConversationCommand as Entry, ConversationResult, ConversationVerb, NewNotice,
 };
 pub use self::outgoing::{check, is_mail_address};
-use self::update::Work;
+use self::update::ConversationUpdate;
 
 /// The subject.
 #[derive(Debug)]
@@ -99,19 +99,23 @@ impl Rules for Conversations {
             Entry::Sign { channel, address, typing, read } => {
                 incoming::sign(tx, (&channel, &address), typing, read)
             }
-            Entry::Act { number, act, reach } => Work::load(tx, number)?.act(*act, &reach),
+            Entry::Act { number, act, reach } => {
+                ConversationUpdate::load(tx, number)?.act(*act, &reach)
+            }
             Entry::Call { channel, address, goes_on } => {
                 incoming::call(tx, (&channel, &address), goes_on)
             }
             Entry::Begin(new) => outgoing::begin(tx, *new),
             Entry::Notify(notice) => outgoing::notify(tx, *notice),
-            Entry::Resume { number, step, found } => Work::load(tx, number)?.resume(step, found),
+            Entry::Resume { number, step, found } => {
+                ConversationUpdate::load(tx, number)?.resume(step, found)
+            }
             Entry::Read { .. } => Ok(ConversationResult::default()),
         }
     }
 
     fn fire(tx: &Transaction<'_>, number: i64, _: &str) -> Result<(), Failure> {
-        Work::load(tx, number)?.fire()
+        ConversationUpdate::load(tx, number)?.fire()
     }
 
     fn settled(
@@ -120,18 +124,18 @@ impl Rules for Conversations {
         occasion: &str,
         failure: Option<&str>,
     ) -> Result<(), Failure> {
-        let work = Work::load(tx, number)?;
+        let update = ConversationUpdate::load(tx, number)?;
         match (occasion.parse(), failure) {
-            (Ok(step), Some(_)) => work.resume(step, command::Found::Fields(None)).map(drop),
+            (Ok(step), Some(_)) => update.resume(step, command::Found::Fields(None)).map(drop),
             (Ok(_), None) => Ok(()),
             (Err(_), _) => {
-                work.save(if failure.is_some() { "undelivered" } else { "changed" }).map(drop)
+                update.save(if failure.is_some() { "undelivered" } else { "changed" }).map(drop)
             }
         }
     }
 
     fn moved(tx: &Transaction<'_>, number: i64, moved: &Moved) -> Result<(), Failure> {
-        Work::load(tx, number)?.moved(moved)
+        ConversationUpdate::load(tx, number)?.moved(moved)
     }
 
     fn document(from: &Connection, number: i64) -> rusqlite::Result<Option<Document>> {
@@ -147,8 +151,8 @@ pub fn notify(
     notice: NewNotice,
     is_confidential: bool,
 ) -> rusqlite::Result<Option<String>> {
-    let is_mail =
-        setup::Terms::read(tx.db, &notice.channel)?.is_some_and(|of| of.kind == ChannelKind::Mail);
+    let is_mail = setup::ChannelSettings::read(tx.db, &notice.channel)?
+        .is_some_and(|of| of.kind == ChannelKind::Mail);
     let Some(to) = (if is_mail { email } else { phone }) else { return Ok(None) };
     let own = tx.of_feature(Conversations::NAME);
     let sent = own.atomically(|| {
@@ -157,9 +161,9 @@ pub fn notify(
             && is_confidential
             && tx.version()? >= 5
         {
-            let mut work = Work::load(&own, sent.number)?;
-            work.seal(message, None)?;
-            work.save("changed")?;
+            let mut update = ConversationUpdate::load(&own, sent.number)?;
+            update.seal(message, None)?;
+            update.save("changed")?;
         }
         Ok(())
     })?;

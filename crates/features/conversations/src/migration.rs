@@ -10,7 +10,7 @@ use tandem_store::{Failure, Migration, Transaction, all, job_migration};
 use super::conversation::{SUBJECT, Writer};
 use super::identity::{is_about_sender, name_of};
 use super::query::last_of;
-use super::update::{self, Work};
+use super::update::{self, ConversationUpdate};
 
 /// Log indexes of the access log that one step reads, and the identifications among them that it notes.
 const INDEXES_PER_STEP: i64 = 20_000;
@@ -70,7 +70,7 @@ impl Job for UnlinkCopiedCustomers {
                 let numbers: Vec<i64> =
                     all(tx.db, text, [below, CONVERSATIONS_PER_STEP], |row| row.get(0))?;
                 for number in &numbers {
-                    unlink(Work::load(tx, *number)?, log_begins)?;
+                    unlink(ConversationUpdate::load(tx, *number)?, log_begins)?;
                 }
                 let below = numbers.last().copied().unwrap_or(1);
                 (step.done, *cursor) = (step.total + 1 - below, Cursor::Conversations { below });
@@ -95,9 +95,9 @@ fn note_identified(tx: &Transaction<'_>, after: i64) -> rusqlite::Result<i64> {
     Ok(found.get(IDENTIFIED_PER_STEP - 1).map_or(after + INDEXES_PER_STEP, |last| last.0))
 }
 
-fn unlink(mut work: Work<'_>, log_begins: i64) -> Result<(), Failure> {
+fn unlink(mut work: ConversationUpdate<'_>, log_begins: i64) -> Result<(), Failure> {
     let (db, it) = (work.tx.db, &work.it);
-    if work.course.is_identified || it.merged_into.is_some() || it.began < log_begins {
+    if work.lifecycle.is_identified || it.merged_into.is_some() || it.began < log_begins {
         return Ok(());
     }
     let text = "SELECT coalesce(max(number), 0) FROM conversation WHERE channel = ?1 AND address = ?2 AND number < ?3";
@@ -111,7 +111,7 @@ fn unlink(mut work: Work<'_>, log_begins: i64) -> Result<(), Failure> {
             .any(|(own, theirs)| own.is_some() && *own == theirs);
     let is_deleted = own.customer.map(|id| name_of(db, &id)).transpose()? == Some(None);
     if !is_copy
-        || !is_deleted && is_about_sender(db, it, &work.course)?
+        || !is_deleted && is_about_sender(db, it, &work.lifecycle)?
         || last_of(db, it.number, "who = 'event' AND body ->> 'text' LIKE 'merged %'")? > 0
     {
         return Ok(());

@@ -14,11 +14,11 @@ use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
 use super::command::{
     ConversationResult, FILES_MAX, NewConversation, NewNotice, TEXT_CHARACTERS_MAX,
 };
-use super::conversation::{ConversationState as State, Said, SaidBy, SaidFile};
+use super::conversation::{ConversationState as State, Message, MessageFile, MessageSource};
 use super::delivery::{self, OutboxTask};
 use super::incoming::{channel, opted_out, taken};
-use super::setup::{self, Terms};
-use super::update::{self, Step, Work, cut};
+use super::setup::{self, ChannelSettings};
+use super::update::{self, ConversationUpdate, Step, cut};
 
 /// How long an agent's line waits for the next one, where each message counts.
 const JOINED_WITHIN_MS: i64 = 3_000;
@@ -36,7 +36,7 @@ const FILES_BYTES_MAX: i64 = 25 << 20;
 
 /// How a message is sent.
 #[derive(Default)]
-pub(super) struct How {
+pub(super) struct SendOptions {
     pub(super) is_result: bool,
     /// Of a notice.
     not_before: Option<i64>,
@@ -44,7 +44,7 @@ pub(super) struct How {
     registered: Option<(String, BTreeMap<String, String>)>,
 }
 
-impl How {
+impl SendOptions {
     pub(super) fn as_result(is_result: bool) -> Self {
         Self { is_result, ..Self::default() }
     }
@@ -54,7 +54,7 @@ impl How {
 ///
 /// # Errors
 /// It is empty or too long.
-pub fn check(text: &str, files: &[SaidFile]) -> Result<(), ErrorBody> {
+pub fn check(text: &str, files: &[MessageFile]) -> Result<(), ErrorBody> {
     if text.trim().is_empty() && files.is_empty() {
         refuse(ErrorCode::BadRequest, "the message is empty")
     } else if text.chars().count() > TEXT_CHARACTERS_MAX || files.len() > FILES_MAX {
@@ -67,32 +67,32 @@ pub fn check(text: &str, files: &[SaidFile]) -> Result<(), ErrorBody> {
     }
 }
 
-impl Work<'_> {
+impl ConversationUpdate<'_> {
     /// Sends a message of ours.
-    pub(super) fn says(&mut self, mut said: Said, how: How) -> Result<i64, Failure> {
-        check(&said.text, &said.files)?;
+    pub(super) fn says(&mut self, mut message: Message, how: SendOptions) -> Result<i64, Failure> {
+        check(&message.text, &message.files)?;
         // A notice names its own address.
-        said.to = self.it.recipient.clone().filter(|_| said.by != SaidBy::Notice);
+        message.to = self.it.recipient.clone().filter(|_| message.by != MessageSource::Notice);
         let is_counted = self.it.kind == ChannelKind::Wechat && how.registered.is_none();
-        let is_persons = said.by == SaidBy::Agent;
+        let is_persons = message.by == MessageSource::Agent;
         if is_counted
             && is_persons
-            && let Some(number) = self.joins(&said)?
+            && let Some(number) = self.joins(&message)?
         {
             return Ok(number);
         }
-        let cost = u32::from(!said.text.is_empty()) + said.files.len() as u32;
+        let cost = u32::from(!message.text.is_empty()) + message.files.len() as u32;
         if let Some(why) =
-            self.hindrance(&said, is_counted.then_some(cost), how.is_result || !is_persons)?
+            self.hindrance(&message, is_counted.then_some(cost), how.is_result || !is_persons)?
         {
             if is_persons {
                 return refuse(ErrorCode::Conflict, why);
             }
-            (said.fate, said.detail) = (Some("failed".to_owned()), why);
-            return self.add(said, how.known_as.as_deref());
+            (message.fate, message.detail) = (Some("failed".to_owned()), why);
+            return self.add(message, how.known_as.as_deref());
         }
         self.it.budget.iter_mut().filter(|_| is_counted).for_each(|budget| budget.left -= cost);
-        let number = self.add(said, how.known_as.as_deref())?;
+        let number = self.add(message, how.known_as.as_deref())?;
         if self.it.kind == ChannelKind::Chat {
             return Ok(number);
         }
@@ -101,36 +101,36 @@ impl Work<'_> {
         let time =
             if rests { tx.at + JOINED_WITHIN_MS } else { how.not_before.unwrap_or(BEFORE_ALL) };
         let partner = delivery::partner(&self.it.channel);
-        let letter =
+        let outbound =
             tx.enqueue_at(time, (self.it.number, "said"), (&partner, self.terms.repeats), &body)?;
         let template = how.registered.as_ref().map(json);
         tx.run(
             "UPDATE said SET letter = ?2, template = ?3 WHERE number = ?1",
-            (number, letter, template),
+            (number, outbound, template),
         )?;
         Ok(number)
     }
 
     /// Adds a line to this agent's last message, if that has not left yet.
-    fn joins(&mut self, line: &Said) -> Result<Option<i64>, Failure> {
+    fn joins(&mut self, line: &Message) -> Result<Option<i64>, Failure> {
         let text =
             "SELECT said.number, said.body FROM said CROSS JOIN outbox ON outbox.number = letter
                     WHERE said.number = ?1 AND who = 'agent' AND tries = 0 AND state = 'waiting'";
         let last = super::query::last_of(self.tx.db, self.it.number, "who <> 'event'")?;
-        let found: Option<(i64, Said)> =
+        let found: Option<(i64, Message)> =
             all(self.tx.db, text, [last], |row| Ok((row.get(0)?, of_json(row, 1)?)))?.pop();
-        let Some((number, mut said)) = found else { return Ok(None) };
-        let is_alike = said.agent.as_deref() == self.tx.person()
-            && said.files.is_empty()
+        let Some((number, mut message)) = found else { return Ok(None) };
+        let is_alike = message.agent.as_deref() == self.tx.person()
+            && message.files.is_empty()
             && line.files.is_empty();
-        (said.text, said.article) =
-            (format!("{}\n{}", said.text, line.text), said.article.or(line.article));
-        if !is_alike || self.terms.signed(&said.text).len() > wechat::TEXT_BYTES_MAX {
+        (message.text, message.article) =
+            (format!("{}\n{}", message.text, line.text), message.article.or(line.article));
+        if !is_alike || self.terms.signed(&message.text).len() > wechat::TEXT_BYTES_MAX {
             return Ok(None);
         }
         self.tx.run(
             "UPDATE said SET log_index = ?2, body = ?3 WHERE number = ?1",
-            (number, self.tx.index, json(&said)),
+            (number, self.tx.index, json(&message)),
         )?;
         self.tx.reindex(self.it.number)?;
         Ok(Some(number))
@@ -139,19 +139,19 @@ impl Work<'_> {
     /// Why its channel would not carry a message, which takes so much of a budget and maybe the last of it.
     fn hindrance(
         &self,
-        said: &Said,
+        message: &Message,
         cost: Option<u32>,
         may_be_last: bool,
     ) -> rusqlite::Result<Option<String>> {
-        let (it, text) = (&self.it, self.terms.signed(&delivery::with_choices(said)));
+        let (it, text) = (&self.it, self.terms.signed(&delivery::with_choices(message)));
         let left =
             it.budget.filter(|budget| budget.until > self.tx.at).map_or(0, |budget| budget.left);
-        let to = said.to.as_ref().unwrap_or(&it.address);
-        let is_unasked = said.by == SaidBy::Notice
-            || said.to.is_some()
+        let to = message.to.as_ref().unwrap_or(&it.address);
+        let is_unasked = message.by == MessageSource::Notice
+            || message.to.is_some()
             || super::query::last_of(self.tx.db, it.number, "who = 'customer'")? == 0;
         let mut bytes = 0;
-        for file in &said.files {
+        for file in &message.files {
             bytes += tandem_store::files::complete(self.tx.db, &file.hash)?
                 .map_or(0, |(_, file)| file.bytes);
         }
@@ -161,7 +161,7 @@ impl Work<'_> {
             && setup::state::<i64>(self.tx.db, &opted_out(&it.channel, to))?.is_some()
         {
             "the customer has opted out".to_owned()
-        } else if it.kind == ChannelKind::Sms && !said.files.is_empty() {
+        } else if it.kind == ChannelKind::Sms && !message.files.is_empty() {
             "an SMS carries no files".to_owned()
         } else if it.kind == ChannelKind::Sms && sms::parts(&text) > sms::PARTS_MAX {
             format!("an SMS has at most {} parts, this one {}", sms::PARTS_MAX, sms::parts(&text))
@@ -206,8 +206,8 @@ impl Work<'_> {
     }
 
     /// Says what a flow, the bot or an acknowledgement has to, as one message that its channel can carry.
-    pub(super) fn machine_says(&mut self, mut said: Said) -> Step {
-        if said.text.trim().is_empty() {
+    pub(super) fn machine_says(&mut self, mut message: Message) -> Step {
+        if message.text.trim().is_empty() {
             return Ok(());
         }
         let (tx, it) = (self.tx, &self.it);
@@ -218,25 +218,29 @@ impl Work<'_> {
                 (&it.channel, &it.address, tx.at),
             )?;
         }
-        let letters = if matches!(it.kind, ChannelKind::Sms | ChannelKind::Wechat) {
+        let characters = if matches!(it.kind, ChannelKind::Sms | ChannelKind::Wechat) {
             520
         } else {
             TEXT_CHARACTERS_MAX - 1
         };
-        if said.text.chars().count() > letters {
-            said.text = cut(&said.text, letters) + "…";
+        if message.text.chars().count() > characters {
+            message.text = cut(&message.text, characters) + "…";
         }
-        self.says(Said { by: SaidBy::Bot, ..said }, How::default()).map(drop)
+        self.says(Message { by: MessageSource::Bot, ..message }, SendOptions::default()).map(drop)
     }
 }
 
 /// The conversation in which something is said to an address that did not ask for it.
-fn with<'a>(tx: &'a Transaction<'a>, terms: Terms, to: &str) -> Result<Work<'a>, Failure> {
+fn with<'a>(
+    tx: &'a Transaction<'a>,
+    terms: ChannelSettings,
+    to: &str,
+) -> Result<ConversationUpdate<'a>, Failure> {
     let (to, wrong) =
         (to.trim(), |what| refuse(ErrorCode::BadRequest, format!("{} is no {what}", cut(to, 80))));
     let address = match terms.kind {
         ChannelKind::Mail if is_mail_address(to) => {
-            return Work::new(tx, terms, &to.to_lowercase());
+            return ConversationUpdate::new(tx, terms, &to.to_lowercase());
         }
         ChannelKind::Mail => return wrong("mail address"),
         ChannelKind::Form => {
@@ -261,10 +265,10 @@ fn with<'a>(tx: &'a Transaction<'a>, terms: Terms, to: &str) -> Result<Work<'a>,
         }
     };
     let last = update::latest(tx.db, &terms.id, &address)?
-        .map(|number| Work::load(tx, number))
+        .map(|number| ConversationUpdate::load(tx, number))
         .transpose()?;
     last.filter(|last| last.it.state != State::Closed)
-        .map_or_else(|| Work::new(tx, terms, &address), Ok)
+        .map_or_else(|| ConversationUpdate::new(tx, terms, &address), Ok)
 }
 
 /// Whether mail can be sent there, as far as can be seen.
@@ -284,15 +288,19 @@ pub(super) fn begin(
     tx: &Transaction<'_>,
     new: NewConversation,
 ) -> Result<ConversationResult, Failure> {
-    let mut work = with(tx, channel(tx, &new.channel)?, &new.to)?;
-    work.is_free_for(tx.person().unwrap_or_default())?;
-    if work.it.subject.is_empty() {
-        work.it.subject = cut(new.subject.trim(), 300);
+    let mut update = with(tx, channel(tx, &new.channel)?, &new.to)?;
+    update.is_free_for(tx.person().unwrap_or_default())?;
+    if update.it.subject.is_empty() {
+        update.it.subject = cut(new.subject.trim(), 300);
     }
-    work.knows(new.who)?;
-    work.set_recipient(None)?;
-    work.answers(Said { text: new.text, files: new.files, ..Said::default() }, false, true)?;
-    work.save("message")
+    update.knows(new.who)?;
+    update.set_recipient(None)?;
+    update.answers(
+        Message { text: new.text, files: new.files, ..Message::default() },
+        false,
+        true,
+    )?;
+    update.save("message")
 }
 
 pub(super) fn notify(
@@ -323,21 +331,22 @@ pub(super) fn notify(
     };
     let is_strict = notice.template.is_some();
     let text = filled(&text, &notice.values, is_strict)?;
-    let mut work = with(tx, terms, &notice.to)?;
-    if work.it.subject.is_empty() && work.is_mail() {
+    let mut update = with(tx, terms, &notice.to)?;
+    if update.it.subject.is_empty() && update.is_mail() {
         let first_line = || cut(text.lines().next().unwrap_or_default(), 60);
-        work.it.subject = subject
+        update.it.subject = subject
             .map_or_else(|| Ok(first_line()), |of| filled(&of, &notice.values, is_strict))?;
     }
-    work.knows(Default::default())?;
-    let how = How {
+    update.knows(Default::default())?;
+    let how = SendOptions {
         is_result: true,
         not_before: Some(not_before.max(tx.at)),
         known_as,
         registered: registered.map(|id| (id, notice.values)),
     };
-    work.message = Some(work.says(Said { by: SaidBy::Notice, text, ..Said::default() }, how)?);
-    work.save("changed")
+    update.message =
+        Some(update.says(Message { by: MessageSource::Notice, text, ..Message::default() }, how)?);
+    update.save("changed")
 }
 
 /// A text with the values of its places, which are not looked through for more. A template's must all have one.

@@ -6,11 +6,11 @@ use tandem_store::files::{self, StoredFile};
 use tandem_store::search::{Question, Search};
 use tandem_store::{Document, all, json, of_json};
 
-use super::command::{ConversationList, ConversationsQuery, Reach};
+use super::command::{ConversationList, ConversationsQuery, VisibleQueues};
 use super::conversation::{
-    ChannelFigures, ChatView, Conversation, ConversationDetail, SUBJECT, Said, SaidBy,
+    ChannelFigures, ChatView, Conversation, ConversationDetail, Message, MessageSource, SUBJECT,
 };
-use super::setup::Terms;
+use super::setup::ChannelSettings;
 use super::update;
 
 /// Messages that a desk gets at a time; a visitor gets half.
@@ -39,24 +39,24 @@ pub(super) fn messages(
     from: &Connection,
     condition: &str,
     values: impl Params,
-) -> rusqlite::Result<Vec<Said>> {
+) -> rusqlite::Result<Vec<Message>> {
     let text = format!(
         "SELECT said.number, said.body, state, detail FROM said LEFT JOIN outbox ON outbox.number = letter WHERE said.number IN
          (SELECT number FROM said WHERE {condition} ORDER BY number DESC LIMIT {MESSAGES_MAX} + 1) ORDER BY said.number"
     );
     all(from, &text, values, |row| {
-        let (said, detail): (Said, Option<_>) = (of_json(row, 1)?, row.get(3)?);
-        Ok(Said {
+        let (message, detail): (Message, Option<_>) = (of_json(row, 1)?, row.get(3)?);
+        Ok(Message {
             number: row.get(0)?,
-            fate: row.get::<_, Option<_>>(2)?.or(said.fate),
-            detail: detail.unwrap_or(said.detail),
-            ..said
+            fate: row.get::<_, Option<_>>(2)?.or(message.fate),
+            detail: detail.unwrap_or(message.detail),
+            ..message
         })
     })
 }
 
 /// Keeps the last so many, and says whether there were more.
-fn keep_last(messages: &mut Vec<Said>, most: usize) -> bool {
+fn keep_last(messages: &mut Vec<Message>, most: usize) -> bool {
     messages.drain(..messages.len().saturating_sub(most)).count() > 0
 }
 
@@ -75,17 +75,17 @@ fn file_of(
 
 pub(super) fn document(from: &Connection, number: i64) -> rusqlite::Result<Option<Document>> {
     let Some((it, _)) = update::read(from, number)? else { return Ok(None) };
-    let said = messages(from, "conversation = ?1 AND who <> 'event'", [number])?;
+    let message = messages(from, "conversation = ?1 AND who <> 'event'", [number])?;
     let who = [it.who.name, it.who.phone, it.who.email, Some(it.subject), Some(number.to_string())];
     let text = who
         .into_iter()
         .flatten()
-        .chain(said.into_iter().map(|of| of.text))
+        .chain(message.into_iter().map(|of| of.text))
         .collect::<Vec<_>>()
         .join("\n");
     let queue = it
         .queue
-        .or(Terms::read(from, &it.channel)?.map(|terms| terms.queue))
+        .or(ChannelSettings::read(from, &it.channel)?.map(|terms| terms.queue))
         .map(|queue| format!("queue {queue}"));
     let people = it.agent.into_iter().chain(it.colleagues).map(|person| format!("person {person}"));
     Ok(Some(Document {
@@ -117,16 +117,16 @@ pub struct Viewer<'a> {
     /// Their log-in name.
     pub person: &'a str,
     /// Their queues.
-    pub reach: &'a Reach,
+    pub reach: &'a VisibleQueues,
 }
 
 impl Viewer<'_> {
     pub(super) fn may_read(&self, it: &Conversation) -> rusqlite::Result<bool> {
-        let home = Terms::read(self.from, &it.channel)?.unwrap_or_default().queue;
+        let home = ChannelSettings::read(self.from, &it.channel)?.unwrap_or_default().queue;
         Ok(it.is_for(self.person, self.reach, &home))
     }
 
-    fn read(&self, number: i64) -> rusqlite::Result<Option<(Conversation, update::Course)>> {
+    fn read(&self, number: i64) -> rusqlite::Result<Option<(Conversation, update::Lifecycle)>> {
         let Some(found) = update::read(self.from, number)? else { return Ok(None) };
         Ok(self.may_read(&found.0)?.then_some(found))
     }
@@ -220,21 +220,21 @@ impl Viewer<'_> {
         number: i64,
         before: Option<i64>,
     ) -> rusqlite::Result<Option<ConversationDetail>> {
-        let Some((conversation, course)) = self.read(number)? else { return Ok(None) };
+        let Some((conversation, lifecycle)) = self.read(number)? else { return Ok(None) };
         let mut messages = messages(
             self.from,
             &format!("{MERGED} AND number < ?2"),
             [number, before.unwrap_or(i64::MAX)],
         )?;
         // A web chat has no outbox: its visitor reads the records.
-        let ours = messages
-            .iter_mut()
-            .filter(|of| matches!(of.by, SaidBy::Agent | SaidBy::Bot | SaidBy::Notice));
-        for said in ours.filter(|of| of.fate.is_none()) {
+        let ours = messages.iter_mut().filter(|of| {
+            matches!(of.by, MessageSource::Agent | MessageSource::Bot | MessageSource::Notice)
+        });
+        for message in ours.filter(|of| of.fate.is_none()) {
             let is_read = conversation.kind == ChannelKind::Chat
-                && said.conversation == number
-                && said.number <= course.customer_read;
-            said.fate = Some(if is_read { "read" } else { "accepted" }.to_owned());
+                && message.conversation == number
+                && message.number <= lifecycle.customer_read;
+            message.fate = Some(if is_read { "read" } else { "accepted" }.to_owned());
         }
         let has_more = keep_last(&mut messages, MESSAGES_MAX);
         Ok(Some(ConversationDetail { conversation, messages, has_more, position: None }))
@@ -259,24 +259,26 @@ pub fn of_visitor(
     before: Option<i64>,
     now: i64,
 ) -> rusqlite::Result<Option<ChatView>> {
-    let Some(terms) = Terms::read(from, channel)?.filter(|of| of.kind == ChannelKind::Chat) else {
+    let Some(terms) =
+        ChannelSettings::read(from, channel)?.filter(|of| of.kind == ChannelKind::Chat)
+    else {
         return Ok(None);
     };
     let last = update::latest(from, channel, address)?
         .map(|number| update::read(from, number))
         .transpose()?;
-    let (it, course) = last.flatten().unwrap_or_default();
+    let (it, lifecycle) = last.flatten().unwrap_or_default();
     let mut messages = messages(
         from,
         &format!("{OF_VISITOR} AND number < ?3"),
         (channel, address, before.unwrap_or(i64::MAX)),
     )?;
-    for said in messages.iter_mut().filter(|of| of.by != SaidBy::Customer) {
-        said.fate = (said.number <= course.customer_read).then(|| "read".to_owned());
-        if said.is_sealed
-            && let Some(sealed) = super::sealed::open(from, said.number)?
+    for message in messages.iter_mut().filter(|of| of.by != MessageSource::Customer) {
+        message.fate = (message.number <= lifecycle.customer_read).then(|| "read".to_owned());
+        if message.is_sealed
+            && let Some(sealed) = super::sealed::open(from, message.number)?
         {
-            said.text = sealed.text;
+            message.text = sealed.text;
         }
     }
     let typing = it.typing.iter().filter(|(who, _)| !who.is_empty()).map(|(_, until)| until - now);
@@ -288,7 +290,7 @@ pub fn of_visitor(
         version: it.version,
         state: it.state,
         typing_ms: typing.max().unwrap_or_default().max(0),
-        read: course.agent_read,
+        read: lifecycle.agent_read,
         has_more: keep_last(&mut messages, MESSAGES_MAX / 2),
         messages,
         ..ChatView::default()

@@ -6,9 +6,9 @@
 use rusqlite::Connection;
 use tandem_store::{Failure, Transaction, all, json};
 
-use super::conversation::{Conversation, SUBJECT, SaidBy, Writer};
+use super::conversation::{Conversation, MessageSource, SUBJECT, Writer};
 use super::query::{last_of, messages};
-use super::update::{self, Step, Work};
+use super::update::{self, ConversationUpdate, Step};
 
 /// What a sealed notice says.
 pub(crate) struct Sealed {
@@ -25,7 +25,7 @@ pub(crate) fn open(from: &Connection, message: i64) -> rusqlite::Result<Option<S
     Ok(all(from, text, [message], read)?.pop())
 }
 
-impl Work<'_> {
+impl ConversationUpdate<'_> {
     /// Seals a notice. A mail that began the conversation takes the subject with it.
     pub(crate) fn seal(&mut self, message: i64, subject: Option<String>) -> Step {
         let (tx, number) = (self.tx, self.it.number);
@@ -59,21 +59,21 @@ pub fn hide_order(
     let condition = "who IN ('notice', 'whisper') AND instr(body ->> 'text', ?1) AND conversation IN (SELECT ?3
         UNION SELECT number FROM conversation WHERE phone IN (SELECT value FROM json_each(?2))
         UNION SELECT number FROM conversation WHERE email IN (SELECT lower(value) FROM json_each(?2)))";
-    for said in messages(tx.db, condition, (&order, json(&addresses), origin))? {
-        if !said.text.split(|of: char| !of.is_ascii_digit()).any(|digits| digits == order) {
+    for message in messages(tx.db, condition, (&order, json(&addresses), origin))? {
+        if !message.text.split(|of: char| !of.is_ascii_digit()).any(|digits| digits == order) {
             continue;
         }
-        let mut work = Work::load(&tx, said.conversation)?;
-        if said.by == SaidBy::Notice {
-            work.seal(said.number, None)?;
+        let mut update = ConversationUpdate::load(&tx, message.conversation)?;
+        if message.by == MessageSource::Notice {
+            update.seal(message.number, None)?;
         } else {
             tx.run(
                 "UPDATE said SET log_index = ?2, body = json_set(body, '$.text', ?3) WHERE number = ?1",
-                (said.number, tx.index, said.text.replace(&order, &"*".repeat(order.len()))),
+                (message.number, tx.index, message.text.replace(&order, &"*".repeat(order.len()))),
             )?;
-            tx.reindex(said.conversation)?;
+            tx.reindex(message.conversation)?;
         }
-        work.save("changed")?;
+        update.save("changed")?;
     }
     Ok(())
 }

@@ -25,7 +25,7 @@ pub struct Setup(BTreeMap<String, String>);
 /// What conversations of a channel go by.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Terms {
+pub(super) struct ChannelSettings {
     pub(super) id: String,
     pub(super) name: String,
     pub(super) kind: ChannelKind,
@@ -47,7 +47,7 @@ pub(super) struct Terms {
     pub(super) numbering: Option<Numbering>,
 }
 
-impl Terms {
+impl ChannelSettings {
     fn of(channel: &Channel, config: &Config) -> Self {
         let (id, kind) = (channel.id.to_string(), channel.kind());
         let usual = ["STOP", "TD", "退订"].iter().filter(|_| kind == ChannelKind::Sms);
@@ -119,7 +119,7 @@ impl Setup {
     #[must_use]
     pub fn of(config: &Config, directory: &Directory) -> Self {
         let mut rows = BTreeMap::new();
-        for terms in config.channel.iter().map(|channel| Terms::of(channel, config)) {
+        for terms in config.channel.iter().map(|channel| ChannelSettings::of(channel, config)) {
             if let Some((name, text)) =
                 terms.flow.as_deref().and_then(|name| directory.flows.get_key_value(name))
             {
@@ -224,8 +224,12 @@ pub(super) fn opens(from: &Connection, name: &str, at: i64) -> rusqlite::Result<
 /// The file cannot be read.
 pub fn of_inbox(from: &Connection) -> rusqlite::Result<InboxSetup> {
     let text = "SELECT body FROM channel_setup WHERE name GLOB ?1";
-    let channel =
-        |Terms { id, name, kind, signature, .. }| InboxChannel { id, name, kind, signature };
+    let channel = |ChannelSettings { id, name, kind, signature, .. }| InboxChannel {
+        id,
+        name,
+        kind,
+        signature,
+    };
     let template = |Template { id, text, .. }| InboxTemplate { id: id.into(), text };
     Ok(InboxSetup {
         queues: BTreeMap::new(),

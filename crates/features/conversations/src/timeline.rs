@@ -38,7 +38,7 @@ pub(crate) fn theirs(
     subject: &DataSubject,
     number: i64,
 ) -> rusqlite::Result<Option<Conversation>> {
-    let Some((it, course)) = update::read(db, number)? else { return Ok(None) };
+    let Some((it, lifecycle)) = update::read(db, number)? else { return Ok(None) };
     let is_theirs = match &it.who.customer {
         Some(id) => *id == subject.customer,
         None => {
@@ -46,7 +46,7 @@ pub(crate) fn theirs(
             let is_known = |address: String| {
                 subject.numbers.contains(&address) || subject.addresses.contains(&address)
             };
-            phone.into_iter().chain(email).any(is_known) || is_about_sender(db, &it, &course)?
+            phone.into_iter().chain(email).any(is_known) || is_about_sender(db, &it, &lifecycle)?
         }
     };
     Ok(is_theirs.then_some(it))
@@ -104,7 +104,7 @@ pub(crate) fn export(
         for message in all(db, text, [number], |row| row.get::<_, i64>(0))? {
             messages(db, "number = ?1", [message])?
                 .iter()
-                .for_each(|said| data.add("messages", said));
+                .for_each(|stored| data.add("messages", stored));
         }
     }
     for (channel, address, at) in opt_outs(db, subject)? {

@@ -19,9 +19,9 @@ use tandem_store::{Failure, Transaction, all, files, json, of_json};
 use super::bot::Bot;
 use super::command::ConversationResult;
 use super::conversation::{
-    Conversation, ConversationState as State, Said, SaidBy, SaidFile, Writer,
+    Conversation, ConversationState as State, Message, MessageFile, MessageSource, Writer,
 };
-use super::setup::Terms;
+use super::setup::ChannelSettings;
 
 /// How long an answered chat still takes its agent's room: the next line usually comes within it.
 const LINGERS_MS: i64 = 120_000;
@@ -33,14 +33,14 @@ const SILENCE_MS: i64 = 600_000;
 pub(super) const TYPING_MS: i64 = 6_000;
 
 /// Characters of a message that lists show.
-const PREVIEW_LETTERS: usize = 120;
+const PREVIEW_CHARACTERS: usize = 120;
 
 pub(super) type Step = Result<(), Failure>;
 
 /// What clients do not see of a conversation.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct Course {
+pub(super) struct Lifecycle {
     /// Its flow and its place there, while it is in it.
     pub(super) place: Option<(String, Position)>,
     /// Counts what its flow has waited for, so that a late answer is known.
@@ -72,11 +72,11 @@ pub(super) struct Course {
 }
 
 /// One conversation at work.
-pub(super) struct Work<'a> {
+pub(super) struct ConversationUpdate<'a> {
     pub(super) tx: &'a Transaction<'a>,
-    pub(super) terms: Terms,
+    pub(super) terms: ChannelSettings,
     pub(super) it: Conversation,
-    pub(super) course: Course,
+    pub(super) lifecycle: Lifecycle,
     /// Who is called to it beside its agent.
     pub(super) called: Option<String>,
     /// The message that this entry is about.
@@ -88,7 +88,7 @@ pub(super) struct Work<'a> {
 pub(super) fn read(
     from: &Connection,
     number: i64,
-) -> rusqlite::Result<Option<(Conversation, Course)>> {
+) -> rusqlite::Result<Option<(Conversation, Lifecycle)>> {
     let text = "SELECT body, course FROM conversation WHERE number = ?1";
     Ok(all(from, text, [number], |row| Ok((of_json(row, 0)?, of_json(row, 1)?)))?.pop())
 }
@@ -107,25 +107,25 @@ pub(super) fn missing(number: i64) -> ErrorBody {
     ErrorBody::not_found(format!("there is no conversation {number}"))
 }
 
-pub(super) fn cut(text: &str, letters: usize) -> String {
-    text.chars().take(letters).collect()
+pub(super) fn cut(text: &str, characters: usize) -> String {
+    text.chars().take(characters).collect()
 }
 
-impl<'a> Work<'a> {
+impl<'a> ConversationUpdate<'a> {
     /// One whose channel is configured no more goes on without a flow, and can be answered no more.
     pub(super) fn load(tx: &'a Transaction<'a>, number: i64) -> Result<Self, Failure> {
-        let (it, course) = read(tx.db, number)?.ok_or_else(|| missing(number))?;
-        let terms = Terms::read(tx.db, &it.channel)?
-            .unwrap_or_else(|| Terms { kind: it.kind, ..Terms::default() });
+        let (it, lifecycle) = read(tx.db, number)?.ok_or_else(|| missing(number))?;
+        let terms = ChannelSettings::read(tx.db, &it.channel)?
+            .unwrap_or_else(|| ChannelSettings { kind: it.kind, ..ChannelSettings::default() });
         let was_merged_into = it.merged_into;
-        Ok(Self { tx, terms, it, course, called: None, message: None, was_merged_into })
+        Ok(Self { tx, terms, it, lifecycle, called: None, message: None, was_merged_into })
     }
 
     /// A new conversation, still closed. It has the budget and language of the last one with this address, but not its
     /// customer: the sender may forward for somebody else this time.
     pub(super) fn new(
         tx: &'a Transaction<'a>,
-        terms: Terms,
+        terms: ChannelSettings,
         address: &str,
     ) -> Result<Self, Failure> {
         let before =
@@ -157,7 +157,7 @@ impl<'a> Work<'a> {
             tx,
             terms,
             it,
-            course: Course::default(),
+            lifecycle: Lifecycle::default(),
             called: None,
             message: None,
             was_merged_into: None,
@@ -166,11 +166,11 @@ impl<'a> Work<'a> {
 
     pub(super) fn becomes(&mut self, state: State) {
         let (it, at) = (&mut self.it, self.tx.at);
-        (it.state, it.wakes, self.course.touched) = (state, None, at);
+        (it.state, it.wakes, self.lifecycle.touched) = (state, None, at);
         it.closed = (state == State::Closed).then_some(at);
         it.merged_into = None;
         if state != State::Flow {
-            self.course.place = None;
+            self.lifecycle.place = None;
         }
         if matches!(state, State::Answered | State::Snoozed | State::Closed) {
             it.due_since = None;
@@ -180,7 +180,7 @@ impl<'a> Work<'a> {
     /// From now on the customer waits for a person, unless they do already.
     pub(super) fn is_due(&mut self) {
         if self.it.due_since.is_none() {
-            (self.it.due_since, self.course.ticket) = (Some(self.tx.at), self.tx.index as u64);
+            (self.it.due_since, self.lifecycle.ticket) = (Some(self.tx.at), self.tx.index as u64);
         }
     }
 
@@ -207,17 +207,17 @@ impl<'a> Work<'a> {
     }
 
     fn asks(&mut self, whom: Whom) -> Step {
-        let home = self.course.home.as_ref().unwrap_or(&self.terms.queue);
+        let home = self.lifecycle.home.as_ref().unwrap_or(&self.terms.queue);
         let name = self.it.queue.get_or_insert_with(|| home.clone());
         // Without a queue it stands in no lane, and supervisors see it wait.
         let queue = QueueId::parse(name)
             .or_else(|_| QueueId::parse("none"))
             .map_err(|_| missing(self.it.number))?;
         let (since, ticket) = match self.it.due_since {
-            Some(since) => (since, self.course.ticket),
+            Some(since) => (since, self.lifecycle.ticket),
             None => (self.tx.at, self.tx.index as u64),
         };
-        let (medium, needs) = (self.terms.medium(), Arc::new(self.course.needs.clone()));
+        let (medium, needs) = (self.terms.medium(), Arc::new(self.lifecycle.needs.clone()));
         let ask = Ask {
             queue,
             medium,
@@ -253,7 +253,7 @@ impl<'a> Work<'a> {
     }
 
     fn deadline(&self) -> Option<i64> {
-        let (it, touched) = (&self.it, self.course.touched);
+        let (it, touched) = (&self.it, self.lifecycle.touched);
         match it.state {
             State::Flow => Some(touched + SILENCE_MS),
             State::Open if it.due_since.is_none() => Some(touched + LINGERS_MS),
@@ -267,7 +267,7 @@ impl<'a> Work<'a> {
     pub(super) fn fire(mut self) -> Step {
         match self.it.state {
             // Who was not understood has said what they want all the same.
-            State::Flow if !self.course.was_served => self.enqueue()?,
+            State::Flow if !self.lifecycle.was_served => self.enqueue()?,
             State::Flow | State::Answered => self.closes()?,
             State::Open => self.becomes(State::Answered),
             State::Snoozed => {
@@ -294,35 +294,39 @@ impl<'a> Work<'a> {
     }
 
     pub(super) fn event(&mut self, text: String) -> Step {
-        self.add(Said { by: SaidBy::Event, text, ..Said::default() }, None).map(drop)
+        self.add(Message { by: MessageSource::Event, text, ..Message::default() }, None).map(drop)
     }
 
     /// Adds a message, and answers its number.
-    pub(super) fn add(&mut self, mut said: Said, known_as: Option<&str>) -> Result<i64, Failure> {
+    pub(super) fn add(
+        &mut self,
+        mut message: Message,
+        known_as: Option<&str>,
+    ) -> Result<i64, Failure> {
         let (tx, number) = (self.tx, self.it.number);
-        for SaidFile { name, hash, media_type, bytes } in &mut said.files {
+        for MessageFile { name, hash, media_type, bytes } in &mut message.files {
             tx.attach_file(number, hash)?;
             let stored =
                 files::complete(tx.db, hash)?.map(|(_, file)| (file.media_type, file.bytes));
             ((*media_type, *bytes), *name) = (stored.unwrap_or_default(), cut(name, 255));
         }
-        let is_machines = matches!(said.by, SaidBy::Customer | SaidBy::Bot);
-        said.agent = tx.person().filter(|_| !is_machines).map(str::to_owned);
-        (said.conversation, said.at) = (number, tx.at);
+        let is_machines = matches!(message.by, MessageSource::Customer | MessageSource::Bot);
+        message.agent = tx.person().filter(|_| !is_machines).map(str::to_owned);
+        (message.conversation, message.at) = (number, tx.at);
         tx.run(
             "INSERT INTO said VALUES (NULL, ?1, ?2, ?3, ?4, ?5, NULL, NULL, ?6)",
-            params![tx.index, number, tx.at, word(&said.by), known_as, json(&said)],
+            params![tx.index, number, tx.at, word(&message.by), known_as, json(&message)],
         )?;
         let added = tx.db.last_insert_rowid();
         count(tx, "said", 1)?;
-        if !matches!(said.by, SaidBy::Event | SaidBy::Whisper) {
-            let shown = said
+        if !matches!(message.by, MessageSource::Event | MessageSource::Whisper) {
+            let shown = message
                 .files
                 .first()
-                .filter(|_| said.text.is_empty())
-                .map_or(&said.text, |file| &file.name);
-            (self.it.last_at, self.it.last_text) = (tx.at, cut(shown, PREVIEW_LETTERS));
-            self.course.touched = tx.at;
+                .filter(|_| message.text.is_empty())
+                .map_or(&message.text, |file| &file.name);
+            (self.it.last_at, self.it.last_text) = (tx.at, cut(shown, PREVIEW_CHARACTERS));
+            self.lifecycle.touched = tx.at;
         }
         tx.reindex(number)?;
         Ok(added)
@@ -346,7 +350,7 @@ impl<'a> Work<'a> {
              email = ?8, due_ms = ?9, answered_ms = ?10, merged_into = ?11, body = ?12, course = ?13 WHERE number = ?1",
             params![
                 number, tx.index, word(&it.state), it.queue, it.agent, who.customer, who.phone, who.email,
-                it.due_since, it.first_answered, it.merged_into, json(it), json(&self.course)
+                it.due_since, it.first_answered, it.merged_into, json(it), json(&self.lifecycle)
             ],
         )?;
         let watching = it.agent.iter().chain(&it.colleagues).cloned().collect();

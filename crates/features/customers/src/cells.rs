@@ -6,7 +6,7 @@ use tandem_store::sheets::digits::{counted, is_digits};
 use tandem_store::sheets::escape::plain;
 
 use super::command::{Channel, Contact};
-use super::validation::{self, NotACustomer};
+use super::validation::{self, InvalidCustomer};
 
 /// Digits from which on a number is whole without what stands beside it.
 const WHOLE_DIGITS_MIN: usize = 7;
@@ -81,7 +81,7 @@ pub(super) fn contacts(
     channel: Channel,
     cell: &str,
     (numbering, code): (&Numbering, &str),
-) -> Result<(Vec<Contact>, Vec<String>), NotACustomer> {
+) -> Result<(Vec<Contact>, Vec<String>), InvalidCustomer> {
     let (mut contacts, mut extensions) = (Vec::new(), Vec::new());
     let is_called = matches!(channel, Channel::Phone | Channel::Fax);
     let parts = cell.split([';', '；', '\n', '|', '、']).flat_map(|part| part.split(":::"));
@@ -109,7 +109,7 @@ pub(super) fn exported(
     channel: Channel,
     cell: &str,
     numbering: &Numbering,
-) -> Result<(Vec<Contact>, Vec<String>), NotACustomer> {
+) -> Result<(Vec<Contact>, Vec<String>), InvalidCustomer> {
     let parts = cell.split(BETWEEN).map(str::trim).filter(|part| !part.is_empty());
     let contacts = parts.map(|part| validation::contact(channel, part, numbering));
     Ok((contacts.collect::<Result<_, _>>()?, Vec::new()))

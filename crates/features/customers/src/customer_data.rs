@@ -10,7 +10,7 @@ use tandem_store::{DataSubject, Failure, Rules, Transaction};
 
 use crate::command::Customer;
 use crate::erasure_job::{self, CustomerErasure};
-use crate::rows::{self, Kept, Refusal};
+use crate::rows::{self, Refusal, StoredCustomer};
 use crate::{aliases, erasure, subject};
 
 tandem_protocol::errors! {
@@ -19,19 +19,19 @@ tandem_protocol::errors! {
 
 /// The rules.
 #[derive(Debug)]
-pub(crate) struct Everywhere;
+pub(crate) struct CustomerData;
 
 /// A customer's id, and the version that was read.
-pub(crate) type Seen = (CustomerId, Index);
+pub(crate) type VersionedId = (CustomerId, Index);
 
 /// A command. It is refused if a customer has another version.
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) enum EverywhereCommand {
+pub(crate) enum CustomerDataCommand {
     /// Moves some rows of each feature from the duplicate to the customer. When none is left, removes the duplicate and
     /// writes the customer.
-    Merge { duplicate: Seen, customer: Box<Customer>, version: Index },
+    Merge { duplicate: VersionedId, customer: Box<Customer>, version: Index },
     /// Starts an erasure.
-    Erase { customer: Seen, subject: Box<DataSubject>, shared_with: Vec<String> },
+    Erase { customer: VersionedId, subject: Box<DataSubject>, shared_with: Vec<String> },
 }
 
 /// What a command has done.
@@ -46,36 +46,36 @@ pub(crate) enum Outcome {
     Job(i64),
 }
 
-impl Rules for Everywhere {
+impl Rules for CustomerData {
     const NAME: &str = "customer-data";
     const JOBS: &[JobKind] = &[JobKind::of::<CustomerErasure>()];
-    type Command = EverywhereCommand;
+    type Command = CustomerDataCommand;
     type Output = Outcome;
 
-    fn care(command: &EverywhereCommand) -> Care {
+    fn care(command: &CustomerDataCommand) -> Care {
         match command {
-            EverywhereCommand::Merge { .. } => Care::Once,
-            EverywhereCommand::Erase { .. } => Care::OfAdministrator,
+            CustomerDataCommand::Merge { .. } => Care::Once,
+            CustomerDataCommand::Erase { .. } => Care::OfAdministrator,
         }
     }
 
-    fn describe(command: &EverywhereCommand) -> (String, String) {
+    fn describe(command: &CustomerDataCommand) -> (String, String) {
         match command {
-            EverywhereCommand::Merge { duplicate, customer, .. } => {
+            CustomerDataCommand::Merge { duplicate, customer, .. } => {
                 ("merge".to_owned(), format!("{} into {}", duplicate.0, customer.id))
             }
-            EverywhereCommand::Erase { customer, .. } => {
+            CustomerDataCommand::Erase { customer, .. } => {
                 ("erase".to_owned(), customer.0.to_string())
             }
         }
     }
 
-    fn apply(tx: &Transaction<'_>, command: EverywhereCommand) -> Result<Outcome, Failure> {
+    fn apply(tx: &Transaction<'_>, command: CustomerDataCommand) -> Result<Outcome, Failure> {
         match command {
-            EverywhereCommand::Merge { duplicate, customer, version } => {
+            CustomerDataCommand::Merge { duplicate, customer, version } => {
                 merge(tx, duplicate, &customer, version)
             }
-            EverywhereCommand::Erase { customer, subject, shared_with } => {
+            CustomerDataCommand::Erase { customer, subject, shared_with } => {
                 unchanged(tx, customer)?;
                 erasure_job::start(tx, *subject, shared_with).map(Outcome::Job)
             }
@@ -83,14 +83,14 @@ impl Rules for Everywhere {
     }
 }
 
-fn unchanged(tx: &Transaction<'_>, (id, version): Seen) -> Result<Kept, Failure> {
-    let found = subject::customer(tx.db, id)?.filter(|kept| kept.version == version);
+fn unchanged(tx: &Transaction<'_>, (id, version): VersionedId) -> Result<StoredCustomer, Failure> {
+    let found = subject::customer(tx.db, id)?.filter(|stored| stored.version == version);
     Ok(found.ok_or_else(|| ErrorBody::from(Refusal::ChangedMeanwhile(id)))?)
 }
 
 fn merge(
     tx: &Transaction<'_>,
-    duplicate: Seen,
+    duplicate: VersionedId,
     customer: &Customer,
     version: Index,
 ) -> Result<Outcome, Failure> {

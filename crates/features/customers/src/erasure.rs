@@ -9,7 +9,7 @@ use tandem_protocol::error::ErrorBody;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport, Scan};
 use tandem_store::{DataSubject, Failure, PersonalData, Transaction, all, of_json};
 
-use crate::rows::{self, Kept};
+use crate::rows::{self, StoredCustomer};
 use crate::subject::customer;
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -18,7 +18,7 @@ struct Rows {
     searches: Vec<i64>,
 }
 
-fn read(db: &Connection, id: &str) -> rusqlite::Result<Option<Kept>> {
+fn read(db: &Connection, id: &str) -> rusqlite::Result<Option<StoredCustomer>> {
     CustomerId::parse(id).map_or(Ok(None), |id| customer(db, id))
 }
 
@@ -27,8 +27,8 @@ pub(crate) fn export(
     subject: &DataSubject,
     data: &mut PersonalData,
 ) -> rusqlite::Result<()> {
-    if let Some(kept) = read(db, &subject.customer)? {
-        data.add("customer", &CustomerView::from(kept));
+    if let Some(stored) = read(db, &subject.customer)? {
+        data.add("customer", &CustomerView::from(stored));
     }
     subject.aliases.iter().for_each(|alias| data.add("aliases", alias));
     let text = "SELECT json_object('at', at_ms, 'agent', agent, 'what', what) FROM customer_access
@@ -56,8 +56,8 @@ pub(crate) fn erase(
     report: &mut ErasureReport,
 ) -> Result<(), Failure> {
     let rows: Rows = batch.read()?;
-    if let Some(kept) = read(tx.db, &rows.customer)? {
-        remove(tx, &kept)?;
+    if let Some(stored) = read(tx.db, &rows.customer)? {
+        remove(tx, &stored)?;
         report.count("customers", 1);
     }
     report.count("access-log-texts", rows.searches.len());
@@ -68,9 +68,9 @@ pub(crate) fn erase(
 }
 
 /// Removes a record. The row in the access log also removes it from the PostgreSQL copy.
-pub(crate) fn remove(tx: &Transaction<'_>, kept: &Kept) -> Result<(), Failure> {
-    let id = kept.customer.id;
-    rows::remove(tx, id, kept.version)?.map_err(ErrorBody::from)?;
+pub(crate) fn remove(tx: &Transaction<'_>, stored: &StoredCustomer) -> Result<(), Failure> {
+    let id = stored.customer.id;
+    rows::remove(tx, id, stored.version)?.map_err(ErrorBody::from)?;
     Ok(tx.run(
         "INSERT INTO customer_access VALUES (?1, ?2, coalesce(?3, ''), 'removed', ?4, NULL, 'done', 0, 0)",
         params![tx.index, tx.at, tx.person(), id.to_string()],

@@ -10,7 +10,7 @@ use tandem_store::sheets::workbook;
 use super::cells::BETWEEN;
 use super::command::Channel;
 use super::headings::{self, Column};
-use super::rows::Kept;
+use super::rows::StoredCustomer;
 
 /// Columns before those of contacts and fields.
 const COLUMNS: [&str; 6] = ["id", "account", "name", "address", "class", "note"];
@@ -24,7 +24,7 @@ pub(super) const OTHERS: &str = "other fields";
 /// The header and the rows, with lines that end in CRLF. Several numbers of one kind stand in one
 /// cell, with semicolons between them.
 #[must_use]
-pub fn csv(customers: &[Kept]) -> String {
+pub fn csv(customers: &[StoredCustomer]) -> String {
     tandem_store::sheets::csv(rows(customers))
 }
 
@@ -32,21 +32,21 @@ pub fn csv(customers: &[Kept]) -> String {
 ///
 /// # Errors
 /// That cannot be written.
-pub fn xlsx(customers: &[Kept], folder: &Path) -> Result<Vec<u8>, XlsxError> {
+pub fn xlsx(customers: &[StoredCustomer], folder: &Path) -> Result<Vec<u8>, XlsxError> {
     let rows = rows(customers).map(|row| row.iter().map(|cell| harmless(cell)).collect::<Vec<_>>());
     workbook::of("Customers", rows, &[], folder)
 }
 
-fn rows(customers: &[Kept]) -> impl Iterator<Item = Vec<String>> {
+fn rows(customers: &[StoredCustomer]) -> impl Iterator<Item = Vec<String>> {
     let (names, has_others) = field_columns(customers);
     let others = has_others.then_some(OTHERS);
     let channels = Channel::ALL.map(Channel::name);
     let head = COLUMNS.into_iter().chain(channels).chain(names.iter().copied()).chain(others);
     let head: Vec<String> = head.map(str::to_owned).collect();
-    let row = move |kept: &Kept| {
-        let mut row = cells(kept, &names);
+    let row = move |stored: &StoredCustomer| {
+        let mut row = cells(stored, &names);
         if has_others {
-            let fields = kept.customer.fields.iter();
+            let fields = stored.customer.fields.iter();
             let others: BTreeMap<_, _> =
                 fields.filter(|(name, _)| !names.contains(name.as_str())).collect();
             let others = (!others.is_empty()).then(|| serde_json::to_string(&others));
@@ -57,7 +57,7 @@ fn rows(customers: &[Kept]) -> impl Iterator<Item = Vec<String>> {
     [head].into_iter().chain(customers.iter().map(row))
 }
 
-fn cells(Kept { customer, .. }: &Kept, names: &BTreeSet<&str>) -> Vec<String> {
+fn cells(StoredCustomer { customer, .. }: &StoredCustomer, names: &BTreeSet<&str>) -> Vec<String> {
     let text = |text: &Option<String>| text.clone().unwrap_or_default();
     let mut cells = vec![
         customer.id.to_string(),
@@ -76,9 +76,9 @@ fn cells(Kept { customer, .. }: &Kept, names: &BTreeSet<&str>) -> Vec<String> {
 }
 
 /// Names of fields that get a column, and whether there are others.
-fn field_columns(customers: &[Kept]) -> (BTreeSet<&str>, bool) {
+fn field_columns(customers: &[StoredCustomer]) -> (BTreeSet<&str>, bool) {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    for name in customers.iter().flat_map(|kept| kept.customer.fields.keys()) {
+    for name in customers.iter().flat_map(|stored| stored.customer.fields.keys()) {
         *counts.entry(name).or_default() += 1;
     }
     let all = counts.len();

@@ -21,7 +21,7 @@ use tandem_store::views::{
 };
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
-use crate::customer_data::Everywhere;
+use crate::customer_data::CustomerData;
 use crate::erasure_job::{self, CustomerErasure};
 use crate::rows::Customers;
 use crate::{erasure, http, overview, step};
@@ -32,7 +32,7 @@ impl Data for Customers {
     }
 
     fn rules(&self) -> Vec<Handler> {
-        vec![Handler::of::<Self>(), Handler::of::<Everywhere>()]
+        vec![Handler::of::<Self>(), Handler::of::<CustomerData>()]
     }
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {

@@ -409,7 +409,7 @@ fn of_many(heading: &str, phrase: &str) -> Column {
         if words.iter().all(|word| belongs(word, &[])) {
             return Column::Contact(channel);
         }
-        let is_numbered = heading.contains(|letter: char| letter.is_ascii_digit());
+        let is_numbered = heading.contains(|character: char| character.is_ascii_digit());
         let is_book = is_numbered || channel == Channel::Email;
         if is_book && words.iter().all(|word| belongs(word, &ABOUT_THEM)) {
             return Column::Unused;
@@ -449,15 +449,15 @@ fn phone_book(said: &[Vec<String>], columns: &mut [Column]) {
 fn words(heading: &str) -> Vec<String> {
     let mut words: Vec<String> = vec![String::new()];
     let mut before = ' ';
-    for letter in heading.chars() {
-        let begins = letter.is_uppercase() && before.is_lowercase();
-        if begins || !letter.is_alphabetic() {
+    for character in heading.chars() {
+        let begins = character.is_uppercase() && before.is_lowercase();
+        if begins || !character.is_alphabetic() {
             words.push(String::new());
         }
-        if letter.is_alphabetic() {
-            words.last_mut().expect("there is a first one").extend(letter.to_lowercase());
+        if character.is_alphabetic() {
+            words.last_mut().expect("there is a first one").extend(character.to_lowercase());
         }
-        before = letter;
+        before = character;
     }
     words.retain(|word| !word.is_empty());
     words

@@ -41,7 +41,7 @@ pub struct Plan {
     /// Rows that are skipped because they are duplicates that were merged into another customer.
     pub merged: u32,
     /// What each column becomes.
-    pub columns: Vec<ColumnSaid>,
+    pub columns: Vec<ColumnUse>,
     /// The first customers of the file.
     pub first: Vec<FirstRow>,
     /// The headings of the file.
@@ -52,7 +52,8 @@ pub struct Plan {
 
 /// How a column of a file is used.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct ColumnSaid {
+#[schemars(rename = "ColumnSaid")]
+pub struct ColumnUse {
     /// Its heading.
     pub heading: String,
     /// How it is used.
@@ -106,11 +107,11 @@ impl Plan {
     /// first in each.
     #[must_use]
     pub fn to_mend(&self) -> String {
-        let kept = |at: &usize| self.headings.get(*at).is_none_or(|heading| heading != PROBLEM);
+        let stored = |at: &usize| self.headings.get(*at).is_none_or(|heading| heading != PROBLEM);
         let mut file = String::from("\u{feff}");
         let mut write = |first: &str, cells: &[String]| {
             quoted(&mut file, &harmless(first));
-            for at in (0..cells.len()).filter(kept) {
+            for at in (0..cells.len()).filter(stored) {
                 file.push(',');
                 quoted(&mut file, &harmless(&cells[at]));
             }
@@ -191,7 +192,8 @@ pub fn plan(
         if before.as_ref().is_some_and(|before| before.customer == customer) {
             plan.unchanged += 1;
         } else {
-            let (place, version) = before.map_or((i64::MAX, 0), |kept| (kept.number, kept.version));
+            let (place, version) =
+                before.map_or((i64::MAX, 0), |stored| (stored.number, stored.version));
             changes.push((place, customer, version));
         }
     }

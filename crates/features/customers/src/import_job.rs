@@ -12,7 +12,7 @@ use tandem_store::{Failure, Transaction};
 use crate::command::Customer;
 use crate::import::Plan;
 use crate::pending;
-use crate::rows::{self, Done};
+use crate::rows::{self, EditCounts};
 
 /// Customers of one step, and the bytes of their texts.
 const STEP_CUSTOMERS_MAX: usize = 200;
@@ -130,7 +130,13 @@ fn prepare(
             pending::publish(tx)?;
             step.commit();
             let ImportCounts { added, changed, .. } = cursor.counts;
-            return Ok(rows::log_access(tx, "imported", Ok(Done { added, changed }), None, None)?);
+            return Ok(rows::log_access(
+                tx,
+                "imported",
+                Ok(EditCounts { added, changed }),
+                None,
+                None,
+            )?);
         }
     };
     rows::log_access(tx, "imported", Err(refusal), None, None)?;

@@ -13,10 +13,10 @@ use tandem_store::jobs::{self, JobCommand, JobState, JobView, Jobs, NewJob};
 use tandem_store::{Catalog, Rules, all, outcome, record};
 
 use crate::command::{Customer, Edit};
-use crate::customer_data::{Everywhere, EverywhereCommand};
+use crate::customer_data::{CustomerData, CustomerDataCommand};
 use crate::import::plan;
 use crate::import_job::CustomerImport;
-use crate::rows::{self, Customers, Done, Kept, Order, Refusal, Wanted};
+use crate::rows::{self, Customers, EditCounts, Lookup, Order, Refusal, StoredCustomer};
 
 /// Three steps prepare them, one publishes, and three move them.
 const COUNT: usize = 500;
@@ -87,10 +87,10 @@ fn edits_of_other_customers_and_edits_after_the_publication_are_kept_with_the_im
     node.sends::<Customers>(&Edit::Put { customer: named(2, "Bob"), over: 0 }).unwrap();
     node.steps(3);
     let [edited, removed, holder] = ["K497", "K498", "K499"]
-        .map(|account| node.finds(Wanted::Account(account.into())).remove(0));
+        .map(|account| node.finds(Lookup::Account(account.into())).remove(0));
     let customer = Customer { name: "Carol".to_owned(), ..edited.customer };
     let changed = node.sends::<Customers>(&Edit::Put { customer, over: edited.version });
-    assert_eq!(changed, Ok(Done { added: 0, changed: 1 }));
+    assert_eq!(changed, Ok(EditCounts { added: 0, changed: 1 }));
     let remove = Edit::Remove { customer: removed.customer.id, over: removed.version };
     node.sends::<Customers>(&remove).unwrap();
     let taker = Customer { account: Some("K499".to_owned()), ..named(3, "Dan") };
@@ -102,7 +102,7 @@ fn edits_of_other_customers_and_edits_after_the_publication_are_kept_with_the_im
     let edited = node.sees();
     node.steps(100);
     assert_eq!((node.job(id).state, node.sees()), (JobState::Done, edited));
-    let found = ["bob", "carol", "person"].map(|word| node.finds(Wanted::Words(word.into())).len());
+    let found = ["bob", "carol", "person"].map(|word| node.finds(Lookup::Words(word.into())).len());
     assert_eq!(found, [1, 1, COUNT - 2]);
 }
 
@@ -117,16 +117,16 @@ fn a_merged_duplicate_is_found_by_its_account_number_and_no_import_brings_it_bac
         node.sends::<Customers>(&Edit::Put { customer, over: 0 }).unwrap();
     }
     for ids in [[3, 2], [1, 3]] {
-        let [stays, duplicate] = ids.map(|id| node.finds(Wanted::Id(CustomerId(id))).remove(0));
-        let merge = EverywhereCommand::Merge {
+        let [stays, duplicate] = ids.map(|id| node.finds(Lookup::Id(CustomerId(id))).remove(0));
+        let merge = CustomerDataCommand::Merge {
             duplicate: (duplicate.customer.id, duplicate.version),
             customer: crate::merge::merged(stays.customer, duplicate.customer).into(),
             version: stays.version,
         };
-        node.sends::<Everywhere>(&merge).unwrap();
+        node.sends::<CustomerData>(&merge).unwrap();
     }
-    let alice = node.finds(Wanted::All);
-    assert_eq!((alice.len(), &node.finds(Wanted::Account("K2".into()))), (1, &alice));
+    let alice = node.finds(Lookup::All);
+    assert_eq!((alice.len(), &node.finds(Lookup::Account("K2".into()))), (1, &alice));
     for file in [
         "account,name\nK2,A. Smith\nK0,Alice\n",
         "name,phone\nAlly,+4930999999\nAlice,+4930123456\n",
@@ -203,25 +203,25 @@ impl Node {
         jobs::read(&self.db, id).unwrap().unwrap().view
     }
 
-    fn finds(&self, wanted: Wanted) -> Vec<Kept> {
-        rows::find(&self.db, &wanted, (0, 1_000)).unwrap()
+    fn finds(&self, lookup: Lookup) -> Vec<StoredCustomer> {
+        rows::find(&self.db, &lookup, (0, 1_000)).unwrap()
     }
 
     /// The answers to every kind of query.
-    fn sees(&self) -> Vec<Vec<Kept>> {
-        let list = |wanted, order, page| rows::list(&self.db, &wanted, order, page).unwrap();
+    fn sees(&self) -> Vec<Vec<StoredCustomer>> {
+        let list = |lookup, order, page| rows::list(&self.db, &lookup, order, page).unwrap();
         let (text, normal) = ("550499".to_owned(), String::new());
         vec![
-            self.finds(Wanted::All),
-            list(Wanted::All, Order::Name, (0, 1_000)),
-            list(Wanted::All, Order::Newest, (0, 3)),
-            self.finds(Wanted::Account("K499".into())),
-            self.finds(Wanted::Number("+4930123456".into())),
-            self.finds(Wanted::Number("+4930550000".into())),
-            self.finds(Wanted::Words("alice".into())),
-            self.finds(Wanted::Words("person".into())),
-            list(Wanted::Words("person".into()), Order::Added, (199, 3)),
-            self.finds(Wanted::Digits { last: text.clone(), text, normal }),
+            self.finds(Lookup::All),
+            list(Lookup::All, Order::Name, (0, 1_000)),
+            list(Lookup::All, Order::Newest, (0, 3)),
+            self.finds(Lookup::Account("K499".into())),
+            self.finds(Lookup::Number("+4930123456".into())),
+            self.finds(Lookup::Number("+4930550000".into())),
+            self.finds(Lookup::Words("alice".into())),
+            self.finds(Lookup::Words("person".into())),
+            list(Lookup::Words("person".into()), Order::Added, (199, 3)),
+            self.finds(Lookup::Digits { last: text.clone(), text, normal }),
         ]
     }
 

@@ -7,12 +7,12 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 use super::command::{self, Customer};
 use super::import::ImportError;
-use super::rows::{Kept, Refusal};
-use super::validation::{self, NotACustomer};
+use super::rows::{Refusal, StoredCustomer};
+use super::validation::{self, InvalidCustomer};
 
-impl From<Kept> for CustomerView {
-    fn from(kept: Kept) -> Self {
-        let Kept { customer, version, changed, by, .. } = kept;
+impl From<StoredCustomer> for CustomerView {
+    fn from(stored: StoredCustomer) -> Self {
+        let StoredCustomer { customer, version, changed, by, .. } = stored;
         let contacts = customer.contacts.into_iter().map(|contact| ContactView {
             channel: contact.channel.into(),
             address: contact.address,
@@ -59,14 +59,14 @@ pub fn written(
     Ok(validation::customer(customer)?)
 }
 
-impl From<NotACustomer> for ErrorBody {
-    fn from(error: NotACustomer) -> Self {
+impl From<InvalidCustomer> for ErrorBody {
+    fn from(error: InvalidCustomer) -> Self {
         match error {
-            NotACustomer::TooLarge(rejected) => rejected.into(),
-            NotACustomer::NoName
-            | NotACustomer::NotANumber(_)
-            | NotACustomer::TooManyDigits(_)
-            | NotACustomer::NotAnEmail(_) => Self::new(ErrorCode::BadRequest, error.to_string()),
+            InvalidCustomer::TooLarge(rejected) => rejected.into(),
+            InvalidCustomer::NoName
+            | InvalidCustomer::NotANumber(_)
+            | InvalidCustomer::TooManyDigits(_)
+            | InvalidCustomer::NotAnEmail(_) => Self::new(ErrorCode::BadRequest, error.to_string()),
         }
     }
 }

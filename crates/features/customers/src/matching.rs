@@ -13,8 +13,8 @@ use crate::aliases;
 use crate::command::{Channel, Contact, Customer};
 use crate::import::place;
 use crate::reading::Table;
-use crate::row::Said;
-use crate::rows::{self, Kept, Refusal, Wanted};
+use crate::row::RowValues;
+use crate::rows::{self, Lookup, Refusal, StoredCustomer};
 
 /// Customers with one number among whom a name is looked for.
 const CANDIDATES_MAX: usize = 50;
@@ -22,7 +22,7 @@ const CANDIDATES_MAX: usize = 50;
 /// What a row is.
 pub(crate) enum Match {
     /// A customer as the row makes them, and as they are now unless they are new.
-    Customer { before: Option<Box<Kept>>, customer: Box<Customer>, by_contact: bool },
+    Customer { before: Option<Box<StoredCustomer>>, customer: Box<Customer>, by_contact: bool },
     /// An earlier row has the same name and contacts. Lists often have people twice.
     Repeated,
     /// A duplicate that was merged into another customer.
@@ -32,7 +32,7 @@ pub(crate) enum Match {
 /// What the records have for a row.
 enum Existing {
     Nobody,
-    Customer(Box<Kept>),
+    Customer(Box<StoredCustomer>),
     Merged,
 }
 
@@ -65,7 +65,7 @@ impl<'a> Matcher<'a> {
         row: &Row,
         new_id: impl FnOnce() -> CustomerId,
     ) -> rusqlite::Result<Result<Match, String>> {
-        let values = match Said::of(self.table, row, self.numbering) {
+        let values = match RowValues::of(self.table, row, self.numbering) {
             Ok(values) => values,
             Err(problem) => return Ok(Err(problem)),
         };
@@ -109,10 +109,10 @@ impl<'a> Matcher<'a> {
     fn by_id_or_account(
         &self,
         row: &Row,
-        values: &Said,
+        values: &RowValues,
     ) -> rusqlite::Result<Result<Existing, String>> {
-        let find = |wanted| rows::find(self.db, &wanted, (0, 1)).map(|mut found| found.pop());
-        let by_id = values.id.map(|id| find(Wanted::Id(id))).transpose()?.flatten();
+        let find = |lookup| rows::find(self.db, &lookup, (0, 1)).map(|mut found| found.pop());
+        let by_id = values.id.map(|id| find(Lookup::Id(id))).transpose()?.flatten();
         if let (Some(id), None) = (values.id, &by_id)
             && aliases::has_id(self.db, id)?
         {
@@ -123,8 +123,8 @@ impl<'a> Matcher<'a> {
                 Ok(by_id.map_or(Existing::Nobody, |found| Existing::Customer(found.into()))),
             );
         };
-        let by_account = find(Wanted::Account(account.clone()))?;
-        let has_it = |found: &Kept| found.customer.account.as_ref() == Some(account);
+        let by_account = find(Lookup::Account(account.clone()))?;
+        let has_it = |found: &StoredCustomer| found.customer.account.as_ref() == Some(account);
         Ok(match (by_id, by_account) {
             (Some(one), Some(other)) if has_it(&other) && one.customer.id != other.customer.id => {
                 Err(place(row, *column, &Refusal::AccountTaken(other.customer.id)))
@@ -137,18 +137,19 @@ impl<'a> Matcher<'a> {
 
     /// Among those who have a contact of the row: the one with this name, else the only one. Customers with another
     /// account number, and those of earlier rows, do not count.
-    fn by_contact(&self, values: &Said) -> rusqlite::Result<Existing> {
+    fn by_contact(&self, values: &RowValues) -> rusqlite::Result<Existing> {
         let has_phone = values.contacts().any(|contact| contact.channel == Channel::Phone);
         let is_named = |name: &str| name.to_lowercase() == values.name.to_lowercase();
         for contact in values.contacts().filter(|contact| contact.channel != Channel::Fax) {
-            let wanted = match contact.channel {
-                Channel::Phone | Channel::Fax => Wanted::Number(contact.address.clone()),
-                Channel::Email | Channel::Wechat => Wanted::Contact(contact.clone()),
+            let lookup = match contact.channel {
+                Channel::Phone | Channel::Fax => Lookup::Number(contact.address.clone()),
+                Channel::Email | Channel::Wechat => Lookup::Contact(contact.clone()),
             };
-            let mut holders = rows::find(self.db, &wanted, (0, CANDIDATES_MAX))?;
+            let mut holders = rows::find(self.db, &lookup, (0, CANDIDATES_MAX))?;
             holders.retain(|holder| values.account.is_none() || holder.customer.account.is_none());
-            let is_free = |holder: &Kept| !self.lines.contains_key(&holder.customer.id);
-            let named = |holder: &Kept| is_free(holder) && is_named(&holder.customer.name);
+            let is_free = |holder: &StoredCustomer| !self.lines.contains_key(&holder.customer.id);
+            let named =
+                |holder: &StoredCustomer| is_free(holder) && is_named(&holder.customer.name);
             if let Some(place) = holders.iter().position(named) {
                 return Ok(Existing::Customer(holders.swap_remove(place).into()));
             }

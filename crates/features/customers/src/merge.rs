@@ -3,7 +3,7 @@
 use crate::command::Customer;
 
 /// The customer who stays, with everything of the duplicate.
-pub(crate) fn merged(mut kept: Customer, duplicate: Customer) -> Customer {
+pub(crate) fn merged(mut stored: Customer, duplicate: Customer) -> Customer {
     let mut others = Vec::new();
     let mut choose = |name: &str, own: Option<String>, other: Option<String>| {
         if let (Some(own), Some(other)) = (&own, &other)
@@ -13,22 +13,22 @@ pub(crate) fn merged(mut kept: Customer, duplicate: Customer) -> Customer {
         }
         own.or(other)
     };
-    kept.name = choose("name", Some(kept.name), Some(duplicate.name)).unwrap_or_default();
-    kept.account = choose("account", kept.account, duplicate.account);
-    kept.address = choose("address", kept.address, duplicate.address);
-    kept.class = choose("class", kept.class, duplicate.class);
+    stored.name = choose("name", Some(stored.name), Some(duplicate.name)).unwrap_or_default();
+    stored.account = choose("account", stored.account, duplicate.account);
+    stored.address = choose("address", stored.address, duplicate.address);
+    stored.class = choose("class", stored.class, duplicate.class);
     for (name, value) in duplicate.fields {
-        let value = choose(&name, kept.fields.remove(&name), Some(value));
-        kept.fields.extend(value.map(|value| (name, value)));
+        let value = choose(&name, stored.fields.remove(&name), Some(value));
+        stored.fields.extend(value.map(|value| (name, value)));
     }
     for contact in duplicate.contacts {
-        if !kept.contacts.contains(&contact) {
-            kept.contacts.push(contact);
+        if !stored.contacts.contains(&contact) {
+            stored.contacts.push(contact);
         }
     }
-    let other_note = duplicate.note.filter(|note| kept.note.as_ref() != Some(note));
-    let lines: Vec<String> = kept.note.into_iter().chain(other_note).chain(others).collect();
-    Customer { note: (!lines.is_empty()).then(|| lines.join("\n")), ..kept }
+    let other_note = duplicate.note.filter(|note| stored.note.as_ref() != Some(note));
+    let lines: Vec<String> = stored.note.into_iter().chain(other_note).chain(others).collect();
+    Customer { note: (!lines.is_empty()).then(|| lines.join("\n")), ..stored }
 }
 
 #[cfg(test)]
@@ -39,7 +39,7 @@ mod tests {
     #[test]
     fn the_customer_who_stays_wins_and_the_other_values_go_into_the_note() {
         let phone = |address: &str| Contact { channel: Channel::Phone, address: address.into() };
-        let kept = Customer {
+        let stored = Customer {
             name: "Alice Smith".into(),
             account: Some("42".into()),
             contacts: vec![phone("1"), phone("2")],
@@ -61,8 +61,8 @@ mod tests {
             contacts: vec![phone("1"), phone("2"), phone("3")],
             fields: [("born".into(), "1970".into()), ("car".into(), "red".into())].into(),
             note: Some("speaks French\ncalls late\nname: A. Smith\nborn: 1971".into()),
-            ..kept.clone()
+            ..stored.clone()
         };
-        assert_eq!(merged(kept, duplicate), expected);
+        assert_eq!(merged(stored, duplicate), expected);
     }
 }

@@ -4,11 +4,11 @@ use rusqlite::Connection;
 use tandem_protocol::words::Role;
 use tandem_store::views::{self, SearchHit, SearchQuery, Totals};
 
-use crate::rows::{self, Kept, Wanted};
+use crate::rows::{self, Lookup, StoredCustomer};
 
 /// By a whole number, a mail address, an account number, or parts of the name and the postal address. Each way has an index.
 pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
-    let mut found: Vec<Kept> = Vec::new();
+    let mut found: Vec<StoredCustomer> = Vec::new();
     if query.requester.role < Role::Agent {
         return Ok(Vec::new());
     }
@@ -19,16 +19,16 @@ pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Resu
     }
     let ways = owners
         .into_iter()
-        .map(Wanted::Id)
-        .chain([Wanted::Account(text.clone()), Wanted::Words(text)]);
-    for wanted in ways {
-        for kept in rows::find(db, &wanted, (0, query.limit))? {
-            if found.iter().all(|known| known.number != kept.number) {
-                found.push(kept);
+        .map(Lookup::Id)
+        .chain([Lookup::Account(text.clone()), Lookup::Words(text)]);
+    for lookup in ways {
+        for stored in rows::find(db, &lookup, (0, query.limit))? {
+            if found.iter().all(|known| known.number != stored.number) {
+                found.push(stored);
             }
         }
     }
-    let hit = |Kept { customer, changed, .. }| {
+    let hit = |StoredCustomer { customer, changed, .. }| {
         let contact = customer.contacts.into_iter().next().map(|contact| contact.address);
         SearchHit {
             kind: "customer",

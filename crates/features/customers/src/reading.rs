@@ -6,7 +6,7 @@ use tandem_store::sheets::sheet::{self, Row, Rows, SheetError};
 use tandem_store::sheets::workbook;
 
 use super::headings::{self, Column};
-use super::import::{ColumnSaid, ImportError};
+use super::import::{ColumnUse, ImportError};
 use super::vcard;
 
 /// Rows among which the headings are: above them stand titles and notes.
@@ -66,11 +66,11 @@ pub(super) struct Table {
 }
 
 impl Table {
-    pub(super) fn said(&self) -> Vec<ColumnSaid> {
+    pub(super) fn said(&self) -> Vec<ColumnUse> {
         let columns = self.headings.iter().zip(&self.columns);
         let columns = columns.filter(|(heading, _)| !heading.is_empty());
         columns
-            .map(|(heading, column)| ColumnSaid {
+            .map(|(heading, column)| ColumnUse {
                 heading: heading.clone(),
                 becomes: column.becomes(),
             })

@@ -32,7 +32,7 @@ const UNTOUCHED: [&str; 10] = [
 ];
 
 /// See the file.
-pub(super) struct Said {
+pub(super) struct RowValues {
     pub(super) id: Option<CustomerId>,
     /// The account number, and its column.
     pub(super) account: Option<(usize, String)>,
@@ -42,7 +42,7 @@ pub(super) struct Said {
     extensions: Vec<String>,
 }
 
-impl Said {
+impl RowValues {
     /// # Errors
     /// What is wrong, with its place.
     pub(super) fn of(table: &Table, row: &Row, numbering: &Numbering) -> Result<Self, String> {
@@ -52,8 +52,8 @@ impl Said {
             return Err(format!("line {line}: {has} columns, the first line names {named}"));
         }
         let cells = || table.columns.iter().zip(&row.cells).enumerate();
-        let text_of = |wanted: &Column| {
-            let found = cells().find(|(_, (column, _))| *column == wanted);
+        let text_of = |lookup: &Column| {
+            let found = cells().find(|(_, (column, _))| *column == lookup);
             found
                 .map(|(at, (_, cell))| (at, cells::text(cell)))
                 .filter(|(_, text)| !text.is_empty())
@@ -177,8 +177,8 @@ fn name_of(table: &Table, row: &Row) -> Option<String> {
     let cells =
         || table.columns.iter().zip(&row.cells).map(|(column, cell)| (column, cells::text(cell)));
     let part = |part| {
-        let wanted = Column::NamePart(part);
-        cells().find(|(column, _)| **column == wanted).map(|(_, text)| text)
+        let lookup = Column::NamePart(part);
+        cells().find(|(column, _)| **column == lookup).map(|(_, text)| text)
     };
     let parts = [NamePart::Given, NamePart::Middle, NamePart::Family].map(part);
     let whole = cells().find(|(column, _)| **column == Column::Name).map(|(_, text)| text);

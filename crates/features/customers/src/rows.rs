@@ -25,11 +25,11 @@ use super::{aliases, words};
 const STAGED_MS_MAX: i64 = 60 * 60 * 1000;
 
 /// What came of an edit.
-type EditResult = Result<Done, Refusal>;
+type EditResult = Result<EditCounts, Refusal>;
 
 /// What an edit did. Of one that removed, nothing is counted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Done {
+pub struct EditCounts {
     /// Customers that are new.
     pub added: u32,
     /// Customers that were there.
@@ -52,7 +52,7 @@ pub enum Refusal {
 
 /// A customer as it is now.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Kept {
+pub struct StoredCustomer {
     /// The customer.
     pub customer: Customer,
     /// Where in the log it was written last.
@@ -67,7 +67,7 @@ pub struct Kept {
 
 /// Who is looked for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Wanted {
+pub enum Lookup {
     /// By id.
     Id(CustomerId),
     /// By account number. If nobody has it, by that of a duplicate that was merged.
@@ -111,7 +111,7 @@ impl Rules for Customers {
     const JOBS: &[JobKind] = &[JobKind::of::<CustomerImport>()];
     const IS_BINARY: bool = true;
     type Command = Edit;
-    type Output = Done;
+    type Output = EditCounts;
 
     fn care(edit: &Edit) -> Care {
         match edit {
@@ -131,7 +131,7 @@ impl Rules for Customers {
         (verb.to_owned(), about)
     }
 
-    fn apply(tx: &Transaction<'_>, edit: Edit) -> Result<Done, Failure> {
+    fn apply(tx: &Transaction<'_>, edit: Edit) -> Result<EditCounts, Failure> {
         edit.check().map_err(ErrorBody::from)?;
         let (verb, about) = Self::describe(&edit);
         let (result, customer, question) = match edit {
@@ -139,7 +139,7 @@ impl Rules for Customers {
             Edit::Remove { customer, over } => (remove(tx, customer, over)?, Some(about), None),
             Edit::Stage { import, part, customers } => {
                 stage(tx, (import, part), &customers)?;
-                return Ok(Done::default());
+                return Ok(EditCounts::default());
             }
             Edit::Import { import, parts } => (take_in(tx, import, parts)?, None, None),
             Edit::Read { how, question } => {
@@ -147,7 +147,7 @@ impl Rules for Customers {
                 // The export of one customer's data names them; that of all customers names nobody.
                 let is_of_one = how == Reading::Export && !about.is_empty() && tx.version()? >= 5;
                 (
-                    Ok(Done::default()),
+                    Ok(EditCounts::default()),
                     (how == Reading::Look || is_of_one).then_some(about),
                     question,
                 )
@@ -172,7 +172,7 @@ pub(crate) fn log_access(
         Err(Refusal::AccountTaken(id)) => ("account-taken", Some(id.to_string())),
         Err(Refusal::Incomplete) => ("incomplete", None),
     };
-    let (Done { added, changed }, by) = (result.unwrap_or_default(), tx.person());
+    let (EditCounts { added, changed }, by) = (result.unwrap_or_default(), tx.person());
     tx.run(
         "INSERT OR IGNORE INTO customer_access VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)",
         params![tx.index, tx.at, by, verb, customer, question, came_to, added, changed],
@@ -232,14 +232,14 @@ pub(crate) fn put(
     let is_new = present.is_none();
     if let Some((_, number, before)) = present {
         if before == texts {
-            return Ok(Ok(Done { added: 0, changed: 1 }));
+            return Ok(Ok(EditCounts { added: 0, changed: 1 }));
         }
         to.prepare_cached("DELETE FROM customer_words WHERE rowid = ?1")?.execute([number])?;
     }
     let texts: Vec<&str> = texts.iter().flatten().map(String::as_str).collect();
     to.prepare_cached("INSERT INTO customer_words (rowid, tokens) VALUES (?1, ?2)")?
         .execute(params![number, words::tokens(&texts)])?;
-    Ok(Ok(Done { added: is_new.into(), changed: (!is_new).into() }))
+    Ok(Ok(EditCounts { added: is_new.into(), changed: (!is_new).into() }))
 }
 
 /// Another customer with the same account.
@@ -281,7 +281,7 @@ pub(crate) fn remove(
     put_contacts(to, number, &[])?;
     aliases::remove_all(tx, id)?;
     to.prepare_cached("DELETE FROM customer_words WHERE rowid = ?1")?.execute([number])?;
-    Ok(Ok(Done::default()))
+    Ok(Ok(EditCounts::default()))
 }
 
 fn stage(
@@ -312,7 +312,7 @@ fn take_in(tx: &Transaction<'_>, import: u64, parts: u32) -> rusqlite::Result<Ed
 
 fn put_staged(tx: &Transaction<'_>, import: i64, parts: u32) -> rusqlite::Result<EditResult> {
     let to = tx.db;
-    let mut done = Done::default();
+    let mut done = EditCounts::default();
     for part in 0..parts {
         let whole: Option<Vec<u8>> = to
             .prepare_cached("SELECT whole FROM customer_staged WHERE import = ?1 AND part = ?2")?
@@ -343,10 +343,10 @@ fn put_staged(tx: &Transaction<'_>, import: i64, parts: u32) -> rusqlite::Result
 /// The file cannot be read.
 pub fn find(
     connection: &Connection,
-    wanted: &Wanted,
+    lookup: &Lookup,
     page: (i64, usize),
-) -> rusqlite::Result<Vec<Kept>> {
-    list(connection, wanted, Order::Added, page)
+) -> rusqlite::Result<Vec<StoredCustomer>> {
+    list(connection, lookup, Order::Added, page)
 }
 
 /// The same in another order.
@@ -355,24 +355,24 @@ pub fn find(
 /// The file cannot be read.
 pub fn list(
     connection: &Connection,
-    wanted: &Wanted,
+    lookup: &Lookup,
     order: Order,
     (after, limit): (i64, usize),
-) -> rusqlite::Result<Vec<Kept>> {
+) -> rusqlite::Result<Vec<StoredCustomer>> {
     // SQLite compiles a statement anew for every value of a bare `LIMIT ?3`, and an import asks twice for each row.
     let limit = i64::try_from(limit).unwrap_or(i64::MAX);
     let mut values = vec![Value::Null, Value::from(after), Value::from(limit)];
-    let (condition, value) = match wanted {
-        Wanted::Id(id) => ("id = ?1".to_owned(), id.to_string()),
-        Wanted::Account(account) => ("account = ?1".to_owned(), account.clone()),
-        Wanted::Number(number) => (with_phone("address = ?1"), number.clone()),
-        Wanted::Contact(Contact { channel, address }) => {
+    let (condition, value) = match lookup {
+        Lookup::Id(id) => ("id = ?1".to_owned(), id.to_string()),
+        Lookup::Account(account) => ("account = ?1".to_owned(), account.clone()),
+        Lookup::Number(number) => (with_phone("address = ?1"), number.clone()),
+        Lookup::Contact(Contact { channel, address }) => {
             values.push(Value::from(channel.name().to_owned()));
             let holders =
                 "SELECT customer FROM customer_contact_current WHERE address = ?1 AND channel = ?4";
             (format!("number IN ({holders})"), address.clone())
         }
-        Wanted::Words(text) => match words::question(text) {
+        Lookup::Words(text) => match words::question(text) {
             // As soon as there are enough, the index is read no further.
             Some(question) if order == Order::Added => {
                 (with_words("AND rowid > ?2 ORDER BY rowid LIMIT ?3 + 0"), question)
@@ -380,12 +380,12 @@ pub fn list(
             Some(question) => (with_words(""), question),
             None => return Ok(Vec::new()),
         },
-        Wanted::Digits { text, last, normal } => {
+        Lookup::Digits { text, last, normal } => {
             values.extend([Value::from(format!("%{last}")), Value::from(normal.clone())]);
             let phone = with_phone("address LIKE ?4 OR address = ?5");
             (format!("({} OR {phone})", with_words("")), words::question(text).unwrap_or_default())
         }
-        Wanted::All => ("?1 = ''".to_owned(), String::new()),
+        Lookup::All => ("?1 = ''".to_owned(), String::new()),
     };
     // A step of an import may run between the query for a customer and that for their contacts.
     let _snapshot = tandem_store::snapshot(connection)?;
@@ -400,16 +400,16 @@ pub fn list(
            changed_by FROM customer_current WHERE {condition} {order}"
     ))?;
     let rows = statement.query_map(rusqlite::params_from_iter(values), read)?;
-    let mut found: Vec<Kept> = rows.collect::<Result<_, _>>()?;
-    if let Wanted::Account(account) = wanted
+    let mut found: Vec<StoredCustomer> = rows.collect::<Result<_, _>>()?;
+    if let Lookup::Account(account) = lookup
         && found.is_empty()
         && after == 0
         && let Some(id) = aliases::by_account(connection, account)?
     {
-        return find(connection, &Wanted::Id(id), (0, 1));
+        return find(connection, &Lookup::Id(id), (0, 1));
     }
-    for kept in &mut found {
-        kept.customer.contacts = contacts(connection, kept.number)?;
+    for stored in &mut found {
+        stored.customer.contacts = contacts(connection, stored.number)?;
     }
     Ok(found)
 }
@@ -432,7 +432,7 @@ fn with_words(limit: &str) -> String {
     )
 }
 
-fn read(row: &rusqlite::Row<'_>) -> rusqlite::Result<Kept> {
+fn read(row: &rusqlite::Row<'_>) -> rusqlite::Result<StoredCustomer> {
     let fields: BTreeMap<String, String> =
         serde_json::from_str(&row.get::<_, String>(7)?).unwrap_or_default();
     let customer = Customer {
@@ -445,7 +445,7 @@ fn read(row: &rusqlite::Row<'_>) -> rusqlite::Result<Kept> {
         fields,
         note: row.get(8)?,
     };
-    Ok(Kept {
+    Ok(StoredCustomer {
         customer,
         version: row.get::<_, i64>(2)? as Index,
         changed: Millis(row.get::<_, i64>(9)? as u64),

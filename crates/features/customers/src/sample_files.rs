@@ -116,17 +116,17 @@ fn spreadsheets_are_read_as_people_type_them() {
 
 #[test]
 fn what_is_no_table_says_what_it_is() {
-    let told = |file: &[u8]| Node::in_china().plans_whatever(file).unwrap_err().to_string();
-    assert!(told(b"<html><table><tr><td>name</td></tr></table></html>").contains("web page"));
+    let error_of = |file: &[u8]| Node::in_china().plans_whatever(file).unwrap_err().to_string();
+    assert!(error_of(b"<html><table><tr><td>name</td></tr></table></html>").contains("web page"));
     let mut locked = b"\xd0\xcf\x11\xe0".to_vec();
-    assert!(told(&locked).contains("old kind"));
+    assert!(error_of(&locked).contains("old kind"));
     locked.extend("EncryptedPackage".encode_utf16().flat_map(u16::to_le_bytes));
-    assert!(told(&locked).contains("password"));
+    assert!(error_of(&locked).contains("password"));
     let sheet = b"PK\x03\x04..........................mimetypeapplication/vnd.oasis.opendocument.spreadsheet";
-    assert!(told(sheet).contains("LibreOffice"));
+    assert!(error_of(sheet).contains("LibreOffice"));
     let mut book = Workbook::new();
     book.add_worksheet().set_name("Notes").unwrap();
-    assert!(told(&book.save_to_buffer().unwrap()).ends_with("there are Notes"));
+    assert!(error_of(&book.save_to_buffer().unwrap()).ends_with("there are Notes"));
 }
 
 #[test]

@@ -7,11 +7,14 @@ use tandem_store::{Catalog, DataSubject, all};
 
 use crate::aliases;
 use crate::command::{Channel, Contact, Customer};
-use crate::rows::{self, Kept, Wanted};
+use crate::rows::{self, Lookup, StoredCustomer};
 
 /// A customer by id.
-pub(crate) fn customer(db: &Connection, id: CustomerId) -> rusqlite::Result<Option<Kept>> {
-    Ok(rows::find(db, &Wanted::Id(id), (0, 1))?.pop())
+pub(crate) fn customer(
+    db: &Connection,
+    id: CustomerId,
+) -> rusqlite::Result<Option<StoredCustomer>> {
+    Ok(rows::find(db, &Lookup::Id(id), (0, 1))?.pop())
 }
 
 /// The customers who have a number or an address.

@@ -15,9 +15,9 @@ use tandem_store::{outcome, record};
 use super::command::{Channel, Contact, Customer, Edit, Reading};
 use super::export;
 use super::import::{ImportError, Plan, plan};
-use super::rows::{self, Customers, Done, Kept, Refusal, Wanted};
+use super::rows::{self, Customers, EditCounts, Lookup, Refusal, StoredCustomer};
 
-type EditResult = Result<Done, ErrorBody>;
+type EditResult = Result<EditCounts, ErrorBody>;
 
 /// The records of a node, and the log before them.
 pub(super) struct Node {
@@ -58,13 +58,13 @@ impl Node {
         Reader::new(&self.path).connect().unwrap()
     }
 
-    fn finds(&self, wanted: Wanted) -> Vec<Kept> {
-        rows::find(&self.connection(), &wanted, (0, 100)).unwrap()
+    fn finds(&self, lookup: Lookup) -> Vec<StoredCustomer> {
+        rows::find(&self.connection(), &lookup, (0, 100)).unwrap()
     }
 
     fn names(&self, words: &str) -> Vec<String> {
-        let found = self.finds(Wanted::Words(words.to_owned()));
-        found.into_iter().map(|kept| kept.customer.name).collect()
+        let found = self.finds(Lookup::Words(words.to_owned()));
+        found.into_iter().map(|stored| stored.customer.name).collect()
     }
 
     fn plans(&self, text: &str) -> Result<Plan, ImportError> {
@@ -98,7 +98,7 @@ impl Node {
         for (part, customers) in (0..).zip(parts) {
             assert_eq!(
                 self.edits(Edit::Stage { import: 5, part, customers }),
-                Some(Ok(Done::default()))
+                Some(Ok(EditCounts::default()))
             );
         }
         self.edits(Edit::Import { import: 5, parts: count }).unwrap()
@@ -118,8 +118,8 @@ pub(super) fn phone(number: &str) -> Contact {
     Contact { channel: Channel::Phone, address: number.to_owned() }
 }
 
-const ADDED: EditResult = Ok(Done { added: 1, changed: 0 });
-const CHANGED: EditResult = Ok(Done { added: 0, changed: 1 });
+const ADDED: EditResult = Ok(EditCounts { added: 1, changed: 0 });
+const CHANGED: EditResult = Ok(EditCounts { added: 0, changed: 1 });
 
 #[test]
 fn of_two_desks_that_edit_one_version_the_second_is_told() {
@@ -129,13 +129,13 @@ fn of_two_desks_that_edit_one_version_the_second_is_told() {
     assert_eq!(node.puts(customer(1, "Alice Smith"), 1), CHANGED);
     assert_eq!(node.puts(customer(1, "Alice Jones"), 1), late);
     assert_eq!(node.puts(customer(1, "Another"), 0), late, "the id is taken");
-    let found = node.finds(Wanted::Id(CustomerId(1))).pop().unwrap();
+    let found = node.finds(Lookup::Id(CustomerId(1))).pop().unwrap();
     assert_eq!((found.customer.name.as_str(), found.version), ("Alice Smith", 2));
     assert_eq!((found.changed, found.by.as_str()), (Millis(2_000), "ana"));
     assert_eq!(node.edits(Edit::Remove { customer: CustomerId(1), over: 1 }), Some(late));
     let removed = node.edits(Edit::Remove { customer: CustomerId(1), over: 2 });
-    assert_eq!(removed, Some(Ok(Done::default())));
-    assert_eq!((node.finds(Wanted::All), node.names("alice")), (vec![], vec![]));
+    assert_eq!(removed, Some(Ok(EditCounts::default())));
+    assert_eq!((node.finds(Lookup::All), node.names("alice")), (vec![], vec![]));
 }
 
 #[test]
@@ -152,7 +152,7 @@ fn an_account_has_one_customer() {
     );
     assert_eq!(node.puts(with(1, "Alice", "43"), 1), CHANGED);
     assert_eq!(node.puts(with(2, "Bob", "42"), 0), ADDED);
-    assert_eq!(node.finds(Wanted::Account("42".into()))[0].customer.name, "Bob");
+    assert_eq!(node.finds(Lookup::Account("42".into()))[0].customer.name, "Bob");
 }
 
 #[test]
@@ -166,8 +166,8 @@ fn a_customer_is_found_by_number_and_by_parts_of_words() {
     };
     node.puts(alice.clone(), 0).unwrap();
     node.puts(Customer { contacts: vec![phone("+49302")], ..customer(2, "王小明") }, 0).unwrap();
-    assert_eq!(node.finds(Wanted::Number("+49301".into()))[0].customer, alice);
-    assert_eq!(node.finds(Wanted::Number("+49302".into())).len(), 2);
+    assert_eq!(node.finds(Lookup::Number("+49301".into()))[0].customer, alice);
+    assert_eq!(node.finds(Lookup::Number("+49302".into())).len(), 2);
     for part in ["müll", "MÜLLER", "lic lin", "1096", "k-100", "a", "ße", "mü berlin 7"] {
         assert_eq!(node.names(part), ["Alice Müller"], "{part}");
     }
@@ -191,12 +191,12 @@ fn an_import_is_put_as_a_whole_or_not_at_all() {
     node.puts(customer(1, "Alice"), 1).unwrap();
     let refused = node.imports(plan);
     assert_eq!(refused, Err(Refusal::ChangedMeanwhile(CustomerId(1)).into()));
-    assert_eq!((node.finds(Wanted::All).len(), node.names("bob").len()), (1, 0));
+    assert_eq!((node.finds(Lookup::All).len(), node.names("bob").len()), (1, 0));
     node.puts(Customer { account: Some("1".to_owned()), ..customer(1, "Alice") }, 2).unwrap();
     let plan = node.plans(text).unwrap();
-    assert_eq!(node.imports(plan), Ok(Done { added: 2, changed: 1 }));
+    assert_eq!(node.imports(plan), Ok(EditCounts { added: 2, changed: 1 }));
     assert_eq!(node.names("smith"), ["Alice Smith"]);
-    let bob = node.finds(Wanted::Number("+49301234567".into())).pop().unwrap().customer;
+    let bob = node.finds(Lookup::Number("+49301234567".into())).pop().unwrap().customer;
     assert_eq!((bob.name.as_str(), bob.fields["Birthday"].as_str()), ("Bob", "1 May"));
     assert_eq!(node.compares(text.as_bytes()), (vec![], 3));
     // A part is missing: its node died, and another would complete it.
@@ -293,7 +293,7 @@ fn an_export_comes_back_as_it_was() {
         node.puts(Customer { id: CustomerId(id), ..odd.clone() }, 0).unwrap();
     }
     node.puts(named_like_columns(), 0).unwrap();
-    let all = node.finds(Wanted::All);
+    let all = node.finds(Lookup::All);
     let file = export::csv(&all);
     assert!(file.contains("'=1+1") && file.contains("'+49301234567; '+49307654321"), "{file}");
     assert!(file.contains("'quoted' ;'=2+2;\n'-x; ''@y"), "{file}");
@@ -302,7 +302,7 @@ fn an_export_comes_back_as_it_was() {
         assert_eq!(node.compares(&file), (vec![], 8));
         // Into another cluster, under the same ids.
         let restored = Node::new().plans_file(&file).unwrap().customers;
-        let were: Vec<_> = all.iter().map(|kept| (kept.customer.clone(), 0)).collect();
+        let were: Vec<_> = all.iter().map(|stored| (stored.customer.clone(), 0)).collect();
         assert_eq!(restored, were);
     }
 }
@@ -310,7 +310,7 @@ fn an_export_comes_back_as_it_was() {
 #[test]
 fn what_is_wrong_in_a_file_is_told_with_its_place() {
     let mut node = Node::new();
-    let told = |node: &Node, text: &str| node.plans(text).unwrap_err().to_string();
+    let error_of = |node: &Node, text: &str| node.plans(text).unwrap_err().to_string();
     let text = "name,phone,email\nAlice,4.93E+10,a@b\n,030 1,\nBob,,bob\nCy,,,x\n";
     let lines = [
         "line 2, column 2: \"4.93E+10\" is no telephone number",
@@ -318,25 +318,27 @@ fn what_is_wrong_in_a_file_is_told_with_its_place() {
         "line 4, column 3: \"bob\" is no e-mail address",
         "line 5: 4 columns, the first line names 3",
     ];
-    assert_eq!(told(&node, text), lines.join("\n"));
+    assert_eq!(error_of(&node, text), lines.join("\n"));
     assert_eq!(
-        told(&node, "account,name\n1,Alice\n1,Bob\n"),
+        error_of(&node, "account,name\n1,Alice\n1,Bob\n"),
         "line 3: the customer of line 2 again"
     );
     let nameless = "line 1: no column is called `name`; it has \"phone\"";
-    assert_eq!(told(&node, "phone\n1\n"), nameless);
-    assert_eq!(told(&node, "name,Name\na,b\n"), "line 1: two columns are called \"Name\"");
-    assert!(told(&node, "name\n\"x\n").starts_with("line 2, column 1: the quote"));
-    assert_eq!(told(&node, ""), "line 1: no column is called `name`");
-    assert!(told(&node, &format!("name{}\n", ",".repeat(300))).contains("more than 256 columns"));
+    assert_eq!(error_of(&node, "phone\n1\n"), nameless);
+    assert_eq!(error_of(&node, "name,Name\na,b\n"), "line 1: two columns are called \"Name\"");
+    assert!(error_of(&node, "name\n\"x\n").starts_with("line 2, column 1: the quote"));
+    assert_eq!(error_of(&node, ""), "line 1: no column is called `name`");
+    assert!(
+        error_of(&node, &format!("name{}\n", ",".repeat(300))).contains("more than 256 columns")
+    );
     // A spreadsheet took an id for a number: nobody is added a second time.
     let mixed = "id,name\n17,Alice\n5f0c3a9be2d14477,Bob\n";
-    assert!(told(&node, mixed).starts_with("line 2, column 1: "));
+    assert!(error_of(&node, mixed).starts_with("line 2, column 1: "));
     for id in [1, 2] {
         let account = Some(id.to_string());
         node.puts(Customer { account, ..customer(id, "Alice") }, 0).unwrap();
     }
-    let taken = told(&node, "id,account,name\n0000000000000001,2,Alice\n");
+    let taken = error_of(&node, "id,account,name\n0000000000000001,2,Alice\n");
     let reason = "customer 0000000000000002 has this account number already";
     assert_eq!(taken, format!("line 2, column 2: {reason}"));
 }

@@ -10,7 +10,7 @@ const DIGITS_MAX: usize = 15;
 
 /// Why something is no customer.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotACustomer {
+pub enum InvalidCustomer {
     /// The name is missing.
     #[error("a customer needs a name")]
     NoName,
@@ -36,19 +36,21 @@ pub fn contact(
     channel: Channel,
     written: &str,
     numbering: &Numbering,
-) -> Result<Contact, NotACustomer> {
+) -> Result<Contact, InvalidCustomer> {
     let written = written.trim();
     let address = match channel {
         Channel::Phone | Channel::Fax if is_number(written) => {
             let normal = numbering.normal(written);
             if normal.trim_start_matches('+').len() > DIGITS_MAX {
-                return Err(NotACustomer::TooManyDigits(written.to_owned()));
+                return Err(InvalidCustomer::TooManyDigits(written.to_owned()));
             }
             normal
         }
-        Channel::Phone | Channel::Fax => return Err(NotACustomer::NotANumber(written.to_owned())),
+        Channel::Phone | Channel::Fax => {
+            return Err(InvalidCustomer::NotANumber(written.to_owned()));
+        }
         Channel::Email if is_email(written) => written.to_lowercase(),
-        Channel::Email => return Err(NotACustomer::NotAnEmail(written.to_owned())),
+        Channel::Email => return Err(InvalidCustomer::NotAnEmail(written.to_owned())),
         Channel::Wechat => written.to_owned(),
     };
     Ok(Contact { channel, address })
@@ -64,7 +66,7 @@ fn is_email(text: &str) -> bool {
 ///
 /// # Errors
 /// There is no name, or too much of something.
-pub fn customer(mut customer: Customer) -> Result<Customer, NotACustomer> {
+pub fn customer(mut customer: Customer) -> Result<Customer, InvalidCustomer> {
     let tidy = |text: &mut String| *text = text.trim().to_owned();
     tidy(&mut customer.name);
     for text in
@@ -86,7 +88,7 @@ pub fn customer(mut customer: Customer) -> Result<Customer, NotACustomer> {
     }
     customer.contacts = contacts;
     if customer.name.is_empty() {
-        return Err(NotACustomer::NoName);
+        return Err(InvalidCustomer::NoName);
     }
     customer.check()?;
     Ok(customer)

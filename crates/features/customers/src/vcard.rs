@@ -118,7 +118,7 @@ fn full_name(value: &str) -> String {
 /// A name of its parts: given, middle, family. In Chinese the family comes first, without a space.
 pub(super) fn joined_name([given, middle, family]: [&str; 3]) -> String {
     let is_chinese =
-        |text: &str| text.chars().all(|letter| ('\u{2e80}'..='\u{3ffff}').contains(&letter));
+        |text: &str| text.chars().all(|character| ('\u{2e80}'..='\u{3ffff}').contains(&character));
     if is_chinese(given) && is_chinese(family) && is_chinese(middle) {
         return format!("{family}{middle}{given}");
     }
@@ -139,17 +139,17 @@ fn shown(property: &str, value: &str) -> String {
 
 /// What stands between semicolons, without the marks before letters that mean something else.
 fn components(value: &str) -> Vec<String> {
-    let (mut parts, mut letters) = (vec![String::new()], value.chars());
-    while let Some(letter) = letters.next() {
+    let (mut parts, mut characters) = (vec![String::new()], value.chars());
+    while let Some(character) = characters.next() {
         let part = parts.last_mut().expect("there is a first one");
-        match letter {
+        match character {
             ';' => parts.push(String::new()),
-            '\\' => match letters.next() {
+            '\\' => match characters.next() {
                 Some('n' | 'N') => part.push('\n'),
                 Some(other) => part.push(other),
                 None => part.push('\\'),
             },
-            _ => part.push(letter),
+            _ => part.push(character),
         }
     }
     parts.iter().map(|part| part.trim().to_owned()).collect()

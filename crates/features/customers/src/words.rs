@@ -40,7 +40,7 @@ pub fn question(text: &str) -> Option<String> {
 /// Small letters and digits; what is neither parts words.
 fn words(text: &str) -> Vec<Vec<char>> {
     let text = text.to_lowercase();
-    let words = text.split(|letter: char| !letter.is_alphanumeric());
+    let words = text.split(|character: char| !character.is_alphanumeric());
     words.filter(|word| !word.is_empty()).map(|word| word.chars().collect()).collect()
 }
 

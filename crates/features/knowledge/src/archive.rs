@@ -46,12 +46,12 @@ const NUMBER_MAX: i64 = 1 << 31;
 pub struct Batch {
     /// With the numbers by which the articles name them.
     pub(super) libraries: Vec<Library>,
-    pub(super) articles: Vec<Packed>,
+    pub(super) articles: Vec<ArchivedArticle>,
 }
 
 /// An article with all that belongs to it.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(super) struct Packed {
+pub(super) struct ArchivedArticle {
     pub(super) article: Article,
     pub(super) revisions: Vec<(ArticleRevision, ArticleContent)>,
     pub(super) steps: Vec<ArticleStep>,
@@ -60,7 +60,7 @@ pub(super) struct Packed {
 
 /// A part of an archive, to be uploaded.
 #[derive(Debug)]
-pub enum Piece {
+pub enum ArchivePart {
     /// A picture or an attachment.
     File(Vec<u8>),
     /// A [`Batch`] as JSON, to be imported then.
@@ -125,7 +125,7 @@ pub fn export(from: &Connection, folder: &Path) -> anyhow::Result<Export> {
             revisions.map(|of| article::revision(from, number, of)).collect::<Result<_, _>>()?;
         hashes.extend(revisions.iter().flat_map(|(_, of)| &of.files).map(|file| file.hash.clone()));
         let (steps, learnt) = (article::steps(from, number)?, article::learnt(from, number)?);
-        writeln!(zip, "{}", json(&Packed { article, revisions, steps, learnt }))?;
+        writeln!(zip, "{}", json(&ArchivedArticle { article, revisions, steps, learnt }))?;
     }
     Ok(Export { zip, files: hashes })
 }
@@ -134,7 +134,7 @@ pub fn export(from: &Connection, folder: &Path) -> anyhow::Result<Export> {
 ///
 /// # Errors
 /// It is no such archive, or something in it is wrong. Then nothing was handed on.
-pub fn unpack(file: File, mut take: impl FnMut(Piece) -> bool) -> Result<(), ErrorBody> {
+pub fn unpack(file: File, mut take: impl FnMut(ArchivePart) -> bool) -> Result<(), ErrorBody> {
     let mut zip = ZipArchive::new(BufReader::new(file)).map_err(broken)?;
     pieces(&mut zip, &mut |_| true)?;
     pieces(&mut zip, &mut take)
@@ -149,7 +149,7 @@ fn broken(why: impl std::fmt::Display) -> ErrorBody {
 
 fn pieces(
     zip: &mut ZipArchive<BufReader<File>>,
-    take: &mut dyn FnMut(Piece) -> bool,
+    take: &mut dyn FnMut(ArchivePart) -> bool,
 ) -> Result<(), ErrorBody> {
     let mut room = UNPACKED_BYTES_MAX;
     let mut spend = |bytes: usize, most: u64| {
@@ -179,7 +179,7 @@ fn pieces(
         if part.name_raw().starts_with(b"files/") && part.size() > 0 {
             let content = whole(&mut part)?;
             hashes.insert(StoredFile::of(&content).hash);
-            if !take(Piece::File(content)) {
+            if !take(ArchivePart::File(content)) {
                 return Ok(());
             }
         }
@@ -194,7 +194,7 @@ fn pieces(
         spend(read, LINE_BYTES_MAX)?;
         if !line.trim().is_empty() {
             let wrong = |why: String| broken(format!("line {place} of articles.jsonl: {why}"));
-            let mut packed: Packed =
+            let mut packed: ArchivedArticle =
                 serde_json::from_str(&line).map_err(|error| wrong(error.to_string()))?;
             packed.tidy().map_err(|error| wrong(error.message))?;
             let mut files = packed.revisions.iter().flat_map(|(_, content)| &content.files);
@@ -208,7 +208,7 @@ fn pieces(
             bytes += read;
         }
         if read == 0 || bytes >= BATCH_BYTES || batch.articles.len() >= BATCH_ARTICLES {
-            if !take(Piece::Batch(json(&batch).into_bytes())) || read == 0 {
+            if !take(ArchivePart::Batch(json(&batch).into_bytes())) || read == 0 {
                 break;
             }
             (batch.articles, bytes) = (Vec::new(), 0);
@@ -217,7 +217,7 @@ fn pieces(
     Ok(())
 }
 
-impl Packed {
+impl ArchivedArticle {
     /// The head follows from the revisions, whatever it says itself.
     pub(super) fn tidy(&mut self) -> Result<(), ErrorBody> {
         use ArticleState::{Approved, Draft, Published, Returned, Reviewed, Scheduled, Submitted};
@@ -269,7 +269,7 @@ pub(super) fn take(
     let mut result = KnowledgeResult::default();
     for mut packed in articles {
         packed.tidy()?;
-        let Packed { mut article, revisions, steps, learnt } = packed;
+        let ArchivedArticle { mut article, revisions, steps, learnt } = packed;
         let known = "SELECT number FROM article WHERE key = ?1 OR family = ?2 AND language = ?3";
         let values = (&article.key, &article.family, &article.place.language);
         if let Some(number) = all(tx.db, known, values, |row| row.get(0))?.pop() {

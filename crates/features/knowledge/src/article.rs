@@ -239,22 +239,25 @@ impl ArticleContent {
 }
 
 /// One line with single spaces.
-pub(super) fn line(what: &str, text: &str, letters_max: usize) -> Result<String, ErrorBody> {
-    let is_space = |letter: char| letter.is_whitespace() || letter.is_control();
+pub(super) fn line(what: &str, text: &str, characters_max: usize) -> Result<String, ErrorBody> {
+    let is_space = |character: char| character.is_whitespace() || character.is_control();
     let line = text.split(is_space).filter(|of| !of.is_empty()).collect::<Vec<_>>().join(" ");
-    if line.chars().count() > letters_max {
-        return refuse(ErrorCode::TooLarge, format!("{what} has at most {letters_max} characters"));
+    if line.chars().count() > characters_max {
+        return refuse(
+            ErrorCode::TooLarge,
+            format!("{what} has at most {characters_max} characters"),
+        );
     }
     Ok(line)
 }
 
 fn lines(
-    (what, letters_max): (&str, usize),
+    (what, characters_max): (&str, usize),
     texts: &mut Vec<String>,
     most: usize,
 ) -> Result<(), ErrorBody> {
     let mut seen = BTreeSet::new();
-    *texts = texts.iter().map(|text| line(what, text, letters_max)).collect::<Result<_, _>>()?;
+    *texts = texts.iter().map(|text| line(what, text, characters_max)).collect::<Result<_, _>>()?;
     texts.retain(|text| !text.is_empty() && seen.insert(text.clone()));
     if texts.len() > most {
         return refuse(

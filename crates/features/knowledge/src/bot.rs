@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use tandem_store::search::{Key, Search};
 use tandem_store::{Failure, Rules as _, Transaction, all, words};
 
-use super::search::{CHARACTERS_MAX, Found, Shelves, has_word, head, of_index, words_of};
+use super::search::{CHARACTERS_MAX, Found, SearchScope, has_word, head, of_index, words_of};
 use super::{Knowledge, notes, terms};
 
 /// Articles that are offered.
@@ -67,7 +67,7 @@ pub struct BotAnswer {
 
 /// What came of a question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Heard {
+pub enum BotOutcome {
     /// No article was offered or taken.
     Nothing,
     /// The customer chose this one.
@@ -128,11 +128,15 @@ pub fn candidates(
     Ok(offered.collect())
 }
 
-fn public<'a>(from: &'a Connection, search: &Search, now_ms: i64) -> rusqlite::Result<Shelves<'a>> {
+fn public<'a>(
+    from: &'a Connection,
+    search: &Search,
+    now_ms: i64,
+) -> rusqlite::Result<SearchScope<'a>> {
     let public = "SELECT number FROM article_library WHERE public";
     let marks = all(from, public, [], |row| Ok(format!("library {}", row.get::<_, i64>(0)?)))?;
     let condition = format!("until_ms > max(?1, 0) AND library IN ({public})");
-    Ok(Shelves {
+    Ok(SearchScope {
         from,
         view: search.view(),
         marks: vec![marks],
@@ -141,7 +145,7 @@ fn public<'a>(from: &'a Connection, search: &Search, now_ms: i64) -> rusqlite::R
 }
 
 /// All that is worth a comparison.
-fn gathered(shelves: &Shelves<'_>, question: &str) -> rusqlite::Result<Vec<Found>> {
+fn gathered(shelves: &SearchScope<'_>, question: &str) -> rusqlite::Result<Vec<Found>> {
     let in_head = |term: &String| vec![(Key::Mark(head(term)), weight(term))];
     let terms = terms::of(question);
     let mut found =
@@ -170,7 +174,7 @@ fn weight(term: &str) -> f32 {
 }
 
 /// Gives each its score, and 0 to what is not near.
-fn score(shelves: &Shelves<'_>, question: &str, found: &mut [Found]) -> rusqlite::Result<()> {
+fn score(shelves: &SearchScope<'_>, question: &str, found: &mut [Found]) -> rusqlite::Result<()> {
     let phrasings =
         |of: &Found| of.phrasings.lines().chain([&*of.keywords]).map(terms::of).collect();
     let heads: Vec<Vec<BTreeSet<String>>> = found.iter().map(phrasings).collect();
@@ -267,16 +271,16 @@ pub fn answer(from: &Connection, article: i64, now_ms: i64) -> rusqlite::Result<
 ///
 /// # Errors
 /// The rows cannot be written.
-pub fn heard(tx: &Transaction<'_>, question: &str, came_to: Heard) -> Result<(), Failure> {
+pub fn heard(tx: &Transaction<'_>, question: &str, came_to: BotOutcome) -> Result<(), Failure> {
     let (article, what, vote) = match came_to {
-        Heard::Nothing => return Ok(notes::asked(tx, question, (true, true))?),
-        Heard::Chosen(article) => {
+        BotOutcome::Nothing => return Ok(notes::asked(tx, question, (true, true))?),
+        BotOutcome::Chosen(article) => {
             notes::asked(tx, question, (true, false))?;
             (article, "chosen", 1)
         }
-        Heard::Helped(article) => (article, "helped", 1),
-        Heard::NotHelped(article) => (article, "unhelpful", -1),
-        Heard::SentByAgent(article) => (article, "sent", 1),
+        BotOutcome::Helped(article) => (article, "helped", 1),
+        BotOutcome::NotHelped(article) => (article, "unhelpful", -1),
+        BotOutcome::SentByAgent(article) => (article, "sent", 1),
     };
     notes::count(tx, article, what)?;
     Ok(notes::propose(tx, article, question, vote)?)

@@ -32,7 +32,7 @@ pub(super) const REVISIONS_MAX: i64 = 2_000;
 const MOVED_MAX: usize = 10_000;
 
 /// An article during an entry.
-struct Work<'a> {
+struct ArticleUpdate<'a> {
     tx: &'a Transaction<'a>,
     library: Library,
     article: Article,
@@ -52,9 +52,9 @@ pub(super) fn write(tx: &Transaction<'_>, draft: ArticleDraft) -> Result<Knowled
     };
     let (number, owner) = (article::next_number(tx.db)?, who.id.to_owned());
     let article = Article { number, key, family, place, owner, ..Article::default() };
-    let mut work = Work { tx, library, article };
-    work.save(who, content)?;
-    work.done("save")
+    let mut update = ArticleUpdate { tx, library, article };
+    update.save(who, content)?;
+    update.done("save")
 }
 
 /// An article with its library. One that somebody may not see is not there for them.
@@ -79,88 +79,91 @@ pub(super) fn act(
 ) -> Result<KnowledgeResult, Failure> {
     let (who, verb) = (Person::of(tx)?, act.verb);
     let (library, article) = seen(tx, who, number)?;
-    let mut work = Work { tx, library, article };
-    work.allows(who, &act)?;
+    let mut update = ArticleUpdate { tx, library, article };
+    update.allows(who, &act)?;
     let missing = |what| refuse(ErrorCode::BadRequest, format!("`{}` needs {what}", word(&verb)));
     let (by, text) = (Some(who.id.to_owned()), act.text.trim());
-    let mut revision = work.article.working.unwrap_or(work.article.latest);
+    let mut revision = update.article.working.unwrap_or(update.article.latest);
     match verb {
         ArticleVerb::Lock | ArticleVerb::Unlock | ArticleVerb::TakeOver => {
-            return work.lock(who, verb);
+            return update.lock(who, verb);
         }
-        ArticleVerb::Delete => return work.delete(),
+        ArticleVerb::Delete => return update.delete(),
         ArticleVerb::Save => {
             let Some(content) = act.content else { return missing("`content`") };
-            work.save(who, content)?;
-            return work.done("save");
+            update.save(who, content)?;
+            return update.done("save");
         }
         ArticleVerb::Restore => {
-            let known = 1..=work.article.latest;
+            let known = 1..=update.article.latest;
             let Some(old) = act.revision.filter(|of| known.contains(of)) else {
                 return missing("a `revision` of this article");
             };
-            work.restore(who, old)?;
-            return work.done("restore");
+            update.restore(who, old)?;
+            return update.done("restore");
         }
         ArticleVerb::Move => {
             let Some(place) = act.place else { return missing("`place`") };
-            work.put(who, place)?;
+            update.put(who, place)?;
         }
         ArticleVerb::Submit => {
-            work.article.lock = None;
-            work.change(revision, ArticleState::Submitted, |of| {
+            update.article.lock = None;
+            update.change(revision, ArticleState::Submitted, |of| {
                 (of.reviewer, of.approver) = (None, None);
             })?;
         }
         ArticleVerb::Review => {
-            work.change(revision, ArticleState::Reviewed, |of| of.reviewer = by)?;
+            update.change(revision, ArticleState::Reviewed, |of| of.reviewer = by)?;
         }
         ArticleVerb::Approve => {
-            work.change(revision, ArticleState::Approved, |of| of.approver = by)?;
+            update.change(revision, ArticleState::Approved, |of| of.approver = by)?;
         }
         ArticleVerb::Return if text.is_empty() => return missing("the reason"),
         ArticleVerb::Return | ArticleVerb::Withdraw => {
-            work.change(revision, ArticleState::Returned, |_| ())?;
+            update.change(revision, ArticleState::Returned, |_| ())?;
         }
         ArticleVerb::Discard => {
-            (work.article.working, work.article.lock) = (None, None);
-            work.change(revision, ArticleState::Discarded, |_| ())?;
+            (update.article.working, update.article.lock) = (None, None);
+            update.change(revision, ArticleState::Discarded, |_| ())?;
         }
-        ArticleVerb::Publish => work.publish(revision)?,
-        ArticleVerb::Archive => revision = work.retire(ArticleState::Archived)?.unwrap_or(revision),
+        ArticleVerb::Publish => update.publish(revision)?,
+        ArticleVerb::Archive => {
+            revision = update.retire(ArticleState::Archived)?.unwrap_or(revision);
+        }
     }
-    work.step(revision, &word(&verb), text)?;
+    update.step(revision, &word(&verb), text)?;
     // Who shares an experience waits for one person, not for two.
     let is_shared =
-        verb == ArticleVerb::Approve && work.article.place.kind == ArticleKind::Experience;
-    if is_shared && who.is_in(&work.library.publishers) {
-        work.publish(revision)?;
-        work.step(revision, "publish", "")?;
+        verb == ArticleVerb::Approve && update.article.place.kind == ArticleKind::Experience;
+    if is_shared && who.is_in(&update.library.publishers) {
+        update.publish(revision)?;
+        update.step(revision, "publish", "")?;
     }
-    work.done(&word(&verb))
+    update.done(&word(&verb))
 }
 
 /// A validity has begun or ended.
 pub(super) fn look_at_the_clock(tx: &Transaction<'_>, number: i64) -> Result<(), Failure> {
     let Some(article) = article::read(tx.db, number)? else { return Ok(()) };
-    let mut work = Work { tx, library: library::read(tx.db, article.place.library)?, article };
+    let mut update =
+        ArticleUpdate { tx, library: library::read(tx.db, article.place.library)?, article };
     let content = |revision| article::revision(tx.db, number, revision).map(|(_, of)| of);
     let mut what = "publish";
     if let Some(next) =
-        work.article.working.filter(|_| work.article.state == ArticleState::Scheduled)
+        update.article.working.filter(|_| update.article.state == ArticleState::Scheduled)
         && content(next)?.from <= Some(tx.at)
     {
-        work.give_to_readers(next)?;
+        update.give_to_readers(next)?;
     }
-    if let Some(published) = work.article.published
+    if let Some(published) = update.article.published
         && content(published)?.until.is_some_and(|until| until <= tx.at)
     {
         what = "expire";
-        work.retire(ArticleState::Archived)?;
-        let step = ArticleStep { by: None, ..work.step_of(published, what, "") };
+        update.retire(ArticleState::Archived)?;
+        let step = ArticleStep { by: None, ..update.step_of(published, what, "") };
         article::keep_step(tx, number, &step)?;
     }
-    work.done(what).map(drop)
+    update.done(what).map(drop)
 }
 
 pub(super) fn move_folder(
@@ -194,7 +197,7 @@ pub(super) fn move_folder(
     Ok(KnowledgeResult { number: library.number, taken, ..Default::default() })
 }
 
-impl Work<'_> {
+impl ArticleUpdate<'_> {
     fn allows(&self, who: Person<'_>, act: &ArticleAct) -> Result<(), Failure> {
         let (Self { tx, library, article }, verb) = (self, word(&act.verb));
         if !who.may(act.verb, library, article) {

@@ -144,18 +144,20 @@ fn forget_the_old(tx: &Transaction<'_>) -> rusqlite::Result<()> {
 
 /// A question as it is kept: its beginning, without numbers of telephones and cards or addresses of mail.
 fn kept(question: &str) -> String {
-    let letters: Vec<char> = question.chars().take(PHRASE_CHARACTERS_MAX).collect();
-    let is_plain = |letter: &char| words::narrow(*letter).is_ascii_graphic() && *letter != '，';
+    let characters: Vec<char> = question.chars().take(PHRASE_CHARACTERS_MAX).collect();
+    let is_plain =
+        |character: &char| words::narrow(*character).is_ascii_graphic() && *character != '，';
     let mut kept = String::new();
-    for run in letters.chunk_by(|left, right| is_plain(left) == is_plain(right)) {
+    for run in characters.chunk_by(|left, right| is_plain(left) == is_plain(right)) {
         match run.contains(&'@') {
             true => kept.push('#'),
             false => kept.extend(run),
         }
     }
-    let letters: Vec<char> = std::mem::take(&mut kept).chars().collect();
-    let is_of_number = |letter: &char| matches!(words::narrow(*letter), '0'..='9' | ' ' | '-');
-    for run in letters.chunk_by(|left, right| is_of_number(left) == is_of_number(right)) {
+    let characters: Vec<char> = std::mem::take(&mut kept).chars().collect();
+    let is_of_number =
+        |character: &char| matches!(words::narrow(*character), '0'..='9' | ' ' | '-');
+    for run in characters.chunk_by(|left, right| is_of_number(left) == is_of_number(right)) {
         match is_of_number(&run[0]) && run.iter().filter(|of| of.is_numeric()).count() > 6 {
             true => kept.push_str(" # "),
             false => kept.extend(run),

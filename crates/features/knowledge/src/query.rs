@@ -18,7 +18,7 @@ use super::command::ArticleVerb;
 use super::library::{self, Library, LibraryCircle};
 use super::notes::contexts;
 use super::rights::{Person, fits, needs_lock};
-use super::search::{Occasion, Shelves, words_of};
+use super::search::{SearchContext, SearchScope, words_of};
 
 /// Characters of an excerpt, and how many of them stand before what was found.
 const EXCERPT: (usize, usize) = (140, 24);
@@ -276,13 +276,17 @@ impl<'a> Viewer<'a> {
             .filter_map(|of| of.split('=').next_back());
         let hints: Vec<&str> =
             query.queue.as_deref().into_iter().chain(answers).chain([orders]).collect();
-        let occasion = Occasion {
+        let occasion = SearchContext {
             contexts: contexts(&query.queue, &query.caller, &query.answers),
             hints: hints.join(" "),
             language: query.prefers.as_deref(),
         };
-        let shelves =
-            Shelves { from: self.from, view: search.view(), marks, condition: (condition, values) };
+        let shelves = SearchScope {
+            from: self.from,
+            view: search.view(),
+            marks,
+            condition: (condition, values),
+        };
         let (found, words) =
             (shelves.search(question, &occasion, limit.min(FOUND_MAX))?, words_of(question));
         let item = |of: &super::search::Found| {
@@ -352,8 +356,8 @@ impl<'a> Viewer<'a> {
                     JOIN article_revision AS its ON article = number AND revision = coalesce(
                       iif(?2, NULL, article.head ->> 'working'), published, article.head ->> 'latest')
                     WHERE number = ?1";
-        let letters = if words.is_empty() { 1_000 } else { 50_000 };
-        self.from.prepare_cached(text)?.query_row((number, of_readers, letters), |row| {
+        let characters = if words.is_empty() { 1_000 } else { 50_000 };
+        self.from.prepare_cached(text)?.query_row((number, of_readers, characters), |row| {
             let (Article { place, owner, state, .. }, revision): (_, ArticleRevision) =
                 (of_json(row, 0)?, of_json(row, 1)?);
             let ArticleContent { title, tags, .. } = of_json(row, 2)?;

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_store::{json, refuse};
 
-use super::archive::{BATCH_ARTICLES, Batch, Packed};
+use super::archive::{ArchivedArticle, BATCH_ARTICLES, Batch};
 use super::article::{
     Article, ArticleContent, ArticleKind, ArticlePlace, ArticleRevision, ArticleState,
 };
@@ -73,8 +73,11 @@ pub fn batches(samples: Vec<KnowledgeSample>, owner: &str) -> Result<Vec<Vec<u8>
             };
             let (state, writers) = (ArticleState::Published, BTreeSet::from([owner.to_owned()]));
             let head = ArticleRevision { revision: 1, state, writers, ..Default::default() };
-            let mut packed =
-                Packed { article, revisions: vec![(head, content)], ..Packed::default() };
+            let mut packed = ArchivedArticle {
+                article,
+                revisions: vec![(head, content)],
+                ..ArchivedArticle::default()
+            };
             packed.tidy().map_err(|of| {
                 ErrorBody::new(of.code, format!("sample \"{key}\": {}", of.message))
             })?;
@@ -87,8 +90,9 @@ pub fn batches(samples: Vec<KnowledgeSample>, owner: &str) -> Result<Vec<Vec<u8>
         let (key, name) = ("internal-samples".to_owned(), "内部资料 For staff".to_owned());
         libraries.push(Library { number: 1, key, name, ..Library::default() });
     }
-    let batch =
-        |some: &[Packed]| json(&Batch { libraries: libraries.clone(), articles: some.to_vec() });
+    let batch = |some: &[ArchivedArticle]| {
+        json(&Batch { libraries: libraries.clone(), articles: some.to_vec() })
+    };
     Ok(articles.chunks(BATCH_ARTICLES).map(|some| batch(some).into_bytes()).collect())
 }
 

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::types::Value;
 use rusqlite::{Connection, params_from_iter};
-use tandem_store::search::{Key, View, Weighed};
+use tandem_store::search::{Key, View, WeightedQuery};
 use tandem_store::{Document, Rules as _, all, json, of_json, words};
 
 use super::{Knowledge, terms};
@@ -28,7 +28,7 @@ const ENOUGH: usize = 3;
 const SPARE: usize = 30;
 
 /// What is searched in.
-pub(super) struct Shelves<'a> {
+pub(super) struct SearchScope<'a> {
     pub(super) from: &'a Connection,
     pub(super) view: View,
     /// Which articles, for the index.
@@ -39,7 +39,7 @@ pub(super) struct Shelves<'a> {
 
 /// What a question came up in.
 #[derive(Debug, Default)]
-pub(super) struct Occasion<'a> {
+pub(super) struct SearchContext<'a> {
     /// Keys of `article_context`.
     pub(super) contexts: Vec<String>,
     /// Words that may tell what the call is about.
@@ -107,7 +107,7 @@ pub(super) fn words_of(question: &str) -> Vec<String> {
 }
 
 /// A word in the text, and for more in the head; an English one in its other forms, too.
-fn wish(word: &str) -> Vec<(Key, f32)> {
+fn query_part(word: &str) -> Vec<(Key, f32)> {
     let mut keys =
         vec![(Key::Word(word.to_owned()), 1.0), (Key::Mark(head(terms::stem(word))), 2.0)];
     if word.len() > 2 && word.bytes().all(|byte| byte.is_ascii_lowercase()) {
@@ -118,8 +118,8 @@ fn wish(word: &str) -> Vec<(Key, f32)> {
 }
 
 /// The same with typing errors, or not typed to its end.
-fn loose_wish(word: &str) -> Vec<(Key, f32)> {
-    let (mut keys, errors) = (wish(word), terms::errors(word));
+fn loose_query_part(word: &str) -> Vec<(Key, f32)> {
+    let (mut keys, errors) = (query_part(word), terms::errors(word));
     keys.extend((errors > 0).then(|| (Key::Near(word.to_owned(), errors), 1.0)));
     keys.extend(
         (terms::is_spaced(word) && word.len() > 1).then(|| (Key::Beginning(word.to_owned()), 1.5)),
@@ -127,12 +127,12 @@ fn loose_wish(word: &str) -> Vec<(Key, f32)> {
     keys
 }
 
-impl Shelves<'_> {
+impl SearchScope<'_> {
     /// The best first. Without a question, what the occasion suggests.
     pub(super) fn search(
         &self,
         question: &str,
-        occasion: &Occasion<'_>,
+        occasion: &SearchContext<'_>,
         limit: usize,
     ) -> rusqlite::Result<Vec<Found>> {
         let question: String = question.chars().take(CHARACTERS_MAX).collect();
@@ -178,7 +178,7 @@ impl Shelves<'_> {
         most: usize,
     ) -> rusqlite::Result<Vec<Found>> {
         let mut found =
-            self.ranked(words.iter().map(|of| wish(of)).collect(), words.len(), most)?;
+            self.ranked(words.iter().map(|of| query_part(of)).collect(), words.len(), most)?;
         found.extend(self.scanned(words, words.len(), most)?);
         if let Ok(number) = question.trim().trim_start_matches('#').parse() {
             found.splice(..0, self.rows(&BTreeMap::from([(number, 4.0)]))?);
@@ -193,7 +193,11 @@ impl Shelves<'_> {
         if found.is_empty() && words.len() > 1 {
             // Of a Chinese sentence, every other pair lies across two words.
             let needed = telling.len().div_ceil(3);
-            near.extend(self.ranked(telling.iter().map(|of| wish(of)).collect(), needed, most)?);
+            near.extend(self.ranked(
+                telling.iter().map(|of| query_part(of)).collect(),
+                needed,
+                most,
+            )?);
             near.extend(self.scanned(&telling, needed, most)?);
         }
         found.extend(near.into_iter().map(|of| Found { is_near: true, ..of }));
@@ -210,7 +214,7 @@ impl Shelves<'_> {
         if words.len() <= 8 && words.iter().any(|word| terms::is_spaced(word)) {
             let wishes = words.iter().filter(|of| !terms::is_spaced(of) || terms::is_telling(of));
             found.extend(self.ranked(
-                wishes.map(|of| loose_wish(of)).collect(),
+                wishes.map(|of| loose_query_part(of)).collect(),
                 WORDS_MAX,
                 most,
             )?);
@@ -226,7 +230,7 @@ impl Shelves<'_> {
         limit: usize,
     ) -> rusqlite::Result<Vec<Found>> {
         let question =
-            Weighed { subject: Knowledge::NAME, wishes, needed, marks: &self.marks, limit };
+            WeightedQuery { subject: Knowledge::NAME, wishes, needed, marks: &self.marks, limit };
         let hits = self.view.rank(&question).map_err(of_index)?;
         let best = hits.first().map_or(1.0, |(_, score)| score.max(f32::MIN_POSITIVE));
         let mut found =

@@ -82,8 +82,8 @@ pub(super) fn errors(word: &str) -> u8 {
 
 /// A question without marks, capitals and courtesy. Two with the same gist are the same question.
 pub(super) fn gist(text: &str) -> String {
-    let text: String = folded(text).filter(|letter| !"'’".contains(*letter)).collect();
-    let words = text.split(|letter: char| !letter.is_alphanumeric());
+    let text: String = folded(text).filter(|character| !"'’".contains(*character)).collect();
+    let words = text.split(|character: char| !character.is_alphanumeric());
     let is_kept =
         |word: &&str| !["a", "an", "the", "please", "hello", "hi", "thanks"].contains(word);
     let joined: String = words.filter(is_kept).collect();
@@ -93,14 +93,14 @@ pub(super) fn gist(text: &str) -> String {
     bare.to_owned()
 }
 
-fn syllable(letter: char) -> Option<String> {
-    let said = letter.to_pinyin()?.with_tone_num_end().trim_end_matches(char::is_numeric);
+fn syllable(character: char) -> Option<String> {
+    let said = character.to_pinyin()?.with_tone_num_end().trim_end_matches(char::is_numeric);
     Some(said.replace('ü', "v"))
 }
 
-fn readings(letter: char) -> Vec<String> {
-    let others = SECOND_READINGS.iter().filter(|(of, _)| *of == letter);
-    syllable(letter).into_iter().chain(others.map(|(_, said)| (*said).to_owned())).collect()
+fn readings(character: char) -> Vec<String> {
+    let others = SECOND_READINGS.iter().filter(|(of, _)| *of == character);
+    syllable(character).into_iter().chain(others.map(|(_, said)| (*said).to_owned())).collect()
 }
 
 /// The marks of how a text sounds: each pair of syllables, and the initials of each three.

@@ -11,10 +11,10 @@ use tandem_store::events::Audience;
 use tandem_store::{Failure, Transaction, all, files, json, refuse};
 
 use super::command::{LearningResult, Line};
-use super::items::{Exam, ExamBank, ExamPart, Kept};
+use super::items::{Exam, ExamBank, ExamPart, Stored};
 use super::needs;
 use super::question::ExamQuestion;
-use super::setup::{every, find, is_seen, kept, one};
+use super::setup::{every, find, is_seen, one, stored};
 
 /// Questions of a bank.
 pub const QUESTIONS_MAX: usize = 10_000;
@@ -26,9 +26,9 @@ const PAPER_MAX: usize = 500;
 ///
 /// # Errors
 /// The file cannot be read.
-pub fn read(from: &Connection, bank: i64) -> rusqlite::Result<Option<Vec<Kept<ExamQuestion>>>> {
+pub fn read(from: &Connection, bank: i64) -> rusqlite::Result<Option<Vec<Stored<ExamQuestion>>>> {
     let text = "SELECT number, revision, body FROM exam_question WHERE bank = ?1 ORDER BY number";
-    find::<ExamBank>(from, bank)?.map(|_| all(from, text, [bank], kept)).transpose()
+    find::<ExamBank>(from, bank)?.map(|_| all(from, text, [bank], stored)).transpose()
 }
 
 /// The revisions from which a part draws.
@@ -155,7 +155,7 @@ pub(super) fn has_changed(tx: &Transaction<'_>, bank: i64) -> Result<(), Failure
     one::<ExamBank>(tx.db, bank)?;
     let count = pool(tx.db, &ExamPart { bank, kind: None, count: None })?.len();
     needs(count <= QUESTIONS_MAX, format!("a bank has at most {QUESTIONS_MAX} questions"))?;
-    for Kept { it: exam, .. } in every::<Exam>(tx.db)? {
+    for Stored { it: exam, .. } in every::<Exam>(tx.db)? {
         if exam.parts.iter().any(|part| part.bank == bank) {
             can_fill(tx.db, &exam)?;
         }

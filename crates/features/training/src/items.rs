@@ -29,7 +29,7 @@ const TIME_MAX: i64 = 32_503_680_000_000;
 /// Something as it is kept.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "Learning{T}")]
-pub struct Kept<T> {
+pub struct Stored<T> {
     /// Its number.
     pub number: i64,
     /// What a change of it must name.
@@ -146,23 +146,23 @@ pub struct LearningPlan {
 }
 
 /// A kind of row of `learning_thing`.
-pub(super) trait Thing: Serialize + DeserializeOwned {
+pub(super) trait Item: Serialize + DeserializeOwned {
     const KIND: &str;
 }
 
-impl Thing for ExamBank {
+impl Item for ExamBank {
     const KIND: &str = "bank";
 }
 
-impl Thing for Course {
+impl Item for Course {
     const KIND: &str = "course";
 }
 
-impl Thing for Exam {
+impl Item for Exam {
     const KIND: &str = "exam";
 }
 
-impl Thing for LearningPlan {
+impl Item for LearningPlan {
     const KIND: &str = "plan";
 }
 

@@ -121,10 +121,10 @@ fn needs(holds: bool, why: impl Into<String>) -> Result<(), ErrorBody> {
 }
 
 /// Refuses a text that is longer.
-fn fits(what: &str, text: &str, letters_max: usize) -> Result<(), ErrorBody> {
+fn fits(what: &str, text: &str, characters_max: usize) -> Result<(), ErrorBody> {
     needs(
-        text.chars().count() <= letters_max,
-        format!("{what} has at most {letters_max} characters"),
+        text.chars().count() <= characters_max,
+        format!("{what} has at most {characters_max} characters"),
     )
 }
 

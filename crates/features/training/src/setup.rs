@@ -8,11 +8,11 @@ use tandem_store::events::Audience;
 use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
 
 use super::attempt::{self, Sitting};
-use super::items::{Course, Exam, ExamBank, Kept, LearningPlan, LearningThing, Thing};
+use super::items::{Course, Exam, ExamBank, Item, LearningPlan, LearningThing, Stored};
 use super::{articles, bank, needs};
 
 /// Banks, courses, exams and plans together: every page of learning reads them all.
-const THINGS_MAX: i64 = 2_000;
+const ITEMS_MAX: i64 = 2_000;
 
 /// Sittings that are listed as waiting for marks, the oldest first.
 const TO_MARK_MAX: usize = 1_000;
@@ -21,13 +21,13 @@ const TO_MARK_MAX: usize = 1_000;
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct LearningSetup {
     /// The banks.
-    pub banks: Vec<Kept<ExamBank>>,
+    pub banks: Vec<Stored<ExamBank>>,
     /// The courses.
-    pub courses: Vec<Kept<Course>>,
+    pub courses: Vec<Stored<Course>>,
     /// The exams.
-    pub exams: Vec<Kept<Exam>>,
+    pub exams: Vec<Stored<Exam>>,
     /// The plans.
-    pub plans: Vec<Kept<LearningPlan>>,
+    pub plans: Vec<Stored<LearningPlan>>,
     /// Sittings with texts that nobody has marked: the oldest 1,000.
     pub to_mark: Vec<Sitting>,
 }
@@ -47,17 +47,17 @@ pub fn read(from: &Connection) -> rusqlite::Result<LearningSetup> {
     })
 }
 
-pub(super) fn kept<T: serde::de::DeserializeOwned>(row: &Row<'_>) -> rusqlite::Result<Kept<T>> {
-    Ok(Kept { number: row.get(0)?, version: row.get(1)?, it: of_json(row, 2)? })
+pub(super) fn stored<T: serde::de::DeserializeOwned>(row: &Row<'_>) -> rusqlite::Result<Stored<T>> {
+    Ok(Stored { number: row.get(0)?, version: row.get(1)?, it: of_json(row, 2)? })
 }
 
-pub(super) fn every<T: Thing>(from: &Connection) -> rusqlite::Result<Vec<Kept<T>>> {
+pub(super) fn every<T: Item>(from: &Connection) -> rusqlite::Result<Vec<Stored<T>>> {
     let text = "SELECT number, version, body FROM learning_thing WHERE kind = ?1 ORDER BY number";
-    all(from, text, [T::KIND], kept)
+    all(from, text, [T::KIND], stored)
 }
 
 /// With the titles that their articles have today.
-pub(super) fn courses(from: &Connection) -> rusqlite::Result<Vec<Kept<Course>>> {
+pub(super) fn courses(from: &Connection) -> rusqlite::Result<Vec<Stored<Course>>> {
     let mut courses = every::<Course>(from)?;
     for step in courses.iter_mut().flat_map(|course| &mut course.it.steps) {
         *step = articles::step(from, step.article, &step.title)?;
@@ -65,12 +65,12 @@ pub(super) fn courses(from: &Connection) -> rusqlite::Result<Vec<Kept<Course>>> 
     Ok(courses)
 }
 
-pub(super) fn find<T: Thing>(from: &Connection, number: i64) -> rusqlite::Result<Option<Kept<T>>> {
+pub(super) fn find<T: Item>(from: &Connection, number: i64) -> rusqlite::Result<Option<Stored<T>>> {
     let text = "SELECT number, version, body FROM learning_thing WHERE number = ?1 AND kind = ?2";
-    from.prepare_cached(text)?.query_row((number, T::KIND), kept).optional()
+    from.prepare_cached(text)?.query_row((number, T::KIND), stored).optional()
 }
 
-pub(super) fn one<T: Thing>(from: &Connection, number: i64) -> Result<Kept<T>, Failure> {
+pub(super) fn one<T: Item>(from: &Connection, number: i64) -> Result<Stored<T>, Failure> {
     let missing = || ErrorBody::not_found(format!("there is no {} {number}", T::KIND));
     Ok(find(from, number)?.ok_or_else(missing)?)
 }
@@ -111,7 +111,7 @@ pub(super) fn save(
     }
 }
 
-fn write<T: Thing>(
+fn write<T: Item>(
     tx: &Transaction<'_>,
     (number, version): (Option<i64>, Option<i64>),
     thing: &T,
@@ -121,8 +121,8 @@ fn write<T: Thing>(
     } else {
         let count = "SELECT count(*) FROM learning_thing";
         let count: i64 = tx.db.query_row(count, [], |row| row.get(0))?;
-        let full = format!("there are {THINGS_MAX} banks, courses, exams and plans: remove some");
-        needs(count < THINGS_MAX, full)?;
+        let full = format!("there are {ITEMS_MAX} banks, courses, exams and plans: remove some");
+        needs(count < ITEMS_MAX, full)?;
     }
     let values = (number, T::KIND, tx.index, json(thing));
     tx.run("INSERT OR REPLACE INTO learning_thing VALUES (?1, ?2, ?3, ?4)", values)?;

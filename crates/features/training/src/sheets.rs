@@ -16,7 +16,7 @@ use tandem_store::words::narrow;
 
 use super::bank::QUESTIONS_MAX;
 use super::command::Line;
-use super::items::Kept;
+use super::items::Stored;
 use super::needs;
 use super::question::{ExamQuestion, ExamQuestionKind, OPTIONS_MAX, letter};
 
@@ -74,12 +74,12 @@ const CHOICE: &str = "multiplechoice choice mc mcq 选择 选择题";
 
 /// The headings and the rows.
 #[must_use]
-pub fn rows(questions: Vec<Kept<ExamQuestion>>) -> Vec<Vec<String>> {
+pub fn rows(questions: Vec<Stored<ExamQuestion>>) -> Vec<Vec<String>> {
     let width = questions.iter().map(|of| of.it.options.len()).fold(4, usize::max);
     let head = (["kind", "question"].map(String::from).into_iter())
         .chain((0..width).map(|at| letter(at).to_string()))
         .chain(["answer", "points", "explanation", "article", "tandem_id"].map(String::from));
-    let row = |Kept { number, it, .. }: Kept<ExamQuestion>| {
+    let row = |Stored { number, it, .. }: Stored<ExamQuestion>| {
         let ExamQuestion { kind, text, mut options, right, points, explanation, article } = it;
         let answer = match kind == ExamQuestionKind::TrueFalse {
             true => right.contains(&0).to_string(),

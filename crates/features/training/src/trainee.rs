@@ -14,7 +14,7 @@ use tandem_store::all;
 use super::DAY_MS;
 use super::attempt::{self, Sitting, SittingState};
 use super::certificate::{self, Certificate, CertificateState};
-use super::items::{Course, Exam, Kept, LearningPlan};
+use super::items::{Course, Exam, LearningPlan, Stored};
 use super::setup::{courses, every};
 
 /// So long before a certificate expires its exam may be sat again, so that no calls are missed in between.
@@ -138,7 +138,7 @@ pub enum TraineeHindrance {
 impl TraineeExam {
     /// By one person's sittings, in their order, and certificates.
     pub(super) fn of(
-        Kept { number, it: exam, .. }: &Kept<Exam>,
+        Stored { number, it: exam, .. }: &Stored<Exam>,
         sittings: &[Sitting],
         certificates: &[Certificate],
         now: i64,
@@ -176,13 +176,13 @@ impl TraineeExam {
 pub struct Files<'a> {
     from: &'a Connection,
     now: i64,
-    plans: Vec<Kept<LearningPlan>>,
+    plans: Vec<Stored<LearningPlan>>,
     courses: BTreeMap<i64, Course>,
-    exams: BTreeMap<i64, Kept<Exam>>,
+    exams: BTreeMap<i64, Stored<Exam>>,
 }
 
 /// What one person has done.
-struct Deeds {
+struct Progress {
     read: BTreeMap<(i64, i64), i64>,
     sittings: Vec<Sitting>,
     certificates: Vec<Certificate>,
@@ -204,9 +204,9 @@ impl<'a> Files<'a> {
     /// # Errors
     /// The file cannot be read.
     pub fn file(&self, trainee: Trainee) -> rusqlite::Result<TraineeFile> {
-        let deeds = self.deeds(&trainee)?;
-        let plans = self.plans(&trainee, &deeds);
-        let Deeds { read, sittings, certificates } = deeds;
+        let progress = self.progress(&trainee)?;
+        let plans = self.plans(&trainee, &progress);
+        let Progress { read, sittings, certificates } = progress;
         let course = |(number, course): (&i64, &Course)| {
             let steps = course.steps.iter().map(|step| TraineeStep {
                 article: step.article,
@@ -228,31 +228,31 @@ impl<'a> Files<'a> {
     /// # Errors
     /// The file cannot be read.
     pub fn summary(&self, trainee: Trainee) -> rusqlite::Result<TraineeSummary> {
-        let mut deeds = self.deeds(&trainee)?;
-        deeds.certificates.retain(|of| of.state == CertificateState::Holds);
-        let plans = self.plans(&trainee, &deeds);
-        Ok(TraineeSummary { trainee, plans, certificates: deeds.certificates })
+        let mut progress = self.progress(&trainee)?;
+        progress.certificates.retain(|of| of.state == CertificateState::Holds);
+        let plans = self.plans(&trainee, &progress);
+        Ok(TraineeSummary { trainee, plans, certificates: progress.certificates })
     }
 
-    fn deeds(&self, Trainee { person, .. }: &Trainee) -> rusqlite::Result<Deeds> {
+    fn progress(&self, Trainee { person, .. }: &Trainee) -> rusqlite::Result<Progress> {
         let read = "SELECT course, article, at_ms FROM course_read WHERE person = ?1";
         let read =
             all(self.from, read, [person], |row| Ok(((row.get(0)?, row.get(1)?), row.get(2)?)));
-        Ok(Deeds {
+        Ok(Progress {
             read: read?.into_iter().collect(),
             sittings: attempt::those(self.from, "person = ?1 ORDER BY number", [person])?,
             certificates: certificate::of(self.from, person)?,
         })
     }
 
-    fn plans(&self, trainee: &Trainee, deeds: &Deeds) -> Vec<TraineePlan> {
-        let plan = |Kept { number, it: plan, .. }: &Kept<LearningPlan>| {
+    fn plans(&self, trainee: &Trainee, progress: &Progress) -> Vec<TraineePlan> {
+        let plan = |Stored { number, it: plan, .. }: &Stored<LearningPlan>| {
             let read = plan.courses.iter().flat_map(|course| {
                 let steps = self.courses.get(course).into_iter().flat_map(|of| &of.steps);
-                steps.map(|step| deeds.read.contains_key(&(*course, step.article)))
+                steps.map(|step| progress.read.contains_key(&(*course, step.article)))
             });
             let passed = (plan.exams.iter().filter_map(|exam| self.exams.get(exam))).map(|of| {
-                TraineeExam::of(of, &deeds.sittings, &deeds.certificates, self.now).passed
+                TraineeExam::of(of, &progress.sittings, &progress.certificates, self.now).passed
             });
             let (steps, done) = read
                 .chain(passed)

@@ -9,7 +9,7 @@ use super::command::{OrderAct, OrderResult};
 use super::fields::{NAME_CHARACTERS_MAX, TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, DISSATISFIED, Ending, Extension, OrderState, WorkOrder};
 use super::rights::{fits, next_stages};
-use super::update::{Step, Work, missing};
+use super::update::{OrderUpdate, Step, missing};
 
 /// Verbs that only add to the history: they need no version, and spoil nobody's.
 const ADDING: [Verb; 3] = [Verb::Note, Verb::Urge, Verb::Call];
@@ -21,7 +21,7 @@ pub(super) fn needs_words(verb: Verb, order: &WorkOrder) -> bool {
         || verb == Close && order.answered.is_none()
 }
 
-impl Work<'_> {
+impl OrderUpdate<'_> {
     pub(super) fn act(&self, number: i64, mut act: OrderAct) -> Result<OrderResult, Failure> {
         let (mut order, verb) = (self.load(number)?, act.verb);
         if self.person().is_some_and(|person| !person.sees(&order)) {

@@ -9,7 +9,7 @@ use super::command::OrderResult;
 use super::jobs::{OrderImport, OrderRecount, RecountCursor, STEP_ORDERS};
 use super::order;
 use super::setup::Setup;
-use super::update::{FORGET, Step, Work};
+use super::update::{FORGET, OrderUpdate, Step};
 
 pub(super) fn set_up(
     tx: &Transaction<'_>,
@@ -42,15 +42,15 @@ fn recount(tx: &Transaction<'_>) -> Step {
     if count > STEP_ORDERS as i64 && tx.version()? >= jobs::SINCE_VERSION {
         return tx.start_job::<OrderRecount>("", count, &RecountCursor::default()).map(drop);
     }
-    let work = Work::of(tx)?;
+    let update = OrderUpdate::of(tx)?;
     // Merged ones first: their targets have their dates.
     let text = format!("SELECT number {UNANSWERED} ORDER BY merged_into IS NULL, number");
     all(tx.db, &text, [], |row| row.get(0))?
         .into_iter()
-        .try_for_each(|number| work.look_again(number))
+        .try_for_each(|number| update.look_again(number))
 }
 
-impl Work<'_> {
+impl OrderUpdate<'_> {
     pub(super) fn look_again(&self, number: i64) -> Step {
         let mut order = self.load(number)?;
         let before = order.due.at;

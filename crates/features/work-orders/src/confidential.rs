@@ -57,16 +57,16 @@ impl Mask {
         let digits: String = text.chars().filter(char::is_ascii_digit).collect();
         let found = self.0.iter().filter(|reporter| reporter.may_be_in(&lower, &digits));
         // Each is looked for in the whole text: masking one must not hide a part of another from its search.
-        let mut letters: Vec<char> = text.chars().collect();
+        let mut characters: Vec<char> = text.chars().collect();
         for reporter in found {
             let masked = reporter.masked(text);
-            letters
+            characters
                 .iter_mut()
                 .zip(masked.chars())
                 .filter(|of| of.1 == '*')
                 .for_each(|of| *of.0 = '*');
         }
-        letters.into_iter().collect()
+        characters.into_iter().collect()
     }
 
     pub(crate) fn apply(&self, order: &mut WorkOrder) {
@@ -80,12 +80,12 @@ impl Mask {
 
 /// What is hidden of an order from one person.
 #[derive(Debug, Default)]
-pub(crate) struct Hidden {
+pub(crate) struct HiddenParts {
     pub(crate) has_reporter: bool,
     pub(crate) mask: Mask,
 }
 
-impl Hidden {
+impl HiddenParts {
     /// The order without it.
     pub(crate) fn apply(&self, mut order: WorkOrder) -> WorkOrder {
         self.mask.apply(&mut order);
@@ -113,13 +113,17 @@ impl Person<'_> {
         !order.concealed || !self.is(Office::Unit, order) || self.is(Office::Approver, order)
     }
 
-    pub(crate) fn hidden(&self, from: &Connection, order: &WorkOrder) -> rusqlite::Result<Hidden> {
+    pub(crate) fn hidden(
+        &self,
+        from: &Connection,
+        order: &WorkOrder,
+    ) -> rusqlite::Result<HiddenParts> {
         if !self.is_concerned(from, order)? {
-            return Ok(Hidden::default());
+            return Ok(HiddenParts::default());
         }
         let (has_reporter, mask) =
             (self.is_confidential(from, order)?, Mask::of_related(from, order)?);
-        Ok(Hidden { has_reporter, mask: if has_reporter { mask.with(order) } else { mask } })
+        Ok(HiddenParts { has_reporter, mask: if has_reporter { mask.with(order) } else { mask } })
     }
 
     /// Revealing a reporter holds for one unit, and only while that has the order.

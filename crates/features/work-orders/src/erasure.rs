@@ -13,7 +13,7 @@ use crate::confidential::Mask;
 use crate::lifecycle::sender;
 use crate::order::{self, SUBJECT, WorkOrder};
 use crate::timeline::reported_by;
-use crate::update::{Step, Work};
+use crate::update::{OrderUpdate, Step};
 
 /// Orders that one command erases, each with its history.
 const ORDERS_MAX: usize = 10;
@@ -95,11 +95,11 @@ pub(crate) fn erase(
     report: &mut ErasureReport,
 ) -> Result<(), Failure> {
     let tx = tx.of_feature(SUBJECT);
-    let work = Work::of(&tx)?;
+    let update = OrderUpdate::of(&tx)?;
     let Rows { orders, corrected, same_name } = batch.read()?;
     same_name.iter().for_each(|number| report.keep(SAME_NAME, Some(number.to_string())));
     for (number, place) in corrected {
-        erase_former_reporter(&work, number, place)?;
+        erase_former_reporter(&update, number, place)?;
         report.count("former-reporters", 1);
     }
     for number in orders {
@@ -121,17 +121,17 @@ pub(crate) fn erase(
         let text =
             "UPDATE order_step SET log_index = ?2, text = ?3 WHERE work_order = ?1 AND text <> ''";
         tx.run(text, (number, tx.index, ERASED))?;
-        work.step(number, "erased", "", "")?;
-        tx.publish(number, "erased", &work.audience(&order, &[]))?;
-        work.save(&mut WorkOrder { version: tx.index, ..emptied(order) })?;
+        update.step(number, "erased", "", "")?;
+        tx.publish(number, "erased", &update.audience(&order, &[]))?;
+        update.save(&mut WorkOrder { version: tx.index, ..emptied(order) })?;
         report.count("orders", 1);
     }
     Ok(())
 }
 
 /// The order is somebody else's now, so only the person's details are masked in it.
-fn erase_former_reporter(work: &Work<'_>, number: i64, place: usize) -> Step {
-    let (tx, found) = (work.tx, order::read(work.tx.db, number)?);
+fn erase_former_reporter(update: &OrderUpdate<'_>, number: i64, place: usize) -> Step {
+    let (tx, found) = (update.tx, order::read(update.tx.db, number)?);
     let Some(mut order) = found.filter(|order| place < order.former_reporters.len()) else {
         return Ok(());
     };
@@ -145,7 +145,7 @@ fn erase_former_reporter(work: &Work<'_>, number: i64, place: usize) -> Step {
     for (delivery, _) in deliveries.iter().filter(|(_, body)| mask.masked(body) != *body) {
         tx.run("DELETE FROM outbox WHERE number = ?1", [delivery])?;
     }
-    work.save(&mut WorkOrder { version: tx.index, ..order }).map(drop)
+    update.save(&mut WorkOrder { version: tx.index, ..order }).map(drop)
 }
 
 fn mask_history(tx: &Transaction<'_>, order: i64, mask: &Mask) -> rusqlite::Result<()> {

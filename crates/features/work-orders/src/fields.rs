@@ -28,14 +28,14 @@ const SPREADSHEET_2091: u32 = 70_000;
 /// A text without the space around it and the characters that no spreadsheet takes.
 pub(super) fn tidy(what: &str, text: &str, max: usize) -> Result<String, ErrorBody> {
     let text = text.trim().replace("\r\n", "\n").replace('\r', "\n");
-    let letters = text.chars().count();
-    if letters > max {
+    let characters = text.chars().count();
+    if characters > max {
         return refuse(
             ErrorCode::TooLarge,
-            format!("{what} has {letters} characters, at most {max} are kept"),
+            format!("{what} has {characters} characters, at most {max} are kept"),
         );
     }
-    Ok(text.replace(|letter: char| letter.is_control() && !letter.is_whitespace(), ""))
+    Ok(text.replace(|character: char| character.is_control() && !character.is_whitespace(), ""))
 }
 
 pub(super) fn label(field: &OrderField) -> &str {
@@ -80,8 +80,9 @@ fn chosen<'a>(field: &'a OrderField, written: &str) -> Option<&'a String> {
 fn date(written: &str) -> Option<Date> {
     let written: String = written.chars().map(narrow).flat_map(char::to_lowercase).collect();
     let named = (1..).zip(MONTHS).find(|(_, month)| written.contains(month));
-    let numbers =
-        written.split(|letter: char| !letter.is_ascii_digit()).filter(|part| !part.is_empty());
+    let numbers = written
+        .split(|character: char| !character.is_ascii_digit())
+        .filter(|part| !part.is_empty());
     let numbers: Vec<u32> = numbers.take(3).map(|part| part.parse().ok()).collect::<Option<_>>()?;
     let (year, month, day) = match numbers[..] {
         [year @ (1_000..), day, ..] | [day, year, ..] if named.is_some() => (year, named?.0, day),

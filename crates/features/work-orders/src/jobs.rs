@@ -11,7 +11,7 @@ use tandem_store::{Failure, Transaction, all};
 
 use crate::command::{Line, OrderResult};
 use crate::partners::Progress;
-use crate::update::Work;
+use crate::update::OrderUpdate;
 
 /// Orders of one step.
 pub(crate) const STEP_ORDERS: usize = 50;
@@ -48,10 +48,10 @@ impl Job for OrderImport {
         step: &mut Step<'_>,
         cursor: &mut ImportCursor,
     ) -> Result<Next<OrderResult>, Failure> {
-        let work = Work::of(tx)?;
-        if !step.is_committed() && cursor.setup != work.version {
+        let update = OrderUpdate::of(tx)?;
+        if !step.is_committed() && cursor.setup != update.version {
             *cursor =
-                ImportCursor { setup: work.version, ..ImportCursor::new(cursor.partner.take()) };
+                ImportCursor { setup: update.version, ..ImportCursor::new(cursor.partner.take()) };
             step.done = 0;
         }
         let ImportCursor { partner, part, progress, .. } = cursor;
@@ -59,9 +59,11 @@ impl Job for OrderImport {
         *part += 1;
         step.done += lines.as_ref().map_or(0, |lines| lines.len() as i64);
         match lines {
-            Some(lines) if step.is_committed() => work.take(partner.as_deref(), lines, progress)?,
+            Some(lines) if step.is_committed() => {
+                update.take(partner.as_deref(), lines, progress)?;
+            }
             Some(lines) => {
-                tx.dry_run(|| work.take(partner.as_deref(), lines, progress))?;
+                tx.dry_run(|| update.take(partner.as_deref(), lines, progress))?;
                 if progress.has_enough_errors() {
                     progress.all_or_nothing()?;
                 }
@@ -119,9 +121,9 @@ impl Job for OrderRecount {
         let text = format!("{} UNION ALL {} ORDER BY 1 LIMIT ?2", unanswered(0), unanswered(1));
         let orders: Vec<(i64, bool)> =
             all(tx.db, &text, [cursor.after, STEP_ORDERS as i64], |row| row.try_into())?;
-        let work = Work::of(tx)?;
+        let update = OrderUpdate::of(tx)?;
         for (number, _) in orders.iter().filter(|(_, is_merged)| *is_merged != cursor.has_merged) {
-            work.look_again(*number)?;
+            update.look_again(*number)?;
             step.done += 1;
         }
         match orders.last() {

@@ -46,7 +46,7 @@ use tandem_store::jobs::JobKind;
 use tandem_store::{Document, Failure, Rules, Transaction};
 
 use self::command::{OrderCommand, OrderResult};
-use self::update::Work;
+use self::update::OrderUpdate;
 
 /// The subject.
 #[derive(Debug)]
@@ -82,11 +82,13 @@ impl Rules for Orders {
     fn apply(tx: &Transaction<'_>, entry: OrderCommand) -> Result<OrderResult, Failure> {
         match entry {
             OrderCommand::SetUp { setup, seen } => clock::set_up(tx, &setup, seen),
-            OrderCommand::Open { source, order } => Work::of(tx)?.open(&source, *order),
-            OrderCommand::Act { number, act } => Work::of(tx)?.act(number, *act),
-            OrderCommand::Receive { partner, message } => Work::of(tx)?.receive(&partner, *message),
+            OrderCommand::Open { source, order } => OrderUpdate::of(tx)?.open(&source, *order),
+            OrderCommand::Act { number, act } => OrderUpdate::of(tx)?.act(number, *act),
+            OrderCommand::Receive { partner, message } => {
+                OrderUpdate::of(tx)?.receive(&partner, *message)
+            }
             OrderCommand::Import { partner, file } => {
-                Work::of(tx)?.import(partner.as_deref(), &file)
+                OrderUpdate::of(tx)?.import(partner.as_deref(), &file)
             }
             OrderCommand::Read { how, about } => {
                 about
@@ -100,7 +102,7 @@ impl Rules for Orders {
     }
 
     fn fire(tx: &Transaction<'_>, number: i64, kind: &str) -> Result<(), Failure> {
-        Work::of(tx)?.fire(number, kind)
+        OrderUpdate::of(tx)?.fire(number, kind)
     }
 
     fn settled(
@@ -109,7 +111,7 @@ impl Rules for Orders {
         occasion: &str,
         failure: Option<&str>,
     ) -> Result<(), Failure> {
-        failure.map_or(Ok(()), |why| Work::of(tx)?.undelivered(number, occasion, why))
+        failure.map_or(Ok(()), |why| OrderUpdate::of(tx)?.undelivered(number, occasion, why))
     }
 
     fn moved(tx: &Transaction<'_>, number: i64, moved: &Moved) -> Result<(), Failure> {

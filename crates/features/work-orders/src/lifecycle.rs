@@ -1,6 +1,6 @@
 //! The course of an order from state to state, past the checks that its type has, and who hears of it outside.
 //!
-//! Asks nobody's rights. What is moved here is saved by whoever moved it, with [`Work::commit`].
+//! Asks nobody's rights. What is moved here is saved by whoever moved it, with [`OrderUpdate::commit`].
 
 use tandem_settings::config::orders::{Occasion, Office, OrderCheck, Unit};
 use tandem_store::Failure;
@@ -8,9 +8,9 @@ use tandem_store::Failure;
 use super::command::{NewOrder, OrderResult, PartnerMessage};
 use super::confidential::{Mask, revealed_to};
 use super::order::{self, Ending, Extension, OrderState, Reporter, WorkOrder};
-use super::update::{Step, Work};
+use super::update::{OrderUpdate, Step};
 
-impl Work<'_> {
+impl OrderUpdate<'_> {
     /// Saves an order in a new version and tells the desks. The last part that closes wakes its parent.
     pub(super) fn commit(&self, order: &mut WorkOrder, what: &str) -> Result<OrderResult, Failure> {
         let before = order::read(self.tx.db, order.number)?;

@@ -9,14 +9,14 @@ use tandem_store::refuse;
 
 use super::fields::{TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, Ending, MERGED, OrderState, WorkOrder};
-use super::update::{Step, Work, missing};
+use super::update::{OrderUpdate, Step, missing};
 
 /// Orders that are merged into one: a district without water. Each is written to when it is answered.
 const MERGED_MAX: i64 = 2_000;
 
 const PARTS_MAX: usize = 20;
 
-impl Work<'_> {
+impl OrderUpdate<'_> {
     pub(super) fn merge(&self, order: &mut WorkOrder, into: i64) -> Step {
         let target = self.load(into)?;
         if self.person().is_some_and(|person| !person.sees(&target)) {

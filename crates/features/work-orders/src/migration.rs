@@ -10,7 +10,7 @@ use tandem_store::{Failure, Migration, Transaction, all, job_migration};
 
 use super::confidential::revealed_to;
 use super::order::{self, Reporter, SUBJECT, WorkOrder};
-use super::update::Work;
+use super::update::OrderUpdate;
 
 /// Orders that one step looks at.
 const ORDERS_PER_STEP: i64 = 50;
@@ -40,19 +40,20 @@ impl Job for ProtectReporters {
         let count = "SELECT accepted - forgotten FROM order_count";
         step.total = tx.db.query_row(count, [], |row| row.get(0))?;
         let next = "number > ?1 ORDER BY number LIMIT ?2";
-        let (work, orders) = (Work::of(tx)?, order::those(tx.db, next, [*after, ORDERS_PER_STEP])?);
+        let (update, orders) =
+            (OrderUpdate::of(tx)?, order::those(tx.db, next, [*after, ORDERS_PER_STEP])?);
         let is_last = (orders.len() as i64) < ORDERS_PER_STEP;
         for order in orders {
             (*after, step.done) = (order.number, step.total.min(step.done + 1));
             if order.concealed || !revealed_to(tx.db, order.number)?.is_empty() {
-                work.protect(order)?;
+                update.protect(order)?;
             }
         }
         Ok(if is_last { Next::Done(()) } else { Next::Continue })
     }
 }
 
-impl Work<'_> {
+impl OrderUpdate<'_> {
     fn protect(&self, mut order: WorkOrder) -> Result<(), Failure> {
         let context = &order.reporter.context;
         let origin = CONVERSATION_KEYS.iter().find_map(|key| context.get(*key)?.parse().ok());

@@ -18,7 +18,7 @@ use super::lifecycle::sender;
 use super::order::{self, Attachment, Ending, OrderState, Reporter, WorkOrder};
 use super::rights::offices;
 use super::setup::is_called;
-use super::update::{Step, Work};
+use super::update::{OrderUpdate, Step};
 
 /// Numbers begin behind it: callers type them, and none is taken for a key of a menu.
 const FIRST: i64 = 1_000;
@@ -27,7 +27,7 @@ const FIRST: i64 = 1_000;
 const FILES_MAX: usize = 100;
 const CONTEXT_MAX: usize = 100;
 
-impl Work<'_> {
+impl OrderUpdate<'_> {
     pub(super) fn open(&self, source: &str, new: NewOrder) -> Result<OrderResult, Failure> {
         let reference = short("the reference", new.reference.as_deref())?;
         if let Some(known) = self.known_as(source, reference.as_deref())? {

@@ -296,14 +296,14 @@ impl Reporter {
 
     /// A text without their name, number and address: agents write them there, too.
     pub(super) fn masked(&self, text: &str) -> String {
-        let mut letters: Vec<char> = text.chars().collect();
+        let mut characters: Vec<char> = text.chars().collect();
         for word in self.words() {
             let word: Vec<char> = word.chars().collect();
-            for at in (0..letters.len()).filter(|_| word.len() > 1) {
-                let goes_on = |at: usize| letters.get(at).is_some_and(char::is_ascii_alphabetic);
+            for at in (0..characters.len()).filter(|_| word.len() > 1) {
+                let goes_on = |at: usize| characters.get(at).is_some_and(char::is_ascii_alphabetic);
                 let is_within =
                     word[0].is_ascii() && (goes_on(at.wrapping_sub(1)) || goes_on(at + word.len()));
-                let Some(part) = letters.get_mut(at..at + word.len()) else { break };
+                let Some(part) = characters.get_mut(at..at + word.len()) else { break };
                 if !is_within
                     && part
                         .iter()
@@ -315,18 +315,18 @@ impl Reporter {
             }
         }
         let end = &self.telling_digits();
-        for run in
-            letters.split_mut(|letter| !letter.is_ascii_digit() && !" -/().".contains(*letter))
+        for run in characters
+            .split_mut(|character| !character.is_ascii_digit() && !" -/().".contains(*character))
         {
             if !end.is_empty()
                 && run.iter().filter(|of| of.is_ascii_digit()).collect::<String>().contains(end)
             {
                 run.iter_mut()
-                    .filter(|letter| letter.is_ascii_digit())
+                    .filter(|character| character.is_ascii_digit())
                     .for_each(|digit| *digit = '*');
             }
         }
-        letters.into_iter().collect()
+        characters.into_iter().collect()
     }
 }
 

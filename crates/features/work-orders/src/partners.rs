@@ -10,7 +10,7 @@ use tandem_store::{Failure, files, refuse};
 use super::command::{Line, NewOrder, OrderResult, PartnerMessage};
 use super::fields::{TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, Ending, OrderState};
-use super::update::{Step, Work};
+use super::update::{OrderUpdate, Step};
 
 /// Wrong lines of a file that are named.
 const NAMED_MAX: usize = 20;
@@ -37,7 +37,7 @@ impl Progress {
     }
 }
 
-impl Work<'_> {
+impl OrderUpdate<'_> {
     pub(super) fn receive(
         &self,
         partner: &str,

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use tandem_protocol::words::{Role, word};
 use tandem_settings::config::orders::{Holds, Office, OrderType, Unit, Verb};
 use tandem_store::files::{self, StoredFile};
-use tandem_store::outbox::{self, LetterView};
+use tandem_store::outbox::{self, DeliveryView};
 use tandem_store::search::{Question, Search};
 use tandem_store::{all, json, of_json, words};
 
@@ -124,7 +124,7 @@ pub struct OrderDetail {
     /// For who may merge it: open orders of the same caller, plate or place, or with much the same words.
     pub duplicates: Vec<WorkOrder>,
     /// What was sent to partners about it.
-    pub letters: Vec<LetterView>,
+    pub letters: Vec<DeliveryView>,
 }
 
 /// What is configured of work orders, and what the asker is to them.
@@ -372,7 +372,7 @@ impl<'a> Viewer<'a> {
         steps.reverse();
         let mut letters = outbox::about(from, SUBJECT, number)?;
         let texts = steps.iter_mut().map(|step| &mut step.text);
-        for text in texts.chain(letters.iter_mut().map(|letter| &mut letter.detail)) {
+        for text in texts.chain(letters.iter_mut().map(|delivery| &mut delivery.detail)) {
             *text = hidden.mask.masked(text);
         }
         // These steps name a call, whose record has the caller's number.
@@ -494,7 +494,7 @@ pub fn listed(order: WorkOrder) -> WorkOrder {
 
 /// What a caller is told by a flow.
 #[derive(Clone, Debug)]
-pub struct Told {
+pub struct CallerStatus {
     /// The order.
     pub order: WorkOrder,
     /// `received`, `working`, `answered` or `refused`, by the order that is worked on in its place.
@@ -511,7 +511,7 @@ pub fn for_caller(
     from: &Connection,
     number: Option<i64>,
     phone: &str,
-) -> rusqlite::Result<Option<Told>> {
+) -> rusqlite::Result<Option<CallerStatus>> {
     let latest =
         "phone = ?1 AND parent IS NULL ORDER BY ending = 'answered' IS TRUE, number DESC LIMIT 1";
     let found = number.map_or_else(
@@ -528,7 +528,7 @@ pub fn for_caller(
     };
     let workdays =
         setup.kind(&order.kind).and_then(|kind| setup.workdays(kind)).cloned().unwrap_or_default();
-    Ok(Some(Told { due: workdays.date(order.due.at - 1).to_string(), state, order }))
+    Ok(Some(CallerStatus { due: workdays.date(order.due.at - 1).to_string(), state, order }))
 }
 
 /// An unanswered order that is due in a year whose holidays are not known.

@@ -139,7 +139,7 @@ pub fn figures(
     else {
         return Ok(None);
     };
-    let (column, letters, before) = match query.by {
+    let (column, characters, before) = match query.by {
         Grouping::Day => ("NULL", 10, 1.day()),
         Grouping::Month => ("NULL", 7, 1.month()),
         Grouping::Unit => ("unit", 0, length(&begin, &end)),
@@ -165,11 +165,11 @@ pub fn figures(
                         .checked_add(ago)
                         .ok()?
                         .to_string()
-                        .get(..letters)?
+                        .get(..characters)?
                         .to_owned(),
                 )
             };
-            let key: Option<String> = if letters > 0 { date() } else { row.get(5)? };
+            let key: Option<String> = if characters > 0 { date() } else { row.get(5)? };
             groups.entry(key.unwrap_or_default()).or_default()[which].add(row, now)?;
         }
     }

@@ -11,7 +11,7 @@ use tandem_settings::config::orders::Verb;
 use crate::Orders;
 use crate::command::{NewOrder, OrderAct, OrderCommand};
 use crate::order::Reporter;
-use crate::query::{Told, for_caller};
+use crate::query::{CallerStatus, for_caller};
 
 pub(crate) async fn run(node: &Node, step: &Step) -> StepResult {
     let (call, reference, phone) = (step.call, step.reference.clone(), step.phone.clone());
@@ -45,7 +45,7 @@ pub(crate) async fn run(node: &Node, step: &Step) -> StepResult {
     }
     let known = phone.clone().unwrap_or_default();
     let told = node.ask(move |from| for_caller(from, number, &known)).await?;
-    let Told { order, state, due } = told.ok_or("there is no such order")?;
+    let CallerStatus { order, state, due } = told.ok_or("there is no such order")?;
     let is_own = phone.is_some() && order.reporter.phone == phone;
     if let Some(verb) = [(Operation::Urge, Verb::Urge), (Operation::Rate, Verb::Rate)]
         .iter()

@@ -29,7 +29,7 @@ pub(super) const FORGET: &str = "forget";
 pub(super) type Step = Result<(), Failure>;
 
 /// One entry at work.
-pub(super) struct Work<'a> {
+pub(super) struct OrderUpdate<'a> {
     pub(super) tx: &'a Transaction<'a>,
     pub(super) setup: Setup,
     pub(super) version: i64,
@@ -84,7 +84,7 @@ impl Terms {
     }
 }
 
-impl<'a> Work<'a> {
+impl<'a> OrderUpdate<'a> {
     pub(super) fn of(tx: &'a Transaction<'a>) -> rusqlite::Result<Self> {
         let (version, setup) = Setup::latest(tx.db)?;
         Ok(Self { tx, setup, version, terms: RefCell::default() })

@@ -31,7 +31,7 @@ pub(super) struct Place {
 
 /// A dialog as a value.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct KeptLine {
+pub(super) struct SavedLine {
     leg: LegExport,
     said: Vec<u8>,
     session: u64,
@@ -65,7 +65,7 @@ pub(super) struct Line {
 
 /// What a line wants.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Wish {
+pub(super) enum Effect {
     /// Send this.
     Send(SocketAddr, Vec<u8>),
     /// What the page keeps is old.
@@ -151,9 +151,9 @@ impl Line {
     pub(super) fn goes_on(
         now: Instant,
         (user, place): (&str, Place),
-        kept: KeptLine,
+        kept: SavedLine,
     ) -> Option<Self> {
-        let KeptLine { leg, said, session, version, codec, from, moves } = kept;
+        let SavedLine { leg, said, session, version, codec, from, moves } = kept;
         let mut leg = Leg::restore(now, leg, cseq_skip(moves)).ok()?;
         let at = identity(user, place);
         leg.move_to(now, at.contact, at.sent_by, place.sip);
@@ -177,8 +177,8 @@ impl Line {
     }
 
     /// The dialog as a value; none while there is nothing that could go on.
-    pub(super) fn keep(&self, now: Instant) -> Option<KeptLine> {
-        (self.leg.status() == LegStatus::Talking).then(|| KeptLine {
+    pub(super) fn keep(&self, now: Instant) -> Option<SavedLine> {
+        (self.leg.status() == LegStatus::Talking).then(|| SavedLine {
             leg: self.leg.export(now),
             said: self.said.clone(),
             session: self.session,
@@ -252,22 +252,22 @@ impl Line {
     }
 
     /// What is to be done, until there is nothing.
-    pub(super) fn poll(&mut self, now: Instant) -> Option<Wish> {
+    pub(super) fn poll(&mut self, now: Instant) -> Option<Effect> {
         loop {
             match self.leg.poll_output()? {
-                Output::Send { peer, bytes } => return Some(Wish::Send(peer.remote, bytes)),
+                Output::Send { peer, bytes } => return Some(Effect::Send(peer.remote, bytes)),
                 Output::Event(event) => {
-                    if let Some(wish) = self.happened(now, event) {
-                        return Some(wish);
+                    if let Some(effect) = self.happened(now, event) {
+                        return Some(effect);
                     }
                 }
             }
         }
     }
 
-    fn happened(&mut self, now: Instant, event: LegEvent) -> Option<Wish> {
+    fn happened(&mut self, now: Instant, event: LegEvent) -> Option<Effect> {
         match event {
-            LegEvent::Acked { .. } => Some(Wish::Keep),
+            LegEvent::Acked { .. } => Some(Effect::Keep),
             LegEvent::Reoffered { sdp: Some(offer) } => {
                 self.version += 1;
                 match sdp::answer(&offer, &self.capabilities(), &self.local()) {
@@ -280,7 +280,7 @@ impl Line {
                         let _taken = self.leg.refuse_reoffer(now, error.status());
                     }
                 }
-                Some(Wish::Keep)
+                Some(Effect::Keep)
             }
             // Calls here always say what they want.
             LegEvent::Reoffered { sdp: None } => {
@@ -291,7 +291,7 @@ impl Line {
                 let agreed =
                     sdp.and_then(|answer| sdp::accept(&self.said, &answer, &self.local()).ok());
                 self.agreed = agreed.or_else(|| self.agreed.take());
-                Some(Wish::Keep)
+                Some(Effect::Keep)
             }
             LegEvent::ByeReceived => {
                 let _taken = self.leg.accept_bye(now);
@@ -301,8 +301,10 @@ impl Line {
                 let _taken = self.leg.refuse_refer(now, 603);
                 None
             }
-            LegEvent::Cancelled | LegEvent::Ended { .. } | LegEvent::Refused(_) => Some(Wish::Over),
-            LegEvent::Terminated => Some(Wish::Gone),
+            LegEvent::Cancelled | LegEvent::Ended { .. } | LegEvent::Refused(_) => {
+                Some(Effect::Over)
+            }
+            LegEvent::Terminated => Some(Effect::Gone),
             LegEvent::Ringing { .. }
             | LegEvent::ReofferRefused { .. }
             | LegEvent::Digit(_)

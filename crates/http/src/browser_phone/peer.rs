@@ -71,7 +71,7 @@ impl std::fmt::Debug for Peer {
 
 /// What a connection wants.
 #[derive(Debug)]
-pub(super) enum Wish {
+pub(super) enum Effect {
     /// Send this to the browser.
     Send(SocketAddr, Vec<u8>),
     /// The person says something.
@@ -159,13 +159,13 @@ impl Peer {
     }
 
     /// What is next; to be asked again until it waits or is gone.
-    pub(super) fn poll(&mut self) -> Wish {
+    pub(super) fn poll(&mut self) -> Effect {
         loop {
             match self.rtc.poll_output() {
-                Ok(Output::Timeout(due)) if self.rtc.is_alive() => return Wish::Wait(due),
-                Ok(Output::Timeout(_)) | Err(_) => return Wish::Gone,
+                Ok(Output::Timeout(due)) if self.rtc.is_alive() => return Effect::Wait(due),
+                Ok(Output::Timeout(_)) | Err(_) => return Effect::Gone,
                 Ok(Output::Transmit(transmit)) => {
-                    return Wish::Send(transmit.destination, transmit.contents.into());
+                    return Effect::Send(transmit.destination, transmit.contents.into());
                 }
                 Ok(Output::Event(Event::MediaAdded(added))) if added.kind == MediaKind::Audio => {
                     let media = self.rtc.media(added.mid);
@@ -180,7 +180,7 @@ impl Peer {
                         timestamp: packet.header.timestamp,
                         ssrc: 0,
                     };
-                    return Wish::Heard(header, packet.payload);
+                    return Effect::Heard(header, packet.payload);
                 }
                 Ok(Output::Event(_)) => (),
             }
@@ -243,7 +243,7 @@ mod tests {
                     Output::Transmit(_) => (),
                 }
             }
-            while let Wish::Send(_, bytes) = peer.poll() {
+            while let Effect::Send(_, bytes) = peer.poll() {
                 let contents = bytes.as_slice().try_into().unwrap();
                 let (proto, source, destination) = (Protocol::Udp, outside, home);
                 let came = Receive { proto, source, destination, contents };

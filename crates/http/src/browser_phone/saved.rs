@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use sha2::Sha256;
 use tandem_center::AgentId;
 
-use super::line::KeptLine;
+use super::line::SavedLine;
 
 /// What the key is for, so that no other use of the secret has the same key.
 const PURPOSE: &[u8] = b"tandem browser phone 1";
@@ -32,7 +32,7 @@ impl std::fmt::Debug for Seal {
 }
 
 #[derive(Serialize, Deserialize)]
-struct Kept<L> {
+struct Saved<L> {
     agent: String,
     /// Of the page's clock nothing is known; of the nodes' it is known that they hardly differ.
     until_ms: u64,
@@ -50,21 +50,21 @@ impl Seal {
     }
 
     /// For the page. It is said anew before it is too old.
-    pub(super) fn close(&self, agent: &AgentId, now_ms: u64, line: &KeptLine) -> Option<String> {
+    pub(super) fn close(&self, agent: &AgentId, now_ms: u64, line: &SavedLine) -> Option<String> {
         let (agent, until_ms) = (agent.to_string(), now_ms + HOLDS_MS);
-        let mut bytes = postcard::to_stdvec(&Kept { agent, until_ms, line }).ok()?;
+        let mut bytes = postcard::to_stdvec(&Saved { agent, until_ms, line }).ok()?;
         let seal = mac(self.0.first()?, &bytes).finalize().into_bytes();
         bytes.extend_from_slice(&seal);
         Some(URL_SAFE_NO_PAD.encode(bytes))
     }
 
     /// The call of this agent; none if it is another's, too old, or not of this cluster.
-    pub(super) fn open(&self, agent: &AgentId, now_ms: u64, text: &str) -> Option<KeptLine> {
+    pub(super) fn open(&self, agent: &AgentId, now_ms: u64, text: &str) -> Option<SavedLine> {
         let bytes = URL_SAFE_NO_PAD.decode(text).ok()?;
         let (bytes, seal) = bytes.split_at_checked(bytes.len().checked_sub(SEAL)?)?;
         let by = |key: &[u8; SEAL]| mac(key, bytes).verify_slice(seal).is_ok();
         self.0.iter().any(by).then_some(())?;
-        let kept: Kept<KeptLine> = postcard::from_bytes(bytes).ok()?;
+        let kept: Saved<SavedLine> = postcard::from_bytes(bytes).ok()?;
         (kept.agent == agent.as_str() && now_ms < kept.until_ms).then_some(kept.line)
     }
 }

@@ -134,29 +134,29 @@ impl Session {
     /// Does all that the two machines want; until when nothing is to be done, or none when it is over.
     async fn settle(&mut self) -> Option<Instant> {
         let now = Instant::now();
-        while let Some(wish) = self.line.as_mut().and_then(|line| line.poll(now)) {
-            match wish {
-                line::Wish::Send(to, bytes) => self.send(to, &bytes).await,
-                line::Wish::Keep => self.keep(now),
-                line::Wish::Over => {
+        while let Some(effect) = self.line.as_mut().and_then(|line| line.poll(now)) {
+            match effect {
+                line::Effect::Send(to, bytes) => self.send(to, &bytes).await,
+                line::Effect::Keep => self.keep(now),
+                line::Effect::Over => {
                     self.phones.keep(&self.peer.fragment, None);
                     self.tell(PhoneSays::Idle {});
                 }
-                line::Wish::Gone => self.line = None,
+                line::Effect::Gone => self.line = None,
             }
         }
         let peer = loop {
             match self.peer.poll() {
-                peer::Wish::Wait(due) => break due,
-                peer::Wish::Gone => {
+                peer::Effect::Wait(due) => break due,
+                peer::Effect::Gone => {
                     // The page opens another one; nothing else can be done here.
                     self.page_is_gone(now);
                     break now + FAREWELL;
                 }
-                peer::Wish::Send(to, bytes) => {
+                peer::Effect::Send(to, bytes) => {
                     let _lost = self.phones.socket.try_send_to(&bytes, to);
                 }
-                peer::Wish::Heard(header, payload) => self.says(header, &payload),
+                peer::Effect::Heard(header, payload) => self.says(header, &payload),
             }
         };
         if self.page.is_none() && self.line.is_none()

@@ -19,7 +19,7 @@ use thiserror::Error;
 use super::shared::Office;
 
 /// How long the authority may take to ask for the answers, and then to make the certificate.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// How long a whole order may take; one that hangs would keep the next from being tried.
 const ORDER_WITHIN: Duration = Duration::from_secs(600);
@@ -27,7 +27,7 @@ const ORDER_WITHIN: Duration = Duration::from_secs(600);
 /// What an order leaves, and the next one begins with.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Kept {
+pub struct SavedCertificate {
     /// The authority that knows the account.
     pub directory: String,
     /// The account with its key, as the library writes it.
@@ -38,7 +38,7 @@ pub struct Kept {
     pub key: String,
 }
 
-impl std::fmt::Debug for Kept {
+impl std::fmt::Debug for SavedCertificate {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Kept").field("directory", &self.directory).finish_non_exhaustive()
     }
@@ -91,13 +91,21 @@ pub enum AcmeError {
 ///
 /// # Errors
 /// Why there is none. It is tried again later.
-pub async fn order(https: &Https, office: &Office, shown: &Shown) -> Result<Kept, AcmeError> {
+pub async fn order(
+    https: &Https,
+    office: &Office,
+    shown: &Shown,
+) -> Result<SavedCertificate, AcmeError> {
     let ordered = tokio::time::timeout(ORDER_WITHIN, converse(https, office, shown)).await;
     shown.forget_answers();
     ordered.unwrap_or(Err(AcmeError::Late))
 }
 
-async fn converse(https: &Https, office: &Office, shown: &Shown) -> Result<Kept, AcmeError> {
+async fn converse(
+    https: &Https,
+    office: &Office,
+    shown: &Shown,
+) -> Result<SavedCertificate, AcmeError> {
     let directory = https.acme.as_ref().map(ToString::to_string).unwrap_or_default();
     let lost = |error| AcmeError::Authority(directory.clone(), error);
     let (mut account, mut credentials) = open(https, office, office.account(&directory)).await?;
@@ -122,7 +130,7 @@ async fn converse(https: &Https, office: &Office, shown: &Shown) -> Result<Kept,
         shown.answer(&challenge.token, challenge.key_authorization().as_str().to_owned());
         challenge.set_ready().await.map_err(lost)?;
     }
-    let patience = RetryPolicy::new().timeout(PATIENCE);
+    let patience = RetryPolicy::new().timeout(TIMEOUT);
     let refusal = match order.poll_ready(&patience).await {
         Ok(OrderStatus::Ready | OrderStatus::Valid) => None,
         Ok(_) => Some(reason(&mut order).await),
@@ -138,7 +146,7 @@ async fn converse(https: &Https, office: &Office, shown: &Shown) -> Result<Kept,
     let request = wanted.serialize_request(&key)?;
     order.finalize_csr(request.der()).await.map_err(lost)?;
     let certificate = order.poll_certificate(&patience).await.map_err(lost)?;
-    Ok(Kept { account: credentials, certificate, key: key.serialize_pem(), directory })
+    Ok(SavedCertificate { account: credentials, certificate, key: key.serialize_pem(), directory })
 }
 
 /// What the authority says of the first name that it does not believe.

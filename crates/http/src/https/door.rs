@@ -23,7 +23,7 @@ use tokio_rustls::server::TlsStream;
 const HANDSHAKE: u8 = 22;
 
 /// How long a connection may take to begin, and then to be secured: as long as a request may take.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Handshakes at a time. Each costs a millisecond of a core; past it connections are closed, and
 /// browsers try again.
@@ -76,13 +76,13 @@ impl Door {
     pub async fn enter(&self, stream: TcpStream) -> io::Result<Wire> {
         let late = |_| io::Error::from(io::ErrorKind::TimedOut);
         let mut first = [0];
-        let length = timeout(PATIENCE, stream.peek(&mut first)).await.map_err(late)??;
+        let length = timeout(TIMEOUT, stream.peek(&mut first)).await.map_err(late)??;
         if length == 0 || first[0] != HANDSHAKE {
             return Ok(Wire::Plain(stream));
         }
         let busy = |_| io::Error::from(io::ErrorKind::ConnectionRefused);
         let _place = self.places.try_acquire().map_err(busy)?;
-        let secured = timeout(PATIENCE, self.acceptor.accept(stream)).await.map_err(late)??;
+        let secured = timeout(TIMEOUT, self.acceptor.accept(stream)).await.map_err(late)??;
         Ok(Wire::Secured(Box::new(secured)))
     }
 }

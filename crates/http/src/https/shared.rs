@@ -26,7 +26,7 @@ use tandem_replica::Place;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::Config;
 
-use super::acme::{Kept, SavedAccount};
+use super::acme::{SavedAccount, SavedCertificate};
 
 /// Where an authority asks (RFC 8555 §8.3).
 pub const ANSWERS: &str = "/.well-known/acme-challenge/";
@@ -47,7 +47,7 @@ const TOKEN_BYTES_MAX: usize = 256;
 const ANSWER_BYTES_MAX: usize = 256 << 10;
 
 /// How long another node may take.
-const PATIENCE: Duration = Duration::from_secs(3);
+const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Questions of strangers that are passed on at a time: an authority asks a few times for each name.
 const PASSED_ON_MAX: usize = 8;
@@ -55,7 +55,7 @@ const PASSED_ON_MAX: usize = 8;
 /// See the file.
 pub struct Office {
     shown: Arc<Shown>,
-    kept: Mutex<Option<Kept>>,
+    kept: Mutex<Option<SavedCertificate>>,
     file: PathBuf,
     me: u64,
     /// The HTTP addresses of the other nodes that the file lists.
@@ -98,7 +98,7 @@ impl Office {
             signer: PeerKey::from_secrets(&secrets),
             seals: secrets.iter().map(seal_of).collect(),
             client: reqwest::Client::builder()
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .tls_certs_only([])
                 .build()
                 .unwrap_or_default(),
@@ -113,7 +113,8 @@ impl Office {
     /// What the last life of this node kept.
     fn remember(&self) {
         let kept = match fs::read(&self.file) {
-            Ok(bytes) => serde_json::from_slice::<Kept>(&bytes).map_err(|error| error.to_string()),
+            Ok(bytes) => serde_json::from_slice::<SavedCertificate>(&bytes)
+                .map_err(|error| error.to_string()),
             Err(error) if error.kind() == io::ErrorKind::NotFound => return,
             Err(error) => Err(error.to_string()),
         };
@@ -155,12 +156,12 @@ impl Office {
     }
 
     /// What others get.
-    fn kept(&self) -> Option<Kept> {
+    fn kept(&self) -> Option<SavedCertificate> {
         self.kept.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// From now on this one holds, here and after the next start.
-    pub(super) fn take(&self, kept: Kept) -> Result<(), IdentityError> {
+    pub(super) fn take(&self, kept: SavedCertificate) -> Result<(), IdentityError> {
         if let Err(error) = write(&self.file, &kept) {
             let file = self.file.display();
             tracing::error!(%file, %error, "the certificate is not kept for the next start");
@@ -168,7 +169,7 @@ impl Office {
         self.show(kept)
     }
 
-    fn show(&self, kept: Kept) -> Result<(), IdentityError> {
+    fn show(&self, kept: SavedCertificate) -> Result<(), IdentityError> {
         let identity = Identity::read(kept.certificate.as_bytes(), kept.key.as_bytes())?;
         self.shown.show(identity);
         *self.kept.lock().unwrap_or_else(PoisonError::into_inner) = Some(kept);
@@ -176,7 +177,7 @@ impl Office {
     }
 
     /// The one of the others' that holds longest, if it holds longer than ours.
-    pub(super) async fn ask_others(&self) -> Option<Kept> {
+    pub(super) async fn ask_others(&self) -> Option<SavedCertificate> {
         let mut best = self.shown.identity().map_or(0, |identity| identity.expires_ms);
         let mut found = None;
         for other in self.others() {
@@ -192,7 +193,7 @@ impl Office {
         found
     }
 
-    async fn ask(&self, other: SocketAddr) -> Option<Kept> {
+    async fn ask(&self, other: SocketAddr) -> Option<SavedCertificate> {
         let sealed = self.get(other, IDENTITY).await?;
         self.seals.iter().find_map(|key| {
             let mut sealed = sealed.clone();
@@ -345,7 +346,7 @@ mod tests {
         let made =
             authority::make(folder.path(), &["calls.example.com".to_owned()].into()).unwrap();
         let read = |file: &Path| fs::read_to_string(file).unwrap();
-        let kept = Kept {
+        let kept = SavedCertificate {
             directory: "https://127.0.83.30/dir".into(),
             account: "{}".into(),
             certificate: read(&made.certificate),

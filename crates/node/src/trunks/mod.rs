@@ -30,7 +30,7 @@ use tokio::time::MissedTickBehavior;
 pub use brought::Brought;
 pub use diagnosis::{TrunkFinding, TrunkStep, TrunkTest, TrunkTestStep, TrunkTester};
 pub use probe::{Asked, Pace, Probe};
-pub use trunk::{Forwarding, Said, Trunk, is_hidden};
+pub use trunk::{CallerIdentity, Forwarding, Trunk, is_hidden};
 
 use accounts::Accounts;
 use diagnosis::Tests;

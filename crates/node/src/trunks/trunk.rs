@@ -57,7 +57,7 @@ pub struct Trunk {
 
 /// What an INVITE says of who calls.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Said {
+pub struct CallerIdentity {
     /// From without its tag.
     pub from: String,
     /// Further headers.
@@ -120,7 +120,7 @@ impl Trunk {
     }
 
     /// Who calls, for an INVITE from `host`.
-    pub fn says(&self, party: &Party, host: &str) -> Said {
+    pub fn says(&self, party: &Party, host: &str) -> CallerIdentity {
         let domain = self.domain(if self.registers.is_some() { self.address.host() } else { host });
         let is_hidden = is_hidden(party);
         let number = if is_hidden { None } else { Some(&*party.number) };
@@ -139,7 +139,7 @@ impl Trunk {
         let from = user.and_then(|user| self.name_addr(user, name, domain));
         // RFC 3323 §4.1.1.3.
         let nobody = || "\"Anonymous\" <sip:anonymous@anonymous.invalid>".to_owned();
-        Said { from: from.unwrap_or_else(nobody), headers }
+        CallerIdentity { from: from.unwrap_or_else(nobody), headers }
     }
 
     /// What the trunk is told of who forwarded a call.

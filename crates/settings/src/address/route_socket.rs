@@ -16,7 +16,7 @@ use rustix::net::{
 use super::netlink::{self, Present, Said};
 
 /// How long the kernel may think. It answers within microseconds; more is a fault.
-const PATIENCE: Duration = Duration::from_secs(1);
+const TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The kernel writes lists in pieces of at most this many bytes.
 const DATAGRAM_BYTES: usize = 32 * 1024;
@@ -38,7 +38,7 @@ impl RouteSocket {
         // No protocol is the number 0: NETLINK_ROUTE.
         let flags = SocketFlags::CLOEXEC;
         let socket = socket_with(AddressFamily::NETLINK, SocketType::RAW, flags, None)?;
-        set_socket_timeout(&socket, Timeout::Recv, Some(PATIENCE))?;
+        set_socket_timeout(&socket, Timeout::Recv, Some(TIMEOUT))?;
         Ok(Self { socket, sequence: 0 })
     }
 

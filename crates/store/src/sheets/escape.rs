@@ -13,12 +13,12 @@ pub fn harmless(text: &str) -> String {
         harmless.push('\'');
     }
     let mut may_begin = true;
-    for (at, letter) in text.char_indices() {
+    for (at, character) in text.char_indices() {
         if may_begin && is_formula(&text[at..]) {
             harmless.push('\'');
         }
-        may_begin = parts_cells(letter) || may_begin && letter == ' ';
-        harmless.push(letter);
+        may_begin = parts_cells(character) || may_begin && character == ' ';
+        harmless.push(character);
     }
     harmless
 }
@@ -27,11 +27,11 @@ pub fn harmless(text: &str) -> String {
 pub fn plain(text: &str) -> String {
     let mut plain = String::with_capacity(text.len());
     let mut may_begin = true;
-    for (at, letter) in text.char_indices() {
-        let added = may_begin && letter == '\'' && is_formula(&text[at + 1..]);
-        may_begin = parts_cells(letter) || may_begin && letter == ' ';
+    for (at, character) in text.char_indices() {
+        let added = may_begin && character == '\'' && is_formula(&text[at + 1..]);
+        may_begin = parts_cells(character) || may_begin && character == ' ';
         if !added {
-            plain.push(letter);
+            plain.push(character);
         }
     }
     plain
@@ -42,8 +42,8 @@ fn is_formula(text: &str) -> bool {
     text.trim_start_matches('\'').starts_with(BEGINNINGS)
 }
 
-fn parts_cells(letter: char) -> bool {
-    [';', '\t', '\r', '\n'].contains(&letter)
+fn parts_cells(character: char) -> bool {
+    [';', '\t', '\r', '\n'].contains(&character)
 }
 
 /// RFC 4180 §2: what holds a comma, a quote or a line's end stands in quotes, quotes doubled.

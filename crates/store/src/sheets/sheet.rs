@@ -115,13 +115,13 @@ fn is_chinese(bytes: &[u8]) -> bool {
         if first.is_ascii() {
             continue;
         }
-        let (letters, width) = match behind {
+        let (characters, width) = match behind {
             [b'0'..=b'9', 0x81..=0xfe, b'0'..=b'9', ..] => (&mut common, 3),
             [0xa1..=0xfe, ..] if matches!(first, 0xa1..=0xa3 | 0xb0..=0xd7) => (&mut common, 1),
             [0x40..=0xfe, ..] => (&mut rare, 1),
             _ => return false,
         };
-        *letters += 1;
+        *characters += 1;
         rest = &behind[width..];
     }
     common > rare
@@ -130,11 +130,12 @@ fn is_chinese(bytes: &[u8]) -> bool {
 /// Whether it is windows-1252 by what it says: German, French, Italian or Spanish words have few letters
 /// with marks, and none that other encodings have in their place.
 fn is_western(bytes: &[u8]) -> bool {
-    const LETTERS: &str = "äöüÄÖÜßéèêëàâçîïôùœÉÈÀÇñÑáíóúÁÍÓÚ€„“”‘’–´°§«»";
+    const CHARACTERS: &str = "äöüÄÖÜßéèêëàâçîïôùœÉÈÀÇñÑáíóúÁÍÓÚ€„“”‘’–´°§«»";
     let (text, _, _) = WINDOWS_1252.decode(bytes);
-    let marked = text.chars().filter(|letter| !letter.is_ascii()).count();
+    let marked = text.chars().filter(|character| !character.is_ascii()).count();
     let plain = text.chars().filter(char::is_ascii_alphabetic).count();
-    marked * 3 < plain && text.chars().all(|letter| letter.is_ascii() || LETTERS.contains(letter))
+    marked * 3 < plain
+        && text.chars().all(|character| character.is_ascii() || CHARACTERS.contains(character))
 }
 
 /// One line of a table, which may be several of the file.
@@ -194,7 +195,8 @@ impl<'a> Rows<'a> {
     }
 
     fn cell(&mut self, column: usize) -> Result<String, SheetError> {
-        let ends = |letter: char| letter == self.separator || letter == '\r' || letter == '\n';
+        let ends =
+            |character: char| character == self.separator || character == '\r' || character == '\n';
         let Some(mut quoted) = self.rest.strip_prefix('"') else {
             let (cell, rest) = self.rest.split_at(self.rest.find(ends).unwrap_or(self.rest.len()));
             self.rest = rest;

@@ -31,7 +31,7 @@ use tandem_store::search::Search;
 
 use crate::command::{
     ConversationAct, ConversationCommand, ConversationResult, ConversationVerb, ConversationsQuery,
-    NewConversation, NewNotice, Reach,
+    NewConversation, NewNotice, VisibleQueues,
 };
 use crate::conversation::{
     CALLER, ChannelFigures, Conversation, ConversationDetail, CustomerHistory, InboxSetup, Writer,
@@ -133,7 +133,7 @@ struct ChannelFiguresQuery {
 }
 
 /// The queues that somebody serves or supervises.
-async fn reach(api: &Api, who: &Claims) -> Result<Reach, ErrorBody> {
+async fn reach(api: &Api, who: &Claims) -> Result<VisibleQueues, ErrorBody> {
     require(who, Role::Agent)?;
     let person = who.agent_id();
     let queues = move |center: &Center| match center.directory().agents.get(&person) {

@@ -15,7 +15,7 @@ use tandem_store::files::StoredFile;
 
 use super::BODY;
 use super::visitors::{brought, configured, network};
-use crate::command::{ChannelNews, ConversationCommand, Received};
+use crate::command::{ChannelEvent, ConversationCommand, Received};
 use crate::conversation::Writer;
 use crate::workers::channels::Channels;
 use crate::{Conversations, check, is_mail_address};
@@ -142,7 +142,7 @@ async fn form(
     };
     let entry = ConversationCommand::Hear {
         channel: id.into_inner(),
-        news: vec![ChannelNews::Message(Box::new(message))],
+        news: vec![ChannelEvent::Message(Box::new(message))],
         cursor: None,
     };
     done::<Conversations>(&api, None, None, &entry).await?;

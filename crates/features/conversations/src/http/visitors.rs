@@ -28,8 +28,8 @@ use tokio::time::sleep;
 
 use super::{BODY, position};
 use crate::Conversations;
-use crate::command::{ChannelNews, ChatPost, ConversationCommand, ConversationResult, Received};
-use crate::conversation::{CALLER, ChatView, ConversationState, SaidFile};
+use crate::command::{ChannelEvent, ChatPost, ConversationCommand, ConversationResult, Received};
+use crate::conversation::{CALLER, ChatView, ConversationState, MessageFile};
 use crate::query::{file_of_visitor, of_visitor, version};
 use crate::workers::channels::Channels;
 
@@ -135,19 +135,19 @@ fn visitor(
     id: &str,
     request: &HttpRequest,
 ) -> Result<(String, Option<String>), ErrorBody> {
-    let said = request.headers().get("authorization").and_then(|of| of.to_str().ok());
-    known(api, &configured(api, id, |channel| channel.chat.is_some())?, said.unwrap_or_default())
+    let message = request.headers().get("authorization").and_then(|of| of.to_str().ok());
+    known(api, &configured(api, id, |channel| channel.chat.is_some())?, message.unwrap_or_default())
 }
 
 /// A visitor opens a phone, or goes on with a call: the name under which they call, and the number.
 pub(crate) async fn calls(
     api: &Api,
-    (id, said): (&str, &str),
+    (id, message): (&str, &str),
     client: Option<IpAddr>,
     goes_on: bool,
 ) -> Result<(AgentId, String), ErrorBody> {
     let channel = configured(api, id, |channel| channel.chat.is_some())?;
-    let (address, _) = known(api, &channel, said)?;
+    let (address, _) = known(api, &channel, message)?;
     let number = channel
         .chat
         .and_then(|chat| chat.call)
@@ -166,9 +166,13 @@ pub(crate) async fn calls(
     ))
 }
 
-fn known(api: &Api, channel: &Channel, said: &str) -> Result<(String, Option<String>), ErrorBody> {
+fn known(
+    api: &Api,
+    channel: &Channel,
+    message: &str,
+) -> Result<(String, Option<String>), ErrorBody> {
     let secret = channel.secrets().secret;
-    let known = match said.split_once(' ') {
+    let known = match message.split_once(' ') {
         Some(("Visitor", drawn)) if (32..=64).contains(&drawn.len()) => {
             let hash = digest::digest(&digest::SHA256, drawn.as_bytes());
             Some((hash.as_ref()[..16].iter().map(|byte| format!("{byte:02x}")).collect(), None))
@@ -242,7 +246,9 @@ async fn view(
         let name = |agent: String| {
             Some(center.directory().agents.get(&AgentId::parse(&agent).ok()?)?.name.to_string())
         };
-        view.messages.iter_mut().for_each(|said| said.agent = said.agent.take().and_then(name));
+        view.messages
+            .iter_mut()
+            .for_each(|message| message.agent = message.agent.take().and_then(name));
         view
     };
     Ok(HttpResponse::Ok()
@@ -274,7 +280,7 @@ async fn write(
             Received { id, from: address.clone(), account, text, files, ..Received::default() };
         let entry = ConversationCommand::Hear {
             channel: channel.clone(),
-            news: vec![ChannelNews::Message(Box::new(message))],
+            news: vec![ChannelEvent::Message(Box::new(message))],
             cursor: None,
         };
         result = done::<Conversations>(&api, None, None, &entry).await?;
@@ -319,7 +325,7 @@ fn upload_note((channel, address): (&str, &str), hash: &str) -> String {
 async fn require_attachable(
     api: &Api,
     (channel, address): (&str, &str),
-    attached: &[SaidFile],
+    attached: &[MessageFile],
 ) -> Result<(), ErrorBody> {
     if attached.is_empty() {
         return Ok(());
@@ -327,7 +333,7 @@ async fn require_attachable(
     let (channel, address, attached) = (channel.to_owned(), address.to_owned(), attached.to_vec());
     let may_attach_all = move |from: &rusqlite::Connection| {
         let visitor = (channel.as_str(), address.as_str());
-        for SaidFile { hash, .. } in &attached {
+        for MessageFile { hash, .. } in &attached {
             if !files::is_upload_noted(from, Conversations::NAME, &upload_note(visitor, hash))?
                 && file_of_visitor(from, visitor, hash)?.is_none()
             {

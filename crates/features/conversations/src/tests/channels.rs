@@ -97,8 +97,9 @@ fn a_message_is_as_far_as_its_worst_part_also_when_receipts_come_early_twice_or_
     shop.hears("sms", receipt("1", "delivered"));
     shop.sends(&DeliveryStatus::Named(vec!["1".into(), "2".into()]));
     assert_eq!(shop.fates(sms), ["accepted"]);
-    for (id, said) in [("2", "delivered"), ("2", "failed"), ("9", "failed"), ("1", "delivered")] {
-        shop.hears("sms", receipt(id, said));
+    for (id, message) in [("2", "delivered"), ("2", "failed"), ("9", "failed"), ("1", "delivered")]
+    {
+        shop.hears("sms", receipt(id, message));
     }
     shop.says("ana", sms, "Ids come round").unwrap();
     shop.sends(&DeliveryStatus::Named(vec!["1".into()]));
@@ -198,9 +199,10 @@ fn a_message_says_which_fields_were_shortened_also_after_its_receipt() {
         vec!["answer".into(), "thing2".into()],
     ));
     shop.hears("sms", receipt("1", "delivered"));
-    let said = shop.detail(sms).messages.into_iter().find(|said| said.fate.is_some()).unwrap();
+    let message =
+        shop.detail(sms).messages.into_iter().find(|message| message.fate.is_some()).unwrap();
     let detail = "shortened to fit the provider's template: answer, thing2";
-    assert_eq!((said.fate.as_deref(), &*said.detail), (Some("delivered"), detail));
+    assert_eq!((message.fate.as_deref(), &*message.detail), (Some("delivered"), detail));
 }
 
 #[test]

@@ -116,7 +116,7 @@ fn of_two_who_answer_at_once_the_second_sees_the_first_and_a_whisper_stays_insid
         [[chat]; 2]
     );
     assert_eq!(
-        shop.sees(LI).messages.iter().map(|said| &*said.text).collect::<Vec<_>>(),
+        shop.sees(LI).messages.iter().map(|message| &*message.text).collect::<Vec<_>>(),
         ["How much?", "6"]
     );
     shop.writes(LI, "Wait");
@@ -141,7 +141,8 @@ fn it_is_handed_over_moved_snoozed_merged_and_taken_apart_again() {
     shop.after(30_000);
     assert_eq!(shop.is(chat), "given cy");
     shop.acts("sue", chat, json!({ "verb": "merge", "into": mail })).unwrap();
-    let has_both = |shop: &Shop| shop.detail(mail).messages.iter().any(|said| said.text == "Lamp");
+    let has_both =
+        |shop: &Shop| shop.detail(mail).messages.iter().any(|message| message.text == "Lamp");
     assert!(
         has_both(&shop)
             && shop.acts("sue", mail, json!({ "verb": "merge", "into": chat })).is_err()

@@ -20,8 +20,8 @@ use tandem_store::{Rules, outcome, tasks};
 use tandem_work_orders::Orders;
 use tandem_work_orders::command::OrderCommand;
 
-use crate::command::{ConversationCommand, ConversationResult, Found, Reach};
-use crate::conversation::{ChatView, Conversation, ConversationDetail, SaidBy};
+use crate::command::{ConversationCommand, ConversationResult, Found, VisibleQueues};
+use crate::conversation::{ChatView, Conversation, ConversationDetail, MessageSource};
 use crate::delivery::{OutboxTask, outgoing, task_of};
 use crate::query::{Viewer, of_visitor};
 use crate::setup::Setup;
@@ -284,7 +284,7 @@ impl Shop {
         self.gets(customer, text, json!({}))
     }
 
-    pub(super) fn reach(&self, who: &str) -> Reach {
+    pub(super) fn reach(&self, who: &str) -> VisibleQueues {
         let queues =
             self.center.directory().agents[&AgentId::parse(who).unwrap()].hears_messages_of();
         queues.map(|queues| queues.into_iter().map(ToString::to_string).collect())
@@ -336,7 +336,7 @@ impl Shop {
 
     /// Of our messages.
     pub(super) fn fates(&self, number: i64) -> Vec<String> {
-        self.detail(number).messages.into_iter().filter_map(|said| said.fate).collect()
+        self.detail(number).messages.into_iter().filter_map(|message| message.fate).collect()
     }
 
     pub(super) fn sees(&self, visitor: (&str, &str)) -> ChatView {
@@ -348,8 +348,8 @@ impl Shop {
         self.detail(number)
             .messages
             .into_iter()
-            .rfind(|said| said.by == SaidBy::Bot)
-            .map(|said| said.text)
+            .rfind(|message| message.by == MessageSource::Bot)
+            .map(|message| message.text)
             .unwrap_or_default()
     }
 
@@ -357,12 +357,12 @@ impl Shop {
     pub(super) fn takes(&mut self, sum: Option<&str>) -> Vec<(DeliveryAttempt, Outgoing)> {
         let (taken, mut messages) =
             (self.enters::<Outbox>("", &OutboxCommand::Take).unwrap(), Vec::new());
-        for (of, letter) in outbox::letters(&self.from, &taken).unwrap() {
-            let (number, step, found) = match task_of(&letter.partner, &letter.body).unwrap() {
-                OutboxTask::Send(said) => {
+        for (of, delivery) in outbox::letters(&self.from, &taken).unwrap() {
+            let (number, step, found) = match task_of(&delivery.partner, &delivery.body).unwrap() {
+                OutboxTask::Send(message) => {
                     messages.push((
                         of,
-                        outgoing(&self.from, said, letter.delivery).unwrap().unwrap().1,
+                        outgoing(&self.from, message, delivery.delivery).unwrap().unwrap().1,
                     ));
                     continue;
                 }

@@ -13,7 +13,7 @@ use crate::Conversations;
 const CHANNELS: [&str; 7] = ["chat", "guided", "mail", "form", "sms", "wechat", "hook"];
 const PEOPLE: [&str; 4] = ["ana", "ben", "cy", "sue"];
 
-struct Storm {
+struct StressTest {
     shop: Shop,
     bits: u64,
     /// What customers have written, and in which conversation it was taken.
@@ -22,7 +22,7 @@ struct Storm {
     got: BTreeMap<String, (String, u32)>,
 }
 
-impl Storm {
+impl StressTest {
     fn dice(&mut self, sides: usize) -> usize {
         self.bits = self
             .bits
@@ -121,23 +121,27 @@ fn every_message_is_taken_once_and_has_one_true_fate() {
     let messages: usize =
         std::env::var("TANDEM_MESSAGES").map_or(600, |many| many.parse().unwrap());
     for seed in 0..messages.div_ceil(600) as u64 {
-        let mut storm =
-            Storm { shop: Shop::new(), bits: seed, written: BTreeMap::new(), got: BTreeMap::new() };
-        while storm.written.len() < 600 {
-            let (who, ms) = (PEOPLE[storm.dice(4)], storm.dice(40_000) as i64);
-            match storm.dice(20) {
-                0..=5 => storm.customer_writes(),
-                6..=13 => storm.agent_acts(),
-                14 | 15 => storm.node_sends(),
-                16 => storm.shop.after(ms),
-                17 => storm.shop.goes(who),
-                _ => storm.shop.comes(who),
+        let mut stress = StressTest {
+            shop: Shop::new(),
+            bits: seed,
+            written: BTreeMap::new(),
+            got: BTreeMap::new(),
+        };
+        while stress.written.len() < 600 {
+            let (who, ms) = (PEOPLE[stress.dice(4)], stress.dice(40_000) as i64);
+            match stress.dice(20) {
+                0..=5 => stress.customer_writes(),
+                6..=13 => stress.agent_acts(),
+                14 | 15 => stress.node_sends(),
+                16 => stress.shop.after(ms),
+                17 => stress.shop.goes(who),
+                _ => stress.shop.comes(who),
             }
         }
-        while tandem_store::outbox::next(&storm.shop.from).unwrap().is_some() {
-            storm.shop.after(HOUR / 6);
-            storm.node_sends();
+        while tandem_store::outbox::next(&stress.shop.from).unwrap().is_some() {
+            stress.shop.after(HOUR / 6);
+            stress.node_sends();
         }
-        storm.is_true();
+        stress.is_true();
     }
 }

@@ -22,8 +22,8 @@ use tokio::time::sleep;
 
 use self::serving::{CHECK_TIMEOUT, Link, serve_one};
 use crate::channel_status::Health;
-use crate::command::{ChannelNews, ConversationCommand, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
-use crate::conversation::{SaidFile, Writer};
+use crate::command::{ChannelEvent, ConversationCommand, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
+use crate::conversation::{MessageFile, Writer};
 use crate::{Conversations, setup};
 
 /// Bytes of a mail's HTML that are shown. More is attached as a file: an entry has a megabyte.
@@ -33,14 +33,14 @@ const HTML_BYTES_MAX: usize = 200 << 10;
 const BATCH_BYTES: usize = 128 << 10;
 
 /// What an adapter was made of.
-type Made = (String, Secrets);
+type AdapterSource = (String, Secrets);
 
-type Opened = (Made, Arc<dyn Adapter>);
+type OpenAdapter = (AdapterSource, Arc<dyn Adapter>);
 
 /// See the file.
 #[derive(Debug, Default)]
 pub(super) struct Adapters {
-    open: Mutex<BTreeMap<String, Opened>>,
+    open: Mutex<BTreeMap<String, OpenAdapter>>,
     statuses: status::Statuses,
 }
 
@@ -94,7 +94,7 @@ pub(super) async fn adapter(node: &Node, id: &str) -> anyhow::Result<Arc<dyn Ada
         (serde_json::to_string(channel)?, channel.secrets()),
         &crate::workers::state(node).adapters.open,
     );
-    let known = |open: &BTreeMap<_, (Made, _)>| {
+    let known = |open: &BTreeMap<_, (AdapterSource, _)>| {
         open.get(id).filter(|of| of.0 == made).map(|of| Arc::clone(&of.1))
     };
     if let Some(adapter) = known(&open.lock().unwrap_or_else(PoisonError::into_inner)) {
@@ -129,19 +129,21 @@ pub(crate) async fn serve(of: Weak<Node>) {
             .flat_map(|of| &of.config.channel)
             .filter(|of| of.chat.is_none() && of.form.is_none());
         let made = |of: &Channel| (serde_json::to_string(of).unwrap_or_default(), of.secrets());
-        let wanted: BTreeMap<String, (Made, &Channel)> =
+        let wanted: BTreeMap<String, (AdapterSource, &Channel)> =
             channels.map(|of| (of.id.to_string(), (made(of), of))).collect();
-        served.retain(|id: &String, (made, task): &mut (Made, tokio::task::AbortHandle)| {
-            let stays = wanted.get(id).is_some_and(|(wanted, _)| wanted == made);
-            if !stays {
-                task.abort();
-                // When another node takes over, the status stays until that one knows better.
-                if in_force.is_some() {
-                    status::statuses(&node).reset(id);
+        served.retain(
+            |id: &String, (made, task): &mut (AdapterSource, tokio::task::AbortHandle)| {
+                let stays = wanted.get(id).is_some_and(|(wanted, _)| wanted == made);
+                if !stays {
+                    task.abort();
+                    // When another node takes over, the status stays until that one knows better.
+                    if in_force.is_some() {
+                        status::statuses(&node).reset(id);
+                    }
                 }
-            }
-            stays
-        });
+                stays
+            },
+        );
         for (id, (made, channel)) in wanted {
             served.entry(id).or_insert_with(|| {
                 (made, tasks.spawn(serve_one(Weak::clone(&of), channel.clone())))
@@ -182,10 +184,10 @@ impl Inbox for Log {
                 }
                 let one = match one {
                     Heard::Message(message) => {
-                        ChannelNews::Message(Box::new(received(&node, *message).await?))
+                        ChannelEvent::Message(Box::new(received(&node, *message).await?))
                     }
                     Heard::Receipt { id, delivery, detail } => {
-                        ChannelNews::Receipt { id: line(&id), delivery, detail: line(&detail) }
+                        ChannelEvent::Receipt { id: line(&id), delivery, detail: line(&detail) }
                     }
                 };
                 bytes += serde_json::to_vec(&one)?.len();
@@ -232,7 +234,7 @@ async fn received(node: &Node, mut message: Incoming) -> anyhow::Result<Received
         .take(FILES_MAX)
     {
         let file = tandem_node::attachments::store(node, content).await?;
-        files.push(SaidFile { name: line(&name), hash: file.hash, ..SaidFile::default() });
+        files.push(MessageFile { name: line(&name), hash: file.hash, ..MessageFile::default() });
     }
     Ok(Received {
         id: message.id.map_or_else(|| format!("{:032x}", rand::random::<u128>()), |id| line(&id)),

@@ -20,7 +20,7 @@ use tokio::time::{sleep, timeout};
 use super::model;
 use crate::Conversations;
 use crate::command::{ConversationCommand, Found};
-use crate::conversation::SaidFile;
+use crate::conversation::MessageFile;
 use crate::delivery::{OutboxTask, outgoing};
 use crate::workers::channels::adapter;
 use crate::workers::channels::status::note_send;
@@ -164,9 +164,12 @@ async fn keep_lease(node: &Node, of: DeliveryAttempt) {
 }
 
 /// A message is never sent without one of its files: it waits for one that is unreachable, and fails for a lost one.
-async fn read_files(node: &Node, files: Vec<SaidFile>) -> Result<Vec<Attachment>, DeliveryStatus> {
+async fn read_files(
+    node: &Node,
+    files: Vec<MessageFile>,
+) -> Result<Vec<Attachment>, DeliveryStatus> {
     let mut read = Vec::new();
-    for SaidFile { name, hash, .. } in files {
+    for MessageFile { name, hash, .. } in files {
         match attachments::read(&node.records, &node.file_store, &hash).await {
             Ok(content) => read.push(Attachment { name, content }),
             Err(error) => {

@@ -44,7 +44,7 @@ pub(super) async fn helped(
             (1..).zip(&found).map(|(number, of): (u8, _)| format!("\n{number}. {}", of.title));
         let chosen = ask(node, CHOOSE, &format!("{question}\n{}", list.collect::<String>())).await;
         let chosen =
-            chosen.and_then(|answer| answer.chars().find_map(|letter| letter.to_digit(10)));
+            chosen.and_then(|answer| answer.chars().find_map(|character| character.to_digit(10)));
         if let Some(chosen) =
             chosen.map(|number| number as usize).filter(|number| (1..=found.len()).contains(number))
         {

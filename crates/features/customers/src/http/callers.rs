@@ -28,7 +28,7 @@ use tokio::time::timeout;
 use super::note;
 use crate::command::Reading;
 use crate::rows;
-use crate::rows::Wanted;
+use crate::rows::Lookup;
 
 /// Calls that are shown with one that rings.
 const LATEST: usize = 5;
@@ -133,11 +133,11 @@ async fn known(
             let mut found = Vec::new();
             for number in meanings {
                 if found.is_empty() {
-                    found = rows::find(from, &Wanted::Number(number), (0, CANDIDATES_MAX))?;
+                    found = rows::find(from, &Lookup::Number(number), (0, CANDIDATES_MAX))?;
                 }
             }
             if let Some(account) = account.filter(|_| found.is_empty()) {
-                found = rows::find(from, &Wanted::Account(account), (0, 1))?;
+                found = rows::find(from, &Lookup::Account(account), (0, 1))?;
             }
             let mut candidates: Vec<CustomerView> = found.into_iter().map(Into::into).collect();
             let customer = if candidates.len() == 1 { candidates.pop() } else { None };

@@ -20,7 +20,7 @@ use tandem_store::jobs::errors::jobs_need_upgrade;
 
 use super::by_id;
 use super::views::customer_not_found;
-use crate::customer_data::{Everywhere, EverywhereCommand, Outcome};
+use crate::customer_data::{CustomerData, CustomerDataCommand, Outcome};
 use crate::erasure_job::CustomerErasure;
 use crate::merge::merged;
 use crate::subject;
@@ -93,19 +93,20 @@ async fn merge(
     if !are_available(&api).await? {
         return Err(jobs_need_upgrade());
     }
-    let (kept, duplicate) = records
+    let (stored, duplicate) = records
         .ask(move |db| Ok((subject::customer(db, id)?, subject::customer(db, other)?)))
         .await?;
-    let kept = kept.ok_or_else(|| customer_not_found(id))?.customer;
+    let stored = stored.ok_or_else(|| customer_not_found(id))?.customer;
     let customer =
-        Box::new(merged(kept, duplicate.ok_or_else(|| customer_not_found(other))?.customer));
-    let command = EverywhereCommand::Merge {
+        Box::new(merged(stored, duplicate.ok_or_else(|| customer_not_found(other))?.customer));
+    let command = CustomerDataCommand::Merge {
         duplicate: (other, body.duplicate_version),
         customer,
         version: body.version,
     };
     for _ in 0..MERGE_COMMANDS_MAX {
-        if matches!(done::<Everywhere>(&api, Some(&who), None, &command).await?, Outcome::Merged) {
+        if matches!(done::<CustomerData>(&api, Some(&who), None, &command).await?, Outcome::Merged)
+        {
             return Ok(HttpResponse::Ok().json(by_id(&records, id).await?));
         }
     }
@@ -126,10 +127,10 @@ async fn erase(
     }
     let (catalog, plan) = (api.config.features.catalog(), dial_plan(&api).await?);
     let found = records.ask(move |db| {
-        let Some(mut kept) = subject::customer(db, id)? else { return Ok(None) };
-        let shared = subject::take_shared(db, &mut kept.customer)?;
+        let Some(mut stored) = subject::customer(db, id)? else { return Ok(None) };
+        let shared = subject::take_shared(db, &mut stored.customer)?;
         let shared_with: Vec<String> = shared.iter().map(|(_, other)| other.to_string()).collect();
-        Ok(Some((subject::of(db, &catalog, &plan, kept.customer)?, shared_with)))
+        Ok(Some((subject::of(db, &catalog, &plan, stored.customer)?, shared_with)))
     });
     let (subject, shared_with) = found.await?.ok_or_else(|| customer_not_found(id))?;
     let numbers = subject.numbers.clone();
@@ -147,12 +148,12 @@ async fn erase(
     if let Some(call) = read(&*api.backend, Freshness::Local, in_call).await? {
         return Err(customer_in_call(call));
     }
-    let command = EverywhereCommand::Erase {
+    let command = CustomerDataCommand::Erase {
         customer: (id, body.version),
         subject: Box::new(subject),
         shared_with,
     };
-    match done::<Everywhere>(&api, Some(&who), None, &command).await? {
+    match done::<CustomerData>(&api, Some(&who), None, &command).await? {
         Outcome::Job(job) => answer::<CustomerErasure>(&api, job, query.background).await,
         Outcome::Merging | Outcome::Merged => Err(Unavailable::Store.into()),
     }

@@ -26,10 +26,10 @@ use super::note;
 use crate::command::{Customer, Edit, PART_BYTES_MAX, Reading};
 use crate::export;
 use crate::import;
-use crate::import::{CUSTOMERS_MAX, ColumnSaid, FirstRow};
+use crate::import::{CUSTOMERS_MAX, ColumnUse, FirstRow};
 use crate::import_job::CustomerImport;
 use crate::rows;
-use crate::rows::{Customers, Done, Kept, Wanted};
+use crate::rows::{Customers, EditCounts, Lookup, StoredCustomer};
 
 /// Bytes of a file. A hundred thousand customers have about ten million.
 const FILE_BYTES_MAX: usize = 32 << 20;
@@ -79,7 +79,7 @@ pub struct Imported {
     pub merged: u32,
     /// How each column was used.
     #[serde(default)]
-    pub columns: Vec<ColumnSaid>,
+    pub columns: Vec<ColumnUse>,
     /// Rows with errors.
     #[serde(default)]
     pub refused: u32,
@@ -129,13 +129,13 @@ pub(super) async fn imported(
         import::plan(from, file, &numbering, || CustomerId(rand::random()))
     });
     let plan = plan.await??;
-    let mut told = Imported::of(&plan);
+    let mut result = Imported::of(&plan);
     if dry_run {
-        told.first = plan.first.into_iter().map(Into::into).collect();
-        return Ok(HttpResponse::Ok().json(told));
+        result.first = plan.first.into_iter().map(Into::into).collect();
+        return Ok(HttpResponse::Ok().json(result));
     }
     let plan = if skip_bad { plan } else { plan.whole()? };
-    (told.added, told.changed) = if jobs::are_available(&api).await? {
+    (result.added, result.changed) = if jobs::are_available(&api).await? {
         let job = start_job(&api, &who.0, plan, command).await?;
         drop(alone);
         if background {
@@ -144,10 +144,10 @@ pub(super) async fn imported(
         let counts = jobs::wait::<CustomerImport>(&api, job).await?;
         (counts.added, counts.changed)
     } else {
-        let Done { added, changed } = import_at_once(&api, &who.0, plan, command).await?;
+        let EditCounts { added, changed } = import_at_once(&api, &who.0, plan, command).await?;
         (added, changed)
     };
-    Ok(HttpResponse::Ok().json(told))
+    Ok(HttpResponse::Ok().json(result))
 }
 
 async fn start_job(
@@ -170,7 +170,7 @@ async fn import_at_once(
     who: &Claims,
     plan: import::Plan,
     command: Option<String>,
-) -> Result<Done, ErrorBody> {
+) -> Result<EditCounts, ErrorBody> {
     let import: u64 = rand::random();
     let mut parts = 0;
     for customers in in_parts(plan.customers) {
@@ -256,17 +256,17 @@ pub(super) async fn exported(
 }
 
 /// All customers, unless they are too many for a file.
-fn all(from: &Connection) -> rusqlite::Result<Option<Vec<Kept>>> {
+fn all(from: &Connection) -> rusqlite::Result<Option<Vec<StoredCustomer>>> {
     // Of one moment, however many questions it takes.
     let _moment = from.unchecked_transaction()?;
-    let (mut all, mut bytes): (Vec<Kept>, _) = (Vec::new(), 0);
+    let (mut all, mut bytes): (Vec<StoredCustomer>, _) = (Vec::new(), 0);
     loop {
         let after = all.last().map_or(0, |last| last.number);
-        let more = rows::find(from, &Wanted::All, (after, READ_AT_ONCE))?;
+        let more = rows::find(from, &Lookup::All, (after, READ_AT_ONCE))?;
         if more.is_empty() {
             return Ok(Some(all));
         }
-        bytes += more.iter().map(|kept| kept.customer.bytes()).sum::<usize>();
+        bytes += more.iter().map(|stored| stored.customer.bytes()).sum::<usize>();
         all.extend(more);
         if all.len() > CUSTOMERS_MAX || bytes > EXPORTED_BYTES_MAX {
             return Ok(None);

@@ -31,7 +31,7 @@ pub use self::files::{FirstView, Imported};
 use crate::command::{Edit, QUESTION_BYTES_MAX, Reading};
 use crate::json::written;
 use crate::rows;
-use crate::rows::{Customers, Kept, Order, Wanted};
+use crate::rows::{Customers, Lookup, Order, StoredCustomer};
 
 pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/callers/{number}", "The customer with this number, and the latest calls", || {
@@ -157,8 +157,9 @@ pub(super) async fn note(
     how: Reading,
     question: &str,
 ) -> Result<(), ErrorBody> {
-    let fits = |(at, letter): &(usize, char)| at + letter.len_utf8() <= QUESTION_BYTES_MAX;
-    let question = question.char_indices().take_while(fits).map(|(_, letter)| letter).collect();
+    let fits = |(at, character): &(usize, char)| at + character.len_utf8() <= QUESTION_BYTES_MAX;
+    let question =
+        question.char_indices().take_while(fits).map(|(_, character)| character).collect();
     let edit = Edit::Read { how, question };
     submit::<Customers>(api, Some(who), None, &edit).await.map(drop)
 }
@@ -169,26 +170,26 @@ pub(super) async fn found(
     query: web::Query<CustomersQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let query = query.into_inner();
-    let (wanted, question) = match (query.number, query.account, query.q) {
+    let (lookup, question) = match (query.number, query.account, query.q) {
         (Some(number), ..) => {
             let number = api.config.numbering.rule().normal(&number);
-            (Wanted::Number(number.clone()), number)
+            (Lookup::Number(number.clone()), number)
         }
-        (None, Some(account), _) => (Wanted::Account(account.clone()), account),
+        (None, Some(account), _) => (Lookup::Account(account.clone()), account),
         (None, None, Some(text)) => {
             let last = digits(&text).filter(|last| last.len() >= LAST_DIGITS_MIN);
-            let wanted = match last {
+            let lookup = match last {
                 Some(last) => {
                     let normal = api.config.numbering.rule().normal(&text);
-                    Wanted::Digits { text: text.clone(), last, normal }
+                    Lookup::Digits { text: text.clone(), last, normal }
                 }
-                None => Wanted::Words(text.clone()),
+                None => Lookup::Words(text.clone()),
             };
-            (wanted, text)
+            (lookup, text)
         }
         (None, None, None) => {
             require(&who.0, Role::Supervisor)?;
-            (Wanted::All, String::new())
+            (Lookup::All, String::new())
         }
     };
     note(&api, &who.0, Reading::Search, &question).await?;
@@ -197,10 +198,10 @@ pub(super) async fn found(
     let page = (after, limit + 1);
     let reader = reader(&api, query.linear).await?;
     let order = Order::from(query.order);
-    let mut found = reader.ask(move |from| rows::list(from, &wanted, order, page)).await?;
+    let mut found = reader.ask(move |from| rows::list(from, &lookup, order, page)).await?;
     let is_more = found.len() > limit;
     found.truncate(limit);
-    let place = |last: &Kept| match order {
+    let place = |last: &StoredCustomer| match order {
         Order::Added | Order::Newest => last.number,
         Order::Name => after.saturating_add_unsigned(limit as u64),
     };
@@ -221,7 +222,7 @@ pub(super) async fn customer(
 }
 
 async fn by_id(reader: &tandem_store::Reader, id: CustomerId) -> Result<CustomerView, ErrorBody> {
-    let found = reader.ask(move |from| rows::find(from, &Wanted::Id(id), (0, 1))).await?.pop();
+    let found = reader.ask(move |from| rows::find(from, &Lookup::Id(id), (0, 1))).await?.pop();
     let missing = || ErrorBody::not_found(format!("there is no customer {id}"));
     Ok(found.ok_or_else(missing)?.into())
 }

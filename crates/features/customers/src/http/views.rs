@@ -122,8 +122,8 @@ async fn timeline(
     let items = reader(&api)
         .await?
         .ask(move |db| {
-            let Some(kept) = subject::customer(db, id)? else { return Ok(None) };
-            let subject = subject::of(db, &catalog, &plan, kept.customer)?;
+            let Some(stored) = subject::customer(db, id)? else { return Ok(None) };
+            let subject = subject::of(db, &catalog, &plan, stored.customer)?;
             // One more tells whether there is a next page.
             let query = TimelineQuery {
                 subject: &subject,
@@ -155,10 +155,10 @@ async fn export(
         .await?
         .ask_within(EXPORT_TIMEOUT, move |db| {
             let _snapshot = db.unchecked_transaction()?;
-            let Some(mut kept) = subject::customer(db, id)? else { return Ok(None) };
-            let shared = subject::take_shared(db, &mut kept.customer)?;
+            let Some(mut stored) = subject::customer(db, id)? else { return Ok(None) };
+            let shared = subject::take_shared(db, &mut stored.customer)?;
             let (subject, mut data) =
-                (subject::of(db, &catalog, &plan, kept.customer)?, PersonalData::default());
+                (subject::of(db, &catalog, &plan, stored.customer)?, PersonalData::default());
             for feature in catalog.features() {
                 feature.export(db, &subject, &requester, &mut data)?;
             }

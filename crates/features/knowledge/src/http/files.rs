@@ -30,7 +30,7 @@ use tokio::sync::{Mutex, mpsc};
 use tokio::task::spawn_blocking;
 
 use super::{ask, no_article};
-use crate::archive::{self, ARCHIVE_BYTES_MAX, Piece};
+use crate::archive::{self, ARCHIVE_BYTES_MAX, ArchivePart};
 use crate::article::{ArticleContent, ArticleFile, BODY_BYTES_MAX, FILES_MAX};
 use crate::command::{KnowledgeCommand, KnowledgeResult};
 use crate::jobs::{ArticleImport, ImportCursor};
@@ -176,8 +176,8 @@ pub(super) async fn import(
         spawn_blocking(move || archive::unpack(file, |piece| sender.blocking_send(piece).is_ok()));
     while let Some(piece) = pieces.recv().await {
         match piece {
-            Piece::File(content) => drop(store(&api, &who, content).await?),
-            Piece::Batch(batch) => match &mut upload {
+            ArchivePart::File(content) => drop(store(&api, &who, content).await?),
+            ArchivePart::Batch(batch) => match &mut upload {
                 Some(upload) => upload.add_json(&batch).await?,
                 None => taken += take(&api, &who, batch).await?.taken,
             },

@@ -8,7 +8,7 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_store::testing::Random;
 
 use super::office::{DAY, Office};
-use crate::archive::{self, Piece};
+use crate::archive::{self, ArchivePart};
 
 fn stocked() -> (Office, String) {
     let mut office = Office::new();
@@ -48,8 +48,8 @@ fn imports(office: &mut Office, file: File) -> Result<u32, ErrorBody> {
     assert!(unpacked.is_ok() || pieces.is_empty());
     for piece in pieces {
         match piece {
-            Piece::File(content) => drop(office.uploads(&content)),
-            Piece::Batch(batch) => taken += office.imports(&batch)?.taken,
+            ArchivePart::File(content) => drop(office.uploads(&content)),
+            ArchivePart::Batch(batch) => taken += office.imports(&batch)?.taken,
         }
     }
     unpacked.map(|()| taken)

@@ -11,14 +11,14 @@ use tandem_store::testing::Random;
 use tandem_store::{Failure, Handler, Rules, Transaction};
 
 use super::office::{DAY, Office};
-use crate::bot::{self, Heard};
+use crate::bot::{self, BotOutcome};
 
 /// Another subject, in whose entries the bot hears.
 struct Talk;
 
 impl Rules for Talk {
     const NAME: &str = "talk";
-    type Command = (String, Heard);
+    type Command = (String, BotOutcome);
     type Output = ();
 
     fn describe(_: &Self::Command) -> (String, String) {
@@ -30,7 +30,7 @@ impl Rules for Talk {
     }
 }
 
-fn hears(office: &Office, question: &str, came_to: Heard) {
+fn hears(office: &Office, question: &str, came_to: BotOutcome) {
     let entry = tandem_store::entry::<Talk>(None, &(question.to_owned(), came_to));
     let entered = Entered { at: Millis(office.now as u64), role: None, entry };
     tandem_store::write(
@@ -100,12 +100,12 @@ fn it_is_sure_of_a_phrasing_offers_what_is_near_and_else_nothing() {
 #[test]
 fn a_question_becomes_a_phrasing_only_when_somebody_approves_it() {
     let mut office = stocked();
-    hears(&office, "报销要的单子", Heard::Nothing);
-    hears(&office, "报销要的单子", Heard::SentByAgent(3));
-    hears(&office, "ETC怎么开发票？", Heard::Chosen(3));
-    hears(&office, "ETC 坏了", Heard::Chosen(3));
-    hears(&office, "ETC 坏了", Heard::NotHelped(3));
-    hears(&office, "of what is gone", Heard::Helped(99));
+    hears(&office, "报销要的单子", BotOutcome::Nothing);
+    hears(&office, "报销要的单子", BotOutcome::SentByAgent(3));
+    hears(&office, "ETC怎么开发票？", BotOutcome::Chosen(3));
+    hears(&office, "ETC 坏了", BotOutcome::Chosen(3));
+    hears(&office, "ETC 坏了", BotOutcome::NotHelped(3));
+    hears(&office, "of what is gone", BotOutcome::Helped(99));
     let proposed = |office: &Office, who| -> Vec<String> {
         office.viewer(who).proposals().unwrap().into_iter().map(|of| of.text).collect()
     };
@@ -119,7 +119,7 @@ fn a_question_becomes_a_phrasing_only_when_somebody_approves_it() {
     office.says("sue", verdict(true)).unwrap();
     assert_eq!(office.offers("报销要的单子", "zh"), [(3, true)]);
     office.says("sue", verdict(false)).unwrap();
-    hears(&office, "报销要的单子", Heard::Chosen(3));
+    hears(&office, "报销要的单子", BotOutcome::Chosen(3));
     assert_eq!((office.offers("报销要的单子", "zh"), proposed(&office, "sue")), (vec![], vec![]));
     let figures = office.viewer("sue").figures(1).unwrap();
     let used = &figures.most_used[0];
@@ -134,8 +134,8 @@ fn a_question_becomes_a_phrasing_only_when_somebody_approves_it() {
 fn in_ten_thousand_questions_it_names_nothing_but_what_is_published_valid_and_public() {
     let (mut office, mut lot) = (Office::new(), Random(5));
     let [public, closing] = [(); 2].map(|()| office.sets(0, json!({ "public": true })));
-    let mut letter = || char::from_u32(0x5000 + lot.below(900) as u32).unwrap();
-    let titles: Vec<String> = (0..40).map(|_| (0..5).map(|_| letter()).collect()).collect();
+    let mut character = || char::from_u32(0x5000 + lot.below(900) as u32).unwrap();
+    let titles: Vec<String> = (0..40).map(|_| (0..5).map(|_| character()).collect()).collect();
     let (mut sayable, now) = (BTreeSet::new(), office.now);
     for (at, title) in titles.iter().enumerate() {
         let place = json!({ "library": ([public, public, public, public, public, public, 1, closing][at % 8]) });

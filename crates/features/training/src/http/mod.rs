@@ -22,7 +22,7 @@ use tandem_protocol::words::Role;
 
 use crate::analysis::{self, ExamAnalysis};
 use crate::command::{LearningAct, LearningResult, TrainingCommand};
-use crate::items::{Kept, LearningThing};
+use crate::items::{LearningThing, Stored};
 use crate::paper::{self, SittingPaper};
 use crate::question::ExamQuestion;
 use crate::samples::LearningSamples;
@@ -106,7 +106,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 #[derive(Serialize, JsonSchema)]
 struct ExamQuestions {
     /// All of them.
-    items: Vec<Kept<ExamQuestion>>,
+    items: Vec<Stored<ExamQuestion>>,
 }
 
 /// How far everybody is.
@@ -178,7 +178,7 @@ async fn set_up(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse
     Ok(HttpResponse::Ok().json(ask!(&api, |from| setup::read(from)).await?))
 }
 
-async fn questions(api: &Api, bank: i64) -> Result<Vec<Kept<ExamQuestion>>, ErrorBody> {
+async fn questions(api: &Api, bank: i64) -> Result<Vec<Stored<ExamQuestion>>, ErrorBody> {
     let found = ask!(api, |from| bank::read(from, bank)).await?;
     found.ok_or_else(|| ErrorBody::not_found(format!("there is no bank {bank}")))
 }

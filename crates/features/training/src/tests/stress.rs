@@ -53,13 +53,13 @@ impl Attempt {
     }
 }
 
-struct Storm {
+struct StressTest {
     school: School,
     model: Vec<Attempt>,
     lot: Random,
 }
 
-impl Storm {
+impl StressTest {
     fn starts(&mut self, person: &'static str) {
         let now = self.school.now;
         let own: Vec<&Attempt> = self.model.iter().filter(|of| of.person == person).collect();
@@ -160,26 +160,26 @@ impl Storm {
 #[test]
 fn a_storm_agrees_with_the_model() {
     let school = School::with(&json!({ "shuffles": false }));
-    let mut storm = Storm { school, model: Vec::new(), lot: Random(23) };
-    storm.starts("ana");
+    let mut stress = StressTest { school, model: Vec::new(), lot: Random(23) };
+    stress.starts("ana");
     for _ in 0..2_500 {
-        let person = PEOPLE[storm.lot.below(PEOPLE.len())];
-        match storm.lot.below(100) {
-            0 => storm.waits(45 * DAY_MS),
-            1 | 2 => storm.waits(2 * MINUTE),
-            3 | 4 => storm.school.now += 3 * MINUTE,
-            5..20 => storm.starts(person),
-            _ => storm.touches(),
+        let person = PEOPLE[stress.lot.below(PEOPLE.len())];
+        match stress.lot.below(100) {
+            0 => stress.waits(45 * DAY_MS),
+            1 | 2 => stress.waits(2 * MINUTE),
+            3 | 4 => stress.school.now += 3 * MINUTE,
+            5..20 => stress.starts(person),
+            _ => stress.touches(),
         }
-        storm.agrees(storm.model.len().saturating_sub(3));
+        stress.agrees(stress.model.len().saturating_sub(3));
     }
-    storm.agrees(0);
+    stress.agrees(0);
     let ends = "SELECT DISTINCT state FROM certificate WHERE state != 'holds' ORDER BY state";
     assert_eq!(
-        all(&storm.school.from, ends, [], |row| row.get::<_, String>(0)).unwrap(),
+        all(&stress.school.from, ends, [], |row| row.get::<_, String>(0)).unwrap(),
         ["expired", "revoked"]
     );
-    assert!(storm.model.len() > 30, "{}", storm.model.len());
+    assert!(stress.model.len() > 30, "{}", stress.model.len());
 }
 
 #[test]

@@ -196,7 +196,7 @@ impl Hotline {
             sent.extend(
                 letters
                     .iter()
-                    .map(|(_, letter)| serde_json::from_str::<Value>(&letter.body).unwrap()),
+                    .map(|(_, delivery)| serde_json::from_str::<Value>(&delivery.body).unwrap()),
             );
             self.enters::<Outbox>(
                 "",
@@ -210,7 +210,9 @@ impl Hotline {
     /// The texts of the notices since the last look.
     pub(super) fn notices(&mut self) -> Vec<String> {
         let sent = self.sends(&DeliveryStatus::Accepted);
-        sent.iter().filter_map(|letter| Some(letter["text"].as_str()?.trim().to_owned())).collect()
+        sent.iter()
+            .filter_map(|delivery| Some(delivery["text"].as_str()?.trim().to_owned()))
+            .collect()
     }
 
     pub(super) fn uploads(&mut self, content: &[u8]) -> String {

@@ -51,11 +51,11 @@ const FAULTS: [(&str, &str); 12] = [
 fn every_promise_holds_in_storms_and_all_nodes_have_the_same_rows() {
     let mut done = BTreeSet::new();
     for seed in 1..=std::env::var("TANDEM_SEEDS").map_or(2, |seeds| seeds.parse().unwrap()) {
-        let mut storm = Storm::blow(seed, 1_500, None);
+        let mut stress = StressTest::blow(seed, 1_500, None);
         for node in ["second", "third"] {
-            storm.is_followed_by(node);
+            stress.is_followed_by(node);
         }
-        done.append(&mut storm.done);
+        done.append(&mut stress.done);
     }
     assert_eq!(done, Verb::ALL.iter().map(word).collect(), "every verb was done");
 }
@@ -63,7 +63,8 @@ fn every_promise_holds_in_storms_and_all_nodes_have_the_same_rows() {
 #[test]
 fn a_fault_in_each_promise_is_found() {
     for (fault, promise) in FAULTS {
-        let found = catch_unwind(|| drop(Storm::blow(1, 1_500, Some(fault)))).expect_err(promise);
+        let found =
+            catch_unwind(|| drop(StressTest::blow(1, 1_500, Some(fault)))).expect_err(promise);
         let said = found
             .downcast_ref::<String>()
             .map_or_else(|| *found.downcast_ref().unwrap(), String::as_str);
@@ -71,7 +72,7 @@ fn a_fault_in_each_promise_is_found() {
     }
 }
 
-struct Storm {
+struct StressTest {
     line: Hotline,
     lot: Random,
     /// When each order was opened, and a version of it that is old.
@@ -90,10 +91,10 @@ fn configuration(without: u64) -> String {
         + &(0..20).filter(|at| *at != without).map(unit).collect::<String>()
 }
 
-impl Storm {
+impl StressTest {
     fn blow(seed: u64, steps: u32, fault: Option<&str>) -> Self {
         let (opened, old, sent, done) = Default::default();
-        let mut storm = Self {
+        let mut stress = Self {
             line: Hotline::of(&configuration(20)),
             lot: Random(seed),
             opened,
@@ -102,23 +103,25 @@ impl Storm {
             done,
         };
         if let Some(fault) = fault {
-            storm.line.from.execute_batch(&format!("CREATE TRIGGER fault {fault}; END")).unwrap();
+            stress.line.from.execute_batch(&format!("CREATE TRIGGER fault {fault}; END")).unwrap();
         }
         for step in 1..=steps {
-            match storm.lot.below(200) {
-                0 => storm.line.publishes(&configuration(2 + storm.lot.below(18))),
+            match stress.lot.below(200) {
+                0 => stress.line.publishes(&configuration(2 + stress.lot.below(18))),
                 1..12 => {
-                    storm.line.waits_until(storm.line.now + storm.lot.below(2 * DAY as u64) as i64);
+                    stress
+                        .line
+                        .waits_until(stress.line.now + stress.lot.below(2 * DAY as u64) as i64);
                 }
-                12..20 => storm.send(),
-                20..36 => storm.open(step),
-                _ => storm.act(),
+                12..20 => stress.send(),
+                20..36 => stress.open(step),
+                _ => stress.act(),
             }
             if step % 100 == 0 {
-                storm.check();
+                stress.check();
             }
         }
-        storm
+        stress
     }
 
     fn open(&mut self, step: u32) {
@@ -197,11 +200,11 @@ impl Storm {
     /// A node takes letters and sends them. Sometimes it dies before it says so.
     fn send(&mut self) {
         let taken = self.line.enters::<Outbox>("", &OutboxCommand::Take).unwrap();
-        for (_, letter) in outbox::letters(&self.line.from, &taken).unwrap() {
+        for (_, delivery) in outbox::letters(&self.line.from, &taken).unwrap() {
             assert!(
-                self.sent.insert(letter.delivery) || letter.partner != "sms",
+                self.sent.insert(delivery.delivery) || delivery.partner != "sms",
                 "{} is sent twice",
-                letter.body
+                delivery.body
             );
         }
         let fates = [

@@ -21,7 +21,7 @@ use super::{Message, State};
 use crate::actors::agent::look_for_phone;
 use crate::node::Node;
 use crate::routes::{RouteError, Wanted, Way};
-use crate::trunks::{Forwarding, Said};
+use crate::trunks::{CallerIdentity, Forwarding};
 
 /// What an outgoing leg is made from.
 #[derive(Debug)]
@@ -104,7 +104,7 @@ pub(super) fn invite(
     audio.local = sdp::offer(&capabilities, &local(station, port, key, audio.versions.last()));
     let relayed = other.map_or(&[][..], |other| &other.onward.relayed);
     let here = Here { node, station };
-    let Said { from, mut headers } = says(here, key, (invitation, &way, relayed));
+    let CallerIdentity { from, mut headers } = says(here, key, (invitation, &way, relayed));
     if invitation.auto_answer {
         // Two spellings that phones know; RFC 5373 has a third, which few do.
         headers.push(("Call-Info".into(), format!("<sip:{}>;answer-after=0", station.host)));
@@ -148,11 +148,11 @@ fn says(
     here: Here<'_>,
     key: PortKey,
     (invitation, way, relayed): (Invitation<'_>, &Way, &[(String, String)]),
-) -> Said {
+) -> CallerIdentity {
     let Here { node, station } = here;
     let Some(trunk) = &way.trunk else {
         let from = node.from_header(invitation.shows, station);
-        return Said { from, headers: relayed.to_vec() };
+        return CallerIdentity { from, headers: relayed.to_vec() };
     };
     let mut said = trunk.says(invitation.shows, &station.host);
     // IMS networks say whether their early media is to be played only if asked (RFC 5009).

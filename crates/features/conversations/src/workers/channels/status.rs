@@ -37,10 +37,10 @@ const FAILURE_EXPIRES_MS: i64 = 3_600_000;
 
 /// What this node knows about the channels. All maps are limited by the configured channels.
 #[derive(Debug, Default)]
-pub(super) struct Statuses(Mutex<Known>);
+pub(super) struct Statuses(Mutex<StatusTable>);
 
 #[derive(Debug, Default)]
-pub(super) struct Known {
+pub(super) struct StatusTable {
     /// As the records have it.
     health: BTreeMap<String, Health>,
     /// The latest unreported change of each part. A reset has no part, so it sorts first.
@@ -52,12 +52,12 @@ pub(super) struct Known {
 }
 
 impl Statuses {
-    pub(super) fn lock(&self) -> MutexGuard<'_, Known> {
+    pub(super) fn lock(&self) -> MutexGuard<'_, StatusTable> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Known {
+impl StatusTable {
     pub(super) fn health(&self, id: &str) -> Health {
         self.health.get(id).cloned().unwrap_or_default()
     }
@@ -143,7 +143,7 @@ pub(super) fn has_content(push: &Push) -> bool {
     !push.query.is_empty() || !push.body.is_empty()
 }
 
-pub(super) fn statuses(node: &Node) -> MutexGuard<'_, Known> {
+pub(super) fn statuses(node: &Node) -> MutexGuard<'_, StatusTable> {
     crate::workers::state(node).adapters.statuses.lock()
 }
 
@@ -263,7 +263,7 @@ mod tests {
     use super::*;
 
     /// Reports what is pending, and returns the state and the last error of the channel `sms`.
-    fn report(known: &mut Known, now: i64) -> (ChannelState, Option<String>) {
+    fn report(known: &mut StatusTable, now: i64) -> (ChannelState, Option<String>) {
         let changes = known.news(now);
         for (id, change) in changes.clone() {
             known.health.entry(id).or_default().apply(change, 1, (now, 0));
@@ -279,7 +279,7 @@ mod tests {
 
     #[test]
     fn one_refusal_after_a_success_is_only_the_last_error_and_the_second_is_a_failure() {
-        let mut known = Known::default();
+        let mut known = StatusTable::default();
         known.sent("sms", error("403"));
         assert_eq!(report(&mut known, 1), (ChannelState::Failing, error("403")));
         known.sent("sms", None);
@@ -292,7 +292,7 @@ mod tests {
 
     #[test]
     fn an_error_between_two_reports_is_kept_and_successes_cause_no_entries() {
-        let mut known = Known::default();
+        let mut known = StatusTable::default();
         known.sent("sms", error("503"));
         known.sent("sms", None);
         assert_eq!(report(&mut known, 1), (ChannelState::Working, error("503")));
@@ -302,7 +302,7 @@ mod tests {
 
     #[test]
     fn a_failure_that_does_not_repeat_becomes_unverified_and_not_working() {
-        let mut known = Known::default();
+        let mut known = StatusTable::default();
         known.observe(("sms", ChannelPart::Check), Some(ChannelState::Working), None);
         known.observe(("sms", ChannelPart::Push), Some(ChannelState::Failing), error("401"));
         report(&mut known, 0);
@@ -314,7 +314,7 @@ mod tests {
 
     #[test]
     fn what_is_observed_after_a_reset_is_reported_even_if_it_was_so_before() {
-        let mut known = Known::default();
+        let mut known = StatusTable::default();
         known.sent("sms", None);
         report(&mut known, 1);
         known.reset("sms");
