@@ -3450,7 +3450,7 @@ export type Imported = {
    */
   added: number;
   /**
-   * How many existing customers were found by a telephone number, and not by id or account.
+   * How many existing customers were found by a number or an address, and not by id or account.
    */
   by_number?: number;
   /**
@@ -3465,6 +3465,10 @@ export type Imported = {
    * In a dry run: the first customers of the file as they would be.
    */
   first?: Array<FirstView>;
+  /**
+   * Rows that were skipped because they are duplicates that were merged into another customer.
+   */
+  merged?: number;
   /**
    * The first 20 errors.
    */
@@ -6883,6 +6887,10 @@ export type Said = {
    * Its files.
    */
   files: Array<SaidFile>;
+  /**
+   * Of the customer's: who sent it, if not the conversation's `address`.
+   */
+  from?: string | null;
   /**
    * Of a mail: all of it, as HTML that runs and fetches nothing.
    */

@@ -317,7 +317,7 @@ pub struct HotSpot {
 pub struct Imported {
     /// Customers that are new.
     pub added: u32,
-    /// How many existing customers were found by a telephone number, and not by id or account.
+    /// How many existing customers were found by a number or an address, and not by id or account.
     #[serde(default)]
     pub by_number: u32,
     /// Existing customers that changed.
@@ -328,6 +328,9 @@ pub struct Imported {
     /// In a dry run: the first customers of the file as they would be.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub first: Vec<FirstView>,
+    /// Rows that were skipped because they are duplicates that were merged into another customer.
+    #[serde(default)]
+    pub merged: u32,
     /// The first 20 errors.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub problems: Vec<String>,

@@ -148,6 +148,9 @@ pub struct Message {
     pub fate: Option<String>,
     /// What went wrong with it last.
     pub detail: String,
+    /// Of the customer's: who sent it, if not the conversation's `address`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
     /// Of ours: where it was sent, if not to the conversation's `address`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,

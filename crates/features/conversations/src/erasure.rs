@@ -10,6 +10,7 @@ use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason};
 use tandem_store::{DataSubject, Failure, Transaction, all, json};
 
 use crate::conversation::{Conversation, ConversationState, Message, MessageSource, SUBJECT};
+use crate::identity::REDIRECTED;
 use crate::query::messages;
 use crate::timeline::{candidates, opt_outs, theirs};
 use crate::update::{self, ConversationUpdate, Lifecycle};
@@ -42,6 +43,8 @@ const OPT_OUT: Reason = (
 struct Rows {
     conversations: Vec<i64>,
     of_others: Vec<i64>,
+    /// Somebody else's conversation whose answers were directed to this address of the person.
+    recipient: Option<(i64, String)>,
     /// Channels.
     opt_outs: Vec<String>,
 }
@@ -72,10 +75,20 @@ pub(crate) fn find(
     if let Some(position) = first.map(|number| number - 1).or(last_of_others.copied()) {
         rows.of_others.retain(|number| *number <= position);
         next = Some(position);
+    } else if let Some(recipient) = recipient(db, subject)? {
+        rows.recipient = Some(recipient);
+        next = Some(after);
     } else {
         rows.opt_outs = opt_outs(db, subject)?.into_iter().map(|(channel, ..)| channel).collect();
     }
     Ok(Erasable { batch: Batch::of(&rows), commands: Vec::new(), next })
+}
+
+fn recipient(db: &Connection, subject: &DataSubject) -> rusqlite::Result<Option<(i64, String)>> {
+    let text = "SELECT conversation, address FROM conversation_recipient WHERE address IN
+                (SELECT value FROM json_each(?1) UNION SELECT value FROM json_each(?2)) LIMIT 1";
+    Ok(all(db, text, (json(&subject.numbers), json(&subject.addresses)), |row| row.try_into())?
+        .pop())
 }
 
 pub(crate) fn erase(
@@ -103,9 +116,45 @@ pub(crate) fn erase(
             report.count("conversations", 1);
         }
     }
+    if let Some((number, address)) = rows.recipient {
+        // It may have expired since it was found.
+        if update::read(tx.db, number)?.is_some() {
+            erase_recipient(&tx, (number, &address), report)?;
+        }
+    }
     rows.of_others.iter().for_each(|number| report.keep(OTHER_CUSTOMER, Some(number.to_string())));
     rows.opt_outs.into_iter().for_each(|channel| report.keep(OPT_OUT, Some(channel)));
     Ok(())
+}
+
+/// Removes an address from somebody else's conversation, with the messages that came from it.
+fn erase_recipient(
+    tx: &Transaction<'_>,
+    (number, address): (i64, &str),
+    report: &mut ErasureReport,
+) -> Result<(), Failure> {
+    let written = format!("{NOT_ERASED} AND body ->> 'from' = ?2");
+    let written = messages(tx.db, &written, (number, address))?;
+    let mut update = ConversationUpdate::load(tx, number)?;
+    if !written.is_empty() {
+        report.count("messages", written.len());
+        written.into_iter().try_for_each(|message| erase_message(tx, message))?;
+        // The preview may quote one. There may be more of them, so this recipient is found again.
+        ERASED.clone_into(&mut update.it.last_text);
+        return update.save("changed").map(drop);
+    }
+    if update.it.recipient.as_deref() == Some(address) {
+        update.set_recipient(None)?;
+    }
+    let [event, erased_event] = [address, ERASED].map(|to| format!("{REDIRECTED} {to}"));
+    let text = "UPDATE said SET log_index = ?2, body = json_set(body, ?3, ?5) WHERE conversation = ?1 AND body ->> ?3 = ?4";
+    tx.run(text, (number, tx.index, "$.to", address, ERASED))?;
+    tx.run(text, (number, tx.index, "$.text", event, erased_event))?;
+    let text = "DELETE FROM conversation_recipient WHERE conversation = ?1 AND address = ?2";
+    tx.run(text, (number, address))?;
+    tx.reindex(number)?;
+    report.count("recipients", 1);
+    update.save("changed").map(drop)
 }
 
 /// The anonymous conversations of this one's visitor. A browser may be shared, so a person has to decide whose they are.
@@ -159,6 +208,7 @@ fn erase_conversation(mut update: ConversationUpdate<'_>) -> Result<(), Failure>
         "DELETE FROM said_by_machine WHERE channel = ?1 AND address = ?2",
         [&it.channel, &it.address],
     )?;
+    tx.run("DELETE FROM conversation_recipient WHERE conversation = ?1", [it.number])?;
     tx.run("UPDATE conversation SET address = ?2 WHERE number = ?1", (it.number, ERASED))?;
     update.it = Conversation {
         number: it.number,

@@ -119,6 +119,10 @@ impl ConversationUpdate<'_> {
             return Ok(());
         }
         let event = format!("{REDIRECTED} {}", to.as_ref().unwrap_or(&self.it.address));
+        if let Some(to) = &to {
+            let text = "INSERT OR IGNORE INTO conversation_recipient VALUES (?1, ?2)";
+            self.tx.run(text, (self.it.number, to))?;
+        }
         self.it.recipient = to;
         self.event(event)
     }

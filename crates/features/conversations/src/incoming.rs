@@ -100,8 +100,9 @@ fn take(
     let Received { id, html, files, is_automatic, is_aside, .. } = message;
     let text = cut(message.text.trim(), TEXT_CHARACTERS_MAX);
     let id = Some(id).filter(|_| terms.answers_by.is_none());
+    let from = Some(message.from.clone()).filter(|from| *from != update.it.address);
     let stored =
-        Message { text: text.clone(), html, files, is_automatic, id, ..Message::default() };
+        Message { text: text.clone(), html, files, is_automatic, id, from, ..Message::default() };
     update.message = Some(update.add(stored, Some(&known_as))?);
     if is_aside || update.opts(&message.from, &text)? {
         return update.save("changed");
@@ -133,11 +134,12 @@ fn goes_on<'a>(
         named = update::latest(tx.db, &terms.id, &message.from)?.into_iter().collect();
     }
     for number in named {
-        // Who was sent a copy and answers is another customer.
-        let is_theirs = |of: &(super::conversation::Conversation, _)| {
-            let it = &of.0;
+        // Only the address that gets the answers continues a conversation. Somebody who was sent a copy is another
+        // customer, and an office that has forwarded one customer's message may now write about the next.
+        let is_theirs = |(it, _): &(super::conversation::Conversation, _)| {
+            let answered = it.recipient.as_ref().unwrap_or(&it.address);
             it.channel == terms.id
-                && (it.address == message.from || it.recipient.as_ref() == Some(&message.from))
+                && (*answered == message.from || message.is_aside && it.address == message.from)
         };
         let Some((it, _)) = update::read(tx.db, number)?.filter(is_theirs) else { continue };
         let is_recent = it.first_answered.is_some() && it.closed > Some(tx.at - terms.reopen_ms);

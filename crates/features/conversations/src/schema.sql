@@ -42,6 +42,13 @@ CREATE TABLE IF NOT EXISTS conversation_person ( -- who has or follows one that 
 ) WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS conversation_of_person ON conversation_person (person);
 
+CREATE TABLE IF NOT EXISTS conversation_recipient ( -- other addresses that answers were ever directed to, for erasures
+    conversation INTEGER NOT NULL,
+    address      TEXT NOT NULL,
+    PRIMARY KEY (conversation, address)
+) WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS conversation_recipient_by_address ON conversation_recipient (address);
+
 CREATE TABLE IF NOT EXISTS said (           -- messages, whispers and events
     number       INTEGER PRIMARY KEY AUTOINCREMENT,
     log_index    INTEGER NOT NULL,

@@ -289,6 +289,7 @@ impl<'a> ConversationUpdate<'a> {
         let (tx, number) = (self.tx, self.it.number);
         tx.run("DELETE FROM said WHERE conversation = ?1", [number])?;
         count(tx, "forgotten", tx.db.changes() as i64)?;
+        tx.run("DELETE FROM conversation_recipient WHERE conversation = ?1", [number])?;
         tx.run("DELETE FROM conversation WHERE number = ?1", [number])?;
         Ok(tx.forget(number)?)
     }

@@ -103,7 +103,7 @@ function Identify({ it, close }: { it: Http.Conversation; close: () => void }) {
     const own = (wanted: string) => contacts.find(({ channel, address }) => channel === wanted && address === it.address)?.address ?? at(wanted);
     is({ customer: id, name, phone: own("phone") ?? kept(who.phone), email: own("email") ?? kept(who.email) });
   }
-  const contacts = (["phone", "email"] as const).flatMap((channel) => (who[channel] ? [{ channel, address: who[channel] }] : []));
+  const contacts = (["phone", "email"] as const).flatMap((channel) => (who[channel] && (who[channel] !== it.address || who.name === it.who.name && !it.recipient) ? [{ channel, address: who[channel] }] : []));
   return (
     <div className="order-form" data-testid="identify">
       <Input.Search autoFocus allowClear aria-label={t("inboxFind")} placeholder={t("inboxFind")} onSearch={(text) => setSought(text.trim())} />

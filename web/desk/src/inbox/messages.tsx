@@ -14,6 +14,7 @@ import { useWords } from "../orders/words";
 import { Mark, When } from "../parts";
 import { CONVERSATIONS, useAct, useNames } from "./asking";
 import { EVENTS, FATES } from "./words";
+import { otherSender } from "./sender";
 
 /** Pictures and voice notes of so many of the last messages are fetched without a click, up to this size each. */
 const [AT_ONCE, AT_ONCE_BYTES] = [30, 8 << 20];
@@ -104,7 +105,7 @@ function Message({ said, isRecent, detail: { conversation: it, messages }, mayAc
   const { isBusy, error, does } = useWork();
   const [showsMail, setShowsMail] = useState(false);
   const { by, fate } = said;
-  const writer = by === "customer" ? names.customer(it) : by === "bot" ? t("inboxBot") : by === "notice" ? t("inboxNotice") : names.person(said.agent ?? "");
+  const writer = by === "customer" ? otherSender(it, said) ?? names.customer(it) : by === "bot" ? t("inboxBot") : by === "notice" ? t("inboxNotice") : names.person(said.agent ?? "");
   const isInDoubt = fate === "failed" || fate === "unknown";
   const words = ({ text, files }: Http.Said) => JSON.stringify([text, files]);
   const mayRepeat = isInDoubt && mayAct && said.conversation === it.number && !messages.some((later) => later.number > said.number && later.fate && words(later) === words(said));

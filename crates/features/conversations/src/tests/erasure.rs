@@ -73,6 +73,26 @@ fn mail_that_was_forwarded_for_somebody_else_and_an_opt_out_are_kept_and_reporte
 }
 
 #[test]
+fn an_address_that_somebody_elses_answers_went_to_is_erased_there_too() {
+    let (mut shop, catalog) = (Shop::new(), catalog());
+    let redirect = |to| json!({ "verb": "redirect", "to": to });
+    let [corrected, current] = [(); 2].map(|()| shop.writes(("mail", "li@example.com"), "Mine"));
+    for number in [corrected, current] {
+        shop.acts("sue", number, redirect(MAIL)).unwrap();
+        shop.says("sue", number, "Here it is").unwrap();
+    }
+    shop.gets(("mail", MAIL), "Wang says: not mine", json!({ "conversation": corrected }));
+    shop.acts("sue", corrected, redirect("li@example.com")).unwrap();
+    let (report, _) = erase(&transaction(&shop.from, &catalog, shop.now), &wang()).unwrap();
+    assert_eq!(report.erased, [("messages".into(), 1), ("recipients".into(), 2)].into());
+    let left = json!([shop.detail(corrected), shop.detail(current)]).to_string();
+    assert!(!left.to_lowercase().contains("wang") && left.matches("Mine").count() >= 2, "{left}");
+    assert_eq!(shop.it(current).recipient, None);
+    shop.brings_wants();
+    shop.is_sound();
+}
+
+#[test]
 fn an_anonymous_chat_of_the_same_visitor_is_kept_and_reported() {
     let (mut shop, catalog) = (Shop::new(), catalog());
     let [own, later, _stranger] =

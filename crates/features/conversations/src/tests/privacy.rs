@@ -62,7 +62,7 @@ impl Shop {
     fn has_new_keys(&self) -> bool {
         let text = "SELECT 1 FROM (SELECT body FROM conversation UNION ALL SELECT course FROM conversation UNION ALL
             SELECT body FROM said) AS row, json_each(row.body)
-            WHERE key IN ('recipient', 'to', 'is_sealed', 'sealed', 'is_identified', 'borrowed')";
+            WHERE key IN ('recipient', 'from', 'to', 'is_sealed', 'sealed', 'is_identified', 'borrowed')";
         self.from.prepare(text).unwrap().exists([]).unwrap()
     }
 
@@ -178,6 +178,11 @@ fn an_agent_changes_the_recipient_whose_reply_continues_the_conversation() {
     assert_eq!(shop.detail(mail).messages.pop().unwrap().to.unwrap(), "wu@example.com");
     let reply = json!({ "conversation": mail });
     assert_eq!(shop.gets(("mail", "wu@example.com"), "Thanks", reply.clone()), mail);
+    assert_eq!(shop.detail(mail).messages.pop().unwrap().from.unwrap(), "wu@example.com");
+    assert_ne!(
+        shop.gets(OFFICE, "Another customer's, whose answer Wu must not get", reply.clone()),
+        mail
+    );
     shop.acts("ana", mail, redirect(OFFICE.1)).unwrap();
     assert_eq!((shop.it(mail).recipient, &*shop.answer_goes_to(mail)), (None, OFFICE.1));
     assert_ne!(shop.gets(("mail", "wu@example.com"), "And?", reply), mail);
