@@ -92,6 +92,15 @@ pub(super) fn needed(records: &Connection) -> rusqlite::Result<BTreeSet<String>>
     Ok(ids)
 }
 
+/// The checksums of all finished parts of recordings. Older versions have none in the records.
+pub(super) fn checksums(records: &Connection) -> rusqlite::Result<BTreeMap<String, String>> {
+    if !records.table_exists(None, "recording_part")? {
+        return Ok(BTreeMap::new());
+    }
+    let text = "SELECT file, sha256 FROM recording_part WHERE sha256 IS NOT NULL";
+    records.prepare(text)?.query_map([], |row| row.try_into())?.collect()
+}
+
 /// Adds the recordings and stored files to a new backup. `backups` are the earlier ones, oldest first.
 pub(super) fn keep(
     tally: &mut Tally<'_>,
@@ -143,6 +152,7 @@ fn keep_stored(
         read => read.with_context(|| path.display().to_string())?,
     };
     if name != format!("{STORED}{}", Hash::of(&content)) {
+        tally.damaged.push(name);
         return Ok(None);
     }
     let (kept, written_ns) = (tally.keep(&*content)?, unix_ms() * 1_000_000);
@@ -180,8 +190,9 @@ fn fetch(
                 held.extend(keep_stored(tally, name.to_owned(), copy.path())?);
             }
             Ok(true) => {
-                let kept = tally.keep(File::open(copy.path())?)?;
-                held.insert(name.to_owned(), Filed { name: name.to_owned(), written_ns: 0, kept });
+                let kept = tally.keep_part(name, File::open(copy.path())?)?;
+                let filed = kept.map(|kept| Filed { name: name.to_owned(), written_ns: 0, kept });
+                held.extend(filed.map(|filed| (name.to_owned(), filed)));
             }
         }
     }

@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
-use std::io::Read;
+use std::io::{Read, Seek as _};
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
@@ -61,6 +61,8 @@ pub struct Taken {
     pub held: Count,
     /// Those that its records need, and that it lacks.
     pub missing: Count,
+    /// The files that were skipped because they do not match their checksums.
+    pub damaged: Vec<String>,
     /// Why those that are only in the object store are missing.
     pub outage: Option<BucketError>,
     /// Bytes of all of it.
@@ -97,7 +99,11 @@ impl Source {
             Err(_) if !records_checked => BTreeSet::new(),
             needed => needed.context("the records")?,
         };
-        let mut tally = Tally { to, bytes: 0, new: 0 };
+        let checksums = match files::checksums(records.connection()) {
+            Err(_) if !records_checked => BTreeMap::new(),
+            checksums => checksums.context("the records")?,
+        };
+        let mut tally = Tally { to, bytes: 0, new: 0, checksums, damaged: Vec::new() };
         let log = tally.log(&log, records.applied(), newest)?;
         let sqlite = tally.keep(records)?;
         let files::Listed { lists, held, missing, outage } =
@@ -122,9 +128,9 @@ impl Source {
             lists,
             files,
         };
-        let Tally { bytes, new, .. } = tally;
+        let Tally { bytes, new, damaged, .. } = tally;
         to.add(&backup)?;
-        Ok(Taken { backup, held, missing, outage, bytes, new })
+        Ok(Taken { backup, held, missing, damaged, outage, bytes, new })
     }
 
     /// The records of this moment, and a log that begins before it and does not end before it.
@@ -165,9 +171,24 @@ pub(super) struct Tally<'a> {
     pub(super) to: &'a Folder,
     pub(super) bytes: u64,
     new: u64,
+    /// The checksums of finished recordings, by the name of the file.
+    checksums: BTreeMap<String, String>,
+    pub(super) damaged: Vec<String>,
 }
 
 impl Tally<'_> {
+    /// Stores a part of a recording, unless it is damaged.
+    pub(super) fn keep_part(&mut self, name: &str, mut file: File) -> anyhow::Result<Option<Blob>> {
+        if let Some(expected) = self.checksums.get(name) {
+            if !tandem_files::checksum(&file).is_ok_and(|found| found.to_string() == *expected) {
+                self.damaged.push(name.to_owned());
+                return Ok(None);
+            }
+            file.rewind()?;
+        }
+        self.keep(file).map(Some)
+    }
+
     pub(super) fn keep(&mut self, from: impl Read) -> anyhow::Result<Blob> {
         let (kept, new) = self.to.keep(from)?;
         self.bytes += kept.bytes;
@@ -245,14 +266,17 @@ impl Tally<'_> {
             let kept = match same {
                 Some(file) => {
                     self.bytes += file.kept.bytes;
-                    file.kept.clone()
+                    Some(file.kept.clone())
                 }
                 None => match File::open(entry.path()) {
                     Err(error) if error.kind() == std::io::ErrorKind::NotFound => continue,
-                    file => self.keep(file.with_context(|| entry.path().display().to_string())?)?,
+                    file => self.keep_part(
+                        &name,
+                        file.with_context(|| entry.path().display().to_string())?,
+                    )?,
                 },
             };
-            files.insert(name.clone(), Filed { name, written_ns, kept });
+            files.extend(kept.map(|kept| (name.clone(), Filed { name, written_ns, kept })));
         }
         Ok(files)
     }

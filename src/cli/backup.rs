@@ -134,6 +134,9 @@ impl Make {
         if !taken.backup.records_checked {
             say("Its records are damaged: only its log, recordings and files can be restored.");
         }
+        for file in &taken.damaged {
+            say(&format!("{file} is damaged on this node, and was skipped."));
+        }
         if let Some(outage) = taken.outage {
             bail!(
                 "the backup was made, but the object store failed, and {} are missing. No old \

@@ -211,7 +211,7 @@ async fn a_client_that_says_nothing_is_ended() {
 
 #[tokio::test]
 async fn a_client_that_does_not_read_is_let_go_and_resumes() {
-    let patience = Timeouts { send: Duration::from_millis(200), ..Patience::default() };
+    let patience = Timeouts { send: Duration::from_millis(200), ..Timeouts::default() };
     let script = Script::with(|api| api.patience = patience);
     let sue = script.desk("sue").await;
     let closed = || script.metrics.cti_closed_total.with_label_values(&["too-slow"]).get();

@@ -155,7 +155,9 @@ fn a_cluster_is_backed_up_with_calls_under_way_and_restored_as_one_node_elsewher
     let to = fresh_directory("backups");
     let data: Vec<PathBuf> = cluster.nodes.iter().map(|node| node.data.clone()).collect();
     let talking = cluster.talks_at(leader);
-    let before = tables(&data[0]);
+    let mut before = tables(&data[0]);
+    // A part's row changes when it gets its checksum, which may happen at any moment.
+    before.get_mut("recording_part").unwrap().retain(|row| !row.ends_with("Null]"));
     back_up(&data[0], &to, &["--create"]);
     talking.finishes(HALF_A_MINUTE);
     cluster.records_are(1, 3);

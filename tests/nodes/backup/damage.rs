@@ -5,10 +5,10 @@ use std::path::Path;
 
 use tandem::backup::folder::{Folder, Use};
 
-use super::{ALICE, back_up, does, list, refuses, released, tables};
+use super::{ALICE, HALF_A_MINUTE, back_up, does, leaves_message, list, refuses, released, tables};
 use crate::support::cluster::Cluster;
 use crate::support::damage::zero_a_page;
-use crate::support::{fresh_directory, request};
+use crate::support::{fresh_directory, request, wait_until};
 
 const DAY_MS: u64 = 86_400_000;
 
@@ -76,4 +76,26 @@ fn a_piece_that_has_rotted_is_written_again_and_nothing_is_removed_before() {
     back_up(&data, &to, &[]);
     assert!(does(&["backup", "check", to.to_str().unwrap()]).contains("All 3 backups are whole"));
     assert_eq!(thin(&to).unwrap(), 2);
+}
+
+#[test]
+fn a_damaged_recording_is_named_and_not_backed_up() {
+    let mut cluster = Cluster::start("127.11.4.", 15);
+    leaves_message(&cluster, 1);
+    let (data, to) = (cluster.nodes[0].data.clone(), fresh_directory("backups"));
+    let mut part = None;
+    wait_until("the recording has its checksum", HALF_A_MINUTE, || {
+        let records = tandem_store::Reader::of_node(&data).connect().unwrap();
+        let text = "SELECT file FROM recording_part WHERE sha256 IS NOT NULL";
+        part = records.query_row(text, [], |row| row.get::<_, String>(0)).ok();
+        part.is_some()
+    });
+    cluster.nodes[0].end();
+    let (name, path) = part.map(|name| (name.clone(), data.join("recordings").join(name))).unwrap();
+    let mut bytes = fs::read(&path).unwrap();
+    *bytes.last_mut().unwrap() ^= 1;
+    fs::write(&path, bytes).unwrap();
+    let said = back_up(&data, &to, &["--create"]);
+    assert!(said.contains(&format!("{name} is damaged on this node")), "{said}");
+    assert!(list(&to).contains("1 recordings and 0 files missing"), "{}", list(&to));
 }
