@@ -132,6 +132,15 @@ groups:
           action: "Look at tandem_proposals_waiting and tandem_commit_seconds, and at the network between the nodes."
           runbook_url: "docs/operate/runbook.md#cluster-slow"
 
+      - alert: TandemFilesDamaged
+        expr: increase(tandem_files_damaged_total[1h]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "Files were damaged at {{ $labels.instance }}"
+          description: "Within the last hour, a recording or an attachment on this node did not match its checksum."
+          action: "The node fetches a good copy by itself. Check its disk, which may be failing."
+          runbook_url: "docs/operate/runbook.md#disk-failing"
+
       - alert: TandemReplicaBehind
         expr: tandem_raft_committed_index - tandem_raft_applied_index > 10000
         for: 2m

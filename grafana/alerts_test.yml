@@ -159,6 +159,8 @@ tests:
       - { series: 'tandem_proposals_total{instance="proposals",result="applied"}', values: "0+5x60" }
       - { series: 'tandem_raft_committed_index{instance="behind"}', values: "20000x60" }
       - { series: 'tandem_raft_applied_index{instance="behind"}', values: "5x60" }
+      - { series: 'tandem_files_damaged_total{instance="rotting"}', values: "0x10 1x50" }
+      - { series: 'tandem_files_damaged_total{instance="sound"}', values: "1x60" }
     promql_expr_test:
       - expr: count by (alertname, instance, severity) (ALERTS{alertstate="firing"})
         eval_time: 12m
@@ -168,6 +170,7 @@ tests:
           - { labels: '{alertname="TandemCommitsSlow",instance="commits",severity="ticket"}', value: 1 }
           - { labels: '{alertname="TandemCommandsNotCommitted",instance="proposals",severity="ticket"}', value: 1 }
           - { labels: '{alertname="TandemReplicaBehind",instance="behind",severity="ticket"}', value: 1 }
+          - { labels: '{alertname="TandemFilesDamaged",instance="rotting",severity="ticket"}', value: 1 }
 
   - name: What a node alarms, also while it is started again
     interval: 5s

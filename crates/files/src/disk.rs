@@ -41,8 +41,8 @@ pub(crate) struct Disk {
     pub(crate) folder: OnceLock<Arc<dyn Folder>>,
     /// Held while a name is given or taken away, so that a deletion cannot undo a newer `put`.
     renaming: Mutex<()>,
-    /// When each file was verified, and its modification time then.
-    verified: Mutex<BTreeMap<Key, (Instant, SystemTime)>>,
+    /// When each file was verified, and its change time then, which no program can set back.
+    verified: Mutex<BTreeMap<Key, (Instant, [i64; 2])>>,
     temporary_files: AtomicU64,
 }
 
@@ -218,11 +218,12 @@ impl Disk {
             opened => opened?,
         };
         let found = file.metadata()?;
-        let (good, modified) = (State::Good { bytes: found.len() }, found.modified()?);
+        let (good, changed) =
+            (State::Good { bytes: found.len() }, [found.ctime(), found.ctime_nsec()]);
         // A small file under its hash is read in one piece, so there is nothing to save.
         let is_read_in_pieces = key.name.is_some() || found.len() >= CHUNK_BYTES;
         let remembered = lock(&self.verified).get(key).copied().filter(|_| is_read_in_pieces);
-        if remembered.is_some_and(|(at, then)| at.elapsed() < or_within && then == modified) {
+        if remembered.is_some_and(|(at, then)| at.elapsed() < or_within && then == changed) {
             return Ok(good);
         }
         // A sector that cannot be read is damage, too.
@@ -231,7 +232,7 @@ impl Disk {
             if verified.len() >= VERIFIED_MAX {
                 verified.clear();
             }
-            verified.insert(key.clone(), (Instant::now(), modified));
+            verified.insert(key.clone(), (Instant::now(), changed));
             return Ok(good);
         }
         lock(&self.verified).remove(key);

@@ -63,6 +63,16 @@ async fn a_damaged_copy_is_never_served_and_lost_is_told_from_unavailable() {
 }
 
 #[tokio::test]
+async fn a_large_copy_that_is_changed_right_after_its_verification_is_not_served() {
+    let site = Site::of(2).await;
+    let content = vec![7; 2 * CHUNK_BYTES as usize];
+    let hash = site.put(1, &content).await;
+    assert_eq!(site.at(1).read_here(&hash.into(), 0, 1).await.unwrap(), Some(vec![7]));
+    site.damage(1, hash);
+    assert_eq!(site.at(1).read_here(&hash.into(), 0, 1).await.unwrap(), None);
+}
+
+#[tokio::test]
 async fn the_scrub_finds_a_flipped_bit_and_the_repair_loop_replaces_the_copy() {
     let site = Site::of(2).await;
     let hash = site.put(1, b"contract").await;
