@@ -116,6 +116,7 @@ test("the answer follows the identified customer, and the next one goes where th
   await english.getByTestId("identify").locator("input[type=email]").fill("mei@example.com");
   await presses(english, "Apply");
   await shows(english, "To: mei@example.com");
+  await english.getByRole("log").locator("[data-by=customer]").getByText(`${OFFICE} ·`).waitFor();
   expect(await answers(english)).toBe("mei@example.com");
   await english.getByRole("log").getByText("Answers now go to mei@example.com").waitFor();
   await presses(english, `Answer the sender: ${OFFICE}`);
@@ -133,4 +134,11 @@ test("the answer follows the identified customer, and the next one goes where th
   await shows(chinese, "收件人：wu@example.com");
   expect(await answers(chinese)).toBe("wu@example.com");
   await chinese.getByRole("log").getByText("发往 wu@example.com ·").waitFor();
+});
+
+test("a ready agent is told that an open conversation keeps calls away", async () => {
+  const page = await opens(3, "en");
+  await presses(page, "Ready");
+  await page.getByRole("link", { name: "Agent desk" }).click();
+  await page.getByText("Open conversations: 1. Calls may not ring until you have answered them.").waitFor();
 });

@@ -4,7 +4,8 @@ import { App, Button, Select } from "antd";
 import { useEffect, useState } from "react";
 
 import { useCommand, useDesk, useFloor, useText } from "../context";
-import { wrong } from "../desk";
+import { useShown, wrong } from "../desk";
+import { heldConversations } from "../inbox/held";
 import { Mark, Since, StateTag, STATES, Until, useReason } from "../parts";
 import { keyOf } from "../text";
 
@@ -38,6 +39,7 @@ export function OwnState({ isLarge = false, writes = false }: { isLarge?: boolea
   const options = reasons.length > 0 ? reasons : [["break", t("notReady")]];
   const why = useReason(me);
   const isFree = me?.state === "ready";
+  const held = useShown(heldConversations);
   // The button below what is written about the call does the same.
   const isDone = me?.state === "wrap-up" && floor.last !== undefined;
 
@@ -83,7 +85,7 @@ export function OwnState({ isLarge = false, writes = false }: { isLarge?: boolea
   return (
     <section className="sheet desk-now" data-testid="state" data-state={me.state}>
       <div className="desk-lead"><div className="desk-whom"><Mark tone={STATES[me.state]}>{t(keyOf("s", me.state))}</Mark></div>{time}</div>
-      <p className="desk-say soft">{why && `${why} · `}{t(isFree ? "nextCallHere" : "takesNoCalls")}</p>
+      <p className="desk-say soft">{why && `${why} · `}{t(!isFree ? "takesNoCalls" : held > 0 ? "conversationsHoldCalls" : "nextCallHere", { count: held })}</p>
       <div className="desk-deeds">{changes}</div>
     </section>
   );

@@ -56,6 +56,7 @@ export const agent = {
   lateNotes: ["Not saved with their calls", "未能随通话保存的备注"],
   needsHttps: ["Browsers allow the microphone only on pages with HTTPS.", "浏览器只允许通过 HTTPS 打开的页面使用麦克风。"],
   needsHttpsAdmin: ["Your administrator can create a certificate for this address with", "管理员可用以下命令为此地址生成证书："],
+  conversationsHoldCalls: ["Open conversations: {count}. Calls may not ring until you have answered them.", "有 {count} 个会话待处理，回复之前来电可能不会分配给您。"],
   nextCallHere: ["The next call rings here.", "下一个来电会在这里振铃。"],
   noCallsToday: ["No calls today.", "今天还没有通话。"],
   noPhoneNoCalls: ["You get no calls, because you have no phone that can ring.", "您没有可振铃的电话，因此不会收到来电。"],

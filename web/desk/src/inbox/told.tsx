@@ -11,6 +11,7 @@ import type { Page } from "../records";
 import { chimes } from "../sound";
 import { CONVERSATIONS, isMoreThanTyping, isNews, useNames } from "./asking";
 import { needing } from "./count";
+import { heldConversations } from "./held";
 
 export default function Told() {
   const { changes, lights, person } = useDesk();
@@ -22,6 +23,8 @@ export default function Told() {
   const own = (answer?.items ?? []).filter(({ agent }) => agent === person.agent);
   const count = own.filter(({ state, due_since, unread }) => state === "given" || (state === "open" && due_since) || unread > 0).length;
   const given = own.find(({ state }) => state === "given");
+  const held = own.filter(({ state }) => state === "given" || state === "open").length;
+  useEffect(() => heldConversations.set(held), [held]);
 
   function tell(key: string, title: string, about: number, duration?: number) {
     const description = <a href={`#/inbox/${about}`} onClick={() => notification.destroy(key)}>{t("orderShow")}</a>;
