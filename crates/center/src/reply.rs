@@ -102,7 +102,7 @@ pub enum Rejected {
     #[error("node {node} is the only one: its calls have nowhere to go")]
     OnlyNode { node: NodeId },
     /// All the others are lost.
-    #[error("no other node can take over from node {node}: all others are lost")]
+    #[error("no other node can take over from node {node}: all others are lost or removed")]
     LastNode { node: NodeId },
     /// The others that are up are to be stopped, too.
     #[error("no other node can take over from node {node}: the others that are up are draining")]

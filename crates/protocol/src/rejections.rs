@@ -29,7 +29,7 @@ crate::errors! {
     node_is_only_one(node): Conflict,
         "node {node} is the only one: its calls have nowhere to go", "节点 {node} 是唯一的节点，其通话无处转移";
     other_nodes_lost(node): Conflict,
-        "no other node can take over from node {node}: all others are lost", "其他节点均已失联，无法接管节点 {node}";
+        "no other node can take over from node {node}: all others are lost or removed", "其他节点均已失联或已移除，无法接管节点 {node}";
     other_nodes_draining(node): Conflict,
         "no other node can take over from node {node}: the others that are up are draining",
         "其他在线节点都在排空，无法接管节点 {node}";

@@ -6,10 +6,15 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 use super::{ConvertError, NoRecording};
 
+tandem_protocol::errors! {
+    recording_lost(): NotFound, "the recording is lost: no node has a good copy of any part", "录音已丢失：所有节点上都没有完好的副本";
+}
+
 impl From<NoRecording> for ErrorBody {
     fn from(error: NoRecording) -> Self {
         let code = match error {
-            NoRecording::Nobody | NoRecording::Lost => ErrorCode::NotFound,
+            NoRecording::Lost => return recording_lost(),
+            NoRecording::Nobody => ErrorCode::NotFound,
             NoRecording::Unsure(_)
             | NoRecording::Down { .. }
             | NoRecording::Index

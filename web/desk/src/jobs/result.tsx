@@ -1,4 +1,4 @@
-// What a finished job has done: the counts of an import of customers, and what an erasure has left for a person to look at.
+// What a finished job has done: the counts of an import or an erasure, and what an erasure has left for a person to look at.
 
 import type { ReactElement } from "react";
 
@@ -20,6 +20,12 @@ const COUNTS: [string, Key][] = [
   ["refused", "jobSkipped"],
 ];
 
+const ERASED: [string, Key][] = [
+  ["calls", "erasedCalls"],
+  ["conversations", "erasedConversations"],
+  ["orders", "erasedOrders"],
+];
+
 /** A reason that is not listed is shown in the node's words. */
 const KEPT: Record<string, Key> = {
   "legal-hold": "keptLegalHold",
@@ -39,10 +45,14 @@ export function JobResult({ job }: { job: Job }): ReactElement | null {
     const counts = job.result as Record<string, number>;
     return <Hint> {COUNTS.map(([name, key]) => `${t(key)} ${counts[name] ?? 0}`).join(" · ")}</Hint>;
   }
+  if (job.kind === "order-import")
+    return <Hint> {`${t("jobImported")} ${(job.result as { taken: number }).taken}`}</Hint>;
   if (job.kind !== "customer-erasure") return null;
+  const erased = (job.result as { erased?: Record<string, number> }).erased ?? {};
   const kept = Object.entries((job.result as { kept?: Record<string, Kept> }).kept ?? {});
   return (
     <>
+      <Hint> {ERASED.map(([name, key]) => `${t(key)} ${erased[name] ?? 0}`).join(" · ")}</Hint>
       {kept.map(([reason, { why, items, more }]) => {
         const key = KEPT[reason];
         if (!items?.length) return null;
