@@ -24,3 +24,20 @@ impl Conditions {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use rusqlite::{Connection, StatementStatus};
+
+    /// `.cargo/config.toml` has the options that this depends on.
+    #[test]
+    fn a_query_is_compiled_once_for_all_its_values() {
+        let db = Connection::open_in_memory().unwrap();
+        db.execute_batch("CREATE TABLE t (a, b); CREATE INDEX by_a ON t (a)").unwrap();
+        let mut query = db.prepare("SELECT 1 FROM t WHERE a = ?1 AND rowid > ?2").unwrap();
+        for value in 0..10 {
+            assert!(!query.exists([value, value]).unwrap());
+        }
+        assert_eq!(query.get_status(StatementStatus::RePrepare), 0);
+    }
+}
