@@ -15,7 +15,7 @@ use crate::pending;
 use crate::rows::{self, EditCounts};
 
 /// Customers of one step, and the bytes of their texts.
-const STEP_CUSTOMERS_MAX: usize = 200;
+const STEP_CUSTOMERS_MAX: usize = 100;
 const STEP_BYTES_MAX: usize = 64 << 10;
 
 /// The job.

@@ -19,7 +19,7 @@ use crate::import_job::CustomerImport;
 use crate::rows::{self, Customers, EditCounts, Lookup, Order, Refusal, StoredCustomer};
 
 /// Three steps prepare them, one publishes, and three move them.
-const COUNT: usize = 500;
+const COUNT: usize = 250;
 
 #[test]
 fn readers_see_nothing_and_then_everything() {
@@ -37,7 +37,7 @@ fn readers_see_nothing_and_then_everything() {
     assert_eq!(counts, [COUNT, COUNT, 3, 1, 0, 1, 0, COUNT, 3, 1]);
     assert_eq!(after[0].iter().map(|of| of.version).collect::<BTreeSet<_>>().len(), 1);
     assert_eq!(node.job(id).result.unwrap()["added"], COUNT - 1);
-    assert_eq!((node.leftovers(), node.imported()), (0, vec![("done".to_owned(), 499, 1)]));
+    assert_eq!((node.leftovers(), node.imported()), (0, vec![("done".to_owned(), 249, 1)]));
 }
 
 #[test]
@@ -86,14 +86,14 @@ fn edits_of_other_customers_and_edits_after_the_publication_are_kept_with_the_im
     node.steps(1);
     node.sends::<Customers>(&Edit::Put { customer: named(2, "Bob"), over: 0 }).unwrap();
     node.steps(3);
-    let [edited, removed, holder] = ["K497", "K498", "K499"]
+    let [edited, removed, holder] = ["K247", "K248", "K249"]
         .map(|account| node.finds(Lookup::Account(account.into())).remove(0));
     let customer = Customer { name: "Carol".to_owned(), ..edited.customer };
     let changed = node.sends::<Customers>(&Edit::Put { customer, over: edited.version });
     assert_eq!(changed, Ok(EditCounts { added: 0, changed: 1 }));
     let remove = Edit::Remove { customer: removed.customer.id, over: removed.version };
     node.sends::<Customers>(&remove).unwrap();
-    let taker = Customer { account: Some("K499".to_owned()), ..named(3, "Dan") };
+    let taker = Customer { account: Some("K249".to_owned()), ..named(3, "Dan") };
     let refused = node.sends::<Customers>(&Edit::Put { customer: taker, over: 0 });
     assert_eq!(refused, Err(Refusal::AccountTaken(holder.customer.id).into()));
     let stale = node.sends::<Customers>(&Edit::Put { customer: named(1, "Alice"), over: 3 });
@@ -210,17 +210,17 @@ impl Node {
     /// The answers to every kind of query.
     fn sees(&self) -> Vec<Vec<StoredCustomer>> {
         let list = |lookup, order, page| rows::list(&self.db, &lookup, order, page).unwrap();
-        let (text, normal) = ("550499".to_owned(), String::new());
+        let (text, normal) = ("550249".to_owned(), String::new());
         vec![
             self.finds(Lookup::All),
             list(Lookup::All, Order::Name, (0, 1_000)),
             list(Lookup::All, Order::Newest, (0, 3)),
-            self.finds(Lookup::Account("K499".into())),
+            self.finds(Lookup::Account("K249".into())),
             self.finds(Lookup::Number("+4930123456".into())),
             self.finds(Lookup::Number("+4930550000".into())),
             self.finds(Lookup::Words("alice".into())),
             self.finds(Lookup::Words("person".into())),
-            list(Lookup::Words("person".into()), Order::Added, (199, 3)),
+            list(Lookup::Words("person".into()), Order::Added, (99, 3)),
             self.finds(Lookup::Digits { last: text.clone(), text, normal }),
         ]
     }

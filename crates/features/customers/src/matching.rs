@@ -141,6 +141,11 @@ impl<'a> Matcher<'a> {
         let has_phone = values.contacts().any(|contact| contact.channel == Channel::Phone);
         let is_named = |name: &str| name.to_lowercase() == values.name.to_lowercase();
         for contact in values.contacts().filter(|contact| contact.channel != Channel::Fax) {
+            // Most rows of a large file are new, and this is much cheaper than reading customers.
+            let text = "SELECT 1 FROM customer_contact_current WHERE address = ?1";
+            if !self.db.prepare_cached(text)?.exists([&contact.address])? {
+                continue;
+            }
             let lookup = match contact.channel {
                 Channel::Phone | Channel::Fax => Lookup::Number(contact.address.clone()),
                 Channel::Email | Channel::Wechat => Lookup::Contact(contact.clone()),
