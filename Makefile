@@ -148,7 +148,8 @@ bench-build:
 	benches/build
 
 # 100 calls over all phases. Ten rounds of `commands` are 1,000,000 acknowledged commands.
-DRILL := TANDEM_OTHER=target/release/tandem-next target/release/tandem drill all --calls 100 --side-by-side 4
+# A round needs about one core. With more rounds than cores, the simulated phones stall, and report that as lost audio.
+DRILL := TANDEM_OTHER=target/release/tandem-next target/release/tandem drill all --calls 100 --side-by-side 2
 
 # What is drilled, and the build that it is upgraded to.
 .PHONY: drilled
