@@ -119,7 +119,7 @@ fn a_panic_while_records_are_written_ends_the_node() {
     assert!(fatal.recv_timeout(Duration::from_millis(300)).is_err());
     count(&node, "odd");
     let why = fatal.recv_timeout(Duration::from_secs(10)).expect("it must not go on");
-    assert!(why.contains("keeper") && why.contains("what row is this"), "{why}");
+    assert!(why.contains("writer") && why.contains("what row is this"), "{why}");
     stop(node);
 }
 

@@ -1,4 +1,4 @@
-//! The keeper: a thread that writes what may be written later than the log.
+//! The background writer: a thread that writes what may be written later than the log.
 //!
 //! Owns the cache, the records and the snapshot files. Each job is whole when the next begins:
 //! records first, then the cache, so that the cache is never ahead of the records; and a snapshot
@@ -29,7 +29,7 @@ use std::thread::JoinHandle;
 /// are needed; past it the Raft thread waits.
 const JOBS_MAX: usize = 8;
 
-/// What the keeper is asked to do.
+/// What the background writer is asked to do.
 pub(super) enum Job {
     /// Write what changed up to the mark, and stop at each marker for those who compare there.
     Keep { changes: Vec<Change>, rows: Vec<Rows>, markers: Vec<(Index, ProposalId)>, mark: Mark },
@@ -48,7 +48,7 @@ pub(super) enum Job {
 /// What came of a snapshot, for the Raft thread; `None` if it could not be written.
 pub(super) type Done = Box<dyn Fn(Option<Snapshot>) + Send>;
 
-/// What the keeper works with.
+/// What the background writer works with.
 pub(super) struct BackgroundWriter {
     pub(super) cache: Option<Cache>,
     pub(super) records: Option<Writer>,
@@ -58,7 +58,7 @@ pub(super) struct BackgroundWriter {
     pub(super) directory: DirectoryLease,
 }
 
-/// The keeper, from the Raft thread.
+/// The background writer, from the Raft thread.
 pub(super) struct BackgroundWriterHandle {
     jobs: SyncSender<Job>,
     waiting: Arc<AtomicUsize>,
@@ -72,8 +72,8 @@ impl BackgroundWriter {
         let waiting = Arc::new(AtomicUsize::new(0));
         let counted = Arc::clone(&waiting);
         let fatal = Arc::clone(&self.fatal);
-        let run = move || run_or_fail("keeper", &fatal, || self.run(&receiver, &counted, &done));
-        let thread = std::thread::Builder::new().name("keeper".to_owned()).spawn(run)?;
+        let run = move || run_or_fail("writer", &fatal, || self.run(&receiver, &counted, &done));
+        let thread = std::thread::Builder::new().name("writer".to_owned()).spawn(run)?;
         Ok(BackgroundWriterHandle { jobs, waiting, thread })
     }
 
@@ -191,7 +191,7 @@ impl BackgroundWriterHandle {
     /// Gives it a job; waits if it has too many.
     pub(super) fn give(&self, job: Job) {
         self.waiting.fetch_add(1, Ordering::Relaxed);
-        // A keeper that is gone has called fatal.
+        // A background writer that is gone has called fatal.
         drop(self.jobs.send(job));
     }
 

@@ -2,7 +2,7 @@
 //!
 //! Owns the threads, the sockets and the clock around [`tandem_cluster`]. Does not know what the
 //! state means: that is a [`Machine`]. Read: `machine` (what is replicated), `handle` (what others
-//! hold), `start` (what is believed of the disk), `thread` (the loop), `keeper` (what is written
+//! hold), `start` (what is believed of the disk), `thread` (the loop), `background_writer` (what is written
 //! later than the log), `records` (their comparison and repair), `links` and `beats` (the sockets).
 
 mod background_writer;
@@ -118,7 +118,7 @@ impl Replica {
             beats::start(Arc::clone(&common), config.listen, gaps).map_err(StartError::Thread)?;
         let links = Links::start(common, listener).map_err(StartError::Thread)?;
         let snapshot = driver.log().snapshot().map_or(0, |s| s.get_metadata().index);
-        let keeper = BackgroundWriter {
+        let background = BackgroundWriter {
             cache,
             records: records.map(|its| Writer::new(its, (snapshot, kept), checks, recorded)),
             files: files.clone(),
@@ -129,7 +129,7 @@ impl Replica {
         let snapshotted: Arc<Mutex<Vec<_>>> = Arc::default();
         let made = Arc::clone(&snapshotted);
         let done = move |it| made.lock().unwrap_or_else(PoisonError::into_inner).push(it);
-        let keeper = keeper.start(Box::new(done)).map_err(StartError::Thread)?;
+        let background = background.start(Box::new(done)).map_err(StartError::Thread)?;
         let raft = RaftThread {
             pending: Pending::new(config.node, incarnation, config.proposal_timeout),
             state: State::new(kept, snapshot),
@@ -140,7 +140,7 @@ impl Replica {
             inputs,
             links,
             files,
-            keeper,
+            background,
             records: source,
             snapshotted,
         };

@@ -4,7 +4,7 @@
 //! to compare or repair: the node calls [`RecordsHandle`], whose operations block.
 //!
 //! Read `rounds` (the node that compares), `session` (the nodes that answer), `fetch` (a good copy on its
-//! way) and `writer` (the keeper's part).
+//! way) and `writer` (the background writer's part).
 
 mod fetch;
 mod link;
@@ -65,7 +65,7 @@ pub struct RecordsHandle {
 pub(crate) enum Order {
     /// Append an entry that changes nothing. The nodes compare their rows at its index.
     Marker(ProposalId),
-    /// Pass this to the keeper.
+    /// Pass this to the background writer.
     Repair(RepairStep),
 }
 
@@ -249,7 +249,7 @@ impl<M: Machine> RaftThread<M> {
                 let now = self.now();
                 let _skipped = self.driver.propose(now, id, command);
             }
-            Order::Repair(step) => self.keeper.give(Job::Repair(step)),
+            Order::Repair(step) => self.background.give(Job::Repair(step)),
         }
     }
 

@@ -34,7 +34,7 @@ pub(super) struct State<M: Machine> {
     pub(super) hand_over_pause: Instant,
     /// Up to where somebody waits for the records.
     pub(super) awaited: Index,
-    /// What the keeper was given last, and when.
+    /// What the background writer was given last, and when.
     pub(super) kept: Index,
     pub(super) kept_when: Instant,
     pub(super) snapshot_index: Index,

@@ -43,7 +43,7 @@ const APPLY_MAX: usize = 1024;
 /// How often the records are written while somebody waits for them.
 const AWAITED_EVERY: Duration = Duration::from_millis(8);
 
-/// Rows that wait for the keeper. Past it the Raft thread waits for the disk.
+/// Rows that wait for the background writer. Past it the Raft thread waits for the disk.
 const ROWS_WAITING_MAX: usize = 100_000;
 
 /// Free space below which nothing is proposed any more, so that the log does not fill the disk.
@@ -65,11 +65,11 @@ pub(super) struct RaftThread<M: Machine> {
     pub(super) inputs: Receiver<Input<M>>,
     pub(super) links: Links,
     pub(super) files: SnapshotFiles,
-    pub(super) keeper: BackgroundWriterHandle,
-    /// For other nodes. Outlives the keeper, whose locks end with it.
+    pub(super) background: BackgroundWriterHandle,
+    /// For other nodes. Outlives the background writer, whose locks end with it.
     pub(super) records: Option<Arc<Source>>,
-    /// Snapshots that the keeper has made durable; `None` for one that it could not write. Not an
-    /// input: the keeper must never wait for this thread, which may wait for it.
+    /// Snapshots that the background writer has made durable; `None` for one that it could not write. Not an
+    /// input: the background writer must never wait for this thread, which may wait for it.
     pub(super) snapshotted: Arc<Mutex<Vec<Option<Snapshot>>>>,
     pub(super) pending: Pending<M::Reply>,
     pub(super) state: State<M>,
@@ -424,16 +424,16 @@ impl<M: Machine> RaftThread<M> {
         }
     }
 
-    /// Whether somebody waits for what is applied and not given to the keeper yet.
+    /// Whether somebody waits for what is applied and not given to the background writer yet.
     fn is_awaited(&self) -> bool {
         self.state.awaited.min(self.driver.applied().0) > self.state.kept
     }
 
-    /// Gives the keeper what changed; if not forced, only when it is time and it is idle.
+    /// Gives the background writer what changed; if not forced, only when it is time and it is idle.
     fn keep(&mut self, force: bool) {
         let (index, at) = self.driver.applied();
         let every = if self.is_awaited() { AWAITED_EVERY } else { self.config.cache_every };
-        let due = self.state.kept_when.elapsed() >= every && self.keeper.is_idle();
+        let due = self.state.kept_when.elapsed() >= every && self.background.is_idle();
         if index <= self.state.kept || !(due || force) {
             return;
         }
@@ -443,7 +443,7 @@ impl<M: Machine> RaftThread<M> {
         self.state.rows_waiting = 0;
         let term = self.driver.log().term(index).ok().flatten().unwrap_or(0);
         let markers = std::mem::take(&mut self.state.markers);
-        self.keeper.give(Job::Keep { changes, rows, markers, mark: Mark { index, term, at } });
+        self.background.give(Job::Keep { changes, rows, markers, mark: Mark { index, term, at } });
         self.state.kept = index;
         self.state.kept_when = Instant::now();
     }
@@ -467,7 +467,7 @@ impl<M: Machine> RaftThread<M> {
         let state = machine.read().unwrap_or_else(PoisonError::into_inner).snapshot();
         let snapshot = self.driver.snapshot_of(Vec::new());
         self.state.snapshot_under_way = true;
-        self.keeper.give(Job::Snapshot { snapshot, state });
+        self.background.give(Job::Snapshot { snapshot, state });
     }
 
     fn snapshotted(&mut self, snapshot: Snapshot) {
@@ -484,7 +484,7 @@ impl<M: Machine> RaftThread<M> {
         }
         tracing::info!(index, "snapshot made");
         self.count_snapshot("written");
-        self.keeper.give(Job::Compacted { snapshot: index });
+        self.background.give(Job::Compacted { snapshot: index });
     }
 
     /// A snapshot came from the leader and is in the log: the state follows.
@@ -500,7 +500,7 @@ impl<M: Machine> RaftThread<M> {
         self.state.rows.clear();
         self.state.markers.clear();
         self.state.rows_waiting = 0;
-        self.keeper.give(Job::Restored { snapshot: index });
+        self.background.give(Job::Restored { snapshot: index });
         self.state.snapshot_index = index;
         self.state.kept = index - 1;
         tracing::info!(index, "state received from the leader");
@@ -564,7 +564,7 @@ impl<M: Machine> RaftThread<M> {
         }
         self.shared.present.stop();
         self.links.stop();
-        self.keeper.stop();
+        self.background.stop();
     }
 }
 

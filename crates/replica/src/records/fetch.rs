@@ -2,7 +2,7 @@
 //!
 //! The source is a node that agrees with the other sound nodes on every row, or the one that an operator
 //! chose. It reads its file as it lies on the disk and goes on writing. The receiver checks the copy's
-//! checksum and pages before the keeper replaces anything.
+//! checksum and pages before the background writer replaces anything.
 
 use std::fs::File;
 use std::io::{Error, Read as _, Result, Seek as _, SeekFrom, Write as _};

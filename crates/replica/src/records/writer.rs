@@ -1,4 +1,4 @@
-//! Writes the records on the keeper's thread, also while they are damaged or being repaired.
+//! Writes the records on the background writer's thread, also while they are damaged or being repaired.
 //!
 //! Records that cannot be written because of damage are quarantined, and their rows are left in the log,
 //! which is not compacted meanwhile. While a copy is fetched, new rows are buffered, and written after it.
@@ -18,7 +18,7 @@ use crate::start::has_gap;
 /// Bytes of rows that are buffered while a copy is fetched. Beyond that the repair begins again.
 const BUFFER_BYTES_MAX: usize = 256 << 20;
 
-/// The keeper's steps in a repair.
+/// The background writer's steps in a repair.
 pub(crate) enum RepairStep {
     /// Buffer all rows from now on. The reply is the index after which they begin.
     Buffer(SyncSender<Index>),
@@ -36,7 +36,7 @@ pub(crate) struct Writer {
     recorded: watch::Sender<Index>,
     /// Rows are missing, so no later ones can be written.
     has_gap: bool,
-    /// The last entry that the keeper was given, whether it was written or not.
+    /// The last entry that the background writer was given, whether it was written or not.
     latest: Index,
     /// The rows, and their size.
     buffer: Option<(Vec<Rows>, usize)>,
