@@ -213,4 +213,4 @@ pub(crate) fn single(folder: &Path, time: Duration, report: &mut Report) {
 }
 
 /// Raft, and all that writes to the disk; not the proposers.
-const REPLICA_THREADS: [&str; 4] = ["raft", "keeper", "sled", "re-metrics"];
+const REPLICA_THREADS: [&str; 4] = ["raft", "writer", "sled", "re-metrics"];
