@@ -14,15 +14,20 @@ use std::time::Duration;
 
 use rusqlite::Connection;
 use rusqlite::types::Value;
+use serde_json::json;
 use tandem::backup::folder::{Folder, Use};
 use tandem::backup::points::Way;
 use tandem_records::audit::offline::audit;
 
 use crate::support::cluster::Cluster;
 use crate::support::line::Line;
+use crate::support::person::Person;
 use crate::support::{Node, Sipp, download, fresh_directory, get, program, request, wait_until};
 
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
+
+/// How long a provider listens for a request that must not come.
+const QUIET: Duration = Duration::from_secs(3);
 
 const ALICE: &str = "/api/v1/customers/00000000000000a1";
 
@@ -306,8 +311,8 @@ fn released() -> PathBuf {
 }
 
 /// Whether the provider there is asked to send its calls here.
-fn is_registered_with(provider: &UdpSocket) -> bool {
-    provider.set_read_timeout(Some(Duration::from_secs(3))).unwrap();
+fn is_registered_with(provider: &UdpSocket, within: Duration) -> bool {
+    provider.set_read_timeout(Some(within)).unwrap();
     let mut datagram = [0; 4096];
     while let Ok(length) = provider.recv(&mut datagram) {
         if datagram[..length].starts_with(b"REGISTER") {
@@ -334,12 +339,29 @@ fn a_backup_of_version_3_is_restored_and_takes_no_calls_away_unasked() {
     assert_eq!(tables(&new)["cdr"].len(), 5, "three had ended, and two ended with the restore");
     let log = node.log_text();
     assert!(log.contains("registers with no provider"), "{log}");
-    assert!(!is_registered_with(&provider));
+    // The trunk registers according to the file, and not according to the published configuration.
+    let log_in = || Person::at("127.11.1.8:8080".parse().unwrap(), "admin");
+    let published = log_in().gets("configuration");
+    let publish = |draft: serde_json::Value| {
+        let admin = log_in();
+        let body =
+            json!({ "over": admin.gets("configuration")["revision"], "draft": draft, "note": "" });
+        let (status, answer) = admin.tries("PUT", "configuration", &body.to_string());
+        assert_eq!(status, 200, "{answer}");
+    };
+    publish(json!(null));
+    assert!(!is_registered_with(&provider, QUIET));
     node.end();
     fs::remove_file(new.join("restored-apart")).unwrap();
     let mut node = Node::start_in(&folder.join("node.toml"), "127.11.1.8:8080", &new);
     node.wait_ready();
-    assert!(is_registered_with(&provider), "it takes the old one's place");
+    assert!(is_registered_with(&provider, HALF_A_MINUTE), "it takes the old one's place");
+    publish(json!({ "text": published["text"], "flows": published["flows"] }));
+    node.end();
+    while is_registered_with(&provider, Duration::from_millis(1)) {}
+    let mut node = Node::start_in(&folder.join("node.toml"), "127.11.1.8:8080", &new);
+    node.wait_ready();
+    assert!(!is_registered_with(&provider, QUIET), "the file is not in force, even at the start");
     node.end();
     let report = audit(&new, &tandem::features::FEATURES.catalog()).unwrap();
     assert!(report.good, "{:#?}", report.findings);

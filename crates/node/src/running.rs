@@ -188,6 +188,10 @@ impl Running {
 async fn start_actors(node: &Arc<Node>) -> anyhow::Result<()> {
     // From here on it follows what is applied.
     node.replica.read_local(|machine| machine.tell_version(node));
+    // Otherwise the node would act on its file for a moment, and register with a provider that was removed, for example.
+    if !node.is_witness() {
+        node.load_published();
+    }
     Supervisor::start(node).await?;
     crate::workers::start(node);
     Ok(())

@@ -26,6 +26,14 @@ impl Node {
     }
 
     fn take_published(self: &Arc<Self>) {
+        self.load_published();
+        if self.replica.status().role.leading {
+            self.configure();
+        }
+    }
+
+    /// Puts the latest published configuration into force on this node. Blocks while it is read.
+    pub(crate) fn load_published(&self) {
         loop {
             let held = self.replica.read_local(|machine| {
                 let center = machine.center();
@@ -54,9 +62,6 @@ impl Node {
                     );
                 }
             }
-        }
-        if self.replica.status().role.leading {
-            self.configure();
         }
     }
 
