@@ -133,7 +133,7 @@ test("the answer follows the identified customer, and the next one goes where th
   await chinese.keyboard.press("Enter");
   await shows(chinese, "收件人：wu@example.com");
   expect(await answers(chinese)).toBe("wu@example.com");
-  await chinese.getByRole("log").getByText("发往 wu@example.com ·").waitFor();
+  await chinese.getByRole("log").getByText("ana · 发往 wu@example.com ·").waitFor();
 });
 
 test("a ready agent is told that an open conversation keeps calls away", async () => {
