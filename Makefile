@@ -136,13 +136,13 @@ bench:
 	cargo bench --locked --bench orders
 	cargo bench --locked --bench conversations
 	cargo bench --locked --bench knowledge
-	TANDEM_CUSTOMERS=100000 cargo test --release --locked --test nodes jobs::chats -- --nocapture
 	cargo bench --locked -p tandem-center --bench mixed
 	cargo bench --locked --bench calls
 	cargo bench --locked --bench supervision
 	TANDEM_DESKS=2000 cargo bench --locked --bench supervision
 	$(MAKE) --no-print-directory $(DESK)
 	TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/release/tandem $(NPM) --prefix web/desk run bench
+	TANDEM_CUSTOMERS=100000 cargo test --release --locked --test nodes jobs::chats -- --nocapture
 
 bench-build:
 	benches/build
