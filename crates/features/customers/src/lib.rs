@@ -4,6 +4,7 @@
 //! [`numbering`] is how numbers are written here, and [`validation`] says what a customer may be made of.
 //! [`tandem_store::sheets`] reads CSV and XLSX, `vcard` the cards of telephones; `reading` finds the table in them,
 //! and [`headings`] say what its columns are. [`import`] makes edits of its rows, [`export`] files of customers.
+//! `matching` decides which customer a row is, and `aliases` remembers merged duplicates.
 //! [`import_job`] writes an import in short steps, through the side tables of `pending`.
 //! What an edit is stands in [`command`]; who may make it is the API's.
 
