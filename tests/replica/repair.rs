@@ -59,9 +59,16 @@ fn a_file_that_cannot_be_opened_or_written_is_replaced_and_the_node_goes_on() {
         |file| file.write_all_at(&[0; 4096], 3 * 4096).unwrap(),
     ];
     for damage in damages {
-        cluster.node(3).0.snapshot_soon();
-        cluster.count_everywhere();
-        cluster.restart(3, |file| damage(&File::options().write(true).open(file).unwrap()));
+        // Without a snapshot, an empty file is filled from the log and needs no repair.
+        cluster.compact_log(3);
+        cluster.restart(3, |file| {
+            // Pages in the write-ahead log would hide the damage.
+            Connection::open(&file)
+                .unwrap()
+                .execute_batch("PRAGMA wal_checkpoint(TRUNCATE)")
+                .unwrap();
+            damage(&File::options().write(true).open(file).unwrap());
+        });
         cluster.count_everywhere();
         wait_for("the quarantine", || cluster.records(3).is_quarantined());
         // Neither a snapshot nor a restart loses the rows that were not written.
@@ -204,6 +211,19 @@ impl Cluster {
     fn count_everywhere(&self) {
         let total = count(self.node(1), "a");
         wait_for("all nodes", || self.nodes.values().all(|node| counted(node, "a") >= total));
+    }
+
+    /// Makes a snapshot, and waits until the log has noted it. Only then are older snapshots removed.
+    fn compact_log(&self, node: u64) {
+        let folder = std::fs::read_dir(self.home(node).join("snapshots")).unwrap();
+        let mut older: Vec<_> = folder.map(|file| file.unwrap().path()).collect();
+        older.retain(|file| file.extension().is_some_and(|ending| ending == "snapshot"));
+        assert!(!older.is_empty());
+        self.count_everywhere();
+        wait_for("a snapshot", || {
+            self.node(node).0.snapshot_soon();
+            !older.iter().any(|file| file.exists())
+        });
     }
 
     /// All nodes are sound, and have one row for each count.
