@@ -82,7 +82,6 @@ impl Change {
                 let loss =
                     if *accept_loss { " Files that only this node has are lost." } else { "" };
                 confirm(*yes, *node, &(removed(&begun, *node) + loss))?;
-                drain(server, *node, *within).await?;
                 leave(server, *node, Duration::from_secs(*within), *accept_loss).await?;
             }
         }
@@ -126,8 +125,8 @@ async fn promote(server: &Server, node: u64, within: Duration) -> anyhow::Result
     }
 }
 
-/// Removes it as soon as its files are moved and the others are heard: draining it may have made
-/// another node lead just now.
+/// Drains it, and removes it as soon as its files are moved and the others are heard. It may be lost, or another node may
+/// begin to lead, between any two requests, so each attempt looks again.
 async fn leave(
     server: &Server,
     node: u64,
@@ -138,6 +137,13 @@ async fn leave(
     let path = format!("/api/v1/members/{node}?accept_loss={accept_loss}");
     let mut progress = Progress::default();
     loop {
+        let asked = Instant::now();
+        if let Err(refused) = drain(server, node, within).await? {
+            is_done(Err(refused), deadline)?;
+            sleep(LOOK).await;
+            continue;
+        }
+        deadline += asked.elapsed();
         let answer = leader(server).await?.delete::<Value>(&path).await;
         if progress.continues(&answer) {
             deadline = Instant::now() + within;
@@ -159,23 +165,32 @@ fn is_done(answer: Result<Value, ClientError>, deadline: Instant) -> Result<bool
         {
             Ok(false)
         }
+        // The node that was asked led a moment ago.
+        Err(ClientError::Unreachable { .. }) if Instant::now() <= deadline => Ok(false),
         Err(error) => Err(error),
     }
 }
 
-/// Nothing is left on it, unless it is gone or never had calls.
-async fn drain(server: &Server, node: u64, within: u64) -> anyhow::Result<()> {
+/// Waits until nothing is left on it, unless it is gone or never had calls. The inner error is a refusal to drain it.
+async fn drain(
+    server: &Server,
+    node: u64,
+    within: Duration,
+) -> anyhow::Result<Result<(), ClientError>> {
     let page: Page<NodeView> = server.get("/api/v1/nodes").await?;
-    let view = page.items.into_iter().find(|view| view.node == node);
-    match view.filter(|view| view.up) {
-        Some(view) if view.draining => ctl::wait_drained(server, node, within).await.map(drop),
-        Some(_) => {
-            let path = format!("/api/v1/nodes/{node}/drain?leaves=true");
-            let () = server.post(&path, &json!({})).await?;
-            ctl::wait_drained(server, node, within).await.map(drop)
-        }
-        None => Ok(()),
+    // Without a leader, `up` only says whom the asked node hears.
+    let is_decided = page.items.iter().any(|view| view.leader);
+    let may_be_up = |view: &NodeView| view.up || !(is_decided || view.witness);
+    let Some(view) = page.items.iter().find(|view| view.node == node && may_be_up(view)) else {
+        return Ok(Ok(()));
+    };
+    let path = format!("/api/v1/nodes/{node}/drain?leaves=true");
+    if !view.draining
+        && let Err(refused) = server.post::<()>(&path, &json!({})).await
+    {
+        return Ok(Err(refused));
     }
+    ctl::wait_drained(server, node, within.as_secs()).await.map(|_| Ok(()))
 }
 
 fn confirm(yes: bool, node: u64, text: &str) -> anyhow::Result<()> {

@@ -3,10 +3,12 @@
 
 #![allow(clippy::print_stdout, reason = "what was measured is to be read")]
 
-use std::net::SocketAddr;
+use std::io::{Read as _, Write as _};
+use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::process::{Child, Command, Output, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
@@ -110,6 +112,29 @@ fn one_node_grows_to_three_and_back_while_somebody_talks() {
     assert_eq!(line.unasked(), Vec::<String>::new());
     line.hangs_up();
     cluster.records_are(1, 1);
+}
+
+#[test]
+fn a_node_is_removed_although_it_is_lost_just_before_it_is_drained() {
+    let mut cluster = Cluster::start("127.0.62.1", 15);
+    let lost = cluster.leader();
+    let [asked, _] = support::cluster::others(lost);
+    let token = cluster.log_in(asked, "admin").unwrap();
+    let (proxy, drains) = holding_drains(cluster.http(asked));
+    let removal = ctl_at(proxy, &["members", "remove", &lost.to_string(), "--yes"]);
+    let held = drains.recv_timeout(HALF_A_MINUTE).unwrap();
+    cluster.nodes[lost - 1].kill();
+    wait_until("the loss is known", HALF_A_MINUTE, || {
+        let (_, text) = get(cluster.http(asked), "/api/v1/nodes", Some(&token)).unwrap();
+        let page: serde_json::Value = serde_json::from_str(&text).unwrap();
+        let nodes = page["items"].as_array().cloned().unwrap_or_default();
+        let is_lost = |node: &serde_json::Value| node["node"] == lost && node["up"] == false;
+        nodes.iter().any(is_lost) && nodes.iter().any(|node| node["leader"] == true)
+    });
+    drop((held, drains));
+    let said = done(removal);
+    let members: Vec<usize> = said.lines().skip(1).map(|line| line[..1].parse().unwrap()).collect();
+    assert_eq!(members, Vec::from_iter((1..=3).filter(|node| *node != lost)), "{said}");
 }
 
 #[test]
@@ -219,6 +244,30 @@ fn calls_echo(line: &mut Line) -> SocketAddr {
     answer.audio()
 }
 
+/// A proxy for a node. It hands out a sender for each request to drain, and holds the request until that is dropped.
+fn holding_drains(node: SocketAddr) -> (SocketAddr, Receiver<Sender<()>>) {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let (address, (drains, received)) = (listener.local_addr().unwrap(), channel());
+    let serve = move |mut client: TcpStream| {
+        let (mut server, drains) = (TcpStream::connect(node).unwrap(), drains.clone());
+        let (mut answers, mut back) = (server.try_clone().unwrap(), client.try_clone().unwrap());
+        std::thread::spawn(move || std::io::copy(&mut answers, &mut back));
+        std::thread::spawn(move || {
+            let mut bytes = [0; 4096];
+            while let Ok(length @ 1..) = client.read(&mut bytes) {
+                if String::from_utf8_lossy(&bytes[..length]).contains("/drain") {
+                    let (held, released) = channel();
+                    drop(drains.send(held));
+                    let _dropped = released.recv();
+                }
+                server.write_all(&bytes[..length]).unwrap();
+            }
+        });
+    };
+    std::thread::spawn(move || listener.incoming().flatten().for_each(serve));
+    (address, received)
+}
+
 /// Who has left is no node any more, and no alarm is about it.
 fn nobody_misses(cluster: &Cluster, left: usize, at: usize) {
     wait_until("the loss is known", HALF_A_MINUTE, || {
@@ -245,7 +294,11 @@ fn items(cluster: &Cluster, at: usize, what: &str, user: &str) -> Vec<serde_json
 
 /// `tandem ctl` as administrator, asking this node.
 fn ctl(cluster: &Cluster, at: usize, what: &[&str]) -> Child {
-    let server = format!("http://{}", cluster.http(at));
+    ctl_at(cluster.http(at), what)
+}
+
+fn ctl_at(http: SocketAddr, what: &[&str]) -> Child {
+    let server = format!("http://{http}");
     Command::new(env!("CARGO_BIN_EXE_tandem"))
         .args(["ctl", "--server", &server, "--user", "admin"])
         .args(what)
