@@ -99,6 +99,14 @@ fn told(done: &Imported, is_trial: bool, bad_rows: Option<&Path>) -> Vec<String>
     if done.merged > 0 {
         lines.push(format!("{} rows skipped: they were merged into other customers", done.merged));
     }
+    if done.repeated > 0 {
+        let first: Vec<String> = done.repeated_lines.iter().map(usize::to_string).collect();
+        lines.push(format!(
+            "{} rows skipped: they repeat an earlier row's name and contacts with other details (first lines: {})",
+            done.repeated,
+            first.join(", ")
+        ));
+    }
     if let Some(file) = bad_rows.filter(|_| done.to_mend.is_some()) {
         lines
             .push(format!("those are in {}: mend them there and import that file", file.display()));

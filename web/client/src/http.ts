@@ -3478,6 +3478,15 @@ export type Imported = {
    */
   refused?: number;
   /**
+   * Rows that were skipped because an earlier row has their name and contacts, although their other cells differ.
+   * They also count as `unchanged`.
+   */
+  repeated?: number;
+  /**
+   * The lines of the first 20 of those rows.
+   */
+  repeated_lines?: Array<number>;
+  /**
    * The rows with errors as a CSV file, with the error in the first column: correct them and
    * import this file.
    */

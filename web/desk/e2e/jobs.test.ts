@@ -84,3 +84,12 @@ test("an imported address keeps its lines when the customer is edited", async ()
   await page.getByRole("button", { name: "Save" }).click();
   expect((await (await saved).json()).address).toBe("7 Lime Road\nBonn West");
 });
+
+test("the preview of an import names a repeated row whose details would be lost", async () => {
+  const page = await signsIn(await chromium.newContext(), SERVER, "admin");
+  await page.getByRole("link", { name: "Customers" }).click();
+  await page.getByRole("button", { name: "Import" }).first().click();
+  const buffer = Buffer.from("name,phone,note\nBob,+4930111111,gold\nBob,+4930111111,moved\n");
+  await page.locator("input[type=file]").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer });
+  expect(await page.getByRole("dialog").getByRole("alert").textContent()).toMatch(/^1 skipped: .* First lines: 3$/);
+});

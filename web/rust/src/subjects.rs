@@ -337,6 +337,13 @@ pub struct Imported {
     /// Rows with errors.
     #[serde(default)]
     pub refused: u32,
+    /// Rows that were skipped because an earlier row has their name and contacts, although their other cells differ.
+    /// They also count as `unchanged`.
+    #[serde(default)]
+    pub repeated: u32,
+    /// The lines of the first 20 of those rows.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub repeated_lines: Vec<u64>,
     /// The rows with errors as a CSV file, with the error in the first column: correct them and
     /// import this file.
     #[serde(default, skip_serializing_if = "Option::is_none")]

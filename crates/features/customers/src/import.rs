@@ -21,7 +21,7 @@ use super::reading;
 pub const CUSTOMERS_MAX: usize = 100_000;
 
 /// Problems that are told at a time.
-const PROBLEMS_MAX: usize = 20;
+pub(crate) const PROBLEMS_MAX: usize = 20;
 
 /// Rows that are given back. A file with more of them is another than somebody thinks.
 const REFUSED_MAX: usize = 10_000;
@@ -40,6 +40,8 @@ pub struct Plan {
     pub by_number: u32,
     /// Rows that are skipped because they are duplicates that were merged into another customer.
     pub merged: u32,
+    /// Lines that are skipped because an earlier row has their name and contacts, although their other cells differ.
+    pub repeated: Vec<usize>,
     /// What each column becomes.
     pub columns: Vec<ColumnUse>,
     /// The first customers of the file.
@@ -171,7 +173,8 @@ pub fn plan(
         }
         let (before, customer, by_number) = match matcher.next(&row, &mut new_id)? {
             Ok(Match::Customer { before, customer, by_contact }) => (before, *customer, by_contact),
-            Ok(Match::Repeated) => {
+            Ok(Match::Repeated { has_other_cells }) => {
+                plan.repeated.extend(has_other_cells.then_some(row.line));
                 plan.unchanged += 1;
                 continue;
             }

@@ -142,6 +142,17 @@ fn a_merged_duplicate_is_found_by_its_account_number_and_no_import_brings_it_bac
     assert_eq!(crate::aliases::of(&node.db, CustomerId(1)).unwrap(), []);
 }
 
+#[test]
+fn a_repeated_row_is_reported_only_if_its_other_cells_are_lost() {
+    let file =
+        "name,phone,note\nBob,+4930111111,gold\nBob,+49 30 111111,gold \nBob,+4930111111,moved\n";
+    let node = Node::with_alice();
+    let plan = plan(&node.db, (file.as_bytes(), None), &Numbering::default(), || CustomerId(9));
+    let plan = plan.unwrap().unwrap().whole().unwrap();
+    assert_eq!((plan.customers.len(), plan.unchanged, plan.repeated), (1, 2, vec![4]));
+    assert_eq!(plan.customers[0].0.note.as_deref(), Some("gold"));
+}
+
 fn named(id: u64, name: &str) -> Customer {
     Customer { id: CustomerId(id), name: name.to_owned(), ..Customer::default() }
 }

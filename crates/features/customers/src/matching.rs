@@ -2,7 +2,8 @@
 //!
 //! Importing the same file again changes nothing, as long as each row has one of these.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
 use rusqlite::Connection;
 use tandem_center::CustomerId;
@@ -11,6 +12,7 @@ use tandem_store::sheets::sheet::Row;
 
 use crate::aliases;
 use crate::command::{Channel, Contact, Customer};
+use crate::headings::Column;
 use crate::import::place;
 use crate::reading::Table;
 use crate::row::RowValues;
@@ -24,7 +26,7 @@ pub(crate) enum Match {
     /// A customer as the row makes them, and as they are now unless they are new.
     Customer { before: Option<Box<StoredCustomer>>, customer: Box<Customer>, by_contact: bool },
     /// An earlier row has the same name and contacts. Lists often have people twice.
-    Repeated,
+    Repeated { has_other_cells: bool },
     /// A duplicate that was merged into another customer.
     Merged,
 }
@@ -44,8 +46,8 @@ pub(crate) struct Matcher<'a> {
     /// The line of each customer and of each account number so far.
     lines: BTreeMap<CustomerId, usize>,
     account_lines: BTreeMap<String, usize>,
-    /// The names and contacts of the rows that have neither id nor account number.
-    unnumbered: BTreeSet<(String, Vec<Contact>)>,
+    /// The name and contacts of each row that has neither id nor account number, and a hash of its other cells.
+    unnumbered: BTreeMap<(String, Vec<Contact>), u64>,
 }
 
 impl<'a> Matcher<'a> {
@@ -72,8 +74,9 @@ impl<'a> Matcher<'a> {
         let contacts: Vec<Contact> = values.contacts().cloned().collect();
         let is_unnumbered = values.id.is_none() && values.account.is_none() && !contacts.is_empty();
         let person = is_unnumbered.then(|| (values.name.clone(), contacts));
-        if person.as_ref().is_some_and(|person| self.unnumbered.contains(person)) {
-            return Ok(Ok(Match::Repeated));
+        let other_cells = self.other_cells(row);
+        if let Some(first) = person.as_ref().and_then(|person| self.unnumbered.get(person)) {
+            return Ok(Ok(Match::Repeated { has_other_cells: *first != other_cells }));
         }
         let (existing, by_contact) = match self.by_id_or_account(row, &values)? {
             Ok(Existing::Nobody) if values.id.is_none() => (self.by_contact(&values)?, true),
@@ -93,9 +96,20 @@ impl<'a> Matcher<'a> {
         };
         Ok(values.apply(self.table, row, (present, by_contact)).and_then(|customer| {
             self.remember(&customer, row.line)?;
-            self.unnumbered.extend(person);
+            self.unnumbered.extend(person.map(|person| (person, other_cells)));
             Ok(Match::Customer { before, customer: Box::new(customer), by_contact })
         }))
+    }
+
+    /// A hash of the cells that are imported, but for the contacts: one number can be written in several ways.
+    fn other_cells(&self, row: &Row) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        for (at, (column, cell)) in self.table.columns.iter().zip(&row.cells).enumerate() {
+            if !matches!(column, Column::Contact(_) | Column::Unused) && !cell.trim().is_empty() {
+                (at, cell.trim()).hash(&mut hasher);
+            }
+        }
+        hasher.finish()
     }
 
     fn remember(&mut self, customer: &Customer, line: usize) -> Result<(), String> {

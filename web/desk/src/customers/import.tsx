@@ -19,6 +19,8 @@ interface Imported {
   unchanged: number;
   by_number: number;
   merged: number;
+  repeated: number;
+  repeated_lines?: number[];
   refused: number;
   columns: { heading: string; becomes: string }[];
   problems?: string[];
@@ -98,6 +100,7 @@ function Trial({ trial }: { trial: Imported }) {
       </Flex>
       {!!trial.by_number && <Hint>{t("importByNumber", { count: trial.by_number })}</Hint>}
       {!!trial.merged && <Hint>{t("importMerged", { count: trial.merged })}</Hint>}
+      {!!trial.repeated && <Alert type="warning" showIcon title={t("importRepeated", { count: trial.repeated, lines: trial.repeated_lines?.join(", ") ?? "" })} />}
       {trial.to_mend && (
         <Sheet title={t("importBad")} extra={<Button size="small" onClick={() => saveAs(new Blob([trial.to_mend!], { type: "text/csv" }), "to-mend.csv")}>{t("importSaveBad")}</Button>}>
           <Hint>{t("importBadHint")}</Hint>

@@ -26,6 +26,7 @@ export const customers = {
   importChanged: ["Changed", "更新"],
   importSame: ["Unchanged", "无变化"],
   importByNumber: ["{count} matched by number or address", "其中 {count} 位按号码或地址匹配"],
+  importRepeated: ["{count} skipped: an earlier row has the same name and contacts, but other details. First lines: {lines}", "已跳过 {count} 行：前面已有姓名和联系方式相同的行，但其他内容不同。最先出现的行号：{lines}"],
   importMerged: ["{count} skipped: already merged into other customers", "已跳过 {count} 行：这些客户已合并到其他客户"],
   importBad: ["Rows with errors", "无法导入的行"],
   importBadHint: ["The others are imported. Save these rows, correct them and import that file.", "其余行会正常导入。请保存这些行，修改后再次导入。"],

@@ -77,6 +77,13 @@ pub struct Imported {
     /// Rows that were skipped because they are duplicates that were merged into another customer.
     #[serde(default)]
     pub merged: u32,
+    /// Rows that were skipped because an earlier row has their name and contacts, although their other cells differ.
+    /// They also count as `unchanged`.
+    #[serde(default)]
+    pub repeated: u32,
+    /// The lines of the first 20 of those rows.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub repeated_lines: Vec<usize>,
     /// How each column was used.
     #[serde(default)]
     pub columns: Vec<ColumnUse>,
@@ -192,6 +199,8 @@ impl Imported {
             unchanged: plan.unchanged,
             by_number: plan.by_number,
             merged: plan.merged,
+            repeated: count(plan.repeated.len()),
+            repeated_lines: plan.repeated.iter().take(import::PROBLEMS_MAX).copied().collect(),
             columns: plan.columns.clone(),
             refused: count(plan.refused.len()),
             problems: plan.problems(),
