@@ -21,6 +21,7 @@ impl Cluster {
                       [[agent]]\nid = \"sue\"\npassword = \"sue\"\nrole = \"supervisor\"\n";
         fs::write(&file, change(format!("{others}{people}"))).unwrap();
         let mut cluster = Self::of_one(prefix, file, &folder.join("data"));
+        cluster.nodes[0].wait_new_cluster();
         for node in 2..=nodes {
             cluster.join_by_init(node, 1, &[]).unwrap();
         }
@@ -62,6 +63,7 @@ impl Cluster {
         if file.exists() {
             let mut started =
                 Node::start_in(&file, &self.http(node).to_string(), &folder.join("data"));
+            cluster.nodes[0].wait_new_cluster();
             started.wait_ready();
             let place = node - 1..node.min(self.nodes.len());
             self.nodes.splice(place.clone(), [started]);
