@@ -63,7 +63,6 @@ impl Cluster {
         if file.exists() {
             let mut started =
                 Node::start_in(&file, &self.http(node).to_string(), &folder.join("data"));
-            cluster.nodes[0].wait_new_cluster();
             started.wait_ready();
             let place = node - 1..node.min(self.nodes.len());
             self.nodes.splice(place.clone(), [started]);
