@@ -164,7 +164,7 @@ groups:
           runbook_url: "docs/operate/runbook.md#{{ $labels.name }}"
 
       - alert: TandemAlarmSoon
-        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"node-stopped|node-lagging|taken-over|clock-off|copies-waiting|object-store-failing|certificate-expires|files-differ|history-stopped|holidays-unknown|orders-misdated|job-failing|partner-unreached|channel-failing"}[2m])) > 0
+        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"node-stopped|node-lagging|taken-over|clock-off|copies-waiting|object-store-failing|certificate-expires|files-differ|history-stopped|holidays-unknown|orders-misdated|job-failing|erasure-pending|partner-unreached|channel-failing"}[2m])) > 0
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }}: alarm {{ $labels.name }}"
@@ -278,6 +278,17 @@ groups:
           description: "The first caller has been waiting for {{ $value | humanizeDuration }}."
           action: "Call more agents to the queue; see tandem_agents for those who are not ready."
           runbook_url: "docs/operate/runbook.md#callers-wait"
+
+      - alert: TandemConversationsWait
+        expr: >-
+          max by (cluster, kind) (tandem_feature_longest_wait_seconds{kind="chat"}) > 300
+          or max by (cluster, kind) (tandem_feature_longest_wait_seconds{kind="mail"}) > 14400
+        labels: { severity: ticket }
+        annotations:
+          summary: "A {{ $labels.kind }} has waited too long for an agent"
+          description: "The oldest one has been waiting for {{ $value | humanizeDuration }}."
+          action: "The live floor shows its queue. Set agents of that queue ready, raise their capacity, or move the conversations."
+          runbook_url: "docs/operate/runbook.md#conversations-wait"
 
       - alert: TandemCallersAbandon
         expr: >-

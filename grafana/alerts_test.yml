@@ -285,3 +285,14 @@ tests:
           - { labels: '{alertname="TandemCallersWait",queue="sales",severity="ticket"}', value: 1 }
           - { labels: '{alertname="TandemCallersAbandon",queue="support",severity="ticket"}', value: 1 }
           - { labels: '{alertname="TandemWebServiceFails",instance="a",severity="ticket"}', value: 1 }
+
+  - name: a chat that waits for five minutes is an alert, and a mail is not
+    interval: 1m
+    input_series:
+      - { series: 'tandem_feature_longest_wait_seconds{cluster="c",feature="conversations",kind="chat"}', values: "0+60x10" }
+      - { series: 'tandem_feature_longest_wait_seconds{cluster="c",feature="conversations",kind="mail"}', values: "0+60x10" }
+    promql_expr_test:
+      - expr: ALERTS{alertname="TandemConversationsWait"}
+        eval_time: 7m
+        exp_samples:
+          - { labels: 'ALERTS{alertname="TandemConversationsWait",alertstate="firing",cluster="c",kind="chat",severity="ticket"}', value: 1 }

@@ -93,6 +93,18 @@ impl Cache {
         empty(&path).map_err(|error| CacheError(error.to_string()))
     }
 
+    /// The same pairs in new files, because sled keeps old values in its own.
+    pub fn rewritten(self) -> Result<Self, CacheError> {
+        let (path, pairs) = (self.path.clone(), self.pairs()?);
+        let mark = guarded(|| self.tree.get(MARK))?.and_then(|bytes| decode_mark(&bytes));
+        self.remove()?;
+        let (cache, _) = Self::open(&path)?;
+        let changes: Vec<Change> =
+            pairs.into_iter().map(|(key, value)| (key, Some(value))).collect();
+        mark.map_or(Ok(()), |mark| cache.write(&changes, mark))?;
+        Ok(cache)
+    }
+
     /// All pairs.
     pub fn pairs(&self) -> Result<Vec<Pair>, CacheError> {
         let mut pairs: Vec<Pair> = Vec::new();

@@ -11,11 +11,13 @@
 pub mod comparison;
 pub mod digest;
 mod pages;
+mod purge;
 pub mod quarantine;
 mod written;
 
 use self::digest::Scope;
 pub use self::pages::{Pages, Source};
+pub use self::purge::PurgeStep;
 pub use self::written::Written;
 use crate::entry::Index;
 use crate::store::StoreError;
@@ -51,6 +53,9 @@ const PAGES_AT_ONCE: i32 = 10_000;
 
 /// Pages in the write-ahead log from which on they are moved into the file.
 const CHECKPOINT_PAGES: u32 = 4_000;
+
+/// How long the writer waits for somebody who writes with a tool.
+const BUSY_WAIT: Duration = Duration::from_secs(60);
 
 /// The layout of our own table.
 const VERSION: u32 = 1;
@@ -261,11 +266,12 @@ fn connect(
 ) -> Result<(Connection, Index, Index), StoreError> {
     let failed = |error| failed(path, error);
     let mut connection = Connection::open(path).map_err(failed)?;
+    connection.busy_timeout(BUSY_WAIT).map_err(failed)?;
     connection
         .execute_batch(
-            // A reader never waits for us, nor we for a reader. Somebody with a tool may write for a while.
+            // A reader never waits for us, nor we for a reader.
             "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;
-             PRAGMA journal_size_limit = 67108864; PRAGMA busy_timeout = 60000;",
+             PRAGMA journal_size_limit = 67108864; PRAGMA secure_delete = ON;",
         )
         .and_then(|()| connection.pragma_update(None, "wal_autocheckpoint", CHECKPOINT_PAGES))
         .map_err(failed)?;

@@ -35,6 +35,17 @@ impl Files {
         Ok(())
     }
 
+    /// Deletes an erased file from this node's disk now, unless something uses it or it was uploaded again within `age`.
+    ///
+    /// # Errors
+    /// The rows cannot be read, or the file cannot be deleted.
+    pub async fn delete_erased(self: &Arc<Self>, hash: Hash, age: Duration) -> io::Result<()> {
+        for hash in self.unused(&[hash]).await? {
+            self.on_disk(&hash.into(), move |disk, key| disk.remove_older(key, age)).await?;
+        }
+        Ok(())
+    }
+
     /// The hashes of good and damaged copies of this age. Removes abandoned incomplete copies.
     fn old_files(&self, age: Duration) -> io::Result<Vec<Hash>> {
         for folder in self.disk.incoming() {

@@ -29,6 +29,7 @@ pub mod own_address;
 pub mod own_files;
 pub mod ports;
 pub mod publishing;
+mod purge;
 mod records;
 pub mod refused_phones;
 pub mod registrations;

@@ -143,6 +143,8 @@ pub struct Node {
     pub desks_go: tokio::sync::watch::Sender<bool>,
     /// New calls are refused: there is no room on the disk.
     pub disk_full: AtomicBool,
+    /// Why erased data is still on this node's disk.
+    pub(crate) purge_failure: Mutex<Option<String>>,
     pub(crate) settings: Arc<Settings>,
     pub(crate) dispatcher: std::sync::OnceLock<Arc<Dispatcher>>,
     pub(crate) arrivals_uncommitted: AtomicUsize,

@@ -126,6 +126,7 @@ impl Running {
             draining: AtomicBool::new(false),
             desks_go: tokio::sync::watch::Sender::new(false),
             disk_full: AtomicBool::new(false),
+            purge_failure: Mutex::default(),
             settings: Arc::new(settings(&config)),
             dispatcher: OnceLock::new(),
             arrivals_uncommitted: AtomicUsize::new(0),

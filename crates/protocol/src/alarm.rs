@@ -70,6 +70,8 @@ pub enum Kind {
     OrdersMisdated,
     /// A job has failed, or makes no progress.
     JobFailing,
+    /// Erased data cannot be removed from this node's disk.
+    ErasurePending,
     /// Letters to a partner fail again and again.
     PartnerUnreached,
     /// A written channel cannot receive or cannot send.
@@ -97,7 +99,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 30] = [
+    pub const ALL: [Self; 31] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodeLagging,
@@ -124,6 +126,7 @@ impl Kind {
         Self::HolidaysUnknown,
         Self::OrdersMisdated,
         Self::JobFailing,
+        Self::ErasurePending,
         Self::PartnerUnreached,
         Self::ChannelFailing,
         Self::QueueUnserved,
@@ -358,6 +361,13 @@ impl Kind {
                 0,
                 "Open Jobs at the desk, or run `tandem ctl jobs`, to see the error. Remove its cause; a job \
                  that is stuck then continues by itself, and one that has failed can be started again.",
+            ),
+            Self::ErasurePending => (
+                "erasure-pending",
+                ticket,
+                false,
+                600_000,
+                "Remove the cause that the alarm names. The node tries again every 30 seconds.",
             ),
             Self::PartnerUnreached => (
                 "partner-unreached",

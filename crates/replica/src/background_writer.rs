@@ -41,6 +41,8 @@ pub(super) enum Job {
     Compacted { snapshot: Index },
     /// The state was replaced by a snapshot from another node.
     Restored { snapshot: Index },
+    /// Take a step of removing erased data from the disk.
+    Purge(crate::purge::Step, crate::purge::Reply),
     /// End.
     Stop,
 }
@@ -103,6 +105,7 @@ impl BackgroundWriter {
                 Job::Snapshot { snapshot, state } => done(self.snapshot(snapshot, &state)?),
                 Job::Compacted { snapshot } => self.compacted(snapshot)?,
                 Job::Restored { snapshot } => self.restored(snapshot)?,
+                Job::Purge(step, reply) => self.purge(step, reply)?,
                 Job::Stop => break,
             }
             waiting.fetch_sub(1, Ordering::Release);

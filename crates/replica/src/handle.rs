@@ -85,6 +85,8 @@ pub(super) enum Input<M: Machine> {
     SnapshotSent { to: NodeId, arrived: bool },
     /// Make a snapshot now.
     Snapshot,
+    /// Take this step of removing erased data from the disk.
+    Purge(crate::purge::Step, crate::purge::Reply),
     /// Somebody waits for the records to have this.
     Awaited(Index),
     /// A comparison or a repair of the records needs this.
@@ -404,10 +406,10 @@ impl<M: Machine> ReplicaHandle<M> {
     }
 
     /// Control inputs are few; they may wait for a place among the proposals.
-    fn send(&self, input: Input<M>) -> Result<(), Stopped> {
+    pub(crate) fn send(&self, input: Input<M>) -> Result<(), Stopped> {
         self.shared.inputs.send(input).map_err(|_| Stopped)
     }
 }
 
 /// The Raft thread is gone.
-struct Stopped;
+pub(crate) struct Stopped;

@@ -19,6 +19,7 @@ mod machine;
 mod pending;
 mod place;
 mod presence;
+mod purge;
 mod records;
 mod recovery;
 mod refusal;

@@ -39,6 +39,8 @@ pub(super) struct State<M: Machine> {
     pub(super) kept_when: Instant,
     pub(super) snapshot_index: Index,
     pub(super) snapshot_under_way: bool,
+    /// Entries through this one have erased data, and are not kept for late followers.
+    pub(super) compact_through: Index,
     /// No snapshot before this, after one failed.
     pub(super) snapshot_pause: Option<Instant>,
     pub(super) catching_up: CatchingUp,
@@ -81,6 +83,7 @@ impl<M: Machine> State<M> {
             kept_when: now,
             snapshot_index,
             snapshot_under_way: false,
+            compact_through: 0,
             snapshot_pause: None,
             catching_up: CatchingUp::default(),
             tick_at: now,

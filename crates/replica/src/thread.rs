@@ -164,6 +164,7 @@ impl<M: Machine> RaftThread<M> {
                 self.driver.report_snapshot(to, arrived);
             }
             Input::Snapshot => self.snapshot(),
+            Input::Purge(step, reply) => self.purge(step, reply),
             Input::Records(order) => self.handle_order(order),
             Input::Stop => self.hand_over_and_stop(),
         }
@@ -455,7 +456,7 @@ impl<M: Machine> RaftThread<M> {
         }
     }
 
-    fn snapshot(&mut self) {
+    pub(crate) fn snapshot(&mut self) {
         let may = !self.state.snapshot_under_way && self.state.snapshot_pause.is_none();
         if !may || self.driver.applied().0 == 0 {
             return;
@@ -474,7 +475,8 @@ impl<M: Machine> RaftThread<M> {
         self.state.snapshot_under_way = false;
         let index = snapshot.get_metadata().index;
         self.state.snapshot_index = self.state.snapshot_index.max(index);
-        let mut through = index.saturating_sub(self.config.kept_entries);
+        let mut through =
+            index.saturating_sub(self.config.kept_entries).max(self.state.compact_through);
         if !self.shared.disk_low.load(Ordering::Relaxed) {
             let peers = self.driver.status().peers;
             through = self.state.catching_up.through(through, &peers, Instant::now());

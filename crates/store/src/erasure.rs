@@ -21,6 +21,9 @@ pub const ROWS_MAX: usize = 200;
 /// Rows of an access log that one step reads.
 const SCANNED_ROWS_MAX: usize = 50_000;
 
+/// How long erased files are named for nodes that are away. After that, the regular cleanup deletes them.
+const PURGE_KEPT_MS: i64 = 7 * 86_400_000;
+
 /// Items that a report names for each reason. The others are counted.
 const NAMED_MAX: usize = 100;
 
@@ -182,18 +185,50 @@ impl EntryText {
     }
 }
 
+/// What a node has to remove from its disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Purge {
+    /// The log index of the latest erasure; 0 if there was none.
+    pub through: i64,
+    /// The hashes of the erased files, each with the time of its erasure.
+    pub files: Vec<(String, i64)>,
+}
+
+impl Purge {
+    /// For a node that has purged the erasures through this log index.
+    pub fn after(db: &Connection, done: i64) -> rusqlite::Result<Self> {
+        let text = "SELECT coalesce(max(log_index), 0) FROM purge WHERE file = ''";
+        let through = db.prepare_cached(text)?.query_row([], |row| row.get(0))?;
+        let text =
+            "SELECT file, at_ms FROM purge WHERE log_index > ?1 AND log_index <= ?2 AND file <> ''";
+        Ok(Self { through, files: all(db, text, [done, through], |row| row.try_into())? })
+    }
+}
+
 impl Transaction<'_> {
+    /// An erasure is complete in the rows. Each node now removes its traces from the disk.
+    pub fn request_purge(&self) -> rusqlite::Result<()> {
+        self.run("DELETE FROM purge WHERE at_ms < ?1", [self.at - PURGE_KEPT_MS])?;
+        self.run("INSERT OR IGNORE INTO purge VALUES (?1, '', ?2)", (self.index, self.at))
+    }
+
     /// Deletes the deliveries and attachments of an item whose content is erased, and updates the search index.
     pub fn erase_item(&self, about: i64, report: &mut ErasureReport) -> rusqlite::Result<()> {
-        let used = "SELECT file FROM file_use WHERE subject = ?1 AND about = ?2";
-        let files: Vec<i64> = all(self.db, used, (self.subject, about), |row| row.get(0))?;
+        let used = "SELECT file, hash FROM file_use CROSS JOIN file ON number = file WHERE subject = ?1 AND about = ?2";
+        let files: Vec<(i64, String)> =
+            all(self.db, used, (self.subject, about), |row| row.try_into())?;
         report.count("attachments", files.len());
         self.release_files(about)?;
         // A released file usually stays for a day. One that another item uses stays in any case.
-        let now = [("unused".to_owned(), self.at)];
-        files
-            .into_iter()
-            .try_for_each(|file| self.of_feature(Files::NAME).set_deadlines(file, &now))?;
+        let of_files = self.of_feature(Files::NAME);
+        for (file, hash) in files {
+            of_files.set_deadlines(file, &[])?;
+            of_files.delete_if_unused(file)?;
+            self.run(
+                "INSERT OR IGNORE INTO purge VALUES (?1, ?2, ?3)",
+                (self.index, hash, self.at),
+            )?;
+        }
         self.delete_deliveries(about)?;
         self.reindex(about)
     }

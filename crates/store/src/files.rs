@@ -97,18 +97,22 @@ impl Rules for Files {
     }
 
     fn fire(tx: &Transaction<'_>, file: i64, _: &str) -> Result<(), Failure> {
-        if !tx.db.prepare_cached("SELECT 1 FROM file_use WHERE file = ?1")?.exists([file])? {
-            tx.run("DELETE FROM file_part WHERE file = ?1", [file])?;
-            let text =
-                "DELETE FROM file_stored WHERE hash = (SELECT hash FROM file WHERE number = ?1)";
-            tx.run(text, [file])?;
-            tx.run("DELETE FROM file WHERE number = ?1", [file])?;
-        }
-        Ok(())
+        Ok(tx.delete_if_unused(file)?)
     }
 }
 
 impl Transaction<'_> {
+    pub(crate) fn delete_if_unused(&self, file: i64) -> rusqlite::Result<()> {
+        if !self.db.prepare_cached("SELECT 1 FROM file_use WHERE file = ?1")?.exists([file])? {
+            self.run("DELETE FROM file_part WHERE file = ?1", [file])?;
+            let text =
+                "DELETE FROM file_stored WHERE hash = (SELECT hash FROM file WHERE number = ?1)";
+            self.run(text, [file])?;
+            self.run("DELETE FROM file WHERE number = ?1", [file])?;
+        }
+        Ok(())
+    }
+
     /// An item uses a file from now on. The route that took the hash has checked who may attach it.
     pub fn attach_file(&self, about: i64, hash: &str) -> Result<(), Failure> {
         let (file, _) = complete(self.db, hash)?.ok_or_else(file_gone)?;

@@ -48,6 +48,13 @@ CREATE TABLE IF NOT EXISTS news (           -- what desks were told lately
     audience     TEXT NOT NULL              -- JSON
 );
 
+CREATE TABLE IF NOT EXISTS purge (          -- erasures whose traces each node removes from its disk
+    log_index    INTEGER NOT NULL,
+    file         TEXT NOT NULL,             -- the hash of an erased file, or empty
+    at_ms        INTEGER NOT NULL,
+    PRIMARY KEY (log_index, file)
+) WITHOUT ROWID;
+
 CREATE TABLE IF NOT EXISTS written (        -- which texts the index of a node has to read again
     number       INTEGER PRIMARY KEY AUTOINCREMENT,
     at_ms        INTEGER NOT NULL,

@@ -8,8 +8,10 @@ mod careful;
 mod encoding;
 #[cfg(test)]
 mod faults;
+mod purger;
 mod torn;
 
+pub use self::purger::Purger;
 use super::{Log, LogError, Membership, Write, entry_bytes};
 use crate::entry::Index;
 use crate::snapshot::SnapshotData;
@@ -25,7 +27,7 @@ use raft_engine::env::{DefaultFileSystem, FileSystem};
 use raft_engine::{Command, Config, Engine, LogBatch, MessageExt, ReadableSize, RecoveryMode};
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use torn::{copy_aside, keep_if_torn};
 
 /// The one Raft group.
@@ -47,7 +49,7 @@ const PIECE_BYTES: usize = 64 * 1024;
 /// Bytes of entries that are read at once when the log is opened.
 const READ_BYTES: usize = 1024 * 1024;
 
-/// Size of one log file. Smaller files are reused sooner, larger ones are opened less often.
+/// Size of one log file. Smaller files are deleted sooner, larger ones are opened less often.
 const FILE_BYTES: ReadableSize = ReadableSize::mb(64);
 
 /// Bytes of log files past which old ones are purged.
@@ -69,14 +71,13 @@ pub struct EngineLog<F: FileSystem = DefaultFileSystem> {
     piece: BytesMut,
 }
 
-/// Removes files that the log needs no more; may run beside the log, on another thread.
-pub struct Purger<F: FileSystem = DefaultFileSystem>(Arc<Guarded<F>>);
-
 /// raft-engine, until something that it wrote or synced fails: what the disk holds is unknown then,
 /// and nothing may be written to it any more.
 struct Guarded<F: FileSystem> {
     engine: Engine<Careful<F>>,
     failure: Failure,
+    /// Held from writing a batch until the engine has indexed it.
+    writing: Mutex<()>,
 }
 
 /// What became of a log that was opened.
@@ -153,7 +154,7 @@ impl<F: FileSystem> EngineLog<F> {
             )));
         }
         let mut log = Self {
-            engine: Arc::new(Guarded { engine, failure }),
+            engine: Arc::new(Guarded { engine, failure, writing: Mutex::default() }),
             hard_state,
             membership,
             snapshot,
@@ -369,16 +370,9 @@ impl<F: FileSystem> Log for EngineLog<F> {
     }
 }
 
-impl<F: FileSystem> Purger<F> {
-    /// Removes files whose entries are all compacted.
-    pub fn purge(&self) -> Result<(), LogError> {
-        // It writes entries that are still needed to the newest files, and syncs them.
-        self.0.attempt(|engine| engine.purge_expired_files().map(drop))
-    }
-}
-
 impl<F: FileSystem> Guarded<F> {
     fn write(&self, batch: &mut LogBatch, sync: bool) -> Result<(), LogError> {
+        let _writing = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         self.attempt(|engine| engine.write(batch, sync).map(drop))
     }
 
@@ -403,24 +397,12 @@ impl<F: FileSystem> Guarded<F> {
     }
 }
 
-impl<F: FileSystem> Clone for Purger<F> {
-    fn clone(&self) -> Self {
-        Self(Arc::clone(&self.0))
-    }
-}
-
 impl<F: FileSystem> std::fmt::Debug for EngineLog<F> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("EngineLog")
             .field("before", &self.before)
             .field("last", &self.last)
             .finish_non_exhaustive()
-    }
-}
-
-impl<F: FileSystem> std::fmt::Debug for Purger<F> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Purger").finish_non_exhaustive()
     }
 }
 
@@ -439,6 +421,8 @@ fn open_engine<F: FileSystem>(
         batch_compression_threshold: ReadableSize::kb(0),
         target_file_size: file_bytes,
         purge_threshold: PURGE_BYTES,
+        // A recycled file would keep the commands of people who were erased.
+        enable_log_recycle: false,
         ..Config::default()
     };
     Engine::open_with_file_system(config, system)

@@ -72,6 +72,9 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
     if let Some(why) = before.disk.failure(Written::of(node)) {
         found.push(own(Kind::DiskFailing, why));
     }
+    let purge =
+        node.purge_failure.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone();
+    found.extend(purge.map(|why| own(Kind::ErasurePending, why)));
     let of_files = crate::files::problems(node, &mut before.copied);
     found.extend(of_files.into_iter().map(|(kind, detail)| own(kind, detail)));
     let verdicts = node.prober.verdicts().into_iter();

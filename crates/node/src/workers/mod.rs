@@ -69,6 +69,7 @@ const OWN: &[Worker] = &[
     Worker::new("scrub", Place::Everywhere, |node| Box::pin(integrity::scrub(node))),
     Worker::new("compare", Place::Everywhere, |node| Box::pin(integrity::compare(node))),
     Worker::new("repair", Place::Everywhere, |node| Box::pin(integrity::repair(node))),
+    Worker::new("purge", Place::Everywhere, |node| Box::pin(crate::purge::run(node))),
     Worker::new("drain", Place::Serving, |node| Box::pin(drain::move_calls(node))),
     Worker::new("address", Place::Serving, |node| Box::pin(own_address::follow::watch(node))),
     Worker::new("trunks", Place::Serving, |node| Box::pin(trunks::watch(node))),

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::mpsc::SyncSender;
 
-use tandem_cluster::records::{Records, Rows};
+use tandem_cluster::records::{PurgeStep, Records, Rows};
 use tandem_cluster::store::StoreError;
 use tandem_cluster::{Index, ProposalId};
 use tokio::sync::watch;
@@ -76,6 +76,14 @@ impl Writer {
         }
         self.buffer.take_if(|(_, bytes)| *bytes > BUFFER_BYTES_MAX);
         Ok(())
+    }
+
+    /// See [`Records::purge`].
+    pub(crate) fn purge(&mut self, step: PurgeStep) -> Result<Option<PurgeStep>, String> {
+        if self.has_gap || self.checks.fault().is_some() {
+            return Err("the records are being repaired".to_owned());
+        }
+        self.records.purge(step).map_err(|error| error.to_string())
     }
 
     /// Returns whether all rows so far are on the disk.

@@ -1,0 +1,210 @@
+//! Removes what deleted rows have left in the database file, in steps of a few milliseconds. No row changes.
+//!
+//! `secure_delete` clears a row where it is deleted, but not the copies that stayed behind when it was moved between pages,
+//! and nothing that an older release deleted. `VACUUM` would clear those, and stop the only writer for minutes. So the unused
+//! bytes are cleared in place, by the [file format](https://www.sqlite.org/fileformat2.html).
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::time::Duration;
+
+use rusqlite::Connection;
+
+use super::{BUSY_WAIT, Records};
+
+/// Pages that one step reads, and that one step of a full-text merge writes.
+const PAGES_READ: u32 = 1_000;
+const PAGES_MERGED: i32 = 200;
+
+/// Below this number, the first byte tells a B-tree page from one that begins with a page number. It is 128 GiB.
+const PAGES_MAX: u32 = 1 << 25;
+
+/// How long the writer waits for readers to leave the write-ahead log.
+const CHECKPOINT_WAIT: Duration = Duration::from_millis(50);
+
+/// Where a purge continues.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PurgeStep {
+    /// Merges the full-text table at this position, which drops the words of deleted rows.
+    FullText { table: u32, has_begun: bool },
+    /// Clears the unused bytes from this page on.
+    Pages(u32),
+    /// Empties the write-ahead log. It is repeated while a reader needs that.
+    Checkpoint,
+}
+
+impl PurgeStep {
+    /// Where a purge begins.
+    pub const FIRST: Self = Self::FullText { table: 0, has_begun: false };
+}
+
+impl Records {
+    /// Takes one step, and returns the next.
+    pub fn purge(&mut self, step: PurgeStep) -> rusqlite::Result<Option<PurgeStep>> {
+        if step == PurgeStep::Checkpoint {
+            self.connection.busy_timeout(CHECKPOINT_WAIT)?;
+            let checkpoint = "PRAGMA wal_checkpoint(TRUNCATE)";
+            let is_busy = self.connection.query_row(checkpoint, [], |row| row.get::<_, bool>(0));
+            self.connection.busy_timeout(BUSY_WAIT)?;
+            return Ok(is_busy?.then_some(step));
+        }
+        let tx = self.connection.transaction()?;
+        let next = match step {
+            PurgeStep::FullText { table, has_begun } => merge(&tx, table, has_begun)?,
+            PurgeStep::Pages(first) => clear_pages(&tx, first)?,
+            PurgeStep::Checkpoint => step,
+        };
+        tx.commit().map(|()| Some(next))
+    }
+}
+
+fn merge(db: &Connection, table: u32, has_begun: bool) -> rusqlite::Result<PurgeStep> {
+    let text = "SELECT name FROM sqlite_schema WHERE sql LIKE 'CREATE VIRTUAL%USING fts5%' ORDER BY 1 LIMIT 1 OFFSET ?1";
+    let name = db.prepare(text)?.query_map([table], |row| row.get::<_, String>(0))?.next();
+    let Some(name) = name.transpose()? else { return Ok(PurgeStep::Pages(1)) };
+    // A negative number starts a merge of all segments, and fewer than two changes mean that it is over (FTS5, section 6.8).
+    let (before, pages) =
+        (db.total_changes(), if has_begun { PAGES_MERGED } else { -PAGES_MERGED });
+    db.execute(&format!("INSERT INTO {name} ({name}, rank) VALUES ('merge', ?1)"), [pages])?;
+    let has_begun = db.total_changes() - before >= 2;
+    Ok(PurgeStep::FullText { table: table + u32::from(!has_begun), has_begun })
+}
+
+fn clear_pages(db: &Connection, first: u32) -> rusqlite::Result<PurgeStep> {
+    let count: u32 = db.query_row("PRAGMA page_count", [], |row| row.get(0))?;
+    if count >= PAGES_MAX {
+        let why = "free space is not cleared in a database of 128 GiB or more";
+        return Err(rusqlite::Error::ToSqlConversionFailure(why.into()));
+    }
+    let pages = first..(first + PAGES_READ).min(count + 1);
+    let free = free_pages(db, &pages, count)?;
+    for number in pages.clone() {
+        let mut page = read(db, number)?;
+        let unused = match free.get(&number) {
+            Some(&used) => std::iter::once(used..page.len()).collect(),
+            None => unused_in_tree(&page, if number == 1 { 100 } else { 0 }).unwrap_or_default(),
+        };
+        let mut is_changed = false;
+        for range in unused {
+            let bytes = page.get_mut(range).unwrap_or_default();
+            is_changed |= bytes.iter().any(|byte| *byte != 0);
+            bytes.fill(0);
+        }
+        if is_changed {
+            db.prepare_cached("UPDATE sqlite_dbpage SET data = ?2 WHERE pgno = ?1")?
+                .execute((number, page))?;
+        }
+    }
+    Ok(if pages.end > count { PurgeStep::Checkpoint } else { PurgeStep::Pages(pages.end) })
+}
+
+fn read(db: &Connection, page: u32) -> rusqlite::Result<Vec<u8>> {
+    db.prepare_cached("SELECT data FROM sqlite_dbpage WHERE pgno = ?1")?
+        .query_row([page], |row| row.get(0))
+}
+
+/// The pages of the freelist among these, each with the bytes at its start that are in use.
+fn free_pages(
+    db: &Connection,
+    among: &Range<u32>,
+    count: u32,
+) -> rusqlite::Result<BTreeMap<u32, usize>> {
+    let words = |page: Vec<u8>| -> Vec<u32> {
+        page.as_chunks().0.iter().map(|word| u32::from_be_bytes(*word)).collect()
+    };
+    let (mut free, mut trunk) = (BTreeMap::new(), words(read(db, 1)?)[8]);
+    // The count ends a damaged list that runs in a circle.
+    for _ in 0..count {
+        if trunk == 0 {
+            break;
+        }
+        let page = words(read(db, trunk)?);
+        let leaves = page[2..].iter().take(page[1] as usize);
+        free.insert(trunk, 8 + 4 * leaves.len());
+        free.extend(leaves.filter(|leaf| among.contains(leaf)).map(|leaf| (*leaf, 0)));
+        trunk = page[0];
+    }
+    Ok(free)
+}
+
+/// The unallocated region and the freeblocks of a B-tree page. None if it is another kind of page.
+fn unused_in_tree(page: &[u8], header: usize) -> Option<Vec<Range<usize>>> {
+    let number = |at: usize| Some(usize::from(u16::from_be_bytes(*page.get(at..)?.first_chunk()?)));
+    let pointers = match page[header] {
+        2 | 5 => header + 12,
+        10 | 13 => header + 8,
+        _ => return None,
+    };
+    let (mut unused, mut end) = (Vec::new(), number(header + 5)?);
+    unused.push(pointers + 2 * number(header + 3)?..end);
+    let mut block = number(header + 1)?;
+    while block != 0 {
+        let size = number(block + 2).filter(|size| *size >= 4 && block >= end)?;
+        end = block + size;
+        unused.push(block + 4..end);
+        block = number(block)?;
+    }
+    Some(unused)
+}
+
+#[cfg(test)]
+mod tests {
+    use rusqlite::Transaction;
+
+    use super::*;
+    use crate::records::RecordSink;
+
+    struct Nothing;
+
+    impl RecordSink for Nothing {
+        fn prepare(&mut self, _: &Transaction<'_>) -> rusqlite::Result<()> {
+            Ok(())
+        }
+
+        fn write(&mut self, _: &Transaction<'_>, _: u64, _: &[u8]) -> rusqlite::Result<()> {
+            Ok(())
+        }
+    }
+
+    #[test]
+    fn what_an_older_release_deleted_leaves_the_files_and_all_other_rows_stay() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("records.sqlite");
+        let mut records = Records::open(&path, Box::new(Nothing)).unwrap();
+        let fill = "PRAGMA secure_delete = OFF;
+            CREATE TABLE rows (number INTEGER PRIMARY KEY, name TEXT, text TEXT);
+            CREATE INDEX rows_by_name ON rows (name);
+            CREATE VIRTUAL TABLE words USING fts5(name, content = '', contentless_delete = 1);
+            WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 6000)
+            INSERT INTO rows SELECT i * 7919 % 10007, iif(i % 20, 'bob', 'zelda') || i,
+                replace(hex(zeroblob(i % 900)), '00', iif(i % 20, 'bob  ', 'zelda')) FROM n;
+            INSERT INTO words (rowid, name) SELECT number, name FROM rows;
+            DELETE FROM words WHERE rowid IN (SELECT number FROM rows WHERE name LIKE 'zelda%');
+            DELETE FROM rows WHERE name LIKE 'zelda%' OR number > 8000;";
+        records.connection.execute_batch(fill).unwrap();
+        let has_trace = || {
+            std::fs::read_dir(folder.path()).unwrap().any(|file| {
+                std::fs::read(file.unwrap().path())
+                    .unwrap()
+                    .windows(5)
+                    .any(|bytes| bytes == b"zelda")
+            })
+        };
+        let content = || {
+            let text = "SELECT group_concat(name || text) || (SELECT count(*) FROM words('bob*')) ||
+                        (SELECT group_concat(integrity_check) FROM pragma_integrity_check) FROM rows";
+            Connection::open(&path)
+                .unwrap()
+                .query_row(text, [], |row| row.get::<_, String>(0))
+                .unwrap()
+        };
+        let before = content();
+        assert!(has_trace() && before.ends_with("5700ok"));
+        let mut next = Some(PurgeStep::FIRST);
+        while let Some(step) = next {
+            next = records.purge(step).unwrap();
+        }
+        assert!(!has_trace());
+        assert!(content() == before);
+    }
+}
