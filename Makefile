@@ -136,6 +136,7 @@ bench:
 	cargo bench --locked --bench orders
 	cargo bench --locked --bench conversations
 	cargo bench --locked --bench knowledge
+	cargo bench --locked --bench search
 	cargo bench --locked -p tandem-center --bench mixed
 	cargo bench --locked --bench calls
 	cargo bench --locked --bench supervision

@@ -13,6 +13,7 @@ pub mod events;
 pub mod files;
 pub mod integrity;
 pub mod jobs;
+pub mod matching;
 pub mod outbox;
 mod reader;
 #[cfg(test)]

@@ -21,6 +21,7 @@ use tantivy::{Index, IndexReader, IndexWriter, ReloadPolicy, Searcher, Term, doc
 use super::rules::{Transaction, all};
 use super::words;
 use crate::Catalog;
+use crate::matching::{self, Typed, plain};
 
 /// Things that are read between two commits.
 const AT_ONCE: usize = 10_000;
@@ -33,6 +34,7 @@ const WRITER_BYTES: usize = 32 << 20;
 const ABOUT: Field = Field::from_field_id(0);
 const MARKS: Field = Field::from_field_id(1);
 const TEXT: Field = Field::from_field_id(2);
+const PARTS: Field = Field::from_field_id(3);
 
 /// The index of a node.
 pub struct Search {
@@ -74,6 +76,8 @@ pub enum Key {
     Word(String),
     /// A word that begins so.
     Beginning(String),
+    /// A part of a number, or a word without its hyphens, that begins so.
+    Part(String),
     /// This word but for so many typing errors, two at most.
     Near(String, u8),
     /// This mark, which counts for more the rarer it is.
@@ -147,7 +151,8 @@ impl Search {
             if let Some(found) =
                 handler.map_or(Ok(None), |handler| (handler.document)(from, *about))?
             {
-                let mut document = doc!(ABOUT => *about, TEXT => words::indexed(&found.text));
+                let mut document = doc!(ABOUT => *about, TEXT => matching::indexed(&found.text));
+                matching::parts(&found.text).iter().for_each(|part| document.add_text(PARTS, part));
                 found
                     .marks
                     .iter()
@@ -169,6 +174,36 @@ impl Search {
         Ok(rows.len() == AT_ONCE)
     }
 
+    /// Catches up, and rewrites the segments that have the words of deleted or replaced documents. Blocks on the disk.
+    ///
+    /// # Errors
+    /// As for [`Self::follow`].
+    pub fn purge(&self, from: &Connection) -> anyhow::Result<()> {
+        while self.follow(from)? {}
+        let lock = || self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let Some(index) = lock().as_ref().map(|writing| writing.writer.index().clone()) else {
+            return Ok(());
+        };
+        let stale = index.searchable_segment_metas()?.into_iter().filter(|of| of.has_deletes());
+        for segment in stale.map(|segment| segment.id()).collect::<Vec<_>>() {
+            // Indexing continues meanwhile, and its own merge may take the segment first.
+            let merge = lock().as_mut().map(|writing| writing.writer.merge(&[segment]));
+            if let Some(Err(error)) = merge.map(tantivy::FutureResult::wait)
+                && index.searchable_segment_ids()?.contains(&segment)
+            {
+                return Err(error.into());
+            }
+        }
+        if let Some(writing) = &*lock() {
+            // A searcher keeps the files of its segments.
+            writing.reader.reload()?;
+            *self.reader.write().unwrap_or_else(PoisonError::into_inner) =
+                Some((writing.reader.searcher(), writing.through.0));
+            writing.writer.garbage_collect_files().wait()?;
+        }
+        Ok(())
+    }
+
     fn open(&self, from: &Connection) -> anyhow::Result<Writing> {
         std::fs::create_dir_all(&self.folder)?;
         let mut schema = Schema::builder();
@@ -177,6 +212,9 @@ impl Search {
         let cut = TextFieldIndexing::default().set_tokenizer("whitespace");
         let cut = cut.set_index_option(IndexRecordOption::WithFreqs);
         schema.add_text_field("text", TextOptions::default().set_indexing_options(cut));
+        let whole = TextFieldIndexing::default().set_tokenizer("raw").set_fieldnorms(false);
+        schema.add_text_field("parts", TextOptions::default().set_indexing_options(whole));
+        // An index with other fields is refused, and built again.
         let index = Index::open_or_create(MmapDirectory::open(&self.folder)?, schema.build())?;
         anyhow::ensure!(index.validate_checksum()?.is_empty(), "it is damaged");
         let through =
@@ -204,10 +242,16 @@ impl Search {
     /// The index cannot be read.
     pub fn find(&self, question: &Question<'_>) -> tantivy::Result<Vec<i64>> {
         let Question { subject, text, needs_all, ref marks, limit } = *question;
-        let words = words::asked(text).into_iter().take(WORDS_MAX);
-        let wishes: Vec<_> = words.map(|word| vec![(Key::Word(word), 1.0)]).collect();
-        let needed = if needs_all { wishes.len() } else { 1 };
-        let found = self.view().rank(&WeightedQuery { subject, wishes, needed, marks, limit })?;
+        let query = if needs_all {
+            let all = |reading: &Vec<Vec<_>>| -> Box<dyn Query> {
+                Box::new(BooleanQuery::intersection(reading.iter().map(|keys| any(keys)).collect()))
+            };
+            BooleanQuery::union(Typed::of(text).readings.iter().map(all).collect())
+        } else {
+            let words = words::asked(text).into_iter().take(WORDS_MAX);
+            BooleanQuery::union(words.map(|word| any(&[(Key::Word(word), 1.0)])).collect())
+        };
+        let found = self.view().best(query, (subject, marks), limit)?;
         Ok(found.into_iter().map(|(number, _)| number).collect())
     }
 
@@ -221,19 +265,28 @@ impl Search {
 impl View {
     /// The numbers of what is found with their scores, the best first.
     pub fn rank(&self, question: &WeightedQuery<'_>) -> tantivy::Result<Vec<(i64, f32)>> {
-        let Some(searcher) = &self.searcher else { return Ok(Vec::new()) };
         let wishes: Vec<_> = question.wishes.iter().map(|keys| any(keys)).collect();
         let wishes = match question.needed {
             needed if needed >= wishes.len() => BooleanQuery::intersection(wishes),
             0 | 1 => BooleanQuery::union(wishes),
             needed => BooleanQuery::union_with_minimum_required_clauses(wishes, needed),
         };
-        let mut needed: Vec<Box<dyn Query>> = vec![Box::new(wishes)];
-        for marks in question.marks.iter().chain([&vec![question.subject.to_owned()]]) {
+        self.best(wishes, (question.subject, question.marks), question.limit)
+    }
+
+    fn best(
+        &self,
+        query: BooleanQuery,
+        (subject, marks): (&str, &[Vec<String>]),
+        limit: usize,
+    ) -> tantivy::Result<Vec<(i64, f32)>> {
+        let Some(searcher) = &self.searcher else { return Ok(Vec::new()) };
+        let mut needed: Vec<Box<dyn Query>> = vec![Box::new(query)];
+        for marks in marks.iter().chain([&vec![subject.to_owned()]]) {
             let keys: Vec<_> = marks.iter().map(|mark| (Key::Mark(mark.clone()), 1.0)).collect();
             needed.push(Box::new(ConstScoreQuery::new(any(&keys), 0.0)));
         }
-        let best = TopDocs::with_limit(question.limit.max(1)).order_by_score();
+        let best = TopDocs::with_limit(limit.max(1)).order_by_score();
         let segments = searcher.segment_readers().iter();
         let numbers: Vec<_> =
             segments.map(|of| of.fast_fields().i64("about")).collect::<Result<_, _>>()?;
@@ -257,11 +310,14 @@ fn any(keys: &[(Key, f32)]) -> Box<dyn Query> {
     let exactly = |term| Box::new(TermQuery::new(term, IndexRecordOption::WithFreqs));
     let query = |(key, weight): &(Key, f32)| -> Box<dyn Query> {
         let query: Box<dyn Query> = match key {
-            Key::Word(word) => exactly(term(TEXT, word)),
+            Key::Word(word) => exactly(term(TEXT, &plain(word))),
             Key::Mark(mark) => exactly(term(MARKS, mark)),
-            Key::Beginning(word) => Box::new(FuzzyTermQuery::new_prefix(term(TEXT, word), 0, true)),
+            Key::Beginning(word) => {
+                Box::new(FuzzyTermQuery::new_prefix(term(TEXT, &plain(word)), 0, true))
+            }
+            Key::Part(part) => Box::new(FuzzyTermQuery::new_prefix(term(PARTS, part), 0, true)),
             Key::Near(word, errors) => {
-                Box::new(FuzzyTermQuery::new(term(TEXT, word), *errors, true))
+                Box::new(FuzzyTermQuery::new(term(TEXT, &plain(word)), *errors, true))
             }
         };
         Box::new(BoostQuery::new(query, *weight))

@@ -27,7 +27,7 @@ const NO_COPY: Reason = (
 );
 
 /// What no erasure reaches.
-const ALWAYS_KEPT: [Reason; 5] = [
+const ALWAYS_KEPT: [Reason; 4] = [
     (
         "statistics",
         "Calls, conversations and orders stay without their content, so that reports and the audit do not change.",
@@ -36,10 +36,9 @@ const ALWAYS_KEPT: [Reason; 5] = [
         "free-text",
         "Articles, and texts in other people's calls, conversations and orders, were not searched for the person.",
     ),
-    ("raft-log", "The Raft log has the original commands until each node has compacted it."),
     (
         "disk",
-        "Nodes delete files within hours, or when they return. Free database pages and deleted index entries stay until they are overwritten.",
+        "Each node now removes the traces from its disk, including the Raft log. A node that is down does so when it returns.",
     ),
     (
         "backups",
@@ -133,6 +132,7 @@ impl Job for CustomerErasure {
         if !cursor.stages.is_empty() {
             return Ok(Next::Continue);
         }
+        tx.request_purge()?;
         ALWAYS_KEPT.into_iter().for_each(|reason| report.keep(reason, None));
         Ok(Next::Done(std::mem::take(report)))
     }

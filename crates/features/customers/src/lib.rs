@@ -28,6 +28,7 @@ mod pending;
 mod reading;
 mod row;
 pub mod rows;
+mod search;
 mod step;
 mod subject;
 pub mod validation;

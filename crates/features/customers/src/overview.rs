@@ -6,35 +6,20 @@ use tandem_store::views::{self, SearchHit, SearchQuery, Totals};
 
 use crate::rows::{self, Lookup, StoredCustomer};
 
-/// By a whole number, a mail address, an account number, or parts of the name and the postal address. Each way has an index.
 pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
-    let mut found: Vec<StoredCustomer> = Vec::new();
     if query.requester.role < Role::Agent {
         return Ok(Vec::new());
     }
-    let text = query.text.to_owned();
-    let mut owners = Vec::new();
-    for address in query.phone().into_iter().chain([text.clone(), text.to_lowercase()]) {
-        owners.extend(crate::subject::owners(db, &address, query.limit)?);
-    }
-    let ways = owners
-        .into_iter()
-        .map(Lookup::Id)
-        .chain([Lookup::Account(text.clone()), Lookup::Words(text)]);
-    for lookup in ways {
-        for stored in rows::find(db, &lookup, (0, query.limit))? {
-            if found.iter().all(|known| known.number != stored.number) {
-                found.push(stored);
-            }
-        }
-    }
+    let numbers = crate::search::matches(db, query.plan, query.text, query.limit)?;
+    let mut found = rows::find(db, &Lookup::Among(tandem_store::json(&numbers)), (0, query.limit))?;
+    found.sort_by_key(|stored| numbers.iter().position(|number| *number == stored.number));
     let hit = |StoredCustomer { customer, changed, .. }| {
         let contact = customer.contacts.into_iter().next().map(|contact| contact.address);
         SearchHit {
             kind: "customer",
             id: customer.id.to_string(),
             title: customer.name,
-            detail: customer.account.or(contact).unwrap_or_default(),
+            detail: Vec::from_iter(customer.account.into_iter().chain(contact)).join(" · "),
             at: Some(changed.0 as i64),
         }
     };

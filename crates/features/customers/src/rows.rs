@@ -80,6 +80,8 @@ pub enum Lookup {
     Words(String),
     /// By the same, or by the last digits of a telephone or fax number, or all in its normal form.
     Digits { text: String, last: String, normal: String },
+    /// By their places in the order in which they were added, as a JSON array.
+    Among(String),
     /// Everybody.
     All,
 }
@@ -384,6 +386,9 @@ pub fn list(
             values.extend([Value::from(format!("%{last}")), Value::from(normal.clone())]);
             let phone = with_phone("address LIKE ?4 OR address = ?5");
             (format!("({} OR {phone})", with_words("")), words::question(text).unwrap_or_default())
+        }
+        Lookup::Among(numbers) => {
+            ("number IN (SELECT value FROM json_each(?1))".to_owned(), numbers.clone())
         }
         Lookup::All => ("?1 = ''".to_owned(), String::new()),
     };

@@ -20,6 +20,9 @@ CREATE TABLE IF NOT EXISTS customer_contact (
     PRIMARY KEY (customer, place)
 ) WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS customer_contact_by_address ON customer_contact (address, channel);
+CREATE INDEX IF NOT EXISTS customer_contact_by_end ON customer_contact (substr(address, -4));
+CREATE INDEX IF NOT EXISTS customer_by_bare_account
+    ON customer (lower(replace(replace(replace(replace(account, '-', ''), ' ', ''), '/', ''), '.', ''))) WHERE account IS NOT NULL;
 
 -- Parts of words of name, account and postal address, by the customer's number.
 CREATE VIRTUAL TABLE IF NOT EXISTS customer_words

@@ -4,6 +4,11 @@
 //! part of three letters or more is a phrase of tokens, and a shorter one the beginning of a token.
 //! SQLite's own trigrams do not find two letters, which is a whole name in Chinese.
 
+use std::collections::BTreeSet;
+
+/// Letters of the longest word that is tried with a hyphen at each place.
+const JOINED_LETTERS_MAX: usize = 24;
+
 /// Letters of a token.
 const LETTERS: usize = 3;
 
@@ -34,6 +39,30 @@ pub fn question(text: &str) -> Option<String> {
         format!("\"{}\"", tokens.join(" "))
     });
     let parts: Vec<String> = parts.collect();
+    (!parts.is_empty()).then(|| parts.join(" AND "))
+}
+
+/// What to ask the index for if nothing has `text`: the same with umlauts spelled the other way, or with a hyphen or a space
+/// inside one of its words.
+#[must_use]
+pub(crate) fn other_spellings(text: &str) -> Option<String> {
+    const UMLAUTS: [(&str, &str); 4] = [("ä", "ae"), ("ö", "oe"), ("ü", "ue"), ("ß", "ss")];
+    let spelled = |word: Vec<char>| {
+        let whole: String = word.iter().collect();
+        let respelled = UMLAUTS
+            .iter()
+            .flat_map(|(short, long)| [whole.replace(short, long), whole.replace(long, short)]);
+        let mut ways: BTreeSet<String> = respelled.filter_map(|word| question(&word)).collect();
+        let cuts = (LETTERS - 1..word.len().saturating_sub(LETTERS - 1))
+            .filter(|_| word.len() <= JOINED_LETTERS_MAX);
+        ways.extend(cuts.map(|at| {
+            let second: Vec<String> =
+                word[at..].windows(LETTERS).map(|of| of.iter().collect()).collect();
+            format!("\"{}{}\"", tokens(&[&word[..at].iter().collect::<String>()]), second.join(" "))
+        }));
+        format!("({})", Vec::from_iter(ways).join(" OR "))
+    };
+    let parts: Vec<String> = words(text).into_iter().take(WORDS_MAX).map(spelled).collect();
     (!parts.is_empty()).then(|| parts.join(" AND "))
 }
 

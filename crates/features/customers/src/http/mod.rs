@@ -198,7 +198,24 @@ pub(super) async fn found(
     let page = (after, limit + 1);
     let reader = reader(&api, query.linear).await?;
     let order = Order::from(query.order);
-    let mut found = reader.ask(move |from| rows::list(from, &lookup, order, page)).await?;
+    let plan = tandem_http::records::dial_plan(&api).await?;
+    let list = move |from: &rusqlite::Connection| {
+        let found = rows::list(from, &lookup, order, page)?;
+        // It may be a mail address, or another spelling.
+        if let Lookup::Words(text) | Lookup::Digits { text, .. } = &lookup
+            && found.is_empty()
+            && after == 0
+        {
+            return rows::list(
+                from,
+                &crate::search::lookup(from, &plan, text, limit)?,
+                order,
+                page,
+            );
+        }
+        Ok(found)
+    };
+    let mut found = reader.ask(list).await?;
     let is_more = found.len() > limit;
     found.truncate(limit);
     let place = |last: &StoredCustomer| match order {
