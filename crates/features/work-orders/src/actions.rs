@@ -16,8 +16,8 @@ const ADDING: [Verb; 3] = [Verb::Note, Verb::Urge, Verb::Call];
 
 /// Whether a verb needs a text.
 pub(super) fn needs_words(verb: Verb, order: &WorkOrder) -> bool {
-    use Verb::{Answer, Close, Deny, Extend, Redo, Refuse, Reply, Return, Reveal};
-    [Answer, Refuse, Return, Extend, Deny, Reply, Redo, Reveal].contains(&verb)
+    use Verb::{Answer, Close, Deny, Extend, Redo, Refuse, Reopen, Reply, Return, Reveal};
+    [Answer, Refuse, Return, Extend, Deny, Reply, Redo, Reveal, Reopen].contains(&verb)
         || verb == Close && order.answered.is_none()
 }
 
@@ -186,6 +186,7 @@ impl OrderUpdate<'_> {
             Verb::Accept => self.accepted(order, &act.text)?,
             Verb::Redo => self.redo(order, &act.text)?,
             Verb::Rate => self.rate(order, &act)?,
+            Verb::Reopen => self.reopen(order, &act.text)?,
             Verb::Reveal => order.concealed = false,
         }
         Ok(())

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use tandem_settings::config::orders::Verb;
 
 use super::order::{Attachment, Reporter};
+use super::saved_views::SavedView;
 use super::setup::Setup;
 
 /// An entry.
@@ -25,6 +26,10 @@ pub enum OrderCommand {
     Import { partner: Option<String>, file: String },
     /// Nothing: somebody reads orders, which is written down before they get them.
     Read { how: String, about: String },
+    /// The content of an order is deleted. Since version 5.
+    Delete { number: i64 },
+    /// A view is saved, or deleted. Since version 5.
+    SaveView { view: Box<SavedView>, deletes: bool },
 }
 
 /// What a line of a file says, with its number.

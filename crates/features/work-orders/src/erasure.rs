@@ -1,4 +1,4 @@
-//! Erases a person from work orders.
+//! Erases a person from work orders or the content of one order, and moves orders between merged customers.
 //!
 //! An erased order keeps its state, clocks, area and rating, so reports and the audit do not change. It is rebuilt from the
 //! fields that stay, so a field that is added later is erased without a change here.
@@ -9,9 +9,11 @@ use tandem_center::erasure::ERASED;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason};
 use tandem_store::{DataSubject, Failure, Mentions, Transaction, all, outbox};
 
+use crate::command::OrderResult;
 use crate::confidential::Mask;
+use crate::errors;
 use crate::lifecycle::sender;
-use crate::order::{self, SUBJECT, WorkOrder};
+use crate::order::{self, Ending, SUBJECT, WorkOrder};
 use crate::timeline::reported_by;
 use crate::update::{OrderUpdate, Step};
 
@@ -28,7 +30,7 @@ const OPEN_ORDER: Reason = (
 
 const SAME_NAME: Reason = (
     "same-name",
-    "The reporters of these orders have the person's name, but no number or address. Check whether they are the person's.",
+    "The reporters of these orders have the person's name, but no number or address. Delete those that are the person's.",
 );
 
 const PARTNER: Reason = (
@@ -43,6 +45,9 @@ struct Rows {
     corrected: Vec<(i64, usize)>,
     /// Orders whose reporter is known only by the same name.
     same_name: Vec<i64>,
+    /// The owners and names of saved views that search for the person.
+    #[serde(default)]
+    views: Vec<(String, String)>,
 }
 
 pub(crate) fn find(
@@ -77,13 +82,20 @@ pub(crate) fn find(
     orders.retain(|number| *number <= through);
     let named = "SELECT number FROM work_order WHERE number > ?1 AND number <= ?2 AND phone IS NULL
                  AND body ->> '$.reporter.name' IN (SELECT value FROM json_each(?3))
-                 AND body ->> '$.reporter.email' IS NULL ORDER BY number LIMIT ?4";
+                 AND coalesce(body ->> '$.reporter.email', body ->> '$.reporter.customer') IS NULL ORDER BY number LIMIT ?4";
     let names = tandem_store::json(&Vec::from_iter(subject.names()));
     let same_name = all(db, named, (after, through, names, ROWS_MAX as i64), |row| row.get(0))?;
+    let text = "SELECT owner, name, name || ' ' || filters FROM order_view WHERE ?1 = 0";
+    let views: Vec<(String, String, String)> = all(db, text, [after], |row| row.try_into())?;
+    let views = views
+        .into_iter()
+        .filter(|(.., text)| mentions.are_in(text, false))
+        .map(|(owner, name, _)| (owner, name))
+        .collect();
     let has_more =
         db.prepare_cached("SELECT 1 FROM work_order WHERE number > ?1")?.exists([through])?;
     Ok(Erasable {
-        batch: Batch::of(&Rows { orders, corrected, same_name }),
+        batch: Batch::of(&Rows { orders, corrected, same_name, views }),
         commands: Vec::new(),
         next: has_more.then_some(through),
     })
@@ -96,7 +108,7 @@ pub(crate) fn erase(
 ) -> Result<(), Failure> {
     let tx = tx.of_feature(SUBJECT);
     let update = OrderUpdate::of(&tx)?;
-    let Rows { orders, corrected, same_name } = batch.read()?;
+    let Rows { orders, corrected, same_name, views } = batch.read()?;
     same_name.iter().for_each(|number| report.keep(SAME_NAME, Some(number.to_string())));
     for (number, place) in corrected {
         erase_former_reporter(&update, number, place)?;
@@ -105,27 +117,75 @@ pub(crate) fn erase(
     for number in orders {
         // It may have expired since it was found.
         let Some(order) = order::read(tx.db, number)? else { continue };
-        if order.closed.is_none() {
-            report.keep(OPEN_ORDER, Some(number.to_string()));
-        }
-        let receivers = outbox::about(tx.db, SUBJECT, number)?.into_iter().map(|of| of.partner);
-        for partner in receivers.chain(sender(&order).map(str::to_owned)) {
-            report.keep(PARTNER, Some(partner));
-        }
-        // Notes on a merged order are written into the history of the order that it was merged into.
-        if order.merged_into.is_some() {
-            let target = order::target(tx.db, order.clone())?.number;
-            mask_history(&tx, target, &Mask::default().with(&order))?;
-        }
-        tx.erase_item(number, report)?;
-        let text =
-            "UPDATE order_step SET log_index = ?2, text = ?3 WHERE work_order = ?1 AND text <> ''";
-        tx.run(text, (number, tx.index, ERASED))?;
-        update.step(number, "erased", "", "")?;
-        tx.publish(number, "erased", &update.audience(&order, &[]))?;
-        update.save(&mut WorkOrder { version: tx.index, ..emptied(order) })?;
-        report.count("orders", 1);
+        erase_order(&update, order, report)?;
     }
+    for (owner, name) in views {
+        tx.run("DELETE FROM order_view WHERE owner = ?1 AND name = ?2", [owner, name])?;
+        report.count("saved-views", 1);
+    }
+    Ok(())
+}
+
+/// Deletes the content of one order and of its parts, and closes it. Nobody outside is told.
+pub(crate) fn delete(tx: &Transaction<'_>, number: i64) -> Result<OrderResult, Failure> {
+    let update = OrderUpdate::of(tx)?;
+    let (mut order, mut report) = (update.load(number)?, ErasureReport::default());
+    let parts = order::those(tx.db, "parent = ?1 ORDER BY number", [number])?;
+    if parts.iter().any(|part| part.closed.is_none()) {
+        return Err(errors::order_has_open_parts(number).into());
+    }
+    if order.closed.is_none() {
+        if order.answered.is_none() && !order::merged(tx.db, number)?.is_empty() {
+            return Err(errors::order_answers_others(number).into());
+        }
+        let ending = if order.answered.is_some() { Ending::Finished } else { Ending::Refused };
+        order.answered.get_or_insert(tx.at);
+        update.close(&mut order, ending);
+        update.commit(&mut order, "close")?;
+    }
+    for order in parts.into_iter().chain([order]) {
+        erase_order(&update, order, &mut report)?;
+    }
+    tx.request_purge()?;
+    Ok(OrderResult { number, version: tx.index, taken: 1 })
+}
+
+/// Moves some orders from a duplicate customer to the one who stays. Returns true when none is left.
+pub(crate) fn merge(tx: &Transaction<'_>, duplicate: &str, kept: &str) -> Result<bool, Failure> {
+    let tx = tx.of_feature(SUBJECT);
+    let theirs = "body ->> '$.reporter.customer' = ?1 ORDER BY number LIMIT ?2";
+    let (update, orders) =
+        (OrderUpdate::of(&tx)?, order::those(tx.db, theirs, (duplicate, ORDERS_MAX as i64))?);
+    let is_last = orders.len() < ORDERS_MAX;
+    for mut order in orders {
+        (order.reporter.customer, order.version) = (Some(kept.to_owned()), tx.index);
+        update.save(&mut order)?;
+    }
+    Ok(is_last)
+}
+
+fn erase_order(update: &OrderUpdate<'_>, order: WorkOrder, report: &mut ErasureReport) -> Step {
+    let (tx, number) = (update.tx, order.number);
+    if order.closed.is_none() {
+        report.keep(OPEN_ORDER, Some(number.to_string()));
+    }
+    let receivers = outbox::about(tx.db, SUBJECT, number)?.into_iter().map(|of| of.partner);
+    for partner in receivers.chain(sender(&order).map(str::to_owned)) {
+        report.keep(PARTNER, Some(partner));
+    }
+    // Notes on a merged order are written into the history of the order that it was merged into.
+    if order.merged_into.is_some() {
+        let target = order::target(tx.db, order.clone())?.number;
+        mask_history(tx, target, &Mask::default().with(&order))?;
+    }
+    tx.erase_item(number, report)?;
+    let text =
+        "UPDATE order_step SET log_index = ?2, text = ?3 WHERE work_order = ?1 AND text <> ''";
+    tx.run(text, (number, tx.index, ERASED))?;
+    update.step(number, "erased", "", "")?;
+    tx.publish(number, "erased", &update.audience(&order, &[]))?;
+    update.save(&mut WorkOrder { version: tx.index, ..emptied(order) })?;
+    report.count("orders", 1);
     Ok(())
 }
 

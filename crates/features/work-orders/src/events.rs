@@ -33,6 +33,7 @@ const EVENTS: &[(&str, &str)] = &[
     ("reveal", "The reporter was revealed to the unit."),
     ("refuse", "The order was refused."),
     ("close", "The order was closed."),
+    ("reopen", "The order was opened again."),
     ("urged", "Somebody has sent a reminder."),
     ("warning", "A deadline is near."),
     ("overdue", "A deadline has passed."),
@@ -43,7 +44,7 @@ const EVENTS: &[(&str, &str)] = &[
     ("undelivered", "A message to a partner could not be delivered."),
     ("orphaned", "The order's unit was removed from the configuration."),
     ("recounted", "A new calendar has changed the due date."),
-    ("erased", "The reporter's personal data was erased."),
+    ("erased", "The order's content was erased."),
     ("set-up", "Types, units or calendars have changed. `about` is 0."),
 ];
 

@@ -82,9 +82,8 @@ impl Data for Orders {
         erasure::erase(tx, batch, report)
     }
 
-    /// Orders are linked by number and mail address, and the customer who stays gets them all.
-    fn merge(&self, _: &Transaction<'_>, _: &str, _: &str) -> Result<bool, Failure> {
-        Ok(true)
+    fn merge(&self, tx: &Transaction<'_>, duplicate: &str, kept: &str) -> Result<bool, Failure> {
+        erasure::merge(tx, duplicate, kept)
     }
 
     fn search(&self, db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
@@ -144,7 +143,7 @@ impl Service for Orders {
 
 impl Feature for Orders {
     fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::files::ROUTES, http::ROUTES]
+        &[http::files::ROUTES, http::table::ROUTES, http::ROUTES]
     }
 
     fn can_read_file<'a>(

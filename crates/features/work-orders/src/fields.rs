@@ -52,6 +52,9 @@ pub(super) fn value(field: &OrderField, written: &str) -> Result<String, ErrorBo
         Holds::Text | Holds::File => Ok(written),
         Holds::Place => Ok(written.split_whitespace().collect::<Vec<_>>().join(" ")),
         Holds::Plate => Ok(squeezed(&written).to_uppercase()),
+        Holds::Number => {
+            number(&written).ok_or_else(|| super::errors::field_is_no_number(name, &written))
+        }
         Holds::Date => date(&written)
             .map(|date| date.to_string())
             .ok_or_else(|| wrong("no date such as 2026-12-24")),
@@ -60,6 +63,38 @@ pub(super) fn value(field: &OrderField, written: &str) -> Result<String, ErrorBo
             wrong(&format!("not one of its values, such as {}", some.join(", ")))
         }),
     }
+}
+
+/// With a decimal point and without grouping. A comma is a decimal mark unless it groups thousands, as in `1,234`.
+fn number(written: &str) -> Option<String> {
+    let text: String = written
+        .chars()
+        .map(narrow)
+        .filter(|of| !of.is_whitespace() && !"'’".contains(*of))
+        .collect();
+    let (sign, text) = match text.strip_prefix(['-', '−']) {
+        Some(rest) => ("-", rest),
+        None => ("", text.strip_prefix('+').unwrap_or(&text)),
+    };
+    let is_digits = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
+    let read = |(decimal, group): (char, char)| {
+        let (whole, fraction) =
+            text.split_once(decimal).map_or((text, None), |(whole, rest)| (whole, Some(rest)));
+        let groups: Vec<&str> = whole.split(group).collect();
+        let is_grouped = groups[0].len() <= 3
+            && !groups[0].starts_with('0')
+            && groups[1..].iter().all(|of| of.len() == 3);
+        let is_number = (groups.len() == 1 || is_grouped)
+            && groups.iter().copied().chain(fraction).all(is_digits);
+        is_number.then(|| {
+            format!(
+                "{sign}{}{}",
+                groups.concat(),
+                fraction.map(|of| format!(".{of}")).unwrap_or_default()
+            )
+        })
+    };
+    [('.', ','), (',', '.')].into_iter().find_map(read)
 }
 
 /// In either language; of a tree the last level is enough where it is the only one of its name.
@@ -107,6 +142,25 @@ fn date(written: &str) -> Option<Date> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_number_is_read_as_people_write_it() {
+        let written = [
+            "1,234.50",
+            "1.234,50",
+            "1 234,5",
+            "１２．５",
+            "-0,125",
+            "+7",
+            "1,234",
+            "1.234",
+            "1.234.567",
+        ];
+        let read =
+            ["1234.50", "1234.50", "1234.5", "12.5", "-0.125", "7", "1234", "1.234", "1234567"];
+        assert_eq!(written.map(|text| number(text).unwrap()), read);
+        assert_eq!(["12 kWh", "1,2,3", "", "-", "4.93E+10", "1."].map(number), [const { None }; 6]);
+    }
 
     #[test]
     fn a_date_is_read_as_people_write_it_unless_it_could_be_two() {

@@ -4,7 +4,7 @@
 //! is counted. `work` reads and writes an order with all that follows from it, `lifecycle` moves it from state to
 //! state, `opening` and `actions` are what people do, `merge` merges and splits, `clock` what time does, `partners`
 //! what partners do, `routing` what queues do, `jobs` what takes many commands.
-//! [`query`], [`reports`], [`sheets`] and [`audit`] only read.
+//! [`query`], [`list`], [`reports`], [`sheets`] and [`audit`] only read.
 
 mod actions;
 pub mod audit;
@@ -17,9 +17,11 @@ mod errors;
 mod events;
 mod feature;
 mod fields;
+mod hot_words;
 mod http;
 mod jobs;
 mod lifecycle;
+pub mod list;
 mod merge;
 mod migration;
 mod opening;
@@ -30,6 +32,7 @@ pub mod query;
 pub mod reports;
 mod rights;
 mod routing;
+pub mod saved_views;
 pub mod setup;
 pub mod sheets;
 mod step;
@@ -65,7 +68,13 @@ impl Rules for Orders {
     type Output = OrderResult;
 
     fn care(entry: &OrderCommand) -> Care {
-        if matches!(entry, OrderCommand::Read { .. }) { Care::Repeatable } else { Care::Once }
+        if matches!(entry, OrderCommand::Read { .. }) {
+            Care::Repeatable
+        } else if matches!(entry, OrderCommand::Delete { .. }) {
+            Care::OfAdministrator
+        } else {
+            Care::Once
+        }
     }
 
     fn describe(entry: &OrderCommand) -> (String, String) {
@@ -76,6 +85,8 @@ impl Rules for Orders {
             OrderCommand::Receive { partner, .. } => ("receive".to_owned(), partner.clone()),
             OrderCommand::Import { file, .. } => ("import".to_owned(), file.clone()),
             OrderCommand::Read { how, about } => (how.clone(), about.clone()),
+            OrderCommand::Delete { number } => ("delete".to_owned(), number.to_string()),
+            OrderCommand::SaveView { .. } => ("save-view".to_owned(), String::new()),
         }
     }
 
@@ -89,6 +100,10 @@ impl Rules for Orders {
             }
             OrderCommand::Import { partner, file } => {
                 OrderUpdate::of(tx)?.import(partner.as_deref(), &file)
+            }
+            OrderCommand::Delete { number } => erasure::delete(tx, number),
+            OrderCommand::SaveView { view, deletes } => {
+                saved_views::save(tx, &view, deletes).map(|()| OrderResult::default())
             }
             OrderCommand::Read { how, about } => {
                 about

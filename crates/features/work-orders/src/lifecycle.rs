@@ -2,11 +2,13 @@
 //!
 //! Asks nobody's rights. What is moved here is saved by whoever moved it, with [`OrderUpdate::commit`].
 
+use tandem_center::erasure::ERASED;
 use tandem_settings::config::orders::{Occasion, Office, OrderCheck, Unit};
 use tandem_store::Failure;
 
 use super::command::{NewOrder, OrderResult, PartnerMessage};
 use super::confidential::{Mask, revealed_to};
+use super::errors;
 use super::order::{self, Ending, Extension, OrderState, Reporter, WorkOrder};
 use super::update::{OrderUpdate, Step};
 
@@ -92,7 +94,8 @@ impl OrderUpdate<'_> {
         let mut handed = WorkOrder { text, ..order.clone() };
         self.related_reporters(order)?.apply(&mut handed);
         let WorkOrder { kind, text, fields, reporter, major, .. } = handed.for_unit();
-        let reporter = Reporter { call: None, context: Default::default(), ..reporter };
+        let Reporter { name, phone, email, .. } = reporter;
+        let reporter = Reporter { name, phone, email, ..Reporter::default() };
         let reference = Some(order.handed_as());
         let handed = Box::new(NewOrder {
             kind,
@@ -142,6 +145,25 @@ impl OrderUpdate<'_> {
             None => self.unassign(order)?,
         }
         (order.redone, order.came_back) = (order.redone.saturating_add(1), true);
+        Ok(())
+    }
+
+    /// It goes back to the unit that had it, or else to review. The caller's clock runs on from the opening.
+    pub(super) fn reopen(&self, order: &mut WorkOrder, why: &str) -> Step {
+        if order.text == ERASED {
+            return Err(errors::order_erased(order.number).into());
+        }
+        if let Some(parent) = order.parent
+            && self.load(parent)?.state != OrderState::Split
+        {
+            return Err(errors::order_parent_moved_on(parent).into());
+        }
+        (order.ending, order.closed, order.rating, order.reply) = (None, None, None, None);
+        if let Some(unit) = self.setup.unit(order.unit.as_deref()) {
+            return self.assign(order, unit, why);
+        }
+        self.unassign(order)?;
+        (order.state, order.came_back) = (OrderState::New, false);
         Ok(())
     }
 

@@ -264,6 +264,8 @@ fn reporter(of: &Reporter) -> Result<Reporter, ErrorBody> {
         phone: short("the number", of.phone.as_deref())?,
         email: short("the e-mail address", of.email.as_deref())?,
         call: short("the call", of.call.as_deref())?,
+        customer: short("the customer", of.customer.as_deref())?,
+        conversation: of.conversation,
         context,
     })
 }

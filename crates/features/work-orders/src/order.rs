@@ -187,6 +187,12 @@ pub struct Reporter {
     /// The call, by which its record and recording are found.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub call: Option<String>,
+    /// The id of their customer record. It is dropped until all nodes are upgraded to a version that keeps it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub customer: Option<String>,
+    /// The conversation that the order was made from. It is dropped likewise.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub conversation: Option<i64>,
     /// Where the call came in, and what its flow had learned.
     #[serde(default)]
     pub context: BTreeMap<String, String>,
@@ -258,6 +264,19 @@ impl WorkOrder {
 
     /// What is concealed is not in the index, where a unit could try names.
     pub(super) fn document(&self) -> Document {
+        let (mut document, seen) = (self.document_in_version_4(), self.clone().for_unit());
+        // The desk's references are random.
+        let reference = seen.reference.filter(|_| self.source != "desk");
+        let more =
+            [seen.reporter.phone, seen.reporter.email, seen.reply, reference].into_iter().flatten();
+        for text in more.chain(seen.files.into_iter().map(|file| file.name)) {
+            document.text = document.text + "\n" + &text;
+        }
+        document
+    }
+
+    /// Version 4 updates the index only if this changes.
+    pub(super) fn document_in_version_4(&self) -> Document {
         let seen = self.clone().for_unit();
         let texts = [seen.text].into_iter().chain(seen.fields.into_values());
         let texts: Vec<String> = texts.chain(seen.answer).chain(seen.reporter.name).collect();
@@ -271,6 +290,11 @@ impl WorkOrder {
 }
 
 impl Reporter {
+    /// Without the links into this call centre, which mean nothing to a partner and are unknown to version 4.
+    pub(crate) fn unlink(&mut self) {
+        (self.customer, self.conversation) = (None, None);
+    }
+
     pub(crate) fn is_same_as(&self, other: &Self) -> bool {
         (&self.name, &self.phone, &self.email) == (&other.name, &other.phone, &other.email)
     }

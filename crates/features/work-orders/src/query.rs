@@ -1,20 +1,20 @@
 //! Questions about orders. What the asker may see is a part of each, so no page or count gives away the rest.
 
-use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
-use rusqlite::types::Value;
-use rusqlite::{Connection, params_from_iter};
+use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_protocol::words::{Role, word};
+use tandem_protocol::words::Role;
 use tandem_settings::config::orders::{Holds, Office, OrderType, Unit, Verb};
 use tandem_store::files::{self, StoredFile};
 use tandem_store::outbox::{self, DeliveryView};
 use tandem_store::search::{Question, Search};
-use tandem_store::{all, json, of_json, words};
+use tandem_store::{all, words};
 
 use super::actions::needs_words;
 use super::confidential::Mask;
+pub use super::list::{OrdersQuery, Tray, place};
 use super::order::{self, Reporter, SUBJECT, WorkOrder};
 use super::rights::{Person, fits, next_stages};
 use super::setup::Setup;
@@ -25,64 +25,6 @@ const STEPS_MAX: i64 = 1_000;
 /// Orders that are offered as duplicates, and how many are looked at for that.
 const DUPLICATES_MAX: usize = 5;
 const CANDIDATES: usize = 30;
-
-/// What is due within this time is due soon.
-const SOON_MS: i64 = 86_400_000;
-
-/// A list of work orders.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum Tray {
-    /// All that one may see, the newest first.
-    #[default]
-    All,
-    /// The open ones, the most urgent first.
-    Open,
-    /// Of these, what waits for oneself.
-    Inbox,
-    /// The unanswered ones that are due within a day, or overdue.
-    Due,
-    /// What was returned or sent back to oneself.
-    Back,
-}
-
-/// Which work orders.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct OrdersQuery {
-    /// Which list; all by default.
-    #[serde(default)]
-    pub tray: Tray,
-    /// The number of an order, or words that it has. The best come first, and there is no next page.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub q: Option<String>,
-    /// The reporter's telephone number, in any notation.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub phone: Option<String>,
-    /// Of this type.
-    #[serde(rename = "type", default)]
-    pub kind: Option<String>,
-    /// Of this unit.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub unit: Option<String>,
-    /// From this source, such as `partner:province`.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub source: Option<String>,
-    /// Opened at or after, in Unix milliseconds.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub from: Option<i64>,
-    /// Opened before.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub to: Option<i64>,
-    /// Of a file: the time zone of its times; UTC by default.
-    pub zone: Option<String>,
-    /// The number of rows, 1,000 at most; 100 by default.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub limit: Option<usize>,
-    /// The `next` of the previous page.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub after: Option<String>,
-}
 
 /// Something that happened to a work order.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -110,7 +52,16 @@ pub struct OrderDetail {
     pub kind: OrderType,
     /// What the asker can do with it now, the likeliest first.
     pub verbs: Vec<Verb>,
-    /// Those of them that need a text.
+    /// Whether the asker can `reopen` it. That verb is not in `verbs`, which clients of earlier versions read.
+    #[serde(default)]
+    pub can_reopen: bool,
+    /// The id of the reporter's customer record, if there is exactly one and the asker may know the reporter.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub customer: Option<String>,
+    /// The names of the people in its history, by login name.
+    #[serde(default)]
+    pub names: BTreeMap<String, String>,
+    /// Those of `verbs` that need a text.
     pub need_words: Vec<Verb>,
     /// The stages that it can move to.
     pub stages: Vec<String>,
@@ -146,7 +97,7 @@ pub struct Viewer<'a> {
     pub(super) from: &'a Connection,
     pub(super) setup: Setup,
     pub(super) now: i64,
-    id: String,
+    pub(super) id: String,
     role: Role,
     _moment: Option<rusqlite::Transaction<'a>>,
 }
@@ -161,7 +112,7 @@ impl<'a> Viewer<'a> {
         Ok(Self { from, setup: Setup::latest(from)?.1, now, id: id.to_owned(), role, _moment })
     }
 
-    fn person(&self) -> Person<'_> {
+    pub(super) fn person(&self) -> Person<'_> {
         Person::of(&self.setup, &self.id, self.role)
     }
 
@@ -184,7 +135,7 @@ impl<'a> Viewer<'a> {
     }
 
     /// What they see, each a column and its value; none: everything.
-    fn reach(&self) -> Option<Vec<(&'static str, &str)>> {
+    pub(super) fn reach(&self) -> Option<Vec<(&'static str, &str)>> {
         let person = self.person();
         let offices = person.units.iter().filter(|unit| !unit.offices.is_empty());
         let sees_all =
@@ -195,78 +146,6 @@ impl<'a> Viewer<'a> {
         })
     }
 
-    /// The condition of what waits for them. Ids have no quotes in them.
-    fn inbox(&self) -> String {
-        let of_office = |office: &Office| match *office == Office::Dispatcher {
-            true => "(holder = 'dispatcher' OR asks_time)".to_owned(),
-            false => format!("holder = '{}'", word(office)),
-        };
-        let person = self.person();
-        let mut ways: Vec<String> =
-            person.offices().iter().map(of_office).chain(["0".to_owned()]).collect();
-        for unit in person.units {
-            ways.push(format!("holder = 'unit {}'", unit.id));
-            let types: Vec<&str> = unit.types.iter().map(|kind| kind.as_str()).collect();
-            let types = if types.is_empty() {
-                "1".to_owned()
-            } else {
-                format!("type IN ('{}')", types.join("', '"))
-            };
-            ways.extend(
-                unit.offices.iter().map(|office| format!("{} AND {types}", of_office(office))),
-            );
-        }
-        // What a queue has given to somebody is theirs to do.
-        let others = "SELECT task ->> 'Order' FROM task WHERE task > '{\"Order' AND ask <> 'null'";
-        format!(
-            "(({}) AND number NOT IN ({others} AND holder <> '{}'))",
-            ways.join(" OR "),
-            self.id
-        )
-    }
-
-    /// The orders that are asked for behind a place, as the asker may see them.
-    pub fn list(
-        &self,
-        search: &Search,
-        query: &OrdersQuery,
-        limit: usize,
-    ) -> rusqlite::Result<Vec<WorkOrder>> {
-        let hits = query.q.as_deref().filter(|text| !text.trim().is_empty());
-        let hits = hits.map(|text| self.hits(search, text, query, limit)).transpose()?;
-        let (condition, values) = self.conditions(query, hits.as_deref());
-        let is_all = query.tray == Tray::All;
-        // The planner has no statistics, and would walk through a unit's millions to find a caller's three.
-        let index = match (&hits, &query.phone) {
-            (Some(_), _) => "NOT INDEXED",
-            (None, Some(_)) => "INDEXED BY order_by_phone",
-            (None, None) if is_all => "",
-            (None, None) => "INDEXED BY order_open",
-        };
-        let order = if is_all { "number DESC" } else { "next_due_ms, number" };
-        let ways = self
-            .reach()
-            .map(|reach| reach.iter().map(|(column, id)| format!("{column} = '{id}'")).collect());
-        let mut found: Vec<WorkOrder> = Vec::new();
-        // One way at a time: each has an index that is in the right order.
-        for way in ways.unwrap_or_else(|| vec!["1".to_owned()]) {
-            let text = format!(
-                "SELECT body FROM work_order {index} WHERE {way} AND {condition} ORDER BY {order} LIMIT {limit}"
-            );
-            found.extend(all(self.from, &text, params_from_iter(&values), |row| of_json(row, 0))?);
-        }
-        match &hits {
-            Some(hits) => {
-                found.sort_by_cached_key(|order| hits.iter().position(|hit| *hit == order.number));
-            }
-            None if is_all => found.sort_by_key(|order| Reverse(order.number)),
-            None => found.sort_by_key(|order| (order.next_due, order.number)),
-        }
-        found.dedup_by_key(|order| order.number);
-        let shown = found.into_iter().filter_map(|order| self.shown(order, query).transpose());
-        shown.take(limit).collect()
-    }
-
     /// Masks the reporters of the orders that were merged with these, for a file that goes to a unit.
     pub fn mask_related(&self, orders: &mut [WorkOrder]) -> rusqlite::Result<()> {
         for order in orders {
@@ -275,69 +154,11 @@ impl<'a> Viewer<'a> {
         Ok(())
     }
 
-    /// An order as they may see it. None if they found it by something that is hidden from them.
-    fn shown(&self, order: WorkOrder, query: &OrdersQuery) -> rusqlite::Result<Option<WorkOrder>> {
-        let hidden = self.person().hidden(self.from, &order)?;
-        if hidden.has_reporter && query.phone.is_some() {
-            return Ok(None);
-        }
-        let Some(text) = &query.q else { return Ok(Some(hidden.apply(order))) };
-        let (before, order) = (order.document().text, hidden.apply(order));
-        let (after, asked) = (order.document().text, words::asked(text));
-        let has_words = || {
-            let indexed = words::indexed(&after);
-            asked.iter().all(|word| indexed.split(' ').any(|of| of == word))
-        };
-        let is_found = before == after || asked.concat() == order.number.to_string() || has_words();
-        Ok(is_found.then_some(order))
-    }
-
-    fn conditions(&self, query: &OrdersQuery, hits: Option<&[i64]>) -> (String, Vec<Value>) {
-        let mut all = tandem_store::sql::Conditions::default();
-        all.texts.push(match query.tray {
-            Tray::All => "1".to_owned(),
-            Tray::Open => "holder IS NOT NULL".to_owned(),
-            Tray::Inbox => format!("holder IS NOT NULL AND {}", self.inbox()),
-            Tray::Back => format!("holder IS NOT NULL AND came_back AND {}", self.inbox()),
-            Tray::Due => format!(
-                "holder IS NOT NULL AND holder <> 'agent' AND next_due_ms < {}",
-                self.now + SOON_MS
-            ),
-        });
-        all.add("number IN (SELECT value FROM json_each(?))", hits.map(|hits| json(&hits)));
-        all.add("phone = ? AND parent IS NULL", query.phone.clone());
-        all.add("type = ?", query.kind.clone());
-        all.add("unit = ?", query.unit.clone());
-        all.add("reference > ? || ' ' AND reference < ? || '!'", query.source.clone());
-        all.add("opened_ms >= ?", query.from);
-        all.add("opened_ms < ?", query.to);
-        all.texts.extend(query.place().map(|(due, number)| match query.tray == Tray::All {
-            true => format!("number < {number}"),
-            false => format!("(next_due_ms, number) > ({due}, {number})"),
-        }));
-        (all.texts.join(" AND "), all.values)
-    }
-
-    fn hits(
+    pub(super) fn search(
         &self,
         search: &Search,
-        text: &str,
-        query: &OrdersQuery,
-        limit: usize,
+        mut question: Question<'_>,
     ) -> rusqlite::Result<Vec<i64>> {
-        let marks = [
-            query.kind.as_ref().map(|kind| format!("type {kind}")),
-            query.unit.as_ref().map(|unit| format!("unit {unit}")),
-            (query.tray != Tray::All).then(|| "open".to_owned()),
-        ];
-        let marks = marks.into_iter().flatten().map(|mark| vec![mark]).collect();
-        let found = self
-            .search(search, Question { subject: SUBJECT, text, needs_all: true, marks, limit })?;
-        let number = words::asked(text).concat().parse().ok();
-        Ok(number.into_iter().chain(found).take(limit).collect())
-    }
-
-    fn search(&self, search: &Search, mut question: Question<'_>) -> rusqlite::Result<Vec<i64>> {
         let marks =
             |reach: Vec<(&str, &str)>| reach.iter().map(|(of, id)| format!("{of} {id}")).collect();
         question.marks.extend(self.reach().map(marks));
@@ -359,6 +180,8 @@ impl<'a> Viewer<'a> {
             fits(*verb, &order, &kind) && person.may(*verb, &order, &kind, !hidden.has_reporter)
         };
         let mut verbs: Vec<Verb> = Verb::ALL.iter().copied().filter(can).collect();
+        let can_reopen = verbs.pop_if(|verb| *verb == Verb::Reopen).is_some()
+            && order.text != tandem_center::erasure::ERASED;
         // Giving it to another unit is not what one usually does with a reply.
         verbs.sort_by_key(|verb| {
             *verb == Verb::Assign && order.holder() != Some(Office::Dispatcher)
@@ -390,7 +213,10 @@ impl<'a> Viewer<'a> {
             need_words: verbs.iter().copied().filter(|verb| needs_words(*verb, &order)).collect(),
             on_duty: self.setup.on_duty(&order).map(|unit| unit.id.to_string()),
             family: self.family(number)?,
+            customer: if hidden.has_reporter { None } else { self.customer_of(&order.reporter)? },
             order: hidden.apply(order),
+            can_reopen,
+            names: BTreeMap::new(),
             kind,
             verbs,
             stages,
@@ -398,6 +224,16 @@ impl<'a> Viewer<'a> {
             duplicates,
             letters,
         }))
+    }
+
+    fn customer_of(&self, reporter: &Reporter) -> rusqlite::Result<Option<String>> {
+        if self.role < Role::Agent || reporter.customer.is_some() {
+            return Ok(reporter.customer.clone().filter(|_| self.role >= Role::Agent));
+        }
+        let email = reporter.email.as_ref().map(|email| email.to_lowercase());
+        let addresses: Vec<&String> = reporter.phone.iter().chain(&email).collect();
+        let mut owners = tandem_conversations::owners(self.from, &addresses)?;
+        Ok(owners.pop().filter(|_| owners.is_empty()))
     }
 
     /// The parts of an order, and what was merged into it.
@@ -469,21 +305,6 @@ impl<'a> Viewer<'a> {
             Ok(None)
         }
     }
-}
-
-impl OrdersQuery {
-    /// What `after` says, if it is the [`place`] of an order.
-    #[must_use]
-    pub fn place(&self) -> Option<(i64, i64)> {
-        let (due, number) = self.after.as_ref()?.split_once('-')?;
-        due.parse().ok().zip(number.parse().ok())
-    }
-}
-
-/// Where an order stands in any list.
-#[must_use]
-pub fn place(order: &WorkOrder) -> String {
-    format!("{}-{}", order.next_due, order.number)
 }
 
 /// Lists are not in the access log, so they do not say who reported.

@@ -3,7 +3,7 @@
 //! Reads one index from end to end of each period. docs/use/orders.md has what each figure means.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp, ToSpan as _, ZonedDateTime};
@@ -11,8 +11,9 @@ use rusqlite::{Connection, Row};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::ERASED;
-use tandem_store::{all, words};
+use tandem_store::all;
 
+use super::hot_words;
 use super::order::{self, DISSATISFIED};
 
 /// Hot spots of each kind.
@@ -20,11 +21,6 @@ const SPOTS_MAX: usize = 20;
 
 /// The latest orders of a period whose words are counted.
 const READ_MAX: i64 = 2_000;
-
-/// Words of more than two letters that say nothing, and characters with which no pair does.
-const IDLE: &str = "the and for was were are has have had not but with from that this they their there what when \
-                    who how since after about been will would wants asks says caller more than did does can its our";
-const IDLE_CHINESE: &str = "的了在是和我他她不有也就都而及与吗呢请把被个";
 
 /// What the figures of work orders are grouped by.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -184,7 +180,7 @@ pub fn figures(
     let places = hottest(all(from, text, [query.from, query.to], |row| row.try_into())?);
     Ok(Some(OrderFigures {
         groups: groups.into_iter().map(group).collect(),
-        words: hot_words(from, query)?,
+        words: frequent_words(from, query)?,
         places,
     }))
 }
@@ -224,19 +220,15 @@ impl OrderCounts {
     }
 }
 
-fn hot_words(from: &Connection, query: &FiguresQuery) -> rusqlite::Result<Vec<HotSpot>> {
+fn frequent_words(from: &Connection, query: &FiguresQuery) -> rusqlite::Result<Vec<HotSpot>> {
     let latest = "opened_ms >= ?1 AND opened_ms < ?2 ORDER BY opened_ms DESC LIMIT ?3";
     let mut counts: BTreeMap<String, u32> = BTreeMap::new();
     let orders = order::those(from, latest, [query.from, query.to, READ_MAX])?;
     for order in orders.into_iter().filter(|order| order.text != ERASED) {
-        let words: BTreeSet<String> = words::asked(&order.for_unit().text).into_iter().collect();
-        words.into_iter().for_each(|word| *counts.entry(word).or_default() += 1);
+        for word in hot_words::of(&order.for_unit().text) {
+            *counts.entry(word).or_default() += 1;
+        }
     }
-    counts.retain(|word, _| {
-        let is_idle = IDLE.split(' ').any(|idle| idle == word)
-            || word.contains(|of| IDLE_CHINESE.contains(of));
-        !is_idle && word.len() > 2 && word.chars().count() > 1 && word.parse::<u64>().is_err()
-    });
     Ok(hottest(counts.into_iter().collect()))
 }
 

@@ -68,7 +68,7 @@ pub(super) fn offices<'a>(verb: Verb, order: &WorkOrder, kind: &'a OrderType) ->
         Verb::Close if order.state == OrderState::Callback => &[Agent, Reviewer],
         Verb::Refuse if order.state == OrderState::Approval => &[Approver],
         Verb::Review | Verb::Refuse | Verb::Merge | Verb::Unmerge | Verb::Split => &[Reviewer],
-        Verb::Accept | Verb::Redo | Verb::Close => &[Reviewer],
+        Verb::Accept | Verb::Redo | Verb::Close | Verb::Reopen => &[Reviewer],
         Verb::Approve | Verb::Reveal => &[Approver],
         Verb::Assign | Verb::Retract | Verb::Grant | Verb::Deny => &[Dispatcher],
         Verb::Sign | Verb::Return | Verb::Advance | Verb::Extend => &[Unit],
@@ -121,6 +121,7 @@ pub(super) fn fits(verb: Verb, order: &WorkOrder, kind: &OrderType) -> bool {
         Verb::Note => true,
         Verb::Reveal => order.concealed && order.is_with_unit(),
         Verb::Close => !is(&[Split, Closed]),
+        Verb::Reopen => is(&[Closed]) && order.merged_into.is_none(),
     }
 }
 

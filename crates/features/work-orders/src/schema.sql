@@ -44,6 +44,8 @@ CREATE INDEX IF NOT EXISTS order_by_unit ON work_order (unit) WHERE unit IS NOT 
 CREATE INDEX IF NOT EXISTS order_by_phone ON work_order (phone) WHERE phone IS NOT NULL;
 CREATE INDEX IF NOT EXISTS order_by_email ON work_order (lower(body ->> '$.reporter.email'))
     WHERE lower(body ->> '$.reporter.email') IS NOT NULL;
+CREATE INDEX IF NOT EXISTS order_by_customer ON work_order (body ->> '$.reporter.customer')
+    WHERE body ->> '$.reporter.customer' IS NOT NULL;
 CREATE INDEX IF NOT EXISTS order_by_parent ON work_order (parent) WHERE parent IS NOT NULL;
 CREATE INDEX IF NOT EXISTS order_by_target ON work_order (merged_into) WHERE merged_into IS NOT NULL;
 CREATE UNIQUE INDEX IF NOT EXISTS order_by_reference ON work_order (reference) WHERE reference IS NOT NULL;
@@ -62,3 +64,10 @@ CREATE TABLE IF NOT EXISTS order_step (     -- the history of orders
 );
 CREATE INDEX IF NOT EXISTS step_by_order ON order_step (work_order, what, detail);
 CREATE INDEX IF NOT EXISTS step_by_log ON order_step (log_index);
+
+CREATE TABLE IF NOT EXISTS order_view (     -- saved filters of the list
+    owner        TEXT NOT NULL,             -- a login name; empty: shared with everybody
+    name         TEXT NOT NULL,
+    filters      TEXT NOT NULL,             -- JSON object
+    PRIMARY KEY (owner, name)
+) WITHOUT ROWID;

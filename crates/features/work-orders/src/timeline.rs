@@ -1,4 +1,4 @@
-//! A customer's work orders: those whose reporter has one of their numbers or mail addresses.
+//! A customer's work orders: those whose reporter has their id, or one of their numbers or mail addresses.
 //!
 //! An order here tells who reported it, so it is left out for anybody who may not know that.
 
@@ -20,8 +20,11 @@ pub(crate) fn reported_by(
 ) -> rusqlite::Result<Vec<(i64, i64)>> {
     let text = "SELECT opened_ms, number FROM work_order INDEXED BY order_by_phone WHERE phone IN (SELECT value FROM json_each(?1))
           UNION SELECT opened_ms, number FROM work_order INDEXED BY order_by_email
-                WHERE lower(body ->> '$.reporter.email') IN (SELECT value FROM json_each(?2)) ORDER BY 2";
-    all(db, text, [json(&subject.numbers), json(&subject.addresses)], |row| row.try_into())
+                WHERE lower(body ->> '$.reporter.email') IN (SELECT value FROM json_each(?2))
+          UNION SELECT opened_ms, number FROM work_order INDEXED BY order_by_customer WHERE body ->> '$.reporter.customer' = ?3 ORDER BY 2";
+    all(db, text, (json(&subject.numbers), json(&subject.addresses), &subject.customer), |row| {
+        row.try_into()
+    })
 }
 
 /// An order with what is masked in it, if this person may see it and know its reporter.

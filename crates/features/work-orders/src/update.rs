@@ -140,7 +140,9 @@ impl<'a> OrderUpdate<'a> {
         tx.set_deadlines(number, &deadlines)?;
         let before = order::read(tx.db, number)?;
         super::routing::follow(tx, (before.as_ref(), order), &terms.kind)?;
-        if before.is_none_or(|before| before.document() != order.document()) {
+        let document =
+            if tx.version()? >= 5 { WorkOrder::document } else { WorkOrder::document_in_version_4 };
+        if before.is_none_or(|before| document(&before) != document(order)) {
             tx.reindex(number)?;
         }
         self.write(order, &terms.kind)?;

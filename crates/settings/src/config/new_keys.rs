@@ -17,7 +17,11 @@ const NEW_KEYS: [(&str, &str, u8); 8] = [
     ("channel", "hook.answers_checks", 5),
 ];
 
-/// The keys in this text that a build of this format version would refuse.
+/// The same for values: the section, the list within each of its entries, the key, and the value.
+const NEW_VALUES: [(&str, &str, &str, &str, u8); 2] =
+    [("order_type", "field", "holds", "number", 5), ("order_type", "rule", "verb", "reopen", 5)];
+
+/// The keys and values in this text that a build of this format version would refuse.
 #[must_use]
 pub fn unknown_to(version: u8, text: &str) -> Vec<String> {
     let sections = super::published::entries(text);
@@ -28,7 +32,17 @@ pub fn unknown_to(version: u8, text: &str) -> Vec<String> {
     };
     let new =
         NEW_KEYS.iter().filter(|(section, key, since)| version < *since && is_used(section, key));
-    new.map(|(section, key, _)| format!("{section}.{key}")).collect()
+    let values = NEW_VALUES.iter().filter(|(section, list, key, value, since)| {
+        let entries = sections.get(*section).and_then(Value::as_array).into_iter().flatten();
+        version < *since
+            && entries
+                .filter_map(|entry| entry[list].as_array())
+                .flatten()
+                .any(|item| item[key] == *value)
+    });
+    let values =
+        values.map(|(section, list, key, value, _)| format!("{section}.{list}.{key} = {value:?}"));
+    new.map(|(section, key, _)| format!("{section}.{key}")).chain(values).collect()
 }
 
 #[cfg(test)]
@@ -41,5 +55,7 @@ mod tests {
                     [[channel]]\n[channel.sms]\nheaders = []\nmedia_hosts = []\n";
         assert_eq!(unknown_to(4, text), ["trunk.user_phone", "channel.sms.media_hosts"]);
         assert_eq!(unknown_to(5, text), [""; 0]);
+        let text = "[[order_type]]\nfield = [{ holds = \"date\" }, { holds = \"number\" }]\n";
+        assert_eq!(unknown_to(4, text), ["order_type.field.holds = \"number\""]);
     }
 }

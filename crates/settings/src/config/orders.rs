@@ -172,6 +172,8 @@ choice!(
         Plate,
         /// An uploaded file.
         File,
+        /// A number, such as an amount or a meter reading.
+        Number,
     }
 );
 
@@ -261,6 +263,8 @@ choice!(
         Refuse,
         /// Closes it.
         Close,
+        /// Opens one again that was refused, answered or closed.
+        Reopen,
     }
 );
 

@@ -3,22 +3,28 @@
 //! Who may do and see what is decided with the rows, in [`crate`]. Who opens an order or searches is
 //! written down before they are answered.
 
-use tandem_http::records::normalise;
 pub(crate) mod files;
+pub(crate) mod table;
+
+use std::collections::BTreeSet;
 
 use actix_web::{HttpRequest, HttpResponse, web};
+use tandem_center::Center;
 use tandem_http::attachments::require_attachable;
+use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
 use tandem_http::commands::require;
 use tandem_http::endpoint::{Authorization, Content, Endpoint, get, post};
+use tandem_http::jobs::{are_available, require_version_5};
 use tandem_http::page::{Page, rows};
-use tandem_http::records::read_zone;
+use tandem_http::records::{normalise, read_zone};
 use tandem_http::routes::{Person, Who, bad_request};
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader, recorded, submit};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
+use tandem_settings::config::orders::Verb;
 use tandem_store::Reader;
 use tandem_store::Rules as _;
 use tandem_store::jobs::{Job as _, ask_between_imports};
@@ -27,7 +33,8 @@ use tandem_store::search::Search;
 use crate::Orders;
 use crate::command::{NewOrder, OrderAct, OrderCommand, OrderResult, PartnerMessage};
 use crate::jobs::OrderImport;
-use crate::order::WorkOrder;
+use crate::list::COUNTED_MAX;
+use crate::order::{Reporter, WorkOrder};
 use crate::query::{OrderDetail, OrderSetup, OrdersQuery, Tray, Viewer, listed, place};
 use crate::reports::{FiguresQuery, OrderFigures, figures};
 
@@ -133,6 +140,15 @@ pub(super) async fn note(
     submit::<Orders>(api, Some(who), None, &OrderCommand::Read { how: how.to_owned(), about }).await
 }
 
+/// Makes a reporter into what every node reads.
+async fn prepare(api: &Api, reporter: &mut Reporter) -> Result<(), ErrorBody> {
+    normalise(api, &mut reporter.phone);
+    if !are_available(api).await? {
+        reporter.unlink();
+    }
+    Ok(())
+}
+
 async fn list(
     api: web::Data<Api>,
     Person(who): Person,
@@ -142,12 +158,18 @@ async fn list(
     if query.after.is_some() && query.place().is_none() {
         return Err(ErrorBody::new(ErrorCode::BadRequest, "`after` is no `next` of a page"));
     }
+    if query.offset > Some(COUNTED_MAX) {
+        return Err(crate::errors::order_offset_too_large(COUNTED_MAX));
+    }
     normalise(&api, &mut query.phone);
     if let Some(question) = query.q.clone().or(query.phone.clone()) {
         note(&api, &who, "searched", question).await?;
     }
     // One more tells whether there is a next page.
-    let (most, records) = (limit + usize::from(query.q.is_none()), reader(&api, false).await?);
+    let (most, records) = (
+        limit + usize::from(query.q.is_none() && query.sort.is_none()),
+        reader(&api, false).await?,
+    );
     let found =
         ask_all((&api, &who), records, move |viewer, search| viewer.list(search, &query, most))
             .await?;
@@ -169,8 +191,19 @@ async fn detail(
     let records = recorded(&api, note(&api, &who, "looked", number.to_string()).await?).await?;
     let found =
         ask((&api, &who), records, move |viewer, search| viewer.detail(search, number)).await?;
+    let detail = found.ok_or_else(|| crate::update::missing(number))?;
+    let people = detail
+        .steps
+        .iter()
+        .map(|step| &step.by)
+        .chain([&detail.order.handler, &detail.order.opened_by]);
+    let people: BTreeSet<String> = people.flatten().cloned().collect();
+    let named = move |center: &Center| {
+        let known = center.directory().agents.iter().filter(|(id, _)| people.contains(id.as_str()));
+        known.map(|(id, person)| (id.to_string(), person.name.to_string())).collect()
+    };
     Ok(HttpResponse::Ok()
-        .json(found.ok_or_else(|| ErrorBody::not_found(format!("there is no order {number}")))?))
+        .json(OrderDetail { names: read(&*api.backend, Freshness::Local, named).await?, ..detail }))
 }
 
 async fn open(
@@ -180,7 +213,7 @@ async fn open(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     let mut order: Box<NewOrder> = json(&who, payload, BODY).await?;
-    normalise(&api, &mut order.reporter.phone);
+    prepare(&api, &mut order.reporter).await?;
     require_attachable(&api, &who, None, order.files.iter().map(|file| &file.hash)).await?;
     let entry = OrderCommand::Open { source: "desk".to_owned(), order };
     Ok(HttpResponse::Ok().json(done::<Orders>(&api, Some(&who), query.0.command, &entry).await?))
@@ -194,7 +227,12 @@ async fn act(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     let mut act: Box<OrderAct> = json(&who, payload, BODY).await?;
-    act.edited.iter_mut().for_each(|order| normalise(&api, &mut order.reporter.phone));
+    if let Some(order) = &mut act.edited {
+        prepare(&api, &mut order.reporter).await?;
+    }
+    if act.verb == Verb::Reopen {
+        require_version_5(&api).await?;
+    }
     let files = act.edited.iter().flat_map(|order| &order.files).chain(&act.files);
     let target = Some((Orders::NAME, *number));
     require_attachable(&api, &who, target, files.map(|file| &file.hash)).await?;
@@ -241,6 +279,7 @@ async fn receive(
         serde_json::from_slice(&body).map_err(|error| bad_request(&error))?;
     if let PartnerMessage::Order { order } = &mut *message {
         normalise(&api, &mut order.reporter.phone);
+        order.reporter.unlink();
     }
     let entry = OrderCommand::Receive { partner: partner.into_inner(), message };
     Ok(HttpResponse::Ok().json(done::<Orders>(&api, None, None, &entry).await?))

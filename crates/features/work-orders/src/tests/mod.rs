@@ -8,6 +8,7 @@ mod hotline;
 mod jobs;
 mod outside;
 mod stress;
+mod table;
 
 /// This feature, and those that it reads.
 pub(crate) fn catalog() -> tandem_store::Catalog {

@@ -1,0 +1,344 @@
+//! Lists of orders: filtered, sorted and counted. What the asker may see is a part of each query.
+
+use std::cmp::Reverse;
+
+use rusqlite::params_from_iter;
+use rusqlite::types::Value;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_protocol::words::word;
+use tandem_settings::config::orders::Office;
+use tandem_store::matching::Typed;
+use tandem_store::search::{Question, Search};
+use tandem_store::{all, json, of_json, words};
+
+use super::order::{OrderState, SUBJECT, WorkOrder};
+use super::query::Viewer;
+
+/// Counting stops here, and so does `offset`.
+pub(crate) const COUNTED_MAX: usize = 100_000;
+
+/// The best hits of a search that are filtered and sorted.
+const HITS_MAX: usize = 1_000;
+
+/// What is due within this time is due soon.
+const SOON_MS: i64 = 86_400_000;
+
+/// A list of work orders.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Tray {
+    /// All that one may see, the newest first.
+    #[default]
+    All,
+    /// The open ones, the most urgent first.
+    Open,
+    /// Of these, what waits for oneself.
+    Inbox,
+    /// The unanswered ones that are due within a day, or overdue.
+    Due,
+    /// What was returned or sent back to oneself.
+    Back,
+}
+
+/// Which work orders.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct OrdersQuery {
+    /// Which list; all by default.
+    #[serde(default)]
+    pub tray: Tray,
+    /// The number of an order, or words, numbers and file names in it. The best come first, and there is no next page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub q: Option<String>,
+    /// The reporter's telephone number, in any notation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub phone: Option<String>,
+    /// Of this type.
+    #[serde(rename = "type", default)]
+    pub kind: Option<String>,
+    /// Of this unit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unit: Option<String>,
+    /// From this source, such as `partner:province`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub source: Option<String>,
+    /// In this state.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub state: Option<OrderState>,
+    /// Only major ones, or only others.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub major: Option<bool>,
+    /// Sorts by this instead of the list's own order. Pages are then chosen by `offset`, and have no `next`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sort: Option<OrderSort>,
+    /// With `sort`: the highest first.
+    #[serde(default)]
+    pub descending: bool,
+    /// With `sort`: how many orders to skip, 100,000 at most.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub offset: Option<usize>,
+    /// Opened at or after, in Unix milliseconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<i64>,
+    /// Opened before.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<i64>,
+    /// Of a file: the time zone of its times; UTC by default.
+    pub zone: Option<String>,
+    /// The number of rows, 1,000 at most; 100 by default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limit: Option<usize>,
+    /// The `next` of the previous page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub after: Option<String>,
+}
+
+/// What a list of work orders is sorted by.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum OrderSort {
+    /// The number, which is also the order of opening.
+    Number,
+    /// The earliest of its deadlines.
+    Due,
+    /// The id of the type.
+    Type,
+    /// The id of the unit.
+    Unit,
+    /// The name of the state.
+    State,
+}
+
+/// How many work orders each list has. Counting stops at 100,000.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct TrayCounts {
+    /// Of `inbox`.
+    pub inbox: u32,
+    /// Of `due`.
+    pub due: u32,
+    /// Of `back`.
+    pub back: u32,
+    /// Of `open`.
+    pub open: u32,
+    /// Of `all`.
+    pub all: u32,
+}
+
+impl Viewer<'_> {
+    /// The condition of what waits for them. Ids have no quotes in them.
+    fn inbox(&self) -> String {
+        let of_office = |office: &Office| match *office == Office::Dispatcher {
+            true => "(holder = 'dispatcher' OR asks_time)".to_owned(),
+            false => format!("holder = '{}'", word(office)),
+        };
+        let person = self.person();
+        let mut ways: Vec<String> =
+            person.offices().iter().map(of_office).chain(["0".to_owned()]).collect();
+        for unit in person.units {
+            ways.push(format!("holder = 'unit {}'", unit.id));
+            let types: Vec<&str> = unit.types.iter().map(|kind| kind.as_str()).collect();
+            let types = if types.is_empty() {
+                "1".to_owned()
+            } else {
+                format!("type IN ('{}')", types.join("', '"))
+            };
+            ways.extend(
+                unit.offices.iter().map(|office| format!("{} AND {types}", of_office(office))),
+            );
+        }
+        // What a queue has given to somebody is theirs to do.
+        let others = "SELECT task ->> 'Order' FROM task WHERE task > '{\"Order' AND ask <> 'null'";
+        format!(
+            "(({}) AND number NOT IN ({others} AND holder <> '{}'))",
+            ways.join(" OR "),
+            self.id
+        )
+    }
+
+    /// The orders that are asked for behind a place, as the asker may see them.
+    pub fn list(
+        &self,
+        search: &Search,
+        query: &OrdersQuery,
+        limit: usize,
+    ) -> rusqlite::Result<Vec<WorkOrder>> {
+        let hits = query.q.as_deref().filter(|text| !text.trim().is_empty());
+        let hits = hits.map(|text| self.hits(search, text, query, limit)).transpose()?;
+        if let Some(sort) = query.sort {
+            return self.sorted(query, sort, hits.as_deref(), limit);
+        }
+        let (condition, values) = self.conditions(query, hits.as_deref());
+        let (is_all, index) = (query.tray == Tray::All, index(query, hits.is_some()));
+        let order = if is_all { "number DESC" } else { "next_due_ms, number" };
+        let most = hits.as_ref().map_or(limit, Vec::len);
+        let mut found: Vec<WorkOrder> = Vec::new();
+        // One way at a time: each has an index that is in the right order.
+        for way in self.ways() {
+            let text = format!(
+                "SELECT body FROM work_order {index} WHERE {way} AND {condition} ORDER BY {order} LIMIT {most}"
+            );
+            found.extend(all(self.from, &text, params_from_iter(&values), |row| of_json(row, 0))?);
+        }
+        match &hits {
+            Some(hits) => {
+                found.sort_by_cached_key(|order| hits.iter().position(|hit| *hit == order.number));
+            }
+            None if is_all => found.sort_by_key(|order| Reverse(order.number)),
+            None => found.sort_by_key(|order| (order.next_due, order.number)),
+        }
+        found.dedup_by_key(|order| order.number);
+        let shown = found.into_iter().filter_map(|order| self.shown(order, query).transpose());
+        shown.take(limit).collect()
+    }
+
+    /// An order as they may see it. None if they found it by something that is hidden from them.
+    fn shown(&self, order: WorkOrder, query: &OrdersQuery) -> rusqlite::Result<Option<WorkOrder>> {
+        let hidden = self.person().hidden(self.from, &order)?;
+        if hidden.has_reporter && query.phone.is_some() {
+            return Ok(None);
+        }
+        let Some(text) = &query.q else { return Ok(Some(hidden.apply(order))) };
+        let (before, order) = (order.document().text, hidden.apply(order));
+        let after = order.document().text;
+        let is_found = before == after
+            || number_in(text) == Some(order.number)
+            || Typed::of(text).is_in(&after);
+        Ok(is_found.then_some(order))
+    }
+
+    fn conditions(&self, query: &OrdersQuery, hits: Option<&[i64]>) -> (String, Vec<Value>) {
+        let mut all = tandem_store::sql::Conditions::default();
+        all.texts.push(match query.tray {
+            Tray::All => "1".to_owned(),
+            Tray::Open => "holder IS NOT NULL".to_owned(),
+            Tray::Inbox => format!("holder IS NOT NULL AND {}", self.inbox()),
+            Tray::Back => format!("holder IS NOT NULL AND came_back AND {}", self.inbox()),
+            Tray::Due => format!(
+                "holder IS NOT NULL AND holder <> 'agent' AND next_due_ms < {}",
+                self.now + SOON_MS
+            ),
+        });
+        all.add("number IN (SELECT value FROM json_each(?))", hits.map(|hits| json(&hits)));
+        all.add("phone = ? AND parent IS NULL", query.phone.clone());
+        all.add("type = ?", query.kind.clone());
+        all.add("unit = ?", query.unit.clone());
+        all.add("reference > ? || ' ' AND reference < ? || '!'", query.source.clone());
+        all.add(
+            "iif(holder IS NULL, 'closed', body ->> 'state') = ?",
+            query.state.as_ref().map(word),
+        );
+        all.add("body ->> 'major' = ?", query.major);
+        all.add("opened_ms >= ?", query.from);
+        all.add("opened_ms < ?", query.to);
+        all.texts.extend(query.place().map(|(due, number)| match query.tray == Tray::All {
+            true => format!("number < {number}"),
+            false => format!("(next_due_ms, number) > ({due}, {number})"),
+        }));
+        (all.texts.join(" AND "), all.values)
+    }
+
+    fn hits(
+        &self,
+        search: &Search,
+        text: &str,
+        query: &OrdersQuery,
+        limit: usize,
+    ) -> rusqlite::Result<Vec<i64>> {
+        // The index knows only some of the filters.
+        let is_narrowed = query.state.is_some()
+            || query.major.is_some()
+            || query.from.or(query.to).is_some()
+            || ![Tray::All, Tray::Open].contains(&query.tray);
+        let limit = if is_narrowed || query.sort.is_some() { limit.max(HITS_MAX) } else { limit };
+        let marks = [
+            query.kind.as_ref().map(|kind| format!("type {kind}")),
+            query.unit.as_ref().map(|unit| format!("unit {unit}")),
+            (query.tray != Tray::All).then(|| "open".to_owned()),
+        ];
+        let marks = marks.into_iter().flatten().map(|mark| vec![mark]).collect();
+        let found = self
+            .search(search, Question { subject: SUBJECT, text, needs_all: true, marks, limit })?;
+        Ok(number_in(text).into_iter().chain(found).take(limit).collect())
+    }
+
+    /// How many orders each list has with these filters.
+    pub fn counts(&self, query: &OrdersQuery) -> rusqlite::Result<TrayCounts> {
+        let count = |tray| {
+            let query = OrdersQuery { tray, after: None, ..query.clone() };
+            let (condition, values) = self.conditions(&query, None);
+            let (index, ways) = (index(&query, false), self.ways().join(" OR "));
+            let text = format!(
+                "SELECT count(*) FROM (SELECT 1 FROM work_order {index} WHERE ({ways}) AND {condition} LIMIT {COUNTED_MAX})"
+            );
+            self.from.query_row(&text, params_from_iter(values), |row| row.get(0))
+        };
+        let (inbox, due, back) = (count(Tray::Inbox)?, count(Tray::Due)?, count(Tray::Back)?);
+        Ok(TrayCounts { inbox, due, back, open: count(Tray::Open)?, all: count(Tray::All)? })
+    }
+
+    /// The conditions by which they see an order.
+    fn ways(&self) -> Vec<String> {
+        let Some(reach) = self.reach() else { return vec!["1".to_owned()] };
+        reach
+            .iter()
+            .map(|(column, id)| format!("{column} = '{id}'"))
+            .chain(["0".to_owned()])
+            .collect()
+    }
+
+    fn sorted(
+        &self,
+        query: &OrdersQuery,
+        sort: OrderSort,
+        hits: Option<&[i64]>,
+        limit: usize,
+    ) -> rusqlite::Result<Vec<WorkOrder>> {
+        let column = match sort {
+            OrderSort::Number => "number",
+            OrderSort::Due => "next_due_ms",
+            OrderSort::Type => "type",
+            OrderSort::Unit => "unit",
+            OrderSort::State => "iif(holder IS NULL, 'closed', body ->> 'state')",
+        };
+        let (condition, values) = self.conditions(query, hits);
+        let (index, ways) = (index(query, hits.is_some()), self.ways().join(" OR "));
+        let (direction, offset) =
+            (if query.descending { "DESC" } else { "" }, query.offset.unwrap_or_default());
+        let text = format!(
+            "SELECT body FROM work_order {index} WHERE ({ways}) AND {condition}
+             ORDER BY {column} {direction}, number {direction} LIMIT {limit} OFFSET {offset}"
+        );
+        let found = all(self.from, &text, params_from_iter(values), |row| of_json(row, 0))?;
+        found.into_iter().filter_map(|order| self.shown(order, query).transpose()).collect()
+    }
+}
+
+/// The planner has no statistics, and would walk through a unit's millions to find a caller's three.
+fn index(query: &OrdersQuery, has_hits: bool) -> &'static str {
+    match (has_hits, &query.phone) {
+        (true, _) => "NOT INDEXED",
+        (false, Some(_)) => "INDEXED BY order_by_phone",
+        (false, None) if query.tray == Tray::All => "",
+        (false, None) => "INDEXED BY order_open",
+    }
+}
+
+fn number_in(text: &str) -> Option<i64> {
+    words::asked(text).concat().parse().ok()
+}
+
+impl OrdersQuery {
+    /// What `after` says, if it is the [`place`] of an order.
+    #[must_use]
+    pub fn place(&self) -> Option<(i64, i64)> {
+        let (due, number) = self.after.as_ref()?.split_once('-')?;
+        due.parse().ok().zip(number.parse().ok())
+    }
+}
+
+/// Where an order stands in any list.
+#[must_use]
+pub fn place(order: &WorkOrder) -> String {
+    format!("{}-{}", order.next_due, order.number)
+}
