@@ -133,6 +133,7 @@ fn a_person_is_seen_across_features_and_erased_from_every_table_while_a_node_die
     merges(at, &admin);
     timeline_follows_rights(at, &admin);
     searches(at, &admin);
+    opts_out(at);
     exports(at, &admin);
     shows_events_and_totals(&cluster, leader, &admin);
     let copied = || runtime.block_on(traces_in_copy(&database));
@@ -175,6 +176,7 @@ fn a_person_is_seen_across_features_and_erased_from_every_table_while_a_node_die
         assert_eq!(audit["good"], true, "{audit}");
     }
     assert_eq!(copied(), BTreeSet::new());
+    no_disk_has_a_trace(&mut cluster, job_leader);
     let after = reports();
     assert_eq!((&after[0], &after[2]["groups"]), (&before[0], &before[2]["groups"]));
     assert_eq!(after[2]["words"], json!([]), "the mark of an erasure is no frequent word");
@@ -359,7 +361,18 @@ fn searches(at: SocketAddr, admin: &Person) {
     assert_eq!(finds("tao", "030-5551601"), "customer");
     assert_eq!(finds("tao", "quillfeather"), "customer order", "not the complaint");
     assert_eq!(finds("bo", "quillfeather"), "");
-    assert_eq!(finds("tao", "ZQ@example.com"), "customer");
+    assert_eq!(finds("tao", "ZQ@example.com"), "customer order");
+    assert_eq!(finds("ana", "passport.gif"), "order conversation");
+    let other = json!({ "name": "Anna-Lena Müller", "account": "K-47/11" });
+    assert_eq!(admin.tries("PUT", "customers/00000000000000c1", &other.to_string()).0, 200);
+    for typed in ["1601", "zq@ex", "annalena", "muller", "mueller", "k4711"] {
+        assert!(finds("tao", typed).starts_with("customer"), "{typed}");
+        assert_eq!(
+            admin.gets(&format!("customers?q={typed}"))["items"].as_array().unwrap().len(),
+            1,
+            "{typed}"
+        );
+    }
     assert_eq!(admin.gets("search?q=030-5551601&limit=1")[0]["has_more"], true);
     assert_eq!(admin.tries("GET", "search?q=%20", "").0, 400);
 }
@@ -461,9 +474,48 @@ fn reports_what_is_kept(report: &Value, held: &str) {
         .map(|(reason, of)| (reason.clone(), of["items"].clone()));
     let expected = json!({
         "legal-hold": [held], "open-order": ["1001", "1002"], "partner": ["crm"],
-        "statistics": [], "free-text": [], "raft-log": [], "disk": [], "backups": [],
+        "statistics": [], "free-text": [], "disk": [], "backups": [],
     });
     assert_eq!(Value::Object(kept.collect()), expected);
+}
+
+/// The node that was down during the erasure catches up too.
+fn no_disk_has_a_trace(cluster: &mut Cluster, down: usize) {
+    cluster.restart(down);
+    let traced = || {
+        let mut grep = std::process::Command::new("grep");
+        grep.args(["-r", "-a", "-i", "-l"]).args(TRACES.iter().flat_map(|trace| ["-e", trace]));
+        String::from_utf8(
+            grep.args(cluster.nodes.iter().map(|node| &node.data)).output().unwrap().stdout,
+        )
+        .unwrap()
+    };
+    let begun = std::time::Instant::now();
+    while !traced().is_empty() && begun.elapsed() < A_MINUTE {
+        std::thread::sleep(std::time::Duration::from_millis(500));
+    }
+    assert_eq!(traced(), "");
+}
+
+fn opts_out(at: SocketAddr) {
+    let (ana, admin) = (Person::at(at, "ana"), Person::at(at, "admin"));
+    let (path, notice) =
+        (format!("{BOB}/opt-outs"), r#"{"channel": "sms", "to": "030 5557777", "text": "Hello"}"#);
+    let entry =
+        |opted_out| json!({ "channel": "sms", "address": "+49305557777", "opted_out": opted_out });
+    assert_eq!(ana.gets(&path), json!([entry(false)]));
+    assert_eq!(ana.tries("PUT", &path, &entry(true).to_string()), (200, json!([entry(true)])));
+    let sent = admin.tries("POST", "notices", notice).1;
+    let conversation = format!("conversations/{}", sent["number"]);
+    assert_eq!(
+        admin.gets(&conversation)["messages"][0]["detail"],
+        "the customer has opted out",
+        "{sent}"
+    );
+    assert_eq!(ana.tries("PUT", &format!("{ZELDA}/opt-outs"), &entry(true).to_string()).0, 404);
+    // A single conversation can be deleted too.
+    assert_eq!([&ana, &admin].map(|who| who.tries("DELETE", &conversation, "").0), [403, 200]);
+    assert_eq!(admin.gets(&conversation)["messages"][0]["text"], "[erased]");
 }
 
 fn column(rows: &Value, name: &str) -> Value {

@@ -41,6 +41,10 @@ pub enum ConversationCommand {
     Resume { number: i64, step: u32, found: Found },
     /// Nothing: somebody reads, which is written down before they get it.
     Read { how: String, about: String },
+    /// Deletes some of a conversation's content. The result names a message while more are left. Since version 5.
+    Delete { number: i64 },
+    /// A person says for a customer whether notices are sent to an address. Since version 5.
+    OptOut { customer: String, channel: String, address: String, opted_out: bool },
 }
 
 /// What a service says.

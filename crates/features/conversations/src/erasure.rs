@@ -9,6 +9,7 @@ use tandem_center::erasure::ERASED;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason};
 use tandem_store::{DataSubject, Failure, Transaction, all, json};
 
+use crate::command::ConversationResult;
 use crate::conversation::{Conversation, ConversationState, Message, MessageSource, SUBJECT};
 use crate::identity::REDIRECTED;
 use crate::query::messages;
@@ -31,7 +32,7 @@ const OTHER_CUSTOMER: Reason = (
 
 const SAME_VISITOR: Reason = (
     "same-visitor",
-    "These conversations came from the same browser or messenger id, but name no customer. Check whether they are the person's.",
+    "These conversations came from the same browser or messenger id, but name no customer. Delete those that are the person's.",
 );
 
 const OPT_OUT: Reason = (
@@ -98,23 +99,7 @@ pub(crate) fn erase(
 ) -> Result<(), Failure> {
     let (tx, rows): (_, Rows) = (tx.of_feature(SUBJECT), batch.read()?);
     for number in rows.conversations {
-        for message in messages(tx.db, NOT_ERASED, [number])? {
-            erase_message(&tx, message)?;
-            report.count("messages", 1);
-        }
-        let has_more = tx
-            .db
-            .prepare_cached(&format!("SELECT 1 FROM said WHERE {NOT_ERASED}"))?
-            .exists([number])?;
-        // It may have expired since it was found.
-        if !has_more && update::read(tx.db, number)?.is_some() {
-            for other in of_same_visitor(tx.db, number)? {
-                report.keep(SAME_VISITOR, Some(other.to_string()));
-            }
-            tx.erase_item(number, report)?;
-            erase_conversation(ConversationUpdate::load(&tx, number)?)?;
-            report.count("conversations", 1);
-        }
+        erase_some(&tx, number, report)?;
     }
     if let Some((number, address)) = rows.recipient {
         // It may have expired since it was found.
@@ -125,6 +110,43 @@ pub(crate) fn erase(
     rows.of_others.iter().for_each(|number| report.keep(OTHER_CUSTOMER, Some(number.to_string())));
     rows.opt_outs.into_iter().for_each(|channel| report.keep(OPT_OUT, Some(channel)));
     Ok(())
+}
+
+/// Erases some messages of a conversation, and the conversation with the last ones. Returns whether more are left.
+fn erase_some(
+    tx: &Transaction<'_>,
+    number: i64,
+    report: &mut ErasureReport,
+) -> Result<bool, Failure> {
+    for message in messages(tx.db, NOT_ERASED, [number])? {
+        erase_message(tx, message)?;
+        report.count("messages", 1);
+    }
+    let has_more = tx
+        .db
+        .prepare_cached(&format!("SELECT 1 FROM said WHERE {NOT_ERASED}"))?
+        .exists([number])?;
+    // It may have expired since it was found.
+    if !has_more && update::read(tx.db, number)?.is_some() {
+        for other in of_same_visitor(tx.db, number)? {
+            report.keep(SAME_VISITOR, Some(other.to_string()));
+        }
+        tx.erase_item(number, report)?;
+        erase_conversation(ConversationUpdate::load(tx, number)?)?;
+        report.count("conversations", 1);
+    }
+    Ok(has_more)
+}
+
+/// One step of deleting a conversation's content.
+pub(crate) fn delete(tx: &Transaction<'_>, number: i64) -> Result<ConversationResult, Failure> {
+    ConversationUpdate::load(tx, number)?;
+    if !erase_some(tx, number, &mut ErasureReport::default())? {
+        tx.request_purge()?;
+        return Ok(ConversationResult { number, message: None });
+    }
+    let next = format!("SELECT max(number) FROM said WHERE {NOT_ERASED}");
+    Ok(ConversationResult { number, message: tx.db.query_row(&next, [number], |row| row.get(0))? })
 }
 
 /// Removes an address from somebody else's conversation, with the messages that came from it.

@@ -197,6 +197,7 @@ impl Feature for Conversations {
         &[
             http::ROUTES,
             http::visitors::ROUTES,
+            http::privacy::ROUTES,
             http::services::ROUTES,
             http::channel_status::ROUTES,
         ]

@@ -15,7 +15,7 @@ use super::{errors, is_mail_address};
 pub(crate) const REDIRECTED: &str = "redirected";
 
 /// The ids of the customers who have any of these addresses, two at most.
-pub(crate) fn owners(from: &Connection, addresses: &[&String]) -> rusqlite::Result<Vec<String>> {
+pub fn owners(from: &Connection, addresses: &[&String]) -> rusqlite::Result<Vec<String>> {
     let text = "SELECT id FROM customer_current WHERE number IN
                 (SELECT customer FROM customer_contact_current WHERE address IN (SELECT value FROM json_each(?1))) LIMIT 2";
     all(from, text, [tandem_store::json(&addresses)], |row| row.get(0))

@@ -9,6 +9,7 @@ use tandem_store::{Failure, Transaction, all, refuse};
 
 use super::command::{ChannelEvent, ConversationResult, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
 use super::conversation::{ConversationBudget, ConversationState as State, Message, Writer};
+use super::opt_outs;
 use super::setup::ChannelSettings;
 use super::update::{self, ConversationUpdate, Step, TYPING_MS, cut};
 
@@ -190,11 +191,6 @@ pub(super) fn call(
     work.save("changed")
 }
 
-/// The key under which it is kept that somebody wants no notices.
-pub(super) fn opted_out(channel: &str, address: &str) -> String {
-    format!("out {channel} {address}")
-}
-
 impl ConversationUpdate<'_> {
     /// What a message says of its customer and its budget.
     fn learns(&mut self, message: &Received) -> Step {
@@ -278,20 +274,13 @@ impl ConversationUpdate<'_> {
 
     /// Whether a message only says that notices are wanted no more, or again.
     fn opts(&mut self, sender: &str, text: &str) -> Result<bool, Failure> {
-        let (name, word) = (opted_out(&self.it.channel, sender), squeezed(&cut(text, 40)));
+        let word = squeezed(&cut(text, 40));
         if word == "start" {
-            self.tx.run("DELETE FROM channel_state WHERE name = ?1", [name])?;
-            return Ok(self.tx.db.changes() > 0);
+            return opt_outs::set(self.tx, (&self.it.channel, sender), false);
         }
         let stops = !word.is_empty() && self.terms.stop_words.iter().any(|of| squeezed(of) == word);
         if stops {
-            self.tx
-                .run("INSERT OR REPLACE INTO channel_state VALUES (?1, ?2)", (name, self.tx.at))?;
-            let waiting = "SELECT letter FROM said CROSS JOIN outbox ON outbox.number = letter WHERE who = 'notice' AND state = 'waiting'
-                           AND conversation IN (SELECT number FROM conversation WHERE channel = ?1 AND address = ?2)";
-            for letter in all(self.tx.db, waiting, [&*self.it.channel, sender], |row| row.get(0))? {
-                self.tx.cancel_delivery(letter, "the customer has opted out")?;
-            }
+            opt_outs::set(self.tx, (&self.it.channel, sender), true)?;
             self.event("opted-out".to_owned())?;
         }
         Ok(stops)

@@ -21,6 +21,7 @@ mod http;
 mod identity;
 mod incoming;
 mod migration;
+mod opt_outs;
 mod outgoing;
 mod overview;
 pub mod query;
@@ -44,6 +45,7 @@ use tandem_store::{Document, Failure, Rules, Transaction};
 use self::command::{
     ConversationCommand as Entry, ConversationResult, ConversationVerb, NewNotice,
 };
+pub use self::identity::owners;
 pub use self::outgoing::{check, is_mail_address};
 use self::update::ConversationUpdate;
 
@@ -66,7 +68,10 @@ impl Rules for Conversations {
             {
                 Care::Repeatable
             }
-            Entry::Act { .. } | Entry::Begin(_) | Entry::Notify(_) => Care::Once,
+            Entry::Act { .. } | Entry::Begin(_) | Entry::Notify(_) | Entry::OptOut { .. } => {
+                Care::Once
+            }
+            Entry::Delete { .. } => Care::OfAdministrator,
             Entry::SetUp { .. }
             | Entry::Hear { .. }
             | Entry::Sign { .. }
@@ -87,6 +92,10 @@ impl Rules for Conversations {
             Entry::Notify(notice) => ("notify".to_owned(), notice.channel.clone()),
             Entry::Resume { number, .. } => ("resume".to_owned(), number.to_string()),
             Entry::Read { how, about } => (how.clone(), about.clone()),
+            Entry::Delete { number } => ("delete".to_owned(), number.to_string()),
+            Entry::OptOut { customer, opted_out, .. } => {
+                (if *opted_out { "opt-out" } else { "opt-in" }.to_owned(), customer.clone())
+            }
         }
     }
 
@@ -111,6 +120,11 @@ impl Rules for Conversations {
                 ConversationUpdate::load(tx, number)?.resume(step, found)
             }
             Entry::Read { .. } => Ok(ConversationResult::default()),
+            Entry::Delete { number } => erasure::delete(tx, number),
+            Entry::OptOut { channel, address, opted_out, .. } => {
+                opt_outs::set(tx, (&channel, &address), opted_out)
+                    .map(|_| ConversationResult::default())
+            }
         }
     }
 

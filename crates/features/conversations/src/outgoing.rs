@@ -16,7 +16,8 @@ use super::command::{
 };
 use super::conversation::{ConversationState as State, Message, MessageFile, MessageSource};
 use super::delivery::{self, OutboxTask};
-use super::incoming::{channel, opted_out, taken};
+use super::incoming::{channel, taken};
+use super::opt_outs;
 use super::setup::{self, ChannelSettings};
 use super::update::{self, ConversationUpdate, Step, cut};
 
@@ -158,7 +159,7 @@ impl ConversationUpdate<'_> {
         Ok(Some(if self.terms.id.is_empty() {
             format!("channel {} is configured no more", it.channel)
         } else if is_unasked
-            && setup::state::<i64>(self.tx.db, &opted_out(&it.channel, to))?.is_some()
+            && setup::state::<i64>(self.tx.db, &opt_outs::key(&it.channel, to))?.is_some()
         {
             "the customer has opted out".to_owned()
         } else if it.kind == ChannelKind::Sms && !message.files.is_empty() {

@@ -7,28 +7,25 @@ use tandem_protocol::words::Role;
 use tandem_store::views::{self, SearchHit, SearchQuery, Totals, WaitingItems};
 
 use crate::command::ConversationsQuery;
-use crate::conversation::SUBJECT;
+use crate::conversation::{Conversation, SUBJECT};
 use crate::query::Viewer;
 use crate::timeline::title;
 
 pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
-    let mut hits: Vec<SearchHit> = Vec::new();
     if query.requester.role < Role::Agent {
-        return Ok(hits);
+        return Ok(Vec::new());
     }
     let viewer = Viewer { from: db, person: &query.requester.user, reach: &query.requester.queues };
-    // The index has a customer's number in normal form, and messages as they were typed.
-    for text in query.phone().into_iter().chain([query.text.to_owned()]) {
-        let wanted = ConversationsQuery { q: Some(text), ..ConversationsQuery::default() };
-        for it in viewer.list(query.index, &wanted, query.limit)? {
-            let (id, title) = (it.number.to_string(), title(&it));
-            if hits.iter().all(|hit| hit.id != id) {
-                let detail = it.who.name.or(it.who.email).or(it.who.phone).unwrap_or_default();
-                hits.push(SearchHit { kind: SUBJECT, id, title, detail, at: Some(it.began) });
-            }
-        }
-    }
-    Ok(hits)
+    let wanted =
+        ConversationsQuery { q: Some(query.text.to_owned()), ..ConversationsQuery::default() };
+    let hit = |it: Conversation| SearchHit {
+        kind: SUBJECT,
+        id: it.number.to_string(),
+        title: title(&it),
+        at: Some(it.began),
+        detail: it.who.name.or(it.who.email).or(it.who.phone).unwrap_or_default(),
+    };
+    Ok(viewer.list(query.index, &wanted, query.limit)?.into_iter().map(hit).collect())
 }
 
 pub(crate) fn waiting(center: &Center) -> Vec<WaitingItems> {

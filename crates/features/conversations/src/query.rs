@@ -80,7 +80,11 @@ pub(super) fn document(from: &Connection, number: i64) -> rusqlite::Result<Optio
     let text = who
         .into_iter()
         .flatten()
-        .chain(message.into_iter().map(|of| of.text))
+        .chain(
+            message
+                .into_iter()
+                .flat_map(|of| of.files.into_iter().map(|file| file.name).chain([of.text])),
+        )
         .collect::<Vec<_>>()
         .join("\n");
     let queue = it
@@ -92,6 +96,12 @@ pub(super) fn document(from: &Connection, number: i64) -> rusqlite::Result<Optio
         text,
         marks: people.chain(queue).chain([format!("channel {}", it.channel)]).collect(),
     }))
+}
+
+/// A conversation, and all that were merged into it.
+pub(crate) fn with_merged(from: &Connection, number: i64) -> rusqlite::Result<Vec<i64>> {
+    let text = format!("SELECT DISTINCT conversation FROM said WHERE {MERGED} UNION SELECT ?1");
+    all(from, &text, [number], |row| row.get(0))
 }
 
 /// Where a page goes on behind a conversation.

@@ -4,6 +4,7 @@
 //! searches is written down before they are answered.
 
 pub(crate) mod channel_status;
+pub(crate) mod privacy;
 pub(crate) mod services;
 pub(crate) mod visitors;
 

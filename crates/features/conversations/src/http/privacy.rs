@@ -1,0 +1,88 @@
+//! The routes that opt a customer out of notices, and delete a conversation.
+
+use actix_web::{HttpResponse, web};
+use tandem_center::CustomerId;
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, delete, get, put};
+use tandem_http::jobs::require_version_5;
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
+use tandem_http::submit::{done, reader};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::Role;
+
+use super::noted;
+use crate::command::{ConversationCommand, ConversationResult};
+use crate::opt_outs::{OptOut, of_customer};
+use crate::query::with_merged;
+use crate::{Conversations, errors};
+
+const OPT_OUTS: Content = Content::Json(|schemas| schemas.subschema_for::<Vec<OptOut>>());
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get(
+        "/api/v1/customers/{id}/opt-outs",
+        "Where notices can reach a customer, and whether they have opted out",
+        || web::get().to(opt_outs),
+    )
+    .of_role(Role::Agent)
+    .gives(OPT_OUTS),
+    put("/api/v1/customers/{id}/opt-outs", "Opts a customer out of notices, or in again", || {
+        web::put().to(opt_out)
+    })
+    .of_role(Role::Agent)
+    .takes(|schemas| schemas.subschema_for::<OptOut>())
+    .gives(OPT_OUTS),
+    delete(
+        "/api/v1/conversations/{conversation}",
+        "Deletes the content of a conversation and of those merged into it, and closes it",
+        || web::delete().to(delete_conversation),
+    )
+    .with_integers(&["conversation"])
+    .of_role(Role::Administrator)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<ConversationResult>())),
+];
+
+async fn opt_outs(
+    api: web::Data<Api>,
+    Who(who): Who,
+    id: web::Path<String>,
+) -> Result<HttpResponse, ErrorBody> {
+    let id = CustomerId::parse(&id)?.to_string();
+    let records = noted(&api, &who, "opt-outs", id.clone()).await?;
+    Ok(HttpResponse::Ok().json(records.ask(move |db| of_customer(db, &id)).await?))
+}
+
+async fn opt_out(
+    api: web::Data<Api>,
+    Who(who): Who,
+    id: web::Path<String>,
+    body: web::Json<OptOut>,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Agent)?;
+    require_version_5(&api).await?;
+    let (customer, OptOut { channel, address, opted_out }) =
+        (CustomerId::parse(&id)?.to_string(), body.into_inner());
+    let id = customer.clone();
+    let mut all = reader(&api, true).await?.ask(move |db| of_customer(db, &id)).await?;
+    let known = all.iter_mut().find(|known| known.channel == channel && known.address == address);
+    known.ok_or_else(|| errors::opt_out_address_unknown(&address, &channel))?.opted_out = opted_out;
+    let command = ConversationCommand::OptOut { customer, channel, address, opted_out };
+    done::<Conversations>(&api, Some(&who), None, &command).await?;
+    Ok(HttpResponse::Ok().json(all))
+}
+
+async fn delete_conversation(
+    api: web::Data<Api>,
+    Who(who): Who,
+    number: web::Path<i64>,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Administrator)?;
+    require_version_5(&api).await?;
+    let number = number.into_inner();
+    for number in reader(&api, true).await?.ask(move |db| with_merged(db, number)).await? {
+        let command = ConversationCommand::Delete { number };
+        while done::<Conversations>(&api, Some(&who), None, &command).await?.message.is_some() {}
+    }
+    Ok(HttpResponse::Ok().json(ConversationResult { number, message: None }))
+}
