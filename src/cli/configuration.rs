@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, bail};
 use clap::Subcommand;
 use serde_json::{Value, json};
+use tandem_drill::solutions::Solution;
 use tandem_http::client::Server;
 use tandem_http::page::Page;
 use tandem_http::{Changes, Edition, PublishedAs, ToPublish};
@@ -38,6 +39,11 @@ pub(super) enum Publishing {
         #[arg(long, default_value = "")]
         note: String,
     },
+    /// Add a solution to the configuration in force, with its flows, articles and exam. Nothing that is there is changed.
+    Install {
+        /// hotline, utility, etc or car.
+        solution: Solution,
+    },
     /// Use the nodes' own files again.
     Withdraw {
         /// Why, for the history.
@@ -66,6 +72,7 @@ impl Publishing {
                 }
                 publish(server, over, Some(judged.draft), note).await
             }
+            Self::Install { solution } => install(server, *solution).await,
             Self::Withdraw { note } => {
                 let over = server.get::<Edition>(PATH).await?.revision;
                 publish(server, over, None, note).await
@@ -83,9 +90,35 @@ impl Publishing {
                 let published: PublishedAs = serde_json::from_value(answer)?;
                 vec![format!("published for all nodes as revision {}", published.revision)]
             }
+            Self::Install { .. } => {
+                let notes: Vec<String> = serde_json::from_value(answer["notes"].clone())?;
+                let head = format!("installed for all nodes as revision {}", answer["revision"]);
+                [head].into_iter().chain(notes.iter().map(|note| format!("  - {note}"))).collect()
+            }
             Self::Withdraw { .. } => vec!["the files of the nodes are in force".to_owned()],
         })
     }
+}
+
+async fn install(server: &Server, solution: Solution) -> anyhow::Result<Value> {
+    let Edition { revision, judged: Judged { mut draft, .. } } = server.get(PATH).await?;
+    let notes = solution.add_to(&mut draft.text, &mut draft.flows)?;
+    let judged: Judged =
+        server.post(&format!("{PATH}/draft"), &Changes { draft, edits: Vec::new() }).await?;
+    if !judged.faults.is_empty() {
+        let faults: Vec<&str> = judged.faults.iter().map(|fault| &*fault.message).collect();
+        bail!(
+            "the solution does not fit this configuration, and nothing was changed:\n{}",
+            faults.join("\n")
+        );
+    }
+    let published =
+        publish(server, revision, Some(judged.draft), "a solution was installed").await?;
+    solution
+        .add_knowledge(server)
+        .await
+        .context("the configuration is published, but the articles are missing; run this again")?;
+    Ok(json!({ "revision": published["revision"], "notes": notes }))
 }
 
 async fn publish(

@@ -118,3 +118,38 @@ fn the_toll_service_answers_by_itself(sue: &Person, sip: SocketAddr) {
     presses(sip, ("13800138000", "95022"), "3");
     sue.sees("reports/conversations?from=0&to=9000000000000", "/1/sent", 4);
 }
+
+#[test]
+fn every_solution_is_installed_on_a_running_node_without_its_sample_passwords() {
+    let file = fresh_directory("installed").join("node.toml");
+    let own = "[sip]\nudp = ['127.0.214.1:5060']\ntcp = []\n[http]\nlisten = '127.0.214.1:8080'\n\
+               [[queue]]\nid = 'service'\nname = 'Ours'\n\
+               [[agent]]\nid = 'admin'\npassword = 'admin'\nrole = 'administrator'\n";
+    std::fs::write(&file, own).unwrap();
+    let node = crate::support::Node::start(&file, "127.0.214.1:8080");
+    let admin = Person::at(node.http, "admin");
+    for name in ["etc", "etc", "hotline", "utility", "car"] {
+        let mut install = Command::new(program());
+        install.args([
+            "ctl",
+            "--server",
+            "http://127.0.214.1:8080",
+            "--user",
+            "admin",
+            "configuration",
+            "install",
+            name,
+        ]);
+        let output = install.env("TANDEM_PASSWORD", "admin").output().unwrap();
+        let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+        assert!(
+            output.status.success() && said.contains("queue service exists already"),
+            "{name}: {said}"
+        );
+    }
+    admin.sees("orders/setup", "/types/0/id", "dispute");
+    admin.sees("queues", "/items/0/name", "Ours");
+    admin.sees("search?q=windscreen", "/0/hits/0/kind", "article");
+    assert_eq!(admin.tries("POST", "login", r#"{"user": "rui", "password": "rui"}"#).0, 401);
+    assert!(!admin.gets("configuration").to_string().contains("sample-token"));
+}

@@ -3,6 +3,8 @@
 //!
 //! A solution is configuration only. Its files are written once and are the user's from then on.
 
+mod addition;
+
 use std::collections::BTreeMap;
 use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
@@ -28,7 +30,8 @@ const OF_THE_NODE: &str = "[sip]\nudp = [\"127.0.0.1:5060\"]\ntcp = [\"127.0.0.1
 pub struct Solution {
     name: &'static str,
     pub(crate) centre: &'static str,
-    flow: &'static str,
+    /// The name and the text of its flow for calls.
+    flow: (&'static str, &'static str),
     /// For customers who write.
     written: Option<&'static str>,
     /// Its articles, and the questions of its exam.
@@ -39,6 +42,10 @@ pub struct Solution {
     customer: Option<&'static str>,
     /// What simulated callers want, and what units reply.
     pub(crate) samples: &'static str,
+    /// What simulated visitors of its web chat ask, and what agents answer.
+    pub(crate) chats: &'static str,
+    /// Whether its simulated people are Chinese.
+    pub(crate) is_chinese: bool,
 }
 
 macro_rules! file {
@@ -52,12 +59,14 @@ macro_rules! named {
         Solution {
             name: $name,
             centre: file!($name, "/centre.toml"),
-            flow: file!($name, "/flows/main.toml"),
+            flow: ("main", file!($name, "/flows/main.toml")),
             written: None,
             knowledge: None,
             service: None,
             customer: None,
             samples: "[]",
+            chats: "[]",
+            is_chinese: false,
         }
     };
 }
@@ -69,6 +78,8 @@ macro_rules! with_channels {
             knowledge: Some((file!($name, "/articles.json"), file!($name, "/questions.json"))),
             service: Some(file!($name, "/service.json")),
             samples: file!($name, "/samples.json"),
+            chats: file!($name, "/chats.json"),
+            is_chinese: true,
             ..named!($name)
         }
     };
@@ -88,6 +99,20 @@ const ALL: [Solution; 4] = [
         ..named!("car")
     },
 ];
+
+/// What `tandem run --demo` plays without a solution.
+pub(crate) const SHOP: Solution = Solution {
+    name: "shop",
+    centre: file!("../demo/centre.toml"),
+    flow: ("message", file!("../demo/message.toml")),
+    written: None,
+    knowledge: Some((file!("../demo/articles.json"), file!("../demo/questions.json"))),
+    service: None,
+    customer: None,
+    samples: file!("../demo/samples.json"),
+    chats: file!("../demo/chats.json"),
+    is_chinese: false,
+};
 
 impl FromStr for Solution {
     type Err = String;
@@ -120,11 +145,14 @@ impl Solution {
     /// Writes all but the file of the node, for a web service at this address.
     pub(crate) fn write(&self, folder: &Path, service: &str) -> io::Result<()> {
         fs::create_dir_all(folder.join("flows"))?;
-        fs::write(folder.join("flows/main.toml"), self.flow.replace(SERVICE, service))?;
-        self.written.map_or(Ok(()), |flow| {
-            fs::write(folder.join("flows/written.toml"), flow.replace(SERVICE, service))
-        })?;
+        for (name, flow) in self.flows() {
+            fs::write(folder.join(format!("flows/{name}.toml")), flow.replace(SERVICE, service))?;
+        }
         self.service.map_or(Ok(()), |answers| fs::write(answers_in(folder), answers))
+    }
+
+    fn flows(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
+        [self.flow].into_iter().chain(self.written.map(|flow| ("written", flow)))
     }
 
     /// Gives a new node its sample customer, its articles and its exam, as soon as it is up.
@@ -140,13 +168,24 @@ impl Solution {
     }
 
     async fn give_samples(self, node: SocketAddr) -> anyhow::Result<()> {
-        let (admin, read) =
-            (logged_in(&format!("http://{node}"), "admin").await?, serde_json::from_str::<Value>);
+        let admin = logged_in(&format!("http://{node}"), "admin").await?;
         if let Some(customer) = self.customer {
             admin
-                .put::<Value>("/api/v1/customers/0000000000004711?command=sample", &read(customer)?)
+                .put::<Value>(
+                    "/api/v1/customers/0000000000004711?command=sample",
+                    &serde_json::from_str::<Value>(customer)?,
+                )
                 .await?;
         }
+        self.add_knowledge(&admin).await
+    }
+
+    /// Adds its articles, its course and its exam, unless they are there.
+    ///
+    /// # Errors
+    /// The node refuses them.
+    pub async fn add_knowledge(self, admin: &Server) -> anyhow::Result<()> {
+        let read = serde_json::from_str::<Value>;
         let Some((articles, questions)) = self.knowledge else { return Ok(()) };
         let taken: KnowledgeSampled =
             admin.post("/api/v1/knowledge/samples", &read(articles)?).await?;

@@ -54,6 +54,8 @@ pub struct Server {
     base: String,
     client: reqwest::Client,
     token: Option<String>,
+    /// What the token is, in `Authorization`.
+    scheme: &'static str,
 }
 
 impl Server {
@@ -71,7 +73,7 @@ impl Server {
         // A machine without certificate authorities can still speak http.
         let client = builder().build().or_else(|_| builder().tls_certs_only([]).build());
         let client = client.map_err(|error| unreachable(&base, &error))?;
-        Ok(Self { base, client, token: None })
+        Ok(Self { base, client, token: None, scheme: "Bearer" })
     }
 
     /// Its address.
@@ -89,6 +91,12 @@ impl Server {
     /// Asks with this token from now on; it may be of another node.
     pub fn set_token(&mut self, token: String) {
         self.token = Some(token);
+    }
+
+    /// Asks as the visitor of a web chat who has this secret.
+    #[must_use]
+    pub fn with_visitor(self, secret: String) -> Self {
+        Self { token: Some(secret), scheme: "Visitor", ..self }
     }
 
     /// Logs in, and asks with the token from now on.
@@ -193,7 +201,7 @@ impl Server {
     fn request(&self, method: Method, path: &str) -> RequestBuilder {
         let request = self.client.request(method, format!("{}{path}", self.base));
         match &self.token {
-            Some(token) => request.bearer_auth(token),
+            Some(token) => request.header("Authorization", format!("{} {token}", self.scheme)),
             None => request,
         }
     }

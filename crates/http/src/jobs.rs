@@ -124,6 +124,15 @@ pub async fn are_available(api: &Api) -> Result<bool, ErrorBody> {
     Ok(reader(api, false).await?.ask(tandem_store::cluster_version).await? >= jobs::SINCE_VERSION)
 }
 
+/// Refuses a command that nodes of an earlier version cannot read.
+pub async fn require_version_5(api: &Api) -> Result<(), ErrorBody> {
+    if are_available(api).await? { Ok(()) } else { Err(upgrade_not_finished()) }
+}
+
+tandem_protocol::errors! {
+    upgrade_not_finished(): WrongVersion, "this works once all nodes are upgraded", "所有节点升级完成后才能执行此操作";
+}
+
 /// The input of a job on its way into the log.
 #[derive(Debug)]
 pub struct Upload<'a> {

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use rand::Rng as _;
 
-use super::people::{CUSTOMERS, Customer, marked};
+use super::people::{Cast, Customer};
 use super::phone::Phone;
 use super::talk::Talk;
 use super::voices;
@@ -48,6 +48,7 @@ struct Call {
 /// See the file.
 #[derive(Debug)]
 pub(super) struct Callers {
+    cast: &'static Cast,
     nodes: Vec<SocketAddr>,
     /// The number that all dial, where there is only one.
     only: Option<&'static str>,
@@ -63,12 +64,17 @@ pub(super) struct Callers {
 }
 
 impl Callers {
-    pub(super) fn new(nodes: Vec<SocketAddr>, only: Option<&'static str>) -> Self {
+    pub(super) fn new(
+        cast: &'static Cast,
+        nodes: Vec<SocketAddr>,
+        only: Option<&'static str>,
+    ) -> Self {
         Self {
+            cast,
             nodes,
             only,
             calls: Vec::new(),
-            rested: CUSTOMERS.iter().collect(),
+            rested: cast.customers.iter().collect(),
             again: VecDeque::new(),
             next: Instant::now(),
             count: 0,
@@ -138,7 +144,7 @@ impl Callers {
         let Some(node) = self.nodes.last().copied() else { return };
         let phone = Phone::new(node.ip()).and_then(|mut phone| {
             let here = phone.here()?;
-            let from = format!("\"{}\" <sip:{}@{here}>", marked(who.name), who.number);
+            let from = format!("\"{}\" <sip:{}@{here}>", self.cast.marked(who.name), who.number);
             phone.call(&from, (node, self.only.unwrap_or(number)))?;
             if number == "message" {
                 phone.talk = Some(Talk::message(voices::MESSAGE, TONE));

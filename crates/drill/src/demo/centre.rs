@@ -8,15 +8,9 @@ use std::io;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
 use std::path::{Path, PathBuf};
 
-use super::people::{COLLEAGUES, marked};
+use super::people::Cast;
 use super::trunk;
-use crate::solutions::{self, Solution};
-
-/// What is the same on every node.
-const SHARED: &str = include_str!("../../../../config/demo/centre.toml");
-
-/// Where callers leave messages.
-const MESSAGE_FLOW: &str = include_str!("../../../../config/demo/message.toml");
+use crate::solutions::{self, SHOP, Solution};
 
 /// The queue that every solution has, and its number.
 pub(super) const OF_SOLUTIONS: &str = "service";
@@ -69,19 +63,17 @@ pub(super) fn write(
     solution: Option<Solution>,
 ) -> io::Result<Vec<PathBuf>> {
     fs::create_dir_all(folder.join("flows"))?;
-    let shared = match solution {
-        Some(solution) => {
-            let service =
-                solutions::serve(solutions::answers_in(folder), (places[0].http.ip(), 0))?
-                    .to_string();
-            solution.write(folder, &service)?;
-            solution.centre.replace(solutions::SERVICE, &service)
+    let service = match solution {
+        Some(_) => {
+            solutions::serve(solutions::answers_in(folder), (places[0].http.ip(), 0))?.to_string()
         }
-        None => fs::write(folder.join("flows/message.toml"), MESSAGE_FLOW)
-            .map(|()| SHARED.to_owned())?,
+        None => String::new(),
     };
+    let played = solution.unwrap_or(SHOP);
+    played.write(folder, &service)?;
+    let shared = played.centre.replace(solutions::SERVICE, &service);
     let shared = shared.replace(trunk::SHIPPED_ADDRESS, &trunk.to_string());
-    let colleagues = colleagues(phones, solution.map(|_| &[OF_SOLUTIONS][..]));
+    let colleagues = colleagues(Cast::of(solution), phones, solution.map(|_| &[OF_SOLUTIONS][..]));
     let file = |node: usize| {
         let file = folder.join(format!("node{}.toml", node + 1));
         let own = own(folder, places, node);
@@ -120,15 +112,15 @@ fn own(folder: &Path, places: &[Place], node: usize) -> String {
     text
 }
 
-fn colleagues(phones: &[SocketAddr], queues: Option<&[&str]>) -> String {
+fn colleagues(cast: &Cast, phones: &[SocketAddr], queues: Option<&[&str]>) -> String {
     let mut text = String::new();
-    for (colleague, phone) in COLLEAGUES.iter().zip(phones) {
+    for (colleague, phone) in cast.colleagues.iter().zip(phones) {
         let id = colleague.id;
         let _ = write!(
             text,
             "[[agent]]\nid = \"{id}\"\nname = {:?}\npassword = \"{id}\"\nqueues = {:?}\n\
              device = \"sip:{id}@{phone}\"\nskills = {{ orders = {} }}\n\n",
-            marked(colleague.name),
+            cast.marked(colleague.name),
             queues.unwrap_or(colleague.queues),
             colleague.orders,
         );
@@ -145,12 +137,12 @@ mod tests {
     #[test]
     fn nodes_take_what_is_written() {
         let folder = tempfile::tempdir().unwrap();
-        let phones = vec!["127.0.0.1:9".parse().unwrap(); COLLEAGUES.len()];
+        let phones = vec!["127.0.0.1:9".parse().unwrap(); Cast::of(None).colleagues.len()];
         for count in [1, 3] {
             let places = places(Ipv4Addr::LOCALHOST, count).unwrap();
             for file in write(folder.path(), &places, (&phones, phones[0]), None).unwrap() {
                 let config = Config::load(&file).unwrap_or_else(|error| panic!("{error}"));
-                assert_eq!(config.agent.len(), COLLEAGUES.len() + 3);
+                assert_eq!(config.agent.len(), phones.len() + 6);
                 assert_eq!(config.moves_addresses(), count > 1);
             }
         }

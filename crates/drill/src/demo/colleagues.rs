@@ -10,7 +10,7 @@ use rand::Rng as _;
 use tandem_client::protocol::{Do, State, Subscription};
 use tandem_client::{Client, Options};
 
-use super::people::{COLLEAGUES, Colleague};
+use super::people::{Cast, Colleague};
 use super::phone::Phone;
 use super::talk::Talk;
 
@@ -39,9 +39,9 @@ enum Next {
 
 impl AtWork {
     /// Everybody, with their phones, and not at their desks yet.
-    pub(super) fn all(ip: IpAddr) -> std::io::Result<Vec<Self>> {
+    pub(super) fn all(cast: &Cast, ip: IpAddr) -> std::io::Result<Vec<Self>> {
         let one = |who| Ok(Self { who, phone: Phone::new(ip)?, desk: None, next: None });
-        COLLEAGUES.iter().map(one).collect()
+        cast.colleagues.iter().map(one).collect()
     }
 
     pub(super) fn id(&self) -> &'static str {
@@ -103,7 +103,10 @@ impl AtWork {
 
     fn finishes(&mut self, call: String) {
         let mut lot = rand::rng();
-        let results = ["solved", "solved", "returned", "call-back"];
+        let results = match self.who.queues {
+            [] => ["已解决", "已解决", "已建工单", "已建工单"],
+            _ => ["solved", "solved", "returned", "call-back"],
+        };
         let disposition = results[lot.random_range(0..results.len())].to_owned();
         self.does(Do::Dispose { call, disposition, note: None });
         self.does(Do::EndWrapUp);

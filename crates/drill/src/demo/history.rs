@@ -18,8 +18,8 @@ use tandem_center::directory::Role;
 use tandem_center::record::{Disposition, Ended, Score, Segment, SegmentKind, Stint};
 use tandem_center::timeline::{Figure, Timeline, What, Why};
 use tandem_center::{
-    AgentId, AgentState, CallId, CallResult, Cause, Cdr, CustomerId, Direction, Millis, NodeId,
-    Party, QueueId, Record, Side,
+    AgentId, AgentState, CallId, CallResult, Cause, Cdr, Direction, Millis, NodeId, Party, QueueId,
+    Record, Side,
 };
 use tandem_cluster::records::RecordSink as _;
 use tandem_customers::command::{Channel, Contact, Customer, Edit};
@@ -29,17 +29,23 @@ use tandem_store::Catalog;
 use tandem_store::Reader;
 use tandem_store::record;
 
-use super::people::{COLLEAGUES, CUSTOMERS, marked};
+use super::centre::OF_SOLUTIONS;
+use super::people::{Cast, customer_id};
+use crate::solutions::Solution;
 
-/// Days before today that are there, and from when: five weeks, and those of a year ago.
-const DAYS: [std::ops::RangeInclusive<i64>; 2] = [0..=35, 357..=371];
+/// Days before today that are there, and from when: three weeks, and this one a year ago.
+const DAYS: [std::ops::RangeInclusive<i64>; 2] = [0..=21, 361..=371];
 
 /// When people work, in hours of the local day.
 const OPENS: i8 = 8;
 const CLOSES: i8 = 18;
 
 /// One caller in so many hangs up before somebody answers.
-const ABANDONS: u32 = 12;
+const ABANDONS: u32 = 20;
+
+/// One call in so many is from somebody who has called lately, and one in so many from a customer of the cast.
+const REPEATS: u32 = 4;
+const OF_THE_CAST: u32 = 80;
 
 /// What Ana serves.
 const OF_ANA: &[&str] = &["orders"];
@@ -56,19 +62,26 @@ const PAUSE: Duration = Duration::from_millis(110);
 ///
 /// # Errors
 /// Nothing can be written there.
-pub(super) fn write(data: &Path, now: &ZonedDateTime, is_over: &AtomicBool) -> anyhow::Result<()> {
+pub(super) fn write(
+    data: &Path,
+    solution: Option<Solution>,
+    now: &ZonedDateTime,
+    is_over: &AtomicBool,
+) -> anyhow::Result<()> {
     let reader = Reader::of_node(data);
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE;
     let mut connection = Connection::open_with_flags(reader.file(), flags)?;
     connection.busy_timeout(BUSY_WAIT)?;
-    let mut lot = Random { lot: StdRng::seed_from_u64(1), index: u64::MAX, calls: 0 };
+    let mut lot = Random { lot: StdRng::seed_from_u64(1), index: u64::MAX, calls: 0, strangers: 0 };
+    let (cast, only) = (Cast::of(solution), solution.map(|_| OF_SOLUTIONS));
     // A day at a time: the node is not to wait for long.
     for ago in DAYS.into_iter().flatten() {
         if is_over.load(Ordering::Relaxed) {
             break;
         }
         let transaction = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
-        let mut past = Past { to: &transaction, sink: Sink::new(Catalog::of(&[&Customers])), lot };
+        let mut past =
+            Past { cast, only, to: &transaction, sink: Sink::new(Catalog::of(&[&Customers])), lot };
         if ago == 0 {
             past.customers(now)?;
         }
@@ -86,9 +99,14 @@ struct Random {
     /// Behind every place that a log reaches, and before the first one as the tables sort them.
     index: u64,
     calls: u64,
+    /// Callers so far who are not among the cast.
+    strangers: usize,
 }
 
 struct Past<'a> {
+    cast: &'static Cast,
+    /// The only queue, if there is but one.
+    only: Option<&'static str>,
     to: &'a Transaction<'a>,
     sink: Sink,
     lot: Random,
@@ -109,12 +127,12 @@ impl Past<'_> {
 
     /// The customers, whose versions are counted from 1, since pages compute with them.
     fn customers(&mut self, now: &ZonedDateTime) -> anyhow::Result<()> {
-        for (place, who) in (1_u32..).zip(&CUSTOMERS) {
+        for (place, who) in (1_u32..).zip(self.cast.customers) {
             let contact = Contact { channel: Channel::Phone, address: who.number.to_owned() };
             let customer = Customer {
-                id: CustomerId(place.into()),
+                id: customer_id(place as usize - 1),
                 account: Some(format!("K-{}", 4_700 + place)),
-                name: marked(who.name),
+                name: self.cast.marked(who.name),
                 contacts: vec![contact],
                 ..Customer::default()
             };
@@ -136,11 +154,18 @@ impl Past<'_> {
         let (opens, closes) = (millis(at(OPENS)?.timestamp()), millis(at(CLOSES)?.timestamp()));
         // What happens now is not made up.
         let ends = closes.min(Millis(millis(now.timestamp()).0.saturating_sub(10 * MINUTE)));
-        let colleagues =
-            COLLEAGUES.iter().map(|colleague| (colleague.id, colleague.queues, colleague.orders));
+        let colleagues = self
+            .cast
+            .colleagues
+            .iter()
+            .map(|colleague| (colleague.id, colleague.queues, colleague.orders));
         for (id, queues, level) in colleagues.chain([("ana", OF_ANA, 90)]) {
-            let queues =
-                queues.iter().map(|queue| QueueId::parse(queue)).collect::<Result<_, _>>()?;
+            let queues = self.only.as_ref().map_or(queues, std::slice::from_ref);
+            let queues = queues
+                .iter()
+                .filter(|queue| **queue != "chat")
+                .map(|queue| QueueId::parse(queue))
+                .collect::<Result<_, _>>()?;
             self.shift(&Shift { agent: AgentId::parse(id)?, queues, level }, (opens, ends))?;
         }
         Ok(())
@@ -150,7 +175,7 @@ impl Past<'_> {
     fn shift(&mut self, shift: &Shift, (opens, ends): (Millis, Millis)) -> anyhow::Result<()> {
         let mut at = Millis(opens.0 + self.lot.lot.random_range(0..5 * MINUTE));
         loop {
-            let ready = self.lot.lot.random_range(MINUTE..30 * MINUTE);
+            let ready = self.lot.lot.random_range(5_000..3 * MINUTE);
             if at.0 + ready + 10 * MINUTE > ends.0 {
                 return Ok(());
             }
@@ -160,7 +185,7 @@ impl Past<'_> {
                 self.abandoned(&queue, at)?;
             }
             at = self.call(shift, queue, at)?;
-            if self.lot.lot.random_ratio(1, 8) {
+            if self.lot.lot.random_ratio(1, 14) {
                 let (length, reason) =
                     (self.lot.lot.random_range(5 * MINUTE..20 * MINUTE), "break");
                 let away = AgentState::NotReady { since: at, reason: reason.into(), until: None };
@@ -204,7 +229,11 @@ impl Past<'_> {
         let end = self.stint(shift, AgentState::WrapUp { since: at, until, call }, (at, wraps))?;
         let results: &[&str] = match queue.as_str() {
             "orders" => &["ordered", "delivered", "changed", "call-back"],
-            _ => &["solved", "solved", "returned", "call-back"],
+            "support" => &["solved", "solved", "returned", "call-back"],
+            _ => &[
+                self.cast.says("Solved", "已解决"),
+                self.cast.says("Work order created", "已建工单"),
+            ],
         };
         let disposition = results[self.lot.lot.random_range(0..results.len())].into();
         let (agent, queue) = (shift.agent.clone(), Some(queue));
@@ -230,15 +259,27 @@ impl Past<'_> {
         self.lot.lot.random_range(2_000..most)
     }
 
+    /// A name and a number.
+    fn caller(&mut self) -> (String, String) {
+        let Random { lot, strangers, .. } = &mut self.lot;
+        if lot.random_ratio(1, OF_THE_CAST) {
+            let who = &self.cast.customers[lot.random_range(0..self.cast.customers.len())];
+            return (self.cast.marked(who.name), who.number.to_owned());
+        }
+        let back = if lot.random_ratio(1, REPEATS) { lot.random_range(1..500) } else { 0 };
+        *strangers += usize::from(back == 0);
+        self.cast.stranger(strangers.saturating_sub(back))
+    }
+
     /// A caller who waited so long in a queue, and nothing else.
     fn cdr(&mut self, queue: &QueueId, arrived: Millis, wait: u64) -> Cdr {
         self.lot.calls += 1;
-        let who = &CUSTOMERS[self.lot.lot.random_range(0..CUSTOMERS.len())];
+        let (name, number) = self.caller();
         let left = Millis(arrived.0 + wait);
         Cdr {
             call: CallId::new(NodeId(1), arrived, self.lot.calls as u16),
             direction: Direction::Inbound,
-            from: Party { number: who.number.into(), name: Some(marked(who.name).into()) },
+            from: Party { number: number.into(), name: Some(name.into()) },
             to: queue.as_str().into(),
             flow: None,
             queue: Some(queue.clone()),
@@ -310,7 +351,7 @@ mod tests {
         fs::create_dir_all(reader.file().parent().unwrap()).unwrap();
         let records =
             Records::open(reader.file(), Box::new(Sink::new(Catalog::of(&[&Customers])))).unwrap();
-        write(folder.path(), &now, &AtomicBool::new(false)).unwrap();
+        write(folder.path(), None, &now, &AtomicBool::new(false)).unwrap();
         assert_eq!(records.applied(), 0, "the log begins behind it");
         let connection = reader.connect().unwrap();
         let day = 86_400_000;
@@ -320,13 +361,18 @@ mod tests {
             let of_queues = queues(&connection, &week).unwrap();
             assert_eq!(of_queues.len(), 2, "{of_queues:?}");
             assert!(of_queues.iter().all(|queue| queue.answered > 100), "{of_queues:?}");
+            let resolved = of_queues.iter().map(|queue| queue.first_contact_percent.unwrap());
+            assert!(
+                resolved.into_iter().all(|percent| (70.0..92.0).contains(&percent)),
+                "{of_queues:?}"
+            );
             let ana = agents(&connection, &week).unwrap();
             let ana = ana.iter().find(|agent| agent.agent == "ana").unwrap();
-            assert!(ana.talks > 20 && ana.occupancy_percent > Some(5.0), "{ana:?}");
+            assert!(ana.talks > 20 && ana.occupancy_percent > Some(60.0), "{ana:?}");
         }
         let count = |sql: &str| connection.query_row(sql, [], |row| row.get::<_, i64>(0)).unwrap();
         assert_eq!(count("SELECT count(*) FROM cdr WHERE from_name NOT LIKE '%(simulated)'"), 0);
-        assert_eq!(count("SELECT count(*) FROM customer"), CUSTOMERS.len() as i64);
+        assert_eq!(count("SELECT count(*) FROM customer"), 15);
         let unread = "SELECT count(*) FROM unread";
         assert_eq!(count(unread) + count("SELECT count(*) FROM doubles"), 0);
     }

@@ -4,12 +4,14 @@
 //! that is deleted at the end. Nothing inside the centre knows of the people who are played here: they
 //! call by SIP and work at desks as everybody does. Read [`play`] for the order of events, then
 //! `callers`, `colleagues` and `trunk`, which use `phone`, `talk` and `voices`; `centre` and `nodes` are what
-//! they call, and `history` is what they did before; `units` work on the orders of a solution.
+//! they call, and `history` is what they did before; `units` work on orders, and `chats` write.
 //! [`staged`] is what a node of a demonstration does more than others.
 
 mod callers;
 mod centre;
+mod chats;
 mod colleagues;
+mod desks;
 mod history;
 mod nodes;
 mod people;

@@ -1,12 +1,12 @@
 //! The people of the demonstration: customers who call, and colleagues who answer.
 //!
 //! All are made up and say so in their names. Their numbers belong to nobody: they are of the ranges
-//! that regulators keep for films and books.
+//! that regulators keep for films and books; the Chinese ones begin with 1400, as no mobile phone does.
+
+use tandem_center::CustomerId;
 
 use super::voices::{self, Lines};
-
-/// What stands behind every simulated name.
-pub(super) const MARK: &str = "(simulated)";
+use crate::solutions::Solution;
 
 /// Somebody who calls.
 #[derive(Debug)]
@@ -31,7 +31,7 @@ const fn customer(name: &'static str, number: &'static str, lines: Lines) -> Cus
     Customer { name, number, lines }
 }
 
-pub(super) const CUSTOMERS: [Customer; 15] = [
+const CUSTOMERS: [Customer; 15] = [
     customer("Maria Keller", "+442079460101", voices::LAMP),
     customer("James Carter", "+442079460102", voices::ADDRESS),
     customer("Emily Brooks", "+12025550103", voices::KETTLE),
@@ -49,9 +49,27 @@ pub(super) const CUSTOMERS: [Customer; 15] = [
     customer("Oliver Grant", "+12025550115", voices::ADDRESS),
 ];
 
-const BOTH: &[&str] = &["orders", "support"];
+const CHINESE_CUSTOMERS: [Customer; 15] = [
+    customer("王秀英", "+8614000000101", voices::STATUS_ZH),
+    customer("李建国", "+8614000000102", voices::FEE_ZH),
+    customer("张丽", "+8614000000103", voices::STATUS_ZH),
+    customer("刘志强", "+8614000000104", voices::FEE_ZH),
+    customer("陈静", "+8614000000105", voices::STATUS_ZH),
+    customer("杨伟", "+8614000000106", voices::FEE_ZH),
+    customer("赵敏", "+8614000000107", voices::STATUS_ZH),
+    customer("黄海涛", "+8614000000108", voices::FEE_ZH),
+    customer("周雪梅", "+8614000000109", voices::STATUS_ZH),
+    customer("吴俊", "+8614000000110", voices::FEE_ZH),
+    customer("徐婷", "+8614000000111", voices::STATUS_ZH),
+    customer("孙德明", "+8614000000112", voices::FEE_ZH),
+    customer("马晓燕", "+8614000000113", voices::STATUS_ZH),
+    customer("朱鹏", "+8614000000114", voices::FEE_ZH),
+    customer("胡玉兰", "+8614000000115", voices::STATUS_ZH),
+];
 
-pub(super) const COLLEAGUES: [Colleague; 5] = [
+const BOTH: &[&str] = &["orders", "support", "chat"];
+
+const COLLEAGUES: [Colleague; 5] = [
     Colleague { id: "ben", name: "Ben", queues: BOTH, orders: 60, lines: voices::HE },
     Colleague { id: "chen", name: "Chen", queues: BOTH, orders: 40, lines: voices::SHE },
     Colleague { id: "dora", name: "Dora", queues: &["support"], orders: 10, lines: voices::SHE },
@@ -59,7 +77,72 @@ pub(super) const COLLEAGUES: [Colleague; 5] = [
     Colleague { id: "fay", name: "Fay", queues: BOTH, orders: 30, lines: voices::SHE },
 ];
 
-/// The name with the mark, as everybody sees it.
-pub(super) fn marked(name: &str) -> String {
-    format!("{name} {MARK}")
+const fn chinese(id: &'static str, name: &'static str) -> Colleague {
+    Colleague { id, name, queues: &[], orders: 50, lines: voices::AGENT_ZH }
+}
+
+const CHINESE_COLLEAGUES: [Colleague; 5] = [
+    chinese("ben", "白洁"),
+    chinese("chen", "陈晨"),
+    chinese("dora", "董蕊"),
+    chinese("emil", "艾米"),
+    chinese("fay", "方芳"),
+];
+
+/// The area codes of the United Kingdom whose numbers 496 0000 to 496 0999 are kept for films.
+const AREAS: [u32; 11] = [113, 114, 115, 116, 117, 118, 121, 131, 141, 151, 161];
+
+/// The people of one language.
+#[derive(Debug)]
+pub(super) struct Cast {
+    pub(super) is_chinese: bool,
+    pub(super) customers: &'static [Customer],
+    pub(super) colleagues: &'static [Colleague],
+}
+
+impl Cast {
+    pub(super) fn of(solution: Option<Solution>) -> &'static Self {
+        match solution.is_some_and(|solution| solution.is_chinese) {
+            true => &Self {
+                is_chinese: true,
+                customers: &CHINESE_CUSTOMERS,
+                colleagues: &CHINESE_COLLEAGUES,
+            },
+            false => &Self { is_chinese: false, customers: &CUSTOMERS, colleagues: &COLLEAGUES },
+        }
+    }
+
+    /// The one of two texts that is in their language.
+    pub(super) fn says(&self, english: &'static str, chinese: &'static str) -> &'static str {
+        if self.is_chinese { chinese } else { english }
+    }
+
+    /// The name with the mark, as everybody sees it.
+    pub(super) fn marked(&self, name: &str) -> String {
+        format!("{name}{}", self.says(" (simulated)", "（模拟）"))
+    }
+
+    /// The name and the number of one of the many who called in the past. They repeat after 11,000.
+    pub(super) fn stranger(&self, serial: usize) -> (String, String) {
+        let name = |step: usize| self.customers[serial / step % self.customers.len()].name;
+        let (one, other) = (name(1), name(self.customers.len()));
+        let (name, number) = if self.is_chinese {
+            (
+                one.chars().take(1).chain(other.chars().skip(1)).collect(),
+                format!("+86140001{:05}", serial % 11_000),
+            )
+        } else {
+            let words = one.split(' ').take(1).chain(other.split(' ').skip(1));
+            (
+                Vec::from_iter(words).join(" "),
+                format!("+44{}4960{:03}", AREAS[serial / 1_000 % AREAS.len()], serial % 1_000),
+            )
+        };
+        (self.marked(&name), number)
+    }
+}
+
+/// The id of the record of the customer at this place of a cast.
+pub(super) fn customer_id(place: usize) -> CustomerId {
+    CustomerId(place as u64 + 1)
 }

@@ -16,18 +16,19 @@ use tandem_records::has_calls;
 use tandem_store::Reader;
 use tandem_work_orders::order::Reporter;
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::interval;
 
 use super::callers::Callers;
 use super::centre::{self, Place};
 use super::colleagues::AtWork;
-use super::history;
 use super::nodes::Nodes;
+use super::people::Cast;
 use super::trunk::Trunk;
 use super::units;
-use crate::solutions::Solution;
+use super::{chats, history};
+use crate::solutions::{SHOP, Solution};
 
 /// Between two packets of audio.
 const FRAME: Duration = Duration::from_millis(20);
@@ -90,9 +91,9 @@ async fn in_folder(
 ) -> anyhow::Result<()> {
     let places = centre::places(order.at, if order.cluster { 3 } else { 1 });
     let places = places.with_context(|| format!("{} cannot be used", order.at))?;
-    let colleagues = AtWork::all(IpAddr::V4(order.at))?;
+    let colleagues = AtWork::all(Cast::of(order.solution), IpAddr::V4(order.at))?;
     let phones: Vec<SocketAddr> = colleagues.iter().map(AtWork::phone).collect::<Result<_, _>>()?;
-    let mut trunk = Trunk::new(IpAddr::V4(order.at))?;
+    let mut trunk = Trunk::new(Cast::of(order.solution), IpAddr::V4(order.at))?;
     let configs = centre::write(folder, &places, (&phones, trunk.address()?), order.solution)?;
     let (mut nodes, mut lost) = Nodes::start(&configs)?;
     let mut ended = std::pin::pin!(told_to_end(order.beside));
@@ -102,8 +103,7 @@ async fn in_folder(
     }
     // Nobody who wants to take a call waits for it.
     let is_over = Arc::new(AtomicBool::new(false));
-    let with_past = if order.solution.is_some() { 0 } else { places.len() };
-    let past = remember(folder, with_past, Arc::clone(&is_over));
+    let past = remember(folder, (places.len(), order.solution), Arc::clone(&is_over));
     let mut stage = Stage::new(&places, colleagues, order.solution);
     begun(&stage.servers);
     let mut frames = interval(FRAME);
@@ -141,11 +141,17 @@ async fn in_folder(
 }
 
 /// Gives each node the same past, one after the other.
-fn remember(folder: &Path, nodes: usize, is_over: Arc<AtomicBool>) -> JoinHandle<()> {
+fn remember(
+    folder: &Path,
+    (nodes, solution): (usize, Option<Solution>),
+    is_over: Arc<AtomicBool>,
+) -> JoinHandle<()> {
     let (now, folder) = (ZonedDateTime::now(), folder.to_owned());
     spawn_blocking(move || {
         for node in 0..nodes {
-            if let Err(error) = history::write(&centre::data(&folder, node), &now, &is_over) {
+            if let Err(error) =
+                history::write(&centre::data(&folder, node), solution, &now, &is_over)
+            {
                 tracing::warn!("reports have no past: {error:#}");
             }
         }
@@ -181,6 +187,8 @@ struct Stage {
     looks: BTreeMap<String, bool>,
     /// When somebody looked last.
     looked: Instant,
+    /// Whether somebody looks now.
+    watched: watch::Sender<bool>,
     news: tandem_client::NewsOf,
     _watches: Client,
 }
@@ -195,20 +203,32 @@ impl Stage {
             Options { sign_in: Some(false), ..Options::new(&known, PEOPLE[2], PEOPLE[2]) };
         let (watches, news) = Client::start(options);
         let callers = Callers::new(
+            Cast::of(solution),
             places.iter().map(|place| place.sip).collect(),
             solution.map(|_| centre::OF_SOLUTIONS),
         );
         let (talks, told) = mpsc::channel(colleagues.len());
-        if let Some(solution) = solution {
-            tokio::spawn(solution.furnish(places[0].http));
-            tokio::spawn(units::work(solution, servers.clone(), told));
-        }
+        let (played, watched) = (solution.unwrap_or(SHOP), watch::Sender::new(false));
+        tokio::spawn(played.furnish(places[0].http));
+        tokio::spawn(units::work(played, servers.clone(), told));
+        tokio::spawn(chats::play(played, servers.clone(), watched.subscribe()));
         let (looks, looked) = (BTreeMap::new(), Instant::now());
-        Self { servers, callers, colleagues, talks, looks, looked, news, _watches: watches }
+        Self {
+            servers,
+            callers,
+            colleagues,
+            talks,
+            looks,
+            looked,
+            watched,
+            news,
+            _watches: watches,
+        }
     }
 
     fn step(&mut self) {
         let is_watched = self.looks.values().any(|is_there| *is_there);
+        self.watched.send_replace(is_watched);
         if is_watched {
             self.looked = Instant::now();
         }
@@ -279,7 +299,8 @@ mod tests {
         std::fs::create_dir_all(reader.file().parent().unwrap()).unwrap();
         drop(Records::open(reader.file(), Box::new(Sink::default())).unwrap());
         check(folder.path()).unwrap();
-        history::write(folder.path(), &ZonedDateTime::now(), &AtomicBool::new(false)).unwrap();
+        history::write(folder.path(), None, &ZonedDateTime::now(), &AtomicBool::new(false))
+            .unwrap();
         let refused = check(folder.path()).unwrap_err().to_string();
         assert!(refused.contains(&folder.path().display().to_string()), "{refused}");
     }

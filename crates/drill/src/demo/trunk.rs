@@ -6,7 +6,7 @@ use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 
-use super::people::CUSTOMERS;
+use super::people::Cast;
 use super::phone::Phone;
 use super::talk::Talk;
 
@@ -22,13 +22,14 @@ const SPEAKS_AFTER: u32 = 125;
 /// See the file.
 #[derive(Debug)]
 pub(super) struct Trunk {
+    cast: &'static Cast,
     phone: Phone,
     answers_at: Option<Instant>,
 }
 
 impl Trunk {
-    pub(super) fn new(ip: IpAddr) -> io::Result<Self> {
-        Ok(Self { phone: Phone::new(ip)?, answers_at: None })
+    pub(super) fn new(cast: &'static Cast, ip: IpAddr) -> io::Result<Self> {
+        Ok(Self { cast, phone: Phone::new(ip)?, answers_at: None })
     }
 
     pub(super) fn address(&self) -> io::Result<SocketAddr> {
@@ -42,8 +43,9 @@ impl Trunk {
             (self.answers_at, self.phone.talk) = (Some(now + RINGS_FOR), None);
         }
         if self.answers_at.take_if(|at| *at <= now).is_some() && !self.phone.is_over() {
-            let known = CUSTOMERS.iter().find(|who| self.phone.called.contains(who.number));
-            let who = known.unwrap_or(&CUSTOMERS[0]);
+            let known =
+                self.cast.customers.iter().find(|who| self.phone.called.contains(who.number));
+            let who = known.unwrap_or(&self.cast.customers[0]);
             self.phone.talk = Some(Talk::new(who.lines, SPEAKS_AFTER));
             self.phone.answer();
         }

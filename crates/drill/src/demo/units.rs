@@ -3,13 +3,11 @@
 //! All by HTTP, each under their own name, and by the verbs that the centre offers them. So it plays any solution,
 //! also one that was changed at the desk meanwhile.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use anyhow::Context as _;
 use rand::seq::IndexedRandom as _;
 use serde::Deserialize;
-use tandem_http::client::Server;
 use tandem_http::page::Page;
 use tandem_settings::config::orders::Verb;
 use tandem_work_orders::command::{NewOrder, OrderAct, OrderResult};
@@ -17,8 +15,9 @@ use tandem_work_orders::order::{Reporter, WorkOrder};
 use tandem_work_orders::query::{OrderDetail, OrderSetup};
 use tokio::sync::mpsc;
 
-use super::people::{COLLEAGUES, CUSTOMERS, marked};
-use crate::solutions::{Solution, logged_in};
+use super::desks::Desks;
+use super::people::Cast;
+use crate::solutions::Solution;
 
 /// Orders and steps with which it begins, as fast as they go.
 const FIRST_ORDERS: usize = 30;
@@ -45,9 +44,9 @@ struct Sample {
 }
 
 struct Units {
-    servers: Vec<String>,
+    cast: &'static Cast,
     samples: Vec<Sample>,
-    desks: BTreeMap<String, Server>,
+    desks: Desks,
     opened: usize,
 }
 
@@ -58,27 +57,26 @@ pub(super) async fn work(
     mut talks: mpsc::Receiver<(String, Reporter)>,
 ) {
     let samples = serde_json::from_str(solution.samples).expect("a test plays the shipped samples");
-    let mut units = Units { servers, samples, desks: BTreeMap::new(), opened: 0 };
+    let cast = Cast::of(Some(solution));
+    let mut units = Units { cast, samples, desks: Desks::new(servers), opened: 0 };
     let mut steps = 0;
     while !talks.is_closed() && !units.samples.is_empty() {
         let done = if let Ok((colleague, caller)) = talks.try_recv() {
             units.open(&colleague, caller).await
         } else if units.opened < FIRST_ORDERS {
-            let who = &CUSTOMERS[units.opened % CUSTOMERS.len()];
+            let who = &cast.customers[units.opened % cast.customers.len()];
             let caller = Reporter {
-                name: Some(marked(who.name)),
+                name: Some(cast.marked(who.name)),
                 phone: Some(who.number.to_owned()),
                 ..Reporter::default()
             };
-            units.open(COLLEAGUES[0].id, caller).await
+            units.open(cast.colleagues[0].id, caller).await
         } else {
             steps += 1;
             units.step(steps).await
         };
         if let Err(error) = &done {
-            tracing::debug!(%error, "a simulated person goes to another node");
-            units.servers.rotate_left(1);
-            units.desks.clear();
+            units.desks.change_node(error);
         }
         if done.is_err() || steps > FIRST_STEPS {
             tokio::time::sleep(STEP_EVERY).await;
@@ -87,19 +85,12 @@ pub(super) async fn work(
 }
 
 impl Units {
-    async fn desk(&mut self, person: &str) -> anyhow::Result<&Server> {
-        if !self.desks.contains_key(person) {
-            self.desks.insert(person.to_owned(), logged_in(&self.servers[0], person).await?);
-        }
-        Ok(&self.desks[person])
-    }
-
     async fn open(&mut self, colleague: &str, reporter: Reporter) -> anyhow::Result<()> {
         let sample = &self.samples[self.opened % self.samples.len()];
         let answer = (sample.order.kind == "enquiry" && rand::random_ratio(2, 3))
             .then(|| sample.reply.clone());
         let order = NewOrder { reporter, answer, ..sample.order.clone() };
-        self.desk(colleague).await?.post::<OrderResult>("/api/v1/orders", &order).await?;
+        self.desks.of(colleague).await?.post::<OrderResult>("/api/v1/orders", &order).await?;
         self.opened += 1;
         Ok(())
     }
@@ -107,24 +98,30 @@ impl Units {
     /// The one whose turn it is takes something from their inbox. Offices have more to do.
     async fn step(&mut self, turn: usize) -> anyhow::Result<()> {
         let setup: OrderSetup =
-            self.desk(COLLEAGUES[0].id).await?.get("/api/v1/orders/setup").await?;
+            self.desks.of(self.cast.colleagues[0].id).await?.get("/api/v1/orders/setup").await?;
         let people =
             setup.units.iter().flat_map(|unit| vec![unit.members().next(); 1 + unit.offices.len()]);
-        let people: Vec<&str> = people.flatten().chain([COLLEAGUES[0].id]).collect();
+        let people: Vec<&str> = people.flatten().chain([self.cast.colleagues[0].id]).collect();
         let person = people[turn % people.len()];
         let inbox: Page<WorkOrder> =
-            self.desk(person).await?.get("/api/v1/orders?tray=inbox&limit=6").await?;
+            self.desks.of(person).await?.get("/api/v1/orders?tray=inbox&limit=6").await?;
         let Some(order) = inbox.items.choose(&mut rand::rng()) else { return Ok(()) };
-        let (desk, path) = (&self.desks[person], format!("/api/v1/orders/{}", order.number));
+        let (desk, path) =
+            (self.desks.of(person).await?, format!("/api/v1/orders/{}", order.number));
         let OrderDetail { order, verbs, stages, on_duty, .. } = desk.get(&path).await?;
         let Some(verb) = ONWARD.into_iter().find(|verb| verbs.contains(verb)) else {
             return Ok(());
         };
         let sample = self.samples.iter().find(|sample| sample.order.text == order.text);
         let (verb, text) = if verb == Verb::Sign && rand::random_ratio(1, 8) {
-            (Verb::Return, "This is not ours.")
+            (Verb::Return, self.cast.says("This is not ours.", "不属于本单位职责。"))
         } else if verb == Verb::Reply {
-            (verb, sample.map_or("It is taken care of.", |sample| &sample.reply))
+            (
+                verb,
+                sample.map_or(self.cast.says("It is taken care of.", "已处理。"), |sample| {
+                    &sample.reply
+                }),
+            )
         } else {
             (verb, "")
         };

@@ -1,7 +1,7 @@
 //! What simulated people say: short files in G.711 µ-law, spoken by speech models.
 //!
 //! Three voices of Piper (MIT): `en_GB-cori-high`, `en_US-john-medium` and
-//! `en_US-ljspeech-medium`, which learnt from recordings in the public domain. Nobody who exists
+//! `en_US-ljspeech-medium`, which learnt from recordings in the public domain. The Chinese ones are of Kokoro (Apache-2.0). Nobody who exists
 //! speaks, and what is said is made up. Owns the files; [`super::talk`] says when one is played.
 
 use tandem_media::clip::Clip;
@@ -35,7 +35,11 @@ pub(super) const KETTLE: Lines = lines!("kettle", "lj");
 pub(super) const INVOICE: Lines = lines!("invoice", "cori");
 pub(super) const PRESENT: Lines = lines!("present", "john");
 
+pub(super) const STATUS_ZH: Lines = lines!("zh-status", "xiaoxiao");
+pub(super) const FEE_ZH: Lines = lines!("zh-fee", "yunxi");
+
 /// Colleagues.
+pub(super) const AGENT_ZH: Lines = lines!("zh-agent", "xiaoxiao");
 pub(super) const SHE: Lines = lines!("agent-f", "lj");
 pub(super) const HE: Lines = lines!("agent-m", "john");
 
@@ -53,7 +57,7 @@ mod tests {
 
     #[test]
     fn every_file_is_a_voice_of_a_few_seconds() {
-        let all = [LAMP, ADDRESS, KETTLE, INVOICE, PRESENT, SHE, HE];
+        let all = [LAMP, ADDRESS, KETTLE, INVOICE, PRESENT, SHE, HE, STATUS_ZH, FEE_ZH, AGENT_ZH];
         let files = all.iter().flat_map(|lines| lines.says.into_iter().chain([lines.asks]));
         for file in files.chain([MESSAGE]) {
             let clip = clip(file);

@@ -1,0 +1,137 @@
+//! Simulated web chats: customers ask, colleagues answer and close, and whoever answers as Ana is thanked.
+
+use std::time::Duration;
+
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tandem_conversations::conversation::{
+    ChatView, Conversation, ConversationState, MessageSource,
+};
+use tandem_http::page::Page;
+use tokio::sync::watch;
+
+use super::desks::Desks;
+use super::people::{Cast, customer_id};
+use crate::solutions::Solution;
+
+const CHAT: &str = "/api/v1/channels/chat/chat";
+
+/// Chats that begin at once, and the most that are open.
+const OPEN_MAX: usize = 6;
+
+const TURN: Duration = Duration::from_secs(2);
+
+/// While somebody looks, a chat begins every so many turns.
+const NEW_CHAT_TURNS: usize = 8;
+
+/// How long colleagues take to answer, and then to close.
+const ANSWER_AFTER_MS: i64 = 15_000;
+
+#[derive(Debug, Deserialize)]
+struct Sample {
+    question: String,
+    answer: String,
+}
+
+struct Chats {
+    cast: &'static Cast,
+    samples: Vec<Sample>,
+    desks: Desks,
+    begun: usize,
+    /// The visitors whose chats are not closed, each by its serial number.
+    open: Vec<usize>,
+}
+
+/// Plays until `watched` has no sender. It says whether somebody looks.
+pub(super) async fn play(solution: Solution, servers: Vec<String>, watched: watch::Receiver<bool>) {
+    let samples = serde_json::from_str(solution.chats).expect("a test plays the shipped chats");
+    let (cast, desks) = (Cast::of(Some(solution)), Desks::new(servers));
+    let (mut chats, mut turn) =
+        (Chats { cast, samples, desks, begun: 0, open: Vec::new() }, 0_usize);
+    while watched.has_changed().is_ok() && !chats.samples.is_empty() {
+        let is_watched = *watched.borrow();
+        let is_first = chats.begun < OPEN_MAX;
+        let result = if is_first
+            || is_watched && turn.is_multiple_of(NEW_CHAT_TURNS) && chats.open.len() < OPEN_MAX
+        {
+            chats.begin().await
+        } else {
+            chats.answer().await
+        };
+        if let Err(error) = &result {
+            chats.desks.change_node(error);
+        }
+        if result.is_err() || !is_first {
+            tokio::time::sleep(TURN).await;
+        }
+        turn += 1;
+    }
+}
+
+impl Chats {
+    async fn writes(&self, visitor: usize, id: &str, text: &str) -> anyhow::Result<Value> {
+        Ok(self
+            .desks
+            .of_visitor(secret(visitor))?
+            .post(CHAT, &json!({ "id": id, "text": text }))
+            .await?)
+    }
+
+    async fn begin(&mut self) -> anyhow::Result<()> {
+        let (visitor, place) = (self.begun, self.begun % self.cast.customers.len());
+        let written = self
+            .writes(visitor, "question", &self.samples[visitor % self.samples.len()].question)
+            .await?;
+        let customer = &self.cast.customers[place];
+        let who = json!({ "customer": customer_id(place).to_string(), "name": self.cast.marked(customer.name), "phone": customer.number });
+        let (path, admin) =
+            (format!("/api/v1/conversations/{}", written["number"]), self.desks.of("admin").await?);
+        admin.post::<Value>(&path, &json!({ "verb": "identify", "who": who })).await?;
+        self.open.push(visitor);
+        self.begun += 1;
+        Ok(())
+    }
+
+    async fn answer(&mut self) -> anyhow::Result<()> {
+        for visitor in self.open.clone() {
+            let chat: ChatView = self.desks.of_visitor(secret(visitor))?.get(CHAT).await?;
+            let last = chat.messages.last().map(|message| message.by);
+            if chat.state == ConversationState::Closed {
+                self.open.retain(|other| *other != visitor);
+            } else if last == Some(MessageSource::Agent) {
+                self.writes(
+                    visitor,
+                    "thanks",
+                    self.cast.says("Thank you, that helps.", "好的，谢谢。"),
+                )
+                .await?;
+            } else if chat.state == ConversationState::Flow {
+                self.writes(visitor, "person", "人工").await?;
+            }
+        }
+        let now = jiff::Timestamp::now().as_millisecond();
+        for colleague in self.cast.colleagues {
+            let desk = self.desks.of(colleague.id).await?;
+            for it in desk.get::<Page<Conversation>>("/api/v1/conversations").await?.items {
+                let sample = self.samples.iter().find(|sample| sample.question == it.last_text);
+                let answer = sample.map_or(
+                    self.cast.says("Let me look into that for you.", "好的，我帮您查一下。"),
+                    |sample| &sample.answer,
+                );
+                let act = match it.state {
+                    ConversationState::Given => json!({ "verb": "read" }),
+                    _ if now < it.last_at + ANSWER_AFTER_MS => continue,
+                    _ if it.first_answered.is_some() => json!({ "verb": "close" }),
+                    _ => json!({ "verb": "say", "text": answer }),
+                };
+                desk.post::<Value>(&format!("/api/v1/conversations/{}", it.number), &act).await?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// What a visitor's browser would have drawn at random.
+fn secret(visitor: usize) -> String {
+    format!("{visitor:032x}")
+}

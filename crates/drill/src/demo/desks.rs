@@ -1,0 +1,38 @@
+//! The sessions of simulated people who work by HTTP, at one node until that fails.
+
+use std::collections::BTreeMap;
+
+use tandem_http::client::Server;
+
+use crate::solutions::logged_in;
+
+/// See the file.
+#[derive(Debug)]
+pub(super) struct Desks {
+    servers: Vec<String>,
+    sessions: BTreeMap<String, Server>,
+}
+
+impl Desks {
+    pub(super) fn new(servers: Vec<String>) -> Self {
+        Self { servers, sessions: BTreeMap::new() }
+    }
+
+    pub(super) async fn of(&mut self, person: &str) -> anyhow::Result<&Server> {
+        if !self.sessions.contains_key(person) {
+            self.sessions.insert(person.to_owned(), logged_in(&self.servers[0], person).await?);
+        }
+        Ok(&self.sessions[person])
+    }
+
+    /// The browser of a visitor of the web chat.
+    pub(super) fn of_visitor(&self, secret: String) -> anyhow::Result<Server> {
+        Ok(Server::new(&self.servers[0])?.with_visitor(secret))
+    }
+
+    pub(super) fn change_node(&mut self, error: &anyhow::Error) {
+        tracing::debug!(%error, "simulated people go to another node");
+        self.servers.rotate_left(1);
+        self.sessions.clear();
+    }
+}
