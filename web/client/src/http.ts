@@ -3397,7 +3397,7 @@ export type HistoryQuery = {
 /**
  * What a field holds.
  */
-export type Holds = "text" | "choice" | "tree" | "date" | "place" | "plate" | "file";
+export type Holds = "text" | "choice" | "tree" | "date" | "place" | "plate" | "file" | "number";
 
 /**
  * A word or a place that several work orders have.
@@ -5036,6 +5036,24 @@ export type Occasion = "opened" | "extended" | "answered" | "refused" | "assigne
 export type Office = "agent" | "reviewer" | "dispatcher" | "approver" | "unit";
 
 /**
+ * Whether notices are sent to one address of a customer on one channel.
+ */
+export type OptOut = {
+  /**
+   * The number or address.
+   */
+  address: string;
+  /**
+   * The id of the channel.
+   */
+  channel: string;
+  /**
+   * Whether none are sent. Agents can still answer.
+   */
+  opted_out: boolean;
+};
+
+/**
  * What is done with a work order. docs/use/orders.md says what each verb needs.
  */
 export type OrderAct = {
@@ -5145,6 +5163,14 @@ export type OrderCounts = {
  */
 export type OrderDetail = {
   /**
+   * Whether the asker can `reopen` it. That verb is not in `verbs`, which clients of earlier versions read.
+   */
+  can_reopen?: boolean;
+  /**
+   * The id of the reporter's customer record, if there is exactly one and the asker may know the reporter.
+   */
+  customer?: string | null;
+  /**
    * For who may merge it: open orders of the same caller, plate or place, or with much the same words.
    */
   duplicates: Array<WorkOrder>;
@@ -5157,7 +5183,11 @@ export type OrderDetail = {
    */
   letters: Array<LetterView>;
   /**
-   * Those of them that need a text.
+   * The names of the people in its history, by login name.
+   */
+  names?: Record<string, string>;
+  /**
+   * Those of `verbs` that need a text.
    */
   need_words: Array<Verb>;
   /**
@@ -5339,6 +5369,11 @@ export type OrderSetup = {
    */
   units: Array<Unit>;
 };
+
+/**
+ * What a list of work orders is sorted by.
+ */
+export type OrderSort = "number" | "due" | "type" | "unit" | "state";
 
 /**
  * A state of the work on an order, such as `shipped`. The unit moves the order from one to the next.
@@ -5527,6 +5562,10 @@ export type OrdersQuery = {
    */
   after?: string | null;
   /**
+   * With `sort`: the highest first.
+   */
+  descending?: boolean;
+  /**
    * Opened at or after, in Unix milliseconds.
    */
   from?: number | null;
@@ -5535,17 +5574,33 @@ export type OrdersQuery = {
    */
   limit?: number | null;
   /**
+   * Only major ones, or only others.
+   */
+  major?: boolean | null;
+  /**
+   * With `sort`: how many orders to skip, 100,000 at most.
+   */
+  offset?: number | null;
+  /**
    * The reporter's telephone number, in any notation.
    */
   phone?: string | null;
   /**
-   * The number of an order, or words that it has. The best come first, and there is no next page.
+   * The number of an order, or words, numbers and file names in it. The best come first, and there is no next page.
    */
   q?: string | null;
+  /**
+   * Sorts by this instead of the list's own order. Pages are then chosen by `offset`, and have no `next`.
+   */
+  sort?: OrderSort | null;
   /**
    * From this source, such as `partner:province`.
    */
   source?: string | null;
+  /**
+   * In this state.
+   */
+  state?: OrderState | null;
   /**
    * Opened before.
    */
@@ -6759,6 +6814,14 @@ export type Reporter = {
    */
   context?: Record<string, string>;
   /**
+   * The conversation that the order was made from. It is dropped likewise.
+   */
+  conversation?: number | null;
+  /**
+   * The id of their customer record. It is dropped until all nodes are upgraded to a version that keeps it.
+   */
+  customer?: string | null;
+  /**
    * Their e-mail address.
    */
   email?: string | null;
@@ -6970,6 +7033,38 @@ export type SaidFile = {
    * What its sender calls it.
    */
   name: string;
+};
+
+/**
+ * Filters of the list of work orders under a name.
+ */
+export type SavedView = {
+  /**
+   * The parameters in the address of the desk's list. The node does not read them.
+   */
+  filters?: Record<string, string>;
+  /**
+   * Its name, which replaces an earlier view of that name.
+   */
+  name: string;
+  /**
+   * Whether everybody has it. Only supervisors change those.
+   */
+  shared?: boolean;
+};
+
+/**
+ * Which view.
+ */
+export type SavedViewName = {
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * Whether it is a shared one.
+   */
+  shared?: boolean;
 };
 
 /**
@@ -7725,6 +7820,32 @@ export type TraineeSummary = {
 export type Tray = "all" | "open" | "inbox" | "due" | "back";
 
 /**
+ * How many work orders each list has. Counting stops at 100,000.
+ */
+export type TrayCounts = {
+  /**
+   * Of `all`.
+   */
+  all: number;
+  /**
+   * Of `back`.
+   */
+  back: number;
+  /**
+   * Of `due`.
+   */
+  due: number;
+  /**
+   * Of `inbox`.
+   */
+  inbox: number;
+  /**
+   * Of `open`.
+   */
+  open: number;
+};
+
+/**
  * A possible call. It is sent in the body and not in the address, since proxies log addresses, and
  * telephone numbers are personal data.
  */
@@ -7988,7 +8109,7 @@ export type Unit = {
 /**
  * What is done with a work order.
  */
-export type Verb = "open" | "review" | "approve" | "grant" | "deny" | "assign" | "sign" | "advance" | "reply" | "accept" | "rate" | "call" | "answer" | "redo" | "return" | "extend" | "retract" | "urge" | "note" | "edit" | "merge" | "unmerge" | "split" | "reveal" | "refuse" | "close";
+export type Verb = "open" | "review" | "approve" | "grant" | "deny" | "assign" | "sign" | "advance" | "reply" | "accept" | "rate" | "call" | "answer" | "redo" | "return" | "extend" | "retract" | "urge" | "note" | "edit" | "merge" | "unmerge" | "split" | "reveal" | "refuse" | "close" | "reopen";
 
 /**
  * What waits for an agent in one queue.

@@ -301,6 +301,8 @@ pub enum Holds {
     Plate,
     /// An uploaded file.
     File,
+    /// A number, such as an amount or a meter reading.
+    Number,
 }
 
 /// A word or a place that several work orders have.
@@ -492,6 +494,17 @@ pub enum Office {
     Unit,
 }
 
+/// Whether notices are sent to one address of a customer on one channel.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OptOut {
+    /// The number or address.
+    pub address: String,
+    /// The id of the channel.
+    pub channel: String,
+    /// Whether none are sent. Agents can still answer.
+    pub opted_out: bool,
+}
+
 /// What is done with a work order. docs/use/orders.md says what each verb needs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderAct {
@@ -575,13 +588,22 @@ pub struct OrderCounts {
 /// A work order with all that belongs to it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderDetail {
+    /// Whether the asker can `reopen` it. That verb is not in `verbs`, which clients of earlier versions read.
+    #[serde(default)]
+    pub can_reopen: bool,
+    /// The id of the reporter's customer record, if there is exactly one and the asker may know the reporter.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub customer: Option<String>,
     /// For who may merge it: open orders of the same caller, plate or place, or with much the same words.
     pub duplicates: Vec<WorkOrder>,
     /// Its parts, and what was merged into it.
     pub family: Vec<WorkOrder>,
     /// What was sent to partners about it.
     pub letters: Vec<LetterView>,
-    /// Those of them that need a text.
+    /// The names of the people in its history, by login name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub names: BTreeMap<String, String>,
+    /// Those of `verbs` that need a text.
     pub need_words: Vec<Verb>,
     /// The unit on duty.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -700,6 +722,22 @@ pub struct OrderSetup {
     pub types: Vec<OrderType>,
     /// The units.
     pub units: Vec<Unit>,
+}
+
+/// What a list of work orders is sorted by.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum OrderSort {
+    /// The number, which is also the order of opening.
+    Number,
+    /// The earliest of its deadlines.
+    Due,
+    /// The id of the type.
+    Type,
+    /// The id of the unit.
+    Unit,
+    /// The name of the state.
+    State,
 }
 
 /// A state of the work on an order, such as `shipped`. The unit moves the order from one to the next.
@@ -912,6 +950,12 @@ pub struct Reporter {
     /// Where the call came in, and what its flow had learned.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub context: BTreeMap<String, String>,
+    /// The conversation that the order was made from. It is dropped likewise.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub conversation: Option<i64>,
+    /// The id of their customer record. It is dropped until all nodes are upgraded to a version that keeps it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub customer: Option<String>,
     /// Their e-mail address.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
@@ -921,6 +965,19 @@ pub struct Reporter {
     /// Their telephone number.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub phone: Option<String>,
+}
+
+/// Filters of the list of work orders under a name.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SavedView {
+    /// The parameters in the address of the desk's list. The node does not read them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub filters: BTreeMap<String, String>,
+    /// Its name, which replaces an earlier view of that name.
+    pub name: String,
+    /// Whether everybody has it. Only supervisors change those.
+    #[serde(default)]
+    pub shared: bool,
 }
 
 /// An uploaded file.
@@ -973,6 +1030,21 @@ pub enum Tray {
     Due,
     /// What was returned or sent back to oneself.
     Back,
+}
+
+/// How many work orders each list has. Counting stops at 100,000.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TrayCounts {
+    /// Of `all`.
+    pub all: u32,
+    /// Of `back`.
+    pub back: u32,
+    /// Of `due`.
+    pub due: u32,
+    /// Of `inbox`.
+    pub inbox: u32,
+    /// Of `open`.
+    pub open: u32,
 }
 
 /// People who work on orders together: a department, an office of the centre, or another organisation.
@@ -1063,6 +1135,8 @@ pub enum Verb {
     Refuse,
     /// Closes it.
     Close,
+    /// Opens one again that was refused, answered or closed.
+    Reopen,
 }
 
 /// A work order. Times are Unix milliseconds.
