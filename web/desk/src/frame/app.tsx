@@ -1,13 +1,16 @@
 // Who is there, in which language and light.
 
+import { QueryClientProvider } from "@tanstack/react-query";
 import { App as Notices, ConfigProvider, Segmented, Spin } from "antd";
 import en from "antd/locale/en_US";
 import zh from "antd/locale/zh_CN";
 import { lazy, Suspense, useEffect, useState } from "react";
+import { HashRouter } from "react-router";
 
 import { Api, type Person } from "../api";
 import { DeskContext, TextContext } from "../context";
 import { Desk } from "../desk";
+import { queries } from "../query";
 import { firstLanguage, say, type Key, type Language } from "../text";
 import { Frame } from "./frame";
 import { Login } from "./login";
@@ -63,8 +66,12 @@ export function App() {
         <TextContext value={{ language, t, choices }}>
           {desk ? (
             <DeskContext value={desk}>
-              <Frame choices={choices} leave={() => setDesk(undefined)} />
-              {desk.person.role !== "handler" && <Suspense><Written /></Suspense>}
+              <QueryClientProvider client={queries}>
+                <HashRouter useTransitions={false}>
+                  <Frame choices={choices} leave={() => setDesk(undefined)} />
+                  {desk.person.role !== "handler" && <Suspense><Written /></Suspense>}
+                </HashRouter>
+              </QueryClientProvider>
             </DeskContext>
           ) : isAsked ? (
             <Login api={api} enter={enter} choices={choices} />

@@ -1,7 +1,8 @@
 // What stands around every page: what one can do at the left, phone and person above, and what is wrong with the connection.
 
 import { Badge, Button, Popover, Space, Spin, Tooltip } from "antd";
-import { lazy, Suspense, useEffect, useState } from "react";
+import { lazy, Suspense, useEffect } from "react";
+import { useLocation } from "react-router";
 
 import { PhoneLight } from "../agent/phone-light";
 import { useDesk, useText } from "../context";
@@ -14,24 +15,13 @@ import { OWN, pagesOf } from "./pages";
 const Knowledge = lazy(() => import("../knowledge/everywhere"));
 const Told = lazy(() => import("../orders/told"));
 
-function usePath(): string {
-  const read = () => location.hash.slice(2);
-  const [path, setPath] = useState(read);
-  useEffect(() => {
-    const changed = () => setPath(read());
-    window.addEventListener("hashchange", changed);
-    return () => window.removeEventListener("hashchange", changed);
-  }, []);
-  return path;
-}
-
 export function Frame({ choices, leave }: { choices: React.ReactNode; leave: () => void }) {
   const desk = useDesk();
   const { t } = useText();
   const lights = useShown(desk.lights);
   const groups = pagesOf(desk.person);
   const pages = groups.flatMap((group) => group.pages);
-  const whole = usePath();
+  const whole = useLocation().pathname.slice(1);
   const path = whole.split("/")[0];
   const first = desk.person.role === "agent" ? "desk" : "floor";
   const page = path === OWN.path ? OWN : pages.find((page) => page.path === path) ?? pages.find((page) => page.path === first) ?? pages[0];

@@ -1,17 +1,13 @@
 // Questions about orders and other subjects that are asked again when the desk hears of a change, and what is typed until it is sent.
 
-import { useEffect, useRef, useState } from "react";
+import { useState } from "react";
 import type { Change, Http } from "tandem-client";
 
 import { useDesk } from "../context";
-import { useShown, wrong } from "../desk";
 import { useKept } from "../kept";
+import { useGet } from "../query";
 
 export const ORDERS = "/api/v1/orders";
-
-/** However much happens, a page asks once in this time. */
-const CALM_MS = 700;
-const RETRY_MS = 3_000;
 
 /** When a question is asked again. */
 export interface Again {
@@ -25,45 +21,8 @@ export interface Again {
 const isOfOrders = ({ subject }: Change) => subject === "orders";
 
 /** What a path answers; asked again for changes of the thing `about`, or of any: the first time at once. */
-export function useAsked<T>(path: string | undefined, about?: number, { after = isOfOrders, calmMs = CALM_MS, everyMs }: Again = {}): { answer?: T; error?: string; again: () => void } {
-  const desk = useDesk();
-  const { connection, server } = useShown(desk.lights);
-  const [known, setKnown] = useState<{ path: string; answer?: T; error?: string }>();
-  const again = useRef(() => {});
-  useEffect(() => {
-    if (!path) return;
-    let [latest, shown, askedAt, timer] = [0, 0, 0, undefined as ReturnType<typeof setTimeout> | undefined];
-    async function ask(path: string) {
-      const own = ++latest;
-      askedAt = performance.now();
-      timer = void clearTimeout(timer);
-      try {
-        const answer = await desk.api.ask<T>(path);
-        // Not only the latest: on a slow line there is always a later question.
-        if (own < shown) return;
-        shown = own;
-        setKnown({ path, answer });
-      } catch (error) {
-        if (own !== latest) return;
-        const passes = ["unavailable", "unknown"].includes(codeOf(error) ?? "");
-        setKnown((known) => ({ ...(passes && known?.path === path ? known : {}), path, error: wrong(error) }));
-        if (passes) timer ??= setTimeout(again.current, RETRY_MS);
-      }
-    }
-    (again.current = () => void ask(path))();
-    const stop = desk.changes.listen(() => {
-      if (!desk.changes.get().some((change) => after(change) && (about === undefined || change.about === about))) return;
-      timer ??= setTimeout(again.current, askedAt + calmMs - performance.now());
-    });
-    const often = everyMs && setInterval(() => document.hidden || again.current(), everyMs);
-    return () => {
-      [latest, shown] = [NaN, Infinity];
-      clearInterval(often);
-      clearTimeout(timer);
-      stop();
-    };
-  }, [desk, path, about, everyMs, connection, server]);
-  return { ...(known?.path === path ? known : {}), again: () => again.current() };
+export function useAsked<T>(path: string | undefined, about?: number, { after = isOfOrders, calmMs, everyMs }: Again = {}): { answer?: T; error?: string; again: () => void } {
+  return useGet<T>(path, { after: (change) => after(change) && (about === undefined || change.about === about), throttleMs: calmMs, everyMs });
 }
 
 export const codeOf = (error: unknown) => (error as { body?: Http.ErrorBody }).body?.code;

@@ -14,7 +14,7 @@ export const VERBS: Record<Http.Verb, Pair> = {
   answer: ["Answer at once", "直接答复"], redo: ["Have it redone", "退回重办"], return: ["Return", "退单"], extend: ["Ask for more time", "申请延期"],
   retract: ["Retract", "撤回"], urge: ["Urge", "催办"], note: ["Add a note", "补充说明"], edit: ["Edit", "修改"], merge: ["Merge", "合并"],
   unmerge: ["Unmerge", "取消合并"], split: ["Split", "拆分"], reveal: ["Show the reporter", "解除保密"], refuse: ["Refuse", "不予受理"],
-  close: ["Close", "办结"],
+  close: ["Close", "办结"], reopen: ["Reopen", "重新打开"],
 };
 
 /** What happened. */
@@ -28,7 +28,7 @@ export const STEPS: Record<string, Pair> = {
   split: ["Split", "已拆分"], reveal: ["Reporter shown to", "解除保密"], refuse: ["Refused", "不予受理"], close: ["Closed", "已办结"],
   warning: ["Due soon", "即将到期"], overdue: ["Overdue", "已超期"], escalation: ["Escalated", "已上报督办"], joined: ["Joined by", "并入工单"],
   left: ["Left by", "移出工单"], gathered: ["All parts are closed", "子工单已全部办结"], orphaned: ["Its unit was removed", "承办单位已撤销"],
-  erased: ["Personal data erased", "个人数据已清除"],
+  reopen: ["Reopened", "已重新打开"], erased: ["Personal data erased", "个人数据已清除"],
   recounted: ["Counted again, it was due", "已按新日历重算，原期限"], feedback: ["Feedback", "对方反馈"],
   withdrawn: ["Withdrawn by its sender", "对方已撤回"], undelivered: ["Not known to have arrived", "未确认送达"],
 };

@@ -1,0 +1,43 @@
+// The page's address holds what is shown, so that a reload, Back and a link keep the view: `#/orders/1001?state=new`.
+
+import { useLocation, useSearchParams } from "react-router";
+
+/** The parts of the path after the page's name: `["1001"]` for `#/orders/1001`. */
+export function usePathParts(): string[] {
+  return useLocation().pathname.split("/").slice(2).filter(Boolean).map(decoded);
+}
+
+function decoded(part: string): string {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    return part;
+  }
+}
+
+export type Filters = Record<string, string | undefined>;
+
+/**
+ * The filters in the address, and a function that changes some of them. An empty value removes a filter.
+ * Each change is a step for Back, unless it has `replace`, as typing should.
+ */
+export function useFilters(): [Filters, (changes: Filters, options?: { replace?: boolean }) => void] {
+  const [params, setParams] = useSearchParams();
+  function change(changes: Filters, options: { replace?: boolean } = {}): void {
+    const entries = Object.entries({ ...Object.fromEntries(params), ...changes });
+    setParams(
+      entries.filter((entry): entry is [string, string] => Boolean(entry[1])),
+      options,
+    );
+  }
+  return [Object.fromEntries(params), change];
+}
+
+/** Links to the things that have a page. */
+export const linkTo = {
+  customer: (id: number | string): string => `#/customers/${encodeURIComponent(id)}`,
+  call: (id: string): string => `#/calls/${encodeURIComponent(id)}`,
+  conversation: (number: number | string): string => `#/inbox/${number}`,
+  order: (number: number | string): string => `#/orders/${number}`,
+  article: (number: number | string): string => `#/knowledge/${number}`,
+};
