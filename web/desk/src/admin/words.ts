@@ -140,7 +140,7 @@ const WORDS: Record<string, [string, string]> = {
   "=hours": ["Hours", "小时"], "=minutes": ["Minutes", "分钟"], "=review": ["Review", "审核"],
   "=approval": ["Approval of major ones", "重大工单批准"], "=dispatch": ["Dispatch", "人工派单"],
   "=acceptance": ["Acceptance of the reply", "回复审核"], "=callback": ["Call back", "回访"], "=text": ["Text", "文本"],
-  "=choice": ["Choice", "单选"], "=tree": ["Tree", "多级选项"], "=date": ["Date", "日期"], "=place": ["Place", "地点"],
+  "=number": ["Number", "数字"], "=choice": ["Choice", "单选"], "=tree": ["Tree", "多级选项"], "=date": ["Date", "日期"], "=place": ["Place", "地点"],
   "=plate": ["Number plate", "车牌号"], "=file": ["File", "文件"], "=reviewer": ["Reviewer", "审核员"], "=dispatcher": ["Dispatcher", "派单员"],
   "=approver": ["Approver", "审批人"], "=unit": ["Its unit", "承办单位"], "=opened": ["Opened", "受理时"], "=extended": ["Extended", "延期时"],
   "=answered": ["Answered", "答复时"], "=refused": ["Refused", "不予受理时"], "=assigned": ["Assigned", "派单时"], "=urged": ["Urged", "催办时"],
