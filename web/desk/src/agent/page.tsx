@@ -21,7 +21,7 @@ import { Leftovers, WrapUp } from "./wrap-up";
 const Knowledge = lazy(() => import("../knowledge/look-up").then((module) => ({ default: module.BesideTheCall })));
 const OrdersOfCall = lazy(() => import("../orders/of-call"));
 
-export function AgentPage() {
+export default function AgentPage() {
   const floor = useFloor();
   const { t } = useText();
   const call = ownCall(floor);

@@ -59,7 +59,9 @@ export function Frame({ choices, leave }: { choices: React.ReactNode; leave: () 
       </div>
       <div className="work">
         <header className="bar">
-          <Suspense><Knowledge /></Suspense>
+          <div className="bar-tools">
+            <Suspense><Knowledge /></Suspense>
+          </div>
           {desk.person.role !== "handler" && <PhoneLight />}
           <Tooltip title={lights.server}>
             <span role="status" data-testid="connection" aria-label={t(lights.connection === "connected" ? "connected" : "connecting")}>

@@ -1,4 +1,4 @@
-import { Alert, Button, Card, Form, Input, Space } from "antd";
+import { Alert, Button, Input } from "antd";
 import { useState } from "react";
 
 import { Refused, type Api, type Person } from "../api";
@@ -9,6 +9,7 @@ import { wrong } from "../desk";
 export function Login({ api, enter, choices }: { api: Api; enter: (person: Person) => void; choices: React.ReactNode }) {
   const { t } = useText();
   const [error, setError] = useState<string>();
+  const [typed, setTyped] = useState({ user: "", password: "" });
   const [isBusy, setBusy] = useState(false);
 
   async function logIn({ user, password }: { user: string; password: string }) {
@@ -25,22 +26,24 @@ export function Login({ api, enter, choices }: { api: Api; enter: (person: Perso
   }
 
   return (
-    <main style={{ display: "grid", placeItems: "center", minHeight: "100vh" }}>
-      <Card style={{ width: 360 }}>
-        <h1 style={{ marginTop: 0 }}>Tandem</h1>
+    <main className="login">
+      <div className="sheet stack">
+        <h1>Tandem</h1>
         <People api={api} logIn={(who) => void logIn(who)} />
-        <Form layout="vertical" onFinish={logIn} requiredMark={false}>
-          <Form.Item label={t("user")} name="user" rules={[{ required: true, message: t("user") }]}>
-            <Input autoFocus autoComplete="username" />
-          </Form.Item>
-          <Form.Item label={t("password")} name="password" rules={[{ required: true, message: t("password") }]}>
-            <Input.Password autoComplete="current-password" />
-          </Form.Item>
-          {error && <Alert type="error" title={error} showIcon style={{ marginBottom: 16 }} />}
+        <form className="stack" onSubmit={(event) => (event.preventDefault(), void logIn(typed))}>
+          <div>
+            <label htmlFor="user">{t("user")}</label>
+            <Input id="user" required autoFocus autoComplete="username" value={typed.user} onChange={(event) => setTyped({ ...typed, user: event.target.value })} />
+          </div>
+          <div>
+            <label htmlFor="password">{t("password")}</label>
+            <Input.Password id="password" required autoComplete="current-password" value={typed.password} onChange={(event) => setTyped({ ...typed, password: event.target.value })} />
+          </div>
+          {error && <Alert type="error" title={error} showIcon />}
           <Button type="primary" htmlType="submit" block loading={isBusy}>{t("login")}</Button>
-        </Form>
-        <Space style={{ marginTop: 24 }}>{choices}</Space>
-      </Card>
+        </form>
+        <div className="row">{choices}</div>
+      </div>
     </main>
   );
 }

@@ -4,7 +4,6 @@
 
 import { lazy, type ComponentType } from "react";
 
-import { AgentPage } from "../agent/page";
 import type { Person } from "../api";
 import { Count } from "../inbox/count";
 import type { Key } from "../text";
@@ -23,12 +22,12 @@ export interface PageEntry {
 /** Behind one's name, not in the navigation. */
 export const OWN: PageEntry = { path: "person", title: "settings", least: "handler", Shows: lazy(() => import("../me/page")) };
 
-// What agents do not need at once is loaded when somebody looks at it.
+// A page is loaded when somebody opens it.
 export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
   {
     title: "groupServe",
     pages: [
-      { path: "desk", title: "pages", least: "agent", Shows: AgentPage },
+      { path: "desk", title: "pages", least: "agent", Shows: lazy(() => import("../agent/page")) },
       { path: "inbox", title: "inbox", least: "agent", Shows: lazy(() => import("../inbox/page")), Count },
       { path: "orders", title: "orders", least: "handler", Shows: lazy(() => import("../orders/page")) },
       { path: "messages", title: "messages", least: "agent", Shows: lazy(() => import("../messages/page")) },
