@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Browser, Page } from "playwright-core";
 
 import { until } from "../../client/dist/test/cluster.js";
-import { browser, Caller, cleanUp, signsIn } from "../e2e/world";
+import { browser, Caller, cleanUp, goesReady, signsIn } from "../e2e/world";
 
 const SERVER = "127.0.46.20:8080";
 const AGENTS = 1_000;
@@ -75,7 +75,7 @@ const at = (sorted: number[], share: number) => sorted[Math.min(sorted.length - 
 
 test("a call that rings is on the screen", async () => {
   const ben = await signsIn(await screen.newContext(), SERVER, "ben");
-  await ben.getByRole("button", { name: "Ready", exact: true }).click();
+  await goesReady(ben);
   await ben.locator("[data-testid=state][data-state=ready]").waitFor();
   // The moment in which the browser has drawn it.
   await ben.evaluate(() => {

@@ -17,7 +17,7 @@ import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
 import WebSocket from "../../client/node_modules/ws/wrapper.mjs";
 import { reachable } from "../chat/nodes";
 import { pieces } from "../chat/parts";
-import { browser, cleanUp, pageHears, serious, signsIn } from "./world";
+import { browser, cleanUp, goesReady, pageHears, serious, signsIn } from "./world";
 
 const [ONE, , THREE] = SERVERS as [string, string, string];
 const SECRET = "what the site and the nodes share, and nobody else";
@@ -323,7 +323,7 @@ test("a visitor calls from the page, both hear each other, and the conversation 
   for (const other of (await api<{ items: Http.Conversation[] }>("conversations?list=waiting")).items) await act(other.number, { verb: "close" });
   try {
     const ana = await signsIn(await anas.newContext(), THREE, "ana");
-    await ana.getByRole("button", { name: "Ready", exact: true }).click();
+    await goesReady(ana);
     await ana.getByRole("button", { name: /^Answer/ }).click();
     await page.locator("audio[data-server]").evaluate((speaker) => void Object.assign(window, { tandemSpeaker: speaker }));
     await Promise.all([pageHears(ana, 600), pageHears(page, 900)]);

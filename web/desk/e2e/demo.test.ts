@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Browser, Page } from "playwright-core";
 
 import { until } from "../../client/dist/test/cluster.js";
-import { browser, cleanUp, demonstration, serious } from "./world";
+import { browser, cleanUp, demonstration, goesReady, serious } from "./world";
 
 let demo: ChildProcess;
 let desk: string;
@@ -50,7 +50,7 @@ test("a newcomer hears a customer half a minute after the start, and goes on tal
   await page.getByRole("button", { name: "Ana, an agent" }).click();
   await page.getByText("Demonstration: all callers are simulated").waitFor();
   await page.locator("[data-testid=phone][data-state=ready]").waitFor();
-  await page.getByRole("button", { name: "Ready", exact: true }).click();
+  await goesReady(page);
   const offer = page.getByTestId("offer");
   await offer.getByText("(simulated)").waitFor();
   expect(Date.now() - begun).toBeLessThan(30_000);

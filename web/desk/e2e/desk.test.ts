@@ -4,7 +4,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
-import { browser, Caller, cleanUp, pageHears, serious, signsIn } from "./world";
+import { browser, Caller, cleanUp, goesReady, pageHears, serious, signsIn } from "./world";
 
 const [ONE, TWO] = SERVERS as [string, string, string];
 
@@ -29,7 +29,7 @@ test("an agent takes a call, holds it, loses the node, and says what it came to"
   const customer = new Caller("4711", "127.0.46.1", CUSTOMER);
   const ana = await signsIn(await anas.newContext(), TWO, "ana");
   // Who has no phone gets that of the page with the first click.
-  await ana.getByRole("button", { name: "Ready", exact: true }).click();
+  await goesReady(ana);
   await is(ana, "ready");
   await ana.locator("[data-testid=phone][data-state=ready]").waitFor();
 

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Browser } from "playwright-core";
 
 import { Cluster, SERVERS } from "../../client/dist/test/cluster.js";
-import { browser, Caller, cleanUp, pageHears, serious, signsIn, takesHeadset } from "./world";
+import { browser, Caller, cleanUp, goesReady, pageHears, serious, signsIn, takesHeadset } from "./world";
 
 const [ONE, TWO, THREE] = SERVERS as [string, string, string];
 
@@ -30,7 +30,7 @@ test("ana asks ben and leaves the customer to him, a supervisor listens, and a r
   const ben = await signsIn(await bens.newContext(), TWO, "ben", "zh");
   const sue = await signsIn(await sues.newContext(), THREE, "sue");
   await Promise.all([ana, ben, sue].map(takesHeadset));
-  await ana.getByRole("button", { name: "Ready", exact: true }).click();
+  await goesReady(ana);
   await ana.locator("[data-testid=state][data-state=ready]").waitFor();
 
   const customer = new Caller("4712", "127.0.46.2", CUSTOMER);

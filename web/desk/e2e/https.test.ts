@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Browser, Page } from "playwright-core";
 
 import { until } from "../../client/dist/test/cluster.js";
-import { browser, Caller, cleanUp, pageHears } from "./world";
+import { browser, Caller, cleanUp, goesReady, pageHears } from "./world";
 
 const IP = "127.0.83.41";
 const PHONE = "127.0.83.42";
@@ -109,14 +109,14 @@ const state = (page: Page, is: string) => page.locator(`[data-testid=state][data
 test("an agent talks with a customer over a restart of the only node, hears a message, calls back, and changes the password", async () => {
   // As over plain HTTP from another machine: such a page has no microphone, and says who can do what about it.
   const without = await opens(() => Object.defineProperty(navigator, "mediaDevices", { value: undefined }));
-  await without.getByRole("button", { name: "Ready", exact: true }).click();
+  await goesReady(without);
   await without.getByTestId("no-phone").getByText("tandem certificate").waitFor();
   await state(without, "not-ready");
   await without.close();
 
   const page = await opens();
   expect(await page.evaluate(() => isSecureContext)).toBe(true);
-  await page.getByRole("button", { name: "Ready", exact: true }).click();
+  await goesReady(page);
   await state(page, "ready");
   const customer = new Caller("4712", PHONE, CUSTOMER);
   customer.calls("sales", `${IP}:8443`);

@@ -9,7 +9,7 @@ import type { Http } from "tandem-client";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
 import { until } from "../../client/dist/test/cluster.js";
-import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
+import { browser, cleanUp, goesReady, serious, signsIn, singleNode } from "./world";
 
 const [HOST, GATEWAY_PORT] = ["127.0.0.14", 8081];
 const SERVER = `${HOST}:8080`;
@@ -98,7 +98,7 @@ test("a chat is given, answered, whispered in, handed over and closed, and the s
 
   // Without a phone, and told on whatever page.
   await ana.getByRole("link", { name: "Inbox" }).click();
-  await presses(ana, "Ready");
+  await goesReady(ana);
   await ana.locator("[data-testid=state][data-state=ready]").waitFor();
   await ana.getByRole("link", { name: "Customers" }).click();
   const number = await lin.writes("My <b>parcel</b> is late");

@@ -6,7 +6,7 @@ import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { Cluster, SERVERS } from "../../client/dist/test/cluster.js";
-import { browser, Caller, cleanUp, serious, signsIn } from "./world";
+import { browser, Caller, cleanUp, goesReady, serious, signsIn } from "./world";
 
 const [ONE, TWO, THREE] = SERVERS as [string, string, string];
 const [NUMBER, PHONE, VOICE] = ["13800138000", "127.0.50.1", 600];
@@ -82,7 +82,7 @@ test("an article is written, returned, approved, published, and found during a c
 
   const caller = new Caller(NUMBER, PHONE, 1_000);
   await goes(ana, "desk");
-  await presses(ana, "Ready");
+  await goesReady(ana);
   await ana.locator("[data-testid=state][data-state=ready]").waitFor();
   caller.calls("service", ONE);
   await ana.getByRole("button", { name: /^Answer/ }).click();

@@ -9,7 +9,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { until } from "../../client/dist/test/cluster.js";
-import { browser, Caller, cleanUp, pageHears, serious, signsIn, takesHeadset } from "./world";
+import { browser, Caller, cleanUp, goesReady, pageHears, serious, signsIn, takesHeadset } from "./world";
 
 const NODE = "127.0.46.20";
 const SERVER = `${NODE}:8080`;
@@ -82,7 +82,7 @@ test("a supervisor helps those who wait, listens, and reads what came of it", as
   // Ana comes and takes the call; the floor says whom Sue hears, and how to stop.
   const ana = await signsIn(await one.newContext(), SERVER, "ana");
   await takesHeadset(ana);
-  await ana.getByRole("button", { name: "Ready", exact: true }).click();
+  await goesReady(ana);
   await ana.getByRole("button", { name: /^Answer/ }).click();
   await sue.getByTestId("agents").getByRole("button", { name: "Supervise Ana: Talking" }).click();
   // Her page becomes her phone for it, since she has no other.

@@ -7,7 +7,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
-import { browser, Caller, cleanUp, demonstration, serious, signsIn } from "./world";
+import { browser, Caller, cleanUp, demonstration, goesReady, serious, signsIn } from "./world";
 
 const [ONE, TWO, THREE] = SERVERS as [string, string, string];
 const [NUMBER, PHONE, VOICE] = ["13800138000", "127.0.50.1", 600];
@@ -42,7 +42,7 @@ async function says(page: Page, verb: string, words?: string): Promise<void> {
 test("a complaint is accepted, assigned, returned, redone, answered and rated, and a node dies in between", async () => {
   const caller = new Caller(NUMBER, PHONE, 1_000);
   const [ana, rui, tao] = [await at(ONE, "ana"), await at(TWO, "rui"), await at(THREE, "tao", "zh")];
-  await presses(ana, "Ready");
+  await goesReady(ana);
   await ana.locator("[data-testid=state][data-state=ready]").waitFor();
   caller.calls("service", ONE);
   await ana.getByRole("button", { name: /^Answer/ }).click();

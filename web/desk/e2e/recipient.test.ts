@@ -8,7 +8,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { until } from "../../client/dist/test/cluster.js";
-import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
+import { browser, cleanUp, goesReady, serious, signsIn, singleNode } from "./world";
 
 const HOST = "127.0.0.17";
 const SERVER = `${HOST}:8080`;
@@ -138,7 +138,7 @@ test("the answer follows the identified customer, and the next one goes where th
 
 test("a ready agent is told that an open conversation keeps calls away", async () => {
   const page = await opens(3, "en");
-  await presses(page, "Ready");
+  await goesReady(page);
   await page.getByRole("link", { name: "Agent desk" }).click();
   await page.getByText("Open conversations: 1. Calls may not ring until you have answered them.").waitFor();
 });

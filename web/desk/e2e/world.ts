@@ -54,6 +54,11 @@ export async function takesHeadset(page: Page): Promise<void> {
   await page.locator("[data-testid=phone][data-state=ready]").waitFor();
 }
 
+/** Sets their status to Ready. */
+export async function goesReady(page: Page): Promise<void> {
+  await page.getByRole("button", { name: /^(Ready|示闲)$/ }).click();
+}
+
 /** How loud this tone is in what the page plays, in decibels above what is beside it. */
 async function above(page: Page, hertz: number): Promise<number> {
   return page.evaluate(async (hertz) => {

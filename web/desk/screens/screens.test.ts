@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, test } from "vitest";
 import type { Browser, Page } from "playwright-core";
 
-import { browser, cleanUp, demonstration } from "../e2e/world";
+import { browser, cleanUp, demonstration, goesReady } from "../e2e/world";
 
 const FOLDER = join(import.meta.dirname, "../../../docs/screens");
 const SIZE = { width: 1360, height: 850 };
@@ -55,7 +55,7 @@ async function goesIn(as: RegExp, language: string, dark = false): Promise<Page>
 test("every page while simulated customers call", async () => {
   const ana = await goesIn(/^Ana/, "en");
   await ana.locator("[data-testid=phone][data-state=ready]").waitFor();
-  await ana.getByRole("button", { name: "Ready", exact: true }).click();
+  await goesReady(ana);
   await ana.getByTestId("offer").waitFor();
   await shows(ana, "agent-offer");
   await ana.getByRole("button", { name: /^Answer/ }).click();
