@@ -12,7 +12,7 @@ RUN_PACKAGES   := cmake pkg-config espeak-ng sox libsox-fmt-mp3 $(NODE_PACKAGES)
 TEST_PACKAGES  := $(RUN_PACKAGES) sip-tester baresip-core opus-tools prometheus prometheus-alertmanager \
                   iproute2 iptables libfaketime chromium procps xz-utils mmdebstrap systemd openssl pebble \
                   kamailio kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql pgbouncer \
-                  dovecot-imapd dovecot-submissiond python3-venv
+                  dovecot-imapd dovecot-submissiond python3-venv fonts-wqy-zenhei
 PACK_PACKAGES  := $(RUN_PACKAGES) binutils xz-utils
 BENCH_PACKAGES := $(TEST_PACKAGES) etcd-server
 DRILL_PACKAGES := $(RUN_PACKAGES) iproute2 iptables libfaketime
@@ -122,7 +122,7 @@ openapi:
 
 # Chinese needs a font that a server does not have.
 screenshots:
-	$(call install,$(TEST_PACKAGES) fonts-wqy-zenhei)
+	$(call install,$(TEST_PACKAGES))
 	cargo build --locked
 	$(MAKE) --no-print-directory $(DESK)
 	TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/debug/tandem $(NPM) --prefix web/desk run screens
