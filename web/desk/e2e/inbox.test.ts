@@ -187,8 +187,12 @@ test("an agent takes a chat, sends a picture, names the customer, opens an order
   await presses(page, "Save");
   await page.getByTestId("conversation").getByRole("heading", { name: "Mei" }).waitFor();
   await page.keyboard.press("Alt+O");
-  await page.getByLabel("What is wanted").press("Control+Enter");
-  await page.getByTestId("history").getByRole("link", { name: /^Work order/ }).waitFor();
+  await page.getByLabel("Description").press("Control+Enter");
+  await page.getByTestId("history").getByRole("link", { name: /^Work order/ }).click();
+  await page.getByTestId("order").locator("img[alt='盖子.png']").waitFor();
+  expect(await page.getByTestId("order").getByRole("link", { name: "Mei" }).getAttribute("href")).toMatch(/^#\/customers\/\w+/);
+  await page.getByTestId("order").getByRole("link", { name: /^Conversation \d+$/ }).click();
+  await page.getByTestId("conversation").getByRole("heading", { name: "Mei" }).waitFor();
 
   await page.getByRole("link", { name: "New message" }).click();
   await page.getByLabel("To", { exact: true }).fill("+8613800138000");
@@ -213,7 +217,11 @@ test("an agent takes a chat, sends a picture, names the customer, opens an order
   await page.getByRole("searchbox").fill("Mei");
   await page.keyboard.press("Enter");
   await page.getByRole("link", { name: "History of Mei" }).click();
-  await page.getByTestId("history").getByRole("link", { name: /^Work order/ }).waitFor();
+  await page.getByTestId("history").getByRole("link", { name: /^Work order/ }).click();
+  await page.getByTestId("order").locator("img[alt='盖子.png']").waitFor();
+  expect(await page.getByTestId("order").getByRole("link", { name: "Mei" }).getAttribute("href")).toMatch(/^#\/customers\/\w+/);
+  await page.getByTestId("order").getByRole("link", { name: /^Conversation \d+$/ }).click();
+  await page.getByTestId("conversation").getByRole("heading", { name: "Mei" }).waitFor();
   await page.getByTestId("history").getByRole("link", { name: `Web chat ${number}` }).waitFor();
 });
 

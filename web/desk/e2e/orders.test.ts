@@ -29,7 +29,7 @@ const at = async (server: string, user: string, language = "en") => signsIn(awai
 /** Two Chinese characters stand on a button with a space between them. */
 const presses = (page: Page, name: string) => page.getByRole("button", { name: new RegExp(`^${[...name].join(" ?")}$`) }).click();
 const reads = (page: Page, text: string | RegExp) => page.getByTestId("order").getByText(text).first().waitFor();
-const opens = (page: Page) => page.getByTestId("orders").getByRole("button", { name: /1001/ }).click();
+const opens = (page: Page) => page.getByTestId("orders").getByRole("link", { name: "1001" }).click();
 
 async function says(page: Page, verb: string, words?: string): Promise<void> {
   await presses(page, verb);
@@ -51,7 +51,7 @@ test("a complaint is accepted, assigned, returned, redone, answered and rated, a
   // By keys alone, with what was typed so far.
   await ana.getByRole("button", { name: /^New order/ }).waitFor();
   await ana.keyboard.press("Alt+O");
-  await ana.getByLabel("What is wanted").waitFor();
+  await ana.getByLabel("Description").waitFor();
   await ana.keyboard.type(" twice");
   for (const key of ["Tab", "Tab", "T", "a", "x", "Enter"]) await ana.keyboard.press(key, { delay: 100 });
   expect(await serious(ana)).toEqual([]);
@@ -62,7 +62,7 @@ test("a complaint is accepted, assigned, returned, redone, answered and rated, a
 
   await opens(rui);
   await reads(rui, /5 working days from/);
-  await presses(rui, "Pass");
+  await presses(rui, "Mark reviewed");
   await says(rui, "Assign");
   await opens(tao);
   await reads(tao, "对承办单位保密");
@@ -76,24 +76,25 @@ test("a complaint is accepted, assigned, returned, redone, answered and rated, a
   await opens(tao);
   await presses(tao, "签收");
   await reads(tao, "已签收");
-  await reads(rui, "Signed for");
+  await reads(rui, "Accepted");
+  expect(await rui.getByRole("listitem").filter({ hasText: "Accepted" }).innerText()).toContain("Tao 涛");
+  expect(await rui.getByRole("listitem").filter({ hasText: "缺少车牌号" }).innerText()).toMatch(/^Returned Taxi office Tao 涛/);
 
   // Both reply at once: the second is stopped, sees the first, and keeps the words.
   await presses(rui, "Reply");
-  await rui.getByLabel("In your words").fill("Is the fare paid back?");
+  await rui.getByLabel("Comment").fill("Is the fare paid back?");
   await says(tao, "回复", "已批评教育");
-  await presses(rui, "Send");
-  await reads(rui, "Somebody else has just changed this order");
+  await presses(rui, "Submit");
+  await reads(rui, "Someone else has just updated this order");
   await reads(rui, "已批评教育");
-  await says(rui, "Have it redone");
+  await says(rui, "Request rework");
   await reads(tao, "Is the fare paid back?");
   await presses(tao, "回复");
   await tao.locator("input[type=file]").setInputFiles({ name: "收据.png", mimeType: "image/png", buffer: readFileSync("../../docs/screens/lines.png") });
   await reads(tao, "收据.png");
   await says(tao, "回复", "车费已退还");
-  await presses(rui, "收据.png");
   await until("the picture is shown", () => rui.getByAltText("收据.png").evaluate((picture: HTMLImageElement) => picture.naturalWidth > 0));
-  await says(rui, "Accept the reply");
+  await says(rui, "Approve reply");
   await tao.setViewportSize({ width: 390, height: 800 });
   expect([...(await serious(rui)), ...(await serious(tao))]).toEqual([]);
 
@@ -105,12 +106,13 @@ test("a complaint is accepted, assigned, returned, redone, answered and rated, a
   await ana.locator("[data-testid=state][data-state=ready]").waitFor();
   await ana.getByRole("link", { name: "Work orders" }).click();
   await opens(ana);
+  expect(await ana.getByRole("link", { name: "View call" }).getAttribute("href")).toMatch(/^#\/calls\/.+/);
   await ana.getByRole("button", { name: new RegExp(NUMBER) }).click();
   const answering = setInterval(() => caller.answers(), 500);
   await caller.hears(VOICE).finally(() => clearInterval(answering));
-  await presses(ana, "Record the rating");
+  await presses(ana, "Record rating");
   await ana.getByRole("radio", { name: "5" }).check();
-  await presses(ana, "Send");
+  await presses(ana, "Submit");
   await reads(tao, "已办结");
   caller.hangsUp();
   await Promise.all([ana, rui, tao].map((page) => page.close()));
@@ -138,10 +140,10 @@ test("an administrator adds a type and next year's holidays, and reads the figur
   await admin.getByRole("link", { name: "Work orders" }).click();
   await presses(admin, "New order");
   await admin.getByRole("radio", { name: "Lost property" }).check();
-  await admin.getByLabel("What is wanted").fill("A red umbrella");
+  await admin.getByLabel("Description").fill("A red umbrella");
   await admin.getByLabel("Bus line").fill("M41");
   await admin.reload();
-  await presses(admin, "Open the order");
+  await presses(admin, "Create order");
   await reads(admin, "A red umbrella");
   await reads(admin, "M41");
 
@@ -168,16 +170,21 @@ test("the drivers' flow is tried with a customer that the designer makes up", as
   }
 });
 
-test.each([["hotline", "zh", "全部", "已办结"], ["utility", "en", "All", "Finished"]])("in the demonstration of %s, orders come to their end by themselves", async (name, language, all, finished) => {
+test.each([["hotline", "zh", "全部", "已办结"], ["utility", "en", "All", "Solved"]])("in the demonstration of %s, orders come to their end by themselves", async (name, language, all, finished) => {
   const [demo, desk] = await demonstration("--solution", name, "--at", "127.0.50.2");
   try {
     const [begun, sue] = [Date.now(), await at(new URL(desk).host, "sue", language)];
     await sue.goto(`${desk}/#/orders`);
-    await sue.getByTestId("orders").getByText(all, { exact: true }).click();
+    await sue.getByTestId("orders").getByText(new RegExp(`^${all} \\d`)).click();
     await sue.getByTestId("orders").getByText(finished).first().waitFor({ timeout: 120_000 });
     console.log(`${name}: the first order is finished after ${Date.now() - begun} ms`);
     // The first thirty are there from the beginning; this one is of a call.
-    await sue.getByTestId("orders").getByText("1031").waitFor();
+    await sue.getByTestId("orders").getByRole("link", { name: "1031" }).waitFor();
+    if (name === "hotline") {
+      await sue.goto(`${desk}/#/reports/orders`);
+      await sue.getByRole("link", { name: /^司机 \d/ }).waitFor();
+      expect(await sue.locator("main").innerText()).not.toContain("车司");
+    }
     await sue.close();
   } finally {
     demo.kill("SIGINT");

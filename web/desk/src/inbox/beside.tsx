@@ -1,16 +1,18 @@
 // What stands beside a conversation: who it is, what the flow found out, articles for them, their history, and a work order made of it.
 
-import { Button, Input } from "antd";
+import { App, Button, Input } from "antd";
 import { useState } from "react";
 import type { CustomerView, Http } from "tandem-client";
 
 import { Callable } from "../agent/callable";
 import { OF_EVERY_FLOW } from "../agent/customer";
-import { useText } from "../context";
+import { useDesk, useText } from "../context";
 import CustomerForm from "../customers/form";
 import { History } from "../customers/history";
+import { wrong } from "../desk";
 import { Suggestions } from "../knowledge/suggest";
 import { useAsked, useDraft, useSetup, useWork } from "../orders/asking";
+import { conversationFiles } from "../orders/conversation-files";
 import { blank, NewOrder } from "../orders/form";
 import { Form, Wrong } from "../orders/parts";
 import { Hint, Mark, Sheet } from "../parts";
@@ -29,7 +31,10 @@ interface Props {
   quote: (text: string, article: number) => void;
 }
 
-export function Beside({ detail: { conversation: it, messages }, done, showsOrder, hide, quote }: Props) {
+export function Beside({ detail, done, showsOrder, hide, quote }: Props) {
+  const { conversation: it, messages } = detail;
+  const { api } = useDesk();
+  const { message } = App.useApp();
   const { t } = useText();
   const names = useNames();
   const act = useAct();
@@ -45,11 +50,12 @@ export function Beside({ detail: { conversation: it, messages }, done, showsOrde
   function beginOrder() {
     if (!setup?.may_open.length) return;
     showsOrder();
+    if (order) return;
     const type = setup.may_open.find((id) => id === learnt["order_type"]);
-    setOrder(order ?? {
+    conversationFiles(api, detail).then((files) => setOrder({
       ...blank(setup), ...(type ? { type } : {}), text: [it.subject, ...theirs.slice(-QUOTED).map(({ text }) => text)].filter(Boolean).join("\n"), fields: { account: customer?.account ?? "", ...learnt },
-      reporter: { name: who.name, phone: who.phone, email: who.email, context: { [t("inboxConversation")]: String(it.number) } },
-    });
+      files, reporter: { name: who.name, phone: who.phone, email: who.email, customer: who.customer, conversation: it.number },
+    }), (error: unknown) => message.error(wrong(error)));
   }
   function endOrder(number?: number) {
     setOrder(undefined);

@@ -32,7 +32,7 @@ export function Exchange({ setup, query }: { setup: Http.OrderSetup; query: URLS
     ? [...setup.units.filter((unit) => unit.partner === partner).map(({ id }) => [t("orderExportOut"), `tray=open&unit=${id}`]), [t("orderExportIn"), `source=partner:${partner}`]]
     : [[t("orderExportList"), String(query)]];
   return (
-    <Sheet title={t("orderFiles")} extra={<Button type="text" aria-label={t("orderBack")} href="#/orders">✕</Button>}>
+    <Sheet title={t("orderFiles")}>
       <div className="stack">
         {setup.partners.length > 0 && <Select allowClear aria-label={t("orderPartner")} placeholder={t("orderPartner")} onChange={setPartner} options={setup.partners.map((value) => ({ value }))} />}
         {lists.map(([label, which]) => (

@@ -1,9 +1,12 @@
 // The report of work orders: what became of those of a period, beside an earlier one, and what they were about.
 
 import { Button, Segmented } from "antd";
-import { useState } from "react";
 import type { Http } from "tandem-client";
 
+import { useFilters } from "../address";
+import { useDesk } from "../context";
+import { useShown } from "../desk";
+import { nameIn } from "../house";
 import { Sheet, Vacant } from "../parts";
 import type { Span } from "../reports/page";
 import { save, workbook } from "../reports/workbook";
@@ -18,12 +21,14 @@ const COLUMNS = Object.keys(COUNTS) as Count[];
 export function OrderFigures({ span: { period, compare } }: { span: Span }) {
   const { t, say, among, choice } = useWords();
   const setup = useSetup();
-  const [by, setBy] = useState<Http.Grouping>("unit");
+  const house = useShown(useDesk().directory.house);
+  const [{ group }, setFilters] = useFilters();
+  const by = (Object.keys(GROUPINGS) as Http.Grouping[]).find((name) => name === group) ?? "unit";
   const zone = encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone);
   const { answer, error } = useAsked<Http.OrderFigures>(`/api/v1/reports/orders?from=${period.from}&to=${period.to}&by=${by}&zone=${zone}`, 0);
   const { groups = [], words = [], places = [] } = answer ?? {};
   const area = setup?.types.flatMap(({ field = [] }) => field).find(({ id }) => id === "area");
-  const named = (key: string) => (by === "area" && area ? choice(area, key) : among(by === "unit" ? setup?.units : by === "type" ? setup?.types : [], key));
+  const named = (key: string) => (by === "area" && area ? choice(area, key) : by === "handler" ? nameIn(house, key) : among(by === "unit" ? setup?.units : by === "type" ? setup?.types : [], key));
   const rows = [...groups.map((group) => [named(group.key) || t("orderWithout"), [group]] as const), [t("orderTotal"), groups] as const];
   const sum = (of: readonly Http.OrderGroup[], when: When, count: Count) => of.reduce((sum, group) => sum + group[when][count], 0);
   const spots = [[t("orderHotWords"), words], [t("orderHotPlaces"), places]] as const;
@@ -43,7 +48,7 @@ export function OrderFigures({ span: { period, compare } }: { span: Span }) {
   return (
     <div className="stack">
       <Sheet data-testid="order-figures" title={t("orders")} extra={<>
-        <div className="wide"><Segmented aria-label={t("orderBy")} value={by} onChange={setBy} options={Object.entries(GROUPINGS).map(([value, pair]) => ({ value: value as Http.Grouping, label: say(pair) }))} /></div>
+        <div className="wide"><Segmented aria-label={t("orderBy")} value={by} onChange={(group) => setFilters({ group })} options={Object.entries(GROUPINGS).map(([value, pair]) => ({ value: value as Http.Grouping, label: say(pair) }))} /></div>
         <Button onClick={() => void excel()}>{t("orderExcel")}</Button>
       </>}>
         <Wrong error={error} />
@@ -61,7 +66,7 @@ export function OrderFigures({ span: { period, compare } }: { span: Span }) {
         )}
       </Sheet>
       {spots.map(([title, all]) => all.length > 0 && (
-        <Sheet key={title} title={title}><div className="row">{all.map(({ name, orders }) => <span key={name} className="order-said">{name} <b>{orders}</b></span>)}</div></Sheet>
+        <Sheet key={title} title={title}><div className="row">{all.map(({ name, orders }) => <a key={name} className="order-said" href={`#/orders?${new URLSearchParams({ q: name })}`}>{name} <b>{orders}</b></a>)}</div></Sheet>
       ))}
     </div>
   );

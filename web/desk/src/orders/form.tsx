@@ -3,6 +3,7 @@
 import { App, Button, Checkbox, Input, Radio, Select } from "antd";
 import type { Http } from "tandem-client";
 
+import { linkTo } from "../address";
 import { useDesk } from "../context";
 import { newId, ORDERS, useWork } from "./asking";
 import { Attach, Form, Wrong } from "./parts";
@@ -20,6 +21,23 @@ export function fitted(order: Http.NewOrder, types: Http.OrderType[]): Http.NewO
   return { ...order, fields: Object.fromEntries(fields.map(({ id }) => [id, order.fields?.[id] ?? ""])) };
 }
 
+/** Digits with a sign and separators. The node reads them, and refuses what it cannot. */
+const IS_NUMBER = /^[-+−]?[\d\s.,'’]+$/;
+
+/** Throws what is missing or mistyped, in the page's language. An order that is solved at once needs no fields. */
+export function useCheck(): (order: Http.NewOrder, types: Http.OrderType[]) => void {
+  const { t, name } = useWords();
+  return (order, types) => {
+    const problems = (types.find(({ id }) => id === order.type)?.field ?? []).map((field) => {
+      const value = order.fields?.[field.id]?.normalize("NFKC").trim();
+      if (!value) return field.required && !order.answer?.trim() && t("orderRequired", { field: name(field) });
+      return field.holds === "number" && !IS_NUMBER.test(value) && t("orderNotNumber", { field: name(field) });
+    });
+    const message = [!order.text.trim() && t("orderRequired", { field: t("orderText") }), ...problems].filter(Boolean).join("\n");
+    if (message) throw new Error(message);
+  };
+}
+
 export function OrderFields({ types, order, change }: Props) {
   const { t, name, choice } = useWords();
   const { fields = {}, files = [], reporter = {} } = order;
@@ -32,7 +50,7 @@ export function OrderFields({ types, order, change }: Props) {
     if (field.holds === "file") {
       return <Attach files={files.filter(({ hash }) => hash === value)} add={(file) => set(file.hash, [...without(value), file])} remove={(hash) => set("", without(hash))} />;
     }
-    if (!field.values?.length) return <Input aria-label={name(field)} type={field.holds === "date" ? "date" : "text"} value={value} onChange={(event) => set(event.target.value)} />;
+    if (!field.values?.length) return <Input aria-label={name(field)} type={field.holds === "date" ? "date" : "text"} inputMode={field.holds === "number" ? "decimal" : "text"} value={value} onChange={(event) => set(event.target.value)} />;
     const options = field.values.map((value) => ({ value, label: choice(field, value) }));
     return <Select aria-label={name(field)} allowClear showSearch={{ optionFilterProp: "label" }} popupMatchSelectWidth={false} value={value || null} options={options} onChange={(value: string) => set(value)} />;
   }
@@ -40,15 +58,21 @@ export function OrderFields({ types, order, change }: Props) {
     <>
       <Radio.Group aria-label={t("orderType")} value={order.type} options={types.map((type) => ({ value: type.id, label: name(type) }))} onChange={(event) => change({ ...order, type: event.target.value as string })} />
       <div className="order-field">
-        {t("orderText")}
-        <Input.TextArea aria-label={t("orderText")} autoFocus required rows={3} value={order.text} onFocus={({ target }) => target.setSelectionRange(order.text.length, order.text.length)} onChange={(event) => change({ ...order, text: event.target.value })} />
+        {t("orderText")} *
+        <Input.TextArea aria-label={t("orderText")} autoFocus aria-required rows={3} value={order.text} onFocus={({ target }) => target.setSelectionRange(order.text.length, order.text.length)} onChange={(event) => change({ ...order, text: event.target.value })} />
       </div>
       <div className="order-fields">
         {asked.map((field) => <div key={field.id} className="order-field">{name(field)}{field.required && " *"}{control(field)}</div>)}
-        {([["name", "name"], ["phone", "number"], ["email", "orderEmail"]] as const).map(([key, label]) => (
+        {([["name", "name"], ["phone", "orderPhone"], ["email", "orderEmail"]] as const).map(([key, label]) => (
           <label key={key} className="order-field">{t(label)}<Input value={reporter[key] ?? ""} onChange={(event) => change({ ...order, reporter: { ...reporter, [key]: event.target.value } })} /></label>
         ))}
       </div>
+      {reporter.customer && (
+        <div className="row small">
+          <a href={linkTo.customer(reporter.customer)}>{t("orderLinked")}</a>
+          <Button size="small" onClick={() => change({ ...order, reporter: { ...reporter, customer: null } })}>{t("orderUnlink")}</Button>
+        </div>
+      )}
       <Checkbox checked={order.major ?? false} onChange={(event) => change({ ...order, major: event.target.checked })}>{t("orderMajor")}</Checkbox>
     </>
   );
@@ -64,7 +88,9 @@ export function NewOrder({ setup, order, change, close }: Omit<Props, "types"> &
   const { isBusy, error, does } = useWork();
   const types = setup.types.filter(({ id }) => setup.may_open.includes(id));
   const { files = [] } = order;
+  const check = useCheck();
   const send = () => does(async () => {
+    check(order, types);
     const { number } = await api.ask<Http.OrderResult>(ORDERS, { method: "POST", json: fitted(order, types) });
     void message.success(t("orderOpened", { number }));
     close(number);

@@ -1,69 +1,124 @@
-// Work orders: the lists at the left, the one that is worked on at the right. #/orders/1001 is the address of an order.
+// The work orders page: the table at `#/orders`, and over it an order (`/1001`), the form (`/new`) or files (`/files`).
+//
+// The table's filters stay in the address of each, and the table stays mounted, so that going back keeps the view.
 
-import { Button, Input, Segmented, Spin } from "antd";
-import { useState } from "react";
+import "./print.css";
+import "./table.css";
+
+import { Button, Spin } from "antd";
+import { type ReactNode, useRef } from "react";
+import { useLocation, useNavigate } from "react-router";
 import type { Http } from "tandem-client";
 
-import { useDesk } from "../context";
-import { Head, Sheet, Vacant } from "../parts";
+import { useFilters, usePathParts } from "../address";
+import { useDesk, useText } from "../context";
+import { Head, Vacant } from "../parts";
+import { refresh, useGet } from "../query";
 import type { Page } from "../records";
-import { ORDERS, useAsked, useDraft, useSetup } from "./asking";
+import { ORDERS } from "./asking";
+import { CreateOrder } from "./create";
 import { Exchange } from "./exchange";
-import { blank, NewOrder } from "./form";
+import { OrderList } from "./list";
 import { Order } from "./order";
-import { Lines, Wrong } from "./parts";
-import { TRAYS, useWords } from "./words";
+import { Wrong } from "./parts";
+import { pageQuery, viewOf } from "./view";
 
-const ROWS = 50;
-
-/** Longer than the number of an order. */
-const IS_PHONE = /^[+(]?\d[\d ()/-]{7,}$/;
-
-const show = (what?: number | string) => (location.hash = what ? `#/orders/${what}` : "#/orders");
-
-export default function OrdersPage() {
+export default function OrdersPage(): ReactNode {
   const { person } = useDesk();
-  const { t, say } = useWords();
-  const setup = useSetup();
-  const shown = location.hash.split("/")[2] ?? "";
-  const [{ tray, sought, after }, setList] = useState<{ tray: Http.Tray; sought?: string; after?: string }>({ tray: "inbox" });
-  const [draft, setDraft] = useDraft<Http.NewOrder>("order");
-  const query = new URLSearchParams({ tray, ...(sought ? { [IS_PHONE.test(sought) ? "phone" : "q"]: sought } : {}) });
-  // Each search is written down, so none is repeated by itself.
-  const list = useAsked<Page<Http.WorkOrder>>(`${ORDERS}?${query}&limit=${ROWS}${after ? `&after=${after}` : ""}`, sought ? 0 : undefined);
-  if (!setup) return <Spin />;
-  const { items, next } = list.answer ?? {};
+  const { t } = useText();
+  const { answer: setup, error } = useGet<Http.OrderSetup>(`${ORDERS}/setup`, {
+    after: ({ subject, about }) => subject === "orders" && about === 0,
+  });
+  if (setup) {
+    return (
+      <div className="orders-page">
+        {setup.types.length === 0 && (
+          <Vacant title={t("orderNoTypes")} hint={t("orderNoTypesHint")}>
+            {person.role === "administrator" && (
+              <Button type="primary" href="#/configuration/order_type/new">
+                {t("add")}
+              </Button>
+            )}
+          </Vacant>
+        )}
+        <Orders setup={setup} />
+      </div>
+    );
+  }
+  return error ? <Wrong error={error} /> : <Spin />;
+}
 
-  const beside = shown === "files" ? <Exchange setup={setup} query={query} />
-    : Number(shown) ? <Order key={shown} number={Number(shown)} setup={setup} show={show} changed={list.again} />
-    : draft && <Sheet title={t("orderNew")}><NewOrder setup={setup} order={draft} change={setDraft} close={(number) => (setDraft(undefined), show(number))} /></Sheet>;
+function refreshList(): void {
+  void refresh(`${ORDERS}?`);
+  void refresh(`${ORDERS}/counts`);
+}
+
+function Orders({ setup }: { setup: Http.OrderSetup }): ReactNode {
+  const { t } = useText();
+  const [part] = usePathParts();
+  const [filters] = useFilters();
+  const search = new URLSearchParams(useLocation().search);
+  const navigate = useNavigate();
+  const view = viewOf(filters);
+  const list = useGet<Page<Http.WorkOrder>>(`${ORDERS}?${pageQuery(view)}`, {
+    // The access log records each search, so none is repeated automatically.
+    after: ({ subject }) => subject === "orders" && !filters["q"],
+    keepsPrevious: true,
+  });
+  search.delete("customer");
+  const pathOf = (what?: number | string): string =>
+    `/orders${what ? `/${what}` : ""}${`?${search}`.replace(/^\?$/, "")}`;
+  const show = (number?: number): void => void navigate(pathOf(number));
+  const number = Number(part) || undefined;
+  const { previous, next } = useNeighbours(list.answer?.items.slice(0, view.pageSize) ?? [], number);
+  const isCovered = number !== undefined || part === "new" || part === "files";
+
   return (
     <>
-      <Head title={t("orders")}>
-        {["supervisor", "administrator"].includes(person.role) && <Button href="#/orders/files">{t("orderFiles")}</Button>}
-        {setup.may_open.length > 0 && <Button type={beside ? "default" : "primary"} onClick={() => (setDraft(draft ?? blank(setup)), show())}>{t("orderNew")}</Button>}
-      </Head>
-      {setup.types.length === 0 && (
-        <Vacant title={t("orderNoTypes")} hint={t("orderNoTypesHint")}>
-          {person.role === "administrator" && <Button type="primary" href="#/configuration/order_type/new">{t("add")}</Button>}
-        </Vacant>
-      )}
-      <div className={beside ? "orders order-beside" : "orders"}>
-        <Sheet data-testid="orders">
-          <div className="stack">
-            <div className="wide">
-              <Segmented aria-label={t("orders")} value={tray} onChange={(tray) => setList({ tray, sought: sought ?? "" })} options={Object.entries(TRAYS).map(([value, pair]) => ({ value: value as Http.Tray, label: say(pair) }))} />
-            </div>
-            <Input.Search allowClear aria-label={t("search")} placeholder={t("orderSearch")} onSearch={(text) => setList({ tray: "all", sought: text.trim() })} />
-            <Wrong error={list.error} />
-            {items?.length === 0 && <Vacant title={t("orderNone")} />}
-            {items && <Lines orders={items} setup={setup} show={show} shown={Number(shown)} />}
-            {next && <Button onClick={() => setList({ tray, sought: sought ?? "", after: next })}>{t("orderMore")}</Button>}
-            {after && <Button onClick={() => setList({ tray, sought: sought ?? "" })}>{t("orderBack")}</Button>}
-          </div>
-        </Sheet>
-        {beside}
+      <div hidden={isCovered}>
+        <OrderList setup={setup} view={view} list={list} opened={number} pathOf={pathOf} changed={refreshList} />
       </div>
+      {isCovered && (
+        <Head title={t("orders")}>
+          <span className="row no-print">
+            <Button href={`#${pathOf()}`}>{t("orderBack")}</Button>
+            {number && (
+              <>
+                <Button disabled={!previous} onClick={() => show(previous)}>
+                  {t("orderPrevious")}
+                </Button>
+                <Button disabled={!next} onClick={() => show(next)}>
+                  {t("orderNext")}
+                </Button>
+                <Button onClick={() => window.print()}>{t("orderPrint")}</Button>
+              </>
+            )}
+          </span>
+        </Head>
+      )}
+      {number && <Order key={number} number={number} setup={setup} show={show} changed={refreshList} />}
+      {part === "files" && <Exchange setup={setup} query={view.query} />}
+      {part === "new" && (
+        <CreateOrder
+          key={filters["customer"]}
+          setup={setup}
+          customer={filters["customer"]}
+          close={(created) => void navigate(pathOf(created), { replace: true })}
+        />
+      )}
     </>
   );
+}
+
+/** The rows around an order. When an action takes it off the list, the row that moved into its place is next. */
+function useNeighbours(
+  rows: Http.WorkOrder[],
+  number: number | undefined,
+): { previous?: number | undefined; next?: number | undefined } {
+  const last = useRef<{ number: number | undefined; index: number }>(undefined);
+  const found = rows.findIndex((row) => row.number === number);
+  if (found >= 0) last.current = { number, index: found };
+  if (!last.current || last.current.number !== number) return {};
+  const { index } = last.current;
+  return { previous: rows[index - 1]?.number, next: rows[found >= 0 ? index + 1 : index]?.number };
 }

@@ -20,17 +20,25 @@ export const UPLOAD_WITHIN_MS = 300_000;
 const TONES: Partial<Record<Http.OrderState, Colour>> = { closed: "away", callback: "free", working: "writes", split: "writes" };
 
 export function Marks({ order }: { order: Http.WorkOrder }) {
-  const { t, say } = useWords();
+  return <span className="row small"><Status order={order} /><Flags order={order} /></span>;
+}
+
+export function Status({ order }: { order: Http.WorkOrder }) {
+  const { say } = useWords();
+  return <Mark tone={TONES[order.state] ?? "rings"}>{say(STATES[order.ending ?? order.state])}</Mark>;
+}
+
+export function Flags({ order }: { order: Http.WorkOrder }) {
+  const { t } = useWords();
   const waits = !order.answered;
   return (
-    <span className="row small">
-      <Mark tone={TONES[order.state] ?? "rings"}>{say(STATES[order.ending ?? order.state])}</Mark>
+    <>
       {waits && order.next_due < Date.now() && <Mark tone="talks">{t("orderOverdue")}</Mark>}
       {order.major && <Mark tone="talks">{t("orderMajor")}</Mark>}
       {waits && order.came_back && <Mark tone="held">{t("orderCameBack")}</Mark>}
       {waits && order.urged > 0 && <Mark tone="held">{t("orderUrged", { count: order.urged })}</Mark>}
       {order.state === "working" && order.extension === "asked" && <Mark tone="held">{t("orderAsksTime")}</Mark>}
-    </span>
+    </>
   );
 }
 
@@ -43,14 +51,14 @@ interface Listed {
 }
 
 export function Lines({ orders, setup, show, shown, more }: Listed) {
-  const { t, among } = useWords();
+  const { t, among, content } = useWords();
   return (
     <ul className="order-lines">
       {orders.map((order) => (
         <li key={order.number}>
           <button type="button" aria-current={order.number === shown} onClick={() => show(order.number)}>
             <span className="row"><b className="number">{order.number}</b>{among(setup.types, order.type)}<Marks order={order} /></span>
-            <span className="order-short">{order.text}</span>
+            <span className="order-short">{content(order.text)}</span>
             <span className="row soft small">
               {order.unit && <span>{among(setup.units, order.unit)}</span>}
               {!order.answered && <span>{t("orderDue")} <When at={order.next_due} /></span>}
@@ -95,7 +103,7 @@ export function Attach({ files, add, remove }: { files: Http.Attachment[]; add: 
   return (
     <div className="row" aria-busy={isBusy}>
       <Pick label={t("orderAttach")} isBusy={isBusy} take={take} />
-      {files.map(({ hash, name }) => <Button key={hash} size="small" type="text" aria-label={`${t("remove")} ${name}`} onClick={() => remove(hash)}>{name} ✕</Button>)}
+      {files.map(({ hash, name }) => <Button key={hash} size="small" type="text" className="order-file" aria-label={`${t("remove")} ${name}`} onClick={() => remove(hash)}>{name} ✕</Button>)}
       <Wrong error={error} />
     </div>
   );
@@ -122,17 +130,17 @@ export function Attached({ path, name, atOnce = false }: { path: string; name: s
   const { isBusy, error, does } = useWork();
   const [shown, setShown] = useState<{ file: Blob; kind: string; at: string }>();
   useEffect(() => () => shown && URL.revokeObjectURL(shown.at), [shown]);
-  const open = () => does(async () => {
+  const open = (isClicked: boolean) => does(async () => {
     const file = shown?.file ?? (await api.file(path));
     // What a browser has recorded is in the container of a video.
     const kind = file.type.replace(/^video/, isVoiceNote(name) ? "audio" : "video").split("/")[0]!;
-    if (shown || !["image", "audio", "video"].includes(kind)) save(file, name);
-    else setShown({ file, kind, at: URL.createObjectURL(file) });
+    if (!shown && ["image", "audio", "video"].includes(kind)) setShown({ file, kind, at: URL.createObjectURL(file) });
+    else if (isClicked) save(file, name);
   });
-  useEffect(() => void (atOnce && open()), []);
+  useEffect(() => void (atOnce && open(false)), []);
   return (
     <div className="row">
-      <Button size="small" loading={isBusy} onClick={open}>{name}</Button>
+      <Button size="small" className="order-file" loading={isBusy} onClick={() => open(true)}>{name}</Button>
       {shown?.kind === "image" && <Image src={shown.at} alt={name} width={240} />}
       {shown?.kind === "audio" && <audio src={shown.at} controls autoPlay={!atOnce} aria-label={name} />}
       {shown?.kind === "video" && <video src={shown.at} controls width={320} />}

@@ -2,14 +2,15 @@
 //
 // A form names the version at which it was begun. So whoever answers second is stopped once, and sees the first.
 
-import { Button, Dropdown, Input, InputNumber, Radio, Select } from "antd";
+import { App, Button, Dropdown, Input, InputNumber, Radio, Select } from "antd";
 import type { Http } from "tandem-client";
 
 import { useDesk } from "../context";
 import { codeOf, newId, ORDERS, useDraft, useWork } from "./asking";
-import { fitted, OrderFields } from "./form";
+import { worksOn } from "./bulk-rules";
+import { fitted, OrderFields, useCheck } from "./form";
 import { Attach, Form, Lines, Wrong } from "./parts";
-import { useWords, VERBS } from "./words";
+import { ERASED, useWords, VERBS } from "./words";
 
 /** Done by one click. */
 const AT_ONCE: Http.Verb[] = ["review", "approve", "grant", "sign", "unmerge"];
@@ -17,9 +18,12 @@ const AT_ONCE: Http.Verb[] = ["review", "approve", "grant", "sign", "unmerge"];
 const SEEN = 4;
 
 export function Verbs({ detail, setup, done, show }: { detail: Http.OrderDetail; setup: Http.OrderSetup; done: (verb?: Http.Verb) => void; show: (number: number) => void }) {
-  const { api } = useDesk();
+  const { api, person } = useDesk();
+  const { modal } = App.useApp();
+  const check = useCheck();
   const { t, say, name, among } = useWords();
-  const { order, verbs } = detail;
+  const { order } = detail;
+  const verbs: Http.Verb[] = detail.can_reopen ? ["reopen", ...detail.verbs] : detail.verbs;
   const [act, setAct] = useDraft<Http.OrderAct>(`act.${order.number}`);
   const { isBusy, error, does } = useWork();
   const types = [detail.type, ...setup.types.filter(({ id }) => id !== order.type && !order.unit)];
@@ -31,7 +35,23 @@ export function Verbs({ detail, setup, done, show }: { detail: Http.OrderDetail;
     const words = act?.text || (verb === "accept" && order.reply) || "";
     setAct({ verb, version, text: words, files: act?.files ?? [], unit: detail.on_duty ?? null, stage: detail.stages[0] ?? null, into: into ?? null, edited });
   }
+  const needsText = ({ verb, files }: Http.OrderAct) => [...detail.need_words, "reopen", "split"].includes(verb) || (verb === "note" && !files?.length);
+  function checkAct(sent: Http.OrderAct) {
+    const missing = (sent.verb === "assign" && !sent.unit && t("orderUnit")) || (sent.verb === "merge" && !sent.into && t("orderInto"))
+      || (sent.verb === "rate" && !sent.score && t("orderRating")) || (needsText(sent) && !sent.text?.trim() && words);
+    if (missing) throw new Error(t("orderRequired", { field: missing }));
+    if (sent.edited) check(sent.edited, types);
+  }
+  const remove = () => modal.confirm({
+    title: t("orderDeleteAsk", { number: order.number }), content: t("orderDeleteHint"), okText: t("orderDelete"), okButtonProps: { danger: true }, cancelText: t("cancel"),
+    onOk: () => does(async () => {
+      await api.ask(`${ORDERS}/${order.number}?command=${newId()}`, { method: "DELETE" });
+      setAct(undefined);
+      done();
+    }),
+  });
   const send = (sent: Http.OrderAct) => does(async () => {
+    checkAct(sent);
     const parts = sent.verb === "split" ? { parts: sent.text?.split("\n").filter((line) => line.trim()), text: "" } : {};
     const json = { ...sent, version: sent.version ?? order.version, ...parts, edited: sent.edited && fitted(sent.edited, types) };
     try {
@@ -46,14 +66,17 @@ export function Verbs({ detail, setup, done, show }: { detail: Http.OrderDetail;
     done(sent.verb);
   });
 
-  const units = setup.units.filter((unit) => !unit.types?.length || unit.types.includes(order.type));
-  const words = t(act?.verb === "split" ? "orderParts" : act?.verb === "accept" ? "orderAnswer" : "orderWords");
-  const rest = verbs.slice(SEEN).map((verb) => ({ key: verb, label: say(VERBS[verb]), onClick: () => choose(verb) }));
+  const units = setup.units.filter((unit) => worksOn(unit, order.type));
+  const words = t(act?.verb === "split" ? "orderParts" : act?.verb === "accept" ? "orderAnswer" : act?.verb === "close" ? "orderClosingAnswer" : "orderWords");
+  const rest = [
+    ...verbs.slice(SEEN).map((verb) => ({ key: verb, label: say(VERBS[verb]), onClick: () => choose(verb) })),
+    ...(person.role === "administrator" && order.text !== ERASED ? [{ key: "delete", label: t("orderDelete"), danger: true, onClick: remove }] : []),
+  ];
   return (
     <>
       <div className="row">
-        {verbs.slice(0, SEEN).map((verb, place) => <Button key={verb} type={place === 0 && !act ? "primary" : "default"} disabled={isBusy} onClick={() => choose(verb)}>{say(VERBS[verb])}</Button>)}
-        {rest.length > 0 && <Dropdown trigger={["click"]} menu={{ items: rest }}><Button>{t("orderMoreVerbs")}</Button></Dropdown>}
+        {verbs.slice(0, SEEN).map((verb, place) => <Button key={verb} type={place === 0 && !act && !order.closed ? "primary" : "default"} disabled={isBusy} onClick={() => choose(verb)}>{say(VERBS[verb])}</Button>)}
+        {rest.length > 0 && <Dropdown trigger={["click"]} autoFocus menu={{ items: rest }}><Button>{t("orderMoreVerbs")}</Button></Dropdown>}
       </div>
       <Wrong error={error} />
       {act && (
@@ -67,11 +90,11 @@ export function Verbs({ detail, setup, done, show }: { detail: Http.OrderDetail;
           )}
           {act.verb === "advance" && <Radio.Group aria-label={t("orderStage")} value={act.stage} options={detail.stages.map((value) => ({ value, label: among(detail.type.stage, value) }))} onChange={(event) => setAct({ ...act, stage: event.target.value as string })} />}
           {act.verb === "rate" && <div className="order-field">{t("orderScore")}<Radio.Group aria-label={t("orderScore")} value={act.score} options={[1, 2, 3, 4, 5]} onChange={(event) => setAct({ ...act, score: event.target.value as number })} /></div>}
-          {act.verb === "merge" && <label className="order-field">{t("orderInto")}<InputNumber required precision={0} value={act.into ?? null} onChange={(into) => setAct({ ...act, into })} /></label>}
+          {act.verb === "merge" && <label className="order-field">{t("orderInto")}<InputNumber aria-required style={{ width: 180 }} precision={0} value={act.into ?? null} onChange={(into) => setAct({ ...act, into })} /></label>}
           {act.edited ? <OrderFields types={types} order={act.edited} change={(edited) => setAct({ ...act, edited })} /> : (
             <div className="order-field">
-              {words}
-              <Input.TextArea aria-label={words} autoFocus required={detail.need_words.includes(act.verb)} rows={3} value={act.text} onChange={(event) => setAct({ ...act, text: event.target.value })} />
+              {words}{needsText(act) && " *"}
+              <Input.TextArea aria-label={words} autoFocus aria-required={needsText(act)} rows={3} value={act.text} onChange={(event) => setAct({ ...act, text: event.target.value })} />
             </div>
           )}
           <Attach files={act.files ?? []} add={(file) => setAct({ ...act, files: [...(act.files ?? []), file] })} remove={(gone) => setAct({ ...act, files: (act.files ?? []).filter(({ hash }) => hash !== gone) })} />

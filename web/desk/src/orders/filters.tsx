@@ -1,0 +1,125 @@
+// The search box and the filters above the table of work orders. On paper they are one line of text.
+
+import { Button, Input, Select } from "antd";
+import { type ReactNode, useEffect, useState } from "react";
+import type { Http } from "tandem-client";
+
+import type { Filters } from "../address";
+import { NARROWING, STATE_NAMES } from "./view";
+import { STATES, TRAYS, useWords } from "./words";
+
+interface Props {
+  setup: Http.OrderSetup;
+  tray: Http.Tray;
+  filters: Filters;
+  change: (changes: Filters) => void;
+}
+
+export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
+  const { t, say, name } = useWords();
+  const { q = "", created, from = "", to = "" } = filters;
+  const [typed, setTyped] = useState(q);
+  useEffect(() => setTyped(q), [q]);
+
+  const option = (value: string, label: string): { value: string; label: string } => ({ value, label });
+  const selects = [
+    { key: "type", label: t("orderType"), options: setup.types.map((type) => option(type.id, name(type))) },
+    { key: "state", label: t("orderStatus"), options: STATE_NAMES.map((state) => option(state, say(STATES[state]))) },
+    { key: "unit", label: t("orderUnit"), options: setup.units.map((unit) => option(unit.id, name(unit))) },
+    {
+      key: "major",
+      label: t("orderPriority"),
+      options: [option("true", t("orderMajor")), option("false", t("orderNormal"))],
+    },
+    {
+      key: "created",
+      label: t("orderCreated"),
+      options: [
+        option("1", t("orderToday")),
+        ...["7", "30"].map((count) => option(count, t("orderLastDays", { count }))),
+        option("dates", t("orderDates")),
+      ],
+    },
+  ];
+  function choose(key: string, value: string | undefined): void {
+    change({
+      [key]: value,
+      // Only the list of all orders has closed ones.
+      ...(key === "state" && value === "closed" && { tray: "all" }),
+      ...(key === "created" && { from: undefined, to: undefined }),
+    });
+  }
+  const printed = selects.flatMap(({ key, label, options }) => {
+    const value = filters[key];
+    const text = value === "dates" ? `${from} – ${to}` : (options.find((of) => of.value === value)?.label ?? value);
+    return text ? [label + t("colon") + text] : [];
+  });
+  return (
+    <>
+      <p className="only-print">
+        {[say(TRAYS[tray]), q && t("search") + t("colon") + q, ...printed].filter(Boolean).join(" · ")}
+      </p>
+      <div className="order-filters no-print">
+        <Input.Search
+          allowClear
+          aria-label={t("orderSearchLabel")}
+          placeholder={t("orderSearch")}
+          value={typed}
+          onChange={(event) => setTyped(event.target.value)}
+          onSearch={(text) => change(text.trim() ? { q: text.trim(), tray: "all" } : { q: undefined })}
+        />
+        {selects.map(({ key, label, options }) => (
+          <Select<string | null>
+            key={key}
+            allowClear
+            aria-label={label}
+            placeholder={label}
+            value={filters[key] ?? null}
+            options={options}
+            showSearch={{ optionFilterProp: "label" }}
+            popupMatchSelectWidth={false}
+            onChange={(value) => choose(key, value ?? undefined)}
+          />
+        ))}
+        {created === "dates" && (
+          <>
+            <DateFilter label={t("orderFrom")} value={from} change={(from) => change({ from })} />
+            <DateFilter label={t("orderTo")} value={to} change={(to) => change({ to })} />
+          </>
+        )}
+        {NARROWING.some((key) => filters[key]) && (
+          <Button type="link" onClick={() => change(Object.fromEntries(NARROWING.map((key) => [key, undefined])))}>
+            {t("orderClearFilters")}
+          </Button>
+        )}
+      </div>
+    </>
+  );
+}
+
+/** A year that is typed passes through 0002, 0020 and 0202, which are not put into the address. */
+function DateFilter({
+  label,
+  value,
+  change,
+}: {
+  label: string;
+  value: string;
+  change: (date: string) => void;
+}): ReactNode {
+  const [typed, setTyped] = useState(value);
+  useEffect(() => setTyped(value), [value]);
+  return (
+    <Input
+      type="date"
+      className="order-date"
+      aria-label={label}
+      title={label}
+      value={typed}
+      onChange={({ target }) => {
+        setTyped(target.value);
+        if (!target.value.startsWith("0")) change(target.value);
+      }}
+    />
+  );
+}
