@@ -1,0 +1,33 @@
+// Where customers are, in the API and at the desk.
+
+import type { ErrorBody } from "tandem-client";
+
+import { Refused } from "../api";
+import { queries } from "../query";
+
+export const CUSTOMERS = "/api/v1/customers";
+
+export function customerPath(id: string): string {
+  return `${CUSTOMERS}/${encodeURIComponent(id)}`;
+}
+
+/** Why the server refused `useGet(path)`, if it did. */
+export function refusalOf(path: string | undefined): ErrorBody | undefined {
+  const error = queries.getQueryState([path])?.error;
+  return error instanceof Refused ? error.body : undefined;
+}
+
+/** Whether a number can lead to a customer: it is neither hidden nor the pseudonym of an erased person. */
+export function isTraceable(number: string): boolean {
+  return number !== "" && number !== "anonymous" && !number.startsWith("erased-");
+}
+
+/** Leads to the customer who has this number, or offers to add them. */
+export function linkToCaller(number: string): string {
+  return `#/customers/number/${encodeURIComponent(number)}`;
+}
+
+/** The preview of a merge, as a path for the router. */
+export function mergePath(stays: string, duplicate: string): string {
+  return `/customers/${stays}?dialog=merge&duplicate=${duplicate}`;
+}
