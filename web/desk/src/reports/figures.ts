@@ -143,7 +143,8 @@ export interface Measure<S> {
   good?: "more" | "less";
 }
 
-const counted = (sums: Sums) => sums.offered - sums.goingOn - sums.short;
+/** The calls that the service level and the abandonment rate are shares of. */
+export const counted = (sums: Sums) => sums.offered - sums.goingOn - sums.short;
 
 /** In the order in which people read them; docs/use/reports.md has the formulas. */
 export const MEASURES = {

@@ -1,16 +1,19 @@
 // The reports of queues, agents and numbers: what is asked for each, what is drawn, and what is saved.
 
 import { Button, Segmented, Select, Spin } from "antd";
-import { useEffect, useMemo, useState, type ReactNode } from "react";
+import { useMemo, type ReactNode } from "react";
 
-import { useDesk, useFloor, useText } from "../context";
-import { wrong } from "../desk";
-import { Sheet, Vacant } from "../parts";
+import { useFilters } from "../address";
+import { useFloor, useText } from "../context";
+import { isTraceable, linkToCaller } from "../customers/links";
+import { Hint, Sheet, Vacant } from "../parts";
+import { useGet } from "../query";
 import type { AgentReport, NumberReport, Page, QueueReport } from "../records";
 import type { Key } from "../text";
 import { Chart, type Series } from "./chart";
 import { AGENT_MEASURES, begins, earlier, MEASURES, NUMBER_MEASURES, sum, type Grain, type Period, type Sums } from "./figures";
 import type { Span } from "./page";
+import { filtersOfDays } from "./period-address";
 import { FiguresTable, Formulas, Totals, written, type Figures, type Line } from "./table";
 import { save, workbook, type Table } from "./workbook";
 
@@ -50,23 +53,12 @@ const NUMBERS: Figures<NumberReport[], keyof typeof NUMBER_MEASURES> = {
   },
 };
 
-/** What the server says of a period, and why it does not. */
-function useReport<R>(path: string, period: Period | undefined): { rows?: R[]; error?: string } {
-  const { api } = useDesk();
-  const [answer, setAnswer] = useState<{ rows?: R[]; error?: string }>({});
-  const { from, to } = period ?? {};
-  useEffect(() => {
-    let isWanted = true;
-    setAnswer({});
-    if (from === undefined) return;
-    api.ask<Page<R>>(`${path}from=${from}&to=${to}`).then(
-      ({ items }) => isWanted && setAnswer({ rows: items }),
-      (error: unknown) => isWanted && setAnswer({ error: wrong(error) }),
-    );
-    return () => void (isWanted = false);
-  }, [api, path, from, to]);
-  return answer;
+function useReport<R>(path: string, period: Period | undefined) {
+  return useGet<Page<R>>(period && `${path}from=${period.from}&to=${period.to}`);
 }
+
+/** The calls behind a row. */
+const callsOf = ({ period }: Span, filter: Record<string, string>) => `#/calls?${new URLSearchParams({ ...filter, ...filtersOfDays(period) })}`;
 
 interface ReportProps<R, S, M extends string> {
   of: Figures<S, M>;
@@ -78,6 +70,7 @@ interface ReportProps<R, S, M extends string> {
   /** Whom a row is about. */
   by: (row: R) => string;
   nameOf: (key: string) => string;
+  linkOf: (key: string) => string | undefined;
   /** The figures above. */
   first: M[];
   controls?: ReactNode;
@@ -88,17 +81,18 @@ interface ReportProps<R, S, M extends string> {
 }
 
 /** What all reports have: totals, a drawing, a table, and the same as a file. */
-function Report<R, S, M extends string>({ of, title, span, path, sums, by: keyOf, nameOf, first, controls, only = () => true, draws, more }: ReportProps<R, S, M>) {
+function Report<R, S, M extends string>({ of, title, span, path, sums, by: keyOf, nameOf, linkOf, first, controls, only = () => true, draws, more }: ReportProps<R, S, M>) {
   const { t } = useText();
-  const [measure, setMeasure] = useState<M>(first[0]!);
+  const [filters, setFilters] = useFilters();
+  const measure = first.find((name) => name === filters["measure"]) ?? first[0]!;
   const then = useMemo(() => (span.compare ? earlier(span.period, span.compare) : undefined), [span]);
   const [answer, before] = [useReport<R>(path, span.period), useReport<R>(path, then)];
   const wanted = (rows: R[] | undefined) => rows?.filter(only);
-  const [rows, earlierRows] = [wanted(answer.rows), wanted(before.rows)];
+  const [rows, earlierRows] = [wanted(answer.answer?.items), wanted(before.answer?.items)];
 
   if (answer.error) return <Sheet>{controls}<Vacant title={answer.error} /></Sheet>;
   if (!rows) return <Spin />;
-  const lines = [...new Set(rows.map(keyOf))].map((key): Line<S> => ({ key, name: nameOf(key), sums: sums(rows.filter((row) => keyOf(row) === key)) }));
+  const lines = [...new Set(rows.map(keyOf))].map((key): Line<S> => ({ key, name: nameOf(key), link: linkOf(key), sums: sums(rows.filter((row) => keyOf(row) === key)) }));
   const names = Object.keys(of.measures) as M[];
 
   async function toExcel() {
@@ -119,7 +113,9 @@ function Report<R, S, M extends string>({ of, title, span, path, sums, by: keyOf
       <Sheet title={title} extra={<>{controls}<Button onClick={() => void toExcel()} disabled={rows.length === 0}>{t("excel")}</Button></>} data-testid="report">
         {rows.length === 0
           ? <Vacant title={t("noCalls")} hint={t("noCallsHint")} />
-          : <Totals of={of} names={first} now={sums(rows)} before={earlierRows && sums(earlierRows)} chosen={measure} choose={setMeasure} />}
+          : <Totals of={of} names={first} now={sums(rows)} before={earlierRows && sums(earlierRows)} chosen={measure} choose={(measure) => setFilters({ measure })} />}
+        {before.error && <p role="alert">{t("compareFailed", { error: before.error })}</p>}
+        {answer.answer?.next && <Hint>{t("reportCut", { count: answer.answer.items.length })}</Hint>}
         {rows.length > 0 && (draws ? draws(rows, earlierRows, measure) : <Bars of={of} lines={lines} measure={measure} before={(key) => earlierRows && sums(earlierRows.filter((row) => keyOf(row) === key))} />)}
       </Sheet>
       {rows.length > 0 && <Sheet><FiguresTable of={of} title={title} lines={lines} whole={sums(rows)} /><Formulas of={of} /></Sheet>}
@@ -160,7 +156,8 @@ const zone = () => encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().ti
 export function Queues({ span }: { span: Span }) {
   const { t, language } = useText();
   const { queues } = useFloor();
-  const [only, setOnly] = useState<string[]>([]);
+  const [filters, setFilters] = useFilters();
+  const only = filters["queues"]?.split(",") ?? [];
   const { period, grain } = span;
   const nameOf = (queue: string) => queues[queue]?.name ?? queue;
 
@@ -195,11 +192,11 @@ export function Queues({ span }: { span: Span }) {
 
   return (
     <Report<QueueReport, Sums, keyof typeof MEASURES>
-      of={QUEUES} title={t("queue")} span={span} path={`/api/v1/reports/queues?grain=${grain}&zone=${zone()}&`} sums={sum} by={(row) => row.queue} nameOf={nameOf}
+      of={QUEUES} title={t("queue")} span={span} path={`/api/v1/reports/queues?grain=${grain}&zone=${zone()}&`} sums={sum} by={(row) => row.queue} nameOf={nameOf} linkOf={(queue) => callsOf(span, { queue })}
       first={["offered", "answered", "abandonment", "serviceLevel", "asa", "aht"]} only={({ queue }) => only.length === 0 || only.includes(queue)} draws={course} more={parts}
       controls={
         <Select
-          mode="multiple" allowClear showSearch={{ optionFilterProp: "label" }} maxTagCount="responsive" style={{ width: 240 }} aria-label={t("queues")} placeholder={t("allQueues")} value={only} onChange={setOnly}
+          mode="multiple" allowClear showSearch={{ optionFilterProp: "label" }} maxTagCount="responsive" style={{ width: 240 }} aria-label={t("queues")} placeholder={t("allQueues")} value={only} onChange={(queues: string[]) => setFilters({ queues: queues.join(",") })}
           options={Object.values(queues).map(({ id, name }) => ({ value: id, label: name }))}
         />
       }
@@ -214,7 +211,7 @@ export function Agents({ span }: { span: Span }) {
   const { agents } = useFloor();
   return (
     <Report<AgentReport, AgentReport[], keyof typeof AGENT_MEASURES>
-      of={AGENTS} title={t("agent")} span={span} path="/api/v1/reports/agents?" sums={all} by={(row) => row.agent} nameOf={(agent) => agents[agent]?.name ?? agent}
+      of={AGENTS} title={t("agent")} span={span} path="/api/v1/reports/agents?" sums={all} by={(row) => row.agent} nameOf={(agent) => agents[agent]?.name ?? agent} linkOf={(agent) => callsOf(span, { agent })}
       // Supervisors are signed in, too, and serve nobody.
       only={({ agent, talks }) => talks > 0 || (agents[agent]?.role ?? "agent") === "agent"}
       first={["talks", "talkTotal", "wrapTotal", "availableTotal", "notReadyTotal", "occupancy"]}
@@ -224,12 +221,14 @@ export function Agents({ span }: { span: Span }) {
 
 export function Numbers({ span }: { span: Span }) {
   const { t } = useText();
-  const [of, setOf] = useState<"dialled" | "callers" | "called">("dialled");
+  const [filters, setFilters] = useFilters();
+  const of = ["callers", "called"].find((of) => of === filters["of"]) ?? "dialled";
+  const linkOf = (number: string) => (!isTraceable(number) ? undefined : of === "dialled" ? callsOf(span, { number }) : linkToCaller(number));
   return (
     <Report<NumberReport, NumberReport[], keyof typeof NUMBER_MEASURES>
-      of={NUMBERS} title={t("number")} span={span} path={`/api/v1/reports/numbers?of=${of}&`} sums={all} by={(row) => row.number} nameOf={(number) => number || t("hidden")}
+      of={NUMBERS} title={t("number")} span={span} path={`/api/v1/reports/numbers?of=${of}&`} sums={all} by={(row) => row.number} nameOf={(number) => number || t("hidden")} linkOf={linkOf}
       first={["callsAll", "answered", "abandoned", "served", "unserved", "waitMean"]}
-      controls={<Segmented aria-label={t("numbers")} value={of} onChange={setOf} options={[{ value: "dialled", label: t("ofDialled") }, { value: "callers", label: t("ofCallers") }, { value: "called", label: t("ofCalled") }]} />}
+      controls={<Segmented aria-label={t("numbers")} value={of} onChange={(of) => setFilters({ of })} options={[{ value: "dialled", label: t("ofDialled") }, { value: "callers", label: t("ofCallers") }, { value: "called", label: t("ofCalled") }]} />}
     />
   );
 }

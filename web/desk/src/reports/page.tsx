@@ -1,16 +1,19 @@
 // Reports: what queues, agents and numbers did in any period, beside an earlier one, and how many agents a week needs.
 
 import { Segmented, Select } from "antd";
-import { useMemo, useState } from "react";
+import { useMemo } from "react";
+import { useNavigate } from "react-router";
 
+import { useFilters, usePathParts } from "../address";
 import { useText } from "../context";
 import { ChannelFigures } from "../inbox/figures";
 import { OrderFigures } from "../orders/figures";
 import { Head } from "../parts";
 import type { Key } from "../text";
 import { Agents, Numbers, Queues } from "./kinds";
-import { grainFor, GRAINS, isFine, periodOf, type Grain, type Period } from "./figures";
-import { PeriodChoice } from "./period";
+import { grainFor, GRAINS, isFine, type Grain, type Period } from "./figures";
+import { periodIn } from "./period-address";
+import { PeriodFilter } from "./period-filter";
 import "./reports.css";
 import { Staffing } from "./staffing";
 
@@ -26,38 +29,50 @@ type Tab = keyof typeof TABS;
 const TITLES: Record<Tab, Key> = { queues: "queues", agents: "agents", numbers: "numbers", channels: "inboxChannels", orders: "orders", staffing: "staffing" };
 const GRAIN_NAMES: Record<Grain, Key> = { hour: "byHour", day: "byDay", week: "byWeek", month: "byMonth" };
 
+/** These filters stay when another report is chosen. */
+const SHARED = ["period", "from", "to", "compare"];
+
 export default function ReportsPage() {
   const { t } = useText();
-  const tab = (location.hash.split("/")[2] ?? "queues") as Tab;
-  const Shows = TABS[tab] ?? Queues;
-  const [period, setPeriod] = useState(() => periodOf("thisWeek"));
-  const [compare, setCompare] = useState<Span["compare"]>("before");
-  const [wanted, setWanted] = useState<Grain>();
+  const navigate = useNavigate();
+  const [named] = usePathParts();
+  const [filters, setFilters] = useFilters();
+  const tab = (Object.keys(TABS) as Tab[]).find((tab) => tab === named) ?? "queues";
+  const Shows = TABS[tab];
+  const { from, to } = periodIn(filters, "thisWeek");
+  const compare = filters["compare"] === "none" ? undefined : filters["compare"] === "year" ? "year" : "before";
+  const wanted = GRAINS.find((grain) => grain === filters["grain"]);
+  const period = useMemo(() => ({ from, to }), [from, to]);
   const span = useMemo((): Span => {
     const grain = wanted && isFine(period, wanted) ? wanted : grainFor(period);
     return { period, compare, grain };
   }, [period, compare, wanted]);
+
+  function open(tab: Tab) {
+    const shared = SHARED.flatMap((name) => (filters[name] ? [[name, filters[name]]] : []));
+    void navigate({ pathname: `/reports/${tab}`, search: String(new URLSearchParams(shared)) });
+  }
 
   return (
     <>
       <Head title={t("reports")}>
         <div className="wide">
           <Segmented
-            aria-label={t("reports")} value={tab} onChange={(tab) => (location.hash = `#/reports/${tab}`)}
+            aria-label={t("reports")} value={tab} onChange={open}
             options={(Object.keys(TABS) as Tab[]).map((value) => ({ value, label: t(TITLES[value]) }))}
           />
         </div>
       </Head>
       {tab !== "staffing" && (
         <div className="row controls">
-          <PeriodChoice first="thisWeek" choose={(period) => period && setPeriod(period)} />
+          <PeriodFilter fallback="thisWeek" />
           <Select
-            aria-label={t("compareWith")} value={compare ?? ("none" as const)} onChange={(how: "before" | "year" | "none") => setCompare(how === "none" ? undefined : how)} style={{ width: 220 }}
+            aria-label={t("compareWith")} value={compare ?? ("none" as const)} onChange={(how: "before" | "year" | "none") => setFilters({ compare: how })} style={{ width: 220 }}
             options={[{ value: "before" as const, label: t("compareBefore") }, { value: "year" as const, label: t("compareYear") }, { value: "none" as const, label: t("compareNone") }]}
           />
           {tab === "queues" && (
             <Segmented
-              aria-label={t("grain")} value={span.grain} onChange={setWanted}
+              aria-label={t("grain")} value={span.grain} onChange={(grain) => setFilters({ grain })}
               options={GRAINS.map((value) => ({ value, label: t(GRAIN_NAMES[value]), disabled: !isFine(span.period, value) }))}
             />
           )}

@@ -1,11 +1,12 @@
 // How many agents a queue needs in each half hour of the week, from the calls of the last weeks.
 
 import { Button, InputNumber, Select, Spin } from "antd";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 
-import { useDesk, useFloor, useText } from "../context";
-import { wrong } from "../desk";
+import { useFilters } from "../address";
+import { useFloor, useText } from "../context";
 import { Hint, Sheet, Vacant } from "../parts";
+import { useGet } from "../query";
 import type { Page, Slot } from "../records";
 import { save, workbook } from "./workbook";
 
@@ -15,27 +16,19 @@ const DAYS = [1, 2, 3, 4, 5, 6, 7];
 const clockOf = (minute: number) => `${Math.floor(minute / 60)}:${String(minute % 60).padStart(2, "0")}`;
 
 export function Staffing() {
-  const { api } = useDesk();
   const { t, language } = useText();
   const { queues } = useFloor();
-  const [weeks, setWeeks] = useState(4);
-  const [target, setTarget] = useState(80);
-  const [threshold, setThreshold] = useState(20);
-  const [queue, setQueue] = useState<string>();
-  const [answer, setAnswer] = useState<{ slots?: Slot[]; error?: string }>({});
+  const [filters, setFilters] = useFilters();
+  const numberIn = (name: string, max: number) => (/^[1-9]\d*$/.test(filters[name] ?? "") ? Math.min(Number(filters[name]), max) : undefined);
+  const weeks = WEEKS.find((weeks) => String(weeks) === filters["weeks"]) ?? 4;
+  const [target, threshold] = [numberIn("target", 99) ?? 80, numberIn("seconds", 600) ?? 20];
+  const queue = filters["queue"];
+  const [to] = useState(Date.now);
+  const zone = encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone);
+  const path = `/api/v1/reports/staffing?from=${to - weeks * 7 * 86_400_000}&to=${to}&zone=${zone}&target_percent=${target}&threshold_seconds=${threshold}`;
+  const { answer, error } = useGet<Page<Slot>>(path, { keepsPrevious: true });
 
-  useEffect(() => {
-    let isWanted = true;
-    const [to, zone] = [Date.now(), encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone)];
-    const path = `/api/v1/reports/staffing?from=${to - weeks * 7 * 86_400_000}&to=${to}&zone=${zone}&target_percent=${target}&threshold_seconds=${threshold}`;
-    api.ask<Page<Slot>>(path).then(
-      ({ items }) => isWanted && setAnswer({ slots: items }),
-      (error: unknown) => isWanted && setAnswer({ error: wrong(error) }),
-    );
-    return () => void (isWanted = false);
-  }, [api, weeks, target, threshold]);
-
-  const { slots, error } = answer;
+  const slots = answer?.items;
   const known = [...new Set(slots?.map((slot) => slot.queue))];
   const shown = queue ?? known[0];
   const its = slots?.filter((slot) => slot.queue === shown) ?? [];
@@ -56,17 +49,17 @@ export function Staffing() {
       title={t("staffing")} data-testid="report"
       extra={
         <>
-          <Select aria-label={t("queue")} value={shown ?? null} placeholder={t("queue")} onChange={(queue) => setQueue(queue ?? undefined)} style={{ width: 180 }} options={known.map((id) => ({ value: id, label: queues[id]?.name ?? id }))} />
-          <Select aria-label={t("period")} value={weeks} onChange={setWeeks} style={{ width: 150 }} options={WEEKS.map((count) => ({ value: count, label: t("lastWeeks", { count }) }))} />
-          <InputNumber aria-label={t("targetPercent")} suffix="%" min={1} max={99} value={target} onChange={(value) => value && setTarget(value)} style={{ width: 84 }} />
-          <InputNumber aria-label={t("targetSeconds")} suffix="s" min={1} max={600} value={threshold} onChange={(value) => value && setThreshold(value)} style={{ width: 84 }} />
+          <Select aria-label={t("queue")} value={shown ?? null} placeholder={t("queue")} onChange={(queue) => setFilters({ queue: queue ?? "" })} style={{ width: 180 }} options={known.map((id) => ({ value: id, label: queues[id]?.name ?? id }))} />
+          <Select aria-label={t("period")} value={weeks} onChange={(weeks) => setFilters({ weeks: String(weeks) })} style={{ width: 150 }} options={WEEKS.map((count) => ({ value: count, label: t("lastWeeks", { count }) }))} />
+          <InputNumber aria-label={t("targetPercent")} suffix="%" min={1} max={99} precision={0} value={target} onChange={(value) => value && setFilters({ target: String(Math.round(value)) }, { replace: true })} style={{ width: 84 }} />
+          <InputNumber aria-label={t("targetSeconds")} suffix={t("secondsUnit")} min={1} max={600} precision={0} value={threshold} onChange={(value) => value && setFilters({ seconds: String(Math.round(value)) }, { replace: true })} style={{ width: 84 }} />
           <Button disabled={!slots?.length} onClick={() => void toExcel()}>{t("excel")}</Button>
         </>
       }
     >
       {error && <Vacant title={error} />}
       {!slots && !error && <Spin />}
-      {slots?.length === 0 && <Vacant title={t("noCalls")} hint={t("staffingVacant")} />}
+      {slots && its.length === 0 && <Vacant title={t("noCalls")} hint={t("staffingVacant")} />}
       {its.length > 0 && (
         <>
           <Hint>{t("staffingHelp", { target, threshold })}</Hint>

@@ -1,8 +1,8 @@
 // Figures of any report: the totals to choose from, a table of who or what has them, and the same as a workbook.
 
 import { Button, Tooltip } from "antd";
-import { useState } from "react";
 
+import { useFilters } from "../address";
 import { useText } from "../context";
 import { colour } from "../frame/theme";
 import { clock, type Key } from "../text";
@@ -65,6 +65,7 @@ export function Totals<S, M extends string>({ of, names, now, before, chosen, ch
 export interface Line<S> {
   key: string;
   name: string;
+  link: string | undefined;
   sums: S;
 }
 
@@ -78,8 +79,9 @@ interface TableProps<S, M extends string> {
 /** Who or what has which figures. A click on a heading puts the highest first. */
 export function FiguresTable<S, M extends string>({ of, title, lines, whole }: TableProps<S, M>) {
   const { t } = useText();
-  const [by, setBy] = useState<M>();
+  const [filters, setFilters] = useFilters();
   const names = Object.keys(of.measures) as M[];
+  const by = names.find((name) => name === filters["sort"]);
   const value = (line: Line<S>) => (by ? (of.measures[by].of(line.sums) ?? -1) : 0);
   const sorted = by ? [...lines].sort((a, b) => value(b) - value(a)) : lines;
   return (
@@ -91,7 +93,7 @@ export function FiguresTable<S, M extends string>({ of, title, lines, whole }: T
             {names.map((name) => (
               <th key={name} className="number" aria-sort={by === name ? "descending" : undefined}>
                 <Tooltip title={t(of.helps[name])}>
-                  <Button type="text" size="small" className="heading" onClick={() => setBy(by === name ? undefined : name)}>{t(of.titles[name])}{by === name ? " ↓" : ""}</Button>
+                  <Button type="text" size="small" className="heading" onClick={() => setFilters({ sort: by === name ? "" : name })}>{t(of.titles[name])}{by === name ? " ↓" : ""}</Button>
                 </Tooltip>
               </th>
             ))}
@@ -100,7 +102,7 @@ export function FiguresTable<S, M extends string>({ of, title, lines, whole }: T
         <tbody>
           {sorted.map((line) => (
             <tr key={line.key}>
-              <th scope="row">{line.name}</th>
+              <th scope="row">{line.link ? <a href={line.link}>{line.name}</a> : line.name}</th>
               {names.map((name) => <td key={name} className="number">{written(of.measures[name].of(line.sums), of.measures[name].kind)}</td>)}
             </tr>
           ))}
