@@ -1,13 +1,14 @@
 // The nodes: which are there, who leads, who has how many calls. Administrators hand calls over here.
 
 import { App, Button } from "antd";
-import { useCallback, useEffect, useState } from "react";
 import type { Alarm } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { Figure, Head, Hint, Mark, Sheet, When } from "../parts";
+import { refresh, useGet } from "../query";
 import type { Page } from "../records";
+import { AlarmText, toneOfAlarm } from "./alarm";
 import "./cluster.css";
 
 interface NodeView {
@@ -30,20 +31,11 @@ export default function ClusterPage() {
   const { api, person } = useDesk();
   const { t } = useText();
   const { message, modal } = App.useApp();
-  const [nodes, setNodes] = useState<NodeView[]>([]);
-  const [alarms, setAlarms] = useState<Alarm[]>([]);
+  const [ofNodes, ofAlarms] = [useGet<Page<NodeView>>("/api/v1/nodes", { everyMs: EVERY_MS }), useGet<Page<Alarm>>("/api/v1/alarms", { everyMs: EVERY_MS })];
+  const [nodes, alarms] = [ofNodes.answer?.items ?? [], ofAlarms.answer?.items ?? []];
+  const failure = ofNodes.error ?? ofAlarms.error;
   const isAdministrator = person.role === "administrator";
-
-  const ask = useCallback(async () => {
-    // What cannot be asked now is asked again soon.
-    await api.ask<Page<NodeView>>("/api/v1/nodes").then((page) => setNodes(page.items), () => undefined);
-    await api.ask<Page<Alarm>>("/api/v1/alarms").then((page) => setAlarms(page.items), () => undefined);
-  }, [api]);
-  useEffect(() => {
-    void ask();
-    const timer = setInterval(() => void ask(), EVERY_MS);
-    return () => clearInterval(timer);
-  }, [ask]);
+  const ask = () => refresh("/api/v1/nodes");
 
   async function change(path: string, json?: unknown) {
     try {
@@ -80,13 +72,15 @@ export default function ClusterPage() {
   const standing = nodes.filter((node) => node.up).length;
   return (
     <>
-      <Head title={t("nodes")}><Mark tone={standing === nodes.length ? "free" : "talks"}>{t("nodesUp", { up: standing, count: nodes.length })}</Mark></Head>
+      <Head title={t("nodes")}>{nodes.length > 0 && !ofNodes.error && <Mark tone={standing === nodes.length ? "free" : "talks"}>{t("nodesUp", { up: standing, count: nodes.length })}</Mark>}</Head>
       <div className="stack">
+        {failure && <div role="alert" className="notice">{t("statusStale")}{t("colon")}{failure}</div>}
         {alarms.map((alarm) => (
           <Sheet key={alarm.id}>
-            <Mark tone={alarm.severity === "page" ? "talks" : "held"}><b>{alarm.detail}</b></Mark>
-            <div>{alarm.action}</div>
-            <div className="soft small">{t("node")} {alarm.node} · <When at={alarm.since} /></div>
+            <AlarmText alarm={alarm} hasAction />
+            <div className="soft small">
+              <Mark tone={toneOfAlarm(alarm)}>{t(alarm.severity === "page" ? "alarmCritical" : "alarmWarning")}</Mark> · {t("node")} {alarm.about ?? alarm.node} · <When at={alarm.since} />
+            </div>
           </Sheet>
         ))}
         <div className="nodes" data-testid="nodes">
@@ -113,7 +107,7 @@ export default function ClusterPage() {
           })}
         </div>
         {nodes.length === 1 && <Hint>{t("oneNode")}</Hint>}
-        {alarms.length === 0 && nodes.length > 0 && <Mark tone="free">{t("alarmsNone")}</Mark>}
+        {ofAlarms.answer && alarms.length === 0 && !failure && <Mark tone="free">{t("alarmsNone")}</Mark>}
       </div>
     </>
   );
