@@ -57,8 +57,8 @@ test("a newcomer hears a customer half a minute after the start, and goes on tal
   await offer.getByRole("button", { name: /^Answer/ }).click();
   await until("the customer speaks", async () => (await loudness(page)) > 1e-4);
 
-  await page.getByRole("button", { name: "End the node that has my call" }).click();
-  await page.getByText(/Node \d was ended/).waitFor();
+  await page.getByRole("button", { name: "Stop the node that carries my call" }).click();
+  await page.getByText(/Node \d was stopped/).waitFor();
   await until("the customer speaks on", async () => (await loudness(page)) > 1e-4);
   expect(await page.locator("[data-testid=state]").getAttribute("data-state")).toBe("talking");
   expect(await serious(page)).toEqual([]);

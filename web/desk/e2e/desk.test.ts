@@ -76,7 +76,7 @@ test("an agent takes a call, holds it, loses the node, and says what it came to"
   await is(ana, "ready");
   await ana.getByLabel("Note").pressSequentially("on Friday");
   await ana.getByTestId("own-calls").getByText("Will call again on Friday").waitFor();
-  expect(await ana.getByTestId("phone").textContent()).toBe("Phone is ready");
+  expect(await ana.getByTestId("phone").textContent()).toBe("Headset connected");
   customer.end();
   expect(await serious(ana)).toEqual([]);
   await ana.close();

@@ -54,12 +54,13 @@ test("ana asks ben and leaves the customer to him, a supervisor listens, and a r
   expect(await sue.getByTestId("wrap-up").count(), "she has nothing to say about it").toBe(0);
 
   // Ana asks Ben aside, whose page speaks Chinese.
-  await ana.getByLabel("Message for the next agent").fill("Wants a <refund>");
   const asksBen = async () => {
+    await ana.getByRole("button", { name: "Transfer or consult" }).click();
+    await ana.getByLabel("Note for the next agent").fill("Wants a <refund>");
     await ana.getByLabel("Name or number").fill("BEN");
-    await ana.getByTestId("call").getByRole("button", { name: "Consult", exact: true }).click();
+    await ana.getByRole("dialog").getByRole("button", { name: "Consult", exact: true }).click();
     // He sees who asks, and about whom.
-    await ben.getByTestId("offer").getByText("Ana 向您咨询以下客户").waitFor();
+    await ben.getByTestId("offer").getByText("Ana 向您咨询").waitFor();
     await ben.getByTestId("offer").getByText("4712").waitFor();
     await ben.getByTestId("offer").getByText("Wants a <refund>").waitFor();
     await ben.getByRole("button", { name: /^接听/ }).click();
@@ -83,7 +84,7 @@ test("ana asks ben and leaves the customer to him, a supervisor listens, and a r
 
   // Ben's page is loaded again, and he talks on.
   await ben.reload();
-  await ben.getByTestId("call").getByText("Wants a <refund>").waitFor();
+  await ben.getByTestId("notes").getByText("Wants a <refund>").waitFor();
   await ben.getByTestId("call").getByText("4712").waitFor();
   await Promise.all([pageHears(ben, CUSTOMER), customer.hears(BEN)]);
   expect(await serious(ben)).toEqual([]);

@@ -153,6 +153,7 @@ test("an agent talks with a customer over a restart of the only node, hears a me
 
   await page.goto(`https://${IP}:8443/#/desk`);
   // Whom one calls is the customer.
+  await page.getByRole("button", { name: "Dial" }).click();
   await page.getByLabel("Name or number").fill("5551601");
   await page.getByRole("button", { name: "Call", exact: true }).click();
   await page.getByTestId("call").getByText("5551601").first().waitFor();
@@ -163,15 +164,15 @@ test("an agent talks with a customer over a restart of the only node, hears a me
   await page.getByRole("button", { name: "Hang up", exact: true }).click();
 
   await page.goto(`https://${IP}:8443/#/person`);
-  await page.getByLabel("Present password").fill("ana");
+  await page.getByLabel("Current password").fill("ana");
   await page.getByLabel("New password", { exact: true }).fill("a longer one");
-  await page.getByLabel("New password again").fill("a longer one");
+  await page.getByLabel("Confirm new password").fill("a longer one");
   await page.getByRole("button", { name: "Change password" }).click();
-  await page.getByText("Your password is changed.").waitFor();
+  await page.getByText("Your password was changed.").waitFor();
   await page.getByTestId("person").click();
   await page.getByRole("button", { name: "Sign out", exact: true }).click();
   await logsIn(page, "ana");
-  await page.getByText("Wrong name or password").waitFor();
+  await page.getByText("Wrong username or password").waitFor();
   await logsIn(page, "a longer one");
   await page.getByTestId("connection").waitFor();
 });

@@ -50,13 +50,14 @@ export async function signsIn(context: BrowserContext, server: string, user: str
 
 /** Their phone is the page. */
 export async function takesHeadset(page: Page): Promise<void> {
-  await page.getByRole("button", { name: /^(Phone|电话)$/ }).click();
+  await page.getByTestId("phone").click();
   await page.locator("[data-testid=phone][data-state=ready]").waitFor();
 }
 
 /** Sets their status to Ready. */
 export async function goesReady(page: Page): Promise<void> {
-  await page.getByRole("button", { name: /^(Ready|示闲)$/ }).click();
+  await page.getByTestId("state").click();
+  await page.getByRole("menuitem", { name: /^(Ready|空闲)$/ }).click();
 }
 
 /** How loud this tone is in what the page plays, in decibels above what is beside it. */

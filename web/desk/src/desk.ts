@@ -1,15 +1,19 @@
 // The desk behind the pages: one connection to the cluster, the floor that it shows, and the phone.
+//
+// Of a person's tabs, only the holder signs in, has the audio and rings. The others watch over a connection of their
+// own, which signs nobody in, and reach the phone through the holder.
 
 import { Client, NotDone, type Change, type Do, type News, type ResultView } from "tandem-client";
 
 import { Refused, type Api, type Person } from "./api";
 import { errorText, pageLanguage } from "./errors";
-import { after, emptyFloor, type Floor, type Last } from "./floor";
+import { after, emptyFloor, ownCall, type Floor, type Last } from "./floor";
 import { Directory } from "./house";
 import { Notes } from "./notes";
-import { BrowserPhone, type PhoneState } from "./phone";
+import { BrowserPhone, KEPT, type PhoneState } from "./phone";
 import { Shown } from "./shown";
 import { rings } from "./sound";
+import { Tabs } from "./tabs";
 
 export { Shown, useShown } from "./shown";
 
@@ -27,6 +31,22 @@ export const HAS_PHONE = "tandem.phone-on";
 /** The call that is over and still written about, for a page that is loaded again. */
 const LAST = "tandem.last";
 
+/** What a tab needs from the holder's session storage to continue its session and its call. */
+const INHERITED = [SESSION, HAS_PHONE, KEPT];
+
+/** Time for the news that it was a tab of this browser that took the session over. */
+const TAKEOVER_MS = 250;
+
+type PhoneAction = "answer" | "decline" | "hangUp" | "expectCall" | "turnOff";
+type PhoneLights = Pick<Lights, "phone" | "hasNoAudio" | "isSoundBlocked">;
+
+type TabMessage =
+  | { is: "joined" }
+  | { is: "state"; lights: PhoneLights; stored: (string | null)[] }
+  | { is: "last-call"; last: Last | undefined }
+  | { is: "phone"; action: PhoneAction }
+  | { is: "over"; why: string };
+
 /** What is not on the floor: the connection, the phone, and what went wrong last. */
 export interface Lights {
   connection: "connecting" | "connected" | "lost" | "over";
@@ -35,11 +55,17 @@ export interface Lights {
   server?: string;
   phone: PhoneState;
   /** The audio of the phone has not connected. */
-  hasNoAudio?: boolean;
+  hasNoAudio?: boolean | undefined;
+  /** The browser plays nothing until somebody clicks in the holder. */
+  isSoundBlocked?: boolean | undefined;
+  /** Another tab is the holder. */
+  isElsewhere?: boolean;
 }
 
+export const isPhoneOn = (phone: PhoneState) => ["ready", "ringing", "talking"].includes(phone.is);
+
 /** The phone is on, and nobody would hear anything. */
-export const lacksAudio = ({ phone, hasNoAudio }: Lights) => hasNoAudio === true && ["ready", "ringing", "talking"].includes(phone.is);
+export const lacksAudio = ({ phone, hasNoAudio }: Lights) => hasNoAudio === true && isPhoneOn(phone);
 
 export class Desk {
   readonly floor: Shown<Floor>;
@@ -50,7 +76,10 @@ export class Desk {
   readonly speaker = new Audio();
   readonly directory: Directory;
   readonly notes: Notes;
-  private readonly client: Client;
+  private readonly tabs: Tabs<TabMessage>;
+  private client: Client;
+  private timers: ReturnType<typeof setInterval>[] = [];
+  private isRinging = false;
   private waiting: News[] = [];
   /** Until then a call that rings here is one that somebody asked for in this page. */
   private lifts = 0;
@@ -60,93 +89,199 @@ export class Desk {
     this.floor = new Shown({ ...emptyFloor(person.agent), ...(last ? { last: JSON.parse(last) as Last } : {}) });
     this.directory = new Directory(api);
     this.notes = new Notes(person.agent, (command) => this.command(command), () => this.state === "wrap-up");
-    const session = sessionStorage.getItem(SESSION);
-    this.client = new Client({
-      servers: [location.origin],
-      user: person.agent,
-      token: () => api.token(),
-      // Behind a proxy with HTTPS, the proxy finds the nodes.
-      learns: location.protocol === "http:",
-      // A supervisor's phone is called when they listen, so they sit at a desk, too.
-      signIn: true,
-      changes: true,
-      ...(session ? { session } : {}),
-    });
+    this.tabs = new Tabs(`tandem.desk.${person.agent}`, { onRole: () => this.takeRole(), onMessage: (message) => this.hearTab(message) });
+    this.client = this.newClient();
     this.phone = new BrowserPhone({
       servers: () => api.servers,
       token: () => api.token(),
       explain: (error) => errorText(pageLanguage(), error),
       tell: (phone) => {
-        this.lights.set({ ...this.lights.get(), phone });
-        if (phone.is === "ringing" && Date.now() < this.lifts) this.phone.answer();
+        const lifts = phone.is === "ringing" && Date.now() < this.lifts;
         if (phone.is === "ringing" || phone.is === "talking") this.lifts = 0;
+        if (lifts) this.phone.answer();
+        else this.light({ phone });
       },
-      tellNoAudio: (hasNoAudio) => this.lights.set({ ...this.lights.get(), hasNoAudio }),
+      tellNoAudio: (hasNoAudio) => this.light({ hasNoAudio }),
       speaker: this.speaker,
     });
+  }
+
+  /** Whether this tab is the one that rings and notifies. */
+  get isHolder(): boolean {
+    return this.tabs.isHolder;
   }
 
   start(): void {
     // For whoever looks after a page from outside: support, and tests.
     Object.assign(window, { tandemSpeaker: this.speaker });
-    this.api.isOver = () => this.lights.set({ ...this.lights.get(), connection: "over" });
-    this.client.listen((news) => this.hear(news));
-    this.client.start();
+    this.api.isOver = () => this.end("expired");
+    window.addEventListener("beforeunload", this.warnBeforeClosing);
+    this.tabs.start();
     if (this.person.role !== "handler") this.directory.start();
     // Whoever closes the page and comes back within the grace finds everything as it was.
-    setInterval(() => void this.api.renew(), 240_000);
+    this.timers = [setInterval(() => void this.api.renew(), 240_000), setInterval(() => this.checkSound(), 1_000)];
   }
 
-  async signOut(): Promise<void> {
+  /** Frees the microphone, which outlives the session so that a call can be finished. */
+  stop(): void {
+    window.removeEventListener("beforeunload", this.warnBeforeClosing);
+    this.timers.forEach(clearInterval);
     this.phone.stop();
+  }
+
+  /** Signs out all tabs. */
+  async signOut(): Promise<void> {
     await this.notes.save(true);
     this.notes.tidy(undefined);
+    this.tabs.post({ is: "over", why: "signed-out" });
+    this.tabs.stop();
     await this.command({ do: "sign-out" }).catch(() => undefined);
-    [SESSION, LAST].forEach((kept) => sessionStorage.removeItem(kept));
-    this.client.stop();
+    this.end("signed-out");
     await this.api.logOut();
   }
 
   /** Does something, once, whatever becomes of the connection. */
   command(command: Do): Promise<ResultView> {
-    if (BEGINS_AT_PHONE.includes(command.do)) this.lifts = Date.now() + LIFTS_WITHIN_MS;
+    if (BEGINS_AT_PHONE.includes(command.do)) this.operate("expectCall");
     return this.client.command(command);
+  }
+
+  /** Operates the browser's phone, in whichever tab it is. */
+  operate(action: PhoneAction): void {
+    if (!this.isHolder) return this.tabs.post({ is: "phone", action });
+    if (action === "expectCall") this.lifts = Date.now() + LIFTS_WITHIN_MS;
+    else if (action !== "turnOff") this.phone[action]();
+    else {
+      sessionStorage.removeItem(HAS_PHONE);
+      this.phone.stop();
+    }
   }
 
   /** Whether a phone could ring for this person: that of the page, or another one. */
   async hasPhone(): Promise<boolean> {
-    if (["ready", "ringing", "talking"].includes(this.lights.get().phone.is)) return true;
+    if (isPhoneOn(this.lights.get().phone)) return true;
     await this.directory.look();
     return !this.directory.isWithoutPhone(this.person.agent);
   }
 
-  /** Makes the page a phone; false if that did not work. */
-  takePhone(): Promise<boolean> {
+  /** Makes this tab the phone, so that the browser asks for the microphone where the person looks; false if that did not work. */
+  async takePhone(): Promise<boolean> {
+    await this.tabs.takeOver();
     sessionStorage.setItem(HAS_PHONE, "yes");
     return new Promise((then) => {
       const stop = this.lights.listen(() => {
-        const { is } = this.lights.get().phone;
-        if (is === "connecting") return;
+        const { phone } = this.lights.get();
+        if (phone.is === "connecting") return;
         stop();
-        then(["ready", "ringing", "talking"].includes(is));
+        then(isPhoneOn(phone));
       });
       void this.phone.start();
     });
   }
 
-  /** Who had the phone here before a reload has it again. */
-  resumePhone(): void {
-    if (sessionStorage.getItem(HAS_PHONE)) void this.phone.start();
-  }
-
-  leavePhone(): void {
-    sessionStorage.removeItem(HAS_PHONE);
-    this.phone.stop();
-  }
-
   /** There is nothing more to be said about the last call. */
   closeLast(): void {
     this.showFloor({ ...this.floor.get(), last: undefined });
+    this.tabs.post({ is: "last-call", last: undefined });
+  }
+
+  private newClient(): Client {
+    const session = this.isHolder && sessionStorage.getItem(SESSION);
+    return new Client({
+      servers: this.api.servers,
+      user: this.person.agent,
+      token: () => this.api.token(),
+      // Behind a proxy with HTTPS, the proxy finds the nodes.
+      learns: location.protocol === "http:",
+      // A supervisor's phone is called when they listen, so they sit at a desk, too.
+      signIn: this.isHolder,
+      changes: true,
+      ...(session ? { session } : {}),
+    });
+  }
+
+  /** Connects again as what this tab has become. A new holder continues the session and the call of the one before. */
+  private takeRole(): void {
+    const before = this.client;
+    const client = (this.client = this.newClient());
+    before.stop();
+    client.listen((news) => client === this.client && this.hear(news));
+    client.start();
+    const resumesPhone = this.isHolder && sessionStorage.getItem(HAS_PHONE) !== null;
+    if (!this.isHolder) this.phone.stop();
+    this.light({ connection: "connecting", isElsewhere: !this.isHolder, phone: { is: resumesPhone ? "connecting" : "off" }, hasNoAudio: false, isSoundBlocked: false });
+    if (resumesPhone) void this.phone.start();
+    if (!this.isHolder) this.tabs.post({ is: "joined" });
+  }
+
+  private hearTab(message: TabMessage): void {
+    if (message.is === "over") return this.end(message.why);
+    if (message.is === "last-call") return this.showFloor({ ...this.floor.get(), last: message.last });
+    if (message.is === "state" && !this.isHolder) {
+      for (const [place, key] of INHERITED.entries()) {
+        const value = message.stored[place];
+        if (value) sessionStorage.setItem(key, value);
+        else sessionStorage.removeItem(key);
+      }
+      return this.light(message.lights);
+    }
+    if (!this.isHolder) return;
+    if (message.is === "phone") this.operate(message.action);
+    if (message.is === "joined") {
+      this.light({});
+      const { last } = this.floor.get();
+      if (last) this.tabs.post({ is: "last-call", last });
+    }
+  }
+
+  /** Changes the lights here and, from the holder, in the other tabs. */
+  private light(change: Partial<Lights>): void {
+    const lights = { ...this.lights.get(), ...change };
+    this.lights.set(lights);
+    this.ring();
+    if (!this.isHolder) return;
+    const { phone, hasNoAudio, isSoundBlocked } = lights;
+    this.tabs.post({ is: "state", lights: { phone, hasNoAudio, isSoundBlocked }, stored: INHERITED.map((key) => sessionStorage.getItem(key)) });
+  }
+
+  private ring(): void {
+    const isRinging = this.isHolder && (this.floor.get().offer !== undefined || this.lights.get().phone.is === "ringing");
+    if (isRinging !== this.isRinging) rings((this.isRinging = isRinging));
+  }
+
+  private checkSound(): void {
+    const { phone, isSoundBlocked = false } = this.lights.get();
+    const isBlocked = isPhoneOn(phone) && this.speaker.srcObject !== null && this.speaker.paused;
+    if (this.isHolder && isBlocked !== isSoundBlocked) this.light({ isSoundBlocked: isBlocked });
+  }
+
+  private readonly warnBeforeClosing = (event: BeforeUnloadEvent): void => {
+    const { phone, isElsewhere } = this.lights.get();
+    if (!isElsewhere && (phone.is === "talking" || (this.isHolder && ownCall(this.floor.get())))) event.preventDefault();
+  };
+
+  private end(why: string): void {
+    if (this.lights.get().connection === "over") return;
+    this.tabs.stop();
+    this.light({ connection: "over", why });
+    this.client.stop();
+    sessionStorage.removeItem(SESSION);
+    if (why !== "signed-out") return;
+    sessionStorage.removeItem(LAST);
+    this.api.person = undefined;
+    this.stop();
+  }
+
+  /** The end of the holder's session is the end for all tabs: one that took over would sign in again. */
+  private hearEnd(why: string): void {
+    const { client } = this;
+    const end = () => {
+      if (client !== this.client) return;
+      if (this.isHolder) this.tabs.post({ is: "over", why });
+      this.end(why);
+    };
+    if (why === "signed-in-elsewhere") setTimeout(end, TAKEOVER_MS);
+    else end();
   }
 
   private get state() {
@@ -160,20 +295,19 @@ export class Desk {
       if (session) sessionStorage.setItem(SESSION, session);
       const known = location.protocol === "http:" ? servers.map((at) => `http://${at}`) : [];
       this.api.servers = [news.server, ...known.filter((at) => at !== news.server)];
-      this.lights.set({ ...this.lights.get(), connection: "connected", server: news.server });
+      this.light({ connection: "connected", server: news.server });
     } else if (news.is === "disconnected") {
-      this.lights.set({ ...this.lights.get(), connection: "lost" });
+      this.light({ connection: "lost" });
     } else if (news.is === "over") {
-      sessionStorage.removeItem(SESSION);
-      this.lights.set({ ...this.lights.get(), connection: "over", why: news.why });
+      this.hearEnd(news.why);
     }
     this.waiting.push(news);
     const { agent } = this.person;
-    const isUrgent = news.is === "events" && news.events.events.some((event) => event.event === "offered" && event.agent === agent);
+    const isUrgent = news.is === "events" && news.events.events.some((event) => ["offered", "offer-ended", "established"].includes(event.event) && "agent" in event && event.agent === agent);
     if (isUrgent) this.show();
     else if (this.waiting.length === 1) setTimeout(() => this.show(), SHOW_WITHIN_MS / 2);
     // At once, also in a tab that nobody looks at: there timers may wait for a second.
-    if (news.is === "events") this.alert(news.events.events);
+    if (news.is === "events" && this.isHolder) this.alert(news.events.events);
   }
 
   private show(): void {
@@ -182,6 +316,8 @@ export class Desk {
     const before = this.state;
     this.showFloor(news.reduce((floor, news) => after(floor, news), this.floor.get()));
     const floor = this.floor.get();
+    this.ring();
+    if (!this.isHolder) return;
     // Soon the cluster takes no more words about the call before.
     if (floor.offer || (before === "wrap-up" && this.state !== before)) void this.notes.save();
     if (news.some(({ is }) => is === "snapshot")) this.notes.tidy(floor.agents[this.person.agent]?.last_call ?? undefined);
@@ -199,12 +335,9 @@ export class Desk {
     const { agent } = this.person;
     for (const event of events) {
       if (event.event === "offered" && event.agent === agent) {
-        rings(true);
         const who = event.call.caller.name ?? event.call.caller.number;
-        if (document.hidden && Notification.permission === "granted") new Notification(who, { tag: event.call.id });
+        if (document.hidden && window.Notification?.permission === "granted") new Notification(who, { tag: event.call.id }).onclick = () => window.focus();
       }
-      const isMine = "agent" in event && event.agent === agent;
-      if (isMine && (event.event === "offer-ended" || event.event === "established")) rings(false);
     }
   }
 }

@@ -106,7 +106,8 @@ export function after(floor: Floor, news: News, now = Date.now()): Floor {
     case "snapshot": {
       const { snapshot } = news;
       const agents = byId(snapshot.agents);
-      const calls = Object.fromEntries(snapshot.calls.map((call) => [call.id, ofView(call, agents, floor.me)]));
+      const queues = byId(snapshot.queues);
+      const calls = Object.fromEntries(snapshot.calls.map((call) => [call.id, { ...ofView(call, agents, floor.me), queueName: queues[call.queue ?? ""]?.name }]));
       const ringing = snapshot.calls.find((call) => call.offered_to?.includes(floor.me));
       const offer = ringing && {
         call: ringing.id,
@@ -120,7 +121,7 @@ export function after(floor: Floor, news: News, now = Date.now()): Floor {
         ...floor, agents, calls, offer,
         index: snapshot.index,
         clockOff: snapshot.at - now,
-        queues: byId(snapshot.queues),
+        queues,
         reasons: snapshot.reasons,
         last: floor.last?.call.id === agents[floor.me]?.last_call && !ownCall({ ...floor, agents, calls }) ? floor.last : undefined,
       };

@@ -35,6 +35,8 @@ export class Notes {
   constructor(agent: string, private readonly give: (command: Do) => Promise<unknown>, private readonly isWrappingUp: () => boolean) {
     this.place = `tandem.notes.${agent}`;
     this.all = new Shown(JSON.parse(localStorage.getItem(this.place) ?? "{}") as Record<string, Note>);
+    // Another tab has written.
+    window.addEventListener("storage", ({ key, newValue }) => key === this.place && this.all.set(JSON.parse(newValue ?? "{}") as Record<string, Note>));
     window.addEventListener("pagehide", () => void this.save());
   }
 

@@ -42,7 +42,7 @@ const CONNECT_MS = 3_000;
 /** Audio that is not connected for so long is reported. */
 const AUDIO_MS = 10_000;
 
-const KEPT = "tandem.phone";
+export const KEPT = "tandem.phone";
 const DEVICE = "tandem.microphone";
 
 export interface PhoneOptions {
@@ -79,6 +79,7 @@ export class BrowserPhone {
     if (this.isOn) return this.tell(this.state);
     if (!navigator.mediaDevices) return this.tell({ is: "insecure" });
     this.isOn = true;
+    this.tell({ is: "connecting" });
     try {
       await this.openMicrophone();
     } catch (error) {
@@ -86,6 +87,7 @@ export class BrowserPhone {
       const isBlocked = error instanceof DOMException && error.name === "NotAllowedError";
       return this.tell(isBlocked ? { is: "blocked" } : { is: "failed", why: String(error) });
     }
+    if (!this.isOn) return this.microphone?.getTracks().forEach((track) => track.stop());
     this.unconnectedSince = undefined;
     void this.connect();
   }

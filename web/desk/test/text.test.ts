@@ -43,7 +43,7 @@ test("a name that is written from right to left stays in its place", () => {
 });
 
 test("places are filled, and times read", () => {
-  expect(say("en", "quality", { rtt: 12, loss: 0 })).toBe("12 ms, 0 % lost");
+  expect(say("en", "quality", { rtt: 12, loss: 0 })).toBe("Latency 12 ms, packet loss 0%");
   expect(say("zh", keyOf("s", "wrap-up"))).toBe("话后处理");
   expect([0, 59_999, 61_000, 3_601_000].map(clock)).toEqual(["0:00", "0:59", "1:01", "1:00:01"]);
 });

@@ -1,42 +1,33 @@
 // Who it is: the customer, what the menu learned, and their history.
 
 import { Button } from "antd";
-import { lazy, Suspense, useEffect, useState } from "react";
 import type { CustomerView, KnownCaller } from "tandem-client";
 
-import { useDesk, useFloor, useText } from "../context";
-import type { Customer as Edited } from "../customers/form";
+import { linkTo } from "../address";
+import { useText } from "../context";
 import { History } from "../customers/history";
 import { customerOf, type Call } from "../floor";
 import { Mark, Sheet } from "../parts";
 import { Callable } from "./callable";
-
-const CustomerForm = lazy(() => import("../customers/form"));
+import { editCustomer } from "./customer-drafts";
 
 /** Variables of flows that say what the page says elsewhere. */
 export const OF_EVERY_FLOW = ["channel", "message", "written_in", "signed_in_as", "caller_number", "caller_name", "called_number", "queue", "agent", "queue_position", "queue_wait_minutes", "handover_note", "handover_by"];
 
 export function Customer({ call, known, learn }: { call: Call; known: KnownCaller | undefined; learn: (known: KnownCaller) => void }) {
   const { t } = useText();
-  const [edited, setEdited] = useState<Edited>();
   const { number, name } = customerOf(call);
   const customer = known?.customer ?? undefined;
   // Who calls from a web chat has its conversation for a number.
   const chat = /^chat-(\d+)$/.exec(number)?.[1];
-  const [{ api }, { agents, me }] = [useDesk(), useFloor()];
-  const talks = agents[me]?.call === call.id && agents[me]?.state === "talking";
-  // It comes along with the call. One of another queue stays there.
-  useEffect(() => {
-    if (chat && talks) api.ask(`/api/v1/conversations/${chat}?command=take-${call.id}`, { method: "POST", json: { verb: "take" } }).catch(() => undefined);
-  }, [chat, talks]);
   const is = (customer: CustomerView) => learn({ history: [], ...known, candidates: [], customer });
   const facts = Object.entries({ ...customer?.fields, ...call.variables }).filter(([key, value]) => value && !OF_EVERY_FLOW.includes(key));
   return (
     <Sheet
-      title={customer?.name ?? t("customer")} data-testid="customer"
+      title={customer ? <a href={linkTo.customer(customer.id)}>{customer.name}</a> : t("customer")} data-testid="customer"
       extra={<>
         {customer?.class && <Mark tone="held">{customer.class}</Mark>}
-        <Button size="small" onClick={() => setEdited(customer ?? { ...(name ? { name } : {}), contacts: [{ channel: "phone", address: number }] })}>{t(customer ? "change" : "add")}</Button>
+        <Button size="small" onClick={() => editCustomer(call, customer ?? { ...(name ? { name } : {}), contacts: [{ channel: "phone", address: number }] }, is)}>{t(customer ? "change" : "add")}</Button>
       </>}
     >
       {!customer && known?.candidates?.length ? (
@@ -54,16 +45,6 @@ export function Customer({ call, known, learn }: { call: Call; known: KnownCalle
       {customer?.note && <p className="note-of">{customer.note}</p>}
       {chat && <p><Button href={`#/inbox/${chat}`}>{t("inboxConversation")} {chat}</Button></p>}
       <History of={chat ? { conversation: chat } : customer ? { customer: customer.id } : number && number !== "anonymous" ? { phone: number } : undefined} calls={known?.history} />
-      {edited && (
-        <Suspense>
-          <CustomerForm
-            customer={edited} close={(saved) => {
-              if (saved) is(saved);
-              setEdited(undefined);
-            }}
-          />
-        </Suspense>
-      )}
     </Sheet>
   );
 }

@@ -1,11 +1,8 @@
-// What an agent tells the colleague who gets the call next, and what the one before has told them. Not the call's result.
+// What an agent tells the colleague who gets the call next. Not the call's result.
 
 import { Input } from "antd";
 
-import { useCommand, useDesk, useText } from "../context";
-import { useShown } from "../desk";
-import type { Call } from "../floor";
-import { nameIn } from "../house";
+import { useCommand, useText } from "../context";
 import { useKept } from "../kept";
 
 /** A note has 1,024 bytes, and a Chinese character three. */
@@ -21,11 +18,4 @@ export function Handover({ call }: { call: string }) {
     if (note !== sent) void does({ do: "leave-note", call, note }).then((isDone) => isDone && setSent(note));
   };
   return <Input aria-label={t("handover")} placeholder={t("handover")} maxLength={LETTERS_MAX} value={note} onChange={(event) => setNote(event.target.value)} onBlur={send} onPressEnter={send} />;
-}
-
-export function HandedOver({ call }: { call: Call }) {
-  const { t } = useText();
-  const house = useShown(useDesk().directory.house);
-  const { handover_note: note, handover_by: by = "" } = call.variables;
-  return note ? <p className="note-of"><b>{t("handedOver", { who: nameIn(house, by) })}</b> <bdi>{note}</bdi></p> : null;
 }

@@ -1,28 +1,35 @@
 // What is known of whom a call is with: the customer, and the latest calls with their notes.
 
-import { useEffect, useState } from "react";
+import { useEffect } from "react";
 import type { KnownCaller } from "tandem-client";
 
 import { useDesk } from "../context";
 import { customerOf, type Call } from "../floor";
+import { Shown, useShown } from "../shown";
 
-export function useKnown(call: Call | undefined, told: KnownCaller | undefined): [KnownCaller | undefined, (known: KnownCaller) => void] {
+/** By call: the present one, and the one before, whose notes stay on the screen while the next rings. */
+const callers = new Shown<[string, KnownCaller][]>([]);
+
+export function learnCaller(call: string, known: KnownCaller): void {
+  callers.set([[call, known], ...callers.get().filter(([id]) => id !== call).slice(0, 1)]);
+}
+
+export function useKnown(call: Call | undefined): [KnownCaller | undefined, (known: KnownCaller) => void] {
+  return [useShown(callers).find(([id]) => id === call?.id)?.[1], (known) => call && learnCaller(call.id, known)];
+}
+
+/** The phone bar looks the caller up for all pages, unless the offer has `told` who it is. */
+export function useCallerLookup(call: Call | undefined, told: KnownCaller | undefined): void {
   const { api } = useDesk();
-  const [found, setFound] = useState<{ number: string; known: KnownCaller }>();
-  const number = call ? customerOf(call).number : "";
+  const [id, number] = call ? [call.id, customerOf(call).number] : [];
 
   useEffect(() => {
-    if (told) return setFound({ number, known: told });
-    if (!number || number === "anonymous" || found?.number === number) return;
-    let isShown = true;
+    if (!id || callers.get().some(([known]) => known === id)) return;
+    if (told) return learnCaller(id, told);
+    if (!number || number === "anonymous") return;
     api.ask<KnownCaller>(`/api/v1/callers/${encodeURIComponent(number)}`).then(
-      (known) => isShown && setFound({ number, known }),
+      (known) => learnCaller(id, known),
       () => undefined, // The call can be served without.
     );
-    return () => {
-      isShown = false;
-    };
-  }, [api, told, number]);
-
-  return [found?.number === number ? found.known : undefined, (known) => setFound({ number, known })];
+  }, [api, told, id, number]);
 }

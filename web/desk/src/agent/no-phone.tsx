@@ -27,7 +27,7 @@ export function NoPhone() {
           {phone.is === "blocked" && <p>{t("microphoneBlocked")}</p>}
           {phone.is === "failed" && <p>{t("phoneFailed", { why: phone.why })}</p>}
           {phone.is === "taken" && <p>{t("phoneTaken")}</p>}
-          <p><Button type="primary" onClick={() => void desk.takePhone()}>{t("phoneHere")}</Button></p>
+          <p><Button type="primary" onClick={() => void desk.takePhone()}>{t("connectHeadset")}</Button></p>
         </>
       )}
     </section>

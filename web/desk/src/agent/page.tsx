@@ -1,22 +1,23 @@
-// Where an agent works: the call in the middle, who it is beside it, and small what else one may need.
+// Where an agent works: the caller, the notes and the order form. The call's controls are in the phone bar.
 
 import { lazy, Suspense } from "react";
 
 import { useFloor, useText } from "../context";
+import { useShown } from "../desk";
+import { heldConversations } from "../inbox/held";
 import { ownCall } from "../floor";
-import { Head } from "../parts";
+import { Head, Sheet, Vacant } from "../parts";
 import "./agent.css";
-import { OwnCall } from "./call";
 import { Customer } from "./customer";
+import { ParkedCustomers } from "./customer-drafts";
 import { DialFailed } from "./dial-failed";
+import { HandedOver } from "./handed-over";
 import { useKnown } from "./known";
-import { Dialler, NewCall } from "./new-call";
 import { NoPhone } from "./no-phone";
 import { Recent } from "./recent";
-import { OwnState } from "./state";
-import { Supervising } from "./supervising";
 import { Queues, Team } from "./team";
-import { Leftovers, WrapUp } from "./wrap-up";
+import { Title } from "./who";
+import { CallNotes, Leftovers } from "./wrap-up";
 
 const Knowledge = lazy(() => import("../knowledge/look-up").then((module) => ({ default: module.BesideTheCall })));
 const OrdersOfCall = lazy(() => import("../orders/of-call"));
@@ -27,23 +28,26 @@ export default function AgentPage() {
   const call = ownCall(floor);
   const offered = floor.offer && floor.calls[floor.offer.call];
   const listens = call?.supervisedBy?.agent === floor.me;
-  const last = call ? undefined : floor.last?.call;
-  const about = offered ?? call ?? last;
-  const [known, learn] = useKnown(about, offered && floor.offer?.known);
+  const about = offered ?? call ?? floor.last?.call;
+  const [known, learn] = useKnown(about);
+  // What is being written stays while the next call rings.
+  const written = listens ? undefined : call && !offered ? call : (floor.last?.call ?? offered);
   return (
     <>
-      <Head title={t("pages")}>{about && <OwnState />}</Head>
+      <Head title={t("pages")} />
       <div className="agent">
         <div className="stack">
           <NoPhone />
           <DialFailed />
-          {offered && <NewCall offer={floor.offer!} call={offered} known={known} />}
-          {call && !offered && (listens ? <Supervising call={call} /> : <OwnCall call={call} known={known} />)}
-          {call && !offered && !listens && <WrapUp key={call.id} call={call} isOver={false} />}
-          {last && <WrapUp key={last.id} call={last} known={offered ? undefined : known} isOver />}
-          {!about && <OwnState isLarge />}
-          <Suspense><OrdersOfCall call={listens ? undefined : about} known={known} /></Suspense>
-          {!call && !offered && <Dialler />}
+          {!about && <Idle />}
+          {written && (
+            <section key={written.id} className="sheet desk-now" data-testid={written === floor.last?.call ? "wrap-up" : "notes"}>
+              <Title call={written} />
+              {written !== offered && <><HandedOver call={written} /><CallNotes call={written} /></>}
+            </section>
+          )}
+          <Suspense><OrdersOfCall call={listens ? undefined : about} written={written} known={known} /></Suspense>
+          <ParkedCustomers />
           <Leftovers />
           <Recent />
         </div>
@@ -56,4 +60,12 @@ export default function AgentPage() {
       </div>
     </>
   );
+}
+
+function Idle() {
+  const { agents, me } = useFloor();
+  const { t } = useText();
+  const count = useShown(heldConversations);
+  const hint = agents[me]?.state !== "ready" ? "takesNoCalls" : count > 0 ? "conversationsHoldCalls" : "nextCallHere";
+  return <Sheet><Vacant title={t("noActiveCall")} hint={t(hint, { count })} /></Sheet>;
 }

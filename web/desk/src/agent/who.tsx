@@ -1,13 +1,15 @@
 // Whom a call is with, in the largest letters of the page.
 
-import type { KnownCaller } from "tandem-client";
-
+import { linkTo } from "../address";
 import { useDesk, useText } from "../context";
 import { useShown } from "../desk";
 import { customerOf, type Call } from "../floor";
 import { nameIn } from "../house";
+import { useKnown } from "./known";
 
-export function Title({ call, known }: { call: Call; known: KnownCaller | undefined }) {
+/** The other party's name, if it is known, their number, and their customer page. */
+export function useParty(call: Call): { name: string | undefined; number: string; href: string | undefined } {
+  const [known] = useKnown(call);
   const desk = useDesk();
   const { t } = useText();
   const house = useShown(desk.directory.house);
@@ -15,10 +17,15 @@ export function Title({ call, known }: { call: Call; known: KnownCaller | undefi
   const shown = number === "" || number === "anonymous" ? t("hidden") : number;
   const inside = nameIn(house, number);
   const name = known?.customer?.name ?? told ?? (inside === number ? undefined : inside);
+  return { name, number: shown, href: known?.customer ? linkTo.customer(known.customer.id) : undefined };
+}
+
+export function Title({ call }: { call: Call }) {
+  const { name, number } = useParty(call);
   return (
     <div>
-      <div className="desk-whom">{name ?? shown}</div>
-      {name && <span className="soft number">{shown}</span>}
+      <div className="desk-whom">{name ?? number}</div>
+      {name && <span className="soft number">{number}</span>}
     </div>
   );
 }

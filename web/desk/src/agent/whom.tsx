@@ -11,6 +11,7 @@ import { useKept } from "../kept";
 import { Mark, STATES } from "../parts";
 import type { Cdr, Page } from "../records";
 import { keyOf } from "../text";
+import "./agent.css";
 
 /** Nobody reads more of them. */
 const OFFERED = 12;
@@ -25,7 +26,7 @@ interface Offered {
 }
 
 /** `act` gets the number or the name that the cluster knows. `name`: under which the text is kept. */
-export function Whom({ name, act, children }: { name: string; act: (to: string) => void; children: (to: string, empty: () => void) => ReactNode }) {
+export function Whom({ name, act, children }: { name: string; act: (to: string, empty: () => void) => void; children: (to: string, empty: () => void) => ReactNode }) {
   const desk = useDesk();
   const { t } = useText();
   const house = useShown(desk.directory.house);
@@ -50,8 +51,8 @@ export function Whom({ name, act, children }: { name: string; act: (to: string) 
   return (
     <div className="whom-box">
       <AutoComplete
-        aria-label={t("transferTo")} placeholder={t("transferTo")} value={typed} onChange={(text: string) => setTyped(text ?? "")} defaultActiveFirstOption={false} allowClear
-        onFocus={() => void Promise.all([desk.directory.look(), lookAtRecent()])} onInputKeyDown={(event) => event.key === "Enter" && !event.nativeEvent.isComposing && !event.currentTarget.getAttribute("aria-activedescendant") && to && act(to)}
+        autoFocus popupMatchSelectWidth={300} aria-label={t("transferTo")} placeholder={t("transferTo")} value={typed} onChange={(text: string) => setTyped(text ?? "")} defaultActiveFirstOption={false} allowClear
+        onFocus={() => void Promise.all([desk.directory.look(), lookAtRecent()])} onInputKeyDown={(event) => event.key === "Enter" && !event.nativeEvent.isComposing && !event.currentTarget.getAttribute("aria-activedescendant") && to && act(to, () => setTyped(""))}
         options={fitting.map(({ value, name, says }) => ({ value, label: <span className="desk-option"><span>{name}</span>{says}</span> }))}
       />
       {children(to, () => setTyped(""))}

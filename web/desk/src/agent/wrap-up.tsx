@@ -1,33 +1,28 @@
 // What the agent says of a call, during it and afterwards: its result in a code and in words.
 
 import { Button, Input, Select } from "antd";
-import type { KnownCaller } from "tandem-client";
 
-import { useCommand, useDesk, useFloor, useText } from "../context";
+import { useDesk, useFloor, useText } from "../context";
 import { useShown } from "../desk";
 import type { Call } from "../floor";
 import { isOpen } from "../notes";
 import { Sheet } from "../parts";
-import { useFinish } from "./state";
+import "./agent.css";
 import { Title } from "./who";
 
 /** More results than this are a list. */
 const BESIDE_EACH_OTHER = 8;
 
-export function WrapUp({ call, isOver, known }: { call: Call; isOver: boolean; known?: KnownCaller | undefined }) {
+export function CallNotes({ call }: { call: Call }) {
   const desk = useDesk();
   const floor = useFloor();
   const { t } = useText();
-  const does = useCommand();
-  const finish = useFinish();
   const note = useShown(desk.notes.all)[call.id] ?? desk.notes.about(call);
   const codes = Object.entries((call.queue && floor.queues[call.queue]?.dispositions) || {});
-  const isWrapUp = floor.agents[floor.me]?.state === "wrap-up";
   const choose = (result: string) => desk.notes.write(call, { result });
 
   return (
-    <section className={isOver ? "sheet desk-now" : "sheet"} data-testid={isOver ? "wrap-up" : "notes"}>
-      {isOver && <div className="desk-lead" style={{ marginBottom: 16 }}><Title call={call} known={known} /></div>}
+    <div>
       {codes.length > BESIDE_EACH_OTHER ? (
         <Select
           aria-label={t("disposition")} placeholder={t("dispositionAsk")} value={note.result || null} style={{ width: "100%", marginBottom: 16 }} showSearch={{ optionFilterProp: "label" }}
@@ -47,12 +42,8 @@ export function WrapUp({ call, isOver, known }: { call: Call; isOver: boolean; k
         aria-label={t("note")} placeholder={t("note")} autoSize={{ minRows: 3, maxRows: 12 }} maxLength={1_000} value={note.text}
         onChange={(event) => desk.notes.write(call, { text: event.target.value })} onBlur={() => void desk.notes.save()}
       />
-      <div className="row" style={{ marginTop: 16 }}>
-        {isOver && <Button type="primary" size="large" onClick={() => void finish()}>{t("done")}</Button>}
-        {isWrapUp && <Button size="large" onClick={() => void does({ do: "extend-wrap-up", seconds: 60 })}>{t("extend")}</Button>}
-        <span className="soft small" role="status">{(note.text || note.result) && t(isOpen(note) ? "noteWritten" : "noteKept")}</span>
-      </div>
-    </section>
+      <div className="soft small desk-saved" role="status">{(note.text || note.result) && t(isOpen(note) ? "noteWritten" : "noteKept")}</div>
+    </div>
   );
 }
 
@@ -67,7 +58,7 @@ export function Leftovers() {
       <ul className="desk-lines">
         {late.map(([id, note]) => (
           <li key={id}>
-            <Title call={note.call} known={undefined} />
+            <Title call={note.call} />
             <p className="desk-said">{note.text || note.result}</p>
             <div className="row">
               <Button size="small" onClick={() => void navigator.clipboard?.writeText(note.text).then(() => desk.notes.forget(id))}>{t("copy")}</Button>

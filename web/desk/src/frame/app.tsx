@@ -68,7 +68,7 @@ export function App() {
             <DeskContext value={desk}>
               <QueryClientProvider client={queries}>
                 <HashRouter useTransitions={false}>
-                  <Frame choices={choices} leave={() => setDesk(undefined)} />
+                  <Frame leave={() => (desk.stop(), setDesk(undefined))} />
                   {desk.person.role !== "handler" && <Suspense><Written /></Suspense>}
                 </HashRouter>
               </QueryClientProvider>

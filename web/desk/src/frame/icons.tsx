@@ -16,6 +16,14 @@ const LINES = {
   lines: "M12 21V10M12 10a2 2 0 1 0 0-4 2 2 0 0 0 0 4M7.5 12.500a6 6 0 0 1 0-9M16.5 12.500a6 6 0 0 0 0-9",
   cluster: "M4 4h16v6H4zM4 14h16v6H4zM8 7h.01M8 17h.01",
   jobs: "M12 21a9 9 0 1 0-9-9M12 7v5l3 2M4 16h.01M7 19.500h.01",
+  mute: "M12 15a3 3 0 0 0 3-3V6a3 3 0 0 0-6 0v6a3 3 0 0 0 3 3M6 11a6 6 0 0 0 12 0M12 17v4M4 3l16 17",
+  hold: "M9 5v14M15 5v14",
+  resume: "M8 5l11 7-11 7z",
+  keypad: "M5 5h2v2H5zM11 5h2v2h-2zM17 5h2v2h-2zM5 11h2v2H5zM11 11h2v2h-2zM17 11h2v2h-2zM5 17h2v2H5zM11 17h2v2h-2zM17 17h2v2h-2z",
+  transfer: "M4 18v-3a6 6 0 0 1 6-6h10M15 4l5 5-5 5",
+  note: "M4 20l1-4L16 5l3 3L8 19zM13 20h7",
+  more: "M4 11h2v2H4zM11 11h2v2h-2zM18 11h2v2h-2z",
+  down: "M6 9l6 6 6-6",
   person: "M12 12a4 4 0 1 0 0-8 4 4 0 0 0 0 8M4 21c.6-4.5 3.5-6.5 8-6.500s7.4 2 8 6.5",
 } as const;
 

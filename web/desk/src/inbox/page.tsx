@@ -7,14 +7,7 @@ import { Button } from "antd";
 import { useState } from "react";
 import type { Http } from "tandem-client";
 
-import { OwnCall } from "../agent/call";
-import { useKnown } from "../agent/known";
-import { NewCall } from "../agent/new-call";
-import { OwnState } from "../agent/state";
-import { Supervising } from "../agent/supervising";
-import { WrapUp } from "../agent/wrap-up";
-import { useFloor, useText } from "../context";
-import { ownCall } from "../floor";
+import { useText } from "../context";
 import { Head, Sheet, Vacant } from "../parts";
 import { show, useInboxSetup } from "./asking";
 import { Conversation } from "./conversation";
@@ -33,11 +26,9 @@ export default function InboxPage() {
   return (
     <div className="inbox-page fills-screen">
       <Head title={t("inbox")}>
-        <OwnState writes />
         {outward.length > 0 && <Button href="#/inbox/new">{t("inboxNew")}</Button>}
       </Head>
       <div className="inbox" data-shows={shown ? "one" : "list"}>
-        <Calling />
         <Lists setup={setup} shown={Number(shown)} />
         {Number(shown) ? <Conversation key={shown} number={Number(shown)} setup={setup} begin={begin} /> : (
           <div className="inbox-middle">
@@ -45,27 +36,6 @@ export default function InboxPage() {
           </div>
         )}
       </div>
-    </div>
-  );
-}
-
-/** The call that rings, runs or is written up: it can be served without leaving the conversation. */
-function Calling() {
-  const floor = useFloor();
-  const { t } = useText();
-  const call = ownCall(floor);
-  const offered = floor.offer && floor.calls[floor.offer.call];
-  const last = floor.agents[floor.me]?.state === "wrap-up" ? floor.last?.call : undefined;
-  const about = offered ?? call ?? last;
-  const [known] = useKnown(about, offered && floor.offer?.known);
-  if (!about) return null;
-  return (
-    <div className="inbox-call">
-      {offered ? <NewCall offer={floor.offer!} call={offered} known={known} />
-        : !call ? <WrapUp key={about.id} call={about} known={known} isOver />
-        : call.supervisedBy?.agent === floor.me ? <Supervising call={call} />
-        : <OwnCall call={call} known={known} />}
-      <Button type="link" size="small" href="#/desk">{t("pages")}</Button>
     </div>
   );
 }

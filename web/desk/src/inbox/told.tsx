@@ -14,7 +14,8 @@ import { needing } from "./count";
 import { heldConversations } from "./held";
 
 export default function Told() {
-  const { changes, lights, person } = useDesk();
+  const desk = useDesk();
+  const { changes, lights, person } = desk;
   const { t } = useText();
   const names = useNames();
   const { notification } = App.useApp();
@@ -35,9 +36,9 @@ export default function Told() {
     const change = changes.get().filter((change) => isNews(change) && change.asks_you).at(-1);
     if (!change || (location.hash === `#/inbox/${change.about}` && document.hasFocus())) return;
     const title = t(change.what === "given" ? "inboxGiven" : change.what === "whisper" ? "inboxCalled" : "inboxWritten", { number: change.about });
-    chimes();
+    if (desk.isHolder) chimes();
     if (change.what === "whisper" || (change.what !== "given" && !location.hash.startsWith("#/inbox"))) tell("written", title, change.about);
-    if (!document.hidden || window.Notification?.permission !== "granted") return;
+    if (!desk.isHolder || !document.hidden || window.Notification?.permission !== "granted") return;
     new Notification(title, { tag: "conversation" }).onclick = () => (window.focus(), (location.hash = `#/inbox/${change.about}`));
   }));
 

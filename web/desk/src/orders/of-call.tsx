@@ -1,11 +1,13 @@
 // Orders at the agent's desk: the caller's own from the first ring on, and a new one with all that the call knows.
 //
-// A new order stays on the desk until it is sent or thrown away, whatever calls come meanwhile.
+// A draft belongs to its caller until it is sent or discarded. During other calls it waits in a list.
 
 import { Button } from "antd";
 import { useEffect, useState } from "react";
 import type { Http, KnownCaller } from "tandem-client";
 
+import { DraftList } from "../agent/draft-list";
+import { useShortcuts } from "../bar/shortcuts";
 import { useDesk } from "../context";
 import { customerOf, type Call } from "../floor";
 import { Sheet } from "../parts";
@@ -19,11 +21,26 @@ import { useWords } from "./words";
 /** Variables of every flow that say what the order says elsewhere. */
 const KNOWN = /^(caller_|called_|queue|agent$)/;
 
-export default function OrdersOfCall({ call, known }: { call: Call | undefined; known: KnownCaller | undefined }) {
+/** The same number finds its draft again; a hidden number only during its call. */
+function ownerOf(call: Call): string {
+  const { number } = customerOf(call);
+  return number && number !== "anonymous" ? number : call.id;
+}
+
+/** `written`: the call whose notes are on the screen, which is still the last one while `call` rings. */
+export default function OrdersOfCall({ call, written, known }: { call: Call | undefined; written: Call | undefined; known: KnownCaller | undefined }) {
   const { notes } = useDesk();
   const { t } = useWords();
   const setup = useSetup();
-  const [draft, setDraft] = useDraft<Http.NewOrder>("order");
+  const [drafts = {}, setDrafts] = useDraft<Record<string, Http.NewOrder>>("call-orders");
+  // A draft that was opened by hand closes when the next call is answered.
+  const [chosen, setChosen] = useState<{ owner: string; during: string | undefined }>();
+  const choose = (owner: string) => setChosen({ owner, during: written?.id });
+  const owner = chosen && chosen.during === written?.id && drafts[chosen.owner] ? chosen.owner : written ? ownerOf(written) : "";
+  const draft = drafts[owner];
+  const others = Object.entries(drafts).filter(([other]) => other !== owner);
+  const setDraft = (order: Http.NewOrder | undefined) => setDrafts(Object.fromEntries(order ? [...others, [owner, order]] : others));
+  const nameOf = ({ reporter }: Http.NewOrder) => reporter?.name || reporter?.phone || t("hidden");
   const [shown, setShown] = useState<number>();
   const who = call && customerOf(call);
   const phone = who?.number === "anonymous" ? "" : (who?.number ?? "");
@@ -31,29 +48,30 @@ export default function OrdersOfCall({ call, known }: { call: Call | undefined; 
   useEffect(() => (setShown(undefined), theirs.again()), [call?.id]);
 
   function begin() {
-    if (!call || !setup?.may_open.length || draft) return;
+    if (!call || !setup?.may_open.length) return;
+    choose(ownerOf(call));
+    if (drafts[ownerOf(call)]) return;
     const learnt = Object.fromEntries(Object.entries(call.variables ?? {}).filter(([key, value]) => value && !KNOWN.test(key)));
     const context = { [t("number")]: call.called, ...(call.queue ? { [t("queue")]: call.queueName ?? call.queue } : {}), ...learnt };
     const type = setup.may_open.find((id) => id === learnt["order_type"]);
-    setDraft({
+    const order = {
       ...blank(setup), ...(type ? { type } : {}), text: notes.about(call).text, fields: { account: known?.customer?.account ?? "", ...learnt },
-      reporter: { name: known?.customer?.name ?? who?.name ?? null, phone, call: call.id, context },
-    });
+      reporter: { name: known?.customer?.name ?? who?.name ?? null, phone, customer: known?.customer?.id ?? null, call: call.id, context },
+    };
+    setDrafts({ ...drafts, [ownerOf(call)]: order });
   }
-  useEffect(() => {
-    const pressed = (event: KeyboardEvent) => event.altKey && event.code === "KeyO" && !event.isComposing && (event.preventDefault(), begin());
-    window.addEventListener("keydown", pressed);
-    return () => window.removeEventListener("keydown", pressed);
-  });
+  useShortcuts({ KeyO: begin });
 
-  if (!setup?.types.length || (!call && !draft)) return null;
+
+  if (!setup?.types.length || (!call && !draft && others.length === 0)) return null;
   // All that the caller still waits for, and the latest of the others.
   const orders = (theirs.answer?.items ?? []).filter((order, place) => place < 2 || !order.answered || !order.closed);
   return (
     <>
-      <Sheet data-testid="orders" title={t(draft ? "orderNew" : "orders")} extra={!draft && setup.may_open.length > 0 && <Button onClick={begin}>{t("orderNewKeys")}</Button>}>
-        {draft && <NewOrder setup={setup} order={draft} change={setDraft} close={() => (setDraft(undefined), theirs.again())} />}
+      <Sheet data-testid="orders" title={draft ? t("orderDraftFor", { who: nameOf(draft) }) : t("orders")} extra={call && (!draft || owner !== ownerOf(call)) && setup.may_open.length > 0 && <Button onClick={begin}>{t("orderNewKeys")}</Button>}>
+        {draft && <NewOrder key={owner} setup={setup} order={draft} change={setDraft} close={() => (setDraft(undefined), theirs.again())} />}
         <Lines orders={orders} setup={setup} show={setShown} shown={shown} more={({ answer }) => answer && <p className="order-said">{answer}</p>} />
+        <DraftList drafts={others.map(([key, order]) => ({ key, title: t("orderDraftFor", { who: nameOf(order) }), open: () => choose(key) }))} />
       </Sheet>
       {shown && <Order key={shown} number={shown} setup={setup} show={setShown} changed={theirs.again} />}
     </>

@@ -7,7 +7,8 @@ import { useDesk } from "../context";
 import { STEPS, useWords } from "./words";
 
 export default function Told() {
-  const { changes } = useDesk();
+  const desk = useDesk();
+  const { changes } = desk;
   const { t, say } = useWords();
   const { notification } = App.useApp();
   useEffect(() => changes.listen(() => {
@@ -15,7 +16,7 @@ export default function Told() {
     if (!change || location.hash.split("?")[0] === `#/orders/${change.about}`) return;
     const title = t("orderTold", { number: change.about, what: say(STEPS[change.what]) });
     notification.open({ key: "order", title, role: "status", placement: "bottomLeft", description: <a href={`#/orders/${change.about}`}>{t("orderShow")}</a> });
-    if (document.hidden && window.Notification?.permission === "granted") new Notification(title, { tag: "order" });
+    if (desk.isHolder && document.hidden && window.Notification?.permission === "granted") new Notification(title, { tag: "order" });
   }));
   return null;
 }

@@ -1,0 +1,144 @@
+// The bar at the top of every page: status, the current call, the page-wide tools, dialling, headset and account.
+
+import { Button, Tooltip } from "antd";
+import { lazy, type ReactNode, Suspense, useLayoutEffect, useRef, useState } from "react";
+
+import { useDialFailedNotice } from "../agent/dial-failed";
+import { useDesk, useFloor, useText } from "../context";
+import { ownCall } from "../floor";
+import { Icon, Sign } from "../frame/icons";
+import { OWN } from "../frame/pages";
+import { colour } from "../frame/theme";
+import { useShown } from "../shown";
+import "./bar.css";
+import { BarPopover, Panel } from "./controls";
+import { CurrentCall } from "./current-call";
+import { Headset } from "./headset";
+import { useShortcuts } from "./shortcuts";
+import { Status } from "./status";
+
+const DialPanel = lazy(() => import("./dial-panel"));
+const ShortcutList = lazy(() => import("./shortcut-list"));
+
+/** `children` are tools for every page, such as the search. */
+export function Bar({ leave, children }: { leave: () => void; children: ReactNode }): ReactNode {
+  const hasPhone = useDesk().person.role !== "handler";
+  const bar = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    const { style } = document.documentElement;
+    const observer = new ResizeObserver(() => style.setProperty("--bar", `${bar.current?.offsetHeight ?? 0}px`));
+    if (bar.current) observer.observe(bar.current);
+    return () => {
+      observer.disconnect();
+      style.removeProperty("--bar");
+    };
+  }, []);
+  return (
+    // biome-ignore lint/a11y/noStaticElementInteractions: an open dialog would pull the focus back out of the bar.
+    <header ref={bar} className="bar" data-testid="phone-bar" onFocus={(event) => event.stopPropagation()}>
+      <a className="brand" href="#/" aria-label="Tandem">
+        <Sign />
+        <span>Tandem</span>
+      </a>
+      {hasPhone && <Status />}
+      {hasPhone && <CurrentCall />}
+      <div className="bar-end">
+        <div className="bar-tools">{children}</div>
+        {hasPhone && <Dial />}
+        {hasPhone && <Headset />}
+        <Connection />
+        <Account leave={leave} />
+      </div>
+    </header>
+  );
+}
+
+/** The wall display shows the bar only while there is a call. */
+export function WallBar(): ReactNode {
+  return (
+    <header className="bar bar-wall" data-testid="phone-bar">
+      <CurrentCall />
+    </header>
+  );
+}
+
+function Dial(): ReactNode {
+  const floor = useFloor();
+  const { t } = useText();
+  useDialFailedNotice();
+  if (floor.offer || ownCall(floor)) return null;
+  return (
+    <Panel icon="calls" label={t("dial")} shortcut="P">
+      {(close) => <DialPanel close={close} />}
+    </Panel>
+  );
+}
+
+function Connection(): ReactNode {
+  const { t } = useText();
+  const { connection, server } = useShown(useDesk().lights);
+  const isConnected = connection === "connected";
+  return (
+    <Tooltip title={server}>
+      <span
+        className="state"
+        role="status"
+        data-testid="connection"
+        aria-label={t(isConnected ? "connected" : "connecting")}
+        style={{ color: colour(isConnected ? "free" : "talks") }}
+      />
+    </Tooltip>
+  );
+}
+
+function Account({ leave }: { leave: () => void }): ReactNode {
+  const desk = useDesk();
+  const { t, choices } = useText();
+  const [isOpen, setOpen] = useState(false);
+  const [showsShortcuts, setShowsShortcuts] = useState(false);
+  useShortcuts({ Slash: () => setShowsShortcuts(!showsShortcuts) });
+  const menu = (
+    <div className="bar-menu">
+      {choices}
+      <Button href={`#/${OWN.path}`} onClick={() => setOpen(false)}>
+        {t(OWN.title)}
+      </Button>
+      <Button
+        onClick={() => {
+          setOpen(false);
+          setShowsShortcuts(true);
+        }}
+      >
+        {t("keyboardShortcuts")}
+      </Button>
+      <SignOut leave={leave} />
+    </div>
+  );
+  return (
+    <>
+      <BarPopover label={desk.person.name} isOpen={isOpen} setOpen={setOpen} content={menu}>
+        <Button className="bar-button" data-testid="person" title={desk.person.name} aria-expanded={isOpen}>
+          <Icon name="person" size={18} />
+          <span className="bar-label">{desk.person.name}</span>
+        </Button>
+      </BarPopover>
+      <Suspense>{showsShortcuts && <ShortcutList close={() => setShowsShortcuts(false)} />}</Suspense>
+    </>
+  );
+}
+
+function SignOut({ leave }: { leave: () => void }): ReactNode {
+  const desk = useDesk();
+  const floor = useFloor();
+  const { t } = useText();
+  // The server refuses to sign out an agent who is in a call. Without a connection, the call may be long over.
+  const isInCall = useShown(desk.lights).connection === "connected" && !floor.offer && ownCall(floor) !== undefined;
+  return (
+    <>
+      <Button disabled={isInCall} onClick={() => void desk.signOut().then(leave)}>
+        {t("signOut")}
+      </Button>
+      {isInCall && <span className="soft small">{t("signOutAfterCall")}</span>}
+    </>
+  );
+}

@@ -1,0 +1,61 @@
+// The part of the bar that follows the call: ringing, talking, supervising or wrap-up.
+
+import { Button } from "antd";
+import { type ReactNode, useEffect } from "react";
+
+import { useCallerLookup } from "../agent/known";
+import { useCommand, useDesk, useFloor, useText } from "../context";
+import { type Call, customerOf, ownCall } from "../floor";
+import { useShown } from "../shown";
+import { ActiveCall, NotesPanel } from "./active-call";
+import { DirectCall, DirectOffer, QueueOffer } from "./offer";
+import { Party } from "./party";
+import { useFinishWrapUp } from "./status";
+import { Supervision } from "./supervision";
+
+export function CurrentCall(): ReactNode {
+  const floor = useFloor();
+  const { phone } = useShown(useDesk().lights);
+  const call = ownCall(floor);
+  const offered = floor.offer && floor.calls[floor.offer.call];
+  const state = floor.agents[floor.me]?.state;
+  useCallerLookup(offered ?? call ?? floor.last?.call, offered && floor.offer?.known);
+  useChatOfCall(state === "talking" ? call : undefined);
+
+  if (floor.offer && offered) return <QueueOffer offer={floor.offer} call={offered} />;
+  if (phone.is === "ringing") return <DirectOffer from={phone.from} />;
+  if (call?.supervisedBy?.agent === floor.me) return <Supervision call={call} {...call.supervisedBy} />;
+  if (call) return <ActiveCall key={call.id} call={call} />;
+  if (floor.last || state === "wrap-up") return <WrapUp call={floor.last?.call} isTimed={state === "wrap-up"} />;
+  return phone.is === "talking" && <DirectCall />;
+}
+
+/** A call from the web chat brings its conversation along, unless that belongs to another queue. */
+function useChatOfCall(call: Call | undefined): void {
+  const desk = useDesk();
+  const chat = call && /^chat-(\d+)$/.exec(customerOf(call).number)?.[1];
+  const path = chat && `/api/v1/conversations/${chat}?command=take-${call.id}`;
+  useEffect(() => {
+    if (path && desk.isHolder) desk.api.ask(path, { method: "POST", json: { verb: "take" } }).catch(() => undefined);
+  }, [desk, path]);
+}
+
+/** The notes of the last call stay open after the wrap-up time, until Done or the next call. */
+function WrapUp({ call, isTimed }: { call: Call | undefined; isTimed: boolean }): ReactNode {
+  const { t } = useText();
+  const run = useCommand();
+  const finish = useFinishWrapUp();
+  return (
+    <div className="bar-call" data-testid="after-call">
+      {call && <Party call={call}>{t("callEnded")}</Party>}
+      <div className="bar-actions">
+        {call && <NotesPanel call={call} />}
+        {isTimed && <Button onClick={() => void run({ do: "extend-wrap-up", seconds: 60 })}>{t("extend")}</Button>}
+        {/* A double click on Hang up ends here. */}
+        <Button type="primary" onClick={(event) => event.detail < 2 && void finish()}>
+          {t("done")}
+        </Button>
+      </div>
+    </div>
+  );
+}

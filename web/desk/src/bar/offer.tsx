@@ -1,0 +1,128 @@
+// A call that rings, with Answer and Decline.
+
+import { Button } from "antd";
+import { type ReactNode, useEffect } from "react";
+
+import { HandedOver } from "../agent/handed-over";
+import { useParty } from "../agent/who";
+import { useCommand, useDesk, useText } from "../context";
+import type { Call, Offer } from "../floor";
+import { nameIn } from "../house";
+import { Since, Until } from "../parts";
+import { useShown } from "../shown";
+import { Party } from "./party";
+import { useShortcuts } from "./shortcuts";
+
+export function QueueOffer({ offer, call }: { offer: Offer; call: Call }): ReactNode {
+  const desk = useDesk();
+  const { t } = useText();
+  const run = useCommand();
+  const ringsInBrowser = useShown(desk.lights).phone.is === "ringing";
+  const house = useShown(desk.directory.house);
+  const { name, number } = useParty(call);
+  const colleague = offer.askedBy && nameIn(house, offer.askedBy);
+  useRingingTitle(colleague ?? name ?? number);
+
+  function answer(): void {
+    // The server takes notes about the previous call only until this one begins.
+    void desk.notes.save();
+    if (ringsInBrowser) desk.operate("answer");
+    else void run({ do: "accept", call: call.id });
+  }
+
+  function decline(): void {
+    if (ringsInBrowser) desk.operate("decline");
+    else void run({ do: "decline", call: call.id });
+  }
+
+  return (
+    <div
+      className="bar-call bar-ringing"
+      role="alertdialog"
+      aria-label={t(colleague ? "colleagueAsks" : "newCall")}
+      data-testid="offer"
+      data-since={offer.since}
+    >
+      <Party call={call}>
+        {colleague && <b>{t("asksAbout", { who: colleague })}</b>}
+        {name && <span>{number}</span>}
+        {call.queueName && <span>{call.queueName}</span>}
+        {!colleague && (
+          <span>
+            {t("wait")} <Since from={call.arrived} />
+          </span>
+        )}
+        {call.callBack && <span>{t("calledBackAt", { number: call.callBack })}</span>}
+      </Party>
+      <div className="bar-actions">
+        <span className="soft" title={t("timeToAnswer")}>
+          <Until to={offer.until} />
+        </span>
+        {offer.atPhone && !ringsInBrowser ? <b>{t("atPhone")}</b> : <AnswerButtons answer={answer} decline={decline} />}
+      </div>
+      <HandedOver call={call} />
+    </div>
+  );
+}
+
+/** Somebody calls the browser's phone by its number, past the queues. */
+export function DirectOffer({ from }: { from: string }): ReactNode {
+  const desk = useDesk();
+  const { t } = useText();
+  useRingingTitle(from);
+  return (
+    <div className="bar-call bar-ringing" role="alertdialog" aria-label={t("newCall")}>
+      <div className="bar-party">
+        <b>{from}</b>
+      </div>
+      <div className="bar-actions">
+        <AnswerButtons answer={() => desk.operate("answer")} decline={() => desk.operate("decline")} />
+      </div>
+    </div>
+  );
+}
+
+/** Such a call once it is answered: only the phone knows about it. */
+export function DirectCall(): ReactNode {
+  const desk = useDesk();
+  const { t } = useText();
+  const hangUp = (): void => desk.operate("hangUp");
+  useShortcuts({ KeyE: hangUp });
+  return (
+    <div className="bar-call">
+      <div className="bar-party">
+        <b>{t("talk")}</b>
+      </div>
+      <Button type="primary" danger title="Alt+E" onClick={hangUp}>
+        {t("end")}
+      </Button>
+    </div>
+  );
+}
+
+function AnswerButtons({ answer, decline }: { answer: () => void; decline: () => void }): ReactNode {
+  const { t } = useText();
+  useShortcuts({ KeyA: answer, KeyX: decline });
+  return (
+    <>
+      <Button type="primary" className="bar-answer" title="Alt+A" onClick={answer}>
+        {t("answer")}
+      </Button>
+      {/* Done was in this place a moment ago, and a double click on it must not decline the next call. */}
+      <Button title="Alt+X" onClick={(event) => event.detail < 2 && decline()}>
+        {t("decline")}
+      </Button>
+    </>
+  );
+}
+
+function useRingingTitle(who: string): void {
+  useEffect(() => {
+    const before = document.title;
+    document.title = `☎ ${who}`;
+    return () => {
+      // A page that was opened meanwhile has set its own title.
+      if (document.title.includes("☎")) document.title = before;
+    };
+  }, [who]);
+}

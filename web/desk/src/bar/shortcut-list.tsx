@@ -1,0 +1,46 @@
+// The dialog that lists the keyboard shortcuts.
+
+import { Modal } from "antd";
+import type { ReactNode } from "react";
+
+import { useDesk, useText } from "../context";
+import type { Key } from "../text";
+
+const FOR_AGENTS: [string, Key][] = [
+  ["Alt+A", "answer"],
+  ["Alt+X", "decline"],
+  ["Alt+H", "keyHold"],
+  ["Alt+M", "keyMute"],
+  ["Alt+T", "transferOrConsult"],
+  ["Alt+S", "keySwap"],
+  ["Alt+E", "end"],
+  ["Alt+P", "dial"],
+  ["Alt+R", "keyReady"],
+  ["Alt+O", "keyOrder"],
+  ["Alt+W", "keyInternalNote"],
+  ["Alt+C", "keyCloseConversation"],
+];
+
+const FOR_ALL: [string, Key][] = [
+  ["Ctrl+K", "search"],
+  ["Alt+/", "keyboardShortcuts"],
+];
+
+export default function ShortcutList({ close }: { close: () => void }): ReactNode {
+  const { t } = useText();
+  const shortcuts = useDesk().person.role === "handler" ? FOR_ALL : [...FOR_AGENTS, ...FOR_ALL];
+  return (
+    <Modal open title={t("keyboardShortcuts")} footer={null} onCancel={close} style={{ top: 16 }}>
+      <table className="list">
+        <tbody>
+          {shortcuts.map(([keys, text]) => (
+            <tr key={keys}>
+              <th scope="row">{keys}</th>
+              <td>{t(text)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Modal>
+  );
+}
