@@ -45,11 +45,11 @@ let token = "";
 let ana: Page;
 let admin: Page;
 
-async function ask<T>(path: string, json?: unknown): Promise<T> {
+async function ask<T>(path: string, json?: unknown, method = "POST"): Promise<T> {
   const headers = { "Content-Type": "application/json", ...(token && { Authorization: `Bearer ${token}` }) };
   const answer = await fetch(`http://${SERVER}/api/v1/${path}`, {
     headers,
-    ...(json ? { method: "POST", body: JSON.stringify(json) } : {}),
+    ...(json ? { method, body: JSON.stringify(json) } : {}),
   });
   if (!answer.ok) throw new Error(`${path}: ${await answer.text()}`);
   return (await answer.json()) as T;
@@ -199,10 +199,9 @@ test("paper has the order or the list and nothing of the frame, and a phone does
 });
 
 test("an order is created for a customer without a phone, with a number field, and an administrator deletes it", async () => {
-  const { id } = await ask<{ id: string }>("customers", {
-    name: "Zoë Lin",
-    contacts: [{ channel: "email", address: "zoe@example.com" }],
-  });
+  const id = "zoe";
+  const contacts = [{ channel: "email", address: "zoe@example.com" }];
+  await ask(`customers/${id}`, { name: "Zoë Lin", contacts, version: 0 }, "PUT");
   await goes(admin, `orders/new?customer=${id}`);
   expect(await admin.getByLabel("Email").inputValue()).toBe("zoe@example.com");
   await admin.getByRole("radio", { name: "Refund" }).check();
