@@ -20,6 +20,7 @@ export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
   const { q = "", created, from = "", to = "" } = filters;
   const [typed, setTyped] = useState(q);
   useEffect(() => setTyped(q), [q]);
+  const [isExpanded, setExpanded] = useState(false);
 
   const option = (value: string, label: string): { value: string; label: string } => ({ value, label });
   const selects = [
@@ -59,7 +60,7 @@ export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
       <p className="only-print">
         {[say(TRAYS[tray]), q && t("search") + t("colon") + q, ...printed].filter(Boolean).join(" · ")}
       </p>
-      <div className="order-filters no-print">
+      <div className="order-filters no-print" data-expanded={isExpanded}>
         <Input.Search
           allowClear
           aria-label={t("orderSearchLabel")}
@@ -68,6 +69,9 @@ export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
           onChange={(event) => setTyped(event.target.value)}
           onSearch={(text) => change(text.trim() ? { q: text.trim(), tray: "all" } : { q: undefined })}
         />
+        <Button className="order-expand" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
+          {t("orderFilters")} {printed.length > 0 && `(${printed.length})`}
+        </Button>
         {selects.map(({ key, label, options }) => (
           <Select<string | null>
             key={key}

@@ -63,9 +63,9 @@ export function OrderList({ setup, view, list, opened, pathOf, changed }: Props)
   const tabs = TRAY_NAMES.map((value) => ({
     value,
     label: (
-      <>
+      <span className="order-tab">
         {say(TRAYS[value])} {counts && <b className="number">{counted(counts[value])}</b>}
-      </>
+      </span>
     ),
   }));
   const more = [
