@@ -148,8 +148,8 @@ test("an agent talks with a customer over a restart of the only node, hears a me
   const voicemail = page.getByTestId("voicemail");
   await voicemail.getByRole("button", { name: "Play 4712" }).click();
   await voicemail.getByTestId("wave").waitFor();
-  await voicemail.getByRole("button", { name: "Handled 4712" }).click();
-  await voicemail.getByText("No new messages.").waitFor();
+  await voicemail.getByRole("button", { name: "Mark as handled 4712" }).click();
+  await voicemail.getByText("No new voicemail.").waitFor();
 
   await page.goto(`https://${IP}:8443/#/desk`);
   // Whom one calls is the customer.

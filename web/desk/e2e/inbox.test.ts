@@ -216,7 +216,7 @@ test("an agent takes a chat, sends a picture, names the customer, opens an order
   await page.getByRole("link", { name: "Customers" }).click();
   await page.getByRole("searchbox").fill("Mei");
   await page.keyboard.press("Enter");
-  await page.getByRole("link", { name: "History of Mei" }).click();
+  await page.getByRole("link", { name: "Mei", exact: true }).click();
   await page.getByTestId("history").getByRole("link", { name: /^Work order/ }).click();
   await page.getByTestId("order").locator("img[alt='盖子.png']").waitFor();
   expect(await page.getByTestId("order").getByRole("link", { name: "Mei" }).getAttribute("href")).toMatch(/^#\/customers\/\w+/);

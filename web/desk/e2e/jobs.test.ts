@@ -56,8 +56,8 @@ test("an import is cancelled at its progress bar, and both imports are in the li
   await page.getByText("The import was cancelled.").waitFor();
 
   await imports(page, 2);
-  await page.getByRole("button", { name: "Customer 1", exact: true }).waitFor();
-  expect(await page.getByRole("button", { name: /^Customer \d+$/ }).count()).toBe(2);
+  await page.getByRole("link", { name: "Customer 1", exact: true }).waitFor();
+  expect(await page.getByRole("link", { name: /^Customer \d+$/ }).count()).toBe(2);
 
   await page.getByRole("link", { name: "Jobs" }).click();
   await page.getByRole("row", { name: /Import of customers.*Admin.*Done.*added 2 · changed 0/ }).waitFor();
@@ -76,7 +76,8 @@ test("an imported address keeps its lines when the customer is edited", async ()
   const buffer = Buffer.from('name,address\nWanda Wolf,"7 Lime Road\nBonn"\n');
   await page.locator("input[type=file]").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer });
   await page.getByRole("button", { name: "Import now (1)" }).click();
-  await page.getByRole("button", { name: "Wanda Wolf" }).click();
+  await page.getByRole("link", { name: "Wanda Wolf" }).click();
+  await page.getByRole("button", { name: "Edit" }).click();
   const address = page.getByRole("textbox", { name: "Postal address" });
   await address.press("Control+End");
   await address.pressSequentially(" West");
@@ -92,4 +93,8 @@ test("the preview of an import names a repeated row whose details would be lost"
   const buffer = Buffer.from("name,phone,note\nBob,+4930111111,gold\nBob,+4930111111,moved\n");
   await page.locator("input[type=file]").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer });
   expect(await page.getByRole("dialog").getByRole("alert").textContent()).toMatch(/^1 skipped: .* First lines: 3$/);
+  await page.getByRole("button", { name: "Import now (1)" }).click();
+  await page.getByRole("link", { name: "Bob" }).waitFor();
+  await page.getByRole("link", { name: "Jobs" }).click();
+  await page.getByRole("row", { name: /1 skipped: .* First lines: 3$/ }).waitFor();
 });

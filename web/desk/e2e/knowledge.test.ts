@@ -94,6 +94,7 @@ test("an article is written, returned, approved, published, and found during a c
   await ana.keyboard.type("yejian");
   await ana.keyboard.press("Enter");
   await reads(ana, "夜间加收两成", "reading");
+  expect(ana.url()).toMatch(/#\/desk$/);
   await looksWell(ana, "over-the-call");
   await ana.keyboard.press("Escape");
   await ana.locator("textarea:focus").waitFor();

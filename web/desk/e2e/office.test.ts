@@ -118,23 +118,23 @@ test("customers come from a list that somebody typed, and are found", async () =
   await page.getByText("line 4, column 2").waitFor();
   expect(await serious(page)).toEqual([]);
   await page.getByRole("button", { name: "Import now (1)" }).click();
-  await page.getByRole("button", { name: "Wanda Wolf" }).waitFor();
+  await page.getByRole("link", { name: "Wanda Wolf" }).waitFor();
   const search = page.getByRole("searchbox", { name: "Search" });
   await search.fill("wolfgang");
   await search.press("Enter");
   await page.getByText("No customer found").waitFor();
   await search.fill("1601");
   await search.press("Enter");
-  await page.getByRole("button", { name: "Wanda Wolf" }).waitFor();
+  await page.getByRole("link", { name: "Wanda Wolf" }).waitFor();
   expect(await serious(page)).toEqual([]);
   await page.getByRole("button", { name: /^Call .*5551601$/ }).waitFor();
   // The history names its customer, also one who is not in the list.
-  const history = await page.getByRole("link", { name: "History of Wanda Wolf" }).getAttribute("href");
+  const history = await page.getByRole("link", { name: "Wanda Wolf" }).getAttribute("href");
   await search.fill("wolfgang");
   await search.press("Enter");
   await page.getByText("No customer found").waitFor();
   await page.goto(`http://${ONE}/${history}`);
-  await page.getByRole("dialog").getByText("Wanda Wolf").waitFor();
+  await page.getByRole("heading", { name: "Wanda Wolf" }).waitFor();
 });
 
 test("queue, agent, number, hours and trunk are set up by clicking what is on the screen", async () => {

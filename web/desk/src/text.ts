@@ -19,11 +19,12 @@ import { me } from "./me/text";
 import { messages } from "./messages/text";
 import { orders } from "./orders/text";
 import { reports } from "./reports/text";
+import { search } from "./search/text";
 import { supervisor } from "./supervisor/text";
 import { terms } from "./terms";
 
 export const texts = {
-  ...jobs,
+  ...jobs, ...search,
   ...terms, ...admin, ...agent, ...calls, ...cluster, ...customers, ...demo, ...designer, ...inbox, ...knowledge, ...learning, ...lines, ...me, ...messages, ...orders, ...reports, ...supervisor,
 };
 

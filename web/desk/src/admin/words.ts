@@ -95,9 +95,6 @@ const WORDS: Record<string, [string, string]> = {
   "day:sat": ["Sat", "周六"], "day:sun": ["Sun", "周日"],
 
   // Customers.
-  "customer:name": ["Name", "姓名"], "customer:account": ["Account number", "客户号"], "customer:contacts": ["Numbers and addresses", "联系方式"],
-  "customer:channel": ["By", "方式"], "customer:number": ["Number or address", "号码或地址"], "customer:class": ["Kind", "类别"],
-  "customer:address": ["Postal address", "地址"], "customer:fields": ["More", "其他信息"], "customer:note": ["Note", "备注"],
   "channel.=phone": ["Phone", "电话"], "=fax": ["Fax", "传真"], "=email": ["E-mail", "电子邮件"], "=wechat": ["WeChat", "微信"],
 
   // Steps of flows.

@@ -1,18 +1,21 @@
 // One call that is over: what it came to, how it sounded, where its time went, and what was said before.
 
-import { App, Button } from "antd";
-import { useEffect, useState, type CSSProperties } from "react";
+import type { CSSProperties } from "react";
 import type { Caller, KnownCaller, Outcome } from "tandem-client";
 
-import { useDesk, useFloor, useText } from "../context";
-import { wrong } from "../desk";
+import { linkTo } from "../address";
+import { useFloor, useText } from "../context";
+import { History } from "../customers/history";
+import { isTraceable } from "../customers/links";
 import { colour, type Colour } from "../frame/theme";
 import { Mark, When } from "../parts";
+import { useGet } from "../query";
 import type { Cdr, Segment } from "../records";
 import { clock, type Key } from "../text";
+import { CallerLink } from "./caller-link";
 import { failureCodes, failureHint, outcomeKey } from "./outcome";
+import { Recording } from "./recording";
 import { timeline } from "./timeline";
-import { Wave } from "./wave";
 import { why } from "./why";
 
 /** Whom a call was with: who called, or who was called from here. */
@@ -32,33 +35,17 @@ interface Story {
 }
 
 export function Details({ call, tellsAll }: { call: Cdr; tellsAll: boolean }) {
-  const { api } = useDesk();
   const { t } = useText();
   const { queues, agents } = useFloor();
-  const { message } = App.useApp();
-  const [story, setStory] = useState<Story>();
-  const [sound, setSound] = useState<Blob>();
-  const [known, setKnown] = useState<KnownCaller>();
   const { number } = customer(call);
-
-  useEffect(() => {
-    if (tellsAll) api.ask<Story>(`/api/v1/calls/${call.call}/story`).then(setStory, () => undefined);
-    if (number && number !== "anonymous") api.ask<KnownCaller>(`/api/v1/callers/${encodeURIComponent(number)}`).then(setKnown, () => undefined);
-  }, [api, call, tellsAll, number]);
-
-  async function play() {
-    try {
-      setSound(await api.file(`/api/v1/recordings/${call.recording}?format=opus`));
-    } catch (error) {
-      void message.error(wrong(error));
-    }
-  }
+  const { answer: story } = useGet<Story>(tellsAll ? `/api/v1/calls/${call.call}/story` : undefined);
+  const known = useGet<KnownCaller>(isTraceable(number) ? `/api/v1/callers/${encodeURIComponent(number)}?limit=1` : undefined).answer?.customer;
 
   const result = queues[call.queue ?? ""]?.dispositions[call.disposition ?? ""] ?? call.disposition;
   const hint = call.failure && failureHint(call.failure);
-  const before = known?.history.filter((past) => past.call !== call.call) ?? [];
   return (
     <div className="details">
+      <h2>{known ? <a className="caller-link" href={linkTo.customer(known.id)}>{known.name} ({number})</a> : <CallerLink caller={customer(call)} />}</h2>
       <div className="row">
         <Mark tone={toneOf(call.outcome)}>{t(outcomeKey(call))}</Mark>
         {call.failure && <span className="soft">{failureCodes(call.failure)}</span>}
@@ -66,8 +53,7 @@ export function Details({ call, tellsAll }: { call: Cdr; tellsAll: boolean }) {
       </div>
       {hint && <p>{t(hint)}</p>}
       {call.note && <p className="quote">{call.note}</p>}
-      {call.recording && !sound && <Button type="primary" onClick={() => void play()}>{t("play")}</Button>}
-      {sound && <Wave recording={sound} />}
+      {call.recording && <Recording id={call.recording} />}
       <section>
         <h3>{t("story")}</h3>
         <Track call={call} />
@@ -87,7 +73,7 @@ export function Details({ call, tellsAll }: { call: Cdr; tellsAll: boolean }) {
         {story && (
           <details>
             <summary>{t("everyStep")}</summary>
-            <ol className="call-steps">
+            <ol className="call-steps" lang="en">
               {story.steps.map((step, place) => (
                 <li key={place}><span className="number soft">+{clock(step.at - call.arrived)}</span><div>{step.what}<div className="soft small">{why(step.why)}</div></div></li>
               ))}
@@ -95,19 +81,7 @@ export function Details({ call, tellsAll }: { call: Cdr; tellsAll: boolean }) {
           </details>
         )}
       </section>
-      {before.length > 0 && (
-        <section>
-          <h3>{t("history")}</h3>
-          <ul className="before">
-            {before.map((past) => (
-              <li key={past.call}>
-                <div className="row"><When at={past.arrived} /><Mark tone={toneOf(past.outcome)}>{t(outcomeKey(past))}</Mark><span className="soft">{agents[past.agent ?? ""]?.name ?? past.agent} {queues[past.queue ?? ""]?.dispositions[past.disposition ?? ""] ?? past.disposition}</span></div>
-                {past.note && <p className="quote">{past.note}</p>}
-              </li>
-            ))}
-          </ul>
-        </section>
-      )}
+      {isTraceable(number) && <History of={{ phone: number }} besideCall={call.call} />}
     </div>
   );
 }

@@ -1,178 +1,199 @@
-// Calls: those that go on, which supervisors can end, and those that are over, found by what is known of them.
+// Calls in progress, which supervisors can end, and ended calls with their filters. `#/calls/ID` opens one.
 
-import { App, Button, Drawer, Input, InputNumber, Select } from "antd";
-import { useDeferredValue, useEffect, useMemo, useState } from "react";
-import type { Outcome } from "tandem-client";
+import "./calls.css";
 
+import { App, Button, Drawer, Spin } from "antd";
+import { type MouseEvent, type ReactElement, useState } from "react";
+import { useLocation, useNavigate } from "react-router";
+
+import { linkTo, useFilters, usePathParts } from "../address";
 import { useDesk, useFloor, useText } from "../context";
+import { More } from "../customers/more";
+import { saveAs } from "../customers/save";
 import { wrong } from "../desk";
 import { EndCall } from "../end-call";
+import { resultOf } from "../floor";
+import { Wrong } from "../orders/parts";
+import { usePages } from "../paging";
 import { Head, Mark, Sheet, Since, Vacant, When, Who } from "../parts";
+import { queries, useGet } from "../query";
 import type { Cdr, Page } from "../records";
-import type { Period } from "../reports/figures";
-import { PeriodChoice } from "../reports/period";
-import { save } from "../reports/workbook";
 import { clock, keyOf } from "../text";
-import "./calls.css";
+import { CallerLink } from "./caller-link";
 import { customer, Details, toneOf } from "./details";
+import { FilterBar } from "./filter-bar";
+import { conditionOf } from "./filters";
 import { outcomeKey } from "./outcome";
 
-const OUTCOMES: Outcome[] = ["answered", "abandoned", "busy", "no-answer", "ivr-completed", "left-message", "waited-too-long", "queue-full", "failed", "closed", "rejected", "not-reached"];
-
-/** A pause after which somebody has typed what they wanted. */
-const TYPED_MS = 300;
-
-interface Wanted {
-  number?: string;
-  direction?: "inbound" | "outbound" | undefined;
-  agent?: string | undefined;
-  queue?: string | undefined;
-  outcome?: Outcome | undefined;
-  disposition?: string | undefined;
-  period?: Period | undefined;
-  talkSeconds?: number | undefined;
-}
-
-/** The condition of docs/reference/records.md. */
-export function condition(wanted: Wanted): string {
-  const { direction, agent, queue, outcome, disposition, period, talkSeconds } = wanted;
-  const typed = wanted.number?.trim() ?? "";
-  // Numbers are pasted with spaces and marks between their digits; names of lines have none.
-  const number = /^[+\d][\d\s()./-]*$/.test(typed) ? typed.replace(/[^\d+]/g, "") : typed;
-  const all = [
-    number && { any: [{ number }, { number: `${number}*` }] }, direction && { direction }, agent && { agent }, queue && { queue }, outcome && { outcome }, disposition && { disposition },
-    period && { from: period.from }, period && { to: period.to }, talkSeconds && { talk_at_least_ms: talkSeconds * 1000 },
-  ];
-  return JSON.stringify({ all: all.filter(Boolean) });
-}
-
-export default function CallsPage() {
+export default function CallsPage(): ReactElement {
   const { api, person } = useDesk();
   const { t, language } = useText();
   const { message } = App.useApp();
-  const [wanted, setWanted] = useState<Wanted>({});
+  const [id] = usePathParts();
+  const where = conditionOf(useFilters()[0]);
   const isSupervisor = person.role !== "agent";
 
-  async function toExcel() {
-    const zone = encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone);
-    try {
-      save(await api.file(`/api/v1/cdrs/export?format=xlsx&language=${language}&zone=${zone}&where=${encodeURIComponent(condition(wanted))}`), `${t("calls")}.xlsx`);
-    } catch (error) {
-      void message.error(wrong(error));
-    }
+  function exportCalls(): void {
+    const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+    api.file(`/api/v1/cdrs/export?${new URLSearchParams({ format: "xlsx", language, zone, where })}`).then(
+      (file) => saveAs(file, `${t("calls")}.xlsx`),
+      (error: unknown) => void message.error(wrong(error)),
+    );
   }
   return (
     <>
-      <Head title={t("calls")}>{isSupervisor && <Button onClick={() => void toExcel()}>{t("excel")}</Button>}</Head>
+      <Head title={t("calls")}>{isSupervisor && <Button onClick={exportCalls}>{t("excel")}</Button>}</Head>
       <div className="stack">
-        {isSupervisor && <Now />}
-        <Over wanted={wanted} setWanted={setWanted} tellsAll={isSupervisor} />
+        {isSupervisor && <InProgress />}
+        <Ended where={where} />
       </div>
+      {id && <Opened id={id} />}
     </>
   );
 }
 
-interface OverProps {
-  wanted: Wanted;
-  setWanted: (wanted: Wanted) => void;
-  tellsAll: boolean;
+function Opened({ id }: { id: string }): ReactElement {
+  const { person } = useDesk();
+  const { t } = useText();
+  const { search } = useLocation();
+  const navigate = useNavigate();
+  // A call has no record until it has ended.
+  const [isLive, isRecent] = useLiveness(id);
+  const path = `/api/v1/cdrs?call=${encodeURIComponent(id)}`;
+  const isMissing = queries.getQueryData<Page<Cdr>>([path])?.items.length !== 1;
+  const { answer, error } = useGet<Page<Cdr>>(path, { everyMs: isMissing && isRecent ? 1_000 : undefined });
+  const call = answer?.items[0];
+  const hint = t(person.role === "agent" ? "callMissingOwn" : "callMissingHint");
+  return (
+    <Drawer open size={600} title={t("callDetails")} onClose={() => void navigate({ pathname: "/calls", search })}>
+      {!answer && !error && <Spin />}
+      <Wrong error={error} />
+      {call && <Details key={id} call={call} tellsAll={person.role !== "agent"} />}
+      {answer && !call && (isLive ? <Vacant title={t("callLive")} /> : <Vacant title={t("callMissing")} hint={hint} />)}
+    </Drawer>
+  );
 }
 
-function Over({ wanted, setWanted, tellsAll }: OverProps) {
-  const { api } = useDesk();
+/** Whether a call is in progress, and whether it has been so since it was opened. */
+function useLiveness(id: string): [isLive: boolean, wasLive: boolean] {
+  const phase = useFloor().calls[id]?.phase;
+  const [live, setLive] = useState<string>();
+  if (phase && live !== id) setLive(id);
+  return [phase !== undefined && phase !== "ended", live === id];
+}
+
+function Ended({ where }: { where: string }): ReactElement {
   const { t } = useText();
-  const { agents, queues } = useFloor();
-  const { message } = App.useApp();
-  const [calls, setCalls] = useState<Cdr[]>();
-  const [next, setNext] = useState<string | null>();
-  const [shown, setShown] = useState<Cdr>();
-  const [isMore, setMore] = useState(false);
-  const where = useDeferredValue(condition(wanted));
+  const floor = useFloor();
+  const { search } = useLocation();
+  const calls = usePages<Cdr>(`/api/v1/cdrs?${new URLSearchParams({ limit: "50", where })}`);
+  const isFiltered = where !== conditionOf({});
 
-  async function ask(after?: string) {
-    const page = await api.ask<Page<Cdr>>(`/api/v1/cdrs?limit=50&where=${encodeURIComponent(where)}${after ? `&after=${encodeURIComponent(after)}` : ""}`);
-    setCalls((before) => (after ? [...(before ?? []), ...page.items] : page.items));
-    setNext(page.next);
+  function row(call: Cdr): ReactElement {
+    const href = linkTo.call(call.call) + search;
+    const open = ({ target }: MouseEvent): void => {
+      if (!(target as Element).closest("a")) location.hash = href;
+    };
+    return (
+      <tr key={call.call} className="opens" onClick={open}>
+        <td>
+          <a className="caller-link" href={href} title={t("callDetails")}>
+            <When at={call.arrived} />
+          </a>
+        </td>
+        <th scope="row">
+          <CallerLink caller={customer(call)} />
+          <div className="soft small">
+            {call.direction === "inbound" ? t("dialledTo", { to: call.to }) : t("outbound")}
+          </div>
+        </th>
+        <td>
+          <Mark tone={toneOf(call.outcome)}>{t(outcomeKey(call))}</Mark>
+        </td>
+        <td>{floor.queues[call.queue ?? ""]?.name ?? call.queue}</td>
+        <td>{floor.agents[call.agent ?? ""]?.name ?? call.agent}</td>
+        <td className="number">{clock(call.wait_ms)}</td>
+        <td className="number">{clock(call.talk_ms)}</td>
+        <td>
+          {resultOf(floor, call)}
+          {call.note && <div className="soft small note">{call.note}</div>}
+        </td>
+      </tr>
+    );
   }
-  const says = (error: unknown) => void message.error(wrong(error));
-  useEffect(() => {
-    const timer = setTimeout(() => void ask().catch(says), calls ? TYPED_MS : 0);
-    return () => clearTimeout(timer);
-  }, [where]);
 
-  const results = useMemo(() => Object.assign({}, ...Object.values(queues).map(({ dispositions }) => dispositions)) as Record<string, string>, [queues]);
-  const set = (change: Partial<Wanted>) => setWanted({ ...wanted, ...change });
-  const search = { showSearch: { optionFilterProp: "label" }, allowClear: true } as const;
-  const named = (all: Record<string, { id: string; name: string }>) => Object.values(all).map(({ id, name }) => ({ value: id, label: name }));
   return (
     <Sheet data-testid="calls">
-      <div className="row filters" role="search">
-        <Input allowClear aria-label={t("number")} placeholder={t("number")} style={{ width: 190 }} value={wanted.number ?? ""} onChange={(event) => set({ number: event.target.value })} />
-        <PeriodChoice first="always" choose={(period) => set({ period })} />
-        {tellsAll && <Select {...search} aria-label={t("agent")} placeholder={t("agent")} style={{ width: 150 }} options={named(agents)} onChange={(agent?: string) => set({ agent })} />}
-        <Select {...search} aria-label={t("queue")} placeholder={t("queue")} style={{ width: 150 }} options={named(queues)} onChange={(queue?: string) => set({ queue })} />
-        <Select {...search} aria-label={t("outcome")} placeholder={t("outcome")} style={{ width: 150 }} options={OUTCOMES.map((value) => ({ value, label: t(keyOf("o", value)) }))} onChange={(outcome?: Outcome) => set({ outcome })} />
-        {isMore && (
-          <>
-            <Select allowClear aria-label={t("direction")} placeholder={t("direction")} style={{ width: 120 }} options={(["inbound", "outbound"] as const).map((value) => ({ value, label: t(value) }))} onChange={(direction?: "inbound" | "outbound") => set({ direction })} />
-            <Select {...search} aria-label={t("disposition")} placeholder={t("disposition")} style={{ width: 170 }} options={Object.entries(results).map(([value, label]) => ({ value, label }))} onChange={(disposition?: string) => set({ disposition })} />
-            <InputNumber min={0} suffix="s" aria-label={t("talkAtLeast")} placeholder={t("talkAtLeast")} style={{ width: 170 }} onChange={(talkSeconds) => set({ talkSeconds: talkSeconds ?? undefined })} />
-          </>
-        )}
-        {!isMore && <Button type="link" onClick={() => setMore(true)}>{t("moreFilters")}</Button>}
-      </div>
-      {calls?.length === 0 && <Vacant title={t(where === condition({}) ? "noCallsYet" : "noCallsFound")} hint={t(where === condition({}) ? "noCallsYetHint" : "noCallsFoundHint")} />}
-      {calls && calls.length > 0 && (
-        <div className="wide" tabIndex={0} role="region" aria-label={t("calls")}>
-          <table className="list">
+      <FilterBar />
+      {calls.items?.length === 0 && (
+        <Vacant
+          title={t(isFiltered ? "noCallsFound" : "noCallsYet")}
+          hint={t(isFiltered ? "noCallsFoundHint" : "noCallsYetHint")}
+        >
+          {isFiltered && <Button href="#/calls">{t("callsClearFilters")}</Button>}
+        </Vacant>
+      )}
+      {calls.items?.length ? (
+        <div className="wide">
+          <table className="list calls-list">
             <thead>
-              <tr><th>{t("time")}</th><th>{t("customer")}</th><th>{t("outcome")}</th><th>{t("queue")}</th><th>{t("agent")}</th><th className="number">{t("wait")}</th><th className="number">{t("talkTime")}</th><th>{t("disposition")}</th></tr>
+              <tr>
+                {(["time", "customer", "outcome", "queue", "agent"] as const).map((key) => (
+                  <th key={key}>{t(key)}</th>
+                ))}
+                <th className="number">{t("wait")}</th>
+                <th className="number">{t("talkTime")}</th>
+                <th>{t("disposition")}</th>
+              </tr>
             </thead>
-            <tbody>
-              {calls.map((call) => (
-                <tr key={call.call} className="opens" onClick={() => setShown(call)}>
-                  <td><Button type="link" size="small" className="heading"><When at={call.arrived} /></Button></td>
-                  <th scope="row"><Who caller={customer(call)} /><div className="soft small">{t(call.direction === "inbound" ? "dialledTo" : "calledBy", { to: call.direction === "inbound" ? call.to : (agents[call.agent ?? ""]?.name ?? call.agent ?? "") })}</div></th>
-                  <td><Mark tone={toneOf(call.outcome)}>{t(outcomeKey(call))}</Mark></td>
-                  <td>{queues[call.queue ?? ""]?.name ?? call.queue}</td>
-                  <td>{agents[call.agent ?? ""]?.name ?? call.agent}</td>
-                  <td className="number">{clock(call.wait_ms)}</td>
-                  <td className="number">{clock(call.talk_ms)}</td>
-                  <td>{results[call.disposition ?? ""] ?? call.disposition}{call.note && <div className="soft small note">{call.note}</div>}</td>
-                </tr>
-              ))}
-            </tbody>
+            <tbody>{calls.items.map(row)}</tbody>
           </table>
         </div>
-      )}
-      {next && <Button style={{ marginTop: 12 }} onClick={() => void ask(next).catch(says)}>{t("next")}</Button>}
-      <Drawer open={shown !== undefined} onClose={() => setShown(undefined)} size={600} title={shown && <Who caller={customer(shown)} />}>
-        {shown && <Details key={shown.call} call={shown} tellsAll={tellsAll} />}
-      </Drawer>
+      ) : null}
+      <More of={calls} />
     </Sheet>
   );
 }
 
-/** Every call that goes on, the longest first: those in flows, too, which no other page lists. */
-function Now() {
+/** Every call in progress, the longest first. No other page lists those in flows. */
+function InProgress(): ReactElement {
   const { t } = useText();
   const floor = useFloor();
-  const calls = Object.values(floor.calls).filter((call) => call.phase !== "ended").sort((a, b) => a.arrived - b.arrived);
+  const calls = Object.values(floor.calls)
+    .filter((call) => call.phase !== "ended")
+    .sort((one, other) => one.arrived - other.arrived);
+  const nameOf = (id: string): string => floor.agents[id]?.name ?? id;
   return (
     <Sheet title={`${t("callsNow")} (${calls.length})`} data-testid="calls-now">
       {calls.length > 0 && (
-        <div className="wide going" tabIndex={0} role="region" aria-label={t("callsNow")}>
-          <table className="list">
-            <thead><tr><th>{t("caller")}</th><th>{t("called")}</th><th>{t("state")}</th><th>{t("agent")}</th><th className="number">{t("since")}</th><th /></tr></thead>
+        <div className="wide going">
+          <table className="list calls-list">
+            <thead>
+              <tr>
+                {(["caller", "called", "state", "agent"] as const).map((key) => (
+                  <th key={key}>{t(key)}</th>
+                ))}
+                <th className="number">{t("callDuration")}</th>
+                <td />
+              </tr>
+            </thead>
             <tbody>
               {calls.map((call) => (
                 <tr key={call.id}>
-                  <th scope="row"><Who caller={call.caller} /></th>
-                  <td>{call.called}</td>
+                  <th scope="row">
+                    {call.direction === "outbound" ? <Who caller={call.caller} /> : <CallerLink caller={call.caller} />}
+                  </th>
+                  <td>
+                    {call.direction === "outbound" ? <CallerLink caller={{ number: call.called }} /> : call.called}
+                  </td>
                   <td>{t(keyOf("p", call.phase))}</td>
-                  <td>{(call.agent ? [call.agent] : call.offeredTo).map((id) => floor.agents[id]?.name ?? id).join(", ")}</td>
-                  <td className="number"><Since from={call.arrived} /></td>
-                  <td className="number"><EndCall call={call} /></td>
+                  <td>{(call.agent ? [call.agent] : call.offeredTo).map(nameOf).join(", ")}</td>
+                  <td className="number">
+                    <Since from={call.arrived} />
+                  </td>
+                  <td className="number">
+                    <EndCall call={call} />
+                  </td>
                 </tr>
               ))}
             </tbody>

@@ -52,7 +52,7 @@ export function Wave({ recording }: { recording: Blob }) {
         </svg>
       )}
       <audio
-        ref={audio} controls autoPlay src={url} aria-label={t("recording")} style={{ width: "100%" }}
+        ref={audio} controls autoPlay src={url} aria-label={t("callRecording")} style={{ width: "100%" }}
         onTimeUpdate={({ currentTarget: { currentTime, duration } }) => setAt(duration ? currentTime / duration : 0)}
       />
     </div>

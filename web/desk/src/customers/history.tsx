@@ -1,66 +1,81 @@
-// Everything of one customer, the latest first: calls, conversations and work orders. The same beside each of them.
-
-import { Button } from "antd";
-import { useState } from "react";
-import type { Http, PastCall } from "tandem-client";
+// The latest items of a person's timeline, beside a call or conversation. The person need not be a customer yet.
 
 import "../agent/agent.css";
-import { outcomeKey } from "../calls/outcome";
-import { useDesk } from "../context";
-import { useShown } from "../desk";
-import { resultOf } from "../floor";
-import { nameIn } from "../house";
-import { KINDS, STATES } from "../inbox/words";
-import { useAsked } from "../orders/asking";
-import { STATES as ORDER_STATES, useWords } from "../orders/words";
-import { Hint, When } from "../parts";
-import { texts } from "../text";
 
-/** So many are seen without asking for more. */
+import { Button } from "antd";
+import { type ReactElement, useState } from "react";
+import type { Http, PastCall } from "tandem-client";
+
+import { useText } from "../context";
+import { Hint } from "../parts";
+import { type Fetched, useGet } from "../query";
+import type { Page } from "../records";
+import { Entry, type Item, itemKey } from "./entry";
+import { customerPath } from "./links";
+
+/** Items that are shown before "Show more". */
 const FIRST = 8;
 
 export type Whose = { conversation: string } | { customer: string } | { phone: string };
 
-export const useHistory = (of: Whose | undefined) => useAsked<Http.CustomerHistory>(of && `/api/v1/history?${new URLSearchParams(of)}`, 0);
+/** What is linked to a conversation or a number, and the customer whom it leads to. */
+export function useHistory(of: Whose | undefined): Fetched<Http.CustomerHistory> {
+  return useGet(of && `/api/v1/history?${new URLSearchParams(of)}`);
+}
 
-/** `calls` came with the ring, and with their notes: they are shown before the node has answered. */
-export function History({ of, calls = [] }: { of: Whose | undefined; calls?: PastCall[] | undefined }) {
-  const { directory, floor } = useDesk();
-  const { t, say } = useWords();
-  const house = useShown(directory.house);
-  const { answer, error } = useHistory(of);
+function ofContact({ kind, failure, ...rest }: Http.CustomerContact): Item {
+  const contact = { ...rest, failure: failure?.reason ?? null };
+  if (kind !== "call" && kind !== "order") return { ...contact, kind: "conversation", category: kind, recordings: [] };
+  // A contact has no direction. A call has an agent and no queue if the agent dialled it.
+  return { ...contact, kind, category: contact.agent && !contact.queue ? "outbound" : "inbound", recordings: [] };
+}
+
+function ofCall({ call, arrived, direction, outcome, note, failure, ...rest }: PastCall): Item {
+  const more = { ...rest, text: note ?? "", failure: failure?.reason ?? null };
+  return { ...more, kind: "call", id: call, at: arrived, category: direction, state: outcome, recordings: [] };
+}
+
+interface Props {
+  of: Whose | undefined;
+  /** The calls that came with the offer. They are shown before the server has answered, with their whole notes. */
+  calls?: PastCall[] | undefined;
+  /** The call that the history stands beside. */
+  besideCall?: string;
+}
+
+export function History({ of, calls = [], besideCall }: Props): ReactElement {
+  const { t } = useText();
   const [showsAll, setShowsAll] = useState(false);
-  const told = calls.map(({ call, arrived, outcome, failure, agent, note }): Http.CustomerContact => ({ kind: "call", id: call, at: arrived, state: outcome, failure: failure ?? null, agent, text: note ?? "" }));
-  const others = (answer?.contacts ?? []).filter(({ kind, id }) => (kind === "call" ? calls.every(({ call }) => call !== id) : kind === "order" || !(of && "conversation" in of && of.conversation === id)));
-  const all = [...told, ...others].sort((one, other) => other.at - one.at);
+  const linked = useHistory(of && "customer" in of ? undefined : of);
+  const customer = of && "customer" in of ? of.customer : linked.answer?.who.customer;
+  const timeline = useGet<Page<Item>>(customer ? `${customerPath(customer)}/timeline` : undefined);
 
-  function line({ kind, id, state, failure, agent, queue }: Http.CustomerContact) {
-    if (kind === "order") return [<a href={`#/orders/${id}`}>{t("inboxOrderOf", { number: id })}</a>, say(ORDER_STATES[state as Http.OrderState])];
-    if (kind !== "call") return [<a href={`#/inbox/${id}`}>{say(KINDS[kind as Http.ChannelKind])} {id}</a>, say(STATES[state as Http.ConversationState])];
-    const past = calls.find(({ call }) => call === id);
-    // The history has no direction. A call that ended unanswered has an agent and no queue if the agent dialled it.
-    const direction = past?.direction ?? (agent && !queue ? "outbound" : "inbound");
-    const outcome = outcomeKey({ outcome: state, direction, failure });
-    return [t("inboxCall"), resultOf(floor.get(), past ?? {}) ?? (outcome in texts ? t(outcome) : state)];
+  const items = new Map<string, Item>();
+  const sources = [linked.answer?.contacts.map(ofContact), timeline.answer?.items, calls.map(ofCall)];
+  for (const item of sources.flatMap((source) => source ?? [])) {
+    const known = items.get(itemKey(item));
+    items.set(itemKey(item), { ...known, ...item, recordings: [...(known?.recordings ?? []), ...item.recordings] });
   }
+  if (of && "conversation" in of) items.delete(itemKey({ kind: "conversation", id: of.conversation }));
+  if (besideCall) items.delete(itemKey({ kind: "call", id: besideCall }));
+  const all = [...items.values()].sort((one, other) => other.at - one.at);
+  const error = linked.error ?? timeline.error;
   return (
     <div className="history" data-testid="history">
       <h3>{t("contactsAll")}</h3>
       {error && <Hint>{error}</Hint>}
-      {all.length === 0 && (answer || !of) && <Hint>{t("contactsNone")}</Hint>}
-      <ul className="desk-lines">
-        {all.slice(0, showsAll ? undefined : FIRST).map((contact) => {
-          const [what, state] = line(contact);
-          return (
-            <li key={`${contact.kind} ${contact.id}`}>
-              <div className="desk-line"><b>{what}</b><span>{state}</span></div>
-              <div className="soft small"><When at={contact.at} /> {contact.agent && nameIn(house, contact.agent)}</div>
-              {contact.text && <p className="desk-said">{contact.text}</p>}
-            </li>
-          );
-        })}
+      {all.length === 0 && !error && !linked.isFetching && !timeline.isFetching && <Hint>{t("contactsNone")}</Hint>}
+      <ul className="timeline">
+        {all.slice(0, showsAll ? undefined : FIRST).map((item) => (
+          <Entry key={itemKey(item)} item={item} />
+        ))}
       </ul>
-      {!showsAll && FIRST < all.length && <Button size="small" onClick={() => setShowsAll(true)}>{t("orderMore")}</Button>}
+      {!showsAll && FIRST < all.length && (
+        <Button size="small" onClick={() => setShowsAll(true)}>
+          {t("showMoreRows")}
+        </Button>
+      )}
+      {showsAll && timeline.answer?.next && <Hint>{t("timelineCut")}</Hint>}
     </div>
   );
 }

@@ -14,6 +14,7 @@ import type { Key } from "../text";
 import { Icon } from "./icons";
 import { OWN, pagesOf } from "./pages";
 
+const Search = lazy(() => import("../search/search"));
 const Knowledge = lazy(() => import("../knowledge/everywhere"));
 const Told = lazy(() => import("../orders/told"));
 
@@ -48,6 +49,7 @@ export function Frame({ leave }: { leave: () => void }) {
   return (
     <div className="frame">
       <Bar leave={leave}>
+        <Suspense><Search /></Suspense>
         <Suspense><Knowledge /></Suspense>
       </Bar>
       <div className="rail">

@@ -5,8 +5,6 @@ export const inbox = {
   inboxCount: ["{count} need you", "{count} 个待处理"],
   inboxChannels: ["Channels", "渠道"],
   inboxChannel: ["Channel", "渠道"],
-  inboxCall: ["Call", "通话"],
-  inboxOrderOf: ["Work order {number}", "工单 {number}"],
   inboxConversation: ["Conversation", "会话"],
   inboxVisitor: ["Visitor {number}", "访客 {number}"],
   inboxSearch: ["Name, address or words", "姓名、地址或关键词"],

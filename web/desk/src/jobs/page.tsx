@@ -1,15 +1,16 @@
 // For administrators: the jobs of the last 30 days, with their progress and errors.
 
 import { Button, Table } from "antd";
-import { type ReactElement, useEffect, useState } from "react";
+import { type ReactElement, useEffect } from "react";
 
+import { linkTo, useFilters } from "../address";
 import { Refused } from "../api";
 import { useDesk, useText } from "../context";
 import { useShown } from "../desk";
 import { nameIn } from "../house";
-import { useAsked } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { Head, Hint, Mark, Sheet, Vacant, When } from "../parts";
+import { useGet } from "../query";
 import type { Page } from "../records";
 import { isUnfinished, JOBS, type Job } from "./follow";
 import { KINDS, STATES } from "./kinds";
@@ -24,9 +25,10 @@ const isOfJobs = ({ subject }: { subject: string }): boolean => subject === "job
 export default function JobsPage(): ReactElement {
   const { t } = useText();
   const house = useShown(useDesk().directory.house);
-  const [after, setAfter] = useState<string>();
-  const path = after ? `${JOBS}?after=${after}` : JOBS;
-  const { answer, error, again } = useAsked<Page<Job>>(path, undefined, { after: isOfJobs });
+  const [{ after }, setFilters] = useFilters();
+  const setAfter = (cursor?: string): void => setFilters({ after: cursor });
+  const path = after ? `${JOBS}?${new URLSearchParams({ after })}` : JOBS;
+  const { answer, error, again } = useGet<Page<Job>>(path, { after: isOfJobs });
   const isRunning = answer?.items.some(isUnfinished);
   useEffect(() => {
     const timer = isRunning ? setTimeout(again, POLL_MS) : undefined;
@@ -48,6 +50,7 @@ export default function JobsPage(): ReactElement {
             size="small"
             rowKey="id"
             pagination={false}
+            scroll={{ x: 640 }}
             loading={!answer && !error}
             dataSource={answer?.items ?? []}
             columns={[
@@ -68,7 +71,12 @@ function Name({ job }: { job: Job }): ReactElement {
   const kind = KINDS[job.kind];
   return (
     <>
-      <Hint>#{job.id}</Hint> {kind ? t(kind) : job.kind} <Hint>{job.about}</Hint>
+      <Hint>#{job.id}</Hint> {kind ? t(kind) : job.kind}{" "}
+      {job.kind === "customer-erasure" ? (
+        <a href={`${linkTo.customer(job.about)}?erasure=${job.id}`}>{t("eraseReport")}</a>
+      ) : (
+        <Hint>{job.about}</Hint>
+      )}
     </>
   );
 }

@@ -1,68 +1,34 @@
-// What a finished job has done: the counts of an import or an erasure, and what an erasure has left for a person to look at.
+// What a finished job has done: the counts of an import and the rows that it skipped, or the report of an erasure.
 
 import type { ReactElement } from "react";
+import type { Http } from "tandem-client";
 
 import { useText } from "../context";
 import { Hint } from "../parts";
-import type { Key } from "../text";
+import { ErasureReport } from "./erasure";
 import type { Job } from "./follow";
 
-interface Kept {
-  why: string;
-  items?: string[];
-  more?: number;
-}
-
-const COUNTS: [string, Key][] = [
+const COUNTS = [
   ["added", "jobAdded"],
   ["changed", "jobChanged"],
   ["unchanged", "jobUnchanged"],
   ["refused", "jobSkipped"],
-];
-
-const ERASED: [string, Key][] = [
-  ["calls", "erasedCalls"],
-  ["conversations", "erasedConversations"],
-  ["orders", "erasedOrders"],
-];
-
-/** A reason that is not listed is shown in the node's words. */
-const KEPT: Record<string, Key> = {
-  "legal-hold": "keptLegalHold",
-  "open-order": "keptOpenOrder",
-  "opt-out": "keptOptOut",
-  "other-customer": "keptOtherCustomer",
-  partner: "keptPartner",
-  "same-name": "keptSameName",
-  "same-visitor": "keptSameVisitor",
-  "shared-contact": "keptSharedContact",
-};
+] as const;
 
 export function JobResult({ job }: { job: Job }): ReactElement | null {
   const { t } = useText();
   if (!job.result) return null;
-  if (job.kind === "customer-import") {
-    const counts = job.result as Record<string, number>;
-    return <Hint> {COUNTS.map(([name, key]) => `${t(key)} ${counts[name] ?? 0}`).join(" · ")}</Hint>;
-  }
+  if (job.kind === "customer-erasure") return <ErasureReport job={job} />;
   if (job.kind === "order-import")
     return <Hint> {`${t("jobImported")} ${(job.result as { taken: number }).taken}`}</Hint>;
-  if (job.kind !== "customer-erasure") return null;
-  const erased = (job.result as { erased?: Record<string, number> }).erased ?? {};
-  const kept = Object.entries((job.result as { kept?: Record<string, Kept> }).kept ?? {});
+  if (job.kind !== "customer-import") return null;
+  const result = job.result as Partial<Http.Imported>;
+  const lines = result.repeated_lines?.join(", ") ?? "";
   return (
     <>
-      <Hint> {ERASED.map(([name, key]) => `${t(key)} ${erased[name] ?? 0}`).join(" · ")}</Hint>
-      {kept.map(([reason, { why, items, more }]) => {
-        const key = KEPT[reason];
-        if (!items?.length) return null;
-        return (
-          <div key={reason}>
-            {key ? t(key) : why} {items.join(", ")}
-            {more ? ` (+${more})` : ""}
-          </div>
-        );
-      })}
+      <Hint> {COUNTS.map(([name, key]) => `${t(key)} ${result[name] ?? 0}`).join(" · ")}</Hint>
+      {result.repeated ? <div>{t("importRepeated", { count: result.repeated, lines })}</div> : null}
+      {result.merged ? <div>{t("importMerged", { count: result.merged })}</div> : null}
     </>
   );
 }

@@ -1,12 +1,11 @@
-// What knowledge has on every page: Ctrl+K, the announcements that wait to be read, and a word when it is one's turn.
+// What knowledge has on every page: the announcements that wait to be read, and a word when it is one's turn.
 
 import { App, Button } from "antd";
-import { useEffect, useState } from "react";
+import { useEffect } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import { KNOWLEDGE, useKnown } from "./asking";
-import { OverThePage } from "./look-up";
 import { STEPS } from "./words";
 
 /** Only those who work on an article get news of it. */
@@ -16,13 +15,10 @@ export default function Everywhere() {
   const { changes } = useDesk();
   const { t } = useText();
   const { notification } = App.useApp();
-  const [isOpen, setOpen] = useState(false);
   const { answer, again } = useKnown<Http.KnowledgeDuties>(`${KNOWLEDGE}/duties`);
   useEffect(() => {
-    const pressed = (event: KeyboardEvent) => (event.ctrlKey || event.metaKey) && !event.altKey && event.code === "KeyK" && (event.preventDefault(), setOpen((is) => !is));
     const timer = setInterval(() => document.hidden || again(), ASKS_EVERY_MS);
-    window.addEventListener("keydown", pressed);
-    return () => (clearInterval(timer), window.removeEventListener("keydown", pressed));
+    return () => clearInterval(timer);
   }, []);
   useEffect(() => changes.listen(() => {
     const change = changes.get().filter(({ subject, asks_you }) => subject === "article" && asks_you).at(-1);
@@ -34,11 +30,9 @@ export default function Everywhere() {
     if (location.hash !== href) notification.open({ key: "article", title, role: "status", placement: "bottomLeft", description: <a href={href}>{t("knowShow")}</a> });
   }));
   return (
-    <div className="row" style={{ marginRight: "auto" }}>
-      <Button aria-keyshortcuts="Control+K" onClick={() => setOpen(true)}>{t("knowLookUp")} <kbd className="soft small">{t("knowKeys")}</kbd></Button>
+    <>
       {answer && answer.unread > 0 && <Button danger href="#/knowledge/unread">{t("knowToRead", { count: answer.unread })}</Button>}
       {answer && answer.waiting > 0 && <Button href="#/knowledge/waiting">{t("knowToDecide", { count: answer.waiting })}</Button>}
-      {isOpen && <OverThePage close={() => setOpen(false)} />}
-    </div>
+    </>
   );
 }

@@ -3,7 +3,6 @@
 export const knowledge = {
   knowledge: ["Knowledge", "知识库"],
   knowLookUp: ["Look it up", "查知识"],
-  knowKeys: ["Ctrl+K", "Ctrl+K"],
   knowLookUpHint: ["Words, a question, or pinyin", "关键词、问题或拼音"],
   knowNear: ["Nothing has exactly these words. These come near:", "没有完全匹配的内容，以下是相近的："],
   knowNothing: ["Nothing found. Try fewer or other words.", "没有找到，请换个说法或少写几个字。"],

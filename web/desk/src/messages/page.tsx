@@ -1,123 +1,159 @@
-// What callers have said, and who awaits a call back: of the queues that somebody serves or supervises.
+// Voicemail and missed calls of the queues that somebody serves or supervises.
 
-import { App, Button, Switch } from "antd";
-import { useEffect, useState } from "react";
-
-import { Callable } from "../agent/callable";
-import { Wave } from "../calls/wave";
-import { useCommand, useDesk, useFloor, useText } from "../context";
-import { useShown, wrong } from "../desk";
-import { nameIn } from "../house";
-import { Head, Sheet, Vacant, When } from "../parts";
-import type { Callback, Message, Page } from "../records";
-import { clock } from "../text";
 import "./messages.css";
 
+import { Button, Segmented } from "antd";
+import { type ReactElement, useEffect, useRef, useState } from "react";
+
+import { useFilters } from "../address";
+import { CallerLink } from "../calls/caller-link";
+import { Recording } from "../calls/recording";
+import { useCommand, useDesk, useFloor, useText } from "../context";
+import { isTraceable } from "../customers/links";
+import { More } from "../customers/more";
+import { useShown } from "../desk";
+import { ownCall } from "../floor";
+import { nameIn } from "../house";
+import { type Paged, usePages } from "../paging";
+import { Head, Sheet, Vacant, When } from "../parts";
+import { refresh } from "../query";
+import type { Callback, Message } from "../records";
+import { clock } from "../text";
+
+const MESSAGES = "/api/v1/messages";
 const EVERY_MS = 30_000;
 const WEEK_MS = 7 * 24 * 3_600_000;
+/** The server lists no more missed calls than this. */
+const CALLBACKS_MAX = 1_000;
 
-export default function MessagesPage() {
+/** A list that is also fetched again when `sign` changes. */
+function useList<T>(path: string, sign: unknown): Paged<T> {
+  const last = useRef(sign);
+  useEffect(() => {
+    if (last.current !== sign) void refresh(path);
+    last.current = sign;
+  }, [path, sign]);
+  return usePages<T>(path, EVERY_MS);
+}
+
+export default function VoicemailPage(): ReactElement {
   const { t } = useText();
+  const { queues, last } = useFloor();
+  const [filters, setFilters] = useFilters();
+  const tab = ["all", "callbacks"].find((name) => name === filters["tab"]) ?? "new";
+  const [from] = useState(() => Date.now() - WEEK_MS);
+  const callbacks = useList<Callback>(`/api/v1/callbacks?from=${from}`, last?.call.id);
+  const waiting = Object.values(queues).reduce((sum, queue) => sum + (queue.messages ?? 0), 0);
+  const counted = (label: string, count?: number): string => (count ? `${label} (${count})` : label);
   return (
     <>
-      <Head title={t("messages")} />
-      <div className="messages"><Voicemail /><Callbacks /></div>
+      <Head title={t("messages")}>
+        <Segmented
+          aria-label={t("messages")}
+          value={tab}
+          onChange={(value) => setFilters({ tab: value === "new" ? undefined : value })}
+          options={[
+            { value: "new", label: t("voicemailNew") },
+            { value: "all", label: t("voicemailAll") },
+            { value: "callbacks", label: counted(t("toCallBack"), callbacks.items?.length) },
+          ]}
+        />
+      </Head>
+      {tab === "callbacks" ? (
+        <Callbacks list={callbacks} />
+      ) : (
+        <Voicemail key={tab} isAll={tab === "all"} waiting={waiting} />
+      )}
     </>
   );
 }
 
-/** Asks again when something may have changed; `what` says what. */
-function useAsked<T>(path: string, what: unknown): [T[] | undefined, () => void] {
-  const { api } = useDesk();
-  const [items, setItems] = useState<T[]>();
-  const [turn, setTurn] = useState(0);
-  const again = () => setTurn((turn) => turn + 1);
-  useEffect(() => {
-    let isShown = true;
-    api.ask<Page<T>>(path).then((page) => isShown && setItems(page.items), () => undefined);
-    return () => {
-      isShown = false;
-    };
-  }, [api, path, what, turn]);
-  useEffect(() => {
-    const timer = setInterval(again, EVERY_MS);
-    return () => clearInterval(timer);
-  }, []);
-  return [items, again];
-}
-
-function Voicemail() {
+function Voicemail({ isAll, waiting }: { isAll: boolean; waiting: number }): ReactElement {
   const { t } = useText();
   const { queues } = useFloor();
-  const [isAll, setAll] = useState(false);
-  const count = Object.values(queues).reduce((sum, queue) => sum + (queue.messages ?? 0), 0);
-  const [items, again] = useAsked<Message>(`/api/v1/messages${isAll ? "" : "?waiting=true"}`, count);
-  return (
-    <Sheet title={t("voicemail")} extra={<label className="row soft"><Switch size="small" checked={isAll} onChange={setAll} /> {t("messagesToo")}</label>} data-testid="voicemail">
-      {items?.length === 0 && <Vacant title={t("noMessages")} hint={t("noMessagesHint")} />}
-      <ul className="desk-lines">{items?.map((message) => <Said key={message.id} message={message} again={again} />)}</ul>
-    </Sheet>
-  );
-}
+  const command = useCommand();
+  const house = useShown(useDesk().directory.house);
+  const list = useList<Message>(isAll ? MESSAGES : `${MESSAGES}?waiting=true`, waiting);
 
-function Said({ message, again }: { message: Message; again: () => void }) {
-  const desk = useDesk();
-  const { t } = useText();
-  const { queues } = useFloor();
-  const does = useCommand();
-  const notices = App.useApp();
-  const house = useShown(desk.directory.house);
-  const [sound, setSound] = useState<Blob>();
-  const who = message.name ?? message.number;
-
-  async function play() {
-    try {
-      setSound(await desk.api.file(`/api/v1/recordings/${message.id}`));
-    } catch (error) {
-      void notices.message.error(wrong(error));
-    }
+  function row({ id, number, name, left, queue, length_ms, handled, handled_by }: Message): ReactElement {
+    const who = name ?? number;
+    const handle = (): void => void command({ do: "handle-message", message: id }).then(() => refresh(MESSAGES));
+    return (
+      <li key={id}>
+        <div className="voicemail-who">
+          <CallerLink caller={{ number, ...(name && { name }) }} />
+          <div className="soft">
+            <When at={left} /> · {queues[queue]?.name ?? queue} · <span className="number">{clock(length_ms)}</span>
+          </div>
+        </div>
+        <Recording id={id} label={who} />
+        <CallBack number={number} who={who} />
+        {handled ? (
+          <span className="soft">
+            {handled_by ? t("dealtWithBy", { who: nameIn(house, handled_by) }) : t("dealtWith")}
+          </span>
+        ) : (
+          <Button size="small" aria-label={`${t("markHandled")} ${who}`} onClick={handle}>
+            {t("markHandled")}
+          </Button>
+        )}
+      </li>
+    );
   }
 
   return (
-    <li>
-      <div className="desk-line">
-        <span>
-          {message.name && <strong>{message.name} </strong>}<Callable number={message.number} name={message.name ?? undefined} />
-          <div className="soft"><When at={message.left} /> · {queues[message.queue]?.name ?? message.queue} · <span className="number">{clock(message.length_ms)}</span></div>
-        </span>
-        <span className="row">
-          {!sound && <Button aria-label={`${t("play")} ${who}`} onClick={() => void play()}>{t("play")}</Button>}
-          {message.handled ? (
-            <span className="soft">{message.handled_by ? t("dealtWithBy", { who: nameIn(house, message.handled_by) }) : t("dealtWith")}</span>
-          ) : (
-            <Button aria-label={`${t("dealtWith")} ${who}`} onClick={() => void does({ do: "handle-message", message: message.id }).then(again)}>{t("dealtWith")}</Button>
-          )}
-        </span>
-      </div>
-      {sound && <Wave recording={sound} />}
-    </li>
+    <Sheet data-testid="voicemail">
+      {list.items?.length === 0 && (
+        <Vacant title={t(isAll ? "noVoicemail" : "noMessages")} hint={t("noMessagesHint")} />
+      )}
+      <ul className="voicemail">{list.items?.map(row)}</ul>
+      <More of={list} />
+    </Sheet>
   );
 }
 
-function Callbacks() {
+function Callbacks({ list }: { list: Paged<Callback> }): ReactElement {
   const { t } = useText();
-  const { queues, last } = useFloor();
-  const [from] = useState(() => Date.now() - WEEK_MS);
-  const [items] = useAsked<Callback>(`/api/v1/callbacks?from=${from}`, last?.call.id);
+  const { queues } = useFloor();
   return (
-    <Sheet title={t("toCallBack")} data-testid="callbacks">
-      {items?.length === 0 ? <Vacant title={t("nobodyToCallBack")} hint={t("toCallBackHint")} /> : <p className="soft">{t("toCallBackHint")}</p>}
-      <ul className="desk-lines">
-        {items?.map((caller) => (
-          <li key={`${caller.call}-${caller.queue}`} className="desk-line">
-            <span>
-              {caller.name && <strong>{caller.name} </strong>}<Callable number={caller.number} name={caller.name ?? undefined} />
-              <div className="soft"><When at={caller.entered} /> · {queues[caller.queue]?.name ?? caller.queue}</div>
-            </span>
-            <span className="soft">{t(caller.why === "abandoned" ? "whyAbandoned" : "whyCongested", { time: clock(caller.waited_ms) })}</span>
+    <Sheet data-testid="callbacks">
+      {list.items?.length === 0 ? (
+        <Vacant title={t("nobodyToCallBack")} hint={t("toCallBackHint")} />
+      ) : (
+        <p className="soft">{t("toCallBackHint")}</p>
+      )}
+      <ul className="voicemail">
+        {list.items?.map(({ call, number, name, queue, entered, why, waited_ms }) => (
+          <li key={`${call} ${queue}`}>
+            <div className="voicemail-who">
+              <CallerLink caller={{ number, ...(name && { name }) }} />
+              <div className="soft">
+                <When at={entered} /> · {queues[queue]?.name ?? queue} ·{" "}
+                {t(why === "abandoned" ? "whyAbandoned" : "whyCongested", { time: clock(waited_ms) })}
+              </div>
+            </div>
+            <CallBack number={number} who={name ?? number} />
           </li>
         ))}
       </ul>
+      {list.items?.length === CALLBACKS_MAX && <p className="soft">{t("callbacksCut", { count: CALLBACKS_MAX })}</p>}
+      <More of={list} />
     </Sheet>
   );
+}
+
+function CallBack({ number, who }: { number: string; who: string }): ReactElement | null {
+  const { t } = useText();
+  const command = useCommand();
+  const isInCall = ownCall(useFloor()) !== undefined;
+  return isTraceable(number) ? (
+    <Button
+      size="small"
+      disabled={isInCall}
+      aria-label={`${t("voicemailCallBack")} ${who}`}
+      onClick={() => void command({ do: "dial", to: number })}
+    >
+      {t("voicemailCallBack")}
+    </Button>
+  ) : null;
 }

@@ -1,0 +1,19 @@
+// The other party of a call, as a link to their customer page.
+
+import type { ReactElement } from "react";
+import type { Caller } from "tandem-client";
+
+import { useText } from "../context";
+import { isTraceable, linkToCaller } from "../customers/links";
+import { Who } from "../parts";
+
+export function CallerLink({ caller }: { caller: Caller }): ReactElement {
+  const { t } = useText();
+  if (caller.number.startsWith("erased-")) return <span className="soft">{t("customerErased")}</span>;
+  if (!isTraceable(caller.number)) return <Who caller={caller} />;
+  return (
+    <a className="caller-link" href={linkToCaller(caller.number)} title={t("customerOpen")}>
+      <Who caller={caller} />
+    </a>
+  );
+}

@@ -1,0 +1,83 @@
+// The buttons at the head of a customer's page. Each role sees those that it may use.
+
+import { App, Button, Dropdown } from "antd";
+import type { ReactElement } from "react";
+import type { CustomerView } from "tandem-client";
+
+import { useFilters } from "../address";
+import { useCommand, useDesk, useFloor, useText } from "../context";
+import { wrong } from "../desk";
+import { ownCall } from "../floor";
+import { useInboxSetup } from "../inbox/asking";
+import { useSetup } from "../orders/asking";
+import { customerPath } from "./links";
+import { saveAs } from "./save";
+
+interface PersonalData {
+  shared_contacts: string[];
+  incomplete?: string[];
+}
+
+export function Actions({ customer }: { customer: CustomerView }): ReactElement {
+  const { api, person } = useDesk();
+  const { t } = useText();
+  const { message, modal } = App.useApp();
+  const command = useCommand();
+  const [, setFilters] = useFilters();
+  const isInCall = ownCall(useFloor()) !== undefined;
+  const mayOpenOrder = Boolean(useSetup()?.may_open.length);
+  const contact = (wanted: string): string | undefined =>
+    customer.contacts.find(({ channel }) => channel === wanted)?.address;
+  const phone = contact("phone");
+  const mayWrite = useInboxSetup()?.channels.some(
+    ({ kind }) => (kind === "mail" && contact("email")) || (kind === "sms" && phone),
+  );
+
+  async function exportData(): Promise<void> {
+    const file = await api.file(`${customerPath(customer.id)}/personal-data`);
+    saveAs(file, `customer-${customer.id}.json`);
+    const { shared_contacts: shared, incomplete } = JSON.parse(await file.text()) as PersonalData;
+    modal.info({
+      title: t("exportDone"),
+      okText: t("done"),
+      content: (
+        <>
+          <p>{t("exportReview")}</p>
+          {shared.length > 0 && <p>{t("exportShared", { contacts: shared.join(", ") })}</p>}
+          {Boolean(incomplete?.length) && <p>{t("exportIncomplete")}</p>}
+        </>
+      ),
+    });
+  }
+
+  function choose({ key }: { key: string }): void {
+    if (key === "export") exportData().catch((error: unknown) => message.error(wrong(error)));
+    else setFilters({ dialog: key });
+  }
+
+  const ofSupervisors = [
+    { key: "merge", label: t("mergeTitle") },
+    { key: "hold", label: t("holdTitle") },
+  ];
+  const ofAdministrators = [
+    { key: "export", label: t("exportPersonal") },
+    { key: "erase", label: t("eraseTitle"), danger: true },
+  ];
+  const items = person.role === "administrator" ? [...ofSupervisors, ...ofAdministrators] : ofSupervisors;
+  return (
+    <div className="row">
+      {phone && (
+        <Button type="primary" disabled={isInCall} onClick={() => void command({ do: "dial", to: phone })}>
+          {t("call")}
+        </Button>
+      )}
+      {mayWrite && <Button href={`#/inbox/new?customer=${customer.id}`}>{t("customerWrite")}</Button>}
+      {mayOpenOrder && <Button href={`#/orders/new?customer=${customer.id}`}>{t("customerNewOrder")}</Button>}
+      {person.role !== "agent" && (
+        <Dropdown trigger={["click"]} autoFocus menu={{ items, onClick: choose }}>
+          <Button aria-haspopup="menu">{t("customerMoreActions")}</Button>
+        </Dropdown>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,65 @@
+// Leads from a phone number to its customer. If there is none, or several, it shows the number's own history.
+
+import { Button, Spin } from "antd";
+import { type ReactElement, useState } from "react";
+import { Navigate, useNavigate } from "react-router";
+import type { KnownCaller } from "tandem-client";
+
+import { linkTo } from "../address";
+import { Callable } from "../agent/callable";
+import { useText } from "../context";
+import { Wrong } from "../orders/parts";
+import { Head, Sheet } from "../parts";
+import { useGet } from "../query";
+import CustomerForm from "./form";
+import { History, useHistory } from "./history";
+
+export function CallerPage({ number }: { number: string }): ReactElement {
+  const { t } = useText();
+  const navigate = useNavigate();
+  const [isAdding, setAdding] = useState(false);
+  // A call from a web chat has the conversation in place of a number.
+  const chat = /^chat-(\d+)$/.exec(number)?.[1];
+  const known = useGet<KnownCaller>(chat ? undefined : `/api/v1/callers/${encodeURIComponent(number)}?limit=1`);
+  const visitor = useHistory(chat ? { conversation: chat } : undefined);
+  const id = known.answer?.customer?.id ?? visitor.answer?.who.customer;
+  const error = known.error ?? visitor.error;
+  if (id) return <Navigate replace to={`/customers/${id}`} />;
+  if (!known.answer && !visitor.answer) return error ? <Wrong error={error} /> : <Spin />;
+  const candidates = known.answer?.candidates ?? [];
+  return (
+    <>
+      <Head title={chat ? t("customerVisitor") : number}>
+        {chat ? (
+          <Button href={linkTo.conversation(chat)}>{t("customerOpenChat")}</Button>
+        ) : (
+          <Button type="primary" onClick={() => setAdding(true)}>
+            {t("customerAdd")}
+          </Button>
+        )}
+      </Head>
+      <div className="customer-page">
+        <Sheet title={t(candidates.length > 0 ? "customerSeveral" : "customerUnknown")}>
+          {!chat && <Callable number={number} />}
+          <ul className="customer-lines">
+            {candidates.map((customer) => (
+              <li key={customer.id}>
+                <a href={linkTo.customer(customer.id)}>{customer.name}</a>
+                <span className="soft">{customer.account}</span>
+              </li>
+            ))}
+          </ul>
+        </Sheet>
+        <Sheet>
+          <History of={{ phone: number }} />
+        </Sheet>
+      </div>
+      {isAdding && (
+        <CustomerForm
+          customer={{ contacts: [{ channel: "phone", address: number }] }}
+          close={(saved) => (saved ? void navigate(`/customers/${saved.id}`, { replace: true }) : setAdding(false))}
+        />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,93 @@
+// What the customer form holds, and what is wrong with it. Pure.
+
+import type { CustomerView, Http } from "tandem-client";
+
+import type { Key } from "../text";
+
+export type Contact = CustomerView["contacts"][number];
+
+export const CHANNELS: Record<Contact["channel"], Key> = {
+  phone: "phoneNumber",
+  email: "email",
+  wechat: "wechat",
+  fax: "fax",
+};
+
+/** Of contacts, and of custom fields. */
+export const ENTRIES_MAX = 32;
+
+export interface Values {
+  name: string;
+  account: string;
+  class: string;
+  address: string;
+  note: string;
+  contacts: Contact[];
+  fields: [name: string, value: string][];
+}
+
+/** Problems by the place of their field: `name`, `account`, `contact-0`, `field-2`. */
+export type Problems = Record<string, Key>;
+
+export function valuesOf(customer: Partial<CustomerView>): Values {
+  return {
+    name: customer.name ?? "",
+    account: customer.account ?? "",
+    class: customer.class ?? "",
+    address: customer.address ?? "",
+    note: customer.note ?? "",
+    contacts: customer.contacts?.length ? customer.contacts : [{ channel: "phone", address: "" }],
+    fields: Object.entries(customer.fields ?? {}),
+  };
+}
+
+export function bodyOf(values: Values, version: number): Http.CustomerBody {
+  const contacts = values.contacts.filter(({ address }) => address.trim());
+  return { ...values, version, contacts, fields: Object.fromEntries(values.fields) };
+}
+
+/** Rejects only what is plainly wrong. The server knows every notation of a number, and has the last word. */
+function isPlausible({ channel, address }: Contact): boolean {
+  const text = address.normalize("NFKC").trim();
+  if (channel === "wechat" || text === "") return true;
+  if (channel === "email") return /^[^\s@]+@\S+$/.test(text);
+  return /^tel:/i.test(text) || (!/\p{L}/u.test(text) && /\d.*\d/.test(text));
+}
+
+export function contactProblem({ channel }: Contact): Key {
+  return channel === "email" ? "customerBadEmail" : "customerBadNumber";
+}
+
+export function problemsOf({ name, contacts, fields }: Values): Problems {
+  const problems: Problems = name.trim() ? {} : { name: "customerNeedsName" };
+  contacts.forEach((contact, place) => {
+    if (!isPlausible(contact)) problems[`contact-${place}`] = contactProblem(contact);
+  });
+  const names = fields.map(([field]) => field.trim());
+  fields.forEach(([field, value], place) => {
+    if (!field.trim() && value.trim()) problems[`field-${place}`] = "customerFieldNeedsName";
+    if (field.trim() && names.indexOf(field.trim()) < place) problems[`field-${place}`] = "customerFieldTwice";
+  });
+  return problems;
+}
+
+export function isSame(one: unknown, other: unknown): boolean {
+  return JSON.stringify(one) === JSON.stringify(other);
+}
+
+function rebasedList<T>(base: T[], mine: T[], theirs: T[]): T[] {
+  const has = (list: T[], entry: T): boolean => list.some((other) => isSame(entry, other));
+  const kept = mine.filter((entry) => has(theirs, entry) || !has(base, entry));
+  return [...kept, ...theirs.filter((entry) => !has(base, entry) && !has(mine, entry))];
+}
+
+/** My edits of `base`, on top of what somebody else has saved meanwhile. */
+export function rebased(base: Values, mine: Values, theirs: Values): Values {
+  const edited = Object.entries(mine).filter(([key, value]) => !isSame(value, base[key as keyof Values]));
+  return {
+    ...theirs,
+    ...Object.fromEntries(edited),
+    contacts: rebasedList(base.contacts, mine.contacts, theirs.contacts),
+    fields: rebasedList(base.fields, mine.fields, theirs.fields),
+  };
+}

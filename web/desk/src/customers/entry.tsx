@@ -1,0 +1,65 @@
+// One call, conversation or work order in a customer's timeline.
+
+import "./entry.css";
+
+import type { ReactElement } from "react";
+import type { DialFailure, Http } from "tandem-client";
+
+import { linkTo } from "../address";
+import { outcomeKey } from "../calls/outcome";
+import { Recording } from "../calls/recording";
+import { useDesk } from "../context";
+import { useShown } from "../desk";
+import { resultOf } from "../floor";
+import { nameIn } from "../house";
+import { KINDS, STATES } from "../inbox/words";
+import { STATES as ORDER_STATES, useWords } from "../orders/words";
+import { When } from "../parts";
+
+export type Item = Http.TimelineItem & { failure?: string | null; disposition?: string | null };
+
+export function itemKey({ kind, id }: Pick<Item, "kind" | "id">): string {
+  return `${kind} ${id}`;
+}
+
+export function Entry({ item }: { item: Item }): ReactElement {
+  const { directory, floor, person } = useDesk();
+  const { t, say } = useWords();
+  const house = useShown(directory.house);
+  const { kind, id, category, state, agent, queue } = item;
+
+  function describe(): [title: string, state: string, href: string | undefined] {
+    if (kind === "order")
+      return [t("timelineOrder", { number: id }), say(ORDER_STATES[state as Http.OrderState]), linkTo.order(id)];
+    if (kind === "conversation") {
+      const title = `${say(KINDS[category as Http.ChannelKind])} ${id}`;
+      return [title, say(STATES[state as Http.ConversationState]), linkTo.conversation(id)];
+    }
+    if (kind !== "call") return [`${kind} ${id}`, state, undefined];
+    const failure = item.failure ? ({ reason: item.failure } as DialFailure) : undefined;
+    const outcome = t(outcomeKey({ outcome: state, direction: category, failure }));
+    // Agents may open only their own calls.
+    const mayOpen = person.role !== "agent" || agent === person.agent;
+    const title = t(category === "outbound" ? "timelineOutbound" : "timelineInbound");
+    return [title, resultOf(floor.get(), item) ?? outcome, mayOpen ? linkTo.call(id) : undefined];
+  }
+
+  const [title, status, href] = describe();
+  const handlers = [kind !== "order" && floor.get().queues[queue ?? ""]?.name, agent && nameIn(house, agent)];
+  return (
+    <li data-kind={kind}>
+      <div className="timeline-title">
+        <b>{href ? <a href={href}>{title}</a> : title}</b>
+        <span>{status}</span>
+      </div>
+      <div className="soft small">
+        <When at={item.at} />
+        {handlers.map((name) => (name ? ` · ${name}` : "")).join("")}
+      </div>
+      {item.text && <p>{item.text}</p>}
+      {item.recordings.map((recording) => (
+        <Recording key={recording} id={recording} />
+      ))}
+    </li>
+  );
+}

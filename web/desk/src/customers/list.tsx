@@ -1,0 +1,151 @@
+// The list of customers, with its search, import and export.
+
+import { App, Button, Input, Select } from "antd";
+import { lazy, type ReactElement, Suspense, useEffect, useState } from "react";
+import { useNavigate } from "react-router";
+import type { CustomerView } from "tandem-client";
+
+import { linkTo, useFilters } from "../address";
+import { Callable } from "../agent/callable";
+import { useDesk, useText } from "../context";
+import { wrong } from "../desk";
+import { usePages } from "../paging";
+import { Head, Sheet, Vacant } from "../parts";
+import { refresh } from "../query";
+import CustomerForm from "./form";
+import { CUSTOMERS } from "./links";
+import { More } from "./more";
+import { saveAs } from "./save";
+
+const ImportFile = lazy(() => import("./import"));
+
+export function CustomerList(): ReactElement {
+  const { api, person } = useDesk();
+  const { t } = useText();
+  const { message } = App.useApp();
+  const navigate = useNavigate();
+  const [{ q = "", sort, dialog }, setFilters] = useFilters();
+  const [typed, setTyped] = useState(q);
+  useEffect(() => setTyped(q), [q]);
+  // Agents search for customers, but may not list all of them.
+  const mayBrowse = person.role !== "agent";
+  const order = sort === "name" ? "name" : "newest";
+  const query = new URLSearchParams({ order, limit: "50", ...(q && { q }) });
+  const found = usePages<CustomerView>(q || mayBrowse ? `${CUSTOMERS}?${query}` : undefined);
+  const isEmpty = found.items?.length === 0 && !found.isFetching;
+  const closeDialog = (): void => setFilters({ dialog: undefined }, { replace: true });
+
+  function exportAll(): void {
+    api.file(`${CUSTOMERS}/export?format=xlsx`).then(
+      (file) => saveAs(file, "customers.xlsx"),
+      (error: unknown) => void message.error(wrong(error)),
+    );
+  }
+
+  const add = (
+    <Button type="primary" onClick={() => setFilters({ dialog: "new" })}>
+      {t("customerAdd")}
+    </Button>
+  );
+  const importFile = <Button onClick={() => setFilters({ dialog: "import" })}>{t("importCustomers")}</Button>;
+  return (
+    <>
+      <Head title={t("customers")}>
+        {mayBrowse && (
+          <Button disabled={isEmpty && !q} onClick={exportAll}>
+            {t("exportCustomers")}
+          </Button>
+        )}
+        {mayBrowse && importFile}
+        {add}
+      </Head>
+      <Sheet>
+        <div className="row" style={{ marginBottom: 16 }}>
+          <Input.Search
+            aria-label={t("search")}
+            placeholder={t("customerSearch")}
+            allowClear
+            style={{ maxWidth: 520, flex: 1, minWidth: 300 }}
+            value={typed}
+            onChange={(event) => setTyped(event.target.value)}
+            onSearch={(text) => setFilters({ q: text.trim() })}
+          />
+          {mayBrowse && (
+            <Select
+              aria-label={t("customerSort")}
+              value={order}
+              style={{ minWidth: 140 }}
+              onChange={(value) => setFilters({ sort: value === "name" ? value : undefined })}
+              options={[
+                { value: "newest", label: t("newestFirst") },
+                { value: "name", label: t("byName") },
+              ]}
+            />
+          )}
+        </div>
+        {!q && !mayBrowse && <Vacant title={t("customersAsk")} />}
+        {isEmpty && q && <Vacant title={t("customersNotFound", { text: q })}>{add}</Vacant>}
+        {isEmpty && !q && (
+          <Vacant title={t("customersNone")} hint={t("customersHint")}>
+            {importFile}
+          </Vacant>
+        )}
+        {found.items?.length ? <Rows customers={found.items} /> : null}
+        <More of={found} />
+      </Sheet>
+      {dialog === "new" && (
+        <CustomerForm
+          customer={{}}
+          close={(saved) => (saved ? void navigate(`/customers/${saved.id}`, { replace: true }) : closeDialog())}
+        />
+      )}
+      {dialog === "import" && mayBrowse && (
+        <Suspense>
+          <ImportFile
+            close={(isDone) => {
+              closeDialog();
+              if (isDone) void refresh(CUSTOMERS);
+            }}
+          />
+        </Suspense>
+      )}
+    </>
+  );
+}
+
+function Rows({ customers }: { customers: CustomerView[] }): ReactElement {
+  const { t } = useText();
+  return (
+    <div className="wide">
+      <table className="list customer-list">
+        <thead>
+          <tr>
+            {(["name", "customerContacts", "account", "customerKind", "note"] as const).map((key) => (
+              <th key={key}>{t(key)}</th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {customers.map((customer) => (
+            <tr key={customer.id}>
+              <th scope="row">
+                <a href={linkTo.customer(customer.id)}>{customer.name}</a>
+              </th>
+              <td>
+                {customer.contacts.map(({ channel, address }, place) => (
+                  <span key={`${channel} ${address}`}>
+                    {place > 0 && ", "}
+                    {channel === "phone" ? <Callable number={address} /> : address}
+                  </span>
+                ))}
+              </td>
+              <td>{customer.account}</td>
+              <td>{customer.class}</td>
+              <td>{customer.note?.replace(/^(.{80}).+$/su, "$1…")}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}

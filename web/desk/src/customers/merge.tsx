@@ -1,0 +1,150 @@
+// Merges a duplicate into a customer: find it, compare the two, confirm.
+
+import { App, Button, Input, Modal } from "antd";
+import { type ReactElement, useState } from "react";
+import { useNavigate } from "react-router";
+import type { CustomerView } from "tandem-client";
+
+import { useFilters } from "../address";
+import { useDesk, useText } from "../context";
+import { codeOf, useWork } from "../orders/asking";
+import { Wrong } from "../orders/parts";
+import { usePages } from "../paging";
+import { Hint } from "../parts";
+import { refresh, useGet } from "../query";
+import { CUSTOMERS, customerPath, mergePath, refusalOf } from "./links";
+import { More } from "./more";
+
+export function Merge({ customer, close }: { customer: CustomerView; close: () => void }): ReactElement {
+  const { api } = useDesk();
+  const { t } = useText();
+  const { message } = App.useApp();
+  const navigate = useNavigate();
+  const [{ duplicate: id }, setFilters] = useFilters();
+  const fetched = useGet<CustomerView>(id ? customerPath(id) : undefined);
+  const duplicate = fetched.answer?.id === customer.id ? undefined : fetched.answer;
+  const { isBusy, error, does } = useWork();
+  const choose = (chosen?: string): void => setFilters({ duplicate: chosen }, { replace: true });
+
+  async function merge({ id: other, version, name }: CustomerView): Promise<void> {
+    const json = { version: customer.version, duplicate: other, duplicate_version: version };
+    try {
+      await api.ask(`${customerPath(customer.id)}/merge`, { method: "POST", json, within: 60_000 });
+    } catch (failure) {
+      if (codeOf(failure) === "too-large") throw new Error(t("mergeTooLarge"));
+      if (codeOf(failure) !== "conflict") throw failure;
+      await refresh(CUSTOMERS);
+      throw new Error(t("customerChanged"));
+    }
+    close();
+    void message.success(t("mergeDone", { name }));
+    void refresh(customerPath(customer.id));
+  }
+
+  return (
+    <Modal
+      open
+      width={720}
+      title={t("mergeTitle")}
+      onCancel={close}
+      cancelText={t("cancel")}
+      okText={t("mergeNow")}
+      okButtonProps={{ danger: true, disabled: !duplicate, loading: isBusy }}
+      onOk={() => duplicate && does(() => merge(duplicate))}
+    >
+      <div className="customer-form">
+        {duplicate ? (
+          <>
+            <Comparison stays={customer} duplicate={duplicate} />
+            <p>{t("mergeEffect", { name: customer.name, duplicate: duplicate.name })}</p>
+            <div className="row">
+              <Button onClick={() => void navigate(mergePath(duplicate.id, customer.id), { replace: true })}>
+                {t("mergeSwap")}
+              </Button>
+              <Button onClick={() => choose()}>{t("mergeChooseOther")}</Button>
+            </div>
+          </>
+        ) : (
+          (!id || !fetched.isFetching) && <Candidates customer={customer} choose={choose} />
+        )}
+        <Wrong
+          error={error ?? (id && refusalOf(customerPath(id))?.code === "not-found" ? t("customerGone") : fetched.error)}
+        />
+      </div>
+    </Modal>
+  );
+}
+
+function Candidates({ customer, choose }: { customer: CustomerView; choose: (id: string) => void }): ReactElement {
+  const { t } = useText();
+  const [q, setQ] = useState(customer.name);
+  const found = usePages<CustomerView>(q ? `${CUSTOMERS}?${new URLSearchParams({ q, limit: "8" })}` : undefined);
+  const others = found.items?.filter(({ id }) => id !== customer.id);
+  return (
+    <div>
+      <Input.Search
+        aria-label={t("mergeFind")}
+        placeholder={t("customerSearch")}
+        defaultValue={q}
+        onSearch={(text) => setQ(text.trim())}
+      />
+      <ul className="customer-lines" style={{ marginBlock: 8 }}>
+        {others?.map(({ id, name, account, contacts }) => (
+          <li key={id}>
+            <div>
+              <b>{name}</b>
+              <div className="soft">
+                {[account, ...contacts.map(({ address }) => address)].filter(Boolean).join(" · ")}
+              </div>
+            </div>
+            <Button aria-label={`${t("mergeCompare")} ${name}`} onClick={() => choose(id)}>
+              {t("mergeCompare")}
+            </Button>
+          </li>
+        ))}
+      </ul>
+      {others?.length === 0 && <Hint>{t("mergeNobody", { text: q })}</Hint>}
+      <More of={found} />
+    </div>
+  );
+}
+
+type Value = string | null | undefined;
+
+function Comparison({ stays, duplicate }: { stays: CustomerView; duplicate: CustomerView }): ReactElement {
+  const { t } = useText();
+  /** Of two different values that are not `combined`, the duplicate's goes into the note. */
+  function row(label: string, read: (customer: CustomerView) => Value, combined = false): ReactElement | null {
+    const [own, other] = [read(stays), read(duplicate)];
+    return own || other ? (
+      <tr key={label}>
+        <th scope="row">{label}</th>
+        <td>{own}</td>
+        <td>
+          {other}
+          {!combined && own && other && own !== other && <div className="soft small">{t("mergeToNote")}</div>}
+        </td>
+      </tr>
+    ) : null;
+  }
+  return (
+    <table className="list customer-merge">
+      <thead>
+        <tr>
+          <td style={{ width: "26%" }} />
+          <th>{t("mergeStays")}</th>
+          <th>{t("mergeGoes")}</th>
+        </tr>
+      </thead>
+      <tbody>
+        {row(t("name"), ({ name }) => name)}
+        {row(t("customerContacts"), ({ contacts }) => contacts.map(({ address }) => address).join("\n"), true)}
+        {row(t("account"), ({ account }) => account)}
+        {row(t("customerKind"), (customer) => customer.class)}
+        {row(t("customerAddress"), ({ address }) => address)}
+        {Object.keys({ ...stays.fields, ...duplicate.fields }).map((name) => row(name, ({ fields }) => fields?.[name]))}
+        {row(t("note"), ({ note }) => note, true)}
+      </tbody>
+    </table>
+  );
+}

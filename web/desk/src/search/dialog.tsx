@@ -1,0 +1,239 @@
+// The global search. A hit opens its page, except that an article is read in the dialog, so that a call's page stays.
+
+import { Button, Input, type InputRef, Modal, Spin } from "antd";
+import {
+  type KeyboardEvent,
+  lazy,
+  type ReactElement,
+  type RefObject,
+  Suspense,
+  useEffect,
+  useId,
+  useRef,
+  useState,
+} from "react";
+import { useLocation } from "react-router";
+import type { Http } from "tandem-client";
+
+import { useDesk, useText } from "../context";
+import { ownCall } from "../floor";
+import { occasionOf } from "../knowledge/asking";
+import { useGet } from "../query";
+import { Hit } from "./hit";
+import { groupsOf, KINDS } from "./results";
+
+const Reading = lazy(() => import("../knowledge/reading").then((module) => ({ default: module.Reading })));
+
+/** The pause after the last key. Every search is written into the access log. */
+const TYPING_MS = 200;
+/** Hits of each kind, at first and at most. */
+const [HITS, HITS_MAX] = [5, 50];
+const CHARACTERS_MAX = 200;
+
+/** Closes the dialog when a call rings or a link in it is followed. */
+function useClosing(close: () => void): void {
+  const { floor } = useDesk();
+  const { key } = useLocation();
+  const [opened] = useState({ key, offer: floor.get().offer?.call });
+  useEffect(() => {
+    if (key !== opened.key) close();
+    return floor.listen(() => floor.get().offer && floor.get().offer?.call !== opened.offer && close());
+  }, [floor, key, opened, close]);
+}
+
+/** Moves the focus into the box, and afterwards back to where somebody was writing. */
+function useFocus(): RefObject<InputRef | null> {
+  const box = useRef<InputRef>(null);
+  useEffect(() => {
+    // The dialog is hidden for its first frames, and takes the focus for itself when it is shown.
+    const dialog = box.current?.input?.closest("[role=dialog]");
+    const pass = (): void => box.current?.focus();
+    pass();
+    dialog?.addEventListener("focus", pass, { once: true });
+    return () => dialog?.removeEventListener("focus", pass);
+  }, []);
+  return box;
+}
+
+export function SearchDialog({ close }: { close: () => void }): ReactElement {
+  const { t } = useText();
+  const [before] = useState(document.activeElement);
+  useEffect(() => () => void setTimeout(() => before instanceof HTMLElement && before.focus()), [before]);
+  useClosing(close);
+  const [article, setArticle] = useState<Opened>();
+  return (
+    <Modal
+      open
+      title={t("searchEverything")}
+      footer={null}
+      width={article ? 1_040 : 680}
+      style={{ top: 56 }}
+      transitionName=""
+      maskTransitionName=""
+      onCancel={close}
+    >
+      <Finder close={close} article={article} read={setArticle} />
+    </Modal>
+  );
+}
+
+interface Opened {
+  number: number;
+  /** The search that led to it, for the knowledge base's statistics. */
+  question?: string;
+}
+
+interface Props {
+  close: () => void;
+  article: Opened | undefined;
+  read: (article: Opened | undefined) => void;
+}
+
+function Finder({ close, article, read }: Props): ReactElement {
+  const { t } = useText();
+  const floor = useDesk().floor.get();
+  const id = useId();
+  const box = useFocus();
+  const [typed, setTyped] = useState("");
+  const [isComposing, setComposing] = useState(false);
+  const [q, setQ] = useState("");
+  const [expanded, setExpanded] = useState<string>();
+  const limit = expanded === q ? HITS_MAX : HITS;
+  const [place, setPlace] = useState(0);
+  // Enter may come before the answer.
+  const [isEntered, setEntered] = useState(false);
+
+  useEffect(() => {
+    const timer = isComposing ? undefined : setTimeout(() => setQ(typed), TYPING_MS);
+    return () => clearTimeout(timer);
+  }, [typed, isComposing]);
+
+  const path = q.trim() ? `/api/v1/search?${new URLSearchParams({ q, limit: String(limit) })}` : undefined;
+  const { answer, error, isFetching, again } = useGet<Http.FeatureHits[]>(path, { keepsPrevious: true });
+  const groups = path && typed.trim() && !error ? groupsOf(answer ?? [], q) : [];
+  const hits = groups.flatMap((group) => group.hits);
+  const chosen = hits[Math.min(place, hits.length - 1)];
+  const isCurrent = q === typed && !isFetching;
+  const idOf = (hit: Http.SearchHit): string => `${id}-${hit.kind}-${hit.id}`;
+
+  function open(hit: Http.SearchHit): void {
+    setPlace(hits.indexOf(hit));
+    if (hit.kind === "article") read({ number: Number(hit.id), question: q.trim() });
+    else {
+      location.hash = KINDS[hit.kind]?.link(hit.id) ?? location.hash;
+      close();
+    }
+  }
+
+  useEffect(() => {
+    if (!isEntered || !isCurrent) return;
+    setEntered(false);
+    if (chosen) open(chosen);
+  });
+
+  function type(text: string): void {
+    setTyped(text);
+    setPlace(0);
+    setEntered(false);
+  }
+
+  function pressed(event: KeyboardEvent): void {
+    // These keys belong to the input method. Safari ends the composition first, and tells only by the code 229.
+    if (event.nativeEvent.isComposing || event.keyCode === 229) event.stopPropagation();
+    else if (event.key === "Enter") {
+      event.preventDefault();
+      setQ(typed);
+      setEntered(true);
+    } else if (event.key === "ArrowDown" || event.key === "ArrowUp") {
+      event.preventDefault();
+      const next = (place + (event.key === "ArrowDown" ? 1 : hits.length - 1)) % (hits.length || 1);
+      setPlace(next);
+      if (hits[next]) document.getElementById(idOf(hits[next]))?.scrollIntoView({ block: "nearest" });
+    }
+  }
+
+  function status(): string {
+    if (!typed.trim()) return t("searchHint");
+    if (!isCurrent) return t("searchRunning");
+    if (error) return "";
+    return hits.length > 0 ? t("searchKeys") : t("searchNothing", { text: q.trim() });
+  }
+
+  return (
+    <div className={article ? "search search-both" : "search"}>
+      <div className="search-finder">
+        <Input
+          ref={box}
+          size="large"
+          maxLength={CHARACTERS_MAX}
+          role="combobox"
+          autoComplete="off"
+          aria-label={t("searchEverything")}
+          placeholder={t("searchPlaceholder")}
+          aria-controls={id}
+          aria-expanded={hits.length > 0}
+          aria-activedescendant={chosen && idOf(chosen)}
+          value={typed}
+          onChange={(event) => type(event.target.value)}
+          onCompositionStart={() => setComposing(true)}
+          onCompositionEnd={() => setComposing(false)}
+          onKeyDown={pressed}
+        />
+        <div role="status" className="soft small">
+          {status()}
+        </div>
+        {error && (
+          <div role="alert" className="row search-failed">
+            {t("searchFailed", { error })} <Button onClick={again}>{t("searchAgain")}</Button>
+          </div>
+        )}
+        <div
+          id={id}
+          role="listbox"
+          tabIndex={0}
+          aria-label={t("searchResults")}
+          aria-busy={!isCurrent}
+          className="search-hits"
+          hidden={hits.length === 0}
+          onKeyDown={pressed}
+        >
+          {groups.map(({ kind, hits: own, isCut }) => {
+            const title = t(KINDS[kind]?.title ?? "searchResults");
+            return (
+              <fieldset key={kind} aria-label={title}>
+                <div className="search-group" aria-hidden>
+                  {title} {isCut && <span>{t("searchCut", { count: own.length })}</span>}
+                </div>
+                {own.map((hit) => (
+                  <Hit key={hit.id} id={idOf(hit)} hit={hit} isChosen={hit === chosen} open={() => open(hit)} />
+                ))}
+              </fieldset>
+            );
+          })}
+        </div>
+        {groups.some(({ isCut }) => isCut) &&
+          (limit < HITS_MAX ? (
+            <Button onClick={() => setExpanded(q)}>{t("searchMore")}</Button>
+          ) : (
+            isCurrent && <div className="soft small">{t("searchNarrow")}</div>
+          ))}
+      </div>
+      {article && (
+        <div className="search-article">
+          <Suspense fallback={<Spin />}>
+            <Reading
+              key={article.number}
+              number={article.number}
+              coming={{ ...occasionOf(ownCall(floor) ?? floor.last?.call), question: article.question ?? null }}
+              open={(number) => read({ number })}
+              close={() => {
+                read(undefined);
+                box.current?.focus();
+              }}
+            />
+          </Suspense>
+        </div>
+      )}
+    </div>
+  );
+}

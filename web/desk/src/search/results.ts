@@ -1,0 +1,35 @@
+// The hits of the global search, in the order in which they are shown. Pure.
+
+import type { Http } from "tandem-client";
+
+import { linkTo } from "../address";
+import type { Key } from "../text";
+
+/** In the order of the groups. */
+export const KINDS: Record<string, { title: Key; link: (id: string) => string }> = {
+  customer: { title: "customers", link: linkTo.customer },
+  order: { title: "searchOrders", link: linkTo.order },
+  conversation: { title: "searchConversations", link: linkTo.conversation },
+  call: { title: "calls", link: linkTo.call },
+  article: { title: "searchArticles", link: linkTo.article },
+  course: { title: "searchCourses", link: (id) => `#/learning/courses/${id}` },
+  exam: { title: "searchExams", link: (id) => `#/learning/exams/${id}` },
+};
+
+export interface Group {
+  kind: string;
+  hits: Http.SearchHit[];
+  /** Whether the server has left some out. */
+  isCut: boolean;
+}
+
+/** A group with the very number that was typed comes first, so that Enter opens that order or conversation. */
+export function groupsOf(found: Http.FeatureHits[], text: string): Group[] {
+  const groups = Object.keys(KINDS).flatMap((kind) => {
+    const sources = found.filter(({ hits }) => hits.some((hit) => hit.kind === kind));
+    const hits = sources.flatMap((source) => source.hits).filter((hit) => hit.kind === kind);
+    return hits.length > 0 ? [{ kind, hits, isCut: sources.some((source) => source.has_more) }] : [];
+  });
+  const isExact = ({ hits }: Group): number => Number(hits[0]?.id === text.trim());
+  return groups.sort((one, other) => isExact(other) - isExact(one));
+}
