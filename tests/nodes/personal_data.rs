@@ -436,7 +436,7 @@ fn shows_events_and_totals(cluster: &Cluster, node: usize, admin: &Person) {
         (r#"waiting{feature="calls",kind="voicemail"}"#, 1.0),
         (r#"waiting{feature="conversations",kind="chat"}"#, 1.0),
         (r#"items{feature="conversations",name="open"}"#, 2.0),
-        (r#"items{feature="customers",name="customers"}"#, 3.0),
+        (r#"items{feature="customers",name="customers"}"#, 4.0),
         (r#"items{feature="knowledge",name="published"}"#, 2.0),
         (r#"items{feature="training",name="valid_certificates"}"#, 0.0),
     ] {

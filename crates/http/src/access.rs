@@ -29,6 +29,7 @@ use super::routes::Who;
 use super::sessions::submit_patiently;
 use super::shared::Api;
 use super::subscription::reach;
+use crate::errors;
 
 /// For so long one entry stands for all that the same person asks of the same recording in the same
 /// way, from the same address and at this node: a player asks for many ranges.
@@ -123,7 +124,7 @@ impl<'a> Viewer<'a> {
             return Err(self.refused(action, id).await);
         }
         match self.deleted(id).await? {
-            Some(at) => Err(ErrorBody::not_found(format!("recording {id} was deleted at {at}"))),
+            Some(at) => Err(errors::recording_deleted_at(id, at)),
             None => Ok(()),
         }
     }
@@ -147,8 +148,7 @@ impl<'a> Viewer<'a> {
             );
         }
         let (who, role) = (&self.who.agent, word(&self.who.role));
-        let message = format!("{who} ({role}) may not access recording {id}");
-        ErrorBody::new(ErrorCode::WrongRole, message)
+        errors::recording_forbidden(who, role, id)
     }
 
     /// The record of the call that a recording is of; as it would be now if it goes on.

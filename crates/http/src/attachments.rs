@@ -10,13 +10,14 @@ use actix_web::http::header;
 use actix_web::{HttpRequest, HttpResponse, web};
 use tandem_center::Center;
 use tandem_node::attachments::{self, STORE_SINCE_VERSION};
-use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_store::files::{self, FILE_BYTES_MAX, StoredFile};
 use tokio::task::spawn_blocking;
 
 use crate::backend::{Freshness, read};
 use crate::body::whole;
+use crate::errors;
 use crate::routes::Person;
 use crate::shared::Api;
 use crate::submit::{reader, stage, submit};
@@ -37,10 +38,7 @@ pub(crate) async fn upload(
         .get("content-length")
         .and_then(|of| of.to_str().ok()?.parse::<usize>().ok());
     if said > Some(FILE_BYTES_MAX) {
-        return Err(ErrorBody::new(
-            ErrorCode::TooLarge,
-            format!("a file has at most {FILE_BYTES_MAX} bytes"),
-        ));
+        return Err(errors::attachment_too_large(FILE_BYTES_MAX));
     }
     let content = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
     Ok(HttpResponse::Ok().json(store(&api, &who, content).await?))
@@ -53,7 +51,7 @@ pub async fn store<'a>(
     content: impl Deref<Target = [u8]> + Send + 'static,
 ) -> Result<StoredFile, ErrorBody> {
     if content.is_empty() {
-        return Err(ErrorBody::new(ErrorCode::BadRequest, "the file is empty"));
+        return Err(errors::upload_empty());
     }
     if !has_file_store(api).await? {
         return stage(api, who, content).await;
@@ -73,7 +71,7 @@ pub(crate) async fn has_file_store(api: &Api) -> Result<bool, ErrorBody> {
 
 /// A file for somebody, which their browser saves and never runs.
 pub async fn download(api: &Api, found: Option<StoredFile>) -> Result<HttpResponse, ErrorBody> {
-    let file = found.ok_or_else(|| ErrorBody::not_found("there is no such file here"))?;
+    let file = found.ok_or_else(|| errors::attachment_not_found())?;
     let content =
         attachments::read(&reader(api, false).await?, &api.backend.files(), &file.hash).await?;
     Ok(HttpResponse::Ok()

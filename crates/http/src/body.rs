@@ -25,6 +25,7 @@ use tandem_protocol::token::Claims;
 use tokio::time::timeout_at;
 
 use super::pace::Progress;
+use crate::errors;
 
 /// Bytes of long bodies that are held at a time, those included whose ends are awaited: of everybody, and of one
 /// person, who can so keep nobody else from uploading. Full: a body that wants more is refused as busy.
@@ -51,10 +52,9 @@ pub async fn in_time<B: MessageBody>(
     if !is_late.load(Ordering::Relaxed) {
         return Ok(response.map_into_left_body());
     }
-    let message = "the body of the request came too slowly";
     let answer = HttpResponse::build(StatusCode::REQUEST_TIMEOUT)
         .force_close()
-        .json(ErrorBody::new(ErrorCode::BadRequest, message));
+        .json(errors::body_too_slow());
     Ok(response.into_response(answer).map_into_right_body())
 }
 
@@ -142,7 +142,7 @@ pub async fn whole_of(
         if whole.len() + bytes.len() > max {
             let in_mib = (max % (1 << 20) == 0).then(|| format!("{} MiB", max >> 20));
             let limit = in_mib.unwrap_or_else(|| format!("{max} bytes"));
-            return Err(crate::errors::body_too_large(what, limit));
+            return Err(errors::body_too_large(what, limit));
         }
         whole.add(&bytes)?;
     }

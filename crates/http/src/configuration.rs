@@ -28,6 +28,7 @@ use super::routes::{Who, described, text_of};
 use super::sessions::submit_patiently;
 use super::shared::Api;
 use super::submit::reader;
+use crate::errors;
 
 /// Bytes of a draft with its edits: all texts that fit into a publication, written as JSON.
 pub(super) const DRAFT_BYTES_MAX: usize = 20 << 20;
@@ -149,8 +150,7 @@ pub(super) async fn publish(
     let ToPublish { over, draft, note, command } =
         json(&who.0, payload, (DRAFT_BYTES_MAX, "a draft")).await?;
     if note.len() > NOTE_BYTES_MAX {
-        let message = format!("a note has at most {NOTE_BYTES_MAX} bytes");
-        return Err(ErrorBody::new(ErrorCode::TooLarge, message));
+        return Err(errors::publish_note_too_long(NOTE_BYTES_MAX));
     }
     let prepared = at_publisher(&api, move |publisher| match draft {
         Some(draft) => publisher.prepare(&draft),
@@ -207,7 +207,7 @@ pub(super) async fn revision(
     require(&who.0, Role::Administrator)?;
     let number = number.into_inner();
     let found = reader(&api, true).await?.ask(move |from| revisions::text(from, number)).await?;
-    let missing = || ErrorBody::not_found(format!("nothing was published as {number}"));
+    let missing = || errors::configuration_version_not_found(number);
     Ok(HttpResponse::Ok().json(found.ok_or_else(missing)?))
 }
 

@@ -8,6 +8,7 @@ use std::os::unix::process::ExitStatusExt as _;
 use std::process::{ExitStatus, Stdio};
 use std::time::Duration;
 
+use crate::errors;
 use rustix::process::{Resource, Rlimit, Signal, setpriority_process, setrlimit};
 use tandem_documents::Document;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
@@ -34,19 +35,13 @@ type Output = Result<(String, String, Vec<Vec<u8>>), String>;
 /// Reads a file as an article's content. Dropping the future ends the child.
 pub async fn convert(name: &str, content: &[u8]) -> Result<Document, ErrorBody> {
     let _turn = ONE_AT_A_TIME.lock().await;
-    let too_large = |than: String| {
-        let why = format!("the file needs more than {than} to be read: divide it into several");
-        ErrorBody::new(ErrorCode::TooLarge, why)
-    };
+    let too_large = |than: String| errors::document_too_complex(than);
     let too_slow = || too_large(format!("{CPU_SECONDS_MAX} s"));
     let ended =
         tokio::time::timeout(TIMEOUT, run_child(name, content)).await.map_err(|_| too_slow())?;
     let (status, output) = ended.map_err(|error| {
         tracing::error!(%error, "the process that converts documents cannot be run");
-        ErrorBody::new(
-            ErrorCode::Unavailable,
-            format!("documents cannot be converted now: {error}"),
-        )
+        errors::conversion_unavailable(error)
     })?;
     match postcard::from_bytes::<Output>(&output) {
         Ok(Ok((title, markdown, pictures))) => Ok(Document { title, markdown, pictures }),

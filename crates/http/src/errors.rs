@@ -18,4 +18,32 @@ tandem_protocol::errors! {
     pub(crate) draft_not_toml(): BadRequest, "the text is no TOML", "文本中有格式错误，请先在“文本”中改正";
     /// `first` is in English.
     pub(crate) draft_has_faults(count, first): BadConfiguration, "{count} faults, the first: {first}", "有 {count} 处错误，第一处：{first}";
+    pub(crate) recording_deleted_at(id, at): NotFound, "recording {id} was deleted at {at}", "录音 {id} 已被删除";
+    pub(crate) recording_forbidden(who, role, id): WrongRole, "{who} ({role}) may not access recording {id}", "您无权访问录音 {id}";
+    pub(crate) attachment_too_large(limit): TooLarge, "a file has at most {limit} bytes", "文件最大 {limit} 字节";
+    pub(crate) upload_empty(): BadRequest, "the file is empty", "文件为空";
+    pub(crate) attachment_not_found(): NotFound, "there is no such file here", "文件不存在";
+    pub(crate) body_too_slow(): BadRequest, "the body of the request came too slowly", "上传速度过慢，请重试";
+    pub(crate) publish_note_too_long(limit): TooLarge, "a note has at most {limit} bytes", "备注最多 {limit} 字节";
+    pub(crate) configuration_version_not_found(number): NotFound, "nothing was published as {number}", "配置版本 {number} 不存在";
+    pub(crate) document_too_complex(than): TooLarge, "the file needs more than {than} to be read: divide it into several", "文件过大或过于复杂，请拆分为多个文件";
+    pub(crate) conversion_unavailable(error): Unavailable, "documents cannot be converted now: {error}", "暂时无法转换文档：{error}";
+    pub(crate) flow_test_too_long(limit): TooLarge, "a trial has at most {limit} deeds", "一次测试最多 {limit} 个操作";
+    pub(crate) disk_full(): Unavailable, "the disk is full", "磁盘已满";
+    pub(crate) node_needs_draining(node): Conflict, "node {node} takes calls or leads: drain it first", "节点 {node} 仍在处理通话或担任主节点，请先排空";
+    pub(crate) removal_loses_majority(without, heard, left): Unavailable, "without node {without} no majority is left: {heard} of {left} voters are heard", "移除节点 {without} 后将失去多数：{left} 个投票节点中只有 {heard} 个在线";
+    pub(crate) voicemail_forbidden(queue): WrongRole, "only agents and supervisors of queue {queue} may access its messages", "只有队列 {queue} 的坐席和主管才能访问其留言";
+    pub(crate) node_already_draining(node): Conflict, "node {node} is draining already", "节点 {node} 已在排空";
+    pub(crate) drain_loses_majority(node, left, voters): Conflict, "without node {node} no majority is left: {left} of {voters}", "排空节点 {node} 后将失去多数：{voters} 个节点中只剩 {left} 个";
+    pub(crate) prompt_not_found(name): NotFound, "there is no uploaded prompt {name}", "没有名为 {name} 的已上传提示音";
+    pub(crate) prompt_exists(name): Conflict, "there is a prompt {name} already: replace it, or choose another name", "提示音 {name} 已存在，请替换它或换一个名称";
+    pub(crate) time_zone_unknown(name): BadRequest, "{name:?} is no time zone", "{name} 不是时区";
+    pub(crate) login_without_leader(): Unavailable, "this node has no leader and may not know the newest passwords: try again, or at another node", "此节点暂无主节点，请重试或换一个节点登录";
+    pub(crate) node_starting(): Unavailable, "this node is starting and knows nobody yet: try again", "节点正在启动，请稍后重试";
+    pub(crate) call_not_live(id): NotFound, "there is no call {id}; see its record", "通话 {id} 不在进行中，请查看通话记录";
+    pub(crate) call_unknown(id): NotFound, "nothing is known of call {id}", "找不到通话 {id}";
+    pub(crate) result_pending(): Unknown, "the result is not recorded yet; repeat the request with the same id", "结果尚未确认，请重试";
+    pub(crate) trunk_not_found(name): NotFound, "there is no trunk {name:?}", "中继 {name} 不存在";
+    pub(crate) prompt_name_too_long(bytes, limit): BadRequest, "the name has {bytes} bytes, at most {limit} are possible", "名称有 {bytes} 字节，最多 {limit} 字节";
+    pub(crate) prompt_name_invalid(name): BadRequest, "{name:?} is no name of a prompt: it ends with .wav, and has no slash in it", "“{name}”不是有效的提示音名称：须以 .wav 结尾，且不含斜杠";
 }

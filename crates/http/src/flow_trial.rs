@@ -21,6 +21,7 @@ use super::commands::require;
 use super::configuration::DRAFT_BYTES_MAX;
 use super::routes::Who;
 use super::shared::Api;
+use crate::errors;
 
 /// Things that a caller does in one trial.
 const DEEDS_MAX: usize = 500;
@@ -149,8 +150,7 @@ pub(super) async fn tried(
     require(&who.0, Role::Administrator)?;
     let trial: FlowTrial = json(&who.0, body, (DRAFT_BYTES_MAX, "a trial")).await?;
     if trial.deeds.len() > DEEDS_MAX {
-        let message = format!("a trial has at most {DEEDS_MAX} deeds");
-        return Err(ErrorBody::new(ErrorCode::TooLarge, message));
+        return Err(errors::flow_test_too_long(DEEDS_MAX));
     }
     let around = api.backend.publisher().map(|publisher| publisher.surroundings());
     let flow = Flow::parse_in("trial", &trial.text, &around.unwrap_or_default());

@@ -158,7 +158,7 @@ impl<'a> Upload<'a> {
     /// The same for a part that is JSON already.
     pub async fn add_json(&mut self, part: &[u8]) -> Result<(), ErrorBody> {
         if self.api.backend.has_no_room() {
-            return Err(ErrorBody::new(ErrorCode::Unavailable, "the disk is full"));
+            return Err(crate::errors::disk_full());
         }
         for command in JobCommand::upload(self.input, self.parts, part) {
             submit::<Jobs>(self.api, Some(self.who), None, &command).await?;

@@ -10,7 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::NodeId;
 use tandem_cluster::driver::{ChangeError, MembershipChange};
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
 use tandem_replica::{ChangeFailed, Place};
 use tandem_settings::config::types::NodeNumber;
@@ -22,6 +22,7 @@ use super::nodes::views;
 use super::page::Page;
 use super::routes::Who;
 use super::shared::Api;
+use crate::errors;
 
 /// One member of the cluster.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
@@ -117,8 +118,7 @@ pub(super) async fn remove(
     if let Some(view) = views.iter().find(|view| view.node == node && view.up)
         && !view.is_drained()
     {
-        let message = format!("node {node} takes calls or leads: drain it first");
-        return Err(ErrorBody::new(ErrorCode::Conflict, message));
+        return Err(errors::node_needs_draining(node));
     }
     check_majority(&cluster, NodeId(node))?;
     let mut lost = Vec::new();
@@ -151,9 +151,7 @@ fn check_majority(cluster: &Cluster, without: NodeId) -> Result<(), ErrorBody> {
     if left == voters().count() || heard > left / 2 {
         return Ok(());
     }
-    let message =
-        format!("without node {without} no majority is left: {heard} of {left} voters are heard");
-    Err(ErrorBody::new(ErrorCode::Unavailable, message))
+    Err(errors::removal_loses_majority(without, heard, left))
 }
 
 #[cfg(test)]
@@ -186,6 +184,10 @@ mod tests {
         assert!(may(&[true, true, false, true], 4) && !may(&[true, true, false, false], 2));
         assert!(may(&[true, false, false], 9), "a learner decides nothing");
         let refused = check_majority(&cluster(&[true, false, false]), NodeId(3)).unwrap_err();
-        assert_eq!(refused.code, ErrorCode::Unavailable, "who leads anew hears them soon");
+        assert_eq!(
+            refused.code,
+            tandem_protocol::error::ErrorCode::Unavailable,
+            "who leads anew hears them soon"
+        );
     }
 }

@@ -15,6 +15,7 @@ use super::page::{Page, rows};
 use super::records::reader;
 use super::routes::Who;
 use super::shared::Api;
+use crate::errors;
 
 /// Which messages.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
@@ -82,8 +83,7 @@ pub async fn heard_by(api: &Api, agent: AgentId) -> Result<Option<Vec<String>>, 
 }
 
 fn not_yours(queue: &str) -> ErrorBody {
-    let message = format!("only agents and supervisors of queue {queue} may access its messages");
-    ErrorBody::new(ErrorCode::WrongRole, message)
+    errors::voicemail_forbidden(queue)
 }
 
 fn read_cursor(text: &str) -> Result<(u64, String), ErrorBody> {

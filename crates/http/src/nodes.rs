@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::{Center, Command, NodeId, Reply};
 use tandem_node::drain::Left;
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
 
 use super::backend::{Freshness, read};
@@ -16,6 +16,7 @@ use super::commands::require;
 use super::page::Page;
 use super::routes::Who;
 use super::shared::Api;
+use crate::errors;
 
 /// A node and its load.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
@@ -109,8 +110,7 @@ pub(super) async fn drain(
     }
     let applied = api.backend.submit(Command::Drain { node }).await?;
     if applied.reply == Reply::Already {
-        let message = format!("node {node} is draining already");
-        return Err(ErrorBody::new(ErrorCode::Conflict, message));
+        return Err(errors::node_already_draining(node));
     }
     tracing::info!(%node, by = who.0.agent, "a node drains");
     Ok(HttpResponse::NoContent().finish())
@@ -138,6 +138,5 @@ fn check_majority(api: &Api, views: &[NodeView], node: NodeId) -> Result<(), Err
     if voters.len() < 2 || !voters.contains(&node.0) || left > voters.len() / 2 {
         return Ok(());
     }
-    let message = format!("without node {node} no majority is left: {left} of {}", voters.len());
-    Err(ErrorBody::new(ErrorCode::Conflict, message))
+    Err(errors::drain_loses_majority(node, left, voters.len()))
 }

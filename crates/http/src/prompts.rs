@@ -20,6 +20,7 @@ use super::page::Page;
 use super::routes::Who;
 use super::shared::Api;
 use super::submit::{done, reader};
+use crate::errors;
 
 /// How a prompt is uploaded.
 #[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
@@ -49,7 +50,7 @@ pub(super) async fn file(
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Administrator)?;
     let name = name.into_inner();
-    let missing = ErrorBody::not_found(format!("there is no uploaded prompt {name}"));
+    let missing = errors::prompt_not_found(&name);
     let file = read_prompt(&reader(&api, true).await?, &api.backend.files(), &name).await?;
     let file = file.ok_or(missing)?;
     Ok(HttpResponse::Ok().insert_header((CONTENT_TYPE, "audio/wav")).body(file))
@@ -67,9 +68,7 @@ pub(super) async fn put(
     if !query.replace {
         let known = reader(&api, true).await?.ask(prompts::list).await?;
         if known.iter().any(|known| known.name == *name) {
-            let message =
-                format!("there is a prompt {name} already: replace it, or choose another name");
-            return Err(ErrorBody::new(ErrorCode::Conflict, message));
+            return Err(errors::prompt_exists(name));
         }
     }
     let bytes = whole(&who.0, payload, (PROMPT_BYTES_MAX, "a prompt")).await?;
@@ -107,17 +106,13 @@ async fn upload(
 
 /// A name that is a file's in one folder, in any script.
 fn check(name: &str) -> Result<(), ErrorBody> {
-    let wrong = |what: String| Err(ErrorBody::new(ErrorCode::BadRequest, what));
     if name.len() > PROMPT_NAME_BYTES_MAX {
-        return wrong(format!(
-            "the name has {} bytes, at most {PROMPT_NAME_BYTES_MAX} are possible",
-            name.len()
-        ));
+        return Err(errors::prompt_name_too_long(name.len(), PROMPT_NAME_BYTES_MAX));
     }
     let is_name =
         name.len() > ".wav".len() && name.ends_with(".wav") && !name.starts_with(['.', ' ']);
     if is_name && !name.contains(|letter: char| letter.is_control() || "/\\".contains(letter)) {
         return Ok(());
     }
-    wrong(format!("{name:?} is no name of a prompt: it ends with .wav, and has no slash in it"))
+    Err(errors::prompt_name_invalid(name))
 }

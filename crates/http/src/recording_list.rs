@@ -20,6 +20,7 @@ use super::recordings::named;
 use super::records::reader;
 use super::routes::Who;
 use super::shared::Api;
+use crate::errors;
 
 /// A recording.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
@@ -104,7 +105,7 @@ pub(super) async fn hold(
     if let Some(at) = deleted_by(&api, held.index, &id).await? {
         let release = viewer.command(Doing::Release { recording: id.clone() });
         api.backend.submit(release).await?;
-        return Err(ErrorBody::not_found(format!("recording {id} was deleted at {at}")));
+        return Err(errors::recording_deleted_at(id, at));
     }
     Ok(HttpResponse::NoContent().finish())
 }

@@ -10,10 +10,11 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tandem_center::directory::DialPlan;
 use tandem_center::numbering::is_number;
-use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_protocol::error::{ErrorBody, Unavailable};
 
 use super::backend::{Freshness, catch_up, read};
 use super::shared::Api;
+use crate::errors;
 
 /// A kind of file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
@@ -60,7 +61,7 @@ impl FileFormat {
 /// A zone by its name in the tz database; UTC if nothing is said.
 pub fn read_zone(name: Option<&str>) -> Result<TimeZone, ErrorBody> {
     let Some(name) = name else { return Ok(TimeZone::UTC) };
-    let wrong = |_| ErrorBody::new(ErrorCode::BadRequest, format!("{name:?} is no time zone"));
+    let wrong = |_| errors::time_zone_unknown(name);
     TimeZone::get(name).map_err(wrong)
 }
 

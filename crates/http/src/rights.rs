@@ -15,6 +15,7 @@ use tandem_protocol::words::Role;
 
 use super::backend::{Freshness, read};
 use super::shared::Api;
+use crate::errors;
 
 /// What the directory says of somebody.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -100,8 +101,7 @@ pub(super) async fn holder(api: &Api, token: &str) -> Result<(Claims, Standing),
 /// A node that has just started, or that has no leader, may not know who there is and which passwords hold: what it
 /// would refuse for that, another node may take.
 pub(super) fn unsure(api: &Api) -> Option<ErrorBody> {
-    let message = "this node has no leader and may not know the newest passwords: try again, or at another node";
-    api.backend.cluster().leader.is_none().then(|| ErrorBody::new(ErrorCode::Unavailable, message))
+    api.backend.cluster().leader.is_none().then(|| errors::login_without_leader())
 }
 
 /// Why a connection ends before its client wants it to.

@@ -140,8 +140,7 @@ pub(super) async fn known_by(
     });
     let (known, is_new) = known.await?;
     if is_new && known.is_none() {
-        let message = "this node is starting and knows nobody yet: try again";
-        return Err(ErrorBody::new(ErrorCode::Unavailable, message));
+        return Err(errors::node_starting());
     }
     // The address of a socket that is gone already: nobody reads the answer.
     let from = api.client_of(request).ok_or_else(wrong)?;
@@ -276,7 +275,7 @@ pub(super) async fn call(
         let call = center.call(id).filter(|call| reach.is_none_or(|reach| reach.has_call(call)));
         call.map(|call| CallDetail::of(call, center))
     });
-    let missing = || ErrorBody::not_found(format!("there is no call {id}; see its record"));
+    let missing = || errors::call_not_live(id);
     Ok(HttpResponse::Ok().json(call.await?.ok_or_else(missing)?))
 }
 
@@ -287,7 +286,7 @@ pub(super) async fn story(
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Supervisor)?;
     let id = CallId::parse(&id)?;
-    let missing = || ErrorBody::not_found(format!("nothing is known of call {id}"));
+    let missing = || errors::call_unknown(id);
     if let Some(reach) = reach(&api, &who.0).await?
         && !is_within(&api, reach, id).await?
     {

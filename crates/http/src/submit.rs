@@ -17,6 +17,7 @@ use super::backend::{Freshness, read};
 use super::commands::command_id;
 use super::sessions::submit_patiently;
 use super::shared::Api;
+use crate::errors;
 
 /// How long somebody waits for the records to have what is committed. They are written at once,
 /// but for a while after a large import.
@@ -71,9 +72,8 @@ pub async fn done<S: Rules + 'static>(
     entry: &S::Command,
 ) -> Result<S::Output, ErrorBody> {
     let index = submit::<S>(api, who, command, entry).await?;
-    let message = "the result is not recorded yet; repeat the request with the same id";
     // The command is committed, so it must not look as if it had been refused.
-    let unknown = || ErrorBody::new(ErrorCode::Unknown, message);
+    let unknown = || errors::result_pending();
     let outcome = async {
         let reader = api.backend.recorded(index).await?;
         reader.ask(move |from| tandem_store::outcome::<S>(from, index)).await
@@ -95,10 +95,10 @@ pub async fn stage<'a>(
     content: impl std::ops::Deref<Target = [u8]> + Send + 'static,
 ) -> Result<StoredFile, ErrorBody> {
     if content.is_empty() {
-        return Err(ErrorBody::new(ErrorCode::BadRequest, "the file is empty"));
+        return Err(errors::upload_empty());
     }
     if api.backend.has_no_room() {
-        return Err(ErrorBody::new(ErrorCode::Unavailable, "the disk is full"));
+        return Err(errors::disk_full());
     }
     let hashed = tokio::task::spawn_blocking(move || (StoredFile::of(&content), content)).await;
     let (file, content) = hashed.map_err(|_| Unavailable::Stopping)?;

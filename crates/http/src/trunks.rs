@@ -15,6 +15,7 @@ use super::commands::require;
 use super::page::Page;
 use super::routes::Who;
 use super::shared::Api;
+use crate::errors;
 
 /// A trunk, with its load on all nodes together.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
@@ -140,7 +141,7 @@ pub(super) async fn test(
     name: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Administrator)?;
-    let unknown = || ErrorBody::not_found(format!("there is no trunk {:?}", name.as_str()));
+    let unknown = || errors::trunk_not_found(name.as_str());
     let tester = api.backend.trunk_tester().ok_or_else(unknown)?;
     let result = tester.test(&name).await.ok_or_else(unknown)?;
     tracing::info!(trunk = name.as_str(), ok = result.ok, by = who.0.agent, "a trunk was tested");

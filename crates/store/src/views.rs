@@ -9,6 +9,7 @@ use tandem_center::Center;
 use tandem_center::directory::DialPlan;
 use tandem_center::numbering::is_number;
 use tandem_center::task::Medium;
+use tandem_protocol::dial_failure::DialFailure;
 use tandem_protocol::words::{Role, word};
 
 use crate::DataSubject;
@@ -81,6 +82,12 @@ pub struct TimelineItem {
     pub text: String,
     /// The recordings and voicemail of a call whose record you may open.
     pub recordings: Vec<String>,
+    /// The disposition that the agent gave a call.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub disposition: Option<String>,
+    /// Why a dialled call was not answered.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failure: Option<DialFailure>,
 }
 
 impl TimelineItem {

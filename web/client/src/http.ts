@@ -1935,6 +1935,28 @@ export type ConversationResult = {
 };
 
 /**
+ * How soon customers got a person's first answer. The target is 2 minutes for chats and 4 hours for mail.
+ */
+export type ConversationService = {
+  /**
+   * Answered within the target.
+   */
+  in_time: number;
+  /**
+   * `mail` for mail and forms, `chat` for all other channels.
+   */
+  kind: string;
+  /**
+   * Answered later, or unanswered when the target passed.
+   */
+  late: number;
+  /**
+   * The id of the queue.
+   */
+  queue: string;
+};
+
+/**
  * Who has to act on a conversation.
  */
 export type ConversationState = "flow" | "waiting" | "given" | "open" | "answered" | "snoozed" | "closed";
@@ -3377,6 +3399,24 @@ export type Held = {
 };
 
 /**
+ * A conversation that an agent is working on.
+ */
+export type HeldConversation = {
+  /**
+   * The id of the agent.
+   */
+  agent: string;
+  /**
+   * Its number.
+   */
+  conversation: number;
+  /**
+   * `mail` for mail and forms, `chat` for all other channels.
+   */
+  kind: string;
+};
+
+/**
  * Whose history: one of these.
  */
 export type HistoryQuery = {
@@ -4545,6 +4585,30 @@ export type LibraryView = {
    * Whether the asker writes in it.
    */
   writes: boolean;
+};
+
+/**
+ * The conversations of the queues that you supervise.
+ */
+export type LiveConversations = {
+  /**
+   * Those that wait for an agent's answer.
+   */
+  held: Array<HeldConversation>;
+  /**
+   * For each queue and kind that had conversations in the period.
+   */
+  service: Array<ConversationService>;
+};
+
+/**
+ * Since when the service level is counted.
+ */
+export type LiveConversationsQuery = {
+  /**
+   * In Unix milliseconds, usually the beginning of today. An earlier time than 48 hours ago counts as 48 hours ago.
+   */
+  from: number;
 };
 
 /**
@@ -7566,6 +7630,14 @@ export type TimelineItem = {
    * The direction of a call, the kind of a conversation's channel, or the type of an order.
    */
   category: string;
+  /**
+   * The disposition that the agent gave a call.
+   */
+  disposition?: string | null;
+  /**
+   * Why a dialled call was not answered.
+   */
+  failure?: DialFailure | null;
   /**
    * The id of the call, or the number of the conversation or order.
    */

@@ -1,28 +1,46 @@
 // Errors of nodes in the reader's language, found by the code of their reason.
 //
-// generate-errors.mjs writes the texts. An error without a known reason is shown as the node wrote it.
+// generate-errors.mjs writes the texts. An error without a known reason is shown as the node wrote it,
+// in a Chinese page after a sentence that says what kind of error it is.
 
-import type { ErrorReason } from "tandem-client";
+import type { ErrorCode, ErrorReason } from "tandem-client";
 
 import generated from "./error-texts.json";
 import { apart, type Language } from "./text";
 
 /** An error of a request, a fault of a draft, or a step of a test. */
 export interface Explained {
+  code?: string;
   message: string;
   reason?: ErrorReason | null;
 }
 
 const TEXTS = new Map<string, Record<Language, string>>(Object.entries(generated));
 
+const KINDS: Partial<Record<ErrorCode, string>> = {
+  "bad-request": "输入有误",
+  "too-large": "内容超出限制",
+  "not-logged-in": "请重新登录",
+  "wrong-role": "您没有此权限",
+  "not-found": "内容不存在或已被删除",
+  "wrong-state": "当前状态不允许此操作",
+  "not-allowed": "不是可选的值",
+  conflict: "与现有内容冲突，请刷新后重试",
+  unavailable: "服务暂时不可用，请稍后重试",
+  unknown: "无法确认是否已完成，请刷新后查看",
+};
+
 /** The text of an error. `named` can replace a parameter, such as a key of the configuration, with its label. */
 export function errorText(
   language: Language,
-  { message, reason }: Explained,
+  { code, message, reason }: Explained,
   named: (value: string) => string = (value) => value,
 ): string {
   const template = reason && TEXTS.get(reason.code)?.[language];
-  if (!reason || !template) return message;
+  if (!reason || !template) {
+    const kind = language === "zh" && code && (KINDS[code as ErrorCode] ?? "操作失败");
+    return kind ? `${kind}（${message}）` : message;
+  }
   return template.replace(/\{(\w+)\}/g, (_, name: string) => apart(named(reason.params[name] ?? "")));
 }
 

@@ -188,6 +188,21 @@ pub struct CustomerView {
     pub version: u64,
 }
 
+/// Why a call to a trunk or a SIP address was not answered.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DialFailure {
+    /// The Q.850 cause in that response's Reason header.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub q850_cause: Option<u8>,
+    /// Whether the called phone rang, or may have: 180 or early media came first.
+    pub rang: bool,
+    /// What the status and the cause mean.
+    pub reason: FailureReason,
+    /// The final SIP status as it was received; missing if no final response came.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sip_status: Option<u16>,
+}
+
 /// The end of a time, and how it was counted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Due {
@@ -241,6 +256,24 @@ pub enum Extension {
     Granted,
     /// They do not.
     Denied,
+}
+
+/// The kind of failure of an outgoing call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum FailureReason {
+    /// The called party is in another call.
+    Busy,
+    /// Nobody answered, or the phone is switched off.
+    NoAnswer,
+    /// The number does not exist, has changed or is incomplete.
+    InvalidNumber,
+    /// The called party or the provider refused the call.
+    Rejected,
+    /// The network has no capacity, or the trunk is full or does not respond.
+    Congestion,
+    /// Anything else, such as wrong credentials or no common codec.
+    Error,
 }
 
 /// A kind of file.
@@ -1001,6 +1034,12 @@ pub struct TimelineItem {
     pub at: i64,
     /// The direction of a call, the kind of a conversation's channel, or the type of an order.
     pub category: String,
+    /// The disposition that the agent gave a call.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disposition: Option<String>,
+    /// Why a dialled call was not answered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failure: Option<DialFailure>,
     /// The id of the call, or the number of the conversation or order.
     pub id: String,
     /// `call`, `conversation` or `order`. Later versions add kinds.

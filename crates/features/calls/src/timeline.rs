@@ -46,6 +46,8 @@ pub(crate) fn page(
             state: word(&call.outcome),
             queue: call.queue,
             agent: call.agent,
+            disposition: call.disposition,
+            failure: call.failure,
             text: preview(&call.note.unwrap_or_default()),
         });
     }

@@ -129,7 +129,7 @@ impl ConversationUpdate<'_> {
                     .seen
                     .is_some_and(|seen| self.last("customer").is_ok_and(|last| last > seen)) =>
             {
-                return unseen("the customer has written meanwhile");
+                return unseen(errors::customer_wrote_meanwhile());
             }
             Verb::Close => self.closes()?,
             Verb::Merge => self.merges(me, needed(act.into, "into")?, reach)?,
@@ -151,7 +151,7 @@ impl ConversationUpdate<'_> {
 
     pub(super) fn is_free_for(&self, me: &str) -> Step {
         match self.holder().filter(|holder| *holder != me && !self.leads()) {
-            Some(holder) => refuse(ErrorCode::Conflict, format!("{holder} has this conversation")),
+            Some(holder) => Err(errors::conversation_taken(holder).into()),
             None => Ok(()),
         }
     }
@@ -165,10 +165,7 @@ impl ConversationUpdate<'_> {
             self.it.colleagues.insert(person.to_owned());
         }
         match self.it.colleagues.len() > COLLEAGUES_MAX {
-            true => refuse(
-                ErrorCode::TooLarge,
-                format!("at most {COLLEAGUES_MAX} people follow a conversation"),
-            ),
+            true => Err(errors::conversation_too_many_followers(COLLEAGUES_MAX).into()),
             false => Ok(()),
         }
     }
@@ -204,7 +201,7 @@ impl ConversationUpdate<'_> {
         if let Some(other) =
             all(self.tx.db, text, (self.it.number, seen, me), |row| row.get::<_, String>(0))?.pop()
         {
-            return unseen(format!("{other} has answered meanwhile"));
+            return unseen(errors::colleague_answered_meanwhile(other));
         }
         let text = "SELECT 1 FROM said WHERE conversation = ?1 AND number > ?2 AND who = 'event'
                     AND body ->> 'agent' <> ?3 AND body ->> 'text' LIKE ?4 || ' %'";
@@ -213,7 +210,7 @@ impl ConversationUpdate<'_> {
         }
         let has_seen_all = self.last("customer")? <= seen;
         if !has_seen_all && (closes || self.is_mail()) {
-            return unseen("the customer has written meanwhile");
+            return unseen(errors::customer_wrote_meanwhile());
         }
         if let Some(article) = article {
             message.article = Some((
@@ -269,10 +266,7 @@ impl ConversationUpdate<'_> {
 
     fn snoozes(&mut self, me: &str, until: i64) -> Step {
         if !(1..=SNOOZE_MS_MAX).contains(&until.saturating_sub(self.tx.at)) {
-            return refuse(
-                ErrorCode::BadRequest,
-                "a conversation wakes in the future, and within a year",
-            );
+            return Err(errors::snooze_time_invalid().into());
         }
         self.becomes(State::Snoozed);
         self.it.agent.get_or_insert_with(|| me.to_owned());
@@ -283,17 +277,14 @@ impl ConversationUpdate<'_> {
     /// An edge, not a copy: whoever takes it again undoes this.
     fn merges(&mut self, me: &str, into: i64, reach: &VisibleQueues) -> Step {
         if into == self.it.number {
-            return refuse(ErrorCode::BadRequest, "a conversation is merged into another one");
+            return Err(errors::conversation_merged_into_itself().into());
         }
         let mut target = ConversationUpdate::load(self.tx, into)?;
         if !target.it.is_for(me, reach, &target.terms.queue) {
             return Err(missing(into).into());
         }
         if matches!(target.it.state, State::Closed | State::Flow) {
-            return refuse(
-                ErrorCode::Conflict,
-                format!("no person has conversation {into}: take it first"),
-            );
+            return Err(errors::merge_target_unassigned(into).into());
         }
         target.borrow_customer(self)?;
         target.event(format!("merged {}", self.it.number))?;
@@ -322,10 +313,7 @@ impl ConversationUpdate<'_> {
         let Some(Message { text, files, article, .. }) =
             found.pop().filter(|of| matches!(of.fate.as_deref(), Some("failed" | "unknown")))
         else {
-            return refuse(
-                ErrorCode::Conflict,
-                "only a message that failed, or of which nobody knows, is sent again",
-            );
+            return Err(errors::message_not_resendable().into());
         };
         if let Some(Sealed { text, subject }) = sealed::open(self.tx.db, number)? {
             let notice = Message { by: MessageSource::Notice, text, ..Message::default() };
@@ -341,6 +329,6 @@ impl ConversationUpdate<'_> {
 }
 
 /// Something was said that its writer has not seen. Programs tell this conflict from others by its state.
-fn unseen<T>(why: impl Into<String>) -> Result<T, Failure> {
-    Err(ErrorBody::new(ErrorCode::Conflict, why).between("unseen", "seen").into())
+fn unseen<T>(error: ErrorBody) -> Result<T, Failure> {
+    Err(error.between("unseen", "seen").into())
 }

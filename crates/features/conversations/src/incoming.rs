@@ -2,16 +2,16 @@
 //!
 //! Nothing that a service brings is refused for what it is, or it would come again for ever: what is too long is cut.
 
-use tandem_protocol::error::ErrorCode;
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::words::squeezed;
-use tandem_store::{Failure, Transaction, all, refuse};
+use tandem_store::{Failure, Transaction, all};
 
 use super::command::{ChannelEvent, ConversationResult, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
 use super::conversation::{ConversationBudget, ConversationState as State, Message, Writer};
 use super::opt_outs;
 use super::setup::ChannelSettings;
 use super::update::{self, ConversationUpdate, Step, TYPING_MS, cut};
+use crate::errors;
 
 /// Characters of a name or a subject.
 const LINE_CHARACTERS_MAX: usize = 300;
@@ -23,8 +23,7 @@ const CALL_MS: i64 = 300_000;
 const REFERENCES_MAX: usize = 50;
 
 pub(super) fn channel(tx: &Transaction<'_>, id: &str) -> Result<ChannelSettings, Failure> {
-    ChannelSettings::read(tx.db, id)?
-        .map_or_else(|| refuse(ErrorCode::NotFound, format!("there is no channel {id}")), Ok)
+    ChannelSettings::read(tx.db, id)?.map_or_else(|| Err(errors::channel_not_found(id).into()), Ok)
 }
 
 pub(super) fn hear(
@@ -35,7 +34,7 @@ pub(super) fn hear(
 ) -> Result<ConversationResult, Failure> {
     // The node knows it, and the records will.
     let Some(terms) = ChannelSettings::read(tx.db, id)? else {
-        return refuse(ErrorCode::Unavailable, format!("channel {id} is not set up yet"));
+        return Err(errors::channel_not_ready(id).into());
     };
     let mut last = ConversationResult::default();
     for one in news {

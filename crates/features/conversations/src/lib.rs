@@ -20,6 +20,7 @@ pub mod history;
 mod http;
 mod identity;
 mod incoming;
+mod live;
 mod migration;
 mod opt_outs;
 mod outgoing;

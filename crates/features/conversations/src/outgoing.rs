@@ -6,10 +6,10 @@
 use std::collections::BTreeMap;
 
 use tandem_channels::{sms, wechat};
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::channels::{ChannelKind, Template};
 use tandem_store::outbox::BEFORE_ALL;
-use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
+use tandem_store::{Failure, Transaction, all, json, of_json};
 
 use super::command::{
     ConversationResult, FILES_MAX, NewConversation, NewNotice, TEXT_CHARACTERS_MAX,
@@ -20,6 +20,7 @@ use super::incoming::{channel, taken};
 use super::opt_outs;
 use super::setup::{self, ChannelSettings};
 use super::update::{self, ConversationUpdate, Step, cut};
+use crate::errors;
 
 /// How long an agent's line waits for the next one, where each message counts.
 const JOINED_WITHIN_MS: i64 = 3_000;
@@ -57,12 +58,9 @@ impl SendOptions {
 /// It is empty or too long.
 pub fn check(text: &str, files: &[MessageFile]) -> Result<(), ErrorBody> {
     if text.trim().is_empty() && files.is_empty() {
-        refuse(ErrorCode::BadRequest, "the message is empty")
+        Err(errors::message_empty().into())
     } else if text.chars().count() > TEXT_CHARACTERS_MAX || files.len() > FILES_MAX {
-        refuse(
-            ErrorCode::TooLarge,
-            format!("a message has at most {TEXT_CHARACTERS_MAX} characters and {FILES_MAX} files"),
-        )
+        Err(errors::message_too_large(TEXT_CHARACTERS_MAX, FILES_MAX).into())
     } else {
         Ok(())
     }
@@ -83,13 +81,13 @@ impl ConversationUpdate<'_> {
             return Ok(number);
         }
         let cost = u32::from(!message.text.is_empty()) + message.files.len() as u32;
-        if let Some(why) =
+        if let Some(error) =
             self.hindrance(&message, is_counted.then_some(cost), how.is_result || !is_persons)?
         {
             if is_persons {
-                return refuse(ErrorCode::Conflict, why);
+                return Err(error.into());
             }
-            (message.fate, message.detail) = (Some("failed".to_owned()), why);
+            (message.fate, message.detail) = (Some("failed".to_owned()), error.message);
             return self.add(message, how.known_as.as_deref());
         }
         self.it.budget.iter_mut().filter(|_| is_counted).for_each(|budget| budget.left -= cost);
@@ -143,7 +141,7 @@ impl ConversationUpdate<'_> {
         message: &Message,
         cost: Option<u32>,
         may_be_last: bool,
-    ) -> rusqlite::Result<Option<String>> {
+    ) -> rusqlite::Result<Option<ErrorBody>> {
         let (it, text) = (&self.it, self.terms.signed(&delivery::with_choices(message)));
         let left =
             it.budget.filter(|budget| budget.until > self.tx.at).map_or(0, |budget| budget.left);
@@ -157,27 +155,23 @@ impl ConversationUpdate<'_> {
                 .map_or(0, |(_, file)| file.bytes);
         }
         Ok(Some(if self.terms.id.is_empty() {
-            format!("channel {} is configured no more", it.channel)
+            errors::channel_removed(&it.channel)
         } else if is_unasked
             && setup::state::<i64>(self.tx.db, &opt_outs::key(&it.channel, to))?.is_some()
         {
-            "the customer has opted out".to_owned()
+            errors::customer_opted_out()
         } else if it.kind == ChannelKind::Sms && !message.files.is_empty() {
-            "an SMS carries no files".to_owned()
+            errors::sms_with_files()
         } else if it.kind == ChannelKind::Sms && sms::parts(&text) > sms::PARTS_MAX {
-            format!("an SMS has at most {} parts, this one {}", sms::PARTS_MAX, sms::parts(&text))
+            errors::sms_too_long(sms::PARTS_MAX, sms::parts(&text))
         } else if it.kind != ChannelKind::Chat && bytes > FILES_BYTES_MAX {
-            format!("the files of a message have at most {FILES_BYTES_MAX} bytes together")
+            errors::message_files_too_large(FILES_BYTES_MAX)
         } else if cost.is_some() && text.len() > wechat::TEXT_BYTES_MAX {
-            format!(
-                "WeChat takes {} bytes in a message, this one has {}",
-                wechat::TEXT_BYTES_MAX,
-                text.len()
-            )
+            errors::wechat_too_long(wechat::TEXT_BYTES_MAX, text.len())
         } else if cost > Some(left) {
-            "WeChat takes no more until the customer writes again: send an SMS".to_owned()
+            errors::wechat_quota_used()
         } else if cost == Some(left) && !may_be_last {
-            "the last message that WeChat takes is kept for the result: send it as that, or send an SMS".to_owned()
+            errors::wechat_last_message()
         } else {
             return Ok(None);
         }))
@@ -237,19 +231,18 @@ fn with<'a>(
     terms: ChannelSettings,
     to: &str,
 ) -> Result<ConversationUpdate<'a>, Failure> {
-    let (to, wrong) =
-        (to.trim(), |what| refuse(ErrorCode::BadRequest, format!("{} is no {what}", cut(to, 80))));
+    let to = to.trim();
     let address = match terms.kind {
         ChannelKind::Mail if is_mail_address(to) => {
             return ConversationUpdate::new(tx, terms, &to.to_lowercase());
         }
-        ChannelKind::Mail => return wrong("mail address"),
+        ChannelKind::Mail => return Err(errors::mail_address_invalid(cut(to, 80)).into()),
         ChannelKind::Form => {
-            return refuse(ErrorCode::BadRequest, "a form sends nothing: name its mailbox");
+            return Err(errors::form_channel_cannot_send().into());
         }
         ChannelKind::Sms => match terms.number(to) {
             Some(number) => number,
-            None => return wrong("telephone number"),
+            None => return Err(errors::sms_number_invalid(cut(to, 80)).into()),
         },
         ChannelKind::Chat | ChannelKind::Wechat | ChannelKind::Hook => {
             let text = "SELECT address FROM conversation WHERE number IN (SELECT number FROM conversation WHERE channel = ?1 AND address = ?2
@@ -257,10 +250,7 @@ fn with<'a>(
             let Some(address) =
                 all(tx.db, text, (&terms.id, to, terms.number(to)), |row| row.get(0))?.pop()
             else {
-                return refuse(
-                    ErrorCode::NotAllowed,
-                    format!("{} has never written on {}", cut(to, 80), terms.id),
-                );
+                return Err(errors::recipient_unknown_on_channel(cut(to, 80), terms.id).into());
             };
             address
         }
@@ -320,7 +310,7 @@ pub(super) fn notify(
         None => (notice.text, None, None),
         Some(id) => match setup::read(tx.db, "template", id)? {
             Some(Template { text, subject, registered, .. }) => (text, subject, registered),
-            None => return refuse(ErrorCode::NotFound, format!("there is no template {id}")),
+            None => return Err(errors::template_not_found(id).into()),
         },
     };
     let opens = terms
@@ -328,7 +318,7 @@ pub(super) fn notify(
         .as_ref()
         .map_or(Ok(Some(tx.at)), |name| setup::opens(tx.db, name, tx.at))?;
     let Some(not_before) = opens else {
-        return refuse(ErrorCode::Conflict, "the channel's sending hours never begin");
+        return Err(errors::sending_hours_never_begin().into());
     };
     let is_strict = notice.template.is_some();
     let text = filled(&text, &notice.values, is_strict)?;
@@ -364,10 +354,7 @@ fn filled(
         match place.map(|(name, rest)| (name, values.get(name), rest)) {
             Some((_, Some(value), rest)) => whole.extend([value.as_str(), rest]),
             Some((name, None, _)) if is_strict => {
-                return refuse(
-                    ErrorCode::BadRequest,
-                    format!("the template needs a value for {name}"),
-                );
+                return Err(errors::template_value_missing(name).into());
             }
             Some(_) | None => whole.extend(["{", part]),
         }

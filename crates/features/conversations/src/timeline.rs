@@ -82,7 +82,7 @@ pub(crate) fn page(
             text: if viewer.may_read(&it)? { title(&it) } else { String::new() },
             queue: it.queue,
             agent: it.agent,
-            recordings: Vec::new(),
+            ..TimelineItem::default()
         })
     };
     found.take(query.limit).map(|it| item(it?)).collect()

@@ -22,6 +22,7 @@ use super::conversation::{
     Conversation, ConversationState as State, Message, MessageFile, MessageSource, Writer,
 };
 use super::setup::ChannelSettings;
+use crate::errors;
 
 /// How long an answered chat still takes its agent's room: the next line usually comes within it.
 const LINGERS_MS: i64 = 120_000;
@@ -104,7 +105,7 @@ pub(super) fn latest(
 }
 
 pub(super) fn missing(number: i64) -> ErrorBody {
-    ErrorBody::not_found(format!("there is no conversation {number}"))
+    errors::conversation_not_found(number)
 }
 
 pub(super) fn cut(text: &str, characters: usize) -> String {

@@ -30,9 +30,10 @@ pub(crate) fn of(db: &Connection, customer: CustomerId) -> rusqlite::Result<Vec<
     })
 }
 
-/// Whether this id was a duplicate's.
-pub(crate) fn has_id(db: &Connection, id: CustomerId) -> rusqlite::Result<bool> {
-    db.prepare_cached("SELECT 1 FROM customer_alias WHERE id = ?1")?.exists([id.to_string()])
+/// The customer into whom the duplicate with this id was merged.
+pub(crate) fn by_id(db: &Connection, id: CustomerId) -> rusqlite::Result<Option<String>> {
+    let text = "SELECT customer FROM customer_alias WHERE id = ?1";
+    Ok(all(db, text, [id.to_string()], |row| row.get(0))?.pop())
 }
 
 /// The customer into whom a duplicate with this account number was merged.

@@ -6,6 +6,7 @@ use tandem_protocol::customer::{Channel, ContactView, CustomerBody, CustomerView
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 use super::command::{self, Customer};
+use super::errors;
 use super::import::ImportError;
 use super::rows::{Refusal, StoredCustomer};
 use super::validation::{self, InvalidCustomer};
@@ -63,10 +64,12 @@ impl From<InvalidCustomer> for ErrorBody {
     fn from(error: InvalidCustomer) -> Self {
         match error {
             InvalidCustomer::TooLarge(rejected) => rejected.into(),
-            InvalidCustomer::NoName
-            | InvalidCustomer::NotANumber(_)
-            | InvalidCustomer::TooManyDigits(_)
-            | InvalidCustomer::NotAnEmail(_) => Self::new(ErrorCode::BadRequest, error.to_string()),
+            InvalidCustomer::NoName => errors::customer_name_missing(),
+            InvalidCustomer::NotANumber(text) => errors::customer_number_invalid(text),
+            InvalidCustomer::TooManyDigits(text) => {
+                errors::customer_number_too_long(text, validation::DIGITS_MAX)
+            }
+            InvalidCustomer::NotAnEmail(text) => errors::customer_email_invalid(text),
         }
     }
 }
@@ -83,15 +86,18 @@ impl From<Refusal> for ErrorBody {
 
 impl From<ImportError> for ErrorBody {
     fn from(error: ImportError) -> Self {
-        let code = match error {
-            ImportError::TooMany => ErrorCode::TooLarge,
-            ImportError::Sheet(_)
-            | ImportError::NoNames { .. }
-            | ImportError::NoSheet(_)
-            | ImportError::Twice { .. }
-            | ImportError::Rows(_) => ErrorCode::BadRequest,
-        };
-        Self::new(code, error.to_string())
+        match &error {
+            ImportError::TooMany => errors::customer_import_too_large(&error),
+            ImportError::NoNames { .. } | ImportError::NoSheet(_) => {
+                errors::customer_import_without_names(&error)
+            }
+            ImportError::Twice { line, heading } => {
+                errors::customer_import_heading_twice(line, heading)
+            }
+            ImportError::Sheet(_) | ImportError::Rows(_) => {
+                Self::new(ErrorCode::BadRequest, error.to_string())
+            }
+        }
     }
 }
 

@@ -14,6 +14,7 @@ pub mod command;
 mod customer_data;
 mod erasure;
 mod erasure_job;
+mod errors;
 pub mod export;
 mod feature;
 pub mod headings;

@@ -128,7 +128,7 @@ impl<'a> Matcher<'a> {
         let find = |lookup| rows::find(self.db, &lookup, (0, 1)).map(|mut found| found.pop());
         let by_id = values.id.map(|id| find(Lookup::Id(id))).transpose()?.flatten();
         if let (Some(id), None) = (values.id, &by_id)
-            && aliases::has_id(self.db, id)?
+            && aliases::by_id(self.db, id)?.is_some()
         {
             return Ok(Ok(Existing::Merged));
         }

@@ -6,7 +6,7 @@ use tandem_center::numbering::{Numbering, is_number};
 use super::command::{Channel, Contact, Customer};
 
 /// Digits of the longest number (ITU-T E.164 §6.2.1).
-const DIGITS_MAX: usize = 15;
+pub(crate) const DIGITS_MAX: usize = 15;
 
 /// Why something is no customer.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -26,6 +26,7 @@ use super::command::KnowledgeResult;
 use super::library::{self, Library};
 use super::lifecycle::REVISIONS_MAX;
 use super::notes::LEARNT_MAX;
+use crate::errors;
 
 /// Bytes of an archive, and of all that is in it.
 pub const ARCHIVE_BYTES_MAX: u64 = 4 << 30;
@@ -141,10 +142,7 @@ pub fn unpack(file: File, mut take: impl FnMut(ArchivePart) -> bool) -> Result<(
 }
 
 fn broken(why: impl std::fmt::Display) -> ErrorBody {
-    ErrorBody::new(
-        ErrorCode::BadRequest,
-        format!("this is no archive of knowledge, or a damaged one: {why}"),
-    )
+    errors::archive_invalid(why)
 }
 
 fn pieces(
@@ -253,7 +251,7 @@ impl ArchivedArticle {
 pub(super) fn import(tx: &Transaction<'_>, file: &str) -> Result<KnowledgeResult, Failure> {
     let batch = files::content(tx.db, file)?.and_then(|(_, of)| serde_json::from_slice(&of).ok());
     let Some(batch) = batch else {
-        return refuse(ErrorCode::NotFound, "the file is not there any more: upload it again");
+        return Err(errors::article_file_expired().into());
     };
     take(tx, batch)
 }
@@ -279,12 +277,10 @@ pub(super) fn take(
         let Some((_, (library, is_wider))) =
             places.iter().find(|(of, _)| *of == article.place.library)
         else {
-            return refuse(ErrorCode::NotFound, "the library of an article is missing");
+            return Err(errors::archive_library_missing().into());
         };
         if *is_wider {
-            let why =
-                format!("more people read library {library} here than where the archive is from");
-            return refuse(ErrorCode::Conflict, why);
+            return Err(errors::archive_library_too_open(library).into());
         }
         // Links and courses name articles by their numbers. One that was given once is not given again.
         let next = article::next_number(tx.db)?;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::errors;
 use rusqlite::{Connection, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -199,7 +200,7 @@ impl ArticlePlace {
         self.language.make_ascii_lowercase();
         let is_tag = self.language.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-');
         if !is_tag || !(2..=12).contains(&self.language.len()) {
-            return refuse(ErrorCode::BadRequest, "a language is written like zh or en");
+            return Err(errors::article_language_invalid().into());
         }
         Ok(())
     }
@@ -210,11 +211,10 @@ impl ArticleContent {
     pub(super) fn tidy(&mut self) -> Result<(), ErrorBody> {
         self.title = line("a title", &self.title, PHRASE_CHARACTERS_MAX)?;
         if self.title.is_empty() {
-            return refuse(ErrorCode::BadRequest, "an article needs a title");
+            return Err(errors::article_title_missing().into());
         }
         if self.body.len() > BODY_BYTES_MAX {
-            let why = format!("an article has at most {BODY_BYTES_MAX} bytes: make several of it");
-            return refuse(ErrorCode::TooLarge, why);
+            return Err(errors::article_too_long(BODY_BYTES_MAX).into());
         }
         lines(("a tag", 50), &mut self.tags, 50)?;
         lines(("a keyword", 50), &mut self.keywords, 50)?;
@@ -222,17 +222,16 @@ impl ArticleContent {
         let mut seen = BTreeSet::new();
         self.files.retain(|file| seen.insert(file.hash.clone()));
         if self.files.len() > FILES_MAX {
-            let why = format!("an article has at most {FILES_MAX} files");
-            return refuse(ErrorCode::TooLarge, why);
+            return Err(errors::article_too_many_files(FILES_MAX).into());
         }
         for file in &mut self.files {
             file.name = line("the name of a file", &file.name, 255)?;
         }
         if [self.from, self.until].iter().flatten().any(|at| !(0..=TIME_MAX).contains(at)) {
-            return refuse(ErrorCode::BadRequest, "a validity lies between 1970 and 9999");
+            return Err(errors::article_validity_out_of_range().into());
         }
         if self.until.is_some_and(|until| until <= self.from.unwrap_or(0)) {
-            return refuse(ErrorCode::BadRequest, "the validity ends before it begins");
+            return Err(errors::article_validity_reversed().into());
         }
         Ok(())
     }
@@ -243,10 +242,7 @@ pub(super) fn line(what: &str, text: &str, characters_max: usize) -> Result<Stri
     let is_space = |character: char| character.is_whitespace() || character.is_control();
     let line = text.split(is_space).filter(|of| !of.is_empty()).collect::<Vec<_>>().join(" ");
     if line.chars().count() > characters_max {
-        return refuse(
-            ErrorCode::TooLarge,
-            format!("{what} has at most {characters_max} characters"),
-        );
+        return Err(errors::article_text_too_long(what, characters_max).into());
     }
     Ok(line)
 }
@@ -274,7 +270,7 @@ pub(super) fn folder(text: &str) -> Result<String, ErrorBody> {
     let mut levels = levels.collect::<Result<Vec<_>, _>>()?;
     levels.retain(|level| !level.is_empty());
     if levels.len() > LEVELS_MAX {
-        return refuse(ErrorCode::TooLarge, format!("the tree has at most {LEVELS_MAX} levels"));
+        return Err(errors::category_too_deep(LEVELS_MAX).into());
     }
     Ok(levels.join("/"))
 }
@@ -359,8 +355,7 @@ pub(super) fn keep(tx: &Transaction<'_>, article: &mut Article) -> Result<(), Fa
     let (number, place) = (article.number, &article.place);
     let text = "SELECT 1 FROM article WHERE family = ?1 AND language = ?2 AND number <> ?3";
     if tx.db.prepare_cached(text)?.exists((&article.family, &place.language, number))? {
-        let why = format!("there is a translation into {} already", place.language);
-        return refuse(ErrorCode::Conflict, why);
+        return Err(errors::translation_exists(&place.language).into());
     }
     let working = article.working.map(|of| revision(tx.db, number, of)).transpose()?;
     let (_, shown) = revision(tx.db, number, article.published.unwrap_or(article.latest))?;

@@ -9,6 +9,7 @@ pub mod article;
 pub mod bot;
 pub mod command;
 mod erasure;
+mod errors;
 mod events;
 mod feature;
 mod http;

@@ -5,13 +5,14 @@ use std::collections::BTreeSet;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
-use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
+use tandem_store::{Failure, Transaction, all, json, of_json};
 
 use super::article::{line, new_key};
 use super::command::KnowledgeResult;
 use super::rights::Person;
+use crate::errors;
 
 /// Every question reads them all.
 const LIBRARIES_MAX: usize = 200;
@@ -93,14 +94,13 @@ impl Library {
     pub(super) fn tidy(&mut self) -> Result<(), ErrorBody> {
         self.name = line("the name of a library", &self.name, 100)?;
         if self.name.is_empty() && self.number != 1 {
-            return refuse(ErrorCode::BadRequest, "a library needs a name");
+            return Err(errors::library_name_missing().into());
         }
         let is_too_large = |circle: &&LibraryCircle| {
             circle.people.len() > PEOPLE_MAX || circle.people.iter().any(|id| id.len() > 100)
         };
         if self.circles().iter().any(is_too_large) {
-            let why = format!("a right names at most {PEOPLE_MAX} people, each by their log-in");
-            return refuse(ErrorCode::TooLarge, why);
+            return Err(errors::library_too_many_people(PEOPLE_MAX).into());
         }
         Ok(())
     }
@@ -113,7 +113,7 @@ pub(super) fn every(from: &Connection) -> rusqlite::Result<Vec<Library>> {
 pub(super) fn read(from: &Connection, number: i64) -> Result<Library, Failure> {
     let text = "SELECT body FROM article_library WHERE number = ?1";
     let found = all(from, text, [number], |row| of_json(row, 0))?.pop();
-    found.map_or_else(|| refuse(ErrorCode::NotFound, format!("there is no library {number}")), Ok)
+    found.map_or_else(|| Err(errors::library_not_found(number).into()), Ok)
 }
 
 pub(super) fn set(tx: &Transaction<'_>, mut library: Library) -> Result<KnowledgeResult, Failure> {
@@ -121,7 +121,7 @@ pub(super) fn set(tx: &Transaction<'_>, mut library: Library) -> Result<Knowledg
     if library.number != 0 {
         let before = read(tx.db, library.number)?;
         if before.version != library.version {
-            return refuse(ErrorCode::Conflict, "somebody has changed this library meanwhile");
+            return Err(errors::library_changed().into());
         }
         library.key = before.key;
     }
@@ -135,8 +135,7 @@ pub(super) fn keep(tx: &Transaction<'_>, mut library: Library) -> Result<i64, Fa
     if library.number == 0 {
         let others = every(tx.db)?;
         if others.len() >= LIBRARIES_MAX {
-            let why = format!("there are at most {LIBRARIES_MAX} libraries");
-            return refuse(ErrorCode::TooLarge, why);
+            return Err(errors::libraries_too_many(LIBRARIES_MAX).into());
         }
         library.number = others.last().map_or(1, |last| last.number + 1);
     }
@@ -156,10 +155,10 @@ pub(super) fn close(tx: &Transaction<'_>, number: i64) -> Result<KnowledgeResult
     read(tx.db, number)?;
     // The schema would make it again, at each node at another time.
     if number == 1 {
-        return refuse(ErrorCode::NotAllowed, "the first library stays");
+        return Err(errors::first_library_stays().into());
     }
     if !is_empty(tx.db, number)? {
-        return refuse(ErrorCode::WrongState, "this library has articles: move or delete them");
+        return Err(errors::library_not_empty().into());
     }
     tx.run("DELETE FROM article_library WHERE number = ?1", [number])?;
     Ok(KnowledgeResult { number, ..Default::default() })

@@ -19,6 +19,7 @@ use super::command::{ArticleAct, ArticleDraft, ArticleVerb, KnowledgeResult, Lib
 use super::jobs::{FolderMove, IN_FOLDER, STEP_MOVED, moved};
 use super::library::{self, Library};
 use super::rights::{Person, fits, needs_lock};
+use crate::errors;
 
 /// How long a lock holds. A browser wakes a page in the background once a minute.
 const LOCK_MS: i64 = 90_000;
@@ -43,7 +44,7 @@ pub(super) fn write(tx: &Transaction<'_>, draft: ArticleDraft) -> Result<Knowled
     place.tidy()?;
     let library = library::read(tx.db, place.library)?;
     if !who.writes(&library, place.kind) {
-        return refuse(ErrorCode::WrongRole, "you may not write in this library");
+        return Err(errors::library_not_writable().into());
     }
     let key = article::new_key(tx);
     let family = match translates {
@@ -69,7 +70,7 @@ pub(super) fn seen(
             return Ok((library, article));
         }
     }
-    refuse(ErrorCode::NotFound, format!("there is no article {number}"))
+    Err(errors::article_not_found(number).into())
 }
 
 pub(super) fn act(
@@ -172,7 +173,7 @@ pub(super) fn move_folder(
 ) -> Result<KnowledgeResult, Failure> {
     let library = library::read(tx.db, folder.library)?;
     if !Person::of(tx)?.is_in(&library.publishers) {
-        return refuse(ErrorCode::WrongRole, "only who publishes in a library changes its tree");
+        return Err(errors::categories_need_publisher().into());
     }
     let folder = LibraryMove { from: article::folder(&folder.from)?, ..folder.clone() };
     let text = format!("SELECT folder, count(*) FROM article WHERE {IN_FOLDER} GROUP BY folder");
@@ -180,9 +181,7 @@ pub(super) fn move_folder(
     let branches: Vec<(String, u32)> = all(tx.db, &text, values, |row| row.try_into())?;
     let taken: u32 = branches.iter().map(|(_, count)| count).sum();
     if taken as usize > MOVED_MAX {
-        let why =
-            format!("at most {MOVED_MAX} articles move at once: move the branches one by one");
-        return refuse(ErrorCode::TooLarge, why);
+        return Err(errors::category_move_too_large(MOVED_MAX).into());
     }
     if taken as usize > STEP_MOVED && tx.version()? >= SINCE_VERSION {
         branches.iter().try_for_each(|(path, _)| moved(&folder, path).map(drop))?;
@@ -202,26 +201,22 @@ impl ArticleUpdate<'_> {
         let (Self { tx, library, article }, verb) = (self, word(&act.verb));
         if !who.may(act.verb, library, article) {
             let anybody = Library { four_eyes: false, ..library.clone() };
-            let why = match who.may(act.verb, &anybody, article) {
-                true => format!("somebody who did not write it has to {verb} it"),
-                false => format!("you may not {verb} this article"),
-            };
-            return refuse(ErrorCode::WrongRole, why);
+            return Err(Failure::Refused(match who.may(act.verb, &anybody, article) {
+                true => errors::article_needs_second_person(&verb),
+                false => errors::article_forbidden(&verb),
+            }));
         }
         if let Some(other) = who.is_locked_out(article, tx.at).filter(|_| needs_lock(act.verb)) {
-            return refuse(ErrorCode::Conflict, format!("{other} is editing this article"));
+            return Err(errors::article_locked(other).into());
         }
         if !act.verb.is_of_lock() && act.version != Some(article.version) {
-            let why = "this article has changed since the `version` that you name: read it again";
-            return refuse(ErrorCode::Conflict, why);
+            return Err(errors::article_changed().into());
         }
         if !fits(act.verb, library, article) {
-            let why = format!("`{verb}` does not fit an article that is {}", word(&article.state));
-            return refuse(ErrorCode::WrongState, why);
+            return Err(errors::article_state_wrong(verb, word(&article.state)).into());
         }
         if act.text.chars().count() > REMARK_CHARACTERS_MAX {
-            let why = format!("a remark has at most {REMARK_CHARACTERS_MAX} characters");
-            return refuse(ErrorCode::TooLarge, why);
+            return Err(errors::article_remark_too_long(REMARK_CHARACTERS_MAX).into());
         }
         Ok(())
     }
@@ -248,9 +243,7 @@ impl ArticleUpdate<'_> {
         let is_new = self.article.working.is_none() || self.article.state != ArticleState::Draft;
         if is_new {
             if self.article.latest >= REVISIONS_MAX {
-                let why =
-                    format!("an article has at most {REVISIONS_MAX} revisions: begin another");
-                return refuse(ErrorCode::TooLarge, why);
+                return Err(errors::article_too_many_revisions(REVISIONS_MAX).into());
             }
             self.article.latest += 1;
             self.article.working = Some(self.article.latest);
@@ -287,7 +280,7 @@ impl ArticleUpdate<'_> {
         let may_write = is_publisher || who.writes(&self.library, place.kind);
         self.article.place = place;
         if !may_write || !who.may(ArticleVerb::Move, &self.library, &self.article) {
-            return refuse(ErrorCode::WrongRole, "you may not put this article there");
+            return Err(errors::article_move_forbidden().into());
         }
         Ok(())
     }
@@ -295,7 +288,7 @@ impl ArticleUpdate<'_> {
     fn publish(&mut self, revision: i64) -> Result<(), Failure> {
         let (_, content) = article::revision(self.tx.db, self.article.number, revision)?;
         if content.until.is_some_and(|until| until <= self.tx.at) {
-            return refuse(ErrorCode::WrongState, "its validity has ended: return it for another");
+            return Err(errors::article_expired().into());
         }
         match content.from > Some(self.tx.at) {
             true => self.change(revision, ArticleState::Scheduled, |_| ()),

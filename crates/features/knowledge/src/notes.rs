@@ -18,6 +18,7 @@ use super::command::{
 use super::lifecycle::seen;
 use super::rights::Person;
 use super::terms;
+use crate::errors;
 
 pub(super) const DAY_MS: i64 = 86_400_000;
 
@@ -65,11 +66,11 @@ pub(super) fn note(tx: &Transaction<'_>, note: &KnowledgeNote) -> Result<Knowled
     };
     let (_, article) = seen(tx, who, number)?;
     let Some(published) = article.published else {
-        return refuse(ErrorCode::WrongState, "this article is not published");
+        return Err(errors::article_not_published().into());
     };
     let is_confirmed = note.what == KnowledgeDeed::Confirmed;
     if is_confirmed && note.revision.is_some_and(|read| read != published) {
-        return refuse(ErrorCode::Conflict, "there is a newer revision: read that one");
+        return Err(errors::article_revision_outdated().into());
     }
     if is_confirmed || note.what == KnowledgeDeed::Opened {
         tx.run(
@@ -200,11 +201,11 @@ pub(super) fn judge(
     let (who, number) = (Person::of(tx)?, verdict.article);
     let (library, mut article) = seen(tx, who, number)?;
     if !who.is_in(&library.approvers) {
-        return refuse(ErrorCode::WrongRole, "you may not approve in this library");
+        return Err(errors::library_approval_forbidden().into());
     }
     let text = line("a phrasing", &verdict.text, PHRASE_CHARACTERS_MAX)?;
     if text.is_empty() {
-        return refuse(ErrorCode::BadRequest, "the phrasing is empty");
+        return Err(errors::phrasing_empty().into());
     }
     tx.run(
         "INSERT INTO article_phrasing VALUES (?1, ?2, ?3, 1, ?4) ON CONFLICT DO UPDATE SET state = ?3",
@@ -213,8 +214,7 @@ pub(super) fn judge(
     let learnt = "SELECT 1 FROM article_phrasing WHERE article = ?1 AND state = 'approved'
                   LIMIT 1 OFFSET ?2";
     if tx.db.prepare_cached(learnt)?.exists((number, LEARNT_MAX as i64))? {
-        let why = format!("an article learns at most {LEARNT_MAX} phrasings");
-        return refuse(ErrorCode::TooLarge, why);
+        return Err(errors::phrasings_too_many(LEARNT_MAX).into());
     }
     article::keep(tx, &mut article)?;
     Ok(KnowledgeResult { number, version: article.version, ..Default::default() })
@@ -223,10 +223,7 @@ pub(super) fn judge(
 fn words_of(text: &str) -> Result<String, Failure> {
     match text.trim().chars().count() {
         1..=FEEDBACK_CHARACTERS_MAX => Ok(text.trim().to_owned()),
-        _ => refuse(
-            ErrorCode::BadRequest,
-            format!("say it in 1 to {FEEDBACK_CHARACTERS_MAX} characters"),
-        ),
+        _ => Err(errors::feedback_length_invalid(FEEDBACK_CHARACTERS_MAX).into()),
     }
 }
 
@@ -262,15 +259,15 @@ pub(super) fn answer(
     let (who, found) = (Person::of(tx)?, "SELECT body FROM article_feedback WHERE number = ?1");
     let found: Option<KnowledgeFeedback> = all(tx.db, found, [number], |of| of_json(of, 0))?.pop();
     let Some(mut feedback) = found else {
-        return refuse(ErrorCode::NotFound, format!("there is no suggestion {number}"));
+        return Err(errors::suggestion_not_found(number).into());
     };
     let article = feedback.suggestion.article.map(|of| seen(tx, who, of)).transpose()?;
     let leads = who.role >= Role::Supervisor;
     if !article.map_or(leads, |(library, article)| who.works_on(&library, &article)) {
-        return refuse(ErrorCode::WrongRole, "you may not answer this suggestion");
+        return Err(errors::suggestion_forbidden().into());
     }
     if let Some(other) = feedback.answered_by.filter(|by| by != who.id) {
-        return refuse(ErrorCode::Conflict, format!("{other} has answered it already"));
+        return Err(errors::suggestion_answered(other).into());
     }
     (feedback.answer, feedback.answered_by) = (Some(words_of(text)?), Some(who.id.to_owned()));
     let asked = BTreeSet::from([feedback.by.clone()]);

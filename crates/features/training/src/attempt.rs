@@ -5,10 +5,10 @@
 use rusqlite::{Connection, Params, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::{Role, word};
 use tandem_store::events::Audience;
-use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
+use tandem_store::{Failure, Transaction, all, json, of_json};
 
 use super::command::{SittingAnswer, SittingMark};
 use super::items::{Exam, LearningPlan};
@@ -17,6 +17,7 @@ use super::question::{ExamQuestionKind, TEXT_MAX, is_in_halves};
 use super::setup::{every, one};
 use super::trainee::{TraineeExam, TraineeHindrance};
 use super::{certificate, fits, needs, of_word};
+use crate::errors;
 
 /// The highest `order` of an answer, to which a browser can still add.
 const ORDER_MAX: i64 = 1 << 52;
@@ -99,18 +100,17 @@ pub(super) fn start(tx: &Transaction<'_>, who: (&str, Role), number: i64) -> Res
     if !exam.it.for_all
         && !plans.iter().any(|of| of.it.is_for(who) && of.it.exams.contains(&number))
     {
-        return refuse(ErrorCode::NotAllowed, "this exam is in none of your plans");
+        return Err(errors::exam_not_assigned().into());
     }
     let held = certificate::of(tx.db, who.0)?;
     if let Some(hindrance) = TraineeExam::of(&exam, &sittings, &held, tx.at).hindrance {
-        let why = match hindrance {
-            TraineeHindrance::Passed => "you have passed this exam",
-            TraineeHindrance::Marking => "your last attempt is not marked yet",
-            TraineeHindrance::NoAttempts => "you have no attempt left: a trainer can give one back",
-            TraineeHindrance::NotYet => "this exam is not open yet",
-            TraineeHindrance::Closed => "this exam has closed",
-        };
-        return refuse(ErrorCode::WrongState, why);
+        return Err(Failure::Refused(match hindrance {
+            TraineeHindrance::Passed => errors::exam_passed(),
+            TraineeHindrance::Marking => errors::attempt_not_marked(),
+            TraineeHindrance::NoAttempts => errors::attempts_used(),
+            TraineeHindrance::NotYet => errors::exam_not_open(),
+            TraineeHindrance::Closed => errors::exam_closed(),
+        }));
     }
     let exam = exam.it;
     let ends = (tx.at + i64::from(exam.minutes) * 60_000).min(exam.closes.unwrap_or(i64::MAX));
@@ -135,23 +135,25 @@ pub(super) fn answer(
 ) -> Result<i64, Failure> {
     let sitting = own(tx, person, number)?;
     let Place { question, answer: held, .. } = at(tx, number, place)?;
-    needs((1..=ORDER_MAX).contains(&answer.order), "the order of an answer is 1 to 2^52")?;
+    needs((1..=ORDER_MAX).contains(&answer.order), || errors::answer_order_invalid())?;
     // Also after the end: who repeats an answer learns that it was taken.
     if answer.order < held.order || answer == held {
         return Ok(held.order);
     }
     if answer.order == held.order {
-        return refuse(ErrorCode::Conflict, "another answer to this question has this order");
+        return Err(errors::exam_answer_conflict().into());
     }
     // The deadline may fire a moment later.
     if sitting.state != SittingState::Sitting || tx.at >= sitting.ends {
-        return refuse(ErrorCode::WrongState, "the sitting is over");
+        return Err(errors::attempt_over().into());
     }
     let is_one = question.kind == ExamQuestionKind::Many || answer.chosen.len() <= 1;
-    needs(is_one, "this question takes one option")?;
-    needs(answer.chosen.iter().all(|at| *at < question.choices()), "there is no such option")?;
+    needs(is_one, || errors::answer_takes_one_option())?;
+    needs(answer.chosen.iter().all(|at| *at < question.choices()), || {
+        errors::answer_option_unknown()
+    })?;
     let takes_text = question.kind == ExamQuestionKind::Text;
-    needs(takes_text || answer.text.is_empty(), "this question takes no text")?;
+    needs(takes_text || answer.text.is_empty(), || errors::answer_takes_no_text())?;
     fits("an answer", &answer.text, TEXT_MAX)?;
     let values = (number, place, json(&answer));
     tx.run("UPDATE exam_answer SET answer = ?3 WHERE sitting = ?1 AND place = ?2", values)?;
@@ -194,12 +196,13 @@ pub(super) fn mark(
 ) -> Result<i64, Failure> {
     let sitting = of_another(tx, trainer, number)?;
     if sitting.state == SittingState::Sitting {
-        return refuse(ErrorCode::WrongState, "the sitting is not handed in yet");
+        return Err(errors::attempt_not_submitted().into());
     }
     for SittingMark { place, points, comment } in marks {
         let most = at(tx, number, *place)?.question.points;
-        let wrong = format!("question {} gets 0 to {most} points, in halves", place + 1);
-        needs(is_in_halves(*points) && (0.0..=most).contains(points), wrong)?;
+        needs(is_in_halves(*points) && (0.0..=most).contains(points), || {
+            errors::points_invalid(place + 1, most)
+        })?;
         fits("a comment", comment, TEXT_MAX)?;
         tx.run(
             "UPDATE exam_answer SET points = ?3, marker = ?4, comment = ?5
@@ -215,7 +218,7 @@ pub(super) fn mark(
 pub(super) fn give_back(tx: &Transaction<'_>, trainer: &str, number: i64) -> Result<i64, Failure> {
     let sitting = of_another(tx, trainer, number)?;
     if sitting.state != SittingState::Failed {
-        return refuse(ErrorCode::WrongState, "only a failed attempt is given back");
+        return Err(errors::attempt_not_failed().into());
     }
     tx.run("UPDATE exam_sitting SET counts = 0 WHERE number = ?1", [number])?;
     tell(tx, (number, &sitting.person), "given-back")?;
@@ -257,15 +260,13 @@ pub(super) fn tell(
 
 fn own(tx: &Transaction<'_>, person: &str, number: i64) -> Result<Sitting, Failure> {
     let found = those(tx.db, "number = ?1 AND person = ?2", (number, person))?.pop();
-    Ok(found.ok_or_else(|| ErrorBody::not_found(format!("you have no sitting {number}")))?)
+    Ok(found.ok_or_else(|| errors::own_attempt_not_found(number))?)
 }
 
 fn of_another(tx: &Transaction<'_>, trainer: &str, number: i64) -> Result<Sitting, Failure> {
     match those(tx.db, "number = ?1", [number])?.pop() {
-        None => refuse(ErrorCode::NotFound, format!("there is no sitting {number}")),
-        Some(sitting) if sitting.person == trainer => {
-            refuse(ErrorCode::NotAllowed, "another trainer judges your own sitting")
-        }
+        None => Err(errors::attempt_not_found(number).into()),
+        Some(sitting) if sitting.person == trainer => Err(errors::attempt_is_own().into()),
         Some(sitting) => Ok(sitting),
     }
 }

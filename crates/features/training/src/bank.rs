@@ -5,16 +5,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::Connection;
-use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
 use tandem_store::events::Audience;
-use tandem_store::{Failure, Transaction, all, files, json, refuse};
+use tandem_store::{Failure, Transaction, all, files, json};
 
 use super::command::{LearningResult, Line};
 use super::items::{Exam, ExamBank, ExamPart, Stored};
 use super::needs;
 use super::question::ExamQuestion;
 use super::setup::{every, find, is_seen, one, stored};
+use crate::errors;
 
 /// Questions of a bank.
 pub const QUESTIONS_MAX: usize = 10_000;
@@ -45,12 +45,10 @@ pub(super) fn can_fill(from: &Connection, exam: &Exam) -> Result<(), Failure> {
         let wants = part.count.unwrap_or(has.max(1));
         let kind = part.kind.map(|of| format!(" of the kind {}", word(&of))).unwrap_or_default();
         let title = &exam.title;
-        let short = format!("the exam “{title}” needs {wants}{kind} from “{bank}”, not {has}");
-        needs(has >= wants, short)?;
+        needs(has >= wants, || errors::bank_too_small(title, wants, kind, bank, has))?;
         paper += wants;
     }
-    let long = format!("the exam “{}” would have more than {PAPER_MAX} questions", exam.title);
-    Ok(needs(paper <= PAPER_MAX, long)?)
+    Ok(needs(paper <= PAPER_MAX, || errors::exam_too_many_questions(&exam.title, PAPER_MAX))?)
 }
 
 pub(super) fn save(
@@ -82,7 +80,7 @@ pub(super) fn import(
 ) -> Result<LearningResult, Failure> {
     let content = files::content(tx.db, file)?;
     let Some(lines) = content.and_then(|(_, of)| serde_json::from_slice(&of).ok()) else {
-        return refuse(ErrorCode::NotFound, "the file is not there any more: send it again");
+        return Err(errors::question_file_expired().into());
     };
     take(tx, bank, lines)
 }
@@ -133,7 +131,7 @@ pub(super) fn changes(
 fn present(tx: &Transaction<'_>, bank: i64, number: i64) -> Result<i64, Failure> {
     let text = "SELECT revision FROM exam_question WHERE bank = ?1 AND number = ?2";
     let found = all(tx.db, text, [bank, number], |row| row.get(0))?.pop();
-    Ok(found.ok_or_else(|| ErrorBody::not_found(format!("the bank has no question {number}")))?)
+    Ok(found.ok_or_else(|| errors::question_not_found(number))?)
 }
 
 pub(super) fn write(
@@ -154,7 +152,7 @@ pub(super) fn write(
 pub(super) fn has_changed(tx: &Transaction<'_>, bank: i64) -> Result<(), Failure> {
     one::<ExamBank>(tx.db, bank)?;
     let count = pool(tx.db, &ExamPart { bank, kind: None, count: None })?.len();
-    needs(count <= QUESTIONS_MAX, format!("a bank has at most {QUESTIONS_MAX} questions"))?;
+    needs(count <= QUESTIONS_MAX, || errors::bank_full(QUESTIONS_MAX))?;
     for Stored { it: exam, .. } in every::<Exam>(tx.db)? {
         if exam.parts.iter().any(|part| part.bank == bank) {
             can_fill(tx.db, &exam)?;

@@ -7,13 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use rusqlite::{Connection, Params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_protocol::error::ErrorCode;
-use tandem_store::{Failure, Transaction, all, of_json, refuse};
+use tandem_store::{Failure, Transaction, all, of_json};
 
 use super::attempt::{Sitting, tell};
 use super::items::Exam;
 use super::question::TEXT_MAX;
 use super::{DAY_MS, fits, needs, of_word};
+use crate::errors;
 
 /// The kind of its deadline, which is about its sitting.
 pub(super) const EXPIRY: &str = "expiry";
@@ -124,10 +124,10 @@ pub(super) fn revoke(
     sitting: i64,
     reason: &str,
 ) -> Result<i64, Failure> {
-    needs(!reason.is_empty(), "the reason is missing")?;
+    needs(!reason.is_empty(), || errors::revocation_reason_missing())?;
     fits("a reason", reason, TEXT_MAX)?;
     let Some(one) = those(tx.db, "sitting = ?1 AND state = 'holds'", [sitting])?.pop() else {
-        return refuse(ErrorCode::NotFound, format!("no certificate of sitting {sitting} holds"));
+        return Err(errors::certificate_not_valid(sitting).into());
     };
     // An earlier one that was renewed would keep the skill.
     let same = "state = 'holds' AND person = ?1 AND name = ?2";

@@ -13,6 +13,7 @@ use tandem_settings::config::types::Name;
 
 use super::question::ExamQuestionKind;
 use super::{fits, needs};
+use crate::errors;
 
 /// Characters of a title.
 const TITLE_MAX: usize = 200;
@@ -174,12 +175,12 @@ impl LearningThing {
         | Self::Exam(Exam { title, .. })
         | Self::Plan(LearningPlan { title, .. })) = self;
         *title = title.trim().to_owned();
-        needs(!title.is_empty(), "the title is missing")?;
+        needs(!title.is_empty(), || errors::training_title_missing())?;
         fits("a title", title, TITLE_MAX)?;
         match self {
             Self::Bank(_) => Ok(()),
             Self::Course(Course { steps, .. }) => {
-                needs(!steps.is_empty(), "a course needs an article")?;
+                needs(!steps.is_empty(), || errors::course_needs_article())?;
                 steps.iter().try_for_each(|step| fits("a title", &step.title, 5 * TITLE_MAX))?;
                 each_once("articles", steps.iter().map(|step| step.article), STEPS_MAX)
             }
@@ -192,7 +193,9 @@ impl LearningThing {
 impl Exam {
     fn check(&self) -> Result<(), ErrorBody> {
         let within = |what: &str, value: Option<u32>, max: u32| {
-            needs(value.is_none_or(|of| (1..=max).contains(&of)), format!("{what}: 1 to {max}"))
+            needs(value.is_none_or(|of| (1..=max).contains(&of)), || {
+                errors::training_value_out_of_range(what, max)
+            })
         };
         within("the minutes of an exam", Some(self.minutes), 1_440)?;
         within("the percent that pass", Some(self.pass_percent), 100)?;
@@ -200,23 +203,21 @@ impl Exam {
         within("the days for which a certificate holds", self.valid_days, 3_660)?;
         [self.opens, self.closes].into_iter().try_for_each(is_time)?;
         let is_period = self.opens.zip(self.closes).is_none_or(|(opens, closes)| opens < closes);
-        needs(is_period, "the exam closes before it opens")?;
+        needs(is_period, || errors::exam_period_reversed())?;
         match &self.certificate {
-            Some(name) => needs(
-                name.parse::<Name>().is_ok(),
-                "a certificate is named like a skill: 1 to 64 of a-z, A-Z, 0-9, '.', '_', '-'",
-            )?,
-            None => needs(self.valid_days.is_none(), "days of validity need a certificate")?,
+            Some(name) => {
+                needs(name.parse::<Name>().is_ok(), || errors::certificate_name_invalid())?
+            }
+            None => needs(self.valid_days.is_none(), || errors::validity_needs_certificate())?,
         }
-        needs(!self.parts.is_empty(), "an exam needs a bank of questions")?;
-        needs(self.parts.len() <= STEPS_MAX, format!("an exam has at most {STEPS_MAX} parts"))?;
+        needs(!self.parts.is_empty(), || errors::exam_needs_bank())?;
+        needs(self.parts.len() <= STEPS_MAX, || errors::exam_too_many_parts(STEPS_MAX))?;
         self.parts.iter().enumerate().try_for_each(|(at, part)| {
             let overlaps = |other: &ExamPart| {
                 other.bank == part.bank && other.kind.zip(part.kind).is_none_or(|(a, b)| a == b)
             };
-            needs(part.count != Some(0), format!("part {} draws no question", at + 1))?;
-            let twice = format!("part {} draws from the same questions as an earlier one", at + 1);
-            needs(!self.parts[..at].iter().any(overlaps), twice)
+            needs(part.count != Some(0), || errors::exam_part_empty(at + 1))?;
+            needs(!self.parts[..at].iter().any(overlaps), || errors::exam_parts_overlap(at + 1))
         })
     }
 }
@@ -229,9 +230,9 @@ impl LearningPlan {
 
     fn check(&mut self) -> Result<(), ErrorBody> {
         self.people.sort();
-        needs(!self.roles.is_empty() || !self.people.is_empty(), "a plan needs a role or people")?;
-        needs(!self.roles.contains(&Role::Service), "programs have no plans")?;
-        needs(self.courses.len() + self.exams.len() > 0, "a plan needs a course or an exam")?;
+        needs(!self.roles.is_empty() || !self.people.is_empty(), || errors::plan_needs_people())?;
+        needs(!self.roles.contains(&Role::Service), || errors::plan_for_programs())?;
+        needs(self.courses.len() + self.exams.len() > 0, || errors::plan_empty())?;
         each_once("roles", self.roles.iter(), STEPS_MAX)?;
         each_once("people", self.people.iter(), PEOPLE_MAX)?;
         each_once("courses", self.courses.iter(), STEPS_MAX)?;
@@ -241,7 +242,9 @@ impl LearningPlan {
 }
 
 fn is_time(time: Option<i64>) -> Result<(), ErrorBody> {
-    needs(time.is_none_or(|ms| (0..TIME_MAX).contains(&ms)), "a time lies between 1970 and 3000")
+    needs(time.is_none_or(|ms| (0..TIME_MAX).contains(&ms)), || {
+        errors::training_time_out_of_range()
+    })
 }
 
 fn each_once<T: Ord>(
@@ -249,7 +252,7 @@ fn each_once<T: Ord>(
     mut all: impl ExactSizeIterator<Item = T>,
     max: usize,
 ) -> Result<(), ErrorBody> {
-    needs(all.len() <= max, format!("there are more than {max} {what}"))?;
+    needs(all.len() <= max, || errors::training_list_too_long(max, what))?;
     let mut seen = BTreeSet::new();
-    needs(all.all(|one| seen.insert(one)), format!("one of the {what} is named twice"))
+    needs(all.all(|one| seen.insert(one)), || errors::training_list_repeats(what))
 }

@@ -10,6 +10,7 @@ pub mod attempt;
 pub mod bank;
 pub mod certificate;
 pub mod command;
+mod errors;
 mod events;
 mod feature;
 mod http;
@@ -27,9 +28,9 @@ pub mod trainee;
 
 use tandem_center::directory::Role;
 use tandem_center::entry::Care;
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::error::ErrorBody;
 use tandem_store::jobs::JobKind;
-use tandem_store::{Failure, Rules, Transaction, refuse};
+use tandem_store::{Failure, Rules, Transaction};
 
 pub use self::certificate::certified;
 use self::command::{LearningAct, LearningResult, TrainingCommand};
@@ -72,7 +73,7 @@ impl Rules for Learning {
             TrainingCommand::Samples(_) => Role::Administrator,
         };
         let Some(by) = tx.by.filter(|(_, role)| *role >= needs) else {
-            return refuse(ErrorCode::WrongRole, "your role does not allow this");
+            return Err(errors::training_forbidden().into());
         };
         match entry {
             TrainingCommand::Act(act) => apply(tx, by, act).map(LearningResult::of),
@@ -116,16 +117,15 @@ fn apply(
 }
 
 /// Refuses what was asked, unless this holds.
-fn needs(holds: bool, why: impl Into<String>) -> Result<(), ErrorBody> {
-    if holds { Ok(()) } else { refuse(ErrorCode::BadRequest, why) }
+fn needs(holds: bool, error: impl FnOnce() -> ErrorBody) -> Result<(), ErrorBody> {
+    if holds { Ok(()) } else { Err(error()) }
 }
 
 /// Refuses a text that is longer.
 fn fits(what: &str, text: &str, characters_max: usize) -> Result<(), ErrorBody> {
-    needs(
-        text.chars().count() <= characters_max,
-        format!("{what} has at most {characters_max} characters"),
-    )
+    needs(text.chars().count() <= characters_max, || {
+        errors::training_text_too_long(what, characters_max)
+    })
 }
 
 /// A word of a row as the choice that it names.

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use tandem_protocol::error::ErrorBody;
 
 use super::{fits, needs};
+use crate::errors;
 
 /// Options of a question: A to J.
 pub(super) const OPTIONS_MAX: usize = 10;
@@ -75,30 +76,31 @@ impl ExamQuestion {
         for text in [&mut self.text, &mut self.explanation].into_iter().chain(&mut self.options) {
             *text = text.trim().replace("\r\n", "\n").replace('\r', "\n");
         }
-        needs(!self.text.is_empty(), "the question is missing")?;
+        needs(!self.text.is_empty(), || errors::question_text_missing())?;
         fits("a question", &self.text, TEXT_MAX)?;
         fits("an explanation", &self.explanation, TEXT_MAX)?;
         let is_worth = is_in_halves(self.points) && (0.5..=100.0).contains(&self.points);
-        needs(is_worth, "a question has 0.5 to 100 points, in halves")?;
+        needs(is_worth, || errors::question_points_invalid())?;
         let (options, right) = match self.kind {
             ExamQuestionKind::One => (2..=OPTIONS_MAX, 1..=1),
             ExamQuestionKind::Many => (2..=OPTIONS_MAX, 1..=OPTIONS_MAX),
             ExamQuestionKind::TrueFalse => (0..=0, 1..=1),
             ExamQuestionKind::Text => (0..=0, 0..=0),
         };
-        let why = match options.start() {
-            0 => "a question of this kind has no options".to_owned(),
-            _ => format!("a question of this kind has 2 to {OPTIONS_MAX} options"),
-        };
-        needs(options.contains(&self.options.len()), why)?;
+        needs(options.contains(&self.options.len()), || match options.start() {
+            0 => errors::question_takes_no_options(),
+            _ => errors::question_option_count(OPTIONS_MAX),
+        })?;
         for (at, option) in self.options.iter().enumerate() {
-            needs(!option.is_empty(), format!("option {} is empty", letter(at)))?;
-            needs(!self.options[..at].contains(option), format!("{option:.40} is there twice"))?;
+            needs(!option.is_empty(), || errors::option_empty(letter(at)))?;
+            needs(!self.options[..at].contains(option), || {
+                errors::option_repeated(format_args!("{option:.40}"))
+            })?;
             fits("an option", option, OPTION_MAX)?;
         }
-        needs(self.right.len() >= *right.start(), "the right answer is missing")?;
-        needs(right.contains(&self.right.len()), "too many answers are right for its kind")?;
-        needs(self.right.iter().all(|at| *at < self.choices()), "the right answer is no option")?;
+        needs(self.right.len() >= *right.start(), || errors::right_answer_missing())?;
+        needs(right.contains(&self.right.len()), || errors::right_answers_too_many())?;
+        needs(self.right.iter().all(|at| *at < self.choices()), || errors::right_answer_unknown())?;
         Ok(self)
     }
 }

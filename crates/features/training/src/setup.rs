@@ -10,6 +10,7 @@ use tandem_store::{Failure, Transaction, all, json, of_json, refuse};
 use super::attempt::{self, Sitting};
 use super::items::{Course, Exam, ExamBank, Item, LearningPlan, LearningThing, Stored};
 use super::{articles, bank, needs};
+use crate::errors;
 
 /// Banks, courses, exams and plans together: every page of learning reads them all.
 const ITEMS_MAX: i64 = 2_000;
@@ -71,7 +72,7 @@ pub(super) fn find<T: Item>(from: &Connection, number: i64) -> rusqlite::Result<
 }
 
 pub(super) fn one<T: Item>(from: &Connection, number: i64) -> Result<Stored<T>, Failure> {
-    let missing = || ErrorBody::not_found(format!("there is no {} {number}", T::KIND));
+    let missing = || errors::training_item_not_found(T::KIND, number);
     Ok(find(from, number)?.ok_or_else(missing)?)
 }
 
@@ -79,7 +80,7 @@ pub(super) fn one<T: Item>(from: &Connection, number: i64) -> Result<Stored<T>, 
 pub(super) fn is_seen(present: i64, seen: Option<i64>) -> Result<(), ErrorBody> {
     match seen {
         Some(seen) if seen == present => Ok(()),
-        Some(_) => refuse(ErrorCode::Conflict, "somebody else has changed this meanwhile"),
+        Some(_) => Err(errors::training_item_changed().into()),
         None => refuse(ErrorCode::BadRequest, "a change names the version that it changes"),
     }
 }
@@ -95,7 +96,7 @@ pub(super) fn save(
         LearningThing::Course(mut course) => {
             for step in &mut course.steps {
                 *step = articles::step(tx.db, step.article, step.title.trim())?;
-                needs(!step.title.is_empty(), format!("there is no article {}", step.article))?;
+                needs(!step.title.is_empty(), || errors::course_article_unknown(step.article))?;
             }
             write(tx, which, &course)
         }
@@ -121,8 +122,7 @@ fn write<T: Item>(
     } else {
         let count = "SELECT count(*) FROM learning_thing";
         let count: i64 = tx.db.query_row(count, [], |row| row.get(0))?;
-        let full = format!("there are {ITEMS_MAX} banks, courses, exams and plans: remove some");
-        needs(count < ITEMS_MAX, full)?;
+        needs(count < ITEMS_MAX, || errors::training_items_too_many(ITEMS_MAX))?;
     }
     let values = (number, T::KIND, tx.index, json(thing));
     tx.run("INSERT OR REPLACE INTO learning_thing VALUES (?1, ?2, ?3, ?4)", values)?;
@@ -139,7 +139,7 @@ pub(super) fn remove(tx: &Transaction<'_>, number: i64) -> Result<i64, Failure> 
     let mut users = (exams.map(|exam| format!("the exam “{}”", exam.title)))
         .chain(plans.map(|plan| format!("the plan “{}”", plan.title)));
     if let Some(user) = users.next() {
-        return refuse(ErrorCode::Conflict, format!("{user} needs this"));
+        return Err(errors::training_item_in_use(user).into());
     }
     let gone = "DELETE FROM learning_thing WHERE number = ?1 AND kind NOT GLOB 'samples *'";
     if tx.db.execute(gone, [number])? == 0 {
@@ -158,7 +158,7 @@ pub(super) fn tick(
     article: i64,
 ) -> Result<i64, Failure> {
     if one::<Course>(tx.db, course)?.it.steps.iter().all(|step| step.article != article) {
-        return refuse(ErrorCode::NotFound, format!("the course has no article {article}"));
+        return Err(errors::course_article_not_found(article).into());
     }
     let values = (person, course, article, tx.at);
     tx.run("INSERT OR IGNORE INTO course_read VALUES (?1, ?2, ?3, ?4)", values)?;

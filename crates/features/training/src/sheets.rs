@@ -7,7 +7,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
-use tandem_store::refuse;
 use tandem_store::sheets::digits::counted;
 use tandem_store::sheets::escape::plain;
 use tandem_store::sheets::sheet::{self, Row, Rows, SheetError};
@@ -19,6 +18,7 @@ use super::command::Line;
 use super::items::Stored;
 use super::needs;
 use super::question::{ExamQuestion, ExamQuestionKind, OPTIONS_MAX, letter};
+use crate::errors;
 
 /// Rows among which the headings are: above them stand titles.
 const TITLES_MAX: usize = 20;
@@ -100,13 +100,13 @@ pub fn rows(questions: Vec<Stored<ExamQuestion>>) -> Vec<Vec<String>> {
 pub fn lines(file: &[u8]) -> Result<Vec<Line>, ErrorBody> {
     let mut rows = table(file)?.into_iter();
     let Some(head) = rows.find(is_head) else {
-        let missing = "no row has the headings \"question\" and \"answer\" (题目, 答案)";
-        return refuse(ErrorCode::BadRequest, missing);
+        return Err(errors::question_headings_missing().into());
     };
     let columns: Vec<Option<Column>> = head.cells.iter().map(|cell| column(cell)).collect();
     for (at, one) in columns.iter().enumerate().filter(|(_, one)| one.is_some()) {
-        let twice = format!("line {}: two columns mean {:.40}", head.line, head.cells[at]);
-        needs(!columns[..at].contains(one), twice)?;
+        needs(!columns[..at].contains(one), || {
+            errors::question_columns_repeat(head.line, format_args!("{:.40}", head.cells[at]))
+        })?;
     }
     let (mut lines, mut seen) = (Vec::<Line>::new(), BTreeMap::new());
     for Row { line, cells } in rows.filter(|row| row.cells != head.cells) {
@@ -114,7 +114,7 @@ pub fn lines(file: &[u8]) -> Result<Vec<Line>, ErrorBody> {
             ErrorBody::new(error.code, format!("line {line}: {}", error.message))
         };
         let beyond = cells.iter().skip(columns.len()).all(|cell| cell.trim().is_empty());
-        needs(beyond, "it has more cells than there are headings").map_err(at_line)?;
+        needs(beyond, || errors::question_cells_too_many()).map_err(at_line)?;
         let cells = columns.iter().zip(&cells).map(|(column, cell)| (column, cell.trim()));
         let cells: BTreeMap<Column, String> = cells
             .filter_map(|(column, cell)| {
@@ -130,14 +130,12 @@ pub fn lines(file: &[u8]) -> Result<Vec<Line>, ErrorBody> {
         let (first, place) = *seen.entry(said).or_insert((line, lines.len()));
         match lines.get(place) {
             Some((_, same)) => {
-                let other =
-                    format!("line {first} has the same question with another answer or points");
-                needs(*same == question, other).map_err(at_line)?;
+                needs(*same == question, || errors::question_conflicts(first)).map_err(at_line)?;
             }
             None => lines.push((number, question)),
         }
     }
-    needs(!lines.is_empty(), "there is no question below the headings")?;
+    needs(!lines.is_empty(), || errors::question_file_empty())?;
     Ok(lines)
 }
 
@@ -154,10 +152,7 @@ fn table(file: &[u8]) -> Result<Vec<Row>, ErrorBody> {
         rows.take(TITLES_MAX + QUESTIONS_MAX + 1).collect::<Result<_, _>>().map_err(bad)?
     };
     if rows.len() > TITLES_MAX + QUESTIONS_MAX {
-        return refuse(
-            ErrorCode::TooLarge,
-            format!("a file has at most {QUESTIONS_MAX} questions"),
-        );
+        return Err(errors::question_file_too_many(QUESTIONS_MAX).into());
     }
     Ok(rows)
 }
@@ -186,12 +181,12 @@ fn read(mut cells: BTreeMap<Column, String>) -> Result<Line, ErrorBody> {
     let said = named(&KINDS, &squeezed(&kind));
     let is_known =
         said.is_some() || kind.is_empty() || CHOICE.split(' ').any(|of| of == squeezed(&kind));
-    needs(is_known, format!("{kind:.40} is no kind: write one, many, true-false or text"))?;
-    needs(!text.is_empty(), "the question is missing")?;
+    needs(is_known, || errors::question_kind_unknown(format_args!("{kind:.40}")))?;
+    needs(!text.is_empty(), || errors::question_text_missing())?;
     let mut explanation = cell(Column::Explanation);
     let (kind, right) = match said {
         Some(ExamQuestionKind::Text) => (ExamQuestionKind::Text, BTreeSet::new()),
-        _ if answer.is_empty() => return refuse(ErrorCode::BadRequest, "the answer is missing"),
+        _ if answer.is_empty() => return Err(errors::question_answer_missing().into()),
         Some(ExamQuestionKind::TrueFalse) => {
             (ExamQuestionKind::TrueFalse, [judged(&answer, &options)?].into())
         }
@@ -199,7 +194,7 @@ fn read(mut cells: BTreeMap<Column, String>) -> Result<Line, ErrorBody> {
             Some(right) => (ExamQuestionKind::TrueFalse, [right].into()),
             None => {
                 let is_letters = squeezed(&answer).chars().all(|of| ('a'..='f').contains(&of));
-                needs(!is_letters, "the options are missing: their headings are A, B, C, …")?;
+                needs(!is_letters, || errors::question_options_missing())?;
                 (ExamQuestionKind::Text, BTreeSet::new())
             }
         },
@@ -228,7 +223,7 @@ fn options(cells: &BTreeMap<Column, String>) -> Result<BTreeMap<usize, String>, 
         })
         .collect();
     if let Some(cell) = cells.get(&Column::Options) {
-        needs(options.is_empty(), "it has options in one cell and in columns")?;
+        needs(options.is_empty(), || errors::question_options_twice())?;
         let between = ['\n', '|', '；', ';'].into_iter().find(|of| cell.contains(*of));
         let all = cell.split(between.unwrap_or('\n')).map(str::trim).filter(|of| !of.is_empty());
         options = all.map(str::to_owned).enumerate().take(OPTIONS_MAX + 1).collect();
@@ -244,7 +239,7 @@ fn options(cells: &BTreeMap<Column, String>) -> Result<BTreeMap<usize, String>, 
 
 /// The places of the options that an answer names: by letters, by its words, or by numbers from 1.
 fn chosen(answer: &str, options: &BTreeMap<usize, String>) -> Result<BTreeSet<usize>, ErrorBody> {
-    needs(!options.is_empty(), "the options are missing: their headings are A, B, C, …")?;
+    needs(!options.is_empty(), || errors::question_options_missing())?;
     let place = |at: usize| options.keys().position(|of| *of == at);
     let narrowed: String = counted(answer).chars().map(narrow).collect();
     let parts = || {
@@ -264,15 +259,13 @@ fn chosen(answer: &str, options: &BTreeMap<usize, String>) -> Result<BTreeSet<us
         && answer == answer.to_uppercase();
     match (by_letters, by_words, by_numbers) {
         (Some(letters), _, _) if is_plain => Ok(letters),
-        (Some(one), Some(other), _) | (_, Some(one), Some(other)) if one != other => refuse(
-            ErrorCode::BadRequest,
-            format!("the answer {answer:.40} can mean two options: write the letter"),
-        ),
+        (Some(one), Some(other), _) | (_, Some(one), Some(other)) if one != other => {
+            Err(errors::question_answer_ambiguous(format_args!("{answer:.40}")).into())
+        }
         (Some(right), _, _) | (_, Some(right), _) | (_, _, Some(right)) => Ok(right),
-        (None, None, None) => refuse(
-            ErrorCode::BadRequest,
-            format!("the answer {answer:.40} is none of the options: write letters, such as AC"),
-        ),
+        (None, None, None) => {
+            Err(errors::question_answer_unknown(format_args!("{answer:.40}")).into())
+        }
     }
 }
 
@@ -296,8 +289,7 @@ pub(super) fn truth(said: &str) -> Option<usize> {
 fn number<T: std::str::FromStr>(what: &str, cell: &str) -> Result<Option<T>, ErrorBody> {
     let narrowed: String = cell.trim_end_matches('分').trim().chars().map(narrow).collect();
     let read = || counted(&narrowed).replace(',', ".").parse();
-    let wrong =
-        |_| ErrorBody::new(ErrorCode::BadRequest, format!("{cell:.40} is no number for {what}"));
+    let wrong = |_| errors::question_number_invalid(format_args!("{cell:.40}"), what);
     (!cell.is_empty()).then(read).transpose().map_err(wrong)
 }
 

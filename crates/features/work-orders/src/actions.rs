@@ -3,13 +3,14 @@
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
 use tandem_settings::config::orders::{Occasion, Verb};
-use tandem_store::{Failure, refuse};
+use tandem_store::Failure;
 
 use super::command::{OrderAct, OrderResult};
 use super::fields::{NAME_CHARACTERS_MAX, TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, DISSATISFIED, Ending, Extension, OrderState, WorkOrder};
 use super::rights::{fits, next_stages};
 use super::update::{OrderUpdate, Step, missing};
+use crate::errors;
 
 /// Verbs that only add to the history: they need no version, and spoil nobody's.
 const ADDING: [Verb; 3] = [Verb::Note, Verb::Urge, Verb::Call];
@@ -32,7 +33,7 @@ impl OrderUpdate<'_> {
         if act.text.is_empty()
             && (needs_words(verb, &order) || verb == Verb::Note && act.files.is_empty())
         {
-            return refuse(ErrorCode::BadRequest, format!("{} needs a text", word(&verb)));
+            return Err(errors::order_text_needed(word(&verb)).into());
         }
         // What a unit wrote while its order was merged is not lost.
         if verb == Verb::Reply && order.merged_into.is_some() {
@@ -41,17 +42,10 @@ impl OrderUpdate<'_> {
         if !ADDING.contains(&verb)
             && needed(act.version, "the version that was read")? != order.version
         {
-            let why =
-                format!("order {number} has just been changed by somebody else: read it again");
-            return refuse(ErrorCode::Conflict, why);
+            return Err(errors::order_changed(number).into());
         }
         if !fits(verb, &order, &self.terms(&order)?.kind) {
-            let why = format!(
-                "order {number} is {}: {} is not possible now",
-                word(&order.state),
-                word(&verb)
-            );
-            return refuse(ErrorCode::WrongState, why);
+            return Err(errors::order_state_wrong(number, word(&order.state), word(&verb)).into());
         }
         if ADDING.contains(&verb) {
             return self.add(order, act);
@@ -107,7 +101,7 @@ impl OrderUpdate<'_> {
             Verb::Assign => {
                 let on_duty = || self.setup.on_duty(order).map(|unit| unit.id.to_string());
                 act.unit = act.unit.take().or_else(on_duty);
-                needed(act.unit.clone(), "no unit is on duty, so its name")?
+                act.unit.clone().ok_or_else(errors::order_unit_needed)?
             }
             Verb::Merge => {
                 let other = needed(act.into, "the order to merge into")?;
@@ -142,7 +136,7 @@ impl OrderUpdate<'_> {
             Verb::Assign => {
                 let unit =
                     self.setup.unit(act.unit.as_deref()).filter(|unit| unit.takes(&order.kind));
-                self.assign(order, needed(unit, "a unit that works on this type")?, &act.text)?;
+                self.assign(order, unit.ok_or_else(errors::order_unit_wrong)?, &act.text)?;
             }
             Verb::Sign => (order.state, order.handler) = (OrderState::Working, by),
             Verb::Advance => {
@@ -159,19 +153,13 @@ impl OrderUpdate<'_> {
                     .zip(terms.kind.return_due)
                     .map(|(from, of)| terms.due(from, of.get()).at);
                 if act.verb == Verb::Return && until.is_some_and(|until| until < self.tx.at) {
-                    return refuse(
-                        ErrorCode::WrongState,
-                        "the time to return it is over: ask a dispatcher to retract it",
-                    );
+                    return Err(errors::order_return_too_late().into());
                 }
                 self.withdraw(order)?;
                 self.unassign(order)?;
             }
             Verb::Extend if order.next_due <= self.tx.at => {
-                return refuse(
-                    ErrorCode::WrongState,
-                    "more time is asked for before the time is over",
-                );
+                return Err(errors::order_extension_too_late().into());
             }
             Verb::Extend => order.extension = Some(Extension::Asked),
             Verb::Deny => order.extension = Some(Extension::Denied),

@@ -1,12 +1,12 @@
 //! What people write into an order, checked and brought into one form. Owns the limits of texts.
 
 use tandem_center::calendar::Date;
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::orders::{Holds, OrderField};
-use tandem_store::refuse;
 use tandem_store::words::narrow;
 
 use super::setup::squeezed;
+use crate::errors;
 
 /// Characters of what a caller wants, a reply or a note.
 pub(super) const TEXT_CHARACTERS_MAX: usize = 20_000;
@@ -30,10 +30,7 @@ pub(super) fn tidy(what: &str, text: &str, max: usize) -> Result<String, ErrorBo
     let text = text.trim().replace("\r\n", "\n").replace('\r', "\n");
     let characters = text.chars().count();
     if characters > max {
-        return refuse(
-            ErrorCode::TooLarge,
-            format!("{what} has {characters} characters, at most {max} are kept"),
-        );
+        return Err(errors::order_text_too_long(what, characters, max).into());
     }
     Ok(text.replace(|character: char| character.is_control() && !character.is_whitespace(), ""))
 }
@@ -45,22 +42,17 @@ pub(super) fn label(field: &OrderField) -> &str {
 /// What a field keeps of what was written.
 pub(super) fn value(field: &OrderField, written: &str) -> Result<String, ErrorBody> {
     let (name, written) = (label(field), tidy(label(field), written, VALUE_CHARACTERS_MAX)?);
-    let wrong = |what: &str| {
-        ErrorBody::new(ErrorCode::NotAllowed, format!("{name}: {written:?} is {what}"))
-    };
     match field.holds {
         Holds::Text | Holds::File => Ok(written),
         Holds::Place => Ok(written.split_whitespace().collect::<Vec<_>>().join(" ")),
         Holds::Plate => Ok(squeezed(&written).to_uppercase()),
-        Holds::Number => {
-            number(&written).ok_or_else(|| super::errors::field_is_no_number(name, &written))
-        }
+        Holds::Number => number(&written).ok_or_else(|| errors::field_is_no_number(name, &written)),
         Holds::Date => date(&written)
             .map(|date| date.to_string())
-            .ok_or_else(|| wrong("no date such as 2026-12-24")),
+            .ok_or_else(|| errors::field_is_no_date(name, &written)),
         Holds::Choice | Holds::Tree => chosen(field, &written).cloned().ok_or_else(|| {
             let some: Vec<&str> = field.values.iter().take(8).map(String::as_str).collect();
-            wrong(&format!("not one of its values, such as {}", some.join(", ")))
+            errors::field_value_unknown(name, &written, some.join(", "))
         }),
     }
 }

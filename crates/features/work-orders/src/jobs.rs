@@ -5,11 +5,11 @@
 
 use serde::{Deserialize, Serialize};
 use tandem_center::directory::Role;
-use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_store::jobs::{Job, Next, Step};
 use tandem_store::{Failure, Transaction, all};
 
 use crate::command::{Line, OrderResult};
+use crate::errors;
 use crate::partners::Progress;
 use crate::update::OrderUpdate;
 
@@ -85,8 +85,7 @@ fn finish(progress: &Progress) -> Result<Next<OrderResult>, Failure> {
         return Ok(Next::Done(progress.result.clone()));
     }
     let (taken, lines) = (progress.result.taken, progress.wrong.join("\n"));
-    let why = format!("{taken} lines were imported, but not these\n{lines}");
-    Err(Failure::Noted(ErrorBody::new(ErrorCode::Conflict, why)))
+    Err(Failure::Noted(errors::order_import_partial(taken, lines)))
 }
 
 /// The recount: new due dates for all unanswered orders, and back to the dispatcher if their unit is gone.

@@ -280,11 +280,11 @@ impl Viewer<'_> {
     /// The conditions by which they see an order.
     fn ways(&self) -> Vec<String> {
         let Some(reach) = self.reach() else { return vec!["1".to_owned()] };
-        reach
-            .iter()
-            .map(|(column, id)| format!("{column} = '{id}'"))
-            .chain(["0".to_owned()])
-            .collect()
+        if reach.is_empty() {
+            // SQLite refuses a named index together with a constant `0`.
+            return vec!["number < 0".to_owned()];
+        }
+        reach.iter().map(|(column, id)| format!("{column} = '{id}'")).collect()
     }
 
     fn sorted(

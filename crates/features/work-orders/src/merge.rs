@@ -3,13 +3,12 @@
 //! A merge is an edge and copies nothing, so it can be undone. It always leads to an order that is open, and a merged
 //! one is closed, so there is no circle. Parts are not merged away: their parent waits for their answers.
 
-use tandem_protocol::error::ErrorCode;
 use tandem_settings::config::orders::Occasion;
-use tandem_store::refuse;
 
 use super::fields::{TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, Ending, MERGED, OrderState, WorkOrder};
 use super::update::{OrderUpdate, Step, missing};
+use crate::errors;
 
 /// Orders that are merged into one: a district without water. Each is written to when it is answered.
 const MERGED_MAX: i64 = 2_000;
@@ -25,14 +24,14 @@ impl OrderUpdate<'_> {
         let mut count =
             self.tx.db.prepare_cached(&format!("{MERGED} SELECT count(*) FROM merged"))?;
         let mut count = |of: i64| count.query_row([of], |row| row.get::<_, i64>(0));
-        let why = if into == order.number {
-            "an order is not merged into itself".to_owned()
+        let error = if into == order.number {
+            errors::order_merged_into_itself()
         } else if target.closed.is_some() {
-            format!("order {into} is closed")
+            errors::merge_target_closed(into)
         } else if order.is_with_unit() && self.setup.partner_of(order).is_some() {
-            "another organisation works on it: retract it first".to_owned()
+            errors::order_with_partner()
         } else if count(into)? + count(order.number)? >= MERGED_MAX {
-            format!("at most {MERGED_MAX} orders are merged into one")
+            errors::merged_orders_too_many(MERGED_MAX)
         } else {
             (order.merged_into, order.merged_in) = (Some(into), Some(order.state));
             self.close(order, Ending::Merged);
@@ -40,7 +39,7 @@ impl OrderUpdate<'_> {
             let answer = self.related_reporters(&target)?.with(&target).masked(answer);
             return self.answer(order, &answer, Occasion::Answered);
         };
-        refuse(ErrorCode::WrongState, why)
+        Err(error.into())
     }
 
     pub(super) fn unmerge(&self, order: &mut WorkOrder) -> Step {
@@ -64,10 +63,7 @@ impl OrderUpdate<'_> {
         if !(2..=PARTS_MAX).contains(&texts.len())
             || texts.iter().any(|text| text.trim().is_empty())
         {
-            return refuse(
-                ErrorCode::BadRequest,
-                format!("2 to {PARTS_MAX} parts are needed, each with a text"),
-            );
+            return Err(errors::order_parts_invalid(PARTS_MAX).into());
         }
         for text in texts {
             let WorkOrder { kind, setup, fields, files, major, reporter, concealed, due, .. } =

@@ -19,6 +19,7 @@ use super::order::{self, Attachment, Ending, OrderState, Reporter, WorkOrder};
 use super::rights::offices;
 use super::setup::is_called;
 use super::update::{OrderUpdate, Step};
+use crate::errors;
 
 /// Numbers begin behind it: callers type them, and none is taken for a key of a menu.
 const FIRST: i64 = 1_000;
@@ -100,7 +101,7 @@ impl OrderUpdate<'_> {
         } else {
             format!("only its {}", offices.join(" or "))
         };
-        refuse(ErrorCode::WrongRole, format!("{who} may {} this order", word(&verb)))
+        Err(errors::order_forbidden(who, word(&verb)).into())
     }
 
     /// Answers what it said before, for the history.
@@ -110,18 +111,13 @@ impl OrderUpdate<'_> {
             [OrderState::New, OrderState::Approval, OrderState::Unassigned].contains(&order.state);
         if !new.kind.is_empty() && new.kind != order.kind {
             if !is_early || order.parent.is_some() {
-                return refuse(
-                    ErrorCode::WrongState,
-                    "only a whole order that no unit has gets another type",
-                );
+                return Err(errors::order_type_fixed().into());
             }
             self.classify(order, &new.kind)?;
         }
         self.fill(order, new, true)?;
         if self.tx.version()? >= 5 && !order.remember_reporter(before.reporter.clone()) {
-            return Err(
-                super::errors::reporter_changed_too_often(order::FORMER_REPORTERS_MAX).into()
-            );
+            return Err(errors::reporter_changed_too_often(order::FORMER_REPORTERS_MAX).into());
         }
         if order.major && !before.major {
             if order.state == OrderState::Unassigned && self.checks(order, OrderCheck::Approval)? {
@@ -143,10 +139,7 @@ impl OrderUpdate<'_> {
         let Some(kind) = self.setup.kind(name) else {
             let known: Vec<&str> = self.setup.types.iter().map(|kind| kind.id.as_str()).collect();
             let known = if known.is_empty() { "none yet".to_owned() } else { known.join(", ") };
-            return refuse(
-                ErrorCode::NotAllowed,
-                format!("there is no type {name:?}; there are {known}"),
-            );
+            return Err(errors::order_type_unknown(name, known).into());
         };
         (order.kind, order.setup) = (kind.id.to_string(), self.version);
         order.concealed |= kind.confidential;
@@ -163,7 +156,7 @@ impl OrderUpdate<'_> {
     ) -> Result<bool, Failure> {
         let kind = &self.terms(order)?.kind;
         if new.text.trim().is_empty() {
-            return refuse(ErrorCode::BadRequest, "an order needs a text that says what is wanted");
+            return Err(errors::order_description_missing().into());
         }
         self.attach(order, new.files)?;
         let can_be_asked = self.tx.by.is_some() && (sender(order).is_none() || order.version > 0);
@@ -186,7 +179,7 @@ impl OrderUpdate<'_> {
             .iter()
             .find(|field| field.required && !order.fields.contains_key(field.id.as_str()));
         if let Some(field) = lacks.filter(|_| can_be_asked && needs_fields) {
-            return refuse(ErrorCode::BadRequest, format!("{} is needed", label(field)));
+            return Err(errors::order_field_missing(label(field)).into());
         }
         (order.text, order.major) = (tidy("the text", &text, TEXT_CHARACTERS_MAX)?, new.major);
         order.reporter = reporter(&new.reporter)?;
@@ -203,10 +196,7 @@ impl OrderUpdate<'_> {
                 });
             }
             if order.files.len() > FILES_MAX {
-                return refuse(
-                    ErrorCode::TooLarge,
-                    format!("an order has at most {FILES_MAX} files"),
-                );
+                return Err(errors::order_too_many_files(FILES_MAX).into());
             }
         }
         Ok(())
@@ -226,16 +216,10 @@ fn field(
     written: &str,
 ) -> Result<(String, String), ErrorBody> {
     let Some(field) = named(kind, name) else {
-        return refuse(
-            ErrorCode::NotAllowed,
-            format!("the type {} has no field {name:?}", kind.id),
-        );
+        return Err(errors::order_field_unknown(&kind.id, name).into());
     };
     if field.holds == Holds::File && files.iter().all(|file| file.hash != written) {
-        return refuse(
-            ErrorCode::NotAllowed,
-            format!("{} is none of the order's files", label(field)),
-        );
+        return Err(errors::order_field_file_unknown(label(field)).into());
     }
     Ok((field.id.to_string(), fields::value(field, written)?))
 }

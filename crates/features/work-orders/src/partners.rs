@@ -11,6 +11,7 @@ use super::command::{Line, NewOrder, OrderResult, PartnerMessage};
 use super::fields::{TEXT_CHARACTERS_MAX, tidy};
 use super::order::{self, Ending, OrderState};
 use super::update::{OrderUpdate, Step};
+use crate::errors;
 
 /// Wrong lines of a file that are named.
 const NAMED_MAX: usize = 20;
@@ -33,7 +34,7 @@ impl Progress {
         if self.wrong.is_empty() {
             return Ok(());
         }
-        refuse(ErrorCode::BadRequest, format!("nothing was imported\n{}", self.wrong.join("\n")))
+        Err(errors::order_import_failed(self.wrong.join("\n")).into())
     }
 }
 

@@ -10,15 +10,16 @@ use serde_json::Value;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
 use tandem_store::files::StoredFile;
+use tandem_store::json;
 use tandem_store::sheets::digits::counted;
 use tandem_store::sheets::escape::plain;
 use tandem_store::sheets::sheet::{self, Row, Rows, SheetError};
 use tandem_store::sheets::workbook;
-use tandem_store::{json, refuse};
 
 use super::command::{Line, NewOrder, PartnerMessage};
 use super::order::{Reporter, WorkOrder};
 use super::setup::squeezed;
+use crate::errors;
 
 /// Lines of a file that comes in. Lists of orders wait while they are written.
 pub const LINES_MAX: usize = 10_000;
@@ -94,7 +95,7 @@ pub fn rows(orders: Vec<WorkOrder>, for_unit: bool, zone: &TimeZone) -> Vec<Vec<
 pub fn lines(file: &[u8], is_feedback: bool) -> Result<Vec<Line>, ErrorBody> {
     let rows = cells(file, if is_feedback { "answer" } else { "text" })?;
     if rows.len() > LINES_MAX {
-        return refuse(ErrorCode::TooLarge, format!("a file has at most {LINES_MAX} orders"));
+        return Err(errors::order_import_too_large(LINES_MAX).into());
     }
     let (mut lines, mut seen) = (Vec::new(), BTreeMap::new());
     for (line, mut cells) in rows {
@@ -115,10 +116,7 @@ pub fn lines(file: &[u8], is_feedback: bool) -> Result<Vec<Line>, ErrorBody> {
         if let Some((first, _)) =
             seen.insert(reference.clone(), (line, content.clone())).filter(|(_, of)| *of != content)
         {
-            return refuse(
-                ErrorCode::BadRequest,
-                format!("line {line}: line {first} has the same reference"),
-            );
+            return Err(errors::order_import_duplicate(line, first).into());
         }
         let (kind, text, reference) =
             (kind.unwrap_or_default(), text.unwrap_or_default(), Some(reference));
@@ -156,7 +154,7 @@ fn cells(file: &[u8], needed: &str) -> Result<Vec<(usize, Cells)>, ErrorBody> {
     };
     let mut rows = rows.into_iter().flatten();
     let Some(head) = rows.find(is_head) else {
-        return refuse(ErrorCode::BadRequest, format!("no column has the heading {needed:?}"));
+        return Err(errors::order_import_heading_missing(needed).into());
     };
     let columns: Vec<String> = head.cells.iter().map(|cell| column(cell)).collect();
     let read = |Row { line, cells }| {
@@ -166,10 +164,7 @@ fn cells(file: &[u8], needed: &str) -> Result<Vec<(usize, Cells)>, ErrorBody> {
         {
             let name = columns.get(at).filter(|name| !name.is_empty());
             if name.is_none_or(|name| named.insert(name.clone(), plain(cell)).is_some()) {
-                return refuse(
-                    ErrorCode::BadRequest,
-                    format!("line {line}: column {} has no heading of its own", at + 1),
-                );
+                return Err(errors::order_import_heading_invalid(line, at + 1).into());
             }
         }
         Ok((line, named))
@@ -179,9 +174,7 @@ fn cells(file: &[u8], needed: &str) -> Result<Vec<(usize, Cells)>, ErrorBody> {
 
 /// Its lines are the places in the list.
 fn of_json(text: &str) -> Result<Vec<(usize, Cells)>, ErrorBody> {
-    let bad = |error| {
-        ErrorBody::new(ErrorCode::BadRequest, format!("this is no list of orders: {error}"))
-    };
+    let bad = |error| errors::order_import_unreadable(error);
     let rows: Vec<BTreeMap<String, Value>> = serde_json::from_str(text).map_err(bad)?;
     let cell = |(name, value): (String, Value)| {
         let text = value.as_str().map_or_else(|| value.to_string(), |text| text.trim().to_owned());

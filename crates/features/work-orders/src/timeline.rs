@@ -57,7 +57,7 @@ pub(crate) fn page(
             queue: order.unit,
             agent: order.handler,
             text: preview(&order.text),
-            recordings: Vec::new(),
+            ..TimelineItem::default()
         });
         if items.len() == query.limit {
             break;

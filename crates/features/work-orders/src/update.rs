@@ -22,6 +22,7 @@ use super::due::{Due, Workdays};
 use super::order::{self, Extension, MERGED, OrderState, WorkOrder};
 use super::rights::Person;
 use super::setup::Setup;
+use crate::errors;
 
 /// The deadline at which a closed order is deleted.
 pub(super) const FORGET: &str = "forget";
@@ -309,5 +310,5 @@ impl<'a> OrderUpdate<'a> {
 }
 
 pub(super) fn missing(number: i64) -> ErrorBody {
-    ErrorBody::not_found(format!("there is no order {number}"))
+    errors::order_not_found(number)
 }

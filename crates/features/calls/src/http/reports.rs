@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::errors;
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -46,10 +47,7 @@ pub(super) struct NumbersQuery {
 /// The parts of an interval for which figures are asked.
 fn parts(api: &Api, over: Interval) -> Result<Vec<Interval>, ErrorBody> {
     let zone = read_zone(over.zone.as_deref())?;
-    let too_many = || {
-        let message = format!("these are more than {PARTS_MAX} parts; ask for larger ones");
-        ErrorBody::new(ErrorCode::BadRequest, message)
-    };
+    let too_many = || errors::report_too_many_parts(PARTS_MAX);
     over.parts(&zone, api.backend.now().0).ok_or_else(too_many)
 }
 

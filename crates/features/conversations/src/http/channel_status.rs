@@ -16,7 +16,7 @@ use tandem_http::page::Page;
 use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{recorded, submit};
-use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::words::Role;
 use tandem_settings::config::channels::{Channel, ChannelKind};
 use tokio::time::{Instant, sleep};
@@ -25,6 +25,7 @@ use crate::channel_status::{
     self, Change, ChannelError, ChannelState, ChannelStatus, ChannelTest, ChannelTestResult,
     Report, SINCE_VERSION,
 };
+use crate::errors;
 use crate::workers::channels::Channels;
 
 /// How often the records are asked for the result of a test.
@@ -96,8 +97,7 @@ async fn test(
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Administrator)?;
     let channel = api.backend.running().map(Channels).and_then(|channels| channels.configured(&id));
-    let channel =
-        channel.ok_or_else(|| ErrorBody::not_found(format!("there is no channel {id}")))?;
+    let channel = channel.ok_or_else(|| errors::channel_not_found(id))?;
     let Some(account) = account_of(&channel) else {
         let detail = "the nodes serve this chat themselves; it needs no provider".to_owned();
         return Ok(
@@ -120,5 +120,5 @@ async fn test(
         }
         sleep(POLL_EVERY).await;
     }
-    Err(ErrorBody::new(ErrorCode::Unknown, "no node ran the test in time; try again"))
+    Err(errors::channel_test_timed_out())
 }

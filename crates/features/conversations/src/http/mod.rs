@@ -37,6 +37,8 @@ use crate::command::{
 use crate::conversation::{
     CALLER, ChannelFigures, Conversation, ConversationDetail, CustomerHistory, InboxSetup, Writer,
 };
+use crate::errors;
+use crate::live::{LiveConversations, live};
 use crate::query::{Viewer, figures, place};
 use crate::{Conversations, setup};
 
@@ -60,6 +62,15 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     })
     .of_role(Role::Agent)
     .gives(Content::Json(|schemas| schemas.subschema_for::<InboxSetup>())),
+    get(
+        "/api/v1/conversations/live",
+        "The service level of conversations, and which each agent has",
+        || web::get().to(on_floor),
+    )
+    .named("getLiveConversations")
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<LiveConversationsQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<LiveConversations>())),
     get("/api/v1/conversations/{conversation}", "A conversation with its messages", || {
         web::get().to(detail)
     })
@@ -133,6 +144,14 @@ struct ChannelFiguresQuery {
     to: i64,
 }
 
+/// Since when the service level is counted.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct LiveConversationsQuery {
+    /// In Unix milliseconds, usually the beginning of today. An earlier time than 48 hours ago counts as 48 hours ago.
+    from: i64,
+}
+
 /// The queues that somebody serves or supervises.
 async fn reach(api: &Api, who: &Claims) -> Result<VisibleQueues, ErrorBody> {
     require(who, Role::Agent)?;
@@ -177,7 +196,7 @@ async fn position(api: &Api, number: i64) -> Option<usize> {
 }
 
 fn missing(number: i64) -> ErrorBody {
-    ErrorBody::not_found(format!("there is no conversation {number}"))
+    errors::conversation_not_found(number)
 }
 
 async fn list(
@@ -270,7 +289,7 @@ async fn act(
     let (reach, act): (_, Box<ConversationAct>) =
         (reach(&api, &who).await?, json(&who, payload, BODY).await?);
     if act.needs_version_5() && read(&*api.backend, Freshness::Local, Center::version).await? < 5 {
-        return Err(crate::errors::recipient_needs_upgrade());
+        return Err(errors::recipient_needs_upgrade());
     }
     let taker = (act.verb == ConversationVerb::Take).then(|| who.agent.clone());
     let (agent, queue, hands) = (
@@ -362,6 +381,17 @@ async fn history(
     });
     Ok(HttpResponse::Ok()
         .json(found.await?.ok_or_else(|| missing(conversation.unwrap_or_default()))?))
+}
+
+async fn on_floor(
+    api: web::Data<Api>,
+    Who(who): Who,
+    query: web::Query<LiveConversationsQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    let (queues, from, now) = (reach(&api, &who).await?, query.from, api.backend.now().0 as i64);
+    Ok(HttpResponse::Ok()
+        .json(reader(&api, false).await?.ask(move |db| live(db, &queues, from, now)).await?))
 }
 
 async fn report(

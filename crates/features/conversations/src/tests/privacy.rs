@@ -274,8 +274,9 @@ fn the_upgrade_hides_a_confidential_order_in_its_reporters_conversations() {
     for text in ["Order 1001 was opened", "Parcel 91001"] {
         shop.acts("ana", chat, json!({ "verb": "whisper", "text": text })).unwrap();
     }
-    assert_eq!(shop.finds("1001"), 2);
+    assert_eq!([shop.finds("1001"), shop.finds("opened 1001")], [2, 1]);
     shop.upgrades();
-    assert_eq!([shop.finds("1001"), shop.finds("91001")], [0, 1]);
+    // The parcel's number ends with the same digits, and is still found by them.
+    assert_eq!(["order 1001", "opened 1001", "91001"].map(|typed| shop.finds(typed)), [0, 0, 1]);
     assert_eq!(shop.sends(&Accepted)[0].subject, "Order 1001", "what waited is still sent whole");
 }

@@ -15,8 +15,8 @@ use tandem_http::routes::Who;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader, submit};
 use tandem_protocol::customer::CustomerBody;
+use tandem_protocol::error::ErrorBody;
 use tandem_protocol::error::Unavailable;
-use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 use tandem_store::jobs::NewJob;
@@ -24,6 +24,7 @@ use tokio::time::timeout;
 
 use super::note;
 use crate::command::{Customer, Edit, PART_BYTES_MAX, Reading};
+use crate::errors;
 use crate::export;
 use crate::import;
 use crate::import::{CUSTOMERS_MAX, ColumnUse, FirstRow};
@@ -256,10 +257,7 @@ pub(super) async fn exported(
             FileFormat::Xlsx => export::xlsx(&customers, &folder),
         }))
     });
-    let too_many = || {
-        let message = "these are too many customers for a file; read them in pages";
-        ErrorBody::new(ErrorCode::TooLarge, message)
-    };
+    let too_many = || errors::customer_export_too_large();
     let file = file.await?.ok_or_else(too_many)?.map_err(|error| not_written(&error))?;
     Ok(format.answer("customers", file))
 }

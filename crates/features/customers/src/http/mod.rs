@@ -240,8 +240,13 @@ pub(super) async fn customer(
 
 async fn by_id(reader: &tandem_store::Reader, id: CustomerId) -> Result<CustomerView, ErrorBody> {
     let found = reader.ask(move |from| rows::find(from, &Lookup::Id(id), (0, 1))).await?.pop();
-    let missing = || ErrorBody::not_found(format!("there is no customer {id}"));
-    Ok(found.ok_or_else(missing)?.into())
+    if let Some(found) = found {
+        return Ok(found.into());
+    }
+    Err(match reader.ask(move |db| crate::aliases::by_id(db, id)).await? {
+        Some(into) => crate::errors::customer_merged(id, into),
+        None => views::customer_not_found(id),
+    })
 }
 
 pub(super) async fn put(

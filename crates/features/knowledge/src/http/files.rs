@@ -33,6 +33,7 @@ use super::{ask, no_article};
 use crate::archive::{self, ARCHIVE_BYTES_MAX, ArchivePart};
 use crate::article::{ArticleContent, ArticleFile, BODY_BYTES_MAX, FILES_MAX};
 use crate::command::{KnowledgeCommand, KnowledgeResult};
+use crate::errors;
 use crate::jobs::{ArticleImport, ImportCursor};
 use crate::samples::{KnowledgeSample, KnowledgeSampled};
 use crate::{Knowledge, samples};
@@ -85,17 +86,14 @@ pub(super) async fn document(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     if !ask(&api, who.clone(), |viewer| Ok(viewer.may_write())).await? {
-        return Err(ErrorBody::new(ErrorCode::WrongRole, "you may not write in any library"));
+        return Err(errors::no_writable_library());
     }
     let bytes = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
     let tandem_documents::Document { title, markdown: mut body, pictures } =
         convert(&query.name, &bytes).await?;
     // A picture's hash is 64 bytes longer than its number.
     if body.len() + pictures.len() * 64 > BODY_BYTES_MAX || pictures.len() > FILES_MAX {
-        let why = format!(
-            "an article has at most {BODY_BYTES_MAX} bytes of text and {FILES_MAX} pictures: split this document"
-        );
-        return Err(ErrorBody::new(ErrorCode::TooLarge, why));
+        return Err(errors::document_too_large(BODY_BYTES_MAX, FILES_MAX));
     }
     let mut files: Vec<ArticleFile> = Vec::new();
     for (place, picture) in pictures.into_iter().enumerate() {
@@ -161,8 +159,7 @@ pub(super) async fn import(
         let chunk = chunk.map_err(|error| bad_request(&error))?;
         bytes += chunk.len() as u64;
         if bytes > ARCHIVE_BYTES_MAX {
-            let why = format!("an archive has at most {ARCHIVE_BYTES_MAX} bytes");
-            return Err(ErrorBody::new(ErrorCode::TooLarge, why));
+            return Err(errors::archive_too_large(ARCHIVE_BYTES_MAX));
         }
         if api.backend.has_no_room() {
             return Err(ErrorBody::new(ErrorCode::Unavailable, "the disk is full"));

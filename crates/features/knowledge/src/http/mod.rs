@@ -24,6 +24,7 @@ use crate::command::{
     ArticleAct, ArticleDraft, BotVerdict, KnowledgeCommand, KnowledgeNote, KnowledgeResult,
     KnowledgeSuggestion, LibraryMove,
 };
+use crate::errors;
 use crate::library::Library;
 use crate::query::{ArticleDetail, ArticleItem, ArticlesQuery, LibraryView, Viewer};
 use crate::reports::{
@@ -233,5 +234,5 @@ async fn enter(
 }
 
 fn no_article(number: i64) -> ErrorBody {
-    ErrorBody::not_found(format!("there is no article {number}"))
+    errors::article_not_found(number)
 }

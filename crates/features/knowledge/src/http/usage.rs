@@ -16,6 +16,7 @@ use tandem_protocol::error::{ErrorBody, Unavailable};
 use super::{ask, enter, no_article};
 use crate::bot;
 use crate::command::{BotVerdict, KnowledgeCommand, KnowledgeNote};
+use crate::errors;
 
 /// Bytes of a suggestion or its answer: the longest in Chinese, with all its characters escaped.
 const WORDS: (usize, &str) = (64 << 10, "a suggestion");
@@ -156,8 +157,7 @@ pub(super) async fn said(
 ) -> Result<HttpResponse, ErrorBody> {
     let (number, now) = (number.into_inner(), api.backend.now().0 as i64);
     let found = reader(&api, false).await?.ask(move |from| bot::answer(from, number, now)).await?;
-    let missing =
-        || ErrorBody::not_found(format!("article {number} is not published for customers"));
+    let missing = || errors::article_not_public(number);
     Ok(HttpResponse::Ok().json(found.ok_or_else(missing)?))
 }
 

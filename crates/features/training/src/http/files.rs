@@ -8,7 +8,7 @@ use tandem_http::records::{FileFormat, beside, not_written};
 use tandem_http::routes::Person;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader, stage};
-use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::words::Role;
 use tandem_store::jobs::NewJob;
 use tandem_store::sheets::{csv, workbook};
@@ -18,6 +18,7 @@ use tokio::task::spawn_blocking;
 use super::questions;
 use crate::Learning;
 use crate::command::TrainingCommand;
+use crate::errors;
 use crate::import_job::{self, QuestionImport, STEP_QUESTIONS};
 use crate::sheets;
 
@@ -41,8 +42,7 @@ pub(super) async fn import(
     let lines = lines.map_err(|_| Unavailable::Stopping)??;
     let json = serde_json::to_vec(&lines).map_err(|error| not_written(&error))?;
     if json.len() > FILE_BYTES_MAX {
-        let message = format!("the questions of a file have at most {FILE_BYTES_MAX} bytes");
-        return Err(ErrorBody::new(ErrorCode::TooLarge, message));
+        return Err(errors::question_file_too_large(FILE_BYTES_MAX));
     }
     let bank = bank.into_inner();
     if !jobs::are_available(&api).await? {

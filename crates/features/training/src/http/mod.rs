@@ -17,11 +17,12 @@ use tandem_http::endpoint::{Content, Endpoint, get, post};
 use tandem_http::routes::Person;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, done, reader};
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
 
 use crate::analysis::{self, ExamAnalysis};
 use crate::command::{LearningAct, LearningResult, TrainingCommand};
+use crate::errors;
 use crate::items::{LearningThing, Stored};
 use crate::paper::{self, SittingPaper};
 use crate::question::ExamQuestion;
@@ -155,8 +156,7 @@ async fn act(
         let known: BTreeSet<String> =
             people(&api, None).await?.into_iter().map(|of| of.person).collect();
         if let Some(stranger) = plan.people.iter().find(|person| !known.contains(*person)) {
-            let message = format!("nobody has the id {stranger:.64}");
-            return Err(ErrorBody::new(ErrorCode::BadRequest, message));
+            return Err(errors::trainee_not_found(format_args!("{stranger:.64}")));
         }
     }
     let entry = TrainingCommand::Act(act);
@@ -180,7 +180,7 @@ async fn set_up(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse
 
 async fn questions(api: &Api, bank: i64) -> Result<Vec<Stored<ExamQuestion>>, ErrorBody> {
     let found = ask!(api, |from| bank::read(from, bank)).await?;
-    found.ok_or_else(|| ErrorBody::not_found(format!("there is no bank {bank}")))
+    found.ok_or_else(|| errors::bank_not_found(bank))
 }
 
 async fn bank(
@@ -208,7 +208,7 @@ async fn sitting(
 ) -> Result<HttpResponse, ErrorBody> {
     let number = number.into_inner();
     let found = ask!(&api, |from| paper::read(from, (&who.agent, who.role), number)).await?;
-    let missing = || ErrorBody::not_found(format!("there is no sitting {number}"));
+    let missing = || errors::attempt_not_found(number);
     Ok(HttpResponse::Ok().json(found.ok_or_else(missing)?))
 }
 

@@ -15,7 +15,7 @@ use tandem_http::records::{FileFormat, beside, not_written, read_zone};
 use tandem_http::routes::{Person, Who};
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, recorded, stage};
-use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::words::Role;
 use tandem_store::jobs::NewJob;
 use tandem_store::sheets::{csv, workbook};
@@ -23,6 +23,7 @@ use tokio::sync::Mutex;
 
 use super::{ask, ask_all, note};
 use crate::command::{OrderCommand, OrderResult, PartnerMessage};
+use crate::errors;
 use crate::jobs::{ImportCursor, OrderImport, STEP_ORDERS};
 use crate::query::OrdersQuery;
 use crate::{Orders, sheets};
@@ -135,10 +136,7 @@ async fn export(
     let file = ask_all((&api, &who), records, move |viewer, search| {
         let mut orders = viewer.list(search, &query, ROWS_MAX + 1)?;
         if orders.len() > ROWS_MAX {
-            return Ok(Err(ErrorBody::new(
-                ErrorCode::TooLarge,
-                format!("a file has at most {ROWS_MAX} orders"),
-            )));
+            return Ok(Err(errors::order_export_too_large(ROWS_MAX)));
         }
         // The file of one unit is made to be given to it.
         if query.unit.is_some() {

@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 
 use actix_web::{HttpRequest, HttpResponse, web};
 use tandem_center::Center;
+use tandem_center::numbering::is_number;
 use tandem_http::attachments::require_attachable;
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
@@ -170,9 +171,20 @@ async fn list(
         limit + usize::from(query.q.is_none() && query.sort.is_none()),
         reader(&api, false).await?,
     );
-    let found =
-        ask_all((&api, &who), records, move |viewer, search| viewer.list(search, &query, most))
-            .await?;
+    // The index does not know the reporters of confidential orders, so a number is also looked up as a reporter's.
+    let mut phone = query.q.clone().filter(|text| query.phone.is_none() && is_number(text));
+    normalise(&api, &mut phone);
+    let found = ask_all((&api, &who), records, move |viewer, search| {
+        let mut found = viewer.list(search, &query, most)?;
+        if phone.is_some() {
+            let reported = viewer.list(search, &OrdersQuery { q: None, phone, ..query }, most)?;
+            let known: BTreeSet<i64> = found.iter().map(|order| order.number).collect();
+            found.extend(reported.into_iter().filter(|order| !known.contains(&order.number)));
+            found.truncate(most);
+        }
+        Ok(found)
+    })
+    .await?;
     Ok(HttpResponse::Ok().json(Page::of(found.into_iter().map(listed), limit, place)))
 }
 

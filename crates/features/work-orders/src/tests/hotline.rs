@@ -99,6 +99,10 @@ impl Hotline {
     /// The cluster reaches version 5, and the jobs of its migrations run to their end.
     pub(super) fn upgrades(&mut self) {
         self.agrees_on(5);
+        self.finishes_jobs();
+    }
+
+    pub(super) fn finishes_jobs(&mut self) {
         while let Some(step) = tandem_store::jobs::next_step(&self.from).unwrap() {
             self.enters::<tandem_store::jobs::Jobs>("", &step).unwrap();
             let errors = "SELECT group_concat(error) FROM job";

@@ -220,6 +220,7 @@ impl StressTest {
     }
 
     fn check(&mut self) {
+        self.line.finishes_jobs();
         self.line.waits_until(self.line.now);
         let (line, (_, setup)) = (&self.line, Setup::latest(&self.line.from).unwrap());
         assert_eq!(audit(&line.from).unwrap().1, [""; 0]);

@@ -64,7 +64,7 @@ fn an_order_that_was_refused_or_closed_is_reopened_with_its_deadlines() {
 #[test]
 fn a_deleted_order_is_closed_and_empty_and_still_counted() {
     let mut line = Hotline::new();
-    let [target, merged] = [(); 2].map(|()| line.opens(json!({})));
+    let [target, merged] = [(); 2].map(|()| line.opens(json!({ "type": "enquiry" })));
     line.tries("rui", "merge", merged, json!({ "into": target })).unwrap();
     let mut deletes = |number: i64| {
         line.says("sue", json!({ "delete": { "number": number } }))
@@ -90,7 +90,7 @@ fn orders_are_found_by_long_numbers_plates_phones_addresses_and_file_names() {
     let mut line = Hotline::new();
     let file = json!([{ "hash": line.uploads(b"receipt"), "name": "Quittung-März.pdf" }]);
     let reporter = json!({ "name": "Zoë", "phone": "+8613900139999", "email": "zoe@example.com" });
-    let wanted = line.opens(json!({ "text": "订单 202612260001234，车牌京B54321, e-mail", "files": file, "reporter": reporter }));
+    let wanted = line.opens(json!({ "type": "enquiry", "text": "订单 202612260001234，车牌京B54321, e-mail", "files": file, "reporter": reporter }));
     line.opens(json!({}));
     for typed in [
         "202612260001234",

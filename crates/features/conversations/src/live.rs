@@ -1,0 +1,84 @@
+//! Conversations on the live floor: the service level of each queue, and which each agent has.
+
+use rusqlite::Connection;
+use schemars::JsonSchema;
+use serde::Serialize;
+use tandem_store::{all, json};
+
+use crate::command::VisibleQueues;
+
+/// The service level's targets for a person's first answer.
+const CHAT_TARGET_MS: i64 = 2 * 60_000;
+const MAIL_TARGET_MS: i64 = 4 * 3_600_000;
+
+/// The service level looks back this far at most, which is more than a day in any time zone.
+const PERIOD_MAX_MS: i64 = 48 * 3_600_000;
+
+const MEDIUM: &str = "iif(body ->> 'kind' IN ('mail', 'form'), 'mail', 'chat')";
+const VISIBLE: &str = "(?1 = 'null' OR queue IN (SELECT value FROM json_each(?1)))";
+
+/// The conversations of the queues that you supervise.
+#[derive(Debug, Serialize, JsonSchema)]
+pub(crate) struct LiveConversations {
+    /// For each queue and kind that had conversations in the period.
+    pub(crate) service: Vec<ConversationService>,
+    /// Those that wait for an agent's answer.
+    pub(crate) held: Vec<HeldConversation>,
+}
+
+/// How soon customers got a person's first answer. The target is 2 minutes for chats and 4 hours for mail.
+#[derive(Debug, Serialize, JsonSchema)]
+pub(crate) struct ConversationService {
+    /// The id of the queue.
+    queue: String,
+    /// `mail` for mail and forms, `chat` for all other channels.
+    kind: String,
+    /// Answered within the target.
+    in_time: u32,
+    /// Answered later, or unanswered when the target passed.
+    late: u32,
+}
+
+/// A conversation that an agent is working on.
+#[derive(Debug, Serialize, JsonSchema)]
+pub(crate) struct HeldConversation {
+    /// The id of the agent.
+    agent: String,
+    /// `mail` for mail and forms, `chat` for all other channels.
+    kind: String,
+    /// Its number.
+    conversation: i64,
+}
+
+/// The service level counts conversations that a customer began at or after `from`. One that was closed within the target
+/// without an answer, such as spam, is not counted.
+pub(crate) fn live(
+    db: &Connection,
+    queues: &VisibleQueues,
+    from: i64,
+    now: i64,
+) -> rusqlite::Result<LiveConversations> {
+    let text = format!(
+        "SELECT queue, kind, count(*) FILTER (WHERE is_answered AND took <= target), count(*) FILTER (WHERE took > target)
+         FROM (SELECT queue, {MEDIUM} AS kind, iif({MEDIUM} = 'mail', {MAIL_TARGET_MS}, {CHAT_TARGET_MS}) AS target,
+                      answered_ms IS NOT NULL AS is_answered, coalesce(answered_ms, body ->> 'closed', ?3) - began_ms AS took
+               FROM conversation AS its INDEXED BY conversation_by_beginning
+               WHERE began_ms >= ?2 AND queue IS NOT NULL AND merged_into IS NULL AND {VISIBLE}
+                 AND (SELECT who FROM said WHERE conversation = its.number AND who IN ('customer', 'agent', 'notice')
+                      ORDER BY number LIMIT 1) = 'customer')
+         GROUP BY queue, kind"
+    );
+    let service = all(db, &text, (json(queues), from.max(now - PERIOD_MAX_MS), now), |row| {
+        let (queue, kind, in_time, late) = row.try_into()?;
+        Ok(ConversationService { queue, kind, in_time, late })
+    })?;
+    let text = format!(
+        "SELECT agent, {MEDIUM} AS kind, number FROM conversation INDEXED BY conversation_open
+         WHERE state <> 'closed' AND state IN ('given', 'open') AND agent IS NOT NULL AND {VISIBLE} ORDER BY number"
+    );
+    let held = all(db, &text, [json(queues)], |row| {
+        let (agent, kind, conversation) = row.try_into()?;
+        Ok(HeldConversation { agent, kind, conversation })
+    })?;
+    Ok(LiveConversations { service, held })
+}

@@ -1,0 +1,50 @@
+//! The errors of knowledge, with their translations.
+
+tandem_protocol::errors! {
+    pub(crate) archive_invalid(why): BadRequest, "this is no archive of knowledge, or a damaged one: {why}", "这不是知识库导出文件，或文件已损坏：{why}";
+    pub(crate) article_file_expired(): NotFound, "the file is not there any more: upload it again", "文件已失效，请重新上传";
+    pub(crate) archive_library_missing(): NotFound, "the library of an article is missing", "文章所属的知识库不存在";
+    pub(crate) archive_library_too_open(library): Conflict, "more people read library {library} here than where the archive is from", "此处知识库 {library} 的读者范围大于导出来源，无法导入";
+    pub(crate) article_language_invalid(): BadRequest, "a language is written like zh or en", "语言应写作 zh 或 en 等代码";
+    pub(crate) article_title_missing(): BadRequest, "an article needs a title", "请填写文章标题";
+    pub(crate) article_too_long(limit): TooLarge, "an article has at most {limit} bytes: make several of it", "文章最多 {limit} 字节，请拆分为多篇";
+    pub(crate) article_too_many_files(limit): TooLarge, "an article has at most {limit} files", "一篇文章最多 {limit} 个附件";
+    pub(crate) article_validity_out_of_range(): BadRequest, "a validity lies between 1970 and 9999", "有效期须在 1970 年至 9999 年之间";
+    pub(crate) article_validity_reversed(): BadRequest, "the validity ends before it begins", "有效期的结束时间早于开始时间";
+    pub(crate) article_text_too_long(what, characters_max): TooLarge, "{what} has at most {characters_max} characters", "内容过长，最多 {characters_max} 个字符";
+    pub(crate) category_too_deep(limit): TooLarge, "the tree has at most {limit} levels", "分类最多 {limit} 级";
+    pub(crate) translation_exists(language): Conflict, "there is a translation into {language} already", "已有 {language} 译文";
+    pub(crate) no_writable_library(): WrongRole, "you may not write in any library", "您没有任何知识库的编辑权限";
+    pub(crate) document_too_large(body_bytes_max, files_max): TooLarge, "an article has at most {body_bytes_max} bytes of text and {files_max} pictures: split this document", "文章最多 {body_bytes_max} 字节文字和 {files_max} 张图片，请拆分此文档";
+    pub(crate) archive_too_large(limit): TooLarge, "an archive has at most {limit} bytes", "导出文件最多 {limit} 字节";
+    pub(crate) article_not_found(number): NotFound, "there is no article {number}", "文章 {number} 不存在";
+    pub(crate) article_not_public(number): NotFound, "article {number} is not published for customers", "文章 {number} 未向客户发布";
+    pub(crate) library_name_missing(): BadRequest, "a library needs a name", "请填写知识库名称";
+    pub(crate) library_too_many_people(limit): TooLarge, "a right names at most {limit} people, each by their log-in", "每项权限最多指定 {limit} 人，请填写登录名";
+    pub(crate) library_not_found(number): NotFound, "there is no library {number}", "知识库 {number} 不存在";
+    pub(crate) library_changed(): Conflict, "somebody has changed this library meanwhile", "其他人刚刚修改了此知识库，请刷新后重试";
+    pub(crate) libraries_too_many(limit): TooLarge, "there are at most {limit} libraries", "最多可建 {limit} 个知识库";
+    pub(crate) first_library_stays(): NotAllowed, "the first library stays", "第一个知识库不能删除";
+    pub(crate) library_not_empty(): WrongState, "this library has articles: move or delete them", "此知识库中还有文章，请先移动或删除";
+    pub(crate) library_not_writable(): WrongRole, "you may not write in this library", "您没有此知识库的编辑权限";
+    pub(crate) categories_need_publisher(): WrongRole, "only who publishes in a library changes its tree", "只有具备发布权限的人才能修改分类";
+    pub(crate) category_move_too_large(limit): TooLarge, "at most {limit} articles move at once: move the branches one by one", "一次最多移动 {limit} 篇文章，请逐个移动子分类";
+    pub(crate) article_locked(other): Conflict, "{other} is editing this article", "{other} 正在编辑此文章";
+    pub(crate) article_changed(): Conflict, "this article has changed since the `version` that you name: read it again", "此文章已被修改，请刷新后重试";
+    pub(crate) article_state_wrong(verb, state): WrongState, "`{verb}` does not fit an article that is {state}", "文章当前的状态不允许此操作";
+    pub(crate) article_remark_too_long(limit): TooLarge, "a remark has at most {limit} characters", "备注最多 {limit} 个字符";
+    pub(crate) article_too_many_revisions(limit): TooLarge, "an article has at most {limit} revisions: begin another", "一篇文章最多 {limit} 个版本，请新建一篇";
+    pub(crate) article_move_forbidden(): WrongRole, "you may not put this article there", "您无权将文章移到该位置";
+    pub(crate) article_expired(): WrongState, "its validity has ended: return it for another", "文章已过有效期，请退回修改";
+    pub(crate) article_not_published(): WrongState, "this article is not published", "此文章尚未发布";
+    pub(crate) article_revision_outdated(): Conflict, "there is a newer revision: read that one", "已有更新的版本，请阅读新版本";
+    pub(crate) library_approval_forbidden(): WrongRole, "you may not approve in this library", "您没有此知识库的审核权限";
+    pub(crate) phrasing_empty(): BadRequest, "the phrasing is empty", "相似问法不能为空";
+    pub(crate) phrasings_too_many(limit): TooLarge, "an article learns at most {limit} phrasings", "一篇文章最多 {limit} 条相似问法";
+    pub(crate) feedback_length_invalid(limit): BadRequest, "say it in 1 to {limit} characters", "请填写 1 至 {limit} 个字符";
+    pub(crate) suggestion_not_found(number): NotFound, "there is no suggestion {number}", "建议 {number} 不存在";
+    pub(crate) suggestion_forbidden(): WrongRole, "you may not answer this suggestion", "您无权处理此建议";
+    pub(crate) suggestion_answered(other): Conflict, "{other} has answered it already", "{other} 已处理此建议";
+    pub(crate) article_needs_second_person(verb): WrongRole, "somebody who did not write it has to {verb} it", "此操作须由作者以外的人执行";
+    pub(crate) article_forbidden(verb): WrongRole, "you may not {verb} this article", "您无权对此文章执行该操作";
+}
