@@ -152,9 +152,10 @@ test("a bulk action says which orders failed and why, and a rejected order is re
   await admin.locator(".ant-select-dropdown").getByTitle("Taxi office").click();
   await button(dialog, "Assign").click();
   await dialog.getByText("2 updated, 1 failed").waitFor();
-  expect((await dialog.getByRole("listitem").allTextContents()).join("|")).toMatch(
-    /^1020 .*(Rejected|closed).*\|Updated 1010, 1030$/,
-  );
+  expect(await dialog.getByRole("listitem").allTextContents()).toEqual([
+    "1020 Not possible in the status “Rejected”.",
+    "Updated 1010, 1030",
+  ]);
   expect(await serious(admin)).toEqual([]);
   await button(dialog, "Done").click();
   await admin.getByRole("row", { name: /1030.*Assigned Taxi office/ }).waitFor();
@@ -199,7 +200,7 @@ test("paper has the order or the list and nothing of the frame, and a phone does
 });
 
 test("an order is created for a customer without a phone, with a number field, and an administrator deletes it", async () => {
-  const id = "zoe";
+  const id = "00000000000000a1";
   const contacts = [{ channel: "email", address: "zoe@example.com" }];
   await ask(`customers/${id}`, { name: "Zoë Lin", contacts, version: 0 }, "PUT");
   await goes(admin, `orders/new?customer=${id}`);

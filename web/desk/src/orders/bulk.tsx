@@ -78,8 +78,9 @@ function BulkDialog({ setup, batch: { verb, orders }, done, close }: DialogProps
 
   function explain(error: unknown, order: Http.WorkOrder): string {
     const code = codeOf(error);
-    if ((error as { body?: Http.ErrorBody }).body?.reason) return wrong(error);
-    if (code === "wrong-state") return t("orderFailedState", { state: say(STATES[order.ending ?? order.state]) });
+    // Reopening has reasons other than the state: deleted content, or a parent that has moved on.
+    if (code === "wrong-state" && (verb !== "reopen" || !order.closed))
+      return t("orderFailedState", { state: say(STATES[order.ending ?? order.state]) });
     if (code === "wrong-role") return t("orderFailedRole");
     if (code === "conflict") return t("orderFailedConflict");
     if (code === "bad-request" && verb === "assign") return t(unit ? "orderFailedUnit" : "orderFailedNoUnit");

@@ -5,7 +5,6 @@ import type { Http } from "tandem-client";
 
 import { linkTo } from "../address";
 import { useDesk } from "../context";
-import { When } from "../parts";
 import { CLOCKS, STEPS, useWords } from "./words";
 
 export function History({ detail, setup }: { detail: Http.OrderDetail; setup: Http.OrderSetup }): ReactNode {
@@ -37,7 +36,7 @@ export function History({ detail, setup }: { detail: Http.OrderDetail; setup: Ht
       <b>{say(STEPS[step.what]) || step.what}</b> {about(step)}{" "}
       <span className="soft small">
         {step.by && `${names[step.by] ?? step.by} · `}
-        <When at={step.at} />
+        {time(step.at)}
       </span>
       {step.text && (
         <p>{content(step.what === "edit" ? step.text.split("\n").map(formerValue).join("\n") : step.text)}</p>
