@@ -362,7 +362,7 @@ fn searches(at: SocketAddr, admin: &Person) {
     assert_eq!(finds("tao", "quillfeather"), "customer order", "not the complaint");
     assert_eq!(finds("bo", "quillfeather"), "");
     assert_eq!(finds("tao", "ZQ@example.com"), "customer order");
-    assert_eq!(finds("ana", "passport.gif"), "order conversation");
+    assert_eq!(finds("ana", "passp"), "order conversation");
     let other = json!({ "name": "Anna-Lena Müller", "account": "K-47/11" });
     assert_eq!(admin.tries("PUT", "customers/00000000000000c1", &other.to_string()).0, 200);
     for typed in ["1601", "zq@ex", "annalena", "muller", "mueller", "k4711"] {

@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::PSEUDONYM_PREFIX;
 
+use crate::matching::plain;
 use crate::words;
 
 /// Digits at the end of a number by which it is recognised in a text, in any notation.
@@ -109,18 +110,19 @@ impl Mentions {
         self.phrases.iter().any(|phrase| phrase.iter().all(|word| words.contains(word)))
             || self.addresses.iter().any(|address| folded.contains(address))
             || runs.any(has_number)
-            || is_search && self.is_search_for_them(&words)
+            || is_search && self.is_search_for_them(&words, folded.trim())
     }
 
-    fn is_search_for_them(&self, words: &[String]) -> bool {
+    fn is_search_for_them(&self, words: &[String], typed: &str) -> bool {
         let whole = words.concat();
         let is_part_of = |name: &Vec<String>| {
-            words.iter().all(|word| name.iter().any(|part| part.starts_with(word)))
+            words.iter().all(|word| name.iter().any(|part| plain(part).starts_with(&plain(word))))
         };
         // In bytes: three Latin letters, or one Chinese character.
         whole.len() >= 3
             && (self.names.iter().any(is_part_of)
-                || self.number_ends.iter().any(|of| of.ends_with(&whole)))
+                || self.addresses.iter().any(|address| address.starts_with(typed))
+                || self.number_ends.iter().any(|of| of.contains(&whole)))
             || !whole.is_empty() && self.accounts.contains(&whole)
     }
 }
@@ -172,6 +174,9 @@ mod tests {
             ("lime road 7", true, true),
             ("smi", false, true),
             ("1601", false, true),
+            ("5516", false, true),
+            ("alice@ex", false, true),
+            ("Smíth", false, true),
             ("42", false, true),
             ("Ally Jones called", true, true),
             ("about K900001", true, true),

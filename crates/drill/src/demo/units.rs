@@ -90,8 +90,10 @@ impl Units {
         let answer = (sample.order.kind == "enquiry" && rand::random_ratio(2, 3))
             .then(|| sample.reply.clone());
         let order = NewOrder { reporter, answer, ..sample.order.clone() };
-        self.desks.of(colleague).await?.post::<OrderResult>("/api/v1/orders", &order).await?;
+        let desk = self.desks.of(colleague).await?;
+        // A request that times out may still open the order, so the same sample is not sent again.
         self.opened += 1;
+        desk.post::<OrderResult>("/api/v1/orders", &order).await?;
         Ok(())
     }
 

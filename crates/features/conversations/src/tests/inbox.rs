@@ -224,18 +224,20 @@ fn a_work_order_is_given_like_a_chat_and_its_caller_gets_a_notice() {
 fn the_live_floor_counts_late_chats_while_they_still_wait() {
     let mut shop = Shop::new();
     let from = shop.now;
+    shop.comes("ana");
     let answered = shop.writes(LI, "Hello");
-    shop.acts("ana", answered, json!({ "verb": "take" })).unwrap();
     shop.says("ana", answered, "How can I help?").unwrap();
     shop.writes(LI, "My parcel");
+    let held = json!(crate::live::live(&shop.from, &None, from, shop.now).unwrap().held);
+    assert_eq!(held, json!([{ "agent": "ana", "kind": "chat", "conversation": answered }]));
     shop.writes(("chat", "wu"), "Anybody?");
     shop.writes(("form", "zhao@example.com"), "An invoice, please");
     shop.after(3 * MINUTE);
     shop.writes(("chat", "sun"), "I have just come");
-    let live = |queues| json!(crate::live::live(&shop.from, &queues, from, shop.now).unwrap());
+    let live =
+        |queues| json!(crate::live::live(&shop.from, &queues, from, shop.now).unwrap().service);
     let forms = json!({ "queue": "billing", "kind": "mail", "in_time": 0, "late": 0 });
     let chats = json!({ "queue": "support", "kind": "chat", "in_time": 1, "late": 1 });
-    let held = json!([{ "agent": "ana", "kind": "chat", "conversation": answered }]);
-    assert_eq!(live(None), json!({ "service": [forms, chats], "held": held }));
-    assert_eq!(live(shop.reach("cy")), json!({ "service": [forms], "held": [] }));
+    assert_eq!(live(None), json!([forms, chats]));
+    assert_eq!(live(shop.reach("cy")), json!([forms]));
 }

@@ -274,9 +274,10 @@ fn the_upgrade_hides_a_confidential_order_in_its_reporters_conversations() {
     for text in ["Order 1001 was opened", "Parcel 91001"] {
         shop.acts("ana", chat, json!({ "verb": "whisper", "text": text })).unwrap();
     }
-    assert_eq!([shop.finds("1001"), shop.finds("opened 1001")], [2, 1]);
+    let names_it = |shop: &Shop| json!(shop.detail(chat)).to_string().contains("Order 1001");
+    assert_eq!((shop.finds("1001"), names_it(&shop)), (2, true));
     shop.upgrades();
-    // The parcel's number ends with the same digits, and is still found by them.
-    assert_eq!(["order 1001", "opened 1001", "91001"].map(|typed| shop.finds(typed)), [0, 0, 1]);
+    // The chat is still found by the end of the parcel's number, and the notice is not found.
+    assert_eq!((shop.finds("1001"), shop.finds("91001"), names_it(&shop)), (1, 1, false));
     assert_eq!(shop.sends(&Accepted)[0].subject, "Order 1001", "what waited is still sent whole");
 }
