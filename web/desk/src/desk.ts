@@ -14,6 +14,7 @@ import { BrowserPhone, KEPT, type PhoneState } from "./phone";
 import { Shown } from "./shown";
 import { rings } from "./sound";
 import { Tabs } from "./tabs";
+import { say } from "./text";
 
 export { Shown, useShown } from "./shown";
 
@@ -95,6 +96,7 @@ export class Desk {
       servers: () => api.servers,
       token: () => api.token(),
       explain: (error) => errorText(pageLanguage(), error),
+      noMicrophone: () => say(pageLanguage(), "microphoneMissing"),
       tell: (phone) => {
         const lifts = phone.is === "ringing" && Date.now() < this.lifts;
         if (phone.is === "ringing" || phone.is === "talking") this.lifts = 0;

@@ -48,6 +48,8 @@ const DEVICE = "tandem.microphone";
 export interface PhoneOptions {
   /** Translates a refusal. The chat on a customer's site has no room for the texts of all errors. */
   explain?: (error: Explained) => string;
+  /** Says that the microphone is missing or in use. */
+  noMicrophone?: () => string;
   servers: () => string[];
   token: () => Promise<string | undefined>;
   tell: (state: PhoneState) => void;
@@ -85,7 +87,7 @@ export class BrowserPhone {
     } catch (error) {
       this.isOn = false;
       const isBlocked = error instanceof DOMException && error.name === "NotAllowedError";
-      return this.tell(isBlocked ? { is: "blocked" } : { is: "failed", why: String(error) });
+      return this.tell(isBlocked ? { is: "blocked" } : { is: "failed", why: this.options.noMicrophone?.() ?? String(error) });
     }
     if (!this.isOn) return this.microphone?.getTracks().forEach((track) => track.stop());
     this.unconnectedSince = undefined;

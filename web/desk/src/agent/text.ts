@@ -15,6 +15,7 @@ export const agent = {
   loudspeaker: ["Speaker", "扬声器"],
   microphone: ["Microphone", "麦克风"],
   microphoneBlocked: ["The browser blocks the microphone. Allow it in the address bar, then connect again.", "浏览器已禁止使用麦克风。请在地址栏中允许，然后重新连接。"],
+  microphoneMissing: ["No microphone was found, or another program is using it.", "未找到麦克风，或麦克风正被其他程序占用。"],
   mute: ["Mute", "静音"],
   newCall: ["Incoming call", "新来电"],
   oneself: ["My calls", "我的通话"],

@@ -66,13 +66,22 @@ export default function OrdersOfCall({ call, written, known }: { call: Call | un
   if (!setup?.types.length || (!call && !draft && others.length === 0)) return null;
   // All that the caller still waits for, and the latest of the others.
   const orders = (theirs.answer?.items ?? []).filter((order, place) => place < 2 || !order.answered || !order.closed);
+  const mayBegin = call && (!draft || owner !== ownerOf(call)) && setup.may_open.length > 0;
   return (
     <>
-      <Sheet data-testid="orders" title={draft ? t("orderDraftFor", { who: nameOf(draft) }) : t("orders")} extra={call && (!draft || owner !== ownerOf(call)) && setup.may_open.length > 0 && <Button onClick={begin}>{t("orderNewKeys")}</Button>}>
-        {draft && <NewOrder key={owner} setup={setup} order={draft} change={setDraft} close={() => (setDraft(undefined), theirs.again())} />}
-        <Lines orders={orders} setup={setup} show={setShown} shown={shown} more={({ answer }) => answer && <p className="order-said">{answer}</p>} />
-        <DraftList drafts={others.map(([key, order]) => ({ key, title: t("orderDraftFor", { who: nameOf(order) }), open: () => choose(key) }))} />
-      </Sheet>
+      <div className="stack" data-testid="orders">
+        {draft && (
+          <Sheet title={t("orderDraftFor", { who: nameOf(draft) })}>
+            <NewOrder key={owner} setup={setup} order={draft} change={setDraft} close={() => (setDraft(undefined), theirs.again())} />
+          </Sheet>
+        )}
+        {(mayBegin || orders.length > 0 || others.length > 0) && (
+          <Sheet title={t("orders")} extra={mayBegin && <Button onClick={begin}>{t("orderNewKeys")}</Button>}>
+            <Lines orders={orders} setup={setup} show={setShown} shown={shown} more={({ answer }) => answer && <p className="order-said">{answer}</p>} />
+            <DraftList drafts={others.map(([key, order]) => ({ key, title: t("orderDraftFor", { who: nameOf(order) }), open: () => choose(key) }))} />
+          </Sheet>
+        )}
+      </div>
       {shown && <Order key={shown} number={shown} setup={setup} show={setShown} changed={theirs.again} />}
     </>
   );
