@@ -49,7 +49,7 @@ export function CustomerDrafts(): ReactNode {
   return all.map((draft) => (
     <Activity key={draft.call.id} mode={draft.call.id === shown ? "visible" : "hidden"}>
       <Suspense>
-        <CustomerForm customer={draft.customer} close={(saved) => close(draft, saved)} />
+        <CustomerForm customer={draft.customer} draftKey={draft.call.id} close={(saved) => close(draft, saved)} />
       </Suspense>
     </Activity>
   ));

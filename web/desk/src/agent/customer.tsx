@@ -6,6 +6,7 @@ import type { CustomerView, KnownCaller } from "tandem-client";
 import { linkTo } from "../address";
 import { useText } from "../context";
 import { History } from "../customers/history";
+import { isTraceable } from "../customers/links";
 import { customerOf, type Call } from "../floor";
 import { Mark, Sheet } from "../parts";
 import { Callable } from "./callable";
@@ -27,7 +28,7 @@ export function Customer({ call, known, learn }: { call: Call; known: KnownCalle
       title={customer ? <a href={linkTo.customer(customer.id)}>{customer.name}</a> : t("customer")} data-testid="customer"
       extra={<>
         {customer?.class && <Mark tone="held">{customer.class}</Mark>}
-        <Button size="small" onClick={() => editCustomer(call, customer ?? { ...(name ? { name } : {}), contacts: [{ channel: "phone", address: number }] }, is)}>{t(customer ? "change" : "add")}</Button>
+        <Button size="small" onClick={() => editCustomer(call, customer ?? { ...(name ? { name } : {}), contacts: isTraceable(number) ? [{ channel: "phone", address: number }] : [] }, is)}>{t(customer ? "change" : "add")}</Button>
       </>}
     >
       {!customer && known?.candidates?.length ? (

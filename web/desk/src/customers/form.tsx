@@ -70,10 +70,12 @@ async function duplicatesOf(api: Api, { id, version, base, values }: Draft): Pro
 interface Props {
   /** Without an id, the first values of a new customer. */
   customer: Customer;
+  /** Keeps apart the drafts of new customers who have no number. */
+  draftKey?: string;
   close: (saved?: CustomerView) => void;
 }
 
-export default function CustomerForm({ customer, close }: Props): ReactElement {
+export default function CustomerForm({ customer, draftKey, close }: Props): ReactElement {
   const { api, person } = useDesk();
   const { t } = useText();
   const { modal } = App.useApp();
@@ -82,7 +84,8 @@ export default function CustomerForm({ customer, close }: Props): ReactElement {
   const form = useRef<HTMLFormElement>(null);
   const { isBusy, error, does } = useWork();
   const [first] = useState(() => draftOf(customer));
-  const [kept, keep] = useDraft<Draft>(`customer.${customer.id ?? customer.contacts?.[0]?.address ?? customer.name}`);
+  const owner = customer.id ?? customer.contacts?.[0]?.address ?? draftKey ?? customer.name;
+  const [kept, keep] = useDraft<Draft>(`customer.${owner}`);
   const [attempts, setAttempts] = useState(0);
   const [refused, setRefused] = useState<Problems>({});
   const [duplicates, setDuplicates] = useState<Record<string, CustomerView>>({});
