@@ -39,7 +39,7 @@ export function OrderFigures({ span: { period, compare } }: { span: Span }) {
   }
   async function excel() {
     const columns = [{ title: say(GROUPINGS[by]), kind: "text" as const }, ...COLUMNS.map((count) => ({ title: say(COUNTS[count]), kind: "count" as const }))];
-    const times = [[t("orders"), "now"], [t("compareBefore"), "period_before"], [t("compareYear"), "year_before"]] as const;
+    const times = [[t("orders"), "now"], [t("orderPeriodBefore"), "period_before"], [t("orderYearBefore"), "year_before"]] as const;
     save(await workbook([
       ...times.map(([name, when]) => ({ name: name.slice(0, 31), columns, rows: rows.map(([name, of]) => [name, ...COLUMNS.map((count) => sum(of, when, count))]) })),
       ...spots.map(([name, all]) => ({ name, columns: [{ title: name, kind: "text" as const }, columns[1]!], rows: all.map(({ name, orders }) => [name, orders]) })),

@@ -63,6 +63,8 @@ export const orders = {
   orderTotal: ["Total", "合计"],
   orderWithout: ["(none)", "（无）"],
   orderExcel: ["Excel", "导出 Excel"],
+  orderPeriodBefore: ["Previous period", "上一期"],
+  orderYearBefore: ["Previous year", "去年同期"],
   orderHotWords: ["Top keywords", "热点词"],
   orderHotPlaces: ["Top locations", "热点地点"],
   orderNumber: ["No.", "工单号"],
