@@ -318,7 +318,7 @@ test("a customer is exported and erased, except for a recording on legal hold", 
   await button("Place on hold (1)").click();
   await button("Release hold (1)").click();
   await button("Place on hold (1)").click();
-  await page.getByText("On legal hold", { exact: true }).waitFor();
+  await page.getByRole("listitem").getByText("Case 17").waitFor();
   await button("Done").click();
 
   await action("Erase personal data");

@@ -55,11 +55,9 @@ export function Actions({ customer }: { customer: CustomerView }): ReactElement 
     else setFilters({ dialog: key });
   }
 
-  const ofSupervisors = [
-    { key: "merge", label: t("mergeTitle") },
-    { key: "hold", label: t("holdTitle") },
-  ];
+  const ofSupervisors = [{ key: "merge", label: t("mergeTitle") }];
   const ofAdministrators = [
+    { key: "hold", label: t("holdTitle") },
     { key: "export", label: t("exportPersonal") },
     { key: "erase", label: t("eraseTitle"), danger: true },
   ];

@@ -15,17 +15,41 @@ import { customerPath } from "./links";
 
 const RECORDINGS = "/api/v1/recordings";
 
-/** All recordings in the customer's timeline that this person may open, with their holds. */
-async function recordingsOf(api: Api, id: string): Promise<Http.Kept[]> {
-  const all: Http.Kept[] = [];
+interface Item {
+  recording: string;
+  at: number;
+  held: { reason?: string | null } | null | undefined;
+}
+
+/** The items of every page of a list. */
+async function* pagesOf<T>(api: Api, path: string, query: Record<string, string> = {}): AsyncGenerator<T> {
   let after: string | null | undefined;
   do {
-    const query = new URLSearchParams({ limit: "1000", ...(after && { after }) });
-    const page = await api.ask<Page<Http.TimelineItem>>(`${customerPath(id)}/timeline?${query}`);
-    for (const call of page.items.filter(({ recordings }) => recordings.length > 0))
-      all.push(...(await api.ask<Page<Http.Kept>>(`${RECORDINGS}?call=${call.id}`)).items);
+    const page = await api.ask<Page<T>>(`${path}?${new URLSearchParams({ ...query, ...(after && { after }) })}`);
+    yield* page.items;
     after = page.next;
   } while (after);
+}
+
+/** The list of recordings has no voicemail, so its hold is read from the access log, which has the newest entry first. */
+async function voicemailHold(api: Api, recording: string): Promise<Item["held"]> {
+  for await (const access of pagesOf<Http.AccessView>(api, "/api/v1/access", { recording }))
+    if (!access.refused && ["hold", "release"].includes(access.action))
+      return access.action === "hold" ? { reason: access.detail ?? null } : undefined;
+  return undefined;
+}
+
+/** All recordings and voicemail in the customer's timeline, with their holds. */
+async function recordingsOf(api: Api, id: string): Promise<Item[]> {
+  const all: Item[] = [];
+  for await (const call of pagesOf<Http.TimelineItem>(api, `${customerPath(id)}/timeline`)) {
+    if (call.recordings.length === 0) continue;
+    const { items } = await api.ask<Page<Http.Kept>>(`${RECORDINGS}?call=${call.id}`);
+    for (const recording of call.recordings) {
+      const listed = items.find((item) => item.recording === recording);
+      all.push({ recording, at: call.at, held: listed ? listed.held : await voicemailHold(api, recording) });
+    }
+  }
   return all;
 }
 
@@ -39,7 +63,7 @@ export function LegalHold({ customer, close }: { customer: CustomerView; close: 
   const all = recordings.data ?? [];
   const [held, free] = [all.filter((one) => one.held), all.filter((one) => !one.held)];
 
-  async function apply(chosen: Http.Kept[], request: { method: string; json?: Http.Why }): Promise<void> {
+  async function apply(chosen: Item[], request: { method: string; json?: Http.Why }): Promise<void> {
     try {
       for (const { recording } of chosen) await api.ask(`${RECORDINGS}/${recording}/hold`, request);
     } finally {
@@ -74,10 +98,10 @@ export function LegalHold({ customer, close }: { customer: CustomerView; close: 
         {recordings.isPending && <Spin />}
         {recordings.data?.length === 0 && <Hint>{t("holdNothing")}</Hint>}
         <ul className="customer-lines">
-          {all.map(({ recording, call, held: hold }) => (
+          {all.map(({ recording, at, held: hold }) => (
             <li key={recording}>
               <span>
-                {t("callRecording")} <When at={call.arrived} /> <span className="soft">{hold?.reason}</span>
+                {t("callRecording")} <When at={at} /> <span className="soft">{hold?.reason}</span>
               </span>
               <Mark tone={hold ? "held" : "away"}>{t(hold ? "holdOn" : "holdOff")}</Mark>
             </li>

@@ -131,7 +131,7 @@ function Comparison({ stays, duplicate }: { stays: CustomerView; duplicate: Cust
     <table className="list customer-merge">
       <thead>
         <tr>
-          <td style={{ width: "26%" }} />
+          <td />
           <th>{t("mergeStays")}</th>
           <th>{t("mergeGoes")}</th>
         </tr>

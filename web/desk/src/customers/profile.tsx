@@ -62,7 +62,7 @@ export function Profile({ id }: { id: string }): ReactElement {
       </div>
       {dialog === "edit" && <CustomerForm customer={customer} close={close} />}
       {dialog === "merge" && role !== "agent" && <Merge customer={customer} close={close} />}
-      {dialog === "hold" && role !== "agent" && <LegalHold customer={customer} close={close} />}
+      {dialog === "hold" && role === "administrator" && <LegalHold customer={customer} close={close} />}
       {dialog === "erase" && role === "administrator" && <Erase customer={customer} close={close} />}
     </>
   );

@@ -109,7 +109,7 @@ export const customers = {
   mergeTooLarge: ["Together they have more than 32 contacts, 32 fields or too much text. Remove some first.", "合并后联系方式或字段将超过 32 个，或内容过长。请先删除一部分。"],
   holdTitle: ["Legal hold", "法律保全"],
   holdHint: ["Recordings and voicemail on legal hold are kept when they expire or the customer is erased. A hold does not cover later calls, conversations or work orders.", "保全的录音和留言在到期或清除客户数据时不会被删除。保全不包括之后的通话，也不包括会话和工单。"],
-  holdNothing: ["This customer has no recordings that you may open.", "此客户没有您有权查看的录音。"],
+  holdNothing: ["This customer has no recordings or voicemail.", "此客户没有录音或留言。"],
   holdReason: ["Reason, such as a case number (required)", "保全原因，如案件编号（必填）"],
   holdPlace: ["Place on hold ({count})", "保全（{count}）"],
   holdRelease: ["Release hold ({count})", "解除保全（{count}）"],
