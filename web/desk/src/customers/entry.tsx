@@ -3,7 +3,7 @@
 import "./entry.css";
 
 import type { ReactElement } from "react";
-import type { DialFailure, Http } from "tandem-client";
+import type { Http } from "tandem-client";
 
 import { linkTo } from "../address";
 import { outcomeKey } from "../calls/outcome";
@@ -16,7 +16,7 @@ import { KINDS, STATES } from "../inbox/words";
 import { STATES as ORDER_STATES, useWords } from "../orders/words";
 import { When } from "../parts";
 
-export type Item = Http.TimelineItem & { failure?: string | null; disposition?: string | null };
+export type Item = Http.TimelineItem;
 
 export function itemKey({ kind, id }: Pick<Item, "kind" | "id">): string {
   return `${kind} ${id}`;
@@ -36,8 +36,7 @@ export function Entry({ item }: { item: Item }): ReactElement {
       return [title, say(STATES[state as Http.ConversationState]), linkTo.conversation(id)];
     }
     if (kind !== "call") return [`${kind} ${id}`, state, undefined];
-    const failure = item.failure ? ({ reason: item.failure } as DialFailure) : undefined;
-    const outcome = t(outcomeKey({ outcome: state, direction: category, failure }));
+    const outcome = t(outcomeKey({ outcome: state, direction: category, failure: item.failure }));
     // Agents may open only their own calls.
     const mayOpen = person.role !== "agent" || agent === person.agent;
     const title = t(category === "outbound" ? "timelineOutbound" : "timelineInbound");

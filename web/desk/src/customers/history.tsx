@@ -23,16 +23,15 @@ export function useHistory(of: Whose | undefined): Fetched<Http.CustomerHistory>
   return useGet(of && `/api/v1/history?${new URLSearchParams(of)}`);
 }
 
-function ofContact({ kind, failure, ...rest }: Http.CustomerContact): Item {
-  const contact = { ...rest, failure: failure?.reason ?? null };
+function ofContact({ kind, ...contact }: Http.CustomerContact): Item {
   if (kind !== "call" && kind !== "order") return { ...contact, kind: "conversation", category: kind, recordings: [] };
   // A contact has no direction. A call has an agent and no queue if the agent dialled it.
   return { ...contact, kind, category: contact.agent && !contact.queue ? "outbound" : "inbound", recordings: [] };
 }
 
-function ofCall({ call, arrived, direction, outcome, note, failure, ...rest }: PastCall): Item {
-  const more = { ...rest, text: note ?? "", failure: failure?.reason ?? null };
-  return { ...more, kind: "call", id: call, at: arrived, category: direction, state: outcome, recordings: [] };
+function ofCall({ call, arrived, direction, outcome, note, ...rest }: PastCall): Item {
+  const text = note ?? "";
+  return { ...rest, kind: "call", id: call, at: arrived, category: direction, state: outcome, text, recordings: [] };
 }
 
 interface Props {
