@@ -1,8 +1,6 @@
 // Lists that a page keeps up to date by asking again.
 
-import { useEffect, useState } from "react";
-
-import { useDesk } from "../context";
+import { useGet } from "../query";
 import type { Page } from "../records";
 
 const EVERY_MS = 2_000;
@@ -17,23 +15,6 @@ export interface List<T> {
 
 /** Asks again and again while the component is shown. */
 export function useList<T>(path: string, everyMs = EVERY_MS): List<T> {
-  const { api } = useDesk();
-  const [list, setList] = useState<Omit<List<T>, "refresh">>({ items: undefined, isStale: false });
-  const [round, setRound] = useState(0);
-  useEffect(() => {
-    let isOver = false;
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    async function ask() {
-      const page = await api.ask<Page<T>>(path).catch(() => undefined);
-      if (isOver) return;
-      setList(({ items }) => ({ items: page?.items ?? items, isStale: !page }));
-      timer = setTimeout(() => void ask(), everyMs);
-    }
-    void ask();
-    return () => {
-      isOver = true;
-      clearTimeout(timer);
-    };
-  }, [api, path, everyMs, round]);
-  return { ...list, refresh: () => setRound((round) => round + 1) };
+  const { answer, error, again } = useGet<Page<T>>(path, { everyMs });
+  return { items: answer?.items, isStale: error !== undefined, refresh: again };
 }

@@ -3,11 +3,13 @@
 import { Button, DatePicker, Input } from "antd";
 import { useState } from "react";
 
+import { useFilters } from "../address";
 import { useDesk, useFloor, useText } from "../context";
 import { wrong } from "../desk";
 import { Head, Mark, Sheet, Since, Vacant, When } from "../parts";
 import "./lines.css";
 import { useList } from "./list";
+import { routeWords } from "./route-words";
 import { ChannelStatus, Stale, TrunkStatus, type Channel, type Load, type Trunk } from "./status";
 
 interface Phone {
@@ -92,14 +94,15 @@ function Phones() {
   const { t } = useText();
   const { agents } = useFloor();
   const { items: phones, isStale } = useList<Phone>("/api/v1/registrations", PHONES_EVERY_MS);
-  const [wanted, setWanted] = useState("");
+  const [filters, setFilters] = useFilters();
+  const wanted = filters["q"] ?? "";
   const nameOf = (phone: Phone) => agents[phone.phone]?.name ?? phone.phone;
   const like = wanted.trim().toLowerCase();
   const shown = phones?.filter((phone) => `${phone.phone} ${nameOf(phone)} ${phone.contact ?? ""} ${phone.seen_at ?? ""}`.toLowerCase().includes(like));
   // What somebody has to look after comes first.
   shown?.sort((a, b) => Number(!a.refused) - Number(!b.refused) || nameOf(a).localeCompare(nameOf(b)));
   return (
-    <Sheet title={t("phones")} extra={phones && phones.length > 8 && <Input allowClear style={{ width: 200 }} aria-label={t("search")} placeholder={t("search")} value={wanted} onChange={(event) => setWanted(event.target.value)} />} data-testid="phones">
+    <Sheet title={t("phones")} extra={(wanted || (phones && phones.length > 8)) && <Input allowClear style={{ width: 200 }} aria-label={t("search")} placeholder={t("search")} value={wanted} onChange={(event) => setFilters({ q: event.target.value }, { replace: true })} />} data-testid="phones">
       {isStale && <Stale />}
       {phones?.length === 0 && <Vacant title={t("noPhones")} hint={t("noPhonesHint")} />}
       {shown && phones!.length > 0 && (
@@ -135,7 +138,7 @@ interface Way {
 /** Where a call would go, without calling anybody. */
 function Trial() {
   const { api } = useDesk();
-  const { t } = useText();
+  const { t, language } = useText();
   const [from, setFrom] = useState("");
   const [to, setTo] = useState("");
   const [at, setAt] = useState<Date>();
@@ -165,8 +168,8 @@ function Trial() {
       {error && <p role="alert">{error}</p>}
       {way && (
         <ol className="route-steps" data-testid="way">
-          {way.why.map((step, place) => <li key={place}>{step}</li>)}
-          <li><b>{t("endsAt", { to: way.to })}</b></li>
+          {way.why.map((step, place) => <li key={place}>{routeWords(step, language)}</li>)}
+          <li><b>{t("endsAt", { to: routeWords(way.to, language) })}</b></li>
         </ol>
       )}
     </Sheet>
