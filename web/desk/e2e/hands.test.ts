@@ -46,8 +46,8 @@ test("ana asks ben and leaves the customer to him, a supervisor listens, and a r
   // Her own desk says whom she hears, who hears her, and how to stop.
   await sue.goto(`http://${THREE}/#/desk`);
   const listening = sue.getByTestId("supervising");
-  await listening.getByText("You hear Ana with 4712").waitFor();
-  await listening.getByText("Nobody hears you.").waitFor();
+  await listening.getByText("You are monitoring Ana with 4712").waitFor();
+  await listening.getByText("Nobody can hear you.").waitFor();
   expect(await serious(sue)).toEqual([]);
   await listening.getByRole("button", { name: "Stop" }).click();
   await listening.waitFor({ state: "detached" });

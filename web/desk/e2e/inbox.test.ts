@@ -4,7 +4,7 @@ import type { ChildProcess } from "node:child_process";
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 
-import type { Browser, Page, Route } from "playwright-core";
+import type { Browser, Locator, Page, Route } from "playwright-core";
 import type { Http } from "tandem-client";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
@@ -25,6 +25,22 @@ name = "Sales"
 [[queue]]
 id = "support"
 name = "Support"
+[[queue]]
+id = "returns"
+name = "Returns"
+[[queue]]
+id = "billing"
+name = "Billing"
+[[channel]]
+id = "bills"
+name = "Billing page"
+queue = "billing"
+[channel.chat]
+[[channel]]
+id = "help"
+name = "Help page"
+queue = "returns"
+[channel.chat]
 [[channel]]
 id = "web"
 name = "Web site"
@@ -47,7 +63,7 @@ due = 5
 id = "hello"
 text = "Hello, this is {agent}. Is it about order {order}?"
 ${person("ana", "Ana", 'queues = ["sales"]')}${person("ben", "Ben", 'queues = ["sales"]')}
-${person("sue", "Sue", 'role = "supervisor"')}${person("admin", "Admin", 'role = "administrator"')}`;
+${person("cyd", "Cyd", 'queues = ["billing"]')}${person("sue", "Sue", 'role = "supervisor"')}${person("admin", "Admin", 'role = "administrator"')}`;
 
 /** A gateway for SMS that refuses the first one. */
 const texted: (string | null)[] = [];
@@ -70,10 +86,10 @@ afterAll(async () => {
   cleanUp();
 });
 
-function visitor(digit: string) {
+function visitor(digits: string, channel = "web") {
   async function asks<T>(post?: Http.ChatPost): Promise<T> {
-    const headers = { Authorization: `Visitor ${digit.repeat(32)}`, "Content-Type": "application/json" };
-    const answer = await fetch(`http://${SERVER}/api/v1/channels/web/chat`, { headers, ...(post ? { method: "POST", body: JSON.stringify(post) } : {}) });
+    const headers = { Authorization: `Visitor ${digits.padStart(32, digits.length > 1 ? "0" : digits)}`, "Content-Type": "application/json" };
+    const answer = await fetch(`http://${SERVER}/api/v1/channels/${channel}/chat`, { headers, ...(post ? { method: "POST", body: JSON.stringify(post) } : {}) });
     expect(answer.status).toBe(200);
     return (await answer.json()) as T;
   }
@@ -92,6 +108,109 @@ const reads = (page: Page, text: string) => page.getByRole("log").getByText(text
 const box = (page: Page) => page.getByTestId("composer").locator("textarea:not([aria-hidden])");
 const holds = (page: Page, text: string) => until(`the box holds "${text}"`, async () => (await box(page).inputValue()) === text);
 
+/** The text of an element, with single spaces. */
+const textOf = async (locator: Locator) => (await locator.innerText()).replace(/\s+/g, " ").trim();
+const shows = (locator: Locator, text: RegExp) => expect.poll(() => textOf(locator), { timeout: 30_000 }).toMatch(text);
+
+async function asks(user: string, path: string, json: unknown, method = "POST"): Promise<unknown> {
+  const post = async (path: string, json: unknown, method: string, token?: string) => {
+    const headers = { "Content-Type": "application/json", ...(token ? { Authorization: `Bearer ${token}` } : {}) };
+    const answer = await fetch(`http://${SERVER}/api/v1/${path}`, { method, headers, body: JSON.stringify(json) });
+    if (!answer.ok) throw new Error(await answer.text());
+    return answer.json();
+  };
+  return post(path, json, method, (await post("login", { user, password: user }, "POST")).token);
+}
+
+test("37 waiting chats show on the live floor and on the wall, and a failed source shows as a dash", async () => {
+  const sue = await at("sue");
+  const figure = (name: string) => sue.getByTestId(name);
+  await sue.getByTestId("waiting").getByText("Nobody is waiting").waitFor();
+  await shows(figure("levelToday"), /^– Service level today Calls – Chats –$/);
+
+  const numbers: number[] = [];
+  for (let place = 10; place < 47; place++) numbers.push(await visitor(String(place), "help").writes(`Return ${place}`));
+  await asks("sue", "orders", { type: "complaint", text: "The parcel was wet" });
+  await shows(figure("waitingNow"), /^37 Waiting Calls 0 Chats 37$/);
+  await shows(figure("longest"), /^(\d:\d\d) Longest wait Calls – Chats \1$/);
+  await shows(figure("open-orders"), /^1 Open orders$/);
+  await shows(figure("overdue-orders"), /^0 Overdue orders$/);
+  await shows(figure("alerts"), /Returns · Chats: 37 waiting and no agent is signed in/);
+  await shows(figure("queues").locator("tbody tr").first(), /^Returns 0 37 \d:\d\d 0 \/ 0 (–|0 %) 0$/);
+  await expect.poll(() => figure("waiting").getByRole("listitem").count(), { timeout: 30_000 }).toBe(37);
+  expect(await figure("waiting").getByRole("link", { name: `Open: Visitor ${numbers[0]}`, exact: true }).getAttribute("href")).toBe(`#/inbox/${numbers[0]}`);
+  expect(await serious(sue)).toEqual([]);
+
+  await presses(sue, "0 Ready");
+  await sue.getByRole("combobox", { name: "Queue", exact: true }).click();
+  await sue.locator(".ant-select-dropdown:visible").getByTitle("Sales").click();
+  await sue.reload();
+  await shows(figure("waitingNow"), /^0 Waiting/);
+  await sue.getByRole("button", { name: "0 Ready", pressed: true }).waitFor();
+  await sue.goBack();
+  await sue.getByRole("link", { name: "Wallboard" }).click();
+  await shows(figure("queue-tile").first(), /^Returns 37 Chats 37 \d:\d\d · 0 ready$/);
+  await shows(figure("waitingNow"), /^37 Waiting Calls 0 Chats 37$/);
+  await shows(figure("alerts"), /Returns · Chats: 37 waiting/);
+
+  await sue.route("**/api/v1/totals", (route) => route.abort());
+  await sue.reload();
+  await shows(figure("alerts"), /The figures are incomplete. Could not load waiting conversations and work orders/);
+  await shows(figure("waitingNow"), /^– Waiting Calls 0 Chats –$/);
+});
+
+test("the floor has the chats' service level, and links to the conversations that an agent has", async () => {
+  const [sue, cyd] = [await at("sue"), await at("cyd")];
+  await cyd.locator("[data-testid=state][data-state=not-ready]").waitFor();
+  await sue.goto(`http://${SERVER}/#/floor?queue=billing`);
+  const [answered, open] = [await visitor("50", "bills").writes("Where is my invoice?"), await visitor("51", "bills").writes("I paid twice")];
+  for (const number of [answered, open]) await asks("cyd", `conversations/${number}`, { verb: "take" });
+  await asks("cyd", `conversations/${answered}`, { verb: "say", text: "On its way", closes: true });
+  await shows(sue.getByTestId("levelToday"), /^100 % Service level today Calls – Chats 100 %$/);
+  await sue.getByRole("button", { name: "Supervise Cyd: Not ready, Chats 1" }).click();
+  await sue.getByRole("link", { name: `Open conversation ${open}` }).click();
+  await reads(sue, "I paid twice");
+
+  // A supervisor may not delete it.
+  await sue.getByTestId("conversation").getByRole("button", { name: "More", exact: true }).click();
+  await sue.getByRole("menuitem", { name: "Snooze" }).waitFor();
+  expect(await sue.getByRole("menuitem", { name: "Delete conversation" }).count()).toBe(0);
+});
+
+test("the inbox keeps its view in the address, links to the customer, and an administrator deletes a conversation", async () => {
+  const page = await at("admin");
+  const number = await visitor("e", "help").writes("Invoice 20261226-000815 is wrong");
+  const id = "00000000000000a1";
+  await asks("admin", `customers/${id}`, { name: "Noor", contacts: [{ channel: "phone", address: "+4930555012" }] }, "PUT");
+  await asks("admin", `conversations/${number}`, { verb: "identify", who: { customer: id, name: "Noor" } });
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto(`http://${SERVER}/#/inbox?channel=help`);
+  const search = page.getByTestId("conversations").getByRole("searchbox");
+  await search.fill("20261226-000815");
+  const [request] = await Promise.all([page.waitForRequest(/conversations\?.*q=/), search.press("Enter")]);
+  expect(Object.fromEntries(new URL(request.url()).searchParams)).toEqual({ list: "open", channel: "help", q: "20261226-000815" });
+  await page.getByRole("link", { name: /Invoice 20261226/ }).click();
+  await page.getByTestId("conversation").getByRole("link", { name: "Noor" }).click();
+  await page.waitForURL(`**/#/customers/${id}`);
+  await page.goBack();
+  await page.reload();
+  await presses(page, "Back to the list");
+  expect(await search.inputValue()).toBe("20261226-000815");
+  await page.getByRole("link", { name: /Invoice 20261226/ }).click();
+
+  await page.getByTestId("conversation").getByRole("button", { name: "More", exact: true }).click();
+  await page.getByRole("menuitem", { name: "Delete conversation" }).click();
+  await page.getByRole("dialog", { name: `Delete conversation ${number} with Noor?` }).getByRole("button", { name: "Delete conversation" }).click();
+  await page.getByText("No conversations").waitFor();
+  await page.goto(`http://${SERVER}/#/inbox/${number}`);
+  await reads(page, "(deleted)");
+  await page.getByRole("heading", { name: `Deleted conversation ${number}` }).waitFor();
+
+  await page.goto(`http://${SERVER}/#/inbox/new?customer=${id}`);
+  await page.getByRole("heading", { name: "New message: Noor" }).waitFor();
+  expect(await page.getByLabel("To", { exact: true }).inputValue()).toBe("+4930555012");
+});
+
 test("a chat is given, answered, whispered in, handed over and closed, and the second who answers is stopped", async () => {
   const [ana, ben, sue] = [await at("ana"), await at("ben", "zh"), await at("sue")];
   const lin = visitor("a");
@@ -102,7 +221,7 @@ test("a chat is given, answered, whispered in, handed over and closed, and the s
   await ana.locator("[data-testid=state][data-state=ready]").waitFor();
   await ana.getByRole("link", { name: "Customers" }).click();
   const number = await lin.writes("My <b>parcel</b> is late");
-  await ana.getByText("A new conversation for you").waitFor();
+  await ana.getByText("New conversation assigned to you").waitFor();
   await until("the title counts it", async () => (await ana.title()).startsWith("(1) "));
   await ana.getByRole("link", { name: "Show" }).click();
   await reads(ana, "My <b>parcel</b> is late");
@@ -128,10 +247,10 @@ test("a chat is given, answered, whispered in, handed over and closed, and the s
   await ana.keyboard.type("Second time this week\n");
   await reads(ana, "Second time this week");
 
-  await presses(ana, "Hand over");
+  await ana.getByTestId("conversation").getByRole("button", { name: "Transfer", exact: true }).click();
   await ana.keyboard.type("Ben");
   await ana.locator(".ant-select-dropdown:visible").getByText(/^Ben/).click();
-  await ana.getByLabel("Note for who gets it").fill("Yours, please");
+  await ana.getByLabel("Transfer note").fill("Yours, please");
   await ana.keyboard.press("Enter");
   await ben.getByRole("link", { name: "查看" }).click();
   await reads(ben, "Yours, please");
@@ -145,7 +264,7 @@ test("a chat is given, answered, whispered in, handed over and closed, and the s
   await ben.keyboard.press("Enter");
   await reads(sue, "明天送到");
   await box(sue).press("Enter");
-  await sue.getByText("Not sent: a colleague has answered").waitFor();
+  await sue.getByText("Not sent: a colleague has replied").waitFor();
   await holds(sue, "It comes tomorrow");
   expect(await lin.answers()).toEqual(["Hello, this is Ana. Is it about order 4711?", "明天送到"]);
   expect(await serious(sue)).toEqual([]);
@@ -161,7 +280,7 @@ test("a chat is given, answered, whispered in, handed over and closed, and the s
   const second = await visitor("b").writes("It does not start");
   await presses(sue, `Move to: Visitor ${second}`);
   await sue.getByRole("menuitem", { name: "Support" }).click();
-  await sue.getByTestId("waiting-conversations").getByText(/Support.*It does not start/).waitFor();
+  await sue.getByTestId("waiting").getByText(/Support.*It does not start/).waitFor();
   await sue.goto(`http://${SERVER}/#/reports/channels`);
   await sue.getByRole("row", { name: /^Web site 2 0 1 1 / }).waitFor();
 });
@@ -174,13 +293,13 @@ test("an agent takes a chat, sends a picture, names the customer, opens an order
   await page.getByTestId("conversations").getByTitle("Waiting", { exact: true }).click();
   await page.getByRole("link", { name: /The lid is broken/ }).waitFor();
   await page.keyboard.press("Alt+ArrowDown");
-  await presses(page, "Take");
+  await presses(page, "Assign to me");
   await page.getByTestId("composer").locator("input[type=file]").setInputFiles({ name: "盖子.png", mimeType: "image/png", buffer: Buffer.from(PICTURE, "base64") });
   await page.getByRole("button", { name: "Remove 盖子.png" }).waitFor();
   await presses(page, "Send");
   await page.getByRole("log").locator("img[alt='盖子.png']").waitFor();
 
-  await presses(page, "Identify");
+  await presses(page, "Link customer");
   await page.getByTestId("identify").getByLabel("Name").fill("Mei");
   await page.getByTestId("identify").getByLabel("Number").fill("+8613800138000");
   await presses(page, "Add as a customer");
@@ -197,12 +316,12 @@ test("an agent takes a chat, sends a picture, names the customer, opens an order
   await page.getByRole("link", { name: "New message" }).click();
   await page.getByLabel("To", { exact: true }).fill("+8613800138000");
   await page.getByLabel("Message", { exact: true }).fill("好".repeat(66));
-  await page.getByText("2 SMS, room for 63 more").waitFor();
+  await page.getByText("2 SMS, 63 characters left").waitFor();
   await page.keyboard.press("Control+Enter");
-  await presses(page, "Send again");
+  await presses(page, "Resend");
   await page.locator("[data-fate=accepted]").waitFor();
   expect(texted).toEqual(Array(2).fill(`${"好".repeat(66)} Shop`));
-  expect(await page.getByRole("button", { name: "Send again" }).count()).toBe(0);
+  expect(await page.getByRole("button", { name: "Resend" }).count()).toBe(0);
 
   await more("Merge");
   await page.locator(".ant-select-dropdown:visible").getByText(`Web chat ${number}`).click();

@@ -57,7 +57,7 @@ const rows = (page: Page) => page.getByTestId("waiting").getByRole("listitem");
 test("a supervisor helps those who wait, listens, and reads what came of it", async () => {
   const context = await one.newContext({ viewport: { width: 1440, height: 900 } });
   const sue = await signsIn(context, SERVER, "sue");
-  await sue.getByTestId("waiting").getByText("Nobody waits").waitFor();
+  await sue.getByTestId("waiting").getByText("Nobody is waiting").waitFor();
 
   // A queue that is published while the floor is open is there at once.
   await publishesQueue("Returns");
@@ -87,11 +87,11 @@ test("a supervisor helps those who wait, listens, and reads what came of it", as
   await sue.getByTestId("agents").getByRole("button", { name: "Supervise Ana: Talking" }).click();
   // Her page becomes her phone for it, since she has no other.
   await sue.getByRole("menuitem", { name: "Listen" }).click();
-  await sue.getByTestId("listening").getByText("You hear Ana with 4722").waitFor();
+  await sue.getByTestId("supervising").getByText("You are monitoring Ana with 4722").waitFor();
   await pageHears(sue, CUSTOMER);
   expect(await serious(sue)).toEqual([]);
-  await sue.getByTestId("listening").getByRole("button", { name: "Stop" }).click();
-  await sue.getByTestId("listening").waitFor({ state: "detached" });
+  await sue.getByTestId("supervising").getByRole("button", { name: "Stop" }).click();
+  await sue.getByTestId("supervising").waitFor({ state: "detached" });
   await ana.getByTestId("call").getByText("4722").first().waitFor();
   second.hangsUp();
   await rows(sue).first().waitFor({ state: "detached" });
@@ -116,11 +116,24 @@ test("a supervisor helps those who wait, listens, and reads what came of it", as
   expect(readFileSync(await file.path()).subarray(0, 2).toString()).toBe("PK");
   expect(await serious(sue)).toEqual([]);
 
+  // The report, its period and its grouping are in the address.
+  await sue.getByRole("combobox", { name: "Period" }).click();
+  await sue.locator(".ant-select-dropdown:visible").getByTitle("Custom range").click();
+  const firstDay = await sue.getByLabel("Start date").inputValue();
+  await sue.locator(".head").getByTitle("Numbers").click();
+  await sue.getByTitle("Callers", { exact: true }).click();
+  await sue.reload();
+  expect(await sue.getByRole("link", { name: "4722" }).getAttribute("href")).toBe("#/customers/number/4722");
+  expect(await sue.getByLabel("Start date").inputValue()).toBe(firstDay);
+  await sue.goBack();
+  await sue.goBack();
+  expect(await sue.getByRole("rowheader").getByRole("link", { name: "Sales" }).getAttribute("href")).toContain(`#/calls?queue=sales&period=days&from=${firstDay}&to=`);
+
   // Where would a call go? Nobody is called for the answer.
   await sue.getByRole("link", { name: "Lines" }).click();
-  await sue.getByRole("textbox", { name: "Number that is dialled" }).fill("sales");
+  await sue.getByRole("textbox", { name: "Dialled number" }).fill("sales");
   await sue.getByRole("textbox", { name: "Caller's number" }).fill("030 123456");
-  await sue.getByRole("button", { name: "Try it" }).click();
+  await sue.getByRole("button", { name: "Test route" }).click();
   await sue.getByTestId("way").getByText(/The call goes to: .*sales/).waitFor();
   expect(await serious(sue)).toEqual([]);
   first.end();

@@ -111,15 +111,15 @@ async function answers(page: Page): Promise<string | undefined> {
 test("the answer follows the identified customer, and the next one goes where the agent says", async () => {
   const english = await opens(1, "en");
   await shows(english, `To: ${OFFICE}`);
-  await presses(english, "Identify");
+  await presses(english, "Link customer");
   await english.getByTestId("identify").getByLabel("Name").fill("Mei");
   await english.getByTestId("identify").locator("input[type=email]").fill("mei@example.com");
   await presses(english, "Apply");
   await shows(english, "To: mei@example.com");
   await english.getByRole("log").locator("[data-by=customer]").getByText(`${OFFICE} ·`).waitFor();
   expect(await answers(english)).toBe("mei@example.com");
-  await english.getByRole("log").getByText("Answers now go to mei@example.com").waitFor();
-  await presses(english, `Answer the sender: ${OFFICE}`);
+  await english.getByRole("log").getByText("Replies now go to mei@example.com").waitFor();
+  await presses(english, `Reply to the sender: ${OFFICE}`);
   await shows(english, "Not the customer's address");
   expect(await serious(english)).toEqual([]);
 

@@ -79,6 +79,7 @@ async function bridgePushes(): Promise<number> {
 test("what fails is shown with its reason, tested, and repaired without showing the secret", async () => {
   const sue = await signsIn(await one.newContext(), SERVER, "sue", "zh");
   await sue.goto(`http://${SERVER}/#/floor`);
+  await sue.getByTestId("alarm").getByText("渠道无法收发消息").waitFor();
   await sue.locator(".trouble").filter({ hasText: "channel mail: IMAP at" }).getByRole("link").click();
   const seen = (name: string) => sue.getByTestId("channels").getByRole("row").filter({ hasText: name });
   await seen("Help desk").getByText("故障", { exact: true }).waitFor();

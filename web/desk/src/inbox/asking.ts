@@ -3,7 +3,9 @@
 import { useEffect } from "react";
 import type { Change, Http } from "tandem-client";
 
+import { linkTo } from "../address";
 import { useDesk, useText } from "../context";
+import { linkToCaller } from "../customers/links";
 import { Shown, useShown } from "../desk";
 import { nameIn } from "../house";
 import { newId, useAsked } from "../orders/asking";
@@ -17,7 +19,20 @@ export const LOOK_EVERY_MS = 5_000;
 export const isNews = ({ subject }: Change) => subject === "conversation";
 export const isMoreThanTyping = (change: Change) => isNews(change) && change.what !== "typing";
 
-export const show = (what?: number | string) => void (location.hash = what ? `#/inbox/${what}` : "#/inbox");
+/** A link within the inbox keeps the list, its filters and the search. */
+export function inboxLink(what?: number | string): string {
+  const filters = new URLSearchParams(/\?(.*)/.exec(location.hash)?.[1]);
+  filters.delete("customer");
+  return `#/inbox${what ? `/${what}` : ""}${String(filters) && `?${filters}`}`;
+}
+
+export const show = (what?: number | string) => void (location.hash = inboxLink(what));
+
+/** The page of the customer, or of their phone number while they are not identified. */
+export const customerLink = ({ who }: Http.Conversation) => (who.customer ? linkTo.customer(who.customer) : who.phone ? linkToCaller(who.phone) : undefined);
+
+/** What nodes store in place of deleted text. */
+const ERASED = "[erased]";
 
 /** The names of all queues, as the last setup had them: an agent's floor has only their own. */
 const queueNames = new Shown<Record<string, string>>({});
@@ -50,8 +65,9 @@ export function useNames() {
     queues,
     queue: (id: string) => queues[id] ?? id,
     person: (id: string) => (id === person.agent ? person.name : nameIn(house, id)),
+    text: (text: string) => (text === ERASED ? t("inboxErased") : text),
     /** The address of a visitor, or at WeChat, is a code that says nothing to people. */
-    customer: ({ who, kind, address, number }: Http.Conversation) => who.name || who.email || who.phone || (kind === "mail" || kind === "sms" ? address : t("inboxVisitor", { number })),
+    customer: ({ who, kind, address, number }: Http.Conversation) => [who.name, address].includes(ERASED) ? t("inboxErasedTitle", { number }) : who.name || who.email || who.phone || (kind === "mail" || kind === "sms" ? address : t("inboxVisitor", { number })),
   };
 }
 

@@ -11,7 +11,7 @@ import { useAsked } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Sheet } from "../parts";
-import { CONVERSATIONS, isNews, LOOK_EVERY_MS, show, useAct, useNames } from "./asking";
+import { CONVERSATIONS, customerLink, inboxLink, isNews, LOOK_EVERY_MS, show, useAct, useNames } from "./asking";
 import { Beside } from "./beside";
 import { Composer, type Composing } from "./composer";
 import type { Begun } from "./first";
@@ -49,13 +49,14 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
     if (isOwn && isInSight && (it.state === "given" || it.unread > 0)) act(number, { verb: "read", seen }).catch(() => undefined);
   }, [it?.version, isInSight]);
 
-  const back = <Button className="inbox-back" type="text" aria-label={t("orderBack")} onClick={() => show()}>←</Button>;
+  const back = <Button className="inbox-back" type="text" aria-label={t("inboxBack")} onClick={() => show()}>←</Button>;
   if (!detail || !it) return <div className="inbox-middle"><Sheet title={number} extra={back}>{error ? <Wrong error={error} /> : <Spin />}</Sheet></div>;
 
   const isHeld = !isOwn && (it.state === "given" || it.state === "open");
   const mayAct = !isHeld || person.role !== "agent";
   const sms = setup.channels.find(({ kind }) => kind === "sms");
   const bySms = sms && it.kind !== "sms" ? (text: string) => begin({ channel: sms.id, to: it.who.phone ?? "", text, who: it.who }) : undefined;
+  const link = customerLink(it);
   const facts = [
     `${setup.channels.find(({ id }) => id === it.channel)?.name || say(KINDS[it.kind])} ${number}`, it.queue && names.queue(it.queue),
     it.state !== "waiting" && it.agent && names.person(it.agent), ...it.colleagues.map((one) => `+ ${names.person(one)}`),
@@ -67,15 +68,15 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
         <header>
           {back}
           <div className="inbox-title">
-            <h2>{names.customer(it)}</h2>
+            <h2>{link ? <a href={link} title={t("inboxOpenCustomer")}>{names.customer(it)}</a> : names.customer(it)}</h2>
             <div className="soft small"><State of={it} /> · {facts.filter(Boolean).join(" · ")}</div>
           </div>
-          <Button className="inbox-who" aria-expanded={showsCustomer} onClick={() => setShowsCustomer(!showsCustomer)}>{t("customer")}</Button>
+          <Button className="inbox-who" aria-expanded={showsCustomer} onClick={() => setShowsCustomer(!showsCustomer)}>{t("inboxDetails")}</Button>
           <Verbs it={it} seen={seen} mayAct={mayAct} done={again} />
-          {it.subject && <h3 className="inbox-subject">{it.subject}</h3>}
+          {it.subject && <h3 className="inbox-subject">{names.text(it.subject)}</h3>}
         </header>
         <Wrong error={error} />
-        {it.merged_into && <a className="notice" href={`#/inbox/${it.merged_into}`}>{t("inboxGoesOn", { number: it.merged_into })}</a>}
+        {it.merged_into && <a className="notice" href={inboxLink(it.merged_into)}>{t("inboxGoesOn", { number: it.merged_into })}</a>}
         <Messages detail={detail} mayAct={mayAct} bySms={bySms} done={again} />
         {!it.merged_into && <Composer ref={composing} it={it} seen={seen} setup={setup} mayAct={mayAct} bySms={bySms} done={again} />}
       </section>

@@ -33,26 +33,26 @@ export function ChannelFigures({ span: { period, compare } }: { span: Span }) {
   const { t, say, among } = useWords();
   const setup = useInboxSetup();
   const { answer: now, error } = useFigures(period);
-  const before = useFigures(useMemo(() => compare && earlier(period, compare), [period, compare])).answer;
+  const { answer: before, error: errorBefore } = useFigures(useMemo(() => compare && earlier(period, compare), [period, compare]));
   const rows = [
-    ...(now ?? []).map((one) => ({ name: among(setup?.channels, one.channel), now: [one], before: before?.filter(({ channel }) => channel === one.channel) })),
-    { name: t("orderTotal"), now: now ?? [], before },
+    ...(now ?? []).map((one) => ({ name: among(setup?.channels, one.channel), link: `#/inbox?${new URLSearchParams({ list: one.open > 0 ? "open" : "closed", channel: one.channel })}`, now: [one], before: before?.filter(({ channel }) => channel === one.channel) })),
+    { name: t("whole"), link: undefined, now: now ?? [], before },
   ];
   async function excel() {
     const columns = [{ title: t("inboxChannel"), kind: "text" as const }, ...COLUMNS.map((count) => ({ title: say(COUNTS[count]), kind: kindOf(count) }) as const)];
     save(await workbook([{ name: t("inboxChannels"), columns, rows: rows.map(({ name, now }) => [name, ...COLUMNS.map((count) => figure(now, count))]) }]), "channels.xlsx");
   }
   return (
-    <Sheet data-testid="channel-figures" title={t("inboxChannels")} extra={<Button disabled={!now?.length} onClick={() => void excel()}>{t("orderExcel")}</Button>}>
-      <Wrong error={error} />
+    <Sheet data-testid="channel-figures" title={t("inboxChannels")} extra={<Button disabled={!now?.length} onClick={() => void excel()}>{t("excel")}</Button>}>
+      <Wrong error={error ?? (errorBefore && t("compareFailed", { error: errorBefore }))} />
       {!now?.length ? now && <Vacant title={t("inboxNone")} /> : (
         <div className="wide" tabIndex={0}>
           <table className="list">
             <thead><tr><th>{t("inboxChannel")}</th>{COLUMNS.map((count) => <th key={count} className="number">{say(COUNTS[count])}</th>)}</tr></thead>
             <tbody>
-              {rows.map(({ name, now, before }, place) => (
+              {rows.map(({ name, link, now, before }, place) => (
                 <tr key={place}>
-                  <th>{name}</th>
+                  <th scope="row">{link ? <a href={link}>{name}</a> : name}</th>
                   {COLUMNS.map((count) => (
                     <td key={count} className="number">
                       {written(figure(now, count), kindOf(count))}

@@ -1,7 +1,7 @@
 // A person's first message, by mail or SMS.
 
 import { Button, Input, Radio } from "antd";
-import type { Http } from "tandem-client";
+import type { CustomerView, Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import { codeOf, newId, useDraft, useWork } from "../orders/asking";
@@ -21,14 +21,20 @@ interface Props {
   /** The conversation in whose place it is written, if any: each has a draft of its own. */
   from: string;
   offered: Begun | undefined;
+  /** Whom it is for, when it was begun on their page. */
+  customer?: CustomerView | undefined;
 }
 
-export function First({ setup, channels, from, offered }: Props) {
+export function First({ setup, channels, from, offered, customer }: Props) {
   const { api, person } = useDesk();
   const { t } = useText();
   const { isBusy, error, does } = useWork();
-  const [draft, change] = useDraft<Begun>(`message.${from}`);
-  const begun = draft ?? offered ?? { channel: "", to: "", text: "" };
+  const [draft, change] = useDraft<Begun>(`message.${customer ? `customer-${customer.id}` : from}`);
+  const contact = (wanted: string) => customer?.contacts.find(({ channel }) => channel === wanted)?.address;
+  const addressIn = (id: string) => contact(channels.find((one) => one.id === id)?.kind === "mail" ? "email" : "phone") ?? "";
+  const first = channels.find(({ id }) => addressIn(id))?.id ?? "";
+  const known = customer && { who: { customer: customer.id, name: customer.name, phone: contact("phone") ?? null, email: contact("email") ?? null } };
+  const begun: Begun = draft ?? offered ?? { channel: first, to: first && addressIn(first), text: "", ...known };
   const channel = channels.find(({ id }) => id === begun.channel) ?? channels[0]!;
   const isMail = channel.kind === "mail";
   const { text, files = [], subject = "", who = {} } = begun;
@@ -52,7 +58,7 @@ export function First({ setup, channels, from, offered }: Props) {
   return (
     <Sheet title={who.name ? `${t("inboxNew")}${t("colon")}${who.name}` : t("inboxNew")} data-testid="first">
       <Form send={send}>
-        <Radio.Group aria-label={t("inboxChannel")} value={channel.id} options={channels.map(({ id, name }) => ({ value: id, label: name || id }))} onChange={(event) => edit({ channel: event.target.value as string })} />
+        <Radio.Group aria-label={t("inboxChannel")} value={channel.id} options={channels.map(({ id, name }) => ({ value: id, label: name || id }))} onChange={({ target: { value } }) => edit({ channel: value as string, ...(begun.to === addressIn(channel.id) ? { to: addressIn(value as string) } : {}) })} />
         <label className="order-field">{t("inboxTo")}<Input autoFocus required inputMode={isMail ? "email" : "tel"} value={begun.to} onChange={(event) => edit({ to: event.target.value })} /></label>
         {isMail && <label className="order-field">{t("inboxSubject")}<Input required value={subject} onChange={(event) => edit({ subject: event.target.value })} /></label>}
         <Box text={text} change={(text) => edit({ text })} templates={setup.templates} values={{ name: who.name, agent: person.name }} enterSends={false} />

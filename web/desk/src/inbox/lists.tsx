@@ -1,23 +1,24 @@
 // The lists of conversations in the node's order, what is due first, and the search.
 
 import { Button, Input, Segmented, Select } from "antd";
-import { useState } from "react";
+import { useEffect, useState } from "react";
 import type { Http } from "tandem-client";
 
+import { useFilters, type Filters } from "../address";
 import { useDesk, useFloor, useNow, useText } from "../context";
 import { colour, type Colour } from "../frame/theme";
-import { useKept } from "../kept";
 import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
-import { Mark, Vacant, When } from "../parts";
+import { Hint, Mark, Vacant, When } from "../parts";
 import { clock } from "../text";
-import { show, useKeys, useList, useNames } from "./asking";
+import { inboxLink, show, useKeys, useList, useNames } from "./asking";
+import { LATE_MS, mediumOf } from "./media";
 import { KINDS, LISTS, STATES } from "./words";
 
 const TONES: Record<Http.ConversationState, Colour> = { flow: "accent", waiting: "held", given: "rings", open: "free", answered: "free", snoozed: "away", closed: "away" };
 
-/** After so long without an answer the time is red. */
-const lateMs = (kind: Http.ChannelKind) => (kind === "mail" || kind === "form" ? 4 * 3_600_000 : 120_000);
+/** A search has one page of this size. */
+const FOUND_MAX = 100;
 
 export function State({ of }: { of: Http.Conversation }) {
   const { t, say } = useWords();
@@ -29,18 +30,20 @@ export function Due({ of }: { of: Http.Conversation }) {
   const { t } = useText();
   const now = useNow();
   if (!of.due_since || ["closed", "snoozed"].includes(of.state)) return <span className="soft small"><When at={of.last_at} /></span>;
-  return <time className="number" title={t("inboxWaits")} style={{ color: colour(now - of.due_since > lateMs(of.kind) ? "talks" : "ink") }}>{clock(now - of.due_since)}</time>;
+  return <time className="number" title={t("inboxWaits")} style={{ color: colour(now - of.due_since > LATE_MS[mediumOf(of.kind)] ? "talks" : "ink") }}>{clock(now - of.due_since)}</time>;
 }
 
 export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number }) {
   const { person } = useDesk();
   const { t, say } = useWords();
   const names = useNames();
-  const [kept, keep] = useKept(`${person.agent}.conversations`);
-  const list = (kept || (person.role === "agent" ? "mine" : "open")) as Http.ConversationList;
-  const [asked, setAsked] = useState({ q: "", channel: "", after: "" });
-  const [typed, setTyped] = useState("");
-  const { answer, error } = useList(list, Object.fromEntries(Object.entries(asked).filter(([, value]) => value)));
+  const [filters, setFilters] = useFilters();
+  const list = (Object.keys(LISTS) as Http.ConversationList[]).find((list) => list === filters["list"]) ?? (person.role === "agent" ? "mine" : "open");
+  const { q = "", channel = "", queue = "", after = "" } = filters;
+  const [typed, setTyped] = useState(q);
+  useEffect(() => setTyped(q), [q]);
+  const filter = (changes: Filters) => setFilters({ after: "", ...changes });
+  const { answer, error } = useList(list, Object.fromEntries(Object.entries({ q, channel, queue, after }).filter(([, value]) => value)));
   const items = answer?.items ?? [];
 
   function step(by: number) {
@@ -55,28 +58,36 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
   return (
     <section className="sheet inbox-lists" data-testid="conversations">
       <Segmented<Http.ConversationList | "">
-        block aria-label={t("inbox")} value={asked.q ? "" : list} onChange={(list) => (keep(list), setTyped(""), setAsked({ ...asked, q: "", after: "" }))}
+        block aria-label={t("inbox")} value={q ? "" : list} onChange={(list) => (setTyped(""), filter({ list, q: "" }))}
         options={Object.entries(LISTS).map(([value, pair]) => ({ value: value as Http.ConversationList, label: say(pair) }))}
       />
-      <Input.Search allowClear aria-label={t("search")} placeholder={t("inboxSearch")} value={typed} onChange={(event) => setTyped(event.target.value)} onSearch={(text) => setAsked({ ...asked, q: text.trim(), after: "" })} />
-      {setup.channels.length > 1 && (
-        <Select
-          allowClear aria-label={t("inboxChannel")} placeholder={t("inboxChannels")} value={asked.channel || null} options={setup.channels.map(({ id, name }) => ({ value: id, label: name || id }))}
-          onChange={(channel?: string | null) => setAsked({ ...asked, channel: channel ?? "", after: "" })}
-        />
-      )}
+      <Input.Search allowClear aria-label={t("search")} placeholder={t("inboxSearch")} value={typed} onChange={(event) => setTyped(event.target.value)} onSearch={(text) => filter({ q: text.trim() && text })} />
+      <div className="inbox-filters">
+        {(channel || setup.channels.length > 1) && (
+          <Select
+            allowClear aria-label={t("inboxChannel")} placeholder={t("allChannels")} value={channel || null} options={setup.channels.map(({ id, name }) => ({ value: id, label: name || id }))}
+            popupMatchSelectWidth={false} onChange={(channel?: string | null) => filter({ channel: channel ?? "" })}
+          />
+        )}
+        {(queue || Object.keys(setup.queues).length > 1) && (
+          <Select
+            allowClear aria-label={t("queue")} placeholder={t("allQueues")} value={queue || null} options={Object.entries(setup.queues).map(([value, label]) => ({ value, label }))}
+            popupMatchSelectWidth={false} onChange={(queue?: string | null) => filter({ queue: queue ?? "" })}
+          />
+        )}
+      </div>
       <Wrong error={error} />
       <div className="inbox-lines">
-        {answer && items.length === 0 && <Vacant title={t("inboxNone")} hint={list === "mine" && !asked.q && <WhyNone />} />}
+        {answer && items.length === 0 && <Vacant title={t("inboxNone")} hint={list === "mine" && !q && <WhyNone />} />}
         <ul>
           {items.map((one) => {
             const isOwn = one.agent === person.agent;
             return (
               <li key={one.number}>
-                <a id={`conversation-${one.number}`} href={`#/inbox/${one.number}`} aria-current={one.number === shown}>
+                <a id={`conversation-${one.number}`} href={inboxLink(one.number)} aria-current={one.number === shown}>
                   <b className="order-short">{names.customer(one)}</b>
                   <Due of={one} />
-                  <span className="order-short">{[one.subject, one.last_text].filter(Boolean).join(" · ")}</span>
+                  <span className="order-short">{[...new Set([one.subject, one.last_text])].filter(Boolean).map(names.text).join(" · ")}</span>
                   <span>{isOwn && one.unread > 0 && <b className="count" role="img" aria-label={t("inboxUnread", { count: one.unread })}>{one.unread}</b>}</span>
                   <span className="order-short soft small">
                     <State of={one} /> · {[say(KINDS[one.kind]), one.agent && !isOwn && one.state !== "waiting" ? names.person(one.agent) : one.queue && names.queue(one.queue)].filter(Boolean).join(" · ")}
@@ -86,9 +97,10 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
             );
           })}
         </ul>
+        {q && items.length >= FOUND_MAX && <Hint>{t("inboxSearchCut", { count: items.length })}</Hint>}
         <div className="row">
-          {answer?.next && <Button onClick={() => setAsked({ ...asked, after: answer.next! })}>{t("orderMore")}</Button>}
-          {asked.after && <Button onClick={() => setAsked({ ...asked, after: "" })}>{t("orderBack")}</Button>}
+          {answer?.next && <Button onClick={() => filter({ after: answer.next! })}>{t("inboxNextPage")}</Button>}
+          {after && <Button onClick={() => filter({})}>{t("inboxFirstPage")}</Button>}
         </div>
       </div>
     </section>

@@ -116,7 +116,7 @@ function Message({ said, isRecent, detail: { conversation: it, messages }, mayAc
         {[writer, said.to && t("inboxSentTo", { address: said.to }), by === "whisper" && t("inboxWhispered"), said.is_automatic && t("inboxAutomatic"), said.conversation !== it.number && `${t("inboxConversation")} ${said.conversation}`].filter(Boolean).join(" · ")} · <When at={said.at} />
       </div>
       <div className="inbox-bubble">
-        {said.text && <p dir="auto">{said.text.split(LINK).map((piece, place) => (place % 2 ? <a key={place} href={piece} target="_blank" rel="noreferrer">{piece}</a> : <Fragment key={place}>{piece}</Fragment>))}</p>}
+        {said.text && <p dir="auto">{names.text(said.text).split(LINK).map((piece, place) => (place % 2 ? <a key={place} href={piece} target="_blank" rel="noreferrer">{piece}</a> : <Fragment key={place}>{piece}</Fragment>))}</p>}
         {said.is_sealed && <p className="soft">{t("inboxSealed")}</p>}
         {said.choices.length > 0 && <div className="row small">{said.choices.map(({ key, label }) => <span key={key} className="order-said">{key} {label}</span>)}</div>}
         {said.files.map(({ hash, name, media_type = "", bytes = 0 }, place) => (

@@ -34,7 +34,7 @@ export default function Told() {
 
   useEffect(() => changes.listen(() => {
     const change = changes.get().filter((change) => isNews(change) && change.asks_you).at(-1);
-    if (!change || (location.hash === `#/inbox/${change.about}` && document.hasFocus())) return;
+    if (!change || (location.hash.split("?")[0] === `#/inbox/${change.about}` && document.hasFocus())) return;
     const title = t(change.what === "given" ? "inboxGiven" : change.what === "whisper" ? "inboxCalled" : "inboxWritten", { number: change.about });
     if (desk.isHolder) chimes();
     if (change.what === "whisper" || (change.what !== "given" && !location.hash.startsWith("#/inbox"))) tell("written", title, change.about);

@@ -1,17 +1,18 @@
 // What can be done with a conversation, and the form of the verb that was chosen. Who may is for the node to say.
 
-import { AutoComplete, Button, Dropdown, Input, InputNumber, Select } from "antd";
+import { App, AutoComplete, Button, Dropdown, Input, InputNumber, Select } from "antd";
 import { useEffect } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
 import { useHistory } from "../customers/history";
-import { useShown } from "../desk";
+import { useShown, wrong } from "../desk";
 import { useDraft, useWork } from "../orders/asking";
 import { Form, Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
+import { refresh } from "../query";
 import { keyOf, type Key } from "../text";
-import { isUnseen, show, useAct, useKeys, useNames } from "./asking";
+import { CONVERSATIONS, isUnseen, show, useAct, useKeys, useNames } from "./asking";
 import { KINDS } from "./words";
 
 type Act = Http.ConversationAct;
@@ -20,9 +21,14 @@ type WithForm = keyof typeof FORMS;
 
 const HOUR_MS = 3_600_000;
 
+/** A long conversation is deleted in several steps. */
+const DELETE_WITHIN_MS = 60_000;
+
 export function Verbs({ it, seen, mayAct, done }: { it: Http.Conversation; seen: number; mayAct: boolean; done: () => void }) {
-  const { person } = useDesk();
+  const { api, person } = useDesk();
   const { t } = useText();
+  const { message, modal } = App.useApp();
+  const names = useNames();
   const act = useAct();
   const { isBusy, error, does } = useWork();
   const [form, setForm] = useDraft<Act & { verb: WithForm }>(`verb.${it.number}`);
@@ -46,6 +52,19 @@ export function Verbs({ it, seen, mayAct, done }: { it: Http.Conversation; seen:
   const choose = (verb: WithForm) => setForm(verb === "snooze" ? { verb, until: Date.now() + HOUR_MS } : { verb, ...(verb === "merge" ? {} : { text: form?.text ?? "" }) });
   useKeys({ KeyC: isGoing && close });
 
+  const askToDelete = () => void modal.confirm({
+    title: t("inboxDeleteAsk", { number: it.number, who: names.customer(it) }), content: t("inboxDeleteHint"),
+    okText: t("inboxDelete"), okButtonProps: { danger: true }, cancelText: t("cancel"), focusable: { autoFocusButton: "cancel" },
+    onOk: () => api.ask(`${CONVERSATIONS}/${it.number}`, { method: "DELETE", within: DELETE_WITHIN_MS }).then(
+      () => (void message.success(t("inboxDeleted", { number: it.number })), show(), refresh(CONVERSATIONS)),
+      (error: unknown) => void message.error(wrong(error)),
+    ),
+  });
+  const menu = [
+    ...(isGoing ? (Object.keys(FORMS) as WithForm[]).slice(isOwn ? 1 : 0).map((verb) => ({ key: verb, label: t(FORMS[verb]), onClick: () => choose(verb) })) : []),
+    ...(person.role === "administrator" ? [{ key: "delete", label: t("inboxDelete"), danger: true, onClick: askToDelete }] : []),
+  ];
+
   const change = (changes: Partial<Omit<Act, "verb">>) => form && setForm({ ...form, ...changes });
   const isWhole = form && Boolean({ hand: form.agent, move: form.queue, snooze: form.until, merge: form.into }[form.verb]);
   return (
@@ -54,14 +73,8 @@ export function Verbs({ it, seen, mayAct, done }: { it: Http.Conversation; seen:
         {!isOwn && mayAct && <Button disabled={isBusy} onClick={() => send({ verb: "take" })}>{t(isClosed ? "inboxReopen" : "inboxTake")}</Button>}
         {!isOwn && !isClosed && !it.colleagues.includes(person.agent) && <Button disabled={isBusy} onClick={() => send({ verb: "join" })}>{t("inboxJoin")}</Button>}
         {isGoing && isOwn && <Button onClick={() => choose("hand")}>{t("inboxHand")}</Button>}
-        {isGoing && (
-          <>
-            <Dropdown autoFocus trigger={["click"]} menu={{ items: (Object.keys(FORMS) as WithForm[]).slice(isOwn ? 1 : 0).map((verb) => ({ key: verb, label: t(FORMS[verb]) })), onClick: ({ key }) => choose(key as WithForm) }}>
-              <Button aria-label={t("orderMoreVerbs")}>•••</Button>
-            </Dropdown>
-            <Button title="Alt+C" disabled={isBusy} onClick={close}>{t("inboxClose")}</Button>
-          </>
-        )}
+        {menu.length > 0 && <Dropdown autoFocus trigger={["click"]} menu={{ items: menu }}><Button aria-label={t("next")}>•••</Button></Dropdown>}
+        {isGoing && <Button title="Alt+C" disabled={isBusy} onClick={close}>{t("inboxClose")}</Button>}
       </div>
       {Boolean(error || (form && isGoing)) && (
         <div className="inbox-verb" data-testid="verb" onKeyDown={(event) => event.key === "Escape" && !form?.text && setForm(undefined)}>

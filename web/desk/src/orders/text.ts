@@ -45,7 +45,6 @@ export const orders = {
   orderAttach: ["Attach a file", "添加附件"],
   orderTooLarge: ["{name} is larger than 25 MB", "{name} 超过 25 MB"],
   orderSearch: ["Number, phone or text", "工单号、电话或关键词"],
-  orderMore: ["Show more", "显示更多"],
   orderNone: ["No orders in this list", "这里没有工单"],
   orderNoTypes: ["No work order types yet", "还没有工单类型"],
   orderNoTypesHint: ["An administrator needs to add a type and the units that handle it.", "请管理员添加工单类型和承办单位。"],

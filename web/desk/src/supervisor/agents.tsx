@@ -1,36 +1,35 @@
 // Everybody who serves, each in the same place whatever they do, with what a supervisor can do for them.
 
-import { App, Dropdown, Input, Select } from "antd";
-import { memo, useCallback, useDeferredValue, useMemo, useState, type CSSProperties } from "react";
+import { App, Dropdown, Input } from "antd";
+import { memo, useCallback, useDeferredValue, useMemo, type CSSProperties } from "react";
 import type { Agent, Do } from "tandem-client";
 
+import { linkTo, useFilters } from "../address";
 import { useCommand, useDesk, useText } from "../context";
+import { linkToCaller } from "../customers/links";
 import { useEndCall } from "../end-call";
-import type { Call, Floor } from "../floor";
+import { customerOf, type Call, type Floor } from "../floor";
 import { colour } from "../frame/theme";
 import { Hint, Sheet, Since, STATES, useReason, Vacant, Who } from "../parts";
-import { keyOf, type Key } from "../text";
-import { byName, groupOf, GROUPS, ordered, type Group } from "./view";
+import { keyOf } from "../text";
+import { heldByAgent, heldText, type Held } from "./held";
+import { byName, GROUP_NAMES, groupOf, GROUPS, hasNumber, serves, type Group } from "./view";
 
-const NAMES: Record<Group, Key> = {
-  ready: "s_ready", ringing: "s_ringing", talking: "s_talking", wrapUp: "s_wrapUp", notReady: "s_notReady", loggedOut: "s_loggedOut",
-};
-
-export function Agents({ floor }: { floor: Floor }) {
+export function Agents({ floor, held }: { floor: Floor; held: Held | undefined }) {
   const { t } = useText();
   const does = useCommand();
   const end = useEndCall();
   const { message, modal } = App.useApp();
   const desk = useDesk();
-  const [wanted, setWanted] = useState("");
-  const [queue, setQueue] = useState<string | null>(null);
-  const [group, setGroup] = useState<Group>();
+  const [{ q: wanted = "", queue, status }, setFilters] = useFilters();
+  const group = (Object.keys(GROUPS) as Group[]).find((group) => group === status);
+  const theirs = useMemo(() => heldByAgent(held), [held]);
   const like = useDeferredValue(wanted.trim().toLowerCase());
 
   const found = useMemo(() => {
     const names = (agent: Agent) => agent.queues.map((id) => floor.queues[id]?.name ?? id).join(" ");
-    const fits = (agent: Agent) => (!queue || agent.queues.includes(queue)) && `${agent.id} ${agent.name} ${names(agent)}`.toLowerCase().includes(like);
-    const people = Object.values(floor.agents).filter((agent) => agent.role === "agent" && fits(agent));
+    const fits = (agent: Agent) => serves(agent, queue) && `${agent.id} ${agent.name} ${names(agent)}`.toLowerCase().includes(like);
+    const people = Object.values(floor.agents).filter(fits);
     const isAway = (agent: Agent) => (agent.state === "logged-out" ? 1 : 0);
     return people.sort((a, b) => isAway(a) - isAway(b) || byName(a, b));
   }, [floor.agents, floor.queues, like, queue]);
@@ -50,20 +49,12 @@ export function Agents({ floor }: { floor: Floor }) {
   return (
     <Sheet
       title={t("agents")} data-testid="agents"
-      extra={
-        <>
-          <Input allowClear size="small" style={{ width: 170 }} aria-label={t("search")} placeholder={t("search")} value={wanted} onChange={(event) => setWanted(event.target.value)} />
-          <Select
-            allowClear showSearch={{ optionFilterProp: "label" }} size="small" style={{ width: 150 }} aria-label={t("queue")} placeholder={t("queue")} value={queue} onChange={(queue) => setQueue(queue ?? null)}
-            options={ordered(Object.values(floor.queues)).map(({ id, name }) => ({ value: id, label: name }))}
-          />
-        </>
-      }
+      extra={<Input allowClear size="small" style={{ width: 170 }} aria-label={t("findAgent")} placeholder={t("findAgent")} value={wanted} onChange={(event) => setFilters({ q: event.target.value }, { replace: true })} />}
     >
-      <div className="row" style={{ marginBottom: 8 }}>
+      <div className="row chips">
         {(Object.keys(GROUPS) as Group[]).map((name) => (
-          <button key={name} type="button" className="chip" aria-pressed={group === name} onClick={() => setGroup(group === name ? undefined : name)}>
-            <b>{found.filter((agent) => groupOf(agent.state) === name).length}</b> {t(NAMES[name])}
+          <button key={name} type="button" className="chip" aria-pressed={group === name} onClick={() => setFilters({ status: group === name ? "" : name })}>
+            <b>{found.filter((agent) => groupOf(agent.state) === name).length}</b> {t(GROUP_NAMES[name])}
           </button>
         ))}
       </div>
@@ -71,12 +62,12 @@ export function Agents({ floor }: { floor: Floor }) {
         <ul className="people scrolls">
           {shown.map((agent) => (
             <li key={agent.id}>
-              <Person agent={agent} call={agent.call ? floor.calls[agent.call] : undefined} reasons={floor.reasons} act={act} join={join} end={end} signOut={signOut} />
+              <Person agent={agent} call={agent.call ? floor.calls[agent.call] : undefined} held={theirs.get(agent.id)} reasons={floor.reasons} act={act} join={join} end={end} signOut={signOut} />
             </li>
           ))}
         </ul>
       )}
-      {shown.length === 0 && (wanted || queue || group ? <Hint>{t("nobody")}</Hint> : <Vacant title={t("noAgents")} hint={t("noAgentsHint")} />)}
+      {shown.length === 0 && (wanted || queue || group ? <Hint>{t("noAgentFound")}</Hint> : <Vacant title={t("noAgents")} hint={t("noAgentsHint")} />)}
     </Sheet>
   );
 }
@@ -84,6 +75,7 @@ export function Agents({ floor }: { floor: Floor }) {
 interface PersonProps {
   agent: Agent;
   call: Call | undefined;
+  held: Held | undefined;
   reasons: Record<string, string>;
   act: (command: Do) => void;
   /** What needs the supervisor's own phone. */
@@ -92,14 +84,21 @@ interface PersonProps {
   signOut: (agent: Agent) => void;
 }
 
-const Person = memo(function Person({ agent, call, reasons, act, join, end, signOut }: PersonProps) {
+const Person = memo(function Person({ agent, call, held, reasons, act, join, end, signOut }: PersonProps) {
   const { t } = useText();
   const talks = agent.state === "talking" || agent.state === "held";
   const reason = useReason(agent);
   const state = t(keyOf("s", agent.state));
   const isHere = agent.state !== "logged-out";
   const breaks = Object.entries(reasons).map(([code, name]) => ({ key: `not-ready ${code}`, label: name, onClick: () => act({ do: "not-ready", agent: agent.id, reason: code }) }));
+  const written = heldText(held, t);
+  const links = [
+    ...(call && hasNumber(call) ? [{ key: "customer", label: <a href={linkToCaller(customerOf(call).number)}>{t("inboxOpenCustomer")}</a> }] : []),
+    ...(held ?? []).map(({ conversation: number }) => ({ key: `conversation ${number}`, label: <a href={linkTo.conversation(number)}>{t("floorOpenConversation", { number })}</a> })),
+  ];
   const items = () => [
+    ...links,
+    ...(links.length > 0 ? [{ type: "divider" as const, key: "links" }] : []),
     ...(["listen", "whisper", "barge"] as const).map((mode) => ({ key: mode, label: t(mode), disabled: !talks, onClick: () => void join({ do: "supervise", agent: agent.id, mode }) })),
     { key: "take", label: t("takeOver"), disabled: !talks, onClick: () => void join({ do: "take-over", agent: agent.id }) },
     { key: "end", label: t("endCall"), danger: true, disabled: !call, onClick: () => call && end(call) },
@@ -112,10 +111,11 @@ const Person = memo(function Person({ agent, call, reasons, act, join, end, sign
   ];
   return (
     <Dropdown trigger={["click"]} menu={{ items: items() }}>
-      <button type="button" className="person" aria-label={`${t("supervise")} ${agent.name}: ${state}`} data-state={agent.state} style={{ "--tone": colour(STATES[agent.state]) } as CSSProperties}>
+      <button type="button" className="person" aria-label={`${t("supervise")} ${agent.name}: ${state}${written && `, ${written}`}`} data-state={agent.state} style={{ "--tone": colour(STATES[agent.state]) } as CSSProperties}>
         <b>{agent.name}</b>
         {isHere && <Since from={agent.since} />}
         <small>{reason ?? state}{call && talks && <> · <Who caller={call.caller} /></>}</small>
+        {written && <small className="held">{written}</small>}
       </button>
     </Dropdown>
   );

@@ -1,31 +1,71 @@
-// The figures of the moment, as they stand above the floor and hang on the wall.
+// The headline figures of the live floor and the wall display: calls and conversations together, and each by itself.
 
-import { useNow, useText } from "../context";
-import type { Floor } from "../floor";
+import type { ReactNode } from "react";
+
+import { useText } from "../context";
+import type { Colour } from "../frame/theme";
 import { Figure } from "../parts";
-import type { QueueReport } from "../records";
-import { MEASURES, sum } from "../reports/figures";
-import { clock } from "../text";
-import { GROUPS, LONG_MS, waiting, type Group } from "./view";
+import { clock, type Key } from "../text";
+import { countText, percent, type Scope, serviceLevelIn, type Waiting, waitingIn } from "./backlog";
+import { type Live, MEDIUM_NAMES, splitOf } from "./live";
+import { GROUP_NAMES, type Group, groupOf, serves } from "./view";
 
-export function Figures({ floor, today }: { floor: Floor; today: QueueReport[] | undefined }) {
+export function toneOfWaiting({ count, isLate, isPartial }: Waiting): Colour {
+  if (count > 0) return isLate ? "talks" : "held";
+  return isPartial ? "away" : "free";
+}
+
+export function longestText({ since }: Waiting, now: number): string {
+  return since === undefined ? "–" : clock(now - since);
+}
+
+/** `groups` are the agents' states that get a figure. */
+export function Figures({ live, groups }: { live: Live; groups: Group[] }): ReactNode {
   const { t } = useText();
-  const now = useNow();
-  const callers = waiting(floor);
-  const longest = callers.reduce((longest, call) => Math.max(longest, now - call.arrived), 0);
-  const agents = Object.values(floor.agents).filter((agent) => agent.role === "agent");
-  const are = (group: Group) => agents.filter(({ state }) => (GROUPS[group] as readonly string[]).includes(state)).length;
-  const level = MEASURES.serviceLevel.of(sum(today ?? []));
-  const waits = callers.length === 0 ? "free" : longest > LONG_MS ? "talks" : "held";
+  const { floor, totals, scope, now } = live;
+  const waiting = (of: Scope): Waiting => waitingIn(live, of, now);
+  const all = waiting(scope);
+  const tone = toneOfWaiting(all);
+  const agents = Object.values(floor.agents).filter((agent) => serves(agent, scope.queue));
+  const orders = totals?.find(({ feature }) => feature === "work-orders")?.totals;
+
+  function split(title: Key, text: (of: Scope) => string, tone?: Colour): ReactNode {
+    return (
+      <div className="split" data-testid={title}>
+        <Figure title={t(title)} value={text(scope)} tone={tone} />
+        <dl>
+          {splitOf(live).map((medium) => (
+            <div key={medium}>
+              <dt>{t(MEDIUM_NAMES[medium])}</dt>
+              <dd>{text({ ...scope, medium })}</dd>
+            </div>
+          ))}
+        </dl>
+      </div>
+    );
+  }
   return (
     <div className="figures sheet" data-testid="wall">
-      <Figure title={t("waitingCalls")} value={callers.length} tone={waits} />
-      <Figure title={t("longest")} value={clock(longest)} tone={callers.length > 0 ? waits : undefined} />
-      <Figure title={t("levelToday")} value={level === undefined ? "–" : `${Math.round(level * 100)}\u202f%`} />
-      <Figure title={t("s_ready")} value={are("ready")} tone={are("ready") > 0 ? "free" : undefined} />
-      <Figure title={t("s_talking")} value={are("talking")} />
-      <Figure title={t("s_wrapUp")} value={are("wrapUp")} />
-      <Figure title={t("s_notReady")} value={are("notReady")} />
+      {split("waitingNow", (of) => countText(waiting(of)), tone)}
+      {split("longest", (of) => longestText(waiting(of), now), all.count > 0 ? tone : undefined)}
+      {split("levelToday", (of) => percent(serviceLevelIn(live, of)))}
+      <div className="others">
+        {groups.map((group) => {
+          const count = agents.filter(({ state }) => groupOf(state) === group).length;
+          const tone = group === "ready" && count > 0 ? "free" : undefined;
+          return <Figure key={group} title={t(GROUP_NAMES[group])} value={count} tone={tone} />;
+        })}
+        <a href="#/orders?tray=open" data-testid="open-orders">
+          <Figure title={t("floorOrdersOpen")} value={orders?.["open"] ?? "–"} />
+        </a>
+        <a href="#/orders?tray=due" data-testid="overdue-orders">
+          <Figure
+            title={t("floorOrdersOverdue")}
+            value={orders?.["overdue"] ?? "–"}
+            tone={orders?.["overdue"] ? "talks" : undefined}
+          />
+        </a>
+      </div>
     </div>
   );
 }

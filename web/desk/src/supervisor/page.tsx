@@ -1,10 +1,11 @@
 // The live floor: what is wrong and what to do, the figures, who waits, who serves, and how the day went.
 
-import { Button } from "antd";
+import { Button, Select } from "antd";
 import { useMemo } from "react";
+import { useLocation } from "react-router";
 
-import { useFloor, useText } from "../context";
-import { WaitingConversations } from "../inbox/waiting";
+import { useFilters, usePathParts } from "../address";
+import { useText } from "../context";
 import { Head, Sheet } from "../parts";
 import type { QueueReport } from "../records";
 import { Chart, type Series } from "../reports/chart";
@@ -12,31 +13,45 @@ import { begins, periodOf, sum } from "../reports/figures";
 import { Agents } from "./agents";
 import { Figures } from "./figures";
 import "./floor.css";
+import { MEDIUM_NAMES, useLive } from "./live";
 import { Queues } from "./queues";
-import { useToday } from "./today";
-import { Listening, Troubles } from "./troubles";
+import { Troubles } from "./troubles";
+import { ordered } from "./view";
 import { Waiting } from "./waiting";
 import { Wall } from "./wall";
 
 export default function SupervisorPage() {
-  return location.hash.startsWith("#/floor/wall") ? <Wall /> : <Live />;
+  return usePathParts()[0] === "wall" ? <Wall /> : <Live />;
 }
 
 function Live() {
-  const floor = useFloor();
   const { t } = useText();
-  const today = useToday();
+  const live = useLive();
+  const { floor, scope, media, today } = live;
+  const [, setFilters] = useFilters();
+  const { search } = useLocation();
   return (
     <div className="floor fills-screen">
-      <Head title={t("overview")}><Button href="#/floor/wall">{t("onTheWall")}</Button></Head>
-      <Listening />
-      <Troubles />
-      <Figures floor={floor} today={today} />
+      <Head title={t("overview")}>
+        <Select
+          allowClear showSearch={{ optionFilterProp: "label" }} style={{ width: 170 }} aria-label={t("queue")} placeholder={t("allQueues")} value={scope.queue ?? null} onChange={(queue?: string | null) => setFilters({ queue: queue ?? "" })}
+          options={ordered(Object.values(floor.queues)).map(({ id, name }) => ({ value: id, label: name }))}
+        />
+        {media.length > 1 && (
+          <Select
+            allowClear style={{ width: 150 }} aria-label={t("inboxChannel")} placeholder={t("allChannels")} value={scope.medium ?? null} onChange={(channel?: string | null) => setFilters({ channel: channel ?? "" })}
+            options={media.map((value) => ({ value, label: t(MEDIUM_NAMES[value]) }))}
+          />
+        )}
+        <Button href={`#/floor/wall${search}`}>{t("onTheWall")}</Button>
+      </Head>
+      <Troubles live={live} />
+      <Figures live={live} groups={["ready"]} />
       <div className="sides">
-        <div className="stack"><Waiting floor={floor} /><WaitingConversations /><Queues floor={floor} today={today} /></div>
+        <div className="stack"><Waiting live={live} /><Queues live={live} /></div>
         <div className="stack">
-          <Agents floor={floor} />
-          <Sheet title={t("day")} fills><div className="hours"><Day today={today ?? []} /></div></Sheet>
+          <Agents floor={floor} held={live.conversations?.held} />
+          <Sheet title={t("day")} fills><div className="hours">{today ? <Day today={today} queue={scope.queue} /> : "–"}</div></Sheet>
         </div>
       </div>
     </div>
@@ -44,11 +59,11 @@ function Live() {
 }
 
 /** The calls of the day, hour by hour. */
-function Day({ today }: { today: QueueReport[] }) {
+function Day({ today, queue }: { today: QueueReport[]; queue: string | undefined }) {
   const { t } = useText();
   const [places, series] = useMemo(() => {
     const hours = begins(periodOf("today"), "hour").filter((begin) => begin <= Date.now());
-    const sums = hours.map((begin) => sum(today.filter((report) => report.begins === begin)));
+    const sums = hours.map((begin) => sum(today.filter((report) => report.begins === begin && (!queue || report.queue === queue))));
     const series: Series[] = [
       { name: t("answered"), tone: "free", stacks: true, values: sums.map(({ answered }) => answered) },
       { name: t("abandoned"), tone: "talks", stacks: true, values: sums.map(({ abandoned }) => abandoned) },
@@ -56,6 +71,6 @@ function Day({ today }: { today: QueueReport[] }) {
       { name: t("goingOn"), tone: "rings", stacks: true, values: sums.map(({ goingOn }) => goingOn) },
     ];
     return [hours.map((begin) => `${new Date(begin).getHours()}:00`), series];
-  }, [today, t]);
+  }, [today, queue, t]);
   return <Chart label={t("day")} places={places} series={series} height="100%" written={String} counts />;
 }

@@ -1,45 +1,80 @@
-// The queues: where somebody waits, who is there for them, and how the day went.
+// The queues: what waits in each, who is there for it, and today's service level.
 
-import { useMemo } from "react";
+import { type ReactNode, useMemo } from "react";
+import type { QueueView } from "tandem-client";
 
 import { useText } from "../context";
-import type { Floor } from "../floor";
-import { Mark, Sheet, Since } from "../parts";
-import type { QueueReport } from "../records";
-import { MEASURES, sum } from "../reports/figures";
+import type { Medium } from "../inbox/media";
+import { Mark, Sheet } from "../parts";
+import { countText, isIn, percent, serviceLevelIn, waitingIn } from "./backlog";
+import { longestText, toneOfWaiting } from "./figures";
+import { type Live, MEDIUM_NAMES, splitOf } from "./live";
 import { ordered } from "./view";
 
-export function Queues({ floor, today }: { floor: Floor; today: QueueReport[] | undefined }) {
+/** The queues that pass the filter, those with a backlog first. */
+export function queuesOf(live: Live): QueueView[] {
+  const { floor, scope, backlogs } = live;
+  const queues = Object.values(floor.queues).filter(({ id }) => !scope.queue || id === scope.queue);
+  const waiting = backlogs.filter(({ queue, medium }) => isIn(scope, queue, medium));
+  return ordered(queues, waiting);
+}
+
+export function Queues({ live }: { live: Live }): ReactNode {
   const { t } = useText();
+  const { scope, now, today, conversations } = live;
+  const { medium } = scope;
   const levels = useMemo(() => {
-    const all = today ?? [];
-    const level = (queue: string) => MEASURES.serviceLevel.of(sum(all.filter((report) => report.queue === queue)));
-    return new Map([...new Set(all.map(({ queue }) => queue))].map((queue) => [queue, level(queue)]));
-  }, [today]);
+    const queues = new Set([...(today ?? []), ...(conversations?.service ?? [])].map(({ queue }) => queue));
+    return new Map([...queues].map((queue) => [queue, serviceLevelIn({ today, conversations }, { queue, medium })]));
+  }, [today, conversations, medium]);
+  const split = splitOf(live);
+  const columns: (Medium | undefined)[] = split.length > 0 ? split : [scope.medium];
+  const titles = [
+    ...columns.map((medium) => (medium ? MEDIUM_NAMES[medium] : "waitingNow")),
+    ...(["longest", "readyOf", "serviceLevel", "messagesLeft"] as const),
+  ];
   return (
     <Sheet title={t("queues")} fills data-testid="queues">
-      <div className="scrolls" tabIndex={0} role="region" aria-label={t("queues")}>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: A region that scrolls has to be reachable by keyboard. */}
+      <section className="scrolls" tabIndex={0} aria-label={t("queues")}>
         <table className="list">
           <thead>
-            <tr><th>{t("queue")}</th><th className="number">{t("waiting")}</th><th className="number">{t("longest")}</th><th className="number">{t("readyOf")}</th><th className="number">{t("serviceLevel")}</th><th className="number">{t("messagesLeft")}</th></tr>
+            <tr>
+              <th>{t("queue")}</th>
+              {titles.map((title) => (
+                <th key={title} className="number">
+                  {t(title)}
+                </th>
+              ))}
+            </tr>
           </thead>
           <tbody>
-            {ordered(Object.values(floor.queues)).map((queue) => {
-              const level = levels.get(queue.id);
+            {queuesOf(live).map((queue) => {
+              const its = { ...scope, queue: queue.id };
               return (
                 <tr key={queue.id}>
                   <th scope="row">{queue.name}</th>
-                  <td className="number">{queue.waiting > 0 ? <Mark tone={queue.ready > 0 ? "held" : "talks"}>{queue.waiting}</Mark> : 0}</td>
-                  <td className="number">{queue.waiting > 0 && queue.first_since ? <Since from={queue.first_since} /> : "–"}</td>
-                  <td className="number">{queue.ready} / {queue.signed_in}</td>
-                  <td className="number">{level === undefined ? "–" : `${Math.round(level * 100)} %`}</td>
+                  {columns.map((medium) => {
+                    const waiting = waitingIn(live, { queue: queue.id, medium }, now);
+                    const text = countText(waiting);
+                    return (
+                      <td key={medium ?? "all"} className="number">
+                        {waiting.count > 0 ? <Mark tone={toneOfWaiting(waiting)}>{text}</Mark> : text}
+                      </td>
+                    );
+                  })}
+                  <td className="number">{longestText(waitingIn(live, its, now), now)}</td>
+                  <td className="number">
+                    {queue.ready} / {queue.signed_in}
+                  </td>
+                  <td className="number">{percent(levels.get(queue.id))}</td>
                   <td className="number">{queue.messages ?? 0}</td>
                 </tr>
               );
             })}
           </tbody>
         </table>
-      </div>
+      </section>
     </Sheet>
   );
 }

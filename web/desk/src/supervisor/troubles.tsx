@@ -2,81 +2,64 @@
 
 import { Button, Dropdown } from "antd";
 
-import { useCommand, useDesk, useFloor, useNow, useText } from "../context";
-import { reasonOf, Since } from "../parts";
+import { AlarmText, toneOfAlarm } from "../cluster/alarm";
+import { useCommand, useText } from "../context";
+import { Hint, reasonOf } from "../parts";
 import { colour } from "../frame/theme";
-import { apart } from "../text";
-import { supervised, troubles, type Need } from "./view";
+import { apart, clock } from "../text";
+import { isIn } from "./backlog";
+import { MEDIUM_NAMES, type Live } from "./live";
+import { troubles, type Need } from "./view";
 
 const NEEDS = { "nobody-there": "needNobodyThere", "nobody-ready": "needNobodyReady", long: "needLong" } as const satisfies Record<Need, string>;
 
-export function Troubles() {
-  const floor = useFloor();
+/** More rows of alarms, or of queues, would push the figures off the screen. */
+const ROWS_MAX = 3;
+
+/** `isWall` leaves out the buttons. */
+export function Troubles({ live, isWall = false }: { live: Live; isWall?: boolean }) {
+  const { floor, scope, now, failures } = live;
   const { t } = useText();
   const does = useCommand();
-  const now = useNow();
-  const found = troubles(floor, now).slice(0, 3);
-  const alarms = Object.values(floor.alarms);
-  // They share one row: an outage of the network makes all of them fail.
-  const channels = alarms.filter(({ name }) => name === "channel-failing");
-  if (found.length + alarms.length === 0) return null;
+  const found = troubles(floor, live.backlogs.filter(({ queue, medium }) => isIn(scope, queue, medium)), now);
+  const alarms = Object.values(floor.alarms).sort((a, b) => Number(b.severity === "page") - Number(a.severity === "page"));
+  // Alarms of one kind share a row: an outage of the network makes all channels fail.
+  const kinds = alarms.filter((alarm) => alarms.find(({ name }) => name === alarm.name) === alarm);
+  const [moreAlarms, moreQueues] = [kinds.length - ROWS_MAX, found.length - ROWS_MAX];
+  if (found.length + alarms.length + failures.length === 0) return null;
   return (
-    <div className="troubles top" role="status">
-      {channels.length > 0 && (
-        <div className="trouble" style={{ color: colour("held") }}>
-          <div>{t("channelsFailing", { count: channels.length })}<small>{channels[0]!.detail}</small></div>
-          <Button href="#/lines">{t("lines")}</Button>
+    <div className="troubles top" role="status" data-testid="alerts">
+      {failures.length > 0 && (
+        <div className="trouble" style={{ color: colour("talks") }}>
+          <div><b>{t("sourceFailed", { sources: failures.map(({ source }) => t(source)).join(t("sourcesAnd")) })}</b><small>{failures[0]!.error}</small></div>
         </div>
       )}
-      {alarms.filter((alarm) => !channels.includes(alarm)).map((alarm) => (
-        <div key={alarm.id} className="trouble" style={{ color: colour(alarm.severity === "page" ? "talks" : "held") }}>
-          <div>{alarm.detail}<small>{alarm.action}</small></div>
-          {alarm.name.startsWith("trunk-") ? <Button href="#/lines">{t("lines")}</Button> : <Button href="#/cluster">{t("nodes")}</Button>}
+      {kinds.slice(0, ROWS_MAX).map((alarm) => (
+        <div key={alarm.name} className="trouble" style={{ color: colour(toneOfAlarm(alarm)) }}>
+          <AlarmText alarm={alarm} count={alarms.filter(({ name }) => name === alarm.name).length} />
+          {!isWall && (/^(trunk|channel)-/.test(alarm.name) ? <Button href="#/lines">{t("lines")}</Button> : <Button href="#/cluster">{t("nodes")}</Button>)}
         </div>
       ))}
-      {found.map(({ queue, need, could }) => (
-        <div key={queue.id} className="trouble" style={{ color: colour(need === "long" ? "held" : "talks") }}>
-          <div><b>{queue.name}</b>: {t(NEEDS[need], { count: queue.waiting })} <Since from={queue.first_since!} /></div>
-          {could.length > 0 && (
+      {moreAlarms > 0 && <a href="#/cluster">{t("moreAlarms", { count: moreAlarms })}</a>}
+      {found.slice(0, ROWS_MAX).map(({ queue, medium, count, since, need, could }) => (
+        <div key={`${queue} ${medium}`} className="trouble" style={{ color: colour(need === "long" ? "held" : "talks") }}>
+          <div>
+            <b>{floor.queues[queue]?.name ?? queue} · {t(MEDIUM_NAMES[medium])}</b>{t("colon")}{t(NEEDS[need], { count })} <span className="number" aria-live="off">{clock(now - since)}</span>
+          </div>
+          {!isWall && could.length > 0 && (
             <Dropdown
               trigger={["click"]}
-              menu={{ items: could.slice(0, 12).map((agent) => ({
-                key: agent.id, label: `${apart(agent.name)} · ${reasonOf(agent, floor.reasons, t)}`,
+              menu={{ style: { maxHeight: "50vh", overflowY: "auto" }, items: could.map((agent) => ({
+                key: agent.id, label: [apart(agent.name), reasonOf(agent, floor.reasons, t)].filter(Boolean).join(" · "),
                 onClick: () => void does({ do: "ready", agent: agent.id }),
               })) }}
             >
-              <Button>{t("setReady")}</Button>
+              <Button size="small">{t("setReady")}</Button>
             </Dropdown>
           )}
         </div>
       ))}
-    </div>
-  );
-}
-
-/** Whom a supervisor hears, who hears them, and how to stop. */
-export function Listening() {
-  const floor = useFloor();
-  const { person } = useDesk();
-  const { t } = useText();
-  const does = useCommand();
-  const call = supervised(floor);
-  const mode = call?.supervisedBy?.mode;
-  if (!call || !mode) return null;
-  const agent = floor.agents[call.agent ?? ""];
-  const places = { agent: agent?.name ?? call.agent ?? "", who: call.caller.name ?? (call.caller.number || t("hidden")) };
-  const others = (["listen", "whisper", "barge"] as const).filter((other) => other !== mode);
-  return (
-    <div className="trouble top" style={{ color: colour("rings") }} data-testid="listening" role="status">
-      <div>
-        <b>{t("listensTo", places)}</b>
-        <small>{t(mode === "listen" ? "hearsNobody" : mode === "whisper" ? "hearsAgent" : "hearsBoth", places)}</small>
-      </div>
-      {agent && others.map((other) => (
-        <Button key={other} onClick={() => void does({ do: "supervise", agent: agent.id, mode: other })}>{t(other)}</Button>
-      ))}
-      {agent && agent.id !== person.agent && <Button onClick={() => void does({ do: "take-over", agent: agent.id })}>{t("takeOver")}</Button>}
-      <Button type="primary" onClick={() => void does({ do: "hang-up", call: call.id })}>{t("stopHearing")}</Button>
+      {moreQueues > 0 && <Hint>{t("moreAlerts", { count: moreQueues })}</Hint>}
     </div>
   );
 }

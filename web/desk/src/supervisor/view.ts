@@ -4,7 +4,11 @@
 
 import type { Agent, QueueView } from "tandem-client";
 
-import type { Call, Floor } from "../floor";
+import { isTraceable } from "../customers/links";
+import { customerOf, type Call, type Floor } from "../floor";
+import { LATE_MS } from "../inbox/media";
+import type { Key } from "../text";
+import type { Backlog } from "./backlog";
 
 export const waits = (call: Call) => call.phase === "queued" || call.phase === "offered";
 
@@ -14,45 +18,45 @@ export function waiting(floor: Floor): Call[] {
   return all.sort((a, b) => b.priority - a.priority || a.arrived - b.arrived);
 }
 
+export const hasNumber = (call: Call) => isTraceable(customerOf(call).number);
+
 /** Those who are the first of their queue. */
 export function firsts(waiting: Call[]): Set<string> {
   const queues = new Set<string | undefined>();
   return new Set(waiting.filter(({ queue }) => !queues.has(queue) && queues.add(queue)).map(({ id }) => id));
 }
 
-/** After so long a wait somebody has to do something. */
-export const LONG_MS = 60_000;
-
 export type Need = "nobody-there" | "nobody-ready" | "long";
 
-export interface Trouble {
-  queue: QueueView;
+export interface Trouble extends Backlog {
   need: Need;
   /** Who serves the queue, is here, and does not take calls: they could be asked. */
   could: Agent[];
 }
 
-/** Queues in which somebody waits and nobody will answer soon, the longest wait first. */
-export function troubles(floor: Floor, now: number): Trouble[] {
+/** Backlogs that nobody will answer soon, in their order. */
+export function troubles(floor: Floor, backlogs: Backlog[], now: number): Trouble[] {
   const agents = Object.values(floor.agents);
-  const waits = Object.values(floor.queues).filter((queue) => queue.waiting > 0 && queue.first_since != null);
-  const found = waits.flatMap((queue): Trouble[] => {
-    const serve = agents.filter((agent) => agent.queues.includes(queue.id) && agent.state !== "logged-out");
+  return backlogs.flatMap((backlog): Trouble[] => {
+    const serve = agents.filter((agent) => agent.queues.includes(backlog.queue) && agent.state !== "logged-out");
     const could = serve.filter((agent) => agent.state === "not-ready").sort((a, b) => a.since - b.since);
-    const isLong = now - queue.first_since! > LONG_MS;
+    const isLong = now - backlog.since > LATE_MS[backlog.medium];
     const need = serve.length === 0 ? "nobody-there" : could.length === serve.length ? "nobody-ready" : isLong ? "long" : undefined;
-    return need ? [{ queue, need, could }] : [];
+    return need ? [{ ...backlog, need, could }] : [];
   });
-  return found.sort((a, b) => a.queue.first_since! - b.queue.first_since!);
 }
+
+/** An agent, of this queue if one is given. */
+export const serves = (agent: Agent, queue: string | undefined) => agent.role === "agent" && (!queue || agent.queues.includes(queue));
 
 /** As people look for names: 2 before 10. */
 export const byName = (a: { name: string }, b: { name: string }) => a.name.localeCompare(b.name, undefined, { numeric: true });
 
-/** Queues as a floor lists them: where somebody waits first, the longest wait first; then by name. */
-export function ordered(queues: QueueView[]): QueueView[] {
-  const since = (queue: QueueView) => (queue.waiting > 0 ? (queue.first_since ?? Infinity) : Infinity);
-  return [...queues].sort((a, b) => (since(a) === since(b) ? byName(a, b) : since(a) - since(b)));
+/** Queues as a floor lists them: in the order of their backlogs, then by name. */
+export function ordered(queues: QueueView[], backlogs: Backlog[] = []): QueueView[] {
+  const urgent = backlogs.map(({ queue }) => queue);
+  const place = ({ id }: QueueView) => (urgent.includes(id) ? urgent.indexOf(id) : urgent.length);
+  return [...queues].sort((a, b) => place(a) - place(b) || byName(a, b));
 }
 
 /** What agents do, in the order in which a supervisor looks. */
@@ -66,13 +70,10 @@ export const GROUPS = {
 } as const satisfies Record<string, readonly Agent["state"][]>;
 export type Group = keyof typeof GROUPS;
 
+export const GROUP_NAMES: Record<Group, Key> = {
+  ready: "s_ready", ringing: "s_ringing", talking: "s_talking", wrapUp: "s_wrapUp", notReady: "s_notReady", loggedOut: "s_loggedOut",
+};
+
 export function groupOf(state: Agent["state"]): Group {
   return (Object.keys(GROUPS) as Group[]).find((group) => (GROUPS[group] as readonly string[]).includes(state))!;
-}
-
-/** The call in which somebody supervises, if they do. */
-export function supervised(floor: Floor): Call | undefined {
-  const own = floor.agents[floor.me]?.call;
-  const call = own ? floor.calls[own] : undefined;
-  return call?.supervisedBy?.agent === floor.me ? call : undefined;
 }

@@ -2,15 +2,20 @@
 
 import { Button } from "antd";
 import { useEffect, type CSSProperties } from "react";
+import { useLocation } from "react-router";
 
-import { useDesk, useFloor, useNow, useText } from "../context";
+import { useDesk, useText } from "../context";
 import { useShown } from "../desk";
 import { colour } from "../frame/theme";
 import { Mark, reasonOf, STATES } from "../parts";
 import { clock, keyOf } from "../text";
-import { Figures } from "./figures";
-import { useToday } from "./today";
-import { byName, ordered, troubles } from "./view";
+import { countText, isIn, waitingIn } from "./backlog";
+import { Figures, longestText, toneOfWaiting } from "./figures";
+import { heldByAgent, heldText } from "./held";
+import { MEDIUM_NAMES, splitOf, useLive } from "./live";
+import { queuesOf } from "./queues";
+import { Troubles } from "./troubles";
+import { byName, serves, troubles } from "./view";
 
 /** What can be read on a wall: queues in which somebody waits come first; of more people the figures tell enough. */
 const QUEUES_MAX = 48;
@@ -23,35 +28,47 @@ function tiles(count: number, columnsMin: number): CSSProperties {
 }
 
 export function Wall() {
-  const floor = useFloor();
+  const live = useLive();
+  const { floor, scope, now } = live;
   const { lights } = useDesk();
   const { t, language } = useText();
   const { connection } = useShown(lights);
-  const now = useNow();
-  const today = useToday();
-  const queues = ordered(Object.values(floor.queues)).slice(0, QUEUES_MAX);
-  const worst = new Set(troubles(floor, now).map(({ queue }) => queue.id));
-  const people = Object.values(floor.agents).filter((agent) => agent.role === "agent" && agent.state !== "logged-out");
+  const back = `#/floor${useLocation().search}`;
+  const all = queuesOf(live);
+  const queues = all.slice(0, QUEUES_MAX);
+  const worst = troubles(floor, live.backlogs, now);
+  const people = Object.values(floor.agents).filter((agent) => serves(agent, scope.queue) && agent.state !== "logged-out");
   people.sort(byName);
-  const alarms = Object.values(floor.alarms);
+  const held = heldByAgent(live.conversations?.held);
+  const only = [scope.queue && (floor.queues[scope.queue]?.name ?? scope.queue), scope.medium && t(MEDIUM_NAMES[scope.medium])].filter(Boolean).join(" · ");
 
   useEffect(() => {
-    const leaves = (event: KeyboardEvent) => event.key === "Escape" && (location.hash = "#/floor");
+    const leaves = (event: KeyboardEvent) => event.key === "Escape" && (location.hash = back);
     window.addEventListener("keydown", leaves);
     return () => window.removeEventListener("keydown", leaves);
-  }, []);
+  }, [back]);
 
   return (
     <main className="wall" data-testid="on-the-wall">
-      <Figures floor={floor} today={today} />
+      <Troubles live={live} isWall />
+      <Figures live={live} groups={["ready", "talking", "wrapUp", "notReady"]} />
       <div className="queues" style={tiles(queues.length, 4)}>
         {queues.map((queue) => {
-          const tone = worst.has(queue.id) ? "talks" : queue.waiting > 0 ? "held" : "free";
+          const its = { ...scope, queue: queue.id };
+          const waiting = waitingIn(live, its, now);
+          const tone = worst.some((one) => isIn(its, one.queue, one.medium)) ? "talks" : toneOfWaiting(waiting);
+          const split = splitOf(live).flatMap((medium) => {
+            const { count } = waitingIn(live, { ...its, medium }, now);
+            return count > 0 ? [`${t(MEDIUM_NAMES[medium])} ${count}`] : [];
+          });
           return (
-            <div key={queue.id} style={{ "--tone": colour(tone) } as CSSProperties}>
+            <div key={queue.id} data-testid="queue-tile" style={{ "--tone": colour(tone) } as CSSProperties}>
               <b>{queue.name}</b>
-              <strong>{queue.waiting}</strong>
-              <small>{queue.waiting > 0 && queue.first_since ? `${clock(now - queue.first_since)} · ` : ""}{t("readyNow", { count: queue.ready })}</small>
+              <strong>{countText(waiting)}</strong>
+              <small>
+                {split.length > 0 && <>{split.join(" · ")}<br /></>}
+                {waiting.count > 0 && `${longestText(waiting, now)} · `}{t("readyNow", { count: queue.ready })}
+              </small>
             </div>
           );
         })}
@@ -61,7 +78,7 @@ export function Wall() {
           {people.map((agent) => (
             <li key={agent.id} style={{ "--tone": colour(STATES[agent.state]) } as CSSProperties}>
               <b>{agent.name}</b>
-              <small>{reasonOf(agent, floor.reasons, t) ?? t(keyOf("s", agent.state))}</small>
+              <small>{reasonOf(agent, floor.reasons, t) ?? t(keyOf("s", agent.state))}{held.has(agent.id) && <><br />{heldText(held.get(agent.id), t)}</>}</small>
               <span>{clock(now - agent.since)}</span>
             </li>
           ))}
@@ -70,8 +87,10 @@ export function Wall() {
       <footer>
         <time>{new Date(now).toLocaleTimeString(language === "zh" ? "zh-CN" : "en-GB", { timeStyle: "short" })}</time>
         {connection !== "connected" && <Mark tone="talks">{t("connecting")}</Mark>}
-        {alarms.map((alarm) => <Mark key={alarm.id} tone="talks">{alarm.detail}</Mark>)}
-        <Button type="text" href="#/floor">{t("offTheWall")}</Button>
+        {only && <b>{t("wallOnly", { only })}</b>}
+        {queues.length < all.length && <span>{t("wallQueuesCut", { shown: queues.length, count: all.length })}</span>}
+        {people.length > PEOPLE_MAX && <span>{t("wallAgentsCut", { count: people.length })}</span>}
+        <Button type="text" href={back}>{t("offTheWall")}</Button>
       </footer>
     </main>
   );
