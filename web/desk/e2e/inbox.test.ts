@@ -351,7 +351,7 @@ test("an administrator adds a chat, and is given the line for the site", async (
   expect(await page.evaluate(() => document.documentElement.scrollHeight - innerHeight), "under a notice too, the inbox fits").toBe(0);
   await page.goto(`http://${SERVER}/#/configuration/channel/new`);
   await page.getByRole("textbox", { name: "Name", exact: true }).fill("Shop");
-  for (const [list, choice] of [["Kind", "Web chat"], ["Queue", "Support"]] as const) {
+  for (const [list, choice] of [["Type", "Web chat"], ["Queue", "Support"]] as const) {
     await page.getByRole("combobox", { name: list, exact: true }).click();
     await page.locator(".ant-select-dropdown:visible").getByTitle(choice, { exact: true }).click();
   }
@@ -369,7 +369,7 @@ test("an administrator adds a chat, and is given the line for the site", async (
   await page.getByRole("dialog").getByRole("button", { name: "Publish" }).dblclick();
   await held[0]!.continue();
   await page.getByRole("dialog").waitFor({ state: "hidden" });
-  await page.getByText(/Revision \d+ is in force/).waitFor();
+  await page.getByText(/Version \d+ is live/).waitFor();
   expect(await page.locator(".ant-message-error").count()).toBe(0);
   await until("the chat greets", async () => {
     const answer = await fetch(`http://${SERVER}/api/v1/channels/shop/chat`, { headers: { Authorization: `Visitor ${"c".repeat(32)}` } });

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { Cluster, SERVERS } from "../../client/dist/test/cluster.js";
 import { browser, Caller, cleanUp, goesReady, serious, signsIn } from "./world";
+import { WORD_HTML, wordRtf } from "./word-clipboard";
 
 const [ONE, TWO, THREE] = SERVERS as [string, string, string];
 const [NUMBER, PHONE, VOICE] = ["13800138000", "127.0.50.1", 600];
@@ -35,6 +36,11 @@ const follows = (page: Page, name: string | RegExp) => page.getByRole("link", { 
 const reads = (page: Page, text: string | RegExp, within = "article") => page.getByTestId(within).getByText(text).first().waitFor();
 const goes = (page: Page, path: string) => page.evaluate((path) => (location.hash = `#/${path}`), path);
 
+async function source(page: Page): Promise<Locator> {
+  await page.getByText("Markdown", { exact: true }).click();
+  return page.getByLabel("Markdown source");
+}
+
 async function looksWell(page: Page, name: string): Promise<void> {
   expect(await serious(page), name).toEqual([]);
   expect(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} fits`).toBe(true);
@@ -45,15 +51,18 @@ async function looksWell(page: Page, name: string): Promise<void> {
 test("an article is written, returned, approved, published, and found during a call", async () => {
   await follows(ana, "Knowledge");
   await follows(ana, "New article");
-  await ana.getByLabel("Title, or question").fill("出租车夜间运价");
+  await ana.getByLabel("Title or question").fill("出租车夜间运价");
   await ana.getByLabel("Folder").fill("出租车/运价");
-  await ana.getByLabel("Text, in Markdown").fill(BODY);
+  await source(ana).then((box) => box.fill(BODY));
+  await ana.getByText("Rich text").click();
+  await ana.getByRole("textbox", { name: "Content" }).getByRole("table").waitFor();
+  await ana.getByRole("textbox", { name: "Content" }).press("Control+End");
   await ana.locator("form input[type=file]").first().setInputFiles({ name: "计价器.png", mimeType: "image/png", buffer: PICTURE });
   await ana.getByRole("img", { name: "计价器.png" }).waitFor();
   await looksWell(ana, "editor");
   await ana.reload();
-  await presses(ana, "Save and hand in");
-  await reads(ana, "Handed in");
+  await presses(ana, "Save and submit");
+  await reads(ana, "Submitted");
 
   await follows(sue, "待处理文章：1");
   await sue.getByRole("option", { name: /出租车夜间运价/ }).click();
@@ -62,9 +71,9 @@ test("an article is written, returned, approved, published, and found during a c
   await sue.keyboard.press("Control+Enter");
   await reads(ana, "应为两成");
   await presses(ana, "Edit");
-  const body = ana.getByLabel("Text, in Markdown");
+  const body = await source(ana);
   await body.fill((await body.inputValue()).replace("三成", "两成"));
-  await presses(ana, "Save and hand in");
+  await presses(ana, "Save and submit");
 
   await reads(sue, "已提交");
   await sue.getByText("对比", { exact: true }).click();
@@ -101,10 +110,10 @@ test("an article is written, returned, approved, published, and found during a c
   await ana.getByTestId("knowledge").getByRole("combobox").fill("起步");
   await ana.getByTestId("knowledge").locator("mark").waitFor();
   await ana.keyboard.press("Enter");
-  await presses(ana.getByTestId("knowledge"), "Did not help");
+  await presses(ana.getByTestId("knowledge"), "Not helpful");
   await looksWell(ana, "beside-the-call");
-  await presses(ana, "Report or suggest");
-  await ana.getByLabel("What should be different?").fill("When does the night begin?");
+  await presses(ana, "Suggest a change");
+  await ana.getByLabel("What should change?").fill("When does the night begin?");
   await ana.keyboard.press("Control+Enter");
   await ana.getByText(/^Sent\./).waitFor();
   caller.hangsUp();
@@ -120,11 +129,11 @@ test("an article is written, returned, approved, published, and found during a c
 
 test("a suggestion is answered, and the figures say what did not help and what was not found", async () => {
   await goes(ana, "knowledge");
-  await ana.getByRole("combobox", { name: "Look it up" }).fill("轮渡时刻");
+  await ana.getByRole("combobox", { name: "Search articles" }).fill("轮渡时刻");
   await ana.getByText("Nothing found").waitFor();
   // As long as somebody looks at it who meant it.
   await ana.evaluate(() => new Promise((then) => setTimeout(then, 2_000)));
-  await ana.getByRole("combobox", { name: "Look it up" }).clear();
+  await ana.getByRole("combobox", { name: "Search articles" }).clear();
   await goes(sue, "knowledge/feedback");
   await presses(sue, "答复");
   await sue.getByRole("textbox", { name: "答复" }).fill("23 点起");
@@ -140,31 +149,31 @@ test("a suggestion is answered, and the figures say what did not help and what w
 
 test("who edits keeps others out until it is taken over, and loses no word by that", async () => {
   await goes(ana, "knowledge/1/edit");
-  await ana.getByLabel("Text, in Markdown").fill("Ana's words");
+  await ana.getByRole("textbox", { name: "Content" }).fill("Ana's words");
   await goes(sue, "knowledge/1");
   await presses(sue, "接管编辑");
   await presses(sue.getByRole("dialog"), "接管编辑");
-  await sue.getByLabel("正文（Markdown）").fill("Sue's words");
+  await sue.getByRole("textbox", { name: "正文" }).fill("Sue's words");
   await presses(sue, "保存草稿");
-  await reads(ana, "This article has changed since you began", "editor");
-  await presses(ana, "Go on with my text");
+  await reads(ana, "This article has changed since you started", "editor");
+  await presses(ana, "Keep my version");
   await reads(sue, "第 3 版");
   await sue.getByText("正在编辑").waitFor({ state: "detached" });
-  await presses(ana, "Save the draft");
+  await presses(ana, "Save draft");
   await reads(sue, "Ana's words");
 });
 
 test("a library is set up, a document becomes its announcement, and who has read it is known", async () => {
   await goes(admin, "knowledge/libraries");
   await presses(admin, "New library");
-  await admin.getByLabel("Name of the library").fill("Notices");
-  await admin.getByLabel("Nobody approves what they wrote themselves").uncheck();
+  await admin.getByLabel("Library name").fill("Notices");
+  await admin.getByLabel("Authors cannot approve their own articles").uncheck();
   await looksWell(admin, "libraries");
   await presses(admin, "Apply");
   await admin.getByTestId("library").waitFor({ state: "detached" });
   await follows(admin, /^Articles$/);
   await admin.getByRole("button", { name: /^Notices/ }).click();
-  await admin.getByRole("combobox", { name: "Kind" }).click();
+  await admin.getByRole("combobox", { name: "Type" }).click();
   await admin.getByTitle("Announcement").click();
   await admin.locator("input[type=file]").setInputFiles([
     { name: "Snow.md", mimeType: "text/markdown", buffer: Buffer.from("No buses run north of the river today.") },
@@ -173,17 +182,17 @@ test("a library is set up, a document becomes its announcement, and who has read
   await admin.getByRole("alert").getByText("Broken.pdf").waitFor();
   expect(await admin.getByTestId("imported").textContent()).toBe("Imported as drafts (1): Snow.md");
   await admin.getByTestId("imported").getByRole("link", { name: "Snow.md" }).click();
-  for (const verb of ["Hand in", "Approve", "Publish"]) await presses(admin, verb);
+  for (const verb of ["Submit for review", "Approve", "Publish"]) await presses(admin, verb);
   await reads(admin, "Published");
 
   await ana.setViewportSize({ width: 390, height: 800 });
   await ana.reload();
-  await follows(ana, "Announcements to read: 1");
+  await follows(ana, "Unread announcements: 1");
   await looksWell(ana, "phone-list");
   await ana.getByRole("option", { name: /No buses/ }).click();
   await looksWell(ana, "phone-article");
-  await presses(ana, "I have read it");
-  await ana.getByText("Announcements to read").waitFor({ state: "detached" });
+  await presses(ana, "Mark as read");
+  await ana.getByText("Unread announcements").waitFor({ state: "detached" });
   await admin.reload();
   await admin.getByText("Readers", { exact: true }).click();
   await reads(admin, /^1 of \d+ have read it/);
@@ -191,4 +200,92 @@ test("a library is set up, a document becomes its announcement, and who has read
   await sue.reload();
   await sue.getByRole("option", { name: /No buses/ }).waitFor();
   await looksWell(sue, "list");
+});
+
+test("a paste from Word keeps tables, bold text, lists and pictures, and says what it lost", async () => {
+  const violations: string[] = [];
+  admin.on("console", (message) => /Content.Security.Policy/i.test(message.text()) && violations.push(message.text()));
+  await admin.setViewportSize({ width: 1_366, height: 768 });
+  await goes(admin, "knowledge/new");
+  const text = admin.getByRole("textbox", { name: "Content" });
+  await text.waitFor();
+  expect(await admin.getByTestId("editor").getByRole("alert").count()).toBe(0);
+  await admin.getByLabel("Title or question").fill("Fares");
+  await text.focus();
+  await text.evaluate((box, flavours) => {
+    const clipboardData = new DataTransfer();
+    for (const [type, content] of Object.entries(flavours)) clipboardData.setData(type, content);
+    box.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+  }, { "text/plain": "Fares", "text/html": WORD_HTML, "text/rtf": wordRtf(PICTURE) });
+  await text.getByRole("img", { name: "Meter" }).waitFor();
+  expect((await admin.getByTestId("paste-losses").innerText()).trim().split("\n")).toEqual([
+    "Images that could not be pasted: 1. Copy them one at a time, or add them as files.",
+    "Merged cells that were split: 2. Their text is in the first cell.",
+    "Underlining, colours, superscript and subscript were removed.",
+  ]);
+  await looksWell(admin, "pasted");
+
+  // Each button is one step for Undo, however soon it follows typing.
+  await admin.keyboard.press("Control+End");
+  await admin.keyboard.type(" Thanks");
+  await presses(admin, "Heading");
+  await presses(admin, "Quote");
+  await text.locator("blockquote h2").waitFor();
+  await admin.keyboard.press("Control+z");
+  await presses(admin, "Undo");
+  expect(await text.locator("> p").last().innerText()).toBe("注意：夜间加收 Thanks");
+  await presses(admin, "Redo");
+  expect(await text.locator("> h2").innerText()).toBe("注意：夜间加收 Thanks");
+  await presses(admin, "Undo");
+  await presses(admin, "Link");
+  await admin.getByLabel("Link URL").fill("example.org/fares");
+  await admin.keyboard.press("Enter");
+  await text.getByText("16").click();
+  await presses(admin, "Table");
+  await admin.getByRole("menuitem", { name: "Add row below" }).click();
+
+  expect((await (await source(admin)).inputValue()).replace(/file:[0-9a-f]{64}/, "file:HASH").split("\n\n")).toEqual([
+    "# Taxi fares",
+    "The **night fare** applies from *23:00*.",
+    "| **Zone** | **Fare** |  |\n|---|---|---|\n| City | Day<br>• Sundays too | 13 |\n|  | Night | **16** |\n|  |  |  |",
+    "1. Start the meter\n   - Check the seal\n2. Print the receipt",
+    "![Meter](file:HASH)",
+    "**注意：**夜间加收 Thanks[example.org/fares](https://example.org/fares)",
+  ]);
+  await presses(admin, "Save draft");
+  const saved = admin.getByTestId("article").locator(".know-text");
+  await saved.getByRole("img", { name: "Meter" }).waitFor();
+  expect(await saved.locator("strong").allInnerTexts()).toEqual(["night fare", "Zone", "Fare", "16", "注意："]);
+  expect(violations).toEqual([]);
+});
+
+test("search and filters are in the address, and survive opening an article, a reload and Back", async () => {
+  const search = admin.getByTestId("articles").getByRole("combobox", { name: "Search articles" });
+  const library = admin.getByRole("button", { name: /^General/ });
+  await goes(admin, "knowledge/mine");
+  await library.click();
+  await search.pressSequentially("Fares");
+  await admin.getByRole("option", { name: /^Fares/ }).click();
+  await admin.getByTestId("article").getByText("History", { exact: true }).click();
+  expect(new URL(admin.url()).hash).toMatch(/^#\/knowledge\/\d+\/work\?list=mine&library=1&q=Fares&view=history$/);
+  await admin.reload();
+  expect(await admin.getByRole("radio", { name: "History" }).isChecked()).toBe(true);
+  await admin.goBack();
+  await admin.goBack();
+  await admin.getByTestId("article").waitFor({ state: "detached" });
+  expect([await search.inputValue(), await library.getAttribute("aria-current")]).toEqual(["Fares", "true"]);
+});
+
+test("the hotline's flow opens at its first step, with text of at least 12 px at 1366 px", async () => {
+  await admin.setViewportSize({ width: 1_366, height: 768 });
+  await goes(admin, "flows/main");
+  const first = admin.locator(".flow-first");
+  await first.waitFor();
+  const board = (await admin.locator(".flow-board").boundingBox())!;
+  await expect.poll(async () => Math.round((await first.boundingBox())!.x - board.x), { timeout: 20_000 }).toBe(26);
+  const sizes = await admin.locator(".flow-step > div").evaluateAll((lines) =>
+    lines.map((line) => (Number.parseFloat(getComputedStyle(line).fontSize) * line.getBoundingClientRect().width) / (line as HTMLElement).offsetWidth));
+  expect(sizes.length).toBeGreaterThan(40);
+  expect(Math.min(...sizes)).toBeGreaterThanOrEqual(12);
+  await looksWell(admin, "flow");
 });

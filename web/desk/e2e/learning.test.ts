@@ -52,8 +52,8 @@ async function saves(page: Page): Promise<void> {
 
 test("an exam is written, sat through a reload and a lost node, and marked, and gives a certificate", async () => {
   const sue = await at(ONE, "sue", "en");
-  await turnsTo(sue, "Questions");
-  await presses(sue, "New bank");
+  await turnsTo(sue, "Question banks");
+  await presses(sue, "New question bank");
   await sue.getByLabel("Title").fill("Tolls");
   await saves(sue);
   await presses(sue, "New question");
@@ -62,22 +62,24 @@ test("an exam is written, sat through a reload and a lost node, and marked, and 
   await sue.getByLabel("Option C").fill("On National Day");
   await presses(sue, "Save");
   await reads(sue, "the right answer is missing");
-  await sue.getByLabel("C is right").check();
+  await sue.getByLabel("C is correct").check();
   await isFit(sue, "question");
   await saves(sue);
   await sue.locator("input[type=file]").setInputFiles({ name: "题库.csv", mimeType: "text/csv", buffer: Buffer.from(TYPED) });
-  await reads(sue, "3 added, 0 changed");
+  await reads(sue, "3 added, 0 updated");
   await reads(sue, "Questions: 4");
   await isFit(sue, "bank");
 
   await turnsTo(sue, "Exams");
   await presses(sue, "New exam");
+  await sue.getByLabel("Title").waitFor();
+  expect(await sue.getByTestId("editor").getByRole("alert").count()).toBe(0);
   await sue.getByLabel("Title").fill("Tolls for newcomers");
   await sue.getByLabel("Certificate").fill("tolls");
   await sue.getByLabel("Valid for").fill("365");
   await isFit(sue, "exam");
   await saves(sue);
-  await turnsTo(sue, "Plans");
+  await turnsTo(sue, "Training plans");
   await presses(sue, "New plan");
   await sue.getByLabel("Title").fill("The first month");
   await sue.getByRole("combobox", { name: "Exams" }).fill("newcomers");
@@ -119,7 +121,7 @@ test("an exam is written, sat through a reload and a lost node, and marked, and 
   await presses(ana, "确定");
   await reads(ana, "待阅卷");
 
-  await turnsTo(sue, /^Marking \(1\)/);
+  await turnsTo(sue, /^Grading \(1\)/);
   await sue.getByRole("link", { name: /Tolls for newcomers/ }).click();
   const text = sue.getByTestId("question").filter({ hasText: "先听完" });
   await text.getByLabel("Points").fill("3.5");
@@ -140,6 +142,11 @@ test("an exam is written, sat through a reload and a lost node, and marked, and 
   await turnsTo(sue, "Trainees");
   await reads(sue, "The first month");
   await isFit(sue, "trainees");
+  await sue.locator(".learning-search input").fill("ana");
+  await sue.getByLabel("Overdue").check();
+  await sue.reload();
+  expect([await sue.locator(".learning-search input").inputValue(), await sue.getByLabel("Overdue").isChecked()]).toEqual(["ana", true]);
+  await sue.goBack();
   await sue.getByRole("link", { name: /^Ana/ }).click();
   await presses(sue, "Revoke");
   await sue.getByLabel("Reason").fill("The rules have changed");
@@ -163,13 +170,13 @@ test("a solution's samples are a plan whose articles are read, and a trainer mak
 
   // By keys alone.
   const ana = await at(ONE, "ana", "en");
-  await ana.getByRole("button", { name: "I have read it Fares at night" }).press("Enter");
+  await ana.getByRole("button", { name: "Mark as read Fares at night" }).press("Enter");
   await reads(ana, "1 / 2");
   await isFit(ana, "plan");
-  await ana.getByTestId("exam").filter({ hasText: "Hotline" }).getByRole("button", { name: "Begin" }).press("Enter");
+  await ana.getByTestId("exam").filter({ hasText: "Hotline" }).getByRole("button", { name: "Start exam" }).press("Enter");
   await confirms(ana);
   await ana.getByRole("radio", { name: "True" }).press("ArrowDown");
-  await ana.getByRole("button", { name: "Hand in" }).press("Enter");
+  await ana.getByRole("button", { name: "Submit" }).press("Enter");
   await confirms(ana);
   await reads(ana, "Not passed");
   expect(await ana.getByTestId("sitting").getByRole("link", { name: "Fares at night" }).getAttribute("href")).toBe(`#/knowledge/${numbers.fares.en}`);

@@ -55,7 +55,11 @@ test("a flow is drawn, tried, published and called", async () => {
   const graph = page.getByTestId("graph");
   const step = page.getByTestId("step");
   const prompt = step.getByRole("textbox", { name: "Prompts 1", exact: true });
-  await chooses(page, "New step", "Play");
+  await chooses(page, "Add step", "Play audio");
+  // A step has no errors before anything is typed in it.
+  await prompt.waitFor();
+  await page.getByText("Fill in the new step to simulate a call.").waitFor();
+  expect(await page.locator("main").getByRole("alert").allTextContents()).toEqual([]);
   await prompt.fill("You will hear yourself.");
   await graph.getByText("hello").click();
   await graph.getByText("You will hear yourself.").click();
@@ -63,42 +67,56 @@ test("a flow is drawn, tried, published and called", async () => {
   await prompt.fill("You will hear yourself now.");
   // A recording is brought to where it is heard, and is not replaced unasked.
   await step.getByRole("button", { name: "Add: Prompts" }).click();
-  await chooses(page, "Prompts 2: kind", "Play a recording");
+  await chooses(page, "Prompts 2: type", "Play a recording");
   const brings = () => step.locator("input[type=file]").setInputFiles({ name: "Ding.wav", mimeType: "audio/wav", buffer: Buffer.from(wav(new Float32Array(800))) });
   await brings();
   await step.getByTitle("Ding.wav").waitFor();
   await brings();
-  await page.getByText("There is a prompt Ding.wav already. Replace it?").last().waitFor();
+  await page.getByText("A prompt named Ding.wav already exists. Replace it?").last().waitFor();
   await page.getByRole("button", { name: "Cancel" }).click();
   await page.reload();
   await graph.getByText("You will hear yourself now.").click();
 
   // What comes next is led to by the step that is open.
-  await chooses(page, "New step", "Connect");
+  await chooses(page, "Add step", "Transfer");
   await step.getByRole("textbox", { name: "Number" }).fill("echo");
   await graph.getByText("hello").click();
   await chooses(page, "Next", "play");
   await page.getByText("Nothing leads to step end").first().waitFor();
   await graph.getByText("Hang up").click();
   await step.getByRole("button", { name: "Remove" }).click();
+  // Undo brings back the step, then the old link, in the open form too. Redo repeats both.
+  const [end, redo] = [graph.getByText("Hang up"), graph.getByRole("button", { name: "Redo" })];
+  await end.waitFor({ state: "detached" });
+  await graph.getByRole("button", { name: "Undo" }).click();
+  await end.waitFor();
+  await graph.getByText("hello").click();
+  await step.getByTitle("play", { exact: true }).waitFor();
+  await page.keyboard.press("Control+z");
+  await step.getByTitle("end", { exact: true }).waitFor();
+  await page.keyboard.press("Control+Shift+z");
+  await step.getByTitle("play", { exact: true }).waitFor();
+  await redo.click();
+  await end.waitFor({ state: "detached" });
+  expect(await redo.isDisabled()).toBe(true);
   const trial = page.getByTestId("trial");
-  await trial.getByRole("button", { name: "Listens to the end" }).click();
-  await trial.getByText("Connect: echo").waitFor();
+  await trial.getByRole("button", { name: "Continue" }).click();
+  await trial.getByText("Transfer: echo").waitFor();
   expect(await serious(page)).toEqual([]);
 
   await page.getByRole("link", { name: "Configuration" }).click();
   await page.getByRole("link", { name: "Add number" }).click();
   await writes(page, "2000");
-  await chooses(page, "Answered by", "Mirror");
+  await chooses(page, "Route to", "Mirror");
   // Whoever goes elsewhere without a word loses nothing.
   await page.getByRole("link", { name: "Queues" }).click();
   await isChanged(page, 2);
 
   await page.getByRole("button", { name: "Publish" }).click();
-  await page.getByRole("textbox", { name: /why/ }).fill("Callers try their line");
+  await page.getByRole("textbox", { name: "Describe this change" }).fill("Callers try their line");
   await page.getByRole("dialog").getByText("+ number = \"2000\"").waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Publish" }).click();
-  await page.getByText(/Revision \d+ is in force/).waitFor();
+  await page.getByText(/Version \d+ is live/).waitFor();
 
   const customer = new Caller("4713", "127.0.46.3", CUSTOMER);
   customer.calls("2000", TWO);
@@ -157,16 +175,16 @@ test("queue, agent, number, hours and trunk are set up by clicking what is on th
   await click(button("Returns"));
   await page.keyboard.press("Tab");
   expect(await button("Returns").getAttribute("aria-pressed")).toBe("true");
-  const password = await page.getByRole("textbox", { name: "First password" }).inputValue();
+  const password = await page.getByRole("textbox", { name: "Initial password" }).inputValue();
   await click(button("Done"));
 
   await click(link("Add number"));
   await writes(page, "3000");
-  await chooses(page, "Answered by", "Returns", click);
+  await chooses(page, "Route to", "Returns", click);
   await click(button("Done"));
 
   // Nine to five is there already; Friday ends at noon, Christmas is free.
-  await click(link("Add opening hours"));
+  await click(link("Add business hours"));
   const friday = (await page.locator("[data-day='4']").boundingBox())!;
   const at = (hour: number) => [friday.x + (friday.width * (hour + 0.1)) / 24, friday.y + friday.height / 2] as const;
   clicks += 1;
@@ -179,10 +197,10 @@ test("queue, agent, number, hours and trunk are set up by clicking what is on th
   await click(button("Returns"));
   await click(button("Done"));
 
-  await click(link("Add outside line"));
-  await page.getByTitle("Another one, with user and password").waitFor();
-  expect(await page.getByRole("spinbutton", { name: "Register for" }).inputValue()).toBe("600");
-  for (const [field, text] of [["Domain or address", "127.0.46.9"], ["User", "4930123456"], ["Password", "their secret"]] as const) {
+  await click(link("Add trunk"));
+  await page.getByTitle("Other provider (username and password)").waitFor();
+  expect(await page.getByRole("spinbutton", { name: "Registration interval" }).inputValue()).toBe("600");
+  for (const [field, text] of [["Domain or address", "127.0.46.9"], ["Username", "4930123456"], ["Password", "their secret"]] as const) {
     await click(page.getByRole("textbox", { name: field, exact: true }));
     await writes(page, text);
   }
@@ -190,7 +208,7 @@ test("queue, agent, number, hours and trunk are set up by clicking what is on th
 
   await click(button("Publish"));
   await click(page.getByRole("dialog").getByRole("button", { name: "Publish" }));
-  await page.getByText(/Revision \d+ is in force/).waitFor();
+  await page.getByText(/Version \d+ is live/).waitFor();
   console.log(`set up with ${clicks} clicks`);
   expect(clicks).toBeLessThanOrEqual(CLICKS_MAX);
 
@@ -200,6 +218,11 @@ test("queue, agent, number, hours and trunk are set up by clicking what is on th
   await page.keyboard.press("Escape");
   await page.getByRole("link", { name: "添加号码" }).click();
   await writes(page, "3001");
+  // An empty field is no error until Done. The form has the entry's address by now, so a reload keeps it.
+  await page.getByText("填写完整后即可发布").waitFor();
+  expect(await page.locator("main").getByRole("alert").allTextContents()).toEqual([]);
+  expect(page.url()).toMatch(/#\/configuration\/number\/\d+$/);
+  await page.getByRole("button", { name: /^完 ?成$/ }).click();
   await page.getByRole("alert").getByText("请选择由谁接听").first().waitFor();
 
   // Who was added signs in at another node with the password that was handed over.
@@ -210,23 +233,3 @@ test("queue, agent, number, hours and trunk are set up by clicking what is on th
   await zoe.locator("button[type=submit]").click();
   await zoe.getByTestId("connection").waitFor();
 });
-
-test("every page can be used by everybody, in the light, in the dark, and on a phone", async () => {
-  const page = await signsIn(await admins.newContext({ viewport: { width: 1440, height: 900 } }), TWO, "admin");
-  const faults: string[] = [];
-  const links = await page.locator("nav a").evaluateAll((all) => all.map((one) => one.getAttribute("href")!));
-  const paths = [...links, "#/person", "#/configuration/queue/0", "#/configuration/calendar/new"];
-  expect(paths.length).toBeGreaterThan(8);
-  for (const [light, width] of [["Light", 1_440], ["Dark", 390]] as const) {
-    await page.getByTestId("person").click();
-    await page.getByText(light, { exact: true }).click();
-    await page.keyboard.press("Escape");
-    await page.setViewportSize({ width, height: 900 });
-    for (const path of paths) {
-      await page.goto(`http://${TWO}/${path}`);
-      await page.locator("main").locator(".ant-card, .sheet, h1").first().waitFor();
-      faults.push(...(await serious(page)).map((fault) => `${light} ${width} ${path}: ${fault}`));
-    }
-  }
-  expect(faults).toEqual([]);
-}, 300_000);

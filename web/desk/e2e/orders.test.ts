@@ -122,14 +122,14 @@ test("an administrator adds a type and next year's holidays, and reads the figur
   const admin = await at(ONE, "admin");
   await admin.goto(`http://${ONE}/#/configuration/order_type/new`);
   await admin.getByLabel("Name", { exact: true }).fill("Lost property");
-  await admin.getByLabel("Counted in").click();
+  await admin.getByLabel("Time unit").click();
   await admin.getByTitle("Working days").click();
   await admin.getByText(/orking days need a calendar/).first().waitFor();
-  await admin.getByLabel("Calendar", { exact: true }).click();
+  await admin.getByLabel("Business hours", { exact: true }).click();
   await admin.getByTitle("office").click();
   await admin.getByRole("button", { name: "Add: Fields" }).click();
   await admin.locator(".set-inner").getByLabel("Name", { exact: true }).pressSequentially("Bus line");
-  await admin.getByRole("link", { name: "Opening hours" }).click();
+  await admin.getByRole("link", { name: "Business hours" }).click();
   await admin.getByRole("link", { name: "office" }).click();
   const days = [{ name: "元旦", date: "2054-01-01", isOffDay: true }, { name: "元旦", date: "2054-01-04", isOffDay: false }];
   await admin.locator("input[type=file]").setInputFiles({ name: "2054.json", mimeType: "application/json", buffer: Buffer.from(JSON.stringify({ year: 2054, days })) });
@@ -162,7 +162,7 @@ test("the drivers' flow is tried with a customer that the designer makes up", as
     const admin = await at(new URL(desk).host, "admin");
     await admin.getByRole("link", { name: "Flows" }).click();
     await admin.getByLabel("customer_name").fill("Maria");
-    await presses(admin, "It answers");
+    await presses(admin, "Simulate success");
     await admin.getByTestId("trial").getByText("Welcome, Maria.").waitFor();
     await admin.close();
   } finally {

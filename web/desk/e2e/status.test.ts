@@ -132,15 +132,15 @@ test("a phone without audio warns, and a new mailbox has no errors before it is 
 
   await admin.goto(`http://${SERVER}/#/configuration/channel/new`);
   await admin.getByRole("textbox", { name: "Name", exact: true }).fill("Mailbox");
-  await admin.getByRole("combobox", { name: "Kind", exact: true }).click();
-  await admin.locator(".ant-select-dropdown:visible").getByTitle("E-mail", { exact: true }).click();
-  await admin.getByText("To be corrected: 4").waitFor();
+  await admin.getByRole("combobox", { name: "Type", exact: true }).click();
+  await admin.locator(".ant-select-dropdown:visible").getByTitle("Email", { exact: true }).click();
+  await admin.getByText("Complete the form to publish").waitFor();
   const errors = admin.locator("main").getByRole("alert");
   expect(await errors.allTextContents()).toEqual([]);
   await admin.getByLabel("IMAP server", { exact: true }).fill("imap://mail");
   await expect.poll(() => errors.allTextContents(), { timeout: 20_000 }).toEqual([expect.stringMatching(/^"imap:..mail" is no host/)]);
   await admin.getByRole("button", { name: "Done", exact: true }).click();
-  await expect.poll(() => errors.filter({ hasText: "This is needed." }).count()).toBe(3);
+  await expect.poll(() => errors.filter({ hasText: "This field is required." }).count()).toBe(3);
 
   await admin.getByRole("alert").getByText("you and the customer cannot hear each other").waitFor();
   expect(await admin.getByTestId("phone").textContent()).toBe("No audio");

@@ -84,7 +84,7 @@ test.each([["hotline", "zh", /^班长/, "orders/1001"], ["utility", "en", /^Sue/
   await page.goto(`${new URL(desk).origin}/#/${path}`);
   if (name === "car") {
     await page.getByLabel("customer_name").fill("Maria Keller");
-    for (const deed of ["It answers", "Listens to the end"]) await page.getByTestId("trial").getByRole("button", { name: deed }).click();
+    for (const deed of ["Simulate success", "Continue"]) await page.getByTestId("trial").getByRole("button", { name: deed }).click();
   }
   await shows(page, name);
 });

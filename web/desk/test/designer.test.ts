@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 import type { FlowFile } from "../src/admin/drafts";
-import { connected, free, links, places, renamed } from "../src/designer/graph";
+import { connected, free, links, places, renamed, revealing } from "../src/designer/graph";
+import { FlowHistory } from "../src/designer/history";
 import { STEPS } from "../src/designer/steps";
 
 const shop: FlowFile = {
@@ -69,4 +70,29 @@ test("whoever led to a step leads to it by its new name", () => {
   expect(renamed(shop, "pick_up", "hello").at(-1)).toEqual({ key: "start", value: "hello" });
   const itself = renamed(shop, "menu", "choose").find(({ entry }) => entry === "choose");
   expect(itself?.value).toMatchObject({ choices: { 1: "sales", 2: "choose" } });
+});
+
+test("a long menu does not cover the step below it", () => {
+  const choices = Object.fromEntries([..."123456789"].map((key) => [key, "below"]));
+  const at = places({ start: "fork", steps: { fork: { do: "menu", choices: { 1: "long", 2: "below" } }, long: { do: "menu", choices }, below: { do: "hang_up" } } });
+  expect(at["below"]!.y - at["long"]!.y).toBe(72 + 10 * 22 + 24);
+});
+
+test("the board moves no further than it must to show a step, and keeps its zoom", () => {
+  const shown = (x: number, y: number) => revealing({ x: 0, y: 0, zoom: 1 }, { width: 700, height: 400 }, { x, y }, { do: "hang_up" });
+  expect([shown(300, 100), shown(900, -50)]).toEqual([{ x: 0, y: 0, zoom: 1 }, { x: -444, y: 74, zoom: 1 }]);
+});
+
+test("each flow has its own undo steps, a new change ends redo, and publishing ends both", () => {
+  const history = new FlowHistory();
+  const has = (main: string, other = "x", era = 1) => history.record({ era, flows: { main, other } });
+  for (const text of ["a", "b", "c"]) has(text);
+  has("c", "y");
+  expect(history.step("main", "undo")).toBe("b");
+  has("b", "y");
+  expect(history.flows.get().get("main")).toEqual({ undo: ["a"], present: "b", redo: ["c"] });
+  has("d", "y");
+  expect([history.step("main", "redo"), history.step("main", "undo"), history.step("other", "undo")]).toEqual([undefined, "b", "x"]);
+  has("b", "x", 2);
+  expect([history.step("main", "undo"), history.step("main", "redo")]).toEqual([undefined, undefined]);
 });

@@ -44,14 +44,15 @@ function summary(language: Language, draft: Draft): string {
   return all.map(([key, names]) => word(language, key) + (names.length > 0 ? colon + names.join(comma) : "")).join(end);
 }
 
-/** Publishes or throws away: for the head of a page. */
-export function Publish({ draft }: { draft: Draft }) {
+/** Publishes or throws away: for the head of a page. `unfilled` are faults that only say that the open form is not filled in yet. */
+export function Publish({ draft, unfilled }: { draft: Draft; unfilled: Fault[] }) {
   const { t, language } = useText();
   const { drafts, tries } = useDraft();
   const [isOpen, setOpen] = useState(false);
   const [note, setNote] = useState("");
   const [isPublishing, setPublishing] = useState(false);
   const count = changed(draft, draft.held).length;
+  const errors = draft.faults.filter((fault) => !unfilled.includes(fault)).length;
   const said = summary(language, draft);
   useEffect(() => void drafts.refresh().catch(() => undefined), [drafts]);
 
@@ -68,10 +69,10 @@ export function Publish({ draft }: { draft: Draft }) {
 
   return (
     <div className="row" data-testid="draft" data-changed={count}>
-      {draft.faults.length > 0 ? (
-        <Button type="text" onClick={() => (document.querySelector(".set-faults") ?? document.querySelector(".set-fault") ?? document.querySelector(".set-inner"))?.scrollIntoView({ behavior: "smooth", block: "center" })}><Mark tone="talks">{t("toMend", { count: draft.faults.length })}</Mark></Button>
+      {errors > 0 ? (
+        <Button type="text" onClick={() => (document.querySelector(".set-faults") ?? document.querySelector(".set-fault") ?? document.querySelector(".set-inner"))?.scrollIntoView({ behavior: "smooth", block: "center" })}><Mark tone="talks">{t("toMend", { count: errors })}</Mark></Button>
       ) : (
-        <Mark tone={count > 0 ? "writes" : "free"}>{count > 0 ? t("changedTexts") : draft.over === 0 ? t("filesHold") : t("holds", { revision: draft.over })}</Mark>
+        <Mark tone={count > 0 ? "writes" : "free"}>{unfilled.length > 0 ? t("draftIncomplete") : count > 0 ? t("changedTexts") : draft.over === 0 ? t("filesHold") : t("holds", { revision: draft.over })}</Mark>
       )}
       {count > 0 && (
         <Popconfirm title={t("discardAsk")} okText={t("discard")} cancelText={t("cancel")} onConfirm={() => void tries(drafts.discard())}>
@@ -91,9 +92,9 @@ export function Publish({ draft }: { draft: Draft }) {
 }
 
 /** What stands in the way of publishing, with the way to where it can be mended. The form of `openChannel` shows its own. */
-export function Faults({ draft, openChannel }: { draft: Draft; openChannel?: number | undefined }) {
+export function Faults({ draft, unfilled, openChannel }: { draft: Draft; unfilled: Fault[]; openChannel?: number | undefined }) {
   const { t } = useText();
-  const faults = draft.faults.filter((fault) => openChannel === undefined || fieldFault(draft, fault)?.entry !== openChannel);
+  const faults = draft.faults.filter((fault) => !unfilled.includes(fault) && (openChannel === undefined || fieldFault(draft, fault)?.entry !== openChannel));
   const clashes = (draft.clashes ?? []).map((name) => name || t("theText")).join(", ");
   if (faults.length === 0 && !draft.isUnheard && !draft.refused && !clashes) return null;
   return (

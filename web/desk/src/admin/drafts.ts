@@ -144,6 +144,7 @@ export class Drafts {
     clearTimeout(this.timer);
     await this.last;
     this.typed.clear();
+    this.ends = {};
     sessionStorage.removeItem(this.place);
     await this.load();
   }
@@ -186,6 +187,11 @@ export class Drafts {
       const { [flow]: _before, ...flows } = texts.flows;
       return { ...texts, flows: text === undefined ? flows : { ...flows, [flow]: text } };
     });
+  }
+
+  /** Replaces a flow's text with one that depends on it, after what was typed has reached the node. */
+  rewrite(flow: string, change: (text: string) => string): Promise<void> {
+    return this.judge((texts) => ({ ...texts, flows: { ...texts.flows, [flow]: change(texts.flows[flow] ?? "") } }));
   }
 
   /** Goes on with other texts altogether, as those of an earlier revision. */

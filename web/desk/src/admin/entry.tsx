@@ -1,14 +1,15 @@
 // One entry as a form of its own. What is typed is in the draft at once: there is nothing to lose by leaving.
 
 import { Button, Popconfirm } from "antd";
-import { useEffect, useMemo, useRef, useState } from "react";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "react";
+import { useNavigate } from "react-router";
 
 import { useText } from "../context";
 import { errorText, sentence } from "../errors";
 import { Sheet } from "../parts";
 import { useDraft } from "./bar";
 import { fieldFault } from "./channel-faults";
-import type { Draft, Entry } from "./drafts";
+import type { Draft, Entry, Fault } from "./drafts";
 import { called, listOf, nameKey, placeOf } from "./entries";
 import { Fields, type Schema } from "./field";
 import { fresh, idOf } from "./fresh";
@@ -16,29 +17,33 @@ import { help } from "./help";
 import { NEEDED, TOGETHER } from "./layout";
 import { Own } from "./special";
 import { EntryStatus, Statuses } from "./status";
+import { faultsOf, unfilledFaults } from "./unfilled";
 import { word, wordOf } from "./words";
 
 interface Props {
   section: string;
   schema: Schema;
   draft: Draft;
-  /** Its number; none: it is new. */
-  place: number | undefined;
+  /** Its number. */
+  at: number;
+  /** It is not in the draft yet. */
+  isNew: boolean;
+  /** Gets the errors that the page should not show yet. */
+  onUnfilled: (faults: Fault[]) => void;
   /** Where whoever is done goes on. */
   home: string;
 }
 
-export function EntryPage({ section, schema, draft, place, home }: Props) {
+export function EntryPage({ section, schema, draft, at, isNew, home, onUnfilled }: Props) {
   const { t, language } = useText();
   const { drafts, tries } = useDraft();
-  const isNew = place === undefined;
-  const at = useRef(place ?? drafts.next(section)).current;
+  const navigate = useNavigate();
   const before = useRef<Entry | undefined>(isNew ? undefined : listOf(draft.entries, section)[at]).current;
   const [entry, setEntry] = useState<Entry>(() => before ?? fresh(draft, section));
   const latest = useRef(entry);
   /** A new entry's id follows its name until somebody goes on to another field. */
   const follows = useRef(isNew && entry["id"] === undefined);
-  const [isTried, setTried] = useState(false);
+  const [isTried, setTried] = useState(() => faultsOf(draft, section, at).length > 0);
   const [undone, setUndone] = useState(0);
   const name = nameKey(section);
 
@@ -54,7 +59,7 @@ export function EntryPage({ section, schema, draft, place, home }: Props) {
     setEntry(next);
     drafts.type({ key: section, entry: at, value: next });
     // From now on it is one of the draft's: a reload finds it there.
-    if (isNew) history.replaceState(null, "", `#/configuration/${section}/${at}`);
+    if (isNew) void navigate(`/configuration/${section}/${at}`, { replace: true });
   }
   function change(next: Entry) {
     const isName = next["name"] !== latest.current["name"];
@@ -77,10 +82,18 @@ export function EntryPage({ section, schema, draft, place, home }: Props) {
     first?.select();
   }, []);
 
-  const needed = (NEEDED[section] ?? schema.required ?? []).filter((key) => !(TOGETHER[key] ?? [key]).some((key) => entry[key] !== undefined && entry[key] !== ""));
+  const lacking = (entry: Entry): string[] => (NEEDED[section] ?? schema.required ?? []).filter((key) => !(TOGETHER[key] ?? [key]).some((key) => entry[key] !== undefined && entry[key] !== ""));
+  const needed = lacking(entry);
   const ofFields = section === "channel" ? draft.faults.flatMap((fault) => fieldFault(draft, fault) ?? []).filter((fault) => fault.entry === at) : [];
   const pathOf = ({ of, key }: { of: string; key: string }) => (of === section ? key : `${of}.${key}`);
   const missing = ofFields.filter(({ isMissing, of, key }) => isMissing && !(of === section ? entry : (entry[of] as Entry | undefined))?.[key]);
+  // The node's errors lag behind the form, so they are judged by the entry that the node has seen.
+  const lacksRequired = lacking(listOf(draft.entries, section)[at] ?? {}).length > 0;
+  const unfilled = useMemo(() => (isTried ? [] : unfilledFaults(draft, section, at, lacksRequired)), [draft.faults, isTried]);
+  useLayoutEffect(() => {
+    onUnfilled(unfilled);
+    return () => onUnfilled([]);
+  }, [unfilled]);
   const faults = useMemo(() => {
     const all: Record<string, string[]> = isTried ? Object.fromEntries(needed.map((key) => [key, [t("isNeeded")]])) : {};
     for (const fault of ofFields) {
@@ -88,7 +101,7 @@ export function EntryPage({ section, schema, draft, place, home }: Props) {
       if (fault.isMissing && !(missing.includes(fault) && (isTried || before?.[fault.table]))) continue;
       (all[pathOf(fault)] ??= []).push(fault.isMissing ? t("isNeeded") : sentence(fault.reason));
     }
-    for (const { flow, line, ...error } of draft.faults.filter((fault) => !fieldFault(draft, fault))) {
+    for (const { flow, line, ...error } of draft.faults.filter((fault) => !fieldFault(draft, fault) && !unfilled.includes(fault))) {
       const found = flow ? undefined : placeOf(draft.text, line);
       if (found?.section !== section || found.entry !== at || !found.key) continue;
       all[found.key] = [...(all[found.key] ?? []), sentence(errorText(language, error, (key) => wordOf(language, section, key)))];

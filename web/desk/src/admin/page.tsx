@@ -5,14 +5,16 @@
 
 import "./admin.css";
 
-import { Spin } from "antd";
+import { Alert, Spin } from "antd";
 import { useEffect, useState } from "react";
 
-import { useDesk, useText } from "../context";
+import { usePathParts } from "../address";
+import { useText } from "../context";
 import { Head } from "../parts";
+import { useGet } from "../query";
 import { Faults, Publish, useDraft } from "./bar";
-import { choicesFor, flowChoices, listOf } from "./entries";
-import type { Draft } from "./drafts";
+import { choicesFor, flowChoices } from "./entries";
+import type { Draft, Fault } from "./drafts";
 import { EntryPage } from "./entry";
 import { Choices, type Schema } from "./field";
 import { History, TextPage } from "./history";
@@ -29,48 +31,35 @@ export function choicesOf(draft: Draft): React.ContextType<typeof Choices> {
   return (key) => (FLOWS.includes(key) ? flowChoices(draft) : choicesFor(draft.entries, key));
 }
 
-/** What stands in the address behind the page's own name; looked at again with each `era`. */
-export function useRest(era?: number): string[] {
-  const read = () => location.hash.split("/").slice(2).map(decodeURIComponent);
-  const [rest, setRest] = useState(read);
-  useEffect(() => {
-    const changed = () => setRest(read());
-    changed();
-    window.addEventListener("hashchange", changed);
-    return () => window.removeEventListener("hashchange", changed);
-  }, [era]);
-  return rest;
-}
-
 export default function AdminPage() {
-  const { api } = useDesk();
   const { t, language } = useText();
-  const { draft, tries } = useDraft();
-  const [schema, setSchema] = useState<Schema>();
-  const [shown = "", which] = useRest(draft?.era);
+  const { draft, drafts } = useDraft();
+  const { answer: schema, error } = useGet<Schema>("/api/v1/configuration/schema");
+  const [unfilled, setUnfilled] = useState<Fault[]>([]);
+  const [shown = "", which] = usePathParts();
   // Whoever is done with an entry goes back to where they began it.
   const [home, setHome] = useState("");
   useEffect(() => {
     if (which === undefined) setHome(shown);
   }, [shown, which]);
-  useEffect(() => void tries(api.ask<Schema>("/api/v1/configuration/schema").then(setSchema)), [api]);
-  if (!draft || !schema) return <Spin />;
+  if (!draft || !schema) return error ? <Alert type="error" showIcon title={error} /> : <Spin />;
 
   const others: Record<string, string> = { sounds: t("sounds"), text: t("text") };
   const titleOf = (key: string) => (key === "history" ? t("revisions") : others[key]) ?? word(language, `section:${key}`);
   const tabs = [...new Set([...FIRST, ...(shown ? [shown] : []), "history"])];
   const section = schema.properties?.[shown];
-  const entries = listOf(draft.entries, shown);
-  const isEntry = section?.items && which !== undefined && (which === "new" || Number(which) < entries.length);
+  // A new entry has its number from the start, so that its form stays when the address changes to that number.
+  const place = which === "new" ? drafts.next(shown) : Number(which);
+  const isEntry = section?.items && which !== undefined && (which === "new" || place < drafts.next(shown));
   return (
     <Choices value={choicesOf(draft)}>
-      <Head title={t("configuration")}><Publish draft={draft} /></Head>
+      <Head title={t("configuration")}><Publish draft={draft} unfilled={unfilled} /></Head>
       <nav className="set-tabs" aria-label={t("configuration")}>
         <a href="#/configuration" {...(shown ? {} : { "aria-current": "page" as const })}>{t("start")}</a>
         {tabs.map((key) => <a key={key} href={`#/configuration/${key}`} {...(key === shown ? { "aria-current": "page" as const } : {})}>{titleOf(key)}</a>)}
       </nav>
       {isEntry ? (
-        <EntryPage key={`${shown}/${which}/${draft.era}`} section={shown} schema={section.items!} draft={draft} place={which === "new" ? undefined : Number(which)} home={home} />
+        <EntryPage key={`${shown}/${place}/${draft.era}`} section={shown} schema={section.items!} draft={draft} at={place} isNew={which === "new"} home={home} onUnfilled={setUnfilled} />
       ) : section?.items ? (
         <Section key={shown} name={shown} draft={draft} />
       ) : shown === "reasons" ? (
@@ -84,7 +73,7 @@ export default function AdminPage() {
       ) : (
         <Start draft={draft} rest={[...REST.map((key) => [key, titleOf(key)] as const), ...Object.entries(others)]} />
       )}
-      <Faults draft={draft} openChannel={isEntry && shown === "channel" ? (which === "new" ? entries.length - 1 : Number(which)) : undefined} />
+      <Faults draft={draft} unfilled={unfilled} openChannel={isEntry && shown === "channel" ? place : undefined} />
     </Choices>
   );
 }

@@ -1,8 +1,8 @@
 // The entries of a section as a list, each of which leads to its form; and the reasons, which are a list by themselves.
 
 import { Button, Input, Table } from "antd";
-import { useState } from "react";
 
+import { useFilters } from "../address";
 import { useText } from "../context";
 import { Sheet, Vacant } from "../parts";
 import { useDraft } from "./bar";
@@ -21,9 +21,9 @@ const SEARCHED = 12;
 
 export function Section({ name, draft }: { name: string; draft: Draft }) {
   const { t, language } = useText();
-  const [sought, setSought] = useState("");
+  const [{ q: sought = "" }, filter] = useFilters();
   const entries = listOf(draft.entries, name);
-  const isLong = entries.length > SEARCHED;
+  const isLong = entries.length > SEARCHED || sought !== "";
   const add = <Button type="primary" href={`#/configuration/${name}/new`}>{t("addOne", { what: word(language, `one:${name}`) })}</Button>;
 
   function shown(key: string, entry: Entry): string {
@@ -41,7 +41,7 @@ export function Section({ name, draft }: { name: string; draft: Draft }) {
   const found = rows.filter(({ entry }) => JSON.stringify(entry).toLowerCase().includes(sought.toLowerCase()));
   return (
     <Sheet title={word(language, `section:${name}`)} data-testid="section" extra={<>
-      {isLong && <Input allowClear aria-label={t("search")} placeholder={t("search")} style={{ width: 200 }} value={sought} onChange={(event) => setSought(event.target.value)} />}
+      {isLong && <Input allowClear aria-label={t("search")} placeholder={t("search")} style={{ width: 200 }} value={sought} onChange={(event) => filter({ q: event.target.value }, { replace: true })} />}
       {add}
     </>}>
       <p className="soft">{help(language, `section:${name}`)}</p>

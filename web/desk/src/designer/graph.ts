@@ -13,6 +13,11 @@ export interface Link {
 
 const WIDTH = 300;
 const HEIGHT = 170;
+/** A step's box in designer.css: its width, its name with two lines of text, and each way out. */
+const BOX = { width: 220, head: 72, way: 22 };
+const MARGIN = 24;
+
+const heightOf = (step: Entry): number => BOX.head + BOX.way * links(step).length;
 
 /** Every way out of a step, also those that lead nowhere yet. */
 export function links(step: Entry, kind = step["do"]): Link[] {
@@ -64,10 +69,22 @@ export function places(flow: FlowFile): Record<string, { x: number; y: number }>
   }
   const lost = Object.keys(steps).filter((name) => !seen.has(name));
   if (lost.length > 0) columns.push(lost);
-  const tallest = Math.max(1, ...columns.map((column) => column.length));
+  const room = (names: string[]) => names.reduce((sum, name) => sum + heightOf(steps[name]!) + MARGIN, 0);
   const at = (column: string[], x: number) =>
-    column.map((name, y) => [name, { x: x * WIDTH, y: (y + (tallest - column.length) / 2) * HEIGHT }] as const);
+    column.map((name, y) => [name, { x: x * WIDTH, y: room(column.slice(0, y)) - room(column) / 2 }] as const);
   return Object.fromEntries(columns.flatMap(at));
+}
+
+interface Viewport {
+  x: number;
+  y: number;
+  zoom: number;
+}
+
+/** The nearest view in which a step is whole on the board. An `x` of minus infinity puts it at the left edge. */
+export function revealing({ x, y, zoom }: Viewport, board: { width: number; height: number }, at: { x: number; y: number }, step: Entry): Viewport {
+  const nearest = (offset: number, start: number, size: number, room: number) => Math.max(MARGIN - start * zoom, Math.min(offset, room - MARGIN - (start + size) * zoom));
+  return { x: nearest(x, at.x, BOX.width, board.width), y: nearest(y, at.y, heightOf(step), board.height), zoom };
 }
 
 /** The nearest place below this one that covers no other step. */

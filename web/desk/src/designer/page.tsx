@@ -8,20 +8,22 @@ import "./designer.css";
 
 import { Background, Controls, Handle, Position, ReactFlow, type Edge, type Node, type NodeProps, type ReactFlowInstance, useNodesState } from "@xyflow/react";
 import { Button, Input, Popconfirm, Segmented, Select, Spin } from "antd";
-import { useContext, useEffect, useMemo, useRef, useState, type Dispatch, type SetStateAction } from "react";
+import { useContext, useEffect, useMemo, useRef, useState } from "react";
 
+import { useFilters, usePathParts } from "../address";
 import { Faults, Publish, useDraft } from "../admin/bar";
 import type { Draft, Entry, FlowFile } from "../admin/drafts";
 import { Editor } from "../admin/editor";
 import { flowChoices, idFrom, type Choice } from "../admin/entries";
 import { Choices, Fields, Row } from "../admin/field";
-import { choicesOf, useRest } from "../admin/page";
+import { choicesOf } from "../admin/page";
 import { word } from "../admin/words";
 import { useText } from "../context";
 import { Head, Sheet, Vacant } from "../parts";
-import { connected, free, links, places, renamed } from "./graph";
+import { connected, free, links, places, renamed, revealing } from "./graph";
 import { STEPS, TARGETS } from "./steps";
 import { Trial } from "./trial";
+import { UndoButtons } from "./undo";
 
 interface Box extends Record<string, unknown> {
   name: string;
@@ -33,9 +35,6 @@ interface Box extends Record<string, unknown> {
 
 const TYPES = { step: StepBox };
 
-/** How far from each other steps are that can be read at the same time. */
-const READABLE = 950;
-
 /** A name that no step has. */
 const unused = (steps: Record<string, Entry>, kind: string) => idFrom(kind, Object.keys(steps), "step").replaceAll("-", "_");
 
@@ -44,17 +43,33 @@ const FIRST = 'start = "hello"\n\n[steps.hello]\ndo = "answer"\nnext = "end"\n\n
 export default function DesignerPage() {
   const { t, language } = useText();
   const { drafts, draft, tries } = useDraft();
-  const [chosen] = useRest();
-  const [isText, setText] = useState(false);
-  const [selected, setSelected] = useState<string>();
+  const [chosen] = usePathParts();
+  const [{ view, step: selected }, filter] = useFilters();
+  const isText = view === "text";
+  // Steps are also selected after the node has answered, when another flow or page may be open.
+  const shown = useRef<{ chosen: string | undefined; selected: string | undefined; filter: typeof filter }>(undefined);
+  useEffect(() => {
+    shown.current = { chosen, selected, filter };
+    return () => (shown.current = undefined);
+  });
+  function select(step: string | undefined, insteadOf?: string): void {
+    const open = shown.current;
+    if (!open || open.chosen !== chosen || (insteadOf && open.selected !== insteadOf)) return;
+    setAdded((name) => (name === step ? name : undefined));
+    open.filter({ step }, { replace: true });
+  }
+  const [added, setAdded] = useState<string>();
+  const [restored, setRestored] = useState(0);
   const [now, setNow] = useState<string>();
   const [name, setName] = useState("");
-  useEffect(() => setSelected(undefined), [chosen]);
   if (!draft) return <Spin />;
   const flows = Object.keys(draft.flows);
   const flow = chosen && draft.flows[chosen] !== undefined ? chosen : flows[0];
   const file = (flow && draft.steps[flow]) || {};
   const faults = draft.faults.filter((fault) => fault.flow === flow);
+  // A step that was just added has no errors until it is edited or left.
+  const isUnfilled = !isText && added !== undefined && Object.keys(file.steps?.[added] ?? {}).length === 1;
+  const unfilled = isUnfilled ? faults : [];
   const id = idFrom(name, flows, "flow");
 
   async function begin() {
@@ -67,10 +82,10 @@ export default function DesignerPage() {
 
   return (
     <Choices value={designed(draft, file)}>
-      <Head title={t("flows")}><Publish draft={draft} /></Head>
+      <Head title={t("flows")}><Publish draft={draft} unfilled={unfilled} /></Head>
       <div className="row flow-flows">
         <Select aria-label={t("flow")} style={{ width: 220 }} value={flow ?? null} onChange={(flow: string) => (location.hash = `#/flows/${encodeURIComponent(flow)}`)} options={flowChoices(draft)} />
-        <Segmented<boolean> value={isText} onChange={setText} options={[{ value: false, label: t("graph") }, { value: true, label: t("text") }]} />
+        <Segmented<boolean> value={isText} onChange={(to) => filter({ view: to ? "text" : undefined })} options={[{ value: false, label: t("graph") }, { value: true, label: t("text") }]} />
         {flow && (
           <Popconfirm title={`${t("remove")}: ${flow}?`} okText={t("remove")} cancelText={t("cancel")} onConfirm={() => void tries(drafts.write(undefined, flow))}>
             <Button danger type="text">{t("remove")}</Button>
@@ -87,13 +102,16 @@ export default function DesignerPage() {
             {isText ? (
               <Editor key={flow} label={flow} text={draft.flows[flow]!} faults={faults} write={(text) => void tries(drafts.write(text, flow))} />
             ) : (
-              <Graph key={flow} flow={flow} file={file} now={now} wrong={faults.flatMap(({ step }) => step ?? [])} selected={selected} select={setSelected} />
+              <Graph
+                key={flow} flow={flow} file={file} now={now} wrong={isUnfilled ? [] : faults.flatMap(({ step }) => step ?? [])} selected={selected} select={select}
+                onAdd={setAdded} onRestored={() => setRestored((times) => times + 1)}
+              />
             )}
-            <Faults draft={draft} />
+            <Faults draft={draft} unfilled={unfilled} />
           </div>
           <div className="stack">
-            {!isText && selected && file.steps?.[selected] && <StepForm key={`${flow} ${selected} ${draft.era}`} flow={flow} file={file} name={selected} select={setSelected} />}
-            <Trial key={flow} text={draft.flows[flow]!} file={file} at={setNow} />
+            {!isText && selected && file.steps?.[selected] && <StepForm key={`${flow} ${selected} ${draft.era} ${restored}`} flow={flow} file={file} name={selected} select={select} />}
+            <Trial key={flow} text={draft.flows[flow]!} file={file} at={setNow} isUnfilled={isUnfilled} />
           </div>
         </div>
       ) : (
@@ -114,7 +132,18 @@ function designed(draft: Draft, file: FlowFile): (key: string) => Choice[] | und
   };
 }
 
-function Graph({ flow, file, now, wrong, selected, select }: { flow: string; file: FlowFile; now: string | undefined; wrong: string[]; selected: string | undefined; select: (step: string | undefined) => void }) {
+interface GraphProps {
+  flow: string;
+  file: FlowFile;
+  now: string | undefined;
+  wrong: string[];
+  selected: string | undefined;
+  select: (step: string | undefined) => void;
+  onAdd: (step: string) => void;
+  onRestored: () => void;
+}
+
+function Graph({ flow, file, now, wrong, selected, select, onAdd, onRestored }: GraphProps) {
   const { t, language } = useText();
   const { drafts, tries } = useDraft();
   const steps = file.steps ?? {};
@@ -122,34 +151,43 @@ function Graph({ flow, file, now, wrong, selected, select }: { flow: string; fil
   const [board, setBoard] = useState<ReactFlowInstance<Node<Box>>>();
   const frame = useRef<HTMLDivElement>(null);
   const known = useRef<string[]>([]);
+  /** Where each step was last, so that Undo puts a removed step back in its place. */
+  const lastPlaces = useRef(new Map<string, Node["position"]>());
   /** The step to which the board has gone. */
   const followed = useRef<string>(undefined);
-  // At first the beginning is to be seen, then what is new: so near that it can be read.
+  // The board moves to a step and never zooms out by itself, so that the text stays readable.
+  function reveal(node: Node<Box>, isFirst = false): void {
+    if (!board || !frame.current) return;
+    const size = frame.current.getBoundingClientRect();
+    const from = isFirst ? { x: -Infinity, y: size.height / 2 - 50 - node.position.y, zoom: 1 } : board.getViewport();
+    void board.setViewport(revealing(from, size, node.position, node.data.step));
+  }
+  // At first the open step or the beginning is to be seen, then what is new.
   useEffect(() => {
-    const fresh = nodes.find(({ id }) => !known.current.includes(id) && known.current.length > 0);
+    if (!board) return;
+    const isFirst = known.current.length === 0;
+    const named = (name: string | undefined) => nodes.find(({ id }) => id === name);
+    const node = isFirst ? (named(file.start) ?? nodes[0]) : nodes.find(({ id }) => !known.current.includes(id));
     known.current = nodes.map(({ id }) => id);
-    const middle = fresh ?? nodes.find(({ id }) => id === file.start) ?? nodes[0];
-    const near = nodes.filter(({ position }) => middle && Math.abs(position.x - middle.position.x) < READABLE);
-    const timer = setTimeout(() => void board?.fitView({ maxZoom: 1, nodes: near }), 50);
-    return () => clearTimeout(timer);
-  }, [board, nodes.length]);
+    for (const { id, position } of nodes) lastPlaces.current.set(id, position);
+    if (node) reveal(node, isFirst);
+    const open = isFirst && named(selected);
+    if (open) reveal(open);
+  }, [board, nodes]);
   // The board follows the caller of a trial.
   useEffect(() => {
     const node = nodes.find(({ id }) => id === now);
-    const { width = 0, height = 0 } = frame.current?.getBoundingClientRect() ?? {};
     if (!board || !node || followed.current === now) return;
+    // Where the trial stops first, it has not been asked to go.
+    if (followed.current !== undefined) reveal(node);
     followed.current = now;
-    const { x, y, zoom } = board.getViewport();
-    const [left, top] = [node.position.x * zoom + x, node.position.y * zoom + y];
-    const isSeen = left >= 0 && left + 220 * zoom <= width && top >= 0 && top + 80 * zoom <= height;
-    if (!isSeen) void board.setCenter(node.position.x + 110, node.position.y + 40, { zoom, duration: 200 });
   }, [board, nodes, now]);
   useEffect(() => {
     const at = places(file);
     setNodes((before) => {
       const stands = Object.fromEntries(before.filter(({ id }) => steps[id]).map((node) => [node.id, node.position]));
       // What stands stays there; what is new finds room. At first all have theirs.
-      const place = (name: string) => stands[name] ?? (before.length > 0 ? (stands[name] = free(at[name]!, Object.values(stands))) : at[name]!);
+      const place = (name: string) => stands[name] ?? (before.length > 0 ? (stands[name] = free(lastPlaces.current.get(name) ?? at[name]!, Object.values(stands))) : at[name]!);
       return Object.entries(steps).map(([name, step]) => ({
         id: name, type: "step", position: place(name),
         data: { name, step, isStart: file.start === name, isNow: now === name, isWrong: wrong.includes(name) },
@@ -171,6 +209,7 @@ function Graph({ flow, file, now, wrong, selected, select }: { flow: string; fil
     const open = selected && present[selected];
     const way = open && links(open).find(({ handle, to }) => !to && handle !== "on_unavailable");
     const leads = way ? [{ key: "steps", entry: selected, value: connected(open, way.handle, name) }] : [];
+    onAdd(name);
     if (await tries(drafts.edit([{ key: "steps", entry: name, value: { do: kind } }, ...leads], flow))) select(name);
   }
   async function connect(from: string, way: string, to: string) {
@@ -184,18 +223,20 @@ function Graph({ flow, file, now, wrong, selected, select }: { flow: string; fil
   }
 
   return (
-    <Sheet title={file.title || flow} data-testid="graph" extra={
+    <Sheet title={file.title || flow} data-testid="graph" extra={<>
+      <UndoButtons flow={flow} onRestored={onRestored} />
       <Select aria-label={t("newStep")} placeholder={t("newStep")} style={{ width: 180 }} value={null} onChange={(kind: string | null) => kind && void add(kind)} options={Object.keys(STEPS).map((value) => ({ value, label: word(language, `do:${value}`) }))} />
-    }>
+    </>}>
       <div className="flow-board" ref={frame}>
         <ReactFlow
           nodes={nodes} edges={edges} nodeTypes={TYPES} onNodesChange={moved} onInit={setBoard} minZoom={0.1}
+          ariaLabelConfig={{ "controls.ariaLabel": t("zoomControls"), "controls.zoomIn.ariaLabel": t("zoomIn"), "controls.zoomOut.ariaLabel": t("zoomOut"), "controls.fitView.ariaLabel": t("fitView") }}
           onNodeClick={(_, node) => select(node.id)} onPaneClick={() => select(undefined)}
           onConnect={({ source, sourceHandle, target }) => void connect(source, sourceHandle!, target)}
           onNodesDelete={(gone) => void tries(drafts.edit(gone.map(({ id }) => ({ key: "steps", entry: id, value: null })), flow))}
         >
           <Background />
-          <Controls showInteractive={false} />
+          <Controls showInteractive={false} fitViewOptions={{ maxZoom: 1 }} />
         </ReactFlow>
       </div>
     </Sheet>
@@ -210,7 +251,7 @@ function StepBox({ data, selected }: NodeProps<Node<Box>>) {
     <div className={`flow-step ${isWrong ? "flow-wrong" : isNow ? "flow-now" : selected ? "flow-open" : ""}`}>
       <Handle type="target" position={Position.Left} isConnectable />
       <div className={isStart ? "flow-name flow-first" : "flow-name"}><strong>{name}</strong> · {word(language, `do:${kind}`)}</div>
-      <div className="flow-about">{about(step)}</div>
+      <div className="flow-about" title={about(step)}>{about(step)}</div>
       {links(step).map(({ handle }) => (
         <div key={handle} className="flow-way">
           {label(step, handle, language)}
@@ -236,7 +277,7 @@ function label(step: Entry, handle: string, language: "en" | "zh"): string {
   return `${String(variable ?? calendar ?? "")} ${Object.entries(test).map(([key, value]) => `${word(language, key)} ${String(value)}`).join(" ")}`;
 }
 
-function StepForm({ flow, file, name, select }: { flow: string; file: FlowFile; name: string; select: Dispatch<SetStateAction<string | undefined>> }) {
+function StepForm({ flow, file, name, select }: { flow: string; file: FlowFile; name: string; select: (step: string | undefined, insteadOf?: string) => void }) {
   const { t, language } = useText();
   const { drafts, tries } = useDraft();
   const [step, setStep] = useState(file.steps![name]!);
@@ -262,7 +303,7 @@ function StepForm({ flow, file, name, select }: { flow: string; file: FlowFile; 
     const changes = { ...file, steps: { ...file.steps, [name]: step } };
     if (file.steps![to] === undefined && (await tries(drafts.edit(renamed(changes, name, to), flow)))) {
       // Another one may be open by now.
-      select((open) => (open === name ? to : open));
+      select(to, name);
     }
   }
 

@@ -30,7 +30,7 @@ interface View {
   end?: ({ end: "queue"; queue: string } | { end: "number"; number: string } | { end: "hung-up"; cause: string } | { end: "call-back"; number?: string | null }) | null;
 }
 
-export function Trial({ text, file, at }: { text: string; file: FlowFile | undefined; at: (step: string | undefined) => void }) {
+export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled: boolean; file: FlowFile | undefined; at: (step: string | undefined) => void }) {
   const { api } = useDesk();
   const { t, language } = useText();
   const [deeds, setDeeds] = useState<Deed[]>([]);
@@ -74,7 +74,7 @@ export function Trial({ text, file, at }: { text: string; file: FlowFile | undef
   return (
     <Sheet title={t("tryOut")} data-testid="trial" extra={<Button size="small" onClick={() => setDeeds([])}>{t("startOver")}</Button>}>
       <div className="set-rows">
-        {error && <div role="alert" className="set-fault">{error}</div>}
+        {error && (isUnfilled ? <div className="soft">{t("stepUnfilled")}</div> : <div role="alert" className="set-fault">{error}</div>)}
         {view?.places.map((place, number) => (
           <div key={number}>
             <span className="soft small">{place.step}</span>

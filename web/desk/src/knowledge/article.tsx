@@ -4,12 +4,13 @@ import { App, Button, Dropdown, Input, Segmented, Spin } from "antd";
 import { useEffect, useState } from "react";
 import type { Http } from "tandem-client";
 
+import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
 import { codeOf, useDraft, useWork } from "../orders/asking";
 import { Form, Wrong } from "../orders/parts";
 import { Mark, Sheet, Vacant, When } from "../parts";
 import type { Key } from "../text";
-import { ARTICLES, enters, KNOWLEDGE, show, useKnown } from "./asking";
+import { ARTICLES, enters, KNOWLEDGE, show, useKnown, withFilters } from "./asking";
 import { Place } from "./editor";
 import { Compare, History, Readers } from "./history";
 import { State, useNames } from "./parts";
@@ -108,7 +109,8 @@ export function Article({ number, libraries, coming, worksOn }: { number: number
   const { t } = useText();
   const names = useNames();
   const [chosen, choose] = useState<number | "working" | undefined>(worksOn ? "working" : undefined);
-  const [view, setView] = useState<View>("text");
+  const [filters, filter] = useFilters();
+  const setView = (view: View) => filter({ view: view === "text" ? undefined : view });
   const usual = useKnown<Http.ArticleDetail>(`${ARTICLES}/${number}`);
   const wanted = (chosen === "working" ? usual.answer?.article.working : chosen) ?? usual.answer?.revision.revision;
   const isUsual = wanted === usual.answer?.revision.revision;
@@ -120,19 +122,20 @@ export function Article({ number, libraries, coming, worksOn }: { number: number
     const timer = isLocked ? setInterval((isUsual ? usual : other).again, LOCK_ASKED_EVERY_MS) : undefined;
     return () => clearInterval(timer);
   }, [isLocked, isUsual]);
-  if (!detail) return <Sheet>{error ? <Vacant title={t("knowGone")} hint={error}><Button href="#/knowledge">{t("knowBack")}</Button></Vacant> : <Spin />}</Sheet>;
+  if (!detail) return <Sheet>{error ? <Vacant title={t("knowGone")} hint={error}><Button href={withFilters()}>{t("knowBack")}</Button></Vacant> : <Spin />}</Sheet>;
 
   const { article, revision, revisions, steps } = detail;
   const its = libraries.find(({ library }) => library.number === article.place.library);
   const returned = revision.state === "returned" ? steps.findLast((step) => step.revision === revision.revision && step.what === "return") : undefined;
   const views: Partial<Record<View, Key>> = { text: "knowText", ...(revisions.length > 1 ? { compare: "knowCompare" } : {}), history: "knowHistory", ...(article.published ? { readers: "knowReaders" } : {}) };
+  const view = (revisions.length > 0 && Object.keys(views).find((view) => view === filters["view"]) as View | undefined) || "text";
   const link = (to: number | null | undefined, key: "knowShowWorking" | "knowShowPublished") => to && to !== revision.revision && <Button size="small" onClick={() => choose(to)}>{t(key)}</Button>;
   return (
     <Sheet data-testid="article">
       <article className="stack">
         <header className="know-head">
           <span className="row soft small">
-            <a className="know-back" href="#/knowledge">‹ {t("knowBack")}</a>
+            <a className="know-back" href={withFilters()}>‹ {t("knowBack")}</a>
             {[libraryName(its?.library, t), ...(article.place.folder?.split("/").filter(Boolean) ?? [])].join(" › ")}
             <span className="know-tag">{t(KINDS[article.place.kind ?? "article"])} {number}</span>
             {its?.library.public && <span className="know-tag">{t("knowForCustomers")}</span>}

@@ -27,7 +27,14 @@ const KNOWN = /^(caller_|called_|queue|agent$)/;
 /** Counts what this desk has changed: readers get no news, not even of their own deeds. */
 const deeds = new Shown(0);
 
-export const show = (what?: number | string) => (location.hash = what ? `#/knowledge/${what}` : "#/knowledge");
+/** An address on the knowledge page that keeps the list's search and filters. */
+export function withFilters(what?: number | string): string {
+  const filters = new URLSearchParams(/^#\/knowledge[^?]*\?(.*)/.exec(location.hash)?.[1]);
+  filters.delete("view");
+  return `#/knowledge${what ? `/${what}` : ""}${filters.size > 0 ? `?${filters}` : ""}`;
+}
+
+export const show = (what?: number | string) => (location.hash = withFilters(what));
 
 export function queryOf(values: Record<string, string | number | boolean | null | undefined>): string {
   return `${new URLSearchParams(Object.entries(values).flatMap(([key, value]) => (value ? [[key, String(value)]] : [])))}`;

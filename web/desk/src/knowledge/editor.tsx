@@ -1,11 +1,10 @@
-// Writing an article: Markdown beside how it will look. What is typed is kept until it is saved or thrown away.
+// Writing an article: its text, files and settings. What is typed is kept until it is saved or thrown away.
 //
 // The lock is renewed for as long as this is open. A draft names the version at which it was begun, so who saves
 // second is stopped once, and sees what the first has written.
 
 import { App, AutoComplete, Button, Input, Select, Spin } from "antd";
-import type { TextAreaRef } from "antd/es/input/TextArea";
-import { useDeferredValue, useEffect, useRef, useState, type ReactNode } from "react";
+import { useEffect, useRef, useState, type ReactNode } from "react";
 import type { Http } from "tandem-client";
 
 import type { Api } from "../api";
@@ -14,17 +13,12 @@ import { codeOf, useDraft, useWork } from "../orders/asking";
 import { Form, Pick, UPLOAD_WITHIN_MS, Wrong } from "../orders/parts";
 import { Sheet } from "../parts";
 import { ARTICLES, changed, enters, KNOWLEDGE, queryOf, show, useKnown } from "./asking";
+import { BodyField, type BodyHandle } from "./body";
 import { Difference } from "./history";
-import { Markdown } from "./markdown";
 import { KINDS, languageName, libraryName, optionsOf } from "./words";
 
 const RENEWS_EVERY_MS = 25_000;
 const FILE_BYTES_MAX = 25 << 20;
-
-/** What stands before and behind the chosen text. */
-const MARKS = [
-  ["knowHeading", "\n## ", "\n"], ["knowBold", "**", "**"], ["knowList", "\n- ", "\n"], ["knowTable", "\n\n| ", " |  |\n|---|---|\n|  |  |\n"], ["knowLink", "[", "](https://)"],
-] as const;
 
 type Draft = Http.ArticleDraft & { version?: number };
 
@@ -81,9 +75,8 @@ function Writing({ name, begun, number, libraries }: { name: string; begun: Draf
   const latest = useRef(draft);
   latest.current = draft;
   const set = (more: Partial<Http.ArticleContent>) => keep((latest.current = { ...latest.current, content: { ...latest.current.content, ...more } }));
-  const [box, uploaded] = [useRef<TextAreaRef>(null), useRef(new Map<string, Blob>())];
+  const [box, uploaded] = [useRef<BodyHandle>(null), useRef(new Map<string, Blob>())];
   const [saving, uploading, refusal] = [useWork(), useWork(), useLock(number)];
-  const preview = useDeferredValue(body);
   const isOvertaken = draft.version !== begun.version;
 
   /** The first Chinese character of a new title says the language, unless somebody has chosen one. */
@@ -93,27 +86,27 @@ function Writing({ name, begun, number, libraries }: { name: string; begun: Draf
     if (follows && !draft.translates) latest.current = { ...draft, place: { ...draft.place, language: "zh" } };
     set({ title });
   }
-  function insert(before: string, behind = "") {
-    const area = box.current?.resizableTextArea?.textArea;
-    const { body = "" } = latest.current.content;
-    const [from, to] = [area?.selectionStart ?? body.length, area?.selectionEnd ?? body.length];
-    set({ body: body.slice(0, from) + before + body.slice(from, to) + behind + body.slice(to) });
-    requestAnimationFrame(() => (area?.focus(), area?.setSelectionRange(from + before.length, to + before.length)));
-  }
-  const uploads = (file: File, work: () => Promise<void>) => uploading.does(async () => {
+  function checkSize(file: File): void {
     if (file.size > FILE_BYTES_MAX) throw new Error(t("orderTooLarge", { name: file.name }));
-    await work();
+  }
+  async function upload(file: File): Promise<Http.StoredFile> {
+    checkSize(file);
+    const stored = await api.ask<Http.StoredFile>("/api/v1/files", { method: "POST", body: file, within: UPLOAD_WITHIN_MS });
+    uploaded.current.set(stored.hash, file);
+    set({ files: [...(latest.current.content.files ?? []).filter((of) => of.hash !== stored.hash), { hash: stored.hash, name: file.name }] });
+    return stored;
+  }
+  const attach = (chosen: File[]) => uploading.does(async () => {
+    for (const file of chosen) {
+      const { hash, media_type } = await upload(file);
+      if (media_type.startsWith("image/")) box.current?.insert(`![${file.name.replace(/[[\]\\]/g, "")}](file:${hash})`);
+    }
   });
-  const attach = (file: File) => uploads(file, async () => {
-    const { hash, media_type } = await api.ask<Http.StoredFile>("/api/v1/files", { method: "POST", body: file, within: UPLOAD_WITHIN_MS });
-    uploaded.current.set(hash, file);
-    set({ files: [...(latest.current.content.files ?? []).filter((of) => of.hash !== hash), { hash, name: file.name }] });
-    if (media_type.startsWith("image/")) insert(`![${file.name.replace(/[[\]\\]/g, "")}](file:${hash})`);
-  });
-  const read = (file: File) => uploads(file, async () => {
+  const read = (file: File) => uploading.does(async () => {
+    checkSize(file);
     const { title = "", body = "", files = [] } = await readDocument(api, file);
     set({ title: latest.current.content.title || title, files: [...(latest.current.content.files ?? []), ...files] });
-    insert(body);
+    box.current?.insert(body);
   });
   const save = (handsIn: boolean) => saving.does(async () => {
     const { place, translates, version } = draft;
@@ -148,26 +141,18 @@ function Writing({ name, begun, number, libraries }: { name: string; begun: Draf
       )}
       <Field name={t("knowTitle")}><Input size="large" autoFocus required maxLength={200} value={content.title} onChange={(event) => entitle(event.target.value)} /></Field>
       {!number && <Place place={draft.place ?? {}} libraries={libraries} change={(place) => keep({ ...draft, place })} />}
-      <div className="know-editor">
-        <Field name={t("knowBody")}>
-          <Input.TextArea
-            ref={box} value={body} onChange={(event) => set({ body: event.target.value })}
-            onPaste={(event) => event.clipboardData.files[0] && !event.clipboardData.getData("text") && (event.preventDefault(), attach(event.clipboardData.files[0]))}
-          />
-        </Field>
-        <div className="order-field">
-          {t("knowPreview")}
-          <div className="know-preview" tabIndex={0}><Markdown text={preview} files={async (hash) => uploaded.current.get(hash) ?? api.file(`${ARTICLES}/${number ?? draft.translates ?? 0}/files/${hash}`)} /></div>
-        </div>
-      </div>
+      <BodyField
+        ref={box} value={body} onChange={(body) => set({ body })} upload={upload} attach={attach}
+        isAttached={(hash) => latest.current.content.files?.some((of) => of.hash === hash) ?? false}
+        files={async (hash) => uploaded.current.get(hash) ?? api.file(`${ARTICLES}/${number ?? draft.translates ?? 0}/files/${hash}`)}
+      />
       <div className="row" aria-busy={uploading.isBusy}>
-        {MARKS.map(([key, before, behind]) => <Button key={key} onClick={() => insert(before, behind)}>{t(key)}</Button>)}
-        <Pick label={t("knowAttach")} isBusy={uploading.isBusy} take={attach} />
+        <Pick label={t("knowAttach")} isBusy={uploading.isBusy} take={(file) => attach([file])} />
         <Pick label={t("knowInsertDocument")} isBusy={uploading.isBusy} take={read} />
         {files.map(({ hash, name }) => <Button key={hash} size="small" type="text" aria-label={`${t("remove")} ${name}`} onClick={() => set({ files: files.filter((of) => of.hash !== hash) })}>{name} ✕</Button>)}
         <Wrong error={uploading.error} />
       </div>
-      <div className="order-fields">
+      <div className="order-fields know-dates">
         <Field name={t("knowTags")}>{list("tags")}</Field>
         <Field name={t("knowKeywords")}>{list("keywords")}</Field>
         <Field name={t("knowFrom")}>{time("from")}</Field>

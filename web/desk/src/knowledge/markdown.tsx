@@ -1,18 +1,26 @@
 // Markdown as elements. No HTML is ever made of it, no picture is fetched from elsewhere, and links lead to the web, mail or articles only.
 
 import { Image } from "antd";
-import { Lexer, type MarkedToken, type Token } from "marked";
+import { Lexer, type MarkedToken, type Token, type TokensList } from "marked";
 import { createElement, Fragment, useEffect, useMemo, useState, type ReactNode } from "react";
 
 /** The content of a file of the article, by its hash. */
 export type Files = (hash: string) => Promise<Blob>;
 
-const IS_LINK = /^(https?:\/\/|mailto:|tel:|#\/)/i;
+export const IS_LINK = /^(https?:\/\/|mailto:|tel:|#\/)/i;
+export const IS_BREAK = /^<br\s*\/?>$/i;
+export const BOLD = /\*\*([^*\n]+)\*\*/;
+export const OPTIONS = { gfm: true, breaks: true };
+
+export const tokensOf = (text: string): TokensList => Lexer.lex(text, { ...OPTIONS });
+
+/** The attachment that a picture's address names. */
+export const hashOf = (src: string): string | undefined => /^file:([0-9a-f]{64})$/.exec(src)?.[1];
 
 const decoder = document.createElement("textarea");
 
 /** `&amp;` and its kind. Only the entity itself is given to the browser to read. */
-const decoded = (text: string) => text.replace(/&#?\w{1,31};/g, (entity) => ((decoder.innerHTML = entity), decoder.value));
+export const decoded = (text: string) => text.replace(/&#?\w{1,31};/g, (entity) => ((decoder.innerHTML = entity), decoder.value));
 
 function Picture({ hash, alt, files }: { hash: string; alt: string; files: Files }) {
   const [at, setAt] = useState<string>();
@@ -25,7 +33,7 @@ function Picture({ hash, alt, files }: { hash: string; alt: string; files: Files
 }
 
 /** Markdown does not close `**注意：**` before a letter, and Chinese has no space to put there. */
-const bold = (text: string) => text.split(/\*\*([^*\n]+)\*\*/).map((part, place) => (place % 2 ? <strong key={place}>{part}</strong> : part));
+const bold = (text: string) => text.split(BOLD).map((part, place) => (place % 2 ? <strong key={place}>{part}</strong> : part));
 
 function elements(tokens: Token[], files: Files): ReactNode {
   const within = (of: { tokens?: Token[] }) => elements(of.tokens ?? [], files);
@@ -44,7 +52,7 @@ function elements(tokens: Token[], files: Files): ReactNode {
         if (!IS_LINK.test(token.href)) return within(token);
         return <a href={token.href} {...(token.href.startsWith("#") ? {} : { target: "_blank", rel: "noreferrer" })}>{within(token)}</a>;
       case "image": {
-        const hash = /^file:([0-9a-f]{64})$/.exec(token.href)?.[1];
+        const hash = hashOf(token.href);
         if (hash) return <Picture hash={hash} alt={token.text} files={files} />;
         return IS_LINK.test(token.href) ? <a href={token.href} target="_blank" rel="noreferrer">{token.text || token.href}</a> : token.text;
       }
@@ -55,7 +63,7 @@ function elements(tokens: Token[], files: Files): ReactNode {
         return <div className="wide" tabIndex={0}><table><thead>{row("th", token.header)}</thead><tbody>{token.rows.map((cells, key) => row("td", cells, key))}</tbody></table></div>;
       }
       case "text": return token.tokens ? within(token) : bold(decoded(token.text));
-      case "html": return /^<br\s*\/?>$/i.test(token.text) ? <br /> : token.text;
+      case "html": return IS_BREAK.test(token.text) ? <br /> : token.text;
       case "escape": return token.text;
       case "space": case "def": return null;
     }
@@ -66,7 +74,7 @@ function elements(tokens: Token[], files: Files): ReactNode {
 export function Markdown({ text, files }: { text: string; files: Files }) {
   const shown = useMemo(() => {
     try {
-      return elements(Lexer.lex(text, { gfm: true, breaks: true }), files);
+      return elements(tokensOf(text), files);
     } catch {
       // Nested deeper than the stack is.
       return <pre>{text}</pre>;

@@ -2,14 +2,16 @@
 
 import { Button, Select, Spin, Upload } from "antd";
 import { useEffect, useRef, useState } from "react";
+import { useNavigate } from "react-router";
 import type { Http } from "tandem-client";
 
+import { useFilters, usePathParts, type Filters } from "../address";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { Wrong } from "../orders/parts";
 import { Head, Sheet, Vacant } from "../parts";
 import { Article } from "./article";
-import { ARTICLES, enters, LIBRARIES, show, useKnown, useSearch } from "./asking";
+import { ARTICLES, enters, LIBRARIES, queryOf, show, useKnown, useSearch, withFilters } from "./asking";
 import { Editor, NewArticle, readDocument } from "./editor";
 import { Libraries } from "./libraries";
 import { Finder } from "./parts";
@@ -21,12 +23,10 @@ const ROWS = 50;
 
 type List = Shelf & { tray?: Http.ArticleTray | undefined; tag?: string | undefined; after?: string | undefined };
 
-function tagOf(part = ""): string {
-  try {
-    return decodeURIComponent(part);
-  } catch {
-    return part;
-  }
+/** The list that an address asks for. */
+function listIn({ list = "", library, folder, kind = "", language, tag, after }: Filters): List {
+  const tray = list !== "published" && Object.hasOwn(TRAYS, list) ? (list as Http.ArticleTray) : undefined;
+  return { tray, library: Number(library) || undefined, folder, kind: Object.hasOwn(KINDS, kind) ? (kind as Http.ArticleKind) : undefined, language, tag, after };
 }
 
 /** Each file becomes a draft. One that cannot be read is named, and the others go on. */
@@ -57,18 +57,17 @@ export default function KnowledgePage() {
   const { person } = useDesk();
   const { t, language } = useText();
   const { answer: libraries, error } = useKnown<Http.LibraryView[]>(LIBRARIES);
-  const [first = "", second] = location.hash.split("/").slice(2);
+  const [first = "", second] = usePathParts();
   const number = /^\d+$/.test(first) ? Number(first) : undefined;
-  const [list, setList] = useState<List>({});
-  const [typed, type] = useState("");
+  const [filters, filter] = useFilters();
+  const navigate = useNavigate();
+  const [list, typed] = [listIn(filters), filters["q"] ?? ""];
   const coming = useRef<{ number: number; question: string | null }>(undefined);
   useEffect(() => {
-    if (first !== "tag" && !Object.hasOwn(TRAYS, first)) return;
-    setList(first === "tag" ? { tag: tagOf(second) } : { tray: first as Http.ArticleTray });
-    type("");
-    location.replace("#/knowledge");
+    // Links name a list or a tag in the path.
+    if (first === "tag" || Object.hasOwn(TRAYS, first)) void navigate(`/knowledge?${queryOf(first === "tag" ? { tag: second } : { list: first })}`, { replace: true });
+    else if (second === "work" && !list.tray) void navigate(`/knowledge/${first}/work?${queryOf({ list: "mine", view: filters["view"] })}`, { replace: true });
   }, [first, second]);
-  useEffect(() => void (second === "work" && !list.tray && setList({ tray: "mine" })), [first, second]);
   const found = useSearch(typed, { ...list, limit: ROWS });
   const usable = libraries?.filter(({ writes }) => writes || first === "share") ?? [];
   const library = (usable.find((of) => of.library.number === list.library) ?? usable[0])?.library.number ?? 1;
@@ -83,7 +82,10 @@ export default function KnowledgePage() {
   const tab = tabs.find(([path]) => path === first)?.[0] ?? "";
   const editor = first === "new" || first === "share" ? <NewArticle key={first} place={place} libraries={libraries} />
     : number && (second === "edit" || second === "translate") && <Editor key={first + second} number={number} translates={second === "translate"} libraries={libraries} />;
-  const narrow = (more: List) => setList({ ...list, ...more, after: undefined });
+  function narrow(more: List): void {
+    const { tray, library, ...rest } = { ...list, ...more };
+    filter({ ...rest, list: tray, library: library?.toString(), after: undefined });
+  }
   const languages = [...new Set(libraries.flatMap(({ folders }) => folders.map((of) => of.language)))];
   const { items, next } = found.page ?? {};
   const isWork = Boolean(list.tray) && list.tray !== "unread";
@@ -94,13 +96,13 @@ export default function KnowledgePage() {
   return (
     <>
       <Head title={t("knowledge")}>
-        {!editor && libraries.length > 0 && <Button href="#/knowledge/share">{t("knowShare")}</Button>}
+        {!editor && libraries.length > 0 && <Button href={withFilters("share")}>{t("knowShare")}</Button>}
         {!editor && writes && (
           <>
             <Upload multiple showUploadList={false} disabled={importing.left > 0} beforeUpload={(file, all) => (file === all[0] && void importing.take(all), false)}>
               <Button loading={importing.left > 0}>{t("knowImportDocuments")}</Button>
             </Upload>
-            <Button type={number ? "default" : "primary"} href="#/knowledge/new">{t("knowNew")}</Button>
+            <Button type={number ? "default" : "primary"} href={withFilters("new")}>{t("knowNew")}</Button>
           </>
         )}
       </Head>
@@ -116,7 +118,7 @@ export default function KnowledgePage() {
         <div className={number ? "know know-beside" : "know"}>
           <Sheet><Tree libraries={libraries} shelf={list} choose={narrow} /></Sheet>
           <Sheet data-testid="articles">
-            <Finder typed={typed} type={(text) => (type(text), narrow({}))} items={items} isCurrent={found.isCurrent} open={open} shown={number}>
+            <Finder typed={typed} type={(q) => filter({ q, after: undefined }, { replace: true })} items={items} isCurrent={found.isCurrent} open={open} shown={number}>
               <div className="know-filters">
                 <Select aria-label={t("state")} value={list.tray ?? "published"} onChange={(tray) => narrow({ tray: tray === "published" ? undefined : tray })} options={optionsOf(TRAYS, t).filter(({ value }) => leads || value !== "waiting")} />
                 <Select allowClear aria-label={t("knowKind")} placeholder={t("knowKind")} value={list.kind} onChange={(kind) => narrow({ kind })} options={optionsOf(KINDS, t)} />
@@ -128,7 +130,7 @@ export default function KnowledgePage() {
             </Finder>
             {items?.length === 0 && !typed && <Vacant title={t("vacant")} hint={!list.tray && writes && t("knowEmptyHint")} />}
             <div className="row">
-              {next && <Button onClick={() => setList({ ...list, after: next })}>{t("next")}</Button>}
+              {next && <Button onClick={() => filter({ after: next })}>{t("next")}</Button>}
               {list.after && <Button onClick={() => narrow({})}>{t("knowBack")}</Button>}
             </div>
           </Sheet>

@@ -41,7 +41,7 @@ export function Body({ detail, coming, open }: { detail: Http.ArticleDetail; com
     <>
       {(tags.length > 0 || until || detail.translations.length > 0) && (
         <div className="row small soft">
-          {tags.map((tag) => <a key={tag} className="know-tag" href={`#/knowledge/tag/${encodeURIComponent(tag)}`}>{tag}</a>)}
+          {tags.map((tag) => <a key={tag} className="know-tag" href={`#/knowledge?tag=${encodeURIComponent(tag)}`}>{tag}</a>)}
           {until && <span>{t("knowUntil")} <When at={until} /></span>}
           {detail.translations.map((other) => <Button key={other.number} size="small" onClick={() => open(other.number)}>{languageName(other.place.language)}</Button>)}
         </div>

@@ -4,6 +4,7 @@ import { Button, Input, Segmented } from "antd";
 import { useState } from "react";
 import type { Http } from "tandem-client";
 
+import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
 import { useDraft, useWork } from "../orders/asking";
 import { Form, Wrong } from "../orders/parts";
@@ -44,17 +45,18 @@ function Suggestion({ one: { number, suggestion, title, by, at, answer, answered
 
 export function Feedback() {
   const { t } = useText();
-  const [{ open, after }, setList] = useState<{ open: boolean; after?: string }>({ open: false });
+  const [{ unanswered, after }, filter] = useFilters();
+  const open = Boolean(unanswered);
   const [suggests, setSuggests] = useState(false);
   const { answer, error } = useKnown<Page<Http.KnowledgeFeedback>>(`${KNOWLEDGE}/feedback?${queryOf({ open, after, limit: 50 })}`);
-  const which = <Segmented aria-label={t("knowShow")} value={Number(open)} onChange={(open) => setList({ open: open === 1 })} options={[{ value: 0, label: t("knowAll") }, { value: 1, label: t("knowUnanswered") }]} />;
+  const which = <Segmented aria-label={t("knowShow")} value={Number(open)} onChange={(open) => filter({ unanswered: open ? "1" : undefined, after: undefined })} options={[{ value: 0, label: t("knowAll") }, { value: 1, label: t("knowUnanswered") }]} />;
   return (
     <Sheet data-testid="feedback" title={t("knowFeedback")} extra={<>{which}<Button onClick={() => setSuggests(true)}>{t("knowSuggest")}</Button></>}>
       {suggests && <Suggest close={() => setSuggests(false)} />}
       <Wrong error={error} />
       {answer?.items.length === 0 && !suggests && <Vacant title={t("vacant")} hint={t("knowFeedbackHint")} />}
       <ul className="know-rows">{answer?.items.map((one) => <Suggestion key={one.number} one={one} />)}</ul>
-      {answer?.next && <Button onClick={() => setList({ open, after: answer.next! })}>{t("next")}</Button>}
+      {answer?.next && <Button onClick={() => filter({ after: answer.next! })}>{t("next")}</Button>}
     </Sheet>
   );
 }
@@ -116,9 +118,10 @@ function Counts<Count extends string>({ title, columns, rows }: { title: Key; co
 
 export function Figures() {
   const { t } = useText();
-  const [days, setDays] = useState(30);
+  const [filters, filter] = useFilters();
+  const days = [7, 90].find((days) => days === Number(filters["days"])) ?? 30;
   const { answer, error } = useKnown<Http.KnowledgeFigures>(`/api/v1/reports/knowledge?days=${days}`);
-  const period = <Segmented aria-label={t("time")} value={days} onChange={setDays} options={[7, 30, 90].map((value) => ({ value, label: t("knowDays", { count: value }) }))} />;
+  const period = <Segmented aria-label={t("time")} value={days} onChange={(days) => filter({ days: String(days) })} options={[7, 30, 90].map((value) => ({ value, label: t("knowDays", { count: value }) }))} />;
   return (
     <div className="stack" data-testid="figures">
       <Sheet title={t("knowFigures")} extra={period}>

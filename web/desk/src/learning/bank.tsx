@@ -4,6 +4,7 @@ import { Button, Checkbox, Input, InputNumber, Radio, Segmented } from "antd";
 import { useState } from "react";
 import type { Http } from "tandem-client";
 
+import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
 import { useJob } from "../jobs/follow";
 import { JobProgress } from "../jobs/progress";
@@ -33,7 +34,7 @@ export function Bank({ bank }: { bank: number }) {
   const { answer, again, error: unread } = useLearning<Http.ExamQuestions>(`/banks/${bank}`);
   const [draft, setDraft] = useDraft<Draft>(`question.${bank}`);
   const { job, run } = useJob();
-  const [sought, setSought] = useState("");
+  const [{ q: sought = "" }, filter] = useFilters();
   const [taken, setTaken] = useState<Http.LearningResult>();
   const all = answer?.items ?? [];
   const found = all.filter(({ it }) => [it.text, ...(it.options ?? [])].join("\n").toLowerCase().includes(sought.trim().toLowerCase())).toReversed();
@@ -54,7 +55,7 @@ export function Bank({ bank }: { bank: number }) {
         {taken && <div role="status">{t("learnImported", { added: taken.added, changed: taken.changed })}</div>}
         <Wrong error={error ?? unread} />
         {all.length === 0 ? answer && <Vacant title={t("learnNone")} hint={t("learnImportHint")} />
-          : <Input allowClear aria-label={t("search")} placeholder={t("search")} value={sought} onChange={({ target }) => setSought(target.value)} />}
+          : <Input allowClear aria-label={t("search")} placeholder={t("search")} value={sought} onChange={({ target }) => filter({ q: target.value }, { replace: true })} />}
         <ul className="order-lines">
           {found.slice(0, ROWS).map((kept) => (
             <li key={kept.number}>

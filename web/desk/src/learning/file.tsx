@@ -4,6 +4,7 @@ import { Button, Checkbox, Input, Spin } from "antd";
 import { useState } from "react";
 import type { Http } from "tandem-client";
 
+import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
 import { useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
@@ -106,8 +107,8 @@ function Exam({ of: { number, exam, passed, attempts_left, sitting, hindrance },
 
 export function Trainees({ all }: { all: Http.TraineeSummary[] }) {
   const { t } = useText();
-  const [sought, setSought] = useState("");
-  const [isLate, setLate] = useState(false);
+  const [{ q: sought = "", overdue }, filter] = useFilters();
+  const isLate = Boolean(overdue);
   const words = ({ trainee, plans, certificates }: Http.TraineeSummary) => [trainee.person, trainee.name, ...plans.map((of) => of.title), ...certificates.map((of) => of.name)];
   const found = all.filter((one) => words(one).join("\n").toLowerCase().includes(sought.trim().toLowerCase()) && (!isLate || one.plans.some((of) => of.overdue)));
   const excel = async () => save(await workbook([
@@ -124,8 +125,8 @@ export function Trainees({ all }: { all: Http.TraineeSummary[] }) {
   ]), "trainees.xlsx");
   return (
     <Sheet title={t("learnTrainees")} extra={<>
-      <Checkbox checked={isLate} onChange={({ target }) => setLate(target.checked)}>{t("learnOverdue")}</Checkbox>
-      <Input allowClear className="learning-search" aria-label={t("search")} placeholder={t("search")} value={sought} onChange={({ target }) => setSought(target.value)} />
+      <Checkbox checked={isLate} onChange={({ target }) => filter({ overdue: target.checked ? "1" : undefined })}>{t("learnOverdue")}</Checkbox>
+      <Input allowClear className="learning-search" aria-label={t("search")} placeholder={t("search")} value={sought} onChange={({ target }) => filter({ q: target.value }, { replace: true })} />
       <Button onClick={() => void excel()}>{t("learnExcel")}</Button>
     </>}>
       <div className="wide">

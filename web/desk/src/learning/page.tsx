@@ -3,6 +3,7 @@
 import { Segmented, Spin } from "antd";
 import type { Http } from "tandem-client";
 
+import { usePathParts } from "../address";
 import { useDesk, useText } from "../context";
 import { Wrong } from "../orders/parts";
 import { Head, Sheet, Vacant } from "../parts";
@@ -24,7 +25,7 @@ export default function LearningPage() {
   const { person } = useDesk();
   const { t } = useText();
   const isTrainer = ["supervisor", "administrator"].includes(person.role);
-  const [, , part = "", shown = ""] = location.hash.split("/");
+  const [part = "", shown = ""] = usePathParts();
   const tab = part === "sitting" || (isTrainer && Object.hasOwn(TABS, part)) ? part : "mine";
   const { answer: setup, error, again } = useLearning<Http.LearningSetup>(isTrainer ? "" : undefined);
   const waiting = setup?.to_mark.length ? ` (${setup.to_mark.length})` : "";
@@ -36,7 +37,7 @@ export default function LearningPage() {
       </Head>
       {tab === "sitting" ? <Sitting key={shown} number={Number(shown)} />
         : tab === "mine" ? <File person={person.agent} />
-        : tab === "trainees" && shown ? <File key={shown} person={decodeURIComponent(shown)} />
+        : tab === "trainees" && shown ? <File key={shown} person={shown} />
         : setup ? <Trainer key={tab} tab={tab} shown={shown} setup={setup} changed={again} />
         : error ? <Wrong error={error} /> : <Spin />}
     </>

@@ -177,7 +177,7 @@ function Marking({ paper, again }: Shown) {
                 {question.key?.explanation && <p className="learning-asked soft">{t(question.kind === "text" ? "learnModel" : "learnExplanation")}{t("colon")}{question.key.explanation}</p>}
                 {sitting.state !== "sitting" && (
                   <div className="learning-mark">
-                    <Field label={t("learnPoints")}><InputNumber autoFocus={at === firstOpen} min={0} max={question.points} step={0.5} value={mark.points} status={mark.points === null ? "warning" : ""} onChange={(points) => setMarks({ ...marks, [at]: { ...mark, points } })} /></Field>
+                    <Field label={t("learnPoints")}><InputNumber autoFocus={at === firstOpen} min={0} max={question.points} step={0.5} value={mark.points} onChange={(points) => setMarks({ ...marks, [at]: { ...mark, points } })} /></Field>
                     <Field label={t("learnComment")}><Input maxLength={TEXT_MAX} value={mark.comment} onChange={({ target }) => setMarks({ ...marks, [at]: { ...mark, comment: target.value } })} /></Field>
                   </div>
                 )}
