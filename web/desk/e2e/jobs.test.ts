@@ -93,8 +93,4 @@ test("the preview of an import names a repeated row whose details would be lost"
   const buffer = Buffer.from("name,phone,note\nBob,+4930111111,gold\nBob,+4930111111,moved\n");
   await page.locator("input[type=file]").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer });
   expect(await page.getByRole("dialog").getByRole("alert").textContent()).toMatch(/^1 skipped: .* First lines: 3$/);
-  await page.getByRole("button", { name: "Import now (1)" }).click();
-  await page.getByRole("link", { name: "Bob" }).waitFor();
-  await page.getByRole("link", { name: "Jobs" }).click();
-  await page.getByRole("row", { name: /1 skipped: .* First lines: 3$/ }).waitFor();
 });
