@@ -165,7 +165,8 @@ test("the floor has the chats' service level, and links to the conversations tha
   await sue.goto(`http://${SERVER}/#/floor?queue=billing`);
   const [answered, open] = [await visitor("50", "bills").writes("Where is my invoice?"), await visitor("51", "bills").writes("I paid twice")];
   for (const number of [answered, open]) await asks("cyd", `conversations/${number}`, { verb: "take" });
-  await asks("cyd", `conversations/${answered}`, { verb: "say", text: "On its way", closes: true });
+  const seen = (await visitor("50", "bills").asks<Http.ChatView>()).messages.at(-1)!.number;
+  await asks("cyd", `conversations/${answered}`, { verb: "say", text: "On its way", closes: true, seen });
   await shows(sue.getByTestId("levelToday"), /^100 % Service level today Calls – Chats 100 %$/);
   await sue.getByRole("button", { name: "Supervise Cyd: Not ready, Chats 1" }).click();
   await sue.getByRole("link", { name: `Open conversation ${open}` }).click();
