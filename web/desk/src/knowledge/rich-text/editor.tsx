@@ -114,7 +114,6 @@ export default function RichText(props: BodyProps): ReactNode {
   return (
     <div className="know-rich">
       <Toolbar key={editor.instanceId} editor={editor} />
-      <EditorContent editor={editor} />
       {lost.length > 0 && (
         <Alert
           type="warning"
@@ -123,6 +122,7 @@ export default function RichText(props: BodyProps): ReactNode {
           closable={{ "aria-label": t("knowDismiss"), closeIcon: true, onClose: () => setLosses(undefined) }}
         />
       )}
+      <EditorContent editor={editor} />
     </div>
   );
 }
