@@ -1,0 +1,19 @@
+// The guides use bold only for labels, so a label that the desk no longer has fails here.
+
+import { readFileSync } from "node:fs";
+
+import { expect, test } from "vitest";
+
+import { LISTS } from "../src/inbox/words";
+import { TRAYS, VERBS } from "../src/orders/words";
+import { texts } from "../src/text";
+
+const PAIRS: (readonly [string, string])[] = [texts, LISTS, TRAYS, VERBS].flatMap((table) => Object.values(table));
+
+test.each(["agent.md", "supervisor.md", "agent.zh.md", "supervisor.zh.md"])("%s names the desk's labels", (file) => {
+  const labels = new Set(PAIRS.map(([english, chinese]) => (file.endsWith(".zh.md") ? chinese : english)));
+  const guide = readFileSync(new URL(`../../../docs/use/${file}`, import.meta.url), "utf8");
+  const bold = [...guide.matchAll(/\*\*([^*]+)\*\*/g)].map(([, label = ""]) => label.replace(/\s+/g, " "));
+  expect(bold).not.toEqual([]);
+  expect(bold.filter((label) => !labels.has(label))).toEqual([]);
+});
