@@ -176,7 +176,7 @@ fn welcome(config: &Config) -> Vec<String> {
 /// names; others are nobody's business.
 fn people(config: &Config, is_built_in: bool) -> impl Iterator<Item = String> {
     let does = [
-        (Role::Agent, "take calls   ", "; press Phone, then Ready"),
+        (Role::Agent, "take calls   ", "; set your status to Ready"),
         (Role::Handler, "work orders  ", ""),
         (Role::Supervisor, "supervise    ", ""),
         (Role::Administrator, "administer   ", ""),
@@ -198,7 +198,7 @@ mod tests {
         let text = welcome(&Config::built_in()).join("\n");
         let steps = [
             "open         http://127.0.0.1:8080",
-            "log in as ana, password ana; press Phone, then Ready",
+            "log in as ana, password ana; set your status to Ready",
             "log in as sue, password sue",
             "log in as admin, password admin",
             "sip:1000@127.0.0.1:5060",

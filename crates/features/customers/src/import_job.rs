@@ -23,7 +23,8 @@ const STEP_BYTES_MAX: usize = 64 << 10;
 pub struct CustomerImport;
 
 /// The result of the job.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct ImportCounts {
     /// Customers that are new.
     pub added: u32,
@@ -33,6 +34,12 @@ pub struct ImportCounts {
     pub unchanged: u32,
     /// Rows that were skipped because of errors.
     pub refused: u32,
+    /// Rows of duplicates that were merged into another customer, which are skipped.
+    pub merged: u32,
+    /// Rows that were skipped because an earlier row has their name and contacts, although their other cells differ.
+    pub repeated: u32,
+    /// The lines of the first of those rows.
+    pub repeated_lines: Vec<usize>,
 }
 
 /// How far the job is.
@@ -68,6 +75,14 @@ impl CustomerImport {
             changed: (plan.customers.len() - added) as u32,
             unchanged: plan.unchanged,
             refused: plan.refused.len() as u32,
+            merged: plan.merged,
+            repeated: plan.repeated.len() as u32,
+            repeated_lines: plan
+                .repeated
+                .iter()
+                .take(crate::import::PROBLEMS_MAX)
+                .copied()
+                .collect(),
         };
         let cursor = ImportCursor { counts, part: 0, batch: batch.unwrap_or(STEP_CUSTOMERS_MAX) };
         (parts, 2 * plan.customers.len() as i64, cursor)
@@ -95,7 +110,7 @@ impl Job for CustomerImport {
             return Ok(Next::Continue);
         }
         pending::finish(tx)?;
-        Ok(Next::Done(cursor.counts))
+        Ok(Next::Done(cursor.counts.clone()))
     }
 
     fn undo(tx: &Transaction<'_>, _: i64, cursor: &mut ImportCursor) -> Result<bool, Failure> {
