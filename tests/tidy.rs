@@ -221,7 +221,8 @@ fn documents() -> Vec<(String, String)> {
     for folder in ["grafana", "docs"] {
         collect(&root().join(folder), &["md", "json", "yml"], &mut found);
     }
-    for file in ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"] {
+    for file in ["README.md", "README.zh.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"]
+    {
         let text = fs::read_to_string(root().join(file)).unwrap();
         found.push((file.into(), text));
     }
