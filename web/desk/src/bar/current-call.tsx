@@ -8,7 +8,7 @@ import { useCommand, useDesk, useFloor, useText } from "../context";
 import { type Call, customerOf, ownCall } from "../floor";
 import { useShown } from "../shown";
 import { ActiveCall, NotesPanel } from "./active-call";
-import { DirectCall, DirectOffer, QueueOffer } from "./offer";
+import { DirectCall, Ringing } from "./offer";
 import { Party } from "./party";
 import { useFinishWrapUp } from "./status";
 import { Supervision } from "./supervision";
@@ -22,8 +22,7 @@ export function CurrentCall(): ReactNode {
   useCallerLookup(offered ?? call ?? floor.last?.call, offered && floor.offer?.known);
   useChatOfCall(state === "talking" ? call : undefined);
 
-  if (floor.offer && offered) return <QueueOffer offer={floor.offer} call={offered} />;
-  if (phone.is === "ringing") return <DirectOffer from={phone.from} />;
+  if (offered || phone.is === "ringing") return <Ringing offer={offered && floor.offer} call={offered} />;
   if (call?.supervisedBy?.agent === floor.me) return <Supervision call={call} {...call.supervisedBy} />;
   if (call) return <ActiveCall key={call.id} call={call} />;
   if (floor.last || state === "wrap-up") return <WrapUp call={floor.last?.call} isTimed={state === "wrap-up"} />;

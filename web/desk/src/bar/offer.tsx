@@ -13,76 +13,86 @@ import { useShown } from "../shown";
 import { Party } from "./party";
 import { useShortcuts } from "./shortcuts";
 
-export function QueueOffer({ offer, call }: { offer: Offer; call: Call }): ReactNode {
+/**
+ * A call from a queue, or one to the browser's phone by its number. The phone can ring before the offer arrives, so both
+ * have the same buttons: a click that began on one is not lost.
+ */
+export function Ringing({ offer, call }: { offer: Offer | undefined; call: Call | undefined }): ReactNode {
   const desk = useDesk();
   const { t } = useText();
   const run = useCommand();
-  const ringsInBrowser = useShown(desk.lights).phone.is === "ringing";
-  const house = useShown(desk.directory.house);
-  const { name, number } = useParty(call);
-  const colleague = offer.askedBy && nameIn(house, offer.askedBy);
-  useRingingTitle(colleague ?? name ?? number);
+  const { phone } = useShown(desk.lights);
+  const ringsInBrowser = phone.is === "ringing";
 
   function answer(): void {
     // The server takes notes about the previous call only until this one begins.
     void desk.notes.save();
     if (ringsInBrowser) desk.operate("answer");
-    else void run({ do: "accept", call: call.id });
+    else if (call) void run({ do: "accept", call: call.id });
   }
 
   function decline(): void {
     if (ringsInBrowser) desk.operate("decline");
-    else void run({ do: "decline", call: call.id });
+    else if (call) void run({ do: "decline", call: call.id });
   }
 
   return (
     <div
       className="bar-call bar-ringing"
       role="alertdialog"
-      aria-label={t(colleague ? "colleagueAsks" : "newCall")}
-      data-testid="offer"
-      data-since={offer.since}
+      aria-label={t(offer?.askedBy ? "colleagueAsks" : "newCall")}
+      data-testid={offer && "offer"}
+      data-since={offer?.since}
     >
-      <Party call={call}>
-        {colleague && <b>{t("asksAbout", { who: colleague })}</b>}
-        {name && <span>{number}</span>}
-        {call.queueName && <span>{call.queueName}</span>}
-        {!colleague && (
-          <span>
-            {t("wait")} <Since from={call.arrived} />
+      {offer && call ? <QueueCaller offer={offer} call={call} /> : ringsInBrowser && <DirectCaller from={phone.from} />}
+      <div className="bar-actions">
+        {offer && (
+          <span className="soft" title={t("timeToAnswer")}>
+            <Until to={offer.until} />
           </span>
         )}
-        {call.callBack && <span>{t("calledBackAt", { number: call.callBack })}</span>}
-      </Party>
-      <div className="bar-actions">
-        <span className="soft" title={t("timeToAnswer")}>
-          <Until to={offer.until} />
-        </span>
-        {offer.atPhone && !ringsInBrowser ? <b>{t("atPhone")}</b> : <AnswerButtons answer={answer} decline={decline} />}
+        {offer?.atPhone && !ringsInBrowser ? (
+          <b>{t("atPhone")}</b>
+        ) : (
+          <AnswerButtons answer={answer} decline={decline} />
+        )}
       </div>
-      <HandedOver call={call} />
+      {call && <HandedOver call={call} />}
     </div>
   );
 }
 
-/** Somebody calls the browser's phone by its number, past the queues. */
-export function DirectOffer({ from }: { from: string }): ReactNode {
-  const desk = useDesk();
+function QueueCaller({ offer, call }: { offer: Offer; call: Call }): ReactNode {
   const { t } = useText();
+  const house = useShown(useDesk().directory.house);
+  const { name, number } = useParty(call);
+  const colleague = offer.askedBy && nameIn(house, offer.askedBy);
+  useRingingTitle(colleague ?? name ?? number);
+  return (
+    <Party call={call}>
+      {colleague && <b>{t("asksAbout", { who: colleague })}</b>}
+      {name && <span>{number}</span>}
+      {call.queueName && <span>{call.queueName}</span>}
+      {!colleague && (
+        <span>
+          {t("wait")} <Since from={call.arrived} />
+        </span>
+      )}
+      {call.callBack && <span>{t("calledBackAt", { number: call.callBack })}</span>}
+    </Party>
+  );
+}
+
+function DirectCaller({ from }: { from: string }): ReactNode {
   useRingingTitle(from);
   return (
-    <div className="bar-call bar-ringing" role="alertdialog" aria-label={t("newCall")}>
-      <div className="bar-party">
-        <b>{from}</b>
-      </div>
-      <div className="bar-actions">
-        <AnswerButtons answer={() => desk.operate("answer")} decline={() => desk.operate("decline")} />
-      </div>
+    <div className="bar-party">
+      <b>{from}</b>
     </div>
   );
 }
 
-/** Such a call once it is answered: only the phone knows about it. */
+/** A direct call once it is answered: only the phone knows about it. */
 export function DirectCall(): ReactNode {
   const desk = useDesk();
   const { t } = useText();

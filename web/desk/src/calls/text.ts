@@ -9,7 +9,7 @@ export const calls = {
   everyStep: ["Routing log", "路由日志（英文）"],
   excel: ["Excel", "Excel"],
   inFlow: ["In flow {with}", "流程 {with}"],
-  inPark: ["Parked", "停泊"],
+  inPark: ["Parked", "驻留"],
   inQueue: ["Waited in {with}", "在{with}排队"],
   moreFilters: ["More filters", "更多条件"],
   noCallsFound: ["No matching calls", "没有符合条件的通话"],
