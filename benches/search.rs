@@ -129,7 +129,7 @@ fn main() {
     let mut all = Vec::new();
     for (kind, typed) in kinds {
         all.extend(measure(kind, rows, |person| {
-            assert!(finds(&typed(person)) > 0, "{}", typed(person))
+            assert!(finds(&typed(person)) > 0, "{}", typed(person));
         }));
     }
     report("all searches", &mut all);
@@ -137,7 +137,7 @@ fn main() {
     let mut best =
         peer.prepare("SELECT rowid FROM texts WHERE texts MATCH ?1 ORDER BY rank LIMIT 6").unwrap();
     measure("two words by FTS5, in the orders alone and without HTTP", rows, |person| {
-        assert!(best.exists([words(person)]).unwrap())
+        assert!(best.exists([words(person)]).unwrap());
     });
     std::fs::remove_dir_all(&node.data).unwrap();
 }

@@ -80,8 +80,7 @@ impl Running {
         (voice, https): (Arc<dyn SpeechSynthesizer>, Arc<Shown>),
         features: Features,
     ) -> anyhow::Result<Self> {
-        let data = data_directory(&config)?;
-        let id = NodeId(config.node.id.get().into());
+        let (data, id) = (data_directory(&config)?, NodeId(config.node.id.get().into()));
         let (outlet, events) = (Arc::new(OnceLock::new()), Arc::new(EventLog::default()));
         let Place { backend, sockets, home, own } = place(&config, id)?;
         // Before anything is recorded: what lies there is what a former life left.

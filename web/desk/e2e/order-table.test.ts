@@ -204,7 +204,7 @@ test("an order is created for a customer without a phone, with a number field, a
   const contacts = [{ channel: "email", address: "zoe@example.com" }];
   await ask(`customers/${id}`, { name: "Zoë Lin", contacts, version: 0 }, "PUT");
   await goes(admin, `orders/new?customer=${id}`);
-  expect(await admin.getByLabel("Email").inputValue()).toBe("zoe@example.com");
+  expect(await admin.getByLabel("E-mail").inputValue()).toBe("zoe@example.com");
   await admin.getByRole("radio", { name: "Refund" }).check();
   await admin.getByLabel("Amount").fill("twelve");
   expect(await admin.locator("main").getByRole("alert").count()).toBe(0);

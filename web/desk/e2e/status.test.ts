@@ -133,7 +133,7 @@ test("a phone without audio warns, and a new mailbox has no errors before it is 
   await admin.goto(`http://${SERVER}/#/configuration/channel/new`);
   await admin.getByRole("textbox", { name: "Name", exact: true }).fill("Mailbox");
   await admin.getByRole("combobox", { name: "Type", exact: true }).click();
-  await admin.locator(".ant-select-dropdown:visible").getByTitle("Email", { exact: true }).click();
+  await admin.locator(".ant-select-dropdown:visible").getByTitle("E-mail", { exact: true }).click();
   await admin.getByText("Complete the form to publish").waitFor();
   const errors = admin.locator("main").getByRole("alert");
   expect(await errors.allTextContents()).toEqual([]);

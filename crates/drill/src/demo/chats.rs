@@ -122,7 +122,12 @@ impl Chats {
                     ConversationState::Given => json!({ "verb": "read" }),
                     _ if now < it.last_at + ANSWER_AFTER_MS => continue,
                     _ if it.first_answered.is_some() => json!({ "verb": "close" }),
-                    _ => json!({ "verb": "say", "text": answer }),
+                    ConversationState::Flow
+                    | ConversationState::Waiting
+                    | ConversationState::Open
+                    | ConversationState::Answered
+                    | ConversationState::Snoozed
+                    | ConversationState::Closed => json!({ "verb": "say", "text": answer }),
                 };
                 desk.post::<Value>(&format!("/api/v1/conversations/{}", it.number), &act).await?;
             }

@@ -58,9 +58,9 @@ impl SendOptions {
 /// It is empty or too long.
 pub fn check(text: &str, files: &[MessageFile]) -> Result<(), ErrorBody> {
     if text.trim().is_empty() && files.is_empty() {
-        Err(errors::message_empty().into())
+        Err(errors::message_empty())
     } else if text.chars().count() > TEXT_CHARACTERS_MAX || files.len() > FILES_MAX {
-        Err(errors::message_too_large(TEXT_CHARACTERS_MAX, FILES_MAX).into())
+        Err(errors::message_too_large(TEXT_CHARACTERS_MAX, FILES_MAX))
     } else {
         Ok(())
     }
@@ -354,7 +354,7 @@ fn filled(
         match place.map(|(name, rest)| (name, values.get(name), rest)) {
             Some((_, Some(value), rest)) => whole.extend([value.as_str(), rest]),
             Some((name, None, _)) if is_strict => {
-                return Err(errors::template_value_missing(name).into());
+                return Err(errors::template_value_missing(name));
             }
             Some(_) | None => whole.extend(["{", part]),
         }

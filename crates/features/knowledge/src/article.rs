@@ -200,7 +200,7 @@ impl ArticlePlace {
         self.language.make_ascii_lowercase();
         let is_tag = self.language.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-');
         if !is_tag || !(2..=12).contains(&self.language.len()) {
-            return Err(errors::article_language_invalid().into());
+            return Err(errors::article_language_invalid());
         }
         Ok(())
     }
@@ -211,10 +211,10 @@ impl ArticleContent {
     pub(super) fn tidy(&mut self) -> Result<(), ErrorBody> {
         self.title = line("a title", &self.title, PHRASE_CHARACTERS_MAX)?;
         if self.title.is_empty() {
-            return Err(errors::article_title_missing().into());
+            return Err(errors::article_title_missing());
         }
         if self.body.len() > BODY_BYTES_MAX {
-            return Err(errors::article_too_long(BODY_BYTES_MAX).into());
+            return Err(errors::article_too_long(BODY_BYTES_MAX));
         }
         lines(("a tag", 50), &mut self.tags, 50)?;
         lines(("a keyword", 50), &mut self.keywords, 50)?;
@@ -222,16 +222,16 @@ impl ArticleContent {
         let mut seen = BTreeSet::new();
         self.files.retain(|file| seen.insert(file.hash.clone()));
         if self.files.len() > FILES_MAX {
-            return Err(errors::article_too_many_files(FILES_MAX).into());
+            return Err(errors::article_too_many_files(FILES_MAX));
         }
         for file in &mut self.files {
             file.name = line("the name of a file", &file.name, 255)?;
         }
         if [self.from, self.until].iter().flatten().any(|at| !(0..=TIME_MAX).contains(at)) {
-            return Err(errors::article_validity_out_of_range().into());
+            return Err(errors::article_validity_out_of_range());
         }
         if self.until.is_some_and(|until| until <= self.from.unwrap_or(0)) {
-            return Err(errors::article_validity_reversed().into());
+            return Err(errors::article_validity_reversed());
         }
         Ok(())
     }
@@ -242,7 +242,7 @@ pub(super) fn line(what: &str, text: &str, characters_max: usize) -> Result<Stri
     let is_space = |character: char| character.is_whitespace() || character.is_control();
     let line = text.split(is_space).filter(|of| !of.is_empty()).collect::<Vec<_>>().join(" ");
     if line.chars().count() > characters_max {
-        return Err(errors::article_text_too_long(what, characters_max).into());
+        return Err(errors::article_text_too_long(what, characters_max));
     }
     Ok(line)
 }
@@ -270,7 +270,7 @@ pub(super) fn folder(text: &str) -> Result<String, ErrorBody> {
     let mut levels = levels.collect::<Result<Vec<_>, _>>()?;
     levels.retain(|level| !level.is_empty());
     if levels.len() > LEVELS_MAX {
-        return Err(errors::category_too_deep(LEVELS_MAX).into());
+        return Err(errors::category_too_deep(LEVELS_MAX));
     }
     Ok(levels.join("/"))
 }

@@ -94,13 +94,13 @@ impl Library {
     pub(super) fn tidy(&mut self) -> Result<(), ErrorBody> {
         self.name = line("the name of a library", &self.name, 100)?;
         if self.name.is_empty() && self.number != 1 {
-            return Err(errors::library_name_missing().into());
+            return Err(errors::library_name_missing());
         }
         let is_too_large = |circle: &&LibraryCircle| {
             circle.people.len() > PEOPLE_MAX || circle.people.iter().any(|id| id.len() > 100)
         };
         if self.circles().iter().any(is_too_large) {
-            return Err(errors::library_too_many_people(PEOPLE_MAX).into());
+            return Err(errors::library_too_many_people(PEOPLE_MAX));
         }
         Ok(())
     }

@@ -135,7 +135,7 @@ pub(super) fn answer(
 ) -> Result<i64, Failure> {
     let sitting = own(tx, person, number)?;
     let Place { question, answer: held, .. } = at(tx, number, place)?;
-    needs((1..=ORDER_MAX).contains(&answer.order), || errors::answer_order_invalid())?;
+    needs((1..=ORDER_MAX).contains(&answer.order), errors::answer_order_invalid)?;
     // Also after the end: who repeats an answer learns that it was taken.
     if answer.order < held.order || answer == held {
         return Ok(held.order);
@@ -148,12 +148,10 @@ pub(super) fn answer(
         return Err(errors::attempt_over().into());
     }
     let is_one = question.kind == ExamQuestionKind::Many || answer.chosen.len() <= 1;
-    needs(is_one, || errors::answer_takes_one_option())?;
-    needs(answer.chosen.iter().all(|at| *at < question.choices()), || {
-        errors::answer_option_unknown()
-    })?;
+    needs(is_one, errors::answer_takes_one_option)?;
+    needs(answer.chosen.iter().all(|at| *at < question.choices()), errors::answer_option_unknown)?;
     let takes_text = question.kind == ExamQuestionKind::Text;
-    needs(takes_text || answer.text.is_empty(), || errors::answer_takes_no_text())?;
+    needs(takes_text || answer.text.is_empty(), errors::answer_takes_no_text)?;
     fits("an answer", &answer.text, TEXT_MAX)?;
     let values = (number, place, json(&answer));
     tx.run("UPDATE exam_answer SET answer = ?3 WHERE sitting = ?1 AND place = ?2", values)?;

@@ -124,7 +124,7 @@ pub(super) fn revoke(
     sitting: i64,
     reason: &str,
 ) -> Result<i64, Failure> {
-    needs(!reason.is_empty(), || errors::revocation_reason_missing())?;
+    needs(!reason.is_empty(), errors::revocation_reason_missing)?;
     fits("a reason", reason, TEXT_MAX)?;
     let Some(one) = those(tx.db, "sitting = ?1 AND state = 'holds'", [sitting])?.pop() else {
         return Err(errors::certificate_not_valid(sitting).into());

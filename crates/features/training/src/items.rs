@@ -175,12 +175,12 @@ impl LearningThing {
         | Self::Exam(Exam { title, .. })
         | Self::Plan(LearningPlan { title, .. })) = self;
         *title = title.trim().to_owned();
-        needs(!title.is_empty(), || errors::training_title_missing())?;
+        needs(!title.is_empty(), errors::training_title_missing)?;
         fits("a title", title, TITLE_MAX)?;
         match self {
             Self::Bank(_) => Ok(()),
             Self::Course(Course { steps, .. }) => {
-                needs(!steps.is_empty(), || errors::course_needs_article())?;
+                needs(!steps.is_empty(), errors::course_needs_article)?;
                 steps.iter().try_for_each(|step| fits("a title", &step.title, 5 * TITLE_MAX))?;
                 each_once("articles", steps.iter().map(|step| step.article), STEPS_MAX)
             }
@@ -203,14 +203,12 @@ impl Exam {
         within("the days for which a certificate holds", self.valid_days, 3_660)?;
         [self.opens, self.closes].into_iter().try_for_each(is_time)?;
         let is_period = self.opens.zip(self.closes).is_none_or(|(opens, closes)| opens < closes);
-        needs(is_period, || errors::exam_period_reversed())?;
+        needs(is_period, errors::exam_period_reversed)?;
         match &self.certificate {
-            Some(name) => {
-                needs(name.parse::<Name>().is_ok(), || errors::certificate_name_invalid())?
-            }
-            None => needs(self.valid_days.is_none(), || errors::validity_needs_certificate())?,
+            Some(name) => needs(name.parse::<Name>().is_ok(), errors::certificate_name_invalid)?,
+            None => needs(self.valid_days.is_none(), errors::validity_needs_certificate)?,
         }
-        needs(!self.parts.is_empty(), || errors::exam_needs_bank())?;
+        needs(!self.parts.is_empty(), errors::exam_needs_bank)?;
         needs(self.parts.len() <= STEPS_MAX, || errors::exam_too_many_parts(STEPS_MAX))?;
         self.parts.iter().enumerate().try_for_each(|(at, part)| {
             let overlaps = |other: &ExamPart| {
@@ -230,9 +228,9 @@ impl LearningPlan {
 
     fn check(&mut self) -> Result<(), ErrorBody> {
         self.people.sort();
-        needs(!self.roles.is_empty() || !self.people.is_empty(), || errors::plan_needs_people())?;
-        needs(!self.roles.contains(&Role::Service), || errors::plan_for_programs())?;
-        needs(self.courses.len() + self.exams.len() > 0, || errors::plan_empty())?;
+        needs(!self.roles.is_empty() || !self.people.is_empty(), errors::plan_needs_people)?;
+        needs(!self.roles.contains(&Role::Service), errors::plan_for_programs)?;
+        needs(self.courses.len() + self.exams.len() > 0, errors::plan_empty)?;
         each_once("roles", self.roles.iter(), STEPS_MAX)?;
         each_once("people", self.people.iter(), PEOPLE_MAX)?;
         each_once("courses", self.courses.iter(), STEPS_MAX)?;
@@ -242,9 +240,7 @@ impl LearningPlan {
 }
 
 fn is_time(time: Option<i64>) -> Result<(), ErrorBody> {
-    needs(time.is_none_or(|ms| (0..TIME_MAX).contains(&ms)), || {
-        errors::training_time_out_of_range()
-    })
+    needs(time.is_none_or(|ms| (0..TIME_MAX).contains(&ms)), errors::training_time_out_of_range)
 }
 
 fn each_once<T: Ord>(

@@ -76,11 +76,11 @@ impl ExamQuestion {
         for text in [&mut self.text, &mut self.explanation].into_iter().chain(&mut self.options) {
             *text = text.trim().replace("\r\n", "\n").replace('\r', "\n");
         }
-        needs(!self.text.is_empty(), || errors::question_text_missing())?;
+        needs(!self.text.is_empty(), errors::question_text_missing)?;
         fits("a question", &self.text, TEXT_MAX)?;
         fits("an explanation", &self.explanation, TEXT_MAX)?;
         let is_worth = is_in_halves(self.points) && (0.5..=100.0).contains(&self.points);
-        needs(is_worth, || errors::question_points_invalid())?;
+        needs(is_worth, errors::question_points_invalid)?;
         let (options, right) = match self.kind {
             ExamQuestionKind::One => (2..=OPTIONS_MAX, 1..=1),
             ExamQuestionKind::Many => (2..=OPTIONS_MAX, 1..=OPTIONS_MAX),
@@ -98,9 +98,9 @@ impl ExamQuestion {
             })?;
             fits("an option", option, OPTION_MAX)?;
         }
-        needs(self.right.len() >= *right.start(), || errors::right_answer_missing())?;
-        needs(right.contains(&self.right.len()), || errors::right_answers_too_many())?;
-        needs(self.right.iter().all(|at| *at < self.choices()), || errors::right_answer_unknown())?;
+        needs(self.right.len() >= *right.start(), errors::right_answer_missing)?;
+        needs(right.contains(&self.right.len()), errors::right_answers_too_many)?;
+        needs(self.right.iter().all(|at| *at < self.choices()), errors::right_answer_unknown)?;
         Ok(self)
     }
 }

@@ -80,7 +80,7 @@ pub(super) fn one<T: Item>(from: &Connection, number: i64) -> Result<Stored<T>, 
 pub(super) fn is_seen(present: i64, seen: Option<i64>) -> Result<(), ErrorBody> {
     match seen {
         Some(seen) if seen == present => Ok(()),
-        Some(_) => Err(errors::training_item_changed().into()),
+        Some(_) => Err(errors::training_item_changed()),
         None => refuse(ErrorCode::BadRequest, "a change names the version that it changes"),
     }
 }

@@ -100,7 +100,7 @@ pub fn rows(questions: Vec<Stored<ExamQuestion>>) -> Vec<Vec<String>> {
 pub fn lines(file: &[u8]) -> Result<Vec<Line>, ErrorBody> {
     let mut rows = table(file)?.into_iter();
     let Some(head) = rows.find(is_head) else {
-        return Err(errors::question_headings_missing().into());
+        return Err(errors::question_headings_missing());
     };
     let columns: Vec<Option<Column>> = head.cells.iter().map(|cell| column(cell)).collect();
     for (at, one) in columns.iter().enumerate().filter(|(_, one)| one.is_some()) {
@@ -114,7 +114,7 @@ pub fn lines(file: &[u8]) -> Result<Vec<Line>, ErrorBody> {
             ErrorBody::new(error.code, format!("line {line}: {}", error.message))
         };
         let beyond = cells.iter().skip(columns.len()).all(|cell| cell.trim().is_empty());
-        needs(beyond, || errors::question_cells_too_many()).map_err(at_line)?;
+        needs(beyond, errors::question_cells_too_many).map_err(at_line)?;
         let cells = columns.iter().zip(&cells).map(|(column, cell)| (column, cell.trim()));
         let cells: BTreeMap<Column, String> = cells
             .filter_map(|(column, cell)| {
@@ -135,7 +135,7 @@ pub fn lines(file: &[u8]) -> Result<Vec<Line>, ErrorBody> {
             None => lines.push((number, question)),
         }
     }
-    needs(!lines.is_empty(), || errors::question_file_empty())?;
+    needs(!lines.is_empty(), errors::question_file_empty)?;
     Ok(lines)
 }
 
@@ -152,7 +152,7 @@ fn table(file: &[u8]) -> Result<Vec<Row>, ErrorBody> {
         rows.take(TITLES_MAX + QUESTIONS_MAX + 1).collect::<Result<_, _>>().map_err(bad)?
     };
     if rows.len() > TITLES_MAX + QUESTIONS_MAX {
-        return Err(errors::question_file_too_many(QUESTIONS_MAX).into());
+        return Err(errors::question_file_too_many(QUESTIONS_MAX));
     }
     Ok(rows)
 }
@@ -182,11 +182,11 @@ fn read(mut cells: BTreeMap<Column, String>) -> Result<Line, ErrorBody> {
     let is_known =
         said.is_some() || kind.is_empty() || CHOICE.split(' ').any(|of| of == squeezed(&kind));
     needs(is_known, || errors::question_kind_unknown(format_args!("{kind:.40}")))?;
-    needs(!text.is_empty(), || errors::question_text_missing())?;
+    needs(!text.is_empty(), errors::question_text_missing)?;
     let mut explanation = cell(Column::Explanation);
     let (kind, right) = match said {
         Some(ExamQuestionKind::Text) => (ExamQuestionKind::Text, BTreeSet::new()),
-        _ if answer.is_empty() => return Err(errors::question_answer_missing().into()),
+        _ if answer.is_empty() => return Err(errors::question_answer_missing()),
         Some(ExamQuestionKind::TrueFalse) => {
             (ExamQuestionKind::TrueFalse, [judged(&answer, &options)?].into())
         }
@@ -194,7 +194,7 @@ fn read(mut cells: BTreeMap<Column, String>) -> Result<Line, ErrorBody> {
             Some(right) => (ExamQuestionKind::TrueFalse, [right].into()),
             None => {
                 let is_letters = squeezed(&answer).chars().all(|of| ('a'..='f').contains(&of));
-                needs(!is_letters, || errors::question_options_missing())?;
+                needs(!is_letters, errors::question_options_missing)?;
                 (ExamQuestionKind::Text, BTreeSet::new())
             }
         },
@@ -223,7 +223,7 @@ fn options(cells: &BTreeMap<Column, String>) -> Result<BTreeMap<usize, String>, 
         })
         .collect();
     if let Some(cell) = cells.get(&Column::Options) {
-        needs(options.is_empty(), || errors::question_options_twice())?;
+        needs(options.is_empty(), errors::question_options_twice)?;
         let between = ['\n', '|', '；', ';'].into_iter().find(|of| cell.contains(*of));
         let all = cell.split(between.unwrap_or('\n')).map(str::trim).filter(|of| !of.is_empty());
         options = all.map(str::to_owned).enumerate().take(OPTIONS_MAX + 1).collect();
@@ -239,7 +239,7 @@ fn options(cells: &BTreeMap<Column, String>) -> Result<BTreeMap<usize, String>, 
 
 /// The places of the options that an answer names: by letters, by its words, or by numbers from 1.
 fn chosen(answer: &str, options: &BTreeMap<usize, String>) -> Result<BTreeSet<usize>, ErrorBody> {
-    needs(!options.is_empty(), || errors::question_options_missing())?;
+    needs(!options.is_empty(), errors::question_options_missing)?;
     let place = |at: usize| options.keys().position(|of| *of == at);
     let narrowed: String = counted(answer).chars().map(narrow).collect();
     let parts = || {
@@ -260,12 +260,10 @@ fn chosen(answer: &str, options: &BTreeMap<usize, String>) -> Result<BTreeSet<us
     match (by_letters, by_words, by_numbers) {
         (Some(letters), _, _) if is_plain => Ok(letters),
         (Some(one), Some(other), _) | (_, Some(one), Some(other)) if one != other => {
-            Err(errors::question_answer_ambiguous(format_args!("{answer:.40}")).into())
+            Err(errors::question_answer_ambiguous(format_args!("{answer:.40}")))
         }
         (Some(right), _, _) | (_, Some(right), _) | (_, _, Some(right)) => Ok(right),
-        (None, None, None) => {
-            Err(errors::question_answer_unknown(format_args!("{answer:.40}")).into())
-        }
+        (None, None, None) => Err(errors::question_answer_unknown(format_args!("{answer:.40}"))),
     }
 }
 

@@ -30,7 +30,7 @@ pub(super) fn tidy(what: &str, text: &str, max: usize) -> Result<String, ErrorBo
     let text = text.trim().replace("\r\n", "\n").replace('\r', "\n");
     let characters = text.chars().count();
     if characters > max {
-        return Err(errors::order_text_too_long(what, characters, max).into());
+        return Err(errors::order_text_too_long(what, characters, max));
     }
     Ok(text.replace(|character: char| character.is_control() && !character.is_whitespace(), ""))
 }

@@ -216,10 +216,10 @@ fn field(
     written: &str,
 ) -> Result<(String, String), ErrorBody> {
     let Some(field) = named(kind, name) else {
-        return Err(errors::order_field_unknown(&kind.id, name).into());
+        return Err(errors::order_field_unknown(&kind.id, name));
     };
     if field.holds == Holds::File && files.iter().all(|file| file.hash != written) {
-        return Err(errors::order_field_file_unknown(label(field)).into());
+        return Err(errors::order_field_file_unknown(label(field)));
     }
     Ok((field.id.to_string(), fields::value(field, written)?))
 }

@@ -95,7 +95,7 @@ pub fn rows(orders: Vec<WorkOrder>, for_unit: bool, zone: &TimeZone) -> Vec<Vec<
 pub fn lines(file: &[u8], is_feedback: bool) -> Result<Vec<Line>, ErrorBody> {
     let rows = cells(file, if is_feedback { "answer" } else { "text" })?;
     if rows.len() > LINES_MAX {
-        return Err(errors::order_import_too_large(LINES_MAX).into());
+        return Err(errors::order_import_too_large(LINES_MAX));
     }
     let (mut lines, mut seen) = (Vec::new(), BTreeMap::new());
     for (line, mut cells) in rows {
@@ -116,7 +116,7 @@ pub fn lines(file: &[u8], is_feedback: bool) -> Result<Vec<Line>, ErrorBody> {
         if let Some((first, _)) =
             seen.insert(reference.clone(), (line, content.clone())).filter(|(_, of)| *of != content)
         {
-            return Err(errors::order_import_duplicate(line, first).into());
+            return Err(errors::order_import_duplicate(line, first));
         }
         let (kind, text, reference) =
             (kind.unwrap_or_default(), text.unwrap_or_default(), Some(reference));
@@ -154,7 +154,7 @@ fn cells(file: &[u8], needed: &str) -> Result<Vec<(usize, Cells)>, ErrorBody> {
     };
     let mut rows = rows.into_iter().flatten();
     let Some(head) = rows.find(is_head) else {
-        return Err(errors::order_import_heading_missing(needed).into());
+        return Err(errors::order_import_heading_missing(needed));
     };
     let columns: Vec<String> = head.cells.iter().map(|cell| column(cell)).collect();
     let read = |Row { line, cells }| {
@@ -164,7 +164,7 @@ fn cells(file: &[u8], needed: &str) -> Result<Vec<(usize, Cells)>, ErrorBody> {
         {
             let name = columns.get(at).filter(|name| !name.is_empty());
             if name.is_none_or(|name| named.insert(name.clone(), plain(cell)).is_some()) {
-                return Err(errors::order_import_heading_invalid(line, at + 1).into());
+                return Err(errors::order_import_heading_invalid(line, at + 1));
             }
         }
         Ok((line, named))

@@ -95,7 +95,7 @@ const WORDS: Record<string, [string, string]> = {
   "day:sat": ["Sat", "周六"], "day:sun": ["Sun", "周日"],
 
   // Customers.
-  "channel.=phone": ["Phone", "电话"], "=fax": ["Fax", "传真"], "=email": ["Email", "电子邮件"], "=wechat": ["WeChat", "微信"],
+  "channel.=phone": ["Phone", "电话"], "=fax": ["Fax", "传真"], "=email": ["E-mail", "电子邮件"], "=wechat": ["WeChat", "微信"],
 
   // Steps of flows.
   "do:answer": ["Answer", "应答"], "do:play": ["Play audio", "放音"], "do:menu": ["Menu", "菜单"], "do:collect": ["Collect digits", "收号"],
@@ -147,7 +147,7 @@ const WORDS: Record<string, [string, string]> = {
   ...Object.fromEntries(OF_ADAPTERS.map(([key, [english, chinese]]) => [key, [english, chinese]])),
   "section:channel": ["Channels", "渠道"], "section:template": ["Canned responses and templates", "快捷回复与模板"], "section:capacity": ["Capacity", "接待容量"],
   "one:channel": ["channel", "渠道"], "one:template": ["template", "模板"], "one:capacity": ["capacity rule", "容量规则"],
-  "+kind": ["Type", "类型"], "+entrance": ["Setup", "接入方式"], chat: ["Web chat", "在线聊天"], form: ["Web form", "网页表单"], mail: ["Email", "邮件"],
+  "+kind": ["Type", "类型"], "+entrance": ["Setup", "接入方式"], chat: ["Web chat", "在线聊天"], form: ["Web form", "网页表单"], mail: ["E-mail", "邮件"],
   sms: ["SMS (HTTP gateway)", "短信（HTTP 网关）"], smpp: ["SMS (SMPP)", "短信（SMPP）"], cmpp: ["SMS (CMPP)", "短信（CMPP）"],
   wechat: ["WeChat official account", "微信公众号"], wecom: ["WeCom customer service", "微信客服（企业微信）"], hook: ["Other (webhook)", "其他渠道（Webhook）"],
   "entrance:chat": ["Add this snippet to your website's pages, or link to the URL below it.", "把这一行放入网站页面，或直接链接到下面的地址。"],
@@ -169,7 +169,7 @@ const WORDS: Record<string, [string, string]> = {
   stop_words: ["Opt-out keywords", "退订关键词"], reopen_minutes: ["Reopen window", "重新打开时限"], close_hours: ["Auto-close after (hours)", "自动结束（小时）"],
   subject: ["Subject", "主题"], registered: ["Provider's template ID", "报备的模板编号"], lengths: ["Field length limits", "字段长度"], chats: ["Concurrent chats", "同时接待会话数"], mails: ["Concurrent emails", "同时处理邮件数"],
   orders: ["Concurrent work orders", "同时处理工单数"], call_points: ["Points needed for a call", "来电所需点数"], chat_points: ["Points per chat", "每个会话的点数"],
-  mail_points: ["Points per email", "每封邮件的点数"], order_points: ["Points per work order", "每张工单的点数"], during_calls: ["Also assign during calls", "通话中也分配"],
+  mail_points: ["Points per e-mail", "每封邮件的点数"], order_points: ["Points per work order", "每张工单的点数"], during_calls: ["Also assign during calls", "通话中也分配"],
   "=chat": ["Chats", "即时会话"], "=mail": ["Emails and forms", "邮件和表单"], "=order": ["Work orders", "工单"],
   review_queue: ["Review queue", "审核队列"], call_back_queue: ["Follow-up queue", "回访队列"],
   "group:greets": ["Flow, auto-reply and signature", "流程、提示语与签名"], "group:points": ["Capacity points (out of 100)", "点数（共 100 点）"],

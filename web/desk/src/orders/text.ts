@@ -14,7 +14,7 @@ export const orders = {
   orderAtOnce: ["Answer (solves the order now)", "当场答复（可直接办结）"],
   orderReply: ["Unit's reply", "承办单位回复"],
   orderMajor: ["Major", "重大"],
-  orderEmail: ["Email", "邮箱"],
+  orderEmail: ["E-mail", "邮箱"],
   orderUnit: ["Unit", "承办单位"],
   orderOnDuty: ["{unit} (responsible)", "{unit}（职责单位）"],
   orderStage: ["Stage", "环节"],
