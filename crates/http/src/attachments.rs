@@ -71,7 +71,7 @@ pub(crate) async fn has_file_store(api: &Api) -> Result<bool, ErrorBody> {
 
 /// A file for somebody, which their browser saves and never runs.
 pub async fn download(api: &Api, found: Option<StoredFile>) -> Result<HttpResponse, ErrorBody> {
-    let file = found.ok_or_else(|| errors::attachment_not_found())?;
+    let file = found.ok_or_else(errors::attachment_not_found)?;
     let content =
         attachments::read(&reader(api, false).await?, &api.backend.files(), &file.hash).await?;
     Ok(HttpResponse::Ok()

@@ -101,7 +101,7 @@ pub(super) async fn holder(api: &Api, token: &str) -> Result<(Claims, Standing),
 /// A node that has just started, or that has no leader, may not know who there is and which passwords hold: what it
 /// would refuse for that, another node may take.
 pub(super) fn unsure(api: &Api) -> Option<ErrorBody> {
-    api.backend.cluster().leader.is_none().then(|| errors::login_without_leader())
+    api.backend.cluster().leader.is_none().then(errors::login_without_leader)
 }
 
 /// Why a connection ends before its client wants it to.

@@ -40,7 +40,7 @@ export const supervisor = {
   waitingFailed: ["The list of waiting conversations could not be updated: {error}", "无法更新排队会话列表：{error}"],
   mediumCall: ["Calls", "电话"],
   mediumChat: ["Chats", "在线会话"],
-  mediumMail: ["Emails", "邮件"],
+  mediumMail: ["E-mails", "邮件"],
   findAgent: ["Find an agent", "查找坐席"],
   noAgentFound: ["No agents match these filters.", "没有符合条件的坐席。"],
   floorCall: ["Call", "电话"],
