@@ -325,7 +325,7 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "capacity.id": ["这组设置的名称。", "The name of this rule."],
   "capacity.people": ["适用于谁。不填：其余所有人。", "The people to whom this rule applies. Leave empty for everyone without another rule."],
   "capacity.chats": ["在线聊天、短信、微信等会话最多同时几个，且不超过点数。", "Web chat, SMS, WeChat and webhook conversations. Capacity points also apply."],
-  "capacity.mails": ["邮件和表单最多同时几个，且不超过点数。", "Emails and web forms. Capacity points also apply."],
+  "capacity.mails": ["邮件和表单最多同时几个，且不超过点数。", "E-mails and web forms. Capacity points also apply."],
   "capacity.orders": ["队列分配的工单最多同时几张，且不超过点数。", "Work orders routed by queues. Capacity points also apply."],
   "capacity.call_points": ["剩余点数不少于此值时才分配来电。", "An agent is offered a call only with this many free points."],
   "capacity.chat_points": ["每个即时会话占用的点数。", "Used by each web chat, SMS, WeChat or webhook conversation."],

@@ -170,7 +170,7 @@ const WORDS: Record<string, [string, string]> = {
   subject: ["Subject", "主题"], registered: ["Provider's template ID", "报备的模板编号"], lengths: ["Field length limits", "字段长度"], chats: ["Concurrent chats", "同时接待会话数"], mails: ["Concurrent emails", "同时处理邮件数"],
   orders: ["Concurrent work orders", "同时处理工单数"], call_points: ["Points needed for a call", "来电所需点数"], chat_points: ["Points per chat", "每个会话的点数"],
   mail_points: ["Points per e-mail", "每封邮件的点数"], order_points: ["Points per work order", "每张工单的点数"], during_calls: ["Also assign during calls", "通话中也分配"],
-  "=chat": ["Chats", "即时会话"], "=mail": ["Emails and forms", "邮件和表单"], "=order": ["Work orders", "工单"],
+  "=chat": ["Chats", "即时会话"], "=mail": ["E-mails and forms", "邮件和表单"], "=order": ["Work orders", "工单"],
   review_queue: ["Review queue", "审核队列"], call_back_queue: ["Follow-up queue", "回访队列"],
   "group:greets": ["Flow, auto-reply and signature", "流程、提示语与签名"], "group:points": ["Capacity points (out of 100)", "点数（共 100 点）"],
   "group:given": ["Queue routing", "队列分配"],

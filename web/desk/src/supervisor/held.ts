@@ -14,7 +14,7 @@ export function heldByAgent(held: Held | undefined): Map<string, Held> {
   return all;
 }
 
-/** For example "Chats 2 · Emails 1". */
+/** For example "Chats 2 · E-mails 1". */
 export function heldText(held: Held | undefined, t: Text["t"]): string {
   return MEDIA.flatMap((medium) => {
     const count = held?.filter(({ kind }) => kind === medium).length;
