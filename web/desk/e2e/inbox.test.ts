@@ -325,7 +325,7 @@ test("an agent takes a chat, sends a picture, names the customer, opens an order
   expect(await page.getByRole("button", { name: "Resend" }).count()).toBe(0);
 
   await more("Merge");
-  await page.locator(".ant-select-dropdown:visible").getByText(`Web chat ${number}`).click();
+  await page.getByTestId("verb").getByRole("button", { name: `Web chat ${number}` }).click();
   await page.getByTestId("verb").getByRole("button", { name: "Merge" }).click();
   await Promise.all([reads(page, "The lid is broken"), reads(page, "好好好")]);
   await more("Snooze");

@@ -38,7 +38,7 @@ export function Editor({ text, faults, write, label }: { text: string; faults: F
       timer = setTimeout(say, ASK_AFTER_MS);
     });
     const extensions = [
-      basicSetup, StreamLanguage.define(toml), syntaxHighlighting(COLOURS), lintGutter(), told, EditorView.contentAttributes.of({ "aria-label": label }),
+      basicSetup, StreamLanguage.define(toml), syntaxHighlighting(COLOURS), lintGutter(), told, EditorView.contentAttributes.of({ tabindex: "0", "aria-label": label }),
       EditorView.theme({ "&": { height: "64vh", fontSize: "13px", background: "var(--sheet)", color: "var(--ink)" }, ".cm-gutters": { background: "var(--sunk)", color: "var(--soft)", border: "0" }, ".cm-content": { caretColor: "var(--ink)" }, ".cm-activeLine, .cm-activeLineGutter": { background: "var(--wash)" }, ".cm-scroller": { overflow: "auto" } }),
     ];
     view.current = new EditorView({ parent: place.current!, state: EditorState.create({ doc: text, extensions }) });

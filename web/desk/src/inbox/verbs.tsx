@@ -1,6 +1,6 @@
 // What can be done with a conversation, and the form of the verb that was chosen. Who may is for the node to say.
 
-import { App, AutoComplete, Button, Dropdown, Input, InputNumber, Select } from "antd";
+import { App, Button, Dropdown, Input, InputNumber, Select } from "antd";
 import { useEffect } from "react";
 import type { Http } from "tandem-client";
 
@@ -154,9 +154,16 @@ function Other({ it, form, change }: Field) {
   const { t, say } = useWords();
   const theirs = useHistory({ conversation: String(it.number) }).answer?.contacts.filter(({ kind, id, state }) => kind in KINDS && state !== "closed" && Number(id) !== it.number) ?? [];
   return (
-    <AutoComplete
-      autoFocus defaultOpen aria-label={t("inboxInto")} placeholder={t("inboxInto")} value={String(form.into ?? "")} onChange={(text: string) => change({ into: Number(text.replace(/\D/g, "").slice(0, 15)) || null })}
-      options={theirs.map(({ kind, id, text }) => ({ value: id, label: `${say(KINDS[kind as Http.ChannelKind])} ${id} · ${text}` }))}
-    />
+    <>
+      <Input
+        autoFocus inputMode="numeric" aria-label={t("inboxInto")} placeholder={t("inboxInto")} value={String(form.into ?? "")}
+        onChange={({ target }) => change({ into: Number(target.value.replace(/\D/g, "").slice(0, 15)) || null })}
+      />
+      {theirs.map(({ kind, id, text }) => (
+        <Button key={id} aria-pressed={form.into === Number(id)} onClick={() => change({ into: Number(id) })}>
+          <span className="order-short">{say(KINDS[kind as Http.ChannelKind])} {id} · {text}</span>
+        </Button>
+      ))}
+    </>
   );
 }

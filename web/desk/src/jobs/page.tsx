@@ -46,20 +46,23 @@ export default function JobsPage(): ReactElement {
         {answer?.items.length === 0 ? (
           <Vacant title={t("jobsNone")} hint={t("jobsHint")} />
         ) : (
-          <Table<Job>
-            size="small"
-            rowKey="id"
-            pagination={false}
-            scroll={{ x: 640 }}
-            loading={!answer && !error}
-            dataSource={answer?.items ?? []}
-            columns={[
-              { title: t("job"), render: (_, job) => <Name job={job} /> },
-              { title: t("jobOwner"), render: (_, job) => owner(job) },
-              { title: t("jobStarted"), render: (_, job) => <When at={job.started} /> },
-              { title: t("jobProgress"), width: "45%", render: (_, job) => <State job={job} /> },
-            ]}
-          />
+          // biome-ignore lint/a11y/noNoninteractiveTabindex: a table that scrolls must be reachable by keyboard.
+          <section className="wide" tabIndex={0} aria-label={t("jobs")}>
+            <Table<Job>
+              size="small"
+              rowKey="id"
+              pagination={false}
+              style={{ minWidth: 640 }}
+              loading={!answer && !error}
+              dataSource={answer?.items ?? []}
+              columns={[
+                { title: t("job"), render: (_, job) => <Name job={job} /> },
+                { title: t("jobOwner"), render: (_, job) => owner(job) },
+                { title: t("jobStarted"), render: (_, job) => <When at={job.started} /> },
+                { title: t("jobProgress"), width: "45%", render: (_, job) => <State job={job} /> },
+              ]}
+            />
+          </section>
         )}
       </Sheet>
     </>

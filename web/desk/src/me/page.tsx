@@ -7,7 +7,6 @@ import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { Head, Sheet } from "../parts";
 import { ringing, ringsOnce, setRinging, type Tone } from "../sound";
-import "../messages/messages.css";
 
 interface Typed {
   old: string;
@@ -21,7 +20,7 @@ export default function MePage() {
   return (
     <>
       <Head title={t("settings")}><span className="soft">{person.name} ({person.agent})</span></Head>
-      <div className="messages">
+      <div className="columns">
         <Password />
         <div className="stack">
           <Ring />

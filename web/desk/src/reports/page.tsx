@@ -67,7 +67,7 @@ export default function ReportsPage() {
         <div className="row controls">
           <PeriodFilter fallback="thisWeek" />
           <Select
-            aria-label={t("compareWith")} value={compare ?? ("none" as const)} onChange={(how: "before" | "year" | "none") => setFilters({ compare: how })} style={{ width: 220 }}
+            aria-label={t("compareWith")} value={compare ?? ("none" as const)} onChange={(how: "before" | "year" | "none") => setFilters({ compare: how })} style={{ width: 250 }}
             options={[{ value: "before" as const, label: t("compareBefore") }, { value: "year" as const, label: t("compareYear") }, { value: "none" as const, label: t("compareNone") }]}
           />
           {tab === "queues" && (
