@@ -4,10 +4,11 @@ import type { ChildProcess } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 
-import { afterAll, beforeAll, test } from "vitest";
+import { afterAll, afterEach, beforeAll, test } from "vitest";
 import type { Browser, Page } from "playwright-core";
 
 import { browser, cleanUp, demonstration, goesReady } from "../e2e/world";
+import { type Key, type Language, say } from "../src/text";
 
 const FOLDER = join(import.meta.dirname, "../../../docs/screens");
 const SIZE = { width: 1360, height: 850 };
@@ -18,81 +19,116 @@ const STILL_MS = 1_500;
 /** By then colleagues talk and customers wait. */
 const BUSY_MS = 25_000;
 
+const FIRST_CALL_MS = 90_000;
+const SCENE_MS = 400_000;
+
 let demo: ChildProcess;
 let desk: string;
 let silent: Browser;
 
 beforeAll(async () => {
   mkdirSync(FOLDER, { recursive: true });
-  [demo, desk] = await demonstration("--at", "127.0.48.1");
   silent = await browser(0);
+});
+afterEach(async () => {
+  await Promise.all(silent.contexts().map((context) => context.close()));
+  demo?.kill("SIGINT");
 });
 afterAll(async () => {
   await silent?.close();
-  demo.kill("SIGINT");
   cleanUp();
 });
 
 const wait = (ms: number) => new Promise((then) => setTimeout(then, ms));
 
 async function shows(page: Page, name: string): Promise<void> {
+  await page.locator(".ant-spin-spinning").first().waitFor({ state: "hidden" });
   await wait(STILL_MS);
   await page.screenshot({ path: join(FOLDER, `${name}.png`) });
 }
 
-async function goesIn(as: RegExp, language: string, dark = false): Promise<Page> {
+async function showsPages(page: Page, names: Record<string, string>): Promise<void> {
+  for (const [path, name] of Object.entries(names)) {
+    await page.goto(`${new URL(desk).origin}/#/${path}`);
+    await shows(page, name);
+  }
+}
+
+async function plays(...words: string[]): Promise<void> {
+  [demo, desk] = await demonstration(...words);
+}
+
+async function goesIn(as: Key, language: Language, dark = false): Promise<Page> {
   const page = await (await silent.newContext({ viewport: SIZE })).newPage();
   await page.addInitScript(([language, dark]) => {
     localStorage.setItem("tandem.language", language!);
     localStorage.setItem("tandem.dark", dark!);
   }, [language, String(dark)]);
   await page.goto(desk);
-  await page.getByRole("button", { name: as }).click();
+  await page.getByRole("button", { name: say(language, as) }).click();
   await page.getByTestId("connection").waitFor();
   return page;
 }
 
-test("every page while simulated customers call", async () => {
-  const ana = await goesIn(/^Ana/, "en");
+/** The pictures of the README, which it has in both languages. */
+async function showsWorkspace(language: Language, note: string, sought: string): Promise<Page> {
+  const suffix = language === "zh" ? "-zh" : "";
+  const ana = await goesIn("demoAna", language);
   await ana.locator("[data-testid=phone][data-state=ready]").waitFor();
   await goesReady(ana);
-  await ana.getByTestId("offer").waitFor();
-  await shows(ana, "agent-offer");
-  await ana.getByRole("button", { name: /^Answer/ }).click();
+  await ana.getByTestId("offer").waitFor({ timeout: FIRST_CALL_MS });
+  if (language === "en") await shows(ana, "agent-offer");
+  await ana.getByRole("button", { name: /^(Answer|接听)$/ }).click();
   await ana.getByTestId("call").waitFor();
-  await ana.getByLabel("Note").fill("Asked for the invoice of November");
-  await shows(ana, "agent-call");
+  await ana.getByRole("textbox", { name: say(language, "note"), exact: true }).fill(note);
+  await shows(ana, `agent-call${suffix}`);
 
-  const admin = await goesIn(/administrator/, "en");
+  const admin = await goesIn("demoAdministrator", language);
   await wait(BUSY_MS);
-  const pages = [
-    ["floor", "supervisor"], ["reports", "reports"], ["calls", "calls"], ["customers", "customers"], ["lines", "lines"],
-    ["cluster", "cluster"], ["flows", "flows"], ["configuration", "configuration"], ["configuration/calendar/new", "opening-hours"],
-  ] as const;
-  for (const [path, name] of pages) {
-    await admin.goto(`${new URL(desk).origin}/#/${path}`);
-    await shows(admin, name);
-  }
-  await shows(await goesIn(/^班长/, "zh", true), "supervisor-chinese-dark");
+  await showsPages(admin, { floor: `supervisor${suffix}`, "orders?tray=all": `orders${suffix}`, "customers/0000000000000001": `customer${suffix}` });
+  await admin.keyboard.press("Control+k");
+  await admin.getByRole("dialog").locator("input").fill(sought);
+  await admin.getByRole("option").first().waitFor();
+  await shows(admin, `search${suffix}`);
+  await admin.keyboard.press("Escape");
+  return admin;
+}
+
+test("every page while simulated customers call", async () => {
+  await plays("--at", "127.0.48.1");
+  const admin = await showsWorkspace("en", "Asked for the invoice of November", "invoice");
+  await showsPages(admin, {
+    reports: "reports", calls: "calls", customers: "customers", lines: "lines", cluster: "cluster", flows: "flows",
+    configuration: "configuration", "configuration/calendar/new": "opening-hours",
+  });
+}, SCENE_MS);
+
+test("a hotline in Chinese", async () => {
+  await plays("--solution", "hotline", "--at", "127.0.48.4");
+  await showsWorkspace("zh", "来电人反映出租车多收费，要求退还差价", "出租车");
+  await showsPages(await goesIn("demoSue", "zh"), { "orders/1001": "hotline" });
+  await showsPages(await goesIn("demoAdministrator", "zh", true), { floor: "supervisor-chinese-dark" });
+}, SCENE_MS);
+
+test("the solution utility", async () => {
+  await plays("--solution", "utility", "--at", "127.0.48.2");
+  const sue = await goesIn("demoSue", "en");
+  await wait(BUSY_MS);
+  await showsPages(sue, { "reports/orders": "utility" });
 });
 
-test.each([["hotline", "zh", /^班长/, "orders/1001"], ["utility", "en", /^Sue/, "reports/orders"], ["car", "en", /administrator/, "flows"]])("the solution %s", async (name, language, as, path) => {
-  demo.kill("SIGINT");
-  [demo, desk] = await demonstration("--solution", name, "--at", "127.0.48.2");
-  const page = await goesIn(as, language);
-  await wait(BUSY_MS);
-  await page.goto(`${new URL(desk).origin}/#/${path}`);
-  if (name === "car") {
-    await page.getByLabel("customer_name").fill("Maria Keller");
-    for (const deed of ["Simulate success", "Continue"]) await page.getByTestId("trial").getByRole("button", { name: deed }).click();
-  }
-  await shows(page, name);
+test("the solution car", async () => {
+  await plays("--solution", "car", "--at", "127.0.48.5");
+  const page = await goesIn("demoAdministrator", "en");
+  await page.goto(`${new URL(desk).origin}/#/flows`);
+  await page.getByLabel("customer_name").fill("Maria Keller");
+  for (const deed of ["Simulate success", "Continue"]) await page.getByTestId("trial").getByRole("button", { name: deed }).click();
+  await shows(page, "car");
 });
 
 test("a customer asks the toll service's bot, and then a person", async () => {
-  demo.kill("SIGINT");
-  [demo, desk] = await demonstration("--solution", "etc", "--at", "127.0.48.3");
-  const [{ origin }, sue] = [new URL(desk), await goesIn(/^班长/, "zh")];
+  await plays("--solution", "etc", "--at", "127.0.48.3");
+  const [{ origin }, sue] = [new URL(desk), await goesIn("demoSue", "zh")];
   await sue.goto(`${origin}/#/knowledge`);
   await wait(BUSY_MS);
   await shows(sue, "knowledge");
