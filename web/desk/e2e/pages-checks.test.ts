@@ -40,6 +40,11 @@ test.each([
   ["clipped text", "a narrow button", `<button style="width: 60px; white-space: nowrap">${LONG}</button>`],
   ["clipped text", "a bar off the screen", `<div style="position: fixed; left: 300px; width: 400px">${LONG}</div>`],
   ["overlapping text", "two lines", `<div>First</div><div style="margin-top: -18px">Second</div>`],
+  [
+    "overlapping text",
+    "a close button",
+    `${LONG}<button style="position: absolute; left: 40px"><svg width="14" height="14"/></button>`,
+  ],
   ["sideways scroll", "a wide box", `<div style="width: 500px">Wide</div>`],
   ["raw error", "JSON", `<p>{"code":"invalid"}</p>`],
   ["raw error", "undefined", "<p>Called by undefined</p>"],
@@ -91,7 +96,9 @@ test("a button must be on the screen and uncovered, however far the page is scro
   expect(await reach("position: fixed", `<div style="position: fixed; inset: 0"></div>`)).toHaveLength(2);
 });
 
-test("axe finds a nameless button and pale text", async () => {
+test("axe finds a nameless button and pale text, also after a similar page has passed", async () => {
+  await show(`<button>Save</button><p style="color: #333">Dark</p>`);
+  expect(await checks.accessibility()).toEqual([]);
   await show(`<button></button><p style="color: #ccc">Pale</p>`);
   expect(await checks.accessibility()).toEqual([
     expect.stringContaining("button-name"),

@@ -9,7 +9,7 @@ import type { Locator, Page, Request } from "playwright-core";
 
 import { type Finding, type Layout, SCRIPT, type Scope } from "./layout";
 
-declare const window: Window & { layout: Layout; axe: typeof axe };
+declare const window: Window & { layout: Layout; axe: typeof axe; passed?: Set<string> };
 
 export interface Size {
   width: number;
@@ -21,8 +21,7 @@ export const PHONE: Size = { width: 390, height: 844 };
 
 const LOADING = ".ant-spin-spinning, .ant-skeleton, .ant-btn-loading";
 
-/** Later rows of a list repeat the first ones, and axe needs milliseconds for each element. */
-const REPEATED = ":is(tbody > tr, ul > li, ol > li):nth-child(n + 7)";
+const LOADING_TIMEOUT_MS = 60_000;
 
 function line({ kind, element, detail }: Finding): string {
   return `${kind}: ${element} ${detail}`;
@@ -63,10 +62,10 @@ export class Checks {
     return [...found, ...this.exceptions.splice(0).map(line)];
   }
 
-  /** Serious and critical findings of axe. */
+  /** Serious and critical findings of axe, in whatever has not passed it yet. */
   async accessibility(scope: Scope = {}): Promise<string[]> {
     if (await this.page.evaluate(() => !window.axe)) await this.page.evaluate(`${axe.source};undefined`);
-    return this.lasting(() => this.page.evaluate(runAxe, { scope, repeated: REPEATED }));
+    return this.lasting(() => this.page.evaluate(runAxe, scope));
   }
 
   /** Why this button cannot be clicked without scrolling, at the top or the bottom of the page. */
@@ -84,18 +83,11 @@ export class Checks {
 
   /** Waits until the page has its answers and nothing loads or moves. */
   async settled(): Promise<void> {
-    if (await this.page.evaluate(() => !window.layout)) await this.page.evaluate(SCRIPT);
+    await this.page.evaluate(`if (!window.layout) ${SCRIPT}`);
     // An answer may lead to further requests, but a live page never stops asking.
     for (let round = 0; round < 5; round++) {
       await Promise.allSettled([...this.requests].map(async (request) => (await request.response())?.finished()));
-      await this.page.waitForFunction((loading) => {
-        return [...document.querySelectorAll(loading)].every((one) => !one.checkVisibility());
-      }, LOADING);
-      await this.page.evaluate(async () => {
-        await new Promise((then) => requestAnimationFrame(() => requestAnimationFrame(then)));
-        const moving = document.getAnimations().filter((one) => one.effect?.getComputedTiming().endTime !== Infinity);
-        await Promise.allSettled(moving.map((one) => one.finished));
-      });
+      await this.page.evaluate(standStill, { loading: LOADING, timeoutMs: LOADING_TIMEOUT_MS });
       if (this.requests.size === 0) return;
     }
   }
@@ -111,21 +103,58 @@ export class Checks {
 }
 
 /** Runs in the browser. */
-async function runAxe({ scope, repeated }: { scope: Scope; repeated: string }): Promise<Finding[]> {
+async function standStill({ loading, timeoutMs }: { loading: string; timeoutMs: number }): Promise<void> {
+  const deadline = performance.now() + timeoutMs;
+  do {
+    if (performance.now() > deadline) throw new Error("the page keeps loading");
+    await new Promise((then) => requestAnimationFrame(() => requestAnimationFrame(then)));
+  } while ([...document.querySelectorAll(loading)].some((one) => one.checkVisibility()));
+  const moving = document.getAnimations().filter((one) => one.effect?.getComputedTiming().endTime !== Infinity);
+  await Promise.allSettled(moving.map((one) => one.finished));
+}
+
+/**
+ * Runs in the browser. axe needs milliseconds for each element, so it skips those that are built like one that
+ * has passed: the frame around the pages, and most rows of a table.
+ */
+async function runAxe(scope: Scope): Promise<Finding[]> {
+  const seen = new Set(window.passed);
+  /** The largest parts of the element that hold nothing new. */
+  function knownParts(element: Element, parent: string): Element[] {
+    const path = `${parent} ${element.localName}.${element.getAttribute("class")}`;
+    const style = getComputedStyle(element);
+    const shape = [
+      path,
+      [...element.attributes].map(
+        ({ name, value }) => `${name}=${/^(role|type|tabindex)$/.test(name) ? value : !value}`,
+      ),
+      [style.color, style.backgroundColor, element.checkVisibility(), element.childElementCount === 0],
+      [!element.textContent?.trim(), (element as HTMLInputElement).labels?.length],
+      [element.scrollWidth > element.clientWidth, element.scrollHeight > element.clientHeight],
+    ].join();
+    const isKnown = seen.has(shape);
+    seen.add(shape);
+    const children = [...element.children];
+    const parts = children.flatMap((child) => knownParts(child, path));
+    return isKnown && children.every((child, index) => parts[index] === child) ? [element] : parts;
+  }
   const root = window.layout.rootOf(scope);
-  const include = root === document.body ? document.documentElement : root;
-  const exclude = [...root.querySelectorAll(repeated)].filter((row) => !row.closest("nav"));
+  const exclude = knownParts(root, String(innerWidth));
+  if (exclude[0] === root) return [];
+  // These rules are slow, and none of their findings is serious.
+  const mild = window.axe.getRules().filter(({ ruleId }) => /^(region|landmark-|heading-order)/.test(ruleId));
+  const rules = Object.fromEntries(mild.map(({ ruleId }) => [ruleId, { enabled: false }]));
   const { violations } = await window.axe.run(
-    { include: [include], exclude },
-    { resultTypes: ["violations"], iframes: false, preload: false, selectors: false },
+    { include: [root === document.body ? document.documentElement : root], exclude },
+    { rules, resultTypes: ["violations"], iframes: false, preload: false, selectors: false },
   );
-  return violations
-    .filter(({ impact }) => impact === "serious" || impact === "critical")
-    .flatMap(({ id, nodes }) =>
-      nodes.slice(0, 3).map((node) => ({
-        kind: "axe" as const,
-        element: node.html.slice(0, 160),
-        detail: `${id}: ${[...node.any, ...node.all, ...node.none][0]?.message}`,
-      })),
-    );
+  const serious = violations.filter(({ impact }) => impact === "serious" || impact === "critical");
+  if (serious.length === 0) window.passed = seen;
+  return serious.flatMap(({ id, nodes }) =>
+    nodes.slice(0, 3).map((node) => ({
+      kind: "axe" as const,
+      element: node.html.slice(0, 160),
+      detail: `${id}: ${[...node.any, ...node.all, ...node.none][0]?.message}`,
+    })),
+  );
 }

@@ -55,9 +55,9 @@ interface Box {
   bottom: number;
 }
 
-/** The visible part of one line of a text node. */
+/** The visible part of one line of a text node, or of a button's icon. */
 interface Line extends Box {
-  node: Text;
+  node: Node;
   layer: Element | null;
 }
 
@@ -162,7 +162,7 @@ function linesOf(node: Text): Box[] {
   });
 }
 
-function textFindings(texts: Text[]): Finding[] {
+function textFindings(root: Element, texts: Text[]): Finding[] {
   const findings: Finding[] = [];
   const lines: Line[] = [];
   const screen = { left: 0, right: document.documentElement.clientWidth };
@@ -182,6 +182,10 @@ function textFindings(texts: Text[]): Finding[] {
       }
       lines.push({ ...box, node, layer });
     }
+  }
+  for (const icon of [...root.querySelectorAll("button svg")].filter(isShown)) {
+    const { box } = visiblePart(icon.getBoundingClientRect().toJSON(), icon);
+    if (box.bottom > box.top) lines.push({ ...box, node: icon, layer: layerOf(icon) });
   }
   return [...findings, ...overlaps(lines)];
 }
@@ -281,7 +285,7 @@ function measure(scope: Scope): Finding[] {
   return [
     ...scrollFindings(root),
     ...fieldFindings(root),
-    ...textFindings(texts),
+    ...textFindings(root, texts),
     ...rawFindings(root, texts, scope.allowed ?? []),
     ...errorFindings(root),
   ];

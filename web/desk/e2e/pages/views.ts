@@ -1,0 +1,117 @@
+// Every page and form of the desk, and how to open it. A new page or form gets a line here.
+
+import { FIRST, REST } from "../../src/admin/layout";
+import { VERBS } from "../../src/orders/words";
+import type { Label, Step, View } from "./reader";
+
+/** One view for each ending of the address. */
+function each(start: string, endings: string[], more: Partial<View> = {}): View[] {
+  return endings.map((ending) => ({ at: start + ending, ...more }));
+}
+
+function clicking(at: string, ...steps: Step[]): View {
+  return { at, steps };
+}
+
+function click(selector: string): Step {
+  return ({ page }) => page.locator(selector).first().click();
+}
+
+/** An action of the order, which is a button or in the menu beside the buttons. */
+function orderAction(label: Label): View {
+  const openMenu: Step = async (reader) =>
+    (await reader.control(label).count()) || reader.control("orderMoreVerbs").click();
+  return clicking("orders/:order", openMenu, label);
+}
+
+/** Opens the folded groups of a form. */
+const unfold: Step = ({ page }) =>
+  page.locator("main details").evaluateAll((all) => {
+    for (const details of all) details.setAttribute("open", "");
+  });
+
+const SECTIONS = [...FIRST, ...REST].filter((section) => section !== "reasons");
+
+/** The help of some fields lists them. */
+const TEMPLATE_VARIABLES = ["{name}", "{agent}", "{number}", "{answer}", "{due}", "{id}"];
+
+export const FRAME_VIEWS: View[] = [
+  { at: "person", name: "status", steps: [click("[data-testid=state]")], within: "[data-testid=phone-bar]" },
+  clicking("person", "dial"),
+  { at: "person", name: "account", steps: [click("[data-testid=person]")] },
+  clicking("person", click("[data-testid=person]"), "keyboardShortcuts"),
+  clicking(
+    "person",
+    "searchEverything",
+    ({ page }) => page.getByRole("dialog").locator("input").fill("parcel"),
+    ({ page }) => page.getByRole("option").first().waitFor(),
+  ),
+];
+
+/** By the page's path in src/frame/pages.ts. The page itself is visited without a line. */
+export const VIEWS: Record<string, View[]> = {
+  desk: [],
+  inbox: [
+    ...each("inbox/", ["new", ":conversation"]),
+    ...(["inboxMove", "inboxSnooze", "inboxMerge", "inboxDelete"] as const).map((action) =>
+      clicking("inbox/:conversation", "next", action),
+    ),
+    // A laptop shows the details anyway, and hides their button.
+    clicking(
+      "inbox/:conversation",
+      ({ page }) => page.locator("button.inbox-who[aria-expanded]").dispatchEvent("click"),
+      "inboxIdentify",
+    ),
+  ],
+  orders: [
+    ...each("orders", ["?tray=all&created=dates", "/new", "/files", "/:order"]),
+    clicking("orders?tray=all", "orderViews", "orderViewSave"),
+    {
+      at: "orders?tray=open&type=complaint",
+      name: "bulk action",
+      steps: [click("tbody input[type=checkbox]"), click("[data-testid=bulk] button")],
+    },
+    ...[VERBS.edit, VERBS.refuse, VERBS.merge, "orderDelete" as const].map(orderAction),
+  ],
+  messages: each("messages", ["?tab=callbacks"]),
+  customers: [
+    ...each("customers", ["?dialog=new", "?dialog=import", "/:customer", "/number/5550199"]),
+    ...each("customers/:customer?dialog=", ["edit", "merge", "merge&duplicate=:duplicate", "hold", "erase"]),
+  ],
+  calls: each("calls/", [":call"]),
+  knowledge: [
+    ...each("knowledge/", [":article", ":article?view=history", ":article/edit", "new", "phrasings", "figures"]),
+    clicking("knowledge/:article", "next", "knowMove"),
+    clicking("knowledge/feedback", "knowSuggest"),
+    clicking("knowledge/libraries", "knowNewLibrary"),
+  ],
+  learning: [
+    ...each("learning/", [
+      "banks/:bank",
+      "exams/:exam",
+      "exams/new",
+      "courses/new",
+      "plans/new",
+      "marking",
+      "trainees",
+    ]),
+    clicking("learning/banks/:bank", "learnQuestionNew"),
+    clicking("learning", "learnStart", "learnYes", ({ page }) => page.waitForURL(/sitting/)),
+  ],
+  floor: each("floor/", ["wall"]),
+  reports: each("reports/", ["agents", "numbers", "channels", "orders", "staffing"]),
+  configuration: [
+    ...each("configuration/", ["queue", "agent", "queue/0", "reasons", "sounds", "text", "history"]),
+    ...SECTIONS.map((section) => ({
+      at: `configuration/${section}/new`,
+      steps: [unfold],
+      allowed: TEMPLATE_VARIABLES,
+    })),
+    clicking("configuration/history", "compareVersions"),
+  ],
+  flows: each("flows/", ["tour?step=record", "message?step=pick_up", "message?view=text"]),
+  lines: [],
+  cluster: [],
+  jobs: [],
+  person: [],
+};
