@@ -94,3 +94,11 @@ test("the preview of an import names a repeated row whose details would be lost"
   await page.locator("input[type=file]").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer });
   expect(await page.getByRole("dialog").getByRole("alert").textContent()).toMatch(/^1 skipped: .* First lines: 3$/);
 });
+
+test("a page whose script cannot be fetched says so, and the phone bar stays", async () => {
+  const page = await signsIn(await chromium.newContext(), SERVER, "admin");
+  await page.route("**/assets/*.js", (route) => route.abort());
+  await page.getByRole("link", { name: "Flows" }).click();
+  await page.locator("main").getByRole("button", { name: "Reload" }).waitFor();
+  expect(await page.getByTestId("state").isVisible()).toBe(true);
+});

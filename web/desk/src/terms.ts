@@ -62,6 +62,8 @@ export const terms = {
   queues: ["Queues", "队列"],
   ready: ["Ready", "示闲"],
   reason: ["Reason", "原因"],
+  partFailed: ["This part of the page could not be shown. Your phone still works.", "页面的这一部分无法显示，电话仍可正常使用。"],
+  reloadPage: ["Reload", "刷新页面"],
   reconnecting: ["Connection lost. Reconnecting… Your call continues.", "连接中断，正在重连。您的通话仍在继续。"],
   reconnectingAlone: ["The server is not responding. Reconnecting…", "服务器没有响应，正在重连……"],
   recording: ["Recorded", "录音中"],

@@ -1,16 +1,17 @@
 // Customer forms that were opened for a call. When the next call is answered, an open form is hidden with its input.
 
-import { Activity, lazy, type ReactNode, Suspense, useEffect } from "react";
+import { Activity, type ReactNode, useEffect } from "react";
 import type { CustomerView } from "tandem-client";
 
 import { useFloor, useText } from "../context";
 import type { Customer } from "../customers/form";
 import { type Call, customerOf, ownCall } from "../floor";
+import { Guarded, preloaded } from "../frame/guarded";
 import { Sheet } from "../parts";
 import { Shown, useShown } from "../shown";
 import { DraftList } from "./draft-list";
 
-const CustomerForm = lazy(() => import("../customers/form"));
+const CustomerForm = preloaded(() => import("../customers/form"));
 
 interface CustomerDraft {
   call: Call;
@@ -48,9 +49,9 @@ export function CustomerDrafts(): ReactNode {
 
   return all.map((draft) => (
     <Activity key={draft.call.id} mode={draft.call.id === shown ? "visible" : "hidden"}>
-      <Suspense>
+      <Guarded>
         <CustomerForm customer={draft.customer} draftKey={draft.call.id} close={(saved) => close(draft, saved)} />
-      </Suspense>
+      </Guarded>
     </Activity>
   ));
 }

@@ -1,12 +1,12 @@
 // Where an agent works: the caller, the notes and the order form. The call's controls are in the phone bar.
 
-import { lazy, Suspense } from "react";
 
 import { useFloor, useText } from "../context";
 import { useShown } from "../desk";
 import { heldConversations } from "../inbox/held";
 import { ownCall } from "../floor";
 import { Head, Sheet, Vacant } from "../parts";
+import { Guarded, preloaded } from "../frame/guarded";
 import "./agent.css";
 import { Customer } from "./customer";
 import { ParkedCustomers } from "./customer-drafts";
@@ -19,8 +19,8 @@ import { Queues, Team } from "./team";
 import { Title } from "./who";
 import { CallNotes, Leftovers } from "./wrap-up";
 
-const Knowledge = lazy(() => import("../knowledge/look-up").then((module) => ({ default: module.BesideTheCall })));
-const OrdersOfCall = lazy(() => import("../orders/of-call"));
+const Knowledge = preloaded(() => import("../knowledge/look-up").then((module) => ({ default: module.BesideTheCall })));
+const OrdersOfCall = preloaded(() => import("../orders/of-call"));
 
 export default function AgentPage() {
   const floor = useFloor();
@@ -46,14 +46,14 @@ export default function AgentPage() {
               {written !== offered && <><HandedOver call={written} /><CallNotes call={written} /></>}
             </section>
           )}
-          <Suspense><OrdersOfCall call={listens ? undefined : about} written={written} known={known} /></Suspense>
+          <Guarded><OrdersOfCall call={listens ? undefined : about} written={written} known={known} /></Guarded>
           <ParkedCustomers />
           <Leftovers />
           <Recent />
         </div>
         <div className="stack">
           {about && <Customer key={about.id} call={about} known={known} learn={learn} />}
-          {about && <Suspense><Knowledge key={about.id} call={about} /></Suspense>}
+          {about && <Guarded><Knowledge key={about.id} call={about} /></Guarded>}
           <Team call={call && !offered && !call.consultation && !listens ? call.id : undefined} isFree={!call && !offered} />
           <Queues />
         </div>

@@ -1,12 +1,13 @@
 // The controls of the call that the agent is in.
 
 import { App, Button, Dropdown } from "antd";
-import { lazy, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { useLocation } from "react-router";
 
 import { useCommand, useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import type { Call } from "../floor";
+import { preloaded } from "../frame/guarded";
 import { nameIn } from "../house";
 import { Mark, Since } from "../parts";
 import { useShown } from "../shown";
@@ -15,8 +16,8 @@ import { IconButton, inBar, Panel } from "./controls";
 import { Party } from "./party";
 import { useShortcuts } from "./shortcuts";
 
-const TransferPanel = lazy(() => import("./transfer-panel"));
-const CallNotes = lazy(() => import("../agent/wrap-up").then((module) => ({ default: module.CallNotes })));
+const TransferPanel = preloaded(() => import("./transfer-panel"));
+const CallNotes = preloaded(() => import("../agent/wrap-up").then((module) => ({ default: module.CallNotes })));
 
 export function ActiveCall({ call }: { call: Call }): ReactNode {
   const { t } = useText();

@@ -1,11 +1,12 @@
 // The bar at the top of every page: status, the current call, the page-wide tools, dialling, headset and account.
 
 import { Button, Tooltip } from "antd";
-import { lazy, type ReactNode, Suspense, useLayoutEffect, useRef, useState } from "react";
+import { type ReactNode, useLayoutEffect, useRef, useState } from "react";
 
 import { useDialFailedNotice } from "../agent/dial-failed";
 import { useDesk, useFloor, useText } from "../context";
 import { ownCall } from "../floor";
+import { Guarded, preloaded } from "../frame/guarded";
 import { Icon, Sign } from "../frame/icons";
 import { OWN } from "../frame/pages";
 import { colour } from "../frame/theme";
@@ -17,8 +18,8 @@ import { Headset } from "./headset";
 import { useShortcuts } from "./shortcuts";
 import { Status } from "./status";
 
-const DialPanel = lazy(() => import("./dial-panel"));
-const ShortcutList = lazy(() => import("./shortcut-list"));
+const DialPanel = preloaded(() => import("./dial-panel"));
+const ShortcutList = preloaded(() => import("./shortcut-list"));
 
 /** `children` are tools for every page, such as the search. */
 export function Bar({ leave, children }: { leave: () => void; children: ReactNode }): ReactNode {
@@ -122,7 +123,7 @@ function Account({ leave }: { leave: () => void }): ReactNode {
           <span className="bar-label">{desk.person.name}</span>
         </Button>
       </BarPopover>
-      <Suspense>{showsShortcuts && <ShortcutList close={() => setShowsShortcuts(false)} />}</Suspense>
+      <Guarded>{showsShortcuts && <ShortcutList close={() => setShowsShortcuts(false)} />}</Guarded>
     </>
   );
 }

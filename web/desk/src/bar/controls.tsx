@@ -1,8 +1,8 @@
 // The bar's icon buttons, and the panels that they open.
 
 import { Button, type ButtonProps, Popover, Spin } from "antd";
-import { type ReactNode, Suspense, useEffect, useRef, useState } from "react";
-
+import { type ReactNode, useEffect, useRef, useState } from "react";
+import { Guarded } from "../frame/guarded";
 import { Icon, type IconName } from "../frame/icons";
 import { useShortcuts } from "./shortcuts";
 
@@ -97,7 +97,7 @@ function PanelBody({ label, close, children }: { label: string; close: () => voi
         if (opener instanceof HTMLElement) opener.focus();
       }}
     >
-      <Suspense fallback={<Spin />}>{children}</Suspense>
+      <Guarded fallback={<Spin />}>{children}</Guarded>
     </div>
   );
 }

@@ -1,10 +1,11 @@
 // The headset button: connects the browser's phone, shows its state, and opens its settings.
 
 import { Button } from "antd";
-import { lazy, type ReactNode, useState } from "react";
+import { type ReactNode, useState } from "react";
 
 import { useDesk, useText } from "../context";
 import { lacksAudio } from "../desk";
+import { preloaded } from "../frame/guarded";
 import { Icon } from "../frame/icons";
 import { type Colour, colour } from "../frame/theme";
 import type { PhoneState } from "../phone";
@@ -12,7 +13,7 @@ import { useShown } from "../shown";
 import type { Key } from "../text";
 import { BarPopover } from "./controls";
 
-const HeadsetPanel = lazy(() => import("./headset-panel"));
+const HeadsetPanel = preloaded(() => import("./headset-panel"));
 
 const STATES: Record<PhoneState["is"], [Colour, Key]> = {
   off: ["ink", "connectHeadset"],

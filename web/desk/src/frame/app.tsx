@@ -4,7 +4,7 @@ import { QueryClientProvider } from "@tanstack/react-query";
 import { App as Notices, ConfigProvider, Segmented, Spin } from "antd";
 import en from "antd/locale/en_US";
 import zh from "antd/locale/zh_CN";
-import { lazy, Suspense, useEffect, useState } from "react";
+import { lazy, useEffect, useState } from "react";
 import { HashRouter } from "react-router";
 
 import { Api, type Person } from "../api";
@@ -12,6 +12,7 @@ import { DeskContext, TextContext } from "../context";
 import { Desk } from "../desk";
 import { queries } from "../query";
 import { firstLanguage, say, type Key, type Language } from "../text";
+import { Guarded } from "./guarded";
 import { Frame } from "./frame";
 import { Login } from "./login";
 import { paint, themeOf } from "./theme";
@@ -69,7 +70,7 @@ export function App() {
               <QueryClientProvider client={queries}>
                 <HashRouter useTransitions={false}>
                   <Frame leave={() => (desk.stop(), setDesk(undefined))} />
-                  {desk.person.role !== "handler" && <Suspense><Written /></Suspense>}
+                  {desk.person.role !== "handler" && <Guarded><Written /></Guarded>}
                 </HashRouter>
               </QueryClientProvider>
             </DeskContext>

@@ -1,7 +1,7 @@
 // What stands around every page: what one can do at the left, phone and person above, and what is wrong with the connection.
 
 import { Button, Spin } from "antd";
-import { lazy, Suspense, useEffect } from "react";
+import { lazy, useEffect } from "react";
 import { useLocation } from "react-router";
 
 import { CustomerDrafts } from "../agent/customer-drafts";
@@ -11,6 +11,7 @@ import { DemoBar } from "../demo/bar";
 import { lacksAudio, useShown } from "../desk";
 import { Vacant } from "../parts";
 import type { Key } from "../text";
+import { Guarded } from "./guarded";
 import { Icon } from "./icons";
 import { OWN, pagesOf } from "./pages";
 
@@ -45,12 +46,12 @@ export function Frame({ leave }: { leave: () => void }) {
     );
   }
   // What hangs on a wall has nothing around it, except for a call.
-  if (page && whole === `${page.path}/wall`) return <><WallBar /><Suspense fallback={<Spin />}><page.Shows /></Suspense></>;
+  if (page && whole === `${page.path}/wall`) return <><WallBar /><Guarded fallback={<Spin />}><page.Shows /></Guarded></>;
   return (
     <div className="frame">
       <Bar leave={leave}>
-        <Suspense><Search /></Suspense>
-        <Suspense><Knowledge /></Suspense>
+        <Guarded><Search /></Guarded>
+        <Guarded><Knowledge /></Guarded>
       </Bar>
       <div className="rail">
         <nav aria-label={t("mainMenu")}>
@@ -67,7 +68,7 @@ export function Frame({ leave }: { leave: () => void }) {
       <div className="work">
         <DemoBar />
         <CustomerDrafts />
-        <Suspense><Told /></Suspense>
+        <Guarded><Told /></Guarded>
         {lights.connection === "lost" && <div role="alert" className="notice">{t(desk.api.servers.length > 1 ? "reconnecting" : "reconnectingAlone")}</div>}
         {lights.isSoundBlocked && (
           <div role="alert" className="notice row">
@@ -77,7 +78,7 @@ export function Frame({ leave }: { leave: () => void }) {
         )}
         {lacksAudio(lights) && <div role="alert" className="notice">{t("phoneNoAudioHint")}</div>}
         <main className="page">
-          <Suspense fallback={<Spin />}>{page && <page.Shows />}</Suspense>
+          <Guarded key={page?.path} fallback={<Spin />}>{page && <page.Shows />}</Guarded>
         </main>
       </div>
     </div>
