@@ -3,13 +3,15 @@
 
 import { readFileSync } from "node:fs";
 
-import type { Browser } from "playwright-core";
+import type { Browser, Locator } from "playwright-core";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 
+import { type Language, say } from "../src/text";
+import { LAPTOP, PHONE } from "./pages/checks";
 import { type Demo, READERS, startDemo } from "./pages/demo";
 import { Reader, type View } from "./pages/reader";
-import { FRAME_VIEWS, VIEWS } from "./pages/views";
-import { browser, cleanUp } from "./world";
+import { CALL_VIEWS, FRAME_VIEWS, VIEWS } from "./pages/views";
+import { browser, Caller, cleanUp, goesReady, takesHeadset } from "./world";
 
 // The module itself cannot be imported without a browser.
 const SOURCE = readFileSync(new URL("../src/frame/pages.ts", import.meta.url), "utf8");
@@ -21,9 +23,15 @@ vi.setConfig({ testTimeout: 480_000, hookTimeout: 480_000 });
 let demo: Demo;
 let chromium: Browser;
 let readers: Reader[];
+let callers: Record<Language, Caller>;
 
 beforeAll(async () => {
   [demo, chromium] = await Promise.all([startDemo(), browser(0)]);
+  // A customer calls one reader, and a stranger the other.
+  callers = {
+    en: new Caller("+442079460102", "127.0.49.11", 700),
+    zh: new Caller("+8613800138000", "127.0.49.12", 700),
+  };
   readers = await Promise.all([Reader.open(chromium, demo, "en"), Reader.open(chromium, demo, "zh")]);
   await inBothLanguages(async (reader) => {
     await reader.check("sign-in");
@@ -52,6 +60,14 @@ async function tour(views: View[]): Promise<void> {
   expectNoFindings();
 }
 
+/** Calls the reader, who must be ready. */
+async function rings({ page, language }: Reader): Promise<Locator> {
+  callers[language].calls(READERS[language], demo.server);
+  const answer = page.getByTestId("offer").getByRole("button", { name: say(language, "answer"), exact: true });
+  await answer.waitFor();
+  return answer;
+}
+
 test("the sign-in page", expectNoFindings);
 
 test("the tour knows every page", async () => {
@@ -69,3 +85,38 @@ test("the tour knows every page", async () => {
 test("the bar above every page, and the search", () => tour(FRAME_VIEWS));
 
 test.each(PAGES)("page %s and its forms", (path) => tour([{ at: path }, ...(VIEWS[path] ?? [])]));
+
+test("a ringing call can be answered on every page without scrolling", async () => {
+  await inBothLanguages(async (reader) => {
+    const { page, language, checks } = reader;
+    await takesHeadset(page);
+    await goesReady(page);
+    const answer = await rings(reader);
+    for (const at of [...PAGES, "floor/wall"]) {
+      await reader.goTo(at);
+      for (const size of [PHONE, LAPTOP]) {
+        await page.setViewportSize(size);
+        reader.note(`${at} > ringing`, size, await checks.reach(answer));
+      }
+    }
+    await reader.visit({ at: "floor", name: "ringing" });
+    callers[language].hangsUp();
+    await answer.waitFor({ state: "hidden" });
+  });
+  expectNoFindings();
+});
+
+test("the forms of a call, from ringing to wrap-up", async () => {
+  await inBothLanguages(async (reader) => {
+    const { page, language } = reader;
+    const answer = await rings(reader);
+    await reader.visit({ at: "desk", name: "ringing" });
+    await answer.click();
+    await page.getByTestId("call").waitFor();
+    for (const view of CALL_VIEWS) await reader.visit(view);
+    callers[language].hangsUp();
+    await page.getByTestId("after-call").waitFor();
+    await reader.visit({ at: "desk", name: "wrap-up" });
+  });
+  expectNoFindings();
+});

@@ -48,6 +48,16 @@ export const FRAME_VIEWS: View[] = [
   ),
 ];
 
+/** While the reader talks to a caller. */
+export const CALL_VIEWS: View[] = [
+  { at: "desk", name: "talking" },
+  clicking("desk", "keypad"),
+  clicking("desk", "transferOrConsult"),
+  { at: "desk", name: "headset", steps: [click("[data-testid=phone]")] },
+  clicking("desk", "orderNewKeys"),
+  clicking("person", "callNotes"),
+];
+
 /** By the page's path in src/frame/pages.ts. The page itself is visited without a line. */
 export const VIEWS: Record<string, View[]> = {
   desk: [],
