@@ -363,9 +363,9 @@ fn searches(at: SocketAddr, admin: &Person) {
     assert_eq!(finds("bo", "quillfeather"), "");
     assert_eq!(finds("tao", "ZQ@example.com"), "customer order");
     assert_eq!(finds("ana", "passp"), "order conversation");
-    let other = json!({ "name": "Anna-Lena Müller", "account": "K-47/11" });
+    let other = json!({ "name": "Anna-Lena Müller", "account": "K-47/11", "contacts": [{ "channel": "phone", "address": "+442079460101" }] });
     assert_eq!(admin.tries("PUT", "customers/00000000000000c1", &other.to_string()).0, 200);
-    for typed in ["1601", "zq@ex", "annalena", "muller", "mueller", "k4711"] {
+    for typed in ["1601", "zq@ex", "annalena", "muller", "mueller", "k4711", "020-7946-0101"] {
         assert!(finds("tao", typed).starts_with("customer"), "{typed}");
         assert_eq!(
             admin.gets(&format!("customers?q={typed}"))["items"].as_array().unwrap().len(),

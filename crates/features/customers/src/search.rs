@@ -11,6 +11,7 @@ use crate::words;
 
 /// The last digits of a telephone number that find it.
 const LAST_DIGITS_MIN: usize = 4;
+const SUBSCRIBER_DIGITS: usize = 9;
 
 /// The numbers of the customers who match, at most `limit`.
 pub(crate) fn matches(
@@ -52,7 +53,14 @@ pub(crate) fn matches(
         let ends = format!(
             "{contacts} substr(address, -4) = substr(?1, -4) AND substr(address, -length(?1)) = ?1"
         );
-        add(&|| by_sql(&ends, &digits))?;
+        // Without a configured country, only the end of a number is the same with every prefix.
+        let national = digits.trim_start_matches('0');
+        let end = national
+            .get(national.len().saturating_sub(SUBSCRIBER_DIGITS)..)
+            .filter(|end| end.len() > LAST_DIGITS_MIN);
+        if let (0, Some(end)) = (add(&|| by_sql(&ends, &digits))?, end) {
+            add(&|| by_sql(&ends, end))?;
+        }
     }
     if add(&|| by_lookup(Lookup::Words(text.clone())))? == 0 {
         add(&|| {
