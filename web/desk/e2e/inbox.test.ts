@@ -329,7 +329,7 @@ test("an agent takes a chat, sends a picture, names the customer, opens an order
   await page.getByTestId("verb").getByRole("button", { name: "Merge" }).click();
   await Promise.all([reads(page, "The lid is broken"), reads(page, "好好好")]);
   await more("Snooze");
-  await presses(page, "Tomorrow at 9");
+  await presses(page, "Tomorrow at 9:00");
   await page.keyboard.press("Control+Enter");
   await page.locator("[data-testid=conversation][data-state=snoozed]").waitFor();
 

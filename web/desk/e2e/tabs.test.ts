@@ -172,7 +172,10 @@ test("an order and a customer form stay with their caller when the next call is 
   first.calls("support", SERVER);
   await press(page, "Answer");
   await page.getByLabel("Note").fill("The meter is broken");
-  await page.getByRole("button", { name: /^New order/ }).click();
+  // The shortcut works from another page too.
+  await page.getByRole("link", { name: "Customers" }).click();
+  await page.getByRole("heading", { name: "Customers" }).waitFor();
+  await page.keyboard.press("Alt+O");
   await page.getByTestId("customer").getByRole("button", { name: "Add" }).click();
   const name = page.getByRole("dialog").getByRole("textbox", { name: "Name", exact: true });
   await name.fill("Maria Lopez");

@@ -5,6 +5,8 @@
 
 import type { ErrorBody, Role } from "tandem-client";
 
+import { NO_ANSWER } from "./errors";
+
 export interface Person {
   token: string;
   expires: number;
@@ -103,7 +105,7 @@ export class Api {
   }
 
   private async askAll<T>(path: string, init: Question): Promise<T> {
-    let last = new Refused({ code: "unavailable", message: "no node answers" });
+    let last = new Refused({ code: "unavailable", message: "no node answers", reason: { code: NO_ANSWER, params: {} } });
     for (const server of [...this.servers]) {
       try {
         const answer = await this.fetch(server + path, init);

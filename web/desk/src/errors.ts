@@ -15,7 +15,13 @@ export interface Explained {
   reason?: ErrorReason | null;
 }
 
-const TEXTS = new Map<string, Record<Language, string>>(Object.entries(generated));
+/** The desk's own reason for a request that reached no node. */
+export const NO_ANSWER = "no-node-answers";
+
+const TEXTS = new Map<string, Record<Language, string>>([
+  ...Object.entries(generated),
+  [NO_ANSWER, { en: "the server cannot be reached; try again", zh: "无法连接服务器，请重试" }],
+]);
 
 const KINDS: Partial<Record<ErrorCode, string>> = {
   "bad-request": "输入有误",

@@ -97,7 +97,12 @@ export function customerOf(call: Pick<Call, "direction" | "caller" | "called" | 
 /** What a call came to, in the words of its queue. */
 export function resultOf(floor: Floor, call: { queue?: string | null; disposition?: string | null }): string | undefined {
   const code = call.disposition;
-  return code ? ((call.queue && floor.queues[call.queue]?.dispositions[code]) || code) : undefined;
+  if (!code || !call.queue) return code || undefined;
+  const queue = floor.queues[call.queue];
+  if (queue) return queue.dispositions[code] || code;
+  // Agents know only their own queues, which may have the same code.
+  const label = Object.values(floor.queues).map(({ dispositions }) => dispositions[code]).find(Boolean);
+  return label ?? code.charAt(0).toUpperCase() + code.slice(1).replace(/[-_]/g, " ");
 }
 
 /** The floor after this news. */

@@ -120,7 +120,7 @@ export const terms = {
   r_declined: ["Declined a call", "拒接来电"],
   r_phoneFailed: ["Phone not reached", "话机无法接通"],
   r_noResult: ["Call result missing", "未填写通话小结"],
-  s_loggedOut: ["Logged out", "未登录"],
+  s_loggedOut: ["Signed out", "未登录"],
   s_notReady: ["Not ready", "示忙"],
   s_ready: ["Ready", "空闲"],
   s_reserved: ["Reserved", "预占"],

@@ -2,6 +2,7 @@
 
 import { Button } from "antd";
 import { type ReactNode, useEffect } from "react";
+import { useLocation } from "react-router";
 
 import { useCallerLookup } from "../agent/known";
 import { useCommand, useDesk, useFloor, useText } from "../context";
@@ -10,6 +11,7 @@ import { useShown } from "../shown";
 import { ActiveCall, NotesPanel } from "./active-call";
 import { DirectCall, Ringing } from "./offer";
 import { Party } from "./party";
+import { useShortcuts } from "./shortcuts";
 import { useFinishWrapUp } from "./status";
 import { Supervision } from "./supervision";
 
@@ -21,6 +23,9 @@ export function CurrentCall(): ReactNode {
   const state = floor.agents[floor.me]?.state;
   useCallerLookup(offered ?? call ?? floor.last?.call, offered && floor.offer?.known);
   useChatOfCall(state === "talking" ? call : undefined);
+  // The agent desk and a conversation have this shortcut themselves.
+  const hasOwnShortcut = /^\/(desk|inbox\/\d)/.test(useLocation().pathname);
+  useShortcuts({ KeyO: Boolean(call ?? floor.last) && !hasOwnShortcut && (() => location.assign("#/desk/order")) });
 
   if (offered || phone.is === "ringing") return <Ringing offer={offered && floor.offer} call={offered} />;
   if (call?.supervisedBy?.agent === floor.me) return <Supervision call={call} {...call.supervisedBy} />;

@@ -52,7 +52,7 @@ export function Ringing({ offer, call }: { offer: Offer | undefined; call: Call 
           </span>
         )}
         {offer?.atPhone && !ringsInBrowser ? (
-          <b>{t("atPhone")}</b>
+          <b>{t(phone.is === "connecting" ? "connecting" : "atPhone")}</b>
         ) : (
           <AnswerButtons answer={answer} decline={decline} />
         )}

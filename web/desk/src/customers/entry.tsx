@@ -44,7 +44,9 @@ export function Entry({ item }: { item: Item }): ReactElement {
   }
 
   const [title, status, href] = describe();
-  const handlers = [kind !== "order" && floor.get().queues[queue ?? ""]?.name, agent && nameIn(house, agent)];
+  const name = agent && nameIn(house, agent);
+  // The directory lacks people who only work on orders. The order's page names them.
+  const handlers = kind === "order" ? [name !== agent && name] : [floor.get().queues[queue ?? ""]?.name, name];
   return (
     <li data-kind={kind}>
       <div className="timeline-title">

@@ -56,7 +56,8 @@ export function Verbs({ it, seen, mayAct, done }: { it: Http.Conversation; seen:
     title: t("inboxDeleteAsk", { number: it.number, who: names.customer(it) }), content: t("inboxDeleteHint"),
     okText: t("inboxDelete"), okButtonProps: { danger: true }, cancelText: t("cancel"), focusable: { autoFocusButton: "cancel" },
     onOk: () => api.ask(`${CONVERSATIONS}/${it.number}`, { method: "DELETE", within: DELETE_WITHIN_MS }).then(
-      () => (void message.success(t("inboxDeleted", { number: it.number })), show(), refresh(CONVERSATIONS)),
+      // Without the search, whose index finds the deleted words for another second.
+      () => (void message.success(t("inboxDeleted", { number: it.number })), (location.hash = "#/inbox"), refresh(CONVERSATIONS)),
       (error: unknown) => void message.error(wrong(error)),
     ),
   });

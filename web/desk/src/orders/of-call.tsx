@@ -6,6 +6,7 @@ import { Button } from "antd";
 import { useEffect, useState } from "react";
 import type { Http, KnownCaller } from "tandem-client";
 
+import { usePathParts } from "../address";
 import { DraftList } from "../agent/draft-list";
 import { useShortcuts } from "../bar/shortcuts";
 import { useDesk } from "../context";
@@ -61,7 +62,9 @@ export default function OrdersOfCall({ call, written, known }: { call: Call | un
     setDrafts({ ...drafts, [ownerOf(call)]: order });
   }
   useShortcuts({ KeyO: begin });
-
+  // The shortcut on another page leads to #/desk/order.
+  const isAsked = usePathParts()[0] === "order" && setup !== undefined;
+  useEffect(() => void (isAsked && (begin(), location.replace("#/desk"))), [isAsked]);
 
   if (!setup?.types.length || (!call && !draft && others.length === 0)) return null;
   // All that the caller still waits for, and the latest of the others.
