@@ -1,6 +1,7 @@
 // The page's address holds what is shown, so that a reload, Back and a link keep the view: `#/orders/1001?state=new`.
 
-import { useLocation, useSearchParams } from "react-router";
+import { useEffect, useRef } from "react";
+import { type NavigateOptions, useLocation, useNavigate, useSearchParams } from "react-router";
 
 /** The parts of the path after the page's name: `["1001"]` for `#/orders/1001`. */
 export function usePathParts(): string[] {
@@ -31,6 +32,19 @@ export function useFilters(): [Filters, (changes: Filters, options?: { replace?:
     );
   }
   return [Object.fromEntries(params), change];
+}
+
+/** Goes to a path, unless the person has left meanwhile: a slow save must not pull them away from another page. */
+export function useNavigateIfShown(): (path: string, options?: NavigateOptions) => void {
+  const navigate = useNavigate();
+  const isShown = useRef(false);
+  useEffect(() => {
+    isShown.current = true;
+    return () => {
+      isShown.current = false;
+    };
+  }, []);
+  return (path, options) => void (isShown.current && navigate(path, options));
 }
 
 /** Links to the things that have a page. */

@@ -2,10 +2,10 @@
 
 import { Button, Spin } from "antd";
 import { type ReactElement, useState } from "react";
-import { Navigate, useNavigate } from "react-router";
+import { Navigate } from "react-router";
 import type { KnownCaller } from "tandem-client";
 
-import { linkTo } from "../address";
+import { linkTo, useNavigateIfShown } from "../address";
 import { Callable } from "../agent/callable";
 import { useText } from "../context";
 import { Wrong } from "../orders/parts";
@@ -16,7 +16,7 @@ import { History, useHistory } from "./history";
 
 export function CallerPage({ number }: { number: string }): ReactElement {
   const { t } = useText();
-  const navigate = useNavigate();
+  const navigate = useNavigateIfShown();
   const [isAdding, setAdding] = useState(false);
   // A call from a web chat has the conversation in place of a number.
   const chat = /^chat-(\d+)$/.exec(number)?.[1];
@@ -57,7 +57,7 @@ export function CallerPage({ number }: { number: string }): ReactElement {
       {isAdding && (
         <CustomerForm
           customer={{ contacts: [{ channel: "phone", address: number }] }}
-          close={(saved) => (saved ? void navigate(`/customers/${saved.id}`, { replace: true }) : setAdding(false))}
+          close={(saved) => (saved ? navigate(`/customers/${saved.id}`, { replace: true }) : setAdding(false))}
         />
       )}
     </>

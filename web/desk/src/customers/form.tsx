@@ -4,10 +4,9 @@ import "./customers.css";
 
 import { Alert, App, Button, Drawer } from "antd";
 import { type ReactElement, type ReactNode, useEffect, useId, useRef, useState } from "react";
-import { useNavigate } from "react-router";
 import type { CustomerView } from "tandem-client";
 
-import { linkTo } from "../address";
+import { linkTo, useNavigateIfShown } from "../address";
 import { type Api, Refused } from "../api";
 import { useDesk, useText } from "../context";
 import { newId, useDraft, useWork } from "../orders/asking";
@@ -79,7 +78,7 @@ export default function CustomerForm({ customer, draftKey, close }: Props): Reac
   const { api, person } = useDesk();
   const { t } = useText();
   const { modal } = App.useApp();
-  const navigate = useNavigate();
+  const navigate = useNavigateIfShown();
   const formId = useId();
   const form = useRef<HTMLFormElement>(null);
   const { isBusy, error, does } = useWork();
@@ -164,7 +163,7 @@ export default function CustomerForm({ customer, draftKey, close }: Props): Reac
       const saved = await api.ask<CustomerView>(`${customerPath(id)}?command=${newId()}`, { method: "PUT", json });
       void refresh(CUSTOMERS);
       end(saved);
-      if (mergeWith) void navigate(version > 0 ? mergePath(id, mergeWith.id) : mergePath(mergeWith.id, id));
+      if (mergeWith) navigate(version > 0 ? mergePath(id, mergeWith.id) : mergePath(mergeWith.id, id));
     } catch (refusal) {
       await explain(refusal);
     }

@@ -2,10 +2,9 @@
 
 import { App, Button, Input, Select } from "antd";
 import { lazy, type ReactElement, Suspense, useEffect, useState } from "react";
-import { useNavigate } from "react-router";
 import type { CustomerView } from "tandem-client";
 
-import { linkTo, useFilters } from "../address";
+import { linkTo, useFilters, useNavigateIfShown } from "../address";
 import { Callable } from "../agent/callable";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
@@ -23,7 +22,7 @@ export function CustomerList(): ReactElement {
   const { api, person } = useDesk();
   const { t } = useText();
   const { message } = App.useApp();
-  const navigate = useNavigate();
+  const navigate = useNavigateIfShown();
   const [{ q = "", sort, dialog }, setFilters] = useFilters();
   const [typed, setTyped] = useState(q);
   useEffect(() => setTyped(q), [q]);
@@ -96,7 +95,7 @@ export function CustomerList(): ReactElement {
       {dialog === "new" && (
         <CustomerForm
           customer={{}}
-          close={(saved) => (saved ? void navigate(`/customers/${saved.id}`, { replace: true }) : closeDialog())}
+          close={(saved) => (saved ? navigate(`/customers/${saved.id}`, { replace: true }) : closeDialog())}
         />
       )}
       {dialog === "import" && mayBrowse && (

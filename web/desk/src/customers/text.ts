@@ -124,7 +124,7 @@ export const customers = {
   eraseAsk: ["Erase all personal data of {name}?", "清除 {name} 的全部个人数据吗？"],
   eraseGoes: ["Erased: the customer's details, call notes, recordings and voicemail, and the content and attachments of their conversations and work orders.", "将被清除：客户资料、通话备注、录音和留言，以及其会话和工单的内容与附件。"],
   eraseStays: ["Kept: anonymous statistics, recordings on legal hold, opt-outs, and existing backups.", "将会保留：匿名统计数据、已保全的录音、退订记录以及已有的备份。"],
-  eraseFormerContacts: ["Records are found by the customer's current contact details. Add former numbers and addresses first.", "系统按客户当前的联系方式查找记录。请先补充其曾用的号码和邮箱。"],
+  eraseFormerContacts: ["Records are found by the customer's current contact details. Add former numbers and addresses first. Records under a number or address that another customer has too are kept, so merge duplicates first.", "系统按客户当前的联系方式查找记录。请先补充其曾用的号码和邮箱。与其他客户共用的号码或邮箱下的记录不会清除，如为重复客户请先合并。"],
   eraseSure: ["I understand that this cannot be undone.", "我已知晓此操作无法撤销。"],
   eraseNow: ["Erase", "清除"],
   eraseInCall: ["The customer is in a call or waits for a callback. Try again afterwards.", "客户正在通话或等待回拨，请结束后再试。"],

@@ -19,7 +19,10 @@ export const jobs = {
   keptPartner: ["Ask these partners to erase their copies:", "请通知以下对接单位删除其副本："],
   keptSameName: ["Check these orders, whose reporter has the same name:", "以下工单的诉求人同名，请核对："],
   keptSameVisitor: ["Check these anonymous conversations of the same visitor:", "以下匿名会话来自同一访客，请核对："],
-  keptSharedContact: ["These customers share a number or an address:", "以下客户使用相同的号码或地址："],
+  keptSharedContact: [
+    "Records under a shared number or address were kept. These customers have it too:",
+    "共用号码或地址下的记录未清除，以下客户也在使用：",
+  ],
   jobsOlder: ["Older jobs", "更早的任务"],
   jobsNewest: ["Newest jobs", "最新的任务"],
   job: ["Job", "任务"],

@@ -7,10 +7,10 @@ import "./table.css";
 
 import { Button, Spin } from "antd";
 import { type ReactNode, useRef } from "react";
-import { useLocation, useNavigate } from "react-router";
+import { useLocation } from "react-router";
 import type { Http } from "tandem-client";
 
-import { useFilters, usePathParts } from "../address";
+import { useFilters, useNavigateIfShown, usePathParts } from "../address";
 import { useDesk, useText } from "../context";
 import { Head, Vacant } from "../parts";
 import { refresh, useGet } from "../query";
@@ -58,7 +58,7 @@ function Orders({ setup }: { setup: Http.OrderSetup }): ReactNode {
   const [part] = usePathParts();
   const [filters] = useFilters();
   const search = new URLSearchParams(useLocation().search);
-  const navigate = useNavigate();
+  const navigate = useNavigateIfShown();
   const view = viewOf(filters);
   const list = useGet<Page<Http.WorkOrder>>(`${ORDERS}?${pageQuery(view)}`, {
     // The access log records each search, so none is repeated automatically.
@@ -68,7 +68,7 @@ function Orders({ setup }: { setup: Http.OrderSetup }): ReactNode {
   search.delete("customer");
   const pathOf = (what?: number | string): string =>
     `/orders${what ? `/${what}` : ""}${`?${search}`.replace(/^\?$/, "")}`;
-  const show = (number?: number): void => void navigate(pathOf(number));
+  const show = (number?: number): void => navigate(pathOf(number));
   const number = Number(part) || undefined;
   const { previous, next } = useNeighbours(list.answer?.items.slice(0, view.pageSize) ?? [], number);
   const isCovered = number !== undefined || part === "new" || part === "files";
@@ -103,7 +103,7 @@ function Orders({ setup }: { setup: Http.OrderSetup }): ReactNode {
           key={filters["customer"]}
           setup={setup}
           customer={filters["customer"]}
-          close={(created) => void navigate(pathOf(created), { replace: true })}
+          close={(created) => navigate(pathOf(created), { replace: true })}
         />
       )}
     </>
