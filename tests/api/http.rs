@@ -56,6 +56,7 @@ async fn every_route_is_served_and_refuses_those_who_may_not() {
             place += match path.as_str() {
                 "/api/v1/reports/adherence" => "?calendar=always",
                 "/api/v1/reports/orders" | "/api/v1/reports/conversations" => "?from=0&to=1",
+                "/api/v1/conversations/live" => "?from=0",
                 _ => "",
             };
             let url = format!("{}{place}", script.base());
@@ -81,6 +82,9 @@ async fn every_route_is_served_and_refuses_those_who_may_not() {
                     "/api/v1/recordings/{id}/hold" => json!({}),
                     "/api/v1/records/replace" => json!({ "node": 1, "from": 2 }),
                     "/api/v1/customers/{id}/erase" => json!({ "version": 1 }),
+                    "/api/v1/customers/{id}/opt-outs" => {
+                        json!({ "channel": "sms", "address": "1", "opted_out": true })
+                    }
                     "/api/v1/customers/{id}/merge" => {
                         json!({ "version": 1, "duplicate": "2", "duplicate_version": 1 })
                     }
