@@ -96,13 +96,16 @@ lint-rust:
 
 # Downloads and tests mostly wait, so the compiler works beside them.
 # The inner `make` is not $(MAKE), because `make -n` would then run the whole line.
+# Clippy is the compiler here, so whatever is built is linted. The last build adds the benchmarks and examples.
+test: export RUSTC_WORKSPACE_WRAPPER := $(CURDIR)/tests/clippy-rustc
 test:
 	$(call install,$(RUN_PACKAGES))
 	cargo fmt --all -- --check
 	tests/lanes --build & trap wait EXIT; make --no-print-directory test-tools; wait $$!
 	$(NPM) --prefix web/desk test
 	TANDEM=$$(realpath $${CARGO_TARGET_DIR:-target}/debug/tandem) $(NPM) --prefix web/client test
-	MEANWHILE='make lint-rust && cargo test --workspace --locked --doc' $(WITH_NODE) tests/lanes
+	MEANWHILE='cargo build --workspace --all-targets --locked && cargo test --workspace --locked --doc' \
+	  $(WITH_NODE) tests/lanes
 
 test-tools: lint-web $(DESK) crates/channels/tests/sms/$(INSTALLED)
 	$(call install,$(TEST_PACKAGES))
