@@ -55,6 +55,8 @@ fn an_upgrade_wakes_nobody_and_a_dead_node_one_person_once() {
         Runbook::read().upgrades(&mut cluster, node, pause);
     }
     watched.pages_are(&[]);
+    let refused = watched.prometheus.ask(r#"tandem_calls_refused_total{reason!="draining"} > 0"#);
+    assert!(refused.is_empty(), "{refused:?}");
     assert_eq!(watched.pager.tickets(), Vec::<String>::new());
 
     cluster.nodes[first - 1].kill();

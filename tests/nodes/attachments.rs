@@ -197,12 +197,17 @@ fn publish_centre(at: SocketAddr) {
     let nobody = Person { at, token: String::new() };
     let login = nobody.posts("login", &json!({ "user": "operator", "password": "drill" }));
     let operator = Person { at, token: login["token"].as_str().unwrap().to_owned() };
-    let present = operator.gets("configuration");
-    let text = present["text"].as_str().unwrap().to_owned() + CENTRE;
-    let draft = json!({ "text": text, "flows": present["flows"] });
-    let body = json!({ "over": present["revision"], "note": "chat", "draft": draft });
-    let (status, answer) = operator.tries("PUT", "configuration", &body.to_string());
-    assert_eq!(status, 200, "{answer}");
+    // A node that has just started may still be publishing its own files.
+    wait_until("the centre is published", A_MINUTE, || {
+        let present = operator.gets("configuration");
+        let text = present["text"].as_str().unwrap().to_owned() + CENTRE;
+        let draft = json!({ "text": text, "flows": present["flows"] });
+        let body = json!({ "over": present["revision"], "note": "chat", "draft": draft });
+        let (status, answer) = operator.tries("PUT", "configuration", &body.to_string());
+        let is_stale = answer["reason"]["code"] == "config-published-meanwhile";
+        assert!(status == 200 || is_stale, "{status} {answer}");
+        status == 200
+    });
 }
 
 /// The cluster stays at version 4 until its third node has been started with this program.

@@ -70,7 +70,8 @@ const ELECTION_MAX: Duration = Duration::from_secs(2);
 
 /// Delay of the runtime's tasks at which calls are refused. SIP's T1 is 500 ms: what is answered
 /// later than that is sent twice, and the load doubles.
-const LAG_MAX: Duration = Duration::from_millis(150);
+/// A debug build tolerates more: it is slower, and tests run many nodes on the same cores.
+const LAG_MAX: Duration = Duration::from_millis(if cfg!(debug_assertions) { 900 } else { 150 });
 
 /// What the actors of a node share.
 #[derive(Debug)]
