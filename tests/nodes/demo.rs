@@ -8,10 +8,12 @@ use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
+use serde_json::Value;
 use tandem_client::protocol::{Do, EventView};
 use tandem_client::{Client, News, Options};
 use tokio::time::timeout;
 
+use crate::support::person::A_MINUTE;
 use crate::support::softphone::Softphone;
 use crate::support::{fresh_directory, get, program, request, wait_until};
 
@@ -68,6 +70,12 @@ async fn a_customer_calls_and_speaks_on_when_a_node_dies() {
     phone.hears_a_voice();
     assert!(!phone.has_ended_a_call(), "the call went on");
 
+    wait_until("a colleague has answered a chat and closed it", A_MINUTE * 2, || {
+        let closed = get(desk, "/api/v1/conversations?list=closed", Some(&admin));
+        let closed = closed.ok().and_then(|(_, body)| serde_json::from_str::<Value>(&body).ok());
+        closed.is_some_and(|closed| closed["items"][0]["first_answered"].is_i64())
+    });
+
     kill_process(Pid::from_child(&demo), Signal::INT).unwrap();
     wait_until("the demonstration has ended", Duration::from_secs(10), || {
         demo.try_wait().unwrap().is_some()
@@ -81,6 +89,6 @@ async fn a_customer_calls_and_speaks_on_when_a_node_dies() {
 fn log_in(desk: SocketAddr, user: &str) -> String {
     let body = format!(r#"{{"user":"{user}","password":"{user}"}}"#);
     let answer = request(desk, "POST", "/api/v1/login", None, &body).unwrap().1;
-    let answer: serde_json::Value = serde_json::from_str(&answer).unwrap();
+    let answer: Value = serde_json::from_str(&answer).unwrap();
     answer["token"].as_str().unwrap().to_owned()
 }

@@ -125,6 +125,12 @@ fn colleagues(cast: &Cast, phones: &[SocketAddr], queues: Option<&[&str]>) -> St
             colleague.orders,
         );
     }
+    // A chat must not keep them from calls.
+    let people: Vec<&str> = cast.colleagues.iter().take(phones.len()).map(|of| of.id).collect();
+    let _ = writeln!(
+        text,
+        "[[capacity]]\nid = \"simulated\"\npeople = {people:?}\ncall_points = 70\nchats = 1"
+    );
     text
 }
 

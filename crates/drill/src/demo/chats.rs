@@ -59,7 +59,7 @@ pub(super) async fn play(solution: Solution, servers: Vec<String>, watched: watc
             chats.answer().await
         };
         if let Err(error) = &result {
-            chats.desks.change_node(error);
+            chats.desks.recover_from(error);
         }
         if result.is_err() || !is_first {
             tokio::time::sleep(TURN).await;
@@ -113,7 +113,10 @@ impl Chats {
         for colleague in self.cast.colleagues {
             let desk = self.desks.of(colleague.id).await?;
             for it in desk.get::<Page<Conversation>>("/api/v1/conversations").await?.items {
-                let sample = self.samples.iter().find(|sample| sample.question == it.last_text);
+                let sample = self
+                    .samples
+                    .iter()
+                    .find(|sample| Some(&sample.question) == it.first_text.as_ref());
                 let answer = sample.map_or(
                     self.cast.says("Let me look into that for you.", "好的，我帮您查一下。"),
                     |sample| &sample.answer,
@@ -127,7 +130,9 @@ impl Chats {
                     | ConversationState::Open
                     | ConversationState::Answered
                     | ConversationState::Snoozed
-                    | ConversationState::Closed => json!({ "verb": "say", "text": answer }),
+                    | ConversationState::Closed => {
+                        json!({ "verb": "say", "text": answer, "seen": i64::MAX })
+                    }
                 };
                 desk.post::<Value>(&format!("/api/v1/conversations/{}", it.number), &act).await?;
             }

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use tandem_http::client::Server;
+use tandem_http::client::{ClientError, Server};
+use tandem_protocol::error::ErrorCode;
 
 use crate::solutions::logged_in;
 
@@ -30,7 +31,13 @@ impl Desks {
         Ok(Server::new(&self.servers[0])?.with_visitor(secret))
     }
 
-    pub(super) fn change_node(&mut self, error: &anyhow::Error) {
+    /// Goes to another node, unless this one says that the request was wrong.
+    pub(super) fn recover_from(&mut self, error: &anyhow::Error) {
+        if let Some(ClientError::Refused(refusal)) = error.downcast_ref()
+            && refusal.code == ErrorCode::BadRequest
+        {
+            return tracing::warn!(%error, "a simulated person has made a mistake");
+        }
         tracing::debug!(%error, "simulated people go to another node");
         self.servers.rotate_left(1);
         self.sessions.clear();

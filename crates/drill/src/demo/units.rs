@@ -76,7 +76,7 @@ pub(super) async fn work(
             units.step(steps).await
         };
         if let Err(error) = &done {
-            units.desks.change_node(error);
+            units.desks.recover_from(error);
         }
         if done.is_err() || steps > FIRST_STEPS {
             tokio::time::sleep(STEP_EVERY).await;
