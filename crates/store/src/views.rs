@@ -72,7 +72,7 @@ pub struct TimelineItem {
     pub at: i64,
     /// The direction of a call, the kind of a conversation's channel, or the type of an order.
     pub category: String,
-    /// The outcome of a call, or the state of a conversation or order.
+    /// The outcome of a call, or the state of a conversation or order. A closed order has its ending here.
     pub state: String,
     /// Its queue, or the unit of an order.
     pub queue: Option<String>,

@@ -1752,6 +1752,10 @@ export type Conversation = {
    */
   first_answered?: number | null;
   /**
+   * In lists: the beginning of the customer's first message, which says what a chat is about. It is not stored.
+   */
+  first_text?: string | null;
+  /**
    * The kind of that.
    */
   kind: ChannelKind;
@@ -7655,7 +7659,7 @@ export type TimelineItem = {
    */
   recordings: Array<string>;
   /**
-   * The outcome of a call, or the state of a conversation or order.
+   * The outcome of a call, or the state of a conversation or order. A closed order has its ending here.
    */
   state: string;
   /**

@@ -1049,7 +1049,7 @@ pub struct TimelineItem {
     pub queue: Option<String>,
     /// The recordings and voicemail of a call whose record you may open.
     pub recordings: Vec<String>,
-    /// The outcome of a call, or the state of a conversation or order.
+    /// The outcome of a call, or the state of a conversation or order. A closed order has its ending here.
     pub state: String,
     /// The beginning of its note, subject or text. Empty if there is none, or you may not read it.
     pub text: String,

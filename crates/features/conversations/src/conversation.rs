@@ -63,6 +63,9 @@ pub struct Conversation {
     pub last_at: i64,
     /// The beginning of that.
     pub last_text: String,
+    /// In lists: the beginning of the customer's first message, which says what a chat is about. It is not stored.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_text: Option<String>,
     /// The customer's messages that its agent has not seen.
     pub unread: u32,
     /// Until when somebody counts as typing, by log-in name; the customer's is empty.

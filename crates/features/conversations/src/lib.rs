@@ -48,6 +48,7 @@ use self::command::{
 };
 pub use self::identity::owners;
 pub use self::outgoing::{check, is_mail_address};
+pub use self::timeline::conversations_of;
 use self::update::ConversationUpdate;
 
 /// The subject.

@@ -4,6 +4,7 @@ use rusqlite::{Connection, Params, named_params};
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::files::{self, StoredFile};
 use tandem_store::search::{Question, Search};
+use tandem_store::views::preview;
 use tandem_store::{Document, all, json, of_json};
 
 use super::command::{ConversationList, ConversationsQuery, VisibleQueues};
@@ -53,6 +54,16 @@ pub(super) fn messages(
             ..message
         })
     })
+}
+
+pub(super) fn with_first_text(
+    from: &Connection,
+    it: Conversation,
+) -> rusqlite::Result<Conversation> {
+    let text = "SELECT body ->> 'text' FROM said WHERE conversation = ?1 AND who = 'customer'
+                AND body ->> 'text' <> '' ORDER BY number LIMIT 1";
+    let first: Option<String> = all(from, text, [it.number], |row| row.get(0))?.pop();
+    Ok(Conversation { first_text: first.as_deref().map(preview), ..it })
 }
 
 /// Keeps the last so many, and says whether there were more.
@@ -151,9 +162,18 @@ impl Viewer<'_> {
         query: &ConversationsQuery,
         limit: usize,
     ) -> rusqlite::Result<Vec<Conversation>> {
-        if let Some(text) = &query.q {
-            return self.search(search, (text, query), limit);
-        }
+        let found = match &query.q {
+            Some(text) => self.search(search, (text, query), limit)?,
+            None => self.listed(query, limit)?,
+        };
+        found.into_iter().map(|it| with_first_text(self.from, it)).collect()
+    }
+
+    fn listed(
+        &self,
+        query: &ConversationsQuery,
+        limit: usize,
+    ) -> rusqlite::Result<Vec<Conversation>> {
         let due = "(coalesce(due_ms, 9e15), number) > (:due, :number) ORDER BY coalesce(due_ms, 9e15), number";
         let (which, first) = match query.list {
             ConversationList::Mine => (

@@ -7,7 +7,7 @@ use tandem_store::{DataSubject, PersonalData, all, json};
 
 use crate::conversation::{CALLER, Conversation, SUBJECT, Writer};
 use crate::identity::is_about_sender;
-use crate::query::{Viewer, messages};
+use crate::query::{Viewer, messages, with_first_text};
 use crate::update;
 
 /// The table `channels`: all that ever had a conversation, with one look at the index for each.
@@ -52,6 +52,16 @@ pub(crate) fn theirs(
     Ok(is_theirs.then_some(it))
 }
 
+/// The numbers of the person's conversations.
+///
+/// # Errors
+/// The rows cannot be read.
+pub fn conversations_of(db: &Connection, subject: &DataSubject) -> rusqlite::Result<Vec<i64>> {
+    let found = candidates(db, subject)?.into_iter();
+    let theirs = found.filter_map(|(_, number)| theirs(db, subject, number).transpose());
+    theirs.map(|it| Ok(it?.number)).collect()
+}
+
 pub(crate) fn caller_ids(db: &Connection, subject: &DataSubject) -> rusqlite::Result<Vec<String>> {
     let (mut ids, mut called) =
         (Vec::new(), db.prepare_cached("SELECT 1 FROM cdr WHERE from_number = ?1")?);
@@ -73,6 +83,7 @@ pub(crate) fn page(
     let numbers = query.in_order(SUBJECT, candidates(db, query.subject)?);
     let found = numbers.filter_map(|number| theirs(db, query.subject, number).transpose());
     let item = |it: Conversation| {
+        let it = with_first_text(db, it)?;
         Ok(TimelineItem {
             kind: SUBJECT,
             id: it.number.to_string(),
@@ -89,7 +100,8 @@ pub(crate) fn page(
 }
 
 pub(crate) fn title(it: &Conversation) -> String {
-    preview(if it.subject.is_empty() { &it.last_text } else { &it.subject })
+    let words = it.first_text.as_ref().unwrap_or(&it.last_text);
+    preview(if it.subject.is_empty() { words } else { &it.subject })
 }
 
 pub(crate) fn export(

@@ -1,4 +1,4 @@
-//! What is remembered of a duplicate after a merge, so that its account number still finds the customer, an import
+//! What is remembered of a duplicate after a merge, so that its name and account number still find the customer, an import
 //! does not bring it back, and an erasure knows its name.
 
 use rusqlite::Connection;

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use rusqlite::Connection;
+use tandem_center::directory::DialPlan;
 use tandem_center::directory::Role;
 use tandem_center::numbering::Numbering;
 use tandem_center::{AgentId, CustomerId, Index, Millis, Record};
@@ -127,6 +128,8 @@ fn a_merged_duplicate_is_found_by_its_account_number_and_no_import_brings_it_bac
     }
     let alice = node.finds(Lookup::All);
     assert_eq!((alice.len(), &node.finds(Lookup::Account("K2".into()))), (1, &alice));
+    let by_name = crate::search::matches(&node.db, &DialPlan::default(), "ally", 5).unwrap();
+    assert_eq!(by_name, [alice[0].number]);
     for file in [
         "account,name\nK2,A. Smith\nK0,Alice\n",
         "name,phone\nAlly,+4930999999\nAlice,+4930123456\n",

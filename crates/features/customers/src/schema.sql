@@ -35,6 +35,7 @@ CREATE TABLE IF NOT EXISTS customer_alias ( -- duplicates that were merged into 
     customer     TEXT NOT NULL              -- the id of the customer who stayed
 ) WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS customer_alias_by_customer ON customer_alias (customer);
+CREATE INDEX IF NOT EXISTS customer_alias_by_name ON customer_alias (lower(name));
 CREATE INDEX IF NOT EXISTS customer_alias_by_account ON customer_alias (account);
 
 CREATE TABLE IF NOT EXISTS customer_access ( -- who did what with which customers

@@ -62,6 +62,9 @@ pub(crate) fn matches(
             add(&|| by_sql(&ends, end))?;
         }
     }
+    let merged = "SELECT number FROM customer_alias AS alias CROSS JOIN customer ON customer.id = alias.customer
+                  WHERE lower(alias.name) = lower(?1)";
+    add(&|| by_sql(merged, typed.trim()))?;
     if add(&|| by_lookup(Lookup::Words(text.clone())))? == 0 {
         add(&|| {
             words::other_spellings(&text)

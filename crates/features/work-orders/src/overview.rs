@@ -3,10 +3,10 @@
 use rusqlite::Connection;
 use tandem_center::Center;
 use tandem_center::task::Medium;
-use tandem_protocol::words::word;
 use tandem_store::views::{self, SearchHit, SearchQuery, Totals, WaitingItems, preview};
 
 use crate::query::{OrdersQuery, Viewer};
+use crate::timeline::status;
 
 /// The same as the list of orders finds and masks, by words and by the reporter's number.
 pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
@@ -24,7 +24,7 @@ pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Resu
                     kind: "order",
                     id,
                     title,
-                    detail: word(&order.state),
+                    detail: status(&order),
                     at: Some(order.opened),
                 });
             }

@@ -46,6 +46,8 @@ CREATE INDEX IF NOT EXISTS order_by_email ON work_order (lower(body ->> '$.repor
     WHERE lower(body ->> '$.reporter.email') IS NOT NULL;
 CREATE INDEX IF NOT EXISTS order_by_customer ON work_order (body ->> '$.reporter.customer')
     WHERE body ->> '$.reporter.customer' IS NOT NULL;
+CREATE INDEX IF NOT EXISTS order_by_conversation ON work_order (body ->> '$.reporter.conversation')
+    WHERE body ->> '$.reporter.conversation' IS NOT NULL;
 CREATE INDEX IF NOT EXISTS order_by_parent ON work_order (parent) WHERE parent IS NOT NULL;
 CREATE INDEX IF NOT EXISTS order_by_target ON work_order (merged_into) WHERE merged_into IS NOT NULL;
 CREATE UNIQUE INDEX IF NOT EXISTS order_by_reference ON work_order (reference) WHERE reference IS NOT NULL;

@@ -1,4 +1,5 @@
-//! A customer's work orders: those whose reporter has their id, or one of their numbers or mail addresses.
+//! A customer's work orders: those whose reporter has their id, or one of their numbers or mail addresses. An order with none
+//! of these belongs to the customer of the conversation that it was made from.
 //!
 //! An order here tells who reported it, so it is left out for anybody who may not know that.
 
@@ -21,10 +22,14 @@ pub(crate) fn reported_by(
     let text = "SELECT opened_ms, number FROM work_order INDEXED BY order_by_phone WHERE phone IN (SELECT value FROM json_each(?1))
           UNION SELECT opened_ms, number FROM work_order INDEXED BY order_by_email
                 WHERE lower(body ->> '$.reporter.email') IN (SELECT value FROM json_each(?2))
-          UNION SELECT opened_ms, number FROM work_order INDEXED BY order_by_customer WHERE body ->> '$.reporter.customer' = ?3 ORDER BY 2";
-    all(db, text, (json(&subject.numbers), json(&subject.addresses), &subject.customer), |row| {
-        row.try_into()
-    })
+          UNION SELECT opened_ms, number FROM work_order INDEXED BY order_by_customer WHERE body ->> '$.reporter.customer' = ?3
+          UNION SELECT opened_ms, number FROM work_order INDEXED BY order_by_conversation
+                WHERE body ->> '$.reporter.conversation' IN (SELECT value FROM json_each(?4))
+                AND coalesce(phone, body ->> '$.reporter.email', body ->> '$.reporter.customer') IS NULL ORDER BY 2";
+    let conversations = json(&tandem_conversations::conversations_of(db, subject)?);
+    let values =
+        (json(&subject.numbers), json(&subject.addresses), &subject.customer, conversations);
+    all(db, text, values, |row| row.try_into())
 }
 
 /// An order with what is masked in it, if this person may see it and know its reporter.
@@ -34,6 +39,11 @@ fn shown(db: &Connection, person: &Person<'_>, number: i64) -> rusqlite::Result<
     };
     let hidden = person.hidden(db, &order)?;
     Ok((!hidden.has_reporter).then(|| hidden.apply(order)))
+}
+
+/// The order's state, or how it ended once it is closed.
+pub(crate) fn status(order: &WorkOrder) -> String {
+    order.ending.map_or_else(|| word(&order.state), |ending| word(&ending))
 }
 
 pub(crate) fn page(
@@ -48,12 +58,13 @@ pub(crate) fn page(
         let Some(order) = shown(db, &person, number)?.filter(|order| order.parent.is_none()) else {
             continue;
         };
+        let status = status(&order);
         items.push(TimelineItem {
             kind: "order",
             id: number.to_string(),
             at: order.opened,
             category: order.kind,
-            state: word(&order.state),
+            state: status,
             queue: order.unit,
             agent: order.handler,
             text: preview(&order.text),

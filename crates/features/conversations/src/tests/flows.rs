@@ -48,6 +48,16 @@ fn a_flow_asks_and_routes_by_keys_clicks_and_words() {
 }
 
 #[test]
+fn a_list_says_what_the_customer_asked_after_a_flow_has_answered() {
+    let mut shop = Shop::new();
+    says_all(&mut shop, LI, &["My lamp is broken", "转人工"]);
+    let query = serde_json::from_value(json!({ "list": "waiting" })).unwrap();
+    let listed = shop.asks("sue", |viewer| viewer.list(&shop.search, &query, 10));
+    assert_eq!(listed[0].first_text.as_deref(), Some("My lamp is broken"));
+    assert_eq!(crate::timeline::title(&listed[0]), "My lamp is broken");
+}
+
+#[test]
 fn whom_a_flow_does_not_understand_or_cannot_serve_gets_a_person_and_is_never_hung_up_on() {
     let mut shop = Shop::new();
     let puzzled =

@@ -2,7 +2,9 @@
 
 use serde_json::{Value, json};
 use tandem_center::directory::DialPlan;
+use tandem_store::DataSubject;
 use tandem_store::outbox::DeliveryStatus::{Accepted, Refused};
+use tandem_store::testing::{erase, transaction};
 use tandem_work_orders::Orders;
 
 use super::shop::{HOUR, Shop};
@@ -280,4 +282,20 @@ fn the_upgrade_hides_a_confidential_order_in_its_reporters_conversations() {
     // The chat is still found by the end of the parcel's number, and the notice is not found.
     assert_eq!((shop.finds("1001"), shop.finds("91001"), names_it(&shop)), (1, 1, false));
     assert_eq!(shop.sends(&Accepted)[0].subject, "Order 1001", "what waited is still sent whole");
+}
+
+#[test]
+fn an_order_made_before_its_chat_had_a_customer_is_erased_with_that_customer() {
+    let mut shop = Shop::new();
+    let chat = shop.writes(("chat", "visitor"), "I am Li Si");
+    shop.opens_complaint(json!({ "conversation": chat }));
+    shop.opens_complaint(json!({ "conversation": chat, "phone": PHONE }));
+    shop.has_customer("a1", &[]);
+    shop.identifies(chat, json!({ "customer": "a1" }));
+    let subject = DataSubject { customer: "a1".into(), ..DataSubject::default() };
+    let catalog = super::catalog();
+    let (report, _) = erase(&transaction(&shop.from, &catalog, shop.now), &subject).unwrap();
+    assert_eq!(report.erased["orders"], 1, "the order that names another number stays");
+    shop.brings_wants();
+    shop.loses_customers();
 }

@@ -17,6 +17,10 @@ fn lists_are_filtered_sorted_and_counted_within_the_rights_of_who_asks() {
         [false, true, false, false].map(|major| line.opens(json!({ "major": major })));
     line.plays(assigned, "rui review, rui assign");
     line.plays(closed, "rui refuse");
+    assert_eq!(
+        [new, closed].map(|number| timeline::status(&line.order(number))),
+        ["new", "refused"]
+    );
     for (query, expected) in [
         (json!({ "sort": "number" }), vec![new, major, assigned, closed]),
         (json!({ "sort": "number", "descending": true, "offset": 1 }), vec![assigned, major, new]),
