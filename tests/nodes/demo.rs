@@ -75,6 +75,11 @@ async fn a_customer_calls_and_speaks_on_when_a_node_dies() {
         let closed = closed.ok().and_then(|(_, body)| serde_json::from_str::<Value>(&body).ok());
         closed.is_some_and(|closed| closed["items"][0]["first_answered"].is_i64())
     });
+    let alarms = get(desk, "/api/v1/alarms", Some(&admin)).unwrap();
+    assert!(
+        alarms.0 == 200 && !alarms.1.contains("records-"),
+        "the nodes' rows differ: {alarms:?}"
+    );
 
     kill_process(Pid::from_child(&demo), Signal::INT).unwrap();
     wait_until("the demonstration has ended", Duration::from_secs(10), || {

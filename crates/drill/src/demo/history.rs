@@ -1,19 +1,16 @@
 //! What the centre of the demonstration did before today: made up, for its reports and its callers'
 //! histories.
 //!
-//! Written into the records beside their node, by the product's own tables, under places before the first
-//! one of the log. The same seed gives the same days at every node. Is for nodes of a demonstration alone, whose
-//! folder is its own.
+//! It is written straight into the records before the nodes start, with log positions that sort before the first real one.
 
-use std::path::Path;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::fs;
+use std::path::PathBuf;
 
 use jiff::civil::Weekday;
 use jiff::{Timestamp, ToSpan as _, ZonedDateTime};
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
-use rusqlite::{Connection, OpenFlags, Transaction, TransactionBehavior};
+use rusqlite::{Connection, Transaction};
 use tandem_center::directory::Role;
 use tandem_center::record::{Disposition, Ended, Score, Segment, SegmentKind, Stint};
 use tandem_center::timeline::{Figure, Timeline, What, Why};
@@ -21,7 +18,8 @@ use tandem_center::{
     AgentId, AgentState, CallId, CallResult, Cause, Cdr, Direction, Millis, NodeId, Party, QueueId,
     Record, Side,
 };
-use tandem_cluster::records::RecordSink as _;
+use tandem_cluster::records::{RecordSink as _, Records};
+use tandem_cluster::store::Store;
 use tandem_customers::command::{Channel, Contact, Customer, Edit};
 use tandem_customers::rows::Customers;
 use tandem_records::{Row, Sink};
@@ -52,43 +50,37 @@ const OF_ANA: &[&str] = &["orders"];
 
 const MINUTE: u64 = 60_000;
 
-/// How long a day waits for the node, which writes there, too.
-const BUSY_WAIT: Duration = Duration::from_secs(5);
-
-/// Between two days, for the node to have its turn: who waits for SQLite's lock looks each 100 ms.
-const PAUSE: Duration = Duration::from_millis(110);
-
-/// Adds to the records of the node with this data directory, which is new, until nobody wants it any more.
+/// Makes the records of the nodes 1, 2, … with these data directories, which are new. Each gets a copy of one file, because nodes
+/// compare their rows.
 ///
 /// # Errors
 /// Nothing can be written there.
 pub(super) fn write(
-    data: &Path,
+    nodes: &[PathBuf],
     solution: Option<Solution>,
     now: &ZonedDateTime,
-    is_over: &AtomicBool,
 ) -> anyhow::Result<()> {
-    let reader = Reader::of_node(data);
-    let flags = OpenFlags::SQLITE_OPEN_READ_WRITE;
-    let mut connection = Connection::open_with_flags(reader.file(), flags)?;
-    connection.busy_timeout(BUSY_WAIT)?;
-    let mut lot = Random { lot: StdRng::seed_from_u64(1), index: u64::MAX, calls: 0, strangers: 0 };
+    let files: Vec<PathBuf> =
+        nodes.iter().map(|data| Reader::of_node(data).file().to_owned()).collect();
+    for (folder, node) in files.iter().filter_map(|file| file.parent()).zip(1..) {
+        drop(Store::open(folder, node)?);
+    }
+    let Some((first, others)) = files.split_first() else { return Ok(()) };
+    let sink = || Sink::new(Catalog::of(&[&Customers]));
+    drop(Records::open(first, Box::new(sink()))?);
+    let mut connection = Connection::open(first)?;
+    let transaction = connection.transaction()?;
+    let lot = Random { lot: StdRng::seed_from_u64(1), index: u64::MAX, calls: 0, strangers: 0 };
     let (cast, only) = (Cast::of(solution), solution.map(|_| OF_SOLUTIONS));
-    // A day at a time: the node is not to wait for long.
-    for ago in DAYS.into_iter().flatten() {
-        if is_over.load(Ordering::Relaxed) {
-            break;
-        }
-        let transaction = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
-        let mut past =
-            Past { cast, only, to: &transaction, sink: Sink::new(Catalog::of(&[&Customers])), lot };
-        if ago == 0 {
-            past.customers(now)?;
-        }
-        past.day(now, ago)?;
-        lot = past.lot;
-        transaction.commit()?;
-        std::thread::sleep(PAUSE);
+    let mut past = Past { cast, only, to: &transaction, sink: sink(), lot };
+    past.customers(now)?;
+    DAYS.into_iter().flatten().try_for_each(|ago| past.day(now, ago))?;
+    drop(past);
+    transaction.commit()?;
+    // Closing moves everything from the write-ahead log into the file.
+    connection.close().map_err(|(_, error)| error)?;
+    for other in others {
+        fs::copy(first, other)?;
     }
     Ok(())
 }
@@ -336,9 +328,6 @@ fn millis(at: Timestamp) -> Millis {
 
 #[cfg(test)]
 mod tests {
-    use std::fs;
-
-    use tandem_cluster::records::Records;
     use tandem_records::reports::{Interval, agents, queues};
 
     use super::*;
@@ -347,11 +336,11 @@ mod tests {
     fn a_node_goes_on_with_the_made_up_past() {
         let folder = tempfile::tempdir().unwrap();
         let now: ZonedDateTime = "2026-03-04T15:00:00+01:00[Europe/Berlin]".parse().unwrap();
-        let reader = Reader::of_node(folder.path());
-        fs::create_dir_all(reader.file().parent().unwrap()).unwrap();
+        let nodes = ["1", "2"].map(|name| folder.path().join(name));
+        write(&nodes, None, &now).unwrap();
+        let reader = Reader::of_node(&nodes[1]);
         let records =
             Records::open(reader.file(), Box::new(Sink::new(Catalog::of(&[&Customers])))).unwrap();
-        write(folder.path(), None, &now, &AtomicBool::new(false)).unwrap();
         assert_eq!(records.applied(), 0, "the log begins behind it");
         let connection = reader.connect().unwrap();
         let day = 86_400_000;

@@ -3,8 +3,6 @@
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::Path;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
@@ -17,7 +15,7 @@ use tandem_store::Reader;
 use tandem_work_orders::order::Reporter;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, watch};
-use tokio::task::{JoinHandle, spawn_blocking};
+use tokio::task::spawn_blocking;
 use tokio::time::interval;
 
 use super::callers::Callers;
@@ -95,15 +93,23 @@ async fn in_folder(
     let phones: Vec<SocketAddr> = colleagues.iter().map(AtWork::phone).collect::<Result<_, _>>()?;
     let mut trunk = Trunk::new(Cast::of(order.solution), IpAddr::V4(order.at))?;
     let configs = centre::write(folder, &places, (&phones, trunk.address()?), order.solution)?;
-    let (mut nodes, mut lost) = Nodes::start(&configs)?;
     let mut ended = std::pin::pin!(told_to_end(order.beside));
+    let data: Vec<_> = (0..places.len()).map(|node| centre::data(folder, node)).collect();
+    let mut past =
+        spawn_blocking(move || history::write(&data, order.solution, &ZonedDateTime::now()));
+    tokio::select! {
+        written = &mut past => written?.context("the demonstration's history cannot be written")?,
+        told = &mut ended => {
+            // Nothing may be written any more when the folder is deleted.
+            let _unwanted = past.await;
+            return told.map_err(Into::into);
+        }
+    }
+    let (mut nodes, mut lost) = Nodes::start(&configs)?;
     tokio::select! {
         ready = nodes.wait_ready(&places) => ready?,
         told = &mut ended => return told.map_err(Into::into),
     }
-    // Nobody who wants to take a call waits for it.
-    let is_over = Arc::new(AtomicBool::new(false));
-    let past = remember(folder, (places.len(), order.solution), Arc::clone(&is_over));
     let mut stage = Stage::new(&places, colleagues, order.solution);
     begun(&stage.servers);
     let mut frames = interval(FRAME);
@@ -134,28 +140,8 @@ async fn in_folder(
             nodes.start_again()?;
         }
     }
-    is_over.store(true, Ordering::Relaxed);
     nodes.end().await;
-    // Nothing is written any more when the folder is deleted.
-    past.await.map_err(Into::into)
-}
-
-/// Gives each node the same past, one after the other.
-fn remember(
-    folder: &Path,
-    (nodes, solution): (usize, Option<Solution>),
-    is_over: Arc<AtomicBool>,
-) -> JoinHandle<()> {
-    let (now, folder) = (ZonedDateTime::now(), folder.to_owned());
-    spawn_blocking(move || {
-        for node in 0..nodes {
-            if let Err(error) =
-                history::write(&centre::data(&folder, node), solution, &now, &is_over)
-            {
-                tracing::warn!("reports have no past: {error:#}");
-            }
-        }
-    })
+    Ok(())
 }
 
 async fn told_to_end(beside: bool) -> std::io::Result<()> {
@@ -295,12 +281,12 @@ mod tests {
     fn it_is_refused_where_calls_were_taken() {
         let folder = tempfile::tempdir().unwrap();
         check(folder.path()).unwrap();
-        let reader = Reader::of_node(folder.path());
+        let empty = tempfile::tempdir().unwrap();
+        let reader = Reader::of_node(empty.path());
         std::fs::create_dir_all(reader.file().parent().unwrap()).unwrap();
         drop(Records::open(reader.file(), Box::new(Sink::default())).unwrap());
-        check(folder.path()).unwrap();
-        history::write(folder.path(), None, &ZonedDateTime::now(), &AtomicBool::new(false))
-            .unwrap();
+        check(empty.path()).unwrap();
+        history::write(&[folder.path().to_owned()], None, &ZonedDateTime::now()).unwrap();
         let refused = check(folder.path()).unwrap_err().to_string();
         assert!(refused.contains(&folder.path().display().to_string()), "{refused}");
     }

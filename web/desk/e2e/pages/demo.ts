@@ -77,7 +77,7 @@ record = { do = "record", queue = "support", seconds_max = 2, next = "end", on_f
 end = { do = "hang_up" }
 `;
 
-/** The demo is busy with its history for the first seconds, and much longer on a loaded machine. */
+/** The demo adds its samples in the first seconds, and takes much longer on a loaded machine. */
 async function until(what: string, is: () => Promise<boolean>): Promise<void> {
   await vi.waitUntil(is, { timeout: 200_000, interval: 200 }).catch((cause: unknown) => {
     throw new Error(`waited in vain until ${what}`, { cause });
