@@ -10,7 +10,7 @@ SHELL := /bin/bash
 NODE_PACKAGES  := $(shell command -v npm >/dev/null || echo nodejs npm)
 RUN_PACKAGES   := cmake pkg-config espeak-ng sox libsox-fmt-mp3 $(NODE_PACKAGES)
 TEST_PACKAGES  := $(RUN_PACKAGES) sip-tester baresip-core opus-tools prometheus prometheus-alertmanager \
-                  iproute2 iptables libfaketime chromium procps xz-utils mmdebstrap systemd openssl pebble \
+                  iproute2 iptables libfaketime chromium-headless-shell procps xz-utils mmdebstrap systemd openssl pebble \
                   kamailio kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql pgbouncer \
                   dovecot-imapd dovecot-submissiond python3-venv fonts-wqy-zenhei
 PACK_PACKAGES  := $(RUN_PACKAGES) binutils xz-utils

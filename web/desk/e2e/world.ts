@@ -24,7 +24,7 @@ function voice(hertz: number): string {
 /** Headless Chromium whose microphone plays this tone. CHROMIUM names another program. */
 export async function browser(hertz: number): Promise<Browser> {
   return chromium.launch({
-    executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium",
+    executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium-headless-shell",
     args: [
       "--use-fake-ui-for-media-stream", "--use-fake-device-for-media-stream",
       `--use-file-for-fake-audio-capture=${voice(hertz)}`, "--autoplay-policy=no-user-gesture-required",

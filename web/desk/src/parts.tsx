@@ -58,7 +58,7 @@ const REASONS: Record<string, Key> = {
 export function reasonOf(agent: Agent | undefined, reasons: Record<string, string>, t: Text["t"]): string | undefined {
   if (agent?.state !== "not-ready" || !agent.reason) return undefined;
   const own = REASONS[agent.reason];
-  return own ? t(own) : (reasons[agent.reason] ?? agent.reason);
+  return own ? t(own) : (reasons[agent.reason] ?? (agent.reason === "break" ? t("statusBreak") : agent.reason));
 }
 
 export function useReason(agent: Agent | undefined): string | undefined {
@@ -96,6 +96,6 @@ export function When({ at }: { at: number }) {
   const { language } = useText();
   const date = new Date(at);
   const isToday = date.toDateString() === new Date().toDateString();
-  const options = isToday ? { timeStyle: "short" as const } : { dateStyle: "short" as const, timeStyle: "short" as const };
+  const options = isToday ? { timeStyle: "short" as const } : { dateStyle: "medium" as const, timeStyle: "short" as const };
   return <time dateTime={date.toISOString()}>{date.toLocaleString(language === "zh" ? "zh-CN" : "en-GB", options)}</time>;
 }

@@ -175,8 +175,12 @@ async function addExam(ask: Ask, article: string | number): Promise<Demo["ids"]>
     questions: [question],
   };
   await ask("learning/samples", "POST", samples);
-  const setup = await ask<Record<string, { number: number; it: { title: string } }[]>>("learning");
-  const numberIn = (list: string) => setup[list]!.find(({ it }) => it.title === title)!.number;
+  let setup: Record<string, { number: number; it: { title: string } }[]> = {};
+  const numberIn = (list: string) => setup[list]?.find(({ it }) => it.title === title)?.number ?? 0;
+  await until("the samples are imported", async () => {
+    setup = await ask("learning");
+    return numberIn("banks") > 0 && numberIn("exams") > 0;
+  });
   const bank = numberIn("banks");
   // The sample's own exam is for agents only.
   const exam = { title: "Open exam", parts: [{ bank }], minutes: 30, pass_percent: 80, attempts: 3, for_all: true };

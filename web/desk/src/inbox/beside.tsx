@@ -1,7 +1,7 @@
 // What stands beside a conversation: who it is, what the flow found out, articles for them, their history, and a work order made of it.
 
 import { App, Button, Input } from "antd";
-import { useState } from "react";
+import { useEffect, useState } from "react";
 import type { CustomerView, Http } from "tandem-client";
 
 import { Callable } from "../agent/callable";
@@ -67,6 +67,12 @@ export function Beside({ detail, done, showsOrder, hide, quote }: Props) {
     act(it.number, { verb: "whisper", text: t("orderOpened", { number }) }).then(done, () => undefined);
   }
   useKeys({ KeyO: beginOrder });
+  // An order that was begun before the customer was known gets them when they are.
+  const { customer: linked, name, phone, email } = order?.reporter ?? {};
+  const lacksReporter = order !== undefined && !(linked || name || phone || email);
+  useEffect(() => {
+    if (order && lacksReporter && who.customer) setOrder({ ...order, reporter: { ...order.reporter, name: who.name, phone: who.phone, email: who.email, customer: who.customer } });
+  }, [who.customer, order === undefined]);
 
   const facts = [
     [t("number"), who.phone && <Callable number={who.phone} name={who.name ?? undefined} />], [t("email"), who.email], [t("account"), customer?.account],

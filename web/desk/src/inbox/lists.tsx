@@ -87,7 +87,7 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
                 <a id={`conversation-${one.number}`} href={inboxLink(one.number)} aria-current={one.number === shown}>
                   <b className="order-short">{names.customer(one)}</b>
                   <Due of={one} />
-                  <span className="order-short">{[...new Set([one.subject, one.last_text])].filter(Boolean).map(names.text).join(" · ")}</span>
+                  <span className="order-short">{[...new Set([one.subject, (!one.first_answered && one.first_text) || one.last_text])].filter(Boolean).map(names.text).join(" · ")}</span>
                   <span>{isOwn && one.unread > 0 && <b className="count" role="img" aria-label={t("inboxUnread", { count: one.unread })}>{one.unread}</b>}</span>
                   <span className="order-short soft small">
                     <State of={one} /> · {[say(KINDS[one.kind]), one.agent && !isOwn && one.state !== "waiting" ? names.person(one.agent) : one.queue && names.queue(one.queue)].filter(Boolean).join(" · ")}

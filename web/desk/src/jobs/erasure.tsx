@@ -1,10 +1,11 @@
 // The report of an erasure: what was erased, and what was kept and why.
 
 import type { ReactElement, ReactNode } from "react";
-import type { Http } from "tandem-client";
+import type { CustomerView, Http } from "tandem-client";
 
 import { linkTo } from "../address";
 import { useText } from "../context";
+import { useGet } from "../query";
 import type { Key } from "../text";
 import type { Job } from "./follow";
 
@@ -37,6 +38,11 @@ const KEPT: Record<string, { text: Key; link?: (id: string) => string; item?: Ke
   postgresql: { text: "keptPostgresql" },
 };
 
+/** The report keeps no names, because their owners may be erased later. */
+function CustomerName({ id, otherwise }: { id: string; otherwise: string }): ReactNode {
+  return useGet<CustomerView>(`/api/v1/customers/${encodeURIComponent(id)}`).answer?.name || otherwise;
+}
+
 /** Without `isWhole`, it leaves out the remarks that every erasure has. */
 export function ErasureReport({ job, isWhole = false }: { job: Job; isWhole?: boolean }): ReactElement {
   const { t } = useText();
@@ -47,7 +53,8 @@ export function ErasureReport({ job, isWhole = false }: { job: Job; isWhole?: bo
 
   function named(reason: string, id: string, place: number): ReactNode {
     const { link, item } = KEPT[reason] ?? {};
-    const name = item ? `${t(item)} ${place + 1}` : id;
+    const numbered = item ? `${t(item)} ${place + 1}` : id;
+    const name = item === "customer" ? <CustomerName id={id} otherwise={numbered} /> : numbered;
     return (
       <span key={id}>
         {place > 0 ? ", " : " "}

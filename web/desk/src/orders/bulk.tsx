@@ -42,7 +42,7 @@ export function BulkActions({ setup, selected, select, changed }: Props): ReactN
     <>
       {selected.length > 0 && (
         <div className="row order-bulk no-print" data-testid="bulk">
-          <b role="status">{t("orderSelected", { count: selected.length })}</b>
+          <b role="status">{t("orderSelected", { count: (batch?.orders ?? selected).length })}</b>
           {bulkVerbs(person, setup, selected).map((verb) => (
             <Button key={verb} onClick={() => setBatch({ verb, orders: selected })}>
               {say(VERBS[verb])}

@@ -104,7 +104,7 @@ export function NewOrder({ setup, order, change, close }: Omit<Props, "types"> &
       />
       <label className="order-field">{t("orderAtOnce")}<Input.TextArea rows={1} value={order.answer ?? ""} onChange={(event) => change({ ...order, answer: event.target.value })} /></label>
       <Wrong error={error} />
-      <div className="row">
+      <div className="row order-send">
         <Button type="primary" htmlType="submit" loading={isBusy} title="Ctrl+Enter">{t("orderOpen")}</Button>
         <Button onClick={() => close()}>{t("cancel")}</Button>
       </div>

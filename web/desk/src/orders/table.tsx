@@ -16,7 +16,7 @@ const COLUMNS: { name: string; title: Key; sort?: Http.OrderSort }[] = [
   { name: "type", title: "orderType", sort: "type" },
   { name: "state", title: "orderStatus", sort: "state" },
   { name: "unit", title: "orderUnit", sort: "unit" },
-  { name: "due", title: "orderDue", sort: "due" },
+  { name: "due", title: "orderNextDue", sort: "due" },
   { name: "created", title: "orderCreated" },
 ];
 
@@ -124,8 +124,8 @@ export function OrderTable({ setup, view, rows, opened, pathOf, change, selected
                 <td className="order-col-unit" title={unit}>
                   {unit}
                 </td>
-                <td className="order-col-due" data-label={t("orderDue")}>
-                  {!order.answered && shortTime(order.next_due)}
+                <td className="order-col-due" data-label={t("orderNextDue")}>
+                  {order.answered ? <s className="soft">{shortTime(order.next_due)}</s> : shortTime(order.next_due)}
                 </td>
                 <td className="order-col-created">{shortTime(order.opened)}</td>
               </tr>

@@ -19,6 +19,7 @@ export const orders = {
   orderOnDuty: ["{unit} (responsible)", "{unit}（职责单位）"],
   orderStage: ["Stage", "环节"],
   orderDue: ["Due", "办理期限"],
+  orderNextDue: ["Next due", "最近期限"],
   orderUnitDue: ["Unit deadline", "承办期限"],
   orderOverdue: ["Overdue", "已超期"],
   orderCameBack: ["Returned", "被退回"],

@@ -10,6 +10,7 @@ import { codeOf, newId, ORDERS, useDraft, useWork } from "./asking";
 import { worksOn } from "./bulk-rules";
 import { fitted, OrderFields, useCheck } from "./form";
 import { Attach, Form, Lines, Wrong } from "./parts";
+import { rebase } from "./rebase";
 import { ERASED, useWords, VERBS } from "./words";
 
 /** Done by one click. */
@@ -24,14 +25,19 @@ export function Verbs({ detail, setup, done, show }: { detail: Http.OrderDetail;
   const { t, say, name, among } = useWords();
   const { order } = detail;
   const verbs: Http.Verb[] = detail.can_reopen ? ["reopen", ...detail.verbs] : detail.verbs;
-  const [act, setAct] = useDraft<Http.OrderAct>(`act.${order.number}`);
+  // `base` is the order's content when the edit was last typed in, so a colleague's changes since then are kept.
+  const [draft, setDraft] = useDraft<Http.OrderAct & { base?: Http.NewOrder }>(`act.${order.number}`);
+  const content: Http.NewOrder = { type: order.type, text: order.text, fields: order.fields, reporter: order.reporter, major: order.major, files: order.files };
+  const { base = content, ...typed } = draft ?? { verb: "edit" as const };
+  const act: Http.OrderAct | undefined = draft && (typed.edited ? { ...typed, edited: rebase(base, typed.edited, content) } : typed);
+  const setAct = (next: Http.OrderAct | undefined) => setDraft(next?.edited ? { ...next, base: content } : next);
   const { isBusy, error, does } = useWork();
   const types = [detail.type, ...setup.types.filter(({ id }) => id !== order.type && !order.unit)];
 
   function choose(verb: Http.Verb, into?: number) {
-    const { version, type, text, fields, reporter, major, files } = order;
+    const { version } = order;
     if (AT_ONCE.includes(verb)) return send({ verb, version });
-    const edited = verb === "edit" ? { type, text, fields, reporter, major, files } : null;
+    const edited = verb === "edit" ? content : null;
     const words = act?.text || (verb === "accept" && order.reply) || "";
     setAct({ verb, version, text: words, files: act?.files ?? [], unit: detail.on_duty ?? null, stage: detail.stages[0] ?? null, into: into ?? null, edited });
   }

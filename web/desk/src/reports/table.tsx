@@ -12,7 +12,7 @@ import type { Measure } from "./figures";
 export function written(value: number | undefined, kind: Measure<never>["kind"]): string {
   if (value === undefined || Number.isNaN(value)) return "–";
   switch (kind) {
-    case "count": return Math.round(value).toLocaleString("en-GB").replaceAll(",", "\u202f");
+    case "count": return Math.round(value).toLocaleString("en-GB");
     case "percent": return `${(value * 100).toFixed(value === 0 || value === 1 ? 0 : 1)} %`;
     case "seconds": return clock(value * 1000);
     case "score": return value.toFixed(1);
@@ -39,12 +39,14 @@ interface TotalsProps<S, M extends string> {
 /** The whole period in a row of figures; the chosen one is drawn below. */
 export function Totals<S, M extends string>({ of, names, now, before, chosen, choose }: TotalsProps<S, M>) {
   const { t } = useText();
+  const hasPast = before !== undefined && names.some((name) => of.measures[name].of(before));
   return (
     <div className="totals">
       {names.map((name) => {
         const measure = of.measures[name];
         const [value, earlier] = [measure.of(now), before && measure.of(before)];
-        const rises = value !== undefined && earlier !== undefined && value !== earlier ? value > earlier : undefined;
+        // Nothing rises against a period without data, or by less than is shown.
+        const rises = value !== undefined && earlier !== undefined && hasPast && written(value, measure.kind) !== written(earlier, measure.kind) ? value > earlier : undefined;
         const isGood = rises === undefined || !measure.good ? undefined : rises === (measure.good === "more");
         return (
           <button key={name} type="button" className="figure" aria-pressed={chosen === name} onClick={() => choose(name)}>
@@ -52,7 +54,7 @@ export function Totals<S, M extends string>({ of, names, now, before, chosen, ch
             <b>{written(value, measure.kind)}</b>
             {before && (
               <span style={isGood === undefined ? undefined : { color: colour(isGood ? "free" : "talks") }}>
-                {rises === undefined ? "" : rises ? "▲ " : "▼ "}{t("was", { value: written(earlier, measure.kind) })}
+                {rises === undefined ? "" : rises ? "▲ " : "▼ "}{t("was", { value: written(hasPast ? earlier : undefined, measure.kind) })}
               </span>
             )}
           </button>
