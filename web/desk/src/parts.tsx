@@ -86,6 +86,7 @@ export function Until({ to }: { to: number }) {
 
 export function Who({ caller }: { caller: Caller }) {
   const { t } = useText();
+  if (caller.number.startsWith("erased-")) return <>{t("customerErased")}</>;
   const isHidden = caller.number === "" || caller.number === "anonymous";
   const number = isHidden ? t("hidden") : caller.number;
   return <>{caller.name ? `${apart(caller.name)} (${number})` : number}</>;

@@ -24,7 +24,7 @@ export function itemKey({ kind, id }: Pick<Item, "kind" | "id">): string {
 
 export function Entry({ item }: { item: Item }): ReactElement {
   const { directory, floor, person } = useDesk();
-  const { t, say } = useWords();
+  const { t, say, content } = useWords();
   const house = useShown(directory.house);
   const { kind, id, category, state, agent, queue } = item;
 
@@ -57,7 +57,7 @@ export function Entry({ item }: { item: Item }): ReactElement {
         <When at={item.at} />
         {handlers.map((name) => (name ? ` · ${name}` : "")).join("")}
       </div>
-      {item.text && <p>{item.text}</p>}
+      {item.text && <p>{content(item.text)}</p>}
       {item.recordings.map((recording) => (
         <Recording key={recording} id={recording} />
       ))}

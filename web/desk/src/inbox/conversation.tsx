@@ -57,9 +57,11 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
   const sms = setup.channels.find(({ kind }) => kind === "sms");
   const bySms = sms && it.kind !== "sms" ? (text: string) => begin({ channel: sms.id, to: it.who.phone ?? "", text, who: it.who }) : undefined;
   const link = customerLink(it);
+  const kind = say(KINDS[it.kind]);
+  const places = [setup.channels.find(({ id }) => id === it.channel)?.name, it.queue && names.queue(it.queue)];
   const facts = [
-    `${setup.channels.find(({ id }) => id === it.channel)?.name || say(KINDS[it.kind])} ${number}`, it.queue && names.queue(it.queue),
-    it.state !== "waiting" && it.agent && names.person(it.agent), ...it.colleagues.map((one) => `+ ${names.person(one)}`),
+    `${kind} ${number}`, ...new Set(places.filter((name) => name !== kind)),
+    it.state !== "waiting" && it.agent && names.person(it.agent), ...it.colleagues.filter((one) => one !== it.agent).map((one) => `+ ${names.person(one)}`),
     detail.position && t("inboxPosition", { position: detail.position }), it.wakes && t("inboxUntil", { time: time(it.wakes) }),
   ];
   return (

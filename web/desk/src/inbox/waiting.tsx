@@ -35,7 +35,9 @@ export const WaitingConversation: NamedExoticComponent<Props> = memo(function Wa
         <a href={customerLink(conversation) ?? linkTo.conversation(number)}>{who}</a>
       </b>
       <div className="soft order-short">
-        {[queue && names.queue(queue), say(KINDS[kind]), subject || first_text || last_text].filter(Boolean).join(" · ")}
+        {[queue && names.queue(queue), say(KINDS[kind]), subject || first_text || last_text]
+          .filter(Boolean)
+          .join(" · ")}
       </div>
       <div className="row">
         <Button size="small" aria-label={`${t("floorOpen")}: ${who}`} href={linkTo.conversation(number)}>

@@ -89,7 +89,7 @@ function useRequester({ order: { reporter, concealed }, customer }: Http.OrderDe
       t("orderRequester"),
       (who || concealed) && (
         <>
-          {who}
+          {who || (!phone && !email && t("orderNoRequester"))}
           {concealed && <div className="soft small">{t("orderConcealed")}</div>}
         </>
       ),

@@ -67,6 +67,7 @@ export function OrderFields({ types, order, change }: Props) {
           <label key={key} className="order-field">{t(label)}<Input value={reporter[key] ?? ""} onChange={(event) => change({ ...order, reporter: { ...reporter, [key]: event.target.value } })} /></label>
         ))}
       </div>
+      {types.find(({ id }) => id === order.type)?.confidential && !(reporter.name || reporter.phone || reporter.email) && <div className="soft small">{t("orderNoRequesterHint")}</div>}
       {reporter.customer && (
         <div className="row small">
           <a href={linkTo.customer(reporter.customer)}>{t("orderLinked")}</a>

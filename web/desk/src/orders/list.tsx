@@ -147,7 +147,9 @@ function Pager({ view: { page, pageSize, sort }, shown, total, hasMore, change }
     <div className="row order-pager">
       <span className="soft" data-testid="range">
         {shown > 0 &&
-          (total === undefined ? t("orderRange", range) : t("orderRangeOf", { ...range, total: counted(Math.max(total, range.last)) }))}
+          (total === undefined
+            ? t("orderRange", range)
+            : t("orderRangeOf", { ...range, total: counted(Math.max(total, range.last)) }))}
         {!sort && hasMore && ` ${t("orderBestMatches")}`}
       </span>
       <span className="row no-print">

@@ -19,6 +19,11 @@ export const orders = {
   orderOnDuty: ["{unit} (responsible)", "{unit}（职责单位）"],
   orderStage: ["Stage", "环节"],
   orderDue: ["Due", "办理期限"],
+  orderNoRequester: ["Not recorded, or hidden from you", "未填写，或对您保密"],
+  orderNoRequesterHint: [
+    "Without a name or number, nobody can be called back, and details in the description cannot be hidden from the unit.",
+    "未填写姓名和电话：无法回访，诉求内容中的个人信息也无法对承办单位隐藏。",
+  ],
   orderNextDue: ["Next due", "最近期限"],
   orderUnitDue: ["Unit deadline", "承办期限"],
   orderOverdue: ["Overdue", "已超期"],

@@ -4,7 +4,7 @@ import type { ChainedCommands, Editor } from "@tiptap/core";
 import { closeHistory } from "@tiptap/pm/history";
 import { useEditorState } from "@tiptap/react";
 import { Button, Dropdown, Input } from "antd";
-import { type ReactNode, useState } from "react";
+import { type KeyboardEvent, type ReactNode, useState } from "react";
 
 import { useText } from "../../context";
 import type { Key } from "../../text";
@@ -107,8 +107,14 @@ export function Toolbar({ editor }: { editor: Editor }): ReactNode {
     disabled: isInTable === (key === "knowInsertTable"),
     onClick: () => runAsStep(editor, command),
   }));
+  // With the focus in a menu, the browser would undo in whichever field was typed in last.
+  function undoFromMenu(event: KeyboardEvent): void {
+    if (!(event.ctrlKey || event.metaKey) || event.key !== "z" || event.target instanceof HTMLInputElement) return;
+    event.preventDefault();
+    editor.chain().focus().undo().run();
+  }
   return (
-    <div className="know-toolbar">
+    <div className="know-toolbar" role="toolbar" onKeyDown={undoFromMenu}>
       {button("undoStep", () => editor.chain().focus().undo().run(), !state.canUndo)}
       {button("redoStep", () => editor.chain().focus().redo().run(), !state.canRedo)}
       {FORMATS.map(([label, name, command]) =>
