@@ -156,7 +156,7 @@ impl Drop for Softphone {
 pub fn voice(home: &Path, hertz: f64) -> PathBuf {
     let voice = home.join("voice.wav");
     let made = Command::new("sox")
-        .args(["-n", "-r", "8000", "-c", "1", "-b", "16"])
+        .args(["-r", "8000", "-n", "-c", "1", "-b", "16"])
         .arg(&voice)
         .args(["synth", "180", "sine", &hertz.to_string(), "vol", "0.4"])
         .status();

@@ -17,7 +17,7 @@ const folder = mkdtempSync(join(tmpdir(), "tandem-desk-"));
 function voice(hertz: number): string {
   const file = join(folder, `${hertz}.wav`);
   const tone = ["synth", "180", "sine", String(hertz), "vol", "0.4"];
-  execFileSync("sox", ["-n", "-r", "8000", "-c", "1", "-b", "16", file, ...tone]);
+  execFileSync("sox", ["-r", "8000", "-n", "-c", "1", "-b", "16", file, ...tone]);
   return file;
 }
 
