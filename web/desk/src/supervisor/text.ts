@@ -46,7 +46,7 @@ export const supervisor = {
   floorCall: ["Call", "电话"],
   floorOpen: ["Open", "查看"],
   floorOpenConversation: ["Open conversation {number}", "查看会话 {number}"],
-  floorOrdersOpen: ["Open orders", "在办工单"],
+  floorOrdersOpen: ["Open orders", "未办结工单"],
   floorOrdersOverdue: ["Overdue orders", "超期工单"],
   moreAlarms: ["More alarms: {count}", "另有 {count} 类告警"],
   moreAlerts: ["More queue alerts: {count}", "另有 {count} 条排队预警"],

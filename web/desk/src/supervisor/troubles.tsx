@@ -3,7 +3,7 @@
 import { Button, Dropdown } from "antd";
 
 import { AlarmText, toneOfAlarm } from "../cluster/alarm";
-import { useCommand, useText } from "../context";
+import { useCommand, useDesk, useText } from "../context";
 import { Hint, reasonOf } from "../parts";
 import { colour } from "../frame/theme";
 import { apart, clock } from "../text";
@@ -20,12 +20,17 @@ const ROWS_MAX = 3;
 export function Troubles({ live, isWall = false }: { live: Live; isWall?: boolean }) {
   const { floor, scope, now, failures } = live;
   const { t } = useText();
+  const { person } = useDesk();
   const does = useCommand();
   const found = troubles(floor, live.backlogs.filter(({ queue, medium }) => isIn(scope, queue, medium)), now);
   const alarms = Object.values(floor.alarms).sort((a, b) => Number(b.severity === "page") - Number(a.severity === "page"));
   // Alarms of one kind share a row: an outage of the network makes all channels fail.
   const kinds = alarms.filter((alarm) => alarms.find(({ name }) => name === alarm.name) === alarm);
   const [moreAlarms, moreQueues] = [kinds.length - ROWS_MAX, found.length - ROWS_MAX];
+  function buttonFor(alarm: string) {
+    if (alarm === "holidays-unknown") return person.role === "administrator" && <Button href="#/configuration/calendar">{t("configuration")}</Button>;
+    return /^(trunk|channel)-/.test(alarm) ? <Button href="#/lines">{t("lines")}</Button> : <Button href="#/cluster">{t("nodes")}</Button>;
+  }
   if (found.length + alarms.length + failures.length === 0) return null;
   return (
     <div className="troubles top" role="status" data-testid="alerts">
@@ -37,7 +42,7 @@ export function Troubles({ live, isWall = false }: { live: Live; isWall?: boolea
       {kinds.slice(0, ROWS_MAX).map((alarm) => (
         <div key={alarm.name} className="trouble" style={{ color: colour(toneOfAlarm(alarm)) }}>
           <AlarmText alarm={alarm} count={alarms.filter(({ name }) => name === alarm.name).length} />
-          {!isWall && (/^(trunk|channel)-/.test(alarm.name) ? <Button href="#/lines">{t("lines")}</Button> : <Button href="#/cluster">{t("nodes")}</Button>)}
+          {!isWall && buttonFor(alarm.name)}
         </div>
       ))}
       {moreAlarms > 0 && <a href="#/cluster">{t("moreAlarms", { count: moreAlarms })}</a>}
