@@ -126,7 +126,7 @@ fn colleagues(cast: &Cast, phones: &[SocketAddr], queues: Option<&[&str]>) -> St
         );
     }
     // A chat must not keep them from calls.
-    let people: Vec<&str> = cast.colleagues.iter().take(phones.len()).map(|of| of.id).collect();
+    let people: Vec<&str> = cast.colleagues.iter().map(|of| of.id).collect();
     let _ = writeln!(
         text,
         "[[capacity]]\nid = \"simulated\"\npeople = {people:?}\ncall_points = 70\nchats = 1"
@@ -159,8 +159,9 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let (places, at) =
             (places(Ipv4Addr::LOCALHOST, 1).unwrap(), "127.0.0.1:9".parse().unwrap());
+        let phones = vec![at; Cast::of(None).colleagues.len()];
         for name in ["shop", "hotline", "etc", "utility", "car"] {
-            let files = write(folder.path(), &places, (&[], at), name.parse().ok()).unwrap();
+            let files = write(folder.path(), &places, (&phones, at), name.parse().ok()).unwrap();
             let config = Config::load(&files[0]).unwrap_or_else(|error| panic!("{error}"));
             let [trunk] = &config.trunk[..] else { panic!("{name} has not one trunk") };
             assert_eq!((trunk.address.as_str(), &*trunk.prefix), ("sip:127.0.0.1:9", ""), "{name}");
