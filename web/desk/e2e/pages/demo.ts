@@ -147,7 +147,7 @@ async function addRecords(server: string, ask: Ask): Promise<Demo["ids"]> {
   const chat = await visitor<{ number: number }>("channels/tour/chat", "POST", { id: "first", text });
   await ask(`conversations/${chat.number}`, "POST", { verb: "identify", who });
   const [english, chinese] = await listed("articles", "number", 2);
-  const exam = await addExam(ask, english!);
+  const exam = await addExam(ask);
   await listed("messages", "call");
   caller.end();
   return {
@@ -163,27 +163,15 @@ async function addRecords(server: string, ask: Ask): Promise<Demo["ids"]> {
   };
 }
 
-async function addExam(ask: Ask, article: string | number): Promise<Demo["ids"]> {
-  const title = "Delivery times and charges";
-  const options = ["£25", "£50", "£100"];
-  const question = { article: "delivery", kind: "one", en: { text: "When is delivery free?", options }, right: [1] };
-  const samples = {
-    title,
-    certificate: "delivery",
-    language: "en",
-    articles: { delivery: article },
-    questions: [question],
-  };
-  await ask("learning/samples", "POST", samples);
-  let setup: Record<string, { number: number; it: { title: string } }[]> = {};
-  const numberIn = (list: string) => setup[list]?.find(({ it }) => it.title === title)?.number ?? 0;
-  await until("the samples are imported", async () => {
-    setup = await ask("learning");
-    return numberIn("banks") > 0 && numberIn("exams") > 0;
-  });
-  const bank = numberIn("banks");
-  // The sample's own exam is for agents only.
+/** The demo's own exam is for agents only. */
+async function addExam(ask: Ask): Promise<Demo["ids"]> {
+  async function numberIn(list: string, title: string): Promise<number | undefined> {
+    const setup = await ask<Record<string, { number: number; it: { title: string } }[]>>("learning");
+    return setup[list]?.find(({ it }) => it.title === title)?.number;
+  }
+  await until("the demo has its questions", async () => (await numberIn("banks", "Basic training")) !== undefined);
+  const bank = (await numberIn("banks", "Basic training"))!;
   const exam = { title: "Open exam", parts: [{ bank }], minutes: 30, pass_percent: 80, attempts: 3, for_all: true };
   await ask("learning", "POST", { do: "save", number: null, version: null, thing: { exam } });
-  return { bank, exam: numberIn("exams") };
+  return { bank, exam: (await numberIn("exams", exam.title))! };
 }
