@@ -72,6 +72,7 @@ export const VIEWS: Record<string, View[]> = {
       ({ page }) => page.locator("button.inbox-who[aria-expanded]").dispatchEvent("click"),
       "inboxIdentify",
     ),
+    clicking("inbox/:conversation", "orderNewKeys", ({ page }) => page.locator(".order-send").waitFor()),
   ],
   orders: [
     ...each("orders", ["?tray=all&created=dates", "/new", "/files", "/:order"]),

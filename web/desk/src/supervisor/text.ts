@@ -26,7 +26,7 @@ export const supervisor = {
   otherEnds: ["Other", "其他"],
   priority: ["Move to front", "优先接入"],
   readyNow: ["{count} ready", "{count} 人空闲"],
-  readyOf: ["Free for calls / signed in", "可接听 / 已签入"],
+  readyOf: ["Available / signed in", "可接听 / 已签入"],
   ringsAt: ["Ringing {who}", "正在呼叫{who}"],
   setNotReady: ["Set not ready", "设为示忙"],
   setReady: ["Set ready", "设为示闲"],
