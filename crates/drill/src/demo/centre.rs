@@ -125,8 +125,8 @@ fn colleagues(cast: &Cast, phones: &[SocketAddr], queues: Option<&[&str]>) -> St
             colleague.orders,
         );
     }
-    // A chat must not keep them from calls.
-    let people: Vec<&str> = cast.colleagues.iter().map(|of| of.id).collect();
+    // A chat must not keep them or Ana from calls.
+    let people: Vec<&str> = cast.colleagues.iter().map(|of| of.id).chain(["ana"]).collect();
     let _ = writeln!(
         text,
         "[[capacity]]\nid = \"simulated\"\npeople = {people:?}\ncall_points = 70\nchats = 1"
