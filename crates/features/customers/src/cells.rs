@@ -45,7 +45,7 @@ const NOTHING: [&str; 20] = [
 const EXTENSIONS: [&str; 8] = ["分机", "转", "durchwahl", "extension", "ext.", "ext", "x", "#"];
 
 /// A cell as a text.
-pub(super) fn text(cell: &str) -> String {
+pub fn text(cell: &str) -> String {
     let cell = cell.trim();
     // Programs write a formula, so that a spreadsheet keeps all digits.
     let formula = cell.strip_prefix("=\"").and_then(|rest| rest.strip_suffix('"'));
@@ -77,7 +77,7 @@ fn is_nothing(cell: &str) -> bool {
 ///
 /// # Errors
 /// Of one of them.
-pub(super) fn contacts(
+pub fn contacts(
     channel: Channel,
     cell: &str,
     (numbering, code): (&Numbering, &str),

@@ -18,7 +18,7 @@ pub const PROBLEM: &str = "not imported because";
 
 /// What a column says.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Column {
+pub enum Column {
     /// By which the export knows a customer.
     Id,
     Account,
@@ -44,7 +44,7 @@ pub(super) enum Column {
 
 /// Parts of names, in the order in which they are written in the west.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum NamePart {
+pub enum NamePart {
     Given,
     Middle,
     Family,
@@ -332,7 +332,7 @@ const OF_ADDRESSES: [&str; 21] = [
 ///
 /// # Errors
 /// Two of them say the same: the heading of the second.
-pub(super) fn columns(cells: &[String], is_ours: bool) -> Result<Vec<Column>, String> {
+pub fn columns(cells: &[String], is_ours: bool) -> Result<Vec<Column>, String> {
     let headings: Vec<String> = cells.iter().map(|heading| plain(heading.trim())).collect();
     let said: Vec<Vec<String>> = headings.iter().map(|heading| words(heading)).collect();
     let phrases: Vec<String> = said.iter().map(|words| words.join(" ")).collect();

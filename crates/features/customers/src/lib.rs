@@ -9,7 +9,7 @@
 //! What an edit is stands in [`command`]; who may make it is the API's.
 
 mod aliases;
-mod cells;
+pub mod cells;
 pub mod command;
 mod customer_data;
 mod erasure;
@@ -35,6 +35,9 @@ mod subject;
 pub mod validation;
 mod vcard;
 pub mod words;
+
+pub use self::reading::LEADS as VICIDIAL_COLUMNS;
+pub use self::vcard::joined_name;
 
 #[cfg(test)]
 mod import_tests;

@@ -23,7 +23,7 @@ const OF_MAIL_PROGRAMS: [&str; 5] =
 const TOTALS: [&str; 7] = ["total", "sum", "summe", "gesamt", "合计", "总计", "小计"];
 
 /// The columns of VICIdial's files for leads, which have no headings.
-const LEADS: [&str; 26] = [
+pub const LEADS: [&str; 26] = [
     "vendor_lead_code",
     "source_id",
     "list_id",

@@ -116,7 +116,7 @@ fn full_name(value: &str) -> String {
 }
 
 /// A name of its parts: given, middle, family. In Chinese the family comes first, without a space.
-pub(super) fn joined_name([given, middle, family]: [&str; 3]) -> String {
+pub fn joined_name([given, middle, family]: [&str; 3]) -> String {
     let is_chinese =
         |text: &str| text.chars().all(|character| ('\u{2e80}'..='\u{3ffff}').contains(&character));
     if is_chinese(given) && is_chinese(family) && is_chinese(middle) {
