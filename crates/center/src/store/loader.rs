@@ -1,0 +1,174 @@
+//! Puts a state together from its stored pairs.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde::de::DeserializeOwned;
+
+use super::{
+    Chunk, LoadError, Meta, StoredResult, agent, corrupt, decode, decode_node, number, split_name,
+    tag, text,
+};
+use crate::agent::{Remembered, Results};
+use crate::call::FlowKey;
+use crate::flow::{Flow, FlowVersion};
+use crate::numbering::Numbering;
+use crate::queue::{Memory, Totals};
+use crate::record::Message;
+use crate::state::{Counts, FlowEntry};
+use crate::turn::Turn;
+use crate::{
+    Agent, AgentId, CallId, Center, Directory, HomeId, NodeId, Queue, QueueId, RecordingId,
+    SessionId, version,
+};
+
+/// A state that is being put together.
+#[derive(Default)]
+pub(super) struct Loader {
+    center: Center,
+    meta: Option<Meta>,
+    counts: Option<Counts>,
+    numbering: Option<Arc<Numbering>>,
+    /// By the kind of what they are a part of.
+    chunks: BTreeMap<(u8, u32), (u32, Vec<u8>)>,
+    results: BTreeMap<AgentId, BTreeMap<u64, Remembered>>,
+}
+
+impl Loader {
+    pub(super) fn take(&mut self, key: &[u8], value: &[u8]) -> Result<(), LoadError> {
+        let Some((&tag, id)) = key.split_first() else { return Err(corrupt("an empty key")) };
+        let center = &mut self.center;
+        match tag {
+            tag::META => (),
+            tag::CALL => drop(center.calls.insert(CallId(number(id)?), decode("call", value)?)),
+            tag::AGENT => {
+                let agent: Agent = decode("agent", value)?;
+                center.agents.insert(agent.id.clone(), Arc::new(agent));
+            }
+            tag::SESSION => {
+                center.sessions.insert(SessionId(number(id)?), decode("session", value)?);
+            }
+            tag::QUEUE => {
+                let id = QueueId::parse(text(id)?).map_err(|error| corrupt(&error.to_string()))?;
+                let (totals, memory): (Totals, Memory) = decode("queue", value)?;
+                center.queues.insert(Queue { totals, memory, ..Queue::new(id) });
+            }
+            tag::NODE => {
+                let node = decode_node(center.version(), value)?;
+                center.nodes.insert(NodeId(number(id)?), node);
+            }
+            tag::HOME => {
+                center.homes.insert(HomeId(number(id)?), decode("home", value)?);
+            }
+            tag::REGISTRATION => {
+                center.registrations.insert(agent(id)?, decode("registration", value)?);
+            }
+            tag::SERVED => {
+                center.served.insert(text(id)?.into(), decode("served caller", value)?);
+            }
+            tag::TRUNK => {
+                center.trunks.insert(text(id)?.into(), decode("trunk", value)?);
+            }
+            tag::TRUNK_STANDING => {
+                center.trunk_standings.insert(text(id)?.into(), decode("registration", value)?);
+            }
+            tag::TRUNK_STATUS => {
+                center.trunk_statuses.insert(text(id)?.into(), decode("trunk status", value)?);
+            }
+            tag::MESSAGE => {
+                let message: Message = decode("message", value)?;
+                let of_queue = center.messages.entry(message.queue.clone()).or_default();
+                of_queue.insert(message.id.clone(), message);
+            }
+            tag::HOLD => {
+                center.holds.insert(RecordingId(text(id)?.into()), decode("hold", value)?);
+            }
+            tag::OWN_PASSWORD => {
+                center.own_passwords.insert(agent(id)?, decode("own password", value)?);
+            }
+            tag::FLOW => self.take_flow(id, value)?,
+            tag::TASK => drop(center.tasks.all.insert(decode("task", id)?, decode("task", value)?)),
+            tag::GIVEN => drop(center.tasks.given.insert(agent(id)?, decode("time", value)?)),
+            tag::WANTS => center.tasks.through = decode("serial", value)?,
+            tag::DIRECTORY | tag::PUBLISHED | tag::ROSTER => {
+                let id = id.try_into().map_err(|_| corrupt("a directory key"))?;
+                let Chunk { count, bytes } = decode("directory", value)?;
+                self.chunks.insert((tag, u32::from_be_bytes(id)), (count, bytes.to_vec()));
+            }
+            tag::RESULT => self.take_result(id, value)?,
+            tag::COUNTS => self.counts = Some(decode("counts", value)?),
+            tag::CLOCK_JUMP => center.clock_jump = Some(decode("clock jump", value)?),
+            tag::NUMBERING => self.numbering = Some(Arc::new(decode("numbering", value)?)),
+            #[cfg(feature = "next-version")]
+            tag::REHEARSED => center.rehearsed = decode("rehearsal", value)?,
+            other => return Err(corrupt(&format!("a key of unknown kind {other:#04x}"))),
+        }
+        Ok(())
+    }
+
+    pub(super) fn take_meta(&mut self, value: &[u8]) -> Result<(), LoadError> {
+        let Some(&version) = value.first() else { return Err(corrupt("no version")) };
+        version::check(version)?;
+        self.meta = Some(decode("meta", value)?);
+        self.center.version = version;
+        Ok(())
+    }
+
+    fn take_flow(&mut self, id: &[u8], value: &[u8]) -> Result<(), LoadError> {
+        let (name, version) = split_name(id)?;
+        let key = FlowKey { name: name.into(), version: FlowVersion(number(version)?) };
+        let text = text(value)?;
+        let flow = Flow::parse(name, text)
+            .map_err(|errors| corrupt(&format!("flow {name}: {errors:?}")))?;
+        let entry = FlowEntry { text: text.into(), flow: Arc::new(flow), calls: 0 };
+        self.center.flows.insert(key, entry);
+        Ok(())
+    }
+
+    fn take_result(&mut self, id: &[u8], value: &[u8]) -> Result<(), LoadError> {
+        let (agent, _) = split_name(id)?;
+        let agent = AgentId::parse(agent).map_err(|error| corrupt(&error.to_string()))?;
+        let StoredResult { sequence, result } = decode("result", value)?;
+        self.results.entry(agent).or_default().insert(sequence, result);
+        Ok(())
+    }
+
+    pub(super) fn finish(mut self) -> Result<Center, LoadError> {
+        let Some(meta) = self.meta else {
+            let is_empty = self.center.calls.is_empty()
+                && self.center.agents.is_empty()
+                && self.chunks.is_empty();
+            return if is_empty { Ok(Center::new()) } else { Err(corrupt("meta is missing")) };
+        };
+        (self.center.index, self.center.at) = (meta.index, meta.at);
+        let directory: Directory = self.of_chunks(tag::DIRECTORY)?;
+        let directory = Directory { numbering: self.numbering.take(), ..directory };
+        self.center.published = self.of_chunks(tag::PUBLISHED)?;
+        self.center.tasks.roster = self.of_chunks(tag::ROSTER)?;
+        self.center.directory_hash = directory.hash();
+        self.center.directory = Arc::new(directory);
+        for (agent, results) in self.results {
+            self.center.results.insert(agent, Results::of_numbered(results));
+        }
+        // A program that did not count wrote it: counting begins here.
+        self.center.counts = self.counts.unwrap_or_else(|| {
+            let alive = self.center.calls.values().filter(|call| !call.has_ended());
+            Counts { begun: alive.count() as u64, ended: 0, since: meta.index }
+        });
+        let mut turn = Turn::new(meta.index, meta.at);
+        self.center.rebuild_indexes(&mut turn);
+        Ok(self.center)
+    }
+
+    fn of_chunks<T: Default + DeserializeOwned>(&self, tag: u8) -> Result<T, LoadError> {
+        let Some((count, _)) = self.chunks.get(&(tag, 0)) else { return Ok(T::default()) };
+        let mut bytes = Vec::new();
+        for number in 0..*count {
+            match self.chunks.get(&(tag, number)) {
+                Some((of, chunk)) if of == count => bytes.extend_from_slice(chunk),
+                Some(_) | None => return Err(corrupt("a part of the directory is missing")),
+            }
+        }
+        decode("directory", &bytes)
+    }
+}
