@@ -14,6 +14,7 @@
 //! ways out, `failover` the next one after a failure, `wait` is what callers in queues hear and can do, `call_back` lets them go and calls
 //! them when it is their turn, `recordings` says what becomes of recordings, `entries` hands on
 //! what is for the records, `tasks` takes what these want distributed.
+//! `campaigns` guards the calls of campaigns, and `campaign_calls` follows them.
 //! `clock` notices and corrects a wrong time. `registrations`, `passwords` and `served` keep where phones are, what
 //! people log in with, and who talked with whom.
 
@@ -21,6 +22,8 @@ mod after;
 mod arrive;
 mod bridge;
 mod call_back;
+mod campaign_calls;
+mod campaigns;
 mod clock;
 mod conference;
 mod configure;
@@ -130,6 +133,7 @@ impl Center {
         self.distribute(&mut turn);
         self.give_tasks(&mut turn, false);
         self.stamp_timelines(&mut turn);
+        turn.report_attempts();
         self.announce_queues(&mut turn);
         Ok(turn.outcome)
     }

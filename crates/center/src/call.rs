@@ -225,6 +225,13 @@ pub enum Phase {
         /// When it goes back to who parked it.
         until: Millis,
     },
+    /// A campaign's call is answered, and the node finds out by whom. Since version 5.
+    Listening {
+        /// When the centre stops waiting for the verdict.
+        until: Millis,
+        /// A call screening has been told who calls.
+        after_screening: bool,
+    },
 }
 
 /// A party of a conversation asks somebody else, whom the others do not hear.
@@ -346,6 +353,7 @@ impl Call {
             Phase::Bridged { .. } => "connected",
             Phase::Parked { .. } => "parked",
             Phase::Echo => "in the echo",
+            Phase::Listening { .. } => "listening to the greeting",
             Phase::Ended { .. } => "over",
         }
     }
@@ -366,7 +374,9 @@ impl Call {
             }
             Phase::Queued { offers, .. } => offers.iter().map(|offer| offer.until).min(),
             Phase::Direct { offer } => Some(offer.until),
-            Phase::Dialing { until, .. } | Phase::Parked { until, .. } => Some(*until),
+            Phase::Dialing { until, .. }
+            | Phase::Parked { until, .. }
+            | Phase::Listening { until, .. } => Some(*until),
             Phase::Ended { at, .. } => Some(at.plus_seconds(ENDED_SECONDS_MAX)),
             Phase::Bridged { consultation: Some(consultation), .. } => match &consultation.reach {
                 Reach::Offered(offer) => Some(offer.until),
@@ -402,6 +412,7 @@ impl Call {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => &[],
         }
     }
@@ -439,6 +450,7 @@ impl Call {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         }
     }
@@ -461,6 +473,7 @@ impl Call {
             | Phase::Dialing { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         }
     }

@@ -74,6 +74,7 @@ impl Phase {
             Self::Direct { offer } => times.extend(offer.times_mut()),
             Self::Dialing { until: time, .. }
             | Self::Parked { until: time, .. }
+            | Self::Listening { until: time, .. }
             | Self::Ended { at: time, .. } => times.push(time),
             Self::Bridged { held_since, consultation, .. } => {
                 times.extend(held_since);

@@ -132,6 +132,8 @@ pub enum Command {
     TrunkReport { trunk: Arc<str>, report: TrunkReport },
     /// A person is erased: the centre forgets these numbers, at most [`crate::erasure::FORGOTTEN_NUMBERS_MAX`].
     ForgetCaller { numbers: Vec<Arc<str>> },
+    /// The terms or the calls of a campaign.
+    Dialer(crate::dialer::DialerCommand),
 }
 
 /// Why bytes are not a command.

@@ -55,6 +55,9 @@ impl Center {
                 turn.outcome.touched.served.insert(number.clone());
             }
         }
+        if !self.dialer.campaigns.is_empty() || !self.dialer.ended.is_empty() {
+            self.dialer.void_batches(turn);
+        }
         let waiting = self.messages.values().flat_map(|messages| messages.values());
         let theirs = waiting.filter(|message| numbers.contains(&message.from.number));
         let theirs: Vec<_> = theirs.map(|of| (of.queue.clone(), of.id.clone())).collect();

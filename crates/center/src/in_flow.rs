@@ -77,6 +77,7 @@ impl Call {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         }
     }
@@ -92,6 +93,7 @@ impl Call {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         }
     }

@@ -132,6 +132,11 @@ impl Center {
             check_order(queue, self)?;
             check_balance(queue)?;
         }
+        for (id, _) in self.campaign_calls() {
+            if self.calls.get(&id).is_none_or(|call| call.has_ended()) {
+                return Err(Violation::Misplaced { what: "campaign call", of: id.to_string() });
+            }
+        }
         self.check_counts()?;
         self.check_tasks()?;
         self.check_indexes()
@@ -192,6 +197,7 @@ impl Center {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => Ok(()),
         }
     }
@@ -249,6 +255,7 @@ impl Center {
             ("calls on trunks", fresh.trunk_calls == self.trunk_calls),
             ("flow versions", fresh.flow_versions == self.flow_versions),
             ("phones", fresh.seated == self.seated),
+            ("dialled numbers", fresh.dialer == self.dialer),
             ("calls of services", fresh.service_calls == self.service_calls),
         ];
         match pairs.into_iter().find(|(_, is_right)| !is_right) {
@@ -300,7 +307,7 @@ fn check_phase(call: &Call) -> Result<(), Violation> {
     let talking = |state| matches!(state, LegState::Answering | LegState::Answered { .. });
     match &call.phase {
         Phase::Arriving => Err(wrong()),
-        Phase::Ivr { .. } | Phase::Parked { .. } | Phase::Echo => {
+        Phase::Ivr { .. } | Phase::Parked { .. } | Phase::Echo | Phase::Listening { .. } => {
             needs(call.served, LegState::is_alive)
         }
         Phase::Queued { .. } | Phase::Direct { .. } => {

@@ -9,7 +9,8 @@
 //! `outcome` and `event`, then `apply/`, which decides in a `turn`, `acd`, which chooses (among the
 //! `seats` of agents, in `ranked` sets of the `queues`), and `store`, which saves. `flow` is the
 //! IVR's language, `calendar` knows when something is open, `entry` is what is
-//! kept in the records alone, and a `task` what of that waits for an agent, in `lanes`. `audit` judges what all of this did, from outside.
+//! kept in the records alone, and a `task` what of that waits for an agent, in `lanes`. `dialer` guards the
+//! calls of campaigns. `audit` judges what all of this did, from outside.
 
 mod acd;
 pub mod agent;
@@ -22,6 +23,7 @@ pub mod clock;
 mod command;
 pub mod diagnostic;
 mod dial_failure;
+pub mod dialer;
 pub mod directory;
 pub mod entry;
 pub mod erasure;

@@ -89,6 +89,7 @@ impl CallMarks {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         };
         let flow = call.in_flow().map(|place| place.flow.clone());
@@ -104,6 +105,7 @@ impl CallMarks {
             | Phase::Dialing { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => Exit::Overflowed,
         };
         let (owner, slot) = (Some(call.owner), call.slot());
@@ -120,6 +122,7 @@ impl CallMarks {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         };
         let service = call.in_flow().and_then(InFlow::service).cloned();

@@ -63,6 +63,8 @@ pub struct Touched {
     pub tasks: BTreeSet<crate::task::TaskId>,
     /// People who were given a task, or have left.
     pub given: BTreeSet<AgentId>,
+    /// Campaigns and their calls.
+    pub dialer: BTreeSet<crate::dialer::Key>,
 }
 
 impl Touched {
@@ -84,6 +86,7 @@ impl Touched {
         self.messages.extend(more.messages.iter().cloned());
         self.holds.extend(more.holds.iter().cloned());
         self.tasks.extend(&more.tasks);
+        self.dialer.extend(&more.dialer);
         self.given.extend(more.given.iter().cloned());
         self.own_passwords.extend(more.own_passwords.iter().cloned());
     }

@@ -33,6 +33,8 @@ pub enum Reply {
     Parked { slot: u16 },
     /// What came of it stands in the records, under this index.
     Recorded { index: Index },
+    /// So many tickets of a batch became calls. `refused` says why the first of the others did not. Since version 5.
+    Dialed { started: u16, refused: Option<crate::dialer::Refusal> },
 }
 
 /// Why a command was rejected. It changed nothing.

@@ -63,6 +63,7 @@ pub struct Center {
     pub(crate) holds: BTreeMap<RecordingId, Hold>,
     pub(crate) own_passwords: BTreeMap<AgentId, OwnPassword>,
     pub(crate) tasks: Tasks,
+    pub(crate) dialer: crate::dialer::Dialer,
     /// Index: where tasks wait, and who has room for them.
     pub(crate) lanes: Lanes,
     /// What is written, see [`Center::version`]; 0 before the first command.
@@ -502,6 +503,7 @@ impl Center {
     /// Builds every index anew, after loading and after a new directory.
     pub(crate) fn rebuild_indexes(&mut self, turn: &mut Turn) {
         self.deadlines.clear();
+        self.dialer.rebuild_indexes();
         self.parked.clear();
         self.absent.clear();
         self.agent_marks.clear();

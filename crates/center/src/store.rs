@@ -100,6 +100,7 @@ mod tag {
     /// Of version 5.
     pub(super) const CLOCK_JUMP: u8 = b'J';
     pub(super) const TRUNK_STATUS: u8 = b'S';
+    pub(super) const DIALER: u8 = b'D';
     /// Of version 6.
     #[cfg(feature = "next-version")]
     pub(super) const REHEARSED: u8 = b'v';
@@ -146,7 +147,7 @@ impl Center {
             pairs.push((key(tag::SERVED, number), self.served.get(number).map(encode)));
         }
         self.push_trunks(&mut pairs, touched);
-        self.push_tasks(&mut pairs, touched);
+        self.push_tasks_and_campaigns(&mut pairs, touched);
         for (queue, id) in &touched.messages {
             let message = self.messages.get(queue).and_then(|messages| messages.get(id));
             pairs.push((key(tag::MESSAGE, &id.0), message.map(encode)));
@@ -205,9 +206,12 @@ impl Center {
         }
     }
 
-    fn push_tasks(&self, pairs: &mut Vec<Change>, touched: &Touched) {
+    fn push_tasks_and_campaigns(&self, pairs: &mut Vec<Change>, touched: &Touched) {
         for id in &touched.tasks {
             pairs.push(([vec![tag::TASK], encode(id)].concat(), self.task(*id).map(encode)));
+        }
+        for key in &touched.dialer {
+            pairs.push(([vec![tag::DIALER], encode(key)].concat(), self.dialer.stored(*key)));
         }
         for id in &touched.given {
             pairs.push((key(tag::GIVEN, id.as_str()), self.tasks.given.get(id).map(encode)));
@@ -260,6 +264,7 @@ impl Center {
             own_passwords: self.own_passwords.keys().cloned().collect(),
             tasks: self.tasks.all.keys().copied().collect(),
             given: self.tasks.given.keys().cloned().collect(),
+            dialer: self.dialer.keys().collect(),
             directory: true,
             version: false,
             results: self
@@ -373,11 +378,11 @@ fn decode_node(version: u8, value: &[u8]) -> Result<Node, LoadError> {
     Ok(Node { up, draining, reads, witness, files, calls: 0 })
 }
 
-fn encode<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
+pub(crate) fn encode<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
     postcard::to_allocvec(value).expect("our values have no sequences of unknown length")
 }
 
-fn decode<'a, T: Deserialize<'a>>(what: &str, bytes: &'a [u8]) -> Result<T, LoadError> {
+pub(crate) fn decode<'a, T: Deserialize<'a>>(what: &str, bytes: &'a [u8]) -> Result<T, LoadError> {
     match postcard::take_from_bytes(bytes) {
         Ok((value, [])) => Ok(value),
         Ok((_, rest)) => Err(corrupt(&format!("{what}: {} bytes too many", rest.len()))),

@@ -175,6 +175,8 @@ pub enum What {
     DialFailed { failure: DialFailure },
     /// This leg tries another server, or a contact of a redirect. From version 5 on.
     Redirected { leg: LegNumber, targets: Box<TargetSet> },
+    /// The detector's verdict on a campaign's call. From version 5 on.
+    AnsweredBy { answerer: crate::dialer::Answerer },
 }
 
 /// Why this agent was chosen.
@@ -417,6 +419,7 @@ impl fmt::Display for What {
             Self::Redirected { leg, targets } => {
                 write!(f, "leg {leg} tries another address, {} more are left", targets.waiting())
             }
+            Self::AnsweredBy { answerer } => write!(f, "answered by {}", answerer.name()),
             Self::Joins { leg } => write!(f, "leg {leg} joins the conversation"),
             Self::Leaves { leg, cause } => write!(f, "leg {leg} leaves the conversation: {cause}"),
             Self::Transfers { leg, to: Some(to) } => write!(f, "leg {leg} transfers to {to}"),

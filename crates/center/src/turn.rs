@@ -33,6 +33,8 @@ pub(crate) struct Turn {
     pub(crate) routes: usize,
     /// The outgoing call that this command gave up last, and why.
     pub(crate) dial_failure: Option<(CallId, DialFailure)>,
+    /// Attempts of campaigns that this command started or ended.
+    pub(crate) attempts: Vec<crate::dialer::AttemptEvent>,
 }
 
 impl Turn {
@@ -53,6 +55,7 @@ impl Turn {
             gone,
             routes: 0,
             dial_failure: None,
+            attempts: Vec::new(),
         }
     }
 

@@ -14,6 +14,7 @@ use crate::call::{
     Act, Call, Cause, Consultation, InFlow, Keys, Leg, LegState, Party, Phase, Reach, RecordingId,
     Role,
 };
+use crate::dialer::Listen;
 use crate::flow::Action;
 use crate::ids::LegNumber;
 use crate::supervision::{Supervision, SupervisionMode};
@@ -36,6 +37,8 @@ pub struct Wants {
     pub off_record: BTreeSet<LegNumber>,
     /// A leg that another call has now: nothing is said to it any more.
     pub moved: Option<LegNumber>,
+    /// Find out who has answered.
+    pub listen: Option<Listen>,
 }
 
 /// What a call wants of a leg.
@@ -129,7 +132,18 @@ impl Call {
             off_record: self.off_the_record(),
             keys: self.keys(),
             moved: self.moved,
+            listen: self.listens(),
         }
+    }
+
+    pub(crate) fn listens(&self) -> Option<Listen> {
+        let Phase::Listening { after_screening, .. } = self.phase else { return None };
+        Some(Listen { leg: self.served, after_screening })
+    }
+
+    /// A campaign has called, and the customer has heard nobody yet. An agent comes within a moment.
+    fn awaits_first_voice(&self) -> bool {
+        self.direction == crate::Direction::Outbound && self.agent.is_none() && self.flow.is_none()
     }
 
     /// The IVR's present action.
@@ -160,6 +174,7 @@ impl Call {
             | Phase::Dialing { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => self.message(),
         }
     }
@@ -192,6 +207,7 @@ impl Call {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => LegWant::Proceed,
         }
     }
@@ -230,6 +246,7 @@ impl Call {
             {
                 Hears::Ringback
             }
+            Phase::Queued { .. } if self.awaits_first_voice() => Hears::Nothing,
             Phase::Queued { .. } | Phase::Parked { .. } if number == self.served => Hears::Music,
             Phase::Direct { .. } if number == self.served => Hears::Ringback,
             Phase::Dialing { leg, .. } if number == self.served && *leg != number => {
@@ -245,6 +262,7 @@ impl Call {
             | Phase::Direct { .. }
             | Phase::Dialing { .. }
             | Phase::Parked { .. }
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => Hears::Nothing,
         }
     }

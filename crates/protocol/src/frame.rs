@@ -225,7 +225,7 @@ pub enum ResultView {
 impl From<Reply> for ResultView {
     fn from(reply: Reply) -> Self {
         match reply {
-            Reply::Done | Reply::Recorded { .. } => Self::Done,
+            Reply::Done | Reply::Recorded { .. } | Reply::Dialed { .. } => Self::Done,
             Reply::Already => Self::Already,
             Reply::Dialing { call } => Self::Dialing(OfCall { call: call.to_string() }),
             Reply::SignedIn { .. } => Self::SignedIn,

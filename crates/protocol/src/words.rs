@@ -326,7 +326,7 @@ impl From<&center::Phase> for Phase {
             center::Phase::Ivr { .. } => Self::Ivr,
             center::Phase::Queued { .. } => Self::Queued,
             center::Phase::Direct { .. } => Self::Offered,
-            center::Phase::Dialing { .. } => Self::Dialing,
+            center::Phase::Dialing { .. } | center::Phase::Listening { .. } => Self::Dialing,
             center::Phase::Bridged { consultation: Some(_), .. } => Self::Consulting,
             center::Phase::Bridged { parties, .. } if parties.len() > 2 => Self::Conference,
             center::Phase::Bridged { .. } => Self::Bridged,

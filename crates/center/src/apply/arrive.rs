@@ -416,7 +416,7 @@ impl Center {
     }
 
     /// One more call came to a queue, whether or not it is taken.
-    fn count_entry(&mut self, turn: &mut Turn, queue: &QueueId) {
+    pub(super) fn count_entry(&mut self, turn: &mut Turn, queue: &QueueId) {
         turn.outcome.touched.queues.insert(queue.clone());
         if let Some(live) = self.queues.get_mut(queue) {
             live.totals.entered += 1;
@@ -467,6 +467,9 @@ impl Center {
         route: Option<&Route>,
         result: CallResult,
     ) {
+        if self.progress_of(id) == Some(crate::dialer::Progress::Waiting) {
+            return self.abandon(turn, id);
+        }
         match route {
             Some(route) => {
                 self.note(turn, id, What::SentOn { to: route.to_string().into() });

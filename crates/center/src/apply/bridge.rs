@@ -20,6 +20,7 @@ impl Center {
         if let Some(taken_by) = self.calls.get(&id).and_then(|call| call.offer_at(b)).cloned() {
             self.withdraw_others(turn, id, &taken_by.agent);
         }
+        self.campaign_call_bridged(turn, id);
         let Some(call) = self.calls.get(&id).cloned() else { return };
         let agents = call.agents_of([b, a].iter());
         let from_queue = match &call.phase {
@@ -31,6 +32,7 @@ impl Center {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         };
         let is_recorded = self.is_recorded(&call, b);
@@ -70,13 +72,15 @@ impl Center {
     /// Who is only asked for advice has none of that.
     pub(super) fn serves(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId) {
         let Some(call) = self.calls.get(&id).cloned() else { return };
+        // A campaign has its own results in place of the dispositions of its queue.
+        let queue = call.queue.clone().filter(|_| self.progress_of(id).is_none());
         self.edit_agent(turn, agent, |agent| {
             agent.calls = agent.calls.saturating_add(1);
             agent.shift.calls = agent.shift.calls.saturating_add(1);
             agent.shift.penalty = 0;
             let before = agent.last_call.as_ref().filter(|last| last.call == id);
             let disposal = before.map(|last| last.disposal).unwrap_or_default();
-            agent.last_call = Some(LastCall { call: id, queue: call.queue.clone(), disposal });
+            agent.last_call = Some(LastCall { call: id, queue, disposal });
         });
         self.remember_served(turn, &call, agent);
     }
@@ -101,7 +105,9 @@ impl Center {
 
     /// Whether the queue that the call came from, or a trunk that it uses, is recorded.
     fn is_recorded(&self, call: &Call, b: LegNumber) -> bool {
-        let came_by = call.came_by.as_ref().and_then(|trunk| self.directory.trunks.get(trunk));
+        let went_by = call.trunk.as_ref().filter(|_| self.progress_of(call.id).is_some());
+        let came_by =
+            call.came_by.as_ref().or(went_by).and_then(|trunk| self.directory.trunks.get(trunk));
         if came_by.is_some_and(|trunk| trunk.record) {
             return true;
         }

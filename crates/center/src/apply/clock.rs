@@ -54,6 +54,7 @@ impl Center {
             trunk.rests_until.iter_mut().for_each(adjust);
         }
         self.trunk_standings.values_mut().for_each(|standing| adjust(&mut standing.since));
+        self.dialer.follow_clock(turn, jump);
         self.rebuild_indexes(turn);
         self.settle_closings(turn);
         turn.outcome.touched.merge(&self.everything());

@@ -119,7 +119,7 @@ impl Center {
         self.trunk_statuses.retain(|name, _| directory.trunks.contains_key(name));
     }
 
-    fn forget_unused_flows(&mut self, turn: &mut Turn) {
+    pub(super) fn forget_unused_flows(&mut self, turn: &mut Turn) {
         let unused =
             self.flows.iter().filter(|(key, entry)| entry.calls == 0 && !self.is_configured(key));
         let unused: Vec<FlowKey> = unused.map(|(key, _)| key.clone()).collect();

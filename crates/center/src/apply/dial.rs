@@ -126,6 +126,10 @@ impl Center {
 
     /// The agent is at the phone: now for the number.
     pub(super) fn own_phone_answered(&mut self, turn: &mut Turn, id: CallId, then: Destination) {
+        if !self.may_dial_customer(turn, id) {
+            return;
+        }
+
         let first = self.calls.get(&id).and_then(|call| call.legs.get(&LegNumber::FIRST));
         let Some(agent) = first.and_then(|leg| leg.role.agent()).cloned() else { return };
         let since = turn.at;

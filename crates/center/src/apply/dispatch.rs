@@ -58,6 +58,7 @@ impl Center {
             Command::Roster(roster) => self.take_roster(turn, *roster),
             Command::Expire { period, due } => Ok(self.expire(turn, period, due)),
             Command::ForgetCaller { numbers } => self.forget_caller(turn, &numbers),
+            Command::Dialer(command) => self.run_dialer(turn, command),
             Command::SetClock => Ok(self.set_clock(turn)),
         }
     }
@@ -153,6 +154,9 @@ impl Center {
             Seen::IvrProgress { seq, offset_ms } => self.ivr_progress(turn, call, seq, offset_ms),
             Seen::Spoken { seq } => self.spoken(turn, call, seq),
             Seen::Typed { seq, digits } => self.typed(turn, call, seq, &digits),
+            Seen::AnsweredBy { after_screening, answerer, ago_ms } => {
+                self.answered_by(turn, (call, after_screening), (answerer, ago_ms))
+            }
             Seen::HandedOver => Ok(self.handed_over(turn, call)),
         }
     }

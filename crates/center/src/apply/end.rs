@@ -56,11 +56,16 @@ impl Center {
             call.clone()
         });
         self.counts.ended += 1;
-        turn.outcome.records.push(Record::Cdr(Box::new(ended.cdr(at))));
+        let cdr = Box::new(ended.cdr(at));
+        let of_campaign = self.progress_of(id).map(|_| cdr.clone());
+        turn.outcome.records.push(Record::Cdr(cdr));
         let (queue, agent) = (ended.queue.clone(), ended.agent.clone());
         let failure = ended.timeline.dial_failure();
         turn.announce(Happened::CallEnded { call: id, queue, agent, result, by, cause, failure });
         self.free_agents(turn, &call, by, cause);
+        if let Some(cdr) = of_campaign {
+            self.end_attempt(turn, &cdr, failure);
+        }
     }
 
     /// Frees everybody whom a call held before it ended.
@@ -119,6 +124,10 @@ impl Center {
     /// How long the agents of a call are left alone after it: as its queue says, or the trunk that
     /// they dialled by, also when the called did not answer.
     fn wrap_up_seconds(&self, call: &Call) -> u32 {
+        if let Some(seconds) = self.campaign_wrap_up_seconds(call.id) {
+            return seconds;
+        }
+
         if call.conversation().is_none() && !matches!(call.phase, Phase::Dialing { .. }) {
             return 0;
         }
@@ -206,7 +215,8 @@ impl Call {
             | Phase::Dialing { .. }
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
-            | Phase::Echo => (Side::System, Cause::Failed, CallResult::Failed),
+            | Phase::Echo
+            | Phase::Listening { .. } => (Side::System, Cause::Failed, CallResult::Failed),
         };
         let talks = || self.segments.iter().filter(|s| matches!(s.kind, SegmentKind::Talk(_)));
         let hold_ms = talks().map(|segment| segment.held_ms).sum();

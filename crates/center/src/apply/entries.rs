@@ -8,7 +8,7 @@ use crate::{Center, Record, Rejected, Reply};
 
 impl Center {
     /// What comes of it stands in the records under the index that is answered.
-    pub(super) fn take_entry(&self, turn: &mut Turn, entry: Entry) -> Result<Reply, Rejected> {
+    pub(super) fn take_entry(&mut self, turn: &mut Turn, entry: Entry) -> Result<Reply, Rejected> {
         if let Some(agent) = &entry.by {
             if !self.agents.contains_key(agent) {
                 return Err(Rejected::NoSuchAgent { agent: agent.clone() });
@@ -22,6 +22,9 @@ impl Center {
         let role = |agent| self.directory.agents.get(agent).map_or(Role::Agent, |of| of.role);
         let at = if &*entry.subject == DEADLINES { self.certain_time(turn) } else { turn.at };
         let entered = Entered { at, role: entry.by.as_ref().map(role), entry };
+        if &*entered.entry.subject == crate::dialer::GUARDS {
+            self.dialer.void_batches(turn);
+        }
         turn.outcome.records.push(Record::Entry(Box::new(entered)));
         Ok(Reply::Recorded { index: turn.index })
     }

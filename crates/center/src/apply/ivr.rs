@@ -29,11 +29,19 @@ const REASON_CHARS_MAX: usize = 200;
 impl Center {
     /// Puts a call at the start of the present version of a flow.
     pub(super) fn begin_flow(&mut self, turn: &mut Turn, id: CallId, name: &Arc<str>) {
-        let Some((key, flow)) = self.present_version(name) else {
+        let Some((key, _)) = self.present_version(name) else {
             self.end_call(turn, id, End(Side::System, Cause::Reconfigured, CallResult::Failed));
             return;
         };
-        let at = turn.at;
+        self.start_flow(turn, id, key);
+    }
+
+    /// The same for a version that the centre holds.
+    pub(super) fn start_flow(&mut self, turn: &mut Turn, id: CallId, key: FlowKey) {
+        let Some(flow) = self.flow(&key).cloned() else {
+            return self.fail_flow(turn, id, "its text is gone");
+        };
+        let (at, name) = (turn.at, &key.name);
         let next = self.walk(turn, id, |call, context| {
             call.flow = Some(name.clone());
             let version = key.version;
@@ -257,6 +265,10 @@ impl Center {
 
     /// A flow that says goodbye completes a call; one that never answered refused it.
     fn end_by_flow(&mut self, turn: &mut Turn, id: CallId, why: HangUpCause) {
+        if self.progress_of(id) == Some(crate::dialer::Progress::Screened) {
+            return self.listen(turn, id, true);
+        }
+
         let served = self.calls.get(&id).and_then(|call| call.legs.get(&call.served));
         let is_answered = served.is_some_and(|leg| leg.state.is_answered());
         let refusal = Cause::Refused { status: why.sip_status() };

@@ -94,6 +94,9 @@ impl Center {
             Phase::Dialing { leg, then: Some(then), .. } if *leg == number => {
                 self.own_phone_answered(turn, id, then.clone());
             }
+            Phase::Dialing { leg, .. } if *leg == number && call.served == number => {
+                self.lead_answered(turn, id);
+            }
             Phase::Dialing { leg, .. } if *leg == number => {
                 self.bridge(turn, id, call.served, number);
             }
@@ -121,6 +124,7 @@ impl Center {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => {
                 self.edit_call(turn, id, |call| call.drop_leg(number, Cause::Withdrawn));
             }

@@ -1,9 +1,11 @@
 //! Agents and calls find each other: an offer is made, accepted, returned or withdrawn.
 
 use super::arrive::Invitation;
+use super::campaign_calls::AUTO_ANSWER_SECONDS;
 use super::end::End;
 use crate::agent::{ALWAYS_READY_PAUSE_SECONDS, After, reasons};
 use crate::call::{LEG_NUMBERS_MAX, LegState, Offer, Stage};
+use crate::dialer::Progress;
 use crate::directory::{AnswersOn, QueueConfig, Strategy};
 use crate::event::{Happened, OfferEnd};
 use crate::record::{SegmentKind, Stint};
@@ -86,6 +88,9 @@ impl Center {
         agent: &AgentId,
         ring_seconds: u32,
     ) -> Offer {
+        if self.progress_of(id) == Some(Progress::Waiting) {
+            return self.connect_at_once(turn, id, agent);
+        }
         let until = turn.at.plus_seconds(ring_seconds);
         let has_desk = self.agents.get(agent).is_some_and(|agent| agent.session.is_some());
         let answers_on = self.config_of(agent).map(|config| config.answers_on);
@@ -96,6 +101,21 @@ impl Center {
             }
         };
         Offer { agent: agent.clone(), since: turn.at, until, stage }
+    }
+
+    /// A campaign's customer cannot wait for the agent to accept: the phone is asked to answer by itself.
+    fn connect_at_once(&mut self, turn: &mut Turn, id: CallId, agent: &AgentId) -> Offer {
+        let target = self.device_of(agent).cloned().unwrap_or_default();
+        let mut invitation = Invitation::to(Role::Agent(agent.clone()), target);
+        (invitation.auto_answer, invitation.ring_seconds) = (true, AUTO_ANSWER_SECONDS);
+        invitation.shows = self.calls.get(&id).map(|call| call.called.clone());
+        let (since, until) = (turn.at, turn.at.plus_seconds(AUTO_ANSWER_SECONDS));
+        Offer {
+            agent: agent.clone(),
+            since,
+            until,
+            stage: Stage::Phone(self.invite(turn, id, invitation)),
+        }
     }
 
     /// Adds the agent's phone to a call.
@@ -295,6 +315,7 @@ impl Center {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => None,
         }
     }

@@ -120,7 +120,8 @@ impl Center {
             | Phase::Direct { .. }
             | Phase::Dialing { .. }
             | Phase::Parked { .. }
-            | Phase::Echo => Ok(Reached::Number),
+            | Phase::Echo
+            | Phase::Listening { .. } => Ok(Reached::Number),
             Phase::Arriving | Phase::Ended { .. } => Err(wrong("to go on")),
         }
     }

@@ -346,6 +346,7 @@ impl Center {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => {
                 let needs = "a call that waits in a queue and is not being offered";
                 Err(Rejected::WrongPhase { call: id, is: call.phase_name(), needs })

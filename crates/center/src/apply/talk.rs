@@ -583,6 +583,7 @@ impl Call {
             | Phase::Direct { .. }
             | Phase::Dialing { .. }
             | Phase::Parked { .. }
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => CallResult::Abandoned,
         }
     }

@@ -72,6 +72,9 @@ impl Center {
                 self.end_call(turn, id, End(Side::System, Cause::NoAnswer, CallResult::NoAnswer));
             }
             Phase::Parked { .. } => self.parked_too_long(turn, id),
+            Phase::Listening { after_screening, .. } => {
+                self.listened_too_long(turn, id, *after_screening);
+            }
             Phase::Ended { .. } => self.remove_call(turn, id),
             // None of them has a deadline of its own.
             Phase::Arriving

@@ -80,8 +80,16 @@ impl Center {
     /// number counts, and among equals the weights, as RFC 2782 has it. What decides by weight is
     /// committed with the call, so that every replica takes the same.
     pub(super) fn way_out(&self, at: Millis, call: &Call, attempt: Attempt) -> Option<Invitation> {
+        // A campaign's customer is called only by the trunks that allow its caller ID.
+        let terms = self
+            .terms_of(call.id)
+            .filter(|_| self.progress_of(call.id) == Some(crate::dialer::Progress::Dialing));
+        let is_allowed = |rule: &OutboundRule| {
+            terms.as_ref().is_none_or(|terms| terms.trunks.contains(&rule.trunk))
+        };
         let ways = self.directory.ways(&attempt.outside.prefix);
-        let ways = ways.filter(|(rule, _)| !attempt.tried.contains(&rule.trunk));
+        let ways =
+            ways.filter(|(rule, _)| is_allowed(rule) && !attempt.tried.contains(&rule.trunk));
         let mut free: Vec<(&OutboundRule, &TrunkConfig)> =
             ways.filter(|(rule, config)| self.takes_one_out(at, &rule.trunk, config)).collect();
         // Probes are advice: where no trunk answers them, the INVITE is the better probe.
@@ -110,6 +118,10 @@ impl Center {
         }
         if config.ring_seconds > 0 {
             invitation.ring_seconds = config.ring_seconds;
+        }
+        if let Some(terms) = &terms {
+            (invitation.shows, invitation.ring_seconds) =
+                (Some(terms.caller_id.clone()), terms.ring_seconds);
         }
         let mut attempt = attempt;
         attempt.tried.push(rule.trunk.clone());
@@ -269,6 +281,9 @@ impl Center {
         let new = self.invite(turn, id, next);
         self.edit_call(turn, id, |call| {
             call.legs.remove(&number);
+            if call.served == number {
+                call.served = new;
+            }
             if let Phase::Dialing { leg, until: ends, .. } = &mut call.phase {
                 (*leg, *ends) = (new, until);
             } else if let Phase::Bridged { consultation: Some(asks), .. } = &mut call.phase {

@@ -104,6 +104,7 @@ impl Center {
             | Phase::Bridged { .. }
             | Phase::Parked { .. }
             | Phase::Echo
+            | Phase::Listening { .. }
             | Phase::Ended { .. } => false,
         });
         Ok(if is_news { Reply::Done } else { Reply::Already })

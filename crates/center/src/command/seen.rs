@@ -100,6 +100,8 @@ pub enum Seen {
     /// The INVITE of a leg to a trunk or a SIP address failed. Replaces [`Self::TrunkFailed`] and
     /// [`Self::LegElsewhere`] where a response came or was waited for.
     InviteFailed { leg: LegNumber, report: Box<InviteFailure> },
+    /// The verdict on a [`crate::dialer::Listen`]. A person's greeting ended `ago_ms` before it.
+    AnsweredBy { after_screening: bool, answerer: crate::dialer::Answerer, ago_ms: u32 },
 }
 
 impl Seen {

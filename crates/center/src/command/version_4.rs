@@ -31,7 +31,8 @@ pub(super) fn has(command: &Command) -> bool {
     }
     !matches!(command.seen(), Some(Seen::HandedOver | Seen::InviteFailed { .. }))
         && !matches!(command, Command::SetClock | Command::TrunkReport { .. })
-        && !matches!(command, Command::ForgetCaller { .. })
+        && !matches!(command, Command::ForgetCaller { .. } | Command::Dialer(_))
+        && !matches!(command.seen(), Some(Seen::AnsweredBy { .. }))
 }
 
 /// The directory that a command brings.

@@ -95,6 +95,7 @@ impl Loader {
                 let Chunk { count, bytes } = decode("directory", value)?;
                 self.chunks.insert((tag, u32::from_be_bytes(id)), (count, bytes.to_vec()));
             }
+            tag::DIALER => center.dialer.load(id, value)?,
             tag::RESULT => self.take_result(id, value)?,
             tag::COUNTS => self.counts = Some(decode("counts", value)?),
             tag::CLOCK_JUMP => center.clock_jump = Some(decode("clock jump", value)?),

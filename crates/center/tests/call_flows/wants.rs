@@ -20,6 +20,7 @@ fn wants<const L: usize, const M: usize>(
         off_record: BTreeSet::new(),
         keys: BTreeMap::new(),
         moved: None,
+        listen: None,
     }
 }
 

@@ -228,6 +228,7 @@ impl CenterMachine {
             | Reply::SignedIn { .. }
             | Reply::Afterwards
             | Reply::Parked { .. }
+            | Reply::Dialed { .. }
             | Reply::Recorded { .. } => false,
         };
         if let Some(node) = (dialled || !records.is_empty()).then(|| self.actors()).flatten() {

@@ -156,6 +156,9 @@ pub struct Trunk {
     /// The number shown to the called party, unless the agent has one; without either, the agent's
     /// id.
     pub shows: Option<Dialled>,
+    /// Further numbers that the provider allows as caller ID. A campaign may show these, or `shows`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub caller_ids: Vec<Dialled>,
     /// The user of From, and of the address that is registered, where the provider wants its account there
     /// and not the number that is shown. Without it, the number, and `user` for the registration.
     pub from_user: Option<Dialled>,
