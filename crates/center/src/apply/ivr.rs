@@ -42,13 +42,20 @@ impl Center {
             return self.fail_flow(turn, id, "its text is gone");
         };
         let (at, name) = (turn.at, &key.name);
+        let is_lead = self.progress_of(id).is_some();
         let next = self.walk(turn, id, |call, context| {
             call.flow = Some(name.clone());
             let version = key.version;
             call.timeline.note(at, What::EnteredFlow { flow: name.clone(), version });
             call.begin_segment(SegmentKind::Ivr(name.clone()), at);
             call.tell_flow();
-            flow::start(&flow, &mut call.variables, context)
+            if !is_lead {
+                return flow::start(&flow, &mut call.variables, context);
+            }
+            // Steps know the customer as the caller, and the lead's fields replace the flow's defaults.
+            call.variables.set(CALLER_NUMBER, &call.called);
+            call.variables.set(CALLED_NUMBER, &call.caller.number);
+            flow::start_after(&flow, &mut call.variables, context)
         });
         self.follow(turn, id, key, next);
     }

@@ -5,6 +5,8 @@ mod after;
 mod agents;
 mod audit;
 mod call_back;
+mod campaign_calls;
+mod campaigns;
 mod clock;
 mod control;
 mod desk;

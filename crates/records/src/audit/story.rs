@@ -221,6 +221,7 @@ impl Fold {
             | What::Rated { .. }
             | What::LeftMessage { .. }
             | What::TakesPlaceOf { .. }
+            | What::AnsweredBy { .. }
             | What::TakenOver { .. } => return,
         };
         self.place = place;
@@ -261,7 +262,9 @@ impl Fold {
             | What::DialFailed { .. }
             | What::Redirected { .. }
             | What::TakenOver { .. } => (Lane::Node, Lane::Node),
-            What::Rated { .. } | What::LeftMessage { .. } => (Lane::Caller, Lane::Node),
+            What::AnsweredBy { .. } | What::Rated { .. } | What::LeftMessage { .. } => {
+                (Lane::Caller, Lane::Node)
+            }
             What::Enqueued { .. } | What::TakesPlaceOf { .. } => (Lane::Node, Lane::Queue),
             What::WaitsFor { .. } | What::Widened { .. } => (Lane::Queue, Lane::Queue),
             What::QueueFull { .. }
