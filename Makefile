@@ -184,3 +184,4 @@ fuzz:
 	TANDEM_MESSAGES=$${TANDEM_MESSAGES:-100000} cargo test --release --locked -p tandem-conversations --lib tests::stress
 	TANDEM_SEEDS=$${TANDEM_SEEDS:-5000} cargo test --release --locked -p tandem-media --lib port::tests::changes
 	EVENTS=$${EVENTS:-1000000} cargo test --release --locked -p tandem-center --test distribution
+	TANDEM_ATTEMPTS=$${TANDEM_ATTEMPTS:-10000000} cargo test --release --locked -p tandem-dialer --test guards
