@@ -10,8 +10,8 @@ use std::sync::mpsc::{self, Receiver};
 use std::time::{Duration, Instant};
 
 use tandem_audio::media_engine::{
-    Clip, CodecKind, CodecSpec, Engine, EngineConfig, EventSpec, PortEvent, PortKey, PortPlan,
-    PortState, RecordTap, ReserveError, Source,
+    Awaited, Clip, CodecKind, CodecSpec, Engine, EngineConfig, EventSpec, PortEvent, PortKey,
+    PortPlan, PortState, RecordTap, ReserveError, Source, Verdict,
 };
 use tandem_media::codec::{Decoder, Encoder};
 use tandem_media::dtmf::{self, Digit};
@@ -107,6 +107,16 @@ fn digits_are_told_once_whether_they_come_as_events_or_as_tones() {
     }
     site.tells(&PortEvent::Digit { key: CALLER, digit: '7' });
     assert_eq!(site.events.try_recv().ok(), None);
+}
+
+#[test]
+fn a_beep_is_reported_as_a_mailbox_though_no_packet_follows_it() {
+    let site = Site::on(41_390..=41_399);
+    let awaited = Awaited::AfterScreening;
+    let plan = PortPlan { detects: Some(awaited), ..site.plan(CodecKind::Pcma, Source::Silence) };
+    let beep = [0, 5_657, 8_000, 5_657, 0, -5_657, -8_000, -5_657].repeat(500);
+    site.phone_with(CALLER, plan).says(&beep);
+    site.tells(&PortEvent::Answered { key: CALLER, awaited, verdict: Verdict::Mailbox });
 }
 
 #[test]

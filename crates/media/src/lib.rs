@@ -8,7 +8,9 @@
 //! it; [`wav`], [`tone`] and [`clip`], what is played; [`dtmf`], [`telephone_event`] and [`heard_keys`],
 //! what is pressed; [`rtp`], [`rtcp`], [`jitter`], [`session`] and [`port`], which move all that; then
 //! [`mix`], [`recording`] and [`voice`], and [`ogg_opus`], as which recordings are given away.
+//! [`answer_detection`] finds out who has answered a call.
 
+pub mod answer_detection;
 pub mod clip;
 pub mod codec;
 pub mod conceal;

@@ -6,6 +6,7 @@
 use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
 use std::alloc::System;
 use std::time::{Duration, Instant};
+use tandem_media::answer_detection::{AnswerDetector, Awaited};
 use tandem_media::clip::Clip;
 use tandem_media::codec::{CodecKind, Decoder, Encoder};
 use tandem_media::conceal::Concealer;
@@ -43,6 +44,8 @@ fn nothing_on_the_packet_path_allocates() {
         detector.handle_pcm(pcm);
         let _ = detector.poll_digit();
     });
+    let mut answers = AnswerDetector::new(Awaited::AfterScreening);
+    allocates_nothing("answer detection", |_| assert_eq!(answers.handle_pcm(pcm), None));
     let mut concealer = Concealer::new(Rate::Khz8);
     allocates_nothing("concealment", |frame| match frame % 3 {
         0 => concealer.conceal(pcm),

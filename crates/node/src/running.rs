@@ -273,6 +273,7 @@ fn start_engine(
             | PortEvent::Quiet { key, .. }
             | PortEvent::Died { key }
             | PortEvent::Voice { key }
+            | PortEvent::Answered { key, .. }
             | PortEvent::RecordingFailed { key, .. } => *key,
         };
         if let Some(call) = node.router.call(CallId(key.call)) {

@@ -4,6 +4,7 @@
 
 use std::path::PathBuf;
 
+use tandem_media::answer_detection::{Awaited, Verdict};
 use tandem_media::port::PortKey;
 
 /// What a port tells its call. Called on a packet thread: hand it on, do not work in it.
@@ -48,6 +49,15 @@ pub enum PortEvent {
     Voice {
         /// The port.
         key: PortKey,
+    },
+    /// The port has found out who answered. Told again with each later plan that still asks for it.
+    Answered {
+        /// The port that listened.
+        key: PortKey,
+        /// What its plan asked for.
+        awaited: Awaited,
+        /// Who or what it heard.
+        verdict: Verdict,
     },
     /// A recording has a file of its own from now on.
     RecordingBegan {

@@ -30,6 +30,7 @@ use std::ops::RangeInclusive;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
 
+pub use tandem_media::answer_detection::{Awaited, Verdict};
 pub use tandem_media::clip::Clip;
 pub use tandem_media::codec::CodecKind;
 pub use tandem_media::port::{

@@ -2,7 +2,7 @@
 //!
 //! The path of a relayed packet: one read, the port's machine, the header rewritten in place by
 //! the machine of the port that hears it, one write. Decoding happens for those who need
-//! samples only: a listener with another codec, the tone detector, a conference.
+//! samples only: a listener with another codec, the detectors, a conference.
 
 use std::mem;
 use std::net::SocketAddr;
@@ -152,10 +152,10 @@ impl Worker {
         self.round.lost += u64::from(heard.lost);
         slot.record(&heard, datagram, &self.recorder, self.now);
         slot.port.handle_voice(&heard, &datagram[heard.payload.clone()], self.now);
-        let tones = slot.port.listens_for_tones() && heard.what == What::Audio;
+        let listens = slot.port.needs_samples() && heard.what == What::Audio;
         // Back in place below; after a panic the call is linked anew.
         let listeners = mem::take(&mut slot.listeners);
-        let mut wanted = [tones, false, false];
+        let mut wanted = [listens, false, false];
         for listener in &listeners {
             self.working = *listener;
             self.relay(*listener, &heard, &mut buffers.datagram[..bytes], &mut wanted);
@@ -212,7 +212,7 @@ impl Worker {
             let Some(pcm) = slot.port.decode(heard, payload, rate, pcm) else {
                 continue;
             };
-            if rate == Rate::Khz8 && slot.port.listens_for_tones() {
+            if rate == Rate::Khz8 && slot.port.needs_samples() {
                 slot.port.handle_pcm(pcm, now);
             }
             for listener in listeners {

@@ -564,6 +564,7 @@ impl Worker {
                     continue;
                 }
                 Output::Signal(digit) => PortEvent::Signal { key, digit },
+                Output::Answered(awaited, verdict) => PortEvent::Answered { key, awaited, verdict },
                 Output::Played(seq) => PortEvent::Played { key, seq },
                 Output::Quiet(silent) => PortEvent::Quiet { key, ms: silent.as_millis() as u64 },
             };

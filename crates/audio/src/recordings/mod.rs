@@ -181,6 +181,7 @@ impl Recordings {
             | PortEvent::Quiet { .. }
             | PortEvent::Died { .. }
             | PortEvent::Voice { .. }
+            | PortEvent::Answered { .. }
             | PortEvent::RecordingFailed { .. } => return,
         };
         let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();

@@ -156,7 +156,12 @@ impl Port {
         self.heard_keys.goes_up(key, Form::Signalling, now);
     }
 
-    /// Whether the port listens for tones, so that [`Port::decode`] at 8 kHz is needed.
+    /// Whether [`Port::handle_pcm`] needs what [`Port::decode`] gives at 8 kHz.
+    pub fn needs_samples(&self) -> bool {
+        self.listens_for_tones() || self.is_detecting()
+    }
+
+    /// Whether the port listens for keys in the audio.
     pub fn listens_for_tones(&self) -> bool {
         self.plan.hears_tones && !self.events_heard
     }
@@ -192,9 +197,11 @@ impl Port {
         Some(&pcm[..at + decoded])
     }
 
-    /// Listens for tones in samples at 8 kHz.
+    /// Listens for keys, and for who has answered, in samples at 8 kHz.
     pub fn handle_pcm(&mut self, pcm: &[i16], now: Instant) {
-        let Some(ears) = &mut self.ears else {
+        self.detect_in(pcm, now);
+        let hears_keys = self.listens_for_tones();
+        let Some(ears) = self.ears.as_mut().filter(|_| hears_keys) else {
             return;
         };
         ears.detector.handle_pcm(pcm);

@@ -7,8 +7,9 @@
 //! header.
 //!
 //! Read `plan`, then this file, then `hear` (what arrives), `say` (what leaves), `playing`,
-//! `early`, `translate` and `seat`.
+//! `early`, `translate`, `seat` and `detection`.
 
+mod detection;
 mod early;
 mod hear;
 mod plan;
@@ -28,12 +29,14 @@ pub use plan::{
 };
 pub use say::PACKET_BYTES_MAX;
 
+use crate::answer_detection::{Awaited, Verdict};
 use crate::codec::{CodecKind, Encoder};
 use crate::frame::Rate;
 use crate::heard_keys::{Form, HeardKeys};
 use crate::session::{Latch, Receiver, Reception, Sender, SenderState};
 use crate::telephone_event::{Keypad, Listener};
 
+use self::detection::Detection;
 use self::early::EarlyMedia;
 use self::hear::Ears;
 use self::playing::Playing;
@@ -66,6 +69,7 @@ pub struct Port {
     early: Option<Box<EarlyMedia>>,
     seat: Option<Box<Seat>>,
     keypad: Option<Box<Keys>>,
+    detection: Detection,
     /// Where RTCP of the peer comes from.
     rtcp_source: Option<SocketAddr>,
     silence: Silence,
@@ -85,6 +89,8 @@ pub enum Output {
     Played(u64),
     /// Nothing has arrived for so long, which is longer than the plan's patience.
     Quiet(Duration),
+    /// Who has answered. Told again with each later plan that still asks for it.
+    Answered(Awaited, Verdict),
 }
 
 /// The peer's silence and ours.
@@ -134,6 +140,7 @@ impl Port {
             early: None,
             seat: None,
             keypad: None,
+            detection: Detection::Off,
             rtcp_source: None,
             silence: Silence { heard: now, alive: now, told: None, sent: None, reported: None },
             outputs: VecDeque::new(),
@@ -142,6 +149,7 @@ impl Port {
         port.begin_source(now);
         port.take_seat();
         port.begin_digits();
+        port.plan_detection(None, now);
         port
     }
 
@@ -182,6 +190,7 @@ impl Port {
         }
         self.take_seat();
         self.begin_digits();
+        self.plan_detection(before.detects, now);
     }
 
     /// What the port is to do.

@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::answer_detection::Awaited;
 use crate::clip::Clip;
 use crate::codec::CodecKind;
 use crate::session::SenderState;
@@ -53,6 +54,8 @@ pub struct PortPlan {
     /// Whether keys are looked for in the audio, too. Costs a decoder and a filter bank; a port on
     /// which a telephone-event has arrived stops doing so.
     pub hears_tones: bool,
+    /// Whether to find out who has answered. The detector starts afresh whenever this changes.
+    pub detects: Option<Awaited>,
     /// After how long a silence of the peer the call is told, again and again.
     pub patience: Option<Duration>,
     /// Where what the peer says is recorded.
@@ -76,6 +79,7 @@ impl PortPlan {
             source: Source::Silence,
             speaks_in: None,
             hears_tones: false,
+            detects: None,
             patience: None,
             record: None,
             digits: None,

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use super::hear::{Heard, What};
 use super::playing::Played;
 use super::translate::Translator;
-use super::{EventSpec, Keys, Output, Port};
+use super::{EventSpec, Keys, Output, Port, Source};
 use crate::clip::Clip;
 use crate::codec::{CodecKind, Encoder};
 use crate::dtmf::{self, Digit};
@@ -107,14 +107,21 @@ impl Port {
         self.is_pressing()
             || self.playing.as_ref().is_some_and(|playing| !playing.is_over())
             || self.may_ring()
+            || self.is_detecting()
     }
 
     /// 20 ms passed: the packet that the port makes itself, into `out`.
     pub fn handle_tick(&mut self, out: &mut [u8; PACKET_BYTES_MAX], now: Instant) -> Option<usize> {
+        self.detect_in_silence(now);
         if self.is_pressing() {
             return self.press(out, now);
         }
         let (room, payload) = split(out);
+        if self.is_detecting() && matches!(self.plan.source, Source::Silence) {
+            // A peer that latches, or a NAT on the way, passes no audio until ours has arrived.
+            let bytes = silence(self.plan.codec.kind, payload)?;
+            return self.say(bytes, FRAME_MS, room, now);
+        }
         self.choose_ringback(now);
         let (clips, repeat) = self.plan.source.clips()?;
         let playing = self.playing.as_mut()?;

@@ -1,6 +1,7 @@
 //! Ports as call flows, under virtual time.
 
 mod changes;
+mod detection;
 mod early;
 mod rig;
 

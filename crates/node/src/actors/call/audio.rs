@@ -8,11 +8,12 @@ use std::path::PathBuf;
 
 use tandem_audio::media_engine;
 use tandem_audio::media_engine::{
-    CodecSpec, EventSpec, Format, PortPlan, RecordTap, SendDigits, Source,
+    Awaited, CodecSpec, EventSpec, Format, PortPlan, RecordTap, SendDigits, Source, Verdict,
 };
 use tandem_audio::recordings::PartId;
 use tandem_center::call::Keys;
-use tandem_center::{Direction, Hears, LegNumber, RecordingId, Role, Wants};
+use tandem_center::dialer::{Answerer, Listen};
+use tandem_center::{Direction, Hears, LegNumber, RecordingId, Role, Seen, Wants};
 use tandem_settings::config::trunk::Dtmf;
 use tandem_sip::leg::LegStatus;
 use tandem_sip::sdp::{self, Meaning, Negotiated};
@@ -59,6 +60,7 @@ impl State {
                 hears_tones: self.node.in_band_dtmf
                     && agreed.telephone_event.is_none()
                     && self.tones_count(number, wants),
+                detects: wants.listen.filter(|listen| listen.leg == number).map(awaited),
                 patience: self.patience(leg),
                 record: wants
                     .record
@@ -73,6 +75,19 @@ impl State {
             };
             self.node.engine.apply_under(self.confirmed, port_key(self.id, number), plan);
         }
+    }
+
+    /// Reports who has answered. The centre ignores a verdict that it no longer waits for.
+    pub(super) fn answered_by(&self, awaited: Awaited, verdict: Verdict) {
+        let (answerer, ago_ms) = match verdict {
+            Verdict::Person { ago_ms } => (Answerer::Person, ago_ms),
+            Verdict::Mailbox => (Answerer::Mailbox, 0),
+            Verdict::Screening => (Answerer::Screening, 0),
+            Verdict::Menu => (Answerer::Menu, 0),
+            Verdict::Unavailable => (Answerer::Unavailable, 0),
+        };
+        let after_screening = awaited == Awaited::AfterScreening;
+        self.propose(Seen::AnsweredBy { after_screening, answerer, ago_ms }.of(self.id));
     }
 
     /// Tones are looked for where digits are wanted, or somebody outside hears them who may be a
@@ -165,6 +180,10 @@ impl State {
         let tells_voice = self.call.as_ref().is_some_and(|call| call.act().is_some());
         RecordTap { path, channel: u8::from(!is_left), epoch, tells_voice }
     }
+}
+
+fn awaited(listen: Listen) -> Awaited {
+    if listen.after_screening { Awaited::AfterScreening } else { Awaited::Answer }
 }
 
 /// The legs that a leg hears at once.

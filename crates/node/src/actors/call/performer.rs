@@ -327,6 +327,7 @@ impl State {
                 tracing::error!(call = %self.id, leg = key.leg, "a media port was rebuilt");
             }
             PortEvent::Voice { .. } => self.voice(),
+            PortEvent::Answered { awaited, verdict, .. } => self.answered_by(awaited, verdict),
             // They go to whoever keeps recordings.
             PortEvent::RecordingBegan { .. } | PortEvent::RecordingEnded { .. } => (),
             PortEvent::RecordingFailed { reason, .. } => {
