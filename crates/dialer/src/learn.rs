@@ -2,10 +2,11 @@
 
 use std::array;
 
-use tandem_center::dialer::{CampaignCall, CampaignId, Progress, Taker, Terms};
+use tandem_center::dialer::{Budget, CampaignCall, CampaignId, Progress, Taker, Terms};
 use tandem_center::{Agent, AgentId, AgentState, CallId, Center, Millis};
 
 use crate::durations::{BINS, Outlook, Rate, age_of};
+use crate::roster::Roster;
 
 /// The moments at which a call that starts now may need an agent. All are equally likely.
 pub(crate) const HORIZONS: usize = 5;
@@ -113,14 +114,20 @@ impl Statistics {
         let wrapped_up = |seconds: f64| {
             if seconds >= f64::from(wrap_up_seconds) { 1.0 } else { wrap_up.within(0.0, seconds) }
         };
+        // For a conversation that ends in each of the next seconds: the chances that its wrap-up is over in time.
+        let in_time: Vec<_> = (0..(horizons[HORIZONS - 1] + grace).ceil() as u32)
+            .map(|second| {
+                horizons.map(|horizon| wrapped_up(horizon + grace - f64::from(second) - 0.5))
+            })
+            .collect();
         let talk = array::from_fn(|bin| {
             let (mut going, mut free) = (1.0, [0.0; HORIZONS]);
-            for second in 0..(horizons[HORIZONS - 1] + grace).ceil() as u32 {
-                let second = f64::from(second);
-                let ending = going * (1.0 - (-self.talk.at(age_of(bin) + second)).exp());
+            let age = age_of(bin);
+            for (second, in_time) in in_time.iter().enumerate() {
+                let ending = going * (1.0 - (-self.talk.at(age + second as f64)).exp());
                 going -= ending;
-                for (free, horizon) in free.iter_mut().zip(horizons) {
-                    *free += ending * wrapped_up(horizon + grace - second - 0.5);
+                for (free, in_time) in free.iter_mut().zip(in_time) {
+                    *free += ending * in_time;
                 }
             }
             free
@@ -155,6 +162,11 @@ pub(crate) fn is_person(call: &CampaignCall) -> Option<bool> {
 #[derive(Clone, Debug)]
 pub(crate) struct Model {
     pub(crate) forecast: Forecast,
+    roster: Roster,
+    /// Calls that are being dialled with an agent on the line.
+    attended: Vec<CallId>,
+    /// The end of the budget's day, and how many such calls were answered on it.
+    attended_answers: (Millis, u64),
     statistics: Statistics,
     calls: Vec<Undecided>,
     agents: Vec<(AgentId, Work)>,
@@ -182,6 +194,9 @@ impl Default for Model {
         Self {
             forecast: statistics.forecast(30, u32::MAX, 2_000),
             statistics,
+            roster: Roster::default(),
+            attended: Vec::new(),
+            attended_answers: (Millis(0), 0),
             calls: Vec::new(),
             agents: Vec::new(),
             decided: 0.0,
@@ -198,15 +213,32 @@ impl Model {
         !self.calls.is_empty() || !self.agents.is_empty()
     }
 
+    /// The campaign's agents, if they were looked up lately.
+    pub(crate) fn roster(&self, now: Millis) -> Option<&Roster> {
+        let is_fresh = now.since_ms(self.forecast_made) <= FORECAST_EVERY_MS;
+        (is_fresh && !self.roster.is_empty()).then_some(&self.roster)
+    }
+
+    /// The budget without the answers that were probably mailboxes.
+    ///
+    /// Nothing detects who answers a call with an agent on the line, and the centre counts a person. The law counts only real
+    /// persons, so the pacer trusts half of these answers.
+    pub(crate) fn discounted(&self, budget: Budget) -> Budget {
+        let (day_ends, answers) = self.attended_answers;
+        let doubtful = if day_ends == budget.day_ends { answers / 2 } else { 0 };
+        Budget { answered: budget.answered.saturating_sub(doubtful), ..budget }
+    }
+
     pub(crate) fn observe(&mut self, center: &Center, now: Millis, id: CampaignId, terms: &Terms) {
         if now < self.calls_seen || now.since_ms(self.calls_seen) > GAP_MS_MAX {
             self.calls.clear();
             self.agents.clear();
             (self.agents_seen, self.forecast_made) = (now, self.forecast_made.min(now));
         }
+        self.count_attended(center, id);
         self.watch_calls(center, now, id);
         if now.since_ms(self.agents_seen) >= AGENTS_EVERY_MS {
-            self.watch_agents(center, now, terms);
+            self.watch_agents(center, now);
         }
         if now.since_ms(self.forecast_made) >= FORECAST_EVERY_MS {
             self.fade(seconds(self.forecast_made, now));
@@ -215,8 +247,19 @@ impl Model {
                 terms.wrap_up_seconds,
                 terms.connect_ms,
             );
+            self.roster =
+                terms.queue.as_ref().map(|queue| Roster::of(center, queue)).unwrap_or_default();
             self.forecast_made = now;
         }
+    }
+
+    fn count_attended(&mut self, center: &Center, id: CampaignId) {
+        let day_ends = center.campaign(id).map_or(Millis(0), |state| state.budget.day_ends);
+        if self.attended_answers.0 != day_ends {
+            self.attended_answers = (day_ends, 0);
+        }
+        let calls = self.attended.drain(..).filter_map(|call| center.campaign_call(call));
+        self.attended_answers.1 += calls.filter(|call| is_person(call).is_some()).count() as u64;
     }
 
     /// Calls with an agent on the line are left out: they have no detection, so a mailbox would count as a person.
@@ -238,7 +281,12 @@ impl Model {
             self.decided += f64::from(verdict.is_some());
         }
         for (call, known) in center.campaign_calls() {
-            if known.campaign == id && known.taker == Taker::Queue && is_person(known).is_none() {
+            if known.campaign != id || is_person(known).is_some() {
+                continue;
+            }
+            if known.taker.agent().is_some() {
+                self.attended.push(call);
+            } else if known.taker == Taker::Queue {
                 let dialed = center.call(call).map_or(now, |call| call.arrived);
                 self.calls.push(Undecided { call, dialed, answered: known.answered });
             }
@@ -246,7 +294,7 @@ impl Model {
         self.calls_seen = now;
     }
 
-    fn watch_agents(&mut self, center: &Center, now: Millis, terms: &Terms) {
+    fn watch_agents(&mut self, center: &Center, now: Millis) {
         let (statistics, watched) = (&mut self.statistics, seconds(self.agents_seen, now));
         for (id, was) in self.agents.drain(..) {
             let Some(agent) = center.agent(&id) else { continue };
@@ -258,7 +306,7 @@ impl Model {
             let until = if ended { agent.entered.clamp(self.agents_seen, now) } else { now };
             rate.note(seconds(since, until), seconds(self.agents_seen, until), ended);
         }
-        for agent in terms.queue.iter().flat_map(|queue| center.agents_serving(queue)) {
+        for agent in self.roster.agents(center) {
             let Some(work) = Work::of(agent) else { continue };
             let is_new = matches!(work, Work::Talk(since) if since > self.agents_seen);
             if is_new && agent.state.call().is_some_and(|call| center.campaign_call(call).is_none())

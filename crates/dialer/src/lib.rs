@@ -4,12 +4,13 @@
 //! an argument.
 //!
 //! `learn` watches the centre and keeps `durations`. `plan` turns them into a `balance` of agents and customers, and dials
-//! while the risk is low. `Pacer::plan` is there.
+//! while the risk is low. [`simulation`] runs all of it against the real centre.
 
 mod balance;
 mod durations;
 mod learn;
 mod plan;
+mod roster;
 pub mod simulation;
 
 use std::collections::BTreeMap;

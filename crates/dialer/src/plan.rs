@@ -1,7 +1,7 @@
 //! Decides how many calls to start, from the centre as it is now and from what was learnt.
 
 use std::array;
-use std::collections::BTreeSet;
+use std::borrow::Cow;
 
 use tandem_center::agent::After;
 use tandem_center::dialer::budget::WHOLE;
@@ -11,6 +11,7 @@ use tandem_center::{Agent, AgentState, Center, Millis, QueueId};
 use crate::balance::Balance;
 use crate::durations::{Outlook, bin};
 use crate::learn::{Forecast, HORIZONS, Work, is_person, seconds};
+use crate::roster::Roster;
 use crate::{Pace, Pacer, Plan, Wait};
 
 /// The share of the limit on abandoned calls that a day aims at.
@@ -83,7 +84,7 @@ impl Pacer {
             return waits(Wait::LinesFull);
         }
         let most = TICKETS_MAX.min(lines.min(or_any(terms.calls_per_second)) as usize);
-        let budget = state.budget.at(now, now);
+        let budget = self.model(campaign).discounted(state.budget.at(now, now));
         let room = budget.room(terms.abandon_limit).min(most as u64) as usize;
         let forecast = &self.model(campaign).forecast;
         let calls = match pace {
@@ -108,8 +109,9 @@ impl Pacer {
         campaign: CampaignId,
         queue: &'a QueueId,
     ) -> Floor<'a> {
-        let agents: Vec<&Agent> = center.agents_serving(queue).map(|agent| &**agent).collect();
-        let queues: BTreeSet<_> = center.queues_of(agents.iter().map(|agent| &agent.id));
+        let roster = self.model(campaign).roster(now);
+        let roster = roster.map_or_else(|| Cow::Owned(Roster::of(center, queue)), Cow::Borrowed);
+        let (agents, queues): (Vec<_>, _) = (roster.agents(center).collect(), &roster.queues);
         let (mut waiting, mut inbound) = (0, 0);
         for queue in queues.iter().filter_map(|id| center.queue(id)) {
             // More callers than that leave no agent either.

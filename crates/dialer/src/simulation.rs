@@ -22,7 +22,7 @@ use crate::{Pace, Pacer};
 pub const DAY_MS: u64 = 86_400_000;
 const MINUTE_MS: u64 = 60_000;
 const SHIFT_MS: u64 = 480 * MINUTE_MS;
-const TICK_MS: u64 = 250;
+const TICK_MS: u64 = 500;
 const RECORDS_LAG_MS: u64 = 500;
 
 /// What to simulate. Each day has one shift of eight hours.
