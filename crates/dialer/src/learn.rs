@@ -8,8 +8,9 @@ use tandem_center::{Agent, AgentId, AgentState, CallId, Center, Millis};
 use crate::durations::{BINS, Outlook, Rate, age_of};
 use crate::roster::Roster;
 
-/// The moments at which a call that starts now may need an agent. All are equally likely.
-pub(crate) const HORIZONS: usize = 5;
+/// The future moments that are looked at. A call that starts now is equally likely to need an agent at each but the first.
+/// The first is earlier, and matters to the calls that already ring.
+pub(crate) const HORIZONS: usize = 6;
 
 /// Answer rates drift, so they fade within this time. The mean age of the data is that of a window of 20 minutes.
 const ANSWERS_SECONDS: f64 = 600.0;
@@ -57,7 +58,17 @@ pub(crate) enum Work {
 }
 
 impl Work {
-    pub(crate) fn of(agent: &Agent) -> Option<Self> {
+    /// Since when the agent is on the line of a campaign's call that nobody has answered yet.
+    pub(crate) fn dials_since(center: &Center, agent: &Agent) -> Option<Millis> {
+        let call = agent.state.call().filter(|_| agent.shift.talks_since.is_none())?;
+        center.campaign_call(call).filter(|call| is_person(call).is_none())?;
+        Some(center.call(call)?.arrived)
+    }
+
+    pub(crate) fn of(center: &Center, agent: &Agent) -> Option<Self> {
+        if Self::dials_since(center, agent).is_some() {
+            return None;
+        }
         match agent.state {
             AgentState::Talking { since, .. } | AgentState::Held { since, .. } => {
                 Some(Self::Talk(agent.shift.talks_since.unwrap_or(since)))
@@ -92,6 +103,8 @@ struct Statistics {
 #[derive(Clone, Debug)]
 pub(crate) struct Forecast {
     pub(crate) dialing: Outlook,
+    /// The same calls, ending without a person.
+    pub(crate) failing: Outlook,
     pub(crate) listening: Outlook,
     pub(crate) wrap_up: Outlook,
     /// Seconds from now.
@@ -107,9 +120,12 @@ impl Statistics {
     fn forecast(&self, ring_seconds: u32, wrap_up_seconds: u32, connect_ms: u32) -> Forecast {
         let outlook = |race: &Race| Outlook::new(&race.person, Some(&race.nobody));
         let (dialing, wrap_up) = (outlook(&self.dialing), Outlook::new(&self.wrap_up, None));
-        let share = |place: usize| (place as f64 + 0.5) / HORIZONS as f64;
+        let share = |place: usize| (place as f64 - 0.5) / (HORIZONS - 1) as f64;
         let longest = f64::from(ring_seconds.max(15));
-        let horizons = array::from_fn(|place| dialing.quantile(share(place), longest));
+        let horizons = array::from_fn(|place| match place {
+            0 => dialing.quantile(share(1), longest) / 2.0,
+            _ => dialing.quantile(share(place), longest),
+        });
         let grace = f64::from(connect_ms.min(60_000)) / 1_000.0 - self.delay / (self.persons + 0.2);
         let wrapped_up = |seconds: f64| {
             if seconds >= f64::from(wrap_up_seconds) { 1.0 } else { wrap_up.within(0.0, seconds) }
@@ -134,7 +150,8 @@ impl Statistics {
         });
         let inbound_per_second = self.inbound / (self.watched + 10.0);
         let listening = outlook(&self.listening);
-        Forecast { dialing, listening, wrap_up, horizons, grace, talk, inbound_per_second }
+        let failing = Outlook::new(&self.dialing.nobody, Some(&self.dialing.person));
+        Forecast { dialing, failing, listening, wrap_up, horizons, grace, talk, inbound_per_second }
     }
 }
 
@@ -298,7 +315,7 @@ impl Model {
         let (statistics, watched) = (&mut self.statistics, seconds(self.agents_seen, now));
         for (id, was) in self.agents.drain(..) {
             let Some(agent) = center.agent(&id) else { continue };
-            let ended = Work::of(agent) != Some(was);
+            let ended = Work::of(center, agent) != Some(was);
             let (rate, since) = match was {
                 Work::Talk(since) => (&mut statistics.talk, since),
                 Work::WrapUp(since) => (&mut statistics.wrap_up, since),
@@ -307,7 +324,7 @@ impl Model {
             rate.note(seconds(since, until), seconds(self.agents_seen, until), ended);
         }
         for agent in self.roster.agents(center) {
-            let Some(work) = Work::of(agent) else { continue };
+            let Some(work) = Work::of(center, agent) else { continue };
             let is_new = matches!(work, Work::Talk(since) if since > self.agents_seen);
             if is_new && agent.state.call().is_some_and(|call| center.campaign_call(call).is_none())
             {
@@ -329,8 +346,8 @@ impl Model {
         let work = (-seconds.min(60.0) / WORK_SECONDS).exp();
         statistics.talk.fade(work);
         statistics.wrap_up.fade(work);
-        statistics.persons *= recent;
-        statistics.delay *= recent;
+        statistics.persons *= work;
+        statistics.delay *= work;
         statistics.inbound *= recent;
         statistics.watched *= recent;
     }

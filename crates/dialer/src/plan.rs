@@ -15,11 +15,15 @@ use crate::roster::Roster;
 use crate::{Pace, Pacer, Plan, Wait};
 
 /// The share of the limit on abandoned calls that a day aims at.
-const AIM: f64 = 0.87;
+const AIM: f64 = 0.88;
 
 /// The threshold of risk while the day is on its aim, as a multiple of the limit. The last call that is started has a
 /// higher risk than the average one.
 const THRESHOLD: f64 = 1.5;
+
+/// An agent gets a call of their own only if the calls that ring are this unlikely to miss them. With a higher risk, such
+/// calls take the agents, the budget goes on the calls that miss them, and the campaign stays progressive all day.
+const ATTENDED_RISK: f64 = 0.002;
 
 /// Expected inbound calls are counted as this many independent events, or more if there are more.
 const INBOUND_EVENTS: f64 = 4.0;
@@ -33,6 +37,7 @@ struct Ringing<'a> {
 
 /// The agents of a campaign, and everybody who wants them.
 struct Floor<'a> {
+    center: &'a Center,
     agents: Vec<&'a Agent>,
     ready: usize,
     /// Callers whom no agent has been offered yet, and how many of them belong to no campaign.
@@ -84,12 +89,16 @@ impl Pacer {
             return waits(Wait::LinesFull);
         }
         let most = TICKETS_MAX.min(lines.min(or_any(terms.calls_per_second)) as usize);
-        let budget = self.model(campaign).discounted(state.budget.at(now, now));
-        let room = budget.room(terms.abandon_limit).min(most as u64) as usize;
+        let counted = state.budget.at(now, now);
+        let budget = self.model(campaign).discounted(counted);
+        let room = |budget: Budget| budget.room(terms.abandon_limit).min(most as u64) as usize;
         let forecast = &self.model(campaign).forecast;
         let calls = match pace {
-            Pace::Power { ratio } if ratio > 1.0 => floor.power(ratio, room),
+            Pace::Power { ratio } if ratio > 1.0 => floor.power(ratio, room(budget)),
             Pace::Predictive if terms.abandon_limit > 0 && forecast.grace > 0.0 => {
+                // The centre's count must cover all open calls. The stricter one need only cover half of them, because the
+                // threshold keeps their risk low.
+                let room = room(counted).min(room(Budget { open: budget.open / 2, ..budget }));
                 floor.predictive(forecast, now, threshold(&budget, terms, &floor), room)
             }
             Pace::Progressive | Pace::Power { .. } | Pace::Predictive => {
@@ -139,7 +148,7 @@ impl Pacer {
             Ringing { outlook, age: seconds(since, now), is_own: call.campaign == campaign }
         });
         let ready = center.queue(queue).map_or(0, |queue| queue.ready_count());
-        Floor { agents, ready, waiting, inbound, reserve: 0, ringing: ringing.collect() }
+        Floor { center, agents, ready, waiting, inbound, reserve: 0, ringing: ringing.collect() }
     }
 }
 
@@ -151,8 +160,8 @@ impl Pacer {
 fn threshold(budget: &Budget, terms: &Terms, floor: &Floor<'_>) -> f64 {
     let limit = f64::from(terms.abandon_limit) / f64::from(WHOLE);
     let (agents, earned) = (floor.agents.len() as f64, limit * budget.answered as f64);
-    let allowed = (AIM * earned).min(earned - 0.6 * agents - 3.0);
-    let scale = 3.0 + limit * 10.0 * agents;
+    let allowed = (AIM * earned).min(earned - agents.max(1.5 * budget.open as f64) - 3.0);
+    let scale = 3.0 + limit * 7.0 * agents;
     let surplus = (allowed - budget.abandoned as f64) / scale;
     (THRESHOLD * limit * surplus.clamp(-4.0, 2.0).exp()).min(0.5)
 }
@@ -181,7 +190,7 @@ impl Floor<'_> {
     fn predictive(&self, forecast: &Forecast, now: Millis, threshold: f64, room: usize) -> Calls {
         let mut balances = self.balances(forecast, now);
         let risk = |balances: &[Balance]| {
-            balances.iter().map(Balance::shortage).sum::<f64>() / HORIZONS as f64
+            balances[1..].iter().map(Balance::shortage).sum::<f64>() / (HORIZONS - 1) as f64
         };
         let mut calls = Calls::default();
         while calls.without_agent < room && risk(&balances) < threshold {
@@ -195,10 +204,14 @@ impl Floor<'_> {
         let spare = self.ready.saturating_sub(self.reserve + self.waiting);
         let nothing_rings = self.ringing.is_empty() && calls.without_agent == 0;
         while calls.with_agent < spare
-            && (nothing_rings || calls.lacks_budget && risk(&balances) < threshold / 4.0)
+            && (nothing_rings
+                || calls.lacks_budget
+                    && balances.iter().all(|balance| balance.shortage() < ATTENDED_RISK))
         {
             calls.with_agent += 1;
-            balances.iter_mut().for_each(|balance| balance.add_customer(1.0));
+            for (balance, horizon) in balances.iter_mut().zip(forecast.horizons) {
+                balance.add_customer(1.0 - forecast.failing.within(0.0, horizon));
+            }
         }
         calls
     }
@@ -218,7 +231,7 @@ impl Floor<'_> {
             (0..events as usize).for_each(|_| balance.add_customer(expected / events));
         }
         for agent in self.agents.iter().filter(|agent| agent.after == After::Ready) {
-            let chances = match (Work::of(agent), &agent.state) {
+            let chances = match (Work::of(self.center, agent), &agent.state) {
                 (Some(Work::Talk(since)), _) => forecast.talk[bin(seconds(since, now))],
                 (_, AgentState::WrapUp { since, until, .. }) => forecast.horizons.map(|horizon| {
                     let time = horizon + forecast.grace;
@@ -228,7 +241,12 @@ impl Floor<'_> {
                         forecast.wrap_up.within(seconds(*since, now), time)
                     }
                 }),
-                _ => continue,
+                _ => {
+                    let Some(since) = Work::dials_since(self.center, agent) else { continue };
+                    forecast
+                        .horizons
+                        .map(|horizon| forecast.failing.within(seconds(since, now), horizon))
+                }
             };
             balances
                 .iter_mut()

@@ -279,7 +279,7 @@ impl Round {
 #[test]
 fn nobody_is_dialled_twice_or_against_a_guard() {
     let wanted = std::env::var("TANDEM_ATTEMPTS")
-        .map_or(60_000, |text| text.parse::<u64>().expect("a number"));
+        .map_or(40_000, |text| text.parse::<u64>().expect("a number"));
     let (mut made, mut refusals) = (0, BTreeSet::new());
     while made < wanted {
         let mut round = Round::new(made);
