@@ -10,6 +10,7 @@ pub const FEATURES: FeatureList = FeatureList(&[
     &tandem_conversations::Conversations,
     &tandem_knowledge::Knowledge,
     &tandem_training::Learning,
+    &tandem_campaigns::Campaigns,
 ]);
 
 #[cfg(test)]

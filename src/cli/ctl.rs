@@ -25,6 +25,7 @@ use tandem_settings::address::machine;
 use tandem_settings::config::Config;
 use tokio::time::sleep;
 
+use super::campaigns;
 use super::clock;
 use super::configuration::Publishing;
 use super::customers::Files;
@@ -79,6 +80,8 @@ enum What {
     Agents,
     /// The queues.
     Queues,
+    /// The outbound campaigns, and why each one dials or does not.
+    Campaigns,
     /// Hand the leadership to a node.
     Transfer {
         /// The node's number.
@@ -201,6 +204,7 @@ impl Arguments {
             What::Registrations => server.get("/api/v1/registrations").await?,
             What::Alarms => server.get("/api/v1/alarms").await?,
             What::Clock { action } => clock::ask(&server, *action).await?,
+            What::Campaigns => server.get(campaigns::PATH).await?,
             What::Jobs { action } => jobs::ask(&server, *action).await?,
             What::Route { from, to, at, site } => {
                 let (from, to, at, site) = (from.clone(), to.clone(), at.clone(), site.clone());
@@ -242,6 +246,7 @@ impl Arguments {
             What::Registrations => phones::table(&serde_json::from_value(answer)?, now),
             What::Alarms => health::alarms(&serde_json::from_value(answer)?, now),
             What::Clock { action } => clock::show(*action, answer)?,
+            What::Campaigns => campaigns::show(answer)?,
             What::Jobs { action } => jobs::show(*action, answer, now)?,
             What::Route { .. } => way(serde_json::from_value(answer)?),
             What::Recordings { deed: Some(deed), .. } => vec![deed.done()],

@@ -7,6 +7,7 @@ mod address;
 mod agent;
 mod audit;
 mod backup;
+mod campaigns;
 mod certificate;
 mod clock;
 mod configuration;

@@ -1,0 +1,189 @@
+//! Attempts as the centre reports them, and what each does to its lead.
+
+use std::collections::BTreeMap;
+
+use rusqlite::{OptionalExtension as _, params};
+use tandem_center::dialer::{self, AttemptEvent, AttemptOutcome, AttemptRecord};
+use tandem_center::{AgentId, Millis};
+use tandem_store::{Failure, Rules, Transaction, all, json, of_json};
+
+use crate::flows::{ANSWER_PREFIX, OPT_OUT};
+use crate::leads::{self, CampaignLead, LeadState};
+use crate::outcome::CampaignOutcome;
+use crate::settings::CampaignSettings;
+use crate::{DAY_MS, MINUTE_MS, campaign, do_not_call, word};
+
+/// How far apart two times of day must be to count as different.
+const OTHER_TIME_MS: i64 = 180 * MINUTE_MS;
+
+/// The subject under which the centre reports attempts. It refuses nothing: the calls have happened.
+#[derive(Debug)]
+pub struct Attempts;
+
+impl Rules for Attempts {
+    const NAME: &str = dialer::ATTEMPTS;
+    const IS_BINARY: bool = true;
+    type Command = Vec<AttemptEvent>;
+    type Output = ();
+
+    fn describe(events: &Vec<AttemptEvent>) -> (String, String) {
+        ("report".to_owned(), events.len().to_string())
+    }
+
+    fn apply(tx: &Transaction<'_>, events: Vec<AttemptEvent>) -> Result<(), Failure> {
+        for event in events {
+            match event {
+                AttemptEvent::Started { call, campaign, lead, number, caller_id, agent } => {
+                    let (call, agent) = (call.to_string(), agent.as_ref().map(AgentId::as_str));
+                    // The lead may have been erased since it was read.
+                    tx.run(
+                        "INSERT OR IGNORE INTO campaign_attempt
+                           (call, campaign, list, lead, revision, phone, caller_id, agent, started_ms)
+                         VALUES (?1, ?2, coalesce((SELECT list FROM campaign_lead WHERE number = ?3), 0), ?3,
+                           coalesce((SELECT revision FROM campaign WHERE number = ?2), 0), ?4, ?5, ?6, ?7)",
+                        params![call, campaign, lead, &*number, &*caller_id, agent, tx.at],
+                    )?;
+                    // A claim ends with the call, and a personal callback stays the agent's.
+                    tx.run(
+                        "UPDATE campaign_lead SET state = 'calling', attempts = attempts + 1, last_call = ?2,
+                           agent = iif(state = 'callback', agent, NULL), claimed_until_ms = NULL WHERE number = ?1",
+                        params![lead, call],
+                    )?;
+                }
+                AttemptEvent::Ended(record) => end(tx, &record)?,
+            }
+        }
+        Ok(())
+    }
+}
+
+fn end(tx: &Transaction<'_>, record: &AttemptRecord) -> rusqlite::Result<()> {
+    let (call, outcome) = (record.call.to_string(), CampaignOutcome::from(record.outcome));
+    let select = "SELECT campaign, lead, phone, answers FROM campaign_attempt WHERE call = ?1 AND outcome IS NULL";
+    let found = tx.db.prepare_cached(select)?.query_row([&call], |row| {
+        Ok((
+            row.get(0)?,
+            row.get(1)?,
+            row.get::<_, String>(2)?,
+            of_json::<BTreeMap<String, String>>(row, 3)?,
+        ))
+    });
+    let Some((campaign, lead, phone, mut answers)) = found.optional()? else { return Ok(()) };
+    let settings =
+        campaign::get(tx.db, campaign)?.map(|campaign| campaign.settings).unwrap_or_default();
+    let lead = leads::get(tx.db, lead)?;
+    answers.extend(flow_answers(record, &settings, lead.as_ref()));
+    let ms = |time: Option<Millis>| time.map(|time| time.0 as i64);
+    tx.run(
+        "UPDATE campaign_attempt SET outcome = ?2, answered_ms = ?3, greeted_ms = ?4, connected_ms = ?5, ended_ms = ?6,
+           talk_ms = ?7, abandoned = ?8, counts = ?9, sip_status = ?10, answers = ?11,
+           agent = iif(result IS NULL, coalesce(?12, agent), agent) WHERE call = ?1",
+        params![
+            call,
+            word(&outcome),
+            ms(record.answered),
+            ms(record.greeted),
+            ms(record.connected),
+            record.ended.0 as i64,
+            record.talk_ms as i64,
+            record.abandoned,
+            record.counts(),
+            record.sip_status,
+            json(&answers),
+            record.agent.as_ref().map(AgentId::as_str)
+        ],
+    )?;
+    let opts_out =
+        record.variables.iter().any(|(name, value)| name == OPT_OUT && !value.is_empty());
+    // An erasure during the call leaves no number.
+    if opts_out && !phone.is_empty() {
+        do_not_call::add(tx, &phone, &format!("call {call}"))?;
+    }
+    let Some(mut lead) = lead else { return Ok(()) };
+    lead.attempts = lead.attempts.saturating_sub(u32::from(!record.counts()));
+    if opts_out {
+        lead.close(LeadState::Blocked);
+    } else if lead.state == LeadState::Calling {
+        // Otherwise a result or a withdrawal of consent has decided during the call.
+        if record.outcome == AttemptOutcome::Connected {
+            lead.state = LeadState::Talked;
+        } else {
+            retry(tx, &settings, &mut lead, outcome)?;
+        }
+    }
+    leads::update(tx, &lead)
+}
+
+/// The answers to the questions, or what a configured flow has set.
+fn flow_answers(
+    record: &AttemptRecord,
+    settings: &CampaignSettings,
+    lead: Option<&CampaignLead>,
+) -> Vec<(String, String)> {
+    let answer = |(name, value): &(String, String)| {
+        let is_given = ["caller_number", "caller_name", "called_number"].contains(&name.as_str())
+            || lead.is_none_or(|lead| lead.fields.get(name) == Some(value));
+        let own = (settings.flow.is_some() && !is_given).then_some(name.as_str());
+        Some((name.strip_prefix(ANSWER_PREFIX).or(own)?.to_owned(), value.clone()))
+    };
+    record.variables.iter().filter_map(answer).collect()
+}
+
+/// Applies the retry rule of the outcome of a lead's last call.
+pub(crate) fn retry(
+    tx: &Transaction<'_>,
+    settings: &CampaignSettings,
+    lead: &mut CampaignLead,
+    outcome: CampaignOutcome,
+) -> rusqlite::Result<()> {
+    let select = "SELECT phone, outcome FROM campaign_attempt WHERE lead = ?1 AND call IS NOT ?2 AND outcome IS NOT NULL";
+    let earlier: Vec<(String, CampaignOutcome)> =
+        all(tx.db, select, params![lead.number, lead.last_call], |row| {
+            Ok((row.get(0)?, crate::of_word(row, 1)?))
+        })?;
+    let is_valid =
+        |phone: &&String| !earlier.contains(&((*phone).clone(), CampaignOutcome::InvalidNumber));
+    let next_phone = lead.other_phones().find(is_valid).cloned();
+    let retries = earlier.iter().filter(|(_, before)| *before == outcome).count();
+    let (wait_ms, takes_next) = match settings.retries.get(&outcome) {
+        Some(rule) if retries < rule.max as usize => {
+            let wait_ms = i64::from(rule.after_minutes) * MINUTE_MS;
+            (
+                Some(if rule.other_time_of_day { at_other_time_of_day(wait_ms) } else { wait_ms }),
+                rule.next_number,
+            )
+        }
+        None if outcome == CampaignOutcome::NotDialed => (Some(MINUTE_MS), false),
+        None if outcome == CampaignOutcome::InvalidNumber && next_phone.is_some() => {
+            (Some(0), true)
+        }
+        Some(_) | None => (None, false),
+    };
+    let has_attempts =
+        settings.rules.attempts_max == 0 || lead.attempts < settings.rules.attempts_max;
+    match wait_ms.filter(|_| has_attempts) {
+        Some(wait_ms) => {
+            lead.state =
+                if lead.agent.is_some() { LeadState::Callback } else { LeadState::Waiting };
+            lead.due_ms = tx.at + wait_ms;
+            if let Some(phone) = next_phone.filter(|_| takes_next) {
+                lead.phone = phone;
+            }
+        }
+        None if matches!(outcome, CampaignOutcome::Reached | CampaignOutcome::MessageLeft) => {
+            lead.close(LeadState::Done);
+        }
+        None => lead.close(LeadState::Exhausted),
+    }
+    Ok(())
+}
+
+/// The shortest wait of at least this length that ends at another time of day.
+fn at_other_time_of_day(wait_ms: i64) -> i64 {
+    let shift = (wait_ms + OTHER_TIME_MS) % DAY_MS;
+    if (1..2 * OTHER_TIME_MS).contains(&shift) {
+        wait_ms + 2 * OTHER_TIME_MS - shift
+    } else {
+        wait_ms
+    }
+}

@@ -1,0 +1,137 @@
+//! The limits of a campaign's settings, which are checked before the log.
+
+use std::collections::BTreeSet;
+use std::fmt::Display;
+
+use jiff::tz::TimeZone;
+use tandem_protocol::error::ErrorBody;
+
+use crate::calling_rules::{CallingRules, WEEKDAYS, minutes};
+use crate::settings::{CampaignSettings, DialingMode};
+use crate::{ensure, errors, flows};
+
+type Checked = Result<(), ErrorBody>;
+
+pub(crate) fn within<T: PartialOrd + Display>(name: &str, value: T, least: T, most: T) -> Checked {
+    ensure(least <= value && value <= most, || {
+        errors::campaign_number_out_of_range(name, least, most)
+    })
+}
+
+pub(crate) fn fits(name: &str, text: &str, limit: usize) -> Checked {
+    ensure(text.chars().count() <= limit, || errors::campaign_text_too_long(name, limit))
+}
+
+fn given(name: &str, text: &str, limit: usize) -> Checked {
+    ensure(!text.trim().is_empty(), || errors::campaign_setting_missing(name))?;
+    fits(name, text, limit)
+}
+
+fn few(name: &str, count: usize, limit: usize) -> Checked {
+    ensure(count <= limit, || errors::campaign_too_many_items(name, limit))
+}
+
+fn unique_names<'a>(mut names: impl Iterator<Item = &'a String>) -> Checked {
+    let mut seen = BTreeSet::new();
+    names.try_for_each(|name| {
+        let is_plain = name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_'));
+        ensure(is_plain && (1..=32).contains(&name.len()) && seen.insert(name), || {
+            errors::campaign_name_invalid(format_args!("\"{name:.64}\""))
+        })
+    })
+}
+
+/// Checks all that does not depend on the centre's configuration.
+pub fn check(settings: &CampaignSettings) -> Checked {
+    given("name", &settings.name, 100)?;
+    if settings.mode == DialingMode::Agentless {
+        let has_content = settings.flow.is_some() || !settings.message.trim().is_empty();
+        ensure(has_content, || errors::campaign_setting_missing("message"))?;
+    } else {
+        ensure(settings.queue.is_some(), || errors::campaign_setting_missing("queue"))?;
+        ensure(!settings.results.is_empty(), || errors::campaign_setting_missing("results"))?;
+    }
+    let zone = &settings.time_zone;
+    ensure(TimeZone::get(zone).is_ok(), || {
+        errors::campaign_zone_unknown(format_args!("{zone:.64}"))
+    })?;
+    let schedule = settings.from_ms.zip(settings.until_ms);
+    ensure(schedule.is_none_or(|(from, until)| from < until), errors::campaign_schedule_empty)?;
+    check_rules(&settings.rules)?;
+    within("ratio", settings.ratio, 1.0, 10.0)?;
+    within("ring_seconds", settings.ring_seconds, settings.rules.ring_seconds_min.max(5), 120)?;
+    within("wrap_up_seconds", settings.wrap_up_seconds, 0, 3_600)?;
+    within("lines", settings.lines, 0, 10_000)?;
+    within("calls_per_second", settings.calls_per_second, 0, 1_000)?;
+    within("inbound_reserve", settings.inbound_reserve, 0, 10_000)?;
+    fits("caller_id", &settings.caller_id, 32)?;
+    fits("abandoned_text", &settings.abandoned_text, 500)?;
+    fits("mailbox_text", &settings.mailbox_text, 500)?;
+    fits("screening_text", &settings.screening_text, 500)?;
+    fits("message", &settings.message, 500)?;
+    fits("script", &settings.script, 20_000)?;
+    for retry in settings.retries.values() {
+        within("retries.after_minutes", retry.after_minutes, 1, 525_600)?;
+        within("retries.max", retry.max, 0, 100)?;
+    }
+    check_questions(settings)?;
+    check_form(settings)?;
+    flows::check(settings)
+}
+
+fn check_rules(rules: &CallingRules) -> Checked {
+    fits("rules.name", &rules.name, 100)?;
+    fits("rules.as_of", &rules.as_of, 100)?;
+    for (name, texts) in [("rules.sources", &rules.sources), ("rules.notes", &rules.notes)] {
+        few(name, texts.len(), 20)?;
+        texts.iter().try_for_each(|text| fits(name, text, 500))?;
+    }
+    ensure(!rules.hours.is_empty(), || errors::campaign_setting_missing("rules.hours"))?;
+    for (day, hours) in &rules.hours {
+        ensure(WEEKDAYS.contains(&day.as_str()) && minutes(hours).is_some(), || {
+            errors::campaign_hours_invalid(format_args!("{day:.32}"), format_args!("{hours:.32}"))
+        })?;
+    }
+    within("rules.attempts_max", rules.attempts_max, 0, 1_000)?;
+    within("rules.attempts_per_day", rules.attempts_per_day, 0, 100)?;
+    within("rules.gap_minutes", rules.gap_minutes, 0, 525_600)?;
+    within("rules.rest_hours", rules.rest_hours, 0, 8_760)?;
+    within("rules.abandon_percent", rules.abandon_percent, 0.0, 50.0)?;
+    within("rules.ring_seconds_min", rules.ring_seconds_min, 0, 120)?;
+    within("rules.connect_ms", rules.connect_ms, 500, 30_000)
+}
+
+fn check_questions(settings: &CampaignSettings) -> Checked {
+    few("questions", settings.questions.len(), 20)?;
+    unique_names(settings.questions.iter().map(|question| &question.name))?;
+    for question in &settings.questions {
+        given("questions.text", &question.text, 300)?;
+        if question.choices.is_empty() {
+            within("questions.digits", question.digits, 1, 32)?;
+        }
+        for (key, answer) in &question.choices {
+            let is_key = matches!(key.as_bytes(), [b'0'..=b'8']);
+            ensure(is_key, || errors::campaign_key_invalid(format_args!("{key:.32}")))?;
+            given("questions.choices", answer, 40)?;
+        }
+    }
+    Ok(())
+}
+
+fn check_form(settings: &CampaignSettings) -> Checked {
+    few("form", settings.form.len(), 50)?;
+    unique_names(settings.form.iter().map(|field| &field.name))?;
+    for field in &settings.form {
+        given("form.label", &field.label, 100)?;
+        few("form.choices", field.choices.len(), 50)?;
+        field.choices.iter().try_for_each(|choice| given("form.choices", choice, 100))?;
+    }
+    few("results", settings.results.len(), 50)?;
+    let mut codes = BTreeSet::new();
+    for result in &settings.results {
+        given("results.code", &result.code, 32)?;
+        given("results.label", &result.label, 100)?;
+        ensure(codes.insert(&result.code), || errors::campaign_result_repeated(&result.code))?;
+    }
+    Ok(())
+}

@@ -1,0 +1,184 @@
+//! The commands of campaigns. They go into the log under one of two subjects: [`Guards`] if they can forbid a call, which
+//! makes the centre refuse the leads that were read before, and [`Campaigns`] otherwise.
+
+use serde::{Deserialize, Serialize};
+use tandem_center::dialer;
+use tandem_center::directory::Role;
+use tandem_center::entry::Care;
+use tandem_store::{Failure, Rules, Transaction};
+
+use crate::campaign::{self, CampaignStage};
+use crate::picking::{self, RefusedLead};
+use crate::settings::CampaignSettings;
+use crate::work::{self, CampaignCallResult};
+use crate::{VERSION, do_not_call, ensure, errors};
+
+/// What can be done. Settings, numbers and queues are checked before the log.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "do", rename_all = "kebab-case")]
+pub enum CampaignCommand {
+    /// Makes a draft.
+    Create { settings: Box<CampaignSettings> },
+    /// Replaces the settings of this revision.
+    Change { campaign: i64, revision: i64, settings: Box<CampaignSettings> },
+    /// Approves, starts, pauses or finishes.
+    SetState { campaign: i64, revision: Option<i64>, state: CampaignStage },
+    /// Pauses, resumes or weights a list.
+    ChangeList { campaign: i64, list: i64, paused: Option<bool>, weight: Option<u32> },
+    /// Nobody calls this number again.
+    AddDoNotCall { phone: String, source: String },
+    /// Takes a number off the do-not-call list.
+    RemoveDoNotCall { phone: String },
+    /// The lead is not called again.
+    WithdrawConsent { campaign: i64, lead: i64 },
+    /// Keeps a lead for the agent.
+    Claim { lead: i64 },
+    /// An agent's result. `is_talking`: the centre has them in that call. `opts_out`: the result is a do-not-call.
+    SaveResult { call: String, result: Box<CampaignCallResult>, is_talking: bool, opts_out: bool },
+    /// Blocks or postpones leads that a rule forbids. Only nodes give it.
+    Refuse { leads: Vec<RefusedLead> },
+}
+
+impl CampaignCommand {
+    /// Whether it must go into the log under [`Guards`].
+    #[must_use]
+    pub fn can_forbid_calls(&self) -> bool {
+        match self {
+            Self::Change { .. }
+            | Self::SetState { .. }
+            | Self::ChangeList { .. }
+            | Self::AddDoNotCall { .. }
+            | Self::WithdrawConsent { .. } => true,
+            Self::SaveResult { opts_out, .. } => *opts_out,
+            Self::Create { .. }
+            | Self::RemoveDoNotCall { .. }
+            | Self::Claim { .. }
+            | Self::Refuse { .. } => false,
+        }
+    }
+
+    fn least_role(&self) -> Option<Role> {
+        match self {
+            Self::Refuse { .. } => None,
+            Self::AddDoNotCall { .. } | Self::Claim { .. } | Self::SaveResult { .. } => {
+                Some(Role::Agent)
+            }
+            Self::Create { .. }
+            | Self::Change { .. }
+            | Self::SetState { .. }
+            | Self::ChangeList { .. }
+            | Self::WithdrawConsent { .. } => Some(Role::Supervisor),
+            Self::RemoveDoNotCall { .. } => Some(Role::Administrator),
+        }
+    }
+
+    fn care(&self) -> Care {
+        self.least_role().map_or(Care::Repeatable, |_| Care::Once)
+    }
+
+    fn describe(&self) -> (String, String) {
+        let (verb, about) = match self {
+            Self::Create { settings } => ("create".to_owned(), settings.name.clone()),
+            Self::Change { campaign, .. } => ("change".to_owned(), campaign.to_string()),
+            Self::SetState { campaign, state, .. } => (crate::word(state), campaign.to_string()),
+            Self::ChangeList { list, .. } => ("change-list".to_owned(), list.to_string()),
+            // The list itself says who added a number. A removal leaves no other trace.
+            Self::AddDoNotCall { .. } => ("add-do-not-call".to_owned(), String::new()),
+            Self::RemoveDoNotCall { phone } => ("remove-do-not-call".to_owned(), phone.clone()),
+            Self::WithdrawConsent { lead, .. } => ("withdraw-consent".to_owned(), lead.to_string()),
+            Self::Claim { lead } => ("claim".to_owned(), lead.to_string()),
+            Self::SaveResult { call, .. } => ("save-result".to_owned(), call.clone()),
+            Self::Refuse { leads } => ("refuse".to_owned(), leads.len().to_string()),
+        };
+        (verb, about)
+    }
+
+    /// Answers the number of a new campaign, and 0 otherwise.
+    fn apply(self, tx: &Transaction<'_>) -> Result<i64, Failure> {
+        ensure(tx.version()? >= VERSION, errors::campaigns_need_upgrade)?;
+        let is_allowed = match (self.least_role(), tx.by) {
+            (Some(least), Some((_, role))) => role >= least,
+            (least, by) => least.is_none() && by.is_none(),
+        };
+        ensure(is_allowed, errors::campaign_forbidden)?;
+        match self {
+            Self::Create { settings } => return campaign::create(tx, &settings),
+            Self::Change { campaign, revision, settings } => {
+                campaign::change(tx, campaign, revision, &settings)?;
+            }
+            Self::SetState { campaign, revision, state } => {
+                campaign::set_state(tx, campaign, revision, state)?;
+            }
+            Self::ChangeList { campaign, list, paused, weight } => {
+                campaign::change_list(tx, (campaign, list), paused, weight)?;
+            }
+            Self::AddDoNotCall { phone, source } => {
+                do_not_call::add(tx, &phone, &source)?;
+            }
+            Self::RemoveDoNotCall { phone } => {
+                let removed =
+                    tx.db.execute("DELETE FROM do_not_call WHERE phone = ?1", [&phone])?;
+                ensure(removed > 0, || errors::do_not_call_not_listed(phone))?;
+            }
+            Self::WithdrawConsent { campaign, lead } => {
+                let update = "UPDATE campaign_lead SET consent = NULL, state = 'blocked', agent = NULL, \
+                    claimed_until_ms = NULL WHERE number = ?1 AND campaign = ?2";
+                ensure(tx.db.execute(update, [lead, campaign])? > 0, || {
+                    errors::campaign_has_no_lead(lead)
+                })?;
+            }
+            Self::Claim { lead } => work::claim(tx, lead)?,
+            Self::SaveResult { call, result, is_talking, opts_out } => {
+                work::save_result(tx, &call, &result, is_talking, opts_out)?;
+            }
+            Self::Refuse { leads } => picking::refuse(tx, &leads)?,
+        }
+        Ok(0)
+    }
+}
+
+/// The feature, and the subject of the commands that cannot forbid a call.
+#[derive(Debug)]
+pub struct Campaigns;
+
+impl Rules for Campaigns {
+    const NAME: &str = "campaigns";
+    const SCHEMA: &str = include_str!("schema.sql");
+    type Command = CampaignCommand;
+    type Output = i64;
+
+    fn care(command: &CampaignCommand) -> Care {
+        command.care()
+    }
+
+    fn describe(command: &CampaignCommand) -> (String, String) {
+        command.describe()
+    }
+
+    fn apply(tx: &Transaction<'_>, command: CampaignCommand) -> Result<i64, Failure> {
+        ensure(!command.can_forbid_calls(), errors::campaign_forbidden)?;
+        command.apply(tx)
+    }
+}
+
+/// The subject of the commands that can forbid a call.
+#[derive(Debug)]
+pub struct Guards;
+
+impl Rules for Guards {
+    const NAME: &str = dialer::GUARDS;
+    type Command = CampaignCommand;
+    type Output = i64;
+
+    fn care(command: &CampaignCommand) -> Care {
+        command.care()
+    }
+
+    fn describe(command: &CampaignCommand) -> (String, String) {
+        command.describe()
+    }
+
+    fn apply(tx: &Transaction<'_>, command: CampaignCommand) -> Result<i64, Failure> {
+        command.apply(tx)
+    }
+}

@@ -1,0 +1,107 @@
+//! Campaigns over HTTP: what the routes share, and who may see which campaign.
+
+pub(crate) mod agents;
+pub(crate) mod do_not_call;
+pub(crate) mod planning;
+
+use tandem_center::Center;
+use tandem_center::directory::Role;
+use tandem_http::backend::{Freshness, read};
+use tandem_http::shared::Api;
+use tandem_http::submit::{done, reader};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::token::Claims;
+
+use crate::campaign::{self, Campaign};
+use crate::command::{CampaignCommand, Campaigns, Guards};
+use crate::dialing::CallerIds;
+use crate::settings::CampaignSettings;
+use crate::{VERSION, ensure, errors};
+
+/// Bytes of a request: the largest settings in Chinese.
+const BODY: (usize, &str) = (512 << 10, "a request");
+
+/// The queues whose campaigns somebody may plan or work in.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Scope {
+    plans_all: bool,
+    supervises: Vec<String>,
+    serves: Vec<String>,
+}
+
+impl Scope {
+    pub(crate) async fn of(api: &Api, who: &Claims) -> Result<Self, ErrorBody> {
+        let agent = who.agent_id();
+        let scope = read(&*api.backend, Freshness::Local, move |center| {
+            let Some(person) = center.directory().agents.get(&agent) else {
+                return Self::default();
+            };
+            let plans = person.role >= Role::Supervisor;
+            let seats = center.queues_of([&agent].into_iter());
+            Self {
+                plans_all: person.role == Role::Administrator
+                    || plans && person.supervises.is_empty(),
+                supervises: person
+                    .supervises
+                    .iter()
+                    .filter(|_| plans)
+                    .map(ToString::to_string)
+                    .collect(),
+                serves: person.queues.iter().chain(seats).map(ToString::to_string).collect(),
+            }
+        });
+        Ok(scope.await?)
+    }
+
+    pub(crate) fn plans(&self, settings: &CampaignSettings) -> bool {
+        self.plans_all
+            || settings.queue.as_ref().is_some_and(|queue| self.supervises.contains(queue))
+    }
+
+    fn works_in(&self, settings: &CampaignSettings) -> bool {
+        settings.queue.as_ref().is_some_and(|queue| self.serves.contains(queue))
+    }
+}
+
+/// The campaign as of all that is committed.
+async fn find(api: &Api, number: i64) -> Result<Campaign, ErrorBody> {
+    let found = reader(api, true).await?.ask(move |db| campaign::get(db, number)).await?;
+    found.ok_or_else(|| errors::campaign_not_found(number))
+}
+
+/// The campaign, if this person may plan it.
+pub(crate) async fn planned(api: &Api, who: &Claims, number: i64) -> Result<Campaign, ErrorBody> {
+    tandem_http::commands::require(who, tandem_protocol::words::Role::Supervisor)?;
+    let campaign = find(api, number).await?;
+    ensure(Scope::of(api, who).await?.plans(&campaign.settings), errors::campaign_not_yours)?;
+    Ok(campaign)
+}
+
+/// Gives a command under the subject that it needs.
+async fn execute(
+    api: &Api,
+    who: Option<&Claims>,
+    id: Option<String>,
+    command: &CampaignCommand,
+) -> Result<i64, ErrorBody> {
+    // An older node could not read the entry.
+    let version = read(&*api.backend, Freshness::Local, Center::version).await?;
+    ensure(version >= VERSION, errors::campaigns_need_upgrade)?;
+    if command.can_forbid_calls() {
+        done::<Guards>(api, who, id, command).await
+    } else {
+        done::<Campaigns>(api, who, id, command).await
+    }
+}
+
+async fn caller_ids(api: &Api) -> Result<CallerIds, ErrorBody> {
+    if let Some(node) = api.backend.running() {
+        return Ok(CallerIds::of_config(&node.in_force().config));
+    }
+    Ok(read(&*api.backend, Freshness::Local, |center| CallerIds::of_directory(center.directory()))
+        .await?)
+}
+
+fn now(api: &Api) -> i64 {
+    api.backend.now().0 as i64
+}

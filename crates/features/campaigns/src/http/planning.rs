@@ -1,0 +1,353 @@
+//! The routes with which supervisors plan and watch campaigns.
+
+use std::collections::BTreeMap;
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_http::backend::{Freshness, read};
+use tandem_http::body::json;
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, delete, get, post, put};
+use tandem_http::page::{Page, rows};
+use tandem_http::routes::Person;
+use tandem_http::shared::Api;
+use tandem_http::submit::{EditQuery, reader};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
+
+use super::{BODY, Scope, caller_ids, execute, find, now, planned};
+use crate::calling_rules::{self, CallingRules};
+use crate::campaign::{self, Campaign, CampaignListProgress, CampaignStage};
+use crate::command::CampaignCommand;
+use crate::leads::{self, CampaignLead};
+use crate::settings::{CampaignSettings, DialingMode};
+use crate::status::{self, CampaignStatus, CampaignSummary};
+use crate::{checks, ensure, errors};
+
+const DETAILS: Content = Content::Json(|schemas| schemas.subschema_for::<CampaignDetails>());
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/campaigns", "Your campaigns, and why each dials or does not", || {
+        web::get().to(list)
+    })
+    .named("listCampaigns")
+    .of_role(Role::Agent)
+    .asks(|schemas| schemas.subschema_for::<CampaignPageQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CampaignSummary>>())),
+    post("/api/v1/campaigns", "Makes a campaign, as a draft", || web::post().to(create))
+        .named("createCampaign")
+        .of_role(Role::Supervisor)
+        .asks(|schemas| schemas.subschema_for::<EditQuery>())
+        .takes(|schemas| schemas.subschema_for::<CampaignSettings>())
+        .gives(DETAILS),
+    get("/api/v1/campaigns/rule-sets", "Example calling rules of some countries", || {
+        web::get().to(rule_sets)
+    })
+    .named("listCallingRules")
+    .of_role(Role::Supervisor)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<CallingRuleSets>())),
+    get("/api/v1/campaigns/{campaign}", "A campaign with its settings and lists", || {
+        web::get().to(show)
+    })
+    .named("getCampaign")
+    .with_integers(&["campaign"])
+    .of_role(Role::Supervisor)
+    .gives(DETAILS),
+    put(
+        "/api/v1/campaigns/{campaign}",
+        "Replaces a campaign's settings, which then need approval",
+        || web::put().to(change),
+    )
+    .named("changeCampaign")
+    .with_integers(&["campaign"])
+    .of_role(Role::Supervisor)
+    .takes(|schemas| schemas.subschema_for::<CampaignChange>())
+    .gives(DETAILS),
+    post(
+        "/api/v1/campaigns/{campaign}/state",
+        "Approves, starts, pauses or finishes a campaign",
+        || web::post().to(set_state),
+    )
+    .named("setCampaignState")
+    .with_integers(&["campaign"])
+    .of_role(Role::Supervisor)
+    .takes(|schemas| schemas.subschema_for::<CampaignStateChange>())
+    .gives(DETAILS),
+    put(
+        "/api/v1/campaigns/{campaign}/lists/{list}/dialing",
+        "Pauses, resumes or weights a list",
+        || web::put().to(change_list),
+    )
+    .named("changeCampaignList")
+    .with_integers(&["campaign", "list"])
+    .of_role(Role::Supervisor)
+    .takes(|schemas| schemas.subschema_for::<CampaignListChange>())
+    .gives(DETAILS),
+    get(
+        "/api/v1/campaigns/{campaign}/lists/{list}/leads",
+        "A list's leads; for agents only in manual mode",
+        || web::get().to(list_leads),
+    )
+    .named("listCampaignLeads")
+    .with_integers(&["campaign", "list"])
+    .of_role(Role::Agent)
+    .asks(|schemas| schemas.subschema_for::<CampaignPageQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CampaignLead>>())),
+    delete(
+        "/api/v1/campaigns/{campaign}/leads/{lead}/consent",
+        "Withdraws a lead's consent, and blocks it",
+        || web::delete().to(withdraw_consent),
+    )
+    .named("withdrawLeadConsent")
+    .with_integers(&["campaign", "lead"])
+    .of_role(Role::Supervisor)
+    .gives(DETAILS),
+];
+
+/// Which page.
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+struct CampaignPageQuery {
+    /// The `next` of the page before.
+    after: Option<i64>,
+    /// Rows: 100 unless given, 1,000 at most.
+    limit: Option<usize>,
+}
+
+/// Example rule sets. They are not legal advice.
+#[derive(Serialize, JsonSchema)]
+struct CallingRuleSets {
+    /// By their ids.
+    items: BTreeMap<String, CallingRules>,
+}
+
+/// A campaign with its lists.
+#[derive(Serialize, JsonSchema)]
+struct CampaignDetails {
+    #[serde(flatten)]
+    campaign: Campaign,
+    /// Its lists.
+    lists: Vec<CampaignListProgress>,
+    /// Why it dials or does not.
+    status: CampaignStatus,
+}
+
+/// New settings.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CampaignChange {
+    /// The revision that was read.
+    revision: i64,
+    /// All settings. Those that are left out get their defaults.
+    settings: CampaignSettings,
+}
+
+/// A new state.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CampaignStateChange {
+    /// The state.
+    state: CampaignStage,
+    /// If given, the settings must still be of this revision.
+    revision: Option<i64>,
+}
+
+/// What changes of a list.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CampaignListChange {
+    /// Whether its leads are left alone.
+    paused: Option<bool>,
+    /// Its share of the calls, from 1 to 1,000.
+    weight: Option<u32>,
+}
+
+type Answer = Result<HttpResponse, ErrorBody>;
+
+async fn list(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<CampaignPageQuery>,
+) -> Answer {
+    require(&who, Role::Agent)?;
+    let (scope, caller_ids, now) =
+        (Scope::of(&api, &who).await?, caller_ids(&api).await?, now(&api));
+    let (below, limit) = (query.after.unwrap_or(i64::MAX), rows(query.limit));
+    let is_theirs = move |campaign: &Campaign| {
+        scope.plans(&campaign.settings)
+            || scope.works_in(&campaign.settings) && campaign.dials_at(now)
+    };
+    let records = reader(&api, false).await?;
+    let facts = records.ask(move |db| {
+        let campaigns = campaign::newest(db, below, limit + 1, is_theirs)?.into_iter();
+        campaigns.map(|campaign| status::facts(db, campaign, now)).collect::<Result<Vec<_>, _>>()
+    });
+    let mut summaries = Vec::new();
+    // One at a time, since the centre applies nothing while it is read.
+    for facts in facts.await? {
+        let caller_ids = caller_ids.clone();
+        summaries.push(
+            read(&*api.backend, Freshness::Local, move |center| {
+                facts.summary(center, &caller_ids, now)
+            })
+            .await?,
+        );
+    }
+    Ok(HttpResponse::Ok()
+        .json(Page::of(summaries.into_iter(), limit, |summary| summary.number.to_string())))
+}
+
+async fn details(api: &Api, number: i64) -> Answer {
+    let (campaign, caller_ids, now) = (find(api, number).await?, caller_ids(api).await?, now(api));
+    let (records, copy) = (reader(api, false).await?, campaign.clone());
+    let (facts, lists) = records
+        .ask(move |db| Ok((status::facts(db, copy, now)?, campaign::lists(db, number)?)))
+        .await?;
+    let summary = read(&*api.backend, Freshness::Local, move |center| {
+        facts.summary(center, &caller_ids, now)
+    })
+    .await?;
+    Ok(HttpResponse::Ok().json(CampaignDetails { campaign, lists, status: summary.status }))
+}
+
+/// Fills in the time zone, and checks the settings against the configuration and the person's queues.
+async fn checked(
+    api: &Api,
+    who: &Claims,
+    mut settings: CampaignSettings,
+) -> Result<Box<CampaignSettings>, ErrorBody> {
+    let directory =
+        read(&*api.backend, Freshness::Local, |center| center.directory().clone()).await?;
+    if settings.time_zone.is_empty() {
+        settings.time_zone =
+            directory.calendars.values().next().map_or("UTC", |first| &first.zone).to_owned();
+    }
+    checks::check(&settings)?;
+    if let Some(queue) = settings.unknown_queue(&directory) {
+        return Err(errors::campaign_queue_unknown(format_args!("{queue:.64}")));
+    }
+    if let Some(flow) = settings.unknown_flow(&directory) {
+        return Err(errors::campaign_flow_unknown(format_args!("{flow:.64}")));
+    }
+    ensure(Scope::of(api, who).await?.plans(&settings), errors::campaign_not_yours)?;
+    let is_allowed =
+        settings.caller_id.is_empty() || caller_ids(api).await?.egress(&settings).is_some();
+    ensure(is_allowed, || errors::campaign_caller_id_not_allowed(&settings.caller_id))?;
+    Ok(Box::new(settings))
+}
+
+async fn create(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Answer {
+    require(&who, Role::Supervisor)?;
+    let settings = checked(&api, &who, json(&who, payload, BODY).await?).await?;
+    details(
+        &api,
+        execute(&api, Some(&who), query.0.command, &CampaignCommand::Create { settings }).await?,
+    )
+    .await
+}
+
+async fn rule_sets(Person(who): Person) -> Answer {
+    require(&who, Role::Supervisor)?;
+    Ok(HttpResponse::Ok().json(CallingRuleSets { items: calling_rules::examples() }))
+}
+
+async fn show(api: web::Data<Api>, Person(who): Person, number: web::Path<i64>) -> Answer {
+    details(&api, planned(&api, &who, *number).await?.number).await
+}
+
+async fn change(
+    api: web::Data<Api>,
+    Person(who): Person,
+    number: web::Path<i64>,
+    payload: web::Payload,
+) -> Answer {
+    let campaign = planned(&api, &who, *number).await?.number;
+    let CampaignChange { revision, settings } = json(&who, payload, BODY).await?;
+    let settings = checked(&api, &who, settings).await?;
+    execute(&api, Some(&who), None, &CampaignCommand::Change { campaign, revision, settings })
+        .await?;
+    details(&api, campaign).await
+}
+
+async fn set_state(
+    api: web::Data<Api>,
+    Person(who): Person,
+    number: web::Path<i64>,
+    payload: web::Payload,
+) -> Answer {
+    let campaign = planned(&api, &who, *number).await?.number;
+    let CampaignStateChange { state, revision } = json(&who, payload, BODY).await?;
+    execute(&api, Some(&who), None, &CampaignCommand::SetState { campaign, revision, state })
+        .await?;
+    details(&api, campaign).await
+}
+
+async fn change_list(
+    api: web::Data<Api>,
+    Person(who): Person,
+    path: web::Path<(i64, i64)>,
+    payload: web::Payload,
+) -> Answer {
+    let (campaign, list) = *path;
+    planned(&api, &who, campaign).await?;
+    let CampaignListChange { paused, weight } = json(&who, payload, BODY).await?;
+    execute(
+        &api,
+        Some(&who),
+        None,
+        &CampaignCommand::ChangeList { campaign, list, paused, weight },
+    )
+    .await?;
+    details(&api, campaign).await
+}
+
+async fn withdraw_consent(
+    api: web::Data<Api>,
+    Person(who): Person,
+    path: web::Path<(i64, i64)>,
+) -> Answer {
+    let (campaign, lead) = *path;
+    planned(&api, &who, campaign).await?;
+    execute(&api, Some(&who), None, &CampaignCommand::WithdrawConsent { campaign, lead }).await?;
+    details(&api, campaign).await
+}
+
+async fn list_leads(
+    api: web::Data<Api>,
+    Person(who): Person,
+    path: web::Path<(i64, i64)>,
+    query: web::Query<CampaignPageQuery>,
+) -> Answer {
+    require(&who, Role::Agent)?;
+    let (number, list) = *path;
+    let (campaign, scope) = (find(&api, number).await?, Scope::of(&api, &who).await?);
+    let settings = &campaign.settings;
+    let chooses = settings.mode == DialingMode::Manual
+        && scope.works_in(settings)
+        && campaign.dials_at(now(&api));
+    ensure(chooses || scope.plans(settings), errors::campaign_not_yours)?;
+    let (after, limit) = (query.after.unwrap_or(0), rows(query.limit));
+    let records = reader(&api, false).await?;
+    let found = records.ask(move |db| {
+        let exists = db
+            .prepare_cached("SELECT 1 FROM campaign_list WHERE number = ?1 AND campaign = ?2")?
+            .exists([list, number])?;
+        let page = || {
+            leads::select(
+                db,
+                "list = ?1 AND number > ?2 ORDER BY number LIMIT ?3",
+                [list, after, limit as i64 + 1],
+            )
+        };
+        exists.then(page).transpose()
+    });
+    let found = found.await?.ok_or_else(|| errors::campaign_has_no_list(list))?;
+    Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, |lead| lead.number.to_string())))
+}

@@ -1,0 +1,185 @@
+//! Leads: the people whom a campaign is to call.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use rusqlite::{Connection, OptionalExtension as _, Row, params};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_store::{Transaction, all, json, of_json};
+
+use crate::{of_word, word};
+
+/// A lead to add to a list. Whoever makes it has checked it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewLead {
+    /// Its numbers in E.164, in the order in which they are tried. At least one.
+    pub phones: Vec<String>,
+    /// The person's name, or nothing.
+    pub name: String,
+    /// The IANA time zones in which the person may be. At least one.
+    pub zones: Vec<String>,
+    /// The evidence of consent.
+    pub consent: Option<String>,
+    /// Further columns, for agents and flows.
+    pub fields: BTreeMap<String, String>,
+    /// Its key in the system that it came from.
+    pub reference: Option<String>,
+}
+
+/// How far a lead is.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
+#[serde(rename_all = "kebab-case")]
+pub enum LeadState {
+    /// It is dialled once it is due.
+    Waiting,
+    /// It is in a call.
+    Calling,
+    /// An agent has talked, and has not saved a result.
+    Talked,
+    /// Its agent is to call at the due time.
+    Callback,
+    /// The person was reached.
+    Done,
+    /// It has had all its attempts or retries.
+    Exhausted,
+    /// It may not be called: do-not-call, or no consent.
+    Blocked,
+}
+
+/// A lead of a list.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct CampaignLead {
+    /// Its number.
+    pub number: i64,
+    /// Its campaign.
+    pub campaign: i64,
+    /// Its list.
+    pub list: i64,
+    /// The telephone number to dial next.
+    pub phone: String,
+    /// All its telephone numbers.
+    pub phones: Vec<String>,
+    /// The person's name.
+    pub name: String,
+    /// The person's possible time zones, comma-separated.
+    pub zones: String,
+    /// The evidence of consent.
+    pub consent: Option<String>,
+    /// Further columns.
+    pub fields: BTreeMap<String, String>,
+    /// Its key in the system that it came from.
+    pub reference: Option<String>,
+    /// How far it is.
+    pub state: LeadState,
+    /// It is not dialled before this time. 0: it has not been tried.
+    pub due_ms: i64,
+    /// Its attempts that count towards the caps.
+    pub attempts: u32,
+    /// The agent who has claimed it or booked its callback.
+    pub agent: Option<String>,
+    /// When the claim ends.
+    pub claimed_until_ms: Option<i64>,
+    /// The call of its latest attempt.
+    pub last_call: Option<String>,
+}
+
+const COLUMNS: &str = "number, campaign, list, phone, phones, name, zones, consent, fields, reference, \
+    state, due_ms, attempts, agent, claimed_until_ms, last_call";
+
+fn read(row: &Row<'_>) -> rusqlite::Result<CampaignLead> {
+    Ok(CampaignLead {
+        number: row.get(0)?,
+        campaign: row.get(1)?,
+        list: row.get(2)?,
+        phone: row.get(3)?,
+        phones: of_json(row, 4)?,
+        name: row.get(5)?,
+        zones: row.get(6)?,
+        consent: row.get(7)?,
+        fields: of_json(row, 8)?,
+        reference: row.get(9)?,
+        state: of_word(row, 10)?,
+        due_ms: row.get(11)?,
+        attempts: row.get(12)?,
+        agent: row.get(13)?,
+        claimed_until_ms: row.get(14)?,
+        last_call: row.get(15)?,
+    })
+}
+
+/// Adds a lead that is due at once, and answers its number. Fails if there is no such list, or the lead has no number.
+pub fn insert(tx: &Transaction<'_>, list: i64, lead: &NewLead) -> rusqlite::Result<i64> {
+    let zones: BTreeSet<&str> = lead.zones.iter().map(String::as_str).collect();
+    tx.run(
+        "INSERT INTO campaign_lead
+           (campaign, list, phone, phones, name, zones, consent, fields, reference, state, due_ms, attempts)
+         VALUES ((SELECT campaign FROM campaign_list WHERE number = ?1), ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, 'waiting', 0, 0)",
+        params![
+            list,
+            lead.phones.first(),
+            json(&lead.phones),
+            lead.name,
+            Vec::from_iter(zones).join(","),
+            lead.consent,
+            json(&lead.fields),
+            lead.reference
+        ],
+    )?;
+    Ok(tx.db.last_insert_rowid())
+}
+
+/// The lead of this number.
+pub fn get(db: &Connection, number: i64) -> rusqlite::Result<Option<CampaignLead>> {
+    let sql = format!("SELECT {COLUMNS} FROM campaign_lead WHERE number = ?1");
+    db.prepare_cached(&sql)?.query_row([number], read).optional()
+}
+
+/// The leads for which this holds. The condition must use an index.
+pub(crate) fn select(
+    db: &Connection,
+    condition: &'static str,
+    values: impl rusqlite::Params,
+) -> rusqlite::Result<Vec<CampaignLead>> {
+    all(db, &format!("SELECT {COLUMNS} FROM campaign_lead WHERE {condition}"), values, read)
+}
+
+/// Writes what calls and agents change of a lead.
+pub(crate) fn update(tx: &Transaction<'_>, lead: &CampaignLead) -> rusqlite::Result<()> {
+    tx.run(
+        "UPDATE campaign_lead SET phone = ?2, state = ?3, due_ms = ?4, attempts = ?5, agent = ?6,
+           claimed_until_ms = ?7, last_call = ?8 WHERE number = ?1",
+        params![
+            lead.number,
+            lead.phone,
+            word(&lead.state),
+            lead.due_ms,
+            lead.attempts,
+            lead.agent,
+            lead.claimed_until_ms,
+            lead.last_call
+        ],
+    )
+}
+
+impl CampaignLead {
+    /// The agent whose claim holds at this time.
+    #[must_use]
+    pub fn claimant(&self, at: i64) -> Option<&str> {
+        self.agent.as_deref().filter(|_| self.claimed_until_ms.is_some_and(|until| until > at))
+    }
+
+    /// Nobody is to call it again.
+    pub(crate) fn close(&mut self, state: LeadState) {
+        (self.state, self.agent, self.claimed_until_ms) = (state, None, None);
+    }
+
+    /// Its other numbers, beginning after the present one.
+    pub(crate) fn other_phones(&self) -> impl Iterator<Item = &String> {
+        let after =
+            self.phones.iter().position(|phone| *phone == self.phone).map_or(0, |at| at + 1);
+        let (before, after) = self.phones.split_at(after);
+        after.iter().chain(before).filter(|phone| **phone != self.phone)
+    }
+}

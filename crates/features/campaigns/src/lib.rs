@@ -1,0 +1,51 @@
+//! Outbound campaigns: who is to be called, under which rules, and what came of it.
+//!
+//! Read [`settings`] and [`command`] first. [`campaign`], [`leads`] and [`do_not_call`] keep the rows. [`picking`] finds the
+//! leads that may be called, [`dialing`] turns them into commands for the centre, and `worker` does both in a loop. The
+//! centre checks each call again, and reports it to [`attempts`]. [`work`] is what agents do, and [`status`] says why
+//! nothing is dialled.
+
+pub mod attempts;
+pub mod calling_rules;
+pub mod campaign;
+pub mod checks;
+pub mod command;
+pub mod dialing;
+pub mod do_not_call;
+mod errors;
+mod feature;
+mod flows;
+mod http;
+pub mod leads;
+pub mod outcome;
+pub mod picking;
+pub mod settings;
+pub mod status;
+pub mod work;
+mod worker;
+
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::word;
+
+pub use self::command::{Campaigns, Guards};
+
+const MINUTE_MS: i64 = 60_000;
+const DAY_MS: i64 = 86_400_000;
+
+/// The first format version that has campaigns.
+const VERSION: u8 = 5;
+
+/// Refuses what was asked, unless this holds.
+fn ensure(holds: bool, error: impl FnOnce() -> ErrorBody) -> Result<(), ErrorBody> {
+    if holds { Ok(()) } else { Err(error()) }
+}
+
+/// A word of a row as the choice that it names.
+fn of_word<T: serde::de::DeserializeOwned>(
+    row: &rusqlite::Row<'_>,
+    column: usize,
+) -> rusqlite::Result<T> {
+    serde_json::from_value(row.get::<_, String>(column)?.into()).map_err(|error| {
+        rusqlite::Error::FromSqlConversionFailure(column, rusqlite::types::Type::Text, error.into())
+    })
+}

@@ -1,0 +1,29 @@
+//! The words for what came of an attempt, as rows and the API have them.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_center::dialer::AttemptOutcome;
+
+macro_rules! outcomes {
+    ($($name:ident),*) => {
+        /// What came of an attempt.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+        #[serde(rename_all = "kebab-case")]
+        pub enum CampaignOutcome {
+            $($name),*
+        }
+
+        impl From<AttemptOutcome> for CampaignOutcome {
+            fn from(outcome: AttemptOutcome) -> Self {
+                match outcome {
+                    $(AttemptOutcome::$name => Self::$name),*
+                }
+            }
+        }
+    };
+}
+
+outcomes! {
+    Connected, Reached, Abandoned, HungUp, Mailbox, MessageLeft, Screening, Menu, Unavailable, Busy, NoAnswer,
+    InvalidNumber, Rejected, Congestion, Failed, NotDialed
+}

@@ -1,0 +1,259 @@
+//! Finds the leads that may be called now, through indexes only: a list can have a million.
+
+use std::collections::{BTreeSet, VecDeque};
+
+use rusqlite::{Connection, params};
+use serde::{Deserialize, Serialize};
+use tandem_center::Millis;
+use tandem_center::dialer::{History, Refusal, Taker};
+use tandem_store::{Transaction, all};
+
+use crate::campaign::Campaign;
+use crate::leads::{self, CampaignLead, LeadState};
+use crate::{DAY_MS, MINUTE_MS, do_not_call};
+
+/// Leads that one pick refuses. The next pick goes on behind them.
+const REFUSALS_MAX: usize = 128;
+
+/// A lead waits this long if no trunk leads to its number.
+const NO_ROUTE_MS: i64 = 60 * MINUTE_MS;
+
+/// A lead that may be called.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PickedLead {
+    /// The lead.
+    pub lead: CampaignLead,
+    /// What the guards know of it.
+    pub history: History,
+    /// Who is to talk.
+    pub taker: Taker,
+}
+
+/// A due lead that a rule forbids.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RefusedLead {
+    /// The lead.
+    pub lead: i64,
+    /// Its due time when it was read. If that has changed, the refusal is out of date.
+    pub due_ms: i64,
+    /// The rule.
+    pub refusal: Refusal,
+}
+
+/// What a pick has found.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Picked {
+    /// The leads to call, in the order of their takers.
+    pub leads: Vec<PickedLead>,
+    /// The leads to block or postpone, so that they are not read again.
+    pub refused: Vec<RefusedLead>,
+}
+
+/// The waiting leads of an active list that have the same time zones.
+#[derive(Clone, Debug)]
+pub(crate) struct Group {
+    pub(crate) list: i64,
+    weight: u32,
+    pub(crate) zones: String,
+}
+
+pub(crate) fn groups(db: &Connection, campaign: i64) -> rusqlite::Result<Vec<Group>> {
+    let select = "SELECT number, weight, zones FROM campaign_list JOIN campaign_lead_count AS counted ON list = number
+        WHERE campaign = ?1 AND campaign_list.state = 'active' AND counted.state = 'waiting' AND leads > 0
+        ORDER BY number, zones";
+    all(db, select, [campaign], |row| {
+        Ok(Group { list: row.get(0)?, weight: row.get(1)?, zones: row.get(2)? })
+    })
+}
+
+/// The due times and numbers of a group's first leads that are due within these times.
+pub(crate) fn due(
+    db: &Connection,
+    group: &Group,
+    (from, to): (i64, i64),
+    limit: usize,
+) -> rusqlite::Result<Vec<(i64, i64)>> {
+    let select = "SELECT due_ms, number FROM campaign_lead INDEXED BY campaign_lead_due
+        WHERE list = ?1 AND state = 'waiting' AND zones = ?2 AND due_ms BETWEEN ?3 AND ?4 ORDER BY due_ms LIMIT ?5";
+    let values = params![group.list, group.zones, from, to, limit as i64];
+    all(db, select, values, |row| Ok((row.get(0)?, row.get(1)?)))
+}
+
+/// Each list's weight and first due leads. Retries come before new leads, or a long list would hold them up for days.
+fn candidates(
+    db: &Connection,
+    campaign: &Campaign,
+    now: i64,
+    limit: usize,
+) -> rusqlite::Result<Vec<(u64, VecDeque<i64>)>> {
+    let is_open = |group: &&Group| {
+        campaign.settings.rules.window(&group.zones, now).is_some_and(|(opens, _)| opens <= now)
+    };
+    let mut lists = Vec::new();
+    for list in groups(db, campaign.number)?.chunk_by(|one, other| one.list == other.list) {
+        let mut leads = Vec::new();
+        for group in list.iter().filter(is_open) {
+            leads.extend(due(db, group, (1, now), limit)?);
+            leads.extend(due(db, group, (0, 0), limit)?);
+        }
+        leads.sort_unstable_by_key(|&(due_ms, number)| (due_ms == 0, due_ms, number));
+        lists.push((
+            u64::from(list[0].weight.max(1)),
+            leads.into_iter().map(|(_, number)| number).collect(),
+        ));
+    }
+    Ok(lists)
+}
+
+/// The next lead of the list whose turn it is. Multiples of the golden ratio spread turns evenly over the weights.
+fn draw(lists: &mut Vec<(u64, VecDeque<i64>)>, turn: u64) -> Option<i64> {
+    lists.retain(|(_, leads)| !leads.is_empty());
+    let total: u64 = lists.iter().map(|(weight, _)| weight).sum();
+    let mut place =
+        ((u128::from(turn.wrapping_mul(0x9E37_79B9_7F4A_7C15)) * u128::from(total)) >> 64) as u64;
+    for (weight, leads) in lists {
+        if place < *weight {
+            return leads.pop_front();
+        }
+        place -= *weight;
+    }
+    None
+}
+
+/// A lead for each taker, as far as there are any. `turn` counts the leads that were picked before.
+pub fn pick(
+    db: &Connection,
+    campaign: &Campaign,
+    takers: &[Taker],
+    now: i64,
+    turn: u64,
+) -> rusqlite::Result<Picked> {
+    let _snapshot = tandem_store::snapshot(db)?;
+    let mut lists = candidates(db, campaign, now, takers.len() + REFUSALS_MAX)?;
+    let (mut picked, mut phones) = (Picked::default(), BTreeSet::new());
+    while let Some(taker) =
+        takers.get(picked.leads.len()).filter(|_| picked.refused.len() < REFUSALS_MAX)
+    {
+        let Some(number) = draw(&mut lists, turn.wrapping_add(picked.leads.len() as u64)) else {
+            break;
+        };
+        let Some(lead) = leads::get(db, number)? else { continue };
+        if phones.insert(lead.phone.clone()) {
+            picked.judge(db, campaign, (lead, taker), now)?;
+        }
+    }
+    Ok(picked)
+}
+
+impl Picked {
+    /// Adds a lead to those to call, or to the refused ones.
+    pub(crate) fn judge(
+        &mut self,
+        db: &Connection,
+        campaign: &Campaign,
+        (lead, taker): (CampaignLead, &Taker),
+        now: i64,
+    ) -> rusqlite::Result<()> {
+        let history = history(db, campaign, &lead, now)?;
+        let has_agent = matches!(taker, Taker::Ready(_) | Taker::Asking(_));
+        let mut verdict =
+            campaign.settings.rules.limits().check(&history, Millis(now as u64), has_agent);
+        // Another lead with this number would otherwise hold up its list until that call ends.
+        let in_call = "SELECT 1 FROM campaign_attempt WHERE phone = ?1 AND started_ms > ?2 AND outcome IS NULL";
+        if verdict.is_ok()
+            && db.prepare_cached(in_call)?.exists(params![lead.phone, now - DAY_MS])?
+        {
+            verdict = Err(Refusal::TooSoon { until: Millis((now + MINUTE_MS) as u64) });
+        }
+        match verdict {
+            Ok(()) => self.leads.push(PickedLead { lead, history, taker: taker.clone() }),
+            Err(refusal) => {
+                self.refused.push(RefusedLead { lead: lead.number, due_ms: lead.due_ms, refusal });
+            }
+        }
+        Ok(())
+    }
+}
+
+fn history(
+    db: &Connection,
+    campaign: &Campaign,
+    lead: &CampaignLead,
+    now: i64,
+) -> rusqlite::Result<History> {
+    let rules = &campaign.settings.rules;
+    let time = |ms: i64| Millis(ms.max(0) as u64);
+    let (opens, closes) = rules.window(&lead.zones, now).unwrap_or((now + DAY_MS, now + DAY_MS));
+    let latest = "SELECT started_ms FROM campaign_attempt WHERE phone = ?1 AND counts ORDER BY started_ms DESC LIMIT ?2";
+    let latest = all(db, latest, params![lead.phone, rules.attempts_per_day.max(1)], |row| {
+        row.get(0).map(time)
+    })?;
+    let abandoned = "SELECT max(ended_ms) FROM campaign_attempt WHERE phone = ?1 AND abandoned";
+    let abandoned: Option<i64> =
+        db.prepare_cached(abandoned)?.query_row([&lead.phone], |row| row.get(0))?;
+    Ok(History {
+        do_not_call: do_not_call::contains(db, &lead.phone)?,
+        has_consent: lead.consent.as_ref().is_some_and(|evidence| !evidence.is_empty()),
+        hours: (time(opens), time(closes)),
+        attempts: lead.attempts,
+        latest,
+        abandoned: abandoned.map(time),
+    })
+}
+
+/// The word for a refusal, in rows and errors.
+pub(crate) fn rule(refusal: Refusal) -> &'static str {
+    match refusal {
+        Refusal::DoNotCall => "do-not-call",
+        Refusal::NoConsent => "no-consent",
+        Refusal::AttemptsUsed => "attempts-used",
+        Refusal::OutsideHours { .. } => "outside-hours",
+        Refusal::DailyLimit { .. } => "daily-limit",
+        Refusal::TooSoon { .. } => "too-soon",
+        Refusal::Resting { .. } => "resting",
+        Refusal::Stale => "just-changed",
+        Refusal::InProgress => "in-progress",
+        Refusal::Budget => "abandon-limit",
+        Refusal::LinesFull => "lines-full",
+        Refusal::Rate => "calls-per-second",
+        Refusal::NoRoute => "no-route",
+        Refusal::TrunksFull => "trunks-full",
+        Refusal::NobodyToTalk => "agent-not-free",
+        Refusal::NoNode => "no-node",
+    }
+}
+
+/// Blocks or postpones leads, and keeps the reasons.
+pub(crate) fn refuse(tx: &Transaction<'_>, refused: &[RefusedLead]) -> rusqlite::Result<()> {
+    for RefusedLead { lead, due_ms, refusal } in refused {
+        let is_current = |lead: &CampaignLead| {
+            lead.due_ms == *due_ms && matches!(lead.state, LeadState::Waiting | LeadState::Callback)
+        };
+        let Some(mut lead) = leads::get(tx.db, *lead)?.filter(is_current) else { continue };
+        match *refusal {
+            Refusal::DoNotCall | Refusal::NoConsent => lead.close(LeadState::Blocked),
+            Refusal::AttemptsUsed => lead.close(LeadState::Exhausted),
+            Refusal::OutsideHours { until }
+            | Refusal::DailyLimit { until }
+            | Refusal::TooSoon { until }
+            | Refusal::Resting { until } => lead.due_ms = until.0 as i64,
+            Refusal::NoRoute => lead.due_ms = tx.at + NO_ROUTE_MS,
+            // These are not about the lead.
+            Refusal::Stale
+            | Refusal::InProgress
+            | Refusal::Budget
+            | Refusal::LinesFull
+            | Refusal::Rate
+            | Refusal::TrunksFull
+            | Refusal::NobodyToTalk
+            | Refusal::NoNode => continue,
+        }
+        if lead.claimed_until_ms.take().is_some() {
+            lead.agent = None;
+        }
+        leads::update(tx, &lead)?;
+        let values = params![lead.number, lead.campaign, lead.phone, tx.at, rule(*refusal)];
+        tx.run("INSERT INTO campaign_refusal VALUES (?1, ?2, ?3, ?4, ?5)", values)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,266 @@
+//! What a planner says about a campaign. A name and a queue are enough. `checks` has the limits.
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_center::Directory;
+
+use crate::calling_rules::CallingRules;
+use crate::outcome::CampaignOutcome;
+
+/// How a campaign calls.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct CampaignSettings {
+    /// Its name.
+    pub name: String,
+    /// How calls are started.
+    pub mode: DialingMode,
+    /// In power mode: calls for each free agent, from 1 to 10.
+    pub ratio: f64,
+    /// The queue whose agents take the calls. Only an agentless campaign needs none.
+    pub queue: Option<String>,
+    /// The number that customers see. Empty: the one that the first trunk shows.
+    pub caller_id: String,
+    /// The IANA time zone of the campaign's days. Empty: saving fills in that of the first calendar, or UTC.
+    pub time_zone: String,
+    /// Nothing is dialled before this time, in Unix milliseconds.
+    pub from_ms: Option<i64>,
+    /// Nothing is dialled from this time on.
+    pub until_ms: Option<i64>,
+    /// Its own copy of a rule set.
+    pub rules: CallingRules,
+    /// How long a customer's phone rings.
+    pub ring_seconds: u32,
+    /// How long an agent has after a call.
+    pub wrap_up_seconds: u32,
+    /// Calls at a time. 0: no limit, or 10 in an agentless campaign.
+    pub lines: u32,
+    /// New calls a second. 0: no limit.
+    pub calls_per_second: u32,
+    /// Agents who are kept free for inbound calls.
+    pub inbound_reserve: u32,
+    /// Whether to listen for mailboxes and call screening before a call goes to an agent or the message.
+    pub detects_machines: bool,
+    /// The language in which its texts are spoken.
+    pub language: CampaignLanguage,
+    /// What a person hears if no agent is free. Empty: an apology with the campaign's name and caller ID.
+    pub abandoned_text: String,
+    /// What is said to a mailbox. Empty: the call ends.
+    pub mailbox_text: String,
+    /// What is said to a call screening. Empty: the call ends.
+    pub screening_text: String,
+    /// What an agentless call says first.
+    pub message: String,
+    /// What an agentless call asks.
+    pub questions: Vec<CampaignQuestion>,
+    /// A configured flow that an agentless call runs in place of the message and the questions.
+    pub flow: Option<String>,
+    /// What agents read.
+    pub script: String,
+    /// What agents fill in.
+    pub form: Vec<CampaignField>,
+    /// What agents choose from after a call.
+    pub results: Vec<CampaignResult>,
+    /// When a lead is called again. A lead is not called again after an outcome without a rule.
+    pub retries: BTreeMap<CampaignOutcome, CampaignRetry>,
+}
+
+/// How calls are started.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum DialingMode {
+    /// An agent chooses a lead and dials it.
+    Manual,
+    /// An agent is given the next lead, reads it and dials it.
+    Preview,
+    /// One call for each ready agent, who is on the line first.
+    Progressive,
+    /// A fixed number of calls for each free agent.
+    Power,
+    /// As many calls as the pacer expects agents for.
+    Predictive,
+    /// A message or questions, without agents.
+    Agentless,
+}
+
+/// The language of spoken texts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum CampaignLanguage {
+    /// English.
+    En,
+    /// Chinese.
+    Zh,
+}
+
+/// A question that is answered with keys.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CampaignQuestion {
+    /// The name of its answer: lower-case letters, digits and `_`.
+    pub name: String,
+    /// What is said.
+    pub text: String,
+    /// Keys from 0 to 8, and the answer that each stands for. Empty: the answer is a number.
+    #[serde(default)]
+    pub choices: BTreeMap<String, String>,
+    /// The most digits of that number.
+    #[serde(default)]
+    pub digits: u8,
+}
+
+/// A field of the agents' form.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CampaignField {
+    /// The name of its answer: lower-case letters, digits and `_`.
+    pub name: String,
+    /// What agents see.
+    pub label: String,
+    /// What may be entered. Empty: any text.
+    #[serde(default)]
+    pub choices: Vec<String>,
+    /// A sale cannot be saved without it.
+    #[serde(default)]
+    pub required: bool,
+}
+
+/// A result that an agent can choose.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CampaignResult {
+    /// What is stored.
+    pub code: String,
+    /// What agents see.
+    pub label: String,
+    /// What it does to the lead.
+    pub kind: CampaignResultKind,
+}
+
+/// What a result does to its lead.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum CampaignResultKind {
+    /// It is done, and counts as sold.
+    Sale,
+    /// It is done.
+    Done,
+    /// It is called again by the retry rule of `connected`.
+    Retry,
+    /// It is called again at an agreed time.
+    Callback,
+    /// All its numbers go on the do-not-call list.
+    DoNotCall,
+}
+
+/// When a lead is called again after an outcome.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CampaignRetry {
+    /// The least wait.
+    pub after_minutes: u32,
+    /// How often a lead is called again after this outcome.
+    pub max: u32,
+    /// Its next number is dialled, if it has several.
+    #[serde(default)]
+    pub next_number: bool,
+    /// The wait is made longer until the time of day differs by at least three hours.
+    #[serde(default)]
+    pub other_time_of_day: bool,
+}
+
+impl CampaignSettings {
+    /// Its queue, if the centre has none of that name.
+    pub(crate) fn unknown_queue(&self, directory: &Directory) -> Option<&str> {
+        self.queue
+            .as_deref()
+            .filter(|name| !directory.queues.keys().any(|queue| queue.as_str() == *name))
+    }
+
+    /// Its flow, if the centre has none of that name.
+    pub(crate) fn unknown_flow(&self, directory: &Directory) -> Option<&str> {
+        self.flow.as_deref().filter(|name| !directory.flows.keys().any(|flow| **flow == **name))
+    }
+
+    /// What the result of this code does.
+    pub(crate) fn result_kind(&self, code: &str) -> Option<CampaignResultKind> {
+        self.results.iter().find(|result| result.code == code).map(|result| result.kind)
+    }
+}
+
+impl Default for CampaignSettings {
+    fn default() -> Self {
+        Self {
+            name: String::new(),
+            mode: DialingMode::Progressive,
+            ratio: 1.5,
+            queue: None,
+            caller_id: String::new(),
+            time_zone: String::new(),
+            from_ms: None,
+            until_ms: None,
+            rules: CallingRules::default(),
+            ring_seconds: 25,
+            wrap_up_seconds: 30,
+            lines: 0,
+            calls_per_second: 0,
+            inbound_reserve: 0,
+            detects_machines: false,
+            language: CampaignLanguage::En,
+            abandoned_text: String::new(),
+            mailbox_text: String::new(),
+            screening_text: String::new(),
+            message: String::new(),
+            questions: Vec::new(),
+            flow: None,
+            script: String::new(),
+            form: Vec::new(),
+            results: default_results(),
+            retries: default_retries(),
+        }
+    }
+}
+
+fn default_results() -> Vec<CampaignResult> {
+    use CampaignResultKind::{Callback, DoNotCall, Done, Retry, Sale};
+    let results = [
+        ("sale", "Sale", Sale),
+        ("not-interested", "Not interested", Done),
+        ("try-again", "Try again", Retry),
+        ("callback", "Callback", Callback),
+        ("do-not-call", "Do not call", DoNotCall),
+    ];
+    let result = |(code, label, kind): (&str, &str, _)| CampaignResult {
+        code: code.to_owned(),
+        label: label.to_owned(),
+        kind,
+    };
+    results.map(result).into()
+}
+
+fn default_retries() -> BTreeMap<CampaignOutcome, CampaignRetry> {
+    use CampaignOutcome as Outcome;
+    let same = |after_minutes, max| CampaignRetry {
+        after_minutes,
+        max,
+        next_number: false,
+        other_time_of_day: false,
+    };
+    let next = |minutes, max| CampaignRetry { next_number: true, ..same(minutes, max) };
+    let later = |minutes, max| CampaignRetry { other_time_of_day: true, ..next(minutes, max) };
+    BTreeMap::from([
+        (Outcome::Connected, same(1_440, 3)),
+        (Outcome::Abandoned, same(1_440, 2)),
+        (Outcome::HungUp, later(1_440, 1)),
+        (Outcome::Mailbox, later(240, 3)),
+        (Outcome::Screening, later(1_440, 1)),
+        (Outcome::Unavailable, next(240, 2)),
+        (Outcome::Busy, same(30, 4)),
+        (Outcome::NoAnswer, later(180, 4)),
+        (Outcome::Rejected, later(1_440, 1)),
+        (Outcome::Congestion, same(5, 10)),
+        (Outcome::Failed, next(15, 5)),
+    ])
+}

@@ -1,0 +1,225 @@
+//! Why a campaign dials or does not, in one sentence. Any node can tell from its rows and its centre.
+
+use rusqlite::Connection;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_center::Center;
+use tandem_dialer::{Pacer, Wait};
+
+use crate::campaign::{self, Campaign, CampaignStage};
+use crate::dialing::{self, CallerIds};
+use crate::leads::LeadState;
+use crate::picking;
+use crate::settings::DialingMode;
+
+/// A campaign that could dial and has started no call for so long is held up.
+const LATELY_MS: i64 = 10_000;
+
+/// Why a campaign dials or does not.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct CampaignStatus {
+    /// For programs. Later releases add codes.
+    pub code: String,
+    /// In English.
+    pub text: String,
+    /// In Chinese.
+    pub text_zh: String,
+    /// When that ends by itself, if it is known.
+    pub until_ms: Option<i64>,
+}
+
+/// A campaign in a list.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct CampaignSummary {
+    /// Its number.
+    pub number: i64,
+    /// Its name.
+    pub name: String,
+    /// How its calls are started.
+    pub mode: DialingMode,
+    /// Its queue.
+    pub queue: Option<String>,
+    /// How far it is.
+    pub state: CampaignStage,
+    /// Its calls in progress.
+    pub calls: u32,
+    /// Its leads that are still to be dialled.
+    pub leads_waiting: i64,
+    /// Why it dials or does not.
+    pub status: CampaignStatus,
+}
+
+macro_rules! reasons {
+    ($($name:ident: $code:literal, $english:literal, $chinese:literal;)*) => {
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        enum Reason {
+            $($name),*
+        }
+
+        impl Reason {
+            fn status(self, until_ms: Option<i64>) -> CampaignStatus {
+                let (code, text, text_zh) = match self {
+                    $(Self::$name => ($code, $english, $chinese)),*
+                };
+                CampaignStatus { code: code.into(), text: text.into(), text_zh: text_zh.into(), until_ms }
+            }
+        }
+    };
+}
+
+reasons! {
+    Draft: "draft", "Its settings wait for approval.", "活动设置等待批准。";
+    NotStarted: "not-started", "It is approved, but nobody has started it.", "活动已批准，但尚未启动。";
+    Paused: "paused", "It is paused.", "活动已暂停。";
+    Finished: "finished", "It is finished.", "活动已结束。";
+    BeforeSchedule: "before-schedule", "Its schedule has not begun.", "尚未到计划开始时间。";
+    AfterSchedule: "after-schedule", "Its schedule is over.", "已过计划结束时间。";
+    NoLists: "no-lists", "It has no list: add one.", "活动没有名单，请添加。";
+    ListsInactive: "lists-inactive", "Its remaining leads are in lists that are paused or still loading.", "剩余号码所在的名单已暂停或仍在导入。";
+    NoLeads: "no-leads", "No lead is left to dial.", "没有可拨打的号码了。";
+    OnlyCallbacks: "only-callbacks", "Only personal callbacks are left, which their agents dial.", "只剩个人回呼，由各自的坐席拨打。";
+    OutsideHours: "outside-hours", "It is outside calling hours where the remaining leads live.", "剩余客户所在地现在不在允许呼叫的时段。";
+    NoHours: "no-hours", "The time zones of the remaining leads have no calling hours in common.", "剩余号码的各时区没有共同的呼叫时段。";
+    NotDue: "not-due", "All remaining leads wait for their next attempt.", "剩余号码都在等待下次重拨时间。";
+    NoCallerId: "no-caller-id", "No trunk allows its caller ID: set shows or caller_ids on a trunk.", "没有中继允许其主叫号码，请设置中继的 shows 或 caller_ids。";
+    NoQueue: "no-queue", "Its queue is no longer configured.", "活动的队列已不存在。";
+    NoFlow: "no-flow", "Its flow is no longer configured.", "活动的流程已不存在。";
+    NoNode: "no-node", "No node takes new calls.", "没有节点可以承接新呼叫。";
+    NoRoute: "no-route", "No trunk that allows its caller ID leads to the numbers that were due.", "允许其主叫号码的中继都无法到达待拨号码。";
+    Starting: "starting", "The dialer has not taken it up yet; if this lasts, read the nodes' logs.", "拨号器尚未接手此活动；如持续如此，请查看节点日志。";
+    ByAgents: "agents-dial", "Agents start each call themselves in this mode.", "此模式下由坐席自行发起呼叫。";
+    NoAgents: "no-agents", "No agent of its queue is signed in.", "其队列中没有坐席签入。";
+    AgentsBusy: "agents-busy", "All its agents are busy or not ready.", "所有坐席都在忙或未就绪。";
+    Inbound: "inbound-first", "Its free agents are kept for inbound callers.", "空闲坐席留给呼入来电。";
+    EnoughRinging: "enough-ringing", "Enough calls are ringing for the free agents.", "正在振铃的呼叫已足够空闲坐席接听。";
+    Budget: "abandon-limit", "Another call could exceed today's limit on abandoned calls.", "再发起呼叫可能超过今日的呼损上限。";
+    LinesFull: "lines-full", "All its lines are in use.", "活动的线路已全部占用。";
+    HeldUp: "held-up", "It could dial but has started no call lately: its trunks may be full or down.", "活动可以拨号，但最近未发起呼叫：中继可能已满或中断。";
+    Dialing: "dialing", "It is dialling.", "正在拨号。";
+}
+
+/// What the rows say of a campaign.
+#[derive(Clone, Debug)]
+pub struct RowFacts {
+    campaign: Campaign,
+    leads_waiting: i64,
+    /// What stops it in its leads, and until when.
+    obstacle: Option<(Reason, Option<i64>)>,
+    has_dialed_lately: bool,
+}
+
+/// Reads what the status of a campaign needs from the rows.
+pub fn facts(db: &Connection, campaign: Campaign, now: i64) -> rusqlite::Result<RowFacts> {
+    let lists = campaign::lists(db, campaign.number)?;
+    let count = |state| lists.iter().filter_map(|list| list.leads.get(&state)).sum::<i64>();
+    let leads_waiting = count(LeadState::Waiting);
+    let lately = |select| db.prepare_cached(select)?.exists([campaign.number, now - LATELY_MS]);
+    let has_dialed_lately =
+        lately("SELECT 1 FROM campaign_attempt WHERE campaign = ?1 AND started_ms > ?2")?;
+    let obstacle = if lists.is_empty() {
+        Some((Reason::NoLists, None))
+    } else if leads_waiting == 0 {
+        Some((
+            if count(LeadState::Callback) > 0 { Reason::OnlyCallbacks } else { Reason::NoLeads },
+            None,
+        ))
+    } else if !has_dialed_lately
+        && lately(
+            "SELECT 1 FROM campaign_refusal WHERE campaign = ?1 AND at_ms > ?2 AND rule = 'no-route'",
+        )?
+    {
+        Some((Reason::NoRoute, None))
+    } else if campaign.dials_at(now) {
+        next_lead(db, &campaign, now)?
+    } else {
+        None
+    };
+    Ok(RowFacts { campaign, leads_waiting, obstacle, has_dialed_lately })
+}
+
+/// What the earliest of the waiting leads waits for; none if one can be dialled now.
+fn next_lead(
+    db: &Connection,
+    campaign: &Campaign,
+    now: i64,
+) -> rusqlite::Result<Option<(Reason, Option<i64>)>> {
+    let groups = picking::groups(db, campaign.number)?;
+    let mut waits = Vec::new();
+    for group in &groups {
+        let Some(&(due_ms, _)) = picking::due(db, group, (0, i64::MAX), 1)?.first() else {
+            continue;
+        };
+        let from = due_ms.max(now);
+        if let Some((opens, _)) = campaign.settings.rules.window(&group.zones, from) {
+            waits.push((
+                opens.max(from),
+                if due_ms > now { Reason::NotDue } else { Reason::OutsideHours },
+            ));
+        }
+    }
+    Ok(match waits.into_iter().min_by_key(|(until, _)| *until) {
+        Some((until, reason)) => (until > now).then_some((reason, Some(until))),
+        None => {
+            Some((if groups.is_empty() { Reason::ListsInactive } else { Reason::NoHours }, None))
+        }
+    })
+}
+
+impl RowFacts {
+    /// Adds what the centre knows.
+    #[must_use]
+    pub fn summary(&self, center: &Center, caller_ids: &CallerIds, now: i64) -> CampaignSummary {
+        let Campaign { number, state, ref settings, .. } = self.campaign;
+        let (reason, until_ms) = match state {
+            CampaignStage::Draft => (Reason::Draft, None),
+            CampaignStage::Approved => (Reason::NotStarted, None),
+            CampaignStage::Paused => (Reason::Paused, None),
+            CampaignStage::Finished => (Reason::Finished, None),
+            CampaignStage::Running if settings.from_ms.is_some_and(|from| now < from) => {
+                (Reason::BeforeSchedule, settings.from_ms)
+            }
+            CampaignStage::Running if !self.campaign.dials_at(now) => (Reason::AfterSchedule, None),
+            CampaignStage::Running => {
+                self.obstacle.unwrap_or_else(|| (self.in_center(center, caller_ids, now), None))
+            }
+        };
+        CampaignSummary {
+            number,
+            name: settings.name.clone(),
+            mode: settings.mode,
+            queue: settings.queue.clone(),
+            state,
+            calls: center.campaign(number).map_or(0, |state| state.lines),
+            leads_waiting: self.leads_waiting,
+            status: reason.status(until_ms),
+        }
+    }
+
+    fn in_center(&self, center: &Center, caller_ids: &CallerIds, now: i64) -> Reason {
+        let (settings, directory) = (&self.campaign.settings, center.directory());
+        let Some(egress) = caller_ids.egress(settings) else { return Reason::NoCallerId };
+        if settings.unknown_queue(directory).is_some() {
+            return Reason::NoQueue;
+        } else if settings.unknown_flow(directory).is_some() {
+            return Reason::NoFlow;
+        } else if dialing::owners(center).is_empty() {
+            return Reason::NoNode;
+        } else if !dialing::has_terms(center, &self.campaign, &egress) {
+            return Reason::Starting;
+        }
+        // A pacer that has learnt nothing gives the same reasons, though it may plan other numbers.
+        let Some(plan) = dialing::plan(center, &Pacer::default(), &self.campaign, now) else {
+            return Reason::ByAgents;
+        };
+        match plan.wait {
+            Some(Wait::NoAgents) => Reason::NoAgents,
+            Some(Wait::AgentsBusy) => Reason::AgentsBusy,
+            Some(Wait::Inbound) => Reason::Inbound,
+            Some(Wait::EnoughRinging) => Reason::EnoughRinging,
+            Some(Wait::Budget) => Reason::Budget,
+            Some(Wait::LinesFull) => Reason::LinesFull,
+            None if self.has_dialed_lately => Reason::Dialing,
+            None => Reason::HeldUp,
+        }
+    }
+}
