@@ -1057,6 +1057,74 @@ export type CallerQuery = {
 };
 
 /**
+ * Example rule sets. They are not legal advice.
+ */
+export type CallingRuleSets = {
+  /**
+   * By their ids.
+   */
+  items: Record<string, CallingRules>;
+};
+
+/**
+ * The rules that a campaign keeps.
+ */
+export type CallingRules = {
+  /**
+   * Abandoned calls in 100 that a person answers, on each day. 0: an agent is on the line before each call.
+   */
+  abandon_percent?: number;
+  /**
+   * The day on which its sources were read.
+   */
+  as_of?: string;
+  /**
+   * Attempts for one lead. 0: no limit.
+   */
+  attempts_max?: number;
+  /**
+   * Attempts to one number within 24 hours, by all campaigns together. 0: no limit.
+   */
+  attempts_per_day?: number;
+  /**
+   * A call is abandoned if no agent talks this long after the greeting.
+   */
+  connect_ms?: number;
+  /**
+   * The least time between two attempts to one number.
+   */
+  gap_minutes?: number;
+  /**
+   * Calling hours in the customer's time, such as `"mon": "09:00-20:00"`. Nobody is called on a day without any.
+   */
+  hours?: Record<string, string>;
+  /**
+   * Its name.
+   */
+  name?: string;
+  /**
+   * Only leads with evidence of consent are called.
+   */
+  needs_consent?: boolean;
+  /**
+   * What its sources do not settle.
+   */
+  notes?: Array<string>;
+  /**
+   * For so long after an abandoned call, a number is dialled only with an agent on the line.
+   */
+  rest_hours?: number;
+  /**
+   * The least time that a phone rings.
+   */
+  ring_seconds_min?: number;
+  /**
+   * Where its rules come from.
+   */
+  sources?: Array<string>;
+};
+
+/**
  * Which calls.
  */
 export type CallsQuery = {
@@ -1076,6 +1144,556 @@ export type CallsQuery = {
    * Whether to list only calls whose callers are to be called back.
    */
   to_call_back?: boolean;
+};
+
+/**
+ * What an agent says of a call.
+ */
+export type CampaignCallResult = {
+  /**
+   * The value of a sale, in hundredths.
+   */
+  amount?: number | null;
+  /**
+   * The form, by the names of its fields.
+   */
+  answers?: Record<string, string>;
+  /**
+   * When to call back, in Unix milliseconds.
+   */
+  callback_ms?: number | null;
+  /**
+   * A note.
+   */
+  note?: string | null;
+  /**
+   * The callback is for this agent. Otherwise anybody gets it.
+   */
+  personal?: boolean;
+  /**
+   * The code of one of the campaign's results.
+   */
+  result: string;
+};
+
+/**
+ * New settings.
+ */
+export type CampaignChange = {
+  /**
+   * The revision that was read.
+   */
+  revision: number;
+  /**
+   * All settings. Those that are left out get their defaults.
+   */
+  settings: CampaignSettings;
+};
+
+/**
+ * A campaign with its lists.
+ */
+export type CampaignDetails = {
+  /**
+   * Who approved these settings.
+   */
+  approved_by?: string | null;
+  /**
+   * When.
+   */
+  approved_ms?: number | null;
+  /**
+   * Its lists.
+   */
+  lists: Array<CampaignListProgress>;
+  /**
+   * Its number.
+   */
+  number: number;
+  /**
+   * Changes with its settings.
+   */
+  revision: number;
+  /**
+   * How it calls.
+   */
+  settings: CampaignSettings;
+  /**
+   * How far it is.
+   */
+  state: CampaignStage;
+  /**
+   * Why it dials or does not.
+   */
+  status: CampaignStatus;
+};
+
+/**
+ * A field of the agents' form.
+ */
+export type CampaignField = {
+  /**
+   * What may be entered. Empty: any text.
+   */
+  choices?: Array<string>;
+  /**
+   * What agents see.
+   */
+  label: string;
+  /**
+   * The name of its answer: lower-case letters, digits and `_`.
+   */
+  name: string;
+  /**
+   * A sale cannot be saved without it.
+   */
+  required?: boolean;
+};
+
+/**
+ * The language of spoken texts.
+ */
+export type CampaignLanguage = "en" | "zh";
+
+/**
+ * A lead of a list.
+ */
+export type CampaignLead = {
+  /**
+   * The agent who has claimed it or booked its callback.
+   */
+  agent?: string | null;
+  /**
+   * Its attempts that count towards the caps.
+   */
+  attempts: number;
+  /**
+   * Its campaign.
+   */
+  campaign: number;
+  /**
+   * When the claim ends.
+   */
+  claimed_until_ms?: number | null;
+  /**
+   * The evidence of consent.
+   */
+  consent?: string | null;
+  /**
+   * It is not dialled before this time. 0: it has not been tried.
+   */
+  due_ms: number;
+  /**
+   * Further columns.
+   */
+  fields: Record<string, string>;
+  /**
+   * The call of its latest attempt.
+   */
+  last_call?: string | null;
+  /**
+   * Its list.
+   */
+  list: number;
+  /**
+   * The person's name.
+   */
+  name: string;
+  /**
+   * Its number.
+   */
+  number: number;
+  /**
+   * The telephone number to dial next.
+   */
+  phone: string;
+  /**
+   * All its telephone numbers.
+   */
+  phones: Array<string>;
+  /**
+   * Its key in the system that it came from.
+   */
+  reference?: string | null;
+  /**
+   * How far it is.
+   */
+  state: LeadState;
+  /**
+   * The person's possible time zones, comma-separated.
+   */
+  zones: string;
+};
+
+/**
+ * What changes of a list.
+ */
+export type CampaignListChange = {
+  /**
+   * Whether its leads are left alone.
+   */
+  paused?: boolean | null;
+  /**
+   * Its share of the calls, from 1 to 1,000.
+   */
+  weight?: number | null;
+};
+
+/**
+ * A list and how far its leads are.
+ */
+export type CampaignListProgress = {
+  /**
+   * Its leads in each state.
+   */
+  leads: Record<string, number>;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * Its number.
+   */
+  number: number;
+  /**
+   * `loading`, `active` or `paused`.
+   */
+  state: string;
+  /**
+   * Its share of the calls, against the weights of the other lists.
+   */
+  weight: number;
+};
+
+/**
+ * Which page.
+ */
+export type CampaignPageQuery = {
+  /**
+   * The `next` of the page before.
+   */
+  after?: number | null;
+  /**
+   * Rows: 100 unless given, 1,000 at most.
+   */
+  limit?: number | null;
+};
+
+/**
+ * A question that is answered with keys.
+ */
+export type CampaignQuestion = {
+  /**
+   * Keys from 0 to 8, and the answer that each stands for. Empty: the answer is a number.
+   */
+  choices?: Record<string, string>;
+  /**
+   * The most digits of that number.
+   */
+  digits?: number;
+  /**
+   * The name of its answer: lower-case letters, digits and `_`.
+   */
+  name: string;
+  /**
+   * What is said.
+   */
+  text: string;
+};
+
+/**
+ * A result that an agent can choose.
+ */
+export type CampaignResult = {
+  /**
+   * What is stored.
+   */
+  code: string;
+  /**
+   * What it does to the lead.
+   */
+  kind: CampaignResultKind;
+  /**
+   * What agents see.
+   */
+  label: string;
+};
+
+/**
+ * What a result does to its lead.
+ */
+export type CampaignResultKind = "sale" | "done" | "retry" | "callback" | "do-not-call";
+
+/**
+ * When a lead is called again after an outcome.
+ */
+export type CampaignRetry = {
+  /**
+   * The least wait.
+   */
+  after_minutes: number;
+  /**
+   * How often a lead is called again after this outcome.
+   */
+  max: number;
+  /**
+   * Its next number is dialled, if it has several.
+   */
+  next_number?: boolean;
+  /**
+   * The wait is made longer until the time of day differs by at least three hours.
+   */
+  other_time_of_day?: boolean;
+};
+
+/**
+ * How a campaign calls.
+ */
+export type CampaignSettings = {
+  /**
+   * What a person hears if no agent is free. Empty: an apology with the campaign's name and caller ID.
+   */
+  abandoned_text?: string;
+  /**
+   * The number that customers see. Empty: the one that the first trunk shows.
+   */
+  caller_id?: string;
+  /**
+   * New calls a second. 0: no limit.
+   */
+  calls_per_second?: number;
+  /**
+   * Whether to listen for mailboxes and call screening before a call goes to an agent or the message.
+   */
+  detects_machines?: boolean;
+  /**
+   * A configured flow that an agentless call runs in place of the message and the questions.
+   */
+  flow?: string | null;
+  /**
+   * What agents fill in.
+   */
+  form?: Array<CampaignField>;
+  /**
+   * Nothing is dialled before this time, in Unix milliseconds.
+   */
+  from_ms?: number | null;
+  /**
+   * Agents who are kept free for inbound calls.
+   */
+  inbound_reserve?: number;
+  /**
+   * The language in which its texts are spoken.
+   */
+  language?: CampaignLanguage;
+  /**
+   * Calls at a time. 0: no limit, or 10 in an agentless campaign.
+   */
+  lines?: number;
+  /**
+   * What is said to a mailbox. Empty: the call ends.
+   */
+  mailbox_text?: string;
+  /**
+   * What an agentless call says first.
+   */
+  message?: string;
+  /**
+   * How calls are started.
+   */
+  mode?: DialingMode;
+  /**
+   * Its name.
+   */
+  name?: string;
+  /**
+   * What an agentless call asks.
+   */
+  questions?: Array<CampaignQuestion>;
+  /**
+   * The queue whose agents take the calls. Only an agentless campaign needs none.
+   */
+  queue?: string | null;
+  /**
+   * In power mode: calls for each free agent, from 1 to 10.
+   */
+  ratio?: number;
+  /**
+   * What agents choose from after a call.
+   */
+  results?: Array<CampaignResult>;
+  /**
+   * When a lead is called again. A lead is not called again after an outcome without a rule.
+   */
+  retries?: {
+    abandoned?: CampaignRetry;
+    busy?: CampaignRetry;
+    congestion?: CampaignRetry;
+    connected?: CampaignRetry;
+    failed?: CampaignRetry;
+    hung-up?: CampaignRetry;
+    invalid-number?: CampaignRetry;
+    mailbox?: CampaignRetry;
+    menu?: CampaignRetry;
+    message-left?: CampaignRetry;
+    no-answer?: CampaignRetry;
+    not-dialed?: CampaignRetry;
+    reached?: CampaignRetry;
+    rejected?: CampaignRetry;
+    screening?: CampaignRetry;
+    unavailable?: CampaignRetry;
+  };
+  /**
+   * How long a customer's phone rings.
+   */
+  ring_seconds?: number;
+  /**
+   * Its own copy of a rule set.
+   */
+  rules?: CallingRules;
+  /**
+   * What is said to a call screening. Empty: the call ends.
+   */
+  screening_text?: string;
+  /**
+   * What agents read.
+   */
+  script?: string;
+  /**
+   * The IANA time zone of the campaign's days. Empty: saving fills in that of the first calendar, or UTC.
+   */
+  time_zone?: string;
+  /**
+   * Nothing is dialled from this time on.
+   */
+  until_ms?: number | null;
+  /**
+   * How long an agent has after a call.
+   */
+  wrap_up_seconds?: number;
+};
+
+/**
+ * How far a campaign is.
+ */
+export type CampaignStage = "draft" | "approved" | "running" | "paused" | "finished";
+
+/**
+ * A new state.
+ */
+export type CampaignStateChange = {
+  /**
+   * If given, the settings must still be of this revision.
+   */
+  revision?: number | null;
+  /**
+   * The state.
+   */
+  state: CampaignStage;
+};
+
+/**
+ * Why a campaign dials or does not.
+ */
+export type CampaignStatus = {
+  /**
+   * For programs. Later releases add codes.
+   */
+  code: string;
+  /**
+   * In English.
+   */
+  text: string;
+  /**
+   * In Chinese.
+   */
+  text_zh: string;
+  /**
+   * When that ends by itself, if it is known.
+   */
+  until_ms?: number | null;
+};
+
+/**
+ * A campaign in a list.
+ */
+export type CampaignSummary = {
+  /**
+   * Its calls in progress.
+   */
+  calls: number;
+  /**
+   * Its leads that are still to be dialled.
+   */
+  leads_waiting: number;
+  /**
+   * How its calls are started.
+   */
+  mode: DialingMode;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * Its number.
+   */
+  number: number;
+  /**
+   * Its queue.
+   */
+  queue?: string | null;
+  /**
+   * How far it is.
+   */
+  state: CampaignStage;
+  /**
+   * Why it dials or does not.
+   */
+  status: CampaignStatus;
+};
+
+/**
+ * What an agent has to do in campaigns.
+ */
+export type CampaignWork = {
+  /**
+   * Their first 100 personal callbacks, the earliest first.
+   */
+  callbacks: Array<CampaignLead>;
+  /**
+   * The lead that they talk to, owe a result for, or have taken.
+   */
+  current?: CampaignWorkItem | null;
+};
+
+/**
+ * A lead with what an agent needs for its call.
+ */
+export type CampaignWorkItem = {
+  /**
+   * The call that takes a result; none before the lead is dialled.
+   */
+  call?: string | null;
+  /**
+   * The name of the campaign.
+   */
+  campaign_name: string;
+  /**
+   * What to fill in.
+   */
+  form: Array<CampaignField>;
+  /**
+   * The lead.
+   */
+  lead: CampaignLead;
+  /**
+   * What to choose from.
+   */
+  results: Array<CampaignResult>;
+  /**
+   * What to read.
+   */
+  script: string;
 };
 
 /**
@@ -2339,6 +2957,11 @@ export type DialFailure = {
 };
 
 /**
+ * How calls are started.
+ */
+export type DialingMode = "manual" | "preview" | "progressive" | "power" | "predictive" | "agentless";
+
+/**
  * A command.
  */
 export type Do = {
@@ -2668,6 +3291,42 @@ export type Do = {
    * At most 1,024 bytes. It replaces an earlier note; an empty one removes it.
    */
   note: string;
+};
+
+/**
+ * A number that no campaign calls.
+ */
+export type DoNotCallEntry = {
+  /**
+   * Who added it; none if a flow did.
+   */
+  added_by?: string | null;
+  /**
+   * When it was added.
+   */
+  at_ms: number;
+  /**
+   * The number in E.164.
+   */
+  phone: string;
+  /**
+   * Where the request came from.
+   */
+  source: string;
+};
+
+/**
+ * A request not to be called.
+ */
+export type DoNotCallRequest = {
+  /**
+   * The number, with its country code unless `[numbering]` gives that.
+   */
+  phone: string;
+  /**
+   * Where the request came from.
+   */
+  source?: string;
 };
 
 /**
@@ -4074,6 +4733,11 @@ export type Lane = "caller" | "node" | "queue" | "agent";
  * The language of a file.
  */
 export type Language = "en" | "zh";
+
+/**
+ * How far a lead is.
+ */
+export type LeadState = "waiting" | "calling" | "talked" | "callback" | "done" | "exhausted" | "blocked";
 
 /**
  * Which node is to lead.
@@ -5942,6 +6606,34 @@ export type PageOfCallback = {
    * The rows.
    */
   items: Array<Callback>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfCampaignLead = {
+  /**
+   * The rows.
+   */
+  items: Array<CampaignLead>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfCampaignSummary = {
+  /**
+   * The rows.
+   */
+  items: Array<CampaignSummary>;
   /**
    * The `after` of the next page, if there is one.
    */
