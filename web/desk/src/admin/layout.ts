@@ -52,7 +52,7 @@ export const LAYOUTS: Record<string, Layout> = {
       account: ["proxy", "from_user", "from_domain", "identity", "forwarded", "dtmf"],
       sip: ["codecs", "user_phone", "headers"],
       incoming: ["sources", "trusted", "calls_in_max", "calls_in_per_second"],
-      outgoing: ["calls_out_max", "calls_out_per_second", "ring_seconds", "record", "wrap_up_seconds"],
+      outgoing: ["caller_ids", "calls_out_max", "calls_out_per_second", "ring_seconds", "record", "wrap_up_seconds"],
       several: ["priority", "weight", "failover", "response_seconds", "probe_seconds", "probe_misses"],
     },
   },
