@@ -5,9 +5,12 @@ use serde::{Deserialize, Serialize};
 use tandem_center::dialer;
 use tandem_center::directory::Role;
 use tandem_center::entry::Care;
+use tandem_store::jobs::JobKind;
 use tandem_store::{Failure, Rules, Transaction};
 
 use crate::campaign::{self, CampaignStage};
+use crate::lists::do_not_call_file::DoNotCallImport;
+use crate::lists::job::ListImport;
 use crate::picking::{self, RefusedLead};
 use crate::settings::CampaignSettings;
 use crate::work::{self, CampaignCallResult};
@@ -144,6 +147,7 @@ pub struct Campaigns;
 impl Rules for Campaigns {
     const NAME: &str = "campaigns";
     const SCHEMA: &str = include_str!("schema.sql");
+    const JOBS: &[JobKind] = &[JobKind::of::<ListImport>(), JobKind::of::<DoNotCallImport>()];
     type Command = CampaignCommand;
     type Output = i64;
 

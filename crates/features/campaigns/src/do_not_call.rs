@@ -18,10 +18,15 @@ pub struct DoNotCallEntry {
     pub source: String,
 }
 
-/// Adds a number in E.164, and answers whether it is new. The first request stays on record.
+/// Adds a number in E.164, and answers whether it is new. The first request stays on record, unless it came from an
+/// unfinished import, which would remove the number if it were cancelled.
 pub fn add(tx: &Transaction<'_>, phone: &str, source: &str) -> rusqlite::Result<bool> {
     let mut insert =
-        tx.db.prepare_cached("INSERT OR IGNORE INTO do_not_call VALUES (?1, ?2, ?3, ?4)")?;
+        tx.db.prepare_cached(
+        "INSERT INTO do_not_call VALUES (?1, ?2, ?3, ?4) ON CONFLICT DO UPDATE SET at_ms = ?2, added_by = ?3, source = ?4
+         WHERE source != ?4
+           AND source IN (SELECT 'import ' || id FROM job WHERE kind = 'do-not-call-import' AND ended_ms IS NULL)",
+    )?;
     Ok(insert.execute(params![phone, tx.at, tx.person(), source])? > 0)
 }
 

@@ -17,6 +17,8 @@ mod feature;
 mod flows;
 mod http;
 pub mod leads;
+pub mod lists;
+pub mod numbers;
 pub mod outcome;
 pub mod picking;
 pub mod settings;

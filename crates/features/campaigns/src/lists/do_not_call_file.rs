@@ -1,0 +1,177 @@
+//! Imports a file of numbers into the do-not-call list: the check of the file, and the job that writes them.
+//!
+//! A number is protected from the step that writes it. Cancelling removes the numbers that still have the job as their
+//! source; [`do_not_call::add`] replaces that source if somebody asks for the same number meanwhile.
+
+use std::collections::BTreeSet;
+
+use rusqlite::Connection;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_center::directory::Role;
+use tandem_center::numbering::Numbering;
+use tandem_store::jobs::{Job, NewJob, Next, Step};
+use tandem_store::{Failure, Transaction, json};
+
+use super::report::Skipped;
+use super::{ROWS_MAX, errors, table};
+use crate::do_not_call;
+use crate::numbers::Numbers;
+
+/// Numbers that one step writes, or looks at while undoing.
+const STEP_NUMBERS: usize = 1_000;
+
+/// What became of a do-not-call file.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default)]
+pub struct DoNotCallCounts {
+    /// Rows that were read.
+    pub rows: u32,
+    /// Numbers that are new on the list.
+    pub added: u32,
+    /// Numbers that were on the list before.
+    pub already_listed: u32,
+    /// Numbers that the file repeats.
+    pub duplicates: u32,
+    /// Rows without a number, or with one that cannot be read. Their other numbers are added.
+    pub invalid: u32,
+    /// Numbers that their country's numbering plan does not have. They are added, but may be misspelt.
+    pub unknown: u32,
+}
+
+/// The result of importing a do-not-call file, or its preview.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct DoNotCallReport {
+    /// The job that imports it. None in a preview.
+    pub job: Option<i64>,
+    /// What became of the rows.
+    pub counts: DoNotCallCounts,
+    /// The first 20 invalid rows and unknown numbers, each with its line and the reason.
+    pub problems: Vec<String>,
+    /// The invalid rows as a CSV file with the reason in the first column. It can be corrected and imported.
+    pub skipped_csv: Option<String>,
+}
+
+/// Checks a file, and returns the report and the job's input as JSON. A number need not exist to be forbidden.
+pub fn plan(
+    db: &Connection,
+    (numbering, country_code): (&Numbering, &str),
+    file: &[u8],
+    encoding: Option<&str>,
+) -> Result<(DoNotCallReport, Vec<String>), Failure> {
+    table::read(file, encoding, |table, rows| {
+        let (mut numbers, mut skipped) = (Numbers::new(numbering), Skipped::default());
+        let (mut counts, mut phones) = (DoNotCallCounts::default(), BTreeSet::new());
+        for row in rows {
+            let row = row?;
+            counts.rows += 1;
+            let (written, mut problem) = match table.lead(&row, numbering, country_code) {
+                Ok(lead) if lead.phones.is_empty() => {
+                    (Vec::new(), Some(errors::lead_without_number()))
+                }
+                Ok(lead) => (lead.phones, None),
+                Err(error) => (Vec::new(), Some(error)),
+            };
+            for phone in written {
+                let checked = numbers.check(&phone).map(|number| number.phone).or_else(|error| {
+                    let phone = numbers.e164(&phone)?;
+                    counts.unknown += 1;
+                    skipped.mention(row.line, &format!("{}; it is added anyway", error.message));
+                    Ok(phone)
+                });
+                match checked {
+                    Ok(phone) => counts.duplicates += u32::from(!phones.insert(phone)),
+                    Err(error) => problem = Some(error),
+                }
+            }
+            if let Some(error) = problem {
+                counts.invalid += 1;
+                skipped.add(row, &error.message);
+            }
+            if counts.rows > ROWS_MAX {
+                return Err(errors::list_too_many_rows(ROWS_MAX).into());
+            }
+        }
+        if phones.is_empty() {
+            return Err(skipped.all_invalid().into());
+        }
+        let phones = Vec::from_iter(phones);
+        for phone in &phones {
+            counts.already_listed += u32::from(do_not_call::contains(db, phone)?);
+        }
+        counts.added = phones.len() as u32 - counts.already_listed;
+        let (problems, skipped_csv) = skipped.finish(&table.headings);
+        // Listed numbers are sent too: they may belong to an import that is cancelled later.
+        let parts = phones.chunks(STEP_NUMBERS).map(|part| json(&part)).collect();
+        Ok((DoNotCallReport { job: None, counts, problems, skipped_csv }, parts))
+    })?
+}
+
+/// The job.
+#[derive(Debug)]
+pub struct DoNotCallImport;
+
+/// How far the job is.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct DoNotCallCursor {
+    counts: DoNotCallCounts,
+    /// The next part of the input.
+    part: u32,
+    /// Undoing has passed this number.
+    undone: String,
+}
+
+impl DoNotCallImport {
+    /// The job for a plan with these counts.
+    #[must_use]
+    pub fn job(counts: &DoNotCallCounts) -> NewJob {
+        let total = counts.added + counts.already_listed;
+        let counts = DoNotCallCounts { added: 0, already_listed: 0, ..counts.clone() };
+        NewJob::of::<Self>(
+            "",
+            total.into(),
+            &DoNotCallCursor { counts, part: 0, undone: String::new() },
+        )
+    }
+}
+
+fn source(job: i64) -> String {
+    format!("import {job}")
+}
+
+impl Job for DoNotCallImport {
+    const KIND: &str = "do-not-call-import";
+    const ROLE: Role = Role::Supervisor;
+    type Cursor = DoNotCallCursor;
+    type Output = DoNotCallCounts;
+
+    fn step(
+        tx: &Transaction<'_>,
+        step: &mut Step<'_>,
+        cursor: &mut DoNotCallCursor,
+    ) -> Result<Next<DoNotCallCounts>, Failure> {
+        let Some(phones) = step.part::<Vec<String>>(tx, cursor.part)? else {
+            return Ok(Next::Done(cursor.counts.clone()));
+        };
+        let source = source(step.job);
+        for phone in &phones {
+            let is_new = do_not_call::add(tx, phone, &source)?;
+            cursor.counts.added += u32::from(is_new);
+            cursor.counts.already_listed += u32::from(!is_new);
+        }
+        cursor.part += 1;
+        step.done += phones.len() as i64;
+        Ok(Next::Continue)
+    }
+
+    fn undo(tx: &Transaction<'_>, job: i64, cursor: &mut DoNotCallCursor) -> Result<bool, Failure> {
+        let sql = "SELECT max(phone) FROM (SELECT phone FROM do_not_call WHERE phone > ?1 ORDER BY phone LIMIT ?2)";
+        let last: Option<String> =
+            tx.db.query_row(sql, (&cursor.undone, STEP_NUMBERS as i64), |row| row.get(0))?;
+        let Some(last) = last else { return Ok(true) };
+        let sql = "DELETE FROM do_not_call WHERE phone > ?1 AND phone <= ?2 AND source = ?3";
+        tx.run(sql, (&cursor.undone, &last, source(job)))?;
+        cursor.undone = last;
+        Ok(false)
+    }
+}

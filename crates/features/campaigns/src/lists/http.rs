@@ -1,0 +1,275 @@
+//! The routes that load lists and import do-not-call files.
+
+use std::time::Duration;
+
+use actix_web::{HttpResponse, web};
+use rusqlite::Connection;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_http::body;
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, post};
+use tandem_http::jobs::{self, Upload};
+use tandem_http::routes::Person;
+use tandem_http::shared::Api;
+use tandem_http::submit::reader;
+use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
+use tandem_store::Failure;
+use tandem_store::jobs::NewJob;
+use tokio::sync::{Mutex, MutexGuard};
+use tokio::time::timeout;
+
+use super::do_not_call_file::{self, DoNotCallImport, DoNotCallReport};
+use super::errors;
+use super::job::{self, ListImport};
+use super::plan::{self, LeadBody, Plan, Target};
+use super::report::ListReport;
+use crate::http::planned;
+use crate::settings::CampaignSettings;
+
+/// Bytes of a file, and of leads as JSON. A larger body is refused.
+const FILE_BYTES_MAX: usize = 64 << 20;
+const JSON_BYTES_MAX: usize = 16 << 20;
+
+const NAME_CHARACTERS_MAX: usize = 100;
+const WEIGHT_MAX: u32 = 1_000;
+
+/// How long checking a file may take, and how long a request waits for the check of another one.
+const TIMEOUT: Duration = Duration::from_secs(600);
+
+/// A checked file is in memory until it is in the log, so a node takes one at a time.
+static ONE_FILE: Mutex<()> = Mutex::const_new(());
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    post(
+        "/api/v1/campaigns/{campaign}/lists/import",
+        "Loads a CSV or XLSX file, which is the body, as a new list of a campaign",
+        || web::post().to(from_file),
+    )
+    .named("importCampaignList")
+    .with_integers(&["campaign"])
+    .of_role(Role::Supervisor)
+    .takes_file()
+    .asks(|schemas| schemas.subschema_for::<LoadListQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<ListReport>())),
+    post("/api/v1/campaigns/{campaign}/lists", "Loads leads as a new list of a campaign", || {
+        web::post().to(from_json)
+    })
+    .named("createCampaignList")
+    .with_integers(&["campaign"])
+    .of_role(Role::Supervisor)
+    .takes(|schemas| schemas.subschema_for::<LeadsBody>())
+    .asks(|schemas| schemas.subschema_for::<LoadListQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<ListReport>())),
+    post(
+        "/api/v1/campaigns/do-not-call/import",
+        "Adds the numbers of a CSV or XLSX file, which is the body, to the do-not-call list",
+        || web::post().to(import_do_not_call),
+    )
+    .named("importDoNotCall")
+    .of_role(Role::Supervisor)
+    .takes_file()
+    .asks(|schemas| schemas.subschema_for::<DoNotCallImportQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<DoNotCallReport>())),
+];
+
+/// How to load a list.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+struct LoadListQuery {
+    /// The list's name, up to 100 characters. Only a preview needs none.
+    name: String,
+    /// The list's share of the campaign's calls, from 1 to 1,000; 1 by default.
+    weight: Option<u32>,
+    /// A preview: only reports what would be loaded.
+    dry_run: bool,
+    /// Also loads numbers that their country's numbering plan does not have, such as those of a test system.
+    allow_unknown_numbers: bool,
+    /// For a file: the country code of numbers that begin with neither + nor 0, such as `1`.
+    country_code: String,
+    /// For a file: its encoding, such as `windows-1250`, if that cannot be detected.
+    encoding: Option<String>,
+    /// Answers 202 as soon as the job has started, with the counts that are expected.
+    background: bool,
+    /// Different for each list, 1 to 64 bytes. A request that is repeated with the same id starts no second job.
+    command: Option<String>,
+}
+
+/// How to import a do-not-call file.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+struct DoNotCallImportQuery {
+    /// A preview: only reports what would be added.
+    dry_run: bool,
+    /// The country code of numbers that begin with neither + nor 0, such as `1`.
+    country_code: String,
+    /// The file's encoding, such as `windows-1250`, if that cannot be detected.
+    encoding: Option<String>,
+    /// Answers 202 as soon as the job has started, with the counts that are expected.
+    background: bool,
+    /// Different for each import, 1 to 64 bytes. A request that is repeated with the same id starts no second job.
+    command: Option<String>,
+}
+
+/// The leads of a new list.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct LeadsBody {
+    /// In the order in which they are called.
+    leads: Vec<LeadBody>,
+}
+
+async fn from_file(
+    api: web::Data<Api>,
+    Person(who): Person,
+    campaign: web::Path<i64>,
+    query: web::Query<LoadListQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let settings = admit(&api, &who, *campaign, &query).await?;
+    let file = body::whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
+    let encoding = query.encoding.clone();
+    load(&api, &who, (*campaign, settings), query.into_inner(), move |db, target| {
+        plan::of_file(db, target, &file, encoding.as_deref())
+    })
+    .await
+}
+
+async fn from_json(
+    api: web::Data<Api>,
+    Person(who): Person,
+    campaign: web::Path<i64>,
+    query: web::Query<LoadListQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let settings = admit(&api, &who, *campaign, &query).await?;
+    let LeadsBody { leads } = body::json(&who, payload, (JSON_BYTES_MAX, "a list")).await?;
+    let check = move |db: &Connection, target: Target<'_>| plan::of_leads(db, target, leads);
+    load(&api, &who, (*campaign, settings), query.into_inner(), check).await
+}
+
+/// Checks what can be checked without the body, and returns the campaign's settings.
+async fn admit(
+    api: &Api,
+    who: &Claims,
+    campaign: i64,
+    query: &LoadListQuery,
+) -> Result<CampaignSettings, ErrorBody> {
+    require(who, Role::Supervisor)?;
+    jobs::require_version_5(api).await?;
+    let settings = planned(api, who, campaign).await?.settings;
+    let length = query.name.trim().chars().count();
+    if length > NAME_CHARACTERS_MAX || length == 0 && !query.dry_run {
+        return Err(errors::list_name_invalid(NAME_CHARACTERS_MAX));
+    }
+    if query.weight.is_some_and(|weight| !(1..=WEIGHT_MAX).contains(&weight)) {
+        return Err(errors::list_weight_invalid(WEIGHT_MAX));
+    }
+    Ok(settings)
+}
+
+async fn load(
+    api: &Api,
+    who: &Claims,
+    (campaign, settings): (i64, CampaignSettings),
+    query: LoadListQuery,
+    check: impl FnOnce(&Connection, Target<'_>) -> Result<Plan, Failure> + Send + 'static,
+) -> Result<HttpResponse, ErrorBody> {
+    let country_code = country_code(&query.country_code)?;
+    // Rows must not be skipped as duplicates of a list that is then cancelled.
+    if !query.dry_run {
+        jobs::wait_for_earlier::<ListImport>(api).await?;
+    }
+    let (numbering, zone) = (api.config.numbering.rule(), settings.time_zone.clone());
+    let allow_unknown_numbers = query.allow_unknown_numbers;
+    let (alone, plan) = checked(api, move |db| {
+        job::require_open(db, campaign)?;
+        let (zone, numbering, country_code) = (&zone, &numbering, &country_code);
+        check(db, Target { campaign, zone, numbering, country_code, allow_unknown_numbers })
+    })
+    .await?;
+    let job = ListImport::job(campaign, query.name.trim(), query.weight.unwrap_or(1), &plan);
+    let Plan { mut report, parts } = plan;
+    if !query.dry_run {
+        report.job = Some(start(api, who, parts, job, query.command).await?);
+    }
+    drop(alone);
+    if let Some(job) = report.job.filter(|_| !query.background) {
+        let loaded = jobs::wait::<ListImport>(api, job).await?;
+        (report.list, report.counts) = (loaded.list, loaded.counts);
+    }
+    report.notes = report.counts.notes(&settings.time_zone, settings.rules.needs_consent);
+    Ok(answer(report.job.filter(|_| query.background), &report))
+}
+
+async fn import_do_not_call(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<DoNotCallImportQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    jobs::require_version_5(&api).await?;
+    let DoNotCallImportQuery { dry_run, country_code: code, encoding, background, command } =
+        query.into_inner();
+    let (numbering, code) = (api.config.numbering.rule(), country_code(&code)?);
+    let file = body::whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
+    let (alone, (mut report, parts)) = checked(&api, move |db| {
+        do_not_call_file::plan(db, (&numbering, &code), &file, encoding.as_deref())
+    })
+    .await?;
+    if !dry_run {
+        report.job =
+            Some(start(&api, &who, parts, DoNotCallImport::job(&report.counts), command).await?);
+    }
+    drop(alone);
+    if let Some(job) = report.job.filter(|_| !background) {
+        report.counts = jobs::wait::<DoNotCallImport>(&api, job).await?;
+    }
+    Ok(answer(report.job.filter(|_| background), &report))
+}
+
+/// The digits of a country code, or nothing. In a URL, a plus arrives as a space.
+fn country_code(written: &str) -> Result<String, ErrorBody> {
+    let code = written.trim_start_matches([' ', '+']);
+    let is_code =
+        code.len() <= 3 && !code.starts_with('0') && code.bytes().all(|byte| byte.is_ascii_digit());
+    if is_code { Ok(code.to_owned()) } else { Err(errors::list_country_code_invalid(written)) }
+}
+
+/// Checks a file against everything that is committed, when no other file is in memory.
+async fn checked<T: Send + 'static>(
+    api: &Api,
+    check: impl FnOnce(&Connection) -> Result<T, Failure> + Send + 'static,
+) -> Result<(MutexGuard<'static, ()>, T), ErrorBody> {
+    let alone = timeout(TIMEOUT, ONE_FILE.lock()).await.map_err(|_| Unavailable::Busy)?;
+    let records = reader(api, true).await?;
+    let checked = records.ask_within(TIMEOUT, move |db| match check(db) {
+        Ok(checked) => Ok(Ok(checked)),
+        Err(Failure::Refused(error) | Failure::Noted(error)) => Ok(Err(error)),
+        Err(Failure::Store(error)) => Err(error),
+    });
+    Ok((alone, checked.await??))
+}
+
+async fn start(
+    api: &Api,
+    who: &Claims,
+    parts: Vec<String>,
+    job: NewJob,
+    command: Option<String>,
+) -> Result<i64, ErrorBody> {
+    let mut upload = Upload::new(api, who);
+    for part in parts {
+        upload.add_json(part.as_bytes()).await?;
+    }
+    upload.start(job, command).await
+}
+
+/// 202 with the address of a job that is still running, or else 200.
+fn answer(running: Option<i64>, report: &impl Serialize) -> HttpResponse {
+    let Some(job) = running else { return HttpResponse::Ok().json(report) };
+    HttpResponse::Accepted().insert_header(("Location", format!("/api/v1/jobs/{job}"))).json(report)
+}

@@ -1,0 +1,154 @@
+//! The job that writes a checked list. Nobody is called from the list until its last step.
+//!
+//! Each step looks again for duplicates and forbidden numbers, which may have been added since the check.
+
+use rusqlite::Connection;
+use serde::{Deserialize, Serialize};
+use tandem_center::directory::Role;
+use tandem_store::jobs::{Job, NewJob, Next, Step};
+use tandem_store::{Failure, Transaction};
+
+use super::plan::{Plan, STEP_NUMBERS};
+use super::report::ListCounts;
+use crate::leads::{self, NewLead};
+use crate::{do_not_call, errors};
+
+/// What one step writes. Leads come first.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) enum Part {
+    Leads(Vec<NewLead>),
+    DoNotCall(Vec<String>),
+}
+
+/// The job.
+#[derive(Debug)]
+pub struct ListImport;
+
+/// The result of the job.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LoadedList {
+    /// The new list; none if no row became a lead.
+    pub list: Option<i64>,
+    /// What became of the rows.
+    pub counts: ListCounts,
+}
+
+/// The list to make, and how far the job is.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct ListCursor {
+    campaign: i64,
+    name: String,
+    weight: u32,
+    result: LoadedList,
+    /// The next part of the input.
+    part: u32,
+}
+
+impl ListImport {
+    /// The job that loads a plan as a new list.
+    #[must_use]
+    pub fn job(campaign: i64, name: &str, weight: u32, plan: &Plan) -> NewJob {
+        let counts = plan.report.counts.clone();
+        let total = counts.loaded.into();
+        let result =
+            LoadedList { list: None, counts: ListCounts { added_to_do_not_call: 0, ..counts } };
+        let cursor = ListCursor { campaign, name: name.to_owned(), weight, result, part: 0 };
+        NewJob::of::<Self>(&format!("campaign {campaign}"), total, &cursor)
+    }
+}
+
+impl Job for ListImport {
+    const KIND: &str = "campaign-list-import";
+    const ROLE: Role = Role::Supervisor;
+    type Cursor = ListCursor;
+    type Output = LoadedList;
+
+    fn step(
+        tx: &Transaction<'_>,
+        step: &mut Step<'_>,
+        cursor: &mut ListCursor,
+    ) -> Result<Next<LoadedList>, Failure> {
+        match step.part(tx, cursor.part)? {
+            Some(Part::Leads(leads)) => {
+                step.done += leads.len() as i64;
+                add_leads(tx, cursor, leads)?;
+            }
+            Some(Part::DoNotCall(phones)) => {
+                // A request not to be called is not taken back.
+                step.commit();
+                for phone in phones {
+                    let is_new = do_not_call::add(tx, &phone, "list status")?;
+                    cursor.result.counts.added_to_do_not_call += u32::from(is_new);
+                }
+            }
+            None => {
+                let sql = "UPDATE campaign_list SET state = 'active' WHERE number = ?1";
+                tx.run(sql, [cursor.result.list])?;
+                return Ok(Next::Done(cursor.result.clone()));
+            }
+        }
+        cursor.part += 1;
+        Ok(Next::Continue)
+    }
+
+    fn undo(tx: &Transaction<'_>, _: i64, cursor: &mut ListCursor) -> Result<bool, Failure> {
+        let Some(list) = cursor.result.list else { return Ok(true) };
+        let sql = "DELETE FROM campaign_lead WHERE number IN
+                   (SELECT number FROM campaign_lead WHERE list = ?1 ORDER BY number LIMIT ?2)";
+        if tx.db.prepare_cached(sql)?.execute([list, STEP_NUMBERS as i64])? > 0 {
+            return Ok(false);
+        }
+        tx.run("DELETE FROM campaign_lead_count WHERE list = ?1", [list])?;
+        tx.run("DELETE FROM campaign_list WHERE number = ?1", [list])?;
+        Ok(true)
+    }
+}
+
+fn add_leads(
+    tx: &Transaction<'_>,
+    cursor: &mut ListCursor,
+    leads: Vec<NewLead>,
+) -> Result<(), Failure> {
+    require_open(tx.db, cursor.campaign)?;
+    let LoadedList { list, counts } = &mut cursor.result;
+    for lead in leads {
+        let mut is_forbidden = true;
+        for phone in &lead.phones {
+            is_forbidden = is_forbidden && do_not_call::contains(tx.db, phone)?;
+        }
+        if is_forbidden {
+            (counts.loaded, counts.do_not_call) = (counts.loaded - 1, counts.do_not_call + 1);
+        } else if is_in_campaign(tx.db, cursor.campaign, &lead.phones[0])? {
+            (counts.loaded, counts.already_in_campaign) =
+                (counts.loaded - 1, counts.already_in_campaign + 1);
+        } else {
+            let number = match *list {
+                Some(number) => number,
+                None => {
+                    let sql = "INSERT INTO campaign_list (campaign, name, weight, state) VALUES (?1, ?2, ?3, 'loading')";
+                    tx.run(sql, (cursor.campaign, &cursor.name, cursor.weight))?;
+                    *list.insert(tx.db.last_insert_rowid())
+                }
+            };
+            leads::insert(tx, number, &lead)?;
+        }
+    }
+    Ok(())
+}
+
+/// Refuses a campaign that is finished or gone.
+pub(super) fn require_open(db: &Connection, campaign: i64) -> Result<(), Failure> {
+    let sql = "SELECT 1 FROM campaign WHERE number = ?1 AND state != 'finished'";
+    let is_open = db.prepare_cached(sql)?.exists([campaign])?;
+    if is_open { Ok(()) } else { Err(errors::campaign_is_finished().into()) }
+}
+
+/// Whether a lead of the campaign has this number.
+pub(super) fn is_in_campaign(
+    db: &Connection,
+    campaign: i64,
+    phone: &str,
+) -> rusqlite::Result<bool> {
+    let sql = "SELECT 1 FROM campaign_lead_phone WHERE phone = ?1 AND campaign = ?2";
+    db.prepare_cached(sql)?.exists((phone, campaign))
+}

@@ -1,0 +1,388 @@
+//! Checks the rows of a list against the numbering plans, the campaign and the do-not-call list, and prepares the input
+//! of the job that loads them. Writes nothing, so it is also the preview.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use rusqlite::Connection;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_center::flow::VALUE_BYTES_MAX;
+use tandem_center::numbering::Numbering;
+use tandem_protocol::error::ErrorBody;
+use tandem_store::sheets::sheet::Row;
+use tandem_store::{Failure, json};
+
+use super::job::{self, Part};
+use super::report::{ListCounts, ListReport, Skipped};
+use super::{ROWS_MAX, columns, errors, table};
+use crate::do_not_call;
+use crate::leads::NewLead;
+use crate::numbers::{CheckedNumber, Numbers};
+
+/// Numbers and further fields of one lead. A row with more is skipped.
+const PHONES_MAX: usize = 10;
+const FIELDS_MAX: usize = 40;
+
+/// Numbers that one step of a job writes, and the bytes of text after which a step takes no further lead.
+pub(super) const STEP_NUMBERS: usize = 250;
+const STEP_BYTES: usize = 128 << 10;
+
+/// Bytes of a job's input, which this node holds in memory. A larger list is refused.
+const INPUT_BYTES_MAX: usize = 384 << 20;
+
+/// Leads that a report shows.
+const FIRST: usize = 10;
+
+/// VICIdial's statuses. Every other one, such as NEW, NA or B, is called.
+const DO_NOT_CALL: [&str; 3] = ["DNC", "DNCL", "DNCC"];
+const FINISHED: [&str; 7] = ["SALE", "XFER", "NI", "DEC", "NP", "DC", "ADC"];
+const CALLBACK: [&str; 2] = ["CALLBK", "CBHOLD"];
+
+/// What a consent column says when there is none.
+const NO_CONSENT: [&str; 27] = [
+    "no",
+    "n",
+    "false",
+    "f",
+    "0",
+    "0.0",
+    "-",
+    "none",
+    "null",
+    "nan",
+    "n/a",
+    "unknown",
+    "pending",
+    "withdrawn",
+    "revoked",
+    "refused",
+    "declined",
+    "opt-out",
+    "opted out",
+    "nein",
+    "falsch",
+    "widerrufen",
+    "否",
+    "无",
+    "不同意",
+    "未授权",
+    "拒绝",
+];
+
+/// A person to call.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct LeadBody {
+    /// Up to ten numbers, in the order in which they are tried.
+    pub phones: Vec<String>,
+    /// The person's name.
+    #[serde(default)]
+    pub name: String,
+    /// IANA time zones, comma-separated. They are added to those of the numbers.
+    pub time_zone: Option<String>,
+    /// The evidence of consent, such as where and when it was given.
+    pub consent: Option<String>,
+    /// The person's key in your own system.
+    pub reference: Option<String>,
+    /// Up to 40 texts for agents and flows. Their names consist of small letters, digits and underscores.
+    #[serde(default)]
+    pub fields: BTreeMap<String, String>,
+}
+
+/// What rows are checked against.
+#[derive(Clone, Copy, Debug)]
+pub struct Target<'a> {
+    /// The campaign.
+    pub campaign: i64,
+    /// Its time zone, for leads that have no other.
+    pub zone: &'a str,
+    /// How numbers are written.
+    pub numbering: &'a Numbering,
+    /// Put before numbers of a file that begin with neither + nor 0. May be empty.
+    pub country_code: &'a str,
+    /// Whether numbers are loaded that their country's numbering plan does not have.
+    pub allow_unknown_numbers: bool,
+}
+
+/// A checked list.
+#[derive(Debug)]
+pub struct Plan {
+    /// What will become of the rows.
+    pub report: ListReport,
+    /// The job's input, as JSON.
+    pub parts: Vec<String>,
+}
+
+/// Checks a CSV file or workbook.
+pub fn of_file(
+    db: &Connection,
+    target: Target<'_>,
+    file: &[u8],
+    encoding: Option<&str>,
+) -> Result<Plan, Failure> {
+    table::read(file, encoding, |table, rows| {
+        let mut planner = Planner::new(db, target, table.is_vicidial());
+        planner.report.columns = table.columns();
+        for row in rows {
+            let row = row?;
+            planner.add(table.lead(&row, target.numbering, target.country_code), row)?;
+        }
+        planner.finish(&table.headings)
+    })?
+}
+
+/// Checks leads that a program has sent. Their lines are their positions, from 1.
+pub fn of_leads(
+    db: &Connection,
+    target: Target<'_>,
+    leads: Vec<LeadBody>,
+) -> Result<Plan, Failure> {
+    let mut planner = Planner::new(db, target, false);
+    for (line, lead) in (1..).zip(leads) {
+        let reference = lead.reference.clone().unwrap_or_default();
+        let cells = vec![lead.phones.join("; "), lead.name.clone(), reference];
+        planner.add(Ok(lead), Row { line, cells })?;
+    }
+    planner.finish(&["phone", "name", "reference"].map(str::to_owned))
+}
+
+/// Why a row is not loaded.
+enum Skip {
+    Invalid(ErrorBody),
+    Duplicate { line: usize },
+    InCampaign,
+    DoNotCall,
+    Finished(String),
+}
+
+struct Planner<'a> {
+    db: &'a Connection,
+    target: Target<'a>,
+    is_vicidial: bool,
+    numbers: Numbers<'a>,
+    /// The line of each number so far.
+    seen: HashMap<String, usize>,
+    /// Numbers whose status puts them on the do-not-call list.
+    forbidden: BTreeSet<String>,
+    /// The leads of the next part, with the count of their numbers and bytes.
+    batch: (Vec<NewLead>, usize, usize),
+    parts: Vec<String>,
+    input_bytes: usize,
+    skipped: Skipped,
+    report: ListReport,
+}
+
+impl<'a> Planner<'a> {
+    fn new(db: &'a Connection, target: Target<'a>, is_vicidial: bool) -> Self {
+        Self {
+            db,
+            target,
+            is_vicidial,
+            numbers: Numbers::new(target.numbering),
+            seen: HashMap::new(),
+            forbidden: BTreeSet::new(),
+            batch: Default::default(),
+            parts: Vec::new(),
+            input_bytes: 0,
+            skipped: Skipped::default(),
+            report: ListReport::default(),
+        }
+    }
+
+    fn add(&mut self, lead: Result<LeadBody, ErrorBody>, row: Row) -> Result<(), Failure> {
+        self.report.counts.rows += 1;
+        if self.report.counts.rows > ROWS_MAX {
+            return Err(errors::list_too_many_rows(ROWS_MAX).into());
+        }
+        let judged = match lead {
+            Ok(lead) => self.judge(lead, row.line)?,
+            Err(error) => Err(Skip::Invalid(error)),
+        };
+        let counts = &mut self.report.counts;
+        let (count, reason) = match judged {
+            Ok(lead) => return Ok(self.keep(lead)?),
+            Err(Skip::Invalid(error)) => (&mut counts.invalid, error.message),
+            Err(Skip::Duplicate { line }) => {
+                (&mut counts.duplicates, format!("line {line} has the same number"))
+            }
+            Err(Skip::InCampaign) => {
+                (&mut counts.already_in_campaign, "the campaign already has this number".into())
+            }
+            Err(Skip::DoNotCall) => {
+                (&mut counts.do_not_call, "the number must not be called".into())
+            }
+            Err(Skip::Finished(status)) => {
+                (&mut counts.finished, format!("the status {status} needs no further call"))
+            }
+        };
+        *count += 1;
+        self.skipped.add(row, &reason);
+        Ok(())
+    }
+
+    fn judge(&mut self, lead: LeadBody, line: usize) -> rusqlite::Result<Result<NewLead, Skip>> {
+        let status = lead.fields.get("status").map_or_else(String::new, |of| of.to_uppercase());
+        // Before any other check: a flaw in the row must not lose the request.
+        if DO_NOT_CALL.contains(&status.as_str()) {
+            let mut phones =
+                lead.phones.iter().map(|phone| self.numbers.e164(phone)).collect::<Vec<_>>();
+            self.forbidden.extend(phones.iter().flatten().cloned());
+            if phones.iter().any(Result::is_ok) {
+                return Ok(Err(Skip::DoNotCall));
+            }
+            let error = phones.pop().and_then(Result::err);
+            return Ok(Err(Skip::Invalid(error.unwrap_or_else(errors::lead_without_number))));
+        }
+        if self.is_vicidial && FINISHED.contains(&status.as_str()) {
+            return Ok(Err(Skip::Finished(status)));
+        }
+        let mut zones = match check_sizes(&lead).and_then(|()| self.zones_of(&lead)) {
+            Ok(zones) => zones,
+            Err(error) => return Ok(Err(Skip::Invalid(error))),
+        };
+        let (mut phones, mut dropped, mut is_forbidden) = (Vec::new(), Vec::new(), false);
+        for written in &lead.phones {
+            match self.check(written) {
+                Ok(CheckedNumber { phone, .. }) if self.is_forbidden(&phone)? => {
+                    is_forbidden = true;
+                    dropped.push(errors::lead_number_forbidden(phone));
+                }
+                Ok(number) if phones.contains(&number.phone) => {}
+                Ok(number) => {
+                    phones.push(number.phone);
+                    zones.extend(number.zones);
+                }
+                Err(error) => dropped.push(error),
+            }
+        }
+        let Some(first) = phones.first() else {
+            let error = dropped.into_iter().next().unwrap_or_else(errors::lead_without_number);
+            return Ok(Err(if is_forbidden { Skip::DoNotCall } else { Skip::Invalid(error) }));
+        };
+        if let Some(&line) = self.seen.get(first) {
+            return Ok(Err(Skip::Duplicate { line }));
+        }
+        if job::is_in_campaign(self.db, self.target.campaign, first)? {
+            return Ok(Err(Skip::InCampaign));
+        }
+        for phone in &phones {
+            self.seen.entry(phone.clone()).or_insert(line);
+        }
+        for error in &dropped {
+            self.skipped.mention(line, &format!("{}; the lead has another number", error.message));
+        }
+        let LeadBody { name, consent, reference, fields, .. } = lead;
+        let consent = consent.filter(|text| is_consent(text));
+        let counts = &mut self.report.counts;
+        counts.numbers_dropped += dropped.len() as u32;
+        counts.without_time_zone += u32::from(zones.is_empty());
+        counts.several_time_zones += u32::from(zones.len() > 1);
+        counts.without_consent += u32::from(consent.is_none());
+        counts.callbacks += u32::from(self.is_vicidial && CALLBACK.contains(&status.as_str()));
+        if zones.is_empty() {
+            zones.insert(self.target.zone.to_owned());
+        }
+        Ok(Ok(NewLead { phones, name, zones: Vec::from_iter(zones), consent, fields, reference }))
+    }
+
+    fn check(&mut self, written: &str) -> Result<CheckedNumber, ErrorBody> {
+        match self.numbers.check(written) {
+            Err(_) if self.target.allow_unknown_numbers => {
+                Ok(CheckedNumber { phone: self.numbers.e164(written)?, zones: Vec::new() })
+            }
+            checked => checked,
+        }
+    }
+
+    fn is_forbidden(&self, phone: &str) -> rusqlite::Result<bool> {
+        Ok(self.forbidden.contains(phone) || do_not_call::contains(self.db, phone)?)
+    }
+
+    /// The zones that the lead names.
+    fn zones_of(&mut self, lead: &LeadBody) -> Result<BTreeSet<String>, ErrorBody> {
+        let names = lead.time_zone.iter().flat_map(|text| text.split([',', ';'])).map(str::trim);
+        names
+            .filter(|name| !name.is_empty())
+            .map(|name| self.numbers.zone_name(name).ok_or_else(|| errors::lead_zone_unknown(name)))
+            .collect()
+    }
+
+    fn keep(&mut self, lead: NewLead) -> Result<(), ErrorBody> {
+        self.report.counts.loaded += 1;
+        if self.report.first.len() < FIRST {
+            let NewLead { phones, name, zones, consent, fields, reference } = lead.clone();
+            let time_zone = Some(zones.join(","));
+            self.report.first.push(LeadBody {
+                phones,
+                name,
+                time_zone,
+                consent,
+                reference,
+                fields,
+            });
+        }
+        let (leads, numbers, bytes) = &mut self.batch;
+        *numbers += lead.phones.len();
+        *bytes += lead.fields.iter().map(|(name, value)| name.len() + value.len()).sum::<usize>();
+        leads.push(lead);
+        if *numbers >= STEP_NUMBERS || *bytes >= STEP_BYTES { self.end_part() } else { Ok(()) }
+    }
+
+    fn end_part(&mut self) -> Result<(), ErrorBody> {
+        let (leads, ..) = std::mem::take(&mut self.batch);
+        if !leads.is_empty() {
+            let part = json(&Part::Leads(leads));
+            self.input_bytes += part.len();
+            self.parts.push(part);
+        }
+        if self.input_bytes > INPUT_BYTES_MAX {
+            return Err(errors::list_too_large(INPUT_BYTES_MAX >> 20));
+        }
+        Ok(())
+    }
+
+    fn finish(mut self, headings: &[String]) -> Result<Plan, Failure> {
+        let ListCounts { rows, invalid, .. } = self.report.counts;
+        if invalid == rows {
+            return Err(self.skipped.all_invalid().into());
+        }
+        self.end_part()?;
+        let forbidden = Vec::from_iter(self.forbidden);
+        for phone in &forbidden {
+            self.report.counts.added_to_do_not_call +=
+                u32::from(!do_not_call::contains(self.db, phone)?);
+        }
+        let parts =
+            forbidden.chunks(STEP_NUMBERS).map(|phones| json(&Part::DoNotCall(phones.to_vec())));
+        self.parts.extend(parts);
+        (self.report.problems, self.report.skipped_csv) = self.skipped.finish(headings);
+        Ok(Plan { report: self.report, parts: self.parts })
+    }
+}
+
+fn is_consent(text: &str) -> bool {
+    let text = text.trim().to_lowercase();
+    !text.is_empty() && !NO_CONSENT.contains(&text.as_str())
+}
+
+fn check_sizes(lead: &LeadBody) -> Result<(), ErrorBody> {
+    if lead.phones.len() > PHONES_MAX {
+        return Err(errors::lead_too_many_numbers(PHONES_MAX));
+    }
+    if lead.fields.len() > FIELDS_MAX {
+        return Err(errors::list_too_many_fields(FIELDS_MAX));
+    }
+    if let Some(name) = lead.fields.keys().find(|name| !columns::is_field_name(name)) {
+        return Err(errors::list_field_name_invalid(name));
+    }
+    let own = [
+        ("name", Some(&lead.name)),
+        ("time_zone", lead.time_zone.as_ref()),
+        ("consent", lead.consent.as_ref()),
+        ("reference", lead.reference.as_ref()),
+    ];
+    let fields = lead.fields.iter().map(|(name, text)| (name.as_str(), Some(text)));
+    let is_long = |text: &String| text.len() > VALUE_BYTES_MAX;
+    let long = own.into_iter().chain(fields).find(|(_, text)| text.is_some_and(is_long));
+    long.map_or(Ok(()), |(name, _)| Err(errors::lead_text_too_long(name, VALUE_BYTES_MAX)))
+}
