@@ -3294,6 +3294,36 @@ export type Do = {
 };
 
 /**
+ * What became of a do-not-call file.
+ */
+export type DoNotCallCounts = {
+  /**
+   * Numbers that are new on the list.
+   */
+  added?: number;
+  /**
+   * Numbers that were on the list before.
+   */
+  already_listed?: number;
+  /**
+   * Numbers that the file repeats.
+   */
+  duplicates?: number;
+  /**
+   * Rows without a number, or with one that cannot be read. Their other numbers are added.
+   */
+  invalid?: number;
+  /**
+   * Rows that were read.
+   */
+  rows?: number;
+  /**
+   * Numbers that their country's numbering plan does not have. They are added, but may be misspelt.
+   */
+  unknown?: number;
+};
+
+/**
  * A number that no campaign calls.
  */
 export type DoNotCallEntry = {
@@ -3313,6 +3343,54 @@ export type DoNotCallEntry = {
    * Where the request came from.
    */
   source: string;
+};
+
+/**
+ * How to import a do-not-call file.
+ */
+export type DoNotCallImportQuery = {
+  /**
+   * Answers 202 as soon as the job has started, with the counts that are expected.
+   */
+  background?: boolean;
+  /**
+   * Different for each import, 1 to 64 bytes. A request that is repeated with the same id starts no second job.
+   */
+  command?: string | null;
+  /**
+   * The country code of numbers that begin with neither + nor 0, such as `1`.
+   */
+  country_code?: string;
+  /**
+   * A preview: only reports what would be added.
+   */
+  dry_run?: boolean;
+  /**
+   * The file's encoding, such as `windows-1250`, if that cannot be detected.
+   */
+  encoding?: string | null;
+};
+
+/**
+ * The result of importing a do-not-call file, or its preview.
+ */
+export type DoNotCallReport = {
+  /**
+   * What became of the rows.
+   */
+  counts: DoNotCallCounts;
+  /**
+   * The job that imports it. None in a preview.
+   */
+  job?: number | null;
+  /**
+   * The first 20 invalid rows and unknown numbers, each with its line and the reason.
+   */
+  problems: Array<string>;
+  /**
+   * The invalid rows as a CSV file with the reason in the first column. It can be corrected and imported.
+   */
+  skipped_csv?: string | null;
 };
 
 /**
@@ -4735,6 +4813,36 @@ export type Lane = "caller" | "node" | "queue" | "agent";
 export type Language = "en" | "zh";
 
 /**
+ * A person to call.
+ */
+export type LeadBody = {
+  /**
+   * The evidence of consent, such as where and when it was given.
+   */
+  consent?: string | null;
+  /**
+   * Up to 40 texts for agents and flows. Their names consist of small letters, digits and underscores.
+   */
+  fields?: Record<string, string>;
+  /**
+   * The person's name.
+   */
+  name?: string;
+  /**
+   * Up to ten numbers, in the order in which they are tried.
+   */
+  phones: Array<string>;
+  /**
+   * The person's key in your own system.
+   */
+  reference?: string | null;
+  /**
+   * IANA time zones, comma-separated. They are added to those of the numbers.
+   */
+  time_zone?: string | null;
+};
+
+/**
  * How far a lead is.
  */
 export type LeadState = "waiting" | "calling" | "talked" | "callback" | "done" | "exhausted" | "blocked";
@@ -4747,6 +4855,16 @@ export type LeaderRequest = {
    * The node.
    */
   node: number;
+};
+
+/**
+ * The leads of a new list.
+ */
+export type LeadsBody = {
+  /**
+   * In the order in which they are called.
+   */
+  leads: Array<LeadBody>;
 };
 
 /**
@@ -5256,6 +5374,120 @@ export type LibraryView = {
 };
 
 /**
+ * How a column of a list is used.
+ */
+export type ListColumn = {
+  /**
+   * `phone`, `country-code`, `name`, `time-zone`, `consent`, `reference`, `field` or `nothing`.
+   */
+  becomes: string;
+  /**
+   * The name of the field, which is also its variable in flows.
+   */
+  field?: string | null;
+  /**
+   * Its heading.
+   */
+  heading: string;
+};
+
+/**
+ * What became of the rows of a list. `rows` is the sum of the six counts that follow it.
+ */
+export type ListCounts = {
+  /**
+   * Numbers that a status such as DNC added to the do-not-call list.
+   */
+  added_to_do_not_call?: number;
+  /**
+   * Rows whose first number belongs to a lead that the campaign already has.
+   */
+  already_in_campaign?: number;
+  /**
+   * Leads that VICIdial had marked for a callback.
+   */
+  callbacks?: number;
+  /**
+   * Rows whose numbers are all on the do-not-call list, or whose status puts them there.
+   */
+  do_not_call?: number;
+  /**
+   * Rows whose first number belongs to an earlier row.
+   */
+  duplicates?: number;
+  /**
+   * Rows whose VICIdial status needs no further call, such as SALE.
+   */
+  finished?: number;
+  /**
+   * Rows without a valid number, or with another error.
+   */
+  invalid?: number;
+  /**
+   * Rows that became leads.
+   */
+  loaded?: number;
+  /**
+   * Numbers that were left out of a lead that has others, because they are invalid or on the do-not-call list.
+   */
+  numbers_dropped?: number;
+  /**
+   * Rows that were read.
+   */
+  rows?: number;
+  /**
+   * Leads that may be in several time zones.
+   */
+  several_time_zones?: number;
+  /**
+   * Leads without evidence of consent.
+   */
+  without_consent?: number;
+  /**
+   * Leads that got the campaign's time zone, because no other is known.
+   */
+  without_time_zone?: number;
+};
+
+/**
+ * The result of loading a list, or its preview.
+ */
+export type ListReport = {
+  /**
+   * How each column of the file is used.
+   */
+  columns: Array<ListColumn>;
+  /**
+   * What became of the rows.
+   */
+  counts: ListCounts;
+  /**
+   * The first ten leads as they are loaded. Their `time_zone` may have several names.
+   */
+  first: Array<LeadBody>;
+  /**
+   * The job that loads it. None in a preview.
+   */
+  job?: number | null;
+  /**
+   * The new list. None in a preview, while the job runs, and if no row became a lead.
+   */
+  list?: number | null;
+  /**
+   * A sentence for each count that needs one.
+   */
+  notes: Array<string>;
+  /**
+   * The first 20 rows or numbers that were skipped, each with its line and the reason.
+   */
+  problems: Array<string>;
+  /**
+   * The skipped rows as a CSV file with the reason in the first column. It can be corrected and loaded.
+   */
+  skipped_csv?: string | null;
+};
+
+/**
  * The conversations of the queues that you supervise.
  */
 export type LiveConversations = {
@@ -5303,6 +5535,44 @@ export type Load = {
    * The highest number of new calls a second; 0: any number.
    */
   per_second_max: number;
+};
+
+/**
+ * How to load a list.
+ */
+export type LoadListQuery = {
+  /**
+   * Also loads numbers that their country's numbering plan does not have, such as those of a test system.
+   */
+  allow_unknown_numbers?: boolean;
+  /**
+   * Answers 202 as soon as the job has started, with the counts that are expected.
+   */
+  background?: boolean;
+  /**
+   * Different for each list, 1 to 64 bytes. A request that is repeated with the same id starts no second job.
+   */
+  command?: string | null;
+  /**
+   * For a file: the country code of numbers that begin with neither + nor 0, such as `1`.
+   */
+  country_code?: string;
+  /**
+   * A preview: only reports what would be loaded.
+   */
+  dry_run?: boolean;
+  /**
+   * For a file: its encoding, such as `windows-1250`, if that cannot be detected.
+   */
+  encoding?: string | null;
+  /**
+   * The list's name, up to 100 characters. Only a preview needs none.
+   */
+  name?: string;
+  /**
+   * The list's share of the campaign's calls, from 1 to 1,000; 1 by default.
+   */
+  weight?: number | null;
 };
 
 /**
