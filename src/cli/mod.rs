@@ -7,6 +7,7 @@ mod address;
 mod agent;
 mod audit;
 mod backup;
+mod campaign;
 mod campaigns;
 mod certificate;
 mod clock;
@@ -81,6 +82,8 @@ enum Command {
     Recover(recover::Arguments),
     /// Test with real processes that no call is lost when a node dies.
     Drill(drill::Arguments),
+    /// Plan outbound campaigns.
+    Campaign(campaign::Arguments),
     /// Read a password and print its hash, for `password_hash` in the configuration.
     HashPassword {
         /// Read the password from this file's first line instead of asking.
@@ -117,6 +120,7 @@ impl Cli {
             Command::Restore(arguments) => arguments.run(),
             Command::Recover(arguments) => arguments.run(),
             Command::Drill(arguments) => arguments.run(),
+            Command::Campaign(arguments) => arguments.run(),
             Command::HashPassword { password_file } => {
                 hash(screen::read_password("Password", password_file.as_deref()))
             }
