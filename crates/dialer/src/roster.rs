@@ -24,7 +24,7 @@ impl Roster {
     pub(crate) fn agents<'a>(&self, center: &'a Center) -> impl Iterator<Item = &'a Agent> {
         let mut ids = self.agents.iter().peekable();
         center.agents().map(|agent| &**agent).filter(move |agent| {
-            while let Some(id) = ids.next_if(|id| **id == agent.id || **id < agent.id) {
+            while let Some(id) = ids.next_if(|id| **id <= agent.id) {
                 if *id == agent.id {
                     return agent.is_signed_in();
                 }
