@@ -16,6 +16,7 @@ mod attachments;
 mod audit;
 mod backup;
 mod bad_input;
+mod campaigns;
 mod channels;
 mod clock;
 mod closing;

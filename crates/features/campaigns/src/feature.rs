@@ -93,6 +93,11 @@ impl Service for Campaigns {
 impl Feature for Campaigns {
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         // Planning comes last: its `{campaign}` would take the fixed paths of the others.
-        &[http::agents::ROUTES, crate::lists::http::ROUTES, http::do_not_call::ROUTES, http::planning::ROUTES]
+        &[
+            http::agents::ROUTES,
+            crate::lists::http::ROUTES,
+            http::do_not_call::ROUTES,
+            http::planning::ROUTES,
+        ]
     }
 }
