@@ -421,7 +421,15 @@ fn shows_events_and_totals(cluster: &Cluster, node: usize, admin: &Person) {
         json!({ "subject": "orders", "name": "open", "description": "An order was created." })
     );
     let totals = admin.gets("totals");
-    let features = ["calls", "customers", "work-orders", "conversations", "knowledge", "training"];
+    let features = [
+        "calls",
+        "customers",
+        "work-orders",
+        "conversations",
+        "knowledge",
+        "training",
+        "campaigns",
+    ];
     assert_eq!(column(&totals, "feature"), json!(features));
     assert_eq!(column(&events, "feature"), json!([&features[..], &["jobs"]].concat()));
     assert_eq!(

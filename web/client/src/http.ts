@@ -1147,6 +1147,56 @@ export type CallsQuery = {
 };
 
 /**
+ * One answer.
+ */
+export type CampaignAnswerCount = {
+  /**
+   * The answer.
+   */
+  answer: string;
+  /**
+   * How often it was given.
+   */
+  count: number;
+};
+
+/**
+ * The answers in campaigns.
+ */
+export type CampaignAnswerReport = {
+  /**
+   * The questions and form fields that have answers.
+   */
+  questions: Array<CampaignAnswers>;
+};
+
+/**
+ * What people answered to one question or form field.
+ */
+export type CampaignAnswers = {
+  /**
+   * The 50 most frequent answers, in that order.
+   */
+  answers: Array<CampaignAnswerCount>;
+  /**
+   * Its campaign.
+   */
+  campaign: number;
+  /**
+   * How often another answer was given.
+   */
+  others: number;
+  /**
+   * Its name.
+   */
+  question: string;
+  /**
+   * Its text or label, if the campaign still has it.
+   */
+  text?: string | null;
+};
+
+/**
  * What an agent says of a call.
  */
 export type CampaignCallResult = {
@@ -1191,6 +1241,80 @@ export type CampaignChange = {
 };
 
 /**
+ * How one campaign kept its rules.
+ */
+export type CampaignCompliance = {
+  /**
+   * Its number.
+   */
+  campaign: number;
+  /**
+   * The days on which it dialled.
+   */
+  days: Array<CampaignDay>;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * How often a due lead was not dialled, by the rule that forbade it.
+   */
+  refusals: Record<string, number>;
+  /**
+   * The rule sets under which it dialled, the oldest first.
+   */
+  rule_sets: Array<CampaignRulesUsed>;
+};
+
+/**
+ * The report for regulators. It covers every day that the period touches.
+ */
+export type CampaignComplianceReport = {
+  /**
+   * One entry for each campaign.
+   */
+  campaigns: Array<CampaignCompliance>;
+};
+
+/**
+ * A campaign's attempts from midnight to midnight in its time zone.
+ */
+export type CampaignDay = {
+  /**
+   * Those that a person answered and no agent took in time.
+   */
+  abandoned: number;
+  /**
+   * `abandoned` in percent of `answered`.
+   */
+  abandoned_percent?: number | null;
+  /**
+   * Those that a person answered, the abandoned ones included.
+   */
+  answered: number;
+  /**
+   * Attempts.
+   */
+  attempts: number;
+  /**
+   * The date, such as `2026-12-24`.
+   */
+  day: string;
+  /**
+   * Those that have not ended. They are in none of the following counts.
+   */
+  in_progress: number;
+  /**
+   * The limit. If it was changed during the day, the highest under which a call was dialled.
+   */
+  limit_percent: number;
+  /**
+   * False if the day is above its limit even if people answer all calls in progress.
+   */
+  within_limit: boolean;
+};
+
+/**
  * A campaign with its lists.
  */
 export type CampaignDetails = {
@@ -1229,6 +1353,36 @@ export type CampaignDetails = {
 };
 
 /**
+ * Which campaigns and attempts to report on.
+ */
+export type CampaignExportQuery = {
+  /**
+   * What to group results by; `campaign` by default.
+   */
+  by?: CampaignGrouping;
+  /**
+   * The number of one campaign; all that you supervise by default.
+   */
+  campaign?: number | null;
+  /**
+   * The kind of file; CSV by default.
+   */
+  format?: FileFormat;
+  /**
+   * Dialled at or after, in Unix milliseconds.
+   */
+  from?: number;
+  /**
+   * Which table; `results` by default.
+   */
+  sheet?: CampaignSheet;
+  /**
+   * Dialled before, in Unix milliseconds.
+   */
+  to?: number | null;
+};
+
+/**
  * A field of the agents' form.
  */
 export type CampaignField = {
@@ -1249,6 +1403,95 @@ export type CampaignField = {
    */
   required?: boolean;
 };
+
+/**
+ * The figures of some attempts that have ended.
+ */
+export type CampaignFigures = {
+  /**
+   * Those that a person answered and no agent took in time.
+   */
+  abandoned: number;
+  /**
+   * `abandoned` in percent of `answered`.
+   */
+  abandoned_percent?: number | null;
+  /**
+   * The amount of those sales, in hundredths.
+   */
+  amount: number;
+  /**
+   * Those that a person answered, the abandoned ones included.
+   */
+  answered: number;
+  /**
+   * Attempts.
+   */
+  attempts: number;
+  /**
+   * Those in which a person talked with an agent or heard the agentless call.
+   */
+  reached: number;
+  /**
+   * Those whose result is a sale.
+   */
+  sold: number;
+  /**
+   * Milliseconds of conversation with agents.
+   */
+  talk_ms: number;
+};
+
+/**
+ * The attempts that have something in common.
+ */
+export type CampaignGroup = {
+  /**
+   * Those that a person answered and no agent took in time.
+   */
+  abandoned: number;
+  /**
+   * `abandoned` in percent of `answered`.
+   */
+  abandoned_percent?: number | null;
+  /**
+   * The amount of those sales, in hundredths.
+   */
+  amount: number;
+  /**
+   * Those that a person answered, the abandoned ones included.
+   */
+  answered: number;
+  /**
+   * Attempts.
+   */
+  attempts: number;
+  /**
+   * The number of the campaign or list, the agent, hour, outcome or result. Empty for attempts without one.
+   */
+  key: string;
+  /**
+   * The name of the campaign or list.
+   */
+  name?: string | null;
+  /**
+   * Those in which a person talked with an agent or heard the agentless call.
+   */
+  reached: number;
+  /**
+   * Those whose result is a sale.
+   */
+  sold: number;
+  /**
+   * Milliseconds of conversation with agents.
+   */
+  talk_ms: number;
+};
+
+/**
+ * What results are grouped by.
+ */
+export type CampaignGrouping = "campaign" | "list" | "agent" | "hour" | "outcome" | "result";
 
 /**
  * The language of spoken texts.
@@ -1380,6 +1623,24 @@ export type CampaignPageQuery = {
 };
 
 /**
+ * Which campaigns and attempts to report on.
+ */
+export type CampaignPeriodQuery = {
+  /**
+   * The number of one campaign; all that you supervise by default.
+   */
+  campaign?: number | null;
+  /**
+   * Dialled at or after, in Unix milliseconds.
+   */
+  from?: number;
+  /**
+   * Dialled before, in Unix milliseconds.
+   */
+  to?: number | null;
+};
+
+/**
  * A question that is answered with keys.
  */
 export type CampaignQuestion = {
@@ -1399,6 +1660,46 @@ export type CampaignQuestion = {
    * What is said.
    */
   text: string;
+};
+
+/**
+ * The results of campaigns.
+ */
+export type CampaignReport = {
+  /**
+   * With `by=hour`: the hour in which people answered the largest share of attempts, of those with at least 30.
+   */
+  best_hour?: number | null;
+  /**
+   * The groups that have attempts.
+   */
+  groups: Array<CampaignGroup>;
+  /**
+   * All of them together.
+   */
+  total: CampaignFigures;
+};
+
+/**
+ * Which campaigns and attempts to report on.
+ */
+export type CampaignReportQuery = {
+  /**
+   * What to group by; `campaign` by default.
+   */
+  by?: CampaignGrouping;
+  /**
+   * The number of one campaign; all that you supervise by default.
+   */
+  campaign?: number | null;
+  /**
+   * Dialled at or after, in Unix milliseconds.
+   */
+  from?: number;
+  /**
+   * Dialled before, in Unix milliseconds.
+   */
+  to?: number | null;
 };
 
 /**
@@ -1444,6 +1745,24 @@ export type CampaignRetry = {
    * The wait is made longer until the time of day differs by at least three hours.
    */
   other_time_of_day?: boolean;
+};
+
+/**
+ * A rule set, and when a campaign dialled under it.
+ */
+export type CampaignRulesUsed = {
+  /**
+   * The first attempt of the period under it, in Unix milliseconds.
+   */
+  first_ms: number;
+  /**
+   * The last one.
+   */
+  last_ms: number;
+  /**
+   * The rules.
+   */
+  rules: CallingRules;
 };
 
 /**
@@ -1572,6 +1891,11 @@ export type CampaignSettings = {
    */
   wrap_up_seconds?: number;
 };
+
+/**
+ * Which table.
+ */
+export type CampaignSheet = "results" | "answers" | "days" | "rules" | "refusals" | "attempts";
 
 /**
  * How far a campaign is.

@@ -13,7 +13,8 @@ use tandem_store::views::{
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
 use crate::attempts::Attempts;
-use crate::{Campaigns, Guards, http, worker};
+use crate::reports::http::Exports;
+use crate::{Campaigns, Guards, audit, http, overview, personal_data, reports, worker};
 
 impl Data for Campaigns {
     fn name(&self) -> &'static str {
@@ -21,7 +22,12 @@ impl Data for Campaigns {
     }
 
     fn rules(&self) -> Vec<Handler> {
-        vec![Handler::of::<Self>(), Handler::of::<Guards>(), Handler::of::<Attempts>()]
+        vec![
+            Handler::of::<Self>(),
+            Handler::of::<Guards>(),
+            Handler::of::<Attempts>(),
+            Handler::of::<Exports>(),
+        ]
     }
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
@@ -34,28 +40,38 @@ impl Data for Campaigns {
 
     fn timeline(
         &self,
-        _: &Connection,
-        _: &TimelineQuery<'_>,
+        db: &Connection,
+        query: &TimelineQuery<'_>,
     ) -> rusqlite::Result<Vec<TimelineItem>> {
-        Ok(Vec::new())
+        personal_data::timeline(db, query)
     }
 
     fn export(
         &self,
-        _: &Connection,
-        _: &DataSubject,
+        db: &Connection,
+        subject: &DataSubject,
         _: &Requester,
-        _: &mut PersonalData,
+        data: &mut PersonalData,
     ) -> rusqlite::Result<()> {
-        Ok(())
+        personal_data::export(db, subject, data)
     }
 
-    fn erasable(&self, _: &Connection, _: &DataSubject, _: i64) -> rusqlite::Result<Erasable> {
-        Ok(Erasable::default())
+    fn erasable(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        after: i64,
+    ) -> rusqlite::Result<Erasable> {
+        personal_data::erasable(db, subject, after)
     }
 
-    fn erase(&self, _: &Transaction<'_>, _: &Batch, _: &mut ErasureReport) -> Result<(), Failure> {
-        Ok(())
+    fn erase(
+        &self,
+        tx: &Transaction<'_>,
+        batch: &Batch,
+        report: &mut ErasureReport,
+    ) -> Result<(), Failure> {
+        personal_data::erase(tx, batch, report)
     }
 
     /// Leads are known by their telephone numbers, not by a customer's id.
@@ -63,8 +79,8 @@ impl Data for Campaigns {
         Ok(true)
     }
 
-    fn search(&self, _: &Connection, _: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
-        Ok(Vec::new())
+    fn search(&self, db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
+        overview::search(db, query)
     }
 
     fn events(&self) -> Vec<EventKind> {
@@ -75,12 +91,12 @@ impl Data for Campaigns {
         Vec::new()
     }
 
-    fn totals(&self, _: &Connection, _: i64) -> rusqlite::Result<Totals> {
-        Ok(Totals::new())
+    fn totals(&self, db: &Connection, now: i64) -> rusqlite::Result<Totals> {
+        overview::totals(db, now)
     }
 
-    fn audit(&self, _: &Connection) -> rusqlite::Result<Audit> {
-        Ok(Audit::default())
+    fn audit(&self, db: &Connection) -> rusqlite::Result<Audit> {
+        audit::audit(db)
     }
 }
 
@@ -94,6 +110,7 @@ impl Feature for Campaigns {
     fn routes(&self) -> &'static [&'static [Endpoint]] {
         // Planning comes last: its `{campaign}` would take the fixed paths of the others.
         &[
+            reports::http::ROUTES,
             http::agents::ROUTES,
             crate::lists::http::ROUTES,
             http::do_not_call::ROUTES,

@@ -6,6 +6,7 @@
 //! nothing is dialled.
 
 pub mod attempts;
+mod audit;
 pub mod calling_rules;
 pub mod campaign;
 pub mod checks;
@@ -20,7 +21,10 @@ pub mod leads;
 pub mod lists;
 pub mod numbers;
 pub mod outcome;
+mod overview;
+mod personal_data;
 pub mod picking;
+pub mod reports;
 pub mod settings;
 pub mod status;
 pub mod work;

@@ -62,7 +62,8 @@ CREATE TABLE IF NOT EXISTS campaign_attempt (
   started_ms INTEGER NOT NULL, answered_ms INTEGER, greeted_ms INTEGER, connected_ms INTEGER, ended_ms INTEGER,
   talk_ms INTEGER NOT NULL DEFAULT 0, outcome TEXT, sip_status INTEGER,
   abandoned INTEGER NOT NULL DEFAULT 0, counts INTEGER NOT NULL DEFAULT 1,
-  result TEXT, is_sale INTEGER NOT NULL DEFAULT 0, amount INTEGER, answers TEXT NOT NULL DEFAULT '{}', note TEXT
+  result TEXT, is_sale INTEGER NOT NULL DEFAULT 0, amount INTEGER, answers TEXT NOT NULL DEFAULT '{}', note TEXT,
+  consent TEXT
 );
 CREATE INDEX IF NOT EXISTS campaign_attempt_by_phone ON campaign_attempt (phone, started_ms);
 CREATE INDEX IF NOT EXISTS campaign_attempt_by_lead ON campaign_attempt (lead);
@@ -81,3 +82,26 @@ CREATE INDEX IF NOT EXISTS campaign_refusal_by_lead ON campaign_refusal (lead);
 CREATE TABLE IF NOT EXISTS do_not_call (
   phone TEXT PRIMARY KEY, at_ms INTEGER NOT NULL, added_by TEXT, source TEXT NOT NULL
 ) WITHOUT ROWID;
+
+-- The rules under which attempts were made, for the audit and the compliance report. A trigger keeps it.
+CREATE TABLE IF NOT EXISTS campaign_rules (
+  campaign INTEGER NOT NULL, revision INTEGER NOT NULL, time_zone TEXT NOT NULL, rules TEXT NOT NULL, PRIMARY KEY (campaign, revision)
+) WITHOUT ROWID;
+CREATE TRIGGER IF NOT EXISTS campaign_rules_used AFTER INSERT ON campaign_attempt
+WHEN NOT EXISTS (SELECT 1 FROM campaign_rules WHERE campaign = new.campaign AND revision = new.revision) BEGIN
+  INSERT INTO campaign_rules SELECT number, revision, settings ->> 'time_zone', settings -> 'rules'
+  FROM campaign WHERE number = new.campaign AND revision = new.revision;
+END;
+
+CREATE INDEX IF NOT EXISTS campaign_refusal_by_phone ON campaign_refusal (phone, at_ms);
+
+-- No late result or retry can make an erased lead due again.
+CREATE TRIGGER IF NOT EXISTS campaign_lead_erased BEFORE UPDATE ON campaign_lead WHEN old.phone GLOB 'erased-*' BEGIN
+  SELECT RAISE(IGNORE);
+END;
+
+-- An attempt keeps the evidence of consent that its lead had, which may be withdrawn later.
+CREATE TRIGGER IF NOT EXISTS campaign_attempt_consent AFTER INSERT ON campaign_attempt BEGIN
+  UPDATE campaign_attempt SET consent = lead.consent FROM campaign_lead AS lead
+  WHERE call = new.call AND lead.number = new.lead AND lead.consent IS NOT NULL;
+END;

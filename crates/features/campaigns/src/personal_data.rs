@@ -1,0 +1,252 @@
+//! What campaigns know of one person: the items of their timeline, their export and their erasure.
+//!
+//! A person's leads are those with one of their numbers. Erased rows stay under pseudonyms, so that results, the
+//! compliance report and the audit do not change.
+
+use std::collections::BTreeMap;
+
+use rusqlite::Connection;
+use serde::{Deserialize, Serialize};
+use tandem_center::Command;
+use tandem_center::erasure::{ERASED, PSEUDONYM_PREFIX};
+use tandem_store::erasure::{Batch, Erasable, ErasureReport, ROWS_MAX, Reason};
+use tandem_store::views::{TimelineItem, TimelineQuery, preview};
+use tandem_store::{DataSubject, Failure, PersonalData, Transaction, all, json, of_json};
+
+use crate::{do_not_call, leads};
+
+/// The leads with one of the numbers in the JSON array `?1`.
+const LEADS: &str =
+    "SELECT lead FROM campaign_lead_phone WHERE phone IN (SELECT value FROM json_each(?1))";
+
+/// Leads that one command erases. Each has rows in several tables and indexes.
+const LEADS_MAX: i64 = 50;
+
+/// What the last step of an erasure has done.
+const AFTER_ROWS: i64 = 1;
+const AFTER_VOIDING: i64 = 2;
+
+const DO_NOT_CALL: Reason = (
+    "do-not-call",
+    "The person's number stays on the do-not-call list, so that no campaign calls it after a later import.",
+);
+
+const OTHER_NUMBER: Reason = (
+    "lead-other-number",
+    "These erased leads had a number that the customer's record lacks. Call records and recordings under it were kept.",
+);
+
+tandem_protocol::errors! {
+    /// The job tries again by itself.
+    erasure_waits_for_call(call): Unavailable, "the erasure waits for the end of the campaign's call {call}", "须等待外呼任务的通话 {call} 结束后才能删除";
+}
+
+/// SQL for the rows of attempts or refusals that have one of the numbers `?1`, or belong to a lead that has one.
+fn theirs(table: &str) -> String {
+    format!(
+        "SELECT rowid FROM {table} WHERE phone IN (SELECT value FROM json_each(?1))
+         UNION SELECT rowid FROM {table} WHERE lead IN ({LEADS})"
+    )
+}
+
+/// Attempts that have ended, and refusals to dial. Every agent sees them, like the notes of calls.
+pub(crate) fn timeline(
+    db: &Connection,
+    query: &TimelineQuery<'_>,
+) -> rusqlite::Result<Vec<TimelineItem>> {
+    let kinds = [
+        (
+            "campaign-attempt",
+            "SELECT call AS id, started_ms AS at, outcome AS state, agent, result, note, campaign, phone
+             FROM campaign_attempt WHERE outcome IS NOT NULL",
+        ),
+        (
+            "campaign-refusal",
+            "SELECT lead || '-' || at_ms || '-' || rule AS id, at_ms AS at, rule AS state, NULL AS agent, NULL AS result,
+               NULL AS note, campaign, phone FROM campaign_refusal",
+        ),
+    ];
+    let mut items = Vec::new();
+    for (kind, rows) in kinds {
+        let sql = format!(
+            "SELECT DISTINCT id, at, item.state, agent, result, note, settings ->> 'name', settings ->> 'queue'
+             FROM ({rows}) AS item LEFT JOIN campaign ON number = item.campaign
+             WHERE phone IN (SELECT value FROM json_each(?1)) AND (at, '{kind}.' || id) < (?2, ?3)
+             ORDER BY at DESC, id DESC LIMIT ?4"
+        );
+        let values =
+            (json(&query.subject.numbers), query.before.0, query.before.1, query.limit as i64);
+        items.extend(all(db, &sql, values, |row| {
+            let (note, name): (Option<String>, Option<String>) = (row.get(5)?, row.get(6)?);
+            let text: Vec<&str> = name
+                .iter()
+                .chain(&note)
+                .map(String::as_str)
+                .filter(|text| !text.is_empty())
+                .collect();
+            Ok(TimelineItem {
+                kind,
+                id: row.get(0)?,
+                at: row.get(1)?,
+                state: row.get(2)?,
+                agent: row.get(3)?,
+                disposition: row.get(4)?,
+                queue: row.get(7)?,
+                text: preview(&text.join(": ")),
+                category: name.unwrap_or_default(),
+                ..TimelineItem::default()
+            })
+        })?);
+    }
+    Ok(items)
+}
+
+pub(crate) fn export(
+    db: &Connection,
+    subject: &DataSubject,
+    data: &mut PersonalData,
+) -> rusqlite::Result<()> {
+    let numbers = json(&subject.numbers);
+    for number in all(db, &format!("{LEADS} GROUP BY lead"), [&numbers], |row| row.get(0))? {
+        leads::get(db, number)?.iter().for_each(|lead| data.add("campaign-leads", lead));
+    }
+    let name = "(SELECT settings ->> 'name' FROM campaign WHERE number = item.campaign)";
+    let attempts = "'call', call, 'caller_id', caller_id, 'consent', consent, 'agent', agent, 'started_ms', started_ms, 'ended_ms', ended_ms,
+        'outcome', outcome, 'result', result, 'amount', amount, 'answers', json(answers), 'note', note";
+    for (section, table, columns) in [
+        ("campaign-attempts", "campaign_attempt", attempts),
+        ("campaign-refusals", "campaign_refusal", "'at_ms', at_ms, 'rule', rule"),
+    ] {
+        let sql = format!(
+            "SELECT json_object('campaign', campaign, 'campaign_name', {name}, 'lead', lead, 'phone', phone, {columns})
+             FROM {table} AS item WHERE rowid IN ({}) ORDER BY rowid",
+            theirs(table)
+        );
+        let records: Vec<serde_json::Value> = all(db, &sql, [&numbers], |row| of_json(row, 0))?;
+        records.iter().for_each(|record| data.add(section, record));
+    }
+    for number in &subject.numbers {
+        do_not_call::get(db, number)?.iter().for_each(|entry| data.add("do-not-call", entry));
+    }
+    Ok(())
+}
+
+/// One step of an erasure. The command finds the rows itself, by index, so it misses none that were written meanwhile.
+#[derive(Debug, Serialize, Deserialize)]
+struct Step {
+    /// The person's numbers, each with its pseudonym.
+    pseudonyms: BTreeMap<String, String>,
+    salt: u32,
+}
+
+/// When no rows are left, the centre voids the tickets that were read before, and one more step erases what they started.
+pub(crate) fn erasable(
+    db: &Connection,
+    subject: &DataSubject,
+    after: i64,
+) -> rusqlite::Result<Erasable> {
+    let sql = format!(
+        "{LEADS} UNION ALL SELECT 1 FROM ({}) UNION ALL SELECT 1 FROM ({})",
+        theirs("campaign_attempt"),
+        theirs("campaign_refusal")
+    );
+    let has_rows = db.prepare_cached(&sql)?.exists([json(&subject.numbers)])?;
+    let pseudonyms = subject.pseudonyms().map(|(number, pseudonym)| (number.to_owned(), pseudonym));
+    let step = Step { pseudonyms: pseudonyms.collect(), salt: subject.salt };
+    let (commands, next) = match (has_rows, after) {
+        (true, _) => (Vec::new(), Some(AFTER_ROWS)),
+        (false, AFTER_ROWS) => {
+            (vec![Command::ForgetCaller { numbers: Vec::new() }], Some(AFTER_VOIDING))
+        }
+        (false, _) => (Vec::new(), None),
+    };
+    Ok(Erasable { batch: Batch::of(&step), commands, next })
+}
+
+/// Erases attempts and refusals first, because their leads lead to them.
+pub(crate) fn erase(
+    tx: &Transaction<'_>,
+    batch: &Batch,
+    report: &mut ErasureReport,
+) -> Result<(), Failure> {
+    let step: Step = batch.read()?;
+    let numbers = json(&step.pseudonyms.keys().collect::<Vec<_>>());
+    // The end of a call would write its answers.
+    let sql = format!(
+        "SELECT call FROM campaign_attempt WHERE rowid IN ({}) AND outcome IS NULL",
+        theirs("campaign_attempt")
+    );
+    if let Some(call) = all(tx.db, &sql, [&numbers], |row| row.get::<_, String>(0))?.pop() {
+        return Err(erasure_waits_for_call(call).into());
+    }
+    for number in step.pseudonyms.keys() {
+        if do_not_call::contains(tx.db, number)? {
+            report.keep(DO_NOT_CALL, None);
+        }
+    }
+    let mut room = ROWS_MAX;
+    // That an attempt had consent stays, for the audit.
+    for (kind, table, content) in [
+        (
+            "campaign-attempts",
+            "campaign_attempt",
+            &*format!(
+                ", answers = '{{}}', note = NULL, consent = iif(consent IS NULL, NULL, '{ERASED}')"
+            ),
+        ),
+        ("campaign-refusals", "campaign_refusal", ""),
+    ] {
+        let sql = format!(
+            "SELECT rowid, lead, phone FROM {table} WHERE rowid IN ({}) AND phone NOT GLOB '{PSEUDONYM_PREFIX}*' ORDER BY rowid LIMIT ?2",
+            theirs(table)
+        );
+        let rows: Vec<(i64, i64, String)> =
+            all(tx.db, &sql, (&numbers, room as i64), |row| row.try_into())?;
+        for (row, lead, phone) in &rows {
+            let sql = format!("UPDATE {table} SET phone = ?2{content} WHERE rowid = ?1");
+            tx.run(&sql, (row, step.pseudonym(tx.db, *lead, phone)?))?;
+        }
+        report.count(kind, rows.len());
+        room -= rows.len();
+    }
+    if room > 0 {
+        erase_leads(tx, &step, &numbers, report)?;
+    }
+    Ok(())
+}
+
+fn erase_leads(
+    tx: &Transaction<'_>,
+    step: &Step,
+    numbers: &str,
+    report: &mut ErasureReport,
+) -> rusqlite::Result<()> {
+    let sql = format!("{LEADS} GROUP BY lead ORDER BY lead LIMIT ?2");
+    for number in all(tx.db, &sql, (numbers, LEADS_MAX), |row| row.get(0))? {
+        let Some(lead) = leads::get(tx.db, number)? else { continue };
+        if lead.phones.iter().any(|phone| !step.pseudonyms.contains_key(phone)) {
+            report.keep(OTHER_NUMBER, Some(number.to_string()));
+        }
+        tx.run(
+            "UPDATE campaign_lead SET phone = ?2, phones = '[]', name = ?3, fields = '{}', reference = NULL,
+               consent = NULL, agent = NULL, claimed_until_ms = NULL,
+               state = iif(state IN ('done', 'exhausted'), state, 'blocked')
+             WHERE number = ?1",
+            (number, step.pseudonym(tx.db, number, &lead.phone)?, ERASED),
+        )?;
+        report.count("campaign-leads", 1);
+    }
+    Ok(())
+}
+
+impl Step {
+    /// A number that only the lead has gets a pseudonym of its own. Two numbers never share one.
+    fn pseudonym(&self, db: &Connection, lead: i64, phone: &str) -> rusqlite::Result<String> {
+        if let Some(pseudonym) = self.pseudonyms.get(phone) {
+            return Ok(pseudonym.clone());
+        }
+        let phones = leads::get(db, lead)?.map(|lead| lead.phones).unwrap_or_default();
+        let place = phones.iter().position(|other| other == phone).unwrap_or(phones.len());
+        Ok(format!("{PSEUDONYM_PREFIX}{:08x}-{lead}-{place}", self.salt))
+    }
+}

@@ -1,0 +1,228 @@
+//! The routes of the reports on campaigns. A supervisor gets those of the campaigns that they supervise.
+
+use std::time::Duration;
+
+use actix_web::{HttpResponse, web};
+use rusqlite::Connection;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, get};
+use tandem_http::records::{FileFormat, beside, not_written, reader};
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
+use tandem_http::submit::submit;
+use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_protocol::words::Role;
+use tandem_store::sheets::{csv, workbook};
+use tandem_store::sql::sql_time;
+use tandem_store::{Failure, Rules, Transaction};
+use tokio::sync::Mutex;
+
+use super::compliance::{CampaignCompliance, compliance};
+use super::results::{CampaignAnswers, CampaignGrouping, CampaignReport, answers, results};
+use super::sheets::{CampaignSheet, table};
+use super::{Period, Reported, reported};
+use crate::http::Scope;
+
+/// How long a report may take. After that it is stopped and refused.
+const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// The cells of a file are in memory, so one is made at a time.
+static ONE_FILE: Mutex<()> = Mutex::const_new(());
+
+tandem_protocol::errors! {
+    campaign_report_not_found(number): NotFound, "you supervise no campaign {number}", "您管理的外呼任务中没有 {number}";
+    campaign_report_period_empty(): BadRequest, "`from` must be before `to`", "`from` 必须早于 `to`";
+}
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get(
+        "/api/v1/reports/campaigns",
+        "The results of campaigns by campaign, list, agent, hour, outcome or result",
+        || web::get().to(get_results),
+    )
+    .named("getCampaignReport")
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<CampaignReportQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<CampaignReport>())),
+    get(
+        "/api/v1/reports/campaigns/answers",
+        "What people answered in campaigns, by question",
+        || web::get().to(get_answers),
+    )
+    .named("getCampaignAnswerReport")
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<CampaignPeriodQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<CampaignAnswerReport>())),
+    get(
+        "/api/v1/reports/campaigns/compliance",
+        "For regulators: abandoned calls by day, the rules in force, and refusals to dial",
+        || web::get().to(get_compliance),
+    )
+    .named("getCampaignComplianceReport")
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<CampaignPeriodQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<CampaignComplianceReport>())),
+    get(
+        "/api/v1/reports/campaigns/export",
+        "A table of these reports, or every attempt, as a CSV file or an Excel workbook",
+        || web::get().to(export),
+    )
+    .named("exportCampaignReport")
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<CampaignExportQuery>())
+    .gives(Content::Sheet),
+];
+
+/// Declares a query that chooses campaigns and a period, and has these further fields.
+macro_rules! query {
+    ($name:ident { $($fields:tt)* }) => {
+        /// Which campaigns and attempts to report on.
+        #[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+        #[serde(deny_unknown_fields, default)]
+        struct $name {
+            /// The number of one campaign; all that you supervise by default.
+            campaign: Option<i64>,
+            /// Dialled at or after, in Unix milliseconds.
+            from: u64,
+            /// Dialled before, in Unix milliseconds.
+            to: Option<u64>,
+            $($fields)*
+        }
+    };
+}
+
+query!(CampaignPeriodQuery {});
+
+query!(CampaignReportQuery {
+    /// What to group by; `campaign` by default.
+    by: CampaignGrouping,
+});
+
+query!(CampaignExportQuery {
+    /// Which table; `results` by default.
+    sheet: CampaignSheet,
+    /// What to group results by; `campaign` by default.
+    by: CampaignGrouping,
+    /// The kind of file; CSV by default.
+    format: FileFormat,
+});
+
+/// The answers in campaigns.
+#[derive(Debug, Serialize, JsonSchema)]
+struct CampaignAnswerReport {
+    /// The questions and form fields that have answers.
+    questions: Vec<CampaignAnswers>,
+}
+
+/// The report for regulators. It covers every day that the period touches.
+#[derive(Debug, Serialize, JsonSchema)]
+struct CampaignComplianceReport {
+    /// One entry for each campaign.
+    campaigns: Vec<CampaignCompliance>,
+}
+
+/// Notes exports of customers' numbers in the access log. The command says what was exported.
+#[derive(Debug)]
+pub(crate) struct Exports;
+
+impl Rules for Exports {
+    const NAME: &str = "campaign-exports";
+    type Command = String;
+    type Output = ();
+
+    fn describe(what: &String) -> (String, String) {
+        ("exported".to_owned(), what.clone())
+    }
+
+    fn apply(_: &Transaction<'_>, _: String) -> Result<(), Failure> {
+        Ok(())
+    }
+}
+
+/// Checks the rights and the query, and computes a report from one snapshot of the rows.
+async fn report<T: Send + 'static>(
+    api: &Api,
+    Who(who): &Who,
+    (campaign, from, to): (Option<i64>, u64, Option<u64>),
+    compute: impl FnOnce(&Connection, &[Reported], Period) -> rusqlite::Result<T> + Send + 'static,
+) -> Result<T, ErrorBody> {
+    require(who, Role::Supervisor)?;
+    let period = (sql_time(from), to.map_or(i64::MAX, sql_time));
+    if period.0 >= period.1 {
+        return Err(campaign_report_period_empty());
+    }
+    let (scope, records) = (Scope::of(api, who).await?, reader(api).await?);
+    let answer = records.ask_within(REPORT_TIMEOUT, move |db| {
+        let _snapshot = tandem_store::snapshot(db)?;
+        let mut campaigns = reported(db, |settings| scope.plans(settings))?;
+        if let Some(number) = campaign {
+            campaigns.retain(|campaign| campaign.number == number);
+            if campaigns.is_empty() {
+                return Ok(Err(campaign_report_not_found(number)));
+            }
+        }
+        compute(db, &campaigns, period).map(Ok)
+    });
+    answer.await?
+}
+
+async fn get_results(
+    api: web::Data<Api>,
+    who: Who,
+    query: web::Query<CampaignReportQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    let CampaignReportQuery { campaign, from, to, by } = query.0;
+    let compute =
+        move |db: &Connection, campaigns: &[Reported], period| results(db, campaigns, period, by);
+    Ok(HttpResponse::Ok().json(report(&api, &who, (campaign, from, to), compute).await?))
+}
+
+async fn get_answers(
+    api: web::Data<Api>,
+    who: Who,
+    query: web::Query<CampaignPeriodQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    let questions = report(&api, &who, (query.campaign, query.from, query.to), answers).await?;
+    Ok(HttpResponse::Ok().json(CampaignAnswerReport { questions }))
+}
+
+async fn get_compliance(
+    api: web::Data<Api>,
+    who: Who,
+    query: web::Query<CampaignPeriodQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    let campaigns = report(&api, &who, (query.campaign, query.from, query.to), compliance).await?;
+    Ok(HttpResponse::Ok().json(CampaignComplianceReport { campaigns }))
+}
+
+async fn export(
+    api: web::Data<Api>,
+    who: Who,
+    query: web::Query<CampaignExportQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who.0, Role::Supervisor)?;
+    let CampaignExportQuery { campaign, from, to, sheet, by, format } = query.0;
+    let alone = ONE_FILE.lock().await;
+    let compute = move |db: &Connection, campaigns: &[Reported], period| {
+        table(db, campaigns, period, sheet, by)
+    };
+    let rows = report(&api, &who, (campaign, from, to), compute).await??.into_iter();
+    if sheet == CampaignSheet::Attempts && rows.len() > 1 {
+        let what = serde_json::json!({ "campaign": campaign, "from": from, "to": to, "attempts": rows.len() - 1 });
+        submit::<Exports>(&api, Some(&who.0), None, &what.to_string()).await?;
+    }
+    let (folder, name) =
+        (beside(&reader(&api).await?), format!("campaign-{sheet:?}").to_lowercase());
+    let title = name.clone();
+    let file = tokio::task::spawn_blocking(move || {
+        let _alone = alone;
+        match format {
+            FileFormat::Csv => Ok(csv(rows).into_bytes()),
+            FileFormat::Xlsx => workbook::of(&title, rows, &[], &folder),
+        }
+    });
+    let file = file.await.map_err(|_| Unavailable::Stopping)?;
+    Ok(format.answer(&name, file.map_err(|error| not_written(&error))?))
+}

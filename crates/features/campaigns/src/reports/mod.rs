@@ -1,0 +1,66 @@
+//! Reports on campaigns: [`results`] for planners, [`compliance`] for regulators, and both as [`sheets`].
+//!
+//! All are computed from the attempts when they are asked for. An attempt belongs to the time at which it was dialled.
+
+pub mod compliance;
+pub(crate) mod http;
+pub mod results;
+pub mod sheets;
+
+use jiff::Timestamp;
+use jiff::civil::DateTime;
+use jiff::tz::TimeZone;
+use rusqlite::Connection;
+use tandem_store::{all, of_json};
+
+use crate::settings::CampaignSettings;
+
+/// SQL: a person answered the attempt. The rate of abandoned calls is a share of these.
+pub(crate) const ANSWERED: &str = "(outcome IN ('connected', 'reached', 'abandoned') OR abandoned)";
+
+/// Unix milliseconds: from the first until before the second.
+pub type Period = (i64, i64);
+
+/// A campaign that is reported on.
+#[derive(Clone, Debug)]
+pub struct Reported {
+    /// Its number.
+    pub number: i64,
+    /// Its name.
+    pub name: String,
+    /// The time zone of its days and hours.
+    pub zone: TimeZone,
+}
+
+/// The campaigns whose settings are wanted, the oldest first.
+pub fn reported(
+    db: &Connection,
+    is_wanted: impl Fn(&CampaignSettings) -> bool,
+) -> rusqlite::Result<Vec<Reported>> {
+    let campaigns = all(db, "SELECT number, settings FROM campaign ORDER BY number", [], |row| {
+        let (number, settings): (i64, CampaignSettings) = (row.get(0)?, of_json(row, 1)?);
+        let (is_wanted, zone) = (is_wanted(&settings), zone(&settings.time_zone)?);
+        Ok(is_wanted.then_some(Reported { number, name: settings.name, zone }))
+    })?;
+    Ok(campaigns.into_iter().flatten().collect())
+}
+
+/// A stored time zone. It was checked when its campaign was saved.
+fn zone(name: &str) -> rusqlite::Result<TimeZone> {
+    TimeZone::get(name)
+        .map_err(|error| rusqlite::Error::ToSqlConversionFailure(error.to_string().into()))
+}
+
+/// Times beyond the calendar become its end.
+fn timestamp(at: i64) -> Timestamp {
+    Timestamp::from_millisecond(at).unwrap_or(Timestamp::MAX)
+}
+
+fn local(zone: &TimeZone, at: i64) -> DateTime {
+    zone.to_datetime(timestamp(at))
+}
+
+/// A share in percent with two decimals; none of nothing.
+fn percent(part: i64, whole: i64) -> Option<f64> {
+    (whole > 0).then(|| (part as f64 * 10_000.0 / whole as f64).round() / 100.0)
+}

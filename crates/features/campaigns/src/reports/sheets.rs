@@ -1,0 +1,225 @@
+//! The reports as tables for spreadsheets. Times are in each campaign's time zone, with their offset.
+
+use rusqlite::Connection;
+use rusqlite::types::ValueRef;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use tandem_protocol::error::ErrorBody;
+
+use super::compliance::{CampaignCompliance, compliance, whole_days};
+use super::results::{
+    CampaignAnswers, CampaignGroup, CampaignGrouping, CampaignReport, answers, results,
+};
+use super::{Period, Reported, timestamp};
+
+/// Attempts in one file, which is made in memory. More are refused.
+const ATTEMPTS_MAX: i64 = 100_000;
+
+tandem_protocol::errors! {
+    campaign_export_too_large(count, limit): TooLarge, "the period has {count} attempts, and a file holds {limit}: choose a shorter period or one campaign", "该时段有 {count} 次呼叫，单个文件最多 {limit} 次：请缩短时段或只选一个外呼任务";
+}
+
+/// Which table.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum CampaignSheet {
+    /// The results, in groups.
+    #[default]
+    Results,
+    /// The answers by question.
+    Answers,
+    /// Each day's abandoned calls and limit.
+    Days,
+    /// The rule sets under which calls were dialled.
+    Rules,
+    /// Refusals to dial, by rule.
+    Refusals,
+    /// Every attempt, 100,000 at most.
+    Attempts,
+}
+
+/// Rows of cells, beginning with the headings.
+pub type Table = Vec<Vec<String>>;
+
+macro_rules! cells {
+    ($($cell:expr),* $(,)?) => { vec![$($cell.to_string()),*] };
+}
+
+/// One table. The inner error says that it is too large.
+pub fn table(
+    db: &Connection,
+    campaigns: &[Reported],
+    period: Period,
+    sheet: CampaignSheet,
+    by: CampaignGrouping,
+) -> rusqlite::Result<Result<Table, ErrorBody>> {
+    Ok(Ok(match sheet {
+        CampaignSheet::Results => result_rows(results(db, campaigns, period, by)?),
+        CampaignSheet::Answers => answer_rows(&answers(db, campaigns, period)?),
+        CampaignSheet::Days => day_rows(&compliance(db, campaigns, period)?),
+        CampaignSheet::Rules => rule_rows(campaigns, &compliance(db, campaigns, period)?),
+        CampaignSheet::Refusals => refusal_rows(&compliance(db, campaigns, period)?),
+        CampaignSheet::Attempts => return attempt_rows(db, campaigns, period),
+    }))
+}
+
+fn headed(headings: &str, rows: impl IntoIterator<Item = Vec<String>>) -> Table {
+    [headings.split_whitespace().map(str::to_owned).collect()].into_iter().chain(rows).collect()
+}
+
+fn decimal(value: Option<f64>) -> String {
+    value.map(|value| format!("{value:.2}")).unwrap_or_default()
+}
+
+fn time(campaign: &Reported, at: i64) -> String {
+    let at = timestamp(at);
+    format!("{:.3}", at.display_with_offset(campaign.zone.to_offset(at)))
+}
+
+fn result_rows(report: CampaignReport) -> Table {
+    let total = CampaignGroup { key: "total".to_owned(), name: None, figures: report.total };
+    let rows =
+        report.groups.into_iter().chain([total]).map(|CampaignGroup { key, name, figures }| {
+            cells![
+                key,
+                name.unwrap_or_default(),
+                figures.attempts,
+                figures.answered,
+                figures.reached,
+                figures.abandoned,
+                decimal(figures.abandoned_percent),
+                figures.sold,
+                decimal(Some(figures.amount as f64 / 100.0)),
+                figures.talk_ms / 1_000,
+            ]
+        });
+    headed(
+        "key name attempts answered reached abandoned abandoned_percent sold amount talk_seconds",
+        rows,
+    )
+}
+
+fn answer_rows(questions: &[CampaignAnswers]) -> Table {
+    let rows = questions.iter().flat_map(|question| {
+        let listed = question.answers.iter().map(|answer| (answer.answer.as_str(), answer.count));
+        let text = question.text.as_deref().unwrap_or_default();
+        let all =
+            listed.chain((question.others > 0).then_some(("(other answers)", question.others)));
+        all.map(move |(answer, count)| {
+            cells![question.campaign, question.question, text, answer, count]
+        })
+    });
+    headed("campaign question text answer count", rows)
+}
+
+fn day_rows(reports: &[CampaignCompliance]) -> Table {
+    let rows = reports.iter().flat_map(|report| {
+        report.days.iter().map(|day| {
+            cells![
+                report.campaign,
+                report.name,
+                day.day,
+                day.attempts,
+                day.in_progress,
+                day.answered,
+                day.abandoned,
+                decimal(day.abandoned_percent),
+                decimal(Some(day.limit_percent)),
+                day.within_limit,
+            ]
+        })
+    });
+    headed(
+        "campaign name day attempts in_progress answered abandoned abandoned_percent limit_percent within_limit",
+        rows,
+    )
+}
+
+fn rule_rows(campaigns: &[Reported], reports: &[CampaignCompliance]) -> Table {
+    let rows = campaigns.iter().zip(reports).flat_map(|(campaign, report)| {
+        report.rule_sets.iter().map(|used| {
+            let rules = &used.rules;
+            let hours = crate::calling_rules::WEEKDAYS
+                .iter()
+                .filter_map(|day| Some(format!("{day} {}", rules.hours.get(*day)?)));
+            cells![
+                report.campaign,
+                report.name,
+                time(campaign, used.first_ms),
+                time(campaign, used.last_ms),
+                rules.name,
+                rules.as_of,
+                hours.collect::<Vec<_>>().join(", "),
+                rules.needs_consent,
+                rules.attempts_max,
+                rules.attempts_per_day,
+                rules.gap_minutes,
+                rules.rest_hours,
+                rules.abandon_percent,
+                rules.ring_seconds_min,
+                rules.connect_ms,
+                rules.sources.join("\n"),
+            ]
+        })
+    });
+    let headings = "campaign name first_attempt last_attempt rule_set as_of hours needs_consent attempts_max attempts_per_day
+        gap_minutes rest_hours abandon_percent ring_seconds_min connect_ms sources";
+    headed(headings, rows)
+}
+
+fn refusal_rows(reports: &[CampaignCompliance]) -> Table {
+    let rows = reports.iter().flat_map(|report| {
+        report
+            .refusals
+            .iter()
+            .map(|(rule, count)| cells![report.campaign, report.name, rule, count])
+    });
+    headed("campaign name rule refusals", rows)
+}
+
+/// The same whole days as in the compliance report, so that its figures can be counted again from these rows.
+fn attempt_rows(
+    db: &Connection,
+    campaigns: &[Reported],
+    period: Period,
+) -> rusqlite::Result<Result<Table, ErrorBody>> {
+    const WITHIN: &str = "attempt.campaign = ?1 AND started_ms >= ?2 AND started_ms < ?3";
+    let values = |campaign: &Reported| {
+        let (from, to) = whole_days(&campaign.zone, period);
+        (campaign.number, from, to)
+    };
+    let mut count = db.prepare_cached(&format!(
+        "SELECT count(*) FROM campaign_attempt AS attempt WHERE {WITHIN}"
+    ))?;
+    let counts = campaigns
+        .iter()
+        .map(|campaign| count.query_row(values(campaign), |row| row.get::<_, i64>(0)));
+    let count = counts.sum::<rusqlite::Result<i64>>()?;
+    if count > ATTEMPTS_MAX {
+        return Ok(Err(campaign_export_too_large(count, ATTEMPTS_MAX)));
+    }
+    let mut select = db.prepare_cached(&format!(
+        "SELECT started_ms, answered_ms, greeted_ms, connected_ms, ended_ms, call, attempt.campaign, attempt.list, lead,
+           attempt.phone, zones, attempt.consent, caller_id, attempt.agent, outcome, sip_status, iif(abandoned, 'true', 'false'),
+           iif(counts, 'true', 'false'), talk_ms / 1000, result
+         FROM campaign_attempt AS attempt LEFT JOIN campaign_lead ON number = lead WHERE {WITHIN} ORDER BY started_ms"
+    ))?;
+    let headings = "started answered greeted connected ended call campaign list lead phone time_zones consent caller_id agent
+        outcome sip_status abandoned counts_for_caps talk_seconds result";
+    let (mut table, columns) = (headed(headings, []), select.column_count());
+    for campaign in campaigns {
+        let mut rows = select.query(values(campaign))?;
+        while let Some(row) = rows.next()? {
+            let cell = |column: usize| {
+                Ok(match row.get_ref(column)? {
+                    ValueRef::Null => String::new(),
+                    ValueRef::Integer(at) if column < 5 => time(campaign, at),
+                    ValueRef::Integer(number) => number.to_string(),
+                    ValueRef::Real(_) | ValueRef::Text(_) | ValueRef::Blob(_) => row.get(column)?,
+                })
+            };
+            table.push((0..columns).map(cell).collect::<rusqlite::Result<_>>()?);
+        }
+    }
+    Ok(Ok(table))
+}
