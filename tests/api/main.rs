@@ -5,6 +5,7 @@
 #![expect(clippy::unwrap_used, reason = "a test fails by a panic")]
 
 mod browser;
+mod campaign_reports;
 mod customers;
 mod desk;
 mod http;
