@@ -239,6 +239,7 @@ impl Center {
         let Some(next) = self.unless_let_go(turn, id, &key, next) else { return };
         match next {
             Next::Act(position, action) => {
+                self.leave_queue_for_flow(turn, id);
                 self.note(turn, id, What::Step { step: position.step.clone() });
                 self.act(turn, id, (key, position), action);
             }
@@ -262,6 +263,18 @@ impl Center {
             Next::HangUp { cause, .. } => self.end_by_flow(turn, id, cause),
             // It was looked at before.
             Next::CallBack { .. } => {}
+        }
+    }
+
+    /// A caller whom a queue has sent to a flow waits there no longer. Before version 5 they stayed in the queue, and
+    /// were sent on again at every tick.
+    fn leave_queue_for_flow(&mut self, turn: &mut Turn, id: CallId) {
+        let waits =
+            self.calls.get(&id).is_some_and(|call| call.is_queued() && call.call_back().is_none());
+        if waits && self.version() >= 5 {
+            self.withdraw_all(turn, id, crate::event::OfferEnd::CallerLeft);
+            // Until the action begins, within this command.
+            self.edit_call(turn, id, |call| call.phase = Phase::Arriving);
         }
     }
 

@@ -243,3 +243,18 @@ fn a_flow_asks_for_skills_by_a_variable() {
     assert_eq!(asked("tax:3, french"), two);
     assert_eq!(asked(" ,tax:0,x:101,y:z,:4"), Skills::new(), "what cannot be read is left out");
 }
+
+#[test]
+fn a_caller_who_has_waited_too_long_leaves_the_queue_for_its_overflow_flow() {
+    let mut directory = directory();
+    let flow = "start = \"say\"\n[steps.say]\ndo = \"play\"\nprompts = \"Sorry\"\nnext = \"end\"\n\
+                [steps.end]\ndo = \"hang_up\"\n";
+    directory.flows.insert("sorry".into(), flow.into());
+    directory.queues.get_mut(&queue("sales")).unwrap().overflow = Some(Route::Flow("sorry".into()));
+    let mut script = Script::of_version(5, directory);
+    let call = script.dials("sales");
+    script.after_seconds(120);
+    assert_eq!(script.call(call).phase_name(), "in a flow");
+    let sales = script.center.queue(&queue("sales")).unwrap();
+    assert_eq!((sales.length(), sales.totals.overflowed), (0, 1));
+}
