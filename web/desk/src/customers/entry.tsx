@@ -1,4 +1,4 @@
-// One call, conversation or work order in a customer's timeline.
+// One call, conversation, work order or campaign's attempt in a customer's timeline.
 
 import "./entry.css";
 
@@ -8,6 +8,7 @@ import type { Http } from "tandem-client";
 import { linkTo } from "../address";
 import { outcomeKey } from "../calls/outcome";
 import { Recording } from "../calls/recording";
+import { campaignWords } from "../campaigns/timeline";
 import { useDesk } from "../context";
 import { useShown } from "../desk";
 import { resultOf } from "../floor";
@@ -35,6 +36,8 @@ export function Entry({ item }: { item: Item }): ReactElement {
       const title = `${say(KINDS[category as Http.ChannelKind])} ${id}`;
       return [title, say(STATES[state as Http.ConversationState]), linkTo.conversation(id)];
     }
+    const ofCampaign = campaignWords(kind, state);
+    if (ofCampaign) return [say(ofCampaign[0]), say(ofCampaign[1]), undefined];
     if (kind !== "call") return [`${kind} ${id}`, state, undefined];
     const outcome = t(outcomeKey({ outcome: state, direction: category, failure: item.failure }));
     // Agents may open only their own calls.

@@ -1,0 +1,42 @@
+// The words for a campaign's attempts and refusals in a customer's timeline.
+
+type Words = [english: string, chinese: string];
+
+const TITLES: Record<string, Words> = {
+  "campaign-attempt": ["Campaign call", "活动外呼"],
+  "campaign-refusal": ["Not called by a campaign", "活动未外呼"],
+};
+
+const STATES: Record<string, Words> = {
+  calling: ["In progress", "进行中"],
+  connected: ["Talked with an agent", "已与坐席通话"],
+  reached: ["Reached", "已接听"],
+  abandoned: ["Abandoned: no agent was free", "呼损：无空闲坐席"],
+  "hung-up": ["Hung up at once", "接听后立即挂断"],
+  mailbox: ["Mailbox", "语音信箱"],
+  "message-left": ["Message left", "已留言"],
+  screening: ["Call screening", "来电筛选"],
+  menu: ["Voice menu", "语音菜单"],
+  unavailable: ["Unavailable", "无法接通"],
+  busy: ["Busy", "占线"],
+  "no-answer": ["No answer", "无人接听"],
+  "invalid-number": ["Invalid number", "空号"],
+  rejected: ["Rejected", "被拒接"],
+  congestion: ["Congestion", "线路拥塞"],
+  failed: ["Failed", "呼叫失败"],
+  "not-dialed": ["Not dialled", "未拨出"],
+  "do-not-call": ["On the do-not-call list", "在免打扰名单中"],
+  "no-consent": ["No consent", "未取得同意"],
+  "attempts-used": ["All attempts are used", "呼叫次数已用完"],
+  "outside-hours": ["Outside calling hours", "不在允许呼叫的时段"],
+  "daily-limit": ["Daily limit of attempts", "已达每日呼叫上限"],
+  "too-soon": ["Too soon after the last attempt", "距上次呼叫太近"],
+  resting: ["Resting after an abandoned call", "呼损后的暂停期"],
+  "no-route": ["No trunk leads to the number", "没有中继可到达该号码"],
+};
+
+/** The title and the status of an item; none if it is not a campaign's. */
+export function campaignWords(kind: string, state: string): [title: Words, status: Words] | undefined {
+  const title = TITLES[kind];
+  return title && [title, STATES[state] ?? [state, state]];
+}
