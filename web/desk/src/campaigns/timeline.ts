@@ -8,7 +8,6 @@ const TITLES: Record<string, Words> = {
 };
 
 const STATES: Record<string, Words> = {
-  calling: ["In progress", "进行中"],
   connected: ["Talked with an agent", "已与坐席通话"],
   reached: ["Reached", "已接听"],
   abandoned: ["Abandoned: no agent was free", "呼损：无空闲坐席"],
