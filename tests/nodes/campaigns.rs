@@ -145,26 +145,31 @@ fn a_predictive_campaign_dials_everybody_once_and_keeps_its_guards_when_the_lead
         count(&data, "campaign_attempt WHERE outcome IS NULL") == 0
     });
 
-    let calls = invitations(&trace);
+    guards_have_held(&data, &trace);
+}
+
+/// By what the trunk has seen, and by the records.
+fn guards_have_held(data: &Path, trace: &Path) {
+    let calls = invitations(trace);
     assert_eq!(
         calls.keys().cloned().collect::<Vec<_>>(),
         (1..LEADS - 1).map(number).collect::<Vec<_>>()
     );
     assert!(calls.values().all(|calls| calls.len() == 1), "{calls:?}");
     for rule in ["no-consent", "do-not-call"] {
-        assert_eq!(count(&data, &format!("campaign_refusal WHERE rule = '{rule}'")), 1, "{rule}");
+        assert_eq!(count(data, &format!("campaign_refusal WHERE rule = '{rule}'")), 1, "{rule}");
     }
-    let answered = count(&data, "campaign_attempt WHERE outcome IN ('connected', 'abandoned')");
-    assert!(5 * count(&data, "campaign_attempt WHERE abandoned") <= answered);
+    let answered = count(data, "campaign_attempt WHERE outcome IN ('connected', 'abandoned')");
+    assert!(5 * count(data, "campaign_attempt WHERE abandoned") <= answered);
     assert!(
-        count(&data, "campaign_attempt WHERE agent = 'ana' AND talk_ms > 0") > 0,
+        count(data, "campaign_attempt WHERE agent = 'ana' AND talk_ms > 0") > 0,
         "baresip talked"
     );
     assert!(
-        count(&data, "cdr WHERE queue = 'sales'") > 0,
+        count(data, "cdr WHERE queue = 'sales'") > 0,
         "some customers were dialled before an agent was free"
     );
-    let audit = Command::new(program()).args(["audit", "--data"]).arg(&data).output().unwrap();
+    let audit = Command::new(program()).args(["audit", "--data"]).arg(data).output().unwrap();
     assert!(audit.status.success(), "{}", String::from_utf8_lossy(&audit.stdout));
 }
 
