@@ -45,7 +45,8 @@ function object(node, indent) {
   const required = new Set(node.required ?? []);
   const fields = Object.entries(node.properties).map(([name, field]) => {
     const mark = required.has(name) ? "" : "?";
-    return `${docs(field, inner)}${inner}${name}${mark}: ${typeOf(field, inner)};\n`;
+    const key = /^[A-Za-z_]\w*$/.test(name) ? name : JSON.stringify(name);
+    return `${docs(field, inner)}${inner}${key}${mark}: ${typeOf(field, inner)};\n`;
   });
   return `{\n${fields.join("")}${indent}}`;
 }

@@ -1850,13 +1850,13 @@ export type CampaignSettings = {
     congestion?: CampaignRetry;
     connected?: CampaignRetry;
     failed?: CampaignRetry;
-    hung-up?: CampaignRetry;
-    invalid-number?: CampaignRetry;
+    "hung-up"?: CampaignRetry;
+    "invalid-number"?: CampaignRetry;
     mailbox?: CampaignRetry;
     menu?: CampaignRetry;
-    message-left?: CampaignRetry;
-    no-answer?: CampaignRetry;
-    not-dialed?: CampaignRetry;
+    "message-left"?: CampaignRetry;
+    "no-answer"?: CampaignRetry;
+    "not-dialed"?: CampaignRetry;
     reached?: CampaignRetry;
     rejected?: CampaignRetry;
     screening?: CampaignRetry;
