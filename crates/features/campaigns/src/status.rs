@@ -88,7 +88,7 @@ reasons! {
     NoRoute: "no-route", "No trunk that allows its caller ID leads to the numbers that were due.", "允许其主叫号码的中继都无法到达待拨号码。";
     Starting: "starting", "The dialer has not taken it up yet; if this lasts, read the nodes' logs.", "拨号器尚未接手此活动；如持续如此，请查看节点日志。";
     ByAgents: "agents-dial", "Agents start each call themselves in this mode.", "此模式下由坐席自行发起呼叫。";
-    NoAgents: "no-agents", "No agent of its queue is signed in.", "其队列中没有坐席签入。";
+    NoAgents: "no-agents", "No agent of its queue is signed in with a phone that can ring.", "其队列中没有已签入且话机可用的坐席。";
     AgentsBusy: "agents-busy", "All its agents are busy or not ready.", "所有坐席都在忙或未就绪。";
     Inbound: "inbound-first", "Its free agents are kept for inbound callers.", "空闲坐席留给呼入来电。";
     EnoughRinging: "enough-ringing", "Enough calls are ringing for the free agents.", "正在振铃的呼叫已足够空闲坐席接听。";
