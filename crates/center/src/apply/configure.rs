@@ -43,6 +43,7 @@ impl Center {
             turn.outcome.touched.flows.insert(key.clone());
             self.flows.insert(key, entry);
         }
+        self.forget_missing_phones(turn, &old);
         self.add_new(turn);
         self.rebuild_indexes(turn);
         self.forget_unused_flows(turn);

@@ -3,6 +3,7 @@
 //! Does not read the contacts: those are the node's.
 
 use crate::call::WIRE_BYTES_MAX;
+use crate::directory::Directory;
 use crate::registration::Registration;
 use crate::turn::Turn;
 use crate::{AgentId, Center, Rejected, Reply};
@@ -59,6 +60,23 @@ impl Center {
         Ok(Reply::Done)
     }
 
+    /// That a phone has not registered says nothing of the new address that the configuration has given it.
+    pub(super) fn forget_missing_phones(&mut self, turn: &mut Turn, old: &Directory) {
+        if self.version() < 5 {
+            return;
+        }
+        let address = |directory: &Directory, name: &AgentId| {
+            let own = directory.agents.get(name).map(|config| &config.device);
+            own.or(directory.phones.get(name)).cloned()
+        };
+        self.registrations.retain(|name, known| {
+            let is_outdated = *known == Registration::nowhere()
+                && address(old, name) != address(&self.directory, name);
+            turn.outcome.touched.registrations.extend(is_outdated.then(|| name.clone()));
+            !is_outdated
+        });
+    }
+
     fn forget_expired(&mut self, turn: &mut Turn) {
         let touched = &mut turn.outcome.touched.registrations;
         self.registrations.retain(|agent, registration| {
@@ -77,7 +95,7 @@ pub(crate) mod tests {
 
     use super::*;
     use crate::directory::AgentConfig;
-    use crate::{Command, Directory, Millis, Wire};
+    use crate::{Command, Millis, Wire};
 
     fn register(
         center: &mut Center,

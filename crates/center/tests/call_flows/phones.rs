@@ -88,3 +88,19 @@ fn phones_of_desks_register_under_names_of_their_own() {
     directory.phones.insert(agent("ana"), "sip:x@y".into());
     assert_eq!(directory.check(), Err(DirectoryError::PhoneOfAgent { phone: agent("ana") }));
 }
+
+#[test]
+fn an_agent_whose_phone_never_registered_gets_calls_at_a_new_address() {
+    let mut script = Script::of_version(5, directory());
+    script.is_ready("ana");
+    let tandem_center::Registration { contacts, until } = tandem_center::Registration::nowhere();
+    script.gives(Command::Registered { agent: agent("ana"), contacts, until });
+    let call = script.dials("sales");
+    script.gives(Command::Configure(Box::new(with_desks())));
+    assert_eq!(script.offered_to(call), None, "her address is the same");
+
+    let mut changed = directory();
+    changed.agents.get_mut(&agent("ana")).unwrap().device = "sip:ana@127.0.0.1:5071".into();
+    script.gives(Command::Configure(Box::new(changed)));
+    assert_eq!(script.offered_to(call).as_deref(), Some("ana"));
+}
