@@ -30,7 +30,10 @@ fn a_second_try_after_a_refusal_is_a_call_like_any_other() {
         caller.tries_again("echo", &offer);
         caller.is_told(200);
         caller.acks("");
-        assert_eq!(node.node().router.calls_active(), 1, "nothing waits for an old ACK");
+        // The last try's actor stops a moment after the answer. One that waited for an ACK would stay for 32 s.
+        wait_until("nothing waits for an old ACK", Duration::from_secs(4), || {
+            node.node().router.calls_active() == 1
+        });
         caller.hangs_up();
         // A BYE that comes again within Timer J is answered without an actor.
         wait_until("the calls are gone", Duration::from_secs(8), || {
