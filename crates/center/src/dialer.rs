@@ -139,11 +139,11 @@ pub struct Ticket {
     pub variables: BTreeMap<String, String>,
     /// What the guards need to know of the lead and the number.
     pub history: History,
-    /// Who talks to the customer.
+    /// The agent, queue or flow that handles the call.
     pub taker: Taker,
 }
 
-/// Who talks to a customer who answers.
+/// The agent, queue or flow that handles an answered call.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Taker {
     /// The agent of the campaign's queue who is free by then. Such a call can be abandoned.

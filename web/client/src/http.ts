@@ -3618,7 +3618,7 @@ export type Do = {
 };
 
 /**
- * What became of a do-not-call file.
+ * The result of a do-not-call import.
  */
 export type DoNotCallCounts = {
   /**
@@ -3700,7 +3700,7 @@ export type DoNotCallImportQuery = {
  */
 export type DoNotCallReport = {
   /**
-   * What became of the rows.
+   * The rows, counted by outcome.
    */
   counts: DoNotCallCounts;
   /**
@@ -5716,7 +5716,7 @@ export type ListColumn = {
 };
 
 /**
- * What became of the rows of a list. `rows` is the sum of the six counts that follow it.
+ * The rows of a list, counted by outcome. `rows` is the sum of the six counts that follow it.
  */
 export type ListCounts = {
   /**
@@ -5782,7 +5782,7 @@ export type ListReport = {
    */
   columns: Array<ListColumn>;
   /**
-   * What became of the rows.
+   * The rows, counted by outcome.
    */
   counts: ListCounts;
   /**

@@ -24,12 +24,12 @@ pub enum AttemptEvent {
     Ended(Box<AttemptRecord>),
 }
 
-/// What came of an attempt.
+/// The result of an attempt.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AttemptRecord {
     /// Its call.
     pub call: CallId,
-    /// What it came to.
+    /// Its outcome.
     pub outcome: AttemptOutcome,
     /// It counts as abandoned: the outcome says so, or the agent came too late.
     pub abandoned: bool,
@@ -53,7 +53,7 @@ pub struct AttemptRecord {
     pub variables: Vec<(String, String)>,
 }
 
-/// What an attempt came to.
+/// The outcome of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum AttemptOutcome {
     /// A person talked with an agent.

@@ -44,7 +44,7 @@ pub struct CampaignCall {
     pub lead: i64,
     /// The number in normal form.
     pub number: Arc<str>,
-    /// Who is to talk.
+    /// The agent, queue or flow that handles the call.
     pub taker: Taker,
     /// How far it is.
     pub progress: Progress,

@@ -1,4 +1,4 @@
-//! Outbound campaigns: who is to be called, under which rules, and what came of it.
+//! Outbound campaigns: lists of leads, calling rules, attempts and their results.
 //!
 //! Read [`settings`] and [`command`] first. [`campaign`], [`leads`] and [`do_not_call`] keep the rows. [`picking`] finds the
 //! leads that may be called, [`dialing`] turns them into commands for the centre, and `worker` does both in a loop. The

@@ -25,7 +25,7 @@ pub struct PickedLead {
     pub lead: CampaignLead,
     /// What the guards know of it.
     pub history: History,
-    /// Who is to talk.
+    /// The agent, queue or flow that handles the call.
     pub taker: Taker,
 }
 

@@ -40,7 +40,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .named("getCampaignWork")
     .of_role(Role::Agent)
     .gives(WORK),
-    post("/api/v1/campaigns/calls/{id}/result", "Saves what came of your call", || {
+    post("/api/v1/campaigns/calls/{id}/result", "Saves the result of your call", || {
         web::post().to(save_result)
     })
     .named("saveCampaignResult")

@@ -21,7 +21,7 @@ use crate::numbers::Numbers;
 /// Numbers that one step writes, or looks at while undoing.
 const STEP_NUMBERS: usize = 1_000;
 
-/// What became of a do-not-call file.
+/// The result of a do-not-call import.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct DoNotCallCounts {
@@ -44,7 +44,7 @@ pub struct DoNotCallCounts {
 pub struct DoNotCallReport {
     /// The job that imports it. None in a preview.
     pub job: Option<i64>,
-    /// What became of the rows.
+    /// The rows, counted by outcome.
     pub counts: DoNotCallCounts,
     /// The first 20 invalid rows and unknown numbers, each with its line and the reason.
     pub problems: Vec<String>,

@@ -29,7 +29,7 @@ pub struct ListImport;
 pub struct LoadedList {
     /// The new list; none if no row became a lead.
     pub list: Option<i64>,
-    /// What became of the rows.
+    /// The rows, counted by outcome.
     pub counts: ListCounts,
 }
 

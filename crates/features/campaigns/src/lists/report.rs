@@ -1,4 +1,4 @@
-//! What became of the rows of a file: counts, their explanation, and the skipped rows as a file.
+//! The report of an import: counts, their explanation, and the skipped rows as a file.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -18,7 +18,7 @@ const SKIPPED_BYTES_MAX: usize = 16 << 20;
 /// Characters of a reason, which may quote a cell.
 const REASON_CHARACTERS_MAX: usize = 300;
 
-/// What became of the rows of a list. `rows` is the sum of the six counts that follow it.
+/// The rows of a list, counted by outcome. `rows` is the sum of the six counts that follow it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct ListCounts {
@@ -57,7 +57,7 @@ pub struct ListReport {
     pub list: Option<i64>,
     /// The job that loads it. None in a preview.
     pub job: Option<i64>,
-    /// What became of the rows.
+    /// The rows, counted by outcome.
     pub counts: ListCounts,
     /// A sentence for each count that needs one.
     pub notes: Vec<String>,
