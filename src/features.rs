@@ -11,6 +11,8 @@ pub const FEATURES: FeatureList = FeatureList(&[
     &tandem_knowledge::Knowledge,
     &tandem_training::Learning,
     &tandem_campaigns::Campaigns,
+    &tandem_sales::Sales,
+    &tandem_follow_up::FollowUp,
 ]);
 
 #[cfg(test)]
