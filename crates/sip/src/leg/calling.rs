@@ -235,6 +235,7 @@ impl Calling {
     /// Cancels, at once or when a provisional response has come (RFC 3261 §9.1).
     pub(super) fn cancel(&mut self, now: Moment, line: &mut Line) {
         if self.wish != Wish::Cancelled {
+            line.stop_repeating_invites();
             let all = line.cancel_invites(now);
             self.wish = if all { Wish::Cancelled } else { Wish::Cancel };
         }
@@ -479,6 +480,9 @@ impl Calling {
 
     /// Time passed: who has said nothing at all is not there.
     pub(super) fn handle_timeout(&mut self, now: Moment, line: &mut Line) -> Then {
+        if self.wish == Wish::Cancel {
+            line.stop_repeating_invites();
+        }
         if self.silent_until.take_if(|until| *until <= now).is_none() {
             return Then::Stay;
         }

@@ -75,6 +75,11 @@ impl Repeat {
         Self { at: now.after_ms(interval_ms), interval_ms }
     }
 
+    /// Whether it has repeated, if its first interval was T1.
+    pub(super) fn has_repeated(&self) -> bool {
+        self.interval_ms > super::T1_MS
+    }
+
     /// Repeats now, and next after twice the interval, at most `ms_max`. Counted from now, not
     /// from when it was due: a machine that was asleep must not catch up in a burst.
     pub fn double(&mut self, now: Moment, ms_max: u64) {

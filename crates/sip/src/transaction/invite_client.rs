@@ -126,6 +126,13 @@ impl InviteClient {
         }
     }
 
+    /// Stops repeating an INVITE that has been sent twice without a response. Responses are still taken until timer B.
+    pub fn stop_repeating(&mut self) {
+        if let State::Calling { timer_a, .. } = &mut self.state {
+            timer_a.take_if(|timer_a| timer_a.has_repeated());
+        }
+    }
+
     /// The INVITE, until a final response came.
     pub fn invite(&self) -> Option<&[u8]> {
         match &self.state {

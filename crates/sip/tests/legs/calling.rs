@@ -383,6 +383,22 @@ mod cancelling {
     }
 
     #[test]
+    fn a_cancelled_invite_to_a_silent_peer_is_sent_twice_at_most() {
+        each_way(|way| {
+            let mut call = way.caller();
+            call.gives(&["INVITE+sdp"]).hangs_up();
+            call.after_ms(500).gives(&["INVITE+sdp"]);
+            call.after_ms(20_000).is_silent();
+            call.far_says("INVITE", 180, "", "").gives(&["CANCEL"]);
+
+            let mut call = way.caller();
+            call.after_ms(500).gives(&["INVITE+sdp", "INVITE+sdp"]);
+            call.hangs_up().after_ms(31_499).is_silent();
+            call.after_ms(1).gives(&["Ended WeHungUp", "Terminated"]);
+        });
+    }
+
+    #[test]
     fn the_cancel_looks_like_its_invite_9_1() {
         each_way(|way| {
             let wanted =

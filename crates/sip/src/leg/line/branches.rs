@@ -47,6 +47,12 @@ impl Line {
         self.open_invites().all(|client| client.give_up.is_some())
     }
 
+    /// The call is no longer wanted, so a peer that comes back must not get its INVITE. Each is sent twice first, because
+    /// the peer may be ringing and its response lost.
+    pub(in crate::leg) fn stop_repeating_invites(&mut self) {
+        self.invite_clients.iter_mut().for_each(|client| client.machine.stop_repeating());
+    }
+
     /// One has answered by this branch: the others are let go. Of whom nothing was heard yet is
     /// cancelled when it is: see [`Self::let_go_late`].
     pub(in crate::leg) fn let_others_go(&mut self, now: Moment, answered: &str) {
