@@ -34,8 +34,13 @@ const STATES: Record<string, Words> = {
   "no-route": ["No trunk leads to the number", "没有中继可到达该号码"],
 };
 
+/** An attempt's outcome, or the rule that refused one. */
+export function outcomeWords(code: string): Words {
+  return STATES[code] ?? [code, code];
+}
+
 /** The title and the status of an item; none if it is not a campaign's. */
 export function campaignWords(kind: string, state: string): [title: Words, status: Words] | undefined {
   const title = TITLES[kind];
-  return title && [title, STATES[state] ?? [state, state]];
+  return title && [title, outcomeWords(state)];
 }

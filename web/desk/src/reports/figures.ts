@@ -139,7 +139,7 @@ const ratio = (of: number, by: number) => (by > 0 ? of / by : undefined);
 /** What a figure is: how it is written, and whether more of it is better. */
 export interface Measure<S> {
   of: (sums: S) => number | undefined;
-  kind: "count" | "percent" | "seconds" | "score";
+  kind: "count" | "percent" | "seconds" | "score" | "money";
   good?: "more" | "less";
 }
 

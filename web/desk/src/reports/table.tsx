@@ -16,6 +16,7 @@ export function written(value: number | undefined, kind: Measure<never>["kind"])
     case "percent": return `${(value * 100).toFixed(value === 0 || value === 1 ? 0 : 1)} %`;
     case "seconds": return clock(value * 1000);
     case "score": return value.toFixed(1);
+    case "money": return value.toLocaleString("en-GB", { minimumFractionDigits: 2, maximumFractionDigits: 2 });
   }
 }
 

@@ -14,7 +14,7 @@ export interface Table {
 }
 
 const FORMATS: Partial<Record<Kind, string>> = {
-  count: "#,##0", percent: "0.0%", seconds: "[h]:mm:ss", score: "0.0", date: "yyyy-mm-dd", time: "yyyy-mm-dd hh:mm",
+  count: "#,##0", percent: "0.0%", seconds: "[h]:mm:ss", score: "0.0", money: "#,##0.00", date: "yyyy-mm-dd", time: "yyyy-mm-dd hh:mm",
 };
 
 /** Excel's day 0 is 30 December 1899; it knows no zones. */

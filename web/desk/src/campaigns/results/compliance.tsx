@@ -1,0 +1,219 @@
+// The report for regulators: each day's abandoned calls against the limit, the rules in force, and prevented calls.
+
+import { App, Button, Spin } from "antd";
+import { type ReactNode, useState } from "react";
+import type { Http } from "tandem-client";
+
+import { useFilters } from "../../address";
+import { useDesk, useText } from "../../context";
+import { wrong } from "../../desk";
+import { useWords } from "../../orders/words";
+import { Hint, Mark, Sheet, Vacant, When } from "../../parts";
+import { useGet } from "../../query";
+import { Chart, type Series } from "../../reports/chart";
+import { periodIn } from "../../reports/period-address";
+import { PeriodFilter } from "../../reports/period-filter";
+import "../../reports/reports.css";
+import { written } from "../../reports/table";
+import { save } from "../../reports/workbook";
+import type { Key } from "../../text";
+import { outcomeWords } from "../timeline";
+import { queryOf, REPORTS, share } from "./measures";
+import "./results.css";
+
+const WEEKDAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
+
+export function CampaignCompliance({ campaign }: { campaign: number }): ReactNode {
+  const { t } = useText();
+  const [filters] = useFilters();
+  const query = queryOf(campaign, periodIn(filters, "thisMonth"));
+  const { answer, error } = useGet<Http.CampaignComplianceReport>(`${REPORTS}/compliance?${query}`);
+  const report = answer?.campaigns[0];
+  return (
+    <div className="stack" data-testid="campaign-compliance">
+      <div className="row">
+        <PeriodFilter fallback="thisMonth" />
+        <Export query={query} sheet="attempts" title="complianceAllAttempts" />
+        <Hint>{t("complianceWholeDays")}</Hint>
+      </div>
+      {error && (
+        <div role="alert" className="notice">
+          {error}
+        </div>
+      )}
+      {!answer && !error && <Spin />}
+      {report && (
+        <>
+          <Sheet title={t("complianceDays")} extra={<Export query={query} sheet="days" title="complianceDays" />}>
+            {report.days.length > 0 ? (
+              <Days days={report.days} />
+            ) : (
+              <Vacant title={t("resultsNoAttempts")} hint={t("noCallsHint")} />
+            )}
+          </Sheet>
+          <div className="columns">
+            <Sheet title={t("complianceRules")} extra={<Export query={query} sheet="rules" title="complianceRules" />}>
+              {report.rule_sets.length === 0 && <Hint>{t("complianceNone")}</Hint>}
+              {report.rule_sets.map((used) => (
+                <RuleSet key={used.first_ms} used={used} />
+              ))}
+            </Sheet>
+            <Sheet
+              title={t("complianceRefusals")}
+              extra={<Export query={query} sheet="refusals" title="complianceRefusals" />}
+            >
+              <Refusals refusals={report.refusals} />
+            </Sheet>
+          </div>
+        </>
+      )}
+    </div>
+  );
+}
+
+/** The server makes these files, and notes an export of attempts in the access log. */
+function Export({ query, sheet, title }: { query: string; sheet: string; title: Key }): ReactNode {
+  const { api } = useDesk();
+  const { t } = useText();
+  const { message } = App.useApp();
+  const [isBusy, setBusy] = useState(false);
+  function download(): void {
+    setBusy(true);
+    api
+      .file(`${REPORTS}/export?${query}&sheet=${sheet}&format=xlsx`)
+      .then((file) => save(file, `campaign-${sheet}.xlsx`))
+      .catch((error) => void message.error(wrong(error)))
+      .finally(() => setBusy(false));
+  }
+  const isAll = sheet === "attempts";
+  return (
+    <Button
+      loading={isBusy}
+      onClick={download}
+      aria-label={isAll ? undefined : t("complianceExport", { what: t(title) })}
+    >
+      {t(isAll ? title : "excel")}
+    </Button>
+  );
+}
+
+function Days({ days }: { days: Http.CampaignDay[] }): ReactNode {
+  const { t } = useText();
+  const above = days.filter((day) => !day.within_limit).length;
+  const series: Series[] = [
+    { name: t("resultsAbandonRate"), tone: "accent", values: days.map((day) => share(day.abandoned, day.answered)) },
+    { name: t("complianceLimit"), tone: "talks", line: "dashed", values: days.map((day) => day.limit_percent / 100) },
+  ];
+  const titles: Key[] = ["resultsAttempts", "goingOn", "resultsAnswered", "resultsAbandoned"];
+  return (
+    <>
+      <Mark tone={above > 0 ? "talks" : "free"}>
+        {above > 0 ? t("complianceDaysAbove", { count: above }) : t("complianceAllKept")}
+      </Mark>
+      <Chart
+        label={t("complianceDays")}
+        places={days.map(({ day }) => day)}
+        series={series}
+        height={220}
+        written={(value) => written(value, "percent")}
+      />
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: A region that scrolls has to be reachable by keyboard. */}
+      <section className="wide" tabIndex={0} aria-label={t("complianceDays")}>
+        <table className="list">
+          <thead>
+            <tr>
+              <th>{t("complianceDay")}</th>
+              {[...titles, "resultsAbandonRate" as const, "complianceLimit" as const].map((title) => (
+                <th key={title} className="number">
+                  {t(title)}
+                </th>
+              ))}
+              <th>{t("state")}</th>
+            </tr>
+          </thead>
+          <tbody>
+            {days.map((day) => (
+              <tr key={day.day}>
+                <th scope="row">{day.day}</th>
+                {(["attempts", "in_progress", "answered", "abandoned"] as const).map((name) => (
+                  <td key={name} className="number">
+                    {written(day[name], "count")}
+                  </td>
+                ))}
+                <td className="number">{written(share(day.abandoned, day.answered), "percent")}</td>
+                <td className="number">{written(day.limit_percent / 100, "percent")}</td>
+                <td>
+                  <Mark tone={day.within_limit ? "free" : "talks"}>
+                    {t(day.within_limit ? "complianceKept" : "complianceExceeded")}
+                  </Mark>
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </section>
+    </>
+  );
+}
+
+function RuleSet({ used: { rules, first_ms, last_ms } }: { used: Http.CampaignRulesUsed }): ReactNode {
+  const { t, language } = useText();
+  const weekday = new Intl.DateTimeFormat(language, { weekday: "short" });
+  // 1 January 2024 was a Monday.
+  const hours = WEEKDAYS.flatMap((day, place) =>
+    rules.hours?.[day] ? `${weekday.format(new Date(2024, 0, 1 + place))} ${rules.hours[day]}` : [],
+  );
+  const facts: [Key, ReactNode][] = [
+    ["complianceAsOf", rules.as_of],
+    ["complianceHours", hours.join("\n")],
+    ["complianceConsent", t(rules.needs_consent ? "complianceRequired" : "complianceNotRequired")],
+    ["complianceAttemptsMax", rules.attempts_max || t("complianceNoLimit")],
+    ["compliancePerDay", rules.attempts_per_day || t("complianceNoLimit")],
+    ["complianceGap", rules.gap_minutes],
+    ["resultsAbandonRate", `≤ ${rules.abandon_percent} %`],
+    ["complianceConnect", (rules.connect_ms ?? 0) / 1_000],
+    ["complianceRest", rules.rest_hours],
+    ["complianceRing", rules.ring_seconds_min],
+    ["complianceSources", rules.sources?.join("\n")],
+    ["note", rules.notes?.join("\n")],
+  ];
+  return (
+    <div className="rule-set">
+      <h3>{rules.name}</h3>
+      <dl className="formulas">
+        <div>
+          <dt>{t("complianceUsed")}</dt>
+          <dd>
+            <When at={first_ms} /> – <When at={last_ms} />
+          </dd>
+        </div>
+        {facts
+          .filter(([, value]) => value !== "")
+          .map(([name, value]) => (
+            <div key={name}>
+              <dt>{t(name)}</dt>
+              <dd>{value}</dd>
+            </div>
+          ))}
+      </dl>
+    </div>
+  );
+}
+
+function Refusals({ refusals }: { refusals: Record<string, number> }): ReactNode {
+  const { t, say } = useWords();
+  const rows = Object.entries(refusals);
+  if (rows.length === 0) return <Hint>{t("complianceNone")}</Hint>;
+  return (
+    <table className="list">
+      <tbody>
+        {rows.map(([rule, count]) => (
+          <tr key={rule}>
+            <th scope="row">{say(outcomeWords(rule))}</th>
+            <td className="number">{written(count, "count")}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}

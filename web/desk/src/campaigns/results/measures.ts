@@ -1,0 +1,73 @@
+// The figures of campaigns, with their formulas. Pure.
+
+import type { Http } from "tandem-client";
+
+import type { Period } from "../../reports/figures";
+import type { Figures } from "../../reports/table";
+
+export const REPORTS = "/api/v1/reports/campaigns";
+
+/** The query that chooses a campaign, or all, and a period, or any time. */
+export function queryOf(campaign: number | undefined, period: Period | undefined): string {
+  const values = Object.entries({ campaign, ...period }).filter(([, value]) => value !== undefined);
+  return String(new URLSearchParams(values.map(([name, value]) => [name, String(value)])));
+}
+
+export function share(part: number, whole: number): number | undefined {
+  return whole > 0 ? part / whole : undefined;
+}
+
+export type MeasureName =
+  | "attempts"
+  | "answered"
+  | "answerRate"
+  | "reached"
+  | "sold"
+  | "conversion"
+  | "amount"
+  | "abandoned"
+  | "abandonRate"
+  | "talk";
+
+export const FIGURES: Figures<Http.CampaignFigures, MeasureName> = {
+  measures: {
+    attempts: { of: (sums) => sums.attempts, kind: "count" },
+    answered: { of: (sums) => sums.answered, kind: "count" },
+    answerRate: { of: (sums) => share(sums.answered, sums.attempts), kind: "percent" },
+    reached: { of: (sums) => sums.reached, kind: "count" },
+    sold: { of: (sums) => sums.sold, kind: "count" },
+    conversion: { of: (sums) => share(sums.sold, sums.reached), kind: "percent" },
+    amount: { of: (sums) => sums.amount / 100, kind: "money" },
+    abandoned: { of: (sums) => sums.abandoned, kind: "count" },
+    abandonRate: { of: (sums) => share(sums.abandoned, sums.answered), kind: "percent" },
+    talk: { of: (sums) => sums.talk_ms / 1_000, kind: "seconds" },
+  },
+  titles: {
+    attempts: "resultsAttempts",
+    answered: "resultsAnswered",
+    answerRate: "resultsAnswerRate",
+    reached: "resultsReached",
+    sold: "resultsSold",
+    conversion: "resultsConversion",
+    amount: "resultsAmount",
+    abandoned: "resultsAbandoned",
+    abandonRate: "resultsAbandonRate",
+    talk: "talkTime",
+  },
+  helps: {
+    attempts: "resultsAttemptsHelp",
+    answered: "resultsAnsweredHelp",
+    answerRate: "resultsAnswerRateHelp",
+    reached: "resultsReachedHelp",
+    sold: "resultsSoldHelp",
+    conversion: "resultsConversionHelp",
+    amount: "resultsAmountHelp",
+    abandoned: "resultsAbandonedHelp",
+    abandonRate: "resultsAbandonRateHelp",
+    talk: "resultsTalkHelp",
+  },
+};
+
+export function hourText(hour: number | string): string {
+  return `${String(hour).padStart(2, "0")}:00`;
+}

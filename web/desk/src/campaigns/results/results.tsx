@@ -1,0 +1,190 @@
+// The results of one campaign, or of all for comparison: totals, a chart, a table, and the same as a workbook.
+
+import { App, Button, Segmented, Spin } from "antd";
+import type { ReactNode } from "react";
+import type { Http } from "tandem-client";
+
+import { useFilters } from "../../address";
+import { useDesk } from "../../context";
+import { useShown, wrong } from "../../desk";
+import { nameIn } from "../../house";
+import { useWords } from "../../orders/words";
+import { Hint, Sheet, Vacant } from "../../parts";
+import { useGet } from "../../query";
+import { Chart } from "../../reports/chart";
+import { periodIn } from "../../reports/period-address";
+import { PeriodFilter } from "../../reports/period-filter";
+import "../../reports/reports.css";
+import { FiguresTable, Formulas, type Line, Totals, written } from "../../reports/table";
+import { save, type Table, workbook } from "../../reports/workbook";
+import type { Key } from "../../text";
+import { outcomeWords } from "../timeline";
+import { Answers, answersTable } from "./answers";
+import { FIGURES, hourText, type MeasureName, queryOf, REPORTS } from "./measures";
+
+const GROUPINGS = {
+  campaign: "resultsCampaign",
+  list: "resultsList",
+  agent: "agent",
+  hour: "resultsHour",
+  outcome: "resultsOutcome",
+  result: "resultsResult",
+} as const satisfies Record<string, Key>;
+type Grouping = keyof typeof GROUPINGS;
+
+const TOTALS: MeasureName[] = ["attempts", "reached", "sold", "amount", "abandonRate"];
+
+/** More bars than this cannot be read. */
+const BARS_MAX = 24;
+
+/** Reports count rows, so an open page asks again only this often. */
+const EVERY_MS = 30_000;
+
+export function CampaignResults({ campaign }: { campaign?: number }): ReactNode {
+  const { t } = useWords();
+  const { message } = App.useApp();
+  const [filters, setFilters] = useFilters();
+  const groupings = (Object.keys(GROUPINGS) as Grouping[]).filter((by) => by !== "campaign" || !campaign);
+  const by = groupings.find((by) => by === filters["by"]) ?? (campaign ? "list" : "campaign");
+  const measure = TOTALS.find((name) => name === filters["measure"]) ?? "attempts";
+  const query = queryOf(campaign, periodIn(filters, "thisMonth"));
+  const options = { everyMs: EVERY_MS };
+  const report = useGet<Http.CampaignReport>(`${REPORTS}?${query}&by=${by}`, options);
+  const hours = useGet<Http.CampaignReport>(`${REPORTS}?${query}&by=hour`, options);
+  const answers = useGet<Http.CampaignAnswerReport>(campaign ? `${REPORTS}/answers?${query}` : undefined, options);
+  const lines = useLines(report.answer, by);
+  const total = report.answer?.total;
+  const questions = answers.answer?.questions ?? [];
+  const error = report.error ?? hours.error ?? answers.error;
+  const title = t(GROUPINGS[by]);
+
+  async function toExcel(): Promise<void> {
+    const names = Object.keys(FIGURES.measures) as MeasureName[];
+    const columns = names.map((name) => ({ title: t(FIGURES.titles[name]), kind: FIGURES.measures[name].kind }));
+    const table: Table = {
+      name: title,
+      columns: [{ title, kind: "text" }, ...columns],
+      rows: lines.map((line) => [line.name, ...names.map((name) => FIGURES.measures[name].of(line.sums))]),
+    };
+    const tables = questions.length > 0 ? [table, answersTable(questions, t)] : [table];
+    save(await workbook(tables), `${t("resultsTitle")}.xlsx`);
+  }
+
+  return (
+    <div className="stack" data-testid="campaign-results">
+      <div className="row">
+        <PeriodFilter fallback="thisMonth" />
+        <div className="wide">
+          <Segmented
+            aria-label={t("resultsGroupBy")}
+            value={by}
+            onChange={(by) => setFilters({ by })}
+            options={groupings.map((value) => ({ value, label: t(GROUPINGS[value]) }))}
+          />
+        </div>
+        <Button disabled={lines.length === 0} onClick={() => toExcel().catch((error) => message.error(wrong(error)))}>
+          {t("excel")}
+        </Button>
+      </div>
+      {error && (
+        <div role="alert" className="notice">
+          {error}
+        </div>
+      )}
+      {!total && !error && <Spin />}
+      {total?.attempts === 0 && (
+        <Sheet>
+          <Vacant title={t("resultsNoAttempts")} hint={t("noCallsHint")} />
+        </Sheet>
+      )}
+      {total && total.attempts > 0 && (
+        <>
+          <Sheet>
+            <Totals
+              of={FIGURES}
+              names={TOTALS}
+              now={total}
+              before={undefined}
+              chosen={measure}
+              choose={(measure) => setFilters({ measure })}
+            />
+            <Bars lines={lines} measure={measure} isByHour={by === "hour"} />
+          </Sheet>
+          <Sheet>
+            <FiguresTable of={FIGURES} title={title} lines={lines} whole={total} />
+            <Formulas of={FIGURES} />
+          </Sheet>
+          {hours.answer && <BestTime hours={hours.answer} />}
+          <Answers questions={questions} />
+        </>
+      )}
+    </div>
+  );
+}
+
+function useLines(report: Http.CampaignReport | undefined, by: Grouping): Line<Http.CampaignGroup>[] {
+  const { t, say } = useWords();
+  const house = useShown(useDesk().directory.house);
+  function nameOf({ key, name }: Http.CampaignGroup): string {
+    if (by === "hour") return hourText(key);
+    if (by === "outcome") return say(outcomeWords(key));
+    if (by === "agent") return key ? nameIn(house, key) : t("resultsNoAgent");
+    return name ?? (key || t("resultsNoResult"));
+  }
+  return (report?.groups ?? []).map((group) => ({
+    key: group.key,
+    name: nameOf(group),
+    link: by === "campaign" ? `#/campaigns/${group.key}/results` : undefined,
+    sums: group,
+  }));
+}
+
+interface BarsProps {
+  lines: Line<Http.CampaignGroup>[];
+  measure: MeasureName;
+  isByHour: boolean;
+}
+
+/** Hours stay in their order. Other groups are ranked. */
+function Bars({ lines, measure, isByHour }: BarsProps): ReactNode {
+  const { t } = useWords();
+  const { of, kind } = FIGURES.measures[measure];
+  const ranked = lines.toSorted((one, other) => (of(other.sums) ?? 0) - (of(one.sums) ?? 0));
+  const shown = isByHour ? lines : ranked.slice(0, BARS_MAX);
+  const name = t(FIGURES.titles[measure]);
+  return (
+    <>
+      <Chart
+        label={name}
+        places={shown.map((line) => line.name)}
+        series={[{ name, tone: "accent", values: shown.map(({ sums }) => of(sums)) }]}
+        lies={!isByHour}
+        height={isByHour ? 260 : 70 + shown.length * 30}
+        counts={kind === "count"}
+        written={(value) => written(value, kind)}
+      />
+      {shown.length < lines.length && <Hint>{t("resultsTopOnly", { count: shown.length })}</Hint>}
+    </>
+  );
+}
+
+function BestTime({ hours: { groups, best_hour: best } }: { hours: Http.CampaignReport }): ReactNode {
+  const { t } = useWords();
+  const values = groups.map(FIGURES.measures.answerRate.of);
+  return (
+    <Sheet title={t("resultsBestTime")}>
+      {typeof best === "number" ? (
+        t("resultsBestHour", { from: hourText(best), to: hourText(best + 1) })
+      ) : (
+        <Hint>{t("resultsNoBestHour")}</Hint>
+      )}
+      <Chart
+        label={t("resultsAnswerRate")}
+        places={groups.map(({ key }) => hourText(key))}
+        series={[{ name: t("resultsAnswerRate"), tone: "free", values }]}
+        height={200}
+        written={(value) => written(value, "percent")}
+      />
+    </Sheet>
+  );
+}
