@@ -51,6 +51,7 @@ export function useNavigateIfShown(): (path: string, options?: NavigateOptions) 
 export const linkTo = {
   customer: (id: number | string): string => `#/customers/${encodeURIComponent(id)}`,
   call: (id: string): string => `#/calls/${encodeURIComponent(id)}`,
+  campaign: (number: number | string): string => `#/campaigns/${number}`,
   conversation: (number: number | string): string => `#/inbox/${number}`,
   order: (number: number | string): string => `#/orders/${number}`,
   article: (number: number | string): string => `#/knowledge/${number}`,

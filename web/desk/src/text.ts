@@ -7,6 +7,7 @@ import { admin } from "./admin/text";
 import { agent } from "./agent/text";
 import { calls } from "./calls/text";
 import { campaignResults } from "./campaigns/results/text";
+import { planner } from "./campaigns/text";
 import { cluster } from "./cluster/text";
 import { customers } from "./customers/text";
 import { demo } from "./demo/text";
@@ -25,6 +26,7 @@ import { supervisor } from "./supervisor/text";
 import { terms } from "./terms";
 
 export const texts = {
+  ...planner,
   ...jobs, ...search,
   ...campaignResults,
   ...terms, ...admin, ...agent, ...calls, ...cluster, ...customers, ...demo, ...designer, ...inbox, ...knowledge, ...learning, ...lines, ...me, ...messages, ...orders, ...reports, ...supervisor,

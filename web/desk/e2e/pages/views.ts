@@ -110,6 +110,7 @@ export const VIEWS: Record<string, View[]> = {
     clicking("learning", "learnStart", "learnYes", ({ page }) => page.waitForURL(/sitting/)),
   ],
   floor: each("floor/", ["wall"]),
+  campaigns: [],
   reports: each("reports/", ["agents", "numbers", "channels", "orders", "staffing"]),
   configuration: [
     ...each("configuration/", ["queue", "agent", "queue/0", "reasons", "sounds", "text", "history"]),

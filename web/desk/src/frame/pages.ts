@@ -46,6 +46,7 @@ export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
     title: "groupLead",
     pages: [
       { path: "floor", title: "overview", least: "supervisor", Shows: lazy(() => import("../supervisor/page")) },
+      { path: "campaigns", title: "planCampaigns", least: "supervisor", Shows: lazy(() => import("../campaigns/planner/page")) },
       { path: "reports", title: "reports", least: "supervisor", Shows: lazy(() => import("../reports/page")) },
     ],
   },

@@ -1,0 +1,62 @@
+// All campaigns that this person plans, each with the reason why it dials or does not.
+
+import { Button, Spin } from "antd";
+import type { ReactElement } from "react";
+import type { Http } from "tandem-client";
+
+import { linkTo } from "../../address";
+import { useFloor, useText } from "../../context";
+import { Wrong } from "../../orders/parts";
+import { usePages } from "../../paging";
+import { Sheet, Vacant } from "../../parts";
+import { CAMPAIGNS, POLL_MS } from "../api";
+import { MODES, StageButtons, StageMark, Why } from "./status";
+
+export function CampaignList(): ReactElement {
+  const { t } = useText();
+  const { items, error, more } = usePages<Http.CampaignSummary>(CAMPAIGNS, POLL_MS);
+  return (
+    <Sheet data-testid="campaigns">
+      <Wrong error={error} />
+      {!items && !error && <Spin />}
+      {items?.length === 0 && (
+        <Vacant title={t("planNone")} hint={t("planNoneHelp")}>
+          <Button href={linkTo.campaign("new")}>{t("planFirst")}</Button>
+        </Vacant>
+      )}
+      <ul className="plan-rows">
+        {items?.map((campaign) => (
+          <Row key={campaign.number} campaign={campaign} />
+        ))}
+      </ul>
+      {more && <Button onClick={more}>{t("showMoreRows")}</Button>}
+    </Sheet>
+  );
+}
+
+function Row({ campaign }: { campaign: Http.CampaignSummary }): ReactElement {
+  const { t } = useText();
+  const { number, name, mode, queue, state, status, calls, leads_waiting } = campaign;
+  const { queues } = useFloor();
+  return (
+    <li className="plan-campaign">
+      <div>
+        <a href={linkTo.campaign(number)}>
+          <b>{name}</b>
+        </a>
+        <div className="soft small">
+          {t(MODES[mode][0])}
+          {queue && ` · ${queues[queue]?.name || queue}`}
+        </div>
+      </div>
+      <div>
+        <StageMark state={state} />
+        <div>
+          <Why status={status} campaign={number} />
+        </div>
+      </div>
+      <div className="soft small">{t("planWaitingAndCalls", { waiting: leads_waiting, calls })}</div>
+      <StageButtons campaign={campaign} name={name} isInRow />
+    </li>
+  );
+}
