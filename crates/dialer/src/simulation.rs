@@ -21,11 +21,10 @@ use crate::{Pace, Pacer};
 /// Milliseconds of a day.
 pub const DAY_MS: u64 = 86_400_000;
 const MINUTE_MS: u64 = 60_000;
-const SHIFT_MS: u64 = 480 * MINUTE_MS;
 const TICK_MS: u64 = 500;
 const RECORDS_LAG_MS: u64 = 500;
 
-/// What to simulate. Each day has one shift of eight hours.
+/// What to simulate. Each day has one shift.
 #[derive(Clone, Debug)]
 pub struct Scene {
     /// Agents at the start of each day.
@@ -36,6 +35,8 @@ pub struct Scene {
     pub customers: Customers,
     /// The first day starts with nothing learnt.
     pub days: u32,
+    /// The length of a shift, at most a day.
+    pub shift_minutes: u64,
     /// The answer rate swings by this share around its mean during a shift.
     pub drift: f64,
     /// From the end of a greeting to the detector's verdict.
@@ -83,7 +84,7 @@ impl Day {
 }
 
 impl Scene {
-    /// One quiet day of predictive dialling to [`Customers::sales`].
+    /// Eight quiet hours of predictive dialling to [`Customers::sales`].
     #[must_use]
     pub fn sales(agents: u32) -> Self {
         Self {
@@ -91,6 +92,7 @@ impl Scene {
             pace: Pace::Predictive,
             customers: Customers::sales(),
             days: 1,
+            shift_minutes: 480,
             drift: 0.2,
             detection_ms: 0,
             inbound_per_hour: 0,
@@ -116,11 +118,11 @@ impl Scene {
             limits: Limits::default(),
         };
         let (mut records, mut pacer) = (Records::new(list, NODES[0]), Pacer::default());
-        let mut rng = Rng::with_seed(!self.seed);
+        let (mut rng, shift_ms) = (Rng::with_seed(!self.seed), self.shift_minutes * MINUTE_MS);
         for _ in 0..self.days {
             let phase = rng.f64();
-            for time in (0..SHIFT_MS).step_by(TICK_MS as usize) {
-                let swing = (std::f64::consts::TAU * (phase + time as f64 / SHIFT_MS as f64)).sin();
+            for time in (0..shift_ms).step_by(TICK_MS as usize) {
+                let swing = (std::f64::consts::TAU * (phase + time as f64 / shift_ms as f64)).sin();
                 world.answer_factor = 1.0 + self.drift * swing;
                 if self.is_disturbed {
                     self.disturb(&mut world, &mut pacer, time);
@@ -137,7 +139,7 @@ impl Scene {
                 records.follow(world.advance(TICK_MS), RECORDS_LAG_MS);
                 world.count_work(TICK_MS);
             }
-            records.follow(world.advance(DAY_MS - SHIFT_MS), 0);
+            records.follow(world.advance(DAY_MS - shift_ms), 0);
         }
         world.days.into_values().collect()
     }

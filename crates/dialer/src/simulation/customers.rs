@@ -61,6 +61,11 @@ impl Customers {
         Self { persons, others: others.collect::<Vec<_>>().repeat(20) }
     }
 
+    /// All its calls.
+    pub fn iter(&self) -> impl Iterator<Item = Customer> {
+        self.persons.iter().chain(&self.others).copied()
+    }
+
     /// One call, at a time when people answer `factor` times as often as in the sample.
     pub(super) fn draw(&self, rng: &mut Rng, factor: f64) -> Customer {
         let share = self.persons.len() as f64 / (self.persons.len() + self.others.len()) as f64;
