@@ -160,6 +160,7 @@ async function addRecords(server: string, ask: Ask): Promise<Demo["ids"]> {
     "article.en": english!,
     "article.zh": chinese!,
     ...exam,
+    ...(await addCampaign(ask)),
   };
 }
 
@@ -174,4 +175,19 @@ async function addExam(ask: Ask): Promise<Demo["ids"]> {
   const exam = { title: "Open exam", parts: [{ bank }], minutes: 30, pass_percent: 80, attempts: 3, for_all: true };
   await ask("learning", "POST", { do: "save", number: null, version: null, thing: { exam } });
   return { bank, exam: (await numberIn("exams", exam.title))! };
+}
+
+/** It stays a draft, so it calls nobody. */
+async function addCampaign(ask: Ask): Promise<Demo["ids"]> {
+  const { number } = await ask<{ number: number }>("campaigns", "POST", {
+    name: "Repair survey",
+    mode: "agentless",
+    queue: "unstaffed",
+    message: "This is Acme, about your repair.",
+    questions: [{ name: "fixed", text: "Is it fixed? Press 1 for yes, 2 for no.", choices: { 1: "yes", 2: "no" } }],
+    form: [{ name: "cause", label: "Cause", choices: ["Late", "Broken"] }],
+  });
+  const leads = [{ name: "Bo Park", phones: ["+13125550188"], consent: "web form 2026-03-01" }];
+  const { list } = await ask<{ list: number }>(`campaigns/${number}/lists?name=March`, "POST", { leads });
+  return { campaign: number, list };
 }

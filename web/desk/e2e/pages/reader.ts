@@ -23,6 +23,9 @@ export interface View extends Scope {
   steps?: Step[];
 }
 
+/** The union of all texts' literal types is too large for the compiler. */
+const TEXTS: Record<Key, readonly [string, string]> = texts;
+
 const CLICKABLE = "button, a, summary, label, [role=menuitem], [role=tab], [role=option]";
 const POPUPS = "[role=dialog], .ant-popover, .ant-dropdown, .ant-select-dropdown";
 
@@ -68,7 +71,7 @@ export class Reader {
 
   /** The last visible control with this label, which is the one in a popup if one is open. */
   control(label: Label): Locator {
-    const text = (typeof label === "string" ? texts[label] : label)[this.language === "en" ? 0 : 1];
+    const text = (typeof label === "string" ? TEXTS[label] : label)[this.language === "en" ? 0 : 1];
     const words = text.replace(/[.*+?^$()|[\]\\]/g, "\\$&").replace(/\{\w+\}/g, ".*");
     // A count, an ellipsis or the name of what it concerns may follow.
     const name = new RegExp(`^\\s*${words}($|[^\\p{L} ]| [^a-z])`, "u");

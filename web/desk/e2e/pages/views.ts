@@ -30,6 +30,12 @@ const unfold: Step = ({ page }) =>
     for (const details of all) details.setAttribute("open", "");
   });
 
+const previewList: Step = async ({ page }) => {
+  const buffer = Buffer.from("name,phone,Last order\nAnn Lee,+12125550124,Kettle\nCy Dunn,call me,Lamp\n");
+  await page.locator("input[type=file]").setInputFiles({ name: "spring.csv", mimeType: "text/csv", buffer });
+  await page.getByTestId("counts").waitFor();
+};
+
 const SECTIONS = [...FIRST, ...REST].filter((section) => section !== "reasons");
 
 /** The help of some fields lists them. */
@@ -110,7 +116,13 @@ export const VIEWS: Record<string, View[]> = {
     clicking("learning", "learnStart", "learnYes", ({ page }) => page.waitForURL(/sitting/)),
   ],
   floor: each("floor/", ["wall"]),
-  campaigns: [],
+  campaigns: [
+    ...each("campaigns/", ["new", "results", "do-not-call", ":campaign"]),
+    ...each("campaigns/:campaign/", ["lists", "lists?list=:list", "settings", "questions"], {
+      allowed: TEMPLATE_VARIABLES,
+    }),
+    { at: "campaigns/:campaign/lists?dialog=upload", name: "preview", steps: [previewList] },
+  ],
   reports: each("reports/", ["agents", "numbers", "channels", "orders", "staffing"]),
   configuration: [
     ...each("configuration/", ["queue", "agent", "queue/0", "reasons", "sounds", "text", "history"]),

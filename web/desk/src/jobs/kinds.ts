@@ -5,8 +5,10 @@ import type { Job } from "./follow";
 
 export const KINDS: Record<string, Key> = {
   "article-import": "jobArticleImport",
+  "campaign-list-import": "jobListImport",
   "customer-erasure": "jobCustomerErasure",
   "customer-import": "jobCustomerImport",
+  "do-not-call-import": "jobDoNotCallImport",
   "file-migration": "jobFileMigration",
   "folder-move": "jobFolderMove",
   "order-import": "jobOrderImport",

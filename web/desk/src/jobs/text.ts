@@ -45,6 +45,8 @@ export const jobs = {
   jobProtectReporters: ["Protection of confidential reporters", "保护保密工单的来电人"],
   jobUnlinkCustomers: ["Removal of copied customer details", "移除复制的客户信息"],
   jobOrderRecount: ["Update of open work orders", "更新未办结工单"],
+  jobListImport: ["Import of a campaign list", "导入外呼名单"],
+  jobDoNotCallImport: ["Import of do-not-call numbers", "导入禁呼名单"],
   jobQuestionImport: ["Import of exam questions", "导入试题"],
   erasedLabel: ["Erased: ", "已清除："],
   erasedRecordings: ["recordings", "录音"],

@@ -1,0 +1,172 @@
+// A supervisor goes from a spreadsheet with a bad row to a running campaign, and reads why it does not dial yet.
+
+import type { ChildProcess } from "node:child_process";
+import { readFileSync } from "node:fs";
+
+import type { Browser, Locator, Page } from "playwright-core";
+import { afterAll, beforeAll, expect, test } from "vitest";
+
+import { browser, cleanUp, signsIn, singleNode } from "./world";
+
+const SERVER = "127.0.36.77:8080";
+
+/** No agent signs in, so nothing is ever sent to the trunk. */
+const CENTRE = `
+[[queue]]
+id = "sales"
+name = "Sales"
+
+[[agent]]
+id = "sue"
+name = "Sue"
+password = "sue"
+role = "supervisor"
+
+[[trunk]]
+name = "carrier"
+address = "sip:127.0.36.77:5090"
+shows = "+12025550100"
+`;
+
+const SPREADSHEET = `name,phone,Last order
+Ann Lee,(212) 555-0123,Kettle
+Bo Park,312 555 0188,Toaster
+Cy Dunn,call me,Lamp
+Di Fox,415 555 0102,Rug
+`;
+
+let node: ChildProcess;
+let chromium: Browser;
+let page: Page;
+
+beforeAll(async () => {
+  [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(600)]);
+  page = await signsIn(await chromium.newContext(), SERVER, "sue");
+});
+afterAll(async () => {
+  await chromium?.close();
+  node?.kill("SIGKILL");
+  cleanUp();
+});
+
+const button = (name: string | RegExp): Locator => page.getByRole("button", { name, exact: true });
+const link = (name: string): Locator => page.getByRole("link", { name, exact: true });
+const field = (label: string): Locator => page.getByLabel(label, { exact: true });
+const says = (text: string | RegExp): Promise<void> => page.getByTestId("why").filter({ hasText: text }).waitFor();
+
+async function uploads(name: string, text: string): Promise<void> {
+  await page.locator("input[type=file]").setInputFiles({ name, mimeType: "text/csv", buffer: Buffer.from(text) });
+}
+
+/** Sue's own request, as from another tab. */
+async function ask(path: string, method = "GET", json?: object): Promise<{ revision: number; settings: object }> {
+  const url = `http://${SERVER}/api/v1`;
+  const login = await page.request.post(`${url}/login`, { data: { user: "sue", password: "sue" } });
+  const headers = { Authorization: `Bearer ${(await login.json()).token}` };
+  return (await page.request.fetch(`${url}/${path}`, { method, headers, data: json, failOnStatusCode: true })).json();
+}
+
+test("numbers are imported into the do-not-call list, added and looked up", async () => {
+  await link("Campaigns").click();
+  await link("Do-not-call list").click();
+  await uploads("dnc.txt", "+14155550102\n");
+  await button("Import now (1)").click();
+  await page.getByText("Numbers added: 1").waitFor();
+  await field("Phone number").fill("+1 415 555 0103");
+  await button("Look up").click();
+  await page.getByText("Not on the do-not-call list").waitFor();
+  await field("Source of the request").fill("letter");
+  await button("Add to the list").click();
+  await page.getByText(/^\+14155550103 · .* · Sue · letter/).waitFor();
+});
+
+test("a spreadsheet with a bad row becomes a running campaign", async () => {
+  await link("All campaigns").click();
+  await link("Create the first campaign").click();
+  await field("Rule set").click();
+  await page.getByTitle(/^USA/).click();
+  await page.getByText("The rule's own text was not checked.").waitFor();
+  await button("Continue").click();
+  await page.getByRole("alert").getByText("Campaign name is missing").waitFor();
+  await field("Campaign name").fill("Spring offer");
+  await button("Continue").click();
+
+  await uploads("spring.csv", SPREADSHEET);
+  await button("Load leads (2)").click();
+  await page.getByText("Leads loaded: 2").waitFor();
+  expect(await page.getByTestId("counts").getByRole("listitem").allTextContents()).toEqual([
+    expect.stringMatching(/no valid number.*: 1/),
+    expect.stringMatching(/must not be called: 1/),
+  ]);
+  const [download] = await Promise.all([page.waitForEvent("download"), button("Download skipped rows").click()]);
+  expect(readFileSync(await download.path(), "utf8")).toContain("Cy Dunn,call me,Lamp");
+
+  await button("Approve and start").click();
+  // Which of the two depends on the time of day in the USA.
+  await says(/outside calling hours.*Waiting until|No agent of its queue is signed in/);
+  await page.getByRole("status").getByText("Running").waitFor();
+  await page.getByText("0 of 2 completed").waitFor();
+});
+
+test("a refused value and a colleague's change lose no input, and the campaign starts again", async () => {
+  await link("Settings").click();
+  for (const day of ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"])
+    await field(day).fill("00:00-24:00");
+  await field("Ring time (seconds)").fill("3");
+  const bar = page.getByTestId("save-bar");
+  await bar.getByText("Saving stops this campaign").waitFor();
+  await button("Save and start again").click();
+  await bar.getByText("Ring time (seconds) must be from 15 to 120").waitFor();
+  expect(await field("Ring time (seconds)").getAttribute("aria-invalid")).toBe("true");
+  await field("Ring time (seconds)").fill("40");
+
+  const { revision, settings } = await ask("campaigns/1");
+  await ask("campaigns/1", "PUT", { revision, settings: { ...settings, script: "Good morning" } });
+  for (const state of ["approved", "running"]) await ask("campaigns/1/state", "POST", { state });
+  await page.reload();
+  await button("Save and start again").click();
+  await bar.getByText("somebody else has changed the settings (Script)").waitFor();
+  await button(/Save and start again$/).click();
+  await page.getByText("Saved and started again").waitFor();
+  expect(await ask("campaigns/1")).toMatchObject({
+    state: "running",
+    settings: { ring_seconds: 40, script: "Good morning", rules: { name: "USA", hours: { sun: "00:00-24:00" } } },
+  });
+  await says("No agent of its queue is signed in");
+});
+
+test("consent is withdrawn, and a paused list is named as the reason", async () => {
+  await link("Lists").click();
+  await link("spring").click();
+  await button("Withdraw consent Bo Park").click();
+  await button("Withdraw consent").click();
+  await page.getByRole("row", { name: /Bo Park.*Blocked/ }).waitFor();
+  await link("All lists").click();
+  await button("Pause spring").click();
+  await link("All campaigns").click();
+  await says("lists that are paused");
+  await link("See the lists").click();
+  await button("Resume spring").waitFor();
+});
+
+test("a copy becomes a survey with a questionnaire", async () => {
+  await link("Copy").click();
+  await page.getByRole("radio", { name: /^Agentless/ }).check();
+  await field("Opening message").fill("This is Acme.");
+  await button("Continue").click();
+  await link("Continue later").click();
+  await link("Questionnaire").click();
+  await button("Add a question").click();
+  await field("Spoken question").fill("Is it fixed? Press 1 for yes, 2 for no.");
+  await button("Save").click();
+  await page.getByTestId("save-bar").waitFor({ state: "hidden" });
+  expect(await ask("campaigns/2")).toMatchObject({
+    state: "draft",
+    lists: [],
+    settings: {
+      name: "Copy of Spring offer",
+      ring_seconds: 40,
+      questions: [{ name: "q1", choices: { 1: "yes", 2: "no" } }],
+    },
+  });
+});

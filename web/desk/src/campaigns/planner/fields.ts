@@ -1,0 +1,157 @@
+// The settings of a campaign as fields: their labels, and which of them a refusal concerns. Pure.
+//
+// A path names a value, as in `questions.2.text`. The server names a field without its row, as in `questions.text`.
+// It alone knows the limits.
+
+import type { ErrorReason } from "tandem-client";
+
+import type { Key } from "../../text";
+
+export type FieldKind = "text" | "long" | "lines" | "whole" | "decimal" | "switch" | "time" | "choice" | "group";
+
+export const FIELDS: Record<string, [kind: FieldKind, label: Key, help?: Key]> = {
+  name: ["text", "planName"],
+  mode: ["choice", "planMode"],
+  ratio: ["decimal", "planRatio"],
+  queue: ["choice", "queue", "planQueueHelp"],
+  caller_id: ["choice", "planCallerId", "planCallerIdHelp"],
+  time_zone: ["choice", "planZone", "planZoneHelp"],
+  from_ms: ["time", "planFrom", "planScheduleHelp"],
+  until_ms: ["time", "planTo"],
+  ring_seconds: ["whole", "planRing"],
+  wrap_up_seconds: ["whole", "planWrapUp"],
+  lines: ["whole", "planLines", "planLinesHelp"],
+  calls_per_second: ["whole", "planRate", "planNoLimit"],
+  inbound_reserve: ["whole", "planReserve"],
+  rules: ["group", "planRules"],
+  "rules.name": ["text", "planRulesName"],
+  "rules.hours": ["group", "planHours", "planHoursHelp"],
+  "rules.needs_consent": ["switch", "planNeedsConsent", "planNeedsConsentHelp"],
+  "rules.attempts_max": ["whole", "planAttemptsMax", "planNoLimit"],
+  "rules.attempts_per_day": ["whole", "planAttemptsPerDay", "planAttemptsPerDayHelp"],
+  "rules.gap_minutes": ["whole", "planGap"],
+  "rules.abandon_percent": ["decimal", "planAbandon", "planAbandonHelp"],
+  "rules.connect_ms": ["whole", "planConnect", "planConnectHelp"],
+  "rules.rest_hours": ["whole", "planRest", "planRestHelp"],
+  "rules.ring_seconds_min": ["whole", "planRingMin"],
+  retries: ["group", "planRetries", "planRetriesHelp"],
+  "retries.after_minutes": ["whole", "planRetryAfter"],
+  "retries.max": ["whole", "planRetryMax"],
+  "retries.next_number": ["switch", "planRetryNext"],
+  "retries.other_time_of_day": ["switch", "planRetryOtherTime"],
+  script: ["long", "planScript", "planVariablesHelp"],
+  form: ["group", "planForm", "planFormHelp"],
+  "form.label": ["text", "planLabel"],
+  "form.name": ["text", "planStoredAs"],
+  "form.choices": ["lines", "planChoices"],
+  "form.required": ["switch", "planRequired"],
+  results: ["group", "planResults", "planResultsHelp"],
+  "results.label": ["text", "planLabel"],
+  "results.code": ["text", "planStoredAs"],
+  "results.kind": ["choice", "planResultKind"],
+  language: ["choice", "planLanguage"],
+  detects_machines: ["switch", "planDetects", "planDetectsHelp"],
+  abandoned_text: ["long", "planAbandonedText", "planAbandonedTextHelp"],
+  mailbox_text: ["long", "planMailboxText", "planHangsUpHelp"],
+  screening_text: ["long", "planScreeningText", "planHangsUpHelp"],
+  message: ["long", "planMessage", "planVariablesHelp"],
+  flow: ["choice", "flow", "planFlowHelp"],
+  questions: ["group", "planQuestions", "planQuestionsHelp"],
+  "questions.text": ["long", "planQuestionText"],
+  "questions.name": ["text", "planStoredAs"],
+  "questions.digits": ["whole", "planDigits"],
+  "questions.choices": ["group", "planKeys"],
+  handover: ["group", "planHandover", "planHandoverHelp"],
+  "handover.outcomes": ["choice", "planHandoverOutcomes"],
+  "handover.answers": ["group", "planHandoverAnswers"],
+  "handover.offer_seconds": ["whole", "planHandoverOffer", "planHandoverOfferHelp"],
+  costs: ["group", "planCosts", "planCostsHelp"],
+  "costs.per_attempt": ["decimal", "planPerAttempt"],
+  "costs.per_minute": ["decimal", "planPerMinute"],
+  "costs.per_agent_hour": ["decimal", "planPerAgentHour"],
+};
+
+const WITH_ROWS = /^(retries|form|results|questions)\.(.+)$/;
+
+/** The server's name for the value at a path. */
+export function fieldOf(path: string): string {
+  return path.replace(/^(retries|form|results|questions)\.[^.]+\./, "$1.");
+}
+
+export function valueAt(values: unknown, path: string): unknown {
+  return path.split(".").reduce((inner, key) => (inner as Record<string, unknown> | undefined)?.[key], values);
+}
+
+/** A copy with another value at this path. `undefined` removes a key. */
+export function withValue<T>(values: T, path: string, value: unknown): T {
+  const [key = "", ...rest] = path.split(".");
+  const inner = rest.length > 0 ? withValue(valueAt(values, key) ?? {}, rest.join("."), value) : value;
+  if (Array.isArray(values)) return values.with(Number(key), inner) as T;
+  const entries = Object.entries({ ...values, [key]: inner });
+  return Object.fromEntries(entries.filter(([, kept]) => kept !== undefined)) as T;
+}
+
+/** The paths of a field, one for each row if it has rows. */
+function pathsOf(values: object, field: string): string[] {
+  const [, group, key] = WITH_ROWS.exec(field) ?? [];
+  return group ? Object.keys(valueAt(values, group) ?? {}).map((row) => `${group}.${row}.${key}`) : [field];
+}
+
+/** The path of a number that was emptied. It must not become 0, which often means "no limit". */
+export function emptiedNumber(values: object): string | undefined {
+  const numbers = Object.entries(FIELDS).filter(([, [kind]]) => kind === "whole" || kind === "decimal");
+  return numbers.flatMap(([field]) => pathsOf(values, field)).find((path) => valueAt(values, path) === null);
+}
+
+const FIELD_OF_REASON: Record<string, string> = {
+  "campaign-caller-id-not-allowed": "caller_id",
+  "campaign-flow-invalid": "questions",
+  "campaign-flow-unknown": "flow",
+  "campaign-hours-invalid": "rules.hours",
+  "campaign-key-invalid": "questions",
+  "campaign-not-yours": "queue",
+  "campaign-queue-unknown": "queue",
+  "campaign-schedule-empty": "until_ms",
+  "campaign-zone-unknown": "time_zone",
+};
+
+/** The texts within a value, which may be a list or a map of them. */
+function textsIn(value: unknown): string[] {
+  return (typeof value === "object" && value !== null ? Object.values(value) : [value]).map(String);
+}
+
+/** The path of the value that the server has refused, if the reason tells. */
+export function refusedPath(values: object, { code, params }: ErrorReason): string | undefined {
+  const name = params["name"] ?? "";
+  const find = (fields: string[], isWrong: (text: string) => boolean): string[] =>
+    fields.flatMap((field) => pathsOf(values, field)).filter((path) => textsIn(valueAt(values, path)).some(isWrong));
+  const first = (isWrong: (text: string) => boolean): string => find([name], isWrong)[0] ?? name;
+  switch (code) {
+    case "campaign-setting-missing":
+      return first((text) => !text.trim());
+    case "campaign-text-too-long":
+      return first((text) => [...text].length > Number(params["limit"]));
+    case "campaign-number-out-of-range":
+      return first((text) => Number(text) < Number(params["least"]) || Number(text) > Number(params["most"]));
+    case "campaign-name-invalid":
+      return find(["form.name", "questions.name"], (text) => `"${text.slice(0, 64)}"` === name).at(-1);
+    case "campaign-result-repeated":
+      return find(["results.code"], (text) => text === params["code"]).at(-1);
+    default:
+      return FIELD_OF_REASON[code] ?? (Object.hasOwn(FIELDS, name) ? name : undefined);
+  }
+}
+
+/** The fields whose values differ. Rows count as their group. */
+export function changedFields(one: object, other: object): string[] {
+  const fields = Object.keys(FIELDS).filter((field) => !WITH_ROWS.test(field));
+  const leaves = fields.filter((field) => !fields.some((inner) => inner.startsWith(`${field}.`)));
+  return leaves.filter((field) => JSON.stringify(valueAt(one, field)) !== JSON.stringify(valueAt(other, field)));
+}
+
+/** A name for a new row that no other row has: `q1`, `q2` and so on. */
+export function freeName(prefix: string, taken: string[]): string {
+  let count = taken.length + 1;
+  while (taken.includes(`${prefix}${count}`)) count += 1;
+  return `${prefix}${count}`;
+}

@@ -1,0 +1,78 @@
+// Which outcomes and answers count as abnormal, so that their leads go to an agent.
+
+import { Select } from "antd";
+import type { ReactElement } from "react";
+
+import { useText } from "../../context";
+import { outcomeWords } from "../timeline";
+import { valueAt } from "./fields";
+import { Field, Group, Section, useForm } from "./inputs";
+
+const OUTCOMES = [
+  "no-answer",
+  "busy",
+  "mailbox",
+  "message-left",
+  "screening",
+  "menu",
+  "hung-up",
+  "rejected",
+  "unavailable",
+  "invalid-number",
+  "congestion",
+  "failed",
+  "not-dialed",
+  "abandoned",
+  "connected",
+  "reached",
+];
+
+/** The outcomes of an attempt, as options. */
+export function useOutcomes(): { value: string; label: string }[] {
+  const { language } = useText();
+  return OUTCOMES.map((value) => ({ value, label: outcomeWords(value)[language === "zh" ? 1 : 0] }));
+}
+
+export function Handover(): ReactElement {
+  const { values, change } = useForm();
+  const outcomes = useOutcomes().filter(({ value }) => value !== "connected");
+  const { questions = [] } = values;
+  const answers = (valueAt(values, "handover.answers") ?? {}) as Record<string, string[]>;
+  // The answers of a question that was renamed or removed stay visible, so that they can be cleared.
+  const names = [...new Set([...questions.map(({ name }) => name), ...Object.keys(answers)])];
+
+  function choose(name: string, chosen: string[]): void {
+    const entries = Object.entries({ ...answers, [name]: chosen });
+    change("handover.answers", Object.fromEntries(entries.filter(([, some]) => some.length > 0)));
+  }
+
+  return (
+    <Section at="handover">
+      <div className="plan-fields">
+        <Field at="handover.outcomes" options={outcomes} />
+        <Field at="handover.offer_seconds" />
+      </div>
+      {names.length > 0 && (
+        <Group at="handover.answers">
+          <div className="plan-fields">
+            {names.map((name) => {
+              const question = questions.find((one) => one.name === name);
+              return (
+                <div key={name} className="plan-field">
+                  <label htmlFor={`handover-${name}`}>{question?.text || name}</label>
+                  <Select
+                    id={`handover-${name}`}
+                    mode="tags"
+                    options={[...new Set(Object.values(question?.choices ?? {}))].map((value) => ({ value }))}
+                    value={Object.hasOwn(answers, name) ? (answers[name] ?? []) : []}
+                    onChange={(chosen) => choose(name, chosen)}
+                  />
+                </div>
+              );
+            })}
+          </div>
+        </Group>
+      )}
+    </Section>
+  );
+}

@@ -1,0 +1,146 @@
+// A campaign's lists: their progress, weights and pauses, the upload of another one, and the way to their leads.
+
+import { Button, Drawer, InputNumber } from "antd";
+import { type ReactElement, useId, useState } from "react";
+import type { Http } from "tandem-client";
+
+import { linkTo, useFilters } from "../../address";
+import { useDesk, useText } from "../../context";
+import { useWork } from "../../orders/asking";
+import { Wrong } from "../../orders/parts";
+import { Mark, Sheet, Vacant } from "../../parts";
+import { type Campaign, send } from "../api";
+import { Leads } from "./leads";
+import { LEAD_STATES, LeadProgress, leadsOf } from "./progress";
+import { ListUpload } from "./upload";
+
+/** Leads in these states wait for a person, and are listed across all lists. */
+const OPEN = ["callback", "needs-agent", "held"];
+
+export function Lists({ campaign }: { campaign: Campaign }): ReactElement {
+  const { t } = useText();
+  const [{ dialog, list, state }, setFilters] = useFilters();
+  const { number, lists } = campaign;
+  const shown = lists.find((one) => String(one.number) === list);
+  const leads = leadsOf(lists);
+  const open = Object.entries(LEAD_STATES).filter(([name]) => OPEN.includes(name));
+  const title = open.find(([name]) => name === state)?.[1][0];
+  if (shown) return <Leads campaign={campaign} title={shown.name} path={`lists/${shown.number}/leads`} />;
+  if (title) return <Leads campaign={campaign} title={t(title)} path={`open-leads?state=${state}`} />;
+  const adding = campaign.state !== "finished" && (
+    <div className="row">
+      <Button onClick={() => setFilters({ dialog: "upload" })}>{t("planUpload")}</Button>
+    </div>
+  );
+  return (
+    <div className="stack">
+      {lists.length === 0 ? (
+        <Sheet>
+          <Vacant title={t("planNoLists")} hint={t("planFileHelp")}>
+            {adding}
+          </Vacant>
+        </Sheet>
+      ) : (
+        <Sheet title={t("planLists")} extra={adding} data-testid="lists">
+          <div className="stack">
+            <div className="row plan-columns">
+              <span className="soft">{t("planWeightHelp")}</span>
+              {open
+                .filter(([name]) => leads[name])
+                .map(([name, [label]]) => (
+                  <a key={name} href={`${linkTo.campaign(number)}/lists?state=${name}`}>
+                    {t(label)} ({leads[name]})
+                  </a>
+                ))}
+            </div>
+            <ul className="plan-rows">
+              {lists.map((one) => (
+                <ListRow key={one.number} campaign={campaign} list={one} />
+              ))}
+            </ul>
+          </div>
+        </Sheet>
+      )}
+      {dialog === "upload" && (
+        <Drawer
+          open
+          size={760}
+          title={t("planUpload")}
+          mask={{ closable: false }}
+          onClose={() => setFilters({ dialog: "" })}
+        >
+          <ListUpload campaign={campaign} />
+        </Drawer>
+      )}
+    </div>
+  );
+}
+
+function ListRow({ campaign, list }: { campaign: Campaign; list: Http.CampaignListProgress }): ReactElement {
+  const { api } = useDesk();
+  const { t } = useText();
+  const id = useId();
+  const { isBusy, error, does } = useWork();
+  const [typed, setTyped] = useState<number | null>();
+  const { number, name, state, leads } = list;
+  const isFixed = state === "loading" || campaign.state === "finished";
+  const change = (json: Http.CampaignListChange): Promise<unknown> =>
+    send(api, "PUT", `/${campaign.number}/lists/${number}/dialing`, json);
+  const counts = Object.entries(LEAD_STATES).filter(([one]) => leads[one]);
+  const action = t(state === "paused" ? "planResume" : "planPause");
+  return (
+    <li>
+      <div className="plan-campaign">
+        <div>
+          <a href={`${linkTo.campaign(campaign.number)}/lists?list=${number}`}>
+            <b>{name}</b>
+          </a>
+          <div>
+            <Mark tone={state === "active" ? "free" : "held"}>
+              {t(state === "active" ? "planActive" : state === "paused" ? "planPaused" : "planLoading")}
+            </Mark>
+          </div>
+        </div>
+        <div>
+          <LeadProgress leads={leads} />
+          <div className="small">
+            {counts.map(([one, [label]]) => `${t(label)}${t("colon")}${leads[one]}`).join(" · ")}
+          </div>
+        </div>
+        <form
+          className="row"
+          onSubmit={(event) => {
+            event.preventDefault();
+            does(() => change({ weight: typed ?? list.weight }).then(() => setTyped(undefined)));
+          }}
+        >
+          <label htmlFor={id}>{t("planWeight")}</label>
+          <InputNumber
+            id={id}
+            min={0}
+            precision={0}
+            disabled={isFixed}
+            value={typed === undefined ? list.weight : typed}
+            onChange={setTyped}
+          />
+          {typed !== undefined && (
+            <Button htmlType="submit" loading={isBusy}>
+              {t("keep")}
+            </Button>
+          )}
+        </form>
+        <div className="row">
+          <Button
+            size="small"
+            disabled={isFixed || isBusy}
+            aria-label={`${action} ${name}`}
+            onClick={() => does(() => change({ paused: state !== "paused" }))}
+          >
+            {action}
+          </Button>
+        </div>
+      </div>
+      <Wrong error={error} />
+    </li>
+  );
+}
