@@ -109,7 +109,7 @@ impl std::fmt::Debug for Target {
 }
 
 /// A connection.
-pub(crate) async fn connect(target: &Target) -> Result<Client, Error> {
+pub async fn connect(target: &Target) -> Result<Client, Error> {
     let unusable = |why| Error::Database(format!("has an address that cannot be used: {why}"));
     let mut address: Address = target.address.parse().map_err(unusable)?;
     if target.authority.is_some() && address.verify == Verify::Nothing {

@@ -286,6 +286,11 @@ impl<'a> Whole<'a> {
         for (key, message) in config.history.problems() {
             self.note(("history", None, key), message);
         }
+        for (index, database) in config.database.iter().enumerate() {
+            for (key, message) in database.problems() {
+                self.note(("database", Some(index), key), message);
+            }
+        }
         for (key, message) in config.object_store.problems() {
             self.note(("object_store", None, key), message.to_owned());
         }
@@ -457,6 +462,7 @@ impl<'a> Whole<'a> {
         self.unique("calendar", "name", calendars);
         self.unique("queue", "id", config.queue.iter().map(|queue| queue.id.to_string()));
         self.unique("service", "id", config.service.iter().map(|of| of.id.to_string()));
+        self.unique("database", "id", config.database.iter().map(|of| of.id.to_string()));
         self.unique("trunk", "name", config.trunk.iter().map(|trunk| trunk.name.to_string()));
         self.unique("agent", "id", config.agent.iter().map(|agent| agent.id.to_string()));
         self.unique("phone", "name", config.phone.iter().map(|phone| phone.name.to_string()));

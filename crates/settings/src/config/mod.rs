@@ -11,6 +11,7 @@ pub mod calendar;
 mod channel_problems;
 pub mod channels;
 mod check;
+pub mod databases;
 mod days;
 mod directory;
 pub mod distribution;
@@ -54,6 +55,7 @@ use tandem_center::publication::Written;
 use calendar::Calendar;
 use channels::{Capacity, Channel, Model, Template};
 pub use check::Problem;
+use databases::Database;
 use distribution::Class;
 pub use document::markdown;
 use entries::{Agent, AgentRange, Number, Phone, Queue, Retention, Screen};
@@ -120,6 +122,8 @@ pub struct Config {
     pub records: Records,
     /// A copy of the records in a database.
     pub history: History,
+    /// Databases from which campaigns take their lists.
+    pub database: Vec<Database>,
     /// An S3-compatible store for files and backups.
     pub object_store: ObjectStore,
     /// How telephone numbers are written here.

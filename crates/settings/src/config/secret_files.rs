@@ -37,6 +37,10 @@ impl Whole<'_> {
         let history = &mut config.history;
         let file = history.password_file.as_deref();
         self.secret(("history", None, "password_file"), folder, file, &mut history.password);
+        for (index, database) in config.database.iter_mut().enumerate() {
+            let place = ("database", Some(index), "password_file");
+            self.secret(place, folder, database.password_file.as_deref(), &mut database.password);
+        }
         let (store, place) = (&mut config.object_store, ("object_store", None, "secret_key_file"));
         self.secret(place, folder, store.secret_key_file.as_deref(), &mut store.secret_key);
         for (index, agent) in config.agent.iter_mut().enumerate() {
