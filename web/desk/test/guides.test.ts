@@ -10,7 +10,9 @@ import { texts } from "../src/text";
 
 const PAIRS: (readonly [string, string])[] = [texts, LISTS, TRAYS, VERBS].flatMap((table) => Object.values(table));
 
-test.each(["agent.md", "supervisor.md", "agent.zh.md", "supervisor.zh.md"])("%s names the desk's labels", (file) => {
+const GUIDES = ["agent", "supervisor", "campaigns"].flatMap((name) => [`${name}.md`, `${name}.zh.md`]);
+
+test.each(GUIDES)("%s names the desk's labels", (file) => {
   const labels = new Set(PAIRS.map(([english, chinese]) => (file.endsWith(".zh.md") ? chinese : english)));
   const guide = readFileSync(new URL(`../../../docs/use/${file}`, import.meta.url), "utf8");
   const bold = [...guide.matchAll(/\*\*([^*]+)\*\*/g)].map(([, label = ""]) => label.replace(/\s+/g, " "));
