@@ -32,8 +32,16 @@ const KEEP_EVERY: Duration = Duration::from_secs(2);
 
 /// Tables whose rows are replaced or removed in the records, too: the last copied one may be gone. A node that was upgraded
 /// later than another lacks the first entries.
-const CHANGING: [&str; 7] =
-    ["score", "customer", "entry", "work_order", "order_step", "conversation", "said"];
+const CHANGING: [&str; 8] = [
+    "score",
+    "customer",
+    "entry",
+    "work_order",
+    "order_step",
+    "conversation",
+    "said",
+    "campaign_attempt",
+];
 
 /// How far the copy is, as this node knows.
 #[derive(Clone, Debug)]

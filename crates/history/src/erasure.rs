@@ -19,7 +19,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const SCANNED_ROWS_MAX: usize = 50_000;
 
 /// Statements over the rows that are linked to a person. `person` is the row of [`PERSON`].
-const LINKED: [&str; 3] = [
+const LINKED: [&str; 4] = [
     "theirs AS (UPDATE tandem.cdr SET variables = '{}',
          from_name = CASE direction WHEN 'inbound' THEN NULL ELSE from_name END,
          from_number = CASE direction WHEN 'inbound' THEN pseudonyms ->> from_number ELSE from_number END,
@@ -41,6 +41,9 @@ const LINKED: [&str; 3] = [
        FROM person WHERE pseudonyms ? (body #>> '{reporter,phone}') OR lower(body #>> '{reporter,email}') = ANY(addresses)
        RETURNING number)
      UPDATE tandem.order_step SET text = '' WHERE work_order IN (SELECT number FROM theirs)",
+    "theirs AS (SELECT lead FROM tandem.campaign_attempt, person WHERE pseudonyms ? phone)
+     UPDATE tandem.campaign_attempt SET phone = coalesce(pseudonyms ->> phone, phone), answers = '{}', note = NULL
+       FROM person WHERE lead IN (SELECT lead FROM theirs)",
 ];
 
 const PERSON: &str =

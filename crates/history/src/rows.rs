@@ -28,6 +28,7 @@ const INDEXES: &str = "
     CREATE INDEX IF NOT EXISTS score_by_log ON score (log_index);
     CREATE INDEX IF NOT EXISTS message_by_log ON message (log_index);
     CREATE INDEX IF NOT EXISTS timelines_by_log ON timelines (log_index);
+    CREATE INDEX IF NOT EXISTS campaign_attempt_by_log ON campaign_attempt (log_index);
     CREATE INDEX IF NOT EXISTS customer_by_log ON customer (version);";
 
 /// How long a question waits for who moves the file. Writers hold it for milliseconds.

@@ -5,7 +5,7 @@
 //! renamed. Left out is what follows from other tables, what only nodes can read, and uploaded prompts.
 
 /// Version of these tables. A node copies into older and equal ones.
-pub const LAYOUT: i32 = 3;
+pub const LAYOUT: i32 = 4;
 
 /// What a column holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -456,8 +456,45 @@ const ORDER_STEP: Table = Table {
     ],
 };
 
+const CAMPAIGN_ATTEMPT: Table = Table {
+    name: "campaign_attempt",
+    says: "The calls of campaigns as they are now, with their results",
+    from: "campaign_attempt",
+    index: "log_index",
+    place: "call",
+    key: "call",
+    by_time: "started_at",
+    columns: &[
+        is("call", Text, "call", "The id of the call"),
+        is("campaign", Number, "campaign", "The number of the campaign"),
+        is(
+            "campaign_name",
+            Text,
+            "(SELECT settings ->> 'name' FROM campaign WHERE number = campaign_attempt.campaign)",
+            "Its name when the row was copied",
+        ),
+        is("list", Number, "list", "The number of the list"),
+        is("lead", Number, "lead", "The number of the lead"),
+        is("phone", Text, "phone", "What was dialled"),
+        is("caller_id", Text, "caller_id", "The number that was shown"),
+        is("agent", Text, "agent", "Who talked, or was on the line"),
+        is("started_at", Time, "started_ms", "When it was dialled"),
+        is("answered_at", Time, "answered_ms", "When it was answered"),
+        is("connected_at", Time, "connected_ms", "When an agent was connected"),
+        is("ended_at", Time, "ended_ms", "When it ended; null while it lasts"),
+        is("talk_ms", Number, "talk_ms", "Milliseconds of conversation with agents"),
+        is("outcome", Text, "outcome", "connected, reached, abandoned, no-answer, busy and others"),
+        is("abandoned", Truth, "abandoned", "Whether a person answered and no agent came in time"),
+        is("result", Text, "result", "The code that the agent chose"),
+        is("is_sale", Truth, "is_sale", "Whether that is a sale"),
+        is("amount", Number, "amount", "Its value in hundredths"),
+        is("answers", Json, "answers", "The answers to the questions or the form"),
+        is("note", Text, "note", "The agent's note"),
+    ],
+};
+
 /// All tables, in the order in which they are copied.
-pub const TABLES: [Table; 18] = [
+pub const TABLES: [Table; 19] = [
     CDR,
     SEGMENT,
     DIAL_FAILURE,
@@ -476,6 +513,7 @@ pub const TABLES: [Table; 18] = [
     ORDER_STEP,
     CONVERSATION,
     SAID,
+    CAMPAIGN_ATTEMPT,
 ];
 
 /// What follows from the tables, as people look for it.

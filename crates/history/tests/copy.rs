@@ -288,6 +288,8 @@ async fn a_person_is_erased_there_also_in_rows_that_have_expired_here() {
         ("work_order WHERE body ? 'text'", 1),
         ("conversation WHERE body ? 'who'", 0),
         ("said WHERE body ? 'text'", 0),
+        ("campaign_attempt WHERE phone = 'erased-1' AND outcome = 'reached' AND answers = '{}'", 1),
+        ("campaign_attempt WHERE phone = '010020'", 1),
         ("entry WHERE about = '[erased]'", 2),
     ] {
         let found = client.query_one(&format!("SELECT count(*) FROM tandem.{rows}"), &[]).await;

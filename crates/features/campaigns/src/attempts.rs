@@ -38,10 +38,10 @@ impl Rules for Attempts {
                     // The lead may have been erased since it was read.
                     tx.run(
                         "INSERT OR IGNORE INTO campaign_attempt
-                           (call, campaign, list, lead, revision, phone, caller_id, agent, started_ms)
+                           (call, campaign, list, lead, revision, phone, caller_id, agent, started_ms, log_index)
                          VALUES (?1, ?2, coalesce((SELECT list FROM campaign_lead WHERE number = ?3), 0), ?3,
-                           coalesce((SELECT revision FROM campaign WHERE number = ?2), 0), ?4, ?5, ?6, ?7)",
-                        params![call, campaign, lead, &*number, &*caller_id, agent, tx.at],
+                           coalesce((SELECT revision FROM campaign WHERE number = ?2), 0), ?4, ?5, ?6, ?7, ?8)",
+                        params![call, campaign, lead, &*number, &*caller_id, agent, tx.at, tx.index],
                     )?;
                     // A claim ends with the call, and a personal callback stays the agent's.
                     tx.run(
@@ -77,7 +77,7 @@ fn end(tx: &Transaction<'_>, record: &AttemptRecord) -> rusqlite::Result<()> {
     tx.run(
         "UPDATE campaign_attempt SET outcome = ?2, answered_ms = ?3, greeted_ms = ?4, connected_ms = ?5, ended_ms = ?6,
            talk_ms = ?7, abandoned = ?8, counts = ?9, sip_status = ?10, answers = ?11,
-           agent = iif(result IS NULL, coalesce(?12, agent), agent) WHERE call = ?1",
+           agent = iif(result IS NULL, coalesce(?12, agent), agent), log_index = ?13 WHERE call = ?1",
         params![
             call,
             word(&outcome),
@@ -90,7 +90,7 @@ fn end(tx: &Transaction<'_>, record: &AttemptRecord) -> rusqlite::Result<()> {
             record.counts(),
             record.sip_status,
             json(&answers),
-            record.agent.as_ref().map(AgentId::as_str)
+            record.agent.as_ref().map(AgentId::as_str), tx.index
         ],
     )?;
     let opts_out =

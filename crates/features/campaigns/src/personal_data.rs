@@ -191,7 +191,8 @@ pub(crate) fn erase(
             "campaign-attempts",
             "campaign_attempt",
             &*format!(
-                ", answers = '{{}}', note = NULL, consent = iif(consent IS NULL, NULL, '{ERASED}')"
+                ", answers = '{{}}', note = NULL, consent = iif(consent IS NULL, NULL, '{ERASED}'), log_index = {}",
+                tx.index
             ),
         ),
         ("campaign-refusals", "campaign_refusal", ""),

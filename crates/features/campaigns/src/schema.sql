@@ -56,6 +56,7 @@ END;
 -- mailbox, message-left, screening, menu, unavailable, busy, no-answer, invalid-number, rejected, congestion, failed or
 -- not-dialed. `counts`: towards the attempt caps. `result` is the code that the agent chose, `amount` is in hundredths,
 -- and `answers` is a JSON object of texts from the form or the flow. `revision` is that of the campaign's settings.
+-- `log_index` is that of the row's last change, by which the copy in PostgreSQL follows.
 CREATE TABLE IF NOT EXISTS campaign_attempt (
   call TEXT NOT NULL UNIQUE, campaign INTEGER NOT NULL, list INTEGER NOT NULL, lead INTEGER NOT NULL, revision INTEGER NOT NULL,
   phone TEXT NOT NULL, caller_id TEXT NOT NULL, agent TEXT,
@@ -63,7 +64,7 @@ CREATE TABLE IF NOT EXISTS campaign_attempt (
   talk_ms INTEGER NOT NULL DEFAULT 0, outcome TEXT, sip_status INTEGER,
   abandoned INTEGER NOT NULL DEFAULT 0, counts INTEGER NOT NULL DEFAULT 1,
   result TEXT, is_sale INTEGER NOT NULL DEFAULT 0, amount INTEGER, answers TEXT NOT NULL DEFAULT '{}', note TEXT,
-  consent TEXT
+  consent TEXT, log_index INTEGER NOT NULL DEFAULT 0
 );
 CREATE INDEX IF NOT EXISTS campaign_attempt_by_phone ON campaign_attempt (phone, started_ms);
 CREATE INDEX IF NOT EXISTS campaign_attempt_by_lead ON campaign_attempt (lead);

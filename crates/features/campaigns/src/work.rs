@@ -169,8 +169,8 @@ pub(crate) fn save_result(
     let is_sale = kind == CampaignResultKind::Sale;
     tx.run(
         "UPDATE campaign_attempt SET result = ?2, is_sale = ?3, amount = ?4, answers = json_patch(answers, ?5), note = ?6,
-           agent = ?7 WHERE call = ?1",
-        params![call, result.result, is_sale, result.amount, json(&result.answers), result.note, tx.person()],
+           agent = ?7, log_index = ?8 WHERE call = ?1",
+        params![call, result.result, is_sale, result.amount, json(&result.answers), result.note, tx.person(), tx.index],
     )?;
     let Some(mut lead) = leads::get(tx.db, lead)? else { return Ok(()) };
     let is_decided = lead.last_call.as_deref() != Some(call) || lead.state == LeadState::Blocked;

@@ -4,6 +4,9 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use serde_json::json;
+use tandem_campaigns::Campaigns;
+use tandem_campaigns::attempts::Attempts;
+use tandem_center::dialer::{AttemptEvent, AttemptOutcome, AttemptRecord};
 use tandem_center::directory::Role;
 use tandem_center::publication::{Revision, Written};
 use tandem_center::record::{
@@ -42,6 +45,7 @@ impl Past {
                     &Customers,
                     &Orders,
                     &Conversations,
+                    &Campaigns,
                 ]))),
             )
             .unwrap()
@@ -146,6 +150,7 @@ fn of_call(number: u64) -> Vec<Record> {
         }),
     ];
     if number.is_multiple_of(10) {
+        all.extend(attempt(number, at));
         all.extend(now_and_then(number, at, &who, party));
     }
     all
@@ -254,6 +259,33 @@ fn now_and_then(number: u64, at: Millis, who: &AgentId, from: Party) -> Vec<Reco
     .into_iter()
     .chain(chat(at))
     .collect()
+}
+
+/// Starts an attempt, and ends the one before, which may be copied already.
+fn attempt(number: u64, at: Millis) -> [Record; 2] {
+    let started = AttemptEvent::Started {
+        call: CallId(number),
+        campaign: 1,
+        lead: number as i64,
+        number: format!("0100{number}").into(),
+        caller_id: "555000".into(),
+        agent: None,
+    };
+    let ended = AttemptEvent::Ended(Box::new(AttemptRecord {
+        call: CallId(number - 10),
+        outcome: AttemptOutcome::Reached,
+        abandoned: false,
+        rang: true,
+        answered: Some(at),
+        greeted: Some(at),
+        connected: None,
+        ended: at,
+        talk_ms: 0,
+        agent: None,
+        sip_status: None,
+        variables: vec![("answer_score".into(), "1".into())],
+    }));
+    [started, ended].map(|event| record::<Attempts>(at, None, &vec![event]))
 }
 
 fn chat(at: Millis) -> [Record; 2] {
