@@ -80,6 +80,12 @@ pub enum Kind {
     QueueUnserved,
     /// Callers of a queue wait long, or many hang up.
     CallersWait,
+    /// A running campaign cannot dial until somebody removes the cause.
+    CampaignStalled,
+    /// A campaign's abandoned calls are close to its limit for the day.
+    CampaignAbandons,
+    /// A campaign's list cannot be read from its source, or its results cannot be written back.
+    ListSource,
 }
 
 /// What holds for all alarms of a kind.
@@ -99,7 +105,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 31] = [
+    pub const ALL: [Self; 34] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodeLagging,
@@ -131,6 +137,9 @@ impl Kind {
         Self::ChannelFailing,
         Self::QueueUnserved,
         Self::CallersWait,
+        Self::CampaignStalled,
+        Self::CampaignAbandons,
+        Self::ListSource,
     ];
 
     /// See [`Facts`].
@@ -337,6 +346,29 @@ impl Kind {
                 true,
                 0,
                 "Call more agents to the queue, or let it overflow earlier.",
+            ),
+            Self::CampaignStalled => (
+                "campaign-stalled",
+                ticket,
+                false,
+                30_000,
+                "Remove the cause that the alarm names; `tandem ctl campaigns` shows it too. The campaign \
+                 then continues by itself.",
+            ),
+            Self::CampaignAbandons => (
+                "campaign-abandons",
+                ticket,
+                false,
+                5 * 60_000,
+                "The limit holds, but the campaign dials more slowly. Add agents, or lower its ratio.",
+            ),
+            Self::ListSource => (
+                "list-source-failing",
+                ticket,
+                false,
+                0,
+                "Open the campaign's list to see the error, and check its [[database]]. Reading and \
+                 writing back are retried.",
             ),
             Self::HolidaysUnknown => (
                 "holidays-unknown",

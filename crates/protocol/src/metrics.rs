@@ -162,6 +162,14 @@ metrics! {
         "How long the oldest of them has waited", ["feature", "kind"];
     feature_items: IntGaugeVec, "tandem_feature_items",
         "The live totals of each feature, such as its open or overdue items", ["feature", "name"];
+    campaign_calls: IntGaugeVec, "tandem_campaign_calls",
+        "Calls of a running campaign that ring or talk; only the job leader reports it", ["campaign", "state"];
+    campaign_stalled: IntGaugeVec, "tandem_campaign_stalled",
+        "1 while a running campaign cannot dial for a cause that needs a person", ["campaign"];
+    campaign_abandoned_ratio: GaugeVec, "tandem_campaign_abandoned_ratio",
+        "The share of a running campaign's answered calls that were abandoned today", ["campaign"];
+    campaign_abandon_limit_ratio: GaugeVec, "tandem_campaign_abandon_limit_ratio",
+        "The limit on that share", ["campaign"];
     channel_sends_total: IntCounterVec, "tandem_channel_sends_total",
         "Tries of this node to send a message: accepted, refused, later or unknown", ["channel", "result"];
     channel_failing: IntGaugeVec, "tandem_channel_failing",

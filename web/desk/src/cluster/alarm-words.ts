@@ -212,6 +212,27 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
       "有客户正在排队，但该队列的坐席均已签出或示忙。请安排坐席接听，并检查话机。",
     ],
   ],
+  "campaign-stalled": [
+    ["A campaign cannot dial", "外呼活动无法拨号"],
+    [
+      "Open the campaign to see the cause. It continues by itself once the cause is removed.",
+      "请打开该活动查看原因。原因排除后，活动会自动继续。",
+    ],
+  ],
+  "campaign-abandons": [
+    ["A campaign is close to its limit on abandoned calls", "外呼活动的呼损率接近上限"],
+    [
+      "The limit holds, but the campaign dials more slowly. Add agents, or lower its dialling ratio.",
+      "呼损率不会超过上限，但拨号会变慢。请增加坐席，或降低拨号比例。",
+    ],
+  ],
+  "list-source-failing": [
+    ["A campaign's list source is failing", "外呼名单的数据源出现故障"],
+    [
+      "New leads cannot be read, or results cannot be written back. Open the campaign's list to see the error.",
+      "无法读取新号码，或无法回写结果。请打开该活动的名单查看错误。",
+    ],
+  ],
   "callers-wait": [
     ["Callers are waiting too long", "来电排队过久"],
     [
