@@ -371,7 +371,11 @@ fn trunks(page: &Page<TrunkView>, now: u64) -> Vec<String> {
 /// What was decided on the way, then where it ends.
 fn way(way: WayView) -> Vec<String> {
     let mut lines = way.why;
-    lines.push(format!("the call goes to: {}", way.to));
+    let call = if way.outbound.is_empty() { "the call" } else { "an inbound call" };
+    lines.push(format!("{call} goes to: {}", way.to));
+    lines.extend(way.outbound.iter().map(|(trunk, sent)| {
+        format!("dialled by a desk or a campaign, it leaves by trunk {trunk} as {sent}")
+    }));
     lines
 }
 

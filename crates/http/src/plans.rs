@@ -47,6 +47,9 @@ pub struct WayView {
     pub at: u64,
     /// The decisions on the way, in their order.
     pub why: Vec<String>,
+    /// The trunks by which the number is reached when a desk or a campaign dials it, each with the number that it is sent.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub outbound: BTreeMap<String, String>,
 }
 
 pub(super) async fn try_route(
@@ -55,16 +58,19 @@ pub(super) async fn try_route(
     body: web::Json<Trial>,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Supervisor)?;
-    let directory = |center: &Center| Arc::clone(center.directory());
-    let directory = read(&*api.backend, Freshness::Local, directory).await?;
     let Trial { from, to, at, site } = body.into_inner();
+    let dialled = to.clone();
+    let ways = move |center: &Center| (Arc::clone(center.directory()), center.trunks_to(&dialled));
+    let (directory, trunks) = read(&*api.backend, Freshness::Local, ways).await?;
+    let outbound =
+        trunks.iter().map(|(trunk, sent)| (trunk.to_string(), sent.to_string())).collect();
     let wrong = |what: String| ErrorBody::new(ErrorCode::BadRequest, what);
     let at = match at {
         Some(at) => moment(&at, &directory.zones).map_err(wrong)?,
         None => api.backend.now(),
     };
     let way = directory.find_way(&to, &Asked { caller: &from, site: site.as_deref(), at });
-    Ok(HttpResponse::Ok().json(WayView { to: way.to, at: at.0, why: way.why }))
+    Ok(HttpResponse::Ok().json(WayView { to: way.to, at: at.0, why: way.why, outbound }))
 }
 
 /// The time that a text means.

@@ -26,6 +26,16 @@ impl Center {
         as_written.or_else(with_prefix)
     }
 
+    /// The trunks by which a desk or a campaign reaches a number, each with the number that it is sent.
+    #[must_use]
+    pub fn trunks_to(&self, number: &str) -> Vec<(Arc<str>, Arc<str>)> {
+        let Some(Destination::Outside(outside)) = self.destination(number) else {
+            return Vec::new();
+        };
+        let ways = self.directory.ways(&outside.prefix);
+        ways.map(|(rule, _)| (Arc::clone(&rule.trunk), rule.rewrite(&outside.number))).collect()
+    }
+
     /// What a call's timeline says of a number that leads nowhere. It is part of the replicated state,
     /// so older versions keep their words.
     pub(super) fn no_way_to(&self, number: &str) -> String {
