@@ -47,6 +47,30 @@ pub struct TimelineQuery<'a> {
 }
 
 impl TimelineQuery<'_> {
+    /// The features' items as one list, the newest first. A campaign's attempt stands for its call, and gets its recordings.
+    /// That can remove one item more than it keeps, so ask the features for one more.
+    #[must_use]
+    pub fn merge(&self, mut items: Vec<TimelineItem>) -> Vec<TimelineItem> {
+        const ATTEMPT: &str = "campaign-attempt";
+        let attempts = items.iter().filter(|item| item.kind == ATTEMPT).map(|item| item.id.clone());
+        let mut attempts: BTreeSet<String> = attempts.collect();
+        // The page before may have ended between an attempt and its call.
+        let shown = self.before.1.split_once('.').filter(|(kind, _)| *kind == ATTEMPT);
+        attempts.extend(shown.map(|(_, id)| id.to_owned()));
+        let calls = items.extract_if(.., |item| item.kind == "call" && attempts.contains(&item.id));
+        let mut calls: BTreeMap<_, _> = calls.map(|call| (call.id.clone(), call)).collect();
+        for attempt in items.iter_mut().filter(|item| item.kind == ATTEMPT) {
+            let Some(call) = calls.remove(&attempt.id) else { continue };
+            (attempt.recordings, attempt.failure) = (call.recordings, call.failure);
+            attempt.disposition = attempt.disposition.take().or(call.disposition);
+            if !call.text.is_empty() {
+                attempt.text = preview(&format!("{}; {}", attempt.text, call.text));
+            }
+        }
+        items.sort_by_cached_key(|item| std::cmp::Reverse(item.position()));
+        items
+    }
+
     /// Of items with times and numbers, the numbers of those before the cursor, the newest first.
     pub fn in_order(
         &self,
