@@ -489,7 +489,7 @@ const CAMPAIGN_ATTEMPT: Table = Table {
         is("is_sale", Truth, "is_sale", "Whether that is a sale"),
         is("amount", Number, "amount", "Its value in hundredths"),
         is("answers", Json, "answers", "The answers to the questions or the form"),
-        is("note", Text, "note", "The agent's note"),
+        is("note", Text, "note", "The note of the agent"),
     ],
 };
 
