@@ -5,13 +5,11 @@ use std::sync::Arc;
 use futures_util::future::LocalBoxFuture;
 use rusqlite::Connection;
 use tandem_center::Center;
-use tandem_center::flow::Operation;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
 use tandem_http::shared::Api;
+use tandem_node::features::Later;
 use tandem_node::features::Service;
-use tandem_node::features::StepResult;
-use tandem_node::features::{Later, Step};
 use tandem_node::node::Node;
 use tandem_protocol::happened::EventView;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
@@ -24,7 +22,7 @@ use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Tra
 use crate::customer_data::CustomerData;
 use crate::erasure_job::{self, CustomerErasure};
 use crate::rows::Customers;
-use crate::{erasure, http, overview, step};
+use crate::{erasure, http, overview};
 
 impl Data for Customers {
     fn name(&self) -> &'static str {
@@ -114,11 +112,6 @@ impl Service for Customers {
     ) -> Option<Later<'static, anyhow::Result<Vec<u8>>>> {
         let cursor = job.cursor::<CustomerErasure>()?;
         Some(Box::pin(erasure_job::prepare(Arc::clone(node), cursor)))
-    }
-
-    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
-        (step.request.operation == Operation::Customer)
-            .then(|| Box::pin(step::run(node, step)) as _)
     }
 }
 

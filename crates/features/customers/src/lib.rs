@@ -30,7 +30,7 @@ mod reading;
 mod row;
 pub mod rows;
 mod search;
-mod step;
+pub mod step;
 mod subject;
 pub mod validation;
 mod vcard;

@@ -1,21 +1,19 @@
-//! The step `customer` of flows: the customer with the caller's number.
+//! The customer with the caller's number, for the step `customer` of flows. The sales feature runs that step, and adds the
+//! customer's value.
 
-use serde_json::json;
-use tandem_node::features::{Step, StepResult};
-use tandem_node::node::Node;
+use rusqlite::Connection;
+use serde_json::{Value, json};
+use tandem_center::CustomerId;
 
 use crate::rows::{self, Lookup};
 
-pub(crate) async fn run(node: &Node, step: &Step) -> StepResult {
-    let phone = step.phone.clone().ok_or("the number is hidden")?;
-    let found =
-        node.ask_promptly(move |from| rows::find(from, &Lookup::Number(phone), (0, 2))).await?;
-    let [stored] = &found[..] else {
-        return Err("not exactly one customer has this number".into());
-    };
+/// The customer's id and what a flow can save of them, if exactly one customer has this number.
+pub fn caller(db: &Connection, phone: String) -> rusqlite::Result<Option<(CustomerId, Value)>> {
+    let found = rows::find(db, &Lookup::Number(phone), (0, 2))?;
+    let [stored] = &found[..] else { return Ok(None) };
     let (customer, mut all) = (&stored.customer, json!(stored.customer.fields));
     all["customer_name"] = json!(customer.name);
     all["customer_account"] = json!(customer.account);
     all["customer_class"] = json!(customer.class);
-    Ok(all)
+    Ok(Some((customer.id, all)))
 }

@@ -2,16 +2,18 @@
 
 use rusqlite::Connection;
 use tandem_center::Center;
+use tandem_center::flow::Operation;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
-use tandem_node::features::Service;
+use tandem_node::features::{Later, Service, Step, StepResult};
+use tandem_node::node::Node;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
 };
 use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
 
-use crate::Sales;
+use crate::{Sales, audit, http, personal_data, step};
 
 impl Data for Sales {
     fn name(&self) -> &'static str {
@@ -19,7 +21,7 @@ impl Data for Sales {
     }
 
     fn rules(&self) -> Vec<Handler> {
-        Vec::new()
+        vec![Handler::of::<Self>()]
     }
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
@@ -30,6 +32,7 @@ impl Data for Sales {
         Ok(Vec::new())
     }
 
+    /// The work order stands for a sales order, here and in the search, the events and the totals.
     fn timeline(
         &self,
         _: &Connection,
@@ -40,24 +43,34 @@ impl Data for Sales {
 
     fn export(
         &self,
-        _: &Connection,
-        _: &DataSubject,
-        _: &Requester,
-        _: &mut PersonalData,
+        db: &Connection,
+        subject: &DataSubject,
+        requester: &Requester,
+        data: &mut PersonalData,
     ) -> rusqlite::Result<()> {
-        Ok(())
+        personal_data::export(db, &subject.customer, requester.now, data)
     }
 
-    fn erasable(&self, _: &Connection, _: &DataSubject, _: i64) -> rusqlite::Result<Erasable> {
-        Ok(Erasable::default())
+    fn erasable(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        after: i64,
+    ) -> rusqlite::Result<Erasable> {
+        personal_data::find(db, &subject.customer, after)
     }
 
-    fn erase(&self, _: &Transaction<'_>, _: &Batch, _: &mut ErasureReport) -> Result<(), Failure> {
-        Ok(())
+    fn erase(
+        &self,
+        tx: &Transaction<'_>,
+        batch: &Batch,
+        report: &mut ErasureReport,
+    ) -> Result<(), Failure> {
+        Ok(personal_data::erase(tx, batch, report)?)
     }
 
-    fn merge(&self, _: &Transaction<'_>, _: &str, _: &str) -> Result<bool, Failure> {
-        Ok(true)
+    fn merge(&self, tx: &Transaction<'_>, duplicate: &str, kept: &str) -> Result<bool, Failure> {
+        Ok(personal_data::merge(tx, duplicate, kept)?)
     }
 
     fn search(&self, _: &Connection, _: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
@@ -76,15 +89,20 @@ impl Data for Sales {
         Ok(Totals::default())
     }
 
-    fn audit(&self, _: &Connection) -> rusqlite::Result<Audit> {
-        Ok(Audit::default())
+    fn audit(&self, db: &Connection) -> rusqlite::Result<Audit> {
+        audit::audit(db)
     }
 }
 
-impl Service for Sales {}
+impl Service for Sales {
+    fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
+        (step.request.operation == Operation::Customer)
+            .then(|| Box::pin(step::run(node, step)) as _)
+    }
+}
 
 impl Feature for Sales {
     fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[]
+        &[http::ROUTES]
     }
 }

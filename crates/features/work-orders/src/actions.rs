@@ -180,7 +180,7 @@ impl OrderUpdate<'_> {
         Ok(())
     }
 
-    fn end(&self, order: &mut WorkOrder, words: &str, ending: Ending) -> Step {
+    pub(super) fn end(&self, order: &mut WorkOrder, words: &str, ending: Ending) -> Step {
         self.withdraw(order)?;
         if order.answered.is_none() {
             order.handler = self.tx.person().map(str::to_owned);

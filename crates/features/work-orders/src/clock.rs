@@ -8,6 +8,7 @@ use tandem_store::{Failure, Transaction, all, json};
 use super::command::OrderResult;
 use super::jobs::{OrderImport, OrderRecount, RecountCursor, STEP_ORDERS};
 use super::order;
+use super::sales;
 use super::setup::Setup;
 use super::update::{FORGET, OrderUpdate, Step};
 
@@ -96,6 +97,9 @@ impl OrderUpdate<'_> {
         while let Some(number) = going.pop() {
             let below = "SELECT number FROM work_order WHERE parent = ?1 OR merged_into = ?1 ORDER BY number";
             going.extend(all(tx.db, below, [number], |row| row.get::<_, i64>(0))?);
+            if let Some(order) = order::read(tx.db, number)? {
+                sales::notify(tx, &order, sales::EXPIRED)?;
+            }
             tx.run("DELETE FROM work_order WHERE number = ?1", [number])?;
             tx.run("DELETE FROM order_step WHERE work_order = ?1", [number])?;
             tx.run("UPDATE order_count SET forgotten = forgotten + 1", [])?;

@@ -143,6 +143,7 @@ pub(crate) fn delete(tx: &Transaction<'_>, number: i64) -> Result<OrderResult, F
         update.close(&mut order, ending);
         update.commit(&mut order, "close")?;
     }
+    crate::sales::notify(tx, &order, crate::sales::DELETED)?;
     for order in parts.into_iter().chain([order]) {
         erase_order(&update, order, &mut report)?;
     }

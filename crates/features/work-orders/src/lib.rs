@@ -4,6 +4,7 @@
 //! is counted. `work` reads and writes an order with all that follows from it, `lifecycle` moves it from state to
 //! state, `opening` and `actions` are what people do, `merge` merges and splits, `clock` what time does, `partners`
 //! what partners do, `routing` what queues do, `jobs` what takes many commands.
+//! [`sales`] and [`satisfaction`] are what other features call.
 //! [`query`], [`list`], [`reports`], [`sheets`] and [`audit`] only read.
 
 mod actions;
@@ -32,6 +33,8 @@ pub mod query;
 pub mod reports;
 mod rights;
 mod routing;
+pub mod sales;
+pub mod satisfaction;
 pub mod saved_views;
 pub mod setup;
 pub mod sheets;

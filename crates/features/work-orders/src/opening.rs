@@ -224,12 +224,12 @@ fn field(
     Ok((field.id.to_string(), fields::value(field, written)?))
 }
 
-fn short(what: &str, text: Option<&str>) -> Result<Option<String>, ErrorBody> {
+pub(crate) fn short(what: &str, text: Option<&str>) -> Result<Option<String>, ErrorBody> {
     tidy(what, text.unwrap_or_default(), NAME_CHARACTERS_MAX)
         .map(|text| Some(text).filter(|text| !text.is_empty()))
 }
 
-fn reporter(of: &Reporter) -> Result<Reporter, ErrorBody> {
+pub(crate) fn reporter(of: &Reporter) -> Result<Reporter, ErrorBody> {
     if of.context.len() > CONTEXT_MAX {
         return refuse(
             ErrorCode::TooLarge,

@@ -54,7 +54,7 @@ pub struct WorkOrder {
     pub former_reporters: Vec<Reporter>,
     /// Whether its unit does not see who reported it.
     pub concealed: bool,
-    /// Where it came from: `desk`, `flow`, `file`, `split`, or `partner:` and an id.
+    /// Where it came from: `desk`, `flow`, `file`, `split`, `sales`, or `partner:` and an id.
     pub source: String,
     /// What its source calls it.
     #[serde(skip_serializing_if = "Option::is_none")]

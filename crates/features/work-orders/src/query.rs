@@ -173,7 +173,7 @@ impl<'a> Viewer<'a> {
         let Some(order) = order::read(from, number)?.filter(|order| person.sees(order)) else {
             return Ok(None);
         };
-        let kind = Setup::at(from, order.setup)?.1.kind(&order.kind).cloned();
+        let kind = Setup::at(from, order.setup)?.1.kind_of(&order).cloned();
         let kind = kind.ok_or(rusqlite::Error::QueryReturnedNoRows)?;
         let hidden = person.hidden(from, &order)?;
         let can = |verb: &Verb| {

@@ -4,6 +4,7 @@ use tandem_protocol::words::Role;
 use tandem_settings::config::orders::{Office, OrderStage, OrderType, Unit, Verb};
 
 use super::order::{Ending, Extension, OrderState, WorkOrder};
+use super::sales;
 use super::setup::Setup;
 
 /// Somebody, with the units that they belong to now.
@@ -86,6 +87,9 @@ pub(super) fn fits(verb: Verb, order: &WorkOrder, kind: &OrderType) -> bool {
     };
     let is = |states: &[OrderState]| states.contains(&order.state);
     let is_whole = order.parent.is_none();
+    if order.source == sales::SOURCE && sales::RESERVED_VERBS.contains(&verb) {
+        return false;
+    }
     match verb {
         Verb::Open => false,
         Verb::Review => is(&[New]),

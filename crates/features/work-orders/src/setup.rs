@@ -12,6 +12,7 @@ use tandem_store::{all, of_json};
 
 use super::due::Workdays;
 use super::order::WorkOrder;
+use super::sales;
 
 /// One version of it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -75,6 +76,12 @@ impl Setup {
             self.types.iter().find(|of| is_called(name, of.id.as_str(), [&of.name, &of.name_zh]))
         };
         self.types.iter().find(|of| of.id.as_str() == name).or_else(by_name)
+    }
+
+    /// The type of an existing order, which may be the built-in one of sales orders.
+    pub(super) fn kind_of(&self, order: &WorkOrder) -> Option<&OrderType> {
+        self.kind(&order.kind)
+            .or_else(|| (order.source == sales::SOURCE).then(|| &*sales::BUILT_IN))
     }
 
     pub(super) fn unit(&self, id: Option<&str>) -> Option<&Unit> {

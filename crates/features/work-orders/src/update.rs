@@ -105,7 +105,7 @@ impl<'a> OrderUpdate<'a> {
             .then(|| Setup::at(self.tx.db, order.setup))
             .transpose()?;
         let then = older.as_ref().map_or(&self.setup, |(_, setup)| setup);
-        let kind = then.kind(&order.kind).ok_or(rusqlite::Error::QueryReturnedNoRows)?.clone();
+        let kind = then.kind_of(order).ok_or(rusqlite::Error::QueryReturnedNoRows)?.clone();
         let workdays =
             self.setup.workdays(&kind).or(then.workdays(&kind)).cloned().unwrap_or_default();
         Ok(Rc::clone(

@@ -190,7 +190,12 @@ async fn list(
 
 async fn setup(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
     let records = reader(&api, false).await?;
-    Ok(HttpResponse::Ok().json(ask((&api, &who), records, |viewer, _| Ok(viewer.setup())).await?))
+    let setup = ask((&api, &who), records, |viewer, _| {
+        let mut setup = viewer.setup();
+        setup.types.extend(crate::sales::type_in_use(viewer.from, &viewer.setup)?);
+        Ok(setup)
+    });
+    Ok(HttpResponse::Ok().json(setup.await?))
 }
 
 async fn detail(

@@ -1,0 +1,66 @@
+//! Checks the sales orders against their work orders, and recomputes all totals from them.
+
+use rusqlite::Connection;
+use tandem_store::{Audit, all};
+
+/// Findings of one kind that are named.
+const NAMED_MAX: usize = 100;
+
+/// The units and the money that buyers have kept, line by line.
+const KEPT: &str = "WITH kept AS (
+    SELECT customer, value ->> 'product' AS product, (value ->> 'quantity') - (value ->> 'returned') AS quantity,
+           value ->> 'price' AS price FROM sales_order, json_each(body, '$.lines') WHERE counts AND quantity > 0)";
+
+/// Each fault, with the query for what has it. An order with a deadline is about to follow its work order.
+const FAULTS: [(&str, &str); 5] = [
+    (
+        "sales order {} has no work order, or only one of the two is open",
+        "SELECT number FROM sales_order LEFT JOIN work_order USING (number)
+         WHERE (type IS NULL OR (ending IS NULL) <> (state IN ('open', 'shipped')))
+         AND NOT EXISTS (SELECT 1 FROM deadline WHERE subject = 'sales' AND about = number)",
+    ),
+    (
+        "work order {} has no sales order",
+        "SELECT number FROM work_order WHERE type = 'sales_order' AND body ->> 'source' = 'sales'
+         AND number NOT IN (SELECT number FROM sales_order)",
+    ),
+    (
+        "the value of customer {} differs from their orders",
+        ", sums AS (SELECT customer, max(at_ms), count(*), sum(net) FROM sales_order
+                    WHERE counts AND customer IS NOT NULL GROUP BY 1)
+         SELECT customer FROM (SELECT * FROM sums EXCEPT SELECT * FROM sales_value)
+         UNION SELECT customer FROM (SELECT * FROM sales_value EXCEPT SELECT * FROM sums)",
+    ),
+    (
+        "the items of customer {} differ from their orders",
+        ", sums AS (SELECT customer, product, sum(quantity), sum(quantity * price) FROM kept
+                    WHERE customer IS NOT NULL GROUP BY 1, 2)
+         SELECT customer FROM (SELECT * FROM sums EXCEPT SELECT * FROM sales_item)
+         UNION SELECT customer FROM (SELECT * FROM sales_item EXCEPT SELECT * FROM sums)",
+    ),
+    (
+        "the sales of product {} differ from its orders",
+        ", sums AS (SELECT product, sum(quantity) AS units, sum(quantity * price) AS money FROM kept GROUP BY 1)
+         SELECT id FROM sales_product LEFT JOIN sums ON product = id
+         WHERE sold <> coalesce(units, 0) OR revenue <> coalesce(money, 0)",
+    ),
+];
+
+pub(crate) fn audit(db: &Connection) -> rusqlite::Result<Audit> {
+    if !db.table_exists(None, "sales_order")? {
+        return Ok(Audit::default());
+    }
+    let mut findings = Vec::new();
+    for (fault, query) in FAULTS {
+        let text = format!(
+            "WITH wrong (id) AS ({KEPT} {query}) SELECT CAST(id AS TEXT) FROM wrong LIMIT {NAMED_MAX}"
+        );
+        let ids: Vec<String> = all(db, &text, [], |row| row.get(0))?;
+        findings.extend(ids.iter().map(|id| fault.replace("{}", id)));
+    }
+    let count: i64 = db.query_row("SELECT count(*) FROM sales_order", [], |row| row.get(0))?;
+    let proven = format!(
+        "from the records: {count} sales orders match their work orders and the totals of customers and products"
+    );
+    Ok(Audit { proven: (count > 0 && findings.is_empty()).then_some(proven), findings })
+}

@@ -1,0 +1,322 @@
+//! Sales over HTTP. A handler sees and works on the orders of their units, without their buyers.
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_center::{CallId, CustomerId};
+use tandem_customers::command::{Channel, Edit, Reading};
+use tandem_customers::rows::Customers;
+use tandem_customers::validation::contact;
+use tandem_http::body::json;
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, delete, get, post, put};
+use tandem_http::jobs::require_version_5;
+use tandem_http::page::{Page, rows};
+use tandem_http::routes::{Person, Who, bad_request};
+use tandem_http::shared::Api;
+use tandem_http::submit::{EditQuery, done, reader, submit};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
+use tandem_work_orders::sales::is_visible;
+
+use crate::command::{NewSalesOrder, SalesAction, SalesCommand, check_id, given};
+use crate::order::{self, SalesOrder, SalesOrdersQuery};
+use crate::products::{self, Product, ProductInput};
+use crate::segments::{self, Member, SegmentRule, SegmentSize};
+use crate::value::{self, CustomerValue, ValueProfile, ValueThresholds};
+use crate::{Sales, errors};
+
+/// Bytes of a request.
+const BODY: (usize, &str) = (64 << 10, "a sales request");
+
+type Answer = Result<HttpResponse, ErrorBody>;
+
+/// The catalogue.
+#[derive(Debug, Serialize, JsonSchema)]
+struct ProductCatalogue {
+    /// All products, by category and name.
+    products: Vec<Product>,
+}
+
+/// The segments of customers.
+#[derive(Debug, Serialize, JsonSchema)]
+struct SegmentOverview {
+    /// What the scores need.
+    thresholds: ValueThresholds,
+    /// The standard segments, the best first, and then the custom ones.
+    segments: Vec<SegmentSize>,
+}
+
+/// A customer of a segment.
+#[derive(Debug, Serialize, JsonSchema)]
+struct SegmentMember {
+    /// Their id.
+    customer: String,
+    /// Their name.
+    name: String,
+    /// Their first phone number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    phone: Option<String>,
+    /// Their value.
+    value: CustomerValue,
+}
+
+/// Which page of a segment.
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+struct SegmentMembersQuery {
+    /// The `next` of the previous page.
+    after: Option<String>,
+    /// The number of rows, 1,000 at most; 100 by default.
+    limit: Option<usize>,
+}
+
+/// The change is saved.
+#[derive(Debug, Serialize, JsonSchema)]
+struct SalesSaved {}
+
+const SAVED: Content = Content::Json(|schemas| schemas.subschema_for::<SalesSaved>());
+const ORDER: Content = Content::Json(|schemas| schemas.subschema_for::<SalesOrder>());
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/sales/products", "The product catalogue", || web::get().to(list_products))
+        .named("listProducts")
+        .of_role(Role::Agent)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<ProductCatalogue>())),
+    put("/api/v1/sales/products/{id}", "Adds or changes a product", || web::put().to(put_product))
+        .named("putProduct")
+        .of_role(Role::Supervisor)
+        .asks(|schemas| schemas.subschema_for::<EditQuery>())
+        .takes(|schemas| schemas.subschema_for::<ProductInput>())
+        .gives(SAVED),
+    get("/api/v1/sales/orders", "Lists sales orders", || web::get().to(list_orders))
+        .named("listSalesOrders")
+        .of_role(Role::Agent)
+        .asks(|schemas| schemas.subschema_for::<SalesOrdersQuery>())
+        .gives(Content::Json(|schemas| schemas.subschema_for::<Page<SalesOrder>>())),
+    post("/api/v1/sales/orders", "Places a sales order", || web::post().to(place))
+        .named("placeSalesOrder")
+        .of_role(Role::Agent)
+        .asks(|schemas| schemas.subschema_for::<EditQuery>())
+        .takes(|schemas| schemas.subschema_for::<NewSalesOrder>())
+        .gives(ORDER),
+    get("/api/v1/sales/orders/{order}", "A sales order", || web::get().to(get_order))
+        .named("getSalesOrder")
+        .with_integers(&["order"])
+        .of_role(Role::Handler)
+        .gives(ORDER),
+    post("/api/v1/sales/orders/{order}", "Records a payment, a delivery or a return", || {
+        web::post().to(act)
+    })
+    .named("updateSalesOrder")
+    .with_integers(&["order"])
+    .of_role(Role::Handler)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .takes(|schemas| schemas.subschema_for::<SalesAction>())
+    .gives(ORDER),
+    get("/api/v1/sales/customers/{id}", "A customer's value, segments and items", || {
+        web::get().to(profile)
+    })
+    .named("getCustomerValue")
+    .of_role(Role::Agent)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<ValueProfile>())),
+    get("/api/v1/sales/segments", "The segments of customers, with their sizes", || {
+        web::get().to(list_segments)
+    })
+    .named("listSegments")
+    .of_role(Role::Supervisor)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<SegmentOverview>())),
+    put("/api/v1/sales/segments/{id}", "Adds or changes a custom segment", || {
+        web::put().to(put_segment)
+    })
+    .named("putSegment")
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .takes(|schemas| schemas.subschema_for::<SegmentRule>())
+    .gives(SAVED),
+    delete("/api/v1/sales/segments/{id}", "Deletes a custom segment", || {
+        web::delete().to(delete_segment)
+    })
+    .named("deleteSegment")
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .gives(SAVED),
+    get("/api/v1/sales/segments/{id}/members", "The customers of a segment", || {
+        web::get().to(list_members)
+    })
+    .named("listSegmentMembers")
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<SegmentMembersQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<SegmentMember>>())),
+    put("/api/v1/sales/thresholds", "Changes what the scores of customers need", || {
+        web::put().to(put_thresholds)
+    })
+    .named("putValueThresholds")
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .takes(|schemas| schemas.subschema_for::<ValueThresholds>())
+    .gives(SAVED),
+];
+
+async fn execute(
+    api: &Api,
+    who: &Claims,
+    query: EditQuery,
+    command: SalesCommand,
+) -> Result<Option<i64>, ErrorBody> {
+    require_version_5(api).await?;
+    done::<Sales>(api, Some(who), query.command, &command).await
+}
+
+async fn save(api: &Api, who: &Claims, query: EditQuery, command: SalesCommand) -> Answer {
+    execute(api, who, query, command).await?;
+    Ok(HttpResponse::Ok().json(SalesSaved {}))
+}
+
+/// Writes into the customers' access log that somebody reads them.
+async fn note(api: &Api, who: &Claims, how: Reading, question: String) -> Result<(), ErrorBody> {
+    submit::<Customers>(api, Some(who), None, &Edit::Read { how, question }).await.map(drop)
+}
+
+async fn list_products(api: web::Data<Api>, _: Who) -> Answer {
+    let products = reader(&api, false).await?.ask(products::list).await?;
+    Ok(HttpResponse::Ok().json(ProductCatalogue { products }))
+}
+
+async fn put_product(
+    api: web::Data<Api>,
+    Who(who): Who,
+    id: web::Path<String>,
+    query: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Answer {
+    require(&who, Role::Supervisor)?;
+    let (id, product) = (id.into_inner(), json(&who, payload, BODY).await?);
+    save(&api, &who, query.0, SalesCommand::PutProduct { id, product }).await
+}
+
+async fn list_orders(api: web::Data<Api>, _: Who, query: web::Query<SalesOrdersQuery>) -> Answer {
+    let limit = rows(query.limit);
+    let found =
+        reader(&api, false).await?.ask(move |db| order::list(db, &query, limit + 1)).await?;
+    Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, |of| of.number.to_string())))
+}
+
+async fn place(
+    api: web::Data<Api>,
+    Who(who): Who,
+    query: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Answer {
+    let mut order: Box<NewSalesOrder> = json(&who, payload, BODY).await?;
+    let numbering = api.config.numbering.rule();
+    let phone = given(order.phone.as_deref()).map(|of| contact(Channel::Phone, of, &numbering));
+    order.phone = phone.transpose().map_err(|error| bad_request(&error))?.map(|of| of.address);
+    let call = given(order.call.as_deref()).map(CallId::parse).transpose()?;
+    order.call = call.map(|call| call.to_string());
+    let command = SalesCommand::Place { order, new_customer: CustomerId(rand::random()) };
+    let number = execute(&api, &who, query.0, command).await?;
+    show(&api, who, number.unwrap_or_default()).await
+}
+
+async fn get_order(api: web::Data<Api>, Person(who): Person, number: web::Path<i64>) -> Answer {
+    show(&api, who, *number).await
+}
+
+async fn show(api: &Api, who: Claims, number: i64) -> Answer {
+    let is_handler = who.role < Role::Agent;
+    let found = reader(api, false).await?;
+    let found = found.ask(move |db| {
+        let is_visible = is_visible(db, number, (&who.agent, who.role))?;
+        Ok(order::read(db, number)?.filter(|_| is_visible))
+    });
+    let mut order = found.await?.ok_or_else(|| errors::sales_order_not_found(number))?;
+    if is_handler {
+        (order.customer, order.call) = (None, None);
+    }
+    Ok(HttpResponse::Ok().json(order))
+}
+
+async fn act(
+    api: web::Data<Api>,
+    Person(who): Person,
+    number: web::Path<i64>,
+    query: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Answer {
+    let (number, action) = (*number, json(&who, payload, BODY).await?);
+    execute(&api, &who, query.0, SalesCommand::Act { number, action }).await?;
+    show(&api, who, number).await
+}
+
+async fn profile(api: web::Data<Api>, _: Who, id: web::Path<String>) -> Answer {
+    let (id, now) = (CustomerId::parse(&id)?.to_string(), api.backend.now().0 as i64);
+    let found = reader(&api, false).await?.ask(move |db| value::profile(db, &id, now)).await?;
+    Ok(HttpResponse::Ok().json(found))
+}
+
+async fn list_segments(api: web::Data<Api>, Who(who): Who) -> Answer {
+    require(&who, Role::Supervisor)?;
+    let (records, now) = (reader(&api, false).await?, api.backend.now().0 as i64);
+    let overview = records.ask(move |db| {
+        let thresholds = ValueThresholds::read(db)?;
+        Ok(SegmentOverview { thresholds, segments: segments::sizes(db, now)? })
+    });
+    Ok(HttpResponse::Ok().json(overview.await?))
+}
+
+async fn put_segment(
+    api: web::Data<Api>,
+    Who(who): Who,
+    id: web::Path<String>,
+    query: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Answer {
+    require(&who, Role::Supervisor)?;
+    let (id, rule) = (id.into_inner(), json(&who, payload, BODY).await?);
+    save(&api, &who, query.0, SalesCommand::PutSegment { id, rule }).await
+}
+
+async fn delete_segment(
+    api: web::Data<Api>,
+    Who(who): Who,
+    id: web::Path<String>,
+    query: web::Query<EditQuery>,
+) -> Answer {
+    require(&who, Role::Supervisor)?;
+    save(&api, &who, query.0, SalesCommand::DeleteSegment { id: id.into_inner() }).await
+}
+
+async fn list_members(
+    api: web::Data<Api>,
+    Who(who): Who,
+    id: web::Path<String>,
+    query: web::Query<SegmentMembersQuery>,
+) -> Answer {
+    require(&who, Role::Supervisor)?;
+    check_id(&id)?;
+    let after = query.after.as_deref().map(CustomerId::parse).transpose()?;
+    let after = after.map(|id| id.to_string()).unwrap_or_default();
+    note(&api, &who, Reading::Search, format!("segment {id}")).await?;
+    let (segment, limit, now) = (id.clone(), rows(query.limit), api.backend.now().0 as i64);
+    let records = reader(&api, false).await?;
+    let found = records.ask(move |db| segments::members(db, &segment, now, &after, limit + 1));
+    let found = found.await?.ok_or_else(|| errors::sales_segment_unknown(&id))?;
+    let members = found.into_iter().map(|Member { customer, value }| {
+        let phone = customer.contacts.into_iter().find(|of| of.channel == Channel::Phone);
+        let phone = phone.map(|contact| contact.address);
+        SegmentMember { customer: customer.id.to_string(), name: customer.name, phone, value }
+    });
+    Ok(HttpResponse::Ok().json(Page::of(members, limit, |member| member.customer.clone())))
+}
+
+async fn put_thresholds(
+    api: web::Data<Api>,
+    Who(who): Who,
+    query: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Answer {
+    require(&who, Role::Supervisor)?;
+    save(&api, &who, query.0, SalesCommand::SetThresholds(json(&who, payload, BODY).await?)).await
+}
