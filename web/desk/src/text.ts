@@ -21,12 +21,14 @@ import { me } from "./me/text";
 import { messages } from "./messages/text";
 import { orders } from "./orders/text";
 import { reports } from "./reports/text";
+import { sales } from "./sales/text";
 import { search } from "./search/text";
 import { supervisor } from "./supervisor/text";
 import { terms } from "./terms";
 
 export const texts = {
   ...planner,
+  ...sales,
   ...jobs, ...search,
   ...campaignResults,
   ...terms, ...admin, ...agent, ...calls, ...cluster, ...customers, ...demo, ...designer, ...inbox, ...knowledge, ...learning, ...lines, ...me, ...messages, ...orders, ...reports, ...supervisor,

@@ -12,6 +12,7 @@ import { Wrong } from "../orders/parts";
 import { usePages } from "../paging";
 import { Head, Hint, Sheet, Vacant } from "../parts";
 import { refresh, useGet } from "../query";
+import { CustomerValue } from "../sales/value";
 import { Actions } from "./actions";
 import { CHANNELS } from "./draft";
 import { Entry, type Item, itemKey } from "./entry";
@@ -56,6 +57,7 @@ export function Profile({ id }: { id: string }): ReactElement {
       <div className="customer-page">
         <div className="stack">
           <Details customer={customer} />
+          <CustomerValue id={id} />
           <OptOuts id={id} />
         </div>
         <Timeline id={id} />

@@ -6,6 +6,7 @@ import type { Http } from "tandem-client";
 
 import { Sheet, When } from "../parts";
 import { useGet } from "../query";
+import { Sale } from "../sales/sale";
 import { ORDERS } from "./asking";
 import { Details } from "./details";
 import { History } from "./history";
@@ -68,7 +69,11 @@ export function Order({ number, setup, show, changed }: Props): ReactNode {
     >
       <div className="order-detail">
         <div className="stack">
-          <p className="order-text">{content(order.text)}</p>
+          {order.source === "sales" ? (
+            <Sale work={order} changed={done} />
+          ) : (
+            <p className="order-text">{content(order.text)}</p>
+          )}
           {files.map((file) => (
             <Attached
               key={file.hash}

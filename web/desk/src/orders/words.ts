@@ -34,6 +34,8 @@ export const STEPS: Record<string, Pair> = {
   reopen: ["Reopened", "已重新打开"], erased: ["Personal data erased", "个人数据已清除"],
   recounted: ["Due date recalculated. Previously:", "已按新日历重算，原期限"], feedback: ["Partner feedback", "对方反馈"],
   withdrawn: ["Withdrawn by the partner", "对方已撤回"], undelivered: ["Delivery not confirmed", "未确认送达"],
+  paid: ["Payment received", "已收款"], refunded: ["Refunded", "已退款"], shipped: ["Shipped", "已发货"], delivered: ["Delivered", "已送达"],
+  "goods-returned": ["Goods returned", "已退货"], cancelled: ["Cancelled", "已取消"], readdressed: ["Address changed", "已修改地址"],
 };
 
 /** Of deadlines. */

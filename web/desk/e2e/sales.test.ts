@@ -1,0 +1,93 @@
+// Sales on one node without any setup: a product, an order from payment to refund, and its buyer's value and segments.
+
+import type { ChildProcess } from "node:child_process";
+
+import type { Browser, Page } from "playwright-core";
+import { afterAll, beforeAll, expect, test } from "vitest";
+
+import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
+
+const SERVER = "127.0.58.1:8080";
+const CENTRE = `
+[[agent]]
+id = "sue"
+name = "Sue"
+password = "sue"
+role = "supervisor"
+`;
+
+let node: ChildProcess;
+let chromium: Browser;
+let sue: Page;
+
+beforeAll(async () => {
+  [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(600)]);
+  sue = await signsIn(await chromium.newContext(), SERVER, "sue");
+});
+afterAll(async () => {
+  await chromium?.close();
+  node?.kill("SIGKILL");
+  cleanUp();
+});
+
+const click = (name: string): Promise<void> => sue.getByRole("button", { name, exact: true }).click();
+const shows = (id: string, text: string): Promise<void> => sue.getByTestId(id).getByText(text).first().waitFor();
+
+async function fill(values: Record<string, string>): Promise<void> {
+  for (const [label, value] of Object.entries(values)) await sue.getByRole("dialog").getByLabel(label).fill(value);
+}
+
+async function submit(opener: string, values: Record<string, string>, button = "Confirm"): Promise<void> {
+  await click(opener);
+  await fill(values);
+  await click(button);
+  await sue.getByRole("dialog").waitFor({ state: "detached" });
+}
+
+test("a product is sold to a new number, paid, shipped, partly returned and refunded", async () => {
+  await sue.goto(`http://${SERVER}/#/sales/products`);
+  await submit("Add product", { Name: "Green tea", Price: "12,50", Category: "Drinks" }, "Save");
+  await sue.getByRole("tab", { name: "Orders" }).click();
+  await click("New sales order");
+  await fill({ "Phone number": "+49305550100", "Customer's name": "Alice Smith" });
+  await sue.getByLabel("Add a product").click();
+  await sue.getByTitle(/^Green tea/).click();
+  await fill({ "Quantity of Green tea": "12", "Delivery address": "7 Lime Road" });
+  await click("Place order");
+  await shows("sale", "Unpaid 150.00");
+
+  await click("Record payment");
+  await fill({ Amount: "151" });
+  await click("Confirm");
+  expect(await sue.getByRole("dialog").getByRole("alert").innerText()).toContain("at most the 150.00");
+  await click("Back");
+  await submit("Record payment", {});
+  await submit("Ship", { Carrier: "Post", "Tracking number": "RX123" });
+  await shows("sale", "RX123");
+  await submit("Mark delivered", {});
+  await submit("Record return", { "Quantity of Green tea": "2", Reason: "Torn" });
+  await shows("sale", "Refund due 25.00");
+  await submit("Record refund", {});
+  await shows("sale", "Settled");
+  await shows("order", "Goods returned");
+  expect(await serious(sue)).toEqual([]);
+});
+
+test("the buyer's value is on their page, and a custom segment finds them", async () => {
+  await sue.getByRole("link", { name: "Alice Smith" }).click();
+  await shows("value", "10 × Green tea");
+  expect(await sue.getByTestId("value").innerText()).toMatch(/New.*Spent\s+125\.00 Score 2/s);
+  await sue.goto(`http://${SERVER}/#/sales/segments`);
+  await submit("Thresholds", { "Amount spent, at least, Score 3": "120" }, "Save");
+  await click("Add segment");
+  await fill({ Name: "Tea drinkers" });
+  await sue.getByLabel("Bought from this category").click();
+  await sue.getByTitle("Drinks").click();
+  await click("Save");
+  await shows("custom-segments", "125.00");
+  expect(await serious(sue)).toEqual([]);
+  await sue.getByRole("link", { name: "Tea drinkers" }).click();
+  await sue.getByTestId("members").getByRole("link", { name: "Alice Smith" }).click();
+  await shows("value", "Tea drinkers");
+  expect(await sue.getByTestId("value").innerText()).toContain("125.00 Score 3");
+});

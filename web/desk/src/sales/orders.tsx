@@ -1,0 +1,103 @@
+// The list of sales orders. Each opens on the page of its work order.
+
+import { Button, Select } from "antd";
+import type { ReactElement } from "react";
+import type { Http } from "tandem-client";
+
+import { linkTo, useFilters, useNavigateIfShown } from "../address";
+import { useText } from "../context";
+import { More } from "../customers/more";
+import { usePages } from "../paging";
+import { Sheet, Vacant, When } from "../parts";
+import { SALES, useCatalogue } from "./api";
+import { money } from "./money";
+import { NewSalesOrderDialog } from "./new-order";
+import { BalanceMark, Headings, STATES, StateMark } from "./parts";
+
+const REFRESH_MS = 10_000;
+
+export function Orders(): ReactElement {
+  const { t } = useText();
+  const navigate = useNavigateIfShown();
+  const [{ show = "", dialog }, setFilters] = useFilters();
+  const isOnSale = useCatalogue().answer?.products.some(({ retired }) => !retired);
+  const filter = show && `&${show in STATES ? "state" : "balance"}=${encodeURIComponent(show)}`;
+  const orders = usePages<Http.SalesOrder>(`${SALES}/orders?limit=50${filter}`, REFRESH_MS);
+  const options = [
+    { value: "", label: t("salesAllOrders") },
+    ...Object.entries(STATES).map(([value, [key]]) => ({ value, label: t(key) })),
+    { value: "unpaid", label: t("salesUnpaid") },
+    { value: "refund-due", label: t("salesRefundDue") },
+  ];
+  const tools = (
+    <>
+      <Select
+        aria-label={t("salesState")}
+        style={{ minWidth: 160 }}
+        value={show}
+        options={options}
+        onChange={(show) => setFilters({ show })}
+      />
+      <Button className="sales-end" type="primary" disabled={!isOnSale} onClick={() => setFilters({ dialog: "new" })}>
+        {t("salesNewOrder")}
+      </Button>
+    </>
+  );
+  return (
+    <Sheet extra={tools} data-testid="sales-orders">
+      {orders.items?.length === 0 && (
+        <Vacant title={t("salesNoOrders")} hint={isOnSale === false && t("salesNoProductsHint")}>
+          {isOnSale === false && <Button href="#/sales/products">{t("salesProducts")}</Button>}
+        </Vacant>
+      )}
+      {orders.items?.length ? <Rows orders={orders.items} /> : null}
+      <More of={orders} />
+      {dialog === "new" && (
+        <NewSalesOrderDialog
+          close={() => setFilters({ dialog: undefined }, { replace: true })}
+          onSaved={(_, number) => navigate(`/orders/${number}`, { replace: true })}
+        />
+      )}
+    </Sheet>
+  );
+}
+
+function Rows({ orders }: { orders: Http.SalesOrder[] }): ReactElement {
+  return (
+    <div className="wide">
+      <table className="list sales-table" style={{ minWidth: 720 }}>
+        <Headings
+          texts={["salesNumber", "salesDate", "salesProducts", "salesSeller", "salesState", "salesPayment"]}
+          figures={["salesNet"]}
+        />
+        <tbody>
+          {orders.map((order) => (
+            <tr key={order.number}>
+              <th scope="row">
+                <a href={linkTo.order(order.number)}>{order.number}</a>
+              </th>
+              <td>
+                <When at={order.at} />
+              </td>
+              <td>
+                {order.lines
+                  .slice(0, 3)
+                  .map(({ quantity, name }) => `${quantity} × ${name}`)
+                  .join(", ")}
+                {order.lines.length > 3 && " …"}
+              </td>
+              <td>{order.sold_by}</td>
+              <td>
+                <StateMark order={order} />
+              </td>
+              <td>
+                <BalanceMark order={order} />
+              </td>
+              <td className="number">{money(order.net)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
