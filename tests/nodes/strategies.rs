@@ -5,10 +5,13 @@
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::support::cluster::{Cluster, PHONE};
-use crate::support::{Sipp, get};
+use crate::support::line::Line;
+use crate::support::person::Person;
+use crate::support::side::picks_up;
+use crate::support::{Sipp, fresh_directory, get};
 
 const A_MINUTE: Duration = Duration::from_secs(60);
 
@@ -115,4 +118,50 @@ fn taken_by(cluster: &Cluster, team: &str) -> String {
     let newest_first = body["items"].as_array().unwrap();
     let agents = newest_first.iter().rev().map(|cdr| cdr["agent"].as_str().unwrap_or("nobody: -"));
     agents.filter_map(|agent| agent.chars().last()).collect()
+}
+
+/// Runs the recipe of the manual as it is printed there.
+#[test]
+fn the_best_customer_gets_the_best_agent_and_others_leave_that_agent_free() {
+    let manual = include_str!("../../docs/administer/queues.md");
+    let (_, recipe) = manual.split_once("## The best agents for the best customers").unwrap();
+    let mut blocks = recipe.split("```toml").skip(1).map(|text| text.split_once("```").unwrap().0);
+    let (flow, entries) = (blocks.next().unwrap(), blocks.next().unwrap());
+    let phones = [("senior", "127.0.59.9:5071"), ("junior", "127.0.59.9:5072")];
+    let entries = phones.iter().fold(entries.to_owned(), |text, (agent, phone)| {
+        let id = format!("id = \"{agent}\"\n");
+        let more = format!("password = 'x'\nalways_ready = true\ndevice = 'sip:{agent}@{phone}'\n");
+        text.replace(&id, &format!("{id}{more}"))
+    });
+    let entries = entries.replace("id = \"shop\"\n", "id = \"shop\"\nwrap_up_seconds = 0\n");
+    let flows = fresh_directory("flows");
+    std::fs::write(flows.join("by_value.toml"), flow).unwrap();
+    let cluster = Cluster::start_with("127.0.59.1", 15, |_, text| {
+        let own = text.split_once("[flows]").unwrap().0;
+        let sue = "[[agent]]\nid = 'sue'\npassword = 'sue'\nrole = 'supervisor'";
+        format!("{own}[flows]\ndirectory = {flows:?}\n{entries}\n{sue}\n")
+    });
+    let sue = Person::at(cluster.http(1), "sue");
+    let product = json!({ "name": "Kettle", "price": 20_000 }).to_string();
+    assert_eq!(sue.tries("PUT", "sales/products/kettle", &product).0, 200);
+    let callers = [("+4930111", 5), ("+4930222", 1)];
+    for (phone, orders) in callers {
+        let order = json!({ "phone": phone, "lines": [{ "product": "kettle", "quantity": 1 }] });
+        (0..orders).for_each(|_| drop(sue.posts("sales/orders", &order)));
+    }
+    let sue = Person::at(cluster.http(2), "sue");
+    sue.sees("sales/segments/champions/members", "/items/0/phone", "+4930111");
+    for (done, ((from, _), (agent, phone))) in callers.into_iter().zip(phones).enumerate() {
+        let mut phone = Line::at(phone.parse().unwrap(), cluster.sip(2));
+        let mut caller = Line::new("127.0.59.9", cluster.sip(2));
+        let offer = caller.sdp("sendrecv");
+        caller.calls(from, "2000", &offer);
+        caller.is_told(200);
+        caller.acks("");
+        picks_up(&mut phone);
+        caller.hangs_up();
+        phone.is_hung_up();
+        cluster.records_are(2, done + 1);
+        assert_eq!(sue.gets("cdrs")["items"][0]["agent"], agent);
+    }
 }
