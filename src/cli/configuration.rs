@@ -39,7 +39,7 @@ pub(super) enum Publishing {
         #[arg(long, default_value = "")]
         note: String,
     },
-    /// Add a solution to the configuration in force, with its flows, articles and exam. Nothing that is there is changed.
+    /// Add a solution to the configuration in force, with its flows, articles, exam and draft campaigns. Nothing that is there is changed.
     Install {
         /// hotline, utility, etc or car.
         solution: Solution,
@@ -102,7 +102,7 @@ impl Publishing {
 
 async fn install(server: &Server, solution: Solution) -> anyhow::Result<Value> {
     let Edition { revision, judged: Judged { mut draft, .. } } = server.get(PATH).await?;
-    let notes = solution.add_to(&mut draft.text, &mut draft.flows)?;
+    let mut notes = solution.add_to(&mut draft.text, &mut draft.flows)?;
     let judged: Judged =
         server.post(&format!("{PATH}/draft"), &Changes { draft, edits: Vec::new() }).await?;
     if !judged.faults.is_empty() {
@@ -118,6 +118,16 @@ async fn install(server: &Server, solution: Solution) -> anyhow::Result<Value> {
         .add_knowledge(server)
         .await
         .context("the configuration is published, but the articles are missing; run this again")?;
+    let drafts = solution
+        .add_drafts(server)
+        .await
+        .context("the configuration is published, but the campaigns are missing; run this again")?;
+    if drafts > 0 {
+        notes.push(
+            "its campaigns are drafts: check their texts, caller ID and calling rules, and give them leads"
+                .to_owned(),
+        );
+    }
     Ok(json!({ "revision": published["revision"], "notes": notes }))
 }
 

@@ -63,6 +63,11 @@ impl Mouth {
 
     /// The packet of the next 20 ms; nothing in the pause between two keys.
     pub(crate) fn speak(&mut self) -> Option<Vec<u8>> {
+        self.say(None)
+    }
+
+    /// The same with this audio in place of a marked frame.
+    pub(crate) fn say(&mut self, audio: Option<&[u8]>) -> Option<Vec<u8>> {
         let now = self.header.timestamp;
         self.header.timestamp = now.wrapping_add(FRAME_BYTES as u32);
         let (header, payload) = match self.keypad.step(8_000) {
@@ -79,7 +84,10 @@ impl Mouth {
                 };
                 (header, event.write().to_vec())
             }
-            None => (Header { timestamp: now, ..self.header }, self.frame()),
+            None => {
+                let header = Header { timestamp: now, ..self.header };
+                (header, audio.map_or_else(|| self.frame(), <[u8]>::to_vec))
+            }
         };
         self.header.sequence = self.header.sequence.wrapping_add(1);
         self.header.marker = false;

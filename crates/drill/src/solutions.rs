@@ -4,6 +4,7 @@
 //! A solution is configuration only. Its files are written once and are the user's from then on.
 
 mod addition;
+pub(crate) mod campaigns;
 
 use std::collections::BTreeMap;
 use std::net::{SocketAddr, TcpListener};
@@ -44,6 +45,10 @@ pub struct Solution {
     pub(crate) samples: &'static str,
     /// What simulated visitors of its web chat ask, and what agents answer.
     pub(crate) chats: &'static str,
+    /// Its products and campaigns.
+    pub(crate) campaigns: Option<&'static str>,
+    /// The simulated agents who work in its campaigns.
+    pub(crate) outbound_agents: usize,
     /// Whether its simulated people are Chinese.
     pub(crate) is_chinese: bool,
 }
@@ -66,6 +71,8 @@ macro_rules! named {
             customer: None,
             samples: "[]",
             chats: "[]",
+            campaigns: None,
+            outbound_agents: 0,
             is_chinese: false,
         }
     };
@@ -111,6 +118,8 @@ pub(crate) const SHOP: Solution = Solution {
     customer: None,
     samples: file!("../demo/samples.json"),
     chats: file!("../demo/chats.json"),
+    campaigns: Some(file!("../demo/campaigns.json")),
+    outbound_agents: 2,
     is_chinese: false,
 };
 
@@ -155,19 +164,22 @@ impl Solution {
         [self.flow].into_iter().chain(self.written.map(|flow| ("written", flow)))
     }
 
-    /// Gives a new node its sample customer, its articles and its exam, as soon as it is up.
+    /// Gives a new node its sample customer, articles, exam and draft campaigns, as soon as it is up.
     pub async fn furnish(self, node: SocketAddr) {
-        for _ in 0..120 {
-            match self.give_samples(node).await {
-                Ok(()) => return,
-                Err(error) => tracing::debug!(%error, "the samples have to wait"),
-            }
-            tokio::time::sleep(Duration::from_millis(500)).await;
-        }
-        tracing::warn!("the samples were not added");
+        keep_trying(|| async move {
+            let admin = self.give_samples(node).await?;
+            self.add_drafts(&admin).await
+        })
+        .await;
     }
 
-    async fn give_samples(self, node: SocketAddr) -> anyhow::Result<()> {
+    /// The same without the campaigns, which a demonstration runs itself.
+    pub(crate) async fn furnish_demo(self, node: SocketAddr) {
+        keep_trying(|| self.give_samples(node)).await;
+    }
+
+    /// Returns the administrator's session.
+    async fn give_samples(self, node: SocketAddr) -> anyhow::Result<Server> {
         let admin = logged_in(&format!("http://{node}"), "admin").await?;
         if let Some(customer) = self.customer {
             admin
@@ -177,7 +189,8 @@ impl Solution {
                 )
                 .await?;
         }
-        self.add_knowledge(&admin).await
+        self.add_knowledge(&admin).await?;
+        Ok(admin)
     }
 
     /// Adds its articles, its course and its exam, unless they are there.
@@ -199,6 +212,18 @@ impl Solution {
             admin.post::<Value>("/api/v1/learning/samples", &exam).await?;
         }
         Ok(())
+    }
+}
+
+/// Tries for a minute, while a node starts.
+async fn keep_trying<T, F: Future<Output = anyhow::Result<T>>>(attempt: impl Fn() -> F) {
+    for tries_left in (0..120).rev() {
+        match attempt().await {
+            Ok(_) => return,
+            Err(error) if tries_left == 0 => tracing::warn!(%error, "the samples were not added"),
+            Err(error) => tracing::debug!(%error, "the samples have to wait"),
+        }
+        tokio::time::sleep(Duration::from_millis(500)).await;
     }
 }
 

@@ -147,7 +147,7 @@ impl Callers {
             let from = format!("\"{}\" <sip:{}@{here}>", self.cast.marked(who.name), who.number);
             phone.call(&from, (node, self.only.unwrap_or(number)))?;
             if number == "message" {
-                phone.talk = Some(Talk::message(voices::MESSAGE, TONE));
+                phone.talk = Some(Talk::message(voices::clip(voices::MESSAGE), TONE));
             }
             Ok(phone)
         });

@@ -73,7 +73,7 @@ pub(super) fn write(
     played.write(folder, &service)?;
     let shared = played.centre.replace(solutions::SERVICE, &service);
     let shared = shared.replace(trunk::SHIPPED_ADDRESS, &trunk.to_string());
-    let colleagues = colleagues(Cast::of(solution), phones, solution.map(|_| &[OF_SOLUTIONS][..]));
+    let colleagues = colleagues(solution, phones);
     let file = |node: usize| {
         let file = folder.join(format!("node{}.toml", node + 1));
         let own = own(folder, places, node);
@@ -112,9 +112,10 @@ fn own(folder: &Path, places: &[Place], node: usize) -> String {
     text
 }
 
-fn colleagues(cast: &Cast, phones: &[SocketAddr], queues: Option<&[&str]>) -> String {
-    let mut text = String::new();
-    for (colleague, phone) in cast.colleagues.iter().zip(phones) {
+fn colleagues(solution: Option<Solution>, phones: &[SocketAddr]) -> String {
+    let (cast, mut text) = (Cast::of(solution), String::new());
+    for (colleague, phone) in Cast::staff(solution).zip(phones) {
+        let queues = solution.filter(|_| !colleague.is_outbound()).map(|_| &[OF_SOLUTIONS][..]);
         let id = colleague.id;
         let _ = write!(
             text,
@@ -143,7 +144,7 @@ mod tests {
     #[test]
     fn nodes_take_what_is_written() {
         let folder = tempfile::tempdir().unwrap();
-        let phones = vec!["127.0.0.1:9".parse().unwrap(); Cast::of(None).colleagues.len()];
+        let phones = vec!["127.0.0.1:9".parse().unwrap(); Cast::staff(None).count()];
         for count in [1, 3] {
             let places = places(Ipv4Addr::LOCALHOST, count).unwrap();
             for file in write(folder.path(), &places, (&phones, phones[0]), None).unwrap() {

@@ -13,9 +13,17 @@ use tandem_client::{Client, Options};
 use super::people::{Cast, Colleague};
 use super::phone::Phone;
 use super::talk::Talk;
+use crate::solutions::Solution;
 
 /// Frames of silence before a colleague greets.
 const GREETS_AFTER: u32 = 15;
+
+/// The same in a campaign's call, where the customer says hello first.
+const LISTENS_FOR: u32 = 40;
+
+/// The dispositions that colleagues choose from.
+pub(super) const OF_SOLUTIONS: [&str; 4] = ["solved", "solved", "handed-on", "call-back"];
+const OF_THE_SHOP: [&str; 4] = ["solved", "solved", "returned", "call-back"];
 
 /// One in so many has a break after a call.
 const BREAKS: u32 = 8;
@@ -24,6 +32,7 @@ const BREAKS: u32 = 8;
 #[derive(Debug)]
 pub(super) struct AtWork {
     who: &'static Colleague,
+    dispositions: [&'static str; 4],
     phone: Phone,
     desk: Option<Client>,
     /// What is done when.
@@ -39,9 +48,11 @@ enum Next {
 
 impl AtWork {
     /// Everybody, with their phones, and not at their desks yet.
-    pub(super) fn all(cast: &Cast, ip: IpAddr) -> std::io::Result<Vec<Self>> {
-        let one = |who| Ok(Self { who, phone: Phone::new(ip)?, desk: None, next: None });
-        cast.colleagues.iter().map(one).collect()
+    pub(super) fn all(solution: Option<Solution>, ip: IpAddr) -> std::io::Result<Vec<Self>> {
+        let dispositions = if solution.is_some() { OF_SOLUTIONS } else { OF_THE_SHOP };
+        let one =
+            |who| Ok(Self { who, dispositions, phone: Phone::new(ip)?, desk: None, next: None });
+        Cast::staff(solution).map(one).collect()
     }
 
     pub(super) fn id(&self) -> &'static str {
@@ -84,10 +95,24 @@ impl AtWork {
         }
     }
 
+    /// Whether they work in campaigns only.
+    pub(super) fn is_outbound(&self) -> bool {
+        self.who.is_outbound()
+    }
+
+    /// The customer is on the line of an agent who has picked up before.
+    pub(super) fn begin_talk(&mut self) {
+        self.phone.talk = Some(Talk::new(self.who.lines, LISTENS_FOR));
+    }
+
     /// The next 20 ms.
     pub(super) fn step(&mut self) {
         let (rings, _) = self.phone.step();
-        if rings {
+        if rings && self.is_outbound() {
+            // A customer may be waiting, and is abandoned after two seconds.
+            (self.phone.talk, self.next) = (None, None);
+            self.phone.answer();
+        } else if rings {
             self.next = Some((pause(1..3), Next::LiftPhone));
         }
         let Some((_, next)) = self.next.take_if(|(at, _)| *at <= Instant::now()) else { return };
@@ -97,17 +122,15 @@ impl AtWork {
                 self.phone.answer();
             }
             Next::BeReady => self.does(Do::Ready { agent: None }),
+            Next::Finish { .. } if self.is_outbound() => self.does(Do::EndWrapUp),
             Next::Finish { call } => self.finishes(call),
         }
     }
 
     fn finishes(&mut self, call: String) {
         let mut lot = rand::rng();
-        let results = match self.who.queues {
-            [] => ["已解决", "已解决", "已建工单", "已建工单"],
-            _ => ["solved", "solved", "returned", "call-back"],
-        };
-        let disposition = results[lot.random_range(0..results.len())].to_owned();
+        let disposition =
+            self.dispositions[lot.random_range(0..self.dispositions.len())].to_owned();
         self.does(Do::Dispose { call, disposition, note: None });
         self.does(Do::EndWrapUp);
         if lot.random_ratio(1, BREAKS) {

@@ -28,6 +28,7 @@ use tandem_store::Reader;
 use tandem_store::record;
 
 use super::centre::OF_SOLUTIONS;
+use super::colleagues;
 use super::people::{Cast, customer_id};
 use crate::solutions::Solution;
 
@@ -222,10 +223,7 @@ impl Past<'_> {
         let results: &[&str] = match queue.as_str() {
             "orders" => &["ordered", "delivered", "changed", "call-back"],
             "support" => &["solved", "solved", "returned", "call-back"],
-            _ => &[
-                self.cast.says("Solved", "已解决"),
-                self.cast.says("Work order created", "已建工单"),
-            ],
+            _ => &colleagues::OF_SOLUTIONS,
         };
         let disposition = results[self.lot.lot.random_range(0..results.len())].into();
         let (agent, queue) = (shift.agent.clone(), Some(queue));

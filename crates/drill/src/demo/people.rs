@@ -5,8 +5,9 @@
 
 use tandem_center::CustomerId;
 
+use super::behaviour::Behaviour;
 use super::voices::{self, Lines};
-use crate::solutions::Solution;
+use crate::solutions::{SHOP, Solution};
 
 /// Somebody who calls.
 #[derive(Debug)]
@@ -77,6 +78,27 @@ const COLLEAGUES: [Colleague; 5] = [
     Colleague { id: "fay", name: "Fay", queues: BOTH, orders: 30, lines: voices::SHE },
 ];
 
+/// The queue of the campaigns that simulated agents work in.
+const OUTBOUND_QUEUE: &[&str] = &["outbound"];
+
+const fn outbound(id: &'static str, name: &'static str) -> Colleague {
+    Colleague { id, name, queues: OUTBOUND_QUEUE, orders: 10, lines: voices::OUTBOUND }
+}
+
+/// They take no inbound calls, which would go first and leave the campaigns without agents.
+static OUTBOUND_AGENTS: [Colleague; 4] = [
+    outbound("gina", "Gina"),
+    outbound("hana", "Hana"),
+    outbound("iris", "Iris"),
+    outbound("june", "June"),
+];
+
+impl Colleague {
+    pub(super) fn is_outbound(&self) -> bool {
+        self.queues == OUTBOUND_QUEUE
+    }
+}
+
 const fn chinese(id: &'static str, name: &'static str) -> Colleague {
     Colleague { id, name, queues: &[], orders: 50, lines: voices::AGENT_ZH }
 }
@@ -112,6 +134,48 @@ impl Cast {
         }
     }
 
+    /// The agents who work in the campaigns of a solution, or of the shop.
+    pub(super) fn outbound_agents(solution: Option<Solution>) -> &'static [Colleague] {
+        &OUTBOUND_AGENTS[..solution.unwrap_or(SHOP).outbound_agents]
+    }
+
+    /// All simulated agents.
+    pub(super) fn staff(solution: Option<Solution>) -> impl Iterator<Item = &'static Colleague> {
+        Self::of(solution).colleagues.iter().chain(Self::outbound_agents(solution))
+    }
+
+    /// The caller who has this number.
+    pub(super) fn customer(&self, number: &str) -> Option<&'static Customer> {
+        self.customers.iter().find(|who| is_same_number(who.number, number))
+    }
+
+    /// What the person at this number says to an agent. Even numbers are men's.
+    pub(super) fn lines_when_called(&self, number: &str, behaviour: Behaviour) -> Lines {
+        let is_man = number.ends_with(['0', '2', '4', '6', '8']);
+        match (self.customer(number), behaviour) {
+            (Some(who), _) => who.lines,
+            _ if self.is_chinese => self.customers[usize::from(is_man)].lines,
+            (None, Behaviour::Declines) => voices::DECLINES,
+            (None, Behaviour::WantsCallback) => voices::WANTS_CALLBACK,
+            (None, Behaviour::OptsOut) => voices::OPTS_OUT,
+            _ if is_man => voices::HE_BUYS,
+            _ => voices::SHE_BUYS,
+        }
+    }
+
+    /// The name and the number of a campaign's lead. The number ends as `serial` does, and repeats after 78,000.
+    pub(super) fn lead(&self, serial: usize) -> (String, String) {
+        const MEN: [usize; 5] = [1, 4, 6, 9, 12];
+        const WOMEN: [usize; 5] = [0, 2, 3, 5, 7];
+        let serial = serial % 78_000;
+        if self.is_chinese {
+            return (self.stranger(serial).0, format!("+86140002{serial:05}"));
+        }
+        let first = [MEN, WOMEN][serial % 2][serial / 2 % MEN.len()];
+        let (name, _) = self.stranger(first + self.customers.len() * (serial + serial / 10));
+        (name, format!("+1{}55501{:02}", 212 + serial / 100, serial % 100))
+    }
+
     /// The one of two texts that is in their language.
     pub(super) fn says(&self, english: &'static str, chinese: &'static str) -> &'static str {
         if self.is_chinese { chinese } else { english }
@@ -140,6 +204,11 @@ impl Cast {
         };
         (self.marked(&name), number)
     }
+}
+
+/// Whether two numbers have the same last ten digits, as they do with and without a country code.
+pub(super) fn is_same_number(one: &str, other: &str) -> bool {
+    one.bytes().rev().take(10).eq(other.bytes().rev().take(10))
 }
 
 /// The id of the record of the customer at this place of a cast.

@@ -1,54 +1,44 @@
 //! The phone of a simulated person: SIP and audio on two sockets of the loopback.
 //!
-//! Speaks by [`Leg`], and says what [`Talk`] says. Owns its sockets, and one call at a time; others
-//! hear that it is busy. Is asked every 20 ms and never waits.
+//! Speaks by [`Leg`], and says what [`Talk`] says. Has one call at a time; others hear that it is busy. The
+//! phones of a trunk share its SIP socket. Is asked every 20 ms and never waits.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_media::rtp::{HEADER_BYTES, Header, Packet};
+use tandem_media::rtp::Packet;
 
 use super::talk::{FRAME_BYTES, SILENCE, Talk};
+use crate::audio::Mouth;
 use crate::leg::{Event, Leg, Phase};
 use crate::message::Message;
 
 /// Bytes of a datagram that is read.
 const DATAGRAM_BYTES_MAX: usize = 8 << 10;
 
+pub(super) const NO_SUCH_CALL: &str = "481 Call Does Not Exist";
+
 /// See the file.
 #[derive(Debug)]
 pub(super) struct Phone {
-    sip: UdpSocket,
+    sip: Arc<UdpSocket>,
     rtp: UdpSocket,
     leg: Option<Leg>,
-    header: Header,
+    mouth: Mouth,
     pub(super) talk: Option<Talk>,
-    /// The To of the last call that came.
-    pub(super) called: String,
 }
 
 impl Phone {
     pub(super) fn new(ip: IpAddr) -> io::Result<Self> {
-        let open = || {
-            let socket = UdpSocket::bind((ip, 0))?;
-            socket.set_nonblocking(true).map(|()| socket)
-        };
-        let header = Header {
-            marker: true,
-            payload_type: 0,
-            sequence: rand::random(),
-            timestamp: rand::random(),
-            ssrc: rand::random(),
-        };
-        Ok(Self {
-            sip: open()?,
-            rtp: open()?,
-            leg: None,
-            header,
-            talk: None,
-            called: String::new(),
-        })
+        Self::at(Arc::new(socket(ip)?))
+    }
+
+    /// One that uses this socket for SIP.
+    pub(super) fn at(sip: Arc<UdpSocket>) -> io::Result<Self> {
+        let rtp = socket(sip.local_addr()?.ip())?;
+        Ok(Self { sip, rtp, leg: None, mouth: Mouth::new(0), talk: None })
     }
 
     /// Where it is called.
@@ -87,10 +77,22 @@ impl Phone {
         })
     }
 
+    /// Whether the message belongs to its call.
+    pub(super) fn has_call_of(&self, message: &Message) -> bool {
+        self.leg.as_ref().is_some_and(|leg| leg.call_id == message.header("Call-ID"))
+    }
+
     /// The next 20 ms; whether somebody calls here, and what happened.
     pub(super) fn step(&mut self) -> (bool, Vec<Event>) {
-        let now = Instant::now();
-        let rings = self.read(now);
+        let (now, mut rings) = (Instant::now(), false);
+        while let Some((message, source)) = next_message(&self.sip) {
+            rings |= self.receive(message, source, now);
+        }
+        (rings, self.advance(now))
+    }
+
+    /// The next 20 ms, without reading the SIP socket.
+    pub(super) fn advance(&mut self, now: Instant) -> Vec<Event> {
         let mut events = Vec::new();
         if let Some(leg) = &mut self.leg {
             leg.handle_timeout(now);
@@ -102,53 +104,29 @@ impl Phone {
             events = happened;
         }
         self.talks();
-        (rings, events)
+        events
     }
 
-    fn read(&mut self, now: Instant) -> bool {
-        let (mut buffer, mut rings) = ([0; DATAGRAM_BYTES_MAX], false);
-        while let Ok((length, source)) = self.sip.recv_from(&mut buffer) {
-            let Some(message) = Message::read(&buffer[..length]) else { continue };
-            let call_id = message.header("Call-ID");
-            match &mut self.leg {
-                Some(leg) if leg.call_id == call_id => leg.handle(&message, source, now),
-                Some(leg) if leg.phase != Phase::Over => self.refuse(&message, source),
-                _ if message.status().is_none() && message.method() == "INVITE" => {
-                    let Ok(own) =
-                        self.sip.local_addr().and_then(|s| Ok((s, self.rtp.local_addr()?)))
-                    else {
-                        continue;
-                    };
-                    message.header("To").clone_into(&mut self.called);
-                    let mut leg = Leg::called(own, source, message);
-                    leg.ring(false);
-                    self.leg = Some(leg);
-                    rings = true;
-                }
-                _ => self.refuse(&message, source),
+    /// Whether the message begins a call that rings here.
+    pub(super) fn receive(&mut self, message: Message, source: SocketAddr, now: Instant) -> bool {
+        let is_invite = message.status().is_none() && message.method() == "INVITE";
+        match &mut self.leg {
+            Some(leg) if leg.call_id == message.header("Call-ID") => {
+                leg.handle(&message, source, now);
+            }
+            _ if !is_invite => refuse(&self.sip, &message, source, NO_SUCH_CALL),
+            Some(leg) if leg.phase != Phase::Over => {
+                refuse(&self.sip, &message, source, "486 Busy Here");
+            }
+            _ => {
+                let (Ok(sip), Ok(rtp)) = (self.sip.local_addr(), self.rtp.local_addr()) else {
+                    return false;
+                };
+                self.leg.insert(Leg::called((sip, rtp), source, message)).ring(false);
+                return true;
             }
         }
-        rings
-    }
-
-    /// Says that it is busy, or that there is no such call.
-    fn refuse(&self, request: &Message, source: SocketAddr) {
-        let status = match request.method() {
-            _ if request.status().is_some() => return,
-            "ACK" => return,
-            "INVITE" => "486 Busy Here",
-            _ => "481 Call Does Not Exist",
-        };
-        let vias: String = request.headers("Via").map(|via| format!("Via: {via}\r\n")).collect();
-        let answer = format!(
-            "SIP/2.0 {status}\r\n{vias}From: {}\r\nTo: {};tag=busy\r\nCall-ID: {}\r\nCSeq: {}\r\n\
-             Content-Length: 0\r\n\r\n",
-            request.header("From"),
-            request.header("To"),
-            request.header("Call-ID"),
-            request.header("CSeq"),
-        );
-        let _lost = self.sip.send_to(answer.as_bytes(), source);
+        false
     }
 
     fn talks(&mut self) {
@@ -164,14 +142,45 @@ impl Phone {
         let talking = self.leg.as_ref().filter(|leg| leg.phase == Phase::Talking);
         let Some(to) = talking.and_then(|leg| leg.far_audio) else { return };
         let says = self.talk.as_mut().map_or([SILENCE; FRAME_BYTES], Talk::speak);
-        let mut packet = [0; HEADER_BYTES + FRAME_BYTES];
-        let mut head = [0; HEADER_BYTES];
-        self.header.write(&mut head);
-        packet[..HEADER_BYTES].copy_from_slice(&head);
-        packet[HEADER_BYTES..].copy_from_slice(&says);
-        self.header.marker = false;
-        self.header.sequence = self.header.sequence.wrapping_add(1);
-        self.header.timestamp = self.header.timestamp.wrapping_add(FRAME_BYTES as u32);
-        let _lost = self.rtp.send_to(&packet, to);
+        if let Some(key) = self.talk.as_mut().and_then(Talk::pressed) {
+            self.mouth.press(key);
+        }
+        if let Some(packet) = self.mouth.say(Some(&says)) {
+            let _lost = self.rtp.send_to(&packet, to);
+        }
     }
+}
+
+/// A socket at a free port, which never waits.
+pub(super) fn socket(ip: IpAddr) -> io::Result<UdpSocket> {
+    let socket = UdpSocket::bind((ip, 0))?;
+    socket.set_nonblocking(true).map(|()| socket)
+}
+
+/// The next SIP message that has arrived, and its source.
+pub(super) fn next_message(sip: &UdpSocket) -> Option<(Message, SocketAddr)> {
+    let mut buffer = [0; DATAGRAM_BYTES_MAX];
+    loop {
+        let (length, source) = sip.recv_from(&mut buffer).ok()?;
+        if let Some(message) = Message::read(&buffer[..length]) {
+            return Some((message, source));
+        }
+    }
+}
+
+/// Refuses a request without keeping anything of it. Responses and ACKs get no answer.
+pub(super) fn refuse(sip: &UdpSocket, request: &Message, source: SocketAddr, status: &str) {
+    if request.status().is_some() || request.method() == "ACK" {
+        return;
+    }
+    let vias: String = request.headers("Via").map(|via| format!("Via: {via}\r\n")).collect();
+    let answer = format!(
+        "SIP/2.0 {status}\r\n{vias}From: {}\r\nTo: {};tag=busy\r\nCall-ID: {}\r\nCSeq: {}\r\n\
+         Content-Length: 0\r\n\r\n",
+        request.header("From"),
+        request.header("To"),
+        request.header("Call-ID"),
+        request.header("CSeq"),
+    );
+    let _lost = sip.send_to(answer.as_bytes(), source);
 }

@@ -25,7 +25,7 @@ use super::nodes::Nodes;
 use super::people::Cast;
 use super::trunk::Trunk;
 use super::units;
-use super::{chats, history};
+use super::{campaigns, chats, history};
 use crate::solutions::{SHOP, Solution};
 
 /// Between two packets of audio.
@@ -89,9 +89,9 @@ async fn in_folder(
 ) -> anyhow::Result<()> {
     let places = centre::places(order.at, if order.cluster { 3 } else { 1 });
     let places = places.with_context(|| format!("{} cannot be used", order.at))?;
-    let colleagues = AtWork::all(Cast::of(order.solution), IpAddr::V4(order.at))?;
+    let colleagues = AtWork::all(order.solution, IpAddr::V4(order.at))?;
     let phones: Vec<SocketAddr> = colleagues.iter().map(AtWork::phone).collect::<Result<_, _>>()?;
-    let mut trunk = Trunk::new(Cast::of(order.solution), IpAddr::V4(order.at))?;
+    let trunk = Trunk::new(Cast::of(order.solution), IpAddr::V4(order.at))?;
     let configs = centre::write(folder, &places, (&phones, trunk.address()?), order.solution)?;
     let mut ended = std::pin::pin!(told_to_end(order.beside));
     let data: Vec<_> = (0..places.len()).map(|node| centre::data(folder, node)).collect();
@@ -110,16 +110,13 @@ async fn in_folder(
         ready = nodes.wait_ready(&places) => ready?,
         told = &mut ended => return told.map_err(Into::into),
     }
-    let mut stage = Stage::new(&places, colleagues, order.solution);
+    let mut stage = Stage::new(&places, colleagues, trunk, order.solution);
     begun(&stage.servers);
     let mut frames = interval(FRAME);
     let mut again: Option<Instant> = None;
     loop {
         tokio::select! {
-            _ = frames.tick() => {
-                stage.step();
-                trunk.step();
-            }
+            _ = frames.tick() => stage.step(),
             news = stage.news.next() => stage.hear(news),
             Some(number) = lost.recv() => {
                 nodes.lose(number).await;
@@ -166,6 +163,7 @@ async fn told_to_end(beside: bool) -> std::io::Result<()> {
 struct Stage {
     servers: Vec<String>,
     callers: Callers,
+    trunk: Trunk,
     colleagues: Vec<AtWork>,
     /// Which colleague talks to whom, for who opens their orders.
     talks: mpsc::Sender<(String, Reporter)>,
@@ -180,7 +178,12 @@ struct Stage {
 }
 
 impl Stage {
-    fn new(places: &[Place], mut colleagues: Vec<AtWork>, solution: Option<Solution>) -> Self {
+    fn new(
+        places: &[Place],
+        mut colleagues: Vec<AtWork>,
+        trunk: Trunk,
+        solution: Option<Solution>,
+    ) -> Self {
         let servers: Vec<String> =
             places.iter().map(|place| format!("http://{}", place.http)).collect();
         let known: Vec<&str> = servers.iter().map(String::as_str).collect();
@@ -195,13 +198,15 @@ impl Stage {
         );
         let (talks, told) = mpsc::channel(colleagues.len());
         let (played, watched) = (solution.unwrap_or(SHOP), watch::Sender::new(false));
-        tokio::spawn(played.furnish(places[0].http));
+        tokio::spawn(played.furnish_demo(places[0].http));
+        tokio::spawn(campaigns::play(played, servers.clone(), watched.subscribe()));
         tokio::spawn(units::work(played, servers.clone(), told));
         tokio::spawn(chats::play(played, servers.clone(), watched.subscribe()));
         let (looks, looked) = (BTreeMap::new(), Instant::now());
         Self {
             servers,
             callers,
+            trunk,
             colleagues,
             talks,
             looks,
@@ -220,6 +225,7 @@ impl Stage {
         }
         self.colleagues.iter_mut().for_each(AtWork::step);
         self.callers.step(is_watched);
+        self.trunk.step(Instant::now());
     }
 
     /// How long nobody has looked.
@@ -247,7 +253,12 @@ impl Stage {
         if let EventView::AgentState { agent, state, call, .. } = event {
             self.is(agent, *state, call.as_deref());
         } else if let EventView::Established { agent, call, .. } = event {
-            if !PEOPLE.contains(&&**agent) {
+            self.trunk.agent_joins(&call.called);
+            self.trunk.agent_joins(&call.caller.number);
+            let is_theirs = |one: &&mut AtWork| one.id() == agent && one.is_outbound();
+            if let Some(colleague) = self.colleagues.iter_mut().find(is_theirs) {
+                colleague.begin_talk();
+            } else if !PEOPLE.contains(&&**agent) {
                 let (name, phone) = (call.caller.name.clone(), Some(call.caller.number.clone()));
                 let caller =
                     Reporter { name, phone, call: Some(call.id.clone()), ..Reporter::default() };

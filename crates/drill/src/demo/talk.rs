@@ -42,25 +42,31 @@ pub(super) struct Talk {
     listens: u32,
     /// How long it is to be quiet before the next line when nobody has answered.
     patience: u32,
+    /// After the greeting, this key is the answer to everything.
+    key: Option<&'static str>,
+    pressed: Option<&'static str>,
 }
 
 impl Talk {
     /// Somebody who begins after so many frames of silence, or when the far end has greeted.
     pub(super) fn new(lines: Lines, begins_after: u32) -> Self {
-        Self {
-            lines: lines.says.into_iter().map(voices::clip).collect(),
-            asks: Some(voices::clip(lines.asks)),
-            speaks: None,
-            heard: false,
-            quiet: 0,
-            listens: 0,
-            patience: begins_after,
-        }
+        let says = lines.says.into_iter().map(voices::clip).collect();
+        Self { asks: Some(voices::clip(lines.asks)), ..Self::of(says, begins_after) }
     }
 
-    /// Says one thing to whoever records it.
-    pub(super) fn message(file: &[u8], begins_after: u32) -> Self {
-        let lines = VecDeque::from([voices::clip(file)]);
+    /// Somebody who is called: says hello, and then answers with this key until told to stop.
+    pub(super) fn answering(lines: Lines, key: Option<&'static str>, begins_after: u32) -> Self {
+        let mut talk = Self { key, ..Self::new(lines, begins_after) };
+        talk.lines.push_front(voices::clip(lines.asks));
+        talk
+    }
+
+    /// Says one thing, whoever listens.
+    pub(super) fn message(clip: Clip, begins_after: u32) -> Self {
+        Self::of(VecDeque::from([clip]), begins_after)
+    }
+
+    fn of(lines: VecDeque<Clip>, patience: u32) -> Self {
         Self {
             lines,
             asks: None,
@@ -68,8 +74,20 @@ impl Talk {
             heard: false,
             quiet: 0,
             listens: 0,
-            patience: begins_after,
+            patience,
+            key: None,
+            pressed: None,
         }
+    }
+
+    /// The far end is a person, who gets words instead of keys.
+    pub(super) fn stop_pressing(&mut self) {
+        self.key = None;
+    }
+
+    /// The key that is to be pressed now.
+    pub(super) fn pressed(&mut self) -> Option<&'static str> {
+        self.pressed.take()
     }
 
     /// Hears 20 ms.
@@ -108,20 +126,30 @@ impl Talk {
 
     /// Everything is said, and the far end has had time to take leave.
     pub(super) fn is_over(&self) -> bool {
+        if self.key.is_some() {
+            return self.quiet > INTERRUPTS;
+        }
         let pause = if self.heard { PAUSE } else { 2 * PAUSE };
         let has_left = self.quiet > pause || self.listens > INTERRUPTS;
         self.lines.is_empty() && self.speaks.is_none() && has_left
     }
 
     fn next(&mut self) -> Option<Clip> {
-        if self.heard && self.quiet > PAUSE || self.listens > INTERRUPTS {
+        let (has_spoken, is_their_turn) =
+            (self.patience == PATIENCE, self.heard && self.quiet > PAUSE);
+        if self.key.is_some() && has_spoken {
+            if is_their_turn {
+                (self.pressed, self.heard) = (self.key, false);
+            }
+            return None;
+        }
+        if is_their_turn || self.listens > INTERRUPTS {
             return self.lines.pop_front();
         }
         if self.quiet <= self.patience || self.lines.is_empty() {
             return None;
         }
         // Who has said something and hears nothing asks once, and goes on then.
-        let has_spoken = self.patience == PATIENCE;
         let asks = if has_spoken { self.asks.take() } else { None };
         asks.or_else(|| self.lines.pop_front())
     }
@@ -155,6 +183,20 @@ mod tests {
         }
         assert_eq!(turns, ["she", "he", "she", "he", "she", "he"]);
         assert!(both < 25, "they speak at once for {both} frames");
+    }
+
+    #[test]
+    fn a_called_customer_says_hello_and_answers_each_prompt_with_one_key() {
+        let mut customer = Talk::answering(voices::DECLINES, Some("2"), 15);
+        let mut keys = Vec::new();
+        for frame in 0..900 {
+            if matches!(frame, 200..300 | 500..600) {
+                customer.hear(&[ulaw_encode(5_000); FRAME_BYTES]);
+            }
+            assert!(!is_loud(&customer.speak()) || frame < 200, "speaks at {frame}");
+            keys.extend(customer.pressed().map(|key| (frame, key)));
+        }
+        assert_eq!(keys, [(339, "2"), (639, "2")]);
     }
 
     #[test]
