@@ -90,6 +90,7 @@ export const VIEWS: Record<string, View[]> = {
     },
     ...[VERBS.edit, VERBS.refuse, VERBS.merge, "orderDelete" as const].map(orderAction),
   ],
+  sales: each("sales/", ["products", "segments"]),
   messages: each("messages", ["?tab=callbacks"]),
   customers: [
     ...each("customers", ["?dialog=new", "?dialog=import", "/:customer", "/number/5550199"]),

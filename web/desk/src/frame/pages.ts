@@ -30,6 +30,7 @@ export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
       { path: "desk", title: "pages", least: "agent", Shows: lazy(() => import("../agent/page")) },
       { path: "inbox", title: "inbox", least: "agent", Shows: lazy(() => import("../inbox/page")), Count },
       { path: "orders", title: "orders", least: "handler", Shows: lazy(() => import("../orders/page")) },
+      { path: "sales", title: "salesTitle", least: "agent", Shows: lazy(() => import("../sales/page")) },
       { path: "messages", title: "messages", least: "agent", Shows: lazy(() => import("../messages/page")) },
       { path: "customers", title: "customers", least: "agent", Shows: lazy(() => import("../customers/page")) },
       { path: "calls", title: "calls", least: "agent", Shows: lazy(() => import("../calls/page")) },
