@@ -8,13 +8,17 @@ use tandem_center::{AgentId, Millis};
 use tandem_store::{Failure, Rules, Transaction, all, json, of_json};
 
 use crate::flows::{ANSWER_PREFIX, OPT_OUT};
+use crate::handover::LeadHandover;
 use crate::leads::{self, CampaignLead, LeadState};
 use crate::outcome::CampaignOutcome;
-use crate::settings::CampaignSettings;
-use crate::{DAY_MS, MINUTE_MS, campaign, do_not_call, word};
+use crate::settings::{CampaignResultKind, CampaignSettings};
+use crate::{DAY_MS, MINUTE_MS, campaign, do_not_call, events, outage, texts, word};
 
 /// How far apart two times of day must be to count as different.
 const OTHER_TIME_MS: i64 = 180 * MINUTE_MS;
+
+/// How long a lead waits after an outage, if its campaign has no rule for congestion.
+const OUTAGE_MINUTES: u32 = 5;
 
 /// The subject under which the centre reports attempts. It refuses nothing: the calls have happened.
 #[derive(Debug)]
@@ -38,9 +42,9 @@ impl Rules for Attempts {
                     // The lead may have been erased since it was read.
                     tx.run(
                         "INSERT OR IGNORE INTO campaign_attempt
-                           (call, campaign, list, lead, revision, phone, caller_id, agent, started_ms, log_index)
+                           (call, campaign, list, lead, revision, phone, caller_id, agent, started_ms, log_index, agent_first)
                          VALUES (?1, ?2, coalesce((SELECT list FROM campaign_lead WHERE number = ?3), 0), ?3,
-                           coalesce((SELECT revision FROM campaign WHERE number = ?2), 0), ?4, ?5, ?6, ?7, ?8)",
+                           coalesce((SELECT revision FROM campaign WHERE number = ?2), 0), ?4, ?5, ?6, ?7, ?8, ?7 IS NOT NULL)",
                         params![call, campaign, lead, &*number, &*caller_id, agent, tx.at, tx.index],
                     )?;
                     // A claim ends with the call, and a personal callback stays the agent's.
@@ -49,30 +53,80 @@ impl Rules for Attempts {
                            agent = iif(state = 'callback', agent, NULL), claimed_until_ms = NULL WHERE number = ?1",
                         params![lead, call],
                     )?;
+                    events::work(tx, campaign, agent)?;
+                    events::progress(tx, campaign)?;
                 }
                 AttemptEvent::Ended(record) => end(tx, &record)?,
             }
         }
         Ok(())
     }
+
+    fn fire(tx: &Transaction<'_>, campaign: i64, _: &str) -> Result<(), Failure> {
+        Ok(events::progress_is_due(tx, campaign)?)
+    }
 }
 
 fn end(tx: &Transaction<'_>, record: &AttemptRecord) -> rusqlite::Result<()> {
     let (call, outcome) = (record.call.to_string(), CampaignOutcome::from(record.outcome));
-    let select = "SELECT campaign, lead, phone, answers FROM campaign_attempt WHERE call = ?1 AND outcome IS NULL";
+    let select = "SELECT campaign, lead, phone, answers, result FROM campaign_attempt WHERE call = ?1 AND outcome IS NULL";
     let found = tx.db.prepare_cached(select)?.query_row([&call], |row| {
         Ok((
             row.get(0)?,
             row.get(1)?,
             row.get::<_, String>(2)?,
             of_json::<BTreeMap<String, String>>(row, 3)?,
+            row.get::<_, Option<String>>(4)?,
         ))
     });
-    let Some((campaign, lead, phone, mut answers)) = found.optional()? else { return Ok(()) };
+    let Some((campaign, lead, phone, mut answers, result)) = found.optional()? else {
+        return Ok(());
+    };
     let settings =
         campaign::get(tx.db, campaign)?.map(|campaign| campaign.settings).unwrap_or_default();
     let lead = leads::get(tx.db, lead)?;
     answers.extend(flow_answers(record, &settings, lead.as_ref()));
+    store_end(tx, record, &answers)?;
+    events::work(tx, campaign, record.agent.as_ref().map(AgentId::as_str))?;
+    if result.and_then(|code| settings.result_kind(&code)) == Some(CampaignResultKind::Mailbox) {
+        mark_mailbox(tx, &call)?;
+    }
+    let opts_out =
+        record.variables.iter().any(|(name, value)| name == OPT_OUT && !value.is_empty());
+    // An erasure during the call leaves no number.
+    if opts_out && !phone.is_empty() {
+        do_not_call::add(tx, &phone, &format!("call {call}"))?;
+    }
+    let Some(mut lead) = lead else { return Ok(()) };
+    lead.attempts = lead.attempts.saturating_sub(u32::from(!record.counts()));
+    let is_trunk_fault = outcome == CampaignOutcome::Congestion
+        && !record.counts()
+        && (record.sip_status.is_none() || outage::next_trial(tx.db, campaign, tx.at)?.is_some());
+    if opts_out {
+        lead.close(LeadState::Blocked);
+    } else if lead.state != LeadState::Calling {
+        // A result or a withdrawal of consent has decided during the call.
+    } else if record.outcome == AttemptOutcome::Connected {
+        lead.state = LeadState::Talked;
+    } else if is_trunk_fault {
+        let minutes =
+            settings.retries.get(&outcome).map_or(OUTAGE_MINUTES, |rule| rule.after_minutes);
+        lead.wait_until(tx.at + i64::from(minutes) * MINUTE_MS);
+        tx.run("UPDATE campaign_attempt SET trunk_fault = 1 WHERE call = ?1", [&call])?;
+    } else if let Some(reason) = settings.handover.after_answers(outcome, &answers) {
+        hand_over(tx, &mut lead, reason)?;
+    } else {
+        retry(tx, &settings, &mut lead, outcome)?;
+    }
+    leads::update(tx, &lead)
+}
+
+fn store_end(
+    tx: &Transaction<'_>,
+    record: &AttemptRecord,
+    answers: &BTreeMap<String, String>,
+) -> rusqlite::Result<()> {
+    let (call, outcome) = (record.call.to_string(), CampaignOutcome::from(record.outcome));
     let ms = |time: Option<Millis>| time.map(|time| time.0 as i64);
     tx.run(
         "UPDATE campaign_attempt SET outcome = ?2, answered_ms = ?3, greeted_ms = ?4, connected_ms = ?5, ended_ms = ?6,
@@ -89,29 +143,25 @@ fn end(tx: &Transaction<'_>, record: &AttemptRecord) -> rusqlite::Result<()> {
             record.abandoned,
             record.counts(),
             record.sip_status,
-            json(&answers),
+            json(answers),
             record.agent.as_ref().map(AgentId::as_str), tx.index
         ],
-    )?;
-    let opts_out =
-        record.variables.iter().any(|(name, value)| name == OPT_OUT && !value.is_empty());
-    // An erasure during the call leaves no number.
-    if opts_out && !phone.is_empty() {
-        do_not_call::add(tx, &phone, &format!("call {call}"))?;
-    }
-    let Some(mut lead) = lead else { return Ok(()) };
-    lead.attempts = lead.attempts.saturating_sub(u32::from(!record.counts()));
-    if opts_out {
-        lead.close(LeadState::Blocked);
-    } else if lead.state == LeadState::Calling {
-        // Otherwise a result or a withdrawal of consent has decided during the call.
-        if record.outcome == AttemptOutcome::Connected {
-            lead.state = LeadState::Talked;
-        } else {
-            retry(tx, &settings, &mut lead, outcome)?;
-        }
-    }
-    leads::update(tx, &lead)
+    )
+}
+
+/// An agent says that a call which has ended was answered by a mailbox. An abandoned call stays one.
+pub(crate) fn mark_mailbox(tx: &Transaction<'_>, call: &str) -> rusqlite::Result<()> {
+    tx.run("UPDATE campaign_attempt SET outcome = 'mailbox' WHERE call = ?1 AND outcome = 'connected' AND NOT abandoned", [call])
+}
+
+fn hand_over(
+    tx: &Transaction<'_>,
+    lead: &mut CampaignLead,
+    reason: LeadHandover,
+) -> rusqlite::Result<()> {
+    (lead.handover, lead.agent) = (Some(reason), None);
+    lead.wait_until(tx.at);
+    tx.run("UPDATE campaign_attempt SET handed_over = 1 WHERE call = ?1", [&lead.last_call])
 }
 
 /// The answers to the questions, or what a configured flow has set.
@@ -122,6 +172,7 @@ fn flow_answers(
 ) -> Vec<(String, String)> {
     let answer = |(name, value): &(String, String)| {
         let is_given = ["caller_number", "caller_name", "called_number"].contains(&name.as_str())
+            || name.starts_with(texts::VARIABLE_PREFIX)
             || lead.is_none_or(|lead| lead.fields.get(name) == Some(value));
         let own = (settings.flow.is_some() && !is_given).then_some(name.as_str());
         Some((name.strip_prefix(ANSWER_PREFIX).or(own)?.to_owned(), value.clone()))
@@ -136,7 +187,8 @@ pub(crate) fn retry(
     lead: &mut CampaignLead,
     outcome: CampaignOutcome,
 ) -> rusqlite::Result<()> {
-    let select = "SELECT phone, outcome FROM campaign_attempt WHERE lead = ?1 AND call IS NOT ?2 AND outcome IS NOT NULL";
+    let select = "SELECT phone, outcome FROM campaign_attempt WHERE lead = ?1 AND call IS NOT ?2 AND outcome IS NOT NULL
+        AND NOT trunk_fault";
     let earlier: Vec<(String, CampaignOutcome)> =
         all(tx.db, select, params![lead.number, lead.last_call], |row| {
             Ok((row.get(0)?, crate::of_word(row, 1)?))
@@ -159,21 +211,26 @@ pub(crate) fn retry(
         }
         Some(_) | None => (None, false),
     };
+    let may_hand_over = settings.handover.is_used() && lead.handover.is_none();
+    // The caps hold for agents too, so the last attempt is kept for them.
+    let kept = u32::from(may_hand_over && lead.agent.is_none());
     let has_attempts =
-        settings.rules.attempts_max == 0 || lead.attempts < settings.rules.attempts_max;
-    match wait_ms.filter(|_| has_attempts) {
-        Some(wait_ms) => {
-            lead.state =
-                if lead.agent.is_some() { LeadState::Callback } else { LeadState::Waiting };
-            lead.due_ms = tx.at + wait_ms;
+        settings.rules.attempts_max == 0 || lead.attempts + kept < settings.rules.attempts_max;
+    let reason = settings.handover.after_outcome(outcome).filter(|_| may_hand_over);
+    match (wait_ms.filter(|_| has_attempts), reason) {
+        (Some(wait_ms), _) => {
+            lead.wait_until(tx.at + wait_ms);
             if let Some(phone) = next_phone.filter(|_| takes_next) {
                 lead.phone = phone;
             }
         }
-        None if matches!(outcome, CampaignOutcome::Reached | CampaignOutcome::MessageLeft) => {
+        (None, Some(reason)) => hand_over(tx, lead, reason)?,
+        (None, None)
+            if matches!(outcome, CampaignOutcome::Reached | CampaignOutcome::MessageLeft) =>
+        {
             lead.close(LeadState::Done);
         }
-        None => lead.close(LeadState::Exhausted),
+        (None, None) => lead.close(LeadState::Exhausted),
     }
     Ok(())
 }

@@ -47,8 +47,7 @@ pub(crate) fn audit(db: &Connection) -> rusqlite::Result<Audit> {
     let attempts = check_numbers(db, &history, &mut findings)?;
     let without_lead = check_leads(db, &history, &mut findings)?;
     for campaign in all(db, "SELECT number FROM campaign", [], |row| row.get(0))? {
-        for day in
-            days(db, &history, campaign, (0, i64::MAX))?.iter().filter(|day| !day.within_limit)
+        for day in days(db, &history, campaign, (0, i64::MAX))?.iter().filter(|day| !day.guard_held)
         {
             findings.add(format!(
                 "campaign {campaign} abandoned {} of {} answered calls on {}, more than {} %",

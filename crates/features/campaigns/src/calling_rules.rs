@@ -121,6 +121,14 @@ impl CallingRules {
         (self.abandon_percent * 100.0).round() as u32
     }
 
+    /// Whether a day has used 95 % of that limit. The pacer aims lower, and fewer than 100 answers are mostly chance.
+    #[must_use]
+    pub fn is_near_abandon_limit(&self, abandoned: i64, answered: i64) -> bool {
+        answered >= 100
+            && abandoned > 0
+            && abandoned * 1_000_000 >= 95 * i64::from(self.abandon_limit()) * answered
+    }
+
     /// The present or next time in which it is calling hours in all these comma-separated zones: from the first Unix
     /// millisecond until before the second. None if a zone is unknown, or they share no hours within a week.
     #[must_use]

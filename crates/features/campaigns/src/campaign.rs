@@ -10,7 +10,7 @@ use tandem_store::{Failure, Transaction, all, json, of_json};
 
 use crate::leads::LeadState;
 use crate::settings::CampaignSettings;
-use crate::{ensure, errors, of_word, word};
+use crate::{ensure, errors, events, of_word, word};
 
 /// How far a campaign is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -136,7 +136,9 @@ pub(crate) fn create(tx: &Transaction<'_>, settings: &CampaignSettings) -> Resul
     ensure(unfinished < CAMPAIGNS_MAX as i64, || errors::campaigns_too_many(CAMPAIGNS_MAX))?;
     let insert = "INSERT INTO campaign (state, revision, settings) VALUES ('draft', ?1, ?2)";
     tx.run(insert, params![tx.index, json(settings)])?;
-    Ok(tx.db.last_insert_rowid())
+    let number = tx.db.last_insert_rowid();
+    events::changed(tx, number)?;
+    Ok(number)
 }
 
 /// Changed settings make it a draft again.
@@ -155,6 +157,7 @@ pub(crate) fn change(
              WHERE number = ?1",
             params![number, tx.index, json(settings)],
         )?;
+        events::changed(tx, number)?;
     }
     Ok(())
 }
@@ -180,7 +183,11 @@ pub(crate) fn set_state(
         let approve = "UPDATE campaign SET approved_by = ?2, approved_ms = ?3 WHERE number = ?1";
         tx.run(approve, params![number, tx.person(), tx.at])?;
     }
-    Ok(tx.run("UPDATE campaign SET state = ?2 WHERE number = ?1", params![number, word(&wanted)])?)
+    events::changed(tx, number)?;
+    Ok(tx.run(
+        "UPDATE campaign SET state = ?2, error = NULL WHERE number = ?1",
+        params![number, word(&wanted)],
+    )?)
 }
 
 pub(crate) fn change_list(
@@ -197,5 +204,6 @@ pub(crate) fn change_list(
     crate::checks::within("weight", weight.unwrap_or(1), 1, 1_000)?;
     let state = paused.map(|paused| if paused { "paused" } else { "active" });
     let update = "UPDATE campaign_list SET state = coalesce(?2, state), weight = coalesce(?3, weight) WHERE number = ?1";
+    events::list(tx, campaign)?;
     Ok(tx.run(update, params![list, state, weight])?)
 }

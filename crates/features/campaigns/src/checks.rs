@@ -8,7 +8,7 @@ use tandem_protocol::error::ErrorBody;
 
 use crate::calling_rules::{CallingRules, WEEKDAYS, minutes};
 use crate::settings::{CampaignSettings, DialingMode};
-use crate::{ensure, errors, flows};
+use crate::{ensure, errors, flows, handover, texts};
 
 type Checked = Result<(), ErrorBody>;
 
@@ -27,7 +27,7 @@ fn given(name: &str, text: &str, limit: usize) -> Checked {
     fits(name, text, limit)
 }
 
-fn few(name: &str, count: usize, limit: usize) -> Checked {
+pub(crate) fn few(name: &str, count: usize, limit: usize) -> Checked {
     ensure(count <= limit, || errors::campaign_too_many_items(name, limit))
 }
 
@@ -74,7 +74,12 @@ pub fn check(settings: &CampaignSettings) -> Checked {
         within("retries.after_minutes", retry.after_minutes, 1, 525_600)?;
         within("retries.max", retry.max, 0, 100)?;
     }
+    within("costs.per_attempt", settings.costs.per_attempt, 0.0, 100_000.0)?;
+    within("costs.per_minute", settings.costs.per_minute, 0.0, 100_000.0)?;
+    within("costs.per_agent_hour", settings.costs.per_agent_hour, 0.0, 100_000.0)?;
     check_questions(settings)?;
+    handover::check(settings)?;
+    texts::check(settings)?;
     check_form(settings)?;
     flows::check(settings)
 }

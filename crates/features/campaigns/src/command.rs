@@ -9,12 +9,14 @@ use tandem_store::jobs::JobKind;
 use tandem_store::{Failure, Rules, Transaction};
 
 use crate::campaign::{self, CampaignStage};
+use crate::handover::{self, LeadOffer};
+use crate::holds::{self, HeldLead};
 use crate::lists::do_not_call_file::DoNotCallImport;
 use crate::lists::job::ListImport;
 use crate::picking::{self, RefusedLead};
 use crate::settings::CampaignSettings;
 use crate::work::{self, CampaignCallResult};
-use crate::{VERSION, do_not_call, ensure, errors};
+use crate::{VERSION, do_not_call, ensure, errors, events, leads};
 
 /// What can be done. Settings, numbers and queues are checked before the log.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -36,10 +38,22 @@ pub enum CampaignCommand {
     WithdrawConsent { campaign: i64, lead: i64 },
     /// Keeps a lead for the agent.
     Claim { lead: i64 },
+    /// Gives a claimed lead back.
+    Unclaim { lead: i64 },
+    /// Gives a personal callback to another agent, or to anybody.
+    Reassign { campaign: i64, lead: i64, agent: Option<String> },
     /// An agent's result. `is_talking`: the centre has them in that call. `opts_out`: the result is a do-not-call.
     SaveResult { call: String, result: Box<CampaignCallResult>, is_talking: bool, opts_out: bool },
     /// Blocks or postpones leads that a rule forbids. Only nodes give it.
     Refuse { leads: Vec<RefusedLead> },
+    /// Puts leads on hold under a fingerprint. Only nodes give it, like those that follow.
+    Hold { leads: Vec<HeldLead>, under: i64 },
+    /// Releases some leads that were held under another fingerprint.
+    Release { campaign: i64, under: i64 },
+    /// Gives leads that need a person to idle agents.
+    Offer { campaign: i64, offers: Vec<LeadOffer> },
+    /// The dialer has failed, or works again.
+    NoteError { campaign: i64, error: Option<String> },
 }
 
 impl CampaignCommand {
@@ -56,20 +70,32 @@ impl CampaignCommand {
             Self::Create { .. }
             | Self::RemoveDoNotCall { .. }
             | Self::Claim { .. }
-            | Self::Refuse { .. } => false,
+            | Self::Unclaim { .. }
+            | Self::Reassign { .. }
+            | Self::Refuse { .. }
+            | Self::Hold { .. }
+            | Self::Release { .. }
+            | Self::Offer { .. }
+            | Self::NoteError { .. } => false,
         }
     }
 
     fn least_role(&self) -> Option<Role> {
         match self {
-            Self::Refuse { .. } => None,
-            Self::AddDoNotCall { .. } | Self::Claim { .. } | Self::SaveResult { .. } => {
-                Some(Role::Agent)
-            }
+            Self::Refuse { .. }
+            | Self::Hold { .. }
+            | Self::Release { .. }
+            | Self::Offer { .. }
+            | Self::NoteError { .. } => None,
+            Self::AddDoNotCall { .. }
+            | Self::Unclaim { .. }
+            | Self::Claim { .. }
+            | Self::SaveResult { .. } => Some(Role::Agent),
             Self::Create { .. }
             | Self::Change { .. }
             | Self::SetState { .. }
             | Self::ChangeList { .. }
+            | Self::Reassign { .. }
             | Self::WithdrawConsent { .. } => Some(Role::Supervisor),
             Self::RemoveDoNotCall { .. } => Some(Role::Administrator),
         }
@@ -92,6 +118,12 @@ impl CampaignCommand {
             Self::Claim { lead } => ("claim".to_owned(), lead.to_string()),
             Self::SaveResult { call, .. } => ("save-result".to_owned(), call.clone()),
             Self::Refuse { leads } => ("refuse".to_owned(), leads.len().to_string()),
+            Self::Unclaim { lead } => ("unclaim".to_owned(), lead.to_string()),
+            Self::Reassign { lead, .. } => ("reassign-callback".to_owned(), lead.to_string()),
+            Self::Hold { leads, .. } => ("hold".to_owned(), leads.len().to_string()),
+            Self::Release { campaign, .. } => ("release".to_owned(), campaign.to_string()),
+            Self::Offer { campaign, .. } => ("offer".to_owned(), campaign.to_string()),
+            Self::NoteError { campaign, .. } => ("note-error".to_owned(), campaign.to_string()),
         };
         (verb, about)
     }
@@ -124,6 +156,9 @@ impl CampaignCommand {
                 ensure(removed > 0, || errors::do_not_call_not_listed(phone))?;
             }
             Self::WithdrawConsent { campaign, lead } => {
+                let agent = leads::get(tx.db, lead)?.and_then(|lead| lead.agent);
+                events::work(tx, campaign, agent.as_deref())?;
+                events::progress(tx, campaign)?;
                 let update = "UPDATE campaign_lead SET consent = NULL, state = 'blocked', agent = NULL, \
                     claimed_until_ms = NULL WHERE number = ?1 AND campaign = ?2";
                 ensure(tx.db.execute(update, [lead, campaign])? > 0, || {
@@ -135,6 +170,17 @@ impl CampaignCommand {
                 work::save_result(tx, &call, &result, is_talking, opts_out)?;
             }
             Self::Refuse { leads } => picking::refuse(tx, &leads)?,
+            Self::Unclaim { lead } => work::unclaim(tx, lead)?,
+            Self::Reassign { campaign, lead, agent } => {
+                handover::reassign(tx, (campaign, lead), agent)?;
+            }
+            Self::Hold { leads, under } => holds::hold(tx, &leads, under)?,
+            Self::Release { campaign, under } => holds::release(tx, campaign, under)?,
+            Self::Offer { campaign, offers } => handover::offer(tx, campaign, &offers)?,
+            Self::NoteError { campaign, error } => {
+                tx.run("UPDATE campaign SET error = ?2 WHERE number = ?1", (campaign, error))?;
+                events::changed(tx, campaign)?;
+            }
         }
         Ok(0)
     }
@@ -162,6 +208,10 @@ impl Rules for Campaigns {
     fn apply(tx: &Transaction<'_>, command: CampaignCommand) -> Result<i64, Failure> {
         ensure(!command.can_forbid_calls(), errors::campaign_forbidden)?;
         command.apply(tx)
+    }
+
+    fn fire(tx: &Transaction<'_>, lead: i64, _: &str) -> Result<(), Failure> {
+        Ok(events::callback_is_due(tx, lead)?)
     }
 }
 

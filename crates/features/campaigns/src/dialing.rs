@@ -11,10 +11,11 @@ use tandem_dialer::{Pace, Pacer, Plan, Wait};
 use tandem_settings::config::Config;
 
 use crate::campaign::Campaign;
+use crate::handover::{self, Claims};
 use crate::leads::CampaignLead;
 use crate::picking::PickedLead;
 use crate::settings::{CampaignSettings, DialingMode};
-use crate::{DAY_MS, calling_rules, flows};
+use crate::{DAY_MS, calling_rules, flows, texts};
 
 /// How long a batch holds. An imported do-not-call list voids no batch, so it takes effect this much later at most.
 const BATCH_MS: i64 = 2_000;
@@ -127,21 +128,43 @@ pub fn set_terms(campaign: &Campaign, Egress { caller_id, trunks }: Egress) -> D
 /// The calls to start now. None if agents start them.
 #[must_use]
 pub fn plan(center: &Center, pacer: &Pacer, campaign: &Campaign, now: i64) -> Option<Plan> {
+    plan_around(center, pacer, campaign, now, &Claims::default())
+}
+
+/// The same, leaving the agents alone who were handed a lead, and keeping a line for their calls.
+#[must_use]
+pub fn plan_around(
+    center: &Center,
+    pacer: &Pacer,
+    campaign: &Campaign,
+    now: i64,
+    claims: &Claims,
+) -> Option<Plan> {
     let settings = &campaign.settings;
-    let paced = |pace| {
-        pacer.plan(center, Millis(now as u64), campaign.number, pace, settings.inbound_reserve)
-    };
+    let ready =
+        if claims.handed.is_empty() { Vec::new() } else { handover::ready(center, settings) };
+    let (taken, free): (Vec<_>, Vec<_>) =
+        ready.into_iter().partition(|agent| claims.handed.contains_key(agent.as_str()));
+    let reserve = settings.inbound_reserve + taken.len() as u32;
+    let (lines, used) =
+        (lines_max(settings), center.campaign(campaign.number).map_or(0, |state| state.lines));
+    let kept = u32::from(lines > 1 && claims.handed.values().any(|of| *of == campaign.number));
+    let free_lines =
+        if lines == 0 { usize::MAX } else { lines.saturating_sub(used + kept) as usize };
+    let paced = |pace| pacer.plan(center, Millis(now as u64), campaign.number, pace, reserve);
     let mut plan = match settings.mode {
         DialingMode::Manual | DialingMode::Preview => return None,
         DialingMode::Progressive => paced(Pace::Progressive),
         DialingMode::Power => paced(Pace::Power { ratio: settings.ratio }),
         DialingMode::Predictive => paced(Pace::Predictive),
         DialingMode::Agentless => {
-            let used = center.campaign(campaign.number).map_or(0, |state| state.lines);
-            let free = (lines_max(settings).saturating_sub(used) as usize).min(AGENTLESS_BATCH_MAX);
-            Plan { takers: vec![Taker::Flow; free], wait: (free == 0).then_some(Wait::LinesFull) }
+            let calls = free_lines.min(AGENTLESS_BATCH_MAX);
+            Plan { takers: vec![Taker::Flow; calls], wait: (calls == 0).then_some(Wait::LinesFull) }
         }
     };
+    let attended = plan.takers.iter_mut().filter(|taker| matches!(taker, Taker::Ready(_)));
+    attended.zip(free).for_each(|(taker, agent)| *taker = Taker::Ready(agent.clone()));
+    plan.takers.truncate(free_lines);
     // Tickets beyond the rate would only fill the log. There are several batches a second.
     let share = settings.calls_per_second.div_ceil(4) as usize;
     plan.takers.truncate(if share == 0 { TICKETS_MAX } else { share.min(TICKETS_MAX) });
@@ -167,7 +190,10 @@ pub fn batch(
         let (call, salt, owner) = new_call();
         let name: String =
             lead.name.chars().filter(|c| !c.is_control()).take(NAME_CHARACTERS_MAX).collect();
-        let has_own_flow = *taker == Taker::Flow && settings.flow.is_some();
+        let mut variables = texts::values(settings, lead, taker).unwrap_or_default();
+        if *taker == Taker::Flow && settings.flow.is_some() {
+            variables.extend(flow_fields(lead));
+        }
         Ticket {
             call,
             salt,
@@ -175,7 +201,7 @@ pub fn batch(
             lead: lead.number,
             number: lead.phone.as_str().into(),
             name: (!name.is_empty()).then(|| name.into()),
-            variables: if has_own_flow { variables(lead) } else { BTreeMap::new() },
+            variables,
             history: history.clone(),
             taker: taker.clone(),
         }
@@ -191,7 +217,7 @@ pub fn batch(
     }
 }
 
-fn variables(lead: &CampaignLead) -> BTreeMap<String, String> {
+fn flow_fields(lead: &CampaignLead) -> BTreeMap<String, String> {
     let fields = lead.fields.iter().filter(|(name, value)| {
         is_variable_name(name) && *name != flows::OPT_OUT && value.len() <= FIELD_BYTES_MAX
     });

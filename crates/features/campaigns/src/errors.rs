@@ -36,5 +36,11 @@ tandem_protocol::errors! {
     pub(crate) campaign_result_unknown(code): BadRequest, "the campaign has no result {code}", "外呼活动中没有结果 {code}";
     pub(crate) campaign_answer_invalid(name): BadRequest, "the form has no field {name}, or the answer is none of its choices", "表单中没有字段 {name}，或答案不在其选项中";
     pub(crate) campaign_callback_time_invalid(): BadRequest, "a callback needs callback_ms within the next 365 days, and other results take none", "回呼须提供未来 365 天内的 callback_ms，其他结果不能提供";
+    pub(crate) campaign_brace_unmatched(name): BadRequest, "{name} has a brace that is not around a variable's name; write it twice to keep it", "{name} 中有未配对的花括号；如需保留，请连写两次";
+    pub(crate) campaign_too_many_variables(name, limit): TooLarge, "{name} exceeds the limit of {limit} variables", "{name} 超过了 {limit} 个变量的上限";
+    pub(crate) campaign_handover_needs_attempt(name): BadRequest, "{name} of 1 leaves no attempt for the agent of a handover", "{name} 为 1 时，转人工后坐席没有可用的呼叫次数";
+    pub(crate) campaign_handover_impossible(name, value): BadRequest, "{name} has {value}, which no call can be handed over for", "{name} 中的 {value} 不可能触发转人工";
+    pub(crate) campaign_lead_no_callback(): WrongState, "the lead is not a personal callback", "此名单记录不是个人回呼";
+    pub(crate) campaign_agent_not_in_queue(agent): BadRequest, "{agent} is not an agent of the campaign's queue", "{agent} 不是此外呼活动队列的坐席";
     pub(crate) do_not_call_not_listed(phone): NotFound, "{phone} is not on the do-not-call list", "{phone} 不在禁呼名单中";
 }

@@ -1,10 +1,14 @@
 //! What this feature answers and adds: to the store, to the node and to the server.
 
+use std::any::Any;
+
 use rusqlite::Connection;
 use tandem_center::Center;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
+use tandem_node::alarms::Condition;
 use tandem_node::features::Service;
+use tandem_node::node::Node;
 use tandem_node::workers::{Place, Worker};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
@@ -14,7 +18,9 @@ use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Tra
 
 use crate::attempts::Attempts;
 use crate::reports::http::Exports;
-use crate::{Campaigns, Guards, audit, http, overview, personal_data, reports, worker};
+use crate::{
+    Campaigns, Guards, audit, events, http, overview, personal_data, reports, watch, worker,
+};
 
 impl Data for Campaigns {
     fn name(&self) -> &'static str {
@@ -84,7 +90,7 @@ impl Data for Campaigns {
     }
 
     fn events(&self) -> Vec<EventKind> {
-        Vec::new()
+        events::all()
     }
 
     fn waiting(&self, _: &Center) -> Vec<WaitingItems> {
@@ -101,6 +107,14 @@ impl Data for Campaigns {
 }
 
 impl Service for Campaigns {
+    fn state(&self) -> Option<Box<dyn Any + Send + Sync>> {
+        Some(Box::new(watch::Alarms::default()))
+    }
+
+    fn alarms(&self, node: &Node) -> Vec<Condition> {
+        watch::alarms(node)
+    }
+
     fn workers(&self) -> Vec<Worker> {
         vec![Worker::new("campaigns", Place::Outbound, |node| Box::pin(worker::run(node)))]
     }
@@ -114,6 +128,7 @@ impl Feature for Campaigns {
             http::agents::ROUTES,
             crate::lists::http::ROUTES,
             http::do_not_call::ROUTES,
+            http::supervising::ROUTES,
             http::planning::ROUTES,
         ]
     }

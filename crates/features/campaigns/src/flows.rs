@@ -6,6 +6,7 @@ use tandem_center::flow::Flow;
 use tandem_protocol::error::ErrorBody;
 
 use crate::settings::{CampaignLanguage, CampaignSettings, DialingMode};
+use crate::texts::{literal, template};
 use crate::{ensure, errors};
 
 /// A flow sets this variable to put the number on the do-not-call list.
@@ -18,11 +19,6 @@ pub(crate) const ANSWER_PREFIX: &str = "answer_";
 const OTHER_TERMS_BYTES: usize = 8 << 10;
 
 type Steps = Map<String, Value>;
-
-/// A planner's text as a template without variables.
-fn literal(text: &str) -> String {
-    text.replace('{', "{{").replace('}', "}}")
-}
 
 fn said<'a>(settings: &CampaignSettings, english: &'a str, chinese: &'a str) -> &'a str {
     match settings.language {
@@ -49,7 +45,7 @@ fn with_opt_out(settings: &CampaignSettings, text: &str, next: &str) -> Steps {
     let confirmed =
         said(settings, "We will not call you again. Goodbye.", "我们不会再给您来电，再见。");
     let say = json!({
-        "do": "menu", "prompts": [literal(text), offer], "choices": { "9": "opt_out" },
+        "do": "menu", "prompts": [template(text), offer], "choices": { "9": "opt_out" },
         "retries": 0, "first_digit_ms": 3_000, "on_failure": next,
     });
     Steps::from_iter([
@@ -68,7 +64,7 @@ pub(crate) fn announcement(
     name: &str,
     text: &str,
 ) -> Option<FlowSource> {
-    let say = json!({ "do": "play", "prompts": literal(text), "barge_in": false, "next": "end" });
+    let say = json!({ "do": "play", "prompts": template(text), "barge_in": false, "next": "end" });
     (!text.trim().is_empty())
         .then(|| source(settings, name, Steps::from_iter([("say".into(), say)])))
 }
@@ -76,7 +72,7 @@ pub(crate) fn announcement(
 pub(crate) fn abandoned(settings: &CampaignSettings, caller_id: &str) -> FlowSource {
     let digits: Vec<String> =
         caller_id.chars().filter(char::is_ascii_digit).map(String::from).collect();
-    let (name, number) = (&settings.name, digits.join(" "));
+    let (name, number) = (literal(&settings.name), digits.join(" "));
     let english = format!(
         "This call was from {name}, number {number}. We are sorry that nobody is free to talk."
     );
@@ -99,7 +95,7 @@ pub(crate) fn agentless(settings: &CampaignSettings) -> Option<FlowSource> {
     let mut steps = with_opt_out(settings, &settings.message, &step(0));
     for (at, question) in settings.questions.iter().enumerate() {
         let (variable, next) = (format!("{ANSWER_PREFIX}{}", question.name), step(at + 1));
-        let prompts = literal(&question.text);
+        let prompts = template(&question.text);
         let mut choices = Map::from_iter([("9".to_owned(), json!("opt_out"))]);
         for (key, answer) in &question.choices {
             let keep = format!("keep_{at}_{key}");

@@ -7,7 +7,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_store::{Transaction, all, json, of_json};
 
-use crate::{of_word, word};
+use crate::handover::LeadHandover;
+use crate::holds::LeadHold;
+use crate::{events, of_word, word};
 
 /// A lead to add to a list. Whoever makes it has checked it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,12 +42,23 @@ pub enum LeadState {
     Talked,
     /// Its agent is to call at the due time.
     Callback,
+    /// It was handed over, and is offered to an idle agent once it is due.
+    NeedsAgent,
+    /// It cannot be dialled until the campaign's settings or the trunks change.
+    Held,
     /// The person was reached.
     Done,
     /// It has had all its attempts or retries.
     Exhausted,
     /// It may not be called: do-not-call, or no consent.
     Blocked,
+}
+
+impl LeadState {
+    /// Whether a lead waits in a pool, from which an agent can claim it.
+    pub(crate) fn is_pooled(self) -> bool {
+        matches!(self, Self::Waiting | Self::NeedsAgent)
+    }
 }
 
 /// A lead of a list.
@@ -83,10 +96,15 @@ pub struct CampaignLead {
     pub claimed_until_ms: Option<i64>,
     /// The call of its latest attempt.
     pub last_call: Option<String>,
+    /// Why it was handed over to agents. From then on only they call it.
+    pub handover: Option<LeadHandover>,
+    /// Why it is on hold.
+    pub hold: Option<LeadHold>,
 }
 
 const COLUMNS: &str = "number, campaign, list, phone, phones, name, zones, consent, fields, reference, \
-    state, due_ms, attempts, agent, claimed_until_ms, last_call";
+    state, due_ms, attempts, agent, claimed_until_ms, last_call, coalesce(handover, 'null'), \
+    coalesce(iif(state = 'held', hold, NULL), 'null')";
 
 fn read(row: &Row<'_>) -> rusqlite::Result<CampaignLead> {
     Ok(CampaignLead {
@@ -106,6 +124,8 @@ fn read(row: &Row<'_>) -> rusqlite::Result<CampaignLead> {
         agent: row.get(13)?,
         claimed_until_ms: row.get(14)?,
         last_call: row.get(15)?,
+        handover: of_json(row, 16)?,
+        hold: of_json(row, 17)?,
     })
 }
 
@@ -145,11 +165,13 @@ pub(crate) fn select(
     all(db, &format!("SELECT {COLUMNS} FROM campaign_lead WHERE {condition}"), values, read)
 }
 
-/// Writes what calls and agents change of a lead.
+/// Writes what calls and agents change of a lead, and tells its former and its present agent.
 pub(crate) fn update(tx: &Transaction<'_>, lead: &CampaignLead) -> rusqlite::Result<()> {
+    let former = "SELECT agent FROM campaign_lead WHERE number = ?1 AND agent IS NOT NULL";
+    let former: Vec<String> = all(tx.db, former, [lead.number], |row| row.get(0))?;
     tx.run(
         "UPDATE campaign_lead SET phone = ?2, state = ?3, due_ms = ?4, attempts = ?5, agent = ?6,
-           claimed_until_ms = ?7, last_call = ?8 WHERE number = ?1",
+           claimed_until_ms = ?7, last_call = ?8, handover = ?9 WHERE number = ?1",
         params![
             lead.number,
             lead.phone,
@@ -158,9 +180,15 @@ pub(crate) fn update(tx: &Transaction<'_>, lead: &CampaignLead) -> rusqlite::Res
             lead.attempts,
             lead.agent,
             lead.claimed_until_ms,
-            lead.last_call
+            lead.last_call,
+            lead.handover.as_ref().map(json)
         ],
-    )
+    )?;
+    if lead.state == LeadState::Callback {
+        events::remind_of_callback(tx, lead)?;
+    }
+    events::work(tx, lead.campaign, former.iter().chain(&lead.agent).map(String::as_str))?;
+    events::progress(tx, lead.campaign)
 }
 
 impl CampaignLead {
@@ -168,6 +196,22 @@ impl CampaignLead {
     #[must_use]
     pub fn claimant(&self, at: i64) -> Option<&str> {
         self.agent.as_deref().filter(|_| self.claimed_until_ms.is_some_and(|until| until > at))
+    }
+
+    /// It is due again when the claim ends, so nothing has to release it.
+    pub(crate) fn claim(&mut self, agent: &str, until: i64) {
+        (self.agent, self.claimed_until_ms, self.due_ms) =
+            (Some(agent.to_owned()), Some(until), until);
+    }
+
+    /// It is to be called again: by its own agent if it has one, and never by the dialer once it was handed over.
+    pub(crate) fn wait_until(&mut self, due_ms: i64) {
+        self.state = match (&self.agent, &self.handover) {
+            (Some(_), _) => LeadState::Callback,
+            (None, Some(_)) => LeadState::NeedsAgent,
+            (None, None) => LeadState::Waiting,
+        };
+        (self.due_ms, self.claimed_until_ms) = (due_ms, None);
     }
 
     /// Nobody is to call it again.

@@ -3,7 +3,7 @@
 //! Read [`settings`] and [`command`] first. [`campaign`], [`leads`] and [`do_not_call`] keep the rows. [`picking`] finds the
 //! leads that may be called, [`dialing`] turns them into commands for the centre, and `worker` does both in a loop. The
 //! centre checks each call again, and reports it to [`attempts`]. [`work`] is what agents do, and [`status`] says why
-//! nothing is dialled.
+//! nothing is dialled. [`handover`] gives leads to idle agents, and [`holds`] sets aside those that cannot be dialled.
 
 pub mod attempts;
 mod audit;
@@ -14,12 +14,17 @@ pub mod command;
 pub mod dialing;
 pub mod do_not_call;
 mod errors;
+pub mod events;
 mod feature;
 mod flows;
+pub mod handover;
+pub mod holds;
 mod http;
 pub mod leads;
 pub mod lists;
+pub mod live;
 pub mod numbers;
+pub mod outage;
 pub mod outcome;
 mod overview;
 mod personal_data;
@@ -27,6 +32,8 @@ pub mod picking;
 pub mod reports;
 pub mod settings;
 pub mod status;
+pub mod texts;
+mod watch;
 pub mod work;
 mod worker;
 

@@ -69,7 +69,9 @@ pub(crate) fn timeline(
     let mut items = Vec::new();
     for (kind, rows) in kinds {
         let sql = format!(
-            "SELECT DISTINCT id, at, item.state, agent, result, note, settings ->> 'name', settings ->> 'queue'
+            "SELECT DISTINCT id, at, item.state, agent,
+               coalesce((SELECT value ->> 'label' FROM json_each(settings, '$.results') WHERE value ->> 'code' = result), result),
+               note, settings ->> 'name', settings ->> 'queue'
              FROM ({rows}) AS item LEFT JOIN campaign ON number = item.campaign
              WHERE phone IN (SELECT value FROM json_each(?1)) AND (at, '{kind}.' || id) < (?2, ?3)
              ORDER BY at DESC, id DESC LIMIT ?4"
@@ -230,7 +232,7 @@ fn erase_leads(
         }
         tx.run(
             "UPDATE campaign_lead SET phone = ?2, phones = '[]', name = ?3, fields = '{}', reference = NULL,
-               consent = NULL, agent = NULL, claimed_until_ms = NULL,
+               consent = NULL, agent = NULL, claimed_until_ms = NULL, handover = json_remove(handover, '$.question', '$.answer'),
                state = iif(state IN ('done', 'exhausted'), state, 'blocked')
              WHERE number = ?1",
             (number, step.pseudonym(tx.db, number, &lead.phone)?, ERASED),

@@ -9,14 +9,13 @@ use tandem_center::dialer::{History, Refusal, Taker};
 use tandem_store::{Transaction, all};
 
 use crate::campaign::Campaign;
+use crate::command::CampaignCommand;
+use crate::holds::{HeldLead, LeadHoldCause};
 use crate::leads::{self, CampaignLead, LeadState};
-use crate::{DAY_MS, MINUTE_MS, do_not_call};
+use crate::{DAY_MS, MINUTE_MS, do_not_call, texts, word};
 
 /// Leads that one pick refuses. The next pick goes on behind them.
 const REFUSALS_MAX: usize = 128;
-
-/// A lead waits this long if no trunk leads to its number.
-const NO_ROUTE_MS: i64 = 60 * MINUTE_MS;
 
 /// A lead that may be called.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,22 +46,29 @@ pub struct Picked {
     pub leads: Vec<PickedLead>,
     /// The leads to block or postpone, so that they are not read again.
     pub refused: Vec<RefusedLead>,
+    /// The leads to put on hold.
+    pub held: Vec<HeldLead>,
 }
 
-/// The waiting leads of an active list that have the same time zones.
+/// The leads of an active list that have the same state and time zones.
 #[derive(Clone, Debug)]
 pub(crate) struct Group {
     pub(crate) list: i64,
     weight: u32,
+    state: LeadState,
     pub(crate) zones: String,
 }
 
-pub(crate) fn groups(db: &Connection, campaign: i64) -> rusqlite::Result<Vec<Group>> {
+pub(crate) fn groups(
+    db: &Connection,
+    campaign: i64,
+    state: LeadState,
+) -> rusqlite::Result<Vec<Group>> {
     let select = "SELECT number, weight, zones FROM campaign_list JOIN campaign_lead_count AS counted ON list = number
-        WHERE campaign = ?1 AND campaign_list.state = 'active' AND counted.state = 'waiting' AND leads > 0
+        WHERE campaign = ?1 AND campaign_list.state = 'active' AND counted.state = ?2 AND leads > 0
         ORDER BY number, zones";
-    all(db, select, [campaign], |row| {
-        Ok(Group { list: row.get(0)?, weight: row.get(1)?, zones: row.get(2)? })
+    all(db, select, (campaign, word(&state)), |row| {
+        Ok(Group { list: row.get(0)?, weight: row.get(1)?, state, zones: row.get(2)? })
     })
 }
 
@@ -74,8 +80,8 @@ pub(crate) fn due(
     limit: usize,
 ) -> rusqlite::Result<Vec<(i64, i64)>> {
     let select = "SELECT due_ms, number FROM campaign_lead INDEXED BY campaign_lead_due
-        WHERE list = ?1 AND state = 'waiting' AND zones = ?2 AND due_ms BETWEEN ?3 AND ?4 ORDER BY due_ms LIMIT ?5";
-    let values = params![group.list, group.zones, from, to, limit as i64];
+        WHERE list = ?1 AND state = ?6 AND zones = ?2 AND due_ms BETWEEN ?3 AND ?4 ORDER BY due_ms LIMIT ?5";
+    let values = params![group.list, group.zones, from, to, limit as i64, word(&group.state)];
     all(db, select, values, |row| Ok((row.get(0)?, row.get(1)?)))
 }
 
@@ -83,6 +89,7 @@ pub(crate) fn due(
 fn candidates(
     db: &Connection,
     campaign: &Campaign,
+    state: LeadState,
     now: i64,
     limit: usize,
 ) -> rusqlite::Result<Vec<(u64, VecDeque<i64>)>> {
@@ -90,7 +97,7 @@ fn candidates(
         campaign.settings.rules.window(&group.zones, now).is_some_and(|(opens, _)| opens <= now)
     };
     let mut lists = Vec::new();
-    for list in groups(db, campaign.number)?.chunk_by(|one, other| one.list == other.list) {
+    for list in groups(db, campaign.number, state)?.chunk_by(|one, other| one.list == other.list) {
         let mut leads = Vec::new();
         for group in list.iter().filter(is_open) {
             leads.extend(due(db, group, (1, now), limit)?);
@@ -128,11 +135,22 @@ pub fn pick(
     now: i64,
     turn: u64,
 ) -> rusqlite::Result<Picked> {
+    pick_of(db, campaign, LeadState::Waiting, takers, (now, turn))
+}
+
+pub(crate) fn pick_of(
+    db: &Connection,
+    campaign: &Campaign,
+    state: LeadState,
+    takers: &[Taker],
+    (now, turn): (i64, u64),
+) -> rusqlite::Result<Picked> {
     let _snapshot = tandem_store::snapshot(db)?;
-    let mut lists = candidates(db, campaign, now, takers.len() + REFUSALS_MAX)?;
+    let mut lists = candidates(db, campaign, state, now, takers.len() + REFUSALS_MAX)?;
     let (mut picked, mut phones) = (Picked::default(), BTreeSet::new());
-    while let Some(taker) =
-        takers.get(picked.leads.len()).filter(|_| picked.refused.len() < REFUSALS_MAX)
+    while let Some(taker) = takers
+        .get(picked.leads.len())
+        .filter(|_| picked.refused.len() + picked.held.len() < REFUSALS_MAX)
     {
         let Some(number) = draw(&mut lists, turn.wrapping_add(picked.leads.len() as u64)) else {
             break;
@@ -146,7 +164,16 @@ pub fn pick(
 }
 
 impl Picked {
-    /// Adds a lead to those to call, or to the refused ones.
+    /// The commands that block, postpone and hold the leads that are not called. See [`crate::holds::fingerprint`].
+    pub fn into_commands(self, under: i64) -> impl Iterator<Item = CampaignCommand> {
+        let Self { refused, held, .. } = self;
+        let refuse = (!refused.is_empty()).then_some(CampaignCommand::Refuse { leads: refused });
+        refuse
+            .into_iter()
+            .chain((!held.is_empty()).then_some(CampaignCommand::Hold { leads: held, under }))
+    }
+
+    /// Adds a lead to those to call, or to the refused or held ones.
     pub(crate) fn judge(
         &mut self,
         db: &Connection,
@@ -166,7 +193,12 @@ impl Picked {
             verdict = Err(Refusal::TooSoon { until: Millis((now + MINUTE_MS) as u64) });
         }
         match verdict {
-            Ok(()) => self.leads.push(PickedLead { lead, history, taker: taker.clone() }),
+            Ok(()) => match texts::values(&campaign.settings, &lead, taker) {
+                Ok(_) => self.leads.push(PickedLead { lead, history, taker: taker.clone() }),
+                Err(name) => {
+                    self.held.push(HeldLead::new(&lead, LeadHoldCause::MissingValue, Some(name)));
+                }
+            },
             Err(refusal) => {
                 self.refused.push(RefusedLead { lead: lead.number, due_ms: lead.due_ms, refusal });
             }
@@ -175,7 +207,7 @@ impl Picked {
     }
 }
 
-fn history(
+pub(crate) fn history(
     db: &Connection,
     campaign: &Campaign,
     lead: &CampaignLead,
@@ -227,7 +259,7 @@ pub(crate) fn rule(refusal: Refusal) -> &'static str {
 pub(crate) fn refuse(tx: &Transaction<'_>, refused: &[RefusedLead]) -> rusqlite::Result<()> {
     for RefusedLead { lead, due_ms, refusal } in refused {
         let is_current = |lead: &CampaignLead| {
-            lead.due_ms == *due_ms && matches!(lead.state, LeadState::Waiting | LeadState::Callback)
+            lead.due_ms == *due_ms && (lead.state.is_pooled() || lead.state == LeadState::Callback)
         };
         let Some(mut lead) = leads::get(tx.db, *lead)?.filter(is_current) else { continue };
         match *refusal {
@@ -237,9 +269,9 @@ pub(crate) fn refuse(tx: &Transaction<'_>, refused: &[RefusedLead]) -> rusqlite:
             | Refusal::DailyLimit { until }
             | Refusal::TooSoon { until }
             | Refusal::Resting { until } => lead.due_ms = until.0 as i64,
-            Refusal::NoRoute => lead.due_ms = tx.at + NO_ROUTE_MS,
-            // These are not about the lead.
-            Refusal::Stale
+            // These are not about the lead, or put it on hold.
+            Refusal::NoRoute
+            | Refusal::Stale
             | Refusal::InProgress
             | Refusal::Budget
             | Refusal::LinesFull

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use tandem_center::Directory;
 
 use crate::calling_rules::CallingRules;
+use crate::handover::CampaignHandover;
 use crate::outcome::CampaignOutcome;
 
 /// How a campaign calls.
@@ -57,14 +58,30 @@ pub struct CampaignSettings {
     pub questions: Vec<CampaignQuestion>,
     /// A configured flow that an agentless call runs in place of the message and the questions.
     pub flow: Option<String>,
-    /// What agents read.
+    /// What agents read. Here and in spoken texts, `{name}`, `{phone}` and `{column}` stand for the lead's values.
     pub script: String,
     /// What agents fill in.
     pub form: Vec<CampaignField>,
-    /// What agents choose from after a call.
+    /// What agents choose from after a call. Empty: one of each kind, in the campaign's language.
     pub results: Vec<CampaignResult>,
     /// When a lead is called again. A lead is not called again after an outcome without a rule.
     pub retries: BTreeMap<CampaignOutcome, CampaignRetry>,
+    /// Which leads go to an agent.
+    pub handover: CampaignHandover,
+    /// What calls cost, for the reports.
+    pub costs: CampaignCosts,
+}
+
+/// Rates in whole units of the currency, from 0 to 100,000.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct CampaignCosts {
+    /// For each number that is dialled.
+    pub per_attempt: f64,
+    /// For each minute from the answer to the end of a call.
+    pub per_minute: f64,
+    /// For each hour that an agent is on the line.
+    pub per_agent_hour: f64,
 }
 
 /// How calls are started.
@@ -151,6 +168,8 @@ pub enum CampaignResultKind {
     Retry,
     /// It is called again at an agreed time.
     Callback,
+    /// The agent was connected to a mailbox. That becomes the outcome, and its retry rule applies.
+    Mailbox,
     /// All its numbers go on the do-not-call list.
     DoNotCall,
 }
@@ -182,6 +201,19 @@ impl CampaignSettings {
     /// Its flow, if the centre has none of that name.
     pub(crate) fn unknown_flow(&self, directory: &Directory) -> Option<&str> {
         self.flow.as_deref().filter(|name| !directory.flows.keys().any(|flow| **flow == **name))
+    }
+
+    /// What people see for the result of this code.
+    pub(crate) fn result_label<'a>(&'a self, code: &'a str) -> &'a str {
+        self.results.iter().find(|result| result.code == code).map_or(code, |result| &result.label)
+    }
+
+    /// Labels the results in the campaign's language, unless the planner has written their own.
+    pub fn translate_default_results(&mut self) {
+        let defaults = [CampaignLanguage::En, CampaignLanguage::Zh].map(default_results);
+        if self.results.is_empty() || defaults.contains(&self.results) {
+            self.results = default_results(self.language);
+        }
     }
 
     /// What the result of this code does.
@@ -217,24 +249,27 @@ impl Default for CampaignSettings {
             flow: None,
             script: String::new(),
             form: Vec::new(),
-            results: default_results(),
+            results: default_results(CampaignLanguage::En),
             retries: default_retries(),
+            handover: CampaignHandover::default(),
+            costs: CampaignCosts::default(),
         }
     }
 }
 
-fn default_results() -> Vec<CampaignResult> {
-    use CampaignResultKind::{Callback, DoNotCall, Done, Retry, Sale};
+fn default_results(language: CampaignLanguage) -> Vec<CampaignResult> {
+    use CampaignResultKind::{Callback, DoNotCall, Done, Mailbox, Retry, Sale};
     let results = [
-        ("sale", "Sale", Sale),
-        ("not-interested", "Not interested", Done),
-        ("try-again", "Try again", Retry),
-        ("callback", "Callback", Callback),
-        ("do-not-call", "Do not call", DoNotCall),
+        ("sale", "Sale", "成交", Sale),
+        ("not-interested", "Not interested", "无意向", Done),
+        ("try-again", "Try again", "稍后再拨", Retry),
+        ("callback", "Callback", "预约回呼", Callback),
+        ("mailbox", "Mailbox", "语音信箱", Mailbox),
+        ("do-not-call", "Do not call", "禁止呼叫", DoNotCall),
     ];
-    let result = |(code, label, kind): (&str, &str, _)| CampaignResult {
+    let result = |(code, english, chinese, kind): (&str, &str, &str, _)| CampaignResult {
         code: code.to_owned(),
-        label: label.to_owned(),
+        label: if language == CampaignLanguage::Zh { chinese } else { english }.to_owned(),
         kind,
     };
     results.map(result).into()

@@ -1,5 +1,7 @@
 //! Why a campaign dials or does not, in one sentence. Any node can tell from its rows and its centre.
 
+use std::collections::BTreeMap;
+
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -8,9 +10,10 @@ use tandem_dialer::{Pacer, Wait};
 
 use crate::campaign::{self, Campaign, CampaignStage};
 use crate::dialing::{self, CallerIds};
+use crate::holds::{self, LeadHold, LeadHoldCause};
 use crate::leads::LeadState;
-use crate::picking;
 use crate::settings::DialingMode;
+use crate::{outage, picking};
 
 /// A campaign that could dial and has started no call for so long is held up.
 const LATELY_MS: i64 = 10_000;
@@ -26,6 +29,9 @@ pub struct CampaignStatus {
     pub text_zh: String,
     /// When that ends by itself, if it is known.
     pub until_ms: Option<i64>,
+    /// It cannot dial until a person removes the cause.
+    #[serde(default)]
+    pub needs_attention: bool,
 }
 
 /// A campaign in a list.
@@ -45,6 +51,12 @@ pub struct CampaignSummary {
     pub calls: u32,
     /// Its leads that are still to be dialled.
     pub leads_waiting: i64,
+    /// Its leads that were handed over and wait for an agent.
+    pub leads_for_agents: i64,
+    /// Its leads that are on hold.
+    pub leads_held: i64,
+    /// All its leads, by state.
+    pub leads: BTreeMap<LeadState, i64>,
     /// Why it dials or does not.
     pub status: CampaignStatus,
 }
@@ -61,7 +73,7 @@ macro_rules! reasons {
                 let (code, text, text_zh) = match self {
                     $(Self::$name => ($code, $english, $chinese)),*
                 };
-                CampaignStatus { code: code.into(), text: text.into(), text_zh: text_zh.into(), until_ms }
+                CampaignStatus { code: code.into(), text: text.into(), text_zh: text_zh.into(), until_ms, needs_attention: self.needs_attention() }
             }
         }
     };
@@ -78,6 +90,7 @@ reasons! {
     ListsInactive: "lists-inactive", "Its remaining leads are in lists that are paused or still loading.", "剩余号码所在的名单已暂停或仍在导入。";
     NoLeads: "no-leads", "No lead is left to dial.", "没有可拨打的号码了。";
     OnlyCallbacks: "only-callbacks", "Only personal callbacks are left, which their agents dial.", "只剩个人回呼，由各自的坐席拨打。";
+    OnlyHandovers: "only-handovers", "The dialer has no lead left.", "没有需要自动拨打的号码了。";
     OutsideHours: "outside-hours", "It is outside calling hours where the remaining leads live.", "剩余客户所在地现在不在允许呼叫的时段。";
     NoHours: "no-hours", "The time zones of the remaining leads have no calling hours in common.", "剩余号码的各时区没有共同的呼叫时段。";
     NotDue: "not-due", "All remaining leads wait for their next attempt.", "剩余号码都在等待下次重拨时间。";
@@ -86,7 +99,10 @@ reasons! {
     NoFlow: "no-flow", "Its flow is no longer configured.", "活动的流程已不存在。";
     NoNode: "no-node", "No node takes new calls.", "没有节点可以承接新呼叫。";
     NoRoute: "no-route", "No trunk that allows its caller ID leads to the numbers that were due.", "允许其主叫号码的中继都无法到达待拨号码。";
-    Starting: "starting", "The dialer has not taken it up yet; if this lasts, read the nodes' logs.", "拨号器尚未接手此活动；如持续如此，请查看节点日志。";
+    MissingValues: "missing-values", "The leads that were due lack a value for its spoken texts.", "待拨号码缺少播报文本所需的值。";
+    TrunksDown: "trunks-down", "Its trunks are down or take no calls. It continues when one works again.", "活动的中继已中断或不接受呼叫，恢复后将自动继续。";
+    Error: "dialer-error", "The dialer has failed, and tries again every second.", "拨号器出错，每秒重试一次。";
+    Starting: "starting", "The dialer is about to start it.", "拨号器即将启动此活动。";
     ByAgents: "agents-dial", "Agents start each call themselves in this mode.", "此模式下由坐席自行发起呼叫。";
     NoAgents: "no-agents", "No agent of its queue is signed in with a phone that can ring.", "其队列中没有已签入且话机可用的坐席。";
     AgentsBusy: "agents-busy", "All its agents are busy or not ready.", "所有坐席都在忙或未就绪。";
@@ -94,47 +110,74 @@ reasons! {
     EnoughRinging: "enough-ringing", "Enough calls are ringing for the free agents.", "正在振铃的呼叫已足够空闲坐席接听。";
     Budget: "abandon-limit", "Another call could exceed today's limit on abandoned calls.", "再发起呼叫可能超过今日的呼损上限。";
     LinesFull: "lines-full", "All its lines are in use.", "活动的线路已全部占用。";
-    HeldUp: "held-up", "It could dial but has started no call lately: its trunks may be full or down.", "活动可以拨号，但最近未发起呼叫：中继可能已满或中断。";
+    HeldUp: "held-up", "It could dial but has started no call lately: its trunks may be full.", "活动可以拨号，但最近未发起呼叫：中继可能已满。";
     Dialing: "dialing", "It is dialling.", "正在拨号。";
+}
+
+impl Reason {
+    fn needs_attention(self) -> bool {
+        use Reason::{
+            Error, MissingValues, NoCallerId, NoFlow, NoHours, NoQueue, NoRoute, TrunksDown,
+        };
+        matches!(
+            self,
+            NoCallerId | NoQueue | NoFlow | NoRoute | NoHours | MissingValues | TrunksDown | Error
+        )
+    }
+}
+
+impl CampaignStatus {
+    fn add(&mut self, english: &str, chinese: &str) {
+        self.text = format!("{} {english}", self.text);
+        self.text_zh += chinese;
+    }
 }
 
 /// What the rows say of a campaign.
 #[derive(Clone, Debug)]
 pub struct RowFacts {
-    campaign: Campaign,
-    leads_waiting: i64,
+    pub(crate) campaign: Campaign,
+    /// What the dialer has failed with.
+    pub(crate) error: Option<String>,
+    leads: BTreeMap<LeadState, i64>,
+    /// Why one of its leads is on hold.
+    hold: Option<LeadHold>,
     /// What stops it in its leads, and until when.
     obstacle: Option<(Reason, Option<i64>)>,
     has_dialed_lately: bool,
+    has_outage: bool,
 }
 
 /// Reads what the status of a campaign needs from the rows.
 pub fn facts(db: &Connection, campaign: Campaign, now: i64) -> rusqlite::Result<RowFacts> {
-    let lists = campaign::lists(db, campaign.number)?;
-    let count = |state| lists.iter().filter_map(|list| list.leads.get(&state)).sum::<i64>();
-    let leads_waiting = count(LeadState::Waiting);
-    let lately = |select| db.prepare_cached(select)?.exists([campaign.number, now - LATELY_MS]);
+    let (number, mut leads) = (campaign.number, BTreeMap::<LeadState, i64>::new());
+    let lists = campaign::lists(db, number)?;
+    for (state, count) in lists.iter().flat_map(|list| &list.leads) {
+        *leads.entry(*state).or_default() += count;
+    }
+    let has = |state| leads.contains_key(&state);
+    let lately = |select| db.prepare_cached(select)?.exists([number, now - LATELY_MS]);
     let has_dialed_lately =
         lately("SELECT 1 FROM campaign_attempt WHERE campaign = ?1 AND started_ms > ?2")?;
-    let obstacle = if lists.is_empty() {
-        Some((Reason::NoLists, None))
-    } else if leads_waiting == 0 {
-        Some((
-            if count(LeadState::Callback) > 0 { Reason::OnlyCallbacks } else { Reason::NoLeads },
-            None,
-        ))
-    } else if !has_dialed_lately
-        && lately(
-            "SELECT 1 FROM campaign_refusal WHERE campaign = ?1 AND at_ms > ?2 AND rule = 'no-route'",
-        )?
-    {
-        Some((Reason::NoRoute, None))
-    } else if campaign.dials_at(now) {
-        next_lead(db, &campaign, now)?
-    } else {
-        None
+    let hold = holds::example(db, number)?;
+    let held = "SELECT 1 FROM campaign_refusal WHERE campaign = ?1 AND at_ms > ?2 AND rule IN ('no-route', 'missing-value')";
+    let only_holds =
+        hold.is_some() && !has_dialed_lately && (!has(LeadState::Waiting) || lately(held)?);
+    let obstacle = match hold.as_ref().filter(|_| only_holds).map(|hold| hold.cause) {
+        Some(LeadHoldCause::NoRoute) => Some((Reason::NoRoute, None)),
+        Some(LeadHoldCause::MissingValue) => Some((Reason::MissingValues, None)),
+        None if lists.is_empty() => Some((Reason::NoLists, None)),
+        None if has(LeadState::Waiting) && campaign.dials_at(now) => next_lead(db, &campaign, now)?,
+        None if has(LeadState::Waiting) => None,
+        None if has(LeadState::NeedsAgent) => Some((Reason::OnlyHandovers, None)),
+        None if has(LeadState::Callback) => Some((Reason::OnlyCallbacks, None)),
+        None => Some((Reason::NoLeads, None)),
     };
-    Ok(RowFacts { campaign, leads_waiting, obstacle, has_dialed_lately })
+    let error = db
+        .prepare_cached("SELECT error FROM campaign WHERE number = ?1")?
+        .query_row([number], |row| row.get(0))?;
+    let has_outage = outage::next_trial(db, number, now)?.is_some();
+    Ok(RowFacts { campaign, error, leads, hold, obstacle, has_dialed_lately, has_outage })
 }
 
 /// What the earliest of the waiting leads waits for; none if one can be dialled now.
@@ -143,7 +186,7 @@ fn next_lead(
     campaign: &Campaign,
     now: i64,
 ) -> rusqlite::Result<Option<(Reason, Option<i64>)>> {
-    let groups = picking::groups(db, campaign.number)?;
+    let groups = picking::groups(db, campaign.number, LeadState::Waiting)?;
     let mut waits = Vec::new();
     for group in &groups {
         let Some(&(due_ms, _)) = picking::due(db, group, (0, i64::MAX), 1)?.first() else {
@@ -175,13 +218,16 @@ impl RowFacts {
             CampaignStage::Approved => (Reason::NotStarted, None),
             CampaignStage::Paused => (Reason::Paused, None),
             CampaignStage::Finished => (Reason::Finished, None),
-            CampaignStage::Running if settings.from_ms.is_some_and(|from| now < from) => {
-                (Reason::BeforeSchedule, settings.from_ms)
+            CampaignStage::Running if settings.until_ms.is_some_and(|until| until <= now) => {
+                (Reason::AfterSchedule, None)
             }
-            CampaignStage::Running if !self.campaign.dials_at(now) => (Reason::AfterSchedule, None),
-            CampaignStage::Running => {
-                self.obstacle.unwrap_or_else(|| (self.in_center(center, caller_ids, now), None))
-            }
+            CampaignStage::Running => match self.fault(center, caller_ids) {
+                Some(fault) => (fault, None),
+                None if !self.campaign.dials_at(now) => (Reason::BeforeSchedule, settings.from_ms),
+                None => {
+                    self.obstacle.unwrap_or_else(|| (self.in_center(center, caller_ids, now), None))
+                }
+            },
         };
         CampaignSummary {
             number,
@@ -190,21 +236,73 @@ impl RowFacts {
             queue: settings.queue.clone(),
             state,
             calls: center.campaign(number).map_or(0, |state| state.lines),
-            leads_waiting: self.leads_waiting,
-            status: reason.status(until_ms),
+            leads_waiting: self.count(LeadState::Waiting),
+            leads_for_agents: self.count(LeadState::NeedsAgent),
+            leads_held: self.count(LeadState::Held),
+            leads: self.leads.clone(),
+            status: self.explain(reason, until_ms),
         }
     }
 
-    fn in_center(&self, center: &Center, caller_ids: &CallerIds, now: i64) -> Reason {
+    fn count(&self, state: LeadState) -> i64 {
+        self.leads.get(&state).copied().unwrap_or(0)
+    }
+
+    /// The reason's sentence, and those about leads that wait for somebody.
+    fn explain(&self, reason: Reason, until_ms: Option<i64>) -> CampaignStatus {
+        let mut status = reason.status(until_ms);
+        if let Some(error) = self.error.as_ref().filter(|_| reason == Reason::Error) {
+            status.add(&format!("The error: {error}."), &format!("错误：{error}。"));
+        }
+        if reason == Reason::Finished {
+            return status;
+        }
+        let leads = |count: i64| {
+            if count == 1 { "1 lead is".to_owned() } else { format!("{count} leads are") }
+        };
+        let (handed, held) = (self.count(LeadState::NeedsAgent), self.count(LeadState::Held));
+        if handed > 0 {
+            status.add(
+                &format!("{} waiting for an agent.", leads(handed)),
+                &format!("{handed} 个号码等待坐席跟进。"),
+            );
+        }
+        if let Some(hold) = &self.hold {
+            let (english, chinese) = match &hold.field {
+                Some(field) => (format!("a value for {{{field}}}"), format!(" {{{field}}} 的值")),
+                None => ("a route".to_owned(), "路由".to_owned()),
+            };
+            let (example, example_zh) =
+                if held > 1 { (", for example", "例如") } else { ("", "") };
+            status.add(
+                &format!("{} on hold{example} for lack of {english}.", leads(held)),
+                &format!("{held} 个号码已搁置，{example_zh}缺少{chinese}。"),
+            );
+        }
+        status
+    }
+
+    /// A cause that needs a person. It is named first, since it would still be there when the other waits are over.
+    fn fault(&self, center: &Center, caller_ids: &CallerIds) -> Option<Reason> {
         let (settings, directory) = (&self.campaign.settings, center.directory());
-        let Some(egress) = caller_ids.egress(settings) else { return Reason::NoCallerId };
-        if settings.unknown_queue(directory).is_some() {
-            return Reason::NoQueue;
-        } else if settings.unknown_flow(directory).is_some() {
-            return Reason::NoFlow;
-        } else if dialing::owners(center).is_empty() {
+        let Some(egress) = caller_ids.egress(settings) else { return Some(Reason::NoCallerId) };
+        let is_cut_off = outage::owners_reaching(center, &egress).is_empty()
+            && !dialing::owners(center).is_empty();
+        let faults = [
+            (settings.unknown_queue(directory).is_some(), Reason::NoQueue),
+            (settings.unknown_flow(directory).is_some(), Reason::NoFlow),
+            (self.error.is_some(), Reason::Error),
+            (is_cut_off || self.has_outage, Reason::TrunksDown),
+        ];
+        faults.into_iter().find_map(|(holds, reason)| holds.then_some(reason))
+    }
+
+    fn in_center(&self, center: &Center, caller_ids: &CallerIds, now: i64) -> Reason {
+        let egress = caller_ids.egress(&self.campaign.settings);
+        if dialing::owners(center).is_empty() {
             return Reason::NoNode;
-        } else if !dialing::has_terms(center, &self.campaign, &egress) {
+        } else if !egress.is_some_and(|egress| dialing::has_terms(center, &self.campaign, &egress))
+        {
             return Reason::Starting;
         }
         // A pacer that has learnt nothing gives the same reasons, though it may plan other numbers.

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use rusqlite::{Connection, OptionalExtension as _, params};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_center::AgentId;
-use tandem_center::dialer::Taker;
+use tandem_center::dialer::{Refusal, Taker};
+use tandem_center::{AgentId, Millis};
 use tandem_protocol::error::ErrorBody;
-use tandem_store::{Failure, Transaction, json};
+use tandem_store::{Failure, Transaction, all, json};
 
 use crate::campaign::{self, Campaign};
 use crate::checks::{fits, within};
@@ -16,10 +16,27 @@ use crate::leads::{self, CampaignLead, LeadState};
 use crate::outcome::CampaignOutcome;
 use crate::picking::{self, Picked};
 use crate::settings::{CampaignResultKind, CampaignSettings, DialingMode};
-use crate::{DAY_MS, MINUTE_MS, attempts, do_not_call, ensure, errors};
+use crate::{DAY_MS, MINUTE_MS, attempts, do_not_call, ensure, errors, events};
 
 /// How long a lead is kept for the agent who took it.
 const CLAIM_MS: i64 = 10 * MINUTE_MS;
+
+/// How long a handed-over lead rests after an agent has given it back.
+const GIVEN_BACK_MS: i64 = 10_000;
+
+/// Leads whose names a search reads.
+const SEARCHED_MAX: usize = 5_000;
+
+/// When a callback is really due.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct CallbackBooking {
+    /// The time that the agent asked for.
+    pub asked_ms: i64,
+    /// The first time from then on that the calling rules allow. None: they never will.
+    pub due_ms: Option<i64>,
+    /// The rule that forbids the time that was asked for.
+    pub rule: Option<&'static str>,
+}
 
 /// What an agent says of a call.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -41,7 +58,8 @@ pub struct CampaignCallResult {
     pub personal: bool,
 }
 
-/// The agent's next lead: one that they have claimed, their own due callback, or the next of the lists if agents dial.
+/// The agent's next lead: one that they have claimed, their own due callback, one that needs a person, or the next of
+/// the lists if agents dial.
 pub fn next(
     db: &Connection,
     campaign: &Campaign,
@@ -52,7 +70,7 @@ pub fn next(
     let own = leads::select(
         db,
         "agent = ?1 AND campaign = ?2
-           AND (state = 'waiting' AND claimed_until_ms > ?3 OR state = 'callback' AND due_ms <= ?3)
+           AND (state IN ('waiting', 'needs-agent') AND claimed_until_ms > ?3 OR state = 'callback' AND due_ms <= ?3)
            AND (SELECT state FROM campaign_list WHERE number = list) = 'active'
          ORDER BY state = 'callback', due_ms LIMIT 32",
         params![agent.as_str(), campaign.number, now],
@@ -64,12 +82,88 @@ pub fn next(
             return Ok(picked);
         }
     }
-    if matches!(campaign.settings.mode, DialingMode::Manual | DialingMode::Preview) {
-        let fresh = picking::pick(db, campaign, &[taker], now, turn)?;
-        picked.leads = fresh.leads;
+    let agents_dial = matches!(campaign.settings.mode, DialingMode::Manual | DialingMode::Preview);
+    for state in
+        [LeadState::NeedsAgent].into_iter().chain(agents_dial.then_some(LeadState::Waiting))
+    {
+        let fresh =
+            picking::pick_of(db, campaign, state, std::slice::from_ref(&taker), (now, turn))?;
         picked.refused.extend(fresh.refused);
+        if !fresh.leads.is_empty() {
+            picked.leads = fresh.leads;
+            break;
+        }
     }
     Ok(picked)
+}
+
+/// The due leads that an agent can choose from in manual mode: those with a number that begins like `asked`, or whose
+/// name contains it.
+pub fn choices(
+    db: &Connection,
+    campaign: i64,
+    asked: &str,
+    now: i64,
+    limit: usize,
+) -> rusqlite::Result<Vec<CampaignLead>> {
+    let mut numbers: Vec<i64> = Vec::new();
+    let digits: String = asked.chars().filter(char::is_ascii_digit).collect();
+    let is_number = !digits.is_empty() && !asked.contains(char::is_alphabetic);
+    if is_number {
+        let select = "SELECT DISTINCT lead FROM campaign_lead_phone WHERE phone >= ?1 AND phone < ?1 || ':' AND campaign = ?2 LIMIT ?3";
+        numbers = all(db, select, (format!("+{digits}"), campaign, SEARCHED_MAX as i64), |row| {
+            row.get(0)
+        })?;
+    } else {
+        for group in picking::groups(db, campaign, LeadState::Waiting)? {
+            let due = picking::due(db, &group, (0, now), SEARCHED_MAX - numbers.len())?;
+            numbers.extend(due.into_iter().map(|(_, number)| number));
+        }
+    }
+    let name = asked.trim().to_lowercase();
+    let condition = "number = ?1 AND state = 'waiting' AND due_ms <= ?2
+        AND (SELECT state FROM campaign_list WHERE number = list) = 'active'";
+    let mut found = Vec::new();
+    for number in numbers {
+        let lead = leads::select(db, condition, [number, now])?.pop();
+        found.extend(lead.filter(|lead| is_number || lead.name.to_lowercase().contains(&name)));
+        if found.len() >= limit {
+            break;
+        }
+    }
+    Ok(found)
+}
+
+/// When the calling rules allow the callback of a result. None if it asks for none, or for one in the past.
+pub fn booking(
+    db: &Connection,
+    campaign: &Campaign,
+    lead: i64,
+    result: &CampaignCallResult,
+    now: i64,
+) -> rusqlite::Result<Option<CallbackBooking>> {
+    let asked = result.callback_ms.filter(|asked| (now..now + 365 * DAY_MS).contains(asked));
+    let Some((asked_ms, lead)) = asked.zip(leads::get(db, lead)?) else { return Ok(None) };
+    let (mut at, mut rule) = (asked_ms, None);
+    // Each rule moves the time once, and may move it out of the calling hours.
+    for _ in 0..8 {
+        let history = picking::history(db, campaign, &lead, at)?;
+        let Err(refusal) =
+            campaign.settings.rules.limits().check(&history, Millis(at as u64), result.personal)
+        else {
+            return Ok(Some(CallbackBooking { asked_ms, due_ms: Some(at), rule }));
+        };
+        rule.get_or_insert(picking::rule(refusal));
+        let (Refusal::OutsideHours { until }
+        | Refusal::DailyLimit { until }
+        | Refusal::TooSoon { until }
+        | Refusal::Resting { until }) = refusal
+        else {
+            break;
+        };
+        at = until.0 as i64;
+    }
+    Ok(Some(CallbackBooking { asked_ms, due_ms: None, rule }))
 }
 
 /// Judges a lead that an agent wants to dial. None if it is not theirs to call.
@@ -81,9 +175,13 @@ pub fn chosen(
     now: i64,
 ) -> rusqlite::Result<Option<Picked>> {
     let is_theirs = |lead: &CampaignLead| match (lead.state, lead.claimant(now)) {
-        (LeadState::Waiting, Some(claimant)) => claimant == agent.as_str(),
+        (LeadState::Waiting | LeadState::NeedsAgent, Some(claimant)) => claimant == agent.as_str(),
         (LeadState::Waiting, None) => campaign.settings.mode == DialingMode::Manual,
-        (state, _) => state == LeadState::Callback && lead.agent.as_deref() == Some(agent.as_str()),
+        // An offer that has lapsed still holds until another agent gets the lead.
+        (state, _) => {
+            matches!(state, LeadState::Callback | LeadState::NeedsAgent)
+                && lead.agent.as_deref() == Some(agent.as_str())
+        }
     };
     let condition = "number = ?1 AND campaign = ?2 AND (SELECT state FROM campaign_list WHERE number = list) = 'active'";
     let Some(lead) = leads::select(db, condition, [lead, campaign.number])?.pop().filter(is_theirs)
@@ -95,23 +193,44 @@ pub fn chosen(
     Ok(Some(picked))
 }
 
-/// The call and the lead of the agent's latest conversation that has no result.
-pub fn without_result(db: &Connection, agent: &str) -> rusqlite::Result<Option<(String, i64)>> {
+/// The calls and the leads of the agent's 20 latest conversations that have no result, the newest first.
+pub fn unfinished(db: &Connection, agent: &str) -> rusqlite::Result<Vec<(String, i64)>> {
     let select = "SELECT call, lead FROM campaign_attempt WHERE agent = ?1 AND outcome = 'connected' AND result IS NULL
-        AND EXISTS (SELECT 1 FROM campaign_lead WHERE number = lead) ORDER BY started_ms DESC LIMIT 1";
-    db.prepare_cached(select)?.query_row([agent], |row| Ok((row.get(0)?, row.get(1)?))).optional()
+        AND EXISTS (SELECT 1 FROM campaign_lead WHERE number = lead) ORDER BY started_ms DESC LIMIT 20";
+    all(db, select, [agent], |row| row.try_into())
 }
 
+/// The lead that the agent has taken or been given.
+pub fn claimed(db: &Connection, agent: &str, now: i64) -> rusqlite::Result<Option<CampaignLead>> {
+    let condition = "agent = ?1 AND state IN ('waiting', 'needs-agent') AND claimed_until_ms > ?2 ORDER BY number LIMIT 1";
+    Ok(leads::select(db, condition, (agent, now))?.pop())
+}
+
+/// An agent has one lead at a time, so this gives back the one before.
 pub(crate) fn claim(tx: &Transaction<'_>, lead: i64) -> Result<(), Failure> {
+    let me = tx.person().unwrap_or_default();
     let is_free = |lead: &CampaignLead| {
-        lead.state == LeadState::Waiting
-            && lead.claimant(tx.at).is_none_or(|agent| Some(agent) == tx.person())
+        lead.state.is_pooled() && lead.claimant(tx.at).is_none_or(|agent| agent == me)
     };
     let mut lead =
         leads::get(tx.db, lead)?.filter(is_free).ok_or_else(errors::campaign_lead_taken)?;
-    // It is due again when the claim ends, so nothing has to release it.
-    lead.due_ms = tx.at + CLAIM_MS;
-    (lead.agent, lead.claimed_until_ms) = (tx.person().map(str::to_owned), Some(lead.due_ms));
+    if let Some(before) = claimed(tx.db, me, tx.at)?.filter(|before| before.number != lead.number) {
+        unclaim(tx, before.number)?;
+    }
+    lead.claim(me, tx.at + CLAIM_MS);
+    Ok(leads::update(tx, &lead)?)
+}
+
+/// A skipped lead stays out of the way until its claim would have ended. One that needs a person soon goes to another agent.
+pub(crate) fn unclaim(tx: &Transaction<'_>, lead: i64) -> Result<(), Failure> {
+    let is_theirs =
+        |lead: &CampaignLead| lead.state.is_pooled() && lead.agent.as_deref() == tx.person();
+    let mut lead =
+        leads::get(tx.db, lead)?.filter(is_theirs).ok_or_else(errors::campaign_lead_taken)?;
+    lead.claimed_until_ms = Some(tx.at);
+    if lead.state == LeadState::NeedsAgent {
+        lead.due_ms = tx.at + GIVEN_BACK_MS;
+    }
     Ok(leads::update(tx, &lead)?)
 }
 
@@ -172,6 +291,10 @@ pub(crate) fn save_result(
            agent = ?7, log_index = ?8 WHERE call = ?1",
         params![call, result.result, is_sale, result.amount, json(&result.answers), result.note, tx.person(), tx.index],
     )?;
+    if kind == CampaignResultKind::Mailbox {
+        attempts::mark_mailbox(tx, call)?;
+    }
+    events::work(tx, campaign, tx.person())?;
     let Some(mut lead) = leads::get(tx.db, lead)? else { return Ok(()) };
     let is_decided = lead.last_call.as_deref() != Some(call) || lead.state == LeadState::Blocked;
     match kind {
@@ -187,10 +310,12 @@ pub(crate) fn save_result(
             (lead.agent, lead.claimed_until_ms) = (None, None);
             attempts::retry(tx, &settings, &mut lead, CampaignOutcome::Connected)?;
         }
+        CampaignResultKind::Mailbox => {
+            attempts::retry(tx, &settings, &mut lead, CampaignOutcome::Mailbox)?;
+        }
         CampaignResultKind::Callback => {
-            lead.state = if result.personal { LeadState::Callback } else { LeadState::Waiting };
             lead.agent = tx.person().filter(|_| result.personal).map(str::to_owned);
-            (lead.due_ms, lead.claimed_until_ms) = (result.callback_ms.unwrap_or(tx.at), None);
+            lead.wait_until(result.callback_ms.unwrap_or(tx.at));
         }
     }
     Ok(leads::update(tx, &lead)?)

@@ -13,7 +13,7 @@ use tandem_campaigns::reports::sheets::{CampaignSheet as Sheet, table};
 use tandem_campaigns::reports::{Period, Reported, reported};
 use tandem_protocol::words::Role;
 use tandem_store::search::Search;
-use tandem_store::views::{Requester, SearchQuery, TimelineQuery};
+use tandem_store::views::{Requester, SearchQuery, TimelineItem, TimelineQuery};
 use tandem_store::{Catalog, Data as _, DataSubject, PersonalData, all, testing};
 
 const MINUTE: i64 = 60_000;
@@ -127,6 +127,12 @@ impl Rows {
         rows[1..].iter().map(|row| row.join("|")).collect()
     }
 
+    /// The results' cells in these columns.
+    fn results(&self, period: Period, by: By, columns: std::ops::Range<usize>) -> Vec<String> {
+        let cut = |row: &String| row.split('|').collect::<Vec<_>>()[columns.clone()].join("|");
+        self.sheet(period, Sheet::Results, by).iter().map(cut).collect()
+    }
+
     fn findings(&self) -> Vec<String> {
         let audit = Campaigns.audit(&self.db).unwrap();
         assert_eq!(audit.proven.is_some(), audit.findings.is_empty());
@@ -151,7 +157,7 @@ fn results_are_grouped_and_name_the_best_hour() {
     let rows = Rows::with_a_day();
     let total = "total||106|56|55|1|1.79|2|39.00|2200";
     assert_eq!(
-        rows.sheet(ALWAYS, Sheet::Results, By::Campaign),
+        rows.results(ALWAYS, By::Campaign, 0..10),
         ["1|Winter offer|106|56|55|1|1.79|2|39.00|2200", total]
     );
     let hours = [
@@ -160,11 +166,8 @@ fn results_are_grouped_and_name_the_best_hour() {
         "12||5|5|5|0|0.00|0|0.00|200",
         total,
     ];
-    assert_eq!(rows.sheet(ALWAYS, Sheet::Results, By::Hour), hours);
-    assert_eq!(
-        rows.sheet((TEN + HOUR, TEN + 2 * HOUR), Sheet::Results, By::Hour)[..1],
-        hours[1..2]
-    );
+    assert_eq!(rows.results(ALWAYS, By::Hour, 0..10), hours);
+    assert_eq!(rows.results((TEN + HOUR, TEN + 2 * HOUR), By::Hour, 0..10)[..1], hours[1..2]);
     let report = |by| results(&rows.db, &rows.campaigns(), ALWAYS, by).unwrap();
     assert_eq!(report(By::Hour).best_hour, Some(10), "noon has too few attempts");
     let attempts = |by| {
@@ -182,7 +185,79 @@ fn results_are_grouped_and_name_the_best_hour() {
         attempts(By::Outcome),
         json!([["abandoned", 1], ["busy", 30], ["connected", 55], ["no-answer", 20]])
     );
-    assert_eq!(attempts(By::Result), json!([["", 103], ["not-interested", 1], ["sale", 2]]));
+    assert_eq!(attempts(By::Result), json!([["", 103], ["Not interested", 1], ["Sale", 2]]));
+}
+
+#[test]
+fn costs_add_up_attempts_minutes_and_agent_hours() {
+    let rows = Rows::with_a_day();
+    rows.run(
+        r#"UPDATE campaign SET settings = json_patch(settings, '{"costs": {"per_attempt": 0.005, "per_minute": 0.1, "per_agent_hour": 36}}');
+           UPDATE campaign_attempt SET answered_ms = ended_ms - 30000 WHERE outcome = 'connected';
+           UPDATE campaign_attempt SET agent_first = 1 WHERE lead = 1"#,
+    );
+    // 106 attempts: 0.53. 55 half minutes: 2.75. 54 talks of 40 s and a whole call of 60 s: 22.20.
+    assert_eq!(rows.results(ALWAYS, By::Campaign, 10..15)[0], "52.83|3.64|0|25.48|12.74");
+    assert_eq!(rows.results(ALWAYS, By::Hour, 14..15)[1], "", "no sale, no cost per sale");
+}
+
+#[test]
+fn scripts_are_compared_and_one_that_comes_back_keeps_its_number() {
+    let rows = Rows::new();
+    let changes = [
+        json!({ "script": "Hello" }),
+        json!({ "script": "Good day" }),
+        json!({ "lines": 4 }),
+        json!({ "script": "Hello" }),
+        json!({ "mode": "agentless", "message": "Hi.", "questions": [{ "name": "a", "text": "Well?" }] }),
+    ];
+    for (lead, change) in (1..).zip(changes) {
+        rows.run(&format!("UPDATE campaign SET revision = revision + 1, settings = json_patch(settings, '{change}')"));
+        rows.dial(lead, TEN + lead, "connected");
+    }
+    assert_eq!(
+        rows.results(ALWAYS, By::Script, 0..3)[..3],
+        ["1.1|Winter offer|2", "1.2|Winter offer|2", "1.3|Winter offer|1"]
+    );
+    assert_eq!(rows.results(ALWAYS, By::Script, 15..16), ["Hello", "Good day", "Hi.\nWell?", ""]);
+}
+
+#[test]
+fn the_best_time_is_named_by_weekday_and_hour() {
+    let rows = Rows::with_a_day();
+    (150..180).for_each(|lead| rows.dial(lead, TEN + 6 * DAY + 8 * HOUR, "connected"));
+    assert_eq!(rows.results(ALWAYS, By::Day, 0..1), ["2026-12-01", "2026-12-07", "total"]);
+    assert_eq!(rows.results(ALWAYS, By::Weekday, 0..1), ["mon", "tue", "total"]);
+    assert_eq!(rows.results(ALWAYS, By::WeekdayHour, 15..16)[..2], ["best time", ""]);
+    let report = results(&rows.db, &rows.campaigns(), ALWAYS, By::WeekdayHour).unwrap();
+    assert_eq!((report.best_time.as_deref(), report.best_hour), (Some("mon 18"), None));
+}
+
+#[test]
+fn an_attempt_stands_for_its_call_in_the_timeline_also_across_pages() {
+    let (subject, requester) = (person(1), supervisor(None));
+    let item = |kind, id: &str| TimelineItem { kind, id: id.into(), ..TimelineItem::default() };
+    let call = TimelineItem { recordings: vec!["r".into()], ..item("call", "a") };
+    let merged = |after, items| {
+        let query = TimelineQuery {
+            subject: &subject,
+            requester: &requester,
+            before: (0, after),
+            limit: 9,
+        };
+        json!(
+            query
+                .merge(items)
+                .iter()
+                .map(|item| json!([item.kind, item.id, item.recordings]))
+                .collect::<Vec<_>>()
+        )
+    };
+    assert_eq!(
+        merged("", vec![call.clone(), item("call", "b"), item("campaign-attempt", "a")]),
+        json!([["campaign-attempt", "a", ["r"]], ["call", "b", []]])
+    );
+    assert_eq!(merged("campaign-attempt.a", vec![call]), json!([]));
 }
 
 #[test]
@@ -383,6 +458,6 @@ fn an_erasure_waits_for_a_call_in_progress() {
 #[test]
 fn live_totals_count_the_last_hour() {
     let totals = Campaigns.totals(&Rows::with_a_day().db, TEN + 2 * HOUR).unwrap();
-    let expected = json!({ "running": 1, "leads_waiting": 200, "attempts_last_hour": 45, "answered_last_hour": 15, "abandoned_last_hour": 0 });
+    let expected = json!({ "running": 1, "leads_waiting": 200, "leads_for_agents": 0, "attempts_last_hour": 45, "answered_last_hour": 15, "abandoned_last_hour": 0 });
     assert_eq!(json!(totals), expected);
 }

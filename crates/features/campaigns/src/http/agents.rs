@@ -1,15 +1,16 @@
 //! The routes with which agents work in campaigns.
 
 use actix_web::{HttpResponse, web};
-use rusqlite::{Connection, OptionalExtension as _};
+use rusqlite::OptionalExtension as _;
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::Deserialize;
 use tandem_center::dialer::{DialerCommand, Progress, Refusal};
 use tandem_center::{AgentId, Center, Command, Index, Reply};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
 use tandem_http::commands::require;
-use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::endpoint::{Content, Endpoint, delete, get, post};
+use tandem_http::page::{Page, rows};
 use tandem_http::routes::Person;
 use tandem_http::shared::Api;
 use tandem_http::submit::{EditQuery, reader};
@@ -17,14 +18,15 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 
+use super::work_view::{CampaignWork, Current, work_of};
 use super::{BODY, Scope, caller_ids, execute, find, now};
-use crate::campaign::{self, Campaign};
+use crate::campaign::Campaign;
 use crate::command::CampaignCommand;
-use crate::leads::{self, CampaignLead, LeadState};
-use crate::picking::{self, Picked, RefusedLead};
-use crate::settings::{CampaignField, CampaignResult, CampaignResultKind};
+use crate::leads::CampaignLead;
+use crate::picking::{self, Picked};
+use crate::settings::{CampaignResultKind, DialingMode};
 use crate::work::{self, CampaignCallResult};
-use crate::{dialing, ensure, errors};
+use crate::{dialing, ensure, errors, holds};
 
 /// How often a request starts again when another agent or a change came between its reading and its writing.
 const TRIES_MAX: usize = 8;
@@ -54,6 +56,26 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .named("takeNextLead")
     .with_integers(&["campaign"])
     .of_role(Role::Agent)
+    .asks(|schemas| schemas.subschema_for::<NextLeadQuery>())
+    .gives(WORK),
+    get(
+        "/api/v1/campaigns/{campaign}/choices",
+        "The due leads that you can choose from in manual mode",
+        || web::get().to(choices),
+    )
+    .named("listLeadChoices")
+    .with_integers(&["campaign"])
+    .of_role(Role::Agent)
+    .asks(|schemas| schemas.subschema_for::<LeadChoicesQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CampaignLead>>())),
+    delete(
+        "/api/v1/campaigns/{campaign}/leads/{lead}/claim",
+        "Gives back a lead that you have taken or been given",
+        || web::delete().to(give_back),
+    )
+    .named("giveLeadBack")
+    .with_integers(&["campaign", "lead"])
+    .of_role(Role::Agent)
     .gives(WORK),
     post(
         "/api/v1/campaigns/{campaign}/leads/{lead}/dial",
@@ -66,56 +88,33 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .gives(WORK),
 ];
 
-/// What an agent has to do in campaigns.
-#[derive(Serialize, JsonSchema)]
-struct CampaignWork {
-    /// The lead that they talk to, owe a result for, or have taken.
-    current: Option<CampaignWorkItem>,
-    /// Their first 100 personal callbacks, the earliest first.
-    callbacks: Vec<CampaignLead>,
+/// Which lead to take.
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+struct NextLeadQuery {
+    /// A lead that you may dial: any that waits in manual mode, or your own. Without it, the next one.
+    lead: Option<i64>,
 }
 
-/// A lead with what an agent needs for its call.
-#[derive(Serialize, JsonSchema)]
-struct CampaignWorkItem {
-    /// The lead.
-    lead: CampaignLead,
-    /// The call that takes a result; none before the lead is dialled.
-    call: Option<String>,
-    /// The name of the campaign.
-    campaign_name: String,
-    /// What to read.
-    script: String,
-    /// What to fill in.
-    form: Vec<CampaignField>,
-    /// What to choose from.
-    results: Vec<CampaignResult>,
+/// Which leads to choose from.
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+struct LeadChoicesQuery {
+    /// The beginning of a number with its country code, or part of a name among the first 5,000 due leads.
+    q: String,
+    /// Rows: 100 unless given, 1,000 at most.
+    limit: Option<usize>,
 }
 
 type Answer = Result<HttpResponse, ErrorBody>;
 
-/// A lead, and its call if it has one.
-type Current = Option<(Option<String>, i64)>;
-
-fn work_of(db: &Connection, agent: &str, current: Current) -> rusqlite::Result<CampaignWork> {
-    let callbacks =
-        leads::select(db, "agent = ?1 AND state = 'callback' ORDER BY due_ms LIMIT 100", [agent])?;
-    let mut work = CampaignWork { current: None, callbacks };
-    if let Some((call, lead)) = current
-        && let Some(lead) = leads::get(db, lead)?
-        && let Some(Campaign { settings, .. }) = campaign::get(db, lead.campaign)?
-    {
-        let (campaign_name, script, form, results) =
-            (settings.name, settings.script, settings.form, settings.results);
-        work.current = Some(CampaignWorkItem { lead, call, campaign_name, script, form, results });
-    }
-    Ok(work)
+async fn view(api: &Api, who: &Claims, current: Current) -> Result<CampaignWork, ErrorBody> {
+    let (agent, scope, now) = (who.agent.clone(), Scope::of(api, who).await?, now(api));
+    Ok(reader(api, false).await?.ask(move |db| work_of(db, (&agent, &scope), current, now)).await?)
 }
 
 async fn answer(api: &Api, who: &Claims, current: Current) -> Answer {
-    let agent = who.agent.clone();
-    Ok(HttpResponse::Ok()
-        .json(reader(api, false).await?.ask(move |db| work_of(db, &agent, current)).await?))
+    Ok(HttpResponse::Ok().json(view(api, who, current).await?))
 }
 
 /// The call of a campaign that the agent's phone is in, its lead, and whether the customer has been connected.
@@ -139,15 +138,10 @@ async fn current(api: web::Data<Api>, Person(who): Person) -> Answer {
     }
     let (agent, now, records) = (who.agent.clone(), now(&api), reader(&api, true).await?);
     let current = records.ask(move |db| {
-        if let Some((call, lead)) = work::without_result(db, &agent)? {
-            return Ok(Some((Some(call), lead)));
+        if let Some(lead) = work::claimed(db, &agent, now)? {
+            return Ok(Some((None, lead.number)));
         }
-        let claimed = leads::select(
-            db,
-            "agent = ?1 AND state = 'waiting' AND claimed_until_ms > ?2 LIMIT 1",
-            (agent, now),
-        )?;
-        Ok(claimed.first().map(|lead| (None, lead.number)))
+        Ok(work::unfinished(db, &agent)?.into_iter().next().map(|(call, lead)| (Some(call), lead)))
     });
     answer(&api, &who, current.await?).await
 }
@@ -161,26 +155,67 @@ async fn workable(api: &Api, who: &Claims, number: i64) -> Result<Campaign, Erro
     Ok(campaign)
 }
 
-async fn refuse(api: &Api, leads: Vec<RefusedLead>) -> Result<(), ErrorBody> {
-    if !leads.is_empty() {
-        execute(api, None, None, &CampaignCommand::Refuse { leads }).await?;
+/// Blocks, postpones or holds the leads that are not called.
+async fn set_aside(api: &Api, picked: Picked, fingerprint: i64) -> Result<(), ErrorBody> {
+    for command in picked.into_commands(fingerprint) {
+        execute(api, None, None, &command).await?;
     }
     Ok(())
 }
 
-async fn next(api: web::Data<Api>, Person(who): Person, number: web::Path<i64>) -> Answer {
+async fn choices(
+    api: web::Data<Api>,
+    Person(who): Person,
+    number: web::Path<i64>,
+    query: web::Query<LeadChoicesQuery>,
+) -> Answer {
+    let campaign = workable(&api, &who, *number).await?;
+    ensure(campaign.settings.mode == DialingMode::Manual, errors::campaign_forbidden)?;
+    let (now, limit, asked) = (now(&api), rows(query.limit), query.0.q);
+    let records = reader(&api, false).await?;
+    let items =
+        records.ask(move |db| work::choices(db, campaign.number, &asked, now, limit)).await?;
+    Ok(HttpResponse::Ok().json(Page { items, next: None }))
+}
+
+async fn give_back(
+    api: web::Data<Api>,
+    Person(who): Person,
+    path: web::Path<(i64, i64)>,
+) -> Answer {
+    require(&who, Role::Agent)?;
+    execute(&api, Some(&who), None, &CampaignCommand::Unclaim { lead: path.1 }).await?;
+    current(api, Person(who)).await
+}
+
+async fn next(
+    api: web::Data<Api>,
+    Person(who): Person,
+    number: web::Path<i64>,
+    query: web::Query<NextLeadQuery>,
+) -> Answer {
+    let chosen = query.lead;
     for _ in 0..TRIES_MAX {
         let (campaign, agent, now) =
             (workable(&api, &who, *number).await?, who.agent_id(), now(&api));
         let records = reader(&api, false).await?;
-        let Picked { mut leads, refused } =
-            records.ask(move |db| work::next(db, &campaign, &agent, now, rand::random())).await?;
-        if leads.is_empty() && refused.is_empty() {
-            return answer(&api, &who, None).await;
-        }
-        refuse(&api, refused).await?;
-        let Some(lead) = leads.pop().map(|picked| picked.lead) else { continue };
-        if lead.state == LeadState::Waiting {
+        let picked = records.ask(move |db| match chosen {
+            Some(lead) => work::chosen(db, &campaign, &agent, lead, now),
+            None => work::next(db, &campaign, &agent, now, rand::random()).map(Some),
+        });
+        let mut picked = picked.await?.ok_or_else(errors::campaign_lead_taken)?;
+        let (lead, refusal) = (picked.leads.pop(), picked.refused.first().map(|lead| lead.refusal));
+        // Nothing is spoken in an agent's call, so no lead is held here.
+        set_aside(&api, picked, 0).await?;
+        let lead = match (lead, refusal) {
+            (Some(picked), _) => picked.lead,
+            (None, Some(_)) if chosen.is_none() => continue,
+            (None, Some(refusal)) => {
+                return Err(errors::campaign_call_refused(picking::rule(refusal)));
+            }
+            (None, None) => return answer(&api, &who, None).await,
+        };
+        if lead.state.is_pooled() {
             match execute(&api, Some(&who), None, &CampaignCommand::Claim { lead: lead.number })
                 .await
             {
@@ -222,20 +257,23 @@ async fn try_dial(
     let (agent, now, copy) = (who.agent_id(), now(api), campaign.clone());
     let picked =
         reader(api, false).await?.ask(move |db| work::chosen(db, &copy, &agent, lead, now)).await?;
-    let Picked { leads, refused } = picked.ok_or_else(errors::campaign_lead_taken)?;
-    if let Some(refusal) = refused.first().map(|lead| lead.refusal) {
-        refuse(api, refused).await?;
-        return Ok(Err(refusal));
-    }
+    let mut picked = picked.ok_or_else(errors::campaign_lead_taken)?;
     let Some(egress) = caller_ids(api).await?.egress(&campaign.settings) else {
         return Ok(Err(Refusal::NoRoute));
     };
     let copy = campaign.clone();
     let state = read(&*api.backend, Freshness::Local, move |center| {
-        (dialing::has_terms(center, &copy, &egress), dialing::owners(center))
+        picked.hold_unroutable(center, &egress);
+        let fingerprint = holds::fingerprint(center, &copy, &egress);
+        (picked, fingerprint, dialing::has_terms(center, &copy, &egress), dialing::owners(center))
     });
+    let (picked, fingerprint, has_terms, owners) = state.await?;
+    if picked.leads.is_empty() {
+        let refusal = picked.refused.first().map_or(Refusal::NoRoute, |lead| lead.refusal);
+        set_aside(api, picked, fingerprint).await?;
+        return Ok(Err(refusal));
+    }
     // The worker sets the terms a moment after the campaign starts.
-    let (has_terms, owners) = state.await?;
     if !has_terms {
         tokio::time::sleep(crate::worker::TICK).await;
         return Ok(Err(Refusal::Stale));
@@ -243,17 +281,12 @@ async fn try_dial(
     let here = Some(api.backend.node()).filter(|here| owners.contains(here));
     let Some(owner) = here.or(owners.first().copied()) else { return Ok(Err(Refusal::NoNode)) };
     let (call, salt) = api.backend.new_call();
-    let batch = dialing::batch(&campaign, &leads, (seen, now), || (call, salt, owner));
+    let batch = dialing::batch(&campaign, &picked.leads, (seen, now), || (call, salt, owner));
     let reply =
         api.backend.submit(Command::Dialer(DialerCommand::Dial(Box::new(batch)))).await?.reply;
     let Reply::Dialed { refused: Some(refusal), .. } = reply else {
         return Ok(Ok(call.to_string()));
     };
-    if refusal == Refusal::NoRoute {
-        let unroutable =
-            leads.iter().map(|picked| RefusedLead { lead, due_ms: picked.lead.due_ms, refusal });
-        refuse(api, unroutable.collect()).await?;
-    }
     Ok(Err(refusal))
 }
 
@@ -265,18 +298,23 @@ async fn save_result(
     payload: web::Payload,
 ) -> Answer {
     require(&who, Role::Agent)?;
-    let (call, result) =
+    let (call, mut result) =
         (call.into_inner(), json::<Box<CampaignCallResult>>(&who, payload, BODY).await?);
     let live = live_call(&api, who.agent_id()).await?;
     let is_talking = live.is_some_and(|(id, _, is_connected)| id == call && is_connected);
     let (id, records) = (call.clone(), reader(&api, true).await?);
-    let select = "SELECT campaign FROM campaign_attempt WHERE call = ?1";
-    let number =
-        records.ask(move |db| db.query_row(select, [id], |row| row.get(0)).optional()).await?;
-    let campaign = find(&api, number.ok_or_else(errors::campaign_attempt_not_yours)?).await?;
+    let select = "SELECT campaign, lead FROM campaign_attempt WHERE call = ?1";
+    let found = records
+        .ask(move |db| db.query_row(select, [id], |row| <(i64, i64)>::try_from(row)).optional());
+    let (number, lead) = found.await?.ok_or_else(errors::campaign_attempt_not_yours)?;
+    let (campaign, copy, now) = (find(&api, number).await?, result.clone(), now(&api));
     let opts_out =
         campaign.settings.result_kind(&result.result) == Some(CampaignResultKind::DoNotCall);
+    let booked = records.ask(move |db| work::booking(db, &campaign, lead, &copy, now)).await?;
+    result.callback_ms = booked.as_ref().and_then(|booked| booked.due_ms).or(result.callback_ms);
     let command = CampaignCommand::SaveResult { call, result, is_talking, opts_out };
     execute(&api, Some(&who), query.0.command, &command).await?;
-    answer(&api, &who, None).await
+    let mut work = view(&api, &who, None).await?;
+    work.booked = booked;
+    Ok(HttpResponse::Ok().json(work))
 }

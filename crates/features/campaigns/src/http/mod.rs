@@ -3,9 +3,11 @@
 pub(crate) mod agents;
 pub(crate) mod do_not_call;
 pub(crate) mod planning;
+pub(crate) mod supervising;
+mod work_view;
 
-use tandem_center::Center;
 use tandem_center::directory::Role;
+use tandem_center::{AgentId, Center};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader};
@@ -31,7 +33,10 @@ pub(crate) struct Scope {
 
 impl Scope {
     pub(crate) async fn of(api: &Api, who: &Claims) -> Result<Self, ErrorBody> {
-        let agent = who.agent_id();
+        Self::of_agent(api, who.agent_id()).await
+    }
+
+    async fn of_agent(api: &Api, agent: AgentId) -> Result<Self, ErrorBody> {
         let scope = read(&*api.backend, Freshness::Local, move |center| {
             let Some(person) = center.directory().agents.get(&agent) else {
                 return Self::default();

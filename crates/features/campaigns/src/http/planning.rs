@@ -26,7 +26,8 @@ use crate::settings::{CampaignSettings, DialingMode};
 use crate::status::{self, CampaignStatus, CampaignSummary};
 use crate::{checks, ensure, errors};
 
-const DETAILS: Content = Content::Json(|schemas| schemas.subschema_for::<CampaignDetails>());
+pub(super) const DETAILS: Content =
+    Content::Json(|schemas| schemas.subschema_for::<CampaignDetails>());
 
 pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/campaigns", "Your campaigns, and why each dials or does not", || {
@@ -199,7 +200,7 @@ async fn list(
         .json(Page::of(summaries.into_iter(), limit, |summary| summary.number.to_string())))
 }
 
-async fn details(api: &Api, number: i64) -> Answer {
+pub(super) async fn details(api: &Api, number: i64) -> Answer {
     let (campaign, caller_ids, now) = (find(api, number).await?, caller_ids(api).await?, now(api));
     let (records, copy) = (reader(api, false).await?, campaign.clone());
     let (facts, lists) = records
@@ -224,6 +225,7 @@ async fn checked(
         settings.time_zone =
             directory.calendars.values().next().map_or("UTC", |first| &first.zone).to_owned();
     }
+    settings.translate_default_results();
     checks::check(&settings)?;
     if let Some(queue) = settings.unknown_queue(&directory) {
         return Err(errors::campaign_queue_unknown(format_args!("{queue:.64}")));

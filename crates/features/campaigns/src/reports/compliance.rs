@@ -71,6 +71,11 @@ pub struct CampaignDay {
     pub limit_percent: f64,
     /// False if the day is above its limit even if people answer all calls in progress.
     pub within_limit: bool,
+    /// Calls that counted as answered until an agent marked them as mailboxes.
+    pub marked_mailboxes: i64,
+    /// Whether it is within its limit by the centre's own count, which includes those.
+    #[serde(skip)]
+    pub(crate) guard_held: bool,
 }
 
 /// A rule set, and when a campaign dialled under it.
@@ -85,7 +90,7 @@ pub struct CampaignRulesUsed {
 }
 
 /// Widens a period to whole days: a part of a day says nothing about that day's limit.
-pub(super) fn whole_days(zone: &TimeZone, (from, to): Period) -> Period {
+pub(crate) fn whole_days(zone: &TimeZone, (from, to): Period) -> Period {
     let midnight = zone.to_timestamp(local(zone, from).date().at(0, 0, 0, 0));
     let begins = midnight.map_or(from, |midnight| midnight.as_millisecond());
     (begins, day_ends(zone, to.saturating_sub(1)).unwrap_or(to))
@@ -118,7 +123,7 @@ pub fn compliance(
         let refusals: Vec<(String, i64)> = all(db, sql, (number, from, to), |row| row.try_into())?;
         Ok(CampaignCompliance {
             campaign: number,
-            name: campaign.name.clone(),
+            name: campaign.settings.name.clone(),
             days: days(db, &history, number, (from, to))?,
             rule_sets,
             refusals: refusals.into_iter().collect(),
@@ -135,15 +140,22 @@ pub(crate) fn days(
     (from, to): Period,
 ) -> rusqlite::Result<Vec<CampaignDay>> {
     let mut select = db.prepare_cached(&format!(
-        "SELECT started_ms, revision, outcome IS NULL, coalesce({ANSWERED}, 0), abandoned FROM campaign_attempt
+        "SELECT started_ms, revision, outcome IS NULL, coalesce({ANSWERED}, 0), abandoned,
+           outcome IS 'mailbox' AND connected_ms IS NOT NULL FROM campaign_attempt
          WHERE campaign = ?1 AND started_ms >= ?2 AND started_ms < ?3 ORDER BY started_ms"
     ))?;
     let (mut days, mut ends) = (Vec::new(), i64::MIN);
     let mut rows = select.query((campaign, from, to))?;
     let utc = TimeZone::UTC;
     while let Some(row) = rows.next()? {
-        let (at, revision, in_progress, answered, abandoned): (i64, i64, i64, i64, i64) =
-            row.try_into()?;
+        let (at, revision, in_progress, answered, abandoned, marked): (
+            i64,
+            i64,
+            i64,
+            i64,
+            i64,
+            i64,
+        ) = row.try_into()?;
         // The audit names attempts without rules.
         let (zone, limit) = history
             .get(campaign, revision)
@@ -161,12 +173,15 @@ pub(crate) fn days(
         day.in_progress += in_progress;
         day.answered += answered;
         day.abandoned += abandoned;
+        day.marked_mailboxes += marked;
     }
     let judged = days.into_iter().map(|(limit, day)| CampaignDay {
         abandoned_percent: percent(day.abandoned, day.answered),
         limit_percent: f64::from(limit) / 100.0,
         within_limit: day.abandoned * i64::from(WHOLE)
             <= i64::from(limit) * (day.answered + day.in_progress),
+        guard_held: day.abandoned * i64::from(WHOLE)
+            <= i64::from(limit) * (day.answered + day.in_progress + day.marked_mailboxes),
         ..day
     });
     Ok(judged.collect())

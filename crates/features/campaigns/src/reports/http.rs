@@ -1,5 +1,6 @@
 //! The routes of the reports on campaigns. A supervisor gets those of the campaigns that they supervise.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use actix_web::{HttpResponse, web};
@@ -39,7 +40,7 @@ tandem_protocol::errors! {
 pub(crate) const ROUTES: &[Endpoint] = &[
     get(
         "/api/v1/reports/campaigns",
-        "The results of campaigns by campaign, list, agent, hour, outcome or result",
+        "The results of campaigns by campaign, list, agent, time, script, outcome or result",
         || web::get().to(get_results),
     )
     .named("getCampaignReport")
@@ -75,20 +76,36 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .gives(Content::Sheet),
 ];
 
+/// The campaigns that are asked for, or none for all, and the period.
+type Choice = (BTreeSet<i64>, u64, Option<u64>);
+
 /// Declares a query that chooses campaigns and a period, and has these further fields.
 macro_rules! query {
     ($name:ident { $($fields:tt)* }) => {
         /// Which campaigns and attempts to report on.
-        #[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+        #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
         #[serde(deny_unknown_fields, default)]
         struct $name {
             /// The number of one campaign; all that you supervise by default.
             campaign: Option<i64>,
+            /// The numbers of several campaigns, comma-separated.
+            campaigns: Option<String>,
             /// Dialled at or after, in Unix milliseconds.
             from: u64,
             /// Dialled before, in Unix milliseconds.
             to: Option<u64>,
             $($fields)*
+        }
+
+        impl $name {
+            fn choice(&self) -> Result<Choice, ErrorBody> {
+                let listed = self.campaigns.iter().flat_map(|numbers| numbers.split(','));
+                let listed = listed.map(|text| {
+                    text.trim().parse().map_err(|_| campaign_report_not_found(format_args!("{text:.32}")))
+                });
+                let numbers = listed.chain(self.campaign.map(Ok)).collect::<Result<_, _>>()?;
+                Ok((numbers, self.from, self.to))
+            }
         }
     };
 }
@@ -145,7 +162,7 @@ impl Rules for Exports {
 async fn report<T: Send + 'static>(
     api: &Api,
     Who(who): &Who,
-    (campaign, from, to): (Option<i64>, u64, Option<u64>),
+    (numbers, from, to): Choice,
     compute: impl FnOnce(&Connection, &[Reported], Period) -> rusqlite::Result<T> + Send + 'static,
 ) -> Result<T, ErrorBody> {
     require(who, Role::Supervisor)?;
@@ -157,11 +174,11 @@ async fn report<T: Send + 'static>(
     let answer = records.ask_within(REPORT_TIMEOUT, move |db| {
         let _snapshot = tandem_store::snapshot(db)?;
         let mut campaigns = reported(db, |settings| scope.plans(settings))?;
-        if let Some(number) = campaign {
-            campaigns.retain(|campaign| campaign.number == number);
-            if campaigns.is_empty() {
-                return Ok(Err(campaign_report_not_found(number)));
-            }
+        campaigns.retain(|campaign| numbers.is_empty() || numbers.contains(&campaign.number));
+        if let Some(number) =
+            numbers.iter().find(|number| campaigns.iter().all(|of| of.number != **number))
+        {
+            return Ok(Err(campaign_report_not_found(number)));
         }
         compute(db, &campaigns, period).map(Ok)
     });
@@ -173,10 +190,10 @@ async fn get_results(
     who: Who,
     query: web::Query<CampaignReportQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let CampaignReportQuery { campaign, from, to, by } = query.0;
+    let by = query.by;
     let compute =
         move |db: &Connection, campaigns: &[Reported], period| results(db, campaigns, period, by);
-    Ok(HttpResponse::Ok().json(report(&api, &who, (campaign, from, to), compute).await?))
+    Ok(HttpResponse::Ok().json(report(&api, &who, query.choice()?, compute).await?))
 }
 
 async fn get_answers(
@@ -184,7 +201,7 @@ async fn get_answers(
     who: Who,
     query: web::Query<CampaignPeriodQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let questions = report(&api, &who, (query.campaign, query.from, query.to), answers).await?;
+    let questions = report(&api, &who, query.choice()?, answers).await?;
     Ok(HttpResponse::Ok().json(CampaignAnswerReport { questions }))
 }
 
@@ -193,7 +210,7 @@ async fn get_compliance(
     who: Who,
     query: web::Query<CampaignPeriodQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let campaigns = report(&api, &who, (query.campaign, query.from, query.to), compliance).await?;
+    let campaigns = report(&api, &who, query.choice()?, compliance).await?;
     Ok(HttpResponse::Ok().json(CampaignComplianceReport { campaigns }))
 }
 
@@ -203,14 +220,14 @@ async fn export(
     query: web::Query<CampaignExportQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Supervisor)?;
-    let CampaignExportQuery { campaign, from, to, sheet, by, format } = query.0;
+    let CampaignExportQuery { campaign, from, to, sheet, by, format, .. } = *query;
     let alone = ONE_FILE.lock().await;
     let compute = move |db: &Connection, campaigns: &[Reported], period| {
         table(db, campaigns, period, sheet, by)
     };
-    let rows = report(&api, &who, (campaign, from, to), compute).await??.into_iter();
+    let rows = report(&api, &who, query.choice()?, compute).await??.into_iter();
     if sheet == CampaignSheet::Attempts && rows.len() > 1 {
-        let what = serde_json::json!({ "campaign": campaign, "from": from, "to": to, "attempts": rows.len() - 1 });
+        let what = serde_json::json!({ "campaign": campaign, "campaigns": query.campaigns, "from": from, "to": to, "attempts": rows.len() - 1 });
         submit::<Exports>(&api, Some(&who.0), None, &what.to_string()).await?;
     }
     let (folder, name) =

@@ -26,10 +26,16 @@ pub type Period = (i64, i64);
 pub struct Reported {
     /// Its number.
     pub number: i64,
-    /// Its name.
-    pub name: String,
+    /// Its present settings.
+    pub settings: CampaignSettings,
     /// The time zone of its days and hours.
     pub zone: TimeZone,
+}
+
+impl Reported {
+    pub(crate) fn new(number: i64, settings: CampaignSettings) -> rusqlite::Result<Self> {
+        Ok(Self { number, zone: zone(&settings.time_zone)?, settings })
+    }
 }
 
 /// The campaigns whose settings are wanted, the oldest first.
@@ -39,8 +45,7 @@ pub fn reported(
 ) -> rusqlite::Result<Vec<Reported>> {
     let campaigns = all(db, "SELECT number, settings FROM campaign ORDER BY number", [], |row| {
         let (number, settings): (i64, CampaignSettings) = (row.get(0)?, of_json(row, 1)?);
-        let (is_wanted, zone) = (is_wanted(&settings), zone(&settings.time_zone)?);
-        Ok(is_wanted.then_some(Reported { number, name: settings.name, zone }))
+        is_wanted(&settings).then(|| Reported::new(number, settings)).transpose()
     })?;
     Ok(campaigns.into_iter().flatten().collect())
 }

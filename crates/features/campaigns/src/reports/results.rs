@@ -1,17 +1,20 @@
-//! What came of the attempts of a period, in groups, and what people answered.
+//! The results and costs of the attempts of a period, in groups, and what people answered.
 
 use std::collections::BTreeMap;
 
 use rusqlite::{Connection, Row};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_store::{all, of_json};
+use tandem_store::all;
 
 use super::{ANSWERED, Period, Reported, local, percent};
-use crate::settings::CampaignSettings;
+use crate::calling_rules::WEEKDAYS;
+use crate::campaign;
+use crate::leads::LeadState;
+use crate::settings::CampaignCosts;
 
-/// An hour with fewer attempts is never named as the best: its rate is mostly chance.
-const BEST_HOUR_ATTEMPTS_MIN: i64 = 30;
+/// A time with fewer attempts is never named as the best: its rate is mostly chance.
+const BEST_TIME_ATTEMPTS_MIN: i64 = 30;
 
 /// Different answers that are listed for a question. The others are counted.
 const ANSWERS_MAX: usize = 50;
@@ -29,7 +32,15 @@ pub enum CampaignGrouping {
     Agent,
     /// The hour of the day in the campaign's time zone, `00` to `23`.
     Hour,
-    /// What came of the call, such as `busy`.
+    /// The date in that time zone.
+    Day,
+    /// The day of the week, `mon` to `sun`.
+    Weekday,
+    /// The day of the week and the hour, such as `mon 09`.
+    WeekdayHour,
+    /// The script, or the spoken texts of an agentless campaign. `4.2` is the second one of campaign 4.
+    Script,
+    /// The outcome of the call, such as `busy`.
     Outcome,
     /// The result that the agent chose.
     Result,
@@ -54,15 +65,32 @@ pub struct CampaignFigures {
     pub amount: i64,
     /// Milliseconds of conversation with agents.
     pub talk_ms: i64,
+    /// `answered` in percent of `attempts`.
+    pub answered_percent: Option<f64>,
+    /// `sold` in percent of `reached`.
+    pub sold_percent: Option<f64>,
+    /// Those after which the lead was handed over to agents.
+    pub handed_over: i64,
+    /// What they cost at the campaign's present rates, in hundredths.
+    pub cost: i64,
+    /// `cost` for each sale.
+    pub cost_per_sale: Option<i64>,
+    /// `cost` before it is rounded.
+    #[serde(skip)]
+    exact_cost: f64,
 }
 
 /// The attempts that have something in common.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, JsonSchema)]
 pub struct CampaignGroup {
-    /// The number of the campaign or list, the agent, hour, outcome or result. Empty for attempts without one.
+    /// The number of the campaign or list, the agent, time, script, outcome or result. Empty for attempts without one.
     pub key: String,
-    /// The name of the campaign or list.
+    /// The name of the campaign or list, or the label of the result.
     pub name: Option<String>,
+    /// With `by=script`: its text.
+    pub script: Option<String>,
+    /// With `by=campaign`: the present limit on `abandoned_percent`.
+    pub limit_percent: Option<f64>,
     /// Its figures.
     #[serde(flatten)]
     pub figures: CampaignFigures,
@@ -77,19 +105,85 @@ pub struct CampaignReport {
     pub total: CampaignFigures,
     /// With `by=hour`: the hour in which people answered the largest share of attempts, of those with at least 30.
     pub best_hour: Option<u8>,
+    /// The key of that group, also with `by=weekday` and `by=weekday-hour`.
+    pub best_time: Option<String>,
+    /// The leads that wait for an agent now, whatever the period.
+    pub leads_for_agents: i64,
 }
 
 impl CampaignFigures {
-    fn add(&mut self, row: &Row<'_>) -> rusqlite::Result<()> {
-        let Self { attempts, answered, reached, abandoned, sold, amount, talk_ms, .. } = self;
+    fn add(&mut self, row: &Row<'_>, costs: CampaignCosts) -> rusqlite::Result<()> {
+        let Self {
+            attempts, answered, reached, abandoned, sold, amount, talk_ms, handed_over, ..
+        } = self;
         for (column, sum) in
-            (2..).zip([attempts, answered, reached, abandoned, sold, amount, talk_ms])
+            (2..).zip([attempts, answered, reached, abandoned, sold, amount, talk_ms, handed_over])
         {
             *sum = sum.saturating_add(row.get(column)?);
         }
+        let (dialled, line_ms, agent_ms): (f64, f64, f64) =
+            (row.get(10)?, row.get(11)?, row.get(12)?);
+        let cost = dialled * costs.per_attempt
+            + line_ms / 60e3 * costs.per_minute
+            + agent_ms / 3_600e3 * costs.per_agent_hour;
+        self.exact_cost += 100.0 * cost;
+        self.cost = self.exact_cost.round() as i64;
+        self.cost_per_sale =
+            (self.sold > 0).then(|| (self.exact_cost / self.sold as f64).round() as i64);
         self.abandoned_percent = percent(self.abandoned, self.answered);
+        self.answered_percent = percent(self.answered, self.attempts);
+        self.sold_percent = percent(self.sold, self.reached);
         Ok(())
     }
+}
+
+/// The scripts of a campaign's revisions, each with its number. A script that comes back keeps its number.
+fn scripts(db: &Connection, campaign: i64) -> rusqlite::Result<BTreeMap<i64, (i64, String)>> {
+    let select = "SELECT revision, dense_rank() OVER (ORDER BY first), script FROM
+        (SELECT revision, script, min(revision) OVER (PARTITION BY script) AS first FROM campaign_rules WHERE campaign = ?1)";
+    let rows = all(db, select, [campaign], |row| Ok((row.get(0)?, (row.get(1)?, row.get(2)?))))?;
+    Ok(rows.into_iter().collect())
+}
+
+/// The empty group for a row's number and text, and the numbers by which it is sorted before its key.
+fn group(
+    db: &Connection,
+    (campaign, scripts): (&Reported, &BTreeMap<i64, (i64, String)>),
+    by: CampaignGrouping,
+    (number, text): (i64, String),
+) -> rusqlite::Result<((i64, i64), CampaignGroup)> {
+    use CampaignGrouping as By;
+    let (settings, time) = (&campaign.settings, local(&campaign.zone, number));
+    let weekday = time.weekday().to_monday_zero_offset();
+    let (day, hour) = (WEEKDAYS[weekday as usize], format!("{:02}", time.hour()));
+    let mut group = CampaignGroup::default();
+    let (place, key) = match by {
+        By::Campaign => {
+            group.name = Some(settings.name.clone());
+            group.limit_percent = Some(settings.rules.abandon_percent);
+            ((number, 0), number.to_string())
+        }
+        By::List => {
+            let select = "SELECT name FROM campaign_list WHERE number = ?1";
+            group.name = all(db, select, [number], |row| row.get(0))?.pop();
+            ((number, 0), number.to_string())
+        }
+        By::Script => {
+            let (version, script) = scripts.get(&number).cloned().unwrap_or_default();
+            (group.name, group.script) = (Some(settings.name.clone()), Some(script));
+            ((campaign.number, version), format!("{}.{version}", campaign.number))
+        }
+        By::Hour => ((0, 0), hour),
+        By::Day => ((0, 0), time.date().to_string()),
+        By::Weekday => ((weekday.into(), 0), day.to_owned()),
+        By::WeekdayHour => ((weekday.into(), 0), format!("{day} {hour}")),
+        By::Result => {
+            group.name = (!text.is_empty()).then(|| settings.result_label(&text).to_owned());
+            ((0, 0), text)
+        }
+        By::Agent | By::Outcome => ((0, 0), text),
+    };
+    Ok((place, CampaignGroup { key, ..group }))
 }
 
 /// The results of these campaigns together.
@@ -100,51 +194,51 @@ pub fn results(
     by: CampaignGrouping,
 ) -> rusqlite::Result<CampaignReport> {
     use CampaignGrouping as By;
-    // Each key is a number and a text, by which groups are also sorted.
     let key = match by {
         By::Campaign => "campaign, ''",
         By::List => "list, ''",
+        By::Script => "revision, ''",
         By::Agent => "0, coalesce(agent, '')",
         // Every time zone is a whole number of quarter hours from UTC.
-        By::Hour => "started_ms / 900000 * 900000, ''",
+        By::Hour | By::Day | By::Weekday | By::WeekdayHour => "started_ms / 900000 * 900000, ''",
         By::Outcome => "0, outcome",
         By::Result => "0, coalesce(result, '')",
     };
     let mut select = db.prepare_cached(&format!(
         "SELECT {key}, count(*), sum({ANSWERED}), sum(outcome IN ('connected', 'reached')), sum(abandoned), sum(is_sale),
-           sum(is_sale * coalesce(amount, 0)), sum(talk_ms)
+           sum(is_sale * coalesce(amount, 0)), sum(talk_ms), sum(handed_over), total(outcome != 'not-dialed' AND NOT trunk_fault),
+           total(ended_ms - answered_ms), total(iif(agent_first, ended_ms - started_ms, talk_ms))
          FROM campaign_attempt WHERE campaign = ?1 AND started_ms >= ?2 AND started_ms < ?3 AND outcome IS NOT NULL GROUP BY 1, 2"
     ))?;
-    let (mut groups, mut total) = (BTreeMap::<_, CampaignGroup>::new(), CampaignFigures::default());
+    let (mut groups, mut report) = (BTreeMap::new(), CampaignReport::default());
     for campaign in campaigns {
+        let scripts =
+            if by == By::Script { scripts(db, campaign.number)? } else { BTreeMap::new() };
         let mut rows = select.query((campaign.number, from, to))?;
         while let Some(row) = rows.next()? {
-            let (number, text): (i64, String) = (row.get(0)?, row.get(1)?);
-            let (number, key, name) = match by {
-                By::Campaign => (number, number.to_string(), Some(campaign.name.clone())),
-                By::List => {
-                    let sql = "SELECT name FROM campaign_list WHERE number = ?1";
-                    (number, number.to_string(), all(db, sql, [number], |row| row.get(0))?.pop())
-                }
-                By::Hour => (0, format!("{:02}", local(&campaign.zone, number).hour()), None),
-                By::Agent | By::Outcome | By::Result => (0, text, None),
-            };
-            let empty = CampaignGroup { key: key.clone(), name, ..CampaignGroup::default() };
-            groups.entry((number, key)).or_insert(empty).figures.add(row)?;
-            total.add(row)?;
+            let (place, empty) = group(db, (campaign, &scripts), by, (row.get(0)?, row.get(1)?))?;
+            let group = groups.entry((place, empty.key.clone())).or_insert(empty);
+            group.figures.add(row, campaign.settings.costs)?;
+            report.total.add(row, campaign.settings.costs)?;
         }
+        let lists = campaign::lists(db, campaign.number)?;
+        report.leads_for_agents +=
+            lists.iter().filter_map(|list| list.leads.get(&LeadState::NeedsAgent)).sum::<i64>();
     }
-    let groups: Vec<_> = groups.into_values().collect();
-    let best_hour = if by == By::Hour { best_hour(&groups) } else { None };
-    Ok(CampaignReport { groups, total, best_hour })
+    report.groups = groups.into_values().collect();
+    if matches!(by, By::Hour | By::Weekday | By::WeekdayHour) {
+        report.best_time = best_time(&report.groups);
+        report.best_hour = report.best_time.as_ref().and_then(|key| key.parse().ok());
+    }
+    Ok(report)
 }
 
-fn best_hour(hours: &[CampaignGroup]) -> Option<u8> {
-    let telling = hours.iter().filter(|hour| {
-        hour.figures.attempts >= BEST_HOUR_ATTEMPTS_MIN && hour.figures.answered > 0
+fn best_time(times: &[CampaignGroup]) -> Option<String> {
+    let telling = times.iter().filter(|time| {
+        time.figures.attempts >= BEST_TIME_ATTEMPTS_MIN && time.figures.answered > 0
     });
-    let rate = |hour: &CampaignGroup| hour.figures.answered as f64 / hour.figures.attempts as f64;
-    telling.max_by(|one, other| rate(one).total_cmp(&rate(other)))?.key.parse().ok()
+    let rate = |time: &CampaignGroup| time.figures.answered as f64 / time.figures.attempts as f64;
+    Some(telling.max_by(|one, other| rate(one).total_cmp(&rate(other)))?.key.clone())
 }
 
 /// What people answered to one question or form field.
@@ -182,11 +276,8 @@ pub fn answers(
          WHERE campaign = ?1 AND started_ms >= ?2 AND started_ms < ?3 AND value <> '' GROUP BY 1, 2 ORDER BY 1, 3 DESC, 2",
     )?;
     let mut found = Vec::new();
-    for campaign in campaigns.iter().map(|campaign| campaign.number) {
-        let settings: CampaignSettings =
-            db.query_row("SELECT settings FROM campaign WHERE number = ?1", [campaign], |row| {
-                of_json(row, 0)
-            })?;
+    for reported in campaigns {
+        let (campaign, settings) = (reported.number, reported.settings.clone());
         let asked = settings.questions.into_iter().map(|question| (question.name, question.text));
         let mut texts: BTreeMap<_, _> =
             asked.chain(settings.form.into_iter().map(|field| (field.name, field.label))).collect();

@@ -8,7 +8,7 @@ use tandem_protocol::error::ErrorBody;
 
 use super::compliance::{CampaignCompliance, compliance, whole_days};
 use super::results::{
-    CampaignAnswers, CampaignGroup, CampaignGrouping, CampaignReport, answers, results,
+    CampaignAnswers, CampaignFigures, CampaignGrouping, CampaignReport, answers, results,
 };
 use super::{Period, Reported, timestamp};
 
@@ -76,27 +76,39 @@ fn time(campaign: &Reported, at: i64) -> String {
     format!("{:.3}", at.display_with_offset(campaign.zone.to_offset(at)))
 }
 
+/// The last column has a script's text, marks the best time, or says how many leads wait for an agent.
 fn result_rows(report: CampaignReport) -> Table {
-    let total = CampaignGroup { key: "total".to_owned(), name: None, figures: report.total };
-    let rows =
-        report.groups.into_iter().chain([total]).map(|CampaignGroup { key, name, figures }| {
-            cells![
-                key,
-                name.unwrap_or_default(),
-                figures.attempts,
-                figures.answered,
-                figures.reached,
-                figures.abandoned,
-                decimal(figures.abandoned_percent),
-                figures.sold,
-                decimal(Some(figures.amount as f64 / 100.0)),
-                figures.talk_ms / 1_000,
-            ]
-        });
-    headed(
-        "key name attempts answered reached abandoned abandoned_percent sold amount talk_seconds",
-        rows,
-    )
+    let money = |hundredths: Option<i64>| decimal(hundredths.map(|amount| amount as f64 / 100.0));
+    let row = |key: &str, name: &str, figures: &CampaignFigures, remark: &str| {
+        cells![
+            key,
+            name,
+            figures.attempts,
+            figures.answered,
+            figures.reached,
+            figures.abandoned,
+            decimal(figures.abandoned_percent),
+            figures.sold,
+            money(Some(figures.amount)),
+            figures.talk_ms / 1_000,
+            decimal(figures.answered_percent),
+            decimal(figures.sold_percent),
+            figures.handed_over,
+            money(Some(figures.cost)),
+            money(figures.cost_per_sale),
+            remark,
+        ]
+    };
+    let groups = report.groups.iter().map(|group| {
+        let best = if report.best_time.as_ref() == Some(&group.key) { "best time" } else { "" };
+        let name = group.name.as_deref().unwrap_or_default();
+        row(&group.key, name, &group.figures, group.script.as_deref().unwrap_or(best))
+    });
+    let waiting = (report.leads_for_agents > 0)
+        .then(|| format!("leads waiting for an agent: {}", report.leads_for_agents));
+    let headings = "key name attempts answered reached abandoned abandoned_percent sold amount talk_seconds answered_percent
+        sold_percent handed_over cost cost_per_sale remark";
+    headed(headings, groups.chain([row("total", "", &report.total, &waiting.unwrap_or_default())]))
 }
 
 fn answer_rows(questions: &[CampaignAnswers]) -> Table {

@@ -2,12 +2,15 @@
 
 #![cfg(test)]
 
+mod handover;
+mod obstacles;
 mod office;
 
 use serde_json::{Value, json};
 use tandem_campaigns::campaign::{self, CampaignStage};
 use tandem_campaigns::command::CampaignCommand;
 use tandem_campaigns::leads::{LeadState, NewLead};
+use tandem_campaigns::live::{self, CampaignLines};
 use tandem_campaigns::{calling_rules, checks, do_not_call, picking, work};
 use tandem_center::dialer::{Refusal, Taker};
 use tandem_center::flow::IvrResult;
@@ -19,7 +22,7 @@ use self::office::{MINUTE, Office, START, agent, lead, phone, settings};
 const HOUR: i64 = 60 * MINUTE;
 
 fn agentless() -> Value {
-    json!({ "mode": "agentless", "message": "A \"quoted\" {text}\n[steps]" })
+    json!({ "mode": "agentless", "message": "A \"quoted\" {{text}}\n[steps]" })
 }
 
 fn reason<T: std::fmt::Debug>(result: Result<T, ErrorBody>) -> String {
@@ -64,7 +67,7 @@ fn a_sale_is_kept_with_its_form_and_only_its_agent_saves_it_once() {
     let form = json!({ "form": [{ "name": "plan", "label": "Plan", "choices": ["gold"], "required": true }] });
     let mut office = Office::running(&form, vec![lead(1)]);
     let call = office.talks();
-    assert_eq!(work::without_result(&office.db, "ana").unwrap(), Some((call.to_string(), 1)));
+    assert_eq!(work::unfinished(&office.db, "ana").unwrap(), [(call.to_string(), 1)]);
     let sale = json!({ "result": "sale", "amount": 990, "answers": { "plan": "gold" } });
     assert_eq!(reason(office.saves("bob", call, sale.clone())), "campaign-attempt-not-yours");
     assert_eq!(
@@ -277,4 +280,89 @@ fn the_example_rules_are_valid_and_bad_settings_name_their_cause() {
         let message = checks::check(&settings(&more)).unwrap_err().message;
         assert!(message.contains(cause), "{message}");
     }
+}
+
+#[test]
+fn default_results_are_in_the_campaigns_language_and_a_planners_own_stay() {
+    let label = |more: Value| {
+        let mut settings = settings(&more);
+        settings.translate_default_results();
+        settings.results[0].label.clone()
+    };
+    assert_eq!(label(json!({ "language": "zh" })), "成交");
+    assert_eq!(label(json!({ "results": [] })), "Sale");
+    assert_eq!(
+        label(
+            json!({ "language": "zh", "results": [{ "code": "s", "label": "Sold", "kind": "sale" }] })
+        ),
+        "Sold"
+    );
+}
+
+#[test]
+fn a_mailbox_that_an_agent_marks_is_retried_as_one_and_is_no_answer() {
+    let mut office = Office::running(&json!({}), vec![lead(1)]);
+    let call = office.talks();
+    office.saves("ana", call, json!({ "result": "mailbox" })).unwrap();
+    assert_eq!(office.texts("SELECT outcome FROM campaign_attempt"), ["mailbox"]);
+    assert_eq!(
+        (office.lead(1).state, office.lead(1).due_ms),
+        (LeadState::Waiting, office.now + 4 * HOUR)
+    );
+    assert_eq!(live::today(&office.db, &office.campaign(), office.now).unwrap().answered, 0);
+}
+
+#[test]
+fn desks_hear_of_changes_and_of_progress_once_for_many_calls() {
+    let mut office = Office::running(&agentless(), (1..=5).map(lead).collect());
+    let calls = office.dials();
+    office.answers(calls[0], 1);
+    office.fails(calls[1], 486);
+    assert_eq!(CampaignLines::of(&office.center, 1), CampaignLines { ringing: 3, talking: 1 });
+    let today =
+        |office: &Office, at| live::today(&office.db, &office.campaign(), at).unwrap().attempts;
+    assert_eq!([today(&office, START), today(&office, START + 13 * HOUR)], [1, 0]);
+    office
+        .tries(
+            "sue",
+            &CampaignCommand::ChangeList { campaign: 1, list: 1, paused: Some(true), weight: None },
+        )
+        .unwrap();
+    office.now += 2_000;
+    office.fires_deadlines();
+    let changes = office.changes("sue");
+    assert!(changes.iter().all(|change| change.subject == "campaigns" && change.about == 1));
+    let names: Vec<_> = changes.into_iter().map(|change| change.what).collect();
+    assert_eq!(names, ["changed", "changed", "changed", "list", "progress"]);
+    assert_eq!(office.changes("ana"), []);
+}
+
+#[test]
+fn in_manual_mode_an_agent_finds_leads_and_holds_one_at_a_time() {
+    let named = |number, name: &str| NewLead { name: name.into(), ..lead(number) };
+    let mut office =
+        Office::running(&json!({ "mode": "manual" }), vec![named(1, "Zoë Li"), named(20, "Bo")]);
+    let found = |office: &Office, asked| {
+        work::choices(&office.db, 1, asked, office.now, 9)
+            .unwrap()
+            .iter()
+            .map(|lead| lead.number)
+            .collect::<Vec<_>>()
+    };
+    assert_eq!(
+        [found(&office, ""), found(&office, "ZOË"), found(&office, "+49 30 555002")],
+        [vec![1, 2], vec![1], vec![2]]
+    );
+    office.tries("ana", &CampaignCommand::Claim { lead: 1 }).unwrap();
+    assert_eq!(found(&office, ""), [2]);
+    office.tries("ana", &CampaignCommand::Claim { lead: 2 }).unwrap();
+    assert_eq!((office.lead(1).claimant(office.now), office.next_of("ana")), (None, Some(2)));
+}
+
+#[test]
+fn abandonment_is_near_its_limit_from_95_percent_of_it() {
+    let rules = settings(&json!({})).rules;
+    let near = [(57, 2_000), (56, 2_000), (1, 34)]
+        .map(|(abandoned, answered)| rules.is_near_abandon_limit(abandoned, answered));
+    assert_eq!(near, [true, false, false]);
 }

@@ -6,10 +6,12 @@ use rusqlite::Connection;
 use serde_json::{Value, json};
 use tandem_campaigns::campaign::{self, Campaign, CampaignStage};
 use tandem_campaigns::command::CampaignCommand;
-use tandem_campaigns::dialing::{self, CallerIds};
+use tandem_campaigns::dialing::{self, CallerIds, Egress};
 use tandem_campaigns::leads::{self, CampaignLead, NewLead};
+use tandem_campaigns::picking::{self, Picked};
 use tandem_campaigns::settings::CampaignSettings;
-use tandem_campaigns::{Campaigns, Guards, checks, picking, status};
+use tandem_campaigns::status::{self, CampaignSummary};
+use tandem_campaigns::{Campaigns, Guards, checks, holds};
 use tandem_center::dialer::{Batch, DialerCommand, Taker};
 use tandem_center::directory::{
     AgentConfig, AnswersOn, OutboundRule, PasswordHash, QueueConfig, Role, TrunkConfig,
@@ -21,13 +23,15 @@ use tandem_center::{
 };
 use tandem_cluster::records::Records;
 use tandem_protocol::error::ErrorBody;
+use tandem_protocol::frame::Change;
 use tandem_records::{Row, Sink};
+use tandem_store::deadlines::Deadlines;
 use tandem_store::{Catalog, Failure, Handler, Rules, Transaction, entry, outcome};
 
 /// Monday, 24 November 2025, 10:00 UTC.
 pub(crate) const START: i64 = 1_763_978_400_000;
 pub(crate) const MINUTE: i64 = 60_000;
-const NODE: NodeId = NodeId(1);
+pub(crate) const NODE: NodeId = NodeId(1);
 
 /// Adds a list of campaign 1 with this weight, as an import would.
 struct Loader;
@@ -189,12 +193,56 @@ impl Office {
         tandem_store::all(&self.db, select, [], |row| row.get(0)).unwrap()
     }
 
-    pub(crate) fn status(&self) -> (String, Option<i64>) {
+    pub(crate) fn summary(&self) -> CampaignSummary {
         let facts = status::facts(&self.db, self.campaign(), self.now).unwrap();
-        let status = facts
-            .summary(&self.center, &CallerIds::of_directory(self.center.directory()), self.now)
-            .status;
+        facts.summary(&self.center, &CallerIds::of_directory(self.center.directory()), self.now)
+    }
+
+    pub(crate) fn status(&self) -> (String, Option<i64>) {
+        let status = self.summary().status;
         (status.code, status.until_ms)
+    }
+
+    /// What a person's desk was told. Sue is a supervisor.
+    pub(crate) fn changes(&self, who: &str) -> Vec<Change> {
+        use tandem_protocol::words::Role::{Agent, Supervisor};
+        let events = tandem_store::events::after(&self.db, 0).unwrap();
+        events
+            .iter()
+            .filter_map(|event| event.told(who, if who == "sue" { Supervisor } else { Agent }))
+            .collect()
+    }
+
+    pub(crate) fn fires_deadlines(&mut self) {
+        self.enters::<Deadlines>("", &()).unwrap();
+    }
+
+    pub(crate) fn configures(&mut self, change: impl FnOnce(&mut Directory)) {
+        let mut directory = directory();
+        change(&mut directory);
+        self.gives(Command::Configure(Box::new(directory)));
+    }
+
+    fn egress(&self) -> Egress {
+        CallerIds::of_directory(self.center.directory()).egress(&self.campaign().settings).unwrap()
+    }
+
+    fn fingerprint(&self) -> i64 {
+        holds::fingerprint(&self.center, &self.campaign(), &self.egress())
+    }
+
+    pub(crate) fn sets_aside(&mut self, picked: Picked) {
+        for command in picked.into_commands(self.fingerprint()) {
+            self.tries("", &command).unwrap();
+        }
+    }
+
+    /// Whether the worker finds held leads to release.
+    pub(crate) fn releases(&mut self) -> bool {
+        let under = self.fingerprint();
+        let has_any = holds::any_outdated(&self.db, 1, under).unwrap();
+        self.tries("", &CampaignCommand::Release { campaign: 1, under }).unwrap();
+        has_any
     }
 
     pub(crate) fn is_ready(&mut self, name: &str) {
@@ -210,14 +258,18 @@ impl Office {
     /// Sets the terms, and makes a batch for these takers. The refusals are committed.
     pub(crate) fn batch_for(&mut self, takers: &[Taker]) -> Batch {
         let campaign = self.campaign();
-        let egress =
-            CallerIds::of_directory(self.center.directory()).egress(&campaign.settings).unwrap();
-        self.gives(Command::Dialer(dialing::set_terms(&campaign, egress)));
+        self.gives(Command::Dialer(dialing::set_terms(&campaign, self.egress())));
         let seen = self.center.index();
-        let picked =
+        let mut picked =
             picking::pick(&self.db, &campaign, takers, self.now, self.calls.into()).unwrap();
-        self.tries("", &CampaignCommand::Refuse { leads: picked.refused }).unwrap();
-        dialing::batch(&campaign, &picked.leads, (seen, self.now), || {
+        picked.hold_unroutable(&self.center, &self.egress());
+        let batch = self.batch_of(&picked, seen);
+        self.sets_aside(picked);
+        batch
+    }
+
+    pub(crate) fn batch_of(&mut self, picked: &Picked, seen: u64) -> Batch {
+        dialing::batch(&self.campaign(), &picked.leads, (seen, self.now), || {
             self.calls += 1;
             (CallId::new(NODE, Millis(self.now as u64), self.calls), 7, NODE)
         })
@@ -252,6 +304,13 @@ impl Office {
 
     pub(crate) fn fails(&mut self, call: CallId, status: u16) {
         self.gives(Seen::LegFailed { leg: LegNumber(1), status }.of(call));
+    }
+
+    /// Unless the call has ended already.
+    pub(crate) fn agent_hangs_up(&mut self, call: CallId) {
+        if self.center.call(call).is_some() {
+            self.gives(Seen::LegEnded { leg: LegNumber(0), cause: Cause::HungUp }.of(call));
+        }
     }
 
     pub(crate) fn hangs_up(&mut self, call: CallId) {

@@ -1,0 +1,191 @@
+//! The routes with which supervisors watch running campaigns, and deal with leads that wait for somebody.
+
+use std::collections::BTreeSet;
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_center::AgentId;
+use tandem_http::backend::{Freshness, read};
+use tandem_http::body::json;
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, get, put};
+use tandem_http::page::{Page, rows};
+use tandem_http::routes::Person;
+use tandem_http::shared::Api;
+use tandem_http::submit::reader;
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::Role;
+
+use super::planning::{DETAILS, details};
+use super::{BODY, Scope, caller_ids, execute, now, planned};
+use crate::command::CampaignCommand;
+use crate::leads::{self, CampaignLead};
+use crate::live::{self, CampaignLines, CampaignLive};
+use crate::{campaign, ensure, errors, status, word};
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get(
+        "/api/v1/campaigns/live",
+        "Your running campaigns, with their calls and today's figures",
+        || web::get().to(live),
+    )
+    .named("listLiveCampaigns")
+    .of_role(Role::Supervisor)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CampaignLive>>())),
+    get(
+        "/api/v1/campaigns/choices",
+        "The queues, flows and caller IDs that your campaigns can use",
+        || web::get().to(choices),
+    )
+    .named("getCampaignChoices")
+    .of_role(Role::Supervisor)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<CampaignChoices>())),
+    get(
+        "/api/v1/campaigns/{campaign}/open-leads",
+        "The leads of all lists that need an agent, are personal callbacks, or are on hold",
+        || web::get().to(open_leads),
+    )
+    .named("listOpenLeads")
+    .with_integers(&["campaign"])
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<OpenLeadsQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CampaignLead>>())),
+    put(
+        "/api/v1/campaigns/{campaign}/leads/{lead}/agent",
+        "Gives a personal callback to another agent, or releases it",
+        || web::put().to(reassign),
+    )
+    .named("reassignCampaignCallback")
+    .with_integers(&["campaign", "lead"])
+    .of_role(Role::Supervisor)
+    .takes(|schemas| schemas.subschema_for::<CallbackAgent>())
+    .gives(DETAILS),
+];
+
+/// What a campaign's settings can name.
+#[derive(Serialize, JsonSchema)]
+struct CampaignChoices {
+    /// The queues whose campaigns you may plan.
+    queues: Vec<String>,
+    /// The configured flows.
+    flows: Vec<String>,
+    /// The numbers that trunks allow, the default first.
+    caller_ids: Vec<String>,
+}
+
+/// A state in which leads wait for somebody.
+#[derive(Clone, Copy, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+enum OpenLeadState {
+    /// Handed over to agents.
+    NeedsAgent,
+    /// A personal callback.
+    Callback,
+    /// On hold.
+    Held,
+}
+
+/// Which leads.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct OpenLeadsQuery {
+    /// Their state.
+    state: OpenLeadState,
+    /// The `next` of the page before.
+    after: Option<i64>,
+    /// Rows: 100 unless given, 1,000 at most.
+    limit: Option<usize>,
+}
+
+/// Who makes a callback.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CallbackAgent {
+    /// An agent of the campaign's queue. None: anybody.
+    agent: Option<String>,
+}
+
+type Answer = Result<HttpResponse, ErrorBody>;
+
+async fn live(api: web::Data<Api>, Person(who): Person) -> Answer {
+    require(&who, Role::Supervisor)?;
+    let (scope, caller_ids, now) =
+        (Scope::of(&api, &who).await?, caller_ids(&api).await?, now(&api));
+    let records = reader(&api, false).await?;
+    let found = records.ask(move |db| {
+        let theirs = campaign::running(db)?.into_iter().filter(|of| scope.plans(&of.settings));
+        let read =
+            |campaign| Ok((live::today(db, &campaign, now)?, status::facts(db, campaign, now)?));
+        theirs.map(read).collect::<rusqlite::Result<Vec<_>>>()
+    });
+    let mut items = Vec::new();
+    // One at a time, since the centre applies nothing while it is read.
+    for (today, facts) in found.await? {
+        let caller_ids = caller_ids.clone();
+        let item = read(&*api.backend, Freshness::Local, move |center| {
+            let rules = &facts.campaign.settings.rules;
+            CampaignLive {
+                summary: facts.summary(center, &caller_ids, now),
+                lines: CampaignLines::of(center, facts.campaign.number),
+                abandon_limit_percent: rules.abandon_percent,
+                near_abandon_limit: rules.is_near_abandon_limit(today.abandoned, today.answered),
+                today,
+            }
+        });
+        items.push(item.await?);
+    }
+    Ok(HttpResponse::Ok().json(Page { items, next: None }))
+}
+
+async fn choices(api: web::Data<Api>, Person(who): Person) -> Answer {
+    require(&who, Role::Supervisor)?;
+    let directory =
+        read(&*api.backend, Freshness::Local, |center| center.directory().clone()).await?;
+    let (scope, mut seen) = (Scope::of(&api, &who).await?, BTreeSet::new());
+    let queues = directory.queues.keys().map(ToString::to_string);
+    let numbers = caller_ids(&api).await?.0.into_iter().flat_map(|(_, numbers)| numbers);
+    Ok(HttpResponse::Ok().json(CampaignChoices {
+        queues: queues
+            .filter(|queue| scope.plans_all || scope.supervises.contains(queue))
+            .collect(),
+        flows: directory.flows.keys().map(ToString::to_string).collect(),
+        caller_ids: numbers.filter(|number| seen.insert(number.clone())).collect(),
+    }))
+}
+
+async fn open_leads(
+    api: web::Data<Api>,
+    Person(who): Person,
+    number: web::Path<i64>,
+    query: web::Query<OpenLeadsQuery>,
+) -> Answer {
+    let (campaign, limit) = (planned(&api, &who, *number).await?.number, rows(query.limit));
+    let values = (campaign, word(&query.state), query.after.unwrap_or(0), limit as i64 + 1);
+    let condition = "number IN (SELECT number FROM campaign_lead INDEXED BY campaign_lead_open
+        WHERE state IN ('needs-agent', 'callback', 'held') AND campaign = ?1 AND state = ?2 AND number > ?3
+        ORDER BY number LIMIT ?4) ORDER BY number";
+    let found =
+        reader(&api, false).await?.ask(move |db| leads::select(db, condition, values)).await?;
+    Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, |lead| lead.number.to_string())))
+}
+
+async fn reassign(
+    api: web::Data<Api>,
+    Person(who): Person,
+    path: web::Path<(i64, i64)>,
+    payload: web::Payload,
+) -> Answer {
+    let (campaign, lead) = *path;
+    let settings = planned(&api, &who, campaign).await?.settings;
+    let CallbackAgent { agent } = json(&who, payload, BODY).await?;
+    if let Some(name) = &agent {
+        let serves = match AgentId::parse(name) {
+            Ok(id) => Scope::of_agent(&api, id).await?.works_in(&settings),
+            Err(_) => false,
+        };
+        ensure(serves, || errors::campaign_agent_not_in_queue(format_args!("{name:.64}")))?;
+    }
+    execute(&api, Some(&who), None, &CampaignCommand::Reassign { campaign, lead, agent }).await?;
+    details(&api, campaign).await
+}

@@ -1,0 +1,176 @@
+//! Variables in spoken texts and scripts: `{name}`, `{phone}`, or any column of the lead's list.
+//!
+//! Columns are named by people, in any script and case, while a flow's variables have plain names. So each column that is
+//! spoken gets a flow variable of its own.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use tandem_center::dialer::Taker;
+use tandem_protocol::error::ErrorBody;
+
+use crate::leads::CampaignLead;
+use crate::settings::CampaignSettings;
+use crate::{ensure, errors};
+
+/// Keeps a lead's values apart from a flow's own variables.
+pub(crate) const VARIABLE_PREFIX: &str = "lead_value_";
+
+/// Different variables in all spoken texts of a campaign, and places for them in its script. More are refused.
+const VARIABLES_MAX: usize = 16;
+const SCRIPT_VARIABLES_MAX: usize = 200;
+
+/// A longer value, or a longer text with its values, would be cut when it is spoken. Its lead is put on hold.
+const VALUE_CHARACTERS_MAX: usize = 200;
+const SPOKEN_CHARACTERS_MAX: usize = 1_000;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Part<'a> {
+    Text(&'a str),
+    Variable(&'a str),
+    /// A brace that is neither doubled nor around a name.
+    Stray(&'a str),
+}
+
+fn parts(mut rest: &str) -> Vec<Part<'_>> {
+    let mut parts = Vec::new();
+    while let Some(at) = rest.find(['{', '}']) {
+        parts.push(Part::Text(&rest[..at]));
+        let (brace, after) = rest[at..].split_at(1);
+        let named = after.split_once('}').filter(|(name, _)| {
+            brace == "{" && !name.trim().is_empty() && !name.contains(['{', '\n'])
+        });
+        let (part, after) = match (after.strip_prefix(brace), named) {
+            (Some(after), _) => (Part::Text(brace), after),
+            (None, Some((name, after))) => (Part::Variable(name.trim()), after),
+            (None, None) => (Part::Stray(brace), after),
+        };
+        parts.push(part);
+        rest = after;
+    }
+    parts.push(Part::Text(rest));
+    parts
+}
+
+fn names(text: &str) -> impl Iterator<Item = &str> {
+    parts(text).into_iter().filter_map(|part| match part {
+        Part::Variable(name) => Some(name),
+        Part::Text(_) | Part::Stray(_) => None,
+    })
+}
+
+fn render(
+    text: &str,
+    fixed: impl Fn(&str) -> String,
+    mut variable: impl FnMut(&str) -> String,
+) -> String {
+    let rendered = parts(text).into_iter().map(|part| match part {
+        Part::Text(text) | Part::Stray(text) => fixed(text),
+        Part::Variable(name) => variable(name),
+    });
+    rendered.collect()
+}
+
+/// A text that has no variables, whatever braces it has.
+pub(crate) fn literal(text: &str) -> String {
+    text.replace('{', "{{").replace('}', "}}")
+}
+
+/// The name's FNV-1a hash, so that it does not depend on the other variables.
+fn flow_variable(name: &str) -> String {
+    let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01B3);
+    format!("{VARIABLE_PREFIX}{:x}", name.to_lowercase().bytes().fold(0xCBF2_9CE4_8422_2325, mix))
+}
+
+/// A planner's text as a flow's template.
+pub(crate) fn template(text: &str) -> String {
+    render(text, literal, |name| format!("{{{}}}", flow_variable(name)))
+}
+
+fn value<'a>(lead: &'a CampaignLead, name: &str) -> Option<&'a str> {
+    let lower = name.to_lowercase();
+    let own = [("name", &lead.name), ("phone", &lead.phone)].into_iter();
+    let own = own.filter(|(key, _)| *key == lower).map(|(_, value)| value);
+    let columns = lead.fields.iter().filter(|(key, _)| key.trim().to_lowercase() == lower);
+    let values = own.chain(lead.fields.get(name)).chain(columns.map(|(_, value)| value));
+    values.map(|value| value.trim()).find(|value| !value.is_empty())
+}
+
+/// The script with the lead's values, and the variables that it has no value for. Those stay as they are written.
+#[must_use]
+pub fn script(script: &str, lead: &CampaignLead) -> (String, Vec<String>) {
+    let mut missing = Vec::new();
+    let text = render(script, str::to_owned, |name| {
+        if let Some(value) = value(lead, name) {
+            return value.to_owned();
+        }
+        if !missing.iter().any(|known| known == name) {
+            missing.push(name.to_owned());
+        }
+        format!("{{{name}}}")
+    });
+    (text, missing)
+}
+
+/// The texts that may be spoken in a call, each with the name of its setting.
+fn spoken<'a>(settings: &'a CampaignSettings, taker: &Taker) -> Vec<(&'static str, &'a str)> {
+    let mut texts = Vec::new();
+    match taker {
+        Taker::Ready(_) | Taker::Asking(_) => return texts,
+        Taker::Queue => texts.push(("abandoned_text", settings.abandoned_text.as_str())),
+        Taker::Flow if settings.flow.is_some() => {}
+        Taker::Flow => {
+            texts.push(("message", settings.message.as_str()));
+            texts.extend(
+                settings.questions.iter().map(|asked| ("questions.text", asked.text.as_str())),
+            );
+        }
+    }
+    if settings.detects_machines {
+        texts.push(("mailbox_text", settings.mailbox_text.as_str()));
+        texts.push(("screening_text", settings.screening_text.as_str()));
+    }
+    texts
+}
+
+/// The flow variables for a call's spoken texts. The error names a variable whose value is missing or too long.
+pub(crate) fn values(
+    settings: &CampaignSettings,
+    lead: &CampaignLead,
+    taker: &Taker,
+) -> Result<BTreeMap<String, String>, String> {
+    let mut values = BTreeMap::new();
+    for (_, text) in spoken(settings, taker) {
+        let mut length = text.chars().count();
+        for name in names(text) {
+            let value = value(lead, name).ok_or(name)?;
+            let characters = value.chars().count();
+            length += characters;
+            if characters > VALUE_CHARACTERS_MAX || length > SPOKEN_CHARACTERS_MAX {
+                return Err(name.to_owned());
+            }
+            values.insert(flow_variable(name), value.to_owned());
+        }
+    }
+    Ok(values)
+}
+
+/// Checks the braces and the number of variables.
+pub(crate) fn check(settings: &CampaignSettings) -> Result<(), ErrorBody> {
+    let mut texts = spoken(settings, &Taker::Flow);
+    texts.extend(spoken(settings, &Taker::Queue));
+    let mut variables = BTreeSet::new();
+    for (setting, text) in &texts {
+        variables.extend(names(text).map(str::to_lowercase));
+        ensure(variables.len() <= VARIABLES_MAX, || {
+            errors::campaign_too_many_variables(setting, VARIABLES_MAX)
+        })?;
+    }
+    ensure(names(&settings.script).count() <= SCRIPT_VARIABLES_MAX, || {
+        errors::campaign_too_many_variables("script", SCRIPT_VARIABLES_MAX)
+    })?;
+    texts.push(("script", settings.script.as_str()));
+    texts.into_iter().try_for_each(|(setting, text)| {
+        let has_stray = parts(text).iter().any(|part| matches!(part, Part::Stray(_)));
+        ensure(!has_stray, || errors::campaign_brace_unmatched(setting))
+    })
+}
