@@ -142,6 +142,7 @@ bench:
 	cargo bench --locked --bench search
 	cargo bench --locked -p tandem-center --bench mixed
 	cargo bench --locked --bench calls
+	cargo bench --locked --bench campaigns
 	cargo bench --locked --bench supervision
 	TANDEM_DESKS=2000 cargo bench --locked --bench supervision
 	$(MAKE) --no-print-directory $(DESK)

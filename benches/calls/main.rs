@@ -137,7 +137,7 @@ fn queued_calls(report: &mut Report) {
 
 /// How soon the phone of a chosen agent is called, when each step is in the logs of two nodes first.
 fn offers_of_three(report: &mut Report) {
-    let nodes = Node::three();
+    let nodes = Node::three_with("");
     let _agents = Sipp::start("uas_agent.xml", &["-p", "5080", "-cp", "8890", "-d", "1000"]);
     let sum = |name: &str| nodes.iter().map(|node| node.metric(name)).sum::<f64>();
     let load = ["-r", "20", "-m", "1000", "-l", "2000"];

@@ -26,12 +26,12 @@ impl Node {
         node
     }
 
-    /// Three nodes that are one cluster, on 127.0.0.11 to 13.
-    pub(crate) fn three() -> Vec<Self> {
+    /// Three nodes that are one cluster, on 127.0.0.11 to 13, with these further sections of the configuration.
+    pub(crate) fn three_with(sections: &str) -> Vec<Self> {
         let folder = fresh_directory("cluster");
         let begun = (1..=3).map(|id| {
             let config = folder.join(format!("node{id}.toml"));
-            fs::write(&config, member(id)).unwrap();
+            fs::write(&config, member(id) + sections).unwrap();
             Self::begin(&config, &format!("127.0.0.1{id}:8080"))
         });
         let nodes: Vec<Self> = begun.collect();
