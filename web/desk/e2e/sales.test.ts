@@ -56,6 +56,7 @@ test("a product is sold to a new number, paid, shipped, partly returned and refu
   await click("Place order");
   await shows("sale", "Unpaid 150.00");
 
+  expect(await sue.getByRole("button", { name: "Assign" }).count(), "there is no unit").toBe(0);
   await click("Record payment");
   await fill({ Amount: "151" });
   await click("Confirm");

@@ -81,7 +81,7 @@ export function Verbs({ detail, setup, done, show }: { detail: Http.OrderDetail;
   return (
     <>
       <div className="row">
-        {verbs.slice(0, SEEN).map((verb, place) => <Button key={verb} type={place === 0 && !act && !order.closed ? "primary" : "default"} disabled={isBusy} onClick={() => choose(verb)}>{say(VERBS[verb])}</Button>)}
+        {verbs.slice(0, SEEN).map((verb, place) => <Button key={verb} type={place === 0 && !act && !order.closed && order.source !== "sales" ? "primary" : "default"} disabled={isBusy} onClick={() => choose(verb)}>{say(VERBS[verb])}</Button>)}
         {rest.length > 0 && <Dropdown trigger={["click"]} autoFocus menu={{ items: rest }}><Button>{t("orderMoreVerbs")}</Button></Dropdown>}
       </div>
       <Wrong error={error} />

@@ -60,8 +60,13 @@ export function Sale({ work, changed }: { work: Http.WorkOrder; changed: () => v
         {fact("salesOrderNote", work.text.split("\n").slice(order.lines.length).join("\n"))}
       </dl>
       <div className="row no-print">
-        {actionsOf(order, role === "supervisor" || role === "administrator").map(([action, key]) => (
-          <Button key={key} danger={action === "cancel"} onClick={() => choose([action, key])}>
+        {actionsOf(order, role === "supervisor" || role === "administrator").map(([action, key], place) => (
+          <Button
+            key={key}
+            type={place === 0 && action !== "return" ? "primary" : "default"}
+            danger={action === "cancel"}
+            onClick={() => choose([action, key])}
+          >
             {t(key)}
           </Button>
         ))}

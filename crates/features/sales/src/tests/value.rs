@@ -159,7 +159,7 @@ fn a_million_orders_of_250_000_customers() {
     };
     let id = "0000000000000100";
     let order = json!({ "customer": id, "lines": [{ "product": "tea", "quantity": 1 }] });
-    for what in ["the first order", "an order"] {
+    for what in ["an order that checkpoints the filled tables", "an order"] {
         measure(what, &|shop| assert!(shop.place("ana", order.clone()).is_ok()));
     }
     measure("a customer's value", &|shop| drop(rating(shop, id)));
