@@ -9,6 +9,8 @@ import { browser, cleanUp, serious, signsIn, singleNode } from "./world";
 
 const SERVER = "127.0.58.1:8080";
 const CENTRE = `
+[[queue]]
+id = "sales"
 [[agent]]
 id = "sue"
 name = "Sue"
