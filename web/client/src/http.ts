@@ -845,6 +845,32 @@ export type BotVerdict = {
 };
 
 /**
+ * A product that a customer has bought and kept.
+ */
+export type BoughtItem = {
+  /**
+   * Its category.
+   */
+  category?: string | null;
+  /**
+   * For how much, in hundredths.
+   */
+  money: number;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * The product's id.
+   */
+  product: string;
+  /**
+   * How many.
+   */
+  quantity: number;
+};
+
+/**
  * A caller who waits to be called back.
  */
 export type CallBackView = {
@@ -1016,6 +1042,34 @@ export type Callback = {
    * `abandoned`, or `congested`: the queue was full or the wait too long.
    */
   why: string;
+};
+
+/**
+ * Who makes a callback.
+ */
+export type CallbackAgent = {
+  /**
+   * An agent of the campaign's queue. None: anybody.
+   */
+  agent?: string | null;
+};
+
+/**
+ * When a callback is really due.
+ */
+export type CallbackBooking = {
+  /**
+   * The time that the agent asked for.
+   */
+  asked_ms: number;
+  /**
+   * The first time from then on that the calling rules allow. None: they never will.
+   */
+  due_ms?: number | null;
+  /**
+   * The rule that forbids the time that was asked for.
+   */
+  rule?: string | null;
 };
 
 /**
@@ -1241,6 +1295,24 @@ export type CampaignChange = {
 };
 
 /**
+ * What a campaign's settings can name.
+ */
+export type CampaignChoices = {
+  /**
+   * The numbers that trunks allow, the default first.
+   */
+  caller_ids: Array<string>;
+  /**
+   * The configured flows.
+   */
+  flows: Array<string>;
+  /**
+   * The queues whose campaigns you may plan.
+   */
+  queues: Array<string>;
+};
+
+/**
  * How one campaign kept its rules.
  */
 export type CampaignCompliance = {
@@ -1277,6 +1349,24 @@ export type CampaignComplianceReport = {
 };
 
 /**
+ * Rates in whole units of the currency, from 0 to 100,000.
+ */
+export type CampaignCosts = {
+  /**
+   * For each hour that an agent is on the line.
+   */
+  per_agent_hour?: number;
+  /**
+   * For each number that is dialled.
+   */
+  per_attempt?: number;
+  /**
+   * For each minute from the answer to the end of a call.
+   */
+  per_minute?: number;
+};
+
+/**
  * A campaign's attempts from midnight to midnight in its time zone.
  */
 export type CampaignDay = {
@@ -1308,6 +1398,10 @@ export type CampaignDay = {
    * The limit. If it was changed during the day, the highest under which a call was dialled.
    */
   limit_percent: number;
+  /**
+   * Calls that counted as answered until an agent marked them as mailboxes.
+   */
+  marked_mailboxes: number;
   /**
    * False if the day is above its limit even if people answer all calls in progress.
    */
@@ -1353,6 +1447,36 @@ export type CampaignDetails = {
 };
 
 /**
+ * An earlier attempt to a lead.
+ */
+export type CampaignEarlierAttempt = {
+  /**
+   * Its agent.
+   */
+  agent?: string | null;
+  /**
+   * The answers to the questions or the form.
+   */
+  answers: Record<string, string>;
+  /**
+   * When it was dialled.
+   */
+  at_ms: number;
+  /**
+   * The agent's note.
+   */
+  note?: string | null;
+  /**
+   * Its outcome.
+   */
+  outcome: CampaignOutcome;
+  /**
+   * The label of the agent's result.
+   */
+  result?: string | null;
+};
+
+/**
  * Which campaigns and attempts to report on.
  */
 export type CampaignExportQuery = {
@@ -1364,6 +1488,10 @@ export type CampaignExportQuery = {
    * The number of one campaign; all that you supervise by default.
    */
   campaign?: number | null;
+  /**
+   * The numbers of several campaigns, comma-separated.
+   */
+  campaigns?: string | null;
   /**
    * The kind of file; CSV by default.
    */
@@ -1425,9 +1553,25 @@ export type CampaignFigures = {
    */
   answered: number;
   /**
+   * `answered` in percent of `attempts`.
+   */
+  answered_percent?: number | null;
+  /**
    * Attempts.
    */
   attempts: number;
+  /**
+   * What they cost at the campaign's present rates, in hundredths.
+   */
+  cost: number;
+  /**
+   * `cost` for each sale.
+   */
+  cost_per_sale?: number | null;
+  /**
+   * Those after which the lead was handed over to agents.
+   */
+  handed_over: number;
   /**
    * Those in which a person talked with an agent or heard the agentless call.
    */
@@ -1436,6 +1580,10 @@ export type CampaignFigures = {
    * Those whose result is a sale.
    */
   sold: number;
+  /**
+   * `sold` in percent of `reached`.
+   */
+  sold_percent?: number | null;
   /**
    * Milliseconds of conversation with agents.
    */
@@ -1463,15 +1611,35 @@ export type CampaignGroup = {
    */
   answered: number;
   /**
+   * `answered` in percent of `attempts`.
+   */
+  answered_percent?: number | null;
+  /**
    * Attempts.
    */
   attempts: number;
   /**
-   * The number of the campaign or list, the agent, hour, outcome or result. Empty for attempts without one.
+   * What they cost at the campaign's present rates, in hundredths.
+   */
+  cost: number;
+  /**
+   * `cost` for each sale.
+   */
+  cost_per_sale?: number | null;
+  /**
+   * Those after which the lead was handed over to agents.
+   */
+  handed_over: number;
+  /**
+   * The number of the campaign or list, the agent, time, script, outcome or result. Empty for attempts without one.
    */
   key: string;
   /**
-   * The name of the campaign or list.
+   * With `by=campaign`: the present limit on `abandoned_percent`.
+   */
+  limit_percent?: number | null;
+  /**
+   * The name of the campaign or list, or the label of the result.
    */
   name?: string | null;
   /**
@@ -1479,9 +1647,17 @@ export type CampaignGroup = {
    */
   reached: number;
   /**
+   * With `by=script`: its text.
+   */
+  script?: string | null;
+  /**
    * Those whose result is a sale.
    */
   sold: number;
+  /**
+   * `sold` in percent of `reached`.
+   */
+  sold_percent?: number | null;
   /**
    * Milliseconds of conversation with agents.
    */
@@ -1491,7 +1667,25 @@ export type CampaignGroup = {
 /**
  * What results are grouped by.
  */
-export type CampaignGrouping = "campaign" | "list" | "agent" | "hour" | "outcome" | "result";
+export type CampaignGrouping = "campaign" | "list" | "agent" | "hour" | "day" | "weekday" | "weekday-hour" | "script" | "outcome" | "result";
+
+/**
+ * Which leads go to an agent.
+ */
+export type CampaignHandover = {
+  /**
+   * The answers after which it does so at once, by the names of their questions.
+   */
+  answers?: Record<string, Array<string>>;
+  /**
+   * How long an agent has to dial or take it. Then it goes to another one.
+   */
+  offer_seconds?: number;
+  /**
+   * The outcomes after which a lead goes to an agent, once its retries are used up.
+   */
+  outcomes?: Array<CampaignOutcome>;
+};
 
 /**
  * The language of spoken texts.
@@ -1530,6 +1724,14 @@ export type CampaignLead = {
    * Further columns.
    */
   fields: Record<string, string>;
+  /**
+   * Why it was handed over to agents. From then on only they call it.
+   */
+  handover?: LeadHandover | null;
+  /**
+   * Why it is on hold.
+   */
+  hold?: LeadHold | null;
   /**
    * The call of its latest attempt.
    */
@@ -1609,6 +1811,99 @@ export type CampaignListProgress = {
 };
 
 /**
+ * A running campaign on the floor.
+ */
+export type CampaignLive = {
+  /**
+   * The limit on `today.abandoned_percent`.
+   */
+  abandon_limit_percent: number;
+  /**
+   * Its calls in progress.
+   */
+  calls: number;
+  /**
+   * All its leads, by state.
+   */
+  leads: Record<string, number>;
+  /**
+   * Its leads that were handed over and wait for an agent.
+   */
+  leads_for_agents: number;
+  /**
+   * Its leads that are on hold.
+   */
+  leads_held: number;
+  /**
+   * Its leads that are still to be dialled.
+   */
+  leads_waiting: number;
+  /**
+   * How its calls are started.
+   */
+  mode: DialingMode;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * It has used 95 % of that limit, after at least 100 answered calls.
+   */
+  near_abandon_limit: boolean;
+  /**
+   * Its number.
+   */
+  number: number;
+  /**
+   * Its queue.
+   */
+  queue?: string | null;
+  /**
+   * Calls that are being dialled, or are answered and not yet connected.
+   */
+  ringing: number;
+  /**
+   * How far it is.
+   */
+  state: CampaignStage;
+  /**
+   * Why it dials or does not.
+   */
+  status: CampaignStatus;
+  /**
+   * Calls in which a person talks with an agent, or hears the agentless call.
+   */
+  talking: number;
+  /**
+   * Its attempts that were dialled since midnight in its time zone, and have ended.
+   */
+  today: CampaignFigures;
+};
+
+/**
+ * A campaign that an agent works in.
+ */
+export type CampaignOfAgent = {
+  /**
+   * How its calls are started.
+   */
+  mode: DialingMode;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * Its number.
+   */
+  number: number;
+};
+
+/**
+ * What came of an attempt.
+ */
+export type CampaignOutcome = "connected" | "reached" | "abandoned" | "hung-up" | "mailbox" | "message-left" | "screening" | "menu" | "unavailable" | "busy" | "no-answer" | "invalid-number" | "rejected" | "congestion" | "failed" | "not-dialed";
+
+/**
  * Which page.
  */
 export type CampaignPageQuery = {
@@ -1630,6 +1925,10 @@ export type CampaignPeriodQuery = {
    * The number of one campaign; all that you supervise by default.
    */
   campaign?: number | null;
+  /**
+   * The numbers of several campaigns, comma-separated.
+   */
+  campaigns?: string | null;
   /**
    * Dialled at or after, in Unix milliseconds.
    */
@@ -1671,9 +1970,17 @@ export type CampaignReport = {
    */
   best_hour?: number | null;
   /**
+   * The key of that group, also with `by=weekday` and `by=weekday-hour`.
+   */
+  best_time?: string | null;
+  /**
    * The groups that have attempts.
    */
   groups: Array<CampaignGroup>;
+  /**
+   * The leads that wait for an agent now, whatever the period.
+   */
+  leads_for_agents: number;
   /**
    * All of them together.
    */
@@ -1692,6 +1999,10 @@ export type CampaignReportQuery = {
    * The number of one campaign; all that you supervise by default.
    */
   campaign?: number | null;
+  /**
+   * The numbers of several campaigns, comma-separated.
+   */
+  campaigns?: string | null;
   /**
    * Dialled at or after, in Unix milliseconds.
    */
@@ -1723,7 +2034,7 @@ export type CampaignResult = {
 /**
  * What a result does to its lead.
  */
-export type CampaignResultKind = "sale" | "done" | "retry" | "callback" | "do-not-call";
+export type CampaignResultKind = "sale" | "done" | "retry" | "callback" | "mailbox" | "do-not-call";
 
 /**
  * When a lead is called again after an outcome.
@@ -1782,6 +2093,10 @@ export type CampaignSettings = {
    */
   calls_per_second?: number;
   /**
+   * What calls cost, for the reports.
+   */
+  costs?: CampaignCosts;
+  /**
    * Whether to listen for mailboxes and call screening before a call goes to an agent or the message.
    */
   detects_machines?: boolean;
@@ -1797,6 +2112,10 @@ export type CampaignSettings = {
    * Nothing is dialled before this time, in Unix milliseconds.
    */
   from_ms?: number | null;
+  /**
+   * Which leads go to an agent.
+   */
+  handover?: CampaignHandover;
   /**
    * Agents who are kept free for inbound calls.
    */
@@ -1838,7 +2157,7 @@ export type CampaignSettings = {
    */
   ratio?: number;
   /**
-   * What agents choose from after a call.
+   * What agents choose from after a call. Empty: one of each kind, in the campaign's language.
    */
   results?: Array<CampaignResult>;
   /**
@@ -1875,7 +2194,7 @@ export type CampaignSettings = {
    */
   screening_text?: string;
   /**
-   * What agents read.
+   * What agents read. Here and in spoken texts, `{name}`, `{phone}` and `{column}` stand for the lead's values.
    */
   script?: string;
   /**
@@ -1925,6 +2244,10 @@ export type CampaignStatus = {
    */
   code: string;
   /**
+   * It cannot dial until a person removes the cause.
+   */
+  needs_attention?: boolean;
+  /**
    * In English.
    */
   text: string;
@@ -1946,6 +2269,18 @@ export type CampaignSummary = {
    * Its calls in progress.
    */
   calls: number;
+  /**
+   * All its leads, by state.
+   */
+  leads: Record<string, number>;
+  /**
+   * Its leads that were handed over and wait for an agent.
+   */
+  leads_for_agents: number;
+  /**
+   * Its leads that are on hold.
+   */
+  leads_held: number;
   /**
    * Its leads that are still to be dialled.
    */
@@ -1981,19 +2316,35 @@ export type CampaignSummary = {
  */
 export type CampaignWork = {
   /**
+   * In the answer to a result that books a callback: when that is due.
+   */
+  booked?: CallbackBooking | null;
+  /**
    * Their first 100 personal callbacks, the earliest first.
    */
   callbacks: Array<CampaignLead>;
   /**
-   * The lead that they talk to, owe a result for, or have taken.
+   * The running campaigns of their queues.
+   */
+  campaigns: Array<CampaignOfAgent>;
+  /**
+   * The lead that they talk to, have taken or been given, or else owe a result for.
    */
   current?: CampaignWorkItem | null;
+  /**
+   * Their other conversations without a result: the newest 20.
+   */
+  unfinished: Array<CampaignWorkItem>;
 };
 
 /**
  * A lead with what an agent needs for its call.
  */
 export type CampaignWorkItem = {
+  /**
+   * The lead's ten latest attempts before this call, the newest first.
+   */
+  attempts: Array<CampaignEarlierAttempt>;
   /**
    * The call that takes a result; none before the lead is dialled.
    */
@@ -2007,15 +2358,23 @@ export type CampaignWorkItem = {
    */
   form: Array<CampaignField>;
   /**
+   * The result of that call is saved.
+   */
+  has_result: boolean;
+  /**
    * The lead.
    */
   lead: CampaignLead;
+  /**
+   * The script's variables that the lead has no value for. They stay in it as they are written.
+   */
+  missing: Array<string>;
   /**
    * What to choose from.
    */
   results: Array<CampaignResult>;
   /**
-   * What to read.
+   * What to read, with the lead's values.
    */
   script: string;
 };
@@ -3116,6 +3475,32 @@ export type CustomerQuery = {
    * Whether the answer must include every change that any node has acknowledged.
    */
   linear?: boolean;
+};
+
+/**
+ * What a customer's orders add up to.
+ */
+export type CustomerValue = {
+  /**
+   * When they last ordered, in Unix milliseconds.
+   */
+  last_order: number;
+  /**
+   * What those are worth, in hundredths.
+   */
+  money: number;
+  /**
+   * How many orders they have kept, wholly or in part.
+   */
+  orders: number;
+  /**
+   * The scores at this moment.
+   */
+  scores: ValueScores;
+  /**
+   * The id of their standard segment.
+   */
+  segment: string;
 };
 
 /**
@@ -5167,9 +5552,60 @@ export type LeadBody = {
 };
 
 /**
+ * Which leads to choose from.
+ */
+export type LeadChoicesQuery = {
+  /**
+   * Rows: 100 unless given, 1,000 at most.
+   */
+  limit?: number | null;
+  /**
+   * The beginning of a number with its country code, or part of a name among the first 5,000 due leads.
+   */
+  q?: string;
+};
+
+/**
+ * Why a lead was handed to agents.
+ */
+export type LeadHandover = {
+  /**
+   * That answer.
+   */
+  answer?: string | null;
+  /**
+   * The outcome of the attempt.
+   */
+  outcome: CampaignOutcome;
+  /**
+   * The question, if an answer is the reason.
+   */
+  question?: string | null;
+};
+
+/**
+ * Why a lead is on hold.
+ */
+export type LeadHold = {
+  /**
+   * The cause.
+   */
+  cause: LeadHoldCause;
+  /**
+   * The variable that the lead has no usable value for.
+   */
+  field?: string | null;
+};
+
+/**
+ * What keeps a lead from being dialled.
+ */
+export type LeadHoldCause = "no-route" | "missing-value";
+
+/**
  * How far a lead is.
  */
-export type LeadState = "waiting" | "calling" | "talked" | "callback" | "done" | "exhausted" | "blocked";
+export type LeadState = "waiting" | "calling" | "talked" | "callback" | "needs-agent" | "held" | "done" | "exhausted" | "blocked";
 
 /**
  * Which node is to lead.
@@ -6192,6 +6628,76 @@ export type NewPassword = {
 };
 
 /**
+ * A line of a new sales order.
+ */
+export type NewSalesLine = {
+  /**
+   * The price of one in hundredths, instead of the catalogue's. For supervisors.
+   */
+  price?: number | null;
+  /**
+   * The product's id.
+   */
+  product: string;
+  /**
+   * How many: 1 to 100,000.
+   */
+  quantity: number;
+};
+
+/**
+ * A sales order to be placed.
+ */
+export type NewSalesOrder = {
+  /**
+   * Where to deliver; by default the customer's address.
+   */
+  address?: string | null;
+  /**
+   * When a past order was placed, in Unix milliseconds. It is entered as delivered and paid. For supervisors.
+   */
+  at?: number | null;
+  /**
+   * The call in which it was sold.
+   */
+  call?: string | null;
+  /**
+   * The buyer's id. Without it, `phone` finds the buyer.
+   */
+  customer?: string | null;
+  /**
+   * What is bought: 1 to 100 different products.
+   */
+  lines: Array<NewSalesLine>;
+  /**
+   * The name of that new customer. It also chooses among customers who share the number.
+   */
+  name?: string | null;
+  /**
+   * The seller's note.
+   */
+  note?: string | null;
+  /**
+   * The buyer's phone number. If no customer has it, one is added.
+   */
+  phone?: string | null;
+  /**
+   * What the sender calls it. An order that comes again with the same reference is not placed again.
+   */
+  reference?: string | null;
+};
+
+/**
+ * Which lead to take.
+ */
+export type NextLeadQuery = {
+  /**
+   * A lead that you may dial: any that waits in manual mode, or your own. Without it, the next one.
+   */
+  lead?: number | null;
+};
+
+/**
  * The wall clock of a node.
  */
 export type NodeClock = {
@@ -6360,6 +6866,29 @@ export type Occasion = "opened" | "extended" | "answered" | "refused" | "assigne
  * What somebody is to a work order.
  */
 export type Office = "agent" | "reviewer" | "dispatcher" | "approver" | "unit";
+
+/**
+ * A state in which leads wait for somebody.
+ */
+export type OpenLeadState = "needs-agent" | "callback" | "held";
+
+/**
+ * Which leads.
+ */
+export type OpenLeadsQuery = {
+  /**
+   * The `next` of the page before.
+   */
+  after?: number | null;
+  /**
+   * Rows: 100 unless given, 1,000 at most.
+   */
+  limit?: number | null;
+  /**
+   * Their state.
+   */
+  state: OpenLeadState;
+};
 
 /**
  * Whether notices are sent to one address of a customer on one channel.
@@ -7223,6 +7752,20 @@ export type PageOfCampaignLead = {
 /**
  * A page of a list.
  */
+export type PageOfCampaignLive = {
+  /**
+   * The rows.
+   */
+  items: Array<CampaignLive>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
 export type PageOfCampaignSummary = {
   /**
    * The rows.
@@ -7503,6 +8046,34 @@ export type PageOfRevisionView = {
 /**
  * A page of a list.
  */
+export type PageOfSalesOrder = {
+  /**
+   * The rows.
+   */
+  items: Array<SalesOrder>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfSegmentMember = {
+  /**
+   * The rows.
+   */
+  items: Array<SegmentMember>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
 export type PageOfSlot = {
   /**
    * The rows.
@@ -7745,6 +8316,72 @@ export type Plan = {
    * The time zone by its name in the tz database; UTC by default.
    */
   zone?: string | null;
+};
+
+/**
+ * A product of the catalogue.
+ */
+export type Product = {
+  /**
+   * The group that it belongs to.
+   */
+  category?: string | null;
+  /**
+   * Its id.
+   */
+  id: string;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * The price of one, in hundredths.
+   */
+  price: number;
+  /**
+   * Whether it is no longer sold.
+   */
+  retired: boolean;
+  /**
+   * What they were sold for, in hundredths.
+   */
+  revenue: number;
+  /**
+   * How many were sold, net of returns and cancellations.
+   */
+  sold: number;
+};
+
+/**
+ * The catalogue.
+ */
+export type ProductCatalogue = {
+  /**
+   * All products, by category and name.
+   */
+  products: Array<Product>;
+};
+
+/**
+ * A product as a supervisor enters it.
+ */
+export type ProductInput = {
+  /**
+   * The group that it belongs to.
+   */
+  category?: string | null;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * The price of one, in hundredths. Existing orders keep theirs.
+   */
+  price: number;
+  /**
+   * Whether it is no longer sold.
+   */
+  retired?: boolean;
 };
 
 /**
@@ -8215,6 +8852,20 @@ export type ResultView = {
 };
 
 /**
+ * A line of a return.
+ */
+export type ReturnedLine = {
+  /**
+   * The product's id.
+   */
+  product: string;
+  /**
+   * How many come back.
+   */
+  quantity: number;
+};
+
+/**
  * The published texts, without passwords.
  */
 export type RevisionText = {
@@ -8390,6 +9041,199 @@ export type SaidFile = {
 };
 
 /**
+ * What is done with a sales order. Amounts are in hundredths.
+ */
+export type SalesAction = {
+  action: "pay";
+  /**
+   * At most the balance.
+   */
+  amount: number;
+  /**
+   * How it was paid.
+   */
+  method?: string | null;
+} | {
+  action: "ship";
+  /**
+   * Who carries it.
+   */
+  carrier?: string | null;
+  /**
+   * The carrier's number for it.
+   */
+  tracking?: string | null;
+} | {
+  action: "deliver";
+} | {
+  action: "return";
+  /**
+   * Which ones.
+   */
+  lines: Array<ReturnedLine>;
+  /**
+   * Why.
+   */
+  reason: string;
+} | {
+  action: "refund";
+  /**
+   * At most what is owed to the customer.
+   */
+  amount: number;
+  /**
+   * How it was paid.
+   */
+  method?: string | null;
+} | {
+  action: "cancel";
+  /**
+   * Why.
+   */
+  reason: string;
+} | {
+  action: "set-address";
+  /**
+   * The new address.
+   */
+  address: string;
+};
+
+/**
+ * Who owes money for a sales order.
+ */
+export type SalesBalance = "unpaid" | "refund-due";
+
+/**
+ * A line of a sales order.
+ */
+export type SalesLine = {
+  /**
+   * Its name when it was sold.
+   */
+  name: string;
+  /**
+   * The price of one, in hundredths.
+   */
+  price: number;
+  /**
+   * The product's id.
+   */
+  product: string;
+  /**
+   * How many were bought.
+   */
+  quantity: number;
+  /**
+   * How many of them have come back.
+   */
+  returned: number;
+};
+
+/**
+ * A sales order. Money is in hundredths, times are Unix milliseconds. The address, the carrier and the tracking number are
+ * `fields` of the work order with the same number.
+ */
+export type SalesOrder = {
+  /**
+   * When it was placed.
+   */
+  at: number;
+  /**
+   * What the customer owes. Below 0, a refund is due.
+   */
+  balance: number;
+  /**
+   * The call in which it was sold; missing likewise.
+   */
+  call?: string | null;
+  /**
+   * The buyer's id. It is missing after an erasure, and for handlers.
+   */
+  customer?: string | null;
+  /**
+   * When it arrived.
+   */
+  delivered?: number | null;
+  /**
+   * What was bought.
+   */
+  lines: Array<SalesLine>;
+  /**
+   * The total less returns; 0 if it is cancelled.
+   */
+  net: number;
+  /**
+   * Its number.
+   */
+  number: number;
+  /**
+   * The sum of the payments.
+   */
+  paid: number;
+  /**
+   * The sum of the refunds.
+   */
+  refunded: number;
+  /**
+   * When it left.
+   */
+  shipped?: number | null;
+  /**
+   * Who placed it.
+   */
+  sold_by?: string | null;
+  /**
+   * Where the goods are.
+   */
+  state: SalesState;
+  /**
+   * The sum of the lines.
+   */
+  total: number;
+};
+
+/**
+ * Which sales orders; they match all given conditions. The highest number comes first.
+ */
+export type SalesOrdersQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: number | null;
+  /**
+   * Who owes money.
+   */
+  balance?: SalesBalance | null;
+  /**
+   * The call in which they were sold.
+   */
+  call?: string | null;
+  /**
+   * The buyer's id.
+   */
+  customer?: string | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+  /**
+   * Their state.
+   */
+  state?: SalesState | null;
+};
+
+/**
+ * The change is saved.
+ */
+export type SalesSaved = Record<string, unknown>;
+
+/**
+ * Where the goods of a sales order are.
+ */
+export type SalesState = "open" | "shipped" | "delivered" | "returned" | "cancelled";
+
+/**
  * Filters of the list of work orders under a name.
  */
 export type SavedView = {
@@ -8463,6 +9307,122 @@ export type SearchHit = {
    * Its name, subject or first words.
    */
   title: string;
+};
+
+/**
+ * A customer of a segment.
+ */
+export type SegmentMember = {
+  /**
+   * Their id.
+   */
+  customer: string;
+  /**
+   * Their name.
+   */
+  name: string;
+  /**
+   * Their first phone number.
+   */
+  phone?: string | null;
+  /**
+   * Their value.
+   */
+  value: CustomerValue;
+};
+
+/**
+ * Which page of a segment.
+ */
+export type SegmentMembersQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: string | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+};
+
+/**
+ * A custom segment.
+ */
+export type SegmentName = {
+  /**
+   * Its id.
+   */
+  id: string;
+  /**
+   * Its name.
+   */
+  name: string;
+};
+
+/**
+ * The segments of customers.
+ */
+export type SegmentOverview = {
+  /**
+   * The standard segments, the best first, and then the custom ones.
+   */
+  segments: Array<SegmentSize>;
+  /**
+   * What the scores need.
+   */
+  thresholds: ValueThresholds;
+};
+
+/**
+ * Who belongs to a custom segment: buyers who meet all given conditions.
+ */
+export type SegmentRule = {
+  /**
+   * A category of which they have bought and kept a product.
+   */
+  category?: string | null;
+  /**
+   * The same for frequency.
+   */
+  frequency?: Array<number> | null;
+  /**
+   * The same for money.
+   */
+  money?: Array<number> | null;
+  /**
+   * The segment's name.
+   */
+  name: string;
+  /**
+   * The id of a product that they have bought and kept.
+   */
+  product?: string | null;
+  /**
+   * The lowest and the highest score for recency.
+   */
+  recency?: Array<number> | null;
+};
+
+/**
+ * A segment and its size.
+ */
+export type SegmentSize = {
+  /**
+   * How many customers it has.
+   */
+  customers: number;
+  /**
+   * Its id.
+   */
+  id: string;
+  /**
+   * What their orders are worth, in hundredths.
+   */
+  money: number;
+  /**
+   * The rule of a custom segment.
+   */
+  rule?: SegmentRule | null;
 };
 
 /**
@@ -9469,6 +10429,60 @@ export type Unit = {
 };
 
 /**
+ * A customer's value, custom segments and items.
+ */
+export type ValueProfile = {
+  /**
+   * What they have bought and kept, the most valuable first.
+   */
+  items: Array<BoughtItem>;
+  /**
+   * The custom segments that they belong to.
+   */
+  segments: Array<SegmentName>;
+  /**
+   * Missing if no order counts.
+   */
+  value?: CustomerValue | null;
+};
+
+/**
+ * A customer's scores, each from 1 to 5. Higher is better.
+ */
+export type ValueScores = {
+  /**
+   * How often.
+   */
+  frequency: number;
+  /**
+   * For how much.
+   */
+  money: number;
+  /**
+   * How recently they ordered.
+   */
+  recency: number;
+};
+
+/**
+ * What the scores 2, 3, 4 and 5 need. A customer who meets none has the score 1.
+ */
+export type ValueThresholds = {
+  /**
+   * At least so many orders.
+   */
+  frequency: Array<number>;
+  /**
+   * At least so much money, in hundredths.
+   */
+  money: Array<number>;
+  /**
+   * At most so many days since the last order.
+   */
+  recency_days: Array<number>;
+};
+
+/**
  * What is done with a work order.
  */
 export type Verb = "open" | "review" | "approve" | "grant" | "deny" | "assign" | "sign" | "advance" | "reply" | "accept" | "rate" | "call" | "answer" | "redo" | "return" | "extend" | "retract" | "urge" | "note" | "edit" | "merge" | "unmerge" | "split" | "reveal" | "refuse" | "close" | "reopen";
@@ -9508,6 +10522,10 @@ export type WayView = {
    * The time for which this is valid, in Unix milliseconds.
    */
   at: number;
+  /**
+   * The trunks by which the number is reached when a desk or a campaign dials it, each with the number that it is sent.
+   */
+  outbound?: Record<string, string>;
   /**
    * Where it ends up.
    */
@@ -9645,7 +10663,7 @@ export type WorkOrder = {
    */
   setup: number;
   /**
-   * Where it came from: `desk`, `flow`, `file`, `split`, or `partner:` and an id.
+   * Where it came from: `desk`, `flow`, `file`, `split`, `sales`, or `partner:` and an id.
    */
   source: string;
   /**

@@ -50,6 +50,22 @@ pub enum Becomes {
     Nothing,
 }
 
+/// A product that a customer has bought and kept.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BoughtItem {
+    /// Its category.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub category: Option<String>,
+    /// For how much, in hundredths.
+    pub money: i64,
+    /// Its name.
+    pub name: String,
+    /// The product's id.
+    pub product: String,
+    /// How many.
+    pub quantity: i64,
+}
+
 /// The kind of a number or address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -154,6 +170,21 @@ pub enum CustomerOrder {
     Newest,
     /// By name.
     Name,
+}
+
+/// What a customer's orders add up to.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CustomerValue {
+    /// When they last ordered, in Unix milliseconds.
+    pub last_order: i64,
+    /// What those are worth, in hundredths.
+    pub money: i64,
+    /// How many orders they have kept, wholly or in part.
+    pub orders: i64,
+    /// The scores at this moment.
+    pub scores: ValueScores,
+    /// The id of their standard segment.
+    pub segment: String,
 }
 
 /// A customer as it is now.
@@ -485,6 +516,49 @@ pub struct NewOrder {
     /// Its type.
     #[serde(default)]
     pub r#type: String,
+}
+
+/// A line of a new sales order.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewSalesLine {
+    /// The price of one in hundredths, instead of the catalogue's. For supervisors.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub price: Option<i64>,
+    /// The product's id.
+    pub product: String,
+    /// How many: 1 to 100,000.
+    pub quantity: u32,
+}
+
+/// A sales order to be placed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewSalesOrder {
+    /// Where to deliver; by default the customer's address.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address: Option<String>,
+    /// When a past order was placed, in Unix milliseconds. It is entered as delivered and paid. For supervisors.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at: Option<i64>,
+    /// The call in which it was sold.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub call: Option<String>,
+    /// The buyer's id. Without it, `phone` finds the buyer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub customer: Option<String>,
+    /// What is bought: 1 to 100 different products.
+    pub lines: Vec<NewSalesLine>,
+    /// The name of that new customer. It also chooses among customers who share the number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// The seller's note.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
+    /// The buyer's phone number. If no customer has it, one is added.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub phone: Option<String>,
+    /// What the sender calls it. An order that comes again with the same reference is not placed again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reference: Option<String>,
 }
 
 /// When a notice is sent.
@@ -914,6 +988,16 @@ pub struct PageOfCustomerView {
 
 /// A page of a list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PageOfSalesOrder {
+    /// The rows.
+    pub items: Vec<SalesOrder>,
+    /// The `after` of the next page, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// A page of a list.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PageOfTimelineItem {
     /// The rows.
     pub items: Vec<TimelineItem>,
@@ -1000,6 +1084,148 @@ pub struct Reporter {
     pub phone: Option<String>,
 }
 
+/// A line of a return.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReturnedLine {
+    /// The product's id.
+    pub product: String,
+    /// How many come back.
+    pub quantity: u32,
+}
+
+/// What is done with a sales order. Amounts are in hundredths.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "action", rename_all = "kebab-case")]
+pub enum SalesAction {
+    /// Records a payment.
+    Pay {
+        /// At most the balance.
+        amount: i64,
+        /// How it was paid.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        method: Option<String>,
+    },
+    /// The order has left. Repeat it to correct the carrier or the tracking number.
+    Ship {
+        /// Who carries it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        carrier: Option<String>,
+        /// The carrier's number for it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        tracking: Option<String>,
+    },
+    /// The order has arrived, which closes its work order.
+    Deliver,
+    /// Goods have come back.
+    Return {
+        /// Which ones.
+        lines: Vec<ReturnedLine>,
+        /// Why.
+        reason: String,
+    },
+    /// Records a refund. For supervisors.
+    Refund {
+        /// At most what is owed to the customer.
+        amount: i64,
+        /// How it was paid.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        method: Option<String>,
+    },
+    /// Cancels an order that has not left.
+    Cancel {
+        /// Why.
+        reason: String,
+    },
+    /// Corrects the address of an order that has not arrived.
+    SetAddress {
+        /// The new address.
+        address: String,
+    },
+    /// Something that a newer node says.
+    #[serde(other)]
+    Unknown,
+}
+
+/// Who owes money for a sales order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum SalesBalance {
+    /// The customer.
+    Unpaid,
+    /// The seller.
+    RefundDue,
+}
+
+/// A line of a sales order.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SalesLine {
+    /// Its name when it was sold.
+    pub name: String,
+    /// The price of one, in hundredths.
+    pub price: i64,
+    /// The product's id.
+    pub product: String,
+    /// How many were bought.
+    pub quantity: u32,
+    /// How many of them have come back.
+    pub returned: u32,
+}
+
+/// A sales order. Money is in hundredths, times are Unix milliseconds. The address, the carrier and the tracking number are
+/// `fields` of the work order with the same number.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SalesOrder {
+    /// When it was placed.
+    pub at: i64,
+    /// What the customer owes. Below 0, a refund is due.
+    pub balance: i64,
+    /// The call in which it was sold; missing likewise.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub call: Option<String>,
+    /// The buyer's id. It is missing after an erasure, and for handlers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub customer: Option<String>,
+    /// When it arrived.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub delivered: Option<i64>,
+    /// What was bought.
+    pub lines: Vec<SalesLine>,
+    /// The total less returns; 0 if it is cancelled.
+    pub net: i64,
+    /// Its number.
+    pub number: i64,
+    /// The sum of the payments.
+    pub paid: i64,
+    /// The sum of the refunds.
+    pub refunded: i64,
+    /// When it left.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shipped: Option<i64>,
+    /// Who placed it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sold_by: Option<String>,
+    /// Where the goods are.
+    pub state: SalesState,
+    /// The sum of the lines.
+    pub total: i64,
+}
+
+/// Where the goods of a sales order are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum SalesState {
+    /// They have not left.
+    Open,
+    /// They are on their way.
+    Shipped,
+    /// They have arrived.
+    Delivered,
+    /// All of them have come back.
+    Returned,
+    /// They will not leave.
+    Cancelled,
+}
+
 /// Filters of the list of work orders under a name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SavedView {
@@ -1011,6 +1237,15 @@ pub struct SavedView {
     /// Whether everybody has it. Only supervisors change those.
     #[serde(default)]
     pub shared: bool,
+}
+
+/// A custom segment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SegmentName {
+    /// Its id.
+    pub id: String,
+    /// Its name.
+    pub name: String,
 }
 
 /// An uploaded file.
@@ -1116,6 +1351,29 @@ pub struct Unit {
     /// The types that it works on. Empty: all.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub types: Vec<String>,
+}
+
+/// A customer's value, custom segments and items.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ValueProfile {
+    /// What they have bought and kept, the most valuable first.
+    pub items: Vec<BoughtItem>,
+    /// The custom segments that they belong to.
+    pub segments: Vec<SegmentName>,
+    /// Missing if no order counts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub value: Option<CustomerValue>,
+}
+
+/// A customer's scores, each from 1 to 5. Higher is better.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ValueScores {
+    /// How often.
+    pub frequency: u8,
+    /// For how much.
+    pub money: u8,
+    /// How recently they ordered.
+    pub recency: u8,
 }
 
 /// What is done with a work order.
@@ -1252,7 +1510,7 @@ pub struct WorkOrder {
     pub reporter: Reporter,
     /// The version of that type which it goes by.
     pub setup: i64,
-    /// Where it came from: `desk`, `flow`, `file`, `split`, or `partner:` and an id.
+    /// Where it came from: `desk`, `flow`, `file`, `split`, `sales`, or `partner:` and an id.
     pub source: String,
     /// How far the work is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
