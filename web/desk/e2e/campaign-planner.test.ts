@@ -52,6 +52,7 @@ afterAll(async () => {
 const button = (name: string | RegExp): Locator => page.getByRole("button", { name, exact: true });
 const link = (name: string): Locator => page.getByRole("link", { name, exact: true });
 const field = (label: string): Locator => page.getByLabel(label, { exact: true });
+const part = (title: string): Locator => page.getByLabel("Settings").getByText(title, { exact: true });
 const says = (text: string | RegExp): Promise<void> => page.getByTestId("why").filter({ hasText: text }).waitFor();
 
 async function uploads(name: string, text: string): Promise<void> {
@@ -110,14 +111,15 @@ test("a spreadsheet with a bad row becomes a running campaign", async () => {
 
 test("a refused value and a colleague's change lose no input, and the campaign starts again", async () => {
   await link("Settings").click();
+  await field("Ring time (seconds)").fill("3");
+  await part("Calling rules").click();
   for (const day of ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"])
     await field(day).fill("00:00-24:00");
-  await field("Ring time (seconds)").fill("3");
   const bar = page.getByTestId("save-bar");
   await bar.getByText("Saving stops this campaign").waitFor();
   await button("Save and start again").click();
   await bar.getByText("Ring time (seconds) must be from 15 to 120").waitFor();
-  expect(await field("Ring time (seconds)").getAttribute("aria-invalid")).toBe("true");
+  await field("Ring time (seconds)").and(page.locator("[aria-invalid=true]:focus")).waitFor();
   await field("Ring time (seconds)").fill("40");
 
   const { revision, settings } = await ask("campaigns/1");
@@ -149,7 +151,7 @@ test("consent is withdrawn, and a paused list is named as the reason", async () 
   await button("Resume spring").waitFor();
 });
 
-test("a copy becomes a survey with a questionnaire", async () => {
+test("a copy becomes a survey that hands one answer to agents", async () => {
   await link("Copy").click();
   await page.getByRole("radio", { name: /^Agentless/ }).check();
   await field("Opening message").fill("This is Acme.");
@@ -158,6 +160,12 @@ test("a copy becomes a survey with a questionnaire", async () => {
   await link("Questionnaire").click();
   await button("Add a question").click();
   await field("Spoken question").fill("Is it fixed? Press 1 for yes, 2 for no.");
+  await link("Settings").click();
+  await part("Abnormal calls").click();
+  await field("Is it fixed? Press 1 for yes, 2 for no.").click();
+  await page.getByTitle("no", { exact: true }).click();
+  await part("Costs").click();
+  await field("For each minute").fill("0.08");
   await button("Save").click();
   await page.getByTestId("save-bar").waitFor({ state: "hidden" });
   expect(await ask("campaigns/2")).toMatchObject({
@@ -166,6 +174,8 @@ test("a copy becomes a survey with a questionnaire", async () => {
     settings: {
       name: "Copy of Spring offer",
       ring_seconds: 40,
+      handover: { answers: { q1: ["no"] } },
+      costs: { per_minute: 0.08 },
       questions: [{ name: "q1", choices: { 1: "yes", 2: "no" } }],
     },
   });

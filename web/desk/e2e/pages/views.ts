@@ -118,10 +118,14 @@ export const VIEWS: Record<string, View[]> = {
   ],
   floor: each("floor/", ["wall"]),
   campaigns: [
-    ...each("campaigns/", ["new", "results", "do-not-call", ":campaign"]),
-    ...each("campaigns/:campaign/", ["lists", "lists?list=:list", "settings", "questions"], {
-      allowed: TEMPLATE_VARIABLES,
-    }),
+    ...each("campaigns/", ["new", "do-not-call", ":campaign"]),
+    ...each(
+      "campaigns/:campaign/",
+      ["lists", "lists?list=:list", "settings", "settings?part=rules", "settings?part=retries", "questions"],
+      {
+        allowed: TEMPLATE_VARIABLES,
+      },
+    ),
     { at: "campaigns/:campaign/lists?dialog=upload", name: "preview", steps: [previewList] },
   ],
   reports: each("reports/", ["agents", "numbers", "channels", "orders", "staffing"]),

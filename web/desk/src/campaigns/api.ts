@@ -7,7 +7,7 @@ import { type Fetched, refresh, useGet } from "../query";
 
 export const CAMPAIGNS = "/api/v1/campaigns";
 
-/** A campaign's status follows its agents and the clock, which no change event reports. */
+/** A campaign's status also follows its agents and the clock, which no change event reports. */
 export const POLL_MS = 3_000;
 
 /** A request may leave out any setting, but an answer has them all. */
@@ -16,7 +16,15 @@ export type Settings = Required<Omit<Http.CampaignSettings, "rules">> & { rules:
 export type Campaign = Omit<Http.CampaignDetails, "settings"> & { settings: Settings };
 
 export function useCampaign(number: number | undefined): Fetched<Campaign> {
-  return useGet<Campaign>(number === undefined ? undefined : `${CAMPAIGNS}/${number}`, { everyMs: POLL_MS });
+  return useGet<Campaign>(number === undefined ? undefined : `${CAMPAIGNS}/${number}`, {
+    everyMs: POLL_MS,
+    after: ({ subject, about }) => subject === "campaigns" && about === number,
+  });
+}
+
+/** The queues, flows and caller IDs that this person's campaigns can have. */
+export function useChoices(): Fetched<Http.CampaignChoices> {
+  return useGet(`${CAMPAIGNS}/choices`);
 }
 
 /** Sends a change, and fetches the campaigns on the screen again, also if it was refused. */

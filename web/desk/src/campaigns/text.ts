@@ -53,8 +53,10 @@ export const planner = {
   ],
 
   planUntil: ["Waiting until", "等待至"],
+  planFullStop: [".", "。"],
   planAddList: ["Add a list", "添加名单"],
   planFixLists: ["See the lists", "查看名单"],
+  planFixLeads: ["See the leads", "查看客户"],
   planFixSchedule: ["Change the schedule", "修改计划时间"],
   planFixHours: ["See the calling hours", "查看呼叫时段"],
   planFixRetries: ["See the retries", "查看重拨规则"],
@@ -79,6 +81,14 @@ export const planner = {
   planApprovedAt: ["Approved at", "批准时间"],
 
   planNew: ["New campaign", "新建活动"],
+  planNoCallerId: [
+    "No trunk has a caller ID, so no campaign can dial yet.",
+    "还没有设置主叫号码的中继，活动暂时无法拨号。",
+  ],
+  planNoQueue: [
+    "There is no queue yet, so only agentless campaigns can run.",
+    "还没有队列，目前只能运行自动语音活动。",
+  ],
   planStepBasics: ["Basics", "基本信息"],
   planStepList: ["List", "名单"],
   planContinue: ["Continue", "下一步"],
@@ -108,11 +118,11 @@ export const planner = {
   planListName: ["List name", "名单名称"],
   planCountryCode: ["Country code", "国家代码"],
   planCountryCodeHelp: [
-    "For numbers that begin with neither + nor 0, such as 1 or 86.",
+    "Such as 1 or 86, for numbers that begin with neither + nor 0.",
     "用于不以 + 或 0 开头的号码，如 86 或 1。",
   ],
   planEncoding: ["Encoding", "文件编码"],
-  planEncodingHelp: ["Only if names look wrong, such as windows-1250.", "仅在出现乱码时填写，如 gbk。"],
+  planEncodingHelp: ["Only if names look wrong. Example: windows-1250.", "仅在出现乱码时填写，如 gbk。"],
   planAllowUnknown: [
     "Also load numbers that their country does not have, such as those of a test system",
     "同时导入号段不存在的号码（如测试系统的号码）",
@@ -122,6 +132,10 @@ export const planner = {
   planSkipped: ["Skipped", "已跳过"],
   planLoad: ["Load leads ({count})", "导入客户（{count}）"],
   planLoaded: ["Leads loaded: {count}", "已导入 {count} 位客户"],
+  planWithoutConsent: [
+    "Leads without consent will not be called under this campaign's rules: {count}",
+    "有 {count} 位客户没有同意记录，按本活动的规则不会被呼叫",
+  ],
   planProblems: ["Problems", "问题"],
   planProblemsHelp: [
     "Up to 20 are shown. Download the skipped rows, correct them and upload that file.",
@@ -151,6 +165,7 @@ export const planner = {
   planLeadDone: ["Done", "已完成"],
   planLeadExhausted: ["No attempts left", "次数已用完"],
   planLeadBlocked: ["Blocked", "禁止呼叫"],
+  planLacksValue: ["No value for “{field}”", "缺少“{field}”的值"],
   planDue: ["Due", "下次呼叫"],
   planLastCall: ["Last call", "最近通话"],
   planWithdraw: ["Withdraw consent", "撤回同意"],
@@ -190,7 +205,7 @@ export const planner = {
   planQueueHelp: ["Its agents take the calls.", "由该队列的坐席接听。"],
   planCallerId: ["Caller ID", "主叫号码"],
   planCallerIdHelp: ["The number that customers see.", "客户看到的号码。"],
-  planFirstTrunk: ["That of the first trunk", "使用第一个中继的号码"],
+  planFirstTrunk: ["The first trunk's number", "使用第一个中继的号码"],
   planRing: ["Ring time (seconds)", "振铃时长（秒）"],
   planWrapUp: ["Wrap-up (seconds)", "话后处理（秒）"],
   planLines: ["Calls at a time", "同时呼叫数"],
@@ -262,7 +277,7 @@ export const planner = {
   planHandoverOffer: ["Time to respond (seconds)", "坐席响应时限（秒）"],
   planHandoverOfferHelp: ["After that, the lead goes to another agent.", "超时后转给其他坐席。"],
 
-  planForAgents: ["What agents read", "坐席话术"],
+  planForAgents: ["Script and results", "话术与结果"],
   planScript: ["Script", "话术"],
   planVariablesHelp: [
     "A column's name in braces, such as {example}, is replaced with the lead's value.",
@@ -285,6 +300,7 @@ export const planner = {
   planKindDone: ["Completes the lead", "不再呼叫"],
   planKindRetry: ["Tries again later", "稍后重拨"],
   planKindCallback: ["Books a callback", "预约回呼"],
+  planKindMailbox: ["Counts as a mailbox", "计为语音信箱"],
   planKindDoNotCall: ["Adds to do-not-call list", "加入禁呼名单"],
 
   planSpoken: ["Spoken texts", "播报内容"],

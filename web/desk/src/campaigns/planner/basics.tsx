@@ -1,13 +1,14 @@
 // The fields that a new campaign and the settings share: the mode, the queue, the caller ID and the rule set.
 
-import { Radio, Select } from "antd";
+import { Alert, Radio, Select } from "antd";
 import { type ReactElement, useId } from "react";
 import type { Http } from "tandem-client";
 
-import { useFloor, useText } from "../../context";
+import { useDesk, useFloor, useText } from "../../context";
 import { Wrong } from "../../orders/parts";
 import { useGet } from "../../query";
-import { CAMPAIGNS } from "../api";
+import type { Key } from "../../text";
+import { CAMPAIGNS, useChoices } from "../api";
 import { Field, Group, useForm } from "./inputs";
 import { MODES } from "./status";
 
@@ -35,13 +36,37 @@ export function ModeField(): ReactElement {
 }
 
 export function QueueField(): ReactElement {
-  const options = Object.values(useFloor().queues).map(({ id, name }) => ({ value: id, label: name || id }));
+  const { queues } = useFloor();
+  const options = useChoices().answer?.queues.map((value) => ({ value, label: queues[value]?.name || value }));
   return <Field at="queue" options={options} empty={null} />;
 }
 
 export function CallerIdField(): ReactElement {
   const { t } = useText();
-  return <Field at="caller_id" empty="" placeholder={t("planFirstTrunk")} />;
+  const options = useChoices().answer?.caller_ids.map((value) => ({ value, label: value }));
+  return <Field at="caller_id" options={options} empty="" placeholder={t("planFirstTrunk")} />;
+}
+
+/** Says beforehand what the configuration lacks for any campaign to dial. */
+export function Prerequisites(): ReactElement {
+  const { t } = useText();
+  const { answer, error } = useChoices();
+  const isAdministrator = useDesk().person.role === "administrator";
+  const lacking = (text: Key, section: string): ReactElement => {
+    const remedy = isAdministrator ? (
+      <a href={`#/configuration/${section}`}>{t("configuration")}</a>
+    ) : (
+      t("planAskAdministrator")
+    );
+    return <Alert type="warning" showIcon title={t(text)} description={remedy} />;
+  };
+  return (
+    <>
+      <Wrong error={error} />
+      {answer?.caller_ids.length === 0 && lacking("planNoCallerId", "trunk")}
+      {answer?.queues.length === 0 && lacking("planNoQueue", "queue")}
+    </>
+  );
 }
 
 /** Copies an example rule set into the campaign, and shows the date, notes and sources of the campaign's copy. */

@@ -8,8 +8,8 @@ import { useDesk, useText } from "../../context";
 import { newId, useDraft, useWork } from "../../orders/asking";
 import { Wrong } from "../../orders/parts";
 import { Head, Sheet } from "../../parts";
-import { type Campaign, type Settings, send, start, useCampaign } from "../api";
-import { CallerIdField, ModeField, QueueField, RuleSetField } from "./basics";
+import { type Campaign, type Settings, send, start, useCampaign, useChoices } from "../api";
+import { CallerIdField, ModeField, Prerequisites, QueueField, RuleSetField } from "./basics";
 import { withValue } from "./fields";
 import { type Fault, Field, FormContext, faultOf, useFocus } from "./inputs";
 import { ListUpload } from "./upload";
@@ -25,7 +25,7 @@ export function NewCampaign(): ReactElement {
   const { t, language } = useText();
   const [{ copy }] = useFilters();
   const { answer: original, error } = useCampaign(copy ? Number(copy) : undefined);
-  const queues = Object.keys(useDesk().floor.get().queues);
+  const queues = useChoices().answer?.queues ?? [];
   const blank: Partial<Settings> = original
     ? { ...original.settings, name: t("planCopyOf", { name: original.settings.name }), from_ms: null, until_ms: null }
     : { mode: "progressive", language, queue: queues.length === 1 ? (queues[0] ?? null) : null };
@@ -33,6 +33,7 @@ export function NewCampaign(): ReactElement {
     <div className="plan stack plan-setup">
       <Head title={t("planNew")} />
       <Progress current={0} />
+      <Prerequisites />
       <Wrong error={error} />
       {original && <Alert type="info" showIcon title={t("planCopyHelp", { name: original.settings.name })} />}
       {copy && !original ? !error && <Spin /> : <Basics key={copy} name={`campaign.new.${copy ?? ""}`} blank={blank} />}

@@ -125,7 +125,11 @@ function ImportFile(): ReactElement {
     <div className="stack">
       <Sheet title={t("planDncImport")}>
         <div className="stack">
-          {isDone && <Alert type="success" showIcon title={t("planDncImported", { count: added })} />}
+          {isDone && (
+            <div role="status">
+              <Mark tone="free">{t("planDncImported", { count: added })}</Mark>
+            </div>
+          )}
           <Chooser of={upload} hint={t("planDncFileHelp")}>
             <TextOption label={t("planCountryCode")} help={t("planCountryCodeHelp")} value={code} change={setCode} />
           </Chooser>

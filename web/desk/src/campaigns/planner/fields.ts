@@ -133,6 +133,8 @@ export function refusedPath(values: object, { code, params }: ErrorReason): stri
       return first((text) => [...text].length > Number(params["limit"]));
     case "campaign-number-out-of-range":
       return first((text) => Number(text) < Number(params["least"]) || Number(text) > Number(params["most"]));
+    case "campaign-brace-unmatched":
+      return first((text) => /[{}]/.test(text.replace(/\{\{|\}\}|\{[^{}]+\}/g, "")));
     case "campaign-name-invalid":
       return find(["form.name", "questions.name"], (text) => `"${text.slice(0, 64)}"` === name).at(-1);
     case "campaign-result-repeated":

@@ -5,7 +5,6 @@ import type { ReactElement } from "react";
 
 import { useText } from "../../context";
 import { outcomeWords } from "../timeline";
-import { valueAt } from "./fields";
 import { Field, Group, Section, useForm } from "./inputs";
 
 const OUTCOMES = [
@@ -35,9 +34,9 @@ export function useOutcomes(): { value: string; label: string }[] {
 
 export function Handover(): ReactElement {
   const { values, change } = useForm();
-  const outcomes = useOutcomes().filter(({ value }) => value !== "connected");
+  const outcomes = useOutcomes().filter(({ value }) => value !== "connected" && value !== "not-dialed");
   const { questions = [] } = values;
-  const answers = (valueAt(values, "handover.answers") ?? {}) as Record<string, string[]>;
+  const answers = values.handover?.answers ?? {};
   // The answers of a question that was renamed or removed stay visible, so that they can be cleared.
   const names = [...new Set([...questions.map(({ name }) => name), ...Object.keys(answers)])];
 

@@ -13,6 +13,7 @@ import { Wrong } from "../../orders/parts";
 import { usePages } from "../../paging";
 import { Mark, Sheet, Vacant, When } from "../../parts";
 import { CAMPAIGNS, type Campaign, send } from "../api";
+import { outcomeWords } from "../timeline";
 import { LEAD_STATES } from "./progress";
 
 /** Every page that was loaded is fetched again, so this is slower than the campaign's own poll. */
@@ -86,6 +87,7 @@ function Row({ lead }: { lead: Http.CampaignLead }): ReactElement {
             {t("planDue")} <When at={due_ms} />
           </div>
         )}
+        <Cause lead={lead} />
         {state === "callback" && (
           <CallbackAgent
             lead={lead}
@@ -118,6 +120,18 @@ function Row({ lead }: { lead: Http.CampaignLead }): ReactElement {
       </td>
     </tr>
   );
+}
+
+/** Why a lead cannot be dialled, or went to an agent. */
+function Cause({ lead: { hold, handover } }: { lead: Http.CampaignLead }): ReactElement | null {
+  const { t, language } = useText();
+  const words = (code: string): string => outcomeWords(code)[language === "zh" ? 1 : 0];
+  let cause: string;
+  if (hold) cause = hold.field ? t("planLacksValue", { field: hold.field }) : words(hold.cause);
+  else if (handover?.question) cause = handover.question + t("colon") + handover.answer;
+  else if (handover) cause = words(handover.outcome);
+  else return null;
+  return <div className="soft small">{cause}</div>;
 }
 
 interface AgentProps {

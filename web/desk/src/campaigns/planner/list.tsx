@@ -10,6 +10,7 @@ import { Wrong } from "../../orders/parts";
 import { usePages } from "../../paging";
 import { Sheet, Vacant } from "../../parts";
 import { CAMPAIGNS, POLL_MS } from "../api";
+import { LeadProgress } from "./progress";
 import { MODES, StageButtons, StageMark, Why } from "./status";
 
 export function CampaignList(): ReactElement {
@@ -36,7 +37,7 @@ export function CampaignList(): ReactElement {
 
 function Row({ campaign }: { campaign: Http.CampaignSummary }): ReactElement {
   const { t } = useText();
-  const { number, name, mode, queue, state, status, calls, leads_waiting } = campaign;
+  const { number, name, mode, queue, state, status, calls, leads, leads_waiting } = campaign;
   const { queues } = useFloor();
   return (
     <li className="plan-campaign">
@@ -55,7 +56,10 @@ function Row({ campaign }: { campaign: Http.CampaignSummary }): ReactElement {
           <Why status={status} campaign={number} />
         </div>
       </div>
-      <div className="soft small">{t("planWaitingAndCalls", { waiting: leads_waiting, calls })}</div>
+      <div>
+        <LeadProgress leads={leads} />
+        <div className="small">{t("planWaitingAndCalls", { waiting: leads_waiting, calls })}</div>
+      </div>
       <StageButtons campaign={campaign} name={name} isInRow />
     </li>
   );

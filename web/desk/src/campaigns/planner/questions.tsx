@@ -6,6 +6,7 @@ import type { Http } from "tandem-client";
 
 import { useText } from "../../context";
 import { Sheet } from "../../parts";
+import { useChoices } from "../api";
 import { freeName, valueAt } from "./fields";
 import { Field, Group, Rows, Section, useForm } from "./inputs";
 
@@ -15,6 +16,7 @@ const KEYS = [..."123456780"];
 export function QuestionnaireFields(): ReactElement {
   const { t } = useText();
   const { mode, flow, questions = [] } = useForm().values;
+  const flows = useChoices().answer?.flows.map((value) => ({ value, label: value }));
   const name = freeName(
     "q",
     questions.map((question) => question.name),
@@ -27,7 +29,7 @@ export function QuestionnaireFields(): ReactElement {
         <div className="stack">
           {!flow && <Field at="message" />}
           <div className="plan-fields">
-            <Field at="flow" empty={null} />
+            <Field at="flow" options={flows} empty={null} />
           </div>
         </div>
       </Sheet>

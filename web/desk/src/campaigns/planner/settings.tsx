@@ -1,9 +1,10 @@
-// The form of a campaign's settings. It leaves out what the chosen mode does not use.
+// The form of a campaign's settings, in parts that are saved together.
 
-import { Button, Input, Select } from "antd";
-import type { ReactElement } from "react";
+import { Button, Input, Segmented, Select } from "antd";
+import { type ComponentType, type ReactElement, useEffect } from "react";
 import type { Http } from "tandem-client";
 
+import { useFilters } from "../../address";
 import { useText } from "../../context";
 import { Sheet } from "../../parts";
 import type { Key } from "../../text";
@@ -26,6 +27,7 @@ const RESULT_KINDS: Record<Http.CampaignResultKind, Key> = {
   done: "planKindDone",
   retry: "planKindRetry",
   callback: "planKindCallback",
+  mailbox: "planKindMailbox",
   "do-not-call": "planKindDoNotCall",
 };
 
@@ -33,14 +35,50 @@ function Fields({ of }: { of: (string | false)[] }): ReactElement {
   return <div className="plan-fields">{of.map((at) => at && <Field key={at} at={at} />)}</div>;
 }
 
+/** The first part also has the fields that no other names. */
+const PARTS: Record<string, { title: Key; fields: RegExp; Shows: ComponentType }> = {
+  general: { title: "planGeneral", fields: /^name$/, Shows: General },
+  rules: { title: "planRules", fields: /^rules/, Shows: CallingRules },
+  retries: { title: "planRetries", fields: /^retries/, Shows: Retries },
+  handover: { title: "planHandover", fields: /^handover/, Shows: Handover },
+  agents: { title: "planForAgents", fields: /^(script|form|results)/, Shows: ForAgents },
+  spoken: { title: "planSpoken", fields: /^(language|detects_machines|\w+_text)$/, Shows: Spoken },
+  costs: { title: "planCosts", fields: /^costs/, Shows: Costs },
+};
+
+/** Shows one part: `?part=rules`, or the one that has `?field=rules.hours`. A refused value opens its part. */
 export function SettingsFields(): ReactElement {
   const { t } = useText();
-  const { mode, detects_machines } = useForm().values;
-  const hasAgents = mode !== "agentless";
-  const canAbandon = mode === "power" || mode === "predictive";
+  const [{ part, field }, setFilters] = useFilters();
+  const { fault } = useForm();
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a refusal opens its part once, and others can then be opened.
+  useEffect(() => {
+    if (fault?.path) setFilters({ field: fault.path }, { replace: true });
+  }, [fault]);
+  const parts = Object.entries(PARTS);
+  const [shown = "general", { Shows } = { Shows: General }] =
+    parts.find(([name, { fields }]) => (field ? fields.test(field) : name === part)) ?? [];
   return (
     <>
-      <Sheet title={t("planGeneral")}>
+      <div className="wide">
+        <Segmented
+          aria-label={t("planSettings")}
+          value={shown}
+          options={parts.map(([value, { title }]) => ({ value, label: t(title) }))}
+          onChange={(chosen) => setFilters({ part: chosen, field: "" })}
+        />
+      </div>
+      <Shows />
+    </>
+  );
+}
+
+function General(): ReactElement {
+  const { t } = useText();
+  const { mode, flow } = useForm().values;
+  return (
+    <>
+      <Sheet>
         <div className="stack">
           <div className="plan-fields">
             <Field at="name" />
@@ -48,6 +86,7 @@ export function SettingsFields(): ReactElement {
             <CallerIdField />
           </div>
           <ModeField />
+          {mode === "agentless" && !flow && <Field at="message" />}
           <Fields
             of={[
               mode === "power" && "ratio",
@@ -67,44 +106,51 @@ export function SettingsFields(): ReactElement {
           <Field at="time_zone" options={ZONES} />
         </div>
       </Sheet>
-      <Section at="rules">
-        <RuleSetField />
-        <Hours />
-        <Field at="rules.needs_consent" />
-        <Fields
-          of={[
-            "rules.name",
-            "rules.attempts_max",
-            "rules.attempts_per_day",
-            "rules.gap_minutes",
-            "rules.ring_seconds_min",
-          ]}
-        />
-        <Fields of={["rules.abandon_percent", "rules.connect_ms", "rules.rest_hours"]} />
-      </Section>
-      <Retries />
-      <Handover />
-      <ForAgents />
-      <Sheet title={t("planSpoken")}>
-        <div className="stack">
-          <div className="plan-fields">
-            <Field at="language" options={LANGUAGES} />
-          </div>
-          {canAbandon && <Field at="abandoned_text" />}
-          {canAbandon || !hasAgents ? (
-            <>
-              <Field at="detects_machines" />
-              {detects_machines && <Fields of={["mailbox_text", "screening_text"]} />}
-            </>
-          ) : (
-            <div className="soft">{t("planNothingSpoken")}</div>
-          )}
-        </div>
-      </Sheet>
-      <Section at="costs">
-        <Fields of={["costs.per_attempt", "costs.per_minute", "costs.per_agent_hour"]} />
-      </Section>
     </>
+  );
+}
+
+function CallingRules(): ReactElement {
+  return (
+    <Section at="rules">
+      <RuleSetField />
+      <Hours />
+      <Field at="rules.needs_consent" />
+      <Fields of={["rules.attempts_max", "rules.attempts_per_day", "rules.gap_minutes", "rules.ring_seconds_min"]} />
+      <Fields of={["rules.abandon_percent", "rules.connect_ms", "rules.rest_hours", "rules.name"]} />
+    </Section>
+  );
+}
+
+function Spoken(): ReactElement {
+  const { t } = useText();
+  const { mode, detects_machines } = useForm().values;
+  const canAbandon = mode === "power" || mode === "predictive";
+  return (
+    <Sheet title={t("planSpoken")}>
+      <div className="stack">
+        <div className="plan-fields">
+          <Field at="language" options={LANGUAGES} />
+        </div>
+        {canAbandon && <Field at="abandoned_text" />}
+        {canAbandon || mode === "agentless" ? (
+          <>
+            <Field at="detects_machines" />
+            {detects_machines && <Fields of={["mailbox_text", "screening_text"]} />}
+          </>
+        ) : (
+          <div className="soft">{t("planNothingSpoken")}</div>
+        )}
+      </div>
+    </Sheet>
+  );
+}
+
+function Costs(): ReactElement {
+  return (
+    <Section at="costs">
+      <Fields of={["costs.per_attempt", "costs.per_minute", "costs.per_agent_hour"]} />
+    </Section>
   );
 }
 
@@ -171,11 +217,9 @@ function Retries(): ReactElement {
   );
 }
 
-/** Agents also get the leads that an agentless campaign hands over, if it has a queue. */
-function ForAgents(): ReactElement | null {
+function ForAgents(): ReactElement {
   const { t } = useText();
-  const { mode, queue, form = [], results = [] } = useForm().values;
-  if (mode === "agentless" && !queue) return null;
+  const { form = [], results = [] } = useForm().values;
   const kinds = Object.entries(RESULT_KINDS).map(([value, key]) => ({ value, label: t(key) }));
   const name = freeName(
     "field_",
@@ -187,7 +231,7 @@ function ForAgents(): ReactElement | null {
   );
   return (
     <>
-      <Sheet title={t("planForAgents")}>
+      <Sheet>
         <Field at="script" />
       </Sheet>
       <Section at="form">

@@ -39,7 +39,10 @@ export function StageMark({ state }: { state: Http.CampaignStage }): ReactElemen
 /** Where a cause is removed, by status code: an address within the campaign, or one that begins with `#`. */
 const FIXES: [codes: string[], label: Key, address: string][] = [
   [["no-lists", "no-leads"], "planAddList", "/lists?dialog=upload"],
-  [["lists-inactive", "only-callbacks"], "planFixLists", "/lists"],
+  [["lists-inactive"], "planFixLists", "/lists"],
+  [["only-callbacks"], "planFixLeads", "/lists?state=callback"],
+  [["only-handovers"], "planFixLeads", "/lists?state=needs-agent"],
+  [["missing-values"], "planFixLeads", "/lists?state=held"],
   [["before-schedule", "after-schedule"], "planFixSchedule", "/settings?field=from_ms"],
   [["outside-hours", "no-hours"], "planFixHours", "/settings?field=rules.hours"],
   [["not-due"], "planFixRetries", "/settings?field=retries"],
@@ -48,9 +51,9 @@ const FIXES: [codes: string[], label: Key, address: string][] = [
   [["no-flow"], "planFixSettings", "/questions?field=flow"],
   [["lines-full"], "planFixSettings", "/settings?field=lines"],
   [["no-caller-id", "no-route"], "planFixTrunks", "#/configuration/trunk"],
-  [["held-up"], "planFixLines", "#/lines"],
+  [["held-up", "trunks-down"], "planFixLines", "#/lines"],
   [["no-agents", "agents-busy", "inbound-first"], "planFixAgents", "#/floor"],
-  [["no-node", "starting"], "planFixCluster", "#/cluster"],
+  [["no-node", "starting", "dialer-error"], "planFixCluster", "#/cluster"],
 ];
 
 /** The sentence with its end, if that is known. With the campaign's number, a link to the remedy follows. */
@@ -58,10 +61,13 @@ export function Why({ status, campaign }: { status: Http.CampaignStatus; campaig
   const { t, language } = useText();
   return (
     <span data-testid="why">
-      {language === "zh" ? status.text_zh : status.text}{" "}
+      <span className={status.needs_attention ? "plan-attention" : undefined}>
+        {language === "zh" ? status.text_zh : status.text}
+      </span>{" "}
       {status.until_ms ? (
         <>
-          {t("planUntil")} <When at={status.until_ms} />{" "}
+          {t("planUntil")} <When at={status.until_ms} />
+          {t("planFullStop")}{" "}
         </>
       ) : null}
       {campaign !== undefined && <Fix code={status.code} campaign={campaign} />}

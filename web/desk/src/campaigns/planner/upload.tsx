@@ -5,7 +5,7 @@ import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../../context";
-import { Figure, Sheet } from "../../parts";
+import { Figure, Mark, Sheet } from "../../parts";
 import type { Key } from "../../text";
 import { CAMPAIGNS, type Campaign } from "../api";
 import { Chooser, Skipped, TextOption, useImport } from "./importing";
@@ -37,13 +37,15 @@ export function ListUpload({ campaign: { number, settings } }: { campaign: Campa
   const upload = useImport<Http.ListReport>(`${CAMPAIGNS}/${number}/lists/import?${new URLSearchParams(options)}`);
   const { file, report, isDone, isBusy } = upload;
   const name = named && named.file === file ? named.name : (file?.name.replace(/\.\w+$/, "").slice(0, 100) ?? "");
-  const { loaded = 0, added_to_do_not_call = 0 } = report?.counts ?? {};
+  const { loaded = 0, added_to_do_not_call = 0, without_consent = 0 } = report?.counts ?? {};
   const load = (): void =>
     upload.run({ name }, (first, result) => ({ ...first, ...(result as Pick<Http.ListReport, "counts">) }));
   return (
     <div className="stack">
       {isDone && (
-        <Alert type={loaded > 0 ? "success" : "warning"} showIcon title={t("planLoaded", { count: loaded })} />
+        <div role="status">
+          <Mark tone={loaded > 0 ? "free" : "held"}>{t("planLoaded", { count: loaded })}</Mark>
+        </div>
       )}
       <Chooser of={upload} hint={t("planFileHelp")}>
         <TextOption label={t("planListName")} value={name} change={(typed) => setNamed({ file, name: typed })} />
@@ -59,6 +61,9 @@ export function ListUpload({ campaign: { number, settings } }: { campaign: Campa
       </Chooser>
       {report && (
         <>
+          {settings.rules.needs_consent && without_consent > 0 && (
+            <Alert type="warning" showIcon title={t("planWithoutConsent", { count: without_consent })} />
+          )}
           <Counts report={report}>
             {!isDone && (
               <Button type="primary" loading={isBusy} disabled={loaded + added_to_do_not_call === 0} onClick={load}>
