@@ -51,7 +51,7 @@ export function NewSalesOrder({ customer, phone, name, call, onSaved }: Props): 
   const price = (id: string): number => products.find((product) => product.id === id)?.price ?? 0;
   const total = draft.lines.reduce((sum, line) => sum + line.quantity * price(line.product), 0);
   const order = { customer, phone, name, call, ...draft };
-  const isShared = draft.customer !== undefined || codeOf(work.error) === "conflict";
+  const isShared = draft.customer !== undefined || codeOf(work.error ?? {}) === "conflict";
 
   async function place(): Promise<void> {
     const saved = await send<Http.SalesOrder>("POST", "orders", order);
