@@ -25,7 +25,7 @@ export function useAsked<T>(path: string | undefined, about?: number, { after = 
   return useGet<T>(path, { after: (change) => after(change) && (about === undefined || change.about === about), throttleMs: calmMs, everyMs });
 }
 
-export const codeOf = (error: unknown) => (error as { body?: Http.ErrorBody }).body?.code;
+export const codeOf = (error: unknown) => (error as { body?: Http.ErrorBody } | undefined)?.body?.code;
 
 /** Types and units, whose changes are those of no order. */
 export const useSetup = () => useAsked<Http.OrderSetup>(`${ORDERS}/setup`, 0).answer;
