@@ -36,12 +36,15 @@ export function Entry({ item }: { item: Item }): ReactElement {
       const title = `${say(KINDS[category as Http.ChannelKind])} ${id}`;
       return [title, say(STATES[state as Http.ConversationState]), linkTo.conversation(id)];
     }
-    const ofCampaign = campaignWords(kind, state);
-    if (ofCampaign) return [say(ofCampaign[0]), say(ofCampaign[1]), undefined];
-    if (kind !== "call") return [`${kind} ${id}`, state, undefined];
-    const outcome = t(outcomeKey({ outcome: state, direction: category, failure: item.failure }));
     // Agents may open only their own calls.
     const mayOpen = person.role !== "agent" || agent === person.agent;
+    const ofCampaign = campaignWords(kind, state);
+    if (ofCampaign) {
+      const hasCall = kind === "campaign-attempt" && mayOpen;
+      return [say(ofCampaign[0]), item.disposition ?? say(ofCampaign[1]), hasCall ? linkTo.call(id) : undefined];
+    }
+    if (kind !== "call") return [`${kind} ${id}`, state, undefined];
+    const outcome = t(outcomeKey({ outcome: state, direction: category, failure: item.failure }));
     const title = t(category === "outbound" ? "timelineOutbound" : "timelineInbound");
     return [title, resultOf(floor.get(), item) ?? outcome, mayOpen ? linkTo.call(id) : undefined];
   }

@@ -55,6 +55,8 @@ export function History({ of, calls = [], besideCall }: Props): ReactElement {
     const known = items.get(itemKey(item));
     items.set(itemKey(item), { ...known, ...item, recordings: [...(known?.recordings ?? []), ...item.recordings] });
   }
+  for (const { kind, id } of items.values())
+    if (kind === "campaign-attempt") items.delete(itemKey({ kind: "call", id }));
   if (of && "conversation" in of) items.delete(itemKey({ kind: "conversation", id: of.conversation }));
   if (besideCall) items.delete(itemKey({ kind: "call", id: besideCall }));
   const all = [...items.values()].sort((one, other) => other.at - one.at);
