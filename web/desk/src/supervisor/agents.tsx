@@ -114,7 +114,7 @@ const Person = memo(function Person({ agent, call, held, reasons, act, join, end
       <button type="button" className="person" aria-label={`${t("supervise")} ${agent.name}: ${state}${written && `, ${written}`}`} data-state={agent.state} style={{ "--tone": colour(STATES[agent.state]) } as CSSProperties}>
         <b>{agent.name}</b>
         {isHere && <Since from={agent.since} />}
-        <small>{reason ?? state}{call && talks && <> · <Who caller={call.caller} /></>}</small>
+        <small>{reason ?? state}{call && talks && <> · <Who caller={customerOf(call)} /></>}</small>
         {written && <small className="held">{written}</small>}
       </button>
     </Dropdown>
