@@ -1,9 +1,10 @@
 // One hit of the global search. It is a link, so it can also be opened in a new tab.
 
-import type { MouseEvent, ReactElement } from "react";
+import type { MouseEvent, ReactElement, ReactNode } from "react";
 import type { Http } from "tandem-client";
 
 import { outcomeKey } from "../calls/outcome";
+import { StageMark } from "../campaigns/planner/status";
 import { STATES, useWords } from "../orders/words";
 import { When } from "../parts";
 import { KINDS } from "./results";
@@ -19,7 +20,8 @@ export function Hit({ id, hit, isChosen, open }: Props): ReactElement {
   const { t, say } = useWords();
   const isNumbered = hit.kind === "order" || hit.kind === "conversation";
 
-  function detail(): string {
+  function detail(): ReactNode {
+    if (hit.kind === "campaign") return <StageMark state={hit.detail as Http.CampaignStage} />;
     if (hit.kind === "order") return say(STATES[hit.detail as Http.OrderState]);
     return hit.kind === "call" ? t(outcomeKey({ outcome: hit.detail })) : hit.detail;
   }

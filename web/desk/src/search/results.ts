@@ -11,6 +11,7 @@ export const KINDS: Record<string, { title: Key; link: (id: string) => string }>
   order: { title: "searchOrders", link: linkTo.order },
   conversation: { title: "searchConversations", link: linkTo.conversation },
   call: { title: "calls", link: linkTo.call },
+  campaign: { title: "searchCampaigns", link: linkTo.campaign },
   article: { title: "searchArticles", link: linkTo.article },
   course: { title: "searchCourses", link: (id) => `#/learning/courses/${id}` },
   exam: { title: "searchExams", link: (id) => `#/learning/exams/${id}` },

@@ -19,6 +19,7 @@ export const search = {
   searchNarrow: ["There are more results. Add a word to narrow the search.", "还有更多结果，请增加关键词缩小范围。"],
   searchOrders: ["Work orders", "工单"],
   searchConversations: ["Conversations", "会话"],
+  searchCampaigns: ["Campaigns", "外呼活动"],
   searchArticles: ["Articles", "知识"],
   searchCourses: ["Courses", "课程"],
   searchExams: ["Exams", "考试"],
