@@ -136,6 +136,7 @@ const callers: Caller[] = [];
 export class Caller {
   private readonly home: string;
   private readonly phone: ChildProcess;
+  private rung = 0;
 
   constructor(number: string, address: string, hertz: number) {
     this.home = join(folder, number);
@@ -155,6 +156,12 @@ export class Caller {
 
   calls(number: string, server: string): void {
     this.phone.stdin!.write(`/dial sip:${number}@${server.replace(/:\d+$/, "")}\n`);
+  }
+
+  /** Waits for a call that no earlier use of this has waited for. */
+  async rings(): Promise<void> {
+    await until("the caller's phone rings", () => readFileSync(join(this.home, "log"), "utf8").split("Incoming call").length > this.rung + 1);
+    this.rung += 1;
   }
 
   answers(): void {

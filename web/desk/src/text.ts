@@ -6,6 +6,8 @@
 import { admin } from "./admin/text";
 import { agent } from "./agent/text";
 import { calls } from "./calls/text";
+import { campaignAgent } from "./campaigns/agent/text";
+import { campaignFloor } from "./campaigns/floor/text";
 import { campaignResults } from "./campaigns/results/text";
 import { planner } from "./campaigns/text";
 import { cluster } from "./cluster/text";
@@ -30,6 +32,8 @@ export const texts = {
   ...planner,
   ...sales,
   ...jobs, ...search,
+  ...campaignAgent,
+  ...campaignFloor,
   ...campaignResults,
   ...terms, ...admin, ...agent, ...calls, ...cluster, ...customers, ...demo, ...designer, ...inbox, ...knowledge, ...learning, ...lines, ...me, ...messages, ...orders, ...reports, ...supervisor,
 };

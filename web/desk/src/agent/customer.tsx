@@ -4,6 +4,7 @@ import { Button } from "antd";
 import type { CustomerView, KnownCaller } from "tandem-client";
 
 import { linkTo } from "../address";
+import { useIsCampaignCall } from "../campaigns/agent/work";
 import { useText } from "../context";
 import { History } from "../customers/history";
 import { isTraceable } from "../customers/links";
@@ -22,7 +23,8 @@ export function Customer({ call, known, learn }: { call: Call; known: KnownCalle
   // Who calls from a web chat has its conversation for a number.
   const chat = /^chat-(\d+)$/.exec(number)?.[1];
   const is = (customer: CustomerView) => learn({ history: [], ...known, candidates: [], customer });
-  const facts = Object.entries({ ...customer?.fields, ...call.variables }).filter(([key, value]) => value && !OF_EVERY_FLOW.includes(key));
+  const variables = useIsCampaignCall(call.id) ? {} : call.variables;
+  const facts = Object.entries({ ...customer?.fields, ...variables }).filter(([key, value]) => value && !OF_EVERY_FLOW.includes(key));
   return (
     <Sheet
       title={customer ? <a href={linkTo.customer(customer.id)}>{customer.name}</a> : t("customer")} data-testid="customer"

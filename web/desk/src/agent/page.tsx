@@ -1,6 +1,7 @@
 // Where an agent works: the caller, the notes and the order form. The call's controls are in the phone bar.
 
 
+import { campaignWork, useIsCampaignCall, useOpenedCallback } from "../campaigns/agent/work";
 import { useFloor, useText } from "../context";
 import { useShown } from "../desk";
 import { heldConversations } from "../inbox/held";
@@ -20,6 +21,7 @@ import { Title } from "./who";
 import { CallNotes, Leftovers } from "./wrap-up";
 
 const Knowledge = preloaded(() => import("../knowledge/look-up").then((module) => ({ default: module.BesideTheCall })));
+const CampaignSheets = preloaded(() => import("../campaigns/agent/sheets"));
 const OrdersOfCall = preloaded(() => import("../orders/of-call"));
 
 export default function AgentPage() {
@@ -32,6 +34,9 @@ export default function AgentPage() {
   const [known, learn] = useKnown(about);
   // What is being written stays while the next call rings.
   const written = listens ? undefined : call && !offered ? call : (floor.last?.call ?? offered);
+  const isCampaignCall = useIsCampaignCall(written?.id);
+  const callback = useOpenedCallback();
+  const hasLead = Boolean(useShown(campaignWork).answer?.current ?? callback);
   return (
     <>
       <Head title={t("pages")} />
@@ -39,13 +44,14 @@ export default function AgentPage() {
         <div className="stack">
           <NoPhone />
           <DialFailed />
-          {!about && <Idle />}
-          {written && (
+          {!about && !hasLead && <Idle />}
+          {written && !isCampaignCall && (
             <section key={written.id} className="sheet desk-now" data-testid={written === floor.last?.call ? "wrap-up" : "notes"}>
               <Title call={written} />
               {written !== offered && <><HandedOver call={written} /><CallNotes call={written} /></>}
             </section>
           )}
+          <Guarded><CampaignSheets /></Guarded>
           <Guarded><OrdersOfCall call={listens ? undefined : about} written={written} known={known} /></Guarded>
           <ParkedCustomers />
           <Leftovers />

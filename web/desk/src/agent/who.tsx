@@ -1,6 +1,7 @@
 // Whom a call is with, in the largest letters of the page.
 
 import { linkTo } from "../address";
+import { campaignWork, itemOfCall } from "../campaigns/agent/work";
 import { useDesk, useText } from "../context";
 import { useShown } from "../desk";
 import { customerOf, type Call } from "../floor";
@@ -16,7 +17,8 @@ export function useParty(call: Call): { name: string | undefined; number: string
   const { name: told, number } = customerOf(call);
   const shown = number === "" || number === "anonymous" ? t("hidden") : number;
   const inside = nameIn(house, number);
-  const name = known?.customer?.name ?? told ?? (inside === number ? undefined : inside);
+  const lead = itemOfCall(useShown(campaignWork), call.id)?.lead.name || undefined;
+  const name = known?.customer?.name ?? lead ?? told ?? (inside === number ? undefined : inside);
   return { name, number: shown, href: known?.customer ? linkTo.customer(known.customer.id) : undefined };
 }
 

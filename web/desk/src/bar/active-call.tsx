@@ -4,6 +4,7 @@ import { App, Button, Dropdown } from "antd";
 import type { ReactNode } from "react";
 import { useLocation } from "react-router";
 
+import { useIsCampaignCall } from "../campaigns/agent/work";
 import { useCommand, useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import type { Call } from "../floor";
@@ -79,7 +80,9 @@ export function NotesPanel({ call }: { call: Call }): ReactNode {
   const { t } = useText();
   const { role } = useDesk().person;
   const page = useLocation().pathname.split("/")[1];
+  const isCampaignCall = useIsCampaignCall(call.id);
   if (page === "desk" || (!page && role === "agent")) return null;
+  if (isCampaignCall) return <IconButton icon="note" label={t("leadShowScript")} href="#/desk" />;
   return (
     <Panel icon="note" label={t("callNotes")}>
       {() => <CallNotes call={call} />}

@@ -5,6 +5,7 @@ import { type ReactNode, useEffect } from "react";
 import { useLocation } from "react-router";
 
 import { useCallerLookup } from "../agent/known";
+import { campaignWork, lacksResult } from "../campaigns/agent/work";
 import { useCommand, useDesk, useFloor, useText } from "../context";
 import { type Call, customerOf, ownCall } from "../floor";
 import { useShown } from "../shown";
@@ -49,16 +50,21 @@ function WrapUp({ call, isTimed }: { call: Call | undefined; isTimed: boolean })
   const { t } = useText();
   const run = useCommand();
   const finish = useFinishWrapUp();
+  const needsResult = lacksResult(useShown(campaignWork), call?.id);
   return (
     <div className="bar-call" data-testid="after-call">
       {call && <Party call={call}>{t("callEnded")}</Party>}
       <div className="bar-actions">
-        {call && <NotesPanel call={call} />}
+        {call && !needsResult && <NotesPanel call={call} />}
         {isTimed && <Button onClick={() => void run({ do: "extend-wrap-up", seconds: 60 })}>{t("extend")}</Button>}
-        {/* A double click on Hang up ends here. */}
-        <Button type="primary" onClick={(event) => event.detail < 2 && void finish()}>
-          {t("done")}
-        </Button>
+        {needsResult ? (
+          <Button href="#/desk">{t("leadEnterResult")}</Button>
+        ) : (
+          // A double click on Hang up ends here.
+          <Button type="primary" onClick={(event) => event.detail < 2 && void finish()}>
+            {t("done")}
+          </Button>
+        )}
       </div>
     </div>
   );

@@ -4,6 +4,7 @@ import { App, Button, Dropdown } from "antd";
 import { type ReactNode, useState } from "react";
 import type { Http } from "tandem-client";
 
+import { campaignWork, lacksResult } from "../campaigns/agent/work";
 import { useCommand, useDesk, useFloor, useText } from "../context";
 import { type Desk, wrong } from "../desk";
 import { Icon } from "../frame/icons";
@@ -23,7 +24,12 @@ export function useFinishWrapUp(): () => Promise<boolean> {
   const desk = useDesk();
   const run = useCommand();
   const { message } = App.useApp();
+  const { t } = useText();
   return async () => {
+    if (lacksResult(campaignWork.get(), desk.floor.get().last?.call.id)) {
+      void message.info(t("leadSaveFirst"));
+      return false;
+    }
     const refusal = await desk.notes.done();
     if (refusal) {
       void message.error(wrong(refusal));

@@ -17,6 +17,7 @@ import { OWN, pagesOf } from "./pages";
 
 const Search = lazy(() => import("../search/search"));
 const Knowledge = lazy(() => import("../knowledge/everywhere"));
+const CampaignWatcher = lazy(() => import("../campaigns/agent/watcher"));
 const Told = lazy(() => import("../orders/told"));
 
 const ENDINGS: Record<string, Key> = { "signed-in-elsewhere": "signedInElsewhere", "forced-out": "signedOutForced", reconfigured: "signedOutChanged", "signed-out": "signedOut" };
@@ -69,6 +70,7 @@ export function Frame({ leave }: { leave: () => void }) {
         <DemoBar />
         <CustomerDrafts />
         <Guarded><Told /></Guarded>
+        {desk.person.role !== "handler" && <Guarded><CampaignWatcher /></Guarded>}
         {lights.connection === "lost" && <div role="alert" className="notice">{t(desk.api.servers.length > 1 ? "reconnecting" : "reconnectingAlone")}</div>}
         {lights.isSoundBlocked && (
           <div role="alert" className="notice row">

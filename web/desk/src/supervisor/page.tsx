@@ -5,6 +5,7 @@ import { useMemo } from "react";
 import { useLocation } from "react-router";
 
 import { useFilters, usePathParts } from "../address";
+import { RunningCampaigns } from "../campaigns/floor/running";
 import { useText } from "../context";
 import { Head, Sheet } from "../parts";
 import type { QueueReport } from "../records";
@@ -47,6 +48,7 @@ function Live() {
       </Head>
       <Troubles live={live} />
       <Figures live={live} groups={["ready"]} />
+      <RunningCampaigns queue={scope.queue} />
       <div className="sides">
         <div className="stack"><Waiting live={live} /><Queues live={live} /></div>
         <div className="stack">

@@ -25,6 +25,9 @@ export type MeasureName =
   | "sold"
   | "conversion"
   | "amount"
+  | "cost"
+  | "costPerSale"
+  | "handedOver"
   | "abandoned"
   | "abandonRate"
   | "talk";
@@ -38,6 +41,9 @@ export const FIGURES: Figures<Http.CampaignFigures, MeasureName> = {
     sold: { of: (sums) => sums.sold, kind: "count" },
     conversion: { of: (sums) => share(sums.sold, sums.reached), kind: "percent" },
     amount: { of: (sums) => sums.amount / 100, kind: "money" },
+    cost: { of: (sums) => sums.cost / 100, kind: "money" },
+    costPerSale: { of: (sums) => share(sums.cost / 100, sums.sold), kind: "money" },
+    handedOver: { of: (sums) => sums.handed_over, kind: "count" },
     abandoned: { of: (sums) => sums.abandoned, kind: "count" },
     abandonRate: { of: (sums) => share(sums.abandoned, sums.answered), kind: "percent" },
     talk: { of: (sums) => sums.talk_ms / 1_000, kind: "seconds" },
@@ -50,6 +56,9 @@ export const FIGURES: Figures<Http.CampaignFigures, MeasureName> = {
     sold: "resultsSold",
     conversion: "resultsConversion",
     amount: "resultsAmount",
+    cost: "resultsCost",
+    costPerSale: "resultsCostPerSale",
+    handedOver: "resultsHandedOver",
     abandoned: "resultsAbandoned",
     abandonRate: "resultsAbandonRate",
     talk: "talkTime",
@@ -62,6 +71,9 @@ export const FIGURES: Figures<Http.CampaignFigures, MeasureName> = {
     sold: "resultsSoldHelp",
     conversion: "resultsConversionHelp",
     amount: "resultsAmountHelp",
+    cost: "resultsCostHelp",
+    costPerSale: "resultsCostPerSaleHelp",
+    handedOver: "resultsHandedOverHelp",
     abandoned: "resultsAbandonedHelp",
     abandonRate: "resultsAbandonRateHelp",
     talk: "resultsTalkHelp",

@@ -4,14 +4,14 @@ import { App, Button, Segmented, Spin } from "antd";
 import type { ReactNode } from "react";
 import type { Http } from "tandem-client";
 
-import { useFilters } from "../../address";
+import { linkTo, useFilters } from "../../address";
 import { useDesk } from "../../context";
 import { useShown, wrong } from "../../desk";
 import { nameIn } from "../../house";
 import { useWords } from "../../orders/words";
 import { Hint, Sheet, Vacant } from "../../parts";
 import { useGet } from "../../query";
-import { Chart } from "../../reports/chart";
+import { Chart, type Series } from "../../reports/chart";
 import { periodIn } from "../../reports/period-address";
 import { PeriodFilter } from "../../reports/period-filter";
 import "../../reports/reports.css";
@@ -27,12 +27,14 @@ const GROUPINGS = {
   list: "resultsList",
   agent: "agent",
   hour: "resultsHour",
+  day: "resultsDay",
+  script: "resultsScript",
   outcome: "resultsOutcome",
   result: "resultsResult",
 } as const satisfies Record<string, Key>;
 type Grouping = keyof typeof GROUPINGS;
 
-const TOTALS: MeasureName[] = ["attempts", "reached", "sold", "amount", "abandonRate"];
+const TOTALS: MeasureName[] = ["attempts", "reached", "sold", "amount", "cost", "abandonRate"];
 
 /** More bars than this cannot be read. */
 const BARS_MAX = 24;
@@ -52,10 +54,12 @@ export function CampaignResults({ campaign }: { campaign?: number }): ReactNode 
   const report = useGet<Http.CampaignReport>(`${REPORTS}?${query}&by=${by}`, options);
   const hours = useGet<Http.CampaignReport>(`${REPORTS}?${query}&by=hour`, options);
   const answers = useGet<Http.CampaignAnswerReport>(campaign ? `${REPORTS}/answers?${query}` : undefined, options);
+  const own = useGet<Http.CampaignReport>(campaign ? `${REPORTS}?${query}&by=campaign` : undefined);
+  const limit = own.answer?.groups[0]?.limit_percent;
   const lines = useLines(report.answer, by);
   const total = report.answer?.total;
   const questions = answers.answer?.questions ?? [];
-  const error = report.error ?? hours.error ?? answers.error;
+  const error = report.error ?? hours.error ?? answers.error ?? own.error;
   const title = t(GROUPINGS[by]);
 
   async function toExcel(): Promise<void> {
@@ -108,12 +112,14 @@ export function CampaignResults({ campaign }: { campaign?: number }): ReactNode 
               chosen={measure}
               choose={(measure) => setFilters({ measure })}
             />
-            <Bars lines={lines} measure={measure} isByHour={by === "hour"} />
+            {typeof limit === "number" && <Hint>{t("resultsLimitIs", { limit })}</Hint>}
+            <Bars lines={lines} measure={measure} isByTime={by === "hour" || by === "day"} limit={limit} />
           </Sheet>
           <Sheet>
             <FiguresTable of={FIGURES} title={title} lines={lines} whole={total} />
             <Formulas of={FIGURES} />
           </Sheet>
+          {by === "script" && <Scripts lines={lines} />}
           {hours.answer && <BestTime hours={hours.answer} />}
           <Answers questions={questions} />
         </>
@@ -127,6 +133,7 @@ function useLines(report: Http.CampaignReport | undefined, by: Grouping): Line<H
   const house = useShown(useDesk().directory.house);
   function nameOf({ key, name }: Http.CampaignGroup): string {
     if (by === "hour") return hourText(key);
+    if (by === "script") return t("resultsScriptVersion", { campaign: name ?? "", version: key.split(".")[1] ?? "" });
     if (by === "outcome") return say(outcomeWords(key));
     if (by === "agent") return key ? nameIn(house, key) : t("resultsNoAgent");
     return name ?? (key || t("resultsNoResult"));
@@ -134,7 +141,7 @@ function useLines(report: Http.CampaignReport | undefined, by: Grouping): Line<H
   return (report?.groups ?? []).map((group) => ({
     key: group.key,
     name: nameOf(group),
-    link: by === "campaign" ? `#/campaigns/${group.key}/results` : undefined,
+    link: by === "campaign" ? `${linkTo.campaign(group.key)}/results` : undefined,
     sums: group,
   }));
 }
@@ -142,29 +149,54 @@ function useLines(report: Http.CampaignReport | undefined, by: Grouping): Line<H
 interface BarsProps {
   lines: Line<Http.CampaignGroup>[];
   measure: MeasureName;
-  isByHour: boolean;
+  isByTime: boolean;
+  /** The limit on abandoned calls in percent, if all lines are of one campaign. */
+  limit: number | null | undefined;
 }
 
-/** Hours stay in their order. Other groups are ranked. */
-function Bars({ lines, measure, isByHour }: BarsProps): ReactNode {
+/** Hours and days stay in their order. Other groups are ranked. */
+function Bars({ lines, measure, isByTime, limit }: BarsProps): ReactNode {
   const { t } = useWords();
   const { of, kind } = FIGURES.measures[measure];
   const ranked = lines.toSorted((one, other) => (of(other.sums) ?? 0) - (of(one.sums) ?? 0));
-  const shown = isByHour ? lines : ranked.slice(0, BARS_MAX);
+  const shown = isByTime ? lines : ranked.slice(0, BARS_MAX);
   const name = t(FIGURES.titles[measure]);
+  const series: Series[] = [{ name, tone: "accent", values: shown.map(({ sums }) => of(sums)) }];
+  if (measure === "abandonRate") {
+    const limits = shown.map(({ sums }) => sums.limit_percent ?? limit ?? undefined);
+    const values = limits.map((percent) => percent && percent / 100);
+    if (values.some((value) => value !== undefined))
+      series.push({ name: t("complianceLimit"), tone: "talks", line: "dashed", values });
+  }
   return (
     <>
       <Chart
         label={name}
         places={shown.map((line) => line.name)}
-        series={[{ name, tone: "accent", values: shown.map(({ sums }) => of(sums)) }]}
-        lies={!isByHour}
-        height={isByHour ? 260 : 70 + shown.length * 30}
+        series={series}
+        lies={!isByTime}
+        height={isByTime ? 260 : 70 + shown.length * 30}
         counts={kind === "count"}
         written={(value) => written(value, kind)}
       />
       {shown.length < lines.length && <Hint>{t("resultsTopOnly", { count: shown.length })}</Hint>}
     </>
+  );
+}
+
+function Scripts({ lines }: { lines: Line<Http.CampaignGroup>[] }): ReactNode {
+  const { t } = useWords();
+  return (
+    <Sheet title={t("resultsScripts")}>
+      <dl className="formulas rule-set">
+        {lines.map(({ key, name, sums }) => (
+          <div key={key}>
+            <dt>{name}</dt>
+            <dd>{sums.script || <Hint>{t("resultsNoScript")}</Hint>}</dd>
+          </div>
+        ))}
+      </dl>
+    </Sheet>
   );
 }
 

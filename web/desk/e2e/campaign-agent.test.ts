@@ -1,0 +1,246 @@
+// An agent works in campaigns with the browser's phone. A softphone is the trunk and the customer behind it.
+
+import type { ChildProcess } from "node:child_process";
+
+import type { Browser, Locator, Page } from "playwright-core";
+import type { Http } from "tandem-client";
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+
+import { browser, Caller, cleanUp, goesReady, pageHears, serious, signsIn, singleNode, takesHeadset } from "./world";
+
+const SERVER = "127.0.46.51:8080";
+const TRUNK = "127.0.46.52";
+const PHONE = "+493055510001";
+const CUSTOMER = "00000000000000a1";
+const CUSTOMER_HERTZ = 440;
+const CENTRE = `
+[[queue]]
+id = "sales"
+[[agent]]
+id = "ana"
+name = "Ana"
+password = "ana"
+queues = ["sales"]
+[[agent]]
+id = "sue"
+password = "sue"
+role = "supervisor"
+[[trunk]]
+name = "carrier"
+address = "sip:${TRUNK}:5060"
+shows = "+493055500000"
+`;
+
+/** All campaigns here call the same number, at whatever time the test runs. */
+const RULES = {
+  hours: Object.fromEntries(["mon", "tue", "wed", "thu", "fri", "sat", "sun"].map((day) => [day, "00:00-24:00"])),
+  gap_minutes: 0,
+  attempts_per_day: 0,
+};
+
+const POLL = { timeout: 30_000 };
+
+let node: ChildProcess;
+let chromium: Browser;
+let customer: Caller;
+let ana: Page;
+let sue: Page;
+const tokens = new Map<string, string>();
+const started: number[] = [];
+
+async function request<T>(user: string, method: string, path: string, body?: object | string): Promise<T> {
+  const answer = await fetch(`http://${SERVER}/api/v1/${path}`, {
+    method,
+    headers: { Authorization: `Bearer ${tokens.get(user)}`, "Content-Type": "application/json" },
+    body: typeof body === "object" ? JSON.stringify(body) : body,
+  });
+  const text = await answer.text();
+  expect(answer.ok, text).toBe(true);
+  return JSON.parse(text);
+}
+
+async function starts(settings: object): Promise<number> {
+  const all = { queue: "sales", rules: RULES, retries: {}, wrap_up_seconds: 300, ...settings };
+  const { number } = await request<Http.CampaignDetails>("sue", "POST", "campaigns", all);
+  const list = `phone,name,Last order\n${PHONE},Lena <b>Voss</b>,Kettle\n`;
+  await request("sue", "POST", `campaigns/${number}/lists/import?name=First`, list);
+  for (const state of ["approved", "running"]) await request("sue", "POST", `campaigns/${number}/state`, { state });
+  started.push(number);
+  return number;
+}
+
+function lead(): Locator {
+  return ana.getByTestId("lead");
+}
+
+function isIn(state: string): Promise<void> {
+  return ana.locator(`[data-testid=state][data-state=${state}]`).waitFor();
+}
+
+async function customerAnswers(): Promise<void> {
+  await customer.rings();
+  customer.answers();
+  await pageHears(ana, CUSTOMER_HERTZ);
+}
+
+async function customerHangsUp(): Promise<void> {
+  customer.hangsUp();
+  await isIn("wrap-up");
+}
+
+beforeAll(async () => {
+  customer = new Caller(PHONE, TRUNK, CUSTOMER_HERTZ);
+  [node, chromium] = await Promise.all([singleNode(SERVER, CENTRE), browser(600)]);
+  for (const user of ["ana", "sue"])
+    tokens.set(user, (await request<{ token: string }>(user, "POST", "login", { user, password: user })).token);
+  await request("sue", "PUT", `customers/${CUSTOMER}`, {
+    name: "Lena Voss",
+    contacts: [{ channel: "phone", address: PHONE }],
+  });
+  ana = await signsIn(await chromium.newContext(), SERVER, "ana");
+  sue = await signsIn(await chromium.newContext(), SERVER, "sue");
+  await takesHeadset(ana);
+  await goesReady(ana);
+  await isIn("ready");
+});
+afterEach(async () => {
+  for (const number of started.splice(0))
+    await request("sue", "POST", `campaigns/${number}/state`, { state: "finished" });
+});
+afterAll(async () => {
+  await chromium?.close();
+  node?.kill("SIGKILL");
+  cleanUp();
+});
+
+test("an abnormal follow-up call goes to an idle agent, who dials it and saves a result", async () => {
+  expect(await ana.locator("main h2").allTextContents()).not.toContain("Campaigns");
+  await ana.getByRole("link", { name: "Customers" }).click();
+  const campaign = await starts({
+    name: "Repair survey",
+    mode: "agentless",
+    message: "This is Acme, about your repair.",
+    script: "Does the {last_order} work again?",
+    handover: { outcomes: ["busy"] },
+  });
+  await customer.rings();
+  customer.hangsUp();
+
+  const reminder = ana.getByRole("status").filter({ hasText: "Follow-up call: Lena <b>Voss</b>" });
+  await reminder.getByText("The automatic call ended with: Busy").waitFor();
+  await reminder.getByRole("link").click();
+  await lead().getByText("Does the Kettle work again?").waitFor();
+  await lead().getByRole("listitem").getByText("Busy").waitFor();
+  await lead().getByRole("button", { name: "Call", exact: true }).click();
+  await customerAnswers();
+
+  // A result that is saved during the call leaves nothing to wrap up.
+  await lead().getByLabel("Not interested").check();
+  await lead().getByLabel("Note", { exact: true }).fill("It works");
+  await lead().getByRole("button", { name: "Save result" }).click();
+  await lead().getByText("The result is saved.").waitFor();
+  customer.hangsUp();
+  await isIn("ready");
+  await ana.getByText("No active call").waitFor();
+  const { lists } = await request<Http.CampaignDetails>("sue", "GET", `campaigns/${campaign}`);
+  expect(lists[0]?.leads).toMatchObject({ done: 1 });
+
+  await sue.goto(`http://${SERVER}/#/customers/${CUSTOMER}`);
+  const attempts = sue.locator("[data-kind=campaign-attempt] .timeline-title > span");
+  await expect.poll(() => attempts.allTextContents(), POLL).toEqual(["Not interested", "Busy"]);
+});
+
+test("a progressive call brings its script and form, and its sale shows in the results", async () => {
+  await request("sue", "PUT", "sales/products/toaster", { name: "Toaster", price: 1_990 });
+  const campaign = await starts({
+    name: "Winter offer",
+    script: "Hello {name}, how is your {last_order}?",
+    form: [{ name: "colour", label: "Colour", choices: ["Red", "Blue"], required: true }],
+    costs: { per_attempt: 0.25 },
+  });
+  await lead().getByText("Hello Lena <b>Voss</b>, how is your Kettle?").waitFor();
+  await ana.getByRole("button", { name: "Answer" }).click();
+  await customerAnswers();
+  expect(await ana.getByLabel("Call result").count()).toBe(0);
+
+  await sue.goto(`http://${SERVER}/#/floor`);
+  const running = sue.getByTestId("running-campaigns").getByRole("row").filter({ hasText: "Winter offer" });
+  await running.getByText("No lead is left to dial.").waitFor();
+  await expect
+    .poll(async () => (await running.getByRole("cell").allTextContents()).slice(0, 2), POLL)
+    .toEqual(["0", "1"]);
+
+  await lead().getByLabel("Sale", { exact: true }).check();
+  await lead().getByLabel("Add a product").click();
+  await ana.getByTitle("Toaster").click();
+  await lead().getByRole("button", { name: "Place order" }).click();
+  await expect.poll(() => lead().getByLabel("Amount").inputValue(), POLL).toBe("19.90");
+  await customerHangsUp();
+  await ana.reload();
+  expect(await lead().getByLabel("Amount").inputValue()).toBe("19.90");
+  await ana.getByTestId("after-call").getByRole("link", { name: "Enter result" }).waitFor();
+  expect(await ana.getByRole("button", { name: "Done" }).count()).toBe(0);
+  await lead().getByRole("button", { name: "Save result" }).click();
+  await lead().getByText("A sale needs: Colour").waitFor();
+  expect(await serious(ana)).toEqual([]);
+  await lead().getByLabel("Colour").click();
+  await ana.getByTitle("Blue").click();
+  await lead().getByRole("button", { name: "Save result" }).click();
+  await isIn("ready");
+
+  await sue.keyboard.press("Control+k");
+  await sue.getByRole("combobox", { name: "Search everything" }).fill("winter");
+  await sue.getByRole("option", { name: "Winter offer" }).click();
+  await sue.waitForURL(`**/#/campaigns/${campaign}`);
+  await sue.goto(`http://${SERVER}/#/campaigns/${campaign}/results?by=agent`);
+  const total = (name: string): Promise<string | null> =>
+    sue.locator(".totals button").filter({ hasText: name }).locator("b").textContent();
+  expect(await Promise.all(["Sales", "Revenue", "Cost"].map(total))).toEqual(["1", "19.90", "0.25"]);
+  await sue.getByRole("rowheader", { name: "Ana" }).waitFor();
+  await sue.getByTestId("campaign-answers").getByRole("row", { name: "Blue 1 100 %" }).waitFor();
+  expect(await serious(sue)).toEqual([]);
+  const [file] = await Promise.all([sue.waitForEvent("download"), sue.getByRole("button", { name: "Excel" }).click()]);
+  expect(file.suggestedFilename()).toBe("Results.xlsx");
+  await sue.goto(`http://${SERVER}/#/campaigns/${campaign}/compliance`);
+  await sue.getByText("Every day is within its limit.").waitFor();
+});
+
+test("a chosen lead keeps its input during another call, and its callback brings a reminder", async () => {
+  await starts({ name: "Renewals", mode: "manual", wrap_up_seconds: 0 });
+  await ana.reload();
+  await ana.locator("[data-testid=phone][data-state=ready]").waitFor();
+  await ana.getByRole("button", { name: "Choose a lead: Renewals" }).click();
+  await ana.getByRole("button", { name: "Open: Lena" }).click();
+  await lead().getByRole("button", { name: "Call", exact: true }).click();
+  await customerAnswers();
+  await lead().getByLabel("Note", { exact: true }).fill("After lunch");
+  customer.hangsUp();
+  await isIn("ready");
+
+  await starts({ name: "Spring offer" });
+  await lead().getByText("Spring offer").waitFor();
+  await ana.getByTestId("unfinished").getByText("Renewals").waitFor();
+  await ana.getByRole("button", { name: "Answer" }).click();
+  await customerAnswers();
+  expect(await lead().getByLabel("Note", { exact: true }).inputValue()).toBe("");
+  await customerHangsUp();
+  // The form books whole minutes, which a test cannot wait for.
+  const { current } = await request<Http.CampaignWork>("ana", "GET", "campaigns/work");
+  const soon = { result: "callback", callback_ms: Date.now() + 2_000, personal: true };
+  await request("ana", "POST", `campaigns/calls/${current?.call}/result`, soon);
+
+  await lead().getByText("Renewals").waitFor();
+  expect(await lead().getByLabel("Note", { exact: true }).inputValue()).toBe("After lunch");
+  await lead().getByLabel("Callback", { exact: true }).check();
+  const day = new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 10);
+  await lead().getByLabel("Call back at").fill(`${day}T13:00`);
+  await lead().getByLabel("For me").check();
+  await lead().getByRole("button", { name: "Save result" }).click();
+  await ana.getByTestId("callbacks").getByRole("listitem").filter({ hasText: "Renewals" }).getByText("13:00").waitFor();
+
+  await ana.getByText("Callback due: Lena").waitFor();
+  const due = ana.getByTestId("callbacks").getByRole("listitem").filter({ hasText: "Spring offer" });
+  await due.getByRole("button").click();
+  await lead().getByRole("button", { name: "Call", exact: true }).waitFor();
+  await lead().getByRole("listitem").getByText("Callback").waitFor();
+});

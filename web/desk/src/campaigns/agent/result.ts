@@ -1,0 +1,70 @@
+// From what an agent has typed to the result that the server takes. Pure.
+
+import type { Http } from "tandem-client";
+
+import { hundredthsOf } from "../../sales/money";
+import type { Key, Language } from "../../text";
+
+const YEAR_MS = 365 * 86_400_000;
+
+/** The form as it was typed. */
+export interface ResultDraft {
+  result: string;
+  answers: Record<string, string>;
+  amount: string;
+  /** The sum of the sales orders that were placed in the call, in hundredths. */
+  ordered?: number;
+  note: string;
+  /** In the browser's time zone, as a date and time field writes it. */
+  callback: string;
+  isPersonal: boolean;
+}
+
+export const BLANK: ResultDraft = { result: "", answers: {}, amount: "", note: "", callback: "", isPersonal: false };
+
+export interface Problem {
+  problem: Key;
+  label?: string;
+}
+
+/** Input that belongs to another result, or to a field that the form no longer has, is left out. */
+export function resultOf(
+  draft: ResultDraft,
+  { form, results }: Pick<Http.CampaignWorkItem, "form" | "results">,
+  now: number,
+): Http.CampaignCallResult | Problem {
+  const kind = results.find(({ code }) => code === draft.result)?.kind;
+  if (!kind) return { problem: "leadResultMissing" };
+  const given = form.map(({ name }) => [name, answerOf(draft, name).trim()] as const).filter(([, answer]) => answer);
+  const result = { result: draft.result, answers: Object.fromEntries(given), note: draft.note.trim() || null };
+  if (kind === "sale") {
+    const missing = form.find(({ name, required }) => required && !answerOf(draft, name).trim());
+    if (missing) return { problem: "leadFieldMissing", label: missing.label };
+    if (!draft.amount.trim()) return result;
+    const amount = hundredthsOf(draft.amount);
+    return amount === undefined ? { problem: "leadAmountInvalid" } : { ...result, amount };
+  }
+  if (kind !== "callback") return result;
+  const due = new Date(draft.callback).getTime();
+  if (!(due > now && due < now + YEAR_MS)) return { problem: "leadCallbackInvalid" };
+  return { ...result, callback_ms: due, personal: draft.isPersonal };
+}
+
+/** A field may be named `constructor`. */
+export function answerOf({ answers }: ResultDraft, name: string): string {
+  return (Object.hasOwn(answers, name) && answers[name]) || "";
+}
+
+/** The weekday and time in each of a lead's comma-separated zones, without repeats. */
+export function timeIn(zones: string, at: number, language: Language): string {
+  const times = zones.split(",").map((timeZone) => {
+    const options = { timeZone, weekday: "short", hour: "2-digit", minute: "2-digit" } as const;
+    try {
+      return new Date(at).toLocaleString(language === "zh" ? "zh-CN" : "en-GB", options);
+    } catch {
+      // The zone is newer than the browser.
+      return timeZone;
+    }
+  });
+  return [...new Set(times)].join(" / ");
+}

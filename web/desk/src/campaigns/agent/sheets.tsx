@@ -1,0 +1,189 @@
+// The campaigns' part of the agent desk. It is empty for an agent who has no campaign.
+
+import { Button, Input } from "antd";
+import { type ReactNode, useState } from "react";
+import type { Http } from "tandem-client";
+
+import { useFloor, useNow, useText } from "../../context";
+import { Hint, Mark, Sheet, When } from "../../parts";
+import { useGet } from "../../query";
+import type { Page } from "../../records";
+import { useShown } from "../../shown";
+import { CAMPAIGNS } from "../api";
+import { useLeadActions } from "./actions";
+import "./campaign-agent.css";
+import { LeadPanel } from "./panel";
+import { campaignWork, type Item, itemsOf, lacksResult, leadName, useOpenedCallback } from "./work";
+
+const CHOICES = 10;
+
+function keyOf(item: Item): string {
+  return item.call ?? `lead ${item.lead.number}`;
+}
+
+export default function CampaignSheets(): ReactNode {
+  const { t } = useText();
+  const { offer, agents, me, last } = useFloor();
+  const work = useShown(campaignWork);
+  const { answer, error } = work;
+  const callback = useOpenedCallback();
+  // What was opened by hand gives way to the next call or lead.
+  const [opened, setOpened] = useState<{ key: string; during: string }>();
+  if (!answer) return null;
+
+  const items = [...(callback ? [callback] : []), ...itemsOf(answer)];
+  // What is being written stays while an inbound call rings.
+  const live = offer || agents[me]?.state === "wrap-up" ? undefined : agents[me]?.call;
+  // So it does when a follow-up call is handed over.
+  const isHandedOver = items[0]?.lead.state === "needs-agent";
+  const owed = isHandedOver && lacksResult(work, last?.call.id) ? last?.call.id : undefined;
+  const during = live ?? owed ?? (items[0] ? keyOf(items[0]) : "");
+  const wanted = opened?.during === during ? [opened.key, during] : [during];
+  const [shown] = wanted.flatMap((key) => items.filter((item) => keyOf(item) === key));
+  const others = items.filter((item) => item !== shown);
+  const dialled = answer.campaigns.filter(({ mode }) => mode === "manual" || mode === "preview");
+  const holdsLead = items.some((item) => !item.call);
+  return (
+    <>
+      {error && items.length + answer.campaigns.length > 0 && (
+        <div role="alert" className="notice">
+          {t("leadWorkFailed", { error })}
+        </div>
+      )}
+      {shown && <LeadPanel key={shown.lead.number} item={shown} />}
+      {others.length > 0 && (
+        <Sheet title={t("leadUnfinished")} data-testid="unfinished">
+          <ul className="desk-lines">
+            {others.map((item) => (
+              <LeadLine key={keyOf(item)} lead={item.lead} open={() => setOpened({ key: keyOf(item), during })}>
+                <span className="soft">{item.campaign_name}</span>
+                <Mark tone={item.has_result ? "free" : "held"}>
+                  {t(item.has_result ? "leadSaved" : item.call ? "leadNoResult" : "leadNotDialled")}
+                </Mark>
+              </LeadLine>
+            ))}
+          </ul>
+        </Sheet>
+      )}
+      {dialled.length > 0 && (
+        <Sheet title={t("leadCampaigns")} data-testid="own-campaigns">
+          <ul className="desk-lines">
+            {dialled.map((campaign) => (
+              <CampaignLine key={campaign.number} campaign={campaign} holdsLead={holdsLead} />
+            ))}
+          </ul>
+        </Sheet>
+      )}
+      {answer.callbacks.length > 0 && <Callbacks work={answer} />}
+    </>
+  );
+}
+
+interface LineProps {
+  lead: Http.CampaignLead;
+  /** None: it cannot be opened now. */
+  open: (() => void) | undefined;
+  children?: ReactNode;
+}
+
+function LeadLine({ lead, open, children }: LineProps): ReactNode {
+  const { t } = useText();
+  return (
+    <li className="desk-line">
+      <span className="row">
+        <b>{leadName(lead)}</b>
+        {children}
+      </span>
+      <Button size="small" disabled={!open} aria-label={t("leadOpen") + t("colon") + leadName(lead)} onClick={open}>
+        {t("leadOpen")}
+      </Button>
+    </li>
+  );
+}
+
+interface CampaignProps {
+  campaign: Http.CampaignWork["campaigns"][number];
+  /** The agent has to dial or give back a lead first. */
+  holdsLead: boolean;
+}
+
+function CampaignLine({ campaign: { number, name, mode }, holdsLead }: CampaignProps): ReactNode {
+  const { t } = useText();
+  const { isBusy, take } = useLeadActions();
+  const [isChoosing, setChoosing] = useState(false);
+  const isDisabled = isBusy || holdsLead;
+  return (
+    <li>
+      <div className="desk-line">
+        <b>{name}</b>
+        <span className="row">
+          {mode === "manual" && (
+            <Button
+              disabled={isDisabled}
+              aria-label={t("leadChoose") + t("colon") + name}
+              aria-expanded={isChoosing && !isDisabled}
+              onClick={() => setChoosing(!isChoosing)}
+            >
+              {t("leadChoose")}
+            </Button>
+          )}
+          <Button disabled={isDisabled} aria-label={t("leadNext") + t("colon") + name} onClick={() => take(number)}>
+            {t("leadNext")}
+          </Button>
+        </span>
+      </div>
+      {isChoosing && !isDisabled && <Choices campaign={number} take={(lead) => take(number, lead)} />}
+    </li>
+  );
+}
+
+function Choices({ campaign, take }: { campaign: number; take: (lead: number) => void }): ReactNode {
+  const { t } = useText();
+  const [q, setQ] = useState("");
+  const query = new URLSearchParams({ limit: String(CHOICES), ...(q ? { q } : {}) });
+  const { answer, error } = useGet<Page<Http.CampaignLead>>(`${CAMPAIGNS}/${campaign}/choices?${query}`);
+  return (
+    <div className="lead-choices">
+      <Input.Search
+        allowClear
+        maxLength={64}
+        aria-label={t("leadFind")}
+        placeholder={t("leadFind")}
+        onSearch={(text) => setQ(text.trim())}
+      />
+      {error && <div role="alert">{error}</div>}
+      {answer?.items.length === 0 && <Hint>{t(q ? "leadNoneFound" : "leadNoneDue")}</Hint>}
+      <ul className="desk-lines">
+        {answer?.items.map((lead) => (
+          <LeadLine key={lead.number} lead={lead} open={() => take(lead.number)}>
+            {lead.name && <span className="soft number">{lead.phone}</span>}
+          </LeadLine>
+        ))}
+      </ul>
+      {answer?.items.length === CHOICES && <Hint>{t("leadFirstOnly", { count: CHOICES })}</Hint>}
+    </div>
+  );
+}
+
+function Callbacks({ work }: { work: Http.CampaignWork }): ReactNode {
+  const { t } = useText();
+  const now = useNow();
+  const { isBusy, take } = useLeadActions();
+  return (
+    <Sheet title={t("leadCallbacks")} data-testid="callbacks">
+      <ul className="desk-lines">
+        {work.callbacks.map((lead) => {
+          const campaign = work.campaigns.find(({ number }) => number === lead.campaign);
+          const open = campaign && !isBusy ? () => take(lead.campaign, lead.number) : undefined;
+          return (
+            <LeadLine key={lead.number} lead={lead} open={open}>
+              <When at={lead.due_ms} />
+              <span className="soft">{campaign?.name ?? t("leadNotRunning")}</span>
+              {lead.due_ms <= now && <Mark tone="rings">{t("leadDue")}</Mark>}
+            </LeadLine>
+          );
+        })}
+      </ul>
+    </Sheet>
+  );
+}

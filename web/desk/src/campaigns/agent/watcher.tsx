@@ -1,0 +1,147 @@
+// Reads the agent's campaign work for all pages, ends a wrap-up whose result is saved, and shows reminders.
+
+import { App } from "antd";
+import { type ReactNode, useEffect } from "react";
+import { useLocation } from "react-router";
+import type { Change, Http, Role } from "tandem-client";
+
+import { useDesk, useFloor, useNow, useText } from "../../context";
+import { useDraft } from "../../orders/asking";
+import { refresh, useGet } from "../../query";
+import { useShown } from "../../shown";
+import { chimes } from "../../sound";
+import { WORK } from "./actions";
+import { useHandoverReason } from "./lead";
+import { campaignWork, type Item, itemsOf, lacksResult, leadName, useOpenedCallback } from "./work";
+
+/** No event tells agents that a campaign has started or stopped. */
+const EVERY_MS = 30_000;
+
+/** More than the server lists at a time. */
+const CALLS_MAX = 32;
+
+/** Supervisors are told about every agent's work, and mostly have none of their own. */
+function changesWork({ subject, what, asks_you }: Change, role: Role): boolean {
+  const hasWork = role === "agent" || Boolean(campaignWork.get().answer?.current);
+  return subject === "campaigns" && (asks_you || (what === "work" && hasWork));
+}
+
+export default function CampaignWatcher(): ReactNode {
+  useWork();
+  useEndOfWrapUp();
+  const { answer } = useShown(campaignWork);
+  const current = answer?.current;
+  return (
+    <>
+      {current?.lead.state === "needs-agent" && !current.call && <HandoverReminder item={current} />}
+      {answer && answer.callbacks.length > 0 && <CallbackReminder work={answer} />}
+    </>
+  );
+}
+
+function useWork(): void {
+  const { agents, me, offer } = useFloor();
+  const { role } = useDesk().person;
+  const after = (change: Change): boolean => changesWork(change, role);
+  const { answer, error } = useGet<Http.CampaignWork>(WORK, { after, everyMs: EVERY_MS });
+  const [known = [], setKnown] = useDraft<string[]>("campaign-calls");
+  const listed = itemsOf(answer).flatMap((item) => item.call ?? []);
+  const added = listed.filter((call) => !known.includes(call));
+  const calls = [...added, ...known].slice(0, CALLS_MAX).join();
+
+  // biome-ignore lint/correctness/useExhaustiveDependencies: `setKnown` is new at each render.
+  useEffect(() => {
+    const ids = calls ? calls.split(",") : [];
+    setKnown(ids);
+    campaignWork.set({ answer: answer ?? campaignWork.get().answer, error, calls: ids });
+  }, [answer, error, calls]);
+  // The next person to sign in must not find it.
+  useEffect(() => () => campaignWork.set({ calls: [] }), []);
+
+  // The call may be the first news of a lead, and the customer is already on the line.
+  const call = offer?.call ?? agents[me]?.call;
+  const isTalking = agents[me]?.state === "talking";
+  // biome-ignore lint/correctness/useExhaustiveDependencies: Each change of the call is a reason to read again.
+  useEffect(() => void refresh(WORK), [call, isTalking]);
+}
+
+/** A campaign's call that has its result, or needs none because nobody answered, leaves nothing to wrap up. */
+function useEndOfWrapUp(): void {
+  const desk = useDesk();
+  const { last, agents, me } = useFloor();
+  const work = useShown(campaignWork);
+  const call = last?.call.id;
+  const isDone = work.answer && call && work.calls.includes(call) && !lacksResult(work, call);
+  const state = agents[me]?.state;
+  const { isElsewhere } = useShown(desk.lights);
+  useEffect(() => {
+    if (!isDone || !state || isElsewhere) return;
+    if (state !== "wrap-up") desk.closeLast();
+    // If this fails, the bar still has Done, and the wrap-up ends by itself.
+    else desk.command({ do: "end-wrap-up" }).catch(() => undefined);
+  }, [desk, isDone, state, isElsewhere]);
+}
+
+function HandoverReminder({ item }: { item: Item }): ReactNode {
+  const { t } = useText();
+  const { role } = useDesk().person;
+  const page = useLocation().pathname.split("/")[1];
+  useReminder({
+    key: `follow-up-${item.lead.number}`,
+    title: t("leadFollowUpFor", { who: leadName(item.lead) }),
+    text: useHandoverReason(item.lead),
+    // The agent desk shows the lead itself.
+    isShown: page ? page !== "desk" : role !== "agent",
+  });
+  return null;
+}
+
+/** Of the earliest callback that can be dialled now. */
+function CallbackReminder({ work }: { work: Http.CampaignWork }): ReactNode {
+  const now = useNow();
+  const opened = useOpenedCallback();
+  const due = work.callbacks.find(
+    (lead) =>
+      lead.due_ms <= now &&
+      lead.number !== opened?.lead.number &&
+      work.campaigns.some(({ number }) => number === lead.campaign),
+  );
+  return due && <DueCallback lead={due} />;
+}
+
+function DueCallback({ lead }: { lead: Http.CampaignLead }): ReactNode {
+  const { t } = useText();
+  const title = t("leadCallbackDue", { who: leadName(lead) });
+  useReminder({ key: `callback-${lead.number}`, title, text: lead.phone, isShown: true });
+  return null;
+}
+
+interface Reminder {
+  key: string;
+  title: string;
+  text: string;
+  isShown: boolean;
+}
+
+/** A notice that stays while its component does, or until it is closed. It sounds once. */
+function useReminder({ key, title, text, isShown }: Reminder): void {
+  const desk = useDesk();
+  const open = useText().t("pages");
+  const { notification } = App.useApp();
+  useEffect(() => {
+    if (!isShown) return;
+    const description = (
+      <>
+        <div>{text}</div>
+        <a href="#/desk">{open}</a>
+      </>
+    );
+    notification.open({ key, title, description, role: "status", placement: "bottomLeft", duration: 0 });
+    return () => notification.destroy(key);
+  }, [notification, key, title, text, open, isShown]);
+  useEffect(() => {
+    if (!desk.isHolder) return;
+    chimes();
+    if (document.hidden && window.Notification?.permission === "granted") new Notification(title, { tag: key });
+  }, [desk, key, title]);
+}
