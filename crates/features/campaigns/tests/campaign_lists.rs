@@ -9,7 +9,7 @@ use rusqlite::Connection;
 use serde_json::json;
 use tandem_campaigns::lists::do_not_call_file::{self, DoNotCallImport, DoNotCallReport};
 use tandem_campaigns::lists::job::{ListImport, LoadedList};
-use tandem_campaigns::lists::plan::{self, Plan, Target};
+use tandem_campaigns::lists::plan::{self, LeadBody, Plan, Target};
 use tandem_campaigns::lists::report::{ListCounts, ListReport};
 use tandem_campaigns::numbers::Numbers;
 use tandem_campaigns::{Campaigns, do_not_call, leads};
@@ -213,7 +213,7 @@ fn columns_become_the_lead_and_its_fields() {
     assert_eq!((lead.zones.as_str(), lead.consent), ("America/Denver", None));
     let ListCounts { without_time_zone, several_time_zones, without_consent, .. } = report.counts;
     assert_eq!((without_time_zone, several_time_zones, without_consent), (1, 1, 1));
-    assert_eq!(report.counts.notes("America/Denver", true).len(), 3);
+    assert_eq!(report.counts.notes("America/Denver", true).map(|notes| notes.len()), [3, 3]);
     assert_eq!(report.columns[9].field.as_deref(), Some("column_10"));
 }
 
@@ -288,6 +288,29 @@ fn a_vicidial_download_is_loaded_by_its_statuses() {
         ["V0", "V1", "V2"]
     );
     assert_eq!(office.texts("SELECT phone FROM do_not_call"), ["+13125550105", "+14155550105"]);
+}
+
+#[test]
+fn vicidials_calls_count_as_attempts_and_a_name_has_one_line() {
+    let mut office = Office::new(usa());
+    let file = "lead_id,phone_number,first_name,called_count,status\n1,3125550100,\"Jo\n\u{7}Kim\",4,NA\n\
+                2,3125550101,Al,0,NEW\n3,3125550102,Fax,1,AFAX\n";
+    let report = office.load(file);
+    assert_eq!((report.counts.called_before, report.counts.finished), (1, 1));
+    let problem = &report.problem_details[0];
+    assert_eq!(problem.error.message, "the status AFAX needs no further call");
+    assert_eq!(office.texts("SELECT name || attempts FROM campaign_lead"), ["Jo Kim4", "Al0"]);
+    office.load("phone,called_count\n3125550103,4\n");
+    assert_eq!(leads::get(&office.db, 3).unwrap().unwrap().attempts, 0);
+    let lead = LeadBody {
+        phones: vec!["3125550104".into()],
+        name: "A\0\tB\n".into(),
+        ..LeadBody::default()
+    };
+    assert_eq!(
+        plan::of_leads(&office.db, office.target(), vec![lead]).unwrap().report.first[0].name,
+        "A B"
+    );
 }
 
 #[test]

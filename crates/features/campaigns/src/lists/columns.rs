@@ -119,6 +119,12 @@ pub(super) fn read(cells: &[String]) -> Result<Vec<Content>, ErrorBody> {
     Ok(contents)
 }
 
+/// The names of the fields that columns with these headings become.
+pub fn field_names<'a>(headings: impl IntoIterator<Item = &'a str>) -> Vec<String> {
+    let mut taken = BTreeSet::new();
+    (1..).zip(headings).map(|(at, heading)| field_name(&key(heading), at, &mut taken)).collect()
+}
+
 /// Whether flows can use a field of this name as a variable.
 pub(super) fn is_field_name(name: &str) -> bool {
     flow::is_variable_name(name) && !RESERVED.contains(&name)

@@ -13,7 +13,7 @@ use tandem_center::numbering::Numbering;
 use tandem_store::jobs::{Job, NewJob, Next, Step};
 use tandem_store::{Failure, Transaction, json};
 
-use super::report::Skipped;
+use super::report::{RowProblem, Skipped};
 use super::{ROWS_MAX, errors, table};
 use crate::do_not_call;
 use crate::numbers::Numbers;
@@ -48,6 +48,8 @@ pub struct DoNotCallReport {
     pub counts: DoNotCallCounts,
     /// The first 20 invalid rows and unknown numbers, each with its line and the reason.
     pub problems: Vec<String>,
+    /// The same with codes, which can be translated.
+    pub problem_details: Vec<RowProblem>,
     /// The invalid rows as a CSV file with the reason in the first column. It can be corrected and imported.
     pub skipped_csv: Option<String>,
 }
@@ -76,7 +78,7 @@ pub fn plan(
                 let checked = numbers.check(&phone).map(|number| number.phone).or_else(|error| {
                     let phone = numbers.e164(&phone)?;
                     counts.unknown += 1;
-                    skipped.mention(row.line, &format!("{}; it is added anyway", error.message));
+                    skipped.mention(row.line, &error, Some("it is added anyway"));
                     Ok(phone)
                 });
                 match checked {
@@ -86,7 +88,7 @@ pub fn plan(
             }
             if let Some(error) = problem {
                 counts.invalid += 1;
-                skipped.add(row, &error.message);
+                skipped.add(row, &error);
             }
             if counts.rows > ROWS_MAX {
                 return Err(errors::list_too_many_rows(ROWS_MAX).into());
@@ -100,10 +102,11 @@ pub fn plan(
             counts.already_listed += u32::from(do_not_call::contains(db, phone)?);
         }
         counts.added = phones.len() as u32 - counts.already_listed;
+        let problem_details = std::mem::take(&mut skipped.details);
         let (problems, skipped_csv) = skipped.finish(&table.headings);
         // Listed numbers are sent too: they may belong to an import that is cancelled later.
         let parts = phones.chunks(STEP_NUMBERS).map(|part| json(&part)).collect();
-        Ok((DoNotCallReport { job: None, counts, problems, skipped_csv }, parts))
+        Ok((DoNotCallReport { job: None, counts, problems, problem_details, skipped_csv }, parts))
     })?
 }
 

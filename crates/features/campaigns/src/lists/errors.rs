@@ -16,9 +16,13 @@ tandem_protocol::errors! {
         "{name:?} cannot name a field: use up to 64 small letters, digits and underscores, and no variable of flows",
         "“{name}”不能用作字段名：请使用最多 64 个小写字母、数字和下划线，且不能与流程变量重名";
     pub(super) list_all_invalid(problem): BadRequest, "no row can be loaded; {problem}", "没有可导入的行；{problem}";
-    pub(super) list_name_invalid(limit): BadRequest, "a list needs a `name` of 1 to {limit} characters", "名单的 `name` 须为 1 到 {limit} 个字符";
+    pub(super) list_name_invalid(limit): BadRequest, "a list needs a `name` of 1 to {limit} characters, on one line", "名单的 `name` 须为一行，1 到 {limit} 个字符";
     pub(super) list_weight_invalid(limit): BadRequest, "a list's `weight` is 1 to {limit}", "名单的 `weight` 须在 1 到 {limit} 之间";
     pub(super) list_country_code_invalid(text): BadRequest, "{text:?} is not a country code such as 1, 44 or 86", "“{text}”不是国家代码（如 1、44、86）";
+    pub(super) lead_duplicate(line): BadRequest, "line {line} has the same number", "与第 {line} 行的号码相同";
+    pub(super) lead_already_in_campaign(): BadRequest, "the campaign already has this number", "外呼活动中已有此号码";
+    pub(super) lead_not_to_be_called(): BadRequest, "the number must not be called", "此号码禁止呼叫";
+    pub(super) lead_status_final(status): BadRequest, "the status {status} needs no further call", "状态 {status} 无需再呼叫";
     pub(super) lead_without_number(): BadRequest, "there is no telephone number", "没有电话号码";
     pub(super) lead_number_forbidden(phone): BadRequest, "{phone} is on the do-not-call list", "{phone} 在禁呼名单中";
     pub(super) lead_too_many_numbers(limit): BadRequest, "a lead has at most {limit} numbers", "每条名单最多 {limit} 个号码";

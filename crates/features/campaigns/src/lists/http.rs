@@ -160,14 +160,25 @@ async fn admit(
     require(who, Role::Supervisor)?;
     jobs::require_version_5(api).await?;
     let settings = planned(api, who, campaign).await?.settings;
-    let length = query.name.trim().chars().count();
-    if length > NAME_CHARACTERS_MAX || length == 0 && !query.dry_run {
+    check_name_and_weight(&query.name, query.weight, query.dry_run)?;
+    Ok(settings)
+}
+
+/// Checks a new list's name and weight. A preview needs no name.
+pub fn check_name_and_weight(
+    name: &str,
+    weight: Option<u32>,
+    is_preview: bool,
+) -> Result<(), ErrorBody> {
+    let length = name.trim().chars().count();
+    if length > NAME_CHARACTERS_MAX || length == 0 && !is_preview || name.contains(char::is_control)
+    {
         return Err(errors::list_name_invalid(NAME_CHARACTERS_MAX));
     }
-    if query.weight.is_some_and(|weight| !(1..=WEIGHT_MAX).contains(&weight)) {
+    if weight.is_some_and(|weight| !(1..=WEIGHT_MAX).contains(&weight)) {
         return Err(errors::list_weight_invalid(WEIGHT_MAX));
     }
-    Ok(settings)
+    Ok(())
 }
 
 async fn load(
@@ -200,7 +211,8 @@ async fn load(
         let loaded = jobs::wait::<ListImport>(api, job).await?;
         (report.list, report.counts) = (loaded.list, loaded.counts);
     }
-    report.notes = report.counts.notes(&settings.time_zone, settings.rules.needs_consent);
+    [report.notes, report.notes_zh] =
+        report.counts.notes(&settings.time_zone, settings.rules.needs_consent);
     Ok(answer(report.job.filter(|_| query.background), &report))
 }
 
@@ -232,7 +244,7 @@ async fn import_do_not_call(
 }
 
 /// The digits of a country code, or nothing. In a URL, a plus arrives as a space.
-fn country_code(written: &str) -> Result<String, ErrorBody> {
+pub fn country_code(written: &str) -> Result<String, ErrorBody> {
     let code = written.trim_start_matches([' ', '+']);
     let is_code =
         code.len() <= 3 && !code.starts_with('0') && code.bytes().all(|byte| byte.is_ascii_digit());

@@ -8,8 +8,8 @@ use tandem_center::directory::Role;
 use tandem_store::jobs::{Job, NewJob, Next, Step};
 use tandem_store::{Failure, Transaction};
 
-use super::plan::{Plan, STEP_NUMBERS};
-use super::report::ListCounts;
+use super::plan::{Plan, STEP_NUMBERS, called_count};
+use super::report::{ListCounts, RowSkipReason};
 use crate::leads::{self, NewLead};
 use crate::{do_not_call, errors};
 
@@ -112,15 +112,9 @@ fn add_leads(
     require_open(tx.db, cursor.campaign)?;
     let LoadedList { list, counts } = &mut cursor.result;
     for lead in leads {
-        let mut is_forbidden = true;
-        for phone in &lead.phones {
-            is_forbidden = is_forbidden && do_not_call::contains(tx.db, phone)?;
-        }
-        if is_forbidden {
-            (counts.loaded, counts.do_not_call) = (counts.loaded - 1, counts.do_not_call + 1);
-        } else if is_in_campaign(tx.db, cursor.campaign, &lead.phones[0])? {
-            (counts.loaded, counts.already_in_campaign) =
-                (counts.loaded - 1, counts.already_in_campaign + 1);
+        if let Some(reason) = recheck(tx.db, cursor.campaign, &lead, Repeats::Never)? {
+            counts.loaded -= 1;
+            *counts.skipped(reason) += 1;
         } else {
             let number = match *list {
                 Some(number) => number,
@@ -130,25 +124,63 @@ fn add_leads(
                     *list.insert(tx.db.last_insert_rowid())
                 }
             };
-            leads::insert(tx, number, &lead)?;
+            let number = leads::insert(tx, number, &lead)?;
+            if counts.called_before > 0 {
+                let sql = "UPDATE campaign_lead SET attempts = ?2 WHERE number = ?1";
+                tx.run(sql, (number, called_count(&lead.fields)))?;
+            }
         }
     }
     Ok(())
 }
 
+/// Whether a campaign may get another lead with a number that it has had.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Repeats {
+    /// No.
+    Never,
+    /// Once its earlier leads are closed: the new one is about another order, debt or call.
+    WhenClosed,
+}
+
+/// Why a checked lead may not be added any more.
+pub fn recheck(
+    db: &Connection,
+    campaign: i64,
+    lead: &NewLead,
+    repeats: Repeats,
+) -> rusqlite::Result<Option<RowSkipReason>> {
+    let mut is_forbidden = true;
+    for phone in &lead.phones {
+        is_forbidden = is_forbidden && do_not_call::contains(db, phone)?;
+    }
+    if is_forbidden {
+        return Ok(Some(RowSkipReason::DoNotCall));
+    }
+    let is_known = is_in_campaign(db, campaign, &lead.phones[0], repeats)?;
+    Ok(is_known.then_some(RowSkipReason::AlreadyInCampaign))
+}
+
 /// Refuses a campaign that is finished or gone.
-pub(super) fn require_open(db: &Connection, campaign: i64) -> Result<(), Failure> {
+pub fn require_open(db: &Connection, campaign: i64) -> Result<(), Failure> {
     let sql = "SELECT 1 FROM campaign WHERE number = ?1 AND state != 'finished'";
     let is_open = db.prepare_cached(sql)?.exists([campaign])?;
     if is_open { Ok(()) } else { Err(errors::campaign_is_finished().into()) }
 }
 
-/// Whether a lead of the campaign has this number.
+/// Whether a lead of the campaign has this number, and forbids another.
 pub(super) fn is_in_campaign(
     db: &Connection,
     campaign: i64,
     phone: &str,
+    repeats: Repeats,
 ) -> rusqlite::Result<bool> {
-    let sql = "SELECT 1 FROM campaign_lead_phone WHERE phone = ?1 AND campaign = ?2";
+    let sql = match repeats {
+        Repeats::Never => "SELECT 1 FROM campaign_lead_phone WHERE phone = ?1 AND campaign = ?2",
+        Repeats::WhenClosed => {
+            "SELECT 1 FROM campaign_lead_phone AS known CROSS JOIN campaign_lead ON number = lead
+             WHERE known.phone = ?1 AND known.campaign = ?2 AND state NOT IN ('done', 'exhausted', 'blocked', 'talked')"
+        }
+    };
     db.prepare_cached(sql)?.exists((phone, campaign))
 }

@@ -2,7 +2,8 @@
 //!
 //! The node that receives a file reads it (`table`, `columns`) and checks every row ([`plan`]). A job ([`job`]) then
 //! writes the result in short steps. [`do_not_call_file`] does the same for numbers that must not be called, and
-//! [`report`] tells the user what became of each row.
+//! [`report`] tells the user what became of each row. Lists from other sources use the same checks, through
+//! [`plan::of_rows`] and [`job::recheck`].
 
 mod columns;
 pub mod do_not_call_file;
@@ -12,6 +13,20 @@ pub mod job;
 pub mod plan;
 pub mod report;
 mod table;
+
+use tandem_http::shared::Api;
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::token::Claims;
+
+pub use self::columns::field_names;
+pub use self::http::{check_name_and_weight, country_code};
+pub use self::table::phones_of;
+use crate::campaign::Campaign;
+
+/// The campaign, if this person may plan it.
+pub async fn planned(api: &Api, who: &Claims, campaign: i64) -> Result<Campaign, ErrorBody> {
+    crate::http::planned(api, who, campaign).await
+}
 
 /// Rows of one file. A longer file is refused.
 pub const ROWS_MAX: u32 = 1_000_000;

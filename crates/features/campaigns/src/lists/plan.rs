@@ -12,8 +12,9 @@ use tandem_protocol::error::ErrorBody;
 use tandem_store::sheets::sheet::Row;
 use tandem_store::{Failure, json};
 
-use super::job::{self, Part};
-use super::report::{ListCounts, ListReport, Skipped};
+use super::job::{self, Part, Repeats};
+use super::report::RowSkipReason::{AlreadyInCampaign, DoNotCall, Duplicate, Finished, Invalid};
+use super::report::{ListCounts, ListReport, RowSkipReason, Skipped};
 use super::{ROWS_MAX, columns, errors, table};
 use crate::do_not_call;
 use crate::leads::NewLead;
@@ -33,10 +34,10 @@ const INPUT_BYTES_MAX: usize = 384 << 20;
 /// Leads that a report shows.
 const FIRST: usize = 10;
 
-/// VICIdial's statuses. Every other one, such as NEW, NA or B, is called.
+/// VICIdial's system statuses, as its `MySQL_AST_CREATE_tables.sql` defines them. Every other one, such as NEW, NA or B, is called.
 const DO_NOT_CALL: [&str; 3] = ["DNC", "DNCL", "DNCC"];
-const FINISHED: [&str; 7] = ["SALE", "XFER", "NI", "DEC", "NP", "DC", "ADC"];
-const CALLBACK: [&str; 2] = ["CALLBK", "CBHOLD"];
+const FINISHED: [&str; 9] = ["SALE", "XFER", "NI", "DEC", "NP", "DC", "ADC", "AFAX", "MLINAT"];
+const CALLBACK: [&str; 3] = ["CALLBK", "CBHOLD", "QCFAIL"];
 
 /// What a consent column says when there is none.
 const NO_CONSENT: [&str; 27] = [
@@ -146,19 +147,27 @@ pub fn of_leads(
     planner.finish(&["phone", "name", "reference"].map(str::to_owned))
 }
 
-/// Why a row is not loaded.
-enum Skip {
-    Invalid(ErrorBody),
-    Duplicate { line: usize },
-    InCampaign,
-    DoNotCall,
-    Finished(String),
+/// A row as a lead, or why it is none.
+pub type CheckedRow = Result<NewLead, (RowSkipReason, ErrorBody)>;
+
+/// Checks some rows of a source that is read in pages. The report has only `counts` and `first`.
+pub fn of_rows(
+    db: &Connection,
+    target: Target<'_>,
+    repeats: Repeats,
+    rows: Vec<LeadBody>,
+) -> rusqlite::Result<(ListReport, Vec<CheckedRow>)> {
+    let mut planner = Planner { repeats, ..Planner::new(db, target, false) };
+    let checked = (1..).zip(rows).map(|(line, lead)| planner.count(Ok(lead), line));
+    let checked = checked.collect::<Result<_, _>>()?;
+    Ok((planner.report, checked))
 }
 
 struct Planner<'a> {
     db: &'a Connection,
     target: Target<'a>,
     is_vicidial: bool,
+    repeats: Repeats,
     numbers: Numbers<'a>,
     /// The line of each number so far.
     seen: HashMap<String, usize>,
@@ -178,6 +187,7 @@ impl<'a> Planner<'a> {
             db,
             target,
             is_vicidial,
+            repeats: Repeats::Never,
             numbers: Numbers::new(target.numbering),
             seen: HashMap::new(),
             forbidden: BTreeSet::new(),
@@ -190,37 +200,43 @@ impl<'a> Planner<'a> {
     }
 
     fn add(&mut self, lead: Result<LeadBody, ErrorBody>, row: Row) -> Result<(), Failure> {
-        self.report.counts.rows += 1;
-        if self.report.counts.rows > ROWS_MAX {
+        if self.report.counts.rows >= ROWS_MAX {
             return Err(errors::list_too_many_rows(ROWS_MAX).into());
         }
-        let judged = match lead {
-            Ok(lead) => self.judge(lead, row.line)?,
-            Err(error) => Err(Skip::Invalid(error)),
-        };
-        let counts = &mut self.report.counts;
-        let (count, reason) = match judged {
-            Ok(lead) => return Ok(self.keep(lead)?),
-            Err(Skip::Invalid(error)) => (&mut counts.invalid, error.message),
-            Err(Skip::Duplicate { line }) => {
-                (&mut counts.duplicates, format!("line {line} has the same number"))
-            }
-            Err(Skip::InCampaign) => {
-                (&mut counts.already_in_campaign, "the campaign already has this number".into())
-            }
-            Err(Skip::DoNotCall) => {
-                (&mut counts.do_not_call, "the number must not be called".into())
-            }
-            Err(Skip::Finished(status)) => {
-                (&mut counts.finished, format!("the status {status} needs no further call"))
-            }
-        };
-        *count += 1;
-        self.skipped.add(row, &reason);
+        match self.count(lead, row.line)? {
+            Ok(lead) => self.keep(lead)?,
+            Err((_, reason)) => self.skipped.add(row, &reason),
+        }
         Ok(())
     }
 
-    fn judge(&mut self, lead: LeadBody, line: usize) -> rusqlite::Result<Result<NewLead, Skip>> {
+    /// Checks a row, and enters it in the report.
+    fn count(
+        &mut self,
+        lead: Result<LeadBody, ErrorBody>,
+        line: usize,
+    ) -> rusqlite::Result<CheckedRow> {
+        self.report.counts.rows += 1;
+        let judged = match lead {
+            Ok(lead) => self.judge(lead, line)?,
+            Err(error) => Err((Invalid, error)),
+        };
+        match &judged {
+            Ok(lead) => {
+                self.report.counts.loaded += 1;
+                if self.report.first.len() < FIRST {
+                    let NewLead { phones, name, zones, consent, fields, reference } = lead.clone();
+                    let time_zone = Some(zones.join(","));
+                    let first = LeadBody { phones, name, time_zone, consent, reference, fields };
+                    self.report.first.push(first);
+                }
+            }
+            Err((reason, _)) => *self.report.counts.skipped(*reason) += 1,
+        }
+        Ok(judged)
+    }
+
+    fn judge(&mut self, lead: LeadBody, line: usize) -> rusqlite::Result<CheckedRow> {
         let status = lead.fields.get("status").map_or_else(String::new, |of| of.to_uppercase());
         // Before any other check: a flaw in the row must not lose the request.
         if DO_NOT_CALL.contains(&status.as_str()) {
@@ -228,17 +244,17 @@ impl<'a> Planner<'a> {
                 lead.phones.iter().map(|phone| self.numbers.e164(phone)).collect::<Vec<_>>();
             self.forbidden.extend(phones.iter().flatten().cloned());
             if phones.iter().any(Result::is_ok) {
-                return Ok(Err(Skip::DoNotCall));
+                return Ok(Err((DoNotCall, errors::lead_not_to_be_called())));
             }
             let error = phones.pop().and_then(Result::err);
-            return Ok(Err(Skip::Invalid(error.unwrap_or_else(errors::lead_without_number))));
+            return Ok(Err((Invalid, error.unwrap_or_else(errors::lead_without_number))));
         }
         if self.is_vicidial && FINISHED.contains(&status.as_str()) {
-            return Ok(Err(Skip::Finished(status)));
+            return Ok(Err((Finished, errors::lead_status_final(status))));
         }
         let mut zones = match check_sizes(&lead).and_then(|()| self.zones_of(&lead)) {
             Ok(zones) => zones,
-            Err(error) => return Ok(Err(Skip::Invalid(error))),
+            Err(error) => return Ok(Err((Invalid, error))),
         };
         let (mut phones, mut dropped, mut is_forbidden) = (Vec::new(), Vec::new(), false);
         for written in &lead.phones {
@@ -257,19 +273,23 @@ impl<'a> Planner<'a> {
         }
         let Some(first) = phones.first() else {
             let error = dropped.into_iter().next().unwrap_or_else(errors::lead_without_number);
-            return Ok(Err(if is_forbidden { Skip::DoNotCall } else { Skip::Invalid(error) }));
+            return Ok(Err(if is_forbidden {
+                (DoNotCall, errors::lead_not_to_be_called())
+            } else {
+                (Invalid, error)
+            }));
         };
         if let Some(&line) = self.seen.get(first) {
-            return Ok(Err(Skip::Duplicate { line }));
+            return Ok(Err((Duplicate, errors::lead_duplicate(line))));
         }
-        if job::is_in_campaign(self.db, self.target.campaign, first)? {
-            return Ok(Err(Skip::InCampaign));
+        if job::is_in_campaign(self.db, self.target.campaign, first, self.repeats)? {
+            return Ok(Err((AlreadyInCampaign, errors::lead_already_in_campaign())));
         }
         for phone in &phones {
             self.seen.entry(phone.clone()).or_insert(line);
         }
         for error in &dropped {
-            self.skipped.mention(line, &format!("{}; the lead has another number", error.message));
+            self.skipped.mention(line, error, Some("the lead has another number"));
         }
         let LeadBody { name, consent, reference, fields, .. } = lead;
         let consent = consent.filter(|text| is_consent(text));
@@ -279,9 +299,11 @@ impl<'a> Planner<'a> {
         counts.several_time_zones += u32::from(zones.len() > 1);
         counts.without_consent += u32::from(consent.is_none());
         counts.callbacks += u32::from(self.is_vicidial && CALLBACK.contains(&status.as_str()));
+        counts.called_before += u32::from(self.is_vicidial && called_count(&fields) > 0);
         if zones.is_empty() {
             zones.insert(self.target.zone.to_owned());
         }
+        let name = one_line(&name);
         Ok(Ok(NewLead { phones, name, zones: Vec::from_iter(zones), consent, fields, reference }))
     }
 
@@ -308,19 +330,6 @@ impl<'a> Planner<'a> {
     }
 
     fn keep(&mut self, lead: NewLead) -> Result<(), ErrorBody> {
-        self.report.counts.loaded += 1;
-        if self.report.first.len() < FIRST {
-            let NewLead { phones, name, zones, consent, fields, reference } = lead.clone();
-            let time_zone = Some(zones.join(","));
-            self.report.first.push(LeadBody {
-                phones,
-                name,
-                time_zone,
-                consent,
-                reference,
-                fields,
-            });
-        }
         let (leads, numbers, bytes) = &mut self.batch;
         *numbers += lead.phones.len();
         *bytes += lead.fields.iter().map(|(name, value)| name.len() + value.len()).sum::<usize>();
@@ -355,9 +364,21 @@ impl<'a> Planner<'a> {
         let parts =
             forbidden.chunks(STEP_NUMBERS).map(|phones| json(&Part::DoNotCall(phones.to_vec())));
         self.parts.extend(parts);
+        self.report.problem_details = std::mem::take(&mut self.skipped.details);
         (self.report.problems, self.report.skipped_csv) = self.skipped.finish(headings);
         Ok(Plan { report: self.report, parts: self.parts })
     }
+}
+
+/// How often VICIdial has called a lead.
+pub(super) fn called_count(fields: &BTreeMap<String, String>) -> u16 {
+    fields.get("called_count").and_then(|count| count.parse().ok()).unwrap_or(0)
+}
+
+/// A name is spoken, sent in messages and shown on one line, so control characters become spaces.
+fn one_line(name: &str) -> String {
+    let parts = name.split(char::is_control).map(str::trim).filter(|part| !part.is_empty());
+    parts.collect::<Vec<_>>().join(" ")
 }
 
 fn is_consent(text: &str) -> bool {

@@ -48,6 +48,8 @@ pub struct ListCounts {
     pub without_consent: u32,
     /// Leads that VICIdial had marked for a callback.
     pub callbacks: u32,
+    /// Leads that VICIdial has called. Its `called_count` counts towards the campaign's limit of attempts.
+    pub called_before: u32,
 }
 
 /// The result of loading a list, or its preview.
@@ -61,79 +63,177 @@ pub struct ListReport {
     pub counts: ListCounts,
     /// A sentence for each count that needs one.
     pub notes: Vec<String>,
+    /// The same in Chinese.
+    pub notes_zh: Vec<String>,
     /// How each column of the file is used.
     pub columns: Vec<ListColumn>,
     /// The first 20 rows or numbers that were skipped, each with its line and the reason.
     pub problems: Vec<String>,
+    /// The same with codes, which can be translated.
+    pub problem_details: Vec<RowProblem>,
     /// The skipped rows as a CSV file with the reason in the first column. It can be corrected and loaded.
     pub skipped_csv: Option<String>,
     /// The first ten leads as they are loaded. Their `time_zone` may have several names.
     pub first: Vec<LeadBody>,
 }
 
+/// Something that is wrong with a row.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct RowProblem {
+    /// The row's line.
+    pub line: usize,
+    /// What is wrong.
+    pub error: ErrorBody,
+    /// Whether the whole row is left out.
+    pub is_skipped: bool,
+}
+
+/// Why a row did not become a lead.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum RowSkipReason {
+    /// It has no valid number, or another error.
+    Invalid,
+    /// An earlier row has its first number.
+    Duplicate,
+    /// A lead of the campaign has its first number.
+    AlreadyInCampaign,
+    /// Its numbers must not be called.
+    DoNotCall,
+    /// Its VICIdial status needs no further call.
+    Finished,
+}
+
 impl ListCounts {
-    /// Explains the counts that are not zero. `zone` is the campaign's.
+    /// The count of the rows that were skipped for this reason.
+    pub fn skipped(&mut self, reason: RowSkipReason) -> &mut u32 {
+        match reason {
+            RowSkipReason::Invalid => &mut self.invalid,
+            RowSkipReason::Duplicate => &mut self.duplicates,
+            RowSkipReason::AlreadyInCampaign => &mut self.already_in_campaign,
+            RowSkipReason::DoNotCall => &mut self.do_not_call,
+            RowSkipReason::Finished => &mut self.finished,
+        }
+    }
+
+    /// Adds the counts of further rows.
+    pub fn include(&mut self, more: &Self) {
+        self.rows += more.rows;
+        self.loaded += more.loaded;
+        self.invalid += more.invalid;
+        self.duplicates += more.duplicates;
+        self.already_in_campaign += more.already_in_campaign;
+        self.do_not_call += more.do_not_call;
+        self.finished += more.finished;
+        self.added_to_do_not_call += more.added_to_do_not_call;
+        self.numbers_dropped += more.numbers_dropped;
+        self.without_time_zone += more.without_time_zone;
+        self.several_time_zones += more.several_time_zones;
+        self.without_consent += more.without_consent;
+        self.callbacks += more.callbacks;
+        self.called_before += more.called_before;
+    }
+
+    /// Explains the counts that are not zero, in English and in Chinese. `zone` is the campaign's.
     #[must_use]
-    pub fn notes(&self, zone: &str, needs_consent: bool) -> Vec<String> {
-        let assumed = format!(
-            "Leads without a known time zone, which are called by the hours of {zone} (a column `time_zone` corrects that)"
-        );
-        let notes = [
-            (self.invalid, "Rows skipped because they have no valid number, or another error"),
-            (self.duplicates, "Rows skipped because an earlier row has their first number"),
-            (
-                self.already_in_campaign,
-                "Rows skipped because the campaign already has their first number",
-            ),
-            (self.do_not_call, "Rows skipped because their numbers must not be called"),
-            (self.finished, "Rows skipped because their VICIdial status needs no further call"),
-            (
-                self.added_to_do_not_call,
-                "Numbers added to the do-not-call list because of their status",
-            ),
-            (
-                self.numbers_dropped,
-                "Invalid or do-not-call numbers left out of leads that have another number",
-            ),
-            (self.without_time_zone, &assumed),
-            (
-                self.several_time_zones,
-                "Leads in several time zones, which are called only when all of them allow it",
-            ),
-            (
-                if needs_consent { self.without_consent } else { 0 },
-                "Leads that will not be called because the campaign needs consent and they have none in a column `consent`",
-            ),
-            (
-                self.callbacks,
-                "VICIdial callbacks loaded as ordinary leads, because the file does not have their times",
-            ),
+    pub fn notes(&self, zone: &str, needs_consent: bool) -> [Vec<String>; 2] {
+        let counts = [
+            self.invalid,
+            self.duplicates,
+            self.already_in_campaign,
+            self.do_not_call,
+            self.finished,
+            self.added_to_do_not_call,
+            self.numbers_dropped,
+            self.without_time_zone,
+            self.several_time_zones,
+            if needs_consent { self.without_consent } else { 0 },
+            self.callbacks,
+            self.called_before,
         ];
-        let notes = notes.into_iter().filter(|(count, _)| *count > 0);
-        notes.map(|(count, text)| format!("{text}: {count}.")).collect()
+        let notes = counts.into_iter().zip(NOTES).filter(|(count, _)| *count > 0);
+        let both = notes.map(|(count, (english, chinese))| {
+            let (english, chinese) =
+                (english.replace("{zone}", zone), chinese.replace("{zone}", zone));
+            (format!("{english}: {count}."), format!("{chinese}：{count}。"))
+        });
+        both.unzip::<_, _, Vec<_>, Vec<_>>().into()
     }
 }
+
+/// In the order of the counts in [`ListCounts::notes`].
+const NOTES: [(&str, &str); 12] = [
+    (
+        "Rows skipped because they have no valid number, or another error",
+        "因号码无效或其他错误而跳过的行",
+    ),
+    (
+        "Rows skipped because an earlier row has their first number",
+        "因首个号码与前面的行重复而跳过的行",
+    ),
+    (
+        "Rows skipped because the campaign already has their first number",
+        "因活动中已有其首个号码而跳过的行",
+    ),
+    ("Rows skipped because their numbers must not be called", "因号码禁止呼叫而跳过的行"),
+    (
+        "Rows skipped because their VICIdial status needs no further call",
+        "因 VICIdial 状态无需再呼叫而跳过的行",
+    ),
+    ("Numbers added to the do-not-call list because of their status", "因状态而加入禁呼名单的号码"),
+    (
+        "Invalid or do-not-call numbers left out of leads that have another number",
+        "从另有号码的记录中去除的无效或禁呼号码",
+    ),
+    (
+        "Leads without a known time zone, which are called by the hours of {zone} (a column `time_zone` corrects that)",
+        "时区未知、按 {zone} 的时段呼叫的记录（可用 `time_zone` 列指定时区）",
+    ),
+    (
+        "Leads in several time zones, which are called only when all of them allow it",
+        "可能位于多个时区、仅在各时区都允许时呼叫的记录",
+    ),
+    (
+        "Leads that will not be called because the campaign needs consent and they have none in a column `consent`",
+        "因活动要求客户同意而 `consent` 列没有同意记录、不会呼叫的记录",
+    ),
+    (
+        "VICIdial callbacks loaded as ordinary leads, because the file does not have their times",
+        "因文件中没有回呼时间而作为普通记录导入的 VICIdial 回呼",
+    ),
+    (
+        "Leads that VICIdial has called, whose `called_count` counts towards the limit of attempts",
+        "VICIdial 已呼叫过、其 `called_count` 计入呼叫次数上限的记录",
+    ),
+];
 
 /// The rows that are not loaded.
 #[derive(Debug, Default)]
 pub(super) struct Skipped {
     pub(super) problems: Vec<String>,
+    pub(super) details: Vec<RowProblem>,
     rows: Vec<Vec<String>>,
     bytes: usize,
     left_out: u32,
 }
 
 impl Skipped {
-    /// Names a problem, if it is one of the first.
-    pub(super) fn mention(&mut self, line: usize, reason: &str) {
+    /// Names a problem, if it is one of the first. `kept` says why its row is loaded anyway.
+    pub(super) fn mention(&mut self, line: usize, error: &ErrorBody, kept: Option<&str>) {
         if self.problems.len() < PROBLEMS_MAX {
-            self.problems.push(format!("line {line}: {}", short(reason)));
+            let mut error = ErrorBody { message: short(&error.message), ..error.clone() };
+            for value in error.reason.iter_mut().flat_map(|reason| reason.params.values_mut()) {
+                *value = short(value);
+            }
+            let end = kept.map_or_else(String::new, |why| format!("; {why}"));
+            self.problems.push(format!("line {line}: {}{end}", error.message));
+            self.details.push(RowProblem { line, error, is_skipped: kept.is_none() });
         }
     }
 
-    pub(super) fn add(&mut self, Row { line, mut cells }: Row, reason: &str) {
-        self.mention(line, reason);
-        cells.insert(0, short(reason));
+    pub(super) fn add(&mut self, Row { line, mut cells }: Row, error: &ErrorBody) {
+        self.mention(line, error, None);
+        cells.insert(0, short(&error.message));
         self.bytes += cells.iter().map(|cell| cell.len() + 1).sum::<usize>();
         if self.bytes <= SKIPPED_BYTES_MAX {
             self.rows.push(cells);

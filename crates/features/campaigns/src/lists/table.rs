@@ -173,3 +173,12 @@ impl Table {
         Ok(lead)
     }
 }
+
+/// The numbers in a cell. One that cannot be read stays as it is, and the check of the lead reports it.
+#[must_use]
+pub fn phones_of(cell: &str, numbering: &Numbering, country_code: &str) -> Vec<String> {
+    match cells::contacts(Channel::Phone, cell, (numbering, country_code)) {
+        Ok((numbers, _)) => numbers.into_iter().map(|number| number.address).collect(),
+        Err(_) => vec![cell.to_owned()],
+    }
+}
