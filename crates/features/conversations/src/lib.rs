@@ -22,6 +22,7 @@ mod identity;
 mod incoming;
 mod live;
 mod migration;
+pub mod notices;
 mod opt_outs;
 mod outgoing;
 mod overview;
@@ -37,16 +38,13 @@ mod workers;
 use rusqlite::Connection;
 use tandem_center::entry::Care;
 use tandem_center::task::Moved;
-use tandem_protocol::error::ErrorCode;
 use tandem_protocol::words::word;
-use tandem_settings::config::channels::ChannelKind;
 use tandem_store::jobs::JobKind;
 use tandem_store::{Document, Failure, Rules, Transaction};
 
-use self::command::{
-    ConversationCommand as Entry, ConversationResult, ConversationVerb, NewNotice,
-};
+use self::command::{ConversationCommand as Entry, ConversationResult, ConversationVerb};
 pub use self::identity::owners;
+pub use self::notices::notify;
 pub use self::outgoing::{check, is_mail_address};
 pub use self::timeline::conversations_of;
 use self::update::ConversationUpdate;
@@ -157,31 +155,4 @@ impl Rules for Conversations {
     fn document(from: &Connection, number: i64) -> rusqlite::Result<Option<Document>> {
         query::document(from, number)
     }
-}
-
-/// Sends a notice for another subject, to whichever of a number and a mail address its channel reaches. Says why not, if
-/// that is something to mend. Only its recipient can read a confidential notice.
-pub fn notify(
-    tx: &Transaction<'_>,
-    (phone, email): (Option<&str>, Option<&str>),
-    notice: NewNotice,
-    is_confidential: bool,
-) -> rusqlite::Result<Option<String>> {
-    let is_mail = setup::ChannelSettings::read(tx.db, &notice.channel)?
-        .is_some_and(|of| of.kind == ChannelKind::Mail);
-    let Some(to) = (if is_mail { email } else { phone }) else { return Ok(None) };
-    let own = tx.of_feature(Conversations::NAME);
-    let sent = own.atomically(|| {
-        let sent = outgoing::notify(&own, NewNotice { to: to.to_owned(), ..notice })?;
-        if let Some(message) = sent.message
-            && is_confidential
-            && tx.version()? >= 5
-        {
-            let mut update = ConversationUpdate::load(&own, sent.number)?;
-            update.seal(message, None)?;
-            update.save("changed")?;
-        }
-        Ok(())
-    })?;
-    Ok(sent.err().filter(|error| error.code != ErrorCode::NotAllowed).map(|error| error.message))
 }

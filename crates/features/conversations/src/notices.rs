@@ -1,0 +1,99 @@
+//! Notices that other features send within their own commands.
+
+use std::collections::BTreeSet;
+
+use rusqlite::Connection;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_settings::config::channels::{ChannelKind, Template};
+use tandem_store::{Rules as _, Transaction};
+
+use crate::command::NewNotice;
+use crate::update::ConversationUpdate;
+use crate::{Conversations, errors, outgoing, setup};
+
+/// What became of a notice.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum NoticeOutcome {
+    /// It is this row of the outbox; none for a web chat.
+    Queued(Option<i64>),
+    /// The person has no address on its channel.
+    NoAddress,
+    /// The person wants no notices there.
+    OptedOut,
+    /// The channel cannot carry it. The conversation shows it as failed, with this reason.
+    Undeliverable(String),
+    /// It could not be written.
+    Refused(String),
+}
+
+/// Sends a notice to whichever of a number and a mail address its channel reaches. Only its recipient can read a
+/// confidential notice.
+pub fn send(
+    tx: &Transaction<'_>,
+    (phone, email): (Option<&str>, Option<&str>),
+    notice: NewNotice,
+    is_confidential: bool,
+) -> rusqlite::Result<NoticeOutcome> {
+    let is_mail = setup::ChannelSettings::read(tx.db, &notice.channel)?
+        .is_some_and(|of| of.kind == ChannelKind::Mail);
+    let Some(to) = (if is_mail { email } else { phone }) else {
+        return Ok(NoticeOutcome::NoAddress);
+    };
+    let own = tx.of_feature(Conversations::NAME);
+    let sent = own.atomically(|| {
+        let sent = outgoing::notify(&own, NewNotice { to: to.to_owned(), ..notice })?;
+        let outcome = outcome(tx.db, sent.message)?;
+        if let Some(message) = sent.message
+            && is_confidential
+            && tx.version()? >= 5
+        {
+            let mut update = ConversationUpdate::load(&own, sent.number)?;
+            update.seal(message, None)?;
+            update.save("changed")?;
+        }
+        Ok(outcome)
+    })?;
+    Ok(sent.unwrap_or_else(|error| match error.code == ErrorCode::NotAllowed {
+        true => NoticeOutcome::NoAddress,
+        false => NoticeOutcome::Refused(error.message),
+    }))
+}
+
+fn outcome(db: &Connection, message: Option<i64>) -> rusqlite::Result<NoticeOutcome> {
+    let sql = "SELECT letter, iif(body ->> 'fate' = 'failed', body ->> 'detail', NULL) FROM said WHERE number = ?1";
+    let found: Option<(Option<i64>, Option<String>)> =
+        tandem_store::all(db, sql, [message], |row| row.try_into())?.pop();
+    Ok(match found.unwrap_or_default() {
+        (letter, None) => NoticeOutcome::Queued(letter),
+        (_, Some(why)) if why == errors::customer_opted_out().message => NoticeOutcome::OptedOut,
+        (_, Some(why)) => NoticeOutcome::Undeliverable(why),
+    })
+}
+
+/// The same as [`send`], which says why only if the notice could not be written.
+pub fn notify(
+    tx: &Transaction<'_>,
+    to: (Option<&str>, Option<&str>),
+    notice: NewNotice,
+    is_confidential: bool,
+) -> rusqlite::Result<Option<String>> {
+    let outcome = send(tx, to, notice, is_confidential)?;
+    Ok(if let NoticeOutcome::Refused(why) = outcome { Some(why) } else { None })
+}
+
+/// What stands in braces in a notice's text, or in its template.
+pub fn variables(
+    db: &Connection,
+    template: Option<&str>,
+    text: &str,
+) -> rusqlite::Result<Result<BTreeSet<String>, ErrorBody>> {
+    let texts = match template {
+        None => vec![text.to_owned()],
+        Some(id) => match setup::read(db, "template", id)? {
+            Some(Template { text, subject, .. }) => subject.into_iter().chain([text]).collect(),
+            None => return Ok(Err(errors::template_not_found(id))),
+        },
+    };
+    let parts = texts.iter().flat_map(|text| text.split('{').skip(1));
+    Ok(Ok(parts.filter_map(|part| Some(part.split_once('}')?.0.to_owned())).collect()))
+}
