@@ -33,6 +33,7 @@ mod file_store;
 mod files_differ;
 mod floor;
 mod flow_reload;
+mod follow_up;
 mod full_disk;
 mod hold;
 mod hook;

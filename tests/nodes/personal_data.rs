@@ -4,7 +4,7 @@
 
 #[expect(dead_code, reason = "the tests of the copy use the rest")]
 #[path = "../../crates/history/tests/support/server.rs"]
-mod postgres;
+pub(crate) mod postgres;
 
 use std::collections::BTreeSet;
 use std::net::{SocketAddr, TcpListener};

@@ -2935,6 +2935,29 @@ export type Colleague = {
 };
 
 /**
+ * How a column is compared.
+ */
+export type ColumnComparison = "equal" | "less" | "at-most" | "greater" | "at-least" | "not-empty" | "not-equal" | "empty" | "days-ago";
+
+/**
+ * A condition on a column.
+ */
+export type ColumnCondition = {
+  /**
+   * The column.
+   */
+  column: string;
+  /**
+   * The comparison.
+   */
+  is: ColumnComparison;
+  /**
+   * What it is compared with, read as the column's type.
+   */
+  value?: string;
+};
+
+/**
  * How a column of a file is used.
  */
 export type ColumnSaid = {
@@ -3601,6 +3624,40 @@ export type CustomersQuery = {
 };
 
 /**
+ * A column that the database's user may read.
+ */
+export type DatabaseColumn = {
+  /**
+   * Whether results can be written into it.
+   */
+  is_writable: boolean;
+  name: string;
+  /**
+   * As SQL writes it.
+   */
+  type: string;
+};
+
+/**
+ * A table or view that the database's user may read.
+ */
+export type DatabaseTable = {
+  columns: Array<DatabaseColumn>;
+  name: string;
+  schema: string;
+};
+
+/**
+ * What a database's user may read.
+ */
+export type DatabaseTables = {
+  /**
+   * By schema and name.
+   */
+  tables: Array<DatabaseTable>;
+};
+
+/**
  * What happened where a flow waited.
  */
 export type Deed = {
@@ -4092,6 +4149,10 @@ export type DoNotCallReport = {
    * The job that imports it. None in a preview.
    */
   job?: number | null;
+  /**
+   * The same with codes, which can be translated.
+   */
+  problem_details: Array<RowProblem>;
   /**
    * The first 20 invalid rows and unknown numbers, each with its line and the reason.
    */
@@ -4762,6 +4823,32 @@ export type FlowTrialView = {
    * The variables now.
    */
   variables: Record<string, string>;
+};
+
+/**
+ * What sources and notices can name.
+ */
+export type FollowUpChoices = {
+  /**
+   * The SMS and mail channels.
+   */
+  channels: Array<InboxChannel>;
+  /**
+   * The ids of the databases in this node's configuration.
+   */
+  databases: Array<string>;
+  /**
+   * The types of work orders that are not confidential.
+   */
+  order_types: Array<OrderTypeChoice>;
+  /**
+   * The queues that you supervise.
+   */
+  queues: Array<string>;
+  /**
+   * The templates.
+   */
+  templates: Array<InboxTemplate>;
 };
 
 /**
@@ -6168,6 +6255,10 @@ export type ListCounts = {
    */
   callbacks?: number;
   /**
+   * Leads that VICIdial has called. Its `called_count` counts towards the campaign's limit of attempts.
+   */
+  called_before?: number;
+  /**
    * Rows whose numbers are all on the do-not-call list, or whose status puts them there.
    */
   do_not_call?: number;
@@ -6238,6 +6329,14 @@ export type ListReport = {
    */
   notes: Array<string>;
   /**
+   * The same in Chinese.
+   */
+  notes_zh: Array<string>;
+  /**
+   * The same with codes, which can be translated.
+   */
+  problem_details: Array<RowProblem>;
+  /**
    * The first 20 rows or numbers that were skipped, each with its line and the reason.
    */
   problems: Array<string>;
@@ -6245,6 +6344,102 @@ export type ListReport = {
    * The skipped rows as a CSV file with the reason in the first column. It can be corrected and loaded.
    */
   skipped_csv?: string | null;
+};
+
+/**
+ * Where a list's leads come from.
+ */
+export type ListSource = {
+  /**
+   * Also loads numbers that their country's numbering plan does not have.
+   */
+  allow_unknown_numbers?: boolean;
+  /**
+   * The evidence of consent for rows that have no column or field for it.
+   */
+  consent?: string | null;
+  /**
+   * Reads again after so many seconds, 5 to 86,400. Without it, the source is read once.
+   */
+  every_seconds?: number | null;
+  /**
+   * What is read.
+   */
+  from: SourceOrigin;
+};
+
+/**
+ * A change of a source.
+ */
+export type ListSourceChange = {
+  /**
+   * Whether it adds no further leads. Results are still written back.
+   */
+  stopped: boolean;
+};
+
+/**
+ * A list's source, and how it is doing.
+ */
+export type ListSourceStatus = {
+  /**
+   * All its rows so far, counted by outcome.
+   */
+  counts: ListCounts;
+  /**
+   * What fails now. It is tried again by itself.
+   */
+  errors: Array<SourceError>;
+  /**
+   * The list.
+   */
+  list: number;
+  /**
+   * The list's name.
+   */
+  name: string;
+  /**
+   * A sentence for each count that needs one.
+   */
+  notes: Array<string>;
+  /**
+   * The same in Chinese.
+   */
+  notes_zh: Array<string>;
+  /**
+   * When it was last read to its end. A pass that finds nothing is noted once a minute.
+   */
+  read_ms?: number | null;
+  /**
+   * The last 20 rows that were skipped.
+   */
+  skipped: Array<SkippedSourceRow>;
+  /**
+   * What is read.
+   */
+  source: ListSource;
+  /**
+   * How far it is.
+   */
+  state: SourceState;
+  /**
+   * Leads that were closed because they needed no call any more.
+   */
+  withdrawn: number;
+  /**
+   * The write-back; none if the source has none.
+   */
+  writes?: WriteBackStatus | null;
+};
+
+/**
+ * The sources of a campaign.
+ */
+export type ListSources = {
+  /**
+   * The oldest first.
+   */
+  sources: Array<ListSourceStatus>;
 };
 
 /**
@@ -6525,6 +6720,40 @@ export type NewConversation = {
    * Who the customer is.
    */
   who?: Writer;
+};
+
+/**
+ * A list that is filled from a source.
+ */
+export type NewListSource = {
+  /**
+   * Also loads numbers that their country's numbering plan does not have.
+   */
+  allow_unknown_numbers?: boolean;
+  /**
+   * The evidence of consent for rows that have no column or field for it.
+   */
+  consent?: string | null;
+  /**
+   * Reads again after so many seconds, 5 to 86,400. Without it, the source is read once.
+   */
+  every_seconds?: number | null;
+  /**
+   * What is read.
+   */
+  from: SourceOrigin;
+  /**
+   * The list's name, up to 100 characters. Only a preview needs none.
+   */
+  name?: string;
+  /**
+   * Reads nothing until it is resumed.
+   */
+  stopped?: boolean;
+  /**
+   * The list's share of the campaign's calls, from 1 to 1,000; 1 by default.
+   */
+  weight?: number | null;
 };
 
 /**
@@ -7379,6 +7608,15 @@ export type OrderType = {
    * How long before `due` and `unit_due` there is a warning.
    */
   warn_before?: number | null;
+};
+
+/**
+ * A type of work orders.
+ */
+export type OrderTypeChoice = {
+  id: string;
+  name?: string | null;
+  name_zh?: string | null;
 };
 
 /**
@@ -8925,6 +9163,29 @@ export type RevisionsQuery = {
 export type Role = "service" | "handler" | "agent" | "supervisor" | "administrator";
 
 /**
+ * Something that is wrong with a row.
+ */
+export type RowProblem = {
+  /**
+   * What is wrong.
+   */
+  error: ErrorBody;
+  /**
+   * Whether the whole row is left out.
+   */
+  is_skipped: boolean;
+  /**
+   * The row's line.
+   */
+  line: number;
+};
+
+/**
+ * Why a row did not become a lead.
+ */
+export type RowSkipReason = "invalid" | "duplicate" | "already-in-campaign" | "do-not-call" | "finished";
+
+/**
  * A message of a conversation.
  */
 export type Said = {
@@ -9639,6 +9900,20 @@ export type SittingQuestion = {
 export type SittingState = "sitting" | "marking" | "passed" | "failed";
 
 /**
+ * A row that did not become a lead.
+ */
+export type SkippedSourceRow = {
+  /**
+   * Its key; none after an erasure.
+   */
+  key?: string | null;
+  /**
+   * Why.
+   */
+  reason: RowSkipReason;
+};
+
+/**
  * Half an hour of the week in a queue.
  */
 export type Slot = {
@@ -9671,6 +9946,191 @@ export type Slot = {
    */
   weekday: number;
 };
+
+/**
+ * What is done for a source.
+ */
+export type SourceDuty = "read" | "check" | "write";
+
+/**
+ * A duty that fails.
+ */
+export type SourceError = {
+  /**
+   * Which.
+   */
+  duty: SourceDuty;
+  /**
+   * Why.
+   */
+  error: ErrorBody;
+  /**
+   * Since when.
+   */
+  since_ms: number;
+};
+
+/**
+ * What a source reads.
+ */
+export type SourceOrigin = {
+  /**
+   * Their class.
+   */
+  class?: string | null;
+  /**
+   * Values that their fields must have.
+   */
+  fields?: Record<string, string>;
+  kind: "customers";
+  /**
+   * Parts of words in the name, account number and postal address.
+   */
+  q?: string | null;
+  /**
+   * Value segments, of which they must be in one.
+   */
+  segments?: Array<string>;
+} | {
+  /**
+   * The wait after the call.
+   */
+  delay_minutes?: number;
+  kind: "missed-calls";
+  /**
+   * Their queues. Empty: all that you supervise.
+   */
+  queues?: Array<string>;
+  /**
+   * Calls are left out if the wait ended longer ago.
+   */
+  within_hours?: number;
+} | {
+  /**
+   * The wait after an order is closed.
+   */
+  delay_minutes?: number;
+  kind: "work-orders";
+  /**
+   * The question or form field whose answer, 1 to 5, becomes the order's rating.
+   */
+  rating_question?: string | null;
+  /**
+   * The ids of their types.
+   */
+  types: Array<string>;
+  /**
+   * Orders are left out if the wait ended longer ago.
+   */
+  within_hours?: number;
+} | {
+  /**
+   * All must hold.
+   */
+  conditions?: Array<ColumnCondition>;
+  /**
+   * The evidence of consent.
+   */
+  consent_column?: string | null;
+  /**
+   * For numbers that begin with neither + nor 0.
+   */
+  country_code?: string;
+  /**
+   * The id of a `[[database]]` in the configuration.
+   */
+  database: string;
+  /**
+   * Further columns for agents, spoken texts and notices.
+   */
+  field_columns?: Array<string>;
+  /**
+   * A column that is unique and never empty. Each key is called once.
+   */
+  key_column: string;
+  kind: "database";
+  /**
+   * The person's name.
+   */
+  name_column?: string | null;
+  /**
+   * Telephone numbers, in the order in which they are tried.
+   */
+  phone_columns: Array<string>;
+  /**
+   * A row is called again whenever this column has a new value, such as the due date of the next bill.
+   */
+  repeat_column?: string | null;
+  /**
+   * The table's schema.
+   */
+  schema?: string;
+  /**
+   * The table or view.
+   */
+  table: string;
+  /**
+   * IANA time zones.
+   */
+  time_zone_column?: string | null;
+  /**
+   * What is written into the row after each call.
+   */
+  write_back?: Array<WrittenColumn>;
+};
+
+/**
+ * What a source would add now.
+ */
+export type SourcePreview = {
+  /**
+   * The rows, counted by outcome.
+   */
+  counts: ListCounts;
+  /**
+   * The first ten leads.
+   */
+  first: Array<LeadBody>;
+  /**
+   * Whether the source has more rows than were read: 2,000, or what five seconds allow.
+   */
+  is_partial: boolean;
+  /**
+   * A sentence for each count that needs one.
+   */
+  notes: Array<string>;
+  /**
+   * The same in Chinese.
+   */
+  notes_zh: Array<string>;
+  /**
+   * The first 20 rows that would be skipped.
+   */
+  problems: Array<SourceProblem>;
+};
+
+/**
+ * A row that would be skipped.
+ */
+export type SourceProblem = {
+  /**
+   * The details. A line is a position among the rows that were read.
+   */
+  error: ErrorBody;
+  /**
+   * Its key.
+   */
+  key: string;
+  /**
+   * Why.
+   */
+  reason: RowSkipReason;
+};
+
+/**
+ * How far a source is.
+ */
+export type SourceState = "reading" | "watching" | "done" | "stopped";
 
 /**
  * How an import is started.
@@ -10429,6 +10889,60 @@ export type Unit = {
 };
 
 /**
+ * A notice that failed.
+ */
+export type UnreachedFailure = {
+  /**
+   * Why.
+   */
+  error: string;
+  /**
+   * The lead's number.
+   */
+  lead: number;
+  /**
+   * Its telephone number.
+   */
+  phone: string;
+};
+
+/**
+ * What people get who were not reached.
+ */
+export type UnreachedNotice = {
+  /**
+   * The id of an SMS or mail channel.
+   */
+  channel: string;
+  /**
+   * The id of a template.
+   */
+  template?: string | null;
+  /**
+   * Or else a text. It may have `{name}`, `{phone}`, `{campaign}`, `{caller_id}`, `{reference}` and the lead's fields.
+   */
+  text?: string;
+};
+
+/**
+ * A campaign's notice, and what became of it.
+ */
+export type UnreachedNoticeStatus = {
+  /**
+   * Leads by state, without the states that have none.
+   */
+  counts: Record<string, number>;
+  /**
+   * The last 20 that failed.
+   */
+  failures: Array<UnreachedFailure>;
+  /**
+   * None if nothing is sent.
+   */
+  notice?: UnreachedNotice | null;
+};
+
+/**
  * A customer's value, custom segments and items.
  */
 export type ValueProfile = {
@@ -10701,6 +11215,46 @@ export type WorkOrder = {
 };
 
 /**
+ * A row that could not be written.
+ */
+export type WriteBackFailure = {
+  /**
+   * Why.
+   */
+  error: ErrorBody;
+  /**
+   * Its key.
+   */
+  key?: string | null;
+  /**
+   * When it is tried again; none if only a planner can ask for that.
+   */
+  retry_ms?: number | null;
+};
+
+/**
+ * How far the results have been written back.
+ */
+export type WriteBackStatus = {
+  /**
+   * Rows whose last write was refused.
+   */
+  failed: number;
+  /**
+   * The last 20 of those.
+   */
+  failures: Array<WriteBackFailure>;
+  /**
+   * Rows that wait to be written.
+   */
+  pending: number;
+  /**
+   * Rows that have been written, or orders that have been rated.
+   */
+  written: number;
+};
+
+/**
  * Who writes. An agent or the customer may have said it: it proves nothing.
  */
 export type Writer = {
@@ -10721,3 +11275,26 @@ export type Writer = {
    */
   phone?: string | null;
 };
+
+/**
+ * A column that is written back.
+ */
+export type WrittenColumn = {
+  /**
+   * The column.
+   */
+  column: string;
+  /**
+   * For `answer`: the name of the question or form field.
+   */
+  question?: string | null;
+  /**
+   * What goes into it.
+   */
+  value: WrittenValue;
+};
+
+/**
+ * What can be written back.
+ */
+export type WrittenValue = "state" | "outcome" | "called-at" | "attempts" | "result" | "amount" | "note" | "agent" | "needs-person" | "answer";

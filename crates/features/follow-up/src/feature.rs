@@ -5,21 +5,25 @@ use tandem_center::Center;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
 use tandem_node::features::Service;
+use tandem_node::workers::{Place, Worker};
+use tandem_protocol::alarm::Kind;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
 };
-use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
+use tandem_store::{
+    Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction,
+};
 
-use crate::FollowUp;
+use crate::{FollowUp, http, personal_data, status, worker};
 
 impl Data for FollowUp {
     fn name(&self) -> &'static str {
-        "follow-up"
+        Self::NAME
     }
 
     fn rules(&self) -> Vec<Handler> {
-        Vec::new()
+        vec![Handler::of::<Self>()]
     }
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
@@ -30,6 +34,7 @@ impl Data for FollowUp {
         Ok(Vec::new())
     }
 
+    /// Calls and notices are in the timeline as items of campaigns and conversations.
     fn timeline(
         &self,
         _: &Connection,
@@ -40,20 +45,30 @@ impl Data for FollowUp {
 
     fn export(
         &self,
-        _: &Connection,
-        _: &DataSubject,
+        db: &Connection,
+        subject: &DataSubject,
         _: &Requester,
-        _: &mut PersonalData,
+        data: &mut PersonalData,
     ) -> rusqlite::Result<()> {
-        Ok(())
+        personal_data::export(db, subject, data)
     }
 
-    fn erasable(&self, _: &Connection, _: &DataSubject, _: i64) -> rusqlite::Result<Erasable> {
-        Ok(Erasable::default())
+    fn erasable(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        _: i64,
+    ) -> rusqlite::Result<Erasable> {
+        personal_data::erasable(db, subject)
     }
 
-    fn erase(&self, _: &Transaction<'_>, _: &Batch, _: &mut ErasureReport) -> Result<(), Failure> {
-        Ok(())
+    fn erase(
+        &self,
+        tx: &Transaction<'_>,
+        batch: &Batch,
+        report: &mut ErasureReport,
+    ) -> Result<(), Failure> {
+        Ok(personal_data::erase(tx, batch, report)?)
     }
 
     fn merge(&self, _: &Transaction<'_>, _: &str, _: &str) -> Result<bool, Failure> {
@@ -81,10 +96,25 @@ impl Data for FollowUp {
     }
 }
 
-impl Service for FollowUp {}
+impl Service for FollowUp {
+    fn workers(&self) -> Vec<Worker> {
+        vec![Worker::new("follow-up", Place::Outbound, |node| Box::pin(worker::run(node)))]
+    }
+
+    fn problems(&self, db: &Connection, now: i64) -> rusqlite::Result<Vec<(Kind, String)>> {
+        let failing = status::alarms(db, now)?;
+        let more = match failing.len() {
+            0 | 1 => String::new(),
+            count => format!(" (and {} more)", count - 1),
+        };
+        Ok(Vec::from_iter(
+            failing.first().map(|first| (Kind::ListSource, format!("{first}{more}"))),
+        ))
+    }
+}
 
 impl Feature for FollowUp {
     fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[]
+        &[http::ROUTES]
     }
 }

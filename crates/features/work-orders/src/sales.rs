@@ -38,7 +38,8 @@ pub(crate) const RESERVED_VERBS: [Verb; 8] = {
     [Answer, Close, Edit, Merge, Refuse, Reopen, Reply, Split]
 };
 
-pub(crate) static BUILT_IN: LazyLock<OrderType> = LazyLock::new(|| {
+/// Their type, unless the configuration has one.
+pub static BUILT_IN: LazyLock<OrderType> = LazyLock::new(|| {
     let kind =
         json!({ "id": TYPE, "name": "Sales order", "name_zh": "销售订单", "due": 7, "checks": [] });
     serde_json::from_value(kind).expect("it is a type")

@@ -11,7 +11,7 @@ use tandem_store::{Failure, Transaction};
 use super::plan::{Plan, STEP_NUMBERS, called_count};
 use super::report::{ListCounts, RowSkipReason};
 use crate::leads::{self, NewLead};
-use crate::{do_not_call, errors};
+use crate::{do_not_call, errors, events};
 
 /// What one step writes. Leads come first.
 #[derive(Debug, Serialize, Deserialize)]
@@ -84,6 +84,7 @@ impl Job for ListImport {
             None => {
                 let sql = "UPDATE campaign_list SET state = 'active' WHERE number = ?1";
                 tx.run(sql, [cursor.result.list])?;
+                events::list(tx, cursor.campaign)?;
                 return Ok(Next::Done(cursor.result.clone()));
             }
         }
@@ -100,6 +101,7 @@ impl Job for ListImport {
         }
         tx.run("DELETE FROM campaign_lead_count WHERE list = ?1", [list])?;
         tx.run("DELETE FROM campaign_list WHERE number = ?1", [list])?;
+        events::list(tx, cursor.campaign)?;
         Ok(true)
     }
 }

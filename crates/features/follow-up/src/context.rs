@@ -1,0 +1,104 @@
+//! What the duties of a source work with: the records, the log, and this node's configuration.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use rusqlite::Connection;
+use tandem_center::Direction;
+use tandem_center::numbering::Numbering;
+use tandem_history::Target;
+use tandem_node::features::Later;
+use tandem_node::node::Node;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_settings::clock::unix_ms;
+use tandem_settings::config::databases::Database;
+use tandem_store::Reader;
+
+use crate::command::{FollowUp, FollowUpCommand};
+
+/// Records that can be read.
+pub trait Records: Sync {
+    /// Runs a query.
+    fn query<T: Send + 'static>(
+        &self,
+        query: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
+    ) -> Later<'_, Result<T, ErrorBody>>;
+}
+
+/// Records that can be changed.
+pub trait Log: Records {
+    /// Commits a node's command, and gives its result.
+    fn commit(&self, command: FollowUpCommand) -> Later<'_, Result<i64, ErrorBody>>;
+}
+
+impl Records for Reader {
+    fn query<T: Send + 'static>(
+        &self,
+        query: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
+    ) -> Later<'_, Result<T, ErrorBody>> {
+        Box::pin(async move { Ok(self.ask(query).await?) })
+    }
+}
+
+impl Records for Node {
+    fn query<T: Send + 'static>(
+        &self,
+        query: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + 'static,
+    ) -> Later<'_, Result<T, ErrorBody>> {
+        Box::pin(async move { Ok(self.ask(query).await?) })
+    }
+}
+
+impl Log for Node {
+    fn commit(&self, command: FollowUpCommand) -> Later<'_, Result<i64, ErrorBody>> {
+        Box::pin(async move {
+            self.execute::<FollowUp>(&command).await.map_err(|error| {
+                let other = |error: anyhow::Error| {
+                    ErrorBody::new(ErrorCode::Unavailable, error.to_string())
+                };
+                error.downcast().unwrap_or_else(other)
+            })
+        })
+    }
+}
+
+/// What is not in the records, at one moment.
+#[derive(Clone, Debug)]
+pub struct Context {
+    /// Unix milliseconds.
+    pub now: i64,
+    /// How numbers are written.
+    pub numbering: Numbering,
+    /// The configured databases, by id.
+    pub databases: BTreeMap<String, Target>,
+    /// The numbers of those who are calling us. The records have a call only once it has ended.
+    pub callers: BTreeSet<String>,
+}
+
+impl Context {
+    pub(crate) fn of(node: &Node) -> Self {
+        let config = &node.in_force().config;
+        let target = |of: &Database| {
+            let target = Target {
+                address: of.address.as_ref()?.reveal().to_owned(),
+                password: of.password.as_ref().map(|password| password.reveal().to_owned()),
+                authority: of.authority.as_ref().map(|path| config.input(path)),
+            };
+            Some((of.id.to_string(), target))
+        };
+        Self {
+            now: unix_ms() as i64,
+            numbering: config.numbering.rule(),
+            databases: config.database.iter().filter_map(target).collect(),
+            callers: BTreeSet::new(),
+        }
+    }
+
+    /// Only missed calls need them.
+    pub(crate) fn add_callers(&mut self, node: &Node) {
+        node.replica.read_local(|machine| {
+            let inbound =
+                machine.center().calls().filter(|call| call.direction == Direction::Inbound);
+            self.callers.extend(inbound.map(|call| call.caller.number.to_string()));
+        });
+    }
+}
