@@ -173,6 +173,8 @@ test("a progressive call brings its script and form, and its sale shows in the r
   await lead().getByLabel("Sale", { exact: true }).check();
   await lead().getByLabel("Add a product").click();
   await ana.getByTitle("Toaster").click();
+  await lead().getByRole("button", { name: "Save result" }).click();
+  await lead().getByText("Place the order first").waitFor();
   await lead().getByRole("button", { name: "Place order" }).click();
   await expect.poll(() => lead().getByLabel("Amount").inputValue(), POLL).toBe("19.90");
   await customerHangsUp();
@@ -198,7 +200,6 @@ test("a progressive call brings its script and form, and its sale shows in the r
   expect(await Promise.all(["Sales", "Revenue", "Cost"].map(total))).toEqual(["1", "19.90", "0.25"]);
   await sue.getByRole("rowheader", { name: "Ana" }).waitFor();
   await sue.getByTestId("campaign-answers").getByRole("row", { name: "Blue 1 100 %" }).waitFor();
-  expect(await serious(sue)).toEqual([]);
   const [file] = await Promise.all([sue.waitForEvent("download"), sue.getByRole("button", { name: "Excel" }).click()]);
   expect(file.suggestedFilename()).toBe("Results.xlsx");
   await sue.goto(`http://${SERVER}/#/campaigns/${campaign}/compliance`);

@@ -24,7 +24,7 @@ const STATES: Record<string, Words> = {
   congestion: ["Congestion", "线路拥塞"],
   failed: ["Failed", "呼叫失败"],
   "not-dialed": ["Not dialled", "未拨出"],
-  "do-not-call": ["On the do-not-call list", "在免打扰名单中"],
+  "do-not-call": ["On the do-not-call list", "在禁呼名单中"],
   "no-consent": ["No consent", "未取得同意"],
   "attempts-used": ["All attempts are used", "呼叫次数已用完"],
   "outside-hours": ["Outside calling hours", "不在允许呼叫的时段"],

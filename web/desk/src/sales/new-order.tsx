@@ -2,7 +2,7 @@
 
 import { Button, Input, InputNumber, Modal, Select } from "antd";
 import type { ReactElement, ReactNode } from "react";
-import { useState } from "react";
+import { useEffect, useState } from "react";
 import type { CustomerView, Http } from "tandem-client";
 
 import { linkTo } from "../address";
@@ -26,6 +26,8 @@ interface Props {
   call?: string | undefined;
   /** Gets the total in hundredths. */
   onSaved?: (amount: number, number: number) => void;
+  /** Told whether the form has products that are not ordered yet. */
+  onPending?: (isPending: boolean) => void;
 }
 
 interface Draft {
@@ -38,7 +40,7 @@ interface Draft {
 }
 
 /** Shows nothing while no product is on sale. */
-export function NewSalesOrder({ customer, phone, name, call, onSaved }: Props): ReactNode {
+export function NewSalesOrder({ customer, phone, name, call, onSaved, onPending }: Props): ReactNode {
   const { t } = useText();
   const send = useSend();
   const work = useWork();
@@ -46,6 +48,8 @@ export function NewSalesOrder({ customer, phone, name, call, onSaved }: Props): 
   const [draft = { lines: [] }, setDraft] = useDraft<Draft>(`sale.${call ?? customer ?? phone ?? ""}`);
   const [placed, setPlaced] = useState<Http.SalesOrder[]>([]);
   const products = catalogue.answer?.products ?? [];
+  const isPending = draft.lines.length > 0 && products.some(({ retired }) => !retired);
+  useEffect(() => onPending?.(isPending), [onPending, isPending]);
   if (products.every(({ retired }) => retired)) return <Wrong error={catalogue.error} />;
   const change = (changes: Partial<Draft>): void => setDraft({ ...draft, ...changes });
   const price = (id: string): number => products.find((product) => product.id === id)?.price ?? 0;

@@ -4,11 +4,14 @@ import { App } from "antd";
 import { useState } from "react";
 import type { Http } from "tandem-client";
 
+import { Refused } from "../../api";
 import { useDesk, useFloor, useText } from "../../context";
 import { wrong } from "../../desk";
+import { errorText } from "../../errors";
 import { ownCall } from "../../floor";
 import { refresh } from "../../query";
 import { CAMPAIGNS } from "../api";
+import { outcomeWords } from "../timeline";
 import { openedCallback } from "./work";
 
 export const WORK = `${CAMPAIGNS}/work`;
@@ -25,15 +28,21 @@ export interface LeadActions {
 export function useLeadActions(): LeadActions {
   const desk = useDesk();
   const floor = useFloor();
-  const { t } = useText();
+  const { t, language } = useText();
   const { message } = App.useApp();
   const [isRunning, setRunning] = useState(false);
   const ask = (method: string, path: string): Promise<Http.CampaignWork> =>
     desk.api.ask(`${CAMPAIGNS}/${path}`, { method });
 
+  /** A refusal names its calling rule by a code. */
+  function explain(error: unknown): string {
+    if (!(error instanceof Refused)) return wrong(error);
+    return errorText(language, error.body, (rule) => outcomeWords(rule)[language === "en" ? 0 : 1]);
+  }
+
   async function run(request: () => Promise<unknown>): Promise<void> {
     setRunning(true);
-    await request().catch((error) => void message.error(wrong(error)));
+    await request().catch((error) => void message.error(explain(error)));
     await refresh(WORK);
     setRunning(false);
   }

@@ -36,6 +36,7 @@ export function ResultForm({ item, call, isRinging }: Props): ReactNode {
   const [draft = BLANK, setDraft] = useDraft<ResultDraft>(`campaign-result.${call}`);
   const [error, setError] = useState<string>();
   const [isSaving, setSaving] = useState(false);
+  const [isOrderPending, setOrderPending] = useState(false);
   const kind = item.results.find(({ code }) => code === draft.result)?.kind;
 
   function change(part: Partial<ResultDraft>): void {
@@ -49,6 +50,7 @@ export function ResultForm({ item, call, isRinging }: Props): ReactNode {
   }
 
   async function save(): Promise<void> {
+    if (kind === "sale" && isOrderPending) return setError(t("leadOrderPending"));
     const json = resultOf(draft, item, Date.now() + desk.floor.get().clockOff);
     if ("problem" in json) return setError(t(json.problem, { label: json.label ?? "" }));
     setSaving(true);
@@ -97,7 +99,13 @@ export function ResultForm({ item, call, isRinging }: Props): ReactNode {
       {kind === "sale" && (
         <>
           <Guarded>
-            <NewSalesOrder phone={item.lead.phone} name={item.lead.name} call={call} onSaved={addOrder} />
+            <NewSalesOrder
+              phone={item.lead.phone}
+              name={item.lead.name}
+              call={call}
+              onSaved={addOrder}
+              onPending={setOrderPending}
+            />
           </Guarded>
           <Amount draft={draft} change={change} />
         </>

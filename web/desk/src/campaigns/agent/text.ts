@@ -39,6 +39,7 @@ export const campaignAgent = {
   leadSaveFirst: ["Save the call's result to end the wrap-up.", "请先保存通话结果，再结束话后处理。"],
   leadResultMissing: ["Choose a result.", "请选择结果。"],
   leadFieldMissing: ["A sale needs: {label}", "成交需要填写：{label}"],
+  leadOrderPending: ["Place the order first, or remove its products.", "请先提交订单，或移除其中的商品。"],
   leadAmountInvalid: ["Enter the amount as a number, such as 99 or 99.50.", "请用数字填写金额，例如 99 或 99.50。"],
   leadCallbackInvalid: ["Choose a time for the callback within the next 365 days.", "请选择未来 365 天内的回呼时间。"],
   leadCallbackMoved: ["The callback for {who} is moved to {time}", "{who} 的回呼已改到 {time}"],
