@@ -14,6 +14,7 @@ import { cluster } from "./cluster/text";
 import { customers } from "./customers/text";
 import { demo } from "./demo/text";
 import { designer } from "./designer/text";
+import { followUp } from "./follow-up/text";
 import { inbox } from "./inbox/text";
 import { jobs } from "./jobs/text";
 import { knowledge } from "./knowledge/text";
@@ -32,6 +33,7 @@ export const texts = {
   ...planner,
   ...sales,
   ...jobs, ...search,
+  ...followUp,
   ...campaignAgent,
   ...campaignFloor,
   ...campaignResults,
