@@ -6,7 +6,7 @@ use tandem_center::flow::Flow;
 use tandem_protocol::error::ErrorBody;
 
 use crate::settings::{CampaignLanguage, CampaignSettings, DialingMode};
-use crate::texts::{literal, template};
+use crate::texts::{declarations, literal, template};
 use crate::{ensure, errors};
 
 /// A flow sets this variable to put the number on the do-not-call list.
@@ -30,7 +30,7 @@ fn said<'a>(settings: &CampaignSettings, english: &'a str, chinese: &'a str) -> 
 /// A flow that begins with the step `say`.
 fn source(settings: &CampaignSettings, name: &str, mut steps: Steps) -> FlowSource {
     steps.insert("end".into(), json!({ "do": "hang_up" }));
-    let flow = json!({ "start": "say", "language": settings.language, "steps": steps });
+    let flow = json!({ "start": "say", "language": settings.language, "variables": declarations(settings), "steps": steps });
     let text = toml::to_string(&flow).expect("tables, texts and small numbers have a TOML form");
     FlowSource { name: format!("campaign-{name}").into(), text: Some(text.into()) }
 }

@@ -1,7 +1,7 @@
-//! Variables in spoken texts and scripts: `{name}`, `{phone}`, or any column of the lead's list.
+//! Variables in spoken texts and scripts: `{name}`, `{phone}`, or any of the lead's fields.
 //!
-//! Columns are named by people, in any script and case, while a flow's variables have plain names. So each column that is
-//! spoken gets a flow variable of its own.
+//! A planner may write any name, while a flow's variables have plain ones. So each name that is spoken gets a flow variable
+//! of its own.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -111,25 +111,37 @@ pub fn script(script: &str, lead: &CampaignLead) -> (String, Vec<String>) {
     (text, missing)
 }
 
-/// The texts that may be spoken in a call, each with the name of its setting.
-fn spoken<'a>(settings: &'a CampaignSettings, taker: &Taker) -> Vec<(&'static str, &'a str)> {
-    let mut texts = Vec::new();
-    match taker {
-        Taker::Ready(_) | Taker::Asking(_) => return texts,
-        Taker::Queue => texts.push(("abandoned_text", settings.abandoned_text.as_str())),
-        Taker::Flow if settings.flow.is_some() => {}
-        Taker::Flow => {
-            texts.push(("message", settings.message.as_str()));
-            texts.extend(
-                settings.questions.iter().map(|asked| ("questions.text", asked.text.as_str())),
-            );
+/// The spoken texts, each with the name of its setting.
+fn spoken(settings: &CampaignSettings) -> Vec<(&'static str, &str)> {
+    let texts = [
+        ("message", &settings.message),
+        ("abandoned_text", &settings.abandoned_text),
+        ("mailbox_text", &settings.mailbox_text),
+        ("screening_text", &settings.screening_text),
+    ];
+    let questions = settings.questions.iter().map(|asked| ("questions.text", &asked.text));
+    texts.into_iter().chain(questions).map(|(setting, text)| (setting, text.as_str())).collect()
+}
+
+/// Whether the text of this setting may be spoken in a call.
+fn is_heard(settings: &CampaignSettings, setting: &str, taker: &Taker) -> bool {
+    match (taker, setting) {
+        (Taker::Ready(_) | Taker::Asking(_), _) => false,
+        (Taker::Queue | Taker::Flow, "mailbox_text" | "screening_text") => {
+            settings.detects_machines
         }
+        (Taker::Queue, _) => setting == "abandoned_text",
+        (Taker::Flow, _) => setting != "abandoned_text" && settings.flow.is_none(),
     }
-    if settings.detects_machines {
-        texts.push(("mailbox_text", settings.mailbox_text.as_str()));
-        texts.push(("screening_text", settings.screening_text.as_str()));
-    }
-    texts
+}
+
+/// The variables that a campaign's flows declare, with empty defaults.
+pub(crate) fn declarations(settings: &CampaignSettings) -> BTreeMap<String, &'static str> {
+    spoken(settings)
+        .into_iter()
+        .flat_map(|(_, text)| names(text))
+        .map(|name| (flow_variable(name), ""))
+        .collect()
 }
 
 /// The flow variables for a call's spoken texts. The error names a variable whose value is missing or too long.
@@ -139,7 +151,9 @@ pub(crate) fn values(
     taker: &Taker,
 ) -> Result<BTreeMap<String, String>, String> {
     let mut values = BTreeMap::new();
-    for (_, text) in spoken(settings, taker) {
+    for (_, text) in
+        spoken(settings).into_iter().filter(|(setting, _)| is_heard(settings, setting, taker))
+    {
         let mut length = text.chars().count();
         for name in names(text) {
             let value = value(lead, name).ok_or(name)?;
@@ -156,8 +170,7 @@ pub(crate) fn values(
 
 /// Checks the braces and the number of variables.
 pub(crate) fn check(settings: &CampaignSettings) -> Result<(), ErrorBody> {
-    let mut texts = spoken(settings, &Taker::Flow);
-    texts.extend(spoken(settings, &Taker::Queue));
+    let mut texts = spoken(settings);
     let mut variables = BTreeSet::new();
     for (setting, text) in &texts {
         variables.extend(names(text).map(str::to_lowercase));
