@@ -246,7 +246,7 @@ impl Arguments {
             What::Registrations => phones::table(&serde_json::from_value(answer)?, now),
             What::Alarms => health::alarms(&serde_json::from_value(answer)?, now),
             What::Clock { action } => clock::show(*action, answer)?,
-            What::Campaigns => campaigns::show(answer)?,
+            What::Campaigns => campaigns::show(answer, now)?,
             What::Jobs { action } => jobs::show(*action, answer, now)?,
             What::Route { .. } => way(serde_json::from_value(answer)?),
             What::Recordings { deed: Some(deed), .. } => vec![deed.done()],

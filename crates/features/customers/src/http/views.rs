@@ -124,21 +124,20 @@ async fn timeline(
         .ask(move |db| {
             let Some(stored) = subject::customer(db, id)? else { return Ok(None) };
             let subject = subject::of(db, &catalog, &plan, stored.customer)?;
-            // One more tells whether there is a next page.
+            // One more tells whether there is a next page, and the merge may drop another.
             let query = TimelineQuery {
                 subject: &subject,
                 requester: &requester,
                 before: (at, &key),
-                limit: limit + 1,
+                limit: limit + 2,
             };
             let pages = catalog.features().iter().map(|feature| feature.timeline(db, &query));
-            pages.collect::<Result<Vec<_>, _>>().map(Some)
+            Ok(Some(query.merge(pages.collect::<Result<Vec<_>, _>>()?.concat())))
         })
         .await?;
-    let mut items = items.ok_or_else(|| customer_not_found(id))?.concat();
-    items.sort_by_cached_key(TimelineItem::position);
+    let items = items.ok_or_else(|| customer_not_found(id))?;
     let cursor = |item: &TimelineItem| format!("{}.{}", item.at, item.position().1);
-    Ok(HttpResponse::Ok().json(Page::of(items.into_iter().rev(), limit, cursor)))
+    Ok(HttpResponse::Ok().json(Page::of(items.into_iter(), limit, cursor)))
 }
 
 async fn export(
