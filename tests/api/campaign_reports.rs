@@ -29,6 +29,7 @@ async fn supervisors_get_the_reports_of_their_campaigns_and_exports_are_logged()
     let get = async |rest: &str| sue.get::<Value>(&format!("{REPORTS}{rest}")).await;
     for (path, query, pointer, expected) in [
         ("", "by=hour", "/groups/0/key", json!("10")),
+        ("", "by=script&campaigns=1", "/groups/0/key", json!("1.1")),
         ("/answers", "campaign=1", "/questions/0/answers/0/answer", json!("red")),
         ("/compliance", "from=1&to=2", "/campaigns/0/days/0/answered", json!(1)),
     ] {
@@ -37,6 +38,8 @@ async fn supervisors_get_the_reports_of_their_campaigns_and_exports_are_logged()
         assert_eq!(report.pointer(pointer), Some(&expected), "{report}");
     }
     assert_eq!(refused(get("?from=2&to=1").await)["code"], "bad-request");
+
+    assert_eq!(refused(get("?campaigns=1,2").await)["code"], "not-found");
 
     let file = async |query: &str| {
         let url = format!("{}{REPORTS}/export?{query}", script.base());
@@ -58,4 +61,50 @@ async fn supervisors_get_the_reports_of_their_campaigns_and_exports_are_logged()
     });
     assert_eq!(get("").await.unwrap()["groups"], json!([]));
     assert_eq!(refused(get("/export?campaign=1&sheet=attempts").await)["code"], "not-found");
+}
+
+const RUNNING: &str = r#"
+INSERT INTO campaign (number, state, revision, settings)
+VALUES (1, 'running', 1, '{"name": "Care", "queue": "sales", "time_zone": "UTC", "script": "Hello {name}, {amount}"}');
+INSERT INTO campaign_list (number, campaign, name, weight, state) VALUES (1, 1, 'List', 1, 'active');
+INSERT INTO campaign_lead (campaign, list, phone, phones, name, zones, fields, state, due_ms, attempts, agent, claimed_until_ms, handover)
+VALUES (1, 1, '+49305551', '[]', 'Zoe', 'UTC', '{}', 'needs-agent', 0, 1, 'ana', 9000000000000, '{"outcome": "busy"}'),
+       (1, 1, '+49305552', '[]', 'Bo', 'UTC', '{}', 'callback', 0, 1, 'ana', NULL, NULL)"#;
+
+#[tokio::test]
+async fn the_floor_and_the_agent_see_a_lead_that_needs_a_person() {
+    let (script, folder) = (Script::new(), tempfile::tempdir().unwrap());
+    script.backend.keep_records(folder.path(), tandem::features::FEATURES.catalog()).unwrap();
+    Connection::open(Reader::of_node(folder.path()).file())
+        .unwrap()
+        .execute_batch(RUNNING)
+        .unwrap();
+    let (sue, ana) = (script.logged_in("sue").await, script.logged_in("ana").await);
+    for (who, path, query, pointer, expected) in [
+        (&sue, "live", "", "/items/0/leads_for_agents", json!(1)),
+        (&sue, "live", "", "/items/0/status/code", json!("no-caller-id")),
+        (&sue, "choices", "", "/queues", json!(["sales"])),
+        (&sue, "{campaign}/open-leads", "state=needs-agent", "/items/0/name", json!("Zoe")),
+        (&sue, "{campaign}/open-leads", "state=callback", "/items/0/name", json!("Bo")),
+        (&ana, "work", "", "/current/lead/handover/outcome", json!("busy")),
+        (&ana, "work", "", "/current/script", json!("Hello Zoe, {amount}")),
+        (&ana, "work", "", "/campaigns/0/name", json!("Care")),
+    ] {
+        let path = format!("/api/v1/campaigns/{path}");
+        let answer: Value =
+            who.get(&format!("{}?{query}", path.replace("{campaign}", "1"))).await.unwrap();
+        is_described(&path, "get", "200", &answer);
+        assert_eq!(answer.pointer(pointer), Some(&expected), "{answer}");
+    }
+    let outsider = json!({ "agent": "hal" });
+    let answer = sue.put::<Value>("/api/v1/campaigns/1/leads/2/agent", &outsider).await;
+    assert_eq!(refused(answer)["code"], "bad-request");
+}
+
+#[tokio::test]
+async fn a_route_names_the_trunk_by_which_a_campaign_dials_a_number() {
+    let script = Script::new();
+    let trial = json!({ "from": "", "to": "+49305551234" });
+    let way: Value = script.logged_in("sue").await.post("/api/v1/route", &trial).await.unwrap();
+    assert_eq!(way["outbound"], json!({ "carrier": "+49305551234" }), "{way}");
 }
