@@ -127,6 +127,7 @@ export const VIEWS: Record<string, View[]> = {
       },
     ),
     { at: "campaigns/:campaign/lists?dialog=upload", name: "preview", steps: [previewList] },
+    clicking("campaigns/:campaign/lists", "sourceAdd"),
   ],
   reports: each("reports/", ["agents", "numbers", "channels", "orders", "staffing"]),
   configuration: [

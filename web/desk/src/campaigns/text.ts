@@ -8,7 +8,7 @@ export const planner = {
     "外呼活动会呼叫表格中的客户。您需要一个有坐席的队列，以及一份含电话号码列的文件。",
   ],
   planFirst: ["Create the first campaign", "创建第一个活动"],
-  planWaitingAndCalls: ["Leads waiting: {waiting} · Calls now: {calls}", "待拨打：{waiting} · 当前通话：{calls}"],
+  planWaitingAndCalls: ["Waiting: {waiting} · Calls: {calls}", "待拨打：{waiting} · 当前通话：{calls}"],
 
   planProgressive: ["Progressive", "渐进式"],
   planProgressiveHelp: [

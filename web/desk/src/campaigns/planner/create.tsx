@@ -5,6 +5,7 @@ import { type ReactElement, useState } from "react";
 
 import { linkTo, useFilters, useNavigateIfShown } from "../../address";
 import { useDesk, useText } from "../../context";
+import { AddSourceList } from "../../follow-up";
 import { newId, useDraft, useWork } from "../../orders/asking";
 import { Wrong } from "../../orders/parts";
 import { Head, Sheet } from "../../parts";
@@ -111,6 +112,7 @@ export function Setup({ campaign }: { campaign: Campaign }): ReactElement {
   return (
     <div className="plan stack plan-setup">
       <Head title={settings.name}>
+        <AddSourceList campaign={number} />
         <Button href={linkTo.campaign(number)}>{t("planLater")}</Button>
       </Head>
       <Progress current={hasList ? 2 : 1} />

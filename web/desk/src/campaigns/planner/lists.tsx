@@ -6,6 +6,7 @@ import type { Http } from "tandem-client";
 
 import { linkTo, useFilters } from "../../address";
 import { useDesk, useText } from "../../context";
+import { AddSourceList, ListSource, UnreachedNotice } from "../../follow-up";
 import { useWork } from "../../orders/asking";
 import { Wrong } from "../../orders/parts";
 import { Mark, Sheet, Vacant } from "../../parts";
@@ -30,6 +31,7 @@ export function Lists({ campaign }: { campaign: Campaign }): ReactElement {
   const adding = campaign.state !== "finished" && (
     <div className="row">
       <Button onClick={() => setFilters({ dialog: "upload" })}>{t("planUpload")}</Button>
+      <AddSourceList campaign={number} />
     </div>
   );
   return (
@@ -61,6 +63,7 @@ export function Lists({ campaign }: { campaign: Campaign }): ReactElement {
           </div>
         </Sheet>
       )}
+      <UnreachedNotice campaign={number} />
       {dialog === "upload" && (
         <Drawer
           open
@@ -141,6 +144,7 @@ function ListRow({ campaign, list }: { campaign: Campaign; list: Http.CampaignLi
         </div>
       </div>
       <Wrong error={error} />
+      <ListSource campaign={campaign.number} list={number} />
     </li>
   );
 }

@@ -80,7 +80,7 @@ export function ListUpload({ campaign: { number, settings } }: { campaign: Campa
 }
 
 function Counts({ report, children }: { report: Http.ListReport; children: ReactElement | false }): ReactElement {
-  const { t } = useText();
+  const { t, language } = useText();
   const { rows = 0, loaded = 0 } = report.counts;
   return (
     <Sheet data-testid="counts">
@@ -91,7 +91,7 @@ function Counts({ report, children }: { report: Http.ListReport; children: React
         {children}
       </div>
       <ul className="plan-notes">
-        {report.notes.map((note) => (
+        {(language === "zh" ? report.notes_zh : report.notes).map((note) => (
           <li key={note}>{note}</li>
         ))}
       </ul>
