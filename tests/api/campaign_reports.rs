@@ -104,7 +104,7 @@ async fn the_floor_and_the_agent_see_a_lead_that_needs_a_person() {
 #[tokio::test]
 async fn a_route_names_the_trunk_by_which_a_campaign_dials_a_number() {
     let script = Script::new();
-    let trial = json!({ "from": "", "to": "+49305551234" });
+    let trial = json!({ "from": "", "to": "9305551234" });
     let way: Value = script.logged_in("sue").await.post("/api/v1/route", &trial).await.unwrap();
-    assert_eq!(way["outbound"], json!({ "carrier": "+49305551234" }), "{way}");
+    assert_eq!(way["outbound"], json!({ "carrier": "305551234" }), "{way}");
 }
