@@ -69,6 +69,8 @@ async fn copied(client: &Client, table: &Table) -> Vec<String> {
 /// JSON in one order and without spaces; texts without what PostgreSQL cannot have.
 fn shown(text: &str, kind: Kind) -> String {
     match kind {
+        // The result of a command that has none is NULL there.
+        Kind::Json if text == "null" => "-".to_owned(),
         Kind::Json => {
             let value: serde_json::Value = serde_json::from_str(text).unwrap();
             value.to_string().replace("\\u0000", "")
