@@ -41,7 +41,7 @@ pub(super) enum Publishing {
     },
     /// Add a solution to the configuration in force, with its flows, articles, exam and draft campaigns. Nothing that is there is changed.
     Install {
-        /// hotline, utility, etc or car.
+        /// hotline, utility, etc, car, telesales or follow-up.
         solution: Solution,
     },
     /// Use the nodes' own files again.

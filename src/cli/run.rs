@@ -25,7 +25,7 @@ pub(super) struct Arguments {
     /// The configuration.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
-    /// A whole call centre to begin with: hotline, utility, etc or car. Its files are written to ./tandem-NAME at the first
+    /// A whole call centre to begin with: hotline, utility, etc, car, telesales or follow-up. Its files are written to ./tandem-NAME at the first
     /// start, and are yours to change.
     #[arg(long, value_name = "NAME", conflicts_with = "config")]
     solution: Option<Solution>,

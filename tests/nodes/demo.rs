@@ -1,19 +1,20 @@
 //! The demonstration as a newcomer sees it: a customer calls soon after Ana is ready, speaks, and goes on speaking
-//! when the node of the call dies. Nothing is left of it.
+//! when the node of the call dies. Nothing is left of it. The campaigns of the shop and of the solutions run.
 
 use std::fs;
 use std::io::{BufRead as _, BufReader};
 use std::net::SocketAddr;
-use std::process::{Command, Stdio};
+use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
-use serde_json::Value;
+use serde_json::{Value, json};
 use tandem_client::protocol::{Do, EventView};
 use tandem_client::{Client, News, Options};
 use tokio::time::timeout;
 
-use crate::support::person::A_MINUTE;
+use crate::support::line::Line;
+use crate::support::person::{A_MINUTE, Person};
 use crate::support::softphone::Softphone;
 use crate::support::{fresh_directory, get, program, request, wait_until};
 
@@ -75,6 +76,7 @@ async fn a_customer_calls_and_speaks_on_when_a_node_dies() {
         let closed = closed.ok().and_then(|(_, body)| serde_json::from_str::<Value>(&body).ok());
         closed.is_some_and(|closed| closed["items"][0]["first_answered"].is_i64())
     });
+    the_shop_sells_and_gets_more_leads(&Person::at(desk, "sue"));
     let alarms = get(desk, "/api/v1/alarms", Some(&admin)).unwrap();
     assert!(
         alarms.0 == 200 && !alarms.1.contains("records-"),
@@ -88,6 +90,108 @@ async fn a_customer_calls_and_speaks_on_when_a_node_dies() {
     let left: Vec<_> = fs::read_dir(&folder).unwrap().collect();
     assert!(left.is_empty(), "{left:?}");
     assert!(get(desk, "/healthz", None).is_err(), "no node is left");
+}
+
+fn the_shop_sells_and_gets_more_leads(sue: &Person) {
+    sue.sees("campaigns/2", "/lists/0/leads/waiting", 100);
+    // The newest list is nearly empty from the start.
+    sue.posts(
+        "campaigns/2/lists?name=Short",
+        &json!({ "leads": [{ "phones": ["+13125550141"] }] }),
+    );
+    sue.sees("campaigns/2", "/lists/2/name", "Simulated leads 2");
+    has(sue, "reports/campaigns?campaign=1&by=result", "/groups", ("key", "sale"));
+}
+
+/// A solution's demonstration, which ends when this is dropped.
+struct Demo {
+    process: Child,
+    ip: &'static str,
+}
+
+impl Demo {
+    fn starts(solution: &str, ip: &'static str) -> Self {
+        let mut run = Command::new(program());
+        run.args(["run", "--demo", "--solution", solution, "--at", ip]);
+        let run = run.env("TMPDIR", fresh_directory(solution)).stdin(Stdio::null());
+        Self { process: run.stdout(Stdio::null()).spawn().unwrap(), ip }
+    }
+
+    fn sue(&self) -> Person {
+        Person::at(SocketAddr::new(self.ip.parse().unwrap(), 8080), "sue")
+    }
+}
+
+impl Drop for Demo {
+    fn drop(&mut self) {
+        let _ended = kill_process(Pid::from_child(&self.process), Signal::INT);
+        let _ended = self.process.wait();
+    }
+}
+
+/// Waits until a list in the answer has an item with this text under this key, and returns the item.
+fn has(sue: &Person, path: &str, list: &str, (key, text): (&str, &str)) -> Value {
+    let mut found = None;
+    wait_until(&format!("{path} has {text} in {list}"), A_MINUTE * 2, || {
+        let answer = sue.tries("GET", path, "").1;
+        let items = answer.pointer(list).and_then(Value::as_array);
+        found = items.and_then(|items| items.iter().find(|item| item[key] == text).cloned());
+        std::thread::sleep(Duration::from_millis(if found.is_some() { 0 } else { 500 }));
+        found.is_some()
+    });
+    found.unwrap()
+}
+
+/// One test, so that the four wait for their calls at the same time.
+#[test]
+fn the_campaigns_of_each_solution_reach_their_simulated_customers() {
+    let telesales = Demo::starts("telesales", "127.0.215.1");
+    let follow_up = Demo::starts("follow-up", "127.0.215.2");
+    let hotline = Demo::starts("hotline", "127.0.215.3");
+    let utility = Demo::starts("utility", "127.0.215.4");
+
+    // A champion calls, and gives up at once.
+    let sue = telesales.sue();
+    sue.sees("campaigns/2", "/state", "running");
+    let mut line = Line::new("127.0.0.1", "127.0.215.1:5060".parse().unwrap());
+    let offer = line.sdp("sendrecv");
+    line.calls("+442079460101", "1000", &offer);
+    let answer = line.repeats_until(&[200], A_MINUTE);
+    line.goes_on(&answer);
+    line.acks("");
+    wait_until("she waits with priority", A_MINUTE, || {
+        sue.gets("calls")["items"].as_array().unwrap().iter().any(|call| call["priority"] == 5)
+    });
+    line.hangs_up();
+    has(&sue, "campaigns/2/lists/2/leads", "/items", ("phone", "+442079460101"));
+    has(&sue, "campaigns/1/lists/1/leads", "/items", ("phone", "+442079460101"));
+    let sold = has(&sue, "reports/campaigns?campaign=1&by=result", "/groups", ("key", "sale"));
+    assert!(sold["amount"].as_i64() >= Some(3_990), "{sold}");
+    assert!(sue.gets("sales/orders")["items"][0]["call"].is_string());
+    drop(telesales);
+
+    let answers = "reports/campaigns/answers?campaign=1";
+    has(&utility.sue(), answers, "/questions/0/answers", ("answer", "Will pay"));
+    drop(utility);
+    has(&hotline.sue(), answers, "/questions", ("question", "score"));
+    drop(hotline);
+    the_survey_meets_every_kind_of_customer(&follow_up.sue());
+}
+
+fn the_survey_meets_every_kind_of_customer(sue: &Person) {
+    let results = "reports/campaigns?campaign=1&by";
+    for outcome in ["reached", "message-left", "hung-up", "no-answer", "busy", "invalid-number"] {
+        has(sue, &format!("{results}=outcome"), "/groups", ("key", outcome));
+    }
+    sue.sees("campaigns/do-not-call/+12125550124", "/phone", "+12125550124");
+    let answers = "reports/campaigns/answers?campaign=1";
+    let service = has(sue, answers, "/questions", ("question", "service"));
+    let given = service["answers"].as_array().unwrap();
+    assert!(given.iter().any(|given| given["answer"] == "Good"), "{service}");
+    // An agent has talked with a customer who found the service poor.
+    has(sue, &format!("{results}=result"), "/groups", ("key", "answered"));
+    let notices = sue.gets("campaigns/1/unreached-notice");
+    assert!(notices["counts"]["sent"].as_i64() >= Some(1), "{notices}");
 }
 
 /// The token of somebody whose password is their name.

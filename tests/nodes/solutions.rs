@@ -39,6 +39,7 @@ fn each_serves_its_callers_and_goes_on_with_what_its_user_has_changed() {
     let (folder, sip) = (fresh_directory("solutions"), "127.0.0.1:5060".parse().unwrap());
     let (running, sue) = Solution::starts("utility", &folder);
     sue.sees("orders/setup", "/types/0/id", "fault");
+    has_only_drafts(&sue, "USA", &["Arrears reminder"]);
     presses(sip, ("5550100", "1000"), "24701#34701#815#0");
     sue.sees("cdrs", "/items/0/variables/amount", "86.40");
     sue.sees("orders?unit=billing", "/items/0/fields/reading", "815");
@@ -71,13 +72,33 @@ fn each_serves_its_callers_and_goes_on_with_what_its_user_has_changed() {
     let (running, sue) = Solution::starts("hotline", &folder);
     sue.sees("orders/setup", "/types/0/name_zh", "投诉举报");
     sue.sees("conversations/setup", "/channels/3/kind", "wechat");
+    has_only_drafts(&sue, "China", &["满意度回访"]);
     drop(running);
     let file = folder.join("tandem-hotline/node.toml");
     let with_mail = std::fs::read_to_string(&file).unwrap().replace("\n#:", "\n");
     assert_eq!(Config::parse(&with_mail, &file).unwrap().channel.len(), 6);
 
+    let (running, sue) = Solution::starts("telesales", &folder);
+    has_only_drafts(&sue, "USA", &["Offer of the month", "Lost callers"]);
+    assert_eq!(sue.gets("sales/products")["products"].as_array().unwrap().len(), 5);
+    drop(running);
+
     let (_running, sue) = Solution::starts("etc", &folder);
     the_toll_service_answers_by_itself(&sue, sip);
+}
+
+/// The campaigns keep a country's calling rules, and have nobody to call.
+fn has_only_drafts(sue: &Person, country: &str, names: &[&str]) {
+    for (name, number) in names.iter().zip(1..) {
+        let path = format!("campaigns/{number}");
+        sue.sees(&path, "/settings/name", *name);
+        let campaign = sue.gets(&path);
+        assert_eq!(campaign["state"], "draft", "{name}");
+        assert_eq!(campaign["settings"]["rules"]["name"], country, "{name}");
+    }
+    let all = sue.gets("campaigns")["items"].as_array().unwrap().clone();
+    assert_eq!(all.len(), names.len());
+    assert!(all.iter().all(|campaign| campaign["leads_waiting"] == 0), "{all:?}");
 }
 
 fn the_toll_service_answers_by_itself(sue: &Person, sip: SocketAddr) {
@@ -128,7 +149,7 @@ fn every_solution_is_installed_on_a_running_node_without_its_sample_passwords() 
     std::fs::write(&file, own).unwrap();
     let node = crate::support::Node::start(&file, "127.0.214.1:8080");
     let admin = Person::at(node.http, "admin");
-    for name in ["etc", "etc", "hotline", "utility", "car"] {
+    for name in ["etc", "etc", "hotline", "utility", "car", "telesales", "follow-up", "follow-up"] {
         let mut install = Command::new(program());
         install.args([
             "ctl",
@@ -151,5 +172,14 @@ fn every_solution_is_installed_on_a_running_node_without_its_sample_passwords() 
     admin.sees("queues", "/items/0/name", "Ours");
     admin.sees("search?q=windscreen", "/0/hits/0/kind", "article");
     assert_eq!(admin.tries("POST", "login", r#"{"user": "rui", "password": "rui"}"#).0, 401);
+    let campaigns = admin.gets("campaigns")["items"].as_array().unwrap().clone();
+    assert_eq!(campaigns.len(), 6, "none is installed twice");
+    for campaign in campaigns {
+        assert_eq!(campaign["state"], "draft");
+        let sources = admin.gets(&format!("campaigns/{}/sources", campaign["number"]));
+        let mut sources = sources["sources"].as_array().unwrap().iter();
+        assert!(sources.all(|source| source["state"] == "stopped"), "{campaign}");
+    }
+    admin.sees("campaigns/5/unreached-notice", "/notice/channel", "sms");
     assert!(!admin.gets("configuration").to_string().contains("sample-token"));
 }

@@ -92,18 +92,30 @@ macro_rules! with_channels {
     };
 }
 
-const ALL: [Solution; 4] = [
-    with_channels!("hotline"),
+const ALL: [Solution; 6] = [
+    Solution { campaigns: Some(file!("hotline/campaigns.json")), ..with_channels!("hotline") },
     with_channels!("etc"),
     Solution {
         samples: file!("utility/samples.json"),
         service: Some(file!("utility/service.json")),
+        campaigns: Some(file!("utility/campaigns.json")),
         ..named!("utility")
     },
     Solution {
         service: Some(file!("car/service.json")),
         customer: Some(file!("car/customer.json")),
         ..named!("car")
+    },
+    Solution {
+        campaigns: Some(file!("telesales/campaigns.json")),
+        outbound_agents: 4,
+        ..named!("telesales")
+    },
+    Solution {
+        service: Some(file!("follow-up/service.json")),
+        campaigns: Some(file!("follow-up/campaigns.json")),
+        outbound_agents: 3,
+        ..named!("follow-up")
     },
 ];
 

@@ -25,14 +25,15 @@ const LEADS_LOW: usize = 10;
 /// Turns between two looks at the lists.
 const LOOK_TURNS: usize = 5;
 
+/// Campaigns that have not started by this turn are reported, and tried further.
+const WARNS_AT_TURN: usize = 5;
+
 const CALLBACK_AFTER_MS: i64 = 10 * 60_000;
 const DAY_MS: i64 = 86_400_000;
 
 struct Campaigns {
     solution: Solution,
     cast: &'static Cast,
-    /// Whether sales get an order.
-    sells: bool,
     desks: Desks,
     /// Those that get made-up leads, each with how many lists it has had. None until they run.
     fed: Option<Vec<(Installed, usize)>>,
@@ -43,13 +44,21 @@ struct Campaigns {
 /// Plays until `watched` has no sender. It says whether somebody looks.
 pub(super) async fn play(solution: Solution, servers: Vec<String>, watched: watch::Receiver<bool>) {
     let (cast, desks) = (Cast::of(Some(solution)), Desks::new(servers));
-    let mut campaigns =
-        Campaigns { solution, cast, sells: solution.sells(), desks, fed: None, leads: 0 };
+    let mut campaigns = Campaigns { solution, cast, desks, fed: None, leads: 0 };
     let mut turn = 0_usize;
     while watched.has_changed().is_ok() && solution.campaigns.is_some() {
         let adds_leads = *watched.borrow() && turn.is_multiple_of(LOOK_TURNS);
-        if let Err(error) = campaigns.turn(adds_leads).await {
+        if let Err(error) = campaigns.feed(adds_leads).await {
+            if campaigns.fed.is_none() && turn == WARNS_AT_TURN {
+                tracing::warn!(%error, "the campaigns of the demonstration do not start");
+            }
             campaigns.desks.recover_from(&error);
+        }
+        for agent in Cast::outbound_agents(Some(solution)) {
+            let worked = async { work(campaigns.desks.of(agent.id).await?, cast).await };
+            if let Err(error) = worked.await {
+                campaigns.desks.recover_from(&error);
+            }
         }
         turn += 1;
         tokio::time::sleep(TURN).await;
@@ -57,7 +66,7 @@ pub(super) async fn play(solution: Solution, servers: Vec<String>, watched: watc
 }
 
 impl Campaigns {
-    async fn turn(&mut self, adds_leads: bool) -> anyhow::Result<()> {
+    async fn feed(&mut self, adds_leads: bool) -> anyhow::Result<()> {
         if self.fed.is_none() {
             self.start().await?;
         }
@@ -70,16 +79,13 @@ impl Campaigns {
                 *lists += 1;
             }
         }
-        for agent in Cast::outbound_agents(Some(self.solution)) {
-            work(self.desks.of(agent.id).await?, self.cast, self.sells).await?;
-        }
         Ok(())
     }
 
     async fn start(&mut self) -> anyhow::Result<()> {
         let admin = self.desks.of("admin").await?;
         self.solution.add_products(admin).await?;
-        if self.sells {
+        if self.solution.sells() {
             add_past_orders(admin, self.cast).await?;
         }
         let installed = self.solution.add_campaigns(admin, Use::Demo).await?;
@@ -148,12 +154,12 @@ async fn products(desk: &Server) -> anyhow::Result<Vec<Value>> {
 }
 
 /// An agent dials the lead that was handed to them, or saves the result that they owe.
-async fn work(desk: &Server, cast: &Cast, sells: bool) -> anyhow::Result<()> {
+async fn work(desk: &Server, cast: &Cast) -> anyhow::Result<()> {
     let work: Value = desk.get("/api/v1/campaigns/work").await?;
     let (current, lead) = (&work["current"], &work["current"]["lead"]);
     match current["call"].as_str() {
         Some(call) if lead["state"] == "talked" => {
-            let result = result(desk, cast, current, sells).await?;
+            let result = result(desk, cast, current).await?;
             desk.post::<Value>(&format!("/api/v1/campaigns/calls/{call}/result"), &result).await?;
         }
         None if lead.is_object() => {
@@ -167,14 +173,14 @@ async fn work(desk: &Server, cast: &Cast, sells: bool) -> anyhow::Result<()> {
 }
 
 /// The result that fits what the customer did, among those that the campaign has. A sale gets its order first.
-async fn result(desk: &Server, cast: &Cast, current: &Value, sells: bool) -> anyhow::Result<Value> {
+async fn result(desk: &Server, cast: &Cast, current: &Value) -> anyhow::Result<Value> {
     let (lead, results) = (&current["lead"], items(&current["results"]));
     let wanted = Behaviour::of(cast, lead["phone"].as_str().unwrap_or_default()).result_kind();
     let of_kind = |kind| results.iter().find(|result| result["kind"] == kind);
     let chosen = of_kind(wanted).or(of_kind("done")).or(results.first());
     let chosen = chosen.context("the campaign has no results")?;
     let mut result = json!({ "result": chosen["code"], "answers": {} });
-    let is_sale = sells && chosen["kind"] == "sale";
+    let is_sale = chosen["kind"] == "sale";
     for field in items(&current["form"]).iter().filter(|_| chosen["kind"] != "retry") {
         let choice = items(&field["choices"]).choose(&mut rand::rng()).cloned();
         let answer = choice.or((field["required"] == true).then(|| json!("Simulated")));

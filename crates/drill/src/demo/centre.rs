@@ -161,7 +161,7 @@ mod tests {
         let (places, at) =
             (places(Ipv4Addr::LOCALHOST, 1).unwrap(), "127.0.0.1:9".parse().unwrap());
         let phones = vec![at; Cast::of(None).colleagues.len()];
-        for name in ["shop", "hotline", "etc", "utility", "car"] {
+        for name in ["shop", "hotline", "etc", "utility", "car", "telesales", "follow-up"] {
             let files = write(folder.path(), &places, (&phones, at), name.parse().ok()).unwrap();
             let config = Config::load(&files[0]).unwrap_or_else(|error| panic!("{error}"));
             let [trunk] = &config.trunk[..] else { panic!("{name} has not one trunk") };

@@ -35,6 +35,9 @@ use crate::solutions::Solution;
 /// Days before today that are there, and from when: three weeks, and this one a year ago.
 const DAYS: [std::ops::RangeInclusive<i64>; 2] = [0..=21, 361..=371];
 
+/// The days of a solution that is about campaigns, which starts sooner for it.
+const DAYS_OF_OUTBOUND: usize = 4;
+
 /// When people work, in hours of the local day.
 const OPENS: i8 = 8;
 const CLOSES: i8 = 18;
@@ -75,7 +78,9 @@ pub(super) fn write(
     let (cast, only) = (Cast::of(solution), solution.map(|_| OF_SOLUTIONS));
     let mut past = Past { cast, only, to: &transaction, sink: sink(), lot };
     past.customers(now)?;
-    DAYS.into_iter().flatten().try_for_each(|ago| past.day(now, ago))?;
+    let is_outbound = solution.is_some_and(|solution| solution.outbound_agents > 0);
+    let days = if is_outbound { DAYS_OF_OUTBOUND } else { usize::MAX };
+    DAYS.into_iter().flatten().take(days).try_for_each(|ago| past.day(now, ago))?;
     drop(past);
     transaction.commit()?;
     // Closing moves everything from the write-ahead log into the file.

@@ -101,6 +101,10 @@ impl Solution {
                 Some(campaign) => campaign.clone(),
                 None => {
                     entry.settings["rules"] = calling_rules(admin, &rules, purpose).await?;
+                    // Retries would keep failed calls from the agents for hours.
+                    if purpose == Use::Demo && entry.settings["handover"].is_object() {
+                        entry.settings["retries"] = json!({});
+                    }
                     admin.post(CAMPAIGNS, &entry.settings).await?
                 }
             };
