@@ -94,3 +94,25 @@ test("the buyer's value is on their page, and a custom segment finds them", asyn
   await shows("value", "Tea drinkers");
   expect(await sue.getByTestId("value").innerText()).toContain("125.00 Score 3");
 });
+
+test("the form asks which customer buys if several share the number", async () => {
+  const headers = { "Content-Type": "application/json" };
+  const body = JSON.stringify({ user: "sue", password: "sue" });
+  const login = await fetch(`http://${SERVER}/api/v1/login`, { method: "POST", headers, body });
+  const { token } = (await login.json()) as { token: string };
+  const added = await fetch(`http://${SERVER}/api/v1/customers/00000000000000a1`, {
+    method: "PUT",
+    headers: { ...headers, Authorization: `Bearer ${token}` },
+    body: JSON.stringify({ name: "Bob Smith", version: 0, contacts: [{ channel: "phone", address: "+49305550100" }] }),
+  });
+  expect(added.status).toBe(200);
+  await sue.goto(`http://${SERVER}/#/sales/orders?dialog=new`);
+  await fill({ "Phone number": "+49305550100" });
+  await sue.getByLabel("Add a product").click();
+  await sue.getByTitle(/^Green tea/).click();
+  await click("Place order");
+  await sue.getByLabel("Several customers").click();
+  await sue.getByTitle(/^Bob/).click();
+  await click("Place order");
+  await shows("order", "Bob Smith");
+});

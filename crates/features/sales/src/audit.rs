@@ -12,11 +12,12 @@ const KEPT: &str = "WITH kept AS (
            value ->> 'price' AS price FROM sales_order, json_each(body, '$.lines') WHERE counts AND quantity > 0)";
 
 /// Each fault, with the query for what has it. An order with a deadline is about to follow its work order.
+/// A partner's feedback may close a work order before the delivery is recorded, which is no fault.
 const FAULTS: [(&str, &str); 5] = [
     (
-        "sales order {} has no work order, or only one of the two is open",
+        "sales order {} has no work order, or has ended without closing it",
         "SELECT number FROM sales_order LEFT JOIN work_order USING (number)
-         WHERE (type IS NULL OR (ending IS NULL) <> (state IN ('open', 'shipped')))
+         WHERE (type IS NULL OR ending IS NULL AND state NOT IN ('open', 'shipped'))
          AND NOT EXISTS (SELECT 1 FROM deadline WHERE subject = 'sales' AND about = number)",
     ),
     (
