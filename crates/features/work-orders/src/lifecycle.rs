@@ -22,6 +22,8 @@ impl OrderUpdate<'_> {
                 false => of.holder(),
             };
         let asked = turn_of(order).filter(|now| before.as_ref().and_then(turn_of) != Some(*now));
+        let asked =
+            asked.filter(|of| *of != Office::Dispatcher || !self.setup.needs_no_unit(order));
         let mut audience = self.audience(order, asked.as_slice());
         audience
             .watching

@@ -17,7 +17,6 @@ use super::confidential::Mask;
 pub use super::list::{OrdersQuery, Tray, place};
 use super::order::{self, Reporter, SUBJECT, WorkOrder};
 use super::rights::{Person, fits, next_stages};
-use super::sales;
 use super::setup::Setup;
 
 /// Steps of a history that are shown: the latest.
@@ -183,9 +182,7 @@ impl<'a> Viewer<'a> {
         let mut verbs: Vec<Verb> = Verb::ALL.iter().copied().filter(can).collect();
         let can_reopen = verbs.pop_if(|verb| *verb == Verb::Reopen).is_some()
             && order.text != tandem_center::erasure::ERASED;
-        // Sales orders need no unit, so there may be none to offer.
-        if order.source == sales::SOURCE && !self.setup.units.iter().any(|of| of.takes(&order.kind))
-        {
+        if self.setup.needs_no_unit(&order) {
             verbs.retain(|verb| *verb != Verb::Assign);
         }
         // Giving it to another unit is not what one usually does with a reply.

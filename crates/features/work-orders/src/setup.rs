@@ -84,6 +84,11 @@ impl Setup {
             .or_else(|| (order.source == sales::SOURCE).then(|| &*sales::BUILT_IN))
     }
 
+    /// Whether it is a sales order that no unit can take. It needs none, so no dispatcher is asked.
+    pub(super) fn needs_no_unit(&self, order: &WorkOrder) -> bool {
+        order.source == sales::SOURCE && !self.units.iter().any(|unit| unit.takes(&order.kind))
+    }
+
     pub(super) fn unit(&self, id: Option<&str>) -> Option<&Unit> {
         self.units.iter().find(|of| Some(of.id.as_str()) == id)
     }

@@ -2,6 +2,8 @@
 
 use serde_json::{Value, json};
 use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::Role;
+use tandem_store::events;
 use tandem_work_orders::command::{OrderCommand, OrderResult};
 use tandem_work_orders::order::{Ending, OrderState};
 use tandem_work_orders::{Orders, satisfaction};
@@ -207,4 +209,14 @@ fn a_delivered_order_is_offered_for_a_satisfaction_call_until_it_is_rated() {
     let rated = [open, delivered, delivered].map(|of| satisfaction::rate(&tx, of, 4, "").unwrap());
     assert_eq!((rated, shop.work_order(delivered).rating), ([false, true, false], Some(4)));
     assert_eq!(closed((0, 0)), []);
+}
+
+#[test]
+fn supervisors_are_not_notified_of_a_sale_that_nobody_has_to_dispatch() {
+    let mut shop = Shop::new();
+    shop.sell("+4930111", "tea", 1);
+    let news = events::after(&shop.db, 0).unwrap().into_iter();
+    let told = news.filter_map(|news| news.told("sue", Role::Supervisor));
+    let told: Vec<_> = told.map(|change| (change.what, change.asks_you)).collect();
+    assert_eq!(told, [("open".to_owned(), false)]);
 }
