@@ -151,9 +151,19 @@ function SourceForm({ campaign, added, choices }: FormProps & { choices: Http.Fo
         </div>
       </Sheet>
       <div className="row">
-        <Button type="primary" loading={isBusy} disabled={!isComplete} onClick={() => does(current ? add : preview)}>
-          {t(current ? "sourceAddList" : "sourcePreview")}
+        <Button
+          type={current ? "default" : "primary"}
+          loading={isBusy && !current}
+          disabled={!isComplete}
+          onClick={() => does(preview)}
+        >
+          {t("sourcePreview")}
         </Button>
+        {current && (
+          <Button type="primary" loading={isBusy} onClick={() => does(add)}>
+            {t("sourceAddList")}
+          </Button>
+        )}
       </div>
       <Wrong error={error} />
       {current && <Preview preview={current.preview} />}

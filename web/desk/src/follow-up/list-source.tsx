@@ -64,12 +64,15 @@ export function ListSource({ campaign, list }: { campaign: number; list: number 
   if (!status) return null;
   const { source, state, read_ms, withdrawn, writes, errors } = status;
   const { from } = source;
+  const seconds = source.every_seconds ?? 0;
   const isStopped = state === "stopped";
   const setStopped = (stopped: boolean): void =>
     does(() => send(api, "PUT", `/${campaign}/sources/${list}`, { stopped }));
   const facts = [
     from.kind === "database" ? `${from.database} / ${from.schema}.${from.table}` : t(KINDS[from.kind][0]),
-    t(STATES[state], { seconds: source.every_seconds ?? 0 }),
+    state === "watching" && seconds % 60 === 0
+      ? t("sourceWatchingMinutes", { minutes: seconds / 60 })
+      : t(STATES[state], { seconds }),
     withdrawn > 0 && t("sourceWithdrawn", { count: withdrawn }),
     writes && t(from.kind === "database" ? "sourceWritten" : "sourceRated", { count: writes.written }),
     writes && writes.pending > 0 && t("sourcePending", { count: writes.pending }),
@@ -124,7 +127,7 @@ function Failures({ status: { errors, writes } }: { status: Http.ListSourceStatu
       ))}
       {writes && writes.failed > 0 && (
         <Alert
-          type="warning"
+          type="error"
           showIcon
           title={t("sourceWritesFailed", { count: writes.failed })}
           description={

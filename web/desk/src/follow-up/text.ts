@@ -124,6 +124,7 @@ export const followUp = {
 
   sourceReading: ["being read", "正在读取"],
   sourceWatching: ["read every {seconds} s", "每 {seconds} 秒读取一次"],
+  sourceWatchingMinutes: ["read every {minutes} min", "每 {minutes} 分钟读取一次"],
   sourceDone: ["reading finished", "读取完毕"],
   sourceStopped: ["stopped", "已停止"],
   sourceWithdrawn: ["withdrawn: {count}", "已撤回：{count}"],
