@@ -2937,7 +2937,7 @@ export type Colleague = {
 /**
  * How a column is compared.
  */
-export type ColumnComparison = "equal" | "less" | "at-most" | "greater" | "at-least" | "not-empty" | "not-equal" | "empty" | "days-ago";
+export type ColumnComparison = "equal" | "not-equal" | "less" | "at-most" | "greater" | "at-least" | "empty" | "not-empty" | "days-ago";
 
 /**
  * A condition on a column.
