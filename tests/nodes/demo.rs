@@ -150,20 +150,13 @@ fn the_campaigns_of_each_solution_reach_their_simulated_customers() {
     let hotline = Demo::starts("hotline", "127.0.215.3");
     let utility = Demo::starts("utility", "127.0.215.4");
 
-    // A champion calls, and gives up at once.
     let sue = telesales.sue();
     sue.sees("campaigns/2", "/state", "running");
-    let mut line = Line::new("127.0.0.1", "127.0.215.1:5060".parse().unwrap());
-    let offer = line.sdp("sendrecv");
-    line.calls("+442079460101", "1000", &offer);
-    let answer = line.repeats_until(&[200], A_MINUTE);
-    line.goes_on(&answer);
-    line.acks("");
-    wait_until("she waits with priority", A_MINUTE, || {
-        sue.gets("calls")["items"].as_array().unwrap().iter().any(|call| call["priority"] == 5)
-    });
-    line.hangs_up();
-    has(&sue, "campaigns/2/lists/2/leads", "/items", ("phone", "+442079460101"));
+    assert_eq!(gives_up(&sue, "+442079460101").0, 5, "a champion goes first");
+    // An agent may pick up before the caller has hung up.
+    let mut strangers = (10..30).map(|last| format!("+131255501{last}"));
+    let lost = strangers.find(|number| gives_up(&sue, number) == (json!(0), json!("abandoned")));
+    has(&sue, "campaigns/2/lists/2/leads", "/items", ("phone", &lost.unwrap()));
     has(&sue, "campaigns/1/lists/1/leads", "/items", ("phone", "+442079460101"));
     let sold = has(&sue, "reports/campaigns?campaign=1&by=result", "/groups", ("key", "sale"));
     assert!(sold["amount"].as_i64() >= Some(3_990), "{sold}");
@@ -176,6 +169,30 @@ fn the_campaigns_of_each_solution_reach_their_simulated_customers() {
     has(&hotline.sue(), answers, "/questions", ("question", "score"));
     drop(hotline);
     the_survey_meets_every_kind_of_customer(&follow_up.sue());
+}
+
+/// Calls the order line, and hangs up in its queue. Returns the call's priority and outcome.
+fn gives_up(sue: &Person, from: &str) -> (Value, Value) {
+    let mut line = Line::new("127.0.0.1", SocketAddr::new(sue.at.ip(), 5060));
+    let offer = line.sdp("sendrecv");
+    line.calls(from, "1000", &offer);
+    let answer = line.repeats_until(&[200], A_MINUTE);
+    line.goes_on(&answer);
+    line.acks("");
+    let find = |path: &str, is_it: &dyn Fn(&Value) -> bool| {
+        let mut found = None;
+        wait_until(path, A_MINUTE, || {
+            found =
+                sue.gets(path)["items"].as_array().unwrap().iter().find(|of| is_it(of)).cloned();
+            found.is_some()
+        });
+        found.unwrap()
+    };
+    let call =
+        find("calls", &|call| call["caller"]["number"] == from && call["queue"] == "service");
+    line.hangs_up();
+    let record = find("cdrs", &|record| record["call"] == call["id"]);
+    (call["priority"].clone(), record["outcome"].clone())
 }
 
 fn the_survey_meets_every_kind_of_customer(sue: &Person) {
