@@ -180,7 +180,8 @@ async fn layout(client: &Client) -> Result<i32, Error> {
 
 /// A table with all its columns. One that lacked some is copied anew, over what is there.
 async fn make(to: &Transaction<'_>, table: &Table) -> Result<(), Error> {
-    let Table { name, says, key, by_time, columns, .. } = table;
+    let Table { name, key, by_time, columns, .. } = table;
+    let says = table.says.replace('\'', "''");
     let known = "SELECT column_name::text FROM information_schema.columns
                  WHERE table_schema = 'tandem' AND table_name = $1";
     let known = to.query_typed(known, &[(name, Type::TEXT)]).await?;
@@ -200,7 +201,7 @@ async fn make(to: &Transaction<'_>, table: &Table) -> Result<(), Error> {
         );
     }
     for column in columns.iter().filter(|column| !known.iter().any(|name| name == column.name)) {
-        let (its, kind, says) = (column.name, column.kind.name(), column.says);
+        let (its, kind, says) = (column.name, column.kind.name(), column.says.replace('\'', "''"));
         if !known.is_empty() {
             let _ = write!(text, "ALTER TABLE tandem.{name} ADD COLUMN {its} {kind};");
         }

@@ -466,7 +466,7 @@ const CAMPAIGN_ATTEMPT: Table = Table {
     by_time: "started_at",
     columns: &[
         is("call", Text, "call", "The id of the call"),
-        is("campaign", Number, "campaign", "The number of the campaign"),
+        is("campaign", Number, "campaign", "The campaign's number"),
         is(
             "campaign_name",
             Text,
