@@ -103,8 +103,14 @@ impl Center {
         turn.tell(agent, what);
     }
 
-    /// Whether the queue that the call came from, or a trunk that it uses, is recorded.
+    /// Whether the queue that the call came from, its campaign's queue, or a trunk that it uses, is recorded.
     fn is_recorded(&self, call: &Call, b: LegNumber) -> bool {
+        let lends_agents = self
+            .terms_of(call.id)
+            .and_then(|terms| self.directory.queues.get(terms.queue.as_ref()?));
+        if lends_agents.is_some_and(|queue| queue.record) {
+            return true;
+        }
         let went_by = call.trunk.as_ref().filter(|_| self.progress_of(call.id).is_some());
         let came_by =
             call.came_by.as_ref().or(went_by).and_then(|trunk| self.directory.trunks.get(trunk));

@@ -183,6 +183,21 @@ fn a_progressive_call_that_nobody_answers_needs_no_wrap_up() {
 }
 
 #[test]
+fn a_call_with_the_agent_on_the_line_first_is_recorded_if_the_campaigns_queue_is() {
+    for record in [true, false] {
+        let mut script = Script::with_campaign(terms());
+        let mut directory = (**script.center.directory()).clone();
+        directory.queues.get_mut(&terms().queue.unwrap()).unwrap().record = record;
+        script.gives(tandem_center::Command::Configure(Box::new(directory)));
+        script.is_ready("ana");
+        let call = script.dials_lead(1, Taker::Ready(agent("ana"))).unwrap();
+        script.answers(call, 0);
+        script.answers(call, 1);
+        assert_eq!(script.call(call).wants().record.is_some(), record);
+    }
+}
+
+#[test]
 fn an_agent_whose_phone_fails_is_not_tried_again_at_once() {
     let mut script = Script::with_campaign(terms());
     script.is_ready("ana");
