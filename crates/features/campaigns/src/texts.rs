@@ -9,6 +9,7 @@ use tandem_center::dialer::Taker;
 use tandem_protocol::error::ErrorBody;
 
 use crate::leads::CampaignLead;
+use crate::lists::field_names;
 use crate::settings::CampaignSettings;
 use crate::{ensure, errors};
 
@@ -91,7 +92,10 @@ fn value<'a>(lead: &'a CampaignLead, name: &str) -> Option<&'a str> {
     let own = [("name", &lead.name), ("phone", &lead.phone)].into_iter();
     let own = own.filter(|(key, _)| *key == lower).map(|(_, value)| value);
     let columns = lead.fields.iter().filter(|(key, _)| key.trim().to_lowercase() == lower);
-    let values = own.chain(lead.fields.get(name)).chain(columns.map(|(_, value)| value));
+    // A planner writes a column's heading, which the list has turned into a field's name.
+    let headed = field_names([name]).pop().and_then(|field| lead.fields.get(&field));
+    let values =
+        own.chain(lead.fields.get(name)).chain(columns.map(|(_, value)| value)).chain(headed);
     values.map(|value| value.trim()).find(|value| !value.is_empty())
 }
 

@@ -207,14 +207,15 @@ fn columns_become_the_lead_and_its_fields() {
     assert_eq!(
         json!([lead.name, lead.reference, lead.consent, lead.fields]),
         json!(["Ann Lee", "A1", "web form 2026-03-01",
-            { "groesse": "XL", "lead_queue": "gold", "column_10": "金", "lead_2nd_offer": "yes", "extension": "4" }])
+            { "groesse": "XL", "lead_queue": "gold", "会员级别": "金", "lead_2nd_offer": "yes", "extension": "4",
+              "first_name": "Ann", "last_name": "Lee" }])
     );
     let lead = leads::get(&office.db, 2).unwrap().unwrap();
     assert_eq!((lead.zones.as_str(), lead.consent), ("America/Denver", None));
     let ListCounts { without_time_zone, several_time_zones, without_consent, .. } = report.counts;
     assert_eq!((without_time_zone, several_time_zones, without_consent), (1, 1, 1));
     assert_eq!(report.counts.notes("America/Denver", true).map(|notes| notes.len()), [3, 3]);
-    assert_eq!(report.columns[9].field.as_deref(), Some("column_10"));
+    assert_eq!(report.columns[9].field.as_deref(), Some("会员级别"));
 }
 
 #[test]
@@ -270,6 +271,18 @@ fn a_chinese_workbook_is_read() {
     );
     let lead = office.texts("SELECT name || phone || zones || consent FROM campaign_lead");
     assert_eq!(lead, ["王小明+8613800138000Asia/Shanghai2026-03-01 门店"]);
+}
+
+#[test]
+fn a_list_of_another_country_is_read_as_its_people_write_numbers() {
+    for numbering in [usa(), china()] {
+        let office = Office::new(numbering);
+        let file = b"phone\n020 7946 0123\n0044 20 7946 0124\n2079460125\n";
+        let target = Target { country_code: "44", ..office.target() };
+        let leads = plan::of_file(&office.db, target, file, None).unwrap().report.first;
+        let phones = Vec::from_iter(leads.iter().map(|lead| lead.phones[0].as_str()));
+        assert_eq!(phones, ["+442079460123", "+442079460124", "+442079460125"]);
+    }
 }
 
 #[test]

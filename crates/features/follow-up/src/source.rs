@@ -118,7 +118,7 @@ pub struct TableSource {
     /// Further columns for agents, spoken texts and notices.
     #[serde(default)]
     pub field_columns: Vec<String>,
-    /// For numbers that begin with neither + nor 0.
+    /// For numbers that are written without one.
     #[serde(default)]
     pub country_code: String,
     /// All must hold.

@@ -50,7 +50,7 @@ export const followUp = {
   sourceKeyHelp: ["Unique, and never empty.", "须唯一且不为空。"],
   sourcePhoneColumns: ["Phone columns", "电话列"],
   sourceCountryCode: ["Country code", "国家代码"],
-  sourceCountryCodeHelp: ["For numbers without + or 0.", "用于不以 + 或 0 开头的号码。"],
+  sourceCountryCodeHelp: ["For numbers that have none.", "用于不带国家代码的号码。"],
   sourceFieldColumns: ["Further columns", "其他列"],
   sourceFieldsHelp: ["For agents, spoken texts and messages.", "供坐席查看，并用于语音和消息。"],
   sourceNameColumn: ["Name column", "姓名列"],

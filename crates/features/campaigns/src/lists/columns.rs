@@ -125,24 +125,31 @@ pub fn field_names<'a>(headings: impl IntoIterator<Item = &'a str>) -> Vec<Strin
     (1..).zip(headings).map(|(at, heading)| field_name(&key(heading), at, &mut taken)).collect()
 }
 
-/// Whether flows can use a field of this name as a variable.
+/// Whether a field can have this name. Flows get only those in ASCII, so the others cannot collide with their variables.
 pub(super) fn is_field_name(name: &str) -> bool {
-    flow::is_variable_name(name) && !RESERVED.contains(&name)
+    if name.is_ascii() {
+        flow::is_variable_name(name) && !RESERVED.contains(&name)
+    } else {
+        name.len() <= 2 * FIELD_NAME_BYTES_MAX
+            && name.chars().all(|letter| letter.is_alphanumeric() || letter == '_')
+    }
 }
 
 /// The words of a heading in small letters, joined by underscores.
 fn key(heading: &str) -> String {
     let words = heading.split(|letter: char| !letter.is_alphanumeric());
-    words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join("_").to_lowercase()
+    let key = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join("_").to_lowercase();
+    // The small form of İ has a combining dot.
+    key.replace(|letter: char| !letter.is_alphanumeric() && letter != '_', "")
 }
 
 /// A name for a variable that is not among `taken`.
 fn field_name(key: &str, column: usize, taken: &mut BTreeSet<String>) -> String {
     let mut name = key.replace('ä', "ae").replace('ö', "oe").replace('ü', "ue").replace('ß', "ss");
-    if name.is_empty() || !name.is_ascii() {
+    if name.is_empty() {
         name = format!("column_{column}");
     }
-    name.truncate(FIELD_NAME_BYTES_MAX);
+    name.truncate(name.floor_char_boundary(FIELD_NAME_BYTES_MAX));
     if !is_field_name(&name) {
         name.insert_str(0, "lead_");
     }

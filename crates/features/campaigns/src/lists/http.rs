@@ -87,7 +87,7 @@ struct LoadListQuery {
     dry_run: bool,
     /// Also loads numbers that their country's numbering plan does not have, such as those of a test system.
     allow_unknown_numbers: bool,
-    /// For a file: the country code of numbers that begin with neither + nor 0, such as `1`.
+    /// For a file: the country code of numbers that are written without it, such as `1`.
     country_code: String,
     /// For a file: its encoding, such as `windows-1250`, if that cannot be detected.
     encoding: Option<String>,
@@ -103,7 +103,7 @@ struct LoadListQuery {
 struct DoNotCallImportQuery {
     /// A preview: only reports what would be added.
     dry_run: bool,
-    /// The country code of numbers that begin with neither + nor 0, such as `1`.
+    /// The country code of numbers that are written without it, such as `1`.
     country_code: String,
     /// The file's encoding, such as `windows-1250`, if that cannot be detected.
     encoding: Option<String>,

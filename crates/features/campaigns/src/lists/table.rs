@@ -3,6 +3,8 @@
 //! A table has a heading for telephone numbers in its first rows. Two kinds have no headings: VICIdial's standard load
 //! format, and a bare column of numbers, which is how VICIdial exports its do-not-call lists.
 
+use std::borrow::Cow;
+
 use tandem_center::numbering::{Numbering, digits};
 use tandem_customers::command::Channel;
 use tandem_customers::headings::NamePart;
@@ -158,8 +160,14 @@ impl Table {
         if lead.name.is_empty() {
             lead.name = joined_name(parts.each_ref().map(String::as_str));
         }
+        // Scripts greet by one of them.
+        for (field, part) in [("first_name", &parts[0]), ("last_name", &parts[2])] {
+            if !part.is_empty() {
+                lead.fields.insert(field.to_owned(), part.clone());
+            }
+        }
         for cell in phones {
-            match cells::contacts(Channel::Phone, &cell, (numbering, &code)) {
+            match cells::contacts(Channel::Phone, &cell, (&of_country(numbering, &code), &code)) {
                 Ok((numbers, extensions)) => {
                     lead.phones.extend(numbers.into_iter().map(|number| number.address));
                     if let Some(extension) = extensions.into_iter().next() {
@@ -174,10 +182,33 @@ impl Table {
     }
 }
 
+/// How numbers are written in the country of a list. The centre's own rules would read `020…` as a number of its own country.
+fn of_country<'a>(numbering: &'a Numbering, code: &str) -> Cow<'a, Numbering> {
+    if code.is_empty() || code == numbering.country {
+        return Cow::Borrowed(numbering);
+    }
+    // Italian numbers keep their 0, so such a number is refused rather than changed.
+    let (national, international) = match code {
+        "1" => ("", "011"),
+        "39" => ("", "00"),
+        _ => ("0", "00"),
+    };
+    Cow::Owned(Numbering {
+        country: code.to_owned(),
+        national: national.to_owned(),
+        international: international.to_owned(),
+        digits: 0,
+    })
+}
+
 /// The numbers in a cell. One that cannot be read stays as it is, and the check of the lead reports it.
 #[must_use]
 pub fn phones_of(cell: &str, numbering: &Numbering, country_code: &str) -> Vec<String> {
-    match cells::contacts(Channel::Phone, cell, (numbering, country_code)) {
+    match cells::contacts(
+        Channel::Phone,
+        cell,
+        (&of_country(numbering, country_code), country_code),
+    ) {
         Ok((numbers, _)) => numbers.into_iter().map(|number| number.address).collect(),
         Err(_) => vec![cell.to_owned()],
     }

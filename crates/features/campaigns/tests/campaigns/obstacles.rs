@@ -82,6 +82,12 @@ fn a_script_names_the_values_that_its_lead_lacks_and_a_stray_brace_is_refused() 
         texts::script("{name} owes {欠费 Amount} since {date}, {date}.", &office.lead(1)),
         ("Li Wei owes 7 since {date}, {date}.".to_owned(), vec!["date".to_owned()])
     );
+    let fields = [("last_order", "Kettle"), ("lead_queue", "gold"), ("欠费_元", "7")];
+    let listed = tandem_campaigns::leads::CampaignLead {
+        fields: fields.map(|(name, value)| (name.into(), value.into())).into(),
+        ..office.lead(1)
+    };
+    assert_eq!(texts::script("{Last order}, {Queue}, {欠费（元）}", &listed).0, "Kettle, gold, 7");
     for text in ["You owe {amount", "amount}", "{ }"] {
         let message = checks::check(&settings(&json!({ "message": text }))).unwrap_err().message;
         assert!(message.starts_with("message has a brace"), "{message}");
