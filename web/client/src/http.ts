@@ -2214,7 +2214,7 @@ export type CampaignSettings = {
 /**
  * Which table.
  */
-export type CampaignSheet = "results" | "answers" | "days" | "rules" | "refusals" | "attempts";
+export type CampaignSheet = "results" | "answers" | "days" | "rules" | "refusals" | "attempts" | "calls";
 
 /**
  * How far a campaign is.
@@ -2349,6 +2349,10 @@ export type CampaignWorkItem = {
    * The call that takes a result; none before the lead is dialled.
    */
   call?: string | null;
+  /**
+   * If the calling rules forbid a callback right now: the earliest time for one.
+   */
+  callback_from_ms?: number | null;
   /**
    * The name of the campaign.
    */
@@ -4124,7 +4128,7 @@ export type DoNotCallImportQuery = {
    */
   command?: string | null;
   /**
-   * The country code of numbers that begin with neither + nor 0, such as `1`.
+   * The country code of numbers that are written without it, such as `1`.
    */
   country_code?: string;
   /**
@@ -5690,6 +5694,24 @@ export type LeadHold = {
 export type LeadHoldCause = "no-route" | "missing-value";
 
 /**
+ * Which leads.
+ */
+export type LeadPageQuery = {
+  /**
+   * The `next` of the page before.
+   */
+  after?: number | null;
+  /**
+   * Rows: 100 unless given, 1,000 at most.
+   */
+  limit?: number | null;
+  /**
+   * Part of a name or of a telephone number, or a whole reference.
+   */
+  q?: string;
+};
+
+/**
  * How far a lead is.
  */
 export type LeadState = "waiting" | "calling" | "talked" | "callback" | "needs-agent" | "held" | "done" | "exhausted" | "blocked";
@@ -6509,7 +6531,7 @@ export type LoadListQuery = {
    */
   command?: string | null;
   /**
-   * For a file: the country code of numbers that begin with neither + nor 0, such as `1`.
+   * For a file: the country code of numbers that are written without it, such as `1`.
    */
   country_code?: string;
   /**
@@ -10033,7 +10055,7 @@ export type SourceOrigin = {
    */
   consent_column?: string | null;
   /**
-   * For numbers that begin with neither + nor 0.
+   * For numbers that are written without one.
    */
   country_code?: string;
   /**

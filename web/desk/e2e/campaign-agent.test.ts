@@ -239,9 +239,31 @@ test("a chosen lead keeps its input during another call, and its callback brings
   await lead().getByRole("button", { name: "Save result" }).click();
   await ana.getByTestId("callbacks").getByRole("listitem").filter({ hasText: "Renewals" }).getByText("13:00").waitFor();
 
+  const later = ana.getByTestId("callbacks").getByRole("listitem").filter({ hasText: "Renewals" });
+  await later.getByRole("button").click();
+  await lead().getByText("After lunch").waitFor();
+  await lead().getByRole("button", { name: "Later" }).click();
+
   await ana.getByText("Callback due: Lena").waitFor();
   const due = ana.getByTestId("callbacks").getByRole("listitem").filter({ hasText: "Spring offer" });
   await due.getByRole("button").click();
   await lead().getByRole("button", { name: "Call", exact: true }).waitFor();
   await lead().getByRole("listitem").getByText("Callback").waitFor();
+});
+
+test("a lead is found by its number, and an agent is asked before dialling it once it is on the do-not-call list", async () => {
+  await request("ana", "POST", "campaigns/do-not-call", { phone: PHONE });
+  await ana.goto(`http://${SERVER}/#/desk`);
+  await ana
+    .getByRole("button", { name: `Call ${PHONE}` })
+    .first()
+    .click();
+  await ana.getByRole("dialog").getByText(`${PHONE} is on the do-not-call list`).last().waitFor();
+  await ana.getByRole("dialog").getByRole("button", { name: "Cancel" }).click();
+  expect((await request<{ items: unknown[] }>("sue", "GET", "calls")).items).toEqual([]);
+
+  await sue.keyboard.press("Control+k");
+  await sue.getByRole("combobox", { name: "Search everything" }).fill("030 55510001");
+  await sue.getByRole("option").filter({ hasText: "Renewals" }).click();
+  await sue.getByTestId("leads").getByRole("rowheader", { name: "Lena" }).waitFor();
 });

@@ -4,6 +4,7 @@ import { App } from "antd";
 import { createContext, useCallback, useContext, type ReactNode } from "react";
 import type { Do } from "tandem-client";
 
+import { mayDial } from "./campaigns/agent/do-not-call";
 import { Shown, useShown, wrong, type Desk } from "./desk";
 import type { Key, Language } from "./text";
 
@@ -42,14 +43,16 @@ export function useNow(): number {
 /** Does something, and says what was wrong if it was not done. */
 export function useCommand(): (command: Do) => Promise<boolean> {
   const desk = useDesk();
-  const { message } = App.useApp();
+  const { message, modal } = App.useApp();
+  const { t } = useText();
   return useCallback(async (command) => {
     try {
+      if (command.do === "dial" && !(await mayDial(desk.api, modal, t, command.to))) return false;
       await desk.command(command);
       return true;
     } catch (error) {
       void message.error(wrong(error));
       return false;
     }
-  }, [desk, message]);
+  }, [desk, message, modal, t]);
 }

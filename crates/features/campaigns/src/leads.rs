@@ -165,6 +165,20 @@ pub(crate) fn select(
     all(db, &format!("SELECT {COLUMNS} FROM campaign_lead WHERE {condition}"), values, read)
 }
 
+/// A page of a list's leads that have this text in their name or reference, or its digits in a number.
+pub fn of_list(
+    db: &Connection,
+    list: i64,
+    asked: &str,
+    (after, limit): (i64, i64),
+) -> rusqlite::Result<Vec<CampaignLead>> {
+    let digits = asked.replace(|sign: char| "+-(). ".contains(sign), "");
+    let digits = Some(digits.trim_start_matches('0')).filter(|digits| !digits.is_empty());
+    let condition = "list = ?1 AND number > ?2 AND (?4 = '' OR instr(lower(name), lower(?4)) OR reference = ?4 OR instr(phones, ?5))
+        ORDER BY number LIMIT ?3";
+    select(db, condition, (list, after, limit, asked.trim(), digits))
+}
+
 /// Writes what calls and agents change of a lead, and tells its former and its present agent.
 pub(crate) fn update(tx: &Transaction<'_>, lead: &CampaignLead) -> rusqlite::Result<()> {
     let former = "SELECT agent FROM campaign_lead WHERE number = ?1 AND agent IS NOT NULL";

@@ -3,11 +3,11 @@
 use rusqlite::Connection;
 use tandem_protocol::words::Role;
 use tandem_store::views::{self, SearchHit, SearchQuery, Totals};
-use tandem_store::{all, words};
+use tandem_store::{all, json, words};
 
 use crate::reports::ANSWERED;
 
-/// By parts of their names, the newest first, for those who supervise them.
+/// Campaigns by parts of their names, the newest first, and leads by their numbers. Only for those who supervise them.
 pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
     let asked = words::asked(query.text);
     if query.requester.role < Role::Supervisor || asked.is_empty() {
@@ -17,19 +17,56 @@ pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Resu
     let campaigns: Vec<(i64, String, String, Option<String>)> =
         all(db, sql, [], |row| row.try_into())?;
     let queues = query.requester.supervised.as_ref().map(|(queues, _)| queues);
-    let found = campaigns.into_iter().filter(|(_, name, _, queue)| {
+    let theirs: Vec<_> = campaigns
+        .into_iter()
+        .filter(|(_, _, _, queue)| {
+            queues.is_none_or(|queues| queue.as_ref().is_some_and(|queue| queues.contains(queue)))
+        })
+        .collect();
+    let found = theirs.iter().filter(|(_, name, _, _)| {
         let name: String = words::folded(name).collect();
-        queues.is_none_or(|queues| queue.as_ref().is_some_and(|queue| queues.contains(queue)))
-            && asked.iter().all(|word| name.contains(word))
+        asked.iter().all(|word| name.contains(word))
     });
-    let hit = |(number, title, detail, _): (i64, _, _, _)| SearchHit {
+    let hit = |(number, name, state, _): &(i64, String, String, _)| SearchHit {
         kind: "campaign",
         id: number.to_string(),
-        title,
-        detail,
+        title: name.clone(),
+        detail: state.clone(),
         at: None,
     };
-    Ok(found.take(query.limit).map(hit).collect())
+    let mut hits: Vec<_> = found.take(query.limit).map(hit).collect();
+    for (campaign, list, phone, name) in leads_of(db, query)? {
+        let campaign = theirs.iter().find(|of| of.0 == campaign);
+        hits.extend(campaign.map(|(number, campaign, _, _)| SearchHit {
+            kind: "lead",
+            id: format!("{number}/{list}/{phone}"),
+            title: if name.is_empty() { phone } else { name },
+            detail: campaign.clone(),
+            at: None,
+        }));
+    }
+    hits.truncate(query.limit);
+    Ok(hits)
+}
+
+/// The campaign, list, number and name of the leads with this number. If it has no country code, every code is tried.
+fn leads_of(
+    db: &Connection,
+    query: &SearchQuery<'_>,
+) -> rusqlite::Result<Vec<(i64, i64, String, String)>> {
+    let Some(phone) = query.phone().filter(|phone| phone.len() >= 7) else { return Ok(Vec::new()) };
+    let national = phone.trim_start_matches('0');
+    let phones: Vec<_> = if phone.starts_with('+') {
+        vec![phone.clone()]
+    } else {
+        (1..1_000)
+            .map(|code| format!("+{code}{national}"))
+            .chain([format!("+{national}")])
+            .collect()
+    };
+    let select = "SELECT known.campaign, list, known.phone, name FROM json_each(?1) CROSS JOIN campaign_lead_phone AS known
+        CROSS JOIN campaign_lead WHERE known.phone = value AND number = lead ORDER BY lead DESC LIMIT 1000";
+    all(db, select, [json(&phones)], |row| row.try_into())
 }
 
 /// Reads the counts of leads and the last hour's attempts, never a list.

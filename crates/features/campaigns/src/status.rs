@@ -106,7 +106,7 @@ reasons! {
     ByAgents: "agents-dial", "Agents start each call themselves in this mode.", "此模式下由坐席自行发起呼叫。";
     NoAgents: "no-agents", "No agent of its queue is signed in with a phone that can ring.", "其队列中没有已签入且话机可用的坐席。";
     AgentsBusy: "agents-busy", "All its agents are busy or not ready.", "所有坐席都在忙或未就绪。";
-    Inbound: "inbound-first", "Its free agents are kept for inbound callers.", "空闲坐席留给呼入来电。";
+    Inbound: "inbound-first", "Inbound calls go first: callers are waiting, or the free agents are reserved for them.", "呼入优先：有来电在排队，或空闲坐席已留给呼入来电。";
     EnoughRinging: "enough-ringing", "Enough calls are ringing for the free agents.", "正在振铃的呼叫已足够空闲坐席接听。";
     Budget: "abandon-limit", "Another call could exceed today's limit on abandoned calls.", "再发起呼叫可能超过今日的呼损上限。";
     LinesFull: "lines-full", "All its lines are in use.", "活动的线路已全部占用。";

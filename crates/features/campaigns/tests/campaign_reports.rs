@@ -324,7 +324,43 @@ fn supervisors_find_the_campaigns_of_their_queues() {
         [1, 1, 0]
     );
     assert_eq!(hits("summer", &supervisor(None)), 0);
+    for number in ["+49 30 5550007", "030 555-0007", "49305550007"] {
+        assert_eq!(
+            [None, Some("support")].map(|queue| hits(number, &supervisor(queue))),
+            [1, 0],
+            "{number}"
+        );
+    }
     assert_eq!(hits("winter", &Requester { role: Role::Agent, ..supervisor(None) }), 0);
+}
+
+#[test]
+fn a_list_is_searched_by_name_number_and_reference() {
+    let rows = Rows::new();
+    let found = |asked| {
+        let leads = tandem_campaigns::leads::of_list(&rows.db, 1, asked, (0, 3)).unwrap();
+        Vec::from_iter(leads.iter().map(|lead| lead.number))
+    };
+    assert_eq!(
+        ["", "name 17", "(030) 555-0007", "K9", "%"].map(found),
+        [vec![1, 3, 5], vec![17, 171, 173], vec![7], vec![9], vec![]]
+    );
+}
+
+#[test]
+fn the_table_of_calls_says_who_bought_what() {
+    let rows = Rows::with_a_day();
+    rows.run(r#"UPDATE campaign_lead SET fields = '{"city":"Bonn"}' WHERE number = 2"#);
+    let calls = rows.sheet(ALWAYS, Sheet::Calls, By::Campaign);
+    assert_eq!(calls.len(), 106);
+    assert_eq!(
+        calls[1],
+        "2026-12-01 10:00:00|Winter offer|Even|Name 2|+49305550002|K2|ana|connected|Sale|19.50|40|secret|red|Bonn"
+    );
+    assert_eq!(
+        calls[40],
+        "2026-12-01 10:00:00|Winter offer|Odd|Name 41|+49305550041|K41||no-answer|||0|||"
+    );
 }
 
 #[test]

@@ -137,6 +137,19 @@ pub fn of(
     times: &[u16],
     folder: &Path,
 ) -> Result<Vec<u8>, XlsxError> {
+    with_numbers(name, rows, (times, &[]), folder)
+}
+
+/// The same, with some columns as numbers that a spreadsheet can add up.
+///
+/// # Errors
+/// The file for the rows cannot be written.
+pub fn with_numbers(
+    name: &str,
+    rows: impl Iterator<Item = Vec<impl AsRef<str>>>,
+    (times, numbers): (&[u16], &[u16]),
+    folder: &Path,
+) -> Result<Vec<u8>, XlsxError> {
     let mut workbook = Workbook::new();
     workbook.set_tempdir(folder)?;
     let sheet = workbook.add_worksheet_with_constant_memory()?;
@@ -153,6 +166,10 @@ pub fn of(
                 && let Ok(time) = rust_xlsxwriter::ExcelDateTime::parse_from_str(cell.as_ref())
             {
                 sheet.write_datetime_with_format(line, column, time, &clock)?;
+            } else if numbers.contains(&column)
+                && let Ok(number) = cell.as_ref().parse::<f64>()
+            {
+                sheet.write_number(line, column, number)?;
             } else if !cell.as_ref().is_empty() {
                 sheet.write_string_with_format(line, column, cell.as_ref(), format)?;
             }

@@ -117,10 +117,7 @@ export const planner = {
   planChecking: ["Checking the file…", "正在检查文件……"],
   planListName: ["List name", "名单名称"],
   planCountryCode: ["Country code", "国家代码"],
-  planCountryCodeHelp: [
-    "Such as 1 or 86, for numbers that begin with neither + nor 0.",
-    "用于不以 + 或 0 开头的号码，如 86 或 1。",
-  ],
+  planCountryCodeHelp: ["Such as 1 or 86, for numbers that have none.", "用于不带国家代码的号码，如 86 或 1。"],
   planEncoding: ["Encoding", "文件编码"],
   planEncodingHelp: ["Only if names look wrong. Example: windows-1250.", "仅在出现乱码时填写，如 gbk。"],
   planAllowUnknown: [
@@ -360,9 +357,10 @@ export const planner = {
   planNo: ["no", "否"],
 
   planDncNumber: ["One number", "单个号码"],
+  planFindLead: ["Name, number or reference", "姓名、号码或外部编号"],
   planDncHelp: [
-    "No campaign calls a listed number. Calls that agents dial outside a campaign are not checked.",
-    "所有活动都不会呼叫名单中的号码。坐席在活动之外拨打的电话不受限制。",
+    "No campaign calls a listed number. An agent who dials one by hand is asked to confirm.",
+    "所有活动都不会呼叫名单中的号码。坐席手动拨打时需要确认。",
   ],
   planDncSource: ["Source of the request", "请求来源"],
   planDncSourceHelp: ["Optional, kept when you add the number.", "可不填，添加号码时一并保存。"],

@@ -46,7 +46,11 @@ export function NewSalesOrder({ customer, phone, name, call, onSaved, onPending 
   const work = useWork();
   const catalogue = useCatalogue();
   const [draft = { lines: [] }, setDraft] = useDraft<Draft>(`sale.${call ?? customer ?? phone ?? ""}`);
-  const [placed, setPlaced] = useState<Http.SalesOrder[]>([]);
+  const [placedHere, setPlaced] = useState<Http.SalesOrder[]>([]);
+  // After a reload, the agent must still see what they have sold in this call.
+  const ofCall = useGet<Page<Http.SalesOrder>>(call && `/api/v1/sales/orders?${new URLSearchParams({ call })}`);
+  const earlier = (ofCall.answer?.items ?? []).filter(({ number }) => placedHere.every((own) => own.number !== number));
+  const placed = [...earlier, ...placedHere];
   const products = catalogue.answer?.products ?? [];
   const isPending = draft.lines.length > 0 && products.some(({ retired }) => !retired);
   useEffect(() => onPending?.(isPending), [onPending, isPending]);
@@ -60,7 +64,7 @@ export function NewSalesOrder({ customer, phone, name, call, onSaved, onPending 
   async function place(): Promise<void> {
     const saved = await send<Http.SalesOrder>("POST", "orders", order);
     setDraft(undefined);
-    setPlaced([...placed, saved]);
+    setPlaced([...placedHere, saved]);
     onSaved?.(saved.total, saved.number);
   }
 

@@ -5,6 +5,11 @@ import type { Http } from "tandem-client";
 import { linkTo } from "../address";
 import type { Key } from "../text";
 
+function linkToLead(id: string): string {
+  const [campaign = "", list = "", q = ""] = id.split("/");
+  return `${linkTo.campaign(campaign)}/lists?${new URLSearchParams({ list, q })}`;
+}
+
 /** In the order of the groups. */
 export const KINDS: Record<string, { title: Key; link: (id: string) => string }> = {
   customer: { title: "customers", link: linkTo.customer },
@@ -12,6 +17,7 @@ export const KINDS: Record<string, { title: Key; link: (id: string) => string }>
   conversation: { title: "searchConversations", link: linkTo.conversation },
   call: { title: "calls", link: linkTo.call },
   campaign: { title: "searchCampaigns", link: linkTo.campaign },
+  lead: { title: "planLeads", link: linkToLead },
   article: { title: "searchArticles", link: linkTo.article },
   course: { title: "searchCourses", link: (id) => `#/learning/courses/${id}` },
   exam: { title: "searchExams", link: (id) => `#/learning/exams/${id}` },

@@ -22,7 +22,7 @@ use super::work_view::{CampaignWork, Current, work_of};
 use super::{BODY, Scope, caller_ids, execute, find, now};
 use crate::campaign::Campaign;
 use crate::command::CampaignCommand;
-use crate::leads::CampaignLead;
+use crate::leads::{self, CampaignLead};
 use crate::picking::{self, Picked};
 use crate::settings::{CampaignResultKind, DialingMode};
 use crate::work::{self, CampaignCallResult};
@@ -195,6 +195,15 @@ async fn next(
     query: web::Query<NextLeadQuery>,
 ) -> Answer {
     let chosen = query.lead;
+    if let Some(lead) = chosen {
+        // Reading one's own callback dials nothing, so the calling rules have no say.
+        workable(&api, &who, *number).await?;
+        let (own, records) = ((lead, *number, who.agent.clone()), reader(&api, false).await?);
+        let condition = "number = ?1 AND campaign = ?2 AND agent = ?3 AND state = 'callback'";
+        if !records.ask(move |db| leads::select(db, condition, own)).await?.is_empty() {
+            return answer(&api, &who, Some((None, lead))).await;
+        }
+    }
     for _ in 0..TRIES_MAX {
         let (campaign, agent, now) =
             (workable(&api, &who, *number).await?, who.agent_id(), now(&api));

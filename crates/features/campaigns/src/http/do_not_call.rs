@@ -8,6 +8,7 @@ use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
 use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, delete, get, post};
+use tandem_http::records::dial_plan;
 use tandem_http::routes::Person;
 use tandem_http::shared::Api;
 use tandem_http::submit::reader;
@@ -99,6 +100,12 @@ async fn look_up(
     phone: web::Path<String>,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Agent)?;
+    // An agent dials a number with a trunk's prefix.
+    for meaning in dial_plan(&api).await?.meanings(&phone).into_iter().skip(1) {
+        if let Ok(entry) = entry(&api, meaning).await {
+            return Ok(HttpResponse::Ok().json(entry));
+        }
+    }
     Ok(HttpResponse::Ok().json(entry(&api, normal(&api, &phone).await?).await?))
 }
 

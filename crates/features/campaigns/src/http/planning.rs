@@ -94,7 +94,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .named("listCampaignLeads")
     .with_integers(&["campaign", "list"])
     .of_role(Role::Agent)
-    .asks(|schemas| schemas.subschema_for::<CampaignPageQuery>())
+    .asks(|schemas| schemas.subschema_for::<LeadPageQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<Page<CampaignLead>>())),
     delete(
         "/api/v1/campaigns/{campaign}/leads/{lead}/consent",
@@ -111,6 +111,18 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 #[derive(Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 struct CampaignPageQuery {
+    /// The `next` of the page before.
+    after: Option<i64>,
+    /// Rows: 100 unless given, 1,000 at most.
+    limit: Option<usize>,
+}
+
+/// Which leads.
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+struct LeadPageQuery {
+    /// Part of a name or of a telephone number, or a whole reference.
+    q: String,
     /// The `next` of the page before.
     after: Option<i64>,
     /// Rows: 100 unless given, 1,000 at most.
@@ -325,7 +337,7 @@ async fn list_leads(
     api: web::Data<Api>,
     Person(who): Person,
     path: web::Path<(i64, i64)>,
-    query: web::Query<CampaignPageQuery>,
+    query: web::Query<LeadPageQuery>,
 ) -> Answer {
     require(&who, Role::Agent)?;
     let (number, list) = *path;
@@ -336,18 +348,14 @@ async fn list_leads(
         && campaign.dials_at(now(&api));
     ensure(chooses || scope.plans(settings), errors::campaign_not_yours)?;
     let (after, limit) = (query.after.unwrap_or(0), rows(query.limit));
+    let asked = query.0.q;
+    checks::fits("q", &asked, 200)?;
     let records = reader(&api, false).await?;
     let found = records.ask(move |db| {
         let exists = db
             .prepare_cached("SELECT 1 FROM campaign_list WHERE number = ?1 AND campaign = ?2")?
             .exists([list, number])?;
-        let page = || {
-            leads::select(
-                db,
-                "list = ?1 AND number > ?2 ORDER BY number LIMIT ?3",
-                [list, after, limit as i64 + 1],
-            )
-        };
+        let page = || leads::of_list(db, list, &asked, (after, limit as i64 + 1));
         exists.then(page).transpose()
     });
     let found = found.await?.ok_or_else(|| errors::campaign_has_no_list(list))?;

@@ -12,7 +12,7 @@ use crate::campaign::{self, Campaign};
 use crate::leads::{self, CampaignLead};
 use crate::outcome::CampaignOutcome;
 use crate::settings::{CampaignField, CampaignResult, DialingMode};
-use crate::work::{self, CallbackBooking};
+use crate::work::{self, CallbackBooking, CampaignCallResult};
 use crate::{of_word, texts};
 
 /// What an agent has to do in campaigns.
@@ -50,6 +50,8 @@ struct CampaignWorkItem {
     call: Option<String>,
     /// The result of that call is saved.
     has_result: bool,
+    /// If the calling rules forbid a callback right now: the earliest time for one.
+    callback_from_ms: Option<i64>,
     /// The name of the campaign.
     campaign_name: String,
     /// What to read, with the lead's values.
@@ -88,11 +90,18 @@ fn item(
     db: &Connection,
     call: Option<String>,
     lead: i64,
+    now: i64,
 ) -> rusqlite::Result<Option<CampaignWorkItem>> {
     let Some(lead) = leads::get(db, lead)? else { return Ok(None) };
-    let Some(Campaign { settings, .. }) = campaign::get(db, lead.campaign)? else {
-        return Ok(None);
+    let Some(campaign) = campaign::get(db, lead.campaign)? else { return Ok(None) };
+    let at_once = CampaignCallResult {
+        callback_ms: Some(now),
+        personal: true,
+        ..CampaignCallResult::default()
     };
+    let booking = work::booking(db, &campaign, lead.number, &at_once, now)?;
+    let callback_from_ms = booking.and_then(|booking| booking.due_ms).filter(|due| *due > now);
+    let settings = campaign.settings;
     let earlier = "SELECT started_ms, outcome, agent, result, note, answers FROM campaign_attempt
         WHERE lead = ?1 AND call IS NOT ?2 AND outcome IS NOT NULL ORDER BY started_ms DESC LIMIT 10";
     let attempts = all(db, earlier, (lead.number, &call), |row| {
@@ -115,6 +124,7 @@ fn item(
         lead,
         call,
         has_result,
+        callback_from_ms,
         campaign_name,
         script,
         missing,
@@ -133,7 +143,7 @@ pub(super) fn work_of(
     let mut unfinished = Vec::new();
     for (call, lead) in work::unfinished(db, agent)? {
         if current.as_ref().is_none_or(|(shown, _)| shown.as_ref() != Some(&call)) {
-            unfinished.extend(item(db, Some(call), lead)?);
+            unfinished.extend(item(db, Some(call), lead, now)?);
         }
     }
     let theirs = campaign::running(db)?
@@ -145,7 +155,7 @@ pub(super) fn work_of(
         mode: settings.mode,
     });
     Ok(CampaignWork {
-        current: current.map(|(call, lead)| item(db, call, lead)).transpose()?.flatten(),
+        current: current.map(|(call, lead)| item(db, call, lead, now)).transpose()?.flatten(),
         unfinished,
         callbacks: leads::select(
             db,

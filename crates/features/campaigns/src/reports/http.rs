@@ -23,7 +23,7 @@ use tokio::sync::Mutex;
 use super::compliance::{CampaignCompliance, compliance};
 use super::results::{CampaignAnswers, CampaignGrouping, CampaignReport, answers, results};
 use super::sheets::{CampaignSheet, table};
-use super::{Period, Reported, reported};
+use super::{Period, Reported, calls, reported};
 use crate::http::Scope;
 
 /// How long a report may take. After that it is stopped and refused.
@@ -226,7 +226,7 @@ async fn export(
         table(db, campaigns, period, sheet, by)
     };
     let rows = report(&api, &who, query.choice()?, compute).await??.into_iter();
-    if sheet == CampaignSheet::Attempts && rows.len() > 1 {
+    if matches!(sheet, CampaignSheet::Attempts | CampaignSheet::Calls) && rows.len() > 1 {
         let what = serde_json::json!({ "campaign": campaign, "campaigns": query.campaigns, "from": from, "to": to, "attempts": rows.len() - 1 });
         submit::<Exports>(&api, Some(&who.0), None, &what.to_string()).await?;
     }
@@ -237,6 +237,9 @@ async fn export(
         let _alone = alone;
         match format {
             FileFormat::Csv => Ok(csv(rows).into_bytes()),
+            FileFormat::Xlsx if sheet == CampaignSheet::Calls => {
+                workbook::with_numbers(&title, rows, (&calls::TIMES, &calls::NUMBERS), &folder)
+            }
             FileFormat::Xlsx => workbook::of(&title, rows, &[], &folder),
         }
     });

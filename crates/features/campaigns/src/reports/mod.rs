@@ -2,6 +2,7 @@
 //!
 //! All are computed from the attempts when they are asked for. An attempt belongs to the time at which it was dialled.
 
+mod calls;
 pub mod compliance;
 pub(crate) mod http;
 pub mod results;

@@ -13,10 +13,10 @@ use super::results::{
 use super::{Period, Reported, timestamp};
 
 /// Attempts in one file, which is made in memory. More are refused.
-const ATTEMPTS_MAX: i64 = 100_000;
+pub(super) const ATTEMPTS_MAX: i64 = 100_000;
 
 tandem_protocol::errors! {
-    campaign_export_too_large(count, limit): TooLarge, "the period has {count} attempts, and a file holds {limit}: choose a shorter period or one campaign", "该时段有 {count} 次呼叫，单个文件最多 {limit} 次：请缩短时段或只选一个外呼任务";
+    pub(super) campaign_export_too_large(count, limit): TooLarge, "the period has {count} attempts, and a file holds {limit}: choose a shorter period or one campaign", "该时段有 {count} 次呼叫，单个文件最多 {limit} 次：请缩短时段或只选一个外呼任务";
 }
 
 /// Which table.
@@ -36,6 +36,8 @@ pub enum CampaignSheet {
     Refusals,
     /// Every attempt, 100,000 at most.
     Attempts,
+    /// Every ended attempt with its lead, result, answers and note, 100,000 at most.
+    Calls,
 }
 
 /// Rows of cells, beginning with the headings.
@@ -60,6 +62,7 @@ pub fn table(
         CampaignSheet::Rules => rule_rows(campaigns, &compliance(db, campaigns, period)?),
         CampaignSheet::Refusals => refusal_rows(&compliance(db, campaigns, period)?),
         CampaignSheet::Attempts => return attempt_rows(db, campaigns, period),
+        CampaignSheet::Calls => return super::calls::rows(db, campaigns, period),
     }))
 }
 

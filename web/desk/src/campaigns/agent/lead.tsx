@@ -27,7 +27,9 @@ export function LeadFacts({ lead }: { lead: Http.CampaignLead }): ReactNode {
     [t("leadOtherNumbers"), lead.phones.filter((phone) => phone !== lead.phone).join(", ")],
     [t("leadReference"), lead.reference],
   ];
-  const fields = Object.entries(lead.fields).map(([name, value]) => [name.replaceAll("_", " "), value]);
+  const fields = Object.entries(lead.fields)
+    .filter(([name]) => name !== "first_name" && name !== "last_name")
+    .map(([name, value]) => [name.replaceAll("_", " "), value]);
   return (
     <dl className="desk-facts">
       <dt>{t("leadLocalTime")}</dt>

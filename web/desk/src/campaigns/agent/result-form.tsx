@@ -12,6 +12,7 @@ import { useWords } from "../../orders/words";
 import { refresh } from "../../query";
 import { typedMoney } from "../../sales/money";
 import { NewSalesOrder } from "../../sales/new-order";
+import type { Language } from "../../text";
 import { CAMPAIGNS } from "../api";
 import { outcomeWords } from "../timeline";
 import { WORK } from "./actions";
@@ -110,7 +111,7 @@ export function ResultForm({ item, call, isRinging }: Props): ReactNode {
           <Amount draft={draft} change={change} />
         </>
       )}
-      {kind === "callback" && <Callback draft={draft} change={change} zones={item.lead.zones} />}
+      {kind === "callback" && <Callback draft={draft} change={change} item={item} />}
       {kind === "do-not-call" && <div>{t("leadDoNotCallHint")}</div>}
       <Input.TextArea
         aria-label={t("note")}
@@ -120,7 +121,8 @@ export function ResultForm({ item, call, isRinging }: Props): ReactNode {
         value={draft.note}
         onChange={(event) => change({ note: event.target.value })}
       />
-      <div className="row">
+      <div className="row lead-save">
+        {" "}
         <Button type="primary" disabled={isRinging} loading={isSaving} onClick={save}>
           {t("leadSave")}
         </Button>
@@ -132,6 +134,13 @@ export function ResultForm({ item, call, isRinging }: Props): ReactNode {
   );
 }
 
+function dayAndTime(at: number, language: Language): string {
+  return new Date(at).toLocaleString(language === "zh" ? "zh-CN" : "en-GB", {
+    dateStyle: "medium",
+    timeStyle: "short",
+  });
+}
+
 /** The agent has promised a time, so they have to learn when the calling rules do not allow it. */
 function useBookedNotice(lead: Http.CampaignLead): (booked: Http.CampaignWork["booked"]) => void {
   const { t, say } = useWords();
@@ -140,9 +149,7 @@ function useBookedNotice(lead: Http.CampaignLead): (booked: Http.CampaignWork["b
   return (booked) => {
     if (!booked?.rule) return;
     const who = leadName(lead);
-    const options = { dateStyle: "medium", timeStyle: "short" } as const;
-    const time =
-      booked.due_ms && new Date(booked.due_ms).toLocaleString(language === "zh" ? "zh-CN" : "en-GB", options);
+    const time = booked.due_ms && dayAndTime(booked.due_ms, language);
     const title = time ? t("leadCallbackMoved", { who, time }) : t("leadCallbackNever", { who });
     notification.warning({ title, description: say(outcomeWords(booked.rule)), placement: "bottomLeft", duration: 0 });
   };
@@ -206,7 +213,11 @@ function Amount({ draft, change }: PartProps): ReactNode {
   );
 }
 
-function Callback({ draft, change, zones }: PartProps & { zones: string }): ReactNode {
+function Callback({ draft, change, item }: PartProps & { item: Item }): ReactNode {
+  const {
+    callback_from_ms: from,
+    lead: { zones },
+  } = item;
   const { t, language } = useText();
   const id = useId();
   const due = new Date(draft.callback).getTime();
@@ -222,6 +233,9 @@ function Callback({ draft, change, zones }: PartProps & { zones: string }): Reac
           onChange={({ target }) => change({ callback: target.value })}
         />
         {due > 0 && <div className="soft small">{t("leadCallbackLocal", { time: timeIn(zones, due, language) })}</div>}
+        {from && !(due >= from) && (
+          <div role="status">{t("leadCallbackFrom", { time: dayAndTime(from, language) })}</div>
+        )}
       </div>
       <Checkbox checked={draft.isPersonal} onChange={({ target }) => change({ isPersonal: target.checked })}>
         {t("leadForMe")}

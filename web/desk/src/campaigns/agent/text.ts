@@ -32,6 +32,13 @@ export const campaignAgent = {
   leadCallbackLocal: ["For the customer: {time}", "客户当地时间：{time}"],
   leadForMe: ["For me", "由我回呼"],
   leadDoNotCallHint: ["No campaign will call this person's numbers again.", "所有外呼活动都不会再呼叫此客户的号码。"],
+  leadCallbackFrom: ["The calling rules allow no callback before {time}.", "按呼叫规则，{time} 之前不能回呼。"],
+  leadListed: ["{number} is on the do-not-call list", "{number} 在免打扰名单中"],
+  leadListedHelp: [
+    "Call only if this person has asked for it, or about their own order.",
+    "仅在客户要求或涉及其本人订单时才可呼叫。",
+  ],
+  leadCallAnyway: ["Call anyway", "仍然呼叫"],
   leadSave: ["Save result", "保存结果"],
   leadSaved: ["The result is saved.", "结果已保存。"],
   leadEnterResult: ["Enter result", "填写结果"],

@@ -13,6 +13,7 @@ import { type Campaign, type Settings, send, start, useCampaign, useChoices } fr
 import { CallerIdField, ModeField, Prerequisites, QueueField, RuleSetField } from "./basics";
 import { withValue } from "./fields";
 import { type Fault, Field, FormContext, faultOf, useFocus } from "./inputs";
+import { ZONES } from "./settings";
 import { ListUpload } from "./upload";
 
 function Progress({ current }: { current: number }): ReactElement {
@@ -29,7 +30,12 @@ export function NewCampaign(): ReactElement {
   const queues = useChoices().answer?.queues ?? [];
   const blank: Partial<Settings> = original
     ? { ...original.settings, name: t("planCopyOf", { name: original.settings.name }), from_ms: null, until_ms: null }
-    : { mode: "progressive", language, queue: queues.length === 1 ? (queues[0] ?? null) : null };
+    : {
+        mode: "progressive",
+        language,
+        time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+        queue: queues.length === 1 ? (queues[0] ?? null) : null,
+      };
   return (
     <div className="plan stack plan-setup">
       <Head title={t("planNew")} />
@@ -83,6 +89,7 @@ function Basics({ name, blank }: { name: string; blank: Partial<Settings> }): Re
         <div className="plan-fields">
           <QueueField />
           <CallerIdField />
+          <Field at="time_zone" options={ZONES} />
         </div>
         <RuleSetField />
       </FormContext>

@@ -1,7 +1,7 @@
 // Leads, page by page, with their state. A planner can withdraw a lead's consent, or hand its callback to somebody else.
 
 import { Button, Popconfirm, Select, Spin } from "antd";
-import type { ReactElement } from "react";
+import type { ReactElement, ReactNode } from "react";
 import type { Http } from "tandem-client";
 
 import { linkTo } from "../../address";
@@ -26,9 +26,10 @@ interface Props {
   title: string;
   /** The route within the campaign. */
   path: string;
+  children?: ReactNode;
 }
 
-export function Leads({ campaign: { number }, title, path }: Props): ReactElement {
+export function Leads({ campaign: { number }, title, path, children }: Props): ReactElement {
   const { t } = useText();
   const { items, error, isFetching, more } = usePages<Http.CampaignLead>(`${CAMPAIGNS}/${number}/${path}`, POLL_MS);
   return (
@@ -37,6 +38,7 @@ export function Leads({ campaign: { number }, title, path }: Props): ReactElemen
       extra={<a href={`${linkTo.campaign(number)}/lists`}>{t("planAllLists")}</a>}
       data-testid="leads"
     >
+      {children}
       <Wrong error={error} />
       {!items && !error && <Spin />}
       {items?.length === 0 && <Vacant title={t("vacant")} />}

@@ -1,6 +1,6 @@
 // A campaign's lists: their progress, weights and pauses, the upload of another one, and the way to their leads.
 
-import { Button, Drawer, InputNumber } from "antd";
+import { Button, Drawer, Input, InputNumber } from "antd";
 import { type ReactElement, useId, useState } from "react";
 import type { Http } from "tandem-client";
 
@@ -20,13 +20,27 @@ const OPEN = ["callback", "needs-agent", "held"];
 
 export function Lists({ campaign }: { campaign: Campaign }): ReactElement {
   const { t } = useText();
-  const [{ dialog, list, state }, setFilters] = useFilters();
+  const [{ dialog, list, state, q = "" }, setFilters] = useFilters();
   const { number, lists } = campaign;
   const shown = lists.find((one) => String(one.number) === list);
   const leads = leadsOf(lists);
   const open = Object.entries(LEAD_STATES).filter(([name]) => OPEN.includes(name));
   const title = open.find(([name]) => name === state)?.[1][0];
-  if (shown) return <Leads campaign={campaign} title={shown.name} path={`lists/${shown.number}/leads`} />;
+  if (shown) {
+    return (
+      <Leads campaign={campaign} title={shown.name} path={`lists/${shown.number}/leads?${new URLSearchParams({ q })}`}>
+        <Input.Search
+          key={q}
+          allowClear
+          maxLength={200}
+          defaultValue={q}
+          aria-label={t("planFindLead")}
+          placeholder={t("planFindLead")}
+          onSearch={(q) => setFilters({ q })}
+        />
+      </Leads>
+    );
+  }
   if (title) return <Leads campaign={campaign} title={t(title)} path={`open-leads?state=${state}`} />;
   const adding = campaign.state !== "finished" && (
     <div className="row">

@@ -13,7 +13,10 @@ import { freeName } from "./fields";
 import { Handover, useOutcomes } from "./handover";
 import { Field, Group, Rows, Section, useForm } from "./inputs";
 
-const ZONES = [...new Set(["UTC", ...Intl.supportedValuesOf("timeZone")])].map((value) => ({ value, label: value }));
+export const ZONES = [...new Set(["UTC", ...Intl.supportedValuesOf("timeZone")])].map((value) => ({
+  value,
+  label: value,
+}));
 
 const LANGUAGES = [
   { value: "en", label: "English" },

@@ -53,7 +53,7 @@ const FIXES: [codes: string[], label: Key, address: string][] = [
   [["no-caller-id", "no-route"], "planFixTrunks", "#/configuration/trunk"],
   [["held-up", "trunks-down"], "planFixLines", "#/lines"],
   [["no-agents", "agents-busy", "inbound-first"], "planFixAgents", "#/floor"],
-  [["no-node", "starting", "dialer-error"], "planFixCluster", "#/cluster"],
+  [["no-node", "dialer-error"], "planFixCluster", "#/cluster"],
 ];
 
 /** The sentence with its end, if that is known. With the campaign's number, a link to the remedy follows. */

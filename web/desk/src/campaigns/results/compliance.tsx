@@ -1,12 +1,11 @@
 // The report for regulators: each day's abandoned calls against the limit, the rules in force, and prevented calls.
 
-import { App, Button, Spin } from "antd";
-import { type ReactNode, useState } from "react";
+import { Spin } from "antd";
+import type { ReactNode } from "react";
 import type { Http } from "tandem-client";
 
 import { useFilters } from "../../address";
-import { useDesk, useText } from "../../context";
-import { wrong } from "../../desk";
+import { useText } from "../../context";
 import { useWords } from "../../orders/words";
 import { Hint, Mark, Sheet, Vacant, When } from "../../parts";
 import { useGet } from "../../query";
@@ -15,9 +14,9 @@ import { periodIn } from "../../reports/period-address";
 import { PeriodFilter } from "../../reports/period-filter";
 import "../../reports/reports.css";
 import { written } from "../../reports/table";
-import { save } from "../../reports/workbook";
 import type { Key } from "../../text";
 import { outcomeWords } from "../timeline";
+import { Export } from "./export";
 import { queryOf, REPORTS, share } from "./measures";
 import "./results.css";
 
@@ -68,32 +67,6 @@ export function CampaignCompliance({ campaign }: { campaign: number }): ReactNod
         </>
       )}
     </div>
-  );
-}
-
-/** The server makes these files, and notes an export of attempts in the access log. */
-function Export({ query, sheet, title }: { query: string; sheet: string; title: Key }): ReactNode {
-  const { api } = useDesk();
-  const { t } = useText();
-  const { message } = App.useApp();
-  const [isBusy, setBusy] = useState(false);
-  function download(): void {
-    setBusy(true);
-    api
-      .file(`${REPORTS}/export?${query}&sheet=${sheet}&format=xlsx`)
-      .then((file) => save(file, `campaign-${sheet}.xlsx`))
-      .catch((error) => void message.error(wrong(error)))
-      .finally(() => setBusy(false));
-  }
-  const isAll = sheet === "attempts";
-  return (
-    <Button
-      loading={isBusy}
-      onClick={download}
-      aria-label={isAll ? undefined : t("complianceExport", { what: t(title) })}
-    >
-      {t(isAll ? title : "excel")}
-    </Button>
   );
 }
 

@@ -20,6 +20,7 @@ import { save, type Table, workbook } from "../../reports/workbook";
 import type { Key } from "../../text";
 import { outcomeWords } from "../timeline";
 import { Answers, answersTable } from "./answers";
+import { Export } from "./export";
 import { FIGURES, hourText, type MeasureName, queryOf, REPORTS } from "./measures";
 
 const GROUPINGS = {
@@ -89,6 +90,7 @@ export function CampaignResults({ campaign }: { campaign?: number }): ReactNode 
         <Button disabled={lines.length === 0} onClick={() => toExcel().catch((error) => message.error(wrong(error)))}>
           {t("excel")}
         </Button>
+        <Export query={query} sheet="calls" title="resultsAllCalls" />
       </div>
       {error && (
         <div role="alert" className="notice">

@@ -29,7 +29,11 @@ export const campaignResults = {
   resultsConversion: ["Conversion", "成交率"],
   resultsConversionHelp: ["Sales ÷ reached", "成交数 ÷ 已触达"],
   resultsAmount: ["Revenue", "成交金额"],
-  resultsAmountHelp: ["The amounts that agents entered for their sales", "坐席为成交填写的金额合计"],
+  resultsAmountHelp: [
+    "The amounts that agents entered for their sales, including orders that were later cancelled or returned",
+    "坐席为成交填写的金额合计，含之后取消或退货的订单",
+  ],
+  resultsAllCalls: ["Export calls", "导出通话明细"],
   resultsCost: ["Cost", "成本"],
   resultsCostHelp: [
     "Attempts, line minutes and agents' time, at the prices in the campaign's settings",
