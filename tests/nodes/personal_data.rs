@@ -429,6 +429,8 @@ fn shows_events_and_totals(cluster: &Cluster, node: usize, admin: &Person) {
         "knowledge",
         "training",
         "campaigns",
+        "sales",
+        "follow-up",
     ];
     assert_eq!(column(&totals, "feature"), json!(features));
     assert_eq!(column(&events, "feature"), json!([&features[..], &["jobs"]].concat()));

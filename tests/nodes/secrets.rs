@@ -83,15 +83,19 @@ fn the_secrets_are_changed_node_by_node_and_nobody_hangs_up() {
 
     // A node that was left out is a stranger now, and says so several times a second.
     cluster.nodes[2].end();
+    // A node that stops in the middle of a handshake causes the same warning, which is then not repeated for ten minutes.
+    cluster.nodes[0].end();
+    cluster.restart(1);
     cluster.changes(3, |text| step(text, [OLD, ""], [OLD, ""]));
-    cluster.starts(3);
     let told = |cluster: &Cluster| {
         let log = cluster.nodes[0].log_text();
         log.lines().filter(|line| line.contains("a node with another secret")).count()
     };
-    wait_until("it is told", HALF_A_MINUTE, || told(&cluster) > 0);
+    let before = told(&cluster);
+    cluster.starts(3);
+    wait_until("it is told", HALF_A_MINUTE, || told(&cluster) > before);
     std::thread::sleep(Duration::from_secs(3));
-    assert_eq!(told(&cluster), 1);
+    assert_eq!(told(&cluster), before + 1);
     assert!(cluster.nodes[0].log_text().contains("from=127.0.0.1:"), "and from where");
 }
 

@@ -57,11 +57,14 @@ fn what_a_caller_says_while_nobody_has_the_call_is_answered_by_the_adopter() {
     // The adopter may not know yet that its 200 was acknowledged: then it asks to come again later
     // (RFC 3261 §14.1, §14.2).
     let mut answer = holds.repeats_until(&[200, 491], ADOPTED_WITHIN);
-    if answer.status() == 491 {
-        holds.acks_refusal();
-        holds.reinvites(&sdp);
-        answer = holds.repeats_until(&[200], ADOPTED_WITHIN);
-    }
+    wait_until("the offer is accepted", ADOPTED_WITHIN, || {
+        if answer.status() == 491 {
+            holds.acks_refusal();
+            holds.reinvites(&sdp);
+            answer = holds.repeats_until(&[200, 491], ADOPTED_WITHIN);
+        }
+        answer.status() == 200
+    });
     assert!(answer.says("a=recvonly") || answer.says("a=inactive"), "{answer:?}");
     holds.acks("");
     holds.hangs_up();

@@ -122,6 +122,8 @@ pub struct Line {
     socket: Socket,
     node: SocketAddr,
     rtp: UdpSocket,
+    /// Nodes send reports to the port above that of the audio, which must not be some line's SIP port.
+    _rtcp: UdpSocket,
     rtp_sequence: u16,
     call_id: String,
     /// Our address with our tag, theirs with theirs, and where requests go.
@@ -164,12 +166,19 @@ impl Line {
     }
 
     fn of(socket: Socket, node: SocketAddr) -> Self {
-        let rtp = UdpSocket::bind((socket.local_addr().unwrap().ip(), 0)).unwrap();
+        let ip = socket.local_addr().unwrap().ip();
+        let (rtp, _rtcp) = loop {
+            let rtp = UdpSocket::bind((ip, 0)).unwrap();
+            if let Ok(rtcp) = UdpSocket::bind((ip, rtp.local_addr().unwrap().port() + 1)) {
+                break (rtp, rtcp);
+            }
+        };
         rtp.set_read_timeout(Some(Duration::from_millis(20))).unwrap();
         Self {
             socket,
             node,
             rtp,
+            _rtcp,
             rtp_sequence: 0,
             call_id: String::new(),
             us: String::new(),
