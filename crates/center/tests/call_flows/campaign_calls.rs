@@ -188,6 +188,7 @@ fn a_call_with_the_agent_on_the_line_first_is_recorded_if_the_campaigns_queue_is
         let mut script = Script::with_campaign(terms());
         let mut directory = (**script.center.directory()).clone();
         directory.queues.get_mut(&terms().queue.unwrap()).unwrap().record = record;
+        directory.trunks.values_mut().for_each(|trunk| trunk.record = false);
         script.gives(tandem_center::Command::Configure(Box::new(directory)));
         script.is_ready("ana");
         let call = script.dials_lead(1, Taker::Ready(agent("ana"))).unwrap();
