@@ -20,7 +20,7 @@ const AGENT_BYTE: u8 = 0x21;
 const CUSTOMER_BYTE: u8 = 0x12;
 
 /// A person hangs up after waiting this long for an agent.
-const PATIENCE: Duration = Duration::from_secs(3);
+const HANG_UP_AFTER: Duration = Duration::from_secs(3);
 
 /// How the far ends behave, and the customers who have been called since it was set.
 #[derive(Debug, Default)]
@@ -192,7 +192,7 @@ impl Phones {
                         (Some(at), Reaction::Person { talk_ms, .. }) => {
                             Some(at + Duration::from_millis(talk_ms))
                         }
-                        _ => Some(call.answered? + PATIENCE),
+                        _ => Some(call.answered? + HANG_UP_AFTER),
                     });
                 if let Some(at) = hangs_up.filter(|at| *at > now) {
                     dialog.due = Some(at.min(now + 5 * FRAME));

@@ -1045,7 +1045,7 @@ export type Callback = {
 };
 
 /**
- * Who makes a callback.
+ * The agent for a callback.
  */
 export type CallbackAgent = {
   /**
@@ -9339,7 +9339,7 @@ export type SalesAction = {
 } | {
   action: "ship";
   /**
-   * Who carries it.
+   * The carrier.
    */
   carrier?: string | null;
   /**
@@ -10947,7 +10947,7 @@ export type UnreachedNotice = {
 };
 
 /**
- * A campaign's notice, and what became of it.
+ * A campaign's notice and its outcomes.
  */
 export type UnreachedNoticeStatus = {
   /**

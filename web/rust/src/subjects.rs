@@ -1107,7 +1107,7 @@ pub enum SalesAction {
     },
     /// The order has left. Repeat it to correct the carrier or the tracking number.
     Ship {
-        /// Who carries it.
+        /// The carrier.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         carrier: Option<String>,
         /// The carrier's number for it.

@@ -11,7 +11,7 @@ use crate::command::NewNotice;
 use crate::update::ConversationUpdate;
 use crate::{Conversations, errors, outgoing, setup};
 
-/// What became of a notice.
+/// The outcome of a notice.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NoticeOutcome {
     /// It is this row of the outbox; none for a web chat.

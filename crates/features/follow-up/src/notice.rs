@@ -45,7 +45,7 @@ pub struct UnreachedNotice {
     pub text: String,
 }
 
-/// What became of a lead's notice.
+/// The outcome of a lead's notice.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
 )]
@@ -65,7 +65,7 @@ pub enum UnreachedState {
     Failed,
 }
 
-/// A campaign's notice, and what became of it.
+/// A campaign's notice and its outcomes.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct UnreachedNoticeStatus {
     /// None if nothing is sent.

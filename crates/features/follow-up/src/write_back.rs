@@ -25,7 +25,7 @@ const TRIES_MAX: i64 = 10;
 /// Failed rows that one request of a planner tries again.
 const RETRIES_MAX: i64 = 2_000;
 
-/// What became of writing one row.
+/// The outcome of writing one row.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct WriteReport {
     row: i64,

@@ -93,7 +93,7 @@ pub enum SalesAction {
     },
     /// The order has left. Repeat it to correct the carrier or the tracking number.
     Ship {
-        /// Who carries it.
+        /// The carrier.
         carrier: Option<String>,
         /// The carrier's number for it.
         tracking: Option<String>,

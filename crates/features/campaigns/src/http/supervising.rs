@@ -98,7 +98,7 @@ struct OpenLeadsQuery {
     limit: Option<usize>,
 }
 
-/// Who makes a callback.
+/// The agent for a callback.
 #[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct CallbackAgent {
