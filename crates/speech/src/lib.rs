@@ -1,0 +1,1 @@
+//! The speech process: voice detection, recognition and synthesis.
