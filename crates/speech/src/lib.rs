@@ -1,1 +1,11 @@
 //! The speech process: voice detection, recognition and synthesis.
+
+mod command;
+mod install;
+mod runtime;
+mod server;
+mod web_client;
+
+pub use command::Command;
+pub use install::Install;
+pub use server::Serve;

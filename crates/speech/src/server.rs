@@ -1,0 +1,118 @@
+//! `tandem speech serve`: loads the models, checks the token, and routes requests.
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+
+use actix_web::body::MessageBody;
+use actix_web::dev::{ServiceRequest, ServiceResponse};
+use actix_web::error::InternalError;
+use actix_web::http::StatusCode;
+use actix_web::middleware::{Next, from_fn};
+use actix_web::{App, HttpResponse, HttpServer, web};
+use anyhow::{Context as _, ensure};
+use sha2::{Digest as _, Sha256};
+use tandem_speech_api::{STATUS_PATH, Status};
+
+use crate::command::say;
+use crate::install::Installed;
+
+const TOKEN_VARIABLE: &str = "TANDEM_SPEECH_TOKEN";
+/// Added to the nice value. When both want the processor, a thread of the node gets three times as much as one of ours.
+const NICENESS: i32 = 5;
+
+/// The arguments of `serve`.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "Every request must carry TANDEM_SPEECH_TOKEN as its bearer token.")]
+pub struct Serve {
+    /// The folder that `install` has filled. The default is `[speech] models` of the configuration.
+    #[arg(long, value_name = "FOLDER")]
+    pub(crate) models: Option<PathBuf>,
+    /// The address to listen on.
+    #[arg(long, value_name = "IP:PORT", default_value = "127.0.0.1:8090")]
+    listen: SocketAddr,
+    /// How many utterances are recognised at once. Each takes a core.
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=64))]
+    threads: u16,
+    /// Exit when standard input closes.
+    #[arg(long)]
+    with_parent: bool,
+}
+
+/// What all requests share. Handlers take it as `web::Data<State>`.
+pub(crate) struct State {
+    /// Comparing hashes takes a time that says nothing about the token.
+    token_hash: [u8; 32],
+    status: Status,
+}
+
+impl Serve {
+    pub(crate) async fn run(&self, models: &Path) -> anyhow::Result<()> {
+        let token = std::env::var(TOKEN_VARIABLE).unwrap_or_default();
+        ensure!(!token.is_empty(), "set {TOKEN_VARIABLE} to the token that clients must send");
+        let _already_set = tracing_subscriber::fmt()
+            .with_ansi(false)
+            .with_max_level(tracing::Level::INFO)
+            .with_writer(std::io::stderr)
+            .try_init();
+        // On Linux this applies to one thread, and to those that it starts later.
+        if let Err(error) = rustix::process::nice(NICENESS) {
+            tracing::warn!(%error, "cannot lower the priority");
+        }
+        if self.with_parent {
+            std::thread::spawn(exit_with_parent);
+        }
+        let state = web::Data::new(self.load(models, &token)?);
+        let app =
+            move || App::new().app_data(state.clone()).wrap(from_fn(authorize)).configure(routes);
+        let server = HttpServer::new(app)
+            .workers(usize::from(self.threads).div_ceil(4))
+            .tcp_nodelay(true)
+            .disable_signals()
+            .bind(self.listen)
+            .with_context(|| format!("cannot listen on {}", self.listen))?;
+        say(&format!("listening on {}", server.addrs()[0]));
+        Ok(server.run().await?)
+    }
+
+    fn load(&self, models: &Path, token: &str) -> anyhow::Result<State> {
+        let _installed = Installed::read(models)?;
+        let status = Status::default();
+        Ok(State { token_hash: Sha256::digest(token).into(), status })
+    }
+}
+
+fn routes(routes: &mut web::ServiceConfig) {
+    routes.route(STATUS_PATH, web::get().to(status));
+}
+
+async fn status(state: web::Data<State>) -> HttpResponse {
+    HttpResponse::Ok().json(&state.status)
+}
+
+async fn authorize(
+    state: web::Data<State>,
+    request: ServiceRequest,
+    next: Next<impl MessageBody>,
+) -> actix_web::Result<ServiceResponse<impl MessageBody>> {
+    let header = request.headers().get("authorization");
+    let token = header.and_then(|header| header.as_bytes().strip_prefix(b"Bearer "));
+    if token.is_none_or(|token| Sha256::digest(token)[..] != state.token_hash) {
+        return Err(refuse(StatusCode::UNAUTHORIZED, "the bearer token is missing or wrong"));
+    }
+    next.call(request).await
+}
+
+/// An error in the format of OpenAI's API.
+pub(crate) fn refuse(status: StatusCode, message: impl Into<String>) -> actix_web::Error {
+    let message = message.into();
+    let kind = if status.is_client_error() { "invalid_request_error" } else { "server_error" };
+    let body = serde_json::json!({ "error": { "message": message, "type": kind } });
+    InternalError::from_response(message, HttpResponse::build(status).json(body)).into()
+}
+
+fn exit_with_parent() {
+    let _closed_either_way = std::io::copy(&mut std::io::stdin(), &mut std::io::sink());
+    // `exit` would run ONNX Runtime's destructors under the threads that still use it. Nothing here needs saving.
+    let _cannot_fail =
+        rustix::process::kill_process(rustix::process::getpid(), rustix::process::Signal::TERM);
+}
