@@ -4,6 +4,7 @@ mod command;
 mod install;
 mod runtime;
 mod server;
+mod voice;
 mod web_client;
 
 pub use command::Command;

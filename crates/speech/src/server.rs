@@ -15,6 +15,7 @@ use tandem_speech_api::{STATUS_PATH, Status};
 
 use crate::command::say;
 use crate::install::Installed;
+use crate::voice::{self, Voice};
 
 const TOKEN_VARIABLE: &str = "TANDEM_SPEECH_TOKEN";
 /// Added to the nice value. When both want the processor, a thread of the node gets three times as much as one of ours.
@@ -43,6 +44,7 @@ pub(crate) struct State {
     /// Comparing hashes takes a time that says nothing about the token.
     token_hash: [u8; 32],
     status: Status,
+    pub(crate) voice: Option<Voice>,
 }
 
 impl Serve {
@@ -75,14 +77,19 @@ impl Serve {
     }
 
     fn load(&self, models: &Path, token: &str) -> anyhow::Result<State> {
-        let _installed = Installed::read(models)?;
-        let status = Status::default();
-        Ok(State { token_hash: Sha256::digest(token).into(), status })
+        let installed = Installed::read(models)?;
+        let mut status = Status::default();
+        let voice = installed.voices.then(|| Voice::start(models)).transpose()?;
+        if voice.is_some() {
+            Voice::describe(&mut status);
+        }
+        Ok(State { token_hash: Sha256::digest(token).into(), status, voice })
     }
 }
 
 fn routes(routes: &mut web::ServiceConfig) {
     routes.route(STATUS_PATH, web::get().to(status));
+    routes.route("/v1/audio/speech", web::post().to(voice::speech));
 }
 
 async fn status(state: web::Data<State>) -> HttpResponse {

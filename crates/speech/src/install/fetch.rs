@@ -46,6 +46,15 @@ impl Fetcher {
             return Ok(());
         }
         match file.source {
+            Source::Either(first, second) => {
+                let Err(error) =
+                    Box::pin(self.fetch(&File { source: *first, ..*file }, part)).await
+                else {
+                    return Ok(());
+                };
+                say(&format!("  trying another source: {error:#}"));
+                Box::pin(self.fetch(&File { source: *second, ..*file }, part)).await
+            }
             Source::Hub { repository, revision, file } => {
                 let hub = std::env::var("HF_ENDPOINT").ok().filter(|hub| !hub.is_empty());
                 let hub = hub.as_deref().unwrap_or(HUB).trim_end_matches('/');

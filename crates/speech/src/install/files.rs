@@ -19,12 +19,10 @@ pub(crate) enum Source {
     /// A member of a Python wheel, such as `name==1.0`.
     Wheel { requirement: &'static str, member: &'static str },
     /// A member of an npm package, such as `name@1.0`. Members begin with `package/`.
-    #[expect(dead_code, reason = "only voices come from npm")]
     Npm { package: &'static str, member: &'static str },
+    /// The first source, or the second if that fails. Some mirrors of the Hub have only a repository's models.
+    Either(&'static Self, &'static Self),
 }
-
-/// The files of the voices.
-pub(crate) const VOICES: &[File] = &[];
 
 /// ONNX Runtime for this machine.
 pub(crate) fn runtime() -> anyhow::Result<File> {

@@ -80,7 +80,7 @@ impl Install {
         let mut wanted = vec![files::runtime()?, files::SILERO];
         wanted.extend(sizes.first().map(|_| files::VOCABULARY));
         wanted.extend(sizes.iter().map(|size| size.weights()));
-        wanted.extend(if self.no_voices { &[] } else { files::VOICES });
+        wanted.extend(if self.no_voices { &[] } else { crate::voice::FILES });
 
         for size in &sizes {
             say(&format!("Recognition will use {}.", size.name()));
