@@ -22,6 +22,10 @@ inhibit_rules:
   - source_matchers: ['alertname =~ "TandemNodeMissed|TandemNoMajority|TandemNobodyAnswers"']
     target_matchers: ['alertname = "TandemAlarmNow"', 'name =~ "lease-lost|address-missing"']
     equal: [cluster]
+  # Nodes seldom fail in the same instant: the first is reported as lost just before the second takes the majority with it.
+  - source_matchers: ['alertname = "TandemNoMajority"']
+    target_matchers: ['alertname = "TandemNodeMissed"']
+    equal: [cluster]
   # It starts again and again, and is lost each time.
   - source_matchers: ['alertname = "TandemNodeRestarts"']
     target_matchers: ['alertname = "TandemNodesMissedOften"']
