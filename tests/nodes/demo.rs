@@ -114,10 +114,14 @@ impl Demo {
         let mut run = Command::new(program());
         run.args(["run", "--demo", "--solution", solution, "--at", ip]);
         let run = run.env("TMPDIR", fresh_directory(solution)).stdin(Stdio::null());
-        Self { process: run.stdout(Stdio::null()).spawn().unwrap(), ip }
+        Self { process: run.stdout(Stdio::piped()).spawn().unwrap(), ip }
     }
 
-    fn sue(&self) -> Person {
+    /// Waits for the first line, which is printed when weeks of history have been written and the node is ready.
+    fn sue(&mut self) -> Person {
+        let mut first = String::new();
+        BufReader::new(self.process.stdout.as_mut().unwrap()).read_line(&mut first).unwrap();
+        assert!(!first.is_empty(), "the demonstration has ended");
         Person::at(SocketAddr::new(self.ip.parse().unwrap(), 8080), "sue")
     }
 }
@@ -145,10 +149,10 @@ fn has(sue: &Person, path: &str, list: &str, (key, text): (&str, &str)) -> Value
 /// One test, so that the four wait for their calls at the same time.
 #[test]
 fn the_campaigns_of_each_solution_reach_their_simulated_customers() {
-    let telesales = Demo::starts("telesales", "127.0.215.1");
-    let follow_up = Demo::starts("follow-up", "127.0.215.2");
-    let hotline = Demo::starts("hotline", "127.0.215.3");
-    let utility = Demo::starts("utility", "127.0.215.4");
+    let mut telesales = Demo::starts("telesales", "127.0.215.1");
+    let mut follow_up = Demo::starts("follow-up", "127.0.215.2");
+    let mut hotline = Demo::starts("hotline", "127.0.215.3");
+    let mut utility = Demo::starts("utility", "127.0.215.4");
 
     let sue = telesales.sue();
     sue.sees("campaigns/2", "/state", "running");
