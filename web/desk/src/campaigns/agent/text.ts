@@ -38,6 +38,10 @@ export const campaignAgent = {
     "Call only if this person has asked for it, or about their own order.",
     "仅在客户要求或涉及其本人订单时才可呼叫。",
   ],
+  leadUnchecked: [
+    "{number} could not be checked against the do-not-call list.",
+    "无法核对 {number} 是否在免打扰名单中。",
+  ],
   leadCallAnyway: ["Call anyway", "仍然呼叫"],
   leadSave: ["Save result", "保存结果"],
   leadSaved: ["The result is saved.", "结果已保存。"],
