@@ -43,14 +43,15 @@ const DETAIL_BYTES_MAX: usize = 500;
 
 /// Somebody who asks for recordings, and from where.
 #[derive(Debug)]
-pub(super) struct Viewer<'a> {
+pub struct Viewer<'a> {
     api: &'a Api,
     who: &'a Claims,
     from: Arc<str>,
 }
 
 impl<'a> Viewer<'a> {
-    pub(super) fn new(api: &'a Api, who: &'a Who, request: &HttpRequest) -> Self {
+    /// The sender of a request.
+    pub fn new(api: &'a Api, who: &'a Who, request: &HttpRequest) -> Self {
         let from = api.client_of(request).map(|from| from.to_string());
         Self { api, who: &who.0, from: from.unwrap_or_default().into() }
     }
@@ -72,6 +73,13 @@ impl<'a> Viewer<'a> {
         let detail = detail.get(..DETAIL_BYTES_MAX).unwrap_or(detail).into();
         let what = Doing::Read { how, recording: recording.cloned(), detail };
         self.note(how.into(), of, what).await
+    }
+
+    /// Writes down that a recording is read in another form than audio. That entry does not stand for listening.
+    pub async fn reads_as(&self, id: &RecordingId, form: &str) -> Result<(), ErrorBody> {
+        let (how, recording) = (Reading::Listen, Some(id.clone()));
+        let what = Doing::Read { how, recording, detail: form.into() };
+        self.note(Action::Listen, format!("{form} {id}"), what).await
     }
 
     async fn note(&self, action: Action, of: String, what: Doing) -> Result<(), ErrorBody> {
@@ -112,7 +120,7 @@ impl<'a> Viewer<'a> {
 
     /// Refuses who may not do this with the recording: whose role does not reach, or does not reach
     /// this one. And refuses what was deleted.
-    pub(super) async fn may(
+    pub async fn may(
         &self,
         (action, needed): (Action, Role),
         id: &RecordingId,
@@ -152,7 +160,7 @@ impl<'a> Viewer<'a> {
     }
 
     /// The record of the call that a recording is of; as it would be now if it goes on.
-    pub(super) async fn record(&self, id: &RecordingId) -> Result<Cdr, ErrorBody> {
+    pub async fn record(&self, id: &RecordingId) -> Result<Cdr, ErrorBody> {
         let missing = || ErrorBody::not_found(format!("no call is known with recording {id}"));
         let call = id.call().ok_or_else(missing)?;
         let live = read(&*self.api.backend, Freshness::Local, move |center: &Center| {

@@ -6,7 +6,7 @@
 //! [`commands`] become the centre's. `pages`, `browser_session`, `origins` and `phone_socket` are for browsers. The JSON is in
 //! [`tandem_protocol`].
 
-mod access;
+pub mod access;
 mod alarm_feed;
 pub mod attachments;
 pub mod backend;

@@ -21,6 +21,7 @@ pub mod in_force;
 mod integrity;
 pub mod ivr_http;
 pub mod lacks;
+pub mod language_model;
 pub mod measure;
 pub mod node;
 pub mod notify;

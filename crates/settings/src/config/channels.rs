@@ -195,6 +195,7 @@ pub enum Medium {
 }
 
 /// A language model that helps the bot to find articles. It is sent customers' questions and titles, and never answers itself.
+/// It is also sent a call's transcript when an agent asks for a summary in prose.
 #[derive(Clone, Debug, Default, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Model {
