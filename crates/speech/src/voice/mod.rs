@@ -66,19 +66,25 @@ enum SpeakError {
 }
 
 impl Voice {
-    /// Loads the model and starts the thread.
+    /// Starts the thread. The first text loads the model there, so that loading delays neither the start nor recognition.
     pub(crate) fn start(models: &Path) -> anyhow::Result<Self> {
+        let models = models.to_owned();
         // With one thread, the model runs on its caller's and so has its priority.
-        let session = crate::runtime::open(models, files::MODEL, 1)?;
-        let mut kokoro = Kokoro::new(session, &models.join("kokoro"))?;
+        let load = move || {
+            Kokoro::new(crate::runtime::open(&models, files::MODEL, 1)?, &models.join("kokoro"))
+        };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let (jobs, queue) = mpsc::sync_channel::<Job>(WAITING_MAX);
         let work = move || {
             if let Err(error) = rustix::process::setpriority_process(None, NICENESS) {
                 tracing::warn!(%error, "synthesis keeps its priority, and may delay recognition");
             }
+            let mut loaded = None;
             for job in queue {
-                let spoken = runtime.block_on(kokoro.speak(&job));
+                let spoken = match loaded.take().map_or_else(&load, Ok) {
+                    Ok(kokoro) => runtime.block_on(loaded.insert(kokoro).speak(&job)),
+                    Err(error) => Err(error.into()),
+                };
                 let _nobody_waits = job.reply.send(spoken);
             }
         };
