@@ -3,7 +3,7 @@
 use std::io::Write as _;
 use std::path::PathBuf;
 
-use crate::{Install, Serve};
+use crate::{Install, Serve, Transcribe};
 
 /// What to do.
 #[derive(Debug, clap::Subcommand)]
@@ -12,6 +12,8 @@ pub enum Command {
     Install(Install),
     /// Run the speech process. A node starts its own; this is for another machine.
     Serve(Serve),
+    /// Print what is said in a WAV file.
+    Transcribe(Transcribe),
 }
 
 impl Command {
@@ -25,6 +27,7 @@ impl Command {
             match self {
                 Self::Install(install) => install.run(&folder(&install.models)?).await,
                 Self::Serve(serve) => serve.run(&folder(&serve.models)?).await,
+                Self::Transcribe(file) => file.run(&folder(&file.models)?).await,
             }
         })
     }

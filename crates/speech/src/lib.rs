@@ -2,11 +2,20 @@
 
 mod command;
 mod install;
+mod listen;
+mod outside;
+mod recognizer;
 mod runtime;
+mod scheduler;
 mod server;
+mod text;
+mod transcriptions;
+mod vad;
 mod voice;
 mod web_client;
+mod whisper;
 
 pub use command::Command;
 pub use install::Install;
 pub use server::Serve;
+pub use transcriptions::Transcribe;

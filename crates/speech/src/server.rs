@@ -2,6 +2,8 @@
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
 
 use actix_web::body::MessageBody;
 use actix_web::dev::{ServiceRequest, ServiceResponse};
@@ -11,15 +13,26 @@ use actix_web::middleware::{Next, from_fn};
 use actix_web::{App, HttpResponse, HttpServer, web};
 use anyhow::{Context as _, ensure};
 use sha2::{Digest as _, Sha256};
-use tandem_speech_api::{STATUS_PATH, Status};
+use tandem_speech_api::{LISTEN_PATH, STATUS_PATH, Status};
+use tokio::sync::Semaphore;
 
 use crate::command::say;
 use crate::install::Installed;
+use crate::outside::Outside;
+use crate::recognizer::Recognizer;
+use crate::transcriptions::{self, Files};
+use crate::vad::Silero;
 use crate::voice::{self, Voice};
 
 const TOKEN_VARIABLE: &str = "TANDEM_SPEECH_TOKEN";
 /// Added to the nice value. When both want the processor, a thread of the node gets three times as much as one of ours.
 const NICENESS: i32 = 5;
+/// One thread detects the voices of all streams, and these nearly fill it. One more is refused.
+const STREAMS_MAX: usize = 150;
+/// How long after its end a turn is skipped. The node must know within 800 ms.
+const DEADLINE_MS: u64 = 750;
+/// An outside server cannot begin before the turn ends, and may be far away.
+const OUTSIDE_DEADLINE_MS: u64 = 3_000;
 
 /// The arguments of `serve`.
 #[derive(Debug, clap::Args)]
@@ -37,14 +50,28 @@ pub struct Serve {
     /// Exit when standard input closes.
     #[arg(long)]
     with_parent: bool,
+    /// Send utterances to this OpenAI-style server, with the key in TANDEM_SPEECH_RECOGNIZER_KEY, and load no Whisper.
+    #[arg(long, value_name = "URL")]
+    recognizer: Option<reqwest::Url>,
+    /// The model to ask that server for.
+    #[arg(long, value_name = "NAME", default_value = "whisper-1", requires = "recognizer")]
+    recognizer_model: String,
+    /// Skip a turn that is not recognised this long after its end. The default is 750, or 3000 with --recognizer.
+    #[arg(long, value_name = "MS", env = "TANDEM_SPEECH_DEADLINE_MS", value_parser = clap::value_parser!(u64).range(1..=600_000))]
+    deadline_ms: Option<u64>,
 }
 
 /// What all requests share. Handlers take it as `web::Data<State>`.
 pub(crate) struct State {
     /// Comparing hashes takes a time that says nothing about the token.
     token_hash: [u8; 32],
-    status: Status,
     pub(crate) voice: Option<Voice>,
+    pub(crate) status: Status,
+    pub(crate) silero: Silero,
+    pub(crate) recognizer: Option<Arc<Recognizer>>,
+    pub(crate) streams: Semaphore,
+    pub(crate) deadline: Duration,
+    pub(crate) files: Files,
 }
 
 impl Serve {
@@ -53,7 +80,7 @@ impl Serve {
         ensure!(!token.is_empty(), "set {TOKEN_VARIABLE} to the token that clients must send");
         let _already_set = tracing_subscriber::fmt()
             .with_ansi(false)
-            .with_max_level(tracing::Level::INFO)
+            .with_env_filter("info,actix_server=warn")
             .with_writer(std::io::stderr)
             .try_init();
         // On Linux this applies to one thread, and to those that it starts later.
@@ -67,7 +94,10 @@ impl Serve {
         let app =
             move || App::new().app_data(state.clone()).wrap(from_fn(authorize)).configure(routes);
         let server = HttpServer::new(app)
-            .workers(usize::from(self.threads).div_ceil(4))
+            // Voice detection runs here, and has one copy of its model.
+            .workers(1)
+            // A client that has gone no longer needs its file transcribed.
+            .h1_allow_half_closed(false)
             .tcp_nodelay(true)
             .disable_signals()
             .bind(self.listen)
@@ -83,13 +113,37 @@ impl Serve {
         if voice.is_some() {
             Voice::describe(&mut status);
         }
-        Ok(State { token_hash: Sha256::digest(token).into(), status, voice })
+
+        let (recognizer, deadline_ms) = if let Some(url) = &self.recognizer {
+            status.live_model = Some(self.recognizer_model.clone());
+            status.accurate_model = Some(self.recognizer_model.clone());
+            (
+                Some(Recognizer::Outside(Outside::new(url.clone(), &self.recognizer_model)?)),
+                OUTSIDE_DEADLINE_MS,
+            )
+        } else {
+            status.live_model = installed.live.map(|size| size.name().to_owned());
+            status.accurate_model = installed.accurate.map(|size| size.name().to_owned());
+            (Recognizer::local(models, &installed, self.threads.into())?, DEADLINE_MS)
+        };
+        Ok(State {
+            token_hash: Sha256::digest(token).into(),
+            status,
+            voice,
+            silero: Silero::load(models)?,
+            recognizer: recognizer.map(Arc::new),
+            streams: Semaphore::new(STREAMS_MAX),
+            deadline: Duration::from_millis(self.deadline_ms.unwrap_or(deadline_ms)),
+            files: Files::load(models)?,
+        })
     }
 }
 
 fn routes(routes: &mut web::ServiceConfig) {
     routes.route(STATUS_PATH, web::get().to(status));
     routes.route("/v1/audio/speech", web::post().to(voice::speech));
+    routes.route(LISTEN_PATH, web::get().to(crate::listen::listen));
+    routes.route(transcriptions::PATH, web::post().to(transcriptions::post));
 }
 
 async fn status(state: web::Data<State>) -> HttpResponse {

@@ -6,6 +6,7 @@
 mod fetch;
 pub(crate) mod files;
 
+use std::collections::BTreeMap;
 use std::fs::{self, Permissions};
 use std::io::{self, Read as _};
 use std::os::unix::fs::PermissionsExt as _;
@@ -18,6 +19,7 @@ use sha2::{Digest as _, Sha256};
 use self::fetch::Fetcher;
 use self::files::{File, Size};
 use crate::command::say;
+use crate::whisper::{self, convert::Weights};
 
 const INSTALLED: &str = "installed.json";
 
@@ -60,6 +62,8 @@ pub(crate) struct Installed {
     pub(crate) live: Option<Size>,
     pub(crate) accurate: Option<Size>,
     pub(crate) voices: bool,
+    /// The SHA-256 of each file that was built here, by its path.
+    pub(crate) built: BTreeMap<String, String>,
 }
 
 impl Installed {
@@ -82,9 +86,6 @@ impl Install {
         wanted.extend(sizes.iter().map(|size| size.weights()));
         wanted.extend(if self.no_voices { &[] } else { crate::voice::FILES });
 
-        for size in &sizes {
-            say(&format!("Recognition will use {}.", size.name()));
-        }
         let mut fetcher = Fetcher::new(models, self.from.clone())?;
         for (index, file) in wanted.iter().enumerate() {
             let label = format!("[{}/{}] {}", index + 1, wanted.len(), file.path);
@@ -94,8 +95,12 @@ impl Install {
         // A library that does not load on this machine is reported now, and not at the first call.
         crate::runtime::open(models, files::SILERO.path, 1)?;
 
+        let mut built = Installed::read(models).unwrap_or_default().built;
+        for size in sizes {
+            convert(models, size, &mut built)?;
+        }
         let installed =
-            Installed { live: self.live, accurate: self.accurate, voices: !self.no_voices };
+            Installed { live: self.live, accurate: self.accurate, voices: !self.no_voices, built };
         write(&models.join(INSTALLED), &serde_json::to_vec_pretty(&installed)?)?;
         say(&format!("Speech is installed in {}.", models.display()));
         Ok(())
@@ -133,6 +138,26 @@ async fn install(
         anyhow::bail!("its SHA-256 is {found}, but should be {}", file.sha256);
     }
     Ok(publish(&part, path)?)
+}
+
+/// Builds Whisper's graphs from its weights, unless they are still as they were built.
+fn convert(models: &Path, size: Size, built: &mut BTreeMap<String, String>) -> anyhow::Result<()> {
+    let paths = whisper::graph_paths(size);
+    let is_intact = |path: &String| {
+        sha256(&models.join(path)).is_ok_and(|found| built.get(path) == Some(&found))
+    };
+    if paths.iter().all(is_intact) {
+        return Ok(());
+    }
+    say(&format!("Converting {} to 8 bits.", size.name()));
+    let file = fs::read(models.join(size.weights().path))?;
+    let weights = Weights::read(&file)?;
+    for (path, graph) in paths.into_iter().zip([weights.encoder(), weights.decoder()]) {
+        write(&models.join(&path), &graph)?;
+        let found = sha256(&models.join(&path))?;
+        built.insert(path, found);
+    }
+    Ok(())
 }
 
 fn write(path: &Path, bytes: &[u8]) -> anyhow::Result<()> {

@@ -1,0 +1,132 @@
+//! What a text chooses, which number it gives, and what is masked.
+
+use super::digits::{Masker, mask_lines, read};
+use super::phrases::{Found, Menu};
+use super::{Language, clean, says_nothing};
+
+fn menu(phrases: &str) -> Menu {
+    Menu::new(phrases.split('|').map(str::to_owned).collect()).unwrap()
+}
+
+fn assert_chooses(phrases: &str, cases: &[(&str, Option<&str>)]) {
+    let menu = menu(phrases);
+    let chosen = cases.iter().map(|(text, _)| match menu.find(text, false) {
+        Found::Phrase(phrase) => (*text, Some(phrase)),
+        Found::Unclear | Found::Nothing => (*text, None),
+    });
+    assert_eq!(chosen.collect::<Vec<_>>(), cases);
+}
+
+#[test]
+fn a_phrase_is_found_inside_a_sentence_and_by_its_sound() {
+    assert_chooses(
+        "天气|股票|转人工|九号线|weather|share prices|a person",
+        &[
+            ("帮我查一下天气吧", Some("天气")),
+            ("骨漂", Some("股票")),
+            ("我要赚人工。", Some("转人工")),
+            ("请帮我战人共", Some("转人工")),
+            ("9号线", Some("九号线")),
+            ("六号线", None),
+            ("今天其实没事", None),
+            ("What's the Weather like?", Some("weather")),
+            ("The share price, please.", Some("share prices")),
+            ("It is a personal matter", None),
+        ],
+    );
+}
+
+#[test]
+fn a_negated_phrase_or_two_phrases_choose_nothing() {
+    assert_chooses(
+        "天气|股票|挂机|weather|news|hang up",
+        &[
+            ("不要挂机", None),
+            ("不要天气要股票", Some("股票")),
+            ("能不能查天气", Some("天气")),
+            ("天气和股票", None),
+            ("Please don't hang up", None),
+            ("Not the weather, the news.", Some("news")),
+            ("weather or news", None),
+        ],
+    );
+}
+
+#[test]
+fn yes_and_no_are_not_found_inside_other_words() {
+    assert_chooses(
+        "是的|对|不是|不对|yes|correct|no|not right|that's right",
+        &[
+            ("对对对", Some("对")),
+            ("不对", Some("不对")),
+            ("对不起", None),
+            ("对不对", None),
+            ("Yes, correct.", Some("yes")),
+            ("Yes, that's right.", Some("that's right")),
+            ("That's not right.", Some("not right")),
+            ("No, that's not right.", Some("not right")),
+            ("That is not correct", None),
+            ("I have no idea", None),
+        ],
+    );
+}
+
+#[test]
+fn a_question_that_mentions_a_phrase_is_no_command() {
+    let menu = menu("a person");
+    assert_eq!(menu.find("Can I talk to a person, please?", true), Found::Phrase("a person"));
+    assert_eq!(menu.find("How does a person apply for a parking permit?", true), Found::Unclear);
+}
+
+#[test]
+fn only_phrases_of_a_similar_length_are_scored() {
+    let menu = menu("news|weather|天气");
+    assert_eq!(menu.candidates("Whether. Whether.", Language::English), ["weather", "news"]);
+    assert!(menu.candidates("I rang about my bill", Language::English).is_empty());
+}
+
+#[test]
+fn a_menu_has_limits() {
+    assert!(Menu::new(vec!["?".to_owned()]).unwrap_err().contains("must have a word"));
+    assert!(Menu::new(vec!["a".to_owned(); 1_001]).unwrap_err().contains("the limit is 1000"));
+}
+
+#[test]
+fn numbers_are_read_digit_by_digit() {
+    for (text, number) in [
+        ("4, 7, 2-9.", Some("4729")),
+        ("It's double five oh twenty-one", Some("55021")),
+        ("幺三八，三个零，二十五", Some("13800025")),
+        ("one to three for five", Some("12345")),
+        ("One moment", None),
+        ("12, no, 13", None),
+        ("two hundred", None),
+        ("Oh.", None),
+    ] {
+        assert_eq!(read(text).as_deref(), number, "{text}");
+    }
+}
+
+#[test]
+fn card_numbers_are_masked_and_phone_numbers_are_not() {
+    let mask = |text| Masker::default().mask(text);
+    assert_eq!(mask("It is 4111 1111 1111 1234, ok?"), "It is **** **** **** 1234, ok?");
+    assert_eq!(mask("卡号六二二二零二零零一二三四五六七八"), "卡号************五六七八");
+    assert_eq!(mask("我的手机是13812345678"), "我的手机是13812345678");
+}
+
+#[test]
+fn a_card_number_is_followed_from_line_to_line() {
+    let lines = ["It is 4111", "2222", "3333", "4444."];
+    let mut live = Masker::default();
+    assert_eq!(lines.map(|line| live.mask(line)), ["It is 4111", "2222", "****", "****."]);
+    assert_eq!(mask_lines(&lines), ["It is ****", "****", "****", "4444."]);
+}
+
+#[test]
+fn emotions_and_descriptions_are_removed() {
+    assert_eq!(clean("<|zh|><|ANGRY|>轉人工😡"), "转人工");
+    assert_eq!(clean("[music] Hello (laughs)\nthere"), "Hello there");
+    assert!(["", "Mhm.", "嗯，啊", "Thanks for watching!"].into_iter().all(says_nothing));
+    assert!(!says_nothing("Uh, no."));
+}
