@@ -259,11 +259,11 @@ impl World {
         let random = self.dice.of(Of::Service(EndId::Phone(call, LegNumber::FIRST)));
         let result = match &act.action {
             Action::Play { .. } | Action::Music { .. } => IvrResult::Finished,
-            Action::Collect { .. } => match random.below(5) {
+            Action::Collect { .. } | Action::Listen(_) => match random.below(5) {
                 0 => IvrResult::NoInput,
                 digit => IvrResult::Digits { digits: digit.to_string() },
             },
-            Action::Http(_) | Action::Feature(_) => {
+            Action::Http(_) | Action::Feature(_) | Action::Stream(_) => {
                 let ok = random.percent(60);
                 IvrResult::Http { ok, fields: std::collections::BTreeMap::new() }
             }

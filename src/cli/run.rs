@@ -70,6 +70,7 @@ impl Arguments {
                 cluster: self.cluster,
                 beside: self.beside,
                 solution: self.solution,
+                speech_models: config.speech_models().canonicalize().ok(),
             };
             return runtime.block_on(demo::play(order, |servers| {
                 let lines = if self.beside { servers[..1].to_vec() } else { shows(&servers[0]) };

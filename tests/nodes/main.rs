@@ -74,6 +74,7 @@ mod services;
 mod shared_storage;
 mod sipp_scenarios;
 mod solutions;
+mod speech;
 mod strategies;
 mod supervision;
 mod supervision_stream;

@@ -6,6 +6,7 @@
 mod audio;
 mod requests;
 pub mod tones;
+pub mod voice;
 
 use std::collections::BTreeSet;
 use std::net::{SocketAddr, UdpSocket};

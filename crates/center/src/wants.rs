@@ -350,6 +350,8 @@ impl InFlow {
             | Action::Http(_)
             | Action::Feature(_)
             | Action::Record { .. }
+            | Action::Listen(_)
+            | Action::Stream(_)
             | Action::Await(_) => Hears::Prompts { seq: self.act.seq },
         }
     }

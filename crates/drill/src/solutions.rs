@@ -33,8 +33,8 @@ pub struct Solution {
     pub(crate) centre: &'static str,
     /// The name and the text of its flow for calls.
     flow: (&'static str, &'static str),
-    /// For customers who write.
-    written: Option<&'static str>,
+    /// One more: for customers who write, in another language, or for the voice bot.
+    second_flow: Option<(&'static str, &'static str)>,
     /// Its articles, and the questions of its exam.
     knowledge: Option<(&'static str, &'static str)>,
     /// What its web service answers, by path.
@@ -65,7 +65,7 @@ macro_rules! named {
             name: $name,
             centre: file!($name, "/centre.toml"),
             flow: ("main", file!($name, "/flows/main.toml")),
-            written: None,
+            second_flow: None,
             knowledge: None,
             service: None,
             customer: None,
@@ -81,7 +81,7 @@ macro_rules! named {
 macro_rules! with_channels {
     ($name:literal) => {
         Solution {
-            written: Some(file!($name, "/flows/written.toml")),
+            second_flow: Some(("written", file!($name, "/flows/written.toml"))),
             knowledge: Some((file!($name, "/articles.json"), file!($name, "/questions.json"))),
             service: Some(file!($name, "/service.json")),
             samples: file!($name, "/samples.json"),
@@ -104,6 +104,7 @@ const ALL: [Solution; 6] = [
     Solution {
         service: Some(file!("car/service.json")),
         customer: Some(file!("car/customer.json")),
+        second_flow: Some(("chinese", file!("car/flows/chinese.toml"))),
         ..named!("car")
     },
     Solution {
@@ -124,7 +125,7 @@ pub(crate) const SHOP: Solution = Solution {
     name: "shop",
     centre: file!("../demo/centre.toml"),
     flow: ("message", file!("../demo/message.toml")),
-    written: None,
+    second_flow: Some(("bot", file!("../demo/bot.toml"))),
     knowledge: Some((file!("../demo/articles.json"), file!("../demo/questions.json"))),
     service: None,
     customer: None,
@@ -173,7 +174,7 @@ impl Solution {
     }
 
     fn flows(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
-        [self.flow].into_iter().chain(self.written.map(|flow| ("written", flow)))
+        [self.flow].into_iter().chain(self.second_flow)
     }
 
     /// Gives a new node its sample customer, articles, exam and draft campaigns, as soon as it is up.

@@ -41,6 +41,9 @@ pub(super) struct FlowTrial {
     /// Whether all calendars are closed.
     #[serde(default)]
     pub(super) closed: bool,
+    /// Whether the flow is heard as with a speech process. Otherwise it works by keys.
+    #[serde(default)]
+    pub(super) speech: bool,
     /// What the caller did, at each place where the flow waits, 500 at most.
     #[serde(default)]
     pub(super) deeds: Vec<TrialInput>,
@@ -55,6 +58,8 @@ pub(super) enum TrialInput {
     Listened,
     /// The caller pressed these keys.
     Pressed { keys: String },
+    /// The caller said this.
+    Said { text: String },
     /// Nothing happened in time.
     Waited,
     /// The web service answered with these variables.
@@ -87,6 +92,8 @@ pub(super) struct TrialPlace {
     pub(super) hears: Vec<TrialPrompt>,
     /// The address of the web service.
     pub(super) url: Option<String>,
+    /// The phrases that the flow listens for, if it listens here.
+    pub(super) phrases: Option<Vec<String>>,
 }
 
 /// What a flow waits for.
@@ -175,9 +182,10 @@ fn play(flow: &Flow, trial: FlowTrial) -> FlowTrialView {
             break Some(end);
         }
         let Next::Act(position, action) = next else { break None };
-        places.push(place(&position, action));
+        let action = if trial.speech { action } else { action.without_speech() };
+        places.push(place(&position, action.clone()));
         let Some(deed) = deeds.next() else { break None };
-        let result = result(deed, places.last().map(|place| place.waits));
+        let result = result(deed, &action, places.last().map(|place| place.waits));
         let context = Context { open: &open, rated: &mut vec![] };
         next = flow::resume(flow, &position, result, &mut variables, context);
     };
@@ -186,7 +194,14 @@ fn play(flow: &Flow, trial: FlowTrial) -> FlowTrialView {
 }
 
 fn place(position: &Position, action: Action) -> TrialPlace {
+    let mut phrases = None;
     let (waits, prompts, url) = match action {
+        Action::Listen(turn) => {
+            phrases = Some(turn.phrases);
+            let is_prompt = matches!(turn.fallback, Action::Play { .. });
+            (if is_prompt { Waits::Prompts } else { Waits::Keys }, turn.prompts, None)
+        }
+        Action::Stream(request) => (Waits::Web, Vec::new(), Some(request.url)),
         Action::Play { prompts, .. } => (Waits::Prompts, prompts, None),
         Action::Collect { prompts, .. } => (Waits::Keys, prompts, None),
         Action::Http(request) => (Waits::Web, Vec::new(), Some(request.url)),
@@ -199,16 +214,20 @@ fn place(position: &Position, action: Action) -> TrialPlace {
         Prompt::File(text) => TrialPrompt { text, language: None },
         Prompt::Text { language, text } => TrialPrompt { text, language: Some(language) },
     });
-    TrialPlace { step: position.step.to_string(), waits, hears: hears.collect(), url }
+    TrialPlace { step: position.step.to_string(), waits, hears: hears.collect(), url, phrases }
 }
 
-fn result(deed: TrialInput, waits: Option<Waits>) -> IvrResult {
+fn result(deed: TrialInput, action: &Action, waits: Option<Waits>) -> IvrResult {
     match deed {
         TrialInput::Listened if waits == Some(Waits::Message) => {
             IvrResult::Left { message: "message".to_owned() }
         }
         TrialInput::Listened => IvrResult::Finished,
         TrialInput::Pressed { keys } => IvrResult::Digits { digits: keys },
+        TrialInput::Said { text } => {
+            let Action::Listen(turn) = action else { return IvrResult::NoInput };
+            IvrResult::Heard(Box::new(turn.typed(&text)))
+        }
         TrialInput::Waited => IvrResult::NoInput,
         TrialInput::Answered { fields } => IvrResult::Http { ok: true, fields },
         TrialInput::Failed if waits == Some(Waits::Web) => {
@@ -240,7 +259,7 @@ mod tests {
         let text = include_str!("../../../config/flows/demo.toml").to_owned();
         let flow = Flow::parse("demo", &text).unwrap();
         let (caller, called) = ("4711".to_owned(), "1000".to_owned());
-        play(&flow, FlowTrial { text, caller, called, closed: false, deeds })
+        play(&flow, FlowTrial { text, caller, called, closed: false, speech: false, deeds })
     }
 
     #[test]

@@ -54,6 +54,8 @@ pub enum Awaited {
     Answer,
     /// The person behind a call screening. Silence and further announcements give no verdict.
     AfterScreening,
+    /// The end of a greeting whose words have shown it to be a mailbox's: its beep, or a long silence.
+    Beep,
 }
 
 /// Listens to the called side of one call. Allocates nothing.
@@ -133,6 +135,11 @@ impl AnswerDetector {
     }
 
     fn judge_speech(&mut self) -> Option<Verdict> {
+        if self.awaited == Awaited::Beep {
+            let is_over = self.speech.pause_ms(self.now_ms).unwrap_or(self.now_ms) >= BEEP_WAIT_MS;
+            let is_endless = (self.now_ms >= LISTEN_MS_MAX).then_some(Verdict::Menu);
+            return is_over.then_some(Verdict::Mailbox).or(is_endless);
+        }
         let is_first = self.awaited == Awaited::Answer;
         let Some(pause_ms) = self.speech.pause_ms(self.now_ms) else {
             let is_due = is_first && self.now_ms >= self.silent_person_ms;

@@ -253,3 +253,13 @@ fn recorded_people() {
     measure("longer", &long, |verdict| matches!(verdict, Verdict::Screening | Verdict::Menu));
     assert!(share >= 0.98 && p95 <= 1_200, "{share}, {p95} ms");
 }
+
+#[test]
+fn a_short_greeting_that_is_known_to_be_a_mailbox_ends_with_its_beep_or_a_long_silence() {
+    let greeting = say((EN, "Thank you."), VOICES[0]);
+    let with_beep = [greeting.clone(), pause(1_500), tone(&[1_000.0], 400)].concat();
+    let verdict = |awaited, sound: &Sound| hear(awaited, sound, LINES[0]).unwrap();
+    assert!(matches!(verdict(Awaited::Answer, &with_beep).0, Verdict::Person { .. }));
+    assert!(matches!(verdict(Awaited::Beep, &with_beep), (Verdict::Mailbox, 0..=200)));
+    assert!(matches!(verdict(Awaited::Beep, &greeting), (Verdict::Mailbox, 2_300..=2_800)));
+}

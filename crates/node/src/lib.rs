@@ -38,6 +38,7 @@ pub mod retention;
 pub mod routes;
 pub mod running;
 pub mod services;
+pub mod speech;
 pub mod strangers;
 pub mod trunks;
 pub mod uploaded_prompts;

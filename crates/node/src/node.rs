@@ -92,6 +92,8 @@ pub struct Node {
     pub engine: Engine,
     /// Prompts.
     pub prompts: Arc<PromptStore>,
+    /// The speech process.
+    pub speech: tandem_audio::speech::Process,
     /// Web services that flows ask.
     pub web: Arc<IvrHttp>,
     /// Figures.

@@ -105,6 +105,7 @@ impl Running {
             actors: Default::default(),
             engine,
             prompts,
+            speech: Default::default(),
             web: Arc::new(IvrHttp::new().context("no HTTP client for flows")?),
             in_force: RwLock::new(Arc::new(InForce::of_files(&config, &directory, &metrics)?)),
             metrics,
@@ -146,8 +147,7 @@ impl Running {
             config,
         });
         let _ = outlet.set(Arc::downgrade(&node));
-        start_actors(&node).await?;
-        follow_flows(&node, folder);
+        start_actors(&node).await.map(|()| follow_flows(&node, folder))?;
         Ok(Self { node, replica })
     }
 
@@ -273,6 +273,7 @@ fn start_engine(
             | PortEvent::Quiet { key, .. }
             | PortEvent::Died { key }
             | PortEvent::Voice { key }
+            | PortEvent::Audio { key, .. }
             | PortEvent::Answered { key, .. }
             | PortEvent::RecordingFailed { key, .. } => *key,
         };

@@ -86,6 +86,8 @@ pub enum Kind {
     CampaignAbandons,
     /// A campaign's list cannot be read from its source, or its results cannot be written back.
     ListSource,
+    /// The speech process or an outside speech engine fails.
+    SpeechEngineFailed,
 }
 
 /// What holds for all alarms of a kind.
@@ -105,7 +107,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 34] = [
+    pub const ALL: [Self; 35] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodeLagging,
@@ -140,6 +142,7 @@ impl Kind {
         Self::CampaignStalled,
         Self::CampaignAbandons,
         Self::ListSource,
+        Self::SpeechEngineFailed,
     ];
 
     /// See [`Facts`].
@@ -369,6 +372,13 @@ impl Kind {
                 0,
                 "Open the campaign's list to see the error, and check its [[database]]. Reading and \
                  writing back are retried.",
+            ),
+            Self::SpeechEngineFailed => (
+                "speech-engine-failed",
+                ticket,
+                false,
+                10_000,
+                "Check the engine that the alarm names. Until it works, callers use keys or hear espeak-ng.",
             ),
             Self::HolidaysUnknown => (
                 "holidays-unknown",

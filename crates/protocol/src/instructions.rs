@@ -179,7 +179,7 @@ impl InstructionResult {
             IvrResult::NoInput => Self::NoInput,
             IvrResult::Failed { reason } => Self::Failed { reason: reason.clone() },
             // No program can ask for one.
-            IvrResult::Http { .. } | IvrResult::Left { .. } => {
+            IvrResult::Http { .. } | IvrResult::Left { .. } | IvrResult::Heard(_) => {
                 Self::Failed { reason: "no such instruction".to_owned() }
             }
         }

@@ -122,6 +122,8 @@ metrics! {
         "How long ago the copy of the records in PostgreSQL was complete; 0 without one";
     prompts_spoken_total: IntCounterVec, "tandem_prompts_spoken_total",
         "Prompts given as text, by where they came from", ["source"];
+    speech_turns_total: IntCounterVec, "tandem_speech_turns_total",
+        "Turns in which a flow listened, by whether speech was heard or keys had to be offered", ["result"];
     ivr_http_requests_total: IntCounterVec, "tandem_ivr_http_requests_total",
         "Requests of flows to web services, by result", ["result"];
     trunk_calls: IntGaugeVec, "tandem_trunk_calls",
@@ -361,6 +363,7 @@ impl Metrics {
             (&self.rtp_packets_total, &["in", "out"]),
             (&self.rtp_discarded_total, &["stray", "malformed", "unsent"]),
             (&self.prompts_spoken_total, &["disk", "engine"]),
+            (&self.speech_turns_total, &["heard", "keys"]),
             (&self.ivr_http_requests_total, &["ok", "failed"]),
             (&self.cti_commands_total, &["done"]),
             (&self.logins_total, &["done"]),

@@ -50,6 +50,13 @@ pub enum PortEvent {
         /// The port.
         key: PortKey,
     },
+    /// A packet's samples at 8 kHz, from a port whose plan streams them.
+    Audio {
+        /// The port.
+        key: PortKey,
+        /// What the peer said.
+        pcm: Vec<i16>,
+    },
     /// The port has found out who answered. Told again with each later plan that still asks for it.
     Answered {
         /// The port that listened.

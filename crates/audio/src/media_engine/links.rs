@@ -76,7 +76,9 @@ impl Links {
         let hears = match source {
             Source::Relay(heard) | Source::Early { from: heard, .. } => Hears::Port(*heard),
             Source::Echo => Hears::Port(key),
-            Source::Mix { .. } | Source::Silence | Source::Play { .. } => Hears::NoPort,
+            Source::Mix { .. } | Source::Silence | Source::Play { .. } | Source::Live(_) => {
+                Hears::NoPort
+            }
         };
         let mut change = Change::default();
         let Some(linked) = self.ports.get_mut(&key) else {

@@ -34,8 +34,8 @@ pub use tandem_media::answer_detection::{Awaited, Verdict};
 pub use tandem_media::clip::Clip;
 pub use tandem_media::codec::CodecKind;
 pub use tandem_media::port::{
-    CodecSpec, Direction, EventSpec, Format, PortKey, PortPlan, PortState, RecordTap, SendDigits,
-    Source,
+    CodecSpec, Direction, EventSpec, Feed, Format, PortKey, PortPlan, PortState, RecordTap,
+    SendDigits, Source,
 };
 use tandem_replica::Lease;
 use tandem_replica::directory_lease::DirectoryLease;

@@ -14,6 +14,7 @@ use tandem_media::port::{Heard, PACKET_BYTES_MAX, Port, Refused, Source, What};
 use tandem_media::rtcp::REPORT_BYTES_MAX;
 use tandem_media::rtp::DATAGRAM_BYTES_MAX;
 
+use super::event::PortEvent;
 use super::slot::BATCH_AGE;
 use super::wheel::Beat;
 use super::worker::{Worker, slot_mut};
@@ -214,6 +215,10 @@ impl Worker {
             };
             if rate == Rate::Khz8 && slot.port.needs_samples() {
                 slot.port.handle_pcm(pcm, now);
+                if slot.port.plan().streams {
+                    let key = slot.key;
+                    self.tell(PortEvent::Audio { key, pcm: pcm.to_vec() });
+                }
             }
             for listener in listeners {
                 self.working = *listener;
@@ -265,6 +270,7 @@ impl Worker {
                         | Source::Relay(_)
                         | Source::Early { .. }
                         | Source::Play { .. }
+                        | Source::Live(_)
                         | Source::Echo => false,
                     })
             };

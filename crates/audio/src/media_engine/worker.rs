@@ -583,7 +583,7 @@ impl Worker {
         }
     }
 
-    fn tell(&self, event: PortEvent) {
+    pub(super) fn tell(&self, event: PortEvent) {
         (self.events)(event);
     }
 }

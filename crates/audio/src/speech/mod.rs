@@ -15,6 +15,7 @@ mod files;
 mod mandarin;
 mod no_voice;
 mod polyphones;
+mod process;
 mod store;
 mod synthesizer;
 #[cfg(test)]
@@ -24,5 +25,6 @@ pub use disk_cache::{DiskCache, DiskCacheError, shrink};
 pub use espeak::{EspeakConfig, EspeakNg};
 pub use mandarin::to_pinyin;
 pub use no_voice::NoVoice;
+pub use process::{Endpoint, Process};
 pub use store::{FILES_MAX, PromptError, PromptStore, files_below};
 pub use synthesizer::{SpeakError, SpeechSynthesizer, Spoken};

@@ -163,6 +163,7 @@ impl Center {
             self.note(turn, id, What::ActionFailed { reason: reason.clone().into() });
             return self.go_on(turn, id, (key, position), IvrResult::Failed { reason });
         }
+        let action = if self.version() < 5 { action.without_speech() } else { action };
         let action = match action {
             Action::Feature(request) if self.version() < 5 => Action::Http(request.for_version_4()),
             Action::Feature(_)
@@ -171,6 +172,8 @@ impl Center {
             | Action::Collect { .. }
             | Action::Record { .. }
             | Action::Music { .. }
+            | Action::Listen(_)
+            | Action::Stream(_)
             | Action::Await(_) => action,
         };
         self.begin_act(turn, id, (key, position), action);
@@ -206,11 +209,23 @@ impl Center {
         digits: &str,
     ) -> Result<Reply, Rejected> {
         let place = self.looked_up(id)?.in_flow().filter(|place| place.act.seq == seq);
-        if !place.is_some_and(|place| matches!(place.act.action, Action::Collect { .. })) {
+        if !place.is_some_and(|place| {
+            matches!(place.act.action.clone().without_speech(), Action::Collect { .. })
+        }) {
             return Ok(Reply::Already);
         }
         self.edit_call(turn, id, |call| {
-            let act = call.in_flow_mut().map(|place| &mut place.act.action);
+            let act = call.in_flow_mut().map(|place| match &mut place.act.action {
+                Action::Listen(turn) => &mut turn.fallback,
+                action @ (Action::Play { .. }
+                | Action::Collect { .. }
+                | Action::Http(_)
+                | Action::Record { .. }
+                | Action::Music { .. }
+                | Action::Await(_)
+                | Action::Feature(_)
+                | Action::Stream(_)) => action,
+            });
             if let Some(Action::Collect { ahead, digits_max, .. }) = act {
                 *ahead = digits.chars().take(usize::from(*digits_max)).collect();
             }

@@ -22,7 +22,9 @@ const RULES: [&str; 9] = [
 
 /// Whether a node of version 4 can read this command.
 pub(super) fn has(command: &Command) -> bool {
-    let is_new = |flow: Flow| flow.feature_steps().any(|step| step.on_unavailable.is_some());
+    let is_new = |flow: Flow| {
+        flow.has_speech_keys() || flow.feature_steps().any(|step| step.on_unavailable.is_some())
+    };
     if directory(command).is_some_and(|directory| flows(directory).any(is_new)) {
         return false;
     }

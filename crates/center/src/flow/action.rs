@@ -9,6 +9,8 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::flow::names::StepName;
+use crate::flow::speech::{SpokenTurn, Stage, Utterance};
+use crate::flow::stream::StreamRequest;
 use crate::ids::{CommandId, ServiceId};
 
 /// Digits that one collection may gather. A card or account number has fewer than twenty; the
@@ -64,6 +66,8 @@ pub enum Again {
     NoInput,
     /// A program outside says what is done at this step.
     Told(Control),
+    /// A spoken dialogue has got this far within its step. Since version 5.
+    Spoken(Stage),
 }
 
 /// The program that has a call at a step of its flow.
@@ -131,6 +135,10 @@ pub enum Action {
     Await(Option<Box<Ended>>),
     /// Ask a feature. Answered by [`IvrResult::Http`], or by [`IvrResult::Failed`] if it is unavailable. Since version 5.
     Feature(super::FeatureRequest),
+    /// Play prompts and listen. Answered by [`IvrResult::Heard`], or as its fallback is. Since version 5.
+    Listen(Box<SpokenTurn>),
+    /// Connect the caller's audio to an outside bot. Answered by [`IvrResult::Http`] when it lets go. Since version 5.
+    Stream(Box<StreamRequest>),
 }
 
 /// One thing to hear.
@@ -186,6 +194,8 @@ pub enum IvrResult {
     /// The caller left a message, under this name. Nodes say [`IvrResult::Finished`]; the centre
     /// gives the name.
     Left { message: String },
+    /// The caller said something. Since version 5.
+    Heard(Box<Utterance>),
 }
 
 /// What comes next for a call.
@@ -221,6 +231,14 @@ pub enum HangUpCause {
     Failure,
 }
 
+impl Action {
+    /// What is done in its place where nobody listens: in writing, and below version 5.
+    #[must_use]
+    pub fn without_speech(self) -> Self {
+        if let Self::Listen(turn) = self { turn.fallback } else { self }
+    }
+}
+
 impl Again {
     /// A call has just come to this program outside.
     pub(super) fn by(service: &ServiceId) -> Self {
@@ -240,7 +258,7 @@ impl Position {
     pub fn control(&self) -> Option<&Control> {
         match &self.again {
             Again::Told(control) => Some(control),
-            Again::First | Again::Invalid | Again::NoInput => None,
+            Again::First | Again::Invalid | Again::NoInput | Again::Spoken(_) => None,
         }
     }
 }

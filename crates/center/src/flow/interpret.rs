@@ -7,10 +7,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    Action, Again, Collect, DIGITS_MAX, Digits, FeatureStep, Flow, HangUpCause, IvrResult, Listen,
-    Menu, MessageStep, Next, Position, Rate, Rated, SCORE_MAX, Step, StepName, Template, Variables,
-    When,
+    Action, Again, Collect, DIGITS_MAX, Digits, FeatureStep, Flow, HangUpCause, HttpStep,
+    IvrResult, Listen, Menu, MessageStep, Next, Position, Rate, Rated, SCORE_MAX, Step, StepName,
+    StreamStep, Template, Variables, When,
     render::{dialable, passes, request, said},
+    speech::{ANNOUNCED, DIALOGUE, Meaning},
 };
 
 /// Steps that one transition may pass. The checker refuses loops that nobody hears, so only a
@@ -64,8 +65,24 @@ pub fn resume(
     context: Context<'_>,
 ) -> Next {
     let ahead = position.ahead.clone();
-    let mut walk = Walk::new(flow, (variables, context), position.answered, ahead);
-    match flow.step(&position.step) {
+    let walk = Walk::new(flow, (variables, context), position.answered, ahead);
+    let result = match flow.speech.as_ref().zip(flow.step(&position.step)) {
+        Some((speech, step)) => match speech.meaning(step, position, result, walk.variables) {
+            Meaning::Keys(result) => result,
+            Meaning::Value(value) => return walk.answered_with(position, Some(value)),
+            Meaning::Invalid => return walk.answered_with(position, None),
+            Meaning::Stay(attempt, stage) => {
+                return walk.without_keys().waits(&position.step, attempt, Again::Spoken(stage));
+            }
+            Meaning::Go(next) => return walk.without_keys().run(next),
+        },
+        None => result,
+    };
+    after_keys(walk, position, result)
+}
+
+fn after_keys(mut walk: Walk<'_>, position: &Position, result: IvrResult) -> Next {
+    match walk.flow.step(&position.step) {
         Some(Step::Play { next, .. } | Step::Music { next, .. }) => {
             walk.ahead = pressed(result).unwrap_or_default();
             walk.skipped.insert(position.step.clone());
@@ -81,11 +98,14 @@ pub fn resume(
             let went = walk.collect(collect, position.attempt, pressed(result));
             walk.goes(&position.step, went)
         }
-        Some(Step::Http(http)) => {
+        Some(
+            Step::Http(HttpStep { save, on_ok: next, on_error, .. })
+            | Step::Stream(StreamStep { save, next, on_error, .. }),
+        ) => {
             let IvrResult::Http { ok: true, fields } = result else {
-                return walk.run(http.on_error.clone());
+                return walk.run(on_error.clone());
             };
-            walk.save(&http.save, fields).run(http.on_ok.clone())
+            walk.save(save, fields).run(next.clone())
         }
         Some(Step::Feature(step)) => walk.after_feature(step, result),
         Some(Step::Record(step)) => match result {
@@ -99,6 +119,7 @@ pub fn resume(
             | IvrResult::Digits { .. }
             | IvrResult::NoInput
             | IvrResult::Http { .. }
+            | IvrResult::Heard(_)
             | IvrResult::Failed { .. } => walk.run(step.on_failure.clone()),
         },
         Some(Step::Service { next, on_error, .. }) => {
@@ -124,7 +145,16 @@ pub fn resume(
 /// The action that a call waits for at `position`, made anew from the same values.
 #[must_use]
 pub fn action_at(flow: &Flow, position: &Position, variables: &Variables) -> Option<Action> {
-    match flow.step(&position.step)? {
+    let step = flow.step(&position.step)?;
+    let keys = action_by_keys(step, position, variables)?;
+    Some(match &flow.speech {
+        Some(speech) => speech.action(step, position, keys, variables),
+        None => keys,
+    })
+}
+
+fn action_by_keys(step: &Step, position: &Position, variables: &Variables) -> Option<Action> {
+    match step {
         Step::Play { prompts, barge_in, .. } => {
             Some(Action::Play { prompts: said(prompts, variables), barge_in: *barge_in })
         }
@@ -140,6 +170,7 @@ pub fn action_at(flow: &Flow, position: &Position, variables: &Variables) -> Opt
         }
         Step::Music { seconds, .. } => Some(Action::Music { ms: seconds.saturating_mul(1_000) }),
         Step::Service { .. } => Some(Action::Await(None)),
+        Step::Stream(step) => Some(Action::Stream(Box::new(step.request(variables)))),
         Step::Answer { .. }
         | Step::Set { .. }
         | Step::Branch { .. }
@@ -167,6 +198,7 @@ fn pressed(result: IvrResult) -> Option<String> {
         | IvrResult::NoInput
         | IvrResult::Http { .. }
         | IvrResult::Failed { .. }
+        | IvrResult::Heard(_)
         | IvrResult::Left { .. } => None,
     }
 }
@@ -178,7 +210,7 @@ fn listening(
     variables: &Variables,
 ) -> Action {
     let mut prompts = match position.again {
-        Again::First | Again::Told(_) => vec![],
+        Again::First | Again::Told(_) | Again::Spoken(_) => vec![],
         Again::Invalid => said(&listen.invalid, variables),
         Again::NoInput => said(&listen.no_input, variables),
     };
@@ -287,7 +319,7 @@ impl<'a> Walk<'a> {
                     holds.map_or(otherwise, |case| &case.next).clone()
                 }
                 Step::Rate(rate) => self.rate(rate),
-                Step::Record(_) => {
+                Step::Record(_) | Step::Stream(_) => {
                     self.ahead.clear(); // What was pressed before is no part of a message.
                     return self.waits(&name, 0, Again::First);
                 }
@@ -323,6 +355,31 @@ impl<'a> Walk<'a> {
         let unavailable =
             step.on_unavailable.as_ref().filter(|_| matches!(result, IvrResult::Failed { .. }));
         self.run(unavailable.unwrap_or(&step.on_failure).clone())
+    }
+
+    /// Keys that were pressed before the caller spoke instead count for nothing.
+    fn without_keys(mut self) -> Self {
+        self.ahead.clear();
+        self
+    }
+
+    /// A menu or a collection was answered in words: with this value, or not understandably.
+    fn answered_with(mut self, position: &Position, value: Option<String>) -> Next {
+        self.ahead.clear();
+        let went = match (self.flow.step(&position.step), value) {
+            (Some(Step::Menu(menu)), value) => {
+                self.choose(menu, position.attempt, value.or(Some(String::new())))
+            }
+            (Some(Step::Collect(collect)), Some(value)) => {
+                self.variables.set(&collect.variable, &value);
+                Went::To(collect.next.clone())
+            }
+            (Some(Step::Collect(collect)), None) => {
+                self.ask_again(&collect.listen, position.attempt, Again::Invalid)
+            }
+            _ => return self.hangs_up(HangUpCause::Failure),
+        };
+        self.goes(&position.step, went)
     }
 
     /// Judges the keys of a menu.
@@ -416,8 +473,13 @@ impl<'a> Walk<'a> {
         let answered = self.answered;
         match step {
             Step::Enqueue { queue, priority, data } => {
+                let has_listened =
+                    self.flow.speech.is_some() && self.variables.get(ANNOUNCED).is_some();
+                let dialogue = self.variables.get(DIALOGUE).filter(|_| has_listened);
+                let dialogue = dialogue.map(|text| (DIALOGUE.to_owned(), text.to_owned()));
                 let data = (data.iter())
                     .map(|(name, text)| (name.clone(), text.render(self.variables)))
+                    .chain(dialogue)
                     .collect();
                 Next::Enqueue { queue: queue.clone(), priority: *priority, data, answered }
             }
@@ -438,6 +500,7 @@ impl<'a> Walk<'a> {
             | Step::Record(_)
             | Step::Music { .. }
             | Step::CallBack { .. }
+            | Step::Stream(_)
             | Step::Service { .. } => self.hangs_up(HangUpCause::Failure),
         }
     }

@@ -18,6 +18,8 @@ mod model;
 mod names;
 mod parse;
 mod render;
+mod speech;
+mod stream;
 mod template;
 #[cfg(test)]
 mod tests;
@@ -38,6 +40,8 @@ pub use model::{
 };
 pub use names::{FlowName, FlowVersion, StepName};
 pub use parse::{FLOW_BYTES_MAX, FlowError, STEPS_MAX, Surroundings};
+pub use speech::{DIALOGUE, Expect, Speech, Spoken, SpokenTurn, Stage, Utterance};
+pub use stream::{StreamRequest, StreamStep};
 pub use template::{Template, TemplateError};
 pub use variables::{
     AGENT, CALLED_NUMBER, CALLER_NAME, CALLER_NUMBER, OF_CONVERSATIONS, QUEUE, QUEUE_POSITION,

@@ -10,9 +10,9 @@ use std::{
 
 use serde::{Deserialize, Serialize};
 
-use super::FeatureStep;
 use super::names::{FlowName, FlowVersion, StepName};
 use super::{DIGITS_MAX, HangUpCause, HttpMethod, Prompt, Template, Variables, render::said};
+use super::{FeatureStep, Speech, StreamStep};
 use crate::ids::ServiceId;
 
 /// A flow that was read and checked.
@@ -26,6 +26,8 @@ pub struct Flow {
     /// The variables that a call begins with, besides those of every call.
     pub variables: BTreeMap<String, String>,
     pub steps: BTreeMap<StepName, Step>,
+    /// How it listens, if it does.
+    pub speech: Option<Speech>,
 }
 
 /// One step.
@@ -64,6 +66,8 @@ pub enum Step {
     Service { service: ServiceId, next: StepName, on_error: StepName },
     /// Ask a feature.
     Feature(FeatureStep),
+    /// Connect the caller's audio to an outside bot.
+    Stream(StreamStep),
 }
 
 /// A prompt before the variables are put in.
@@ -225,6 +229,12 @@ impl Flow {
             .filter_map(|step| if let Step::Feature(step) = step { Some(step) } else { None })
     }
 
+    /// Whether it has a key or a step for speech, which version 4 cannot read.
+    pub(crate) fn has_speech_keys(&self) -> bool {
+        self.speech.as_ref().is_some_and(|speech| speech.is_written)
+            || self.steps.values().any(|step| matches!(step, Step::Stream(_)))
+    }
+
     /// The ids of all queues that it leads to.
     #[must_use]
     pub fn queues(&self) -> BTreeSet<&str> {
@@ -246,6 +256,7 @@ impl Flow {
                 | Step::Rate(_)
                 | Step::Music { .. }
                 | Step::CallBack { .. }
+                | Step::Stream(_)
                 | Step::Service { .. } => None,
             }
         }
@@ -258,6 +269,12 @@ impl Flow {
     pub fn fixed_prompts(&self) -> BTreeSet<Prompt> {
         let fixed: Vec<Say> = (self.steps.values())
             .flat_map(Step::prompts)
+            .chain(
+                self.speech
+                    .iter()
+                    .flat_map(|speech| speech.steps.values())
+                    .flat_map(|step| &step.prompts),
+            )
             .filter(|say| match say {
                 Say::File(_) => true,
                 Say::Text { language, text } | Say::Spell { language, text } => {
@@ -266,7 +283,8 @@ impl Flow {
             })
             .cloned()
             .collect();
-        said(&fixed, &Variables::default()).into_iter().collect()
+        let built_in = self.speech.iter().flat_map(Speech::fixed_prompts);
+        said(&fixed, &Variables::default()).into_iter().chain(built_in).collect()
     }
 }
 
@@ -291,9 +309,18 @@ impl Step {
             }
             Self::Rate(rate) => vec![&rate.next, &rate.on_failure],
             Self::Record(message) => vec![&message.next, &message.on_failure],
-            Self::Service { next, on_error, .. } => vec![next, on_error],
+            Self::Service { next, on_error, .. }
+            | Self::Stream(StreamStep { next, on_error, .. }) => vec![next, on_error],
             Self::Enqueue { .. } | Self::Transfer { .. } | Self::HangUp { .. } => vec![],
         }
+    }
+
+    /// Where a step that asks the caller something leads when it gets no answer.
+    pub(super) fn on_failure(&self) -> Option<&StepName> {
+        if let Self::Menu(Menu { listen, .. }) | Self::Collect(Collect { listen, .. }) = self {
+            return Some(&listen.on_failure);
+        }
+        if let Self::Feature(step) = self { Some(&step.on_failure) } else { None }
     }
 
     /// All prompts of the step, whenever it plays them.
@@ -317,6 +344,7 @@ impl Step {
             | Self::Record(_)
             | Self::Music { .. }
             | Self::CallBack { .. }
+            | Self::Stream(_)
             | Self::Service { .. } => vec![],
         }
     }

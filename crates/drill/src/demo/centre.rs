@@ -61,6 +61,7 @@ pub(super) fn write(
     places: &[Place],
     (phones, trunk): (&[SocketAddr], SocketAddr),
     solution: Option<Solution>,
+    speech_models: Option<&Path>,
 ) -> io::Result<Vec<PathBuf>> {
     fs::create_dir_all(folder.join("flows"))?;
     let service = match solution {
@@ -74,10 +75,13 @@ pub(super) fn write(
     let shared = played.centre.replace(solutions::SERVICE, &service);
     let shared = shared.replace(trunk::SHIPPED_ADDRESS, &trunk.to_string());
     let colleagues = colleagues(solution, phones);
+    let speech = speech_models
+        .map(|models| format!("[speech]\nmodels = {models:?}\n\n"))
+        .unwrap_or_default();
     let file = |node: usize| {
         let file = folder.join(format!("node{}.toml", node + 1));
         let own = own(folder, places, node);
-        fs::write(&file, format!("{own}{shared}\n{colleagues}")).map(|()| file)
+        fs::write(&file, format!("{own}{speech}{shared}\n{colleagues}")).map(|()| file)
     };
     (0..places.len()).map(file).collect()
 }
@@ -147,7 +151,10 @@ mod tests {
         let phones = vec!["127.0.0.1:9".parse().unwrap(); Cast::staff(None).count()];
         for count in [1, 3] {
             let places = places(Ipv4Addr::LOCALHOST, count).unwrap();
-            for file in write(folder.path(), &places, (&phones, phones[0]), None).unwrap() {
+            for file in
+                write(folder.path(), &places, (&phones, phones[0]), None, Some(folder.path()))
+                    .unwrap()
+            {
                 let config = Config::load(&file).unwrap_or_else(|error| panic!("{error}"));
                 assert_eq!(config.agent.len(), phones.len() + 6);
                 assert_eq!(config.moves_addresses(), count > 1);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
@@ -41,7 +41,7 @@ const RESTS: Duration = Duration::from_secs(20);
 const UNWATCHED_MAX: Duration = Duration::from_secs(600);
 
 /// What is to be played.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct Order {
     /// The address of the first node, on the loopback.
     pub at: Ipv4Addr,
@@ -51,6 +51,8 @@ pub struct Order {
     pub beside: bool,
     /// In place of the small shop.
     pub solution: Option<Solution>,
+    /// The folder of the speech models, if any are installed.
+    pub speech_models: Option<PathBuf>,
 }
 
 /// Refuses to play where real calls were taken: at the centre with this data directory.
@@ -92,7 +94,13 @@ async fn in_folder(
     let colleagues = AtWork::all(order.solution, IpAddr::V4(order.at))?;
     let phones: Vec<SocketAddr> = colleagues.iter().map(AtWork::phone).collect::<Result<_, _>>()?;
     let trunk = Trunk::new(Cast::of(order.solution), IpAddr::V4(order.at))?;
-    let configs = centre::write(folder, &places, (&phones, trunk.address()?), order.solution)?;
+    let configs = centre::write(
+        folder,
+        &places,
+        (&phones, trunk.address()?),
+        order.solution,
+        order.speech_models.as_deref(),
+    )?;
     let mut ended = std::pin::pin!(told_to_end(order.beside));
     let data: Vec<_> = (0..places.len()).map(|node| centre::data(folder, node)).collect();
     let mut past =

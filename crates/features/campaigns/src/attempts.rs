@@ -171,7 +171,8 @@ fn flow_answers(
     lead: Option<&CampaignLead>,
 ) -> Vec<(String, String)> {
     let answer = |(name, value): &(String, String)| {
-        let is_given = ["caller_number", "caller_name", "called_number"].contains(&name.as_str())
+        let is_given = ["caller_number", "caller_name", "called_number", "announced", "heard"]
+            .contains(&name.as_str())
             || name.starts_with(texts::VARIABLE_PREFIX)
             || lead.is_none_or(|lead| lead.fields.get(name) == Some(value));
         let own = (settings.flow.is_some() && !is_given).then_some(name.as_str());

@@ -1,4 +1,7 @@
-//! The flows that a campaign's texts and questions make. Key 9 puts the listener on the do-not-call list.
+//! The flows that a campaign's texts and questions make. Key 9, or "do not call me", puts the listener on the do-not-call
+//! list. A question is answered by its key or by the name of its answer.
+
+use std::collections::BTreeSet;
 
 use serde_json::{Map, Value, json};
 use tandem_center::dialer::{FlowSource, TERMS_BYTES_MAX};
@@ -15,6 +18,9 @@ pub(crate) const OPT_OUT: &str = "do_not_call";
 /// Keeps the names of questions apart from the variables that every flow has.
 pub(crate) const ANSWER_PREFIX: &str = "answer_";
 
+/// The answer that is kept when somebody asks for a person.
+pub(crate) const ASKED_FOR_PERSON: &str = "asked_for_person";
+
 /// What the terms of a campaign need besides its flows.
 const OTHER_TERMS_BYTES: usize = 8 << 10;
 
@@ -30,7 +36,16 @@ fn said<'a>(settings: &CampaignSettings, english: &'a str, chinese: &'a str) -> 
 /// A flow that begins with the step `say`.
 fn source(settings: &CampaignSettings, name: &str, mut steps: Steps) -> FlowSource {
     steps.insert("end".into(), json!({ "do": "hang_up" }));
-    let flow = json!({ "start": "say", "language": settings.language, "variables": declarations(settings), "steps": steps });
+    let (listens, has_person) = (steps.contains_key("opt_out"), steps.contains_key("person"));
+    let mut flow = json!({ "start": "say", "language": settings.language, "variables": declarations(settings), "steps": steps });
+    if listens {
+        flow["do_not_call"] = json!("opt_out");
+        // The apology for an abandoned call is no dialogue, and has to begin at once.
+        flow["announce"] = json!(has_person);
+    }
+    if has_person {
+        flow["person"] = json!("person");
+    }
     let text = toml::to_string(&flow).expect("tables, texts and small numbers have a TOML form");
     FlowSource { name: format!("campaign-{name}").into(), text: Some(text.into()) }
 }
@@ -46,6 +61,7 @@ fn with_opt_out(settings: &CampaignSettings, text: &str, next: &str) -> Steps {
         said(settings, "We will not call you again. Goodbye.", "我们不会再给您来电，再见。");
     let say = json!({
         "do": "menu", "prompts": [template(text), offer], "choices": { "9": "opt_out" },
+        "phrases": { "9": [said(settings, "no more calls", "不想再接")] },
         "retries": 0, "first_digit_ms": 3_000, "on_failure": next,
     });
     Steps::from_iter([
@@ -54,7 +70,10 @@ fn with_opt_out(settings: &CampaignSettings, text: &str, next: &str) -> Steps {
             "opt_out".into(),
             json!({ "do": "set", "variables": { OPT_OUT: "yes" }, "next": "opted_out" }),
         ),
-        ("opted_out".into(), json!({ "do": "play", "prompts": confirmed, "next": "end" })),
+        (
+            "opted_out".into(),
+            json!({ "do": "play", "prompts": confirmed, "barge_in": false, "next": "end" }),
+        ),
     ])
 }
 
@@ -109,15 +128,59 @@ pub(crate) fn agentless(settings: &CampaignSettings) -> Option<FlowSource> {
             json!({
                 "do": "collect", "prompts": prompts, "variable": variable, "digits_max": question.digits,
                 "retries": 1, "next": next, "on_failure": next,
+                "speech": "digits", "read_back": question.digits > 1,
             })
         } else {
-            json!({ "do": "menu", "prompts": prompts, "choices": choices, "retries": 1, "on_failure": next })
+            let phrases = phrases(&question.choices);
+            json!({ "do": "menu", "prompts": prompts, "choices": choices, "phrases": phrases, "retries": 1, "on_failure": next })
         };
         steps.insert(step(at), ask);
     }
     let thanks = said(settings, "Thank you. Goodbye.", "谢谢，再见。");
     steps.insert("thanks".into(), json!({ "do": "play", "prompts": thanks, "next": "end" }));
+    steps.extend(asking_for_person(settings));
     Some(source(settings, "agentless", steps))
+}
+
+/// Each answer's name, where it has words and no earlier answer has the same.
+fn phrases<'a, K: ToString + 'a>(
+    choices: impl IntoIterator<Item = (&'a K, &'a String)>,
+) -> Map<String, Value> {
+    let mut known = BTreeSet::new();
+    (choices.into_iter())
+        .filter(|(_, name)| {
+            name.chars().any(char::is_alphanumeric) && known.insert(name.trim().to_lowercase())
+        })
+        .map(|(key, name)| (key.to_string(), json!([name])))
+        .collect()
+}
+
+/// The wish is kept as an answer, which hands the lead to an agent if the campaign hands over any.
+fn asking_for_person(settings: &CampaignSettings) -> [(String, Value); 2] {
+    let reply = if settings.handover.is_used() {
+        said(
+            settings,
+            "We will ask an agent to call you back. Goodbye.",
+            "我们会请坐席给您回电，再见。",
+        )
+    } else {
+        said(
+            settings,
+            "Sorry, no agent can take this call. Goodbye.",
+            "很抱歉，本次通话无法转接坐席，再见。",
+        )
+    };
+    let variable = format!("{ANSWER_PREFIX}{ASKED_FOR_PERSON}");
+    [
+        (
+            "person".into(),
+            json!({ "do": "set", "variables": { variable: "yes" }, "next": "no_person" }),
+        ),
+        (
+            "no_person".into(),
+            json!({ "do": "play", "prompts": reply, "barge_in": false, "next": "end" }),
+        ),
+    ]
 }
 
 /// Whether the centre will take all flows of these settings.
@@ -141,4 +204,51 @@ pub(crate) fn check(settings: &CampaignSettings) -> Result<(), ErrorBody> {
     ensure(bytes <= TERMS_BYTES_MAX, || {
         errors::campaign_text_too_long("questions", TERMS_BYTES_MAX / 8)
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_center::flow::{Action, Context, IvrResult, Next, Variables, resume, start};
+
+    use super::*;
+
+    /// The variables after a listener has let the message pass, and said these things.
+    fn after(words: &[&str]) -> Variables {
+        let settings = serde_json::from_value(json!({
+            "name": "Survey", "mode": "agentless", "message": "Two questions.",
+            "questions": [
+                { "name": "service", "text": "How was it?", "choices": { "1": "Good", "2": "Poor", "3": "poor", "4": "?" } },
+                { "name": "score", "text": "From 1 to 5?", "digits": 1 },
+            ],
+        }));
+        let flow =
+            Flow::parse("survey", &agentless(&settings.unwrap()).unwrap().text.unwrap()).unwrap();
+        let mut variables = Variables::default();
+        let mut next =
+            start(&flow, &mut variables, Context { open: &|_| true, rated: &mut vec![] });
+        for words in [None].into_iter().chain(words.iter().map(Some)) {
+            let Next::Act(position, Action::Listen(turn)) = &next else { panic!("{next:?}") };
+            let result = words
+                .map_or(IvrResult::NoInput, |words| IvrResult::Heard(Box::new(turn.typed(words))));
+            next = resume(
+                &flow,
+                position,
+                result,
+                &mut variables,
+                Context { open: &|_| true, rated: &mut vec![] },
+            );
+        }
+        variables
+    }
+
+    #[test]
+    fn answers_an_opt_out_and_the_wish_for_a_person_can_be_spoken() {
+        let answered = after(&["Rather poor", "4"]);
+        assert_eq!(
+            (answered.get("answer_service"), answered.get("answer_score")),
+            (Some("Poor"), Some("4"))
+        );
+        assert_eq!(after(&["Good", "Please do not call me again"]).get(OPT_OUT), Some("yes"));
+        assert_eq!(after(&["I want a person"]).get("answer_asked_for_person"), Some("yes"));
+    }
 }

@@ -14,6 +14,7 @@ use tandem_store::{Failure, Transaction, all};
 
 use crate::campaign::{self, Campaign};
 use crate::checks::{few, fits, within};
+use crate::flows::ASKED_FOR_PERSON;
 use crate::leads::{self, LeadState};
 use crate::outcome::CampaignOutcome;
 use crate::picking::{self, Picked};
@@ -85,9 +86,11 @@ impl CampaignHandover {
                 || one.parse::<u64>().is_ok_and(|number| other.parse::<u64>() == Ok(number))
         };
         let (question, answer) = given.iter().find(|(question, answer)| {
-            self.answers
-                .get(*question)
-                .is_some_and(|all| all.iter().any(|one| is_same(one, answer)))
+            *question == ASKED_FOR_PERSON && self.is_used()
+                || self
+                    .answers
+                    .get(*question)
+                    .is_some_and(|all| all.iter().any(|one| is_same(one, answer)))
         })?;
         Some(LeadHandover {
             outcome,

@@ -132,6 +132,9 @@ impl Service for Conversations {
     }
 
     fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
+        if step.request.operation == Operation::Bot {
+            return Some(Box::pin(workers::voice_bot::answer(node, step)));
+        }
         (step.request.operation == Operation::Notify)
             .then(|| Box::pin(workers::notify(node, step)) as _)
     }

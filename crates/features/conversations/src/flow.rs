@@ -165,7 +165,9 @@ impl FlowRun<'_, '_> {
         if !self.may_speak {
             return self.enqueue();
         }
-        match flow::action_at(flow, position, &self.work.lifecycle.variables) {
+        match flow::action_at(flow, position, &self.work.lifecycle.variables)
+            .map(Action::without_speech)
+        {
             Some(Action::Collect { prompts, .. }) => {
                 let clicked = choices(&written(&prompts))
                     .into_iter()
@@ -205,7 +207,7 @@ impl FlowRun<'_, '_> {
     fn follow(&mut self, flow: &Flow, mut next: Next) -> Step {
         for _ in 0..STEPS_MAX {
             let (position, action) = match next {
-                Next::Act(position, action) => (position, action),
+                Next::Act(position, action) => (position, action.without_speech()),
                 Next::Enqueue { queue, priority, data, .. } => {
                     (self.work.it.queue, self.work.it.priority) = (Some(queue), priority);
                     self.work.it.data.extend(data);
@@ -225,7 +227,7 @@ impl FlowRun<'_, '_> {
                     IvrResult::Finished
                 }
                 Action::Music { .. } => IvrResult::Finished,
-                Action::Await(_) => {
+                Action::Await(_) | Action::Stream(_) | Action::Listen(_) => {
                     IvrResult::Failed { reason: "a program controls calls only".to_owned() }
                 }
                 Action::Record { queue, .. } => {

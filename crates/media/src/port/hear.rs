@@ -158,7 +158,7 @@ impl Port {
 
     /// Whether [`Port::handle_pcm`] needs what [`Port::decode`] gives at 8 kHz.
     pub fn needs_samples(&self) -> bool {
-        self.listens_for_tones() || self.is_detecting()
+        self.listens_for_tones() || self.is_detecting() || self.plan.streams
     }
 
     /// Whether the port listens for keys in the audio.

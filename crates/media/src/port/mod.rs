@@ -11,6 +11,7 @@
 
 mod detection;
 mod early;
+mod feed;
 mod hear;
 mod plan;
 mod playing;
@@ -22,6 +23,7 @@ use std::collections::VecDeque;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
+pub use feed::Feed;
 pub use hear::{Heard, Refused, What};
 pub use plan::{
     CodecSpec, Direction, EventSpec, Format, PortKey, PortPlan, PortState, RecordTap, SendDigits,

@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use super::feed::Feed;
 use crate::answer_detection::Awaited;
 use crate::clip::Clip;
 use crate::codec::CodecKind;
@@ -56,6 +57,10 @@ pub struct PortPlan {
     pub hears_tones: bool,
     /// Whether to find out who has answered. The detector starts afresh whenever this changes.
     pub detects: Option<Awaited>,
+    /// Whether the call is given the samples of what the peer says.
+    pub streams: bool,
+    /// Whether clips are played quietly, because the peer has begun to speak.
+    pub lowered: bool,
     /// After how long a silence of the peer the call is told, again and again.
     pub patience: Option<Duration>,
     /// Where what the peer says is recorded.
@@ -80,6 +85,8 @@ impl PortPlan {
             speaks_in: None,
             hears_tones: false,
             detects: None,
+            streams: false,
+            lowered: false,
             patience: None,
             record: None,
             digits: None,
@@ -128,6 +135,7 @@ impl PortPlan {
             | Source::Relay(_)
             | Source::Early { .. }
             | Source::Play { .. }
+            | Source::Live(_)
             | Source::Echo => self.speaks_in,
         }
     }
@@ -201,6 +209,8 @@ pub enum Source {
         /// Where to begin, in milliseconds from the start of the first clip.
         from_ms: u64,
     },
+    /// Audio that arrives while it is played; silence when there is none.
+    Live(Feed),
     /// Its own voice.
     Echo,
     /// All other ports that speak in a conference, but for some.
@@ -231,7 +241,7 @@ impl Source {
         match self {
             Self::Play { clips, repeat, .. } => Some((clips, *repeat)),
             Self::Early { ringback, .. } => Some((std::slice::from_ref(ringback), true)),
-            Self::Silence | Self::Relay(_) | Self::Echo | Self::Mix { .. } => None,
+            Self::Silence | Self::Relay(_) | Self::Live(_) | Self::Echo | Self::Mix { .. } => None,
         }
     }
 
@@ -239,7 +249,9 @@ impl Source {
     /// number goes on.
     pub(super) fn differs(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Silence, Self::Silence) | (Self::Echo, Self::Echo) => false,
+            (Self::Silence, Self::Silence)
+            | (Self::Live(_), Self::Live(_))
+            | (Self::Echo, Self::Echo) => false,
             (Self::Relay(one), Self::Relay(other))
             | (Self::Early { from: one, .. }, Self::Early { from: other, .. }) => one != other,
             (Self::Play { seq: one, .. }, Self::Play { seq: other, .. })
@@ -251,6 +263,7 @@ impl Source {
                 | Self::Relay(_)
                 | Self::Early { .. }
                 | Self::Play { .. }
+                | Self::Live(_)
                 | Self::Echo
                 | Self::Mix { .. },
                 _,

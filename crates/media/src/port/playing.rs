@@ -1,9 +1,13 @@
 //! Clips being played: which frame is next.
 
+use super::feed::Feed;
 use super::plan::Source;
 use crate::clip::Clip;
 use crate::codec::{CodecKind, Encoder};
-use crate::frame::{FRAME_MS, Rate};
+use crate::frame::{FRAME_MS, FRAME_SAMPLES_8K, Rate};
+
+/// A lowered clip is divided by this, which is 12 dB.
+const LOWERED_BY: i16 = 4;
 
 /// A position in the clips of a [`Source`]. The default is their beginning.
 #[derive(Debug, Default)]
@@ -16,6 +20,8 @@ pub(super) struct Playing {
     ticks: u8,
     /// For clips that were not prepared for the codec.
     encoder: Option<Encoder>,
+    /// See [`super::PortPlan::lowered`].
+    pub(super) lowered: bool,
 }
 
 /// What a tick of a playing gives.
@@ -31,6 +37,9 @@ pub(super) enum Played {
 
 impl Playing {
     pub(super) fn begin(source: &Source) -> Option<Box<Self>> {
+        if let Source::Live(_) = source {
+            return Some(Box::default());
+        }
         let Source::Play { seq, clips, repeat, from_ms } = source else {
             return None;
         };
@@ -99,14 +108,29 @@ impl Playing {
         if self.frame == 0 {
             self.encoder = None;
         }
-        if let (None, Some(frames)) = (&self.encoder, clip.frames(kind)) {
+        if let (None, Some(frames), false) = (&self.encoder, clip.frames(kind), self.lowered) {
             let frame = frames.get(self.frame)?;
             payload.get_mut(..frame.len())?.copy_from_slice(frame);
             return Some(frame.len());
         }
+        let pcm = clip.pcm_frame(self.frame)?;
+        if self.lowered {
+            let quiet: [i16; FRAME_SAMPLES_8K] =
+                std::array::from_fn(|at| pcm.get(at).map_or(0, |sample| sample / LOWERED_BY));
+            return self.encode(&quiet, kind, payload);
+        }
+        self.encode(pcm, kind, payload)
+    }
+
+    /// The next 20 ms of a feed, into `payload`.
+    pub(super) fn next_live(&mut self, feed: &Feed, kind: CodecKind, payload: &mut [u8]) -> Played {
+        self.encode(&feed.take_frame(), kind, payload).map_or(Played::Nothing, Played::Frame)
+    }
+
+    fn encode(&mut self, pcm: &[i16], kind: CodecKind, payload: &mut [u8]) -> Option<usize> {
         if self.encoder.as_ref().is_none_or(|encoder| encoder.kind() != kind) {
             self.encoder = Encoder::new(kind, Rate::Khz8).ok();
         }
-        self.encoder.as_mut()?.encode(clip.pcm_frame(self.frame)?, payload).ok()
+        self.encoder.as_mut()?.encode(pcm, payload).ok()
     }
 }

@@ -123,12 +123,19 @@ impl Port {
             return self.say(bytes, FRAME_MS, room, now);
         }
         self.choose_ringback(now);
-        let (clips, repeat) = self.plan.source.clips()?;
         let playing = self.playing.as_mut()?;
+        playing.lowered = self.plan.lowered;
         let frames = playing.wait(self.plan.codec.frames_in_packet())?;
         let mut filled = 0;
         for _ in 0..frames {
-            match playing.next(clips, repeat, self.plan.codec.kind, &mut payload[filled..]) {
+            let (kind, payload) = (self.plan.codec.kind, &mut payload[filled..]);
+            let played = if let Source::Live(feed) = &self.plan.source {
+                playing.next_live(feed, kind, payload)
+            } else {
+                let (clips, repeat) = self.plan.source.clips()?;
+                playing.next(clips, repeat, kind, payload)
+            };
+            match played {
                 Played::Frame(bytes) => filled += bytes,
                 Played::Over(seq) => {
                     self.outputs.push_back(Output::Played(seq));

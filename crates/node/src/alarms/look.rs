@@ -75,6 +75,7 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
     let purge =
         node.purge_failure.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone();
     found.extend(purge.map(|why| own(Kind::ErasurePending, why)));
+    found.extend(node.speech.failures().map(|why| own(Kind::SpeechEngineFailed, why)));
     let of_files = crate::files::problems(node, &mut before.copied);
     found.extend(of_files.into_iter().map(|(kind, detail)| own(kind, detail)));
     let verdicts = node.prober.verdicts().into_iter();

@@ -42,6 +42,9 @@ pub trait Service: Data {
         None
     }
 
+    /// Something was said in a recorded call on this node. It must not block.
+    fn transcribed(&self, _node: &Arc<Node>, _line: &crate::speech::Line) {}
+
     /// Makes one attempt at a delivery of the outbox, unless that is a webhook for a partner.
     fn deliver(
         &self,

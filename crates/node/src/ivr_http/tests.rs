@@ -194,6 +194,7 @@ impl Request {
             | IvrResult::Digits { .. }
             | IvrResult::NoInput
             | IvrResult::Failed { .. }
+            | IvrResult::Heard(_)
             | IvrResult::Left { .. } => panic!("no result of a request"),
         }
     }

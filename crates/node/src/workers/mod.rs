@@ -79,6 +79,7 @@ const OWN: &[Worker] = &[
         Box::pin(crate::files::maintain_recordings(node))
     }),
     Worker::new("prompts", Place::Serving, |node| Box::pin(uploaded_prompts::follow(node))),
+    Worker::new("speech", Place::Serving, |node| Box::pin(crate::speech::supervise(node))),
     Worker::new("file-migration", Place::Serving, |node| {
         Box::pin(crate::attachments::start_migrations(node))
     }),

@@ -39,6 +39,7 @@ pub mod sections;
 pub mod services;
 pub mod shared;
 pub mod sip;
+pub mod speech;
 pub mod spoken;
 mod templates;
 pub mod trunk;
@@ -67,10 +68,11 @@ use media::{BrowserPhone, Media};
 use object_store::ObjectStore;
 use orders::{OrderType, Partner, Unit};
 use sections::{
-    Alarms, Cluster, Flows, Limits, Log, MemberRole, Node, Prompts, Recording, Records, Speech,
+    Alarms, Cluster, Flows, Limits, Log, MemberRole, Node, Prompts, Recording, Records,
 };
 use services::Service;
 use sip::Sip;
+use speech::Speech;
 use trunk::Trunk;
 use types::{Name, Secret};
 
@@ -112,7 +114,7 @@ pub struct Config {
     pub flows: Flows,
     /// Recorded prompts.
     pub prompts: Prompts,
-    /// Speech synthesis.
+    /// Speech synthesis and recognition.
     pub speech: Speech,
     /// A language model behind the bot.
     pub model: Model,

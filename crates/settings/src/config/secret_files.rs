@@ -10,6 +10,7 @@ use argon2::PasswordHash;
 use super::Config;
 use super::check::Whole;
 use super::sections::Cluster;
+use super::speech::Speech;
 use super::types::Secret;
 
 /// A secret that several machines share must not be guessable: 16 bytes are 128 bits if random.
@@ -83,9 +84,26 @@ impl Whole<'_> {
         }
         let (model, place) = (&mut config.model, ("model", None, "secret_file"));
         self.secret(place, folder, model.secret_file.as_deref(), &mut model.secret);
+        self.read_secrets_of_speech(&mut config.speech, folder);
         for (index, trunk) in config.trunk.iter_mut().enumerate() {
             let place = ("trunk", Some(index), "password_file");
             self.secret(place, folder, trunk.password_file.as_deref(), &mut trunk.password);
+        }
+    }
+
+    fn read_secrets_of_speech(&mut self, speech: &mut Speech, folder: Option<&Path>) {
+        let Speech { token, token_file, recognizer, synthesizer, .. } = speech;
+        for (section, key, file, secret) in [
+            ("speech", "token_file", &*token_file, token),
+            ("speech.recognizer", "secret_file", &recognizer.secret_file, &mut recognizer.secret),
+            (
+                "speech.synthesizer",
+                "secret_file",
+                &synthesizer.secret_file,
+                &mut synthesizer.secret,
+            ),
+        ] {
+            self.secret((section, None, key), folder, file.as_deref(), secret);
         }
     }
 

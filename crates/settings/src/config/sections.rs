@@ -3,7 +3,6 @@
 //! Inputs (flows, prompts, music, secrets) with a relative path are looked up from the folder of
 //! the configuration file; outputs (data, recordings, caches) from the working directory.
 
-use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
@@ -214,29 +213,6 @@ pub struct Prompts {
 impl Default for Prompts {
     fn default() -> Self {
         Self { directory: PathBuf::from("prompts") }
-    }
-}
-
-/// Speech synthesis for prompts that are given as text.
-#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
-#[serde(deny_unknown_fields, default)]
-pub struct Speech {
-    /// The program that speaks; looked up in PATH.
-    pub command: PathBuf,
-    /// The voice for each language that flows name.
-    pub voices: BTreeMap<String, String>,
-    /// The most that spoken prompts may take in `node.data`/speech; the oldest go first.
-    pub cache_mb_max: Megabytes,
-}
-
-impl Default for Speech {
-    fn default() -> Self {
-        let voices = [("en", "en-us"), ("zh", "cmn-latn-pinyin")];
-        Self {
-            command: PathBuf::from("espeak-ng"),
-            voices: voices.map(|(language, voice)| (language.into(), voice.into())).into(),
-            cache_mb_max: Megabytes::of::<256>(),
-        }
     }
 }
 

@@ -84,6 +84,14 @@ pub enum ValueError {
         /// What the file says.
         value: String,
     },
+    /// Neither a web service nor a Wyoming server.
+    #[error(
+        "{value:?} is not the address of an engine: http://host/…, https://host/… or tcp://host:port"
+    )]
+    NotAnEngineUrl {
+        /// What the file says.
+        value: String,
+    },
     /// Not where requests come from.
     #[error(
         "{value:?} is no address: 192.0.2.1, 192.0.2.1:5060, [2001:db8::1]:5060 or 192.0.2.0/24"
@@ -199,6 +207,9 @@ bounded!(
 bounded!(
     /// Threads that move packets.
     MediaThreads: u16, 1..=64, " threads");
+bounded!(
+    /// Threads that recognise speech.
+    SpeechThreads: u16, 1..=64, " threads");
 bounded!(
     /// Milliseconds of one Raft tick.
     TickMs: u64, 5..=1_000, " ms");
@@ -477,6 +488,16 @@ text!(
     }, NotAnHttpUrl);
 
 text!(
+    /// Where a speech engine is.
+    EngineUrl, "^(https?|tcp)://[^\\s]{1,2000}$", |value| {
+        value.len() <= 2_000
+            && reqwest::Url::parse(value).is_ok_and(|url| match url.scheme() {
+                "tcp" => url.has_host() && url.port().is_some(),
+                scheme => ["http", "https"].contains(&scheme) && url.has_host(),
+            })
+    }, NotAnEngineUrl);
+
+text!(
     /// A place whose time counts.
     ZoneName, "^[A-Za-z0-9/_+-]{1,64}$", |value| value.len() <= 64 && Zones::latest().has(value),
     NotAZone);
@@ -534,50 +555,4 @@ impl JsonSchema for Secret {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_number_outside_its_limits_is_refused_with_both_limits() {
-        let error = RingSeconds::try_from(1).unwrap_err();
-        assert_eq!(error.to_string(), "1 is outside 3 to 300 seconds");
-        assert_eq!(RingSeconds::try_from(15).unwrap(), RingSeconds::of::<15>());
-        assert_eq!(
-            RingSeconds::try_from(-1).unwrap_err().to_string().split(' ').next(),
-            Some("-1")
-        );
-    }
-
-    #[test]
-    fn a_secret_prints_dots() {
-        assert_eq!(format!("{:?}", Secret::new("hunter2")), "Secret(…)");
-    }
-
-    #[test]
-    fn names_numbers_patterns_and_uris_are_checked() {
-        for good in ["ana", "agent001", "a.b-c_d"] {
-            assert!(good.parse::<Name>().is_ok(), "{good}");
-        }
-        for bad in ["", "a b", "ä", "a/b", &"x".repeat(65)] {
-            assert!(bad.parse::<Name>().is_err(), "{bad}");
-        }
-        for good in ["sip:x@127.0.0.1:5070", "sip:127.0.0.1", "sips:a@b", "sip:a@[::1]:5060"] {
-            assert!(good.parse::<SipUri>().is_ok(), "{good}");
-        }
-        for bad in ["", "sip:", "tel:1", "sip:a@", "sip:@b", "sip:a b@c", "sip:<a@b>"] {
-            assert!(bad.parse::<SipUri>().is_err(), "{bad}");
-        }
-        for good in ["http://127.0.0.1:9/x?y=1", "https://alarms.example"] {
-            assert!(good.parse::<HttpUrl>().is_ok(), "{good}");
-        }
-        for bad in ["", "http://", "ftp://x", "alarms.example", "http://a b"] {
-            assert!(bad.parse::<HttpUrl>().is_err(), "{bad}");
-        }
-        for good in ["*", "+49*", "1000"] {
-            assert!(good.parse::<Pattern>().is_ok(), "{good}");
-        }
-        for bad in ["", "*1", "1*2", "**", "a b"] {
-            assert!(bad.parse::<Pattern>().is_err(), "{bad}");
-        }
-    }
-}
+mod tests;

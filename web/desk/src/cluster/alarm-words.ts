@@ -233,6 +233,13 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
       "无法读取新号码，或无法回写结果。请打开该活动的名单查看错误。",
     ],
   ],
+  "speech-engine-failed": [
+    ["A speech engine is failing", "语音引擎出现故障"],
+    [
+      "Callers use keys or hear a simpler voice, and live transcripts have gaps. No call is lost.",
+      "来电者将改用按键或听到较简单的合成语音，实时转写会有缺失。通话不受影响。",
+    ],
+  ],
   "callers-wait": [
     ["Callers are waiting too long", "来电排队过久"],
     [

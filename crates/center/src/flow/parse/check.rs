@@ -108,6 +108,7 @@ fn is_heard(step: &ReadStep<'_>) -> bool {
                 | Kind::Music
                 | Kind::Ask
                 | Kind::Bot
+                | Kind::Stream
         )
     )
 }

@@ -1,5 +1,5 @@
-//! The steps `customer`, `order`, `notify`, `ask` and `bot`, each read as a [`FeatureStep`]. The last two need a customer who
-//! writes, and fail in a call.
+//! The steps `customer`, `order`, `notify`, `ask` and `bot`, each read as a [`FeatureStep`]. `ask` needs a customer who
+//! writes, and fails in a call.
 
 use std::collections::BTreeMap;
 

@@ -10,6 +10,7 @@ mod feature;
 mod messages;
 mod nearest;
 mod reader;
+mod speech;
 mod steps;
 #[cfg(test)]
 mod tests;
@@ -79,8 +80,10 @@ fn read(name: &str, text: &str, table: &DeTable<'_>, notes: &Notes<'_>) -> Optio
     }
     let start = top.required("start").and_then(|start| Some((start.at(), start.text()?)));
     let steps = top.required("steps").and_then(|steps| steps.table());
+    let speech = speech::Top::read(&top);
     top.finish();
-    let steps = read_steps(steps?, notes, &language);
+    let mut steps = read_steps(steps?, notes, &language);
+    let speech = speech.speech(&mut steps, &language);
     let is_called = notes.around.called.as_ref().is_some_and(|called| called.contains(name));
     check::check(start, &steps, is_called, notes);
     let steps = steps
@@ -94,6 +97,7 @@ fn read(name: &str, text: &str, table: &DeTable<'_>, notes: &Notes<'_>) -> Optio
         start: start?.1.into(),
         variables,
         steps,
+        speech,
     })
 }
 

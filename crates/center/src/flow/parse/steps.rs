@@ -4,12 +4,12 @@ use std::{cell::RefCell, ops::RangeInclusive};
 
 use toml::de::{DeTable, DeValue};
 
-use super::feature;
 use super::messages;
 use super::reader::{Fields, Notes, Value};
+use super::{feature, speech};
 use crate::flow::{
     Case, Collect, Comparison, DIGITS_MAX, Digits, HangUpCause, HttpMethod, HttpStep, Listen, Menu,
-    MessageStep, Rate, Say, Step, StepName, Template, Test, When, interpret::is_key,
+    MessageStep, Rate, Say, Spoken, Step, StepName, Template, Test, When, interpret::is_key,
 };
 use crate::ids::ServiceId;
 
@@ -59,7 +59,7 @@ const SILENCE_SECONDS_DEFAULT: u32 = 5;
 /// Bytes of a step's name.
 const STEP_NAME_BYTES_MAX: usize = 64;
 
-const KINDS: [(&str, Kind); 20] = [
+const KINDS: [(&str, Kind); 21] = [
     ("answer", Kind::Answer),
     ("play", Kind::Play),
     ("menu", Kind::Menu),
@@ -80,6 +80,7 @@ const KINDS: [(&str, Kind); 20] = [
     ("ask", Kind::Ask),
     ("bot", Kind::Bot),
     ("notify", Kind::Notify),
+    ("stream", Kind::Stream),
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -104,6 +105,7 @@ pub(super) enum Kind {
     Ask,
     Bot,
     Notify,
+    Stream,
 }
 
 /// A step as far as it could be read.
@@ -117,11 +119,13 @@ pub(super) struct ReadStep<'a> {
     pub(super) targets: Vec<(&'a str, usize)>,
     /// Nothing, if something is wrong with it.
     pub(super) step: Option<Step>,
+    /// What it accepts besides keys.
+    pub(super) spoken: Option<Spoken>,
 }
 
 impl<'a> ReadStep<'a> {
     pub(super) fn unreadable(name: &'a str, at: usize) -> Self {
-        Self { name, at, kind: None, targets: vec![], step: None }
+        Self { name, at, kind: None, targets: vec![], step: None, spoken: None }
     }
 }
 
@@ -145,8 +149,11 @@ pub(super) fn read<'a>(
     let reading = Reading { fields, language, targets: RefCell::default() };
     let step = reading.step(kind);
     let Reading { fields, targets, .. } = reading;
+    let spoken = matches!(kind, Kind::Menu | Kind::Collect)
+        .then(|| speech::spoken(&fields, kind, step.as_ref(), language))
+        .flatten();
     fields.finish();
-    ReadStep { name, at, kind: Some(kind), targets: targets.into_inner(), step }
+    ReadStep { name, at, kind: Some(kind), targets: targets.into_inner(), step, spoken }
 }
 
 struct Reading<'a> {
@@ -197,6 +204,9 @@ impl<'a> Reading<'a> {
                 Some(Step::CallBack { number, on_failure })
             }
             Kind::Service => self.service(),
+            Kind::Stream => {
+                speech::stream(&self.fields, [self.target("next"), self.target("on_error")])
+            }
             Kind::Customer | Kind::Order | Kind::Ask | Kind::Bot | Kind::Notify => {
                 let targets = self.target("next").zip(self.target("on_failure"));
                 let may_be_unavailable = !matches!(kind, Kind::Ask | Kind::Bot);

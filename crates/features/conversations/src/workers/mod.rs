@@ -3,6 +3,7 @@
 pub(crate) mod channels;
 pub(crate) mod deliveries;
 pub(crate) mod model;
+pub(crate) mod voice_bot;
 
 use std::sync::Mutex;
 

@@ -12,7 +12,7 @@ use tandem_audio::media_engine::{
 };
 use tandem_audio::recordings::PartId;
 use tandem_center::call::Keys;
-use tandem_center::dialer::{Answerer, Listen};
+use tandem_center::dialer::Answerer;
 use tandem_center::{Direction, Hears, LegNumber, RecordingId, Role, Seen, Wants};
 use tandem_settings::config::trunk::Dtmf;
 use tandem_sip::leg::LegStatus;
@@ -60,7 +60,14 @@ impl State {
                 hears_tones: self.node.in_band_dtmf
                     && agreed.telephone_event.is_none()
                     && self.tones_count(number, wants),
-                detects: wants.listen.filter(|listen| listen.leg == number).map(awaited),
+                detects: wants
+                    .listen
+                    .filter(|listen| listen.leg == number)
+                    .map(|listen| self.awaited(listen.after_screening)),
+                streams: self.transcribed.contains_key(&number)
+                    || self.greeting.stream(number).is_some()
+                    || number == self.served() && self.performer.needs_audio(),
+                lowered: number == self.served() && self.performer.is_interrupted(),
                 patience: self.patience(leg),
                 record: wants
                     .record
@@ -168,7 +175,7 @@ impl State {
 
     /// The caller's side is the left channel, everybody else the right one. What an agent dialled
     /// and transferred keeps the customer on the right.
-    fn tap(&self, recording: &RecordingId, number: LegNumber) -> RecordTap {
+    pub(super) fn tap(&self, recording: &RecordingId, number: LegNumber) -> RecordTap {
         let epoch = self.call.as_ref().map_or(0, |call| call.epoch);
         let is_left = self.call.as_ref().is_none_or(|call| match call.direction {
             Direction::Inbound => number == call.called_back.unwrap_or(LegNumber::FIRST),
@@ -180,10 +187,6 @@ impl State {
         let tells_voice = self.call.as_ref().is_some_and(|call| call.act().is_some());
         RecordTap { path, channel: u8::from(!is_left), epoch, tells_voice }
     }
-}
-
-fn awaited(listen: Listen) -> Awaited {
-    if listen.after_screening { Awaited::AfterScreening } else { Awaited::Answer }
 }
 
 /// The legs that a leg hears at once.

@@ -17,6 +17,7 @@ mod dial_out;
 mod dictation;
 mod events;
 mod failure;
+mod greeting;
 mod hand_over;
 mod invite;
 mod leg;
@@ -26,6 +27,7 @@ mod phones;
 mod progress;
 mod reconcile;
 mod refer;
+mod transcription;
 mod wire;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -69,9 +71,13 @@ pub enum Message {
     /// The state machine refused a command: the state has moved on since it was proposed.
     Rejected(Box<Command>, Rejected),
     /// The prompts of an IVR action are ready to be played.
-    Prompts { seq: u32, clips: Result<Vec<Clip>, String> },
+    Prompts { playing: u64, clips: Result<Vec<Clip>, String> },
     /// An IVR action ended outside the call: a web service has answered.
     ActEnded { seq: u32, result: IvrResult },
+    /// The speech process tells of a turn.
+    Speech { seq: u32, event: Box<tandem_speech_api::Event> },
+    /// The words of a greeting have shown what has answered.
+    Greeting(tandem_audio::media_engine::Verdict),
     /// A digit timer of the IVR, by its generation.
     DigitTimer { generation: u64 },
     /// A timer of a transaction or dialog may be due.
@@ -145,6 +151,8 @@ pub struct State {
     place: Option<StrangersPlace>,
     legs: BTreeMap<LegNumber, LiveLeg>,
     performer: Performer,
+    transcribed: transcription::Transcribed,
+    greeting: greeting::Greeting,
     /// When [`Message::Timer`] will come; an earlier need sets another one.
     timer: Option<Instant>,
     /// The INVITE was refused before the cluster knew of it.
@@ -256,6 +264,8 @@ impl State {
             place: None,
             legs,
             performer,
+            transcribed: BTreeMap::new(),
+            greeting: greeting::Greeting::Ignored,
             timer: None,
             uncommitted_refused: false,
             is_asked: false,
@@ -308,7 +318,9 @@ impl State {
             }
             Message::AnswerKept(number) => self.answer_kept(number),
             Message::InviteKept(number) => self.invite_kept(number),
-            Message::Prompts { seq, clips } => self.prompts_ready(seq, clips),
+            Message::Prompts { playing, clips } => self.prompts_ready(playing, clips),
+            Message::Speech { seq, event } => self.speech(seq, *event),
+            Message::Greeting(verdict) => self.greeting_is(verdict),
             Message::ActEnded { seq, result } => self.act_ended(seq, result),
             Message::DigitTimer { generation } => self.digit_timer(generation),
             Message::Timer => self.timer_due(now),

@@ -4,6 +4,8 @@
 //! next one. Decides nothing: the end of an action is proposed with its number, and the flow goes
 //! on in the state machine.
 
+mod speech;
+
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
@@ -17,6 +19,7 @@ use tandem_center::{LegNumber, Seen, Wants};
 use super::dictation::Dictation;
 use super::{Message, State};
 use crate::features::stored_by_version_4;
+use crate::speech::bot::Bot;
 
 /// Digits kept for the next action of the flow. More are dropped: nobody types that far ahead.
 const DIGITS_AHEAD_MAX: usize = 32;
@@ -43,6 +46,10 @@ pub(super) struct Performer {
     began: Option<Instant>,
     /// When its prompts began.
     played: Option<Instant>,
+    /// How often the prompts of this action have begun again.
+    restarts: u16,
+    /// The turn, while the caller may speak.
+    listener: Option<speech::Listener>,
 }
 
 /// How far the action is.
@@ -58,6 +65,8 @@ enum Stage {
     Collecting { digits: Digits },
     /// A web service is asked.
     Asking,
+    /// The caller talks with an outside bot.
+    Streaming(Bot),
     /// The caller speaks a message.
     Dictating(Dictation),
     /// Music is heard, which any digit ends; the value says so, and no clip is played here.
@@ -86,6 +95,8 @@ impl Default for Performer {
             from_ms: 0,
             began: None,
             played: None,
+            restarts: 0,
+            listener: None,
         }
     }
 }
@@ -105,18 +116,38 @@ impl Performer {
         self.resumes = true;
     }
 
+    /// Names the prompts that are played now.
+    fn playing(&self) -> u64 {
+        u64::from(self.restarts) << 32 | u64::from(self.seq)
+    }
+
+    /// Whether the caller's audio is listened to.
+    pub(super) fn needs_audio(&self) -> bool {
+        self.listener.is_some() || matches!(self.stage, Stage::Streaming(_))
+    }
+
+    /// Whether the caller speaks over prompts that allow it.
+    pub(super) fn is_interrupted(&self) -> bool {
+        self.is_caller_speaking() && matches!(self.stage, Stage::Playing { barge_in: true, .. })
+    }
+
+    fn is_caller_speaking(&self) -> bool {
+        self.listener.as_ref().is_some_and(|listener| listener.speaking > 0)
+    }
+
     /// What the caller hears of the action.
     pub(super) fn source(&self) -> Source {
         match &self.stage {
             Stage::Playing { clips, .. } => Source::Play {
-                seq: self.seq.into(),
+                seq: self.playing(),
                 clips: clips.clone(),
                 repeat: false,
                 from_ms: self.from_ms.into(),
             },
+            Stage::Streaming(bot) => Source::Live(bot.feed.clone()),
             // The tone; then it is silent.
             Stage::Dictating(_) => Source::Play {
-                seq: self.seq.into(),
+                seq: self.playing(),
                 clips: vec![sounds::beep()],
                 repeat: false,
                 from_ms: self.from_ms.into(),
@@ -134,46 +165,37 @@ impl State {
     /// Begins the action that the value names, unless it is under way or done.
     pub(super) fn perform(&mut self, wants: &Wants) {
         let Some(Act { seq, action }) = &wants.act else {
-            self.performer.stage = Stage::Idle;
+            (self.performer.stage, self.performer.listener) = (Stage::Idle, None);
             return;
         };
         if self.performer.seq == *seq {
             return;
         }
-        self.performer.seq = *seq;
+        (self.performer.seq, self.performer.restarts, self.performer.listener) = (*seq, 0, None);
         let resumes = std::mem::take(&mut self.performer.resumes);
         let heard_ms = self.call.as_ref().and_then(|call| call.heard_ms()).unwrap_or(0);
         self.performer.from_ms = if resumes { heard_ms } else { 0 };
         (self.performer.began, self.performer.played) = (Some(Instant::now()), None);
         let from_ms = self.performer.from_ms;
         tracing::debug!(call = %self.id, epoch = self.epoch, seq, resumes, from_ms, "performs");
+        self.begin(*seq, action, resumes);
+    }
+
+    fn begin(&mut self, seq: u32, action: &Action, resumes: bool) {
+        let from_ms = self.performer.from_ms;
         match action {
-            Action::Play { prompts, barge_in } => {
-                // Digits that interrupt this prompt belong to the next action of the flow.
-                let digits = barge_in.then_some(Digits::none());
-                self.prepare(*seq, prompts, digits);
+            Action::Play { prompts, .. } => self.prepare(prompts, Digits::of(action)),
+            Action::Collect { prompts, barge_in, ahead, .. } => {
+                self.performer.typed.insert_str(0, ahead);
+                let ready = !self.performer.typed.is_empty() && *barge_in;
+                self.prepare(if ready { &[] } else { prompts }, Digits::of(action));
             }
-            Action::Collect {
-                prompts,
-                digits_max,
-                terminator,
-                first_ms,
-                inter_ms,
-                barge_in,
-                ahead,
-            } => {
-                let digits = Digits {
-                    max: usize::from(*digits_max),
-                    terminator: *terminator,
-                    first: Duration::from_millis((*first_ms).into()),
-                    inter: Duration::from_millis((*inter_ms).into()),
-                    barge_in: *barge_in,
-                };
-                if !ahead.is_empty() {
-                    self.performer.typed.insert_str(0, ahead);
-                }
-                let ready = !self.performer.typed.is_empty() && digits.barge_in;
-                self.prepare(*seq, if ready { &[] } else { prompts }, Some(digits));
+            Action::Listen(turn) => self.listen(seq, turn, resumes),
+            Action::Stream(request) => {
+                let then = self.begin_asking(seq);
+                self.performer.typed.clear();
+                self.performer.stage =
+                    Stage::Streaming(Bot::connect(self.id, (**request).clone(), resumes, then));
             }
             Action::Music { ms } => {
                 self.performer.stage = Stage::Music;
@@ -183,10 +205,10 @@ impl State {
             }
             Action::Await(ended) => self.await_program(ended.is_none()),
             Action::Feature(request) => {
-                let then = self.begin_asking(*seq);
-                self.node.ask_feature((self.id, *seq), request.clone(), then);
+                let then = self.begin_asking(seq);
+                self.node.ask_feature((self.id, seq), request.clone(), then);
             }
-            Action::Http(request) => self.ask_web_service(*seq, request, resumes),
+            Action::Http(request) => self.ask_web_service(seq, request, resumes),
             Action::Record { terminator, max_ms, silence_ms, queue: _ } => {
                 let is_said = self.call.as_ref().is_some_and(|call| call.has_spoken());
                 let so_far = (self.performer.from_ms, is_said);
@@ -253,22 +275,23 @@ impl State {
         self.report(if message.is_said { IvrResult::Finished } else { IvrResult::NoInput });
     }
 
-    fn prepare(&mut self, seq: u32, prompts: &[Prompt], digits: Option<Digits>) {
+    fn prepare(&mut self, prompts: &[Prompt], digits: Option<Digits>) {
+        let playing = self.performer.playing();
         self.performer.stage = Stage::Preparing { digits };
         if prompts.is_empty() {
-            self.prompts_ready(seq, Ok(Vec::new()));
+            self.prompts_ready(playing, Ok(Vec::new()));
         } else {
             let me = self.me.clone();
             self.node.fetch_prompts(prompts.to_vec(), move |clips| {
-                let _ = me.send_message(Message::Prompts { seq, clips });
+                let _ = me.send_message(Message::Prompts { playing, clips });
             });
         }
     }
 
     /// The prompts are there: play them.
-    pub(super) fn prompts_ready(&mut self, seq: u32, clips: Result<Vec<Clip>, String>) {
+    pub(super) fn prompts_ready(&mut self, playing: u64, clips: Result<Vec<Clip>, String>) {
         let Stage::Preparing { digits } = self.performer.stage else { return };
-        if self.performer.seq != seq {
+        if self.performer.playing() != playing {
             return;
         }
         let clips = clips.unwrap_or_else(|error| {
@@ -317,7 +340,7 @@ impl State {
                 }
             }
             PortEvent::Played { seq, .. } => {
-                if seq == u64::from(self.performer.seq) {
+                if seq == self.performer.playing() {
                     self.prompts_ended();
                 }
             }
@@ -327,6 +350,7 @@ impl State {
                 tracing::error!(call = %self.id, leg = key.leg, "a media port was rebuilt");
             }
             PortEvent::Voice { .. } => self.voice(),
+            PortEvent::Audio { key, pcm } => self.audio(LegNumber(key.leg), &pcm),
             PortEvent::Answered { awaited, verdict, .. } => self.answered_by(awaited, verdict),
             // They go to whoever keeps recordings.
             PortEvent::RecordingBegan { .. } | PortEvent::RecordingEnded { .. } => (),
@@ -339,9 +363,30 @@ impl State {
         }
     }
 
+    fn audio(&mut self, leg: LegNumber, pcm: &[i16]) {
+        self.transcribe_audio(leg, pcm);
+        if let Some(stream) = self.greeting.stream(leg) {
+            stream.send(pcm);
+        }
+        if leg != self.served() {
+            return;
+        }
+        if let Some(listener) = &self.performer.listener {
+            listener.stream.send(pcm);
+        }
+        if let Stage::Streaming(bot) = &self.performer.stage {
+            bot.audio.send(pcm);
+        }
+    }
+
     fn prompts_ended(&mut self) {
         let Stage::Playing { digits, .. } = &self.performer.stage else { return };
         match *digits {
+            // The utterance decides, and its timer runs.
+            Some(digits) if self.performer.is_caller_speaking() => {
+                self.performer.stage = Stage::Collecting { digits };
+                self.refresh_audio();
+            }
             Some(digits) if digits.max > 0 => {
                 self.performer.stage = Stage::Collecting { digits };
                 self.refresh_audio();
@@ -374,12 +419,21 @@ impl State {
         if self.call.as_ref().is_none_or(|call| call.act().is_none()) {
             return;
         }
+        if let Stage::Streaming(bot) = &self.performer.stage {
+            return bot.press(digit);
+        }
+        // Whoever presses a key has chosen keys for this turn.
+        if !matches!(self.performer.stage, Stage::Playing { barge_in: false, .. }) {
+            self.performer.listener = None;
+        }
         if self.performer.typed.len() < DIGITS_AHEAD_MAX {
             self.performer.typed.push(digit);
         }
         match &self.performer.stage {
             Stage::Playing { barge_in: true, .. } => self.prompts_ended(),
-            Stage::Music => self.report_interrupted(),
+            Stage::Music | Stage::Collecting { digits: Digits { max: 0, .. } } => {
+                self.report_interrupted();
+            }
             Stage::Collecting { digits } => {
                 let inter = digits.inter;
                 if !self.take_digits() {
@@ -394,6 +448,7 @@ impl State {
             | Stage::Preparing { .. }
             | Stage::Playing { .. }
             | Stage::Asking
+            | Stage::Streaming(_)
             | Stage::Dictating(_) => (),
         }
     }
@@ -421,7 +476,11 @@ impl State {
                 digits.is_some_and(|digits| digits.max > 0)
             }
             Stage::Collecting { .. } => true,
-            Stage::Idle | Stage::Asking | Stage::Dictating(_) | Stage::Music => false,
+            Stage::Idle
+            | Stage::Asking
+            | Stage::Streaming(_)
+            | Stage::Dictating(_)
+            | Stage::Music => false,
         };
         if gathers && !self.performer.typed.is_empty() {
             let (seq, digits) = (self.performer.seq, self.performer.typed.as_str().into());
@@ -446,7 +505,9 @@ impl State {
                 rest => self.wait_for_digit(rest),
             };
         }
-        if let Stage::Music = self.performer.stage {
+        if self.performer.is_caller_speaking() {
+            self.offer_keys("an utterance had no result in time");
+        } else if let Stage::Music = self.performer.stage {
             self.report_interrupted();
         } else if let Stage::Collecting { .. } = self.performer.stage {
             let typed = std::mem::take(&mut self.performer.typed);
@@ -460,13 +521,15 @@ impl State {
 
     /// A web service has answered, or did not in time.
     pub(super) fn act_ended(&mut self, seq: u32, result: IvrResult) {
-        if self.performer.seq == seq && matches!(self.performer.stage, Stage::Asking) {
+        if self.performer.seq == seq
+            && matches!(self.performer.stage, Stage::Asking | Stage::Streaming(_))
+        {
             self.report(result);
         }
     }
 
     fn report(&mut self, result: IvrResult) {
-        self.performer.stage = Stage::Idle;
+        (self.performer.stage, self.performer.listener) = (Stage::Idle, None);
         self.performer.generation += 1;
         let (call, seq) = (self.id, self.performer.seq);
         self.propose(Seen::Ivr { seq, result }.of(call));
@@ -474,6 +537,18 @@ impl State {
 }
 
 impl Digits {
+    /// The keys that an action takes, if it takes any.
+    fn of(action: &Action) -> Option<Self> {
+        if let &Action::Collect { digits_max, terminator, first_ms, inter_ms, barge_in, .. } =
+            action
+        {
+            let [first, inter] = [first_ms, inter_ms].map(|ms| Duration::from_millis(ms.into()));
+            return Some(Self { max: digits_max.into(), terminator, first, inter, barge_in });
+        }
+        // Digits that interrupt a prompt belong to the next action of the flow.
+        matches!(action, Action::Play { barge_in: true, .. }).then(Self::none)
+    }
+
     /// A prompt that any digit ends, without taking the digit.
     fn none() -> Self {
         let (first, inter) = (Duration::ZERO, Duration::ZERO);

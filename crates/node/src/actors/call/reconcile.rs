@@ -196,6 +196,8 @@ impl State {
             self.end_leg(now, number);
         }
         self.perform(&wants);
+        self.transcribe(&wants);
+        self.listen_to_greeting(&wants);
         self.arrange_audio(&wants);
         if has_ended {
             self.give_up_place();

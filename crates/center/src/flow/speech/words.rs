@@ -1,0 +1,53 @@
+//! What every spoken dialogue says and understands, in English and Chinese.
+
+/// The fixed sentences and phrases of one language.
+#[derive(Debug)]
+pub(super) struct Words {
+    pub(super) notice: &'static str,
+    pub(super) not_understood: &'static str,
+    pub(super) heard: &'static str,
+    pub(super) is_it_right: &'static str,
+    pub(super) ask: &'static str,
+    pub(super) nothing_found: &'static str,
+    pub(super) anything_else: &'static str,
+    pub(super) person: &'static [&'static str],
+    pub(super) do_not_call: &'static [&'static str],
+    pub(super) yes: &'static [&'static str],
+    pub(super) no: &'static [&'static str],
+    pub(super) done: &'static [&'static str],
+}
+
+const ENGLISH: Words = Words {
+    notice: "You are speaking with an automated assistant.",
+    not_understood: "Sorry, I did not understand.",
+    heard: "I heard:",
+    is_it_right: "Is that right? Say yes or press 1. Otherwise say no or press 2.",
+    ask: "What would you like to know?",
+    nothing_found: "Sorry, I have no answer. Please ask in other words, or press 0 for a person.",
+    anything_else: "Do you have another question?",
+    person: &["a person", "a human", "an agent", "operator", "representative", "real person"],
+    do_not_call: &["do not call me", "don't call me", "stop calling", "remove my number"],
+    yes: &["yes", "yeah", "correct", "that's right"],
+    no: &["no", "wrong", "not right"],
+    done: &["no thanks", "no thank you", "that's all", "nothing else", "goodbye"],
+};
+
+const CHINESE: Words = Words {
+    notice: "您好，现在为您服务的是智能语音助手。",
+    not_understood: "抱歉，我没有听清。",
+    heard: "您说的是：",
+    is_it_right: "对吗？正确请说“是的”或按1，不正确请说“不对”或按2。",
+    ask: "请问您想了解什么？",
+    nothing_found: "抱歉，没有找到答案。请换一种说法，或按0转人工。",
+    anything_else: "请问还有其他问题吗？",
+    person: &["转人工", "人工服务", "人工客服", "找客服", "转客服", "找真人"],
+    do_not_call: &["不要再打", "别再打", "别给我打", "不要给我打"],
+    yes: &["是的", "对的", "对", "正确", "没错"],
+    no: &["不是", "不对", "错了", "不正确"],
+    done: &["没有了", "不用了", "没问题了", "再见"],
+};
+
+/// Chinese for `zh` with any region, and otherwise English.
+pub(super) fn of(language: &str) -> &'static Words {
+    if language.starts_with("zh") { &CHINESE } else { &ENGLISH }
+}

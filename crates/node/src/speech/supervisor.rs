@@ -1,0 +1,146 @@
+//! Keeps a speech process running, and `Node::speech` current: our own child, or one on another machine.
+
+use std::convert::Infallible;
+use std::path::Path;
+use std::process::Stdio;
+use std::sync::Weak;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, bail};
+use tandem_audio::speech::{Endpoint, Process};
+use tandem_settings::config::speech::Speech;
+use tandem_settings::config::types::Secret;
+use tandem_speech_api::{STATUS_PATH, Status};
+use tokio::io::{AsyncBufReadExt as _, BufReader};
+use tokio::process::Command;
+use tokio::time::{sleep, timeout};
+
+use crate::node::Node;
+
+const ENGINE: &str = "the speech process";
+
+/// How often the process is asked whether it is there, and how long it may take. Together they bound how long callers talk
+/// to a frozen process. A debug build tolerates more, because tests share their cores.
+const ASK_EVERY: Duration = Duration::from_millis(250);
+const ANSWER_WITHIN: Duration =
+    Duration::from_millis(if cfg!(debug_assertions) { 5_000 } else { 700 });
+
+/// A child that has not answered for this long is killed and started again.
+const SILENT_MAX: Duration = Duration::from_secs(20);
+
+/// How long loading the models may take.
+const START_WITHIN: Duration = Duration::from_secs(180);
+
+/// The pause before a restart doubles up to the second value. A process that has run that long starts afresh.
+const PAUSES: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(60));
+
+pub(crate) async fn supervise(node: Weak<Node>) {
+    let parts = node
+        .upgrade()
+        .map(|node| (node.speech.clone(), node.config.speech.clone(), node.config.speech_models()));
+    let Some((process, config, models)) = parts else { return };
+    let mut pause = PAUSES.0;
+    while node.strong_count() > 0 {
+        let began = Instant::now();
+        let Err(error) = match &config.url {
+            Some(url) => {
+                let token = config.token.clone().unwrap_or_else(|| Secret::new(""));
+                watch(&process, url.as_str().trim_end_matches('/'), token).await
+            }
+            None if models.join("installed.json").exists() => {
+                run_child(&process, &config, &models).await
+            }
+            None => {
+                let is_wanted = config.models.is_some() || config.recognizer.url.is_some();
+                let missing =
+                    || format!("{} has no models: run `tandem speech install`", models.display());
+                process.report(ENGINE, is_wanted.then(missing));
+                sleep(PAUSES.0 * 2).await;
+                continue;
+            }
+        };
+        tracing::error!(
+            error = format!("{error:#}"),
+            "the speech process failed; callers use keys"
+        );
+        process.set(None);
+        process.report(ENGINE, Some(format!("{error:#}")));
+        if began.elapsed() > PAUSES.1 || config.url.is_some() {
+            pause = PAUSES.0;
+        }
+        sleep(pause).await;
+        pause = (pause * 2).min(PAUSES.1);
+    }
+}
+
+/// The child ends when its standard input closes, so it cannot outlive a node that is killed.
+async fn run_child(
+    process: &Process,
+    config: &Speech,
+    models: &Path,
+) -> anyhow::Result<Infallible> {
+    let token = format!("{:032x}", rand::random::<u128>());
+    // This path still names our program after an upgrade has replaced its file.
+    let mut command = Command::new("/proc/self/exe");
+    command.arg0("tandem").args(["speech", "serve", "--with-parent", "--listen", "127.0.0.1:0"]);
+    command.arg("--models").arg(models).args(["--threads", &config.threads.get().to_string()]);
+    let recognizer = &config.recognizer;
+    if let Some(url) = &recognizer.url {
+        command.args(["--recognizer", url.as_str()]);
+        command.args(recognizer.model.iter().flat_map(|model| ["--recognizer-model", model]));
+        command.envs(
+            recognizer.secret.iter().map(|key| ("TANDEM_SPEECH_RECOGNIZER_KEY", key.reveal())),
+        );
+    }
+    command
+        .env("TANDEM_SPEECH_TOKEN", &token)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .kill_on_drop(true);
+    let mut child = command.spawn().context("it cannot be started")?;
+    let _open_while_we_live = child.stdin.take();
+    let mut lines = BufReader::new(child.stdout.take().expect("it is piped")).lines();
+    let first = timeout(START_WITHIN, lines.next_line())
+        .await
+        .context("it did not load its models in time")??;
+    let Some(address) = first.as_deref().and_then(|line| line.strip_prefix("listening on ")) else {
+        bail!("it ended while loading its models; the node's log says why");
+    };
+    let url = format!("http://{address}");
+    tokio::select! {
+        status = child.wait() => bail!("it ended ({})", status?),
+        error = watch(process, &url, Secret::new(&token)) => error,
+    }
+}
+
+/// Returns when the process has been silent for too long.
+async fn watch(process: &Process, url: &str, token: Secret) -> anyhow::Result<Infallible> {
+    let client = reqwest::Client::builder().no_proxy().timeout(ANSWER_WITHIN).build()?;
+    let mut answered = Instant::now();
+    loop {
+        let request = client.get(format!("{url}{STATUS_PATH}")).bearer_auth(token.reveal());
+        match async { request.send().await?.error_for_status()?.json::<Status>().await }.await {
+            Ok(status) => {
+                answered = Instant::now();
+                if process.current().is_none_or(|current| current.status != status) {
+                    tracing::info!(url, ?status, "the speech process is ready");
+                    process.set(Some(Endpoint {
+                        url: url.to_owned(),
+                        token: token.clone(),
+                        status,
+                    }));
+                    process.report(ENGINE, None);
+                }
+            }
+            Err(error) => {
+                let error = anyhow::Error::new(error).context("it does not answer");
+                if answered.elapsed() > SILENT_MAX {
+                    return Err(error);
+                }
+                process.set(None);
+                process.report(ENGINE, Some(format!("{error:#}")));
+            }
+        }
+        sleep(ASK_EVERY).await;
+    }
+}
