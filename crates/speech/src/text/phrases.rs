@@ -83,6 +83,13 @@ impl Menu {
         self.phrases.iter().any(|phrase| phrase.language == language)
     }
 
+    /// Whether two of its phrases mean the same.
+    pub(crate) fn are_related(&self, one: &str, other: &str) -> bool {
+        let [one, other] =
+            [one, other].map(|text| self.phrases.iter().find(|phrase| phrase.text == text));
+        one.zip(other).is_some_and(|(one, other)| one.is_related(other))
+    }
+
     /// With `alone`, the phrase must be what the text is about: "a person, please", but not "how does a person apply".
     pub(crate) fn find(&self, text: &str, alone: bool) -> Found<'_> {
         let (chinese, english) = (words(text, Language::Chinese), words(text, Language::English));

@@ -23,7 +23,7 @@ const SAMPLES_PER_POSITION: usize = 320;
 const HEAD_WIDTH: usize = 64;
 /// Half of the decoder's 448 positions, as in Whisper's own implementation.
 const TEXT_TOKENS_MAX: usize = 224;
-/// Tokens of the phrases that are scored in one run. Each costs about 2 ms with the base model.
+/// Tokens of the phrases that are scored in one run.
 const SCORED_TOKENS_MAX: usize = 64;
 const MASKED: f32 = -1e9;
 
@@ -62,6 +62,12 @@ pub(crate) struct Written {
     pub(crate) confidence: f32,
     /// The model came to an end by itself, and did not go round in circles.
     pub(crate) complete: bool,
+}
+
+pub(crate) struct Score {
+    /// The log-probability of all tokens together.
+    pub(crate) sum: f32,
+    pub(crate) tokens: usize,
 }
 
 /// The result of one run of the decoder.
@@ -142,13 +148,13 @@ impl Encoded<'_> {
         })
     }
 
-    /// The mean log-probability of each phrase and of an ending after it, when the phrases are the prompt.
+    /// Scores each phrase with an ending after it, when the phrases are the prompt.
     /// Only as many are scored as fit into [`SCORED_TOKENS_MAX`], so the likeliest go first.
     pub(crate) fn score(
         &mut self,
         language: Language,
         phrases: &[&str],
-    ) -> anyhow::Result<Vec<f32>> {
+    ) -> anyhow::Result<Vec<Score>> {
         let (space, comma, stop) = match language {
             Language::Chinese => ("", "、", "。"),
             Language::English => (" ", ",", "."),
@@ -193,7 +199,7 @@ impl Encoded<'_> {
             for token in &self.vocabulary.endings {
                 ending += step.score(row, *token)?.exp();
             }
-            scores.push((sum + ending.ln()) / (branch.len() + 1) as f32);
+            scores.push(Score { sum: sum + ending.ln(), tokens: branch.len() + 1 });
         }
         Ok(scores)
     }
