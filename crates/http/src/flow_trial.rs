@@ -19,6 +19,7 @@ use tandem_protocol::words::Role;
 use super::body::json;
 use super::commands::require;
 use super::configuration::DRAFT_BYTES_MAX;
+use super::flow_trial_speech::TrialListening;
 use super::routes::Who;
 use super::shared::Api;
 use crate::errors;
@@ -92,8 +93,8 @@ pub(super) struct TrialPlace {
     pub(super) hears: Vec<TrialPrompt>,
     /// The address of the web service.
     pub(super) url: Option<String>,
-    /// The phrases that the flow listens for, if it listens here.
-    pub(super) phrases: Option<Vec<String>>,
+    /// How the flow listens, if it does here: the parameters of `POST /api/v1/flows/try/speech`.
+    pub(super) listens: Option<TrialListening>,
 }
 
 /// What a flow waits for.
@@ -194,10 +195,10 @@ fn play(flow: &Flow, trial: FlowTrial) -> FlowTrialView {
 }
 
 fn place(position: &Position, action: Action) -> TrialPlace {
-    let mut phrases = None;
+    let mut listens = None;
     let (waits, prompts, url) = match action {
         Action::Listen(turn) => {
-            phrases = Some(turn.phrases);
+            listens = Some(TrialListening::from(&*turn));
             let is_prompt = matches!(turn.fallback, Action::Play { .. });
             (if is_prompt { Waits::Prompts } else { Waits::Keys }, turn.prompts, None)
         }
@@ -214,7 +215,7 @@ fn place(position: &Position, action: Action) -> TrialPlace {
         Prompt::File(text) => TrialPrompt { text, language: None },
         Prompt::Text { language, text } => TrialPrompt { text, language: Some(language) },
     });
-    TrialPlace { step: position.step.to_string(), waits, hears: hears.collect(), url, phrases }
+    TrialPlace { step: position.step.to_string(), waits, hears: hears.collect(), url, listens }
 }
 
 fn result(deed: TrialInput, action: &Action, waits: Option<Waits>) -> IvrResult {

@@ -29,6 +29,7 @@ mod errors;
 pub mod feature;
 mod file_store;
 mod flow_trial;
+mod flow_trial_speech;
 pub mod following;
 mod frames_in;
 mod guests;

@@ -26,6 +26,7 @@ use super::endpoint::{Authorization, Content, Endpoint, delete, get, post, put};
 use super::feature::FeatureList;
 use super::file_store;
 use super::flow_trial::{self, FlowTrial, FlowTrialView};
+use super::flow_trial_speech::{self, TrialListening, TrialSpeech};
 use super::members::{self, MemberView, NewMember, RemovalQuery};
 use super::messages::{self, MessagesQuery};
 use super::nodes::{self, DrainQuery, NodeView};
@@ -416,6 +417,14 @@ const TABLE: &[Endpoint] = &[
     .of_role(Role::Administrator)
     .takes(|schemas| schemas.subschema_for::<FlowTrial>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<FlowTrialView>())),
+    post("/api/v1/flows/try/speech", "Recognises a WAV file of at most 20 seconds and 2 MiB, for a test of a flow", || {
+        web::post().to(flow_trial_speech::recognized)
+    })
+    .named("tryFlowSpeech")
+    .takes_file()
+    .of_role(Role::Administrator)
+    .asks(|schemas| schemas.subschema_for::<TrialListening>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<TrialSpeech>())),
     post("/api/v1/files", "Uploads a file of 25 MiB at most, to be attached within a day", || {
         web::post().to(crate::attachments::upload)
     })

@@ -42,5 +42,6 @@ pub mod speech;
 pub mod strangers;
 pub mod trunks;
 pub mod uploaded_prompts;
+mod voices;
 mod webhook;
 pub mod workers;

@@ -7,6 +7,7 @@ use std::sync::{Mutex, PoisonError, Weak};
 use std::time::Duration;
 
 use prometheus::IntCounter;
+use tandem_audio::speech::Natural;
 use tandem_center::Record;
 use tandem_settings::clock::unix_ms;
 
@@ -36,8 +37,13 @@ impl Node {
         metrics.sip_connections.set(self.sockets.connections() as i64);
         raise(&metrics.sip_dropped_total, self.sockets.dropped());
         let [disk, engine] = self.prompts.spoken();
-        raise(&metrics.prompts_spoken_total.with_label_values(&["disk"]), disk);
-        raise(&metrics.prompts_spoken_total.with_label_values(&["engine"]), engine);
+        let (natural, fallback) =
+            (self.prompts.natural().map_or(0, Natural::rendered), self.prompts.fallbacks());
+        for (source, count) in
+            [("disk", disk), ("engine", engine), ("natural", natural), ("fallback", fallback)]
+        {
+            raise(&metrics.prompts_spoken_total.with_label_values(&[source]), count);
+        }
         if let Some(copier) = &self.history {
             metrics.history_behind_seconds.set(copier.progress().behind().as_secs_f64());
         }

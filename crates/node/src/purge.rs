@@ -1,4 +1,4 @@
-//! After an erasure, removes its traces from this node's disk: files, the search index, the log and the database's free space.
+//! After an erasure, removes its traces from this node's disk: files, spoken texts, the search index, the log and the database's free space.
 //!
 //! The file `purged` says which erasure this node has done that for, so one that was away or restarts catches up.
 
@@ -60,6 +60,7 @@ async fn purge_if_due(node: &Arc<Node>) -> anyhow::Result<Duration> {
         let age = Duration::from_millis(unix_ms().saturating_sub(at.cast_unsigned()));
         node.file_store.delete_erased(hash.parse()?, age).await?;
     }
+    node.prompts.erase().await?;
     if !node.is_witness() {
         let search = Arc::clone(&node.search);
         node.records.ask_within(INDEX_TIMEOUT, move |db| Ok(search.purge(db))).await??;

@@ -14,7 +14,7 @@ use sha2::{Digest as _, Sha256};
 use tandem_audio::media_engine::{Engine, EngineConfig, PortEvent};
 use tandem_audio::recordings::Recordings;
 use tandem_audio::sounds;
-use tandem_audio::speech::{DiskCache, PromptStore, SpeechSynthesizer};
+use tandem_audio::speech::{Process, PromptStore, SpeechSynthesizer};
 use tandem_center::version::OLDEST;
 use tandem_center::{CallId, Directory, HomeId, NodeId};
 use tandem_history::{Copier, Target};
@@ -52,7 +52,7 @@ use crate::ivr_http::IvrHttp;
 use crate::node::Node;
 use crate::own_files::OwnFiles;
 use crate::trunks::Prober;
-use crate::uploaded_prompts;
+use crate::voices;
 
 /// A node that runs.
 #[derive(Debug)]
@@ -90,7 +90,8 @@ impl Running {
         let (handle, replica) = Replica::start(replica_config, machine)?;
         let leases = (handle.lease(), directory_lease.clone());
         let engine = start_engine(&config, leases, Arc::clone(&outlet), Arc::clone(&recordings))?;
-        let prompts = Arc::new(prompts(&config, voice)?);
+        let speech = Process::default();
+        let prompts = Arc::new(voices::prompt_store(&config, voice, &speech)?);
         let (folder, directory) = directory(&config, &prompts);
         let (nonce_key, records) = (nonce_key(&config), Reader::of_node(&config.node.data));
         let node = Arc::new(Node {
@@ -105,7 +106,7 @@ impl Running {
             actors: Default::default(),
             engine,
             prompts,
-            speech: Default::default(),
+            speech,
             web: Arc::new(IvrHttp::new().context("no HTTP client for flows")?),
             in_force: RwLock::new(Arc::new(InForce::of_files(&config, &directory, &metrics)?)),
             metrics,
@@ -337,16 +338,6 @@ fn data_directory(config: &Config) -> anyhow::Result<PathBuf> {
 fn journal(lease: DirectoryLease, data: &Path, id: NodeId) -> anyhow::Result<Journal> {
     Journal::start_under(lease, &data.join("journal"), id.0)
         .context("the journal of the wire cannot be written")
-}
-
-/// The voices: recorded prompts, and the engine for those that are text.
-fn prompts(config: &Config, engine: Arc<dyn SpeechSynthesizer>) -> anyhow::Result<PromptStore> {
-    let cache = config.node.data.join("speech");
-    let bytes_max = config.speech.cache_mb_max.get() << 20;
-    let disk = DiskCache::open(&cache, bytes_max)?;
-    let recorded = config.input(&config.prompts.directory);
-    let uploaded = uploaded_prompts::folder(&config.node.data);
-    Ok(PromptStore::new(recorded, engine, Some(disk)).with_uploaded(uploaded))
 }
 
 /// The directory with the flows that are good; what is wrong with the others is logged with its

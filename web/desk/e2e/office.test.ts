@@ -127,6 +127,37 @@ test("a flow is drawn, tried, published and called", async () => {
   await page.getByRole("cell", { name: "Callers try their line" }).waitFor();
 });
 
+test("a menu is given phrases, and is tried by typing and with the microphone", async () => {
+  const page = await signsIn(await admins.newContext({ viewport: { width: 1600, height: 1400 } }), ONE, "admin");
+  await page.goto(`http://${ONE}/#/flows/demo?step=main_menu`);
+  const [step, trial] = [page.getByTestId("step"), page.getByTestId("trial")];
+  await step.getByText("Speech input").click();
+  await step.getByRole("button", { name: "Add: Phrases" }).click();
+  await step.getByRole("textbox", { name: "Phrases 1", exact: true }).fill("1");
+  await step.getByRole("textbox", { name: "Phrases 1", exact: true }).last().fill("sales, buy something,");
+  await step.getByRole("combobox", { name: "Ask to confirm" }).fill("1,");
+  await page.getByTestId("graph").getByText("“sales” · 1").waitFor();
+  await page.getByRole("switch", { name: "Say that a machine is speaking" }).click();
+
+  await trial.getByRole("button", { name: "Continue" }).click();
+  const says = trial.getByRole("searchbox", { name: "What the caller says" });
+  await says.fill("I want to buy something");
+  await says.press("Enter");
+  await trial.getByText("Is that right?").waitFor();
+  // The recording reaches the node, which has no speech process.
+  await trial.getByRole("button", { name: "Use microphone" }).click();
+  await trial.getByRole("button", { name: "Stop and send" }).click({ delay: 500 });
+  await trial.getByText("recognition is not running").waitFor();
+  expect(await serious(page)).toEqual([]);
+  await says.fill("yes");
+  await says.press("Enter");
+  await trial.getByText("Send to queue: sales").waitFor();
+
+  await page.getByRole("button", { name: "Publish" }).click();
+  for (const line of [/\+ announce = false/, /\+ .*1"? = \["sales", "buy something"\]/, /\+ confirm = \["1"\]/]) await page.getByRole("dialog").getByText(line).waitFor();
+  await page.context().close();
+});
+
 test("customers come from a list that somebody typed, and are found", async () => {
   const page = await signsIn(await admins.newContext({ viewport: { width: 1440, height: 900 } }), ONE, "admin");
   await page.goto(`http://${ONE}/#/customers`);

@@ -68,6 +68,7 @@ test("whoever led to a step leads to it by its new name", () => {
     { key: "steps", entry: "sales", value: null },
   ]);
   expect(renamed(shop, "pick_up", "hello").at(-1)).toEqual({ key: "start", value: "hello" });
+  expect(renamed({ ...shop, person: "sales", do_not_call: "lost" }, "sales", "shop").at(-1)).toEqual({ key: "person", value: "shop" });
   const itself = renamed(shop, "menu", "choose").find(({ entry }) => entry === "choose");
   expect(itself?.value).toMatchObject({ choices: { 1: "sales", 2: "choose" } });
 });

@@ -10,7 +10,7 @@ import { hasHelp } from "../src/admin/help";
 import { COLUMNS, FIRST, LAYOUTS, REST, TOGETHER } from "../src/admin/layout";
 import { PROVIDERS } from "../src/admin/providers";
 import { isWord } from "../src/admin/words";
-import { STEPS } from "../src/designer/steps";
+import { FLOW_SPEECH, STEPS } from "../src/designer/steps";
 
 const root = join(import.meta.dirname, "../../..");
 const docs = join(root, "docs");
@@ -40,7 +40,7 @@ test("each section, key, choice and unit has its word", () => {
   const words = SECTIONS.flatMap((name) => [`section:${name}`, ...said(schema.properties![name]!, name)]);
   const steps = Object.entries(STEPS).flatMap(([kind, inner]) => [`do:${kind}`, ...said(inner)]);
   const groups = Object.values(LAYOUTS).flatMap(({ more }) => Object.keys(more).map((group) => `group:${group}`));
-  expect([...new Set([...words, ...steps, ...groups])].filter((key) => !isWord(key))).toEqual([]);
+  expect([...new Set([...words, ...steps, ...said(FLOW_SPEECH), ...groups])].filter((key) => !isWord(key))).toEqual([]);
 });
 
 test("each key stands once in its form, and says what it is for", () => {

@@ -61,6 +61,20 @@ impl<K: Ord + Clone> ClipCache<K> {
         cell
     }
 
+    /// A clip that has been made.
+    pub(super) fn get(&self, key: &K) -> Option<Clip> {
+        let mut inner = self.inner.lock().unwrap_or_else(PoisonError::into_inner);
+        inner.uses += 1;
+        let used = inner.uses;
+        let entry = inner.clips.get_mut(key)?;
+        entry.used = used;
+        entry.cell.get().cloned()
+    }
+
+    pub(super) fn put(&self, key: &K, clip: &Clip) {
+        let _already_there = self.cell(key).set(clip.clone());
+    }
+
     /// Forgets a clip that could not be made, or that is another one now.
     pub(super) fn forget(&self, key: &K, cell: &Cell) {
         let mut inner = self.inner.lock().unwrap_or_else(PoisonError::into_inner);

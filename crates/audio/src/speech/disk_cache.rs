@@ -115,6 +115,19 @@ impl DiskCache {
         self.shrink()
     }
 
+    /// Deletes all files.
+    pub(super) fn clear(&self) -> io::Result<()> {
+        let mut total = self.bytes.lock().unwrap_or_else(PoisonError::into_inner);
+        let unless_gone = |result: io::Result<()>| match result {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            result => result,
+        };
+        let remove = |file: Found| unless_gone(fs::remove_file(file.path));
+        unless_gone(files(&self.folder).and_then(|files| files.into_iter().try_for_each(remove)))?;
+        *total = 0;
+        Ok(())
+    }
+
     fn path(&self, engine: &str, voice: &str, text: &str) -> PathBuf {
         let mut hash = Sha256::new();
         for part in [engine, voice, text] {

@@ -14,13 +14,14 @@ use std::{
 
 use futures_util::{FutureExt as _, future::BoxFuture};
 use tandem_media::{frame::Rate, wav};
+use tandem_speech_text::{Language, REVISION, normalize};
 use tokio::{
     io::{AsyncReadExt as _, AsyncWriteExt as _},
     process::Command,
     sync::Semaphore,
 };
 
-use super::{SpeakError, SpeechSynthesizer, Spoken, mandarin};
+use super::{SpeakError, SpeechSynthesizer, Spoken, mandarin, synthesizer::voice_for};
 
 /// Processes at a time. Speaking takes a few milliseconds of one core; calls come first.
 const PROCESSES_MAX: usize = 2;
@@ -29,7 +30,7 @@ const PROCESSES_MAX: usize = 2;
 /// time-out; what comes after is refused at once, and the flow goes on.
 const WAITING_MAX: usize = 256;
 
-const SPEAK_WITHIN_DEFAULT: Duration = Duration::from_secs(5);
+pub(super) const SPEAK_WITHIN_DEFAULT: Duration = Duration::from_secs(5);
 
 /// Bytes of audio from one process: two minutes at 22,050 Hz. Past it the text is refused.
 const AUDIO_BYTES_MAX: u64 = 2 * 120 * 22_050;
@@ -92,7 +93,7 @@ impl EspeakNg {
             let said = said.chars().take(200).collect();
             return Err(SpeakError::Failed { engine, status: output.status.to_string(), said });
         };
-        let identity = format!("espeak-ng {version}, pinyin {}", mandarin::REVISION);
+        let identity = format!("espeak-ng {version}, reading {REVISION}");
         let processes = Semaphore::new(PROCESSES_MAX);
         Ok(Self { config, identity, processes, waiting: AtomicUsize::new(0) })
     }
@@ -193,9 +194,7 @@ impl SpeechSynthesizer for EspeakNg {
     }
 
     fn voice(&self, language: &str) -> Option<&str> {
-        let primary = language.split(['-', '_']).next().unwrap_or_default();
-        let voices = &self.config.voices;
-        voices.get(language).or_else(|| voices.get(primary)).map(String::as_str)
+        voice_for(&self.config.voices, language)
     }
 
     fn speak<'a>(
@@ -206,6 +205,8 @@ impl SpeechSynthesizer for EspeakNg {
         async move {
             let text = if voice == mandarin::PINYIN_VOICE {
                 mandarin::to_pinyin(text)
+            } else if Language::of_tag(voice) == Some(Language::English) {
+                normalize(text, Language::English)
             } else {
                 text.to_owned()
             };

@@ -11,13 +11,19 @@ use std::{
     time::{Duration, Instant, SystemTime},
 };
 
+use futures_util::future::join_all;
 use tandem_center::flow::Prompt;
 use tandem_media::{
     clip::{Clip, ClipError},
     wav,
 };
 
-use super::{DiskCache, SpeakError, SpeechSynthesizer, clip_cache::ClipCache, files::Files};
+use tandem_speech_text::sentences;
+
+use super::kept::{Kept, Utterance};
+use super::{
+    DiskCache, Engine, Natural, SpeakError, SpeechSynthesizer, clip_cache::ClipCache, files::Files,
+};
 
 /// Files of the prompt folder that are known. Past it the others are not found.
 pub const FILES_MAX: usize = 10_000;
@@ -34,10 +40,13 @@ pub struct PromptStore {
     /// What was uploaded for all nodes, which comes before what this node's folder has.
     uploaded: Option<PathBuf>,
     engine: Arc<dyn SpeechSynthesizer>,
-    disk: Option<Arc<DiskCache>>,
+    natural: Option<Arc<Natural>>,
+    disk: Kept,
     clips: ClipCache<Key>,
     /// Texts taken from the disk, and texts spoken by the engine.
     spoken: [AtomicU64; 2],
+    /// Sentences that the natural voice did not have in time.
+    fallbacks: AtomicU64,
     /// When a file was last looked at, and how it was then.
     seen: Mutex<BTreeMap<String, (Instant, PathBuf, Stamp)>>,
     files: Files,
@@ -100,15 +109,18 @@ impl PromptStore {
         engine: Arc<dyn SpeechSynthesizer>,
         disk: Option<DiskCache>,
     ) -> Self {
+        let files = Files::default();
         Self {
             folder,
             uploaded: None,
             engine,
-            disk: disk.map(Arc::new),
+            natural: None,
+            disk: Kept::new(disk, files.clone()),
+            fallbacks: AtomicU64::new(0),
             clips: ClipCache::new(),
             spoken: Default::default(),
             seen: Mutex::default(),
-            files: Files::default(),
+            files,
         }
     }
 
@@ -116,6 +128,31 @@ impl PromptStore {
     #[must_use]
     pub fn with_uploaded(self, folder: PathBuf) -> Self {
         Self { uploaded: Some(folder), ..self }
+    }
+
+    /// The same with a natural voice. `published` keeps what [`Self::warm`] renders.
+    #[must_use]
+    pub fn with_natural(self, engine: Engine, published: Option<DiskCache>) -> Self {
+        let published = Kept::new(published, self.files.clone());
+        let natural = Natural::new(engine, published, self.disk.clone());
+        Self { natural: Some(Arc::new(natural)), ..self }
+    }
+
+    /// The natural voice.
+    #[must_use]
+    pub fn natural(&self) -> Option<&Natural> {
+        self.natural.as_deref()
+    }
+
+    /// How many sentences were heard in the fallback because the natural voice did not have them in time.
+    #[must_use]
+    pub fn fallbacks(&self) -> u64 {
+        self.fallbacks.load(Ordering::Relaxed)
+    }
+
+    /// Deletes the speech on disk that may be about a customer: all but the fixed prompts of published flows.
+    pub async fn erase(&self) -> io::Result<()> {
+        self.disk.clear().await
     }
 
     /// The names of the files that flows can play.
@@ -128,7 +165,8 @@ impl PromptStore {
     /// The languages that flows can speak.
     #[must_use]
     pub fn languages(&self) -> BTreeSet<String> {
-        self.engine.languages()
+        let natural = self.natural.iter().flat_map(|natural| natural.engine.languages());
+        self.engine.languages().into_iter().chain(natural).collect()
     }
 
     /// How many texts were taken from the disk, and how many the engine spoke.
@@ -139,28 +177,92 @@ impl PromptStore {
 
     /// The clips of some prompts, in order; the first that cannot be had is the error.
     pub async fn clips(&self, prompts: &[Prompt]) -> Result<Vec<Clip>, PromptError> {
+        // All wait for the natural voice at once.
+        let natural = join_all(prompts.iter().map(|prompt| self.natural_sentences(prompt))).await;
         let mut clips = Vec::with_capacity(prompts.len());
-        for prompt in prompts {
-            clips.push(self.clip(prompt).await?);
+        for (prompt, sentences) in prompts.iter().zip(natural) {
+            clips.push(self.joined(prompt, sentences).await?);
         }
         Ok(clips)
     }
 
-    /// Makes prompts before the first call wants them, one after the other. Answers how many
-    /// could not be had; each is logged.
+    /// The clip of a prompt. Many calls may ask for the same at once; it is made once.
+    pub async fn clip(&self, prompt: &Prompt) -> Result<Clip, PromptError> {
+        self.joined(prompt, self.natural_sentences(prompt).await).await
+    }
+
+    /// Makes prompts that are the same in every call before the first call wants them, one after the other. Returns how many
+    /// files and sentences could not be had.
     pub async fn warm(&self, prompts: impl IntoIterator<Item = Prompt>) -> usize {
-        let mut failed = 0;
+        let (mut failed, mut sentences) = (0, Vec::new());
         for prompt in prompts {
-            if let Err(error) = self.clip(&prompt).await {
+            if let Some((_, whole)) = self.in_natural_voice(&prompt) {
+                sentences.extend(split(&whole));
+            } else if let Err(error) = self.plain(&prompt).await {
                 tracing::warn!(%error, ?prompt, "a flow's prompt cannot be played");
                 failed += 1;
             }
         }
-        failed
+        match &self.natural {
+            Some(natural) => failed + natural.warm(&sentences).await,
+            None => failed,
+        }
     }
 
-    /// The clip of a prompt. Many calls may ask for the same at once; it is made once.
-    pub async fn clip(&self, prompt: &Prompt) -> Result<Clip, PromptError> {
+    fn in_natural_voice(&self, prompt: &Prompt) -> Option<(&Arc<Natural>, Utterance)> {
+        let (Some(natural), Prompt::Text { language, text }) = (&self.natural, prompt) else {
+            return None;
+        };
+        Some((natural, natural.engine.utterance(language, text)?))
+    }
+
+    /// The sentences of a prompt, with the clips that the natural voice has in time. Empty if it has no such voice.
+    async fn natural_sentences(&self, prompt: &Prompt) -> Vec<(Utterance, Option<Clip>)> {
+        let Some((natural, whole)) = self.in_natural_voice(prompt) else { return Vec::new() };
+        if let Some(clip) = natural.clips.get(&whole) {
+            return vec![(whole, Some(clip))];
+        }
+        let sentences = split(&whole);
+        let clips = natural.ready(&sentences, self.engine.voice(&whole.language).is_none()).await;
+        sentences.into_iter().zip(clips).collect()
+    }
+
+    /// One clip of the sentences, with the fallback for those that have none.
+    async fn joined(
+        &self,
+        prompt: &Prompt,
+        sentences: Vec<(Utterance, Option<Clip>)>,
+    ) -> Result<Clip, PromptError> {
+        let missing = sentences.iter().filter(|(_, clip)| clip.is_none()).count();
+        self.fallbacks.fetch_add(missing as u64, Ordering::Relaxed);
+        if missing == sentences.len() {
+            return self.plain(prompt).await;
+        }
+        if let [(_, Some(clip))] = sentences.as_slice() {
+            return Ok(clip.clone());
+        }
+        let engine = sentences[0].0.engine.clone();
+        let mut samples = Vec::new();
+        for (Utterance { language, text, .. }, clip) in sentences {
+            let clip = match clip {
+                Some(clip) => clip,
+                None => self.plain(&Prompt::Text { language, text }).await?,
+            };
+            samples.extend_from_slice(clip.pcm());
+        }
+        let clip = Clip::from_pcm(&samples).map_err(PromptError::Spoken)?;
+        // A clip keeps its encoded frames, so later calls should share it.
+        if let Some((natural, whole)) = self.in_natural_voice(prompt)
+            && missing == 0
+            && whole.engine == engine
+        {
+            natural.clips.put(&whole, &clip);
+        }
+        Ok(clip)
+    }
+
+    /// The clip of a file, or of a text in the fallback.
+    async fn plain(&self, prompt: &Prompt) -> Result<Clip, PromptError> {
         match prompt {
             Prompt::File(name) => {
                 let (path, stamp) = self.place(name).await?;
@@ -194,35 +296,19 @@ impl PromptStore {
 
     async fn speak(&self, voice: &str, text: &str) -> Result<Clip, PromptError> {
         let engine = self.engine.identity().to_owned();
-        let name = (engine, voice.to_owned(), text.to_owned());
-        if let Some(disk) = self.disk.clone() {
-            let (engine, voice, text) = name.clone();
-            let kept = PathBuf::from(&text);
-            let kept = self.files.with(&kept, move || Ok(disk.load(&engine, &voice, &text))).await;
-            // A disk that does not answer is as if it had nothing.
-            if let Some(clip) =
-                kept.ok().flatten().and_then(|samples| Clip::from_pcm(&samples).ok())
-            {
-                self.spoken[0].fetch_add(1, Ordering::Relaxed);
-                return Ok(clip);
-            }
+        // Its voices have one language each.
+        let what =
+            Utterance { engine, voice: voice.into(), language: String::new(), text: text.into() };
+        if let Some(clip) = self.disk.load(&what).await {
+            self.spoken[0].fetch_add(1, Ordering::Relaxed);
+            return Ok(clip);
         }
         self.spoken[1].fetch_add(1, Ordering::Relaxed);
         let samples = self.engine.speak(voice, text).await?;
         let clip = Clip::from_pcm(&samples).map_err(PromptError::Spoken)?;
-        if let Some(disk) = self.disk.clone() {
-            let (engine, voice, text) = name;
-            let files = self.files.clone();
-            // Nobody waits for the disk: a prompt that is not kept is spoken again.
-            tokio::spawn(async move {
-                let path = PathBuf::from(&text);
-                let store =
-                    move || disk.store(&engine, &voice, &text, &samples).map_err(io::Error::other);
-                if let Err(error) = files.with(&path, store).await {
-                    tracing::warn!(%error, "a spoken prompt is not kept on disk");
-                }
-            });
-        }
+        // Nobody waits for the disk: a prompt that is not kept is spoken again.
+        let (disk, kept) = (self.disk.clone(), clip.clone());
+        tokio::spawn(async move { disk.store(&what, &kept).await });
         Ok(clip)
     }
 
@@ -272,6 +358,11 @@ impl PromptStore {
             Err(source) => Err(PromptError::File { path, source }),
         }
     }
+}
+
+fn split(whole: &Utterance) -> Vec<Utterance> {
+    let sentences = sentences(&whole.text).into_iter();
+    sentences.map(|text| Utterance { text: text.to_owned(), ..whole.clone() }).collect()
 }
 
 /// The WAV files below a folder, as flows name them: relative, with `/` between folders.

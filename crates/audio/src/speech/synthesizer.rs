@@ -1,6 +1,6 @@
-//! The seam behind which every speech engine stands.
+//! What the prompt store needs of the engine that always answers at once, and the errors of all engines.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::BoxFuture;
 
@@ -27,6 +27,15 @@ pub trait SpeechSynthesizer: Send + Sync + 'static {
     ) -> BoxFuture<'a, Result<Spoken, SpeakError>>;
 }
 
+/// The voice of a language, or else that of the language without its region.
+pub(super) fn voice_for<'a>(
+    voices: &'a BTreeMap<String, String>,
+    language: &str,
+) -> Option<&'a str> {
+    let primary = language.split(['-', '_']).next().unwrap_or_default();
+    voices.get(language).or_else(|| voices.get(primary)).map(String::as_str)
+}
+
 /// Spoken text: samples at 8 kHz, mono.
 pub type Spoken = Vec<i16>;
 
@@ -37,7 +46,7 @@ pub enum SpeakError {
     #[error("{waiting} texts wait for {engine}, no more may")]
     Busy { engine: String, waiting: usize },
     /// The engine is not there, or could not be talked to.
-    #[error("{engine} could not be run: {source}")]
+    #[error("{engine} cannot be used: {source}")]
     Run { engine: String, source: std::io::Error },
     /// The engine took too long.
     #[error("{engine} did not speak within {ms} ms")]
@@ -45,6 +54,9 @@ pub enum SpeakError {
     /// The engine said that it failed.
     #[error("{engine} failed with {status}: {said}")]
     Failed { engine: String, status: String, said: String },
+    /// The engine works, but not for this text or voice.
+    #[error("{engine} refused a text: {said}")]
+    Refused { engine: String, said: String },
     /// What came back is no audio.
     #[error("{engine} gave no audio: {reason}")]
     NoAudio { engine: String, reason: String },

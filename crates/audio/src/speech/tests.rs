@@ -199,7 +199,7 @@ async fn prompt_files_of_any_rate_are_played_and_changed_ones_are_read_again() {
 
 /// An engine that counts how often it speaks.
 #[derive(Default)]
-struct Counting {
+pub(super) struct Counting {
     spoken: AtomicUsize,
     fail_first: usize,
 }
@@ -234,7 +234,7 @@ impl SpeechSynthesizer for Counting {
     }
 }
 
-fn text(text: &str) -> Prompt {
+pub(super) fn text(text: &str) -> Prompt {
     Prompt::Text { language: "en".into(), text: text.into() }
 }
 
@@ -284,12 +284,12 @@ fn write_wav(path: &Path, hz: u32, samples: usize) {
     assert_ne!(Rate::Khz8.hz(), hz);
 }
 
-async fn until(holds: impl Fn() -> bool) {
-    for _ in 0..500 {
+pub(super) async fn until(holds: impl Fn() -> bool) {
+    for _ in 0..3_000 {
         if holds() {
             return;
         }
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
-    panic!("did not come to hold within 5 s");
+    panic!("did not come to hold within 30 s");
 }

@@ -3,6 +3,7 @@
 //! Nothing here has to survive. A stream that breaks is reported to its call, which offers keys or goes on without a transcript.
 
 pub(crate) mod bot;
+pub mod clip;
 pub(crate) mod listening;
 mod supervisor;
 

@@ -80,6 +80,7 @@ const OWN: &[Worker] = &[
     }),
     Worker::new("prompts", Place::Serving, |node| Box::pin(uploaded_prompts::follow(node))),
     Worker::new("speech", Place::Serving, |node| Box::pin(crate::speech::supervise(node))),
+    Worker::new("voices", Place::Serving, |node| Box::pin(crate::voices::render_published(node))),
     Worker::new("file-migration", Place::Serving, |node| {
         Box::pin(crate::attachments::start_migrations(node))
     }),

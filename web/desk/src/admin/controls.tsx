@@ -166,17 +166,19 @@ export function Callers({ label, value, change }: Of<string | undefined>) {
 /** Names with what belongs to each. Rows stay as they are typed, also while two have the same name. */
 export function Pairs({ label, value, change, values, known }: Of<Record<string, unknown>> & { values: { isNumber: boolean; isList: boolean; minimum: number; maximum: number }; known: Choice[] | undefined }) {
   const { t } = useText();
-  const [rows, setRows] = useState(() => Object.entries(value));
+  const [rows, setRows] = useState(() => Object.entries(value).map(([key, held]): [string, unknown] => [key, values.isList ? [held].flat().map(String) : held]));
   function put(rows: [string, unknown][]) {
     setRows(rows);
-    change(Object.fromEntries(rows.filter(([key]) => key)));
+    // A separator that was just typed is not followed by a value yet.
+    const filled = (held: unknown) => (values.isList ? (held as string[]).filter((item) => item.trim()) : held);
+    change(Object.fromEntries(rows.filter(([key]) => key).map(([key, held]) => [key, filled(held)])));
   }
   const at = (place: number, row: [string, unknown]) => put(rows.map((old, number) => (number === place ? row : old)));
   return (
     <div className="set-rows">
       {rows.map(([key, held], place) => (
         <div key={place} className="set-line">
-          <Input style={{ width: "38%" }} aria-label={`${label} ${place + 1}`} value={key} onChange={(event) => at(place, [event.target.value, held])} />
+          <Input style={{ width: values.isList ? "24%" : "38%" }} aria-label={`${label} ${place + 1}`} value={key} onChange={(event) => at(place, [event.target.value, held])} />
           {known ? (
             <Select aria-label={`${label} ${key}`} style={{ flex: 1 }} value={(held as string) || null} onChange={(to) => at(place, [key, to])} options={known} />
           ) : values.isNumber ? (
@@ -184,7 +186,7 @@ export function Pairs({ label, value, change, values, known }: Of<Record<string,
           ) : (
             <Input
               style={{ flex: 1 }} aria-label={`${label} ${key}`} value={values.isList ? (held as string[]).join(", ") : String(held)}
-              onChange={(event) => at(place, [key, values.isList ? event.target.value.split(/[,，] */) : event.target.value])}
+              onChange={(event) => at(place, [key, values.isList ? event.target.value.split(/[,，、] */) : event.target.value])}
             />
           )}
           <Button type="text" aria-label={`${t("remove")} ${key}`} onClick={() => put(rows.filter((_, number) => number !== place))}>✕</Button>

@@ -40,6 +40,9 @@ export interface FlowFile {
   start?: string;
   title?: string;
   language?: string;
+  person?: string;
+  do_not_call?: string;
+  announce?: boolean;
   variables?: Record<string, string>;
   steps?: Record<string, Entry>;
 }

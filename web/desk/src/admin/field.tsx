@@ -157,7 +157,7 @@ export function Field({ of, name, schema, value, change }: Props) {
   if (schema.format === "json") return <Json label={label} value={value} change={change} />;
   if (schema.oneOf ?? schema.enum) {
     const known = schema.enum ?? schema.oneOf!.map((choice) => choice.const);
-    return <Select aria-label={label} style={full} value={(value ?? schema.default ?? null) as string} onChange={change} options={options(known)} />;
+    return <Select aria-label={label} allowClear={schema.default === null} style={full} value={(value ?? schema.default ?? null) as string} onChange={change} options={options(known)} />;
   }
   if (schema.format === "password") {
     const isOurs = ["agent", "phone"].includes(of);

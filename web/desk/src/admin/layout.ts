@@ -87,10 +87,16 @@ export const LAYOUTS: Record<string, Layout> = {
     table, { usual: Object.keys(usual), more: Object.fromEntries(Object.entries(more).map(([group, keys]) => [group, Object.keys(keys)])) },
   ])),
   ring: { usual: ["after_seconds", "skills", "queues"], more: { rest: ["waives_caller"] } },
-  "do:menu": { usual: ["prompts", "choices", "on_failure"], more: { listening: ["retries", "invalid", "no_input", "first_digit_ms", "between_digits_ms", "barge_in"] } },
+  "do:menu": {
+    usual: ["prompts", "choices", "on_failure"],
+    more: { speech: ["phrases", "spoken_prompts", "confirm"], listening: ["retries", "invalid", "no_input", "first_digit_ms", "between_digits_ms", "barge_in"] },
+  },
   "do:collect": {
     usual: ["prompts", "variable", "digits_max", "next", "on_failure"],
-    more: { listening: ["digits_min", "terminator", "retries", "invalid", "no_input", "first_digit_ms", "between_digits_ms", "barge_in"] },
+    more: {
+      speech: ["speech", "read_back", "phrases", "spoken_prompts", "confirm"],
+      listening: ["digits_min", "terminator", "retries", "invalid", "no_input", "first_digit_ms", "between_digits_ms", "barge_in"],
+    },
   },
   "do:play": { usual: ["prompts", "next"], more: { listening: ["barge_in"] } },
   "do:http": { usual: ["url", "save", "on_ok", "on_error"], more: { rest: ["method", "headers", "json", "timeout_ms"] } },

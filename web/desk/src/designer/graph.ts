@@ -2,7 +2,7 @@
 // otherwise or renamed. Pure.
 
 import type { Edit, Entry, FlowFile } from "../admin/drafts";
-import { STEPS, TARGETS } from "./steps";
+import { SPOKEN_TARGETS, STEPS, TARGETS } from "./steps";
 
 /** One way out of a step. */
 export interface Link {
@@ -51,8 +51,8 @@ export function renamed(flow: FlowFile, from: string, to: string): Edit[] {
     const value = leading.reduce((step, { handle }) => connected(step, handle, to), step);
     return [{ key: "steps", entry: name === from ? to : name, value }];
   });
-  const start: Edit[] = flow.start === from ? [{ key: "start", value: to }] : [];
-  return [...others, { key: "steps", entry: from, value: null }, ...start];
+  const top = (["start", ...SPOKEN_TARGETS] as const).filter((key) => flow[key] === from).map((key) => ({ key, value: to }));
+  return [...others, { key: "steps", entry: from, value: null }, ...top];
 }
 
 /** Where each step is drawn: columns by the shortest way from the start, those that nothing leads to last. */

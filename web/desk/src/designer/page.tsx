@@ -21,7 +21,8 @@ import { word } from "../admin/words";
 import { useText } from "../context";
 import { Head, Sheet, Vacant } from "../parts";
 import { connected, free, links, places, renamed, revealing } from "./graph";
-import { STEPS, TARGETS } from "./steps";
+import { FlowSpeech } from "./speech";
+import { listens, SPOKEN_TARGETS, STEPS, TARGETS } from "./steps";
 import { Trial } from "./trial";
 import { UndoButtons } from "./undo";
 
@@ -70,6 +71,7 @@ export default function DesignerPage() {
   // A step that was just added has no errors until it is edited or left.
   const isUnfilled = !isText && added !== undefined && Object.keys(file.steps?.[added] ?? {}).length === 1;
   const unfilled = isUnfilled ? faults : [];
+  const hasSpeech = Object.values(file.steps ?? {}).some(listens) || [...SPOKEN_TARGETS, "announce"].some((key) => key in file);
   const id = idFrom(name, flows, "flow");
 
   async function begin() {
@@ -112,6 +114,7 @@ export default function DesignerPage() {
           <div className="stack">
             {!isText && selected && file.steps?.[selected] && <StepForm key={`${flow} ${selected} ${draft.era} ${restored}`} flow={flow} file={file} name={selected} select={select} />}
             <Trial key={flow} text={draft.flows[flow]!} file={file} at={setNow} isUnfilled={isUnfilled} />
+            {!isText && hasSpeech && <FlowSpeech key={`speech ${flow}`} flow={flow} file={file} />}
           </div>
         </div>
       ) : (
@@ -126,7 +129,7 @@ function designed(draft: Draft, file: FlowFile): (key: string) => Choice[] | und
   const configured = choicesOf(draft);
   const steps = Object.keys(file.steps ?? {}).map((value) => ({ value, label: value }));
   return (key) => {
-    if (TARGETS.includes(key) || key === "choices:") return steps;
+    if ([...TARGETS, ...SPOKEN_TARGETS, "choices:"].includes(key)) return steps;
     // A number may be in a variable.
     return key === "number" ? undefined : configured(key);
   };
@@ -254,7 +257,7 @@ function StepBox({ data, selected }: NodeProps<Node<Box>>) {
       <div className="flow-about" title={about(step)}>{about(step)}</div>
       {links(step).map(({ handle }) => (
         <div key={handle} className="flow-way">
-          {label(step, handle, language)}
+          <span title={label(step, handle, language)}>{label(step, handle, language)}</span>
           <Handle type="source" id={handle} position={Position.Right} />
         </div>
       ))}
@@ -271,7 +274,10 @@ function about(step: Entry): string {
 
 function label(step: Entry, handle: string, language: "en" | "zh"): string {
   const [key, which] = handle.split(":") as [string, string | undefined];
-  if (key === "choices") return which!;
+  if (key === "choices") {
+    const phrase = [(step["phrases"] as Entry | undefined)?.[which!]].flat()[0];
+    return phrase ? `“${String(phrase)}” · ${which}` : which!;
+  }
   if (key !== "cases") return word(language, key);
   const { next: _next, variable, calendar, ...test } = (step["cases"] as Record<string, unknown>[])[Number(which)]!;
   return `${String(variable ?? calendar ?? "")} ${Object.entries(test).map(([key, value]) => `${word(language, key)} ${String(value)}`).join(" ")}`;

@@ -8,6 +8,7 @@ import type { Schema } from "../admin/field";
 const TEXT: Schema = { type: "string" };
 const FLAG: Schema = { type: "boolean", default: true };
 const PROMPTS: Schema = { format: "prompts" };
+const LIST: Schema = { type: "array", items: TEXT };
 const PAIRS: Schema = { type: "object", patternProperties: { "": TEXT } };
 const number = (minimum: number, maximum: number, value: number, unit = ""): Schema => ({
   type: "integer", minimum, maximum, default: value, "x-unit": unit,
@@ -21,6 +22,18 @@ const LISTEN: Record<string, Schema> = {
   between_digits_ms: number(100, 60_000, 3_000, "ms"), barge_in: FLAG, on_failure: TEXT,
 };
 
+const SPOKEN: Record<string, Schema> = {
+  phrases: { type: "object", patternProperties: { "": LIST } }, spoken_prompts: PROMPTS, confirm: LIST,
+};
+
+/** The keys at the top of a flow that name a step for what a caller may say at any time. */
+export const SPOKEN_TARGETS = ["person", "do_not_call"] as const;
+
+/** The keys at the top of a flow that concern speech. */
+export const FLOW_SPEECH: Schema = {
+  type: "object", properties: { language: { ...TEXT, default: "en" }, person: TEXT, do_not_call: TEXT, announce: FLAG },
+};
+
 const CASE: Schema = {
   type: "object", required: ["next"],
   properties: {
@@ -32,8 +45,11 @@ const CASE: Schema = {
 const KINDS: Record<string, Record<string, Schema>> = {
   answer: { next: TEXT },
   play: { prompts: PROMPTS, barge_in: FLAG, next: TEXT },
-  menu: { prompts: PROMPTS, choices: PAIRS, ...LISTEN },
-  collect: { variable: TEXT, prompts: PROMPTS, digits_max: number(1, 64, 1), digits_min: number(0, 64, 1), terminator: TEXT, next: TEXT, ...LISTEN },
+  menu: { prompts: PROMPTS, choices: PAIRS, ...LISTEN, ...SPOKEN },
+  collect: {
+    variable: TEXT, prompts: PROMPTS, digits_max: number(1, 64, 1), digits_min: number(0, 64, 1), terminator: TEXT, next: TEXT, ...LISTEN,
+    speech: { enum: ["digits", "sentence"], default: null }, read_back: FLAG, ...SPOKEN,
+  },
   set: { variables: PAIRS, next: TEXT },
   branch: { cases: { type: "array", items: CASE }, otherwise: TEXT },
   http: {
@@ -59,12 +75,20 @@ const KINDS: Record<string, Record<string, Schema>> = {
   bot: { text: TEXT, next: TEXT, on_failure: TEXT },
   notify: { channel: TEXT, to: TEXT, template: TEXT, text: TEXT, values: PAIRS, next: TEXT, on_failure: TEXT, on_unavailable: TEXT },
   service: { service: TEXT, next: TEXT, on_error: TEXT },
+  stream: { url: TEXT, parameters: PAIRS, save: PAIRS, seconds_max: number(1, 840, 600, "seconds"), next: TEXT, on_error: TEXT },
 };
 
 const SETS: Record<string, string[]> = {
+  bot: ["answer"],
   customer: ["customer_name", "customer_account", "customer_class"],
   order: ["order_number", "order_state", "order_due", "order_answer"],
 };
+
+/** Whether a menu or a collection takes speech. */
+export const takesSpeech = (step: Entry): boolean => "phrases" in step || "speech" in step;
+
+/** Whether a step listens to a caller while speech recognition runs. */
+export const listens = (step: Entry): boolean => takesSpeech(step) || step["do"] === "bot";
 
 /** The variables that a step takes from the answer to its question. */
 export function saved(step: Entry): string[] {

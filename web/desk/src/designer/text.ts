@@ -21,5 +21,12 @@ export const designer = {
   stepName: ["Step name", "步骤名称"],
   asksRecords: ["Looks up a customer or work order in Tandem.", "查询本系统的客户或工单。"],
   succeeds: ["Simulate success", "模拟成功"],
+  flowSpeech: ["Speech settings of this flow", "本流程的语音设置"],
+  withSpeech: ["With speech recognition", "启用语音识别"],
+  callerSays: ["What the caller says", "来电者说的话"],
+  sayIt: ["Say", "说出"],
+  useMicrophone: ["Use microphone", "使用麦克风"],
+  stopMicrophone: ["Stop and send", "停止并发送"],
+  noSpeechHeard: ["No speech was heard. Try again.", "没有听到说话声，请重试。"],
   tryOut: ["Simulate a call", "模拟来电"],
 } as const;

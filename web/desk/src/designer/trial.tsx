@@ -1,6 +1,6 @@
 // A call through the flow as it is being edited, without a telephone.
 
-import { Button, Input } from "antd";
+import { Button, Checkbox, Input } from "antd";
 import { useEffect, useState } from "react";
 
 import type { FlowFile } from "../admin/drafts";
@@ -8,7 +8,8 @@ import { word } from "../admin/words";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { Sheet } from "../parts";
-import { saved } from "./steps";
+import { type Listening, Say } from "./speech";
+import { listens, saved, takesSpeech } from "./steps";
 
 /** Where the steps `customer` and `order` ask. */
 const RECORDS = "tandem:records";
@@ -16,6 +17,7 @@ const RECORDS = "tandem:records";
 type Deed =
   | { deed: "listened" | "waited" | "failed" | "unavailable" }
   | { deed: "pressed"; keys: string }
+  | { deed: "said"; text: string }
   | { deed: "answered"; fields: Record<string, string> };
 
 interface Place {
@@ -23,6 +25,7 @@ interface Place {
   waits: "prompts" | "keys" | "web" | "message" | "service";
   hears: { text: string; language?: string | null }[];
   url?: string | null;
+  listens?: Listening | null;
 }
 
 interface View {
@@ -38,10 +41,13 @@ export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled
   const [error, setError] = useState<string>();
   const [keys, setKeys] = useState("");
   const [fields, setFields] = useState<Record<string, string>>({});
+  const [wantsSpeech, setWantsSpeech] = useState<boolean>();
+  const steps = Object.values(file?.steps ?? {});
+  const speech = wantsSpeech ?? steps.some(takesSpeech);
 
   useEffect(() => {
     let isOld = false;
-    const json = { text, deeds, caller: "4711", called: "1000" };
+    const json = { text, deeds, speech, caller: "4711", called: "1000" };
     api.ask<View>("/api/v1/flows/try", { method: "POST", json }).then(
       (view) => {
         if (isOld) return;
@@ -54,7 +60,7 @@ export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled
     return () => {
       isOld = true;
     };
-  }, [api, text, deeds]);
+  }, [api, text, deeds, speech]);
   useEffect(() => () => at(undefined), []);
 
   const does = (deed: Deed) => {
@@ -63,6 +69,7 @@ export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled
     setDeeds([...deeds, deed]);
   };
   const waits = view?.end ? undefined : view?.places.at(-1)?.waits;
+  const listening = waits && view?.places.at(-1)?.listens;
   const end = view?.end;
   const ends = end && {
     queue: `${word(language, "do:enqueue")}: ${end.end === "queue" ? end.queue : ""}`,
@@ -74,6 +81,7 @@ export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled
   return (
     <Sheet title={t("tryOut")} data-testid="trial" extra={<Button size="small" onClick={() => setDeeds([])}>{t("startOver")}</Button>}>
       <div className="set-rows">
+        {steps.some(listens) && <Checkbox checked={speech} onChange={(event) => (setWantsSpeech(event.target.checked), setDeeds([]))}>{t("withSpeech")}</Checkbox>}
         {error && (isUnfilled ? <div className="soft">{t("stepUnfilled")}</div> : <div role="alert" className="set-fault">{error}</div>)}
         {view?.places.map((place, number) => (
           <div key={number}>
@@ -87,6 +95,7 @@ export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled
         {waits === "web" && saved(file?.steps?.[view!.places.at(-1)!.step] ?? {}).map((name) => (
           <Input key={name} aria-label={name} placeholder={name} value={fields[name] ?? ""} onChange={(event) => setFields({ ...fields, [name]: event.target.value })} />
         ))}
+        {listening && <Say key={`${deeds.length} ${view!.places.length}`} listening={listening} say={(text) => does({ deed: "said", text })} />}
         {waits && (
           <div className="row">
             {(waits === "prompts" || waits === "keys") && (
@@ -109,5 +118,6 @@ export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled
 
 function said(deed: Deed, t: ReturnType<typeof useText>["t"]): string {
   if (deed.deed === "pressed") return deed.keys;
+  if (deed.deed === "said") return `“${deed.text}”`;
   return t(({ listened: "goesOn", waited: "pressesNothing", failed: "fails", unavailable: "isUnavailable", answered: "succeeds" } as const)[deed.deed]);
 }
