@@ -13,6 +13,7 @@ pub const FEATURES: FeatureList = FeatureList(&[
     &tandem_campaigns::Campaigns,
     &tandem_sales::Sales,
     &tandem_follow_up::FollowUp,
+    &tandem_transcripts::Transcripts,
 ]);
 
 #[cfg(test)]

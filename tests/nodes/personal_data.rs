@@ -431,6 +431,7 @@ fn shows_events_and_totals(cluster: &Cluster, node: usize, admin: &Person) {
         "campaigns",
         "sales",
         "follow-up",
+        "transcripts",
     ];
     assert_eq!(column(&totals, "feature"), json!(features));
     assert_eq!(column(&events, "feature"), json!([&features[..], &["jobs"]].concat()));

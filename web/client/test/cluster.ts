@@ -4,7 +4,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
@@ -15,7 +15,7 @@ export class Cluster {
   private readonly folder = mkdtempSync(join(tmpdir(), "tandem-client-"));
   private readonly nodes: ChildProcess[] = [];
 
-  /** With the call centre of a solution in place of their own, if one is named, and more entries. */
+  /** With the call centre of a solution, or of a folder like one, in place of their own, if one is named, and more entries. */
   async start(solution?: string, more = ""): Promise<void> {
     const program = process.env["TANDEM"];
     if (!program) throw new Error("TANDEM is to name the program of a node");
@@ -23,7 +23,7 @@ export class Cluster {
       let config = join(ROOT, `config/cluster/node${node}.toml`);
       if (solution) {
         const [own] = readFileSync(config, "utf8").split("[flows]");
-        const folder = join(ROOT, "config/solutions", solution);
+        const folder = resolve(ROOT, "config/solutions", solution);
         config = join(this.folder, `node${node}.toml`);
         writeFileSync(config, `${own}[flows]\ndirectory = "${folder}/flows"\n${readFileSync(join(folder, "centre.toml"), "utf8")}${more}`);
       }

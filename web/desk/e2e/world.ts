@@ -13,8 +13,9 @@ import { until } from "../../client/dist/test/cluster.js";
 
 const folder = mkdtempSync(join(tmpdir(), "tandem-desk-"));
 
-/** Three minutes of one tone, which is a voice that can be told from others. */
-function voice(hertz: number): string {
+/** Three minutes of one tone, which is a voice that can be told from others. A string names a file with speech instead. */
+function voice(hertz: number | string): string {
+  if (typeof hertz === "string") return hertz;
   const file = join(folder, `${hertz}.wav`);
   const tone = ["synth", "180", "sine", String(hertz), "vol", "0.4"];
   execFileSync("sox", ["-r", "8000", "-n", "-c", "1", "-b", "16", file, ...tone]);
@@ -22,7 +23,7 @@ function voice(hertz: number): string {
 }
 
 /** Headless Chromium whose microphone plays this tone. CHROMIUM names another program. */
-export async function browser(hertz: number): Promise<Browser> {
+export async function browser(hertz: number | string): Promise<Browser> {
   return chromium.launch({
     executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium-headless-shell",
     args: [
@@ -138,7 +139,7 @@ export class Caller {
   private readonly phone: ChildProcess;
   private rung = 0;
 
-  constructor(number: string, address: string, hertz: number) {
+  constructor(number: string, address: string, hertz: number | string) {
     this.home = join(folder, number);
     mkdirSync(this.home);
     const config = [

@@ -22,6 +22,7 @@ export interface Cdr {
   direction: "inbound" | "outbound";
   from: Caller;
   to: string;
+  variables?: Record<string, string>;
   queue?: string | null;
   agent?: string | null;
   arrived: number;

@@ -28,12 +28,14 @@ import { sales } from "./sales/text";
 import { search } from "./search/text";
 import { supervisor } from "./supervisor/text";
 import { terms } from "./terms";
+import { transcripts } from "./transcripts/text";
 
 export const texts = {
   ...planner,
   ...sales,
   ...jobs, ...search,
   ...followUp,
+  ...transcripts,
   ...campaignAgent,
   ...campaignFloor,
   ...campaignResults,

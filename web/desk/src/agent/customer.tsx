@@ -10,11 +10,12 @@ import { History } from "../customers/history";
 import { isTraceable } from "../customers/links";
 import { customerOf, type Call } from "../floor";
 import { Mark, Sheet } from "../parts";
+import { Dialogue, OF_SPEECH } from "../transcripts/dialogue";
 import { Callable } from "./callable";
 import { editCustomer } from "./customer-drafts";
 
 /** Variables of flows that say what the page says elsewhere. */
-export const OF_EVERY_FLOW = ["channel", "message", "written_in", "signed_in_as", "caller_number", "caller_name", "called_number", "queue", "agent", "queue_position", "queue_wait_minutes", "handover_note", "handover_by"];
+export const OF_EVERY_FLOW = ["channel", "message", "written_in", "signed_in_as", "caller_number", "caller_name", "called_number", "queue", "agent", "queue_position", "queue_wait_minutes", "handover_note", "handover_by", ...OF_SPEECH];
 
 export function Customer({ call, known, learn }: { call: Call; known: KnownCaller | undefined; learn: (known: KnownCaller) => void }) {
   const { t } = useText();
@@ -45,6 +46,7 @@ export function Customer({ call, known, learn }: { call: Call; known: KnownCalle
         ))}
         {facts.map(([key, value]) => <div key={key} style={{ display: "contents" }}><dt>{key}</dt><dd>{value}</dd></div>)}
       </dl>
+      <Dialogue variables={call.variables} />
       {customer?.note && <p className="note-of">{customer.note}</p>}
       {chat && <p><Button href={`#/inbox/${chat}`}>{t("inboxConversation")} {chat}</Button></p>}
       <History of={chat ? { conversation: chat } : customer ? { customer: customer.id } : number && number !== "anonymous" ? { phone: number } : undefined} calls={known?.history} />

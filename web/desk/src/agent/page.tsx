@@ -22,6 +22,7 @@ import { CallNotes, Leftovers } from "./wrap-up";
 
 const Knowledge = preloaded(() => import("../knowledge/look-up").then((module) => ({ default: module.BesideTheCall })));
 const CampaignSheets = preloaded(() => import("../campaigns/agent/sheets"));
+const CallTranscript = preloaded(() => import("../transcripts/live"));
 const OrdersOfCall = preloaded(() => import("../orders/of-call"));
 
 export default function AgentPage() {
@@ -34,6 +35,7 @@ export default function AgentPage() {
   const [known, learn] = useKnown(about);
   // What is being written stays while the next call rings.
   const written = listens ? undefined : call && !offered ? call : (floor.last?.call ?? offered);
+  const heard = listens ? call : written === offered ? undefined : written;
   const isCampaignCall = useIsCampaignCall(written?.id);
   const callback = useOpenedCallback();
   const hasLead = Boolean(useShown(campaignWork).answer?.current ?? callback);
@@ -52,6 +54,7 @@ export default function AgentPage() {
             </section>
           )}
           <Guarded><CampaignSheets /></Guarded>
+          {heard && <Guarded key={`transcript ${heard.id}`}><CallTranscript call={heard} /></Guarded>}
           <Guarded><OrdersOfCall call={listens ? undefined : about} written={written} known={known} /></Guarded>
           <ParkedCustomers />
           <Leftovers />

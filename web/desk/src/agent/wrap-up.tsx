@@ -5,10 +5,13 @@ import { Button, Input, Select } from "antd";
 import { useDesk, useFloor, useText } from "../context";
 import { useShown } from "../desk";
 import type { Call } from "../floor";
+import { Guarded, preloaded } from "../frame/guarded";
 import { isOpen } from "../notes";
 import { Sheet } from "../parts";
 import "./agent.css";
 import { Title } from "./who";
+
+export const Summary = preloaded(() => import("../transcripts/summary"));
 
 /** More results than this are a list. */
 const BESIDE_EACH_OTHER = 8;
@@ -43,6 +46,7 @@ export function CallNotes({ call }: { call: Call }) {
         onChange={(event) => desk.notes.write(call, { text: event.target.value })} onBlur={() => void desk.notes.save()}
       />
       <div className="soft small desk-saved" role="status">{(note.text || note.result) && t(isOpen(note) ? "noteWritten" : "noteKept")}</div>
+      <Guarded key={call.id}><Summary call={call.id} note={note.text} setNote={(text) => (desk.notes.write(call, { text }), void desk.notes.save())} /></Guarded>
     </div>
   );
 }

@@ -12,6 +12,7 @@ import { Mark, When } from "../parts";
 import { useGet } from "../query";
 import type { Cdr, Segment } from "../records";
 import { clock, type Key } from "../text";
+import { Dialogue } from "../transcripts/dialogue";
 import { CallerLink } from "./caller-link";
 import { failureCodes, failureHint, outcomeKey } from "./outcome";
 import { Recording } from "./recording";
@@ -53,7 +54,8 @@ export function Details({ call, tellsAll }: { call: Cdr; tellsAll: boolean }) {
       </div>
       {hint && <p>{t(hint)}</p>}
       {call.note && <p className="quote">{call.note}</p>}
-      {call.recording && <Recording id={call.recording} />}
+      <Dialogue variables={call.variables} />
+      {call.recording && <Recording key={call.recording} id={call.recording} showsTranscript />}
       <section>
         <h3>{t("story")}</h3>
         <Track call={call} />

@@ -9,7 +9,14 @@ import { peaks } from "./peaks";
 const BARS = 480;
 const HEIGHT = 46;
 
-export function Wave({ recording }: { recording: Blob }) {
+interface Props {
+  recording: Blob;
+  /** Each new object makes it play from there. */
+  start: { ms: number } | undefined;
+  onTime: (ms: number) => void;
+}
+
+export function Wave({ recording, start, onTime }: Props) {
   const { t } = useText();
   const { token } = theme.useToken();
   const [url] = useState(() => URL.createObjectURL(recording));
@@ -29,6 +36,13 @@ export function Wave({ recording }: { recording: Blob }) {
       )
       .finally(() => void context.close());
   }, [recording]);
+
+  useEffect(() => {
+    if (!start || !audio.current) return;
+    audio.current.currentTime = start.ms / 1000;
+    // A browser that refuses leaves the player paused at that place.
+    audio.current.play().catch(() => undefined);
+  }, [start]);
 
   function seek(event: React.MouseEvent<SVGSVGElement>) {
     const { left, width } = event.currentTarget.getBoundingClientRect();
@@ -53,7 +67,7 @@ export function Wave({ recording }: { recording: Blob }) {
       )}
       <audio
         ref={audio} controls autoPlay src={url} aria-label={t("callRecording")} style={{ width: "100%" }}
-        onTimeUpdate={({ currentTarget: { currentTime, duration } }) => setAt(duration ? currentTime / duration : 0)}
+        onTimeUpdate={({ currentTarget: { currentTime, duration } }) => (setAt(duration ? currentTime / duration : 0), onTime(currentTime * 1000))}
       />
     </div>
   );

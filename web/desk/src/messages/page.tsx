@@ -51,7 +51,7 @@ export default function VoicemailPage(): ReactElement {
         <Segmented
           aria-label={t("messages")}
           value={tab}
-          onChange={(value) => setFilters({ tab: value === "new" ? undefined : value })}
+          onChange={(value) => setFilters({ tab: value === "new" ? undefined : value, recording: undefined })}
           options={[
             { value: "new", label: t("voicemailNew") },
             { value: "all", label: t("voicemailAll") },
@@ -59,6 +59,13 @@ export default function VoicemailPage(): ReactElement {
           ]}
         />
       </Head>
+      {filters["recording"] && (
+        <Sheet title={t("transcriptVoicemailFound")}>
+          <div className="stack">
+            <Recording key={filters["recording"]} id={filters["recording"]} showsTranscript />
+          </div>
+        </Sheet>
+      )}
       {tab === "callbacks" ? (
         <Callbacks list={callbacks} />
       ) : (
@@ -86,7 +93,7 @@ function Voicemail({ isAll, waiting }: { isAll: boolean; waiting: number }): Rea
             <When at={left} /> · {queues[queue]?.name ?? queue} · <span className="number">{clock(length_ms)}</span>
           </div>
         </div>
-        <Recording id={id} label={who} />
+        <Recording id={id} label={who} showsTranscript={!isAll} />
         <CallBack number={number} who={who} />
         {handled ? (
           <span className="soft">

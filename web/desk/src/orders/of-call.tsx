@@ -13,6 +13,8 @@ import { useDesk } from "../context";
 import { customerOf, type Call } from "../floor";
 import { Sheet } from "../parts";
 import type { Page } from "../records";
+import { appended, confirmedSummary } from "../transcripts/confirmed";
+import { OF_SPEECH, utterancesOf } from "../transcripts/dialogue";
 import { ORDERS, useAsked, useDraft, useSetup } from "./asking";
 import { blank, NewOrder } from "./form";
 import { Order } from "./order";
@@ -48,12 +50,20 @@ export default function OrdersOfCall({ call, written, known }: { call: Call | un
   const theirs = useAsked<Page<Http.WorkOrder>>(phone && setup?.types.length ? `${ORDERS}?limit=20&phone=${encodeURIComponent(phone)}` : undefined, 0);
   useEffect(() => (setShown(undefined), theirs.again()), [call?.id]);
 
+  // A draft that is begun later takes the summary from the note.
+  useEffect(() => confirmedSummary.listen(() => {
+    const summary = confirmedSummary.get();
+    const [key, order] = Object.entries(drafts).find(([, { reporter }]) => reporter?.call === summary?.call) ?? [];
+    if (summary && key && order) setDrafts({ ...drafts, [key]: { ...order, text: appended(order.text, summary.text) } });
+  }));
+
   function begin() {
     if (!call || !setup?.may_open.length) return;
     choose(ownerOf(call));
     if (drafts[ownerOf(call)]) return;
-    const learnt = Object.fromEntries(Object.entries(call.variables ?? {}).filter(([key, value]) => value && !KNOWN.test(key)));
-    const context = { [t("number")]: call.called, ...(call.queue ? { [t("queue")]: call.queueName ?? call.queue } : {}), ...learnt };
+    const learnt = Object.fromEntries(Object.entries(call.variables ?? {}).filter(([key, value]) => value && !KNOWN.test(key) && !OF_SPEECH.includes(key)));
+    const said = utterancesOf(call.variables).join(" / ");
+    const context = { [t("number")]: call.called, ...(call.queue ? { [t("queue")]: call.queueName ?? call.queue } : {}), ...(said ? { [t("transcriptDialogue")]: said } : {}), ...learnt };
     const type = setup.may_open.find((id) => id === learnt["order_type"]);
     const order = {
       ...blank(setup), ...(type ? { type } : {}), text: notes.about(call).text, fields: { account: known?.customer?.account ?? "", ...learnt },

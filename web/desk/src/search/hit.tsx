@@ -45,7 +45,9 @@ export function Hit({ id, hit, isChosen, open }: Props): ReactElement {
         {isNumbered && <span className="number">#{hit.id} </span>}
         {hit.title}
       </b>
-      <span className="small">{(isNumbered || hit.kind === "call") && hit.at ? <When at={hit.at} /> : null}</span>
+      <span className="small">
+        {(isNumbered || ["call", "transcript"].includes(hit.kind)) && hit.at ? <When at={hit.at} /> : null}
+      </span>
       <span className="small">{detail()}</span>
     </a>
   );

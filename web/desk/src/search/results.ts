@@ -10,12 +10,18 @@ function linkToLead(id: string): string {
   return `${linkTo.campaign(campaign)}/lists?${new URLSearchParams({ list, q })}`;
 }
 
+/** A call's recording has the call's id. That of a voicemail has a suffix. */
+function linkToTranscript(id: string): string {
+  return id.includes("-") ? `#/messages?${new URLSearchParams({ recording: id })}` : linkTo.call(id);
+}
+
 /** In the order of the groups. */
 export const KINDS: Record<string, { title: Key; link: (id: string) => string }> = {
   customer: { title: "customers", link: linkTo.customer },
   order: { title: "searchOrders", link: linkTo.order },
   conversation: { title: "searchConversations", link: linkTo.conversation },
   call: { title: "calls", link: linkTo.call },
+  transcript: { title: "searchTranscripts", link: linkToTranscript },
   campaign: { title: "searchCampaigns", link: linkTo.campaign },
   lead: { title: "planLeads", link: linkToLead },
   article: { title: "searchArticles", link: linkTo.article },

@@ -1,7 +1,7 @@
 // Everybody who serves, each in the same place whatever they do, with what a supervisor can do for them.
 
 import { App, Dropdown, Input } from "antd";
-import { memo, useCallback, useDeferredValue, useMemo, type CSSProperties } from "react";
+import { lazy, memo, useCallback, useDeferredValue, useMemo, useState, type CSSProperties } from "react";
 import type { Agent, Do } from "tandem-client";
 
 import { linkTo, useFilters } from "../address";
@@ -9,11 +9,14 @@ import { useCommand, useDesk, useText } from "../context";
 import { linkToCaller } from "../customers/links";
 import { useEndCall } from "../end-call";
 import { customerOf, type Call, type Floor } from "../floor";
+import { Guarded } from "../frame/guarded";
 import { colour } from "../frame/theme";
 import { Hint, Sheet, Since, STATES, useReason, Vacant, Who } from "../parts";
 import { keyOf } from "../text";
 import { heldByAgent, heldText, type Held } from "./held";
 import { byName, GROUP_NAMES, groupOf, GROUPS, hasNumber, serves, type Group } from "./view";
+
+const TranscriptDrawer = lazy(() => import("../transcripts/live").then((module) => ({ default: module.TranscriptDrawer })));
 
 export function Agents({ floor, held }: { floor: Floor; held: Held | undefined }) {
   const { t } = useText();
@@ -23,6 +26,7 @@ export function Agents({ floor, held }: { floor: Floor; held: Held | undefined }
   const desk = useDesk();
   const [{ q: wanted = "", queue, status }, setFilters] = useFilters();
   const group = (Object.keys(GROUPS) as Group[]).find((group) => group === status);
+  const [reading, read] = useState<{ call: Call; who: string }>();
   const theirs = useMemo(() => heldByAgent(held), [held]);
   const like = useDeferredValue(wanted.trim().toLowerCase());
 
@@ -62,12 +66,13 @@ export function Agents({ floor, held }: { floor: Floor; held: Held | undefined }
         <ul className="people scrolls">
           {shown.map((agent) => (
             <li key={agent.id}>
-              <Person agent={agent} call={agent.call ? floor.calls[agent.call] : undefined} held={theirs.get(agent.id)} reasons={floor.reasons} act={act} join={join} end={end} signOut={signOut} />
+              <Person agent={agent} call={agent.call ? floor.calls[agent.call] : undefined} held={theirs.get(agent.id)} reasons={floor.reasons} act={act} join={join} end={end} signOut={signOut} read={read} />
             </li>
           ))}
         </ul>
       )}
       {shown.length === 0 && (wanted || queue || group ? <Hint>{t("noAgentFound")}</Hint> : <Vacant title={t("noAgents")} hint={t("noAgentsHint")} />)}
+      {reading && <Guarded><TranscriptDrawer {...reading} close={() => read(undefined)} /></Guarded>}
     </Sheet>
   );
 }
@@ -82,9 +87,10 @@ interface PersonProps {
   join: (command: Do) => Promise<void>;
   end: (call: Call) => void;
   signOut: (agent: Agent) => void;
+  read: (transcript: { call: Call; who: string }) => void;
 }
 
-const Person = memo(function Person({ agent, call, held, reasons, act, join, end, signOut }: PersonProps) {
+const Person = memo(function Person({ agent, call, held, reasons, act, join, end, signOut, read }: PersonProps) {
   const { t } = useText();
   const talks = agent.state === "talking" || agent.state === "held";
   const reason = useReason(agent);
@@ -100,6 +106,7 @@ const Person = memo(function Person({ agent, call, held, reasons, act, join, end
     ...links,
     ...(links.length > 0 ? [{ type: "divider" as const, key: "links" }] : []),
     ...(["listen", "whisper", "barge"] as const).map((mode) => ({ key: mode, label: t(mode), disabled: !talks, onClick: () => void join({ do: "supervise", agent: agent.id, mode }) })),
+    { key: "transcript", label: t("transcriptLive"), disabled: !talks || !call?.recording, onClick: () => call && read({ call, who: agent.name }) },
     { key: "take", label: t("takeOver"), disabled: !talks, onClick: () => void join({ do: "take-over", agent: agent.id }) },
     { key: "end", label: t("endCall"), danger: true, disabled: !call, onClick: () => call && end(call) },
     { type: "divider" as const, key: "line" },

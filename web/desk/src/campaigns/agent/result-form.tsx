@@ -4,6 +4,7 @@ import { App, Button, Checkbox, Input, Select } from "antd";
 import { type ReactNode, useId, useState } from "react";
 import type { Http } from "tandem-client";
 
+import { Summary } from "../../agent/wrap-up";
 import { useDesk, useText } from "../../context";
 import { wrong } from "../../desk";
 import { Guarded } from "../../frame/guarded";
@@ -121,6 +122,9 @@ export function ResultForm({ item, call, isRinging }: Props): ReactNode {
         value={draft.note}
         onChange={(event) => change({ note: event.target.value })}
       />
+      <Guarded key={call}>
+        <Summary call={call} note={draft.note} setNote={(note) => change({ note })} />
+      </Guarded>
       <div className="row lead-save">
         {" "}
         <Button type="primary" disabled={isRinging} loading={isSaving} onClick={save}>

@@ -1,0 +1,159 @@
+//! What this feature answers and adds: to the store, to the node and to the server.
+
+use std::any::Any;
+use std::sync::Arc;
+
+use rusqlite::Connection;
+use serde_json::json;
+use tandem_center::Center;
+use tandem_http::endpoint::Endpoint;
+use tandem_http::feature::Feature;
+use tandem_node::features::Service;
+use tandem_node::node::Node;
+use tandem_node::speech;
+use tandem_node::workers::{Place, Worker};
+use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::views::{
+    self, EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals,
+    WaitingItems,
+};
+use tandem_store::{
+    Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction, all,
+};
+
+use crate::transcript::Transcript;
+use crate::{Transcripts, http, live, rules, search, second_pass};
+
+/// Each fault that the audit looks for, with the query for the first 100 that have it.
+const FAULTS: [(&str, &str); 2] = [
+    (
+        "the transcript of {} has outlived its recording",
+        "SELECT recording FROM transcript LEFT JOIN recording AS its USING (recording)
+         WHERE deleted_ms IS NOT NULL OR its.call IS NULL AND transcript.call IN (SELECT call FROM cdr) LIMIT 100",
+    ),
+    (
+        "lines remain of transcript {}, which is deleted",
+        "SELECT DISTINCT CAST(transcript AS TEXT) FROM transcript_line
+         WHERE transcript NOT IN (SELECT number FROM transcript) LIMIT 100",
+    ),
+];
+
+impl Data for Transcripts {
+    fn name(&self) -> &'static str {
+        Self::NAME
+    }
+
+    fn rules(&self) -> Vec<Handler> {
+        vec![Handler::of::<Self>()]
+    }
+
+    fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    fn caller_ids(&self, _: &Connection, _: &DataSubject) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    /// The item of a call names its recordings.
+    fn timeline(
+        &self,
+        _: &Connection,
+        _: &TimelineQuery<'_>,
+    ) -> rusqlite::Result<Vec<TimelineItem>> {
+        Ok(Vec::new())
+    }
+
+    fn export(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        _: &Requester,
+        data: &mut PersonalData,
+    ) -> rusqlite::Result<()> {
+        let text = "WITH theirs AS (SELECT value FROM json_each(?1))
+                    SELECT recording, call FROM transcript WHERE call IN (
+                      SELECT call FROM cdr WHERE from_number IN theirs AND direction = 'inbound'
+                      UNION SELECT call FROM cdr WHERE to_number IN theirs AND direction = 'outbound'
+                      UNION SELECT call FROM message WHERE number IN theirs) ORDER BY number";
+        let numbers = tandem_store::json(&subject.numbers);
+        for (recording, call) in all(db, text, [numbers], |row| <(String, String)>::try_from(row))?
+        {
+            let lines = Transcript::read(db, &recording)?.lines;
+            data.add(
+                "transcripts",
+                &json!({ "call": call, "recording": recording, "lines": lines }),
+            );
+        }
+        Ok(())
+    }
+
+    /// The feature `calls` deletes the person's recordings, unless they are on hold, and triggers delete their transcripts.
+    fn erasable(&self, _: &Connection, _: &DataSubject, _: i64) -> rusqlite::Result<Erasable> {
+        Ok(Erasable::default())
+    }
+
+    fn erase(&self, _: &Transaction<'_>, _: &Batch, _: &mut ErasureReport) -> Result<(), Failure> {
+        Ok(())
+    }
+
+    fn merge(&self, _: &Transaction<'_>, _: &str, _: &str) -> Result<bool, Failure> {
+        Ok(true)
+    }
+
+    fn search(&self, db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
+        search::search(db, query)
+    }
+
+    fn events(&self) -> Vec<EventKind> {
+        EventKind::changes(Self::NAME, rules::EVENTS)
+    }
+
+    fn waiting(&self, _: &Center) -> Vec<WaitingItems> {
+        Vec::new()
+    }
+
+    fn totals(&self, db: &Connection, _: i64) -> rusqlite::Result<Totals> {
+        views::totals(db, "SELECT count(*) AS waiting FROM transcript WHERE due_ms IS NOT NULL", [])
+    }
+
+    fn audit(&self, db: &Connection) -> rusqlite::Result<Audit> {
+        if !db.table_exists(None, "transcript")? {
+            return Ok(Audit::default());
+        }
+        let mut findings = Vec::new();
+        for (fault, query) in FAULTS {
+            let wrong: Vec<String> = all(db, query, [], |row| row.get(0))?;
+            findings.extend(wrong.iter().map(|id| fault.replace("{}", id)));
+        }
+        let count: i64 = db.query_row("SELECT count(*) FROM transcript", [], |row| row.get(0))?;
+        let proven =
+            format!("from the records: none of {count} transcripts has outlived its recording");
+        Ok(Audit { proven: (count > 0 && findings.is_empty()).then_some(proven), findings })
+    }
+}
+
+impl Service for Transcripts {
+    fn state(&self) -> Option<Box<dyn Any + Send + Sync>> {
+        Some(Box::new(live::Queue::default()))
+    }
+
+    fn workers(&self) -> Vec<Worker> {
+        vec![
+            Worker::new("live-transcripts", Place::Serving, |node| {
+                Box::pin(live::commit_lines(node))
+            }),
+            Worker::new("second-pass", Place::Outbound, |node| Box::pin(second_pass::run(node))),
+        ]
+    }
+
+    fn transcribed(&self, node: &Arc<Node>, line: &speech::Line) {
+        live::take(node, line);
+    }
+}
+
+impl Feature for Transcripts {
+    fn routes(&self) -> &'static [&'static [Endpoint]] {
+        &[http::ROUTES]
+    }
+}

@@ -1,0 +1,158 @@
+//! Transcripts over HTTP. Whoever may hear a recording may read it, and the recording's list of accesses shows that.
+
+use actix_web::{HttpRequest, HttpResponse, web};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_center::recordings::Action;
+use tandem_center::{Center, RecordingId};
+use tandem_http::access::Viewer;
+use tandem_http::backend::{Freshness, read};
+use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::routes::{Who, bad_request};
+use tandem_http::shared::Api;
+use tandem_http::submit::{done, reader};
+use tandem_node::language_model::ModelRequest;
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::Role;
+use tandem_settings::config::types::Name;
+
+use crate::rules::Command;
+use crate::summary::{self, SummaryLanguage, prose};
+use crate::transcript::Transcript;
+use crate::{Transcripts, errors, second_pass};
+
+const MODEL_TIMEOUT_MS: u32 = 30_000;
+
+/// Enough for a full note in either language.
+const MODEL_TOKENS: u64 = 600;
+
+const TRANSCRIPT: Content = Content::Json(|schemas| schemas.subschema_for::<Transcript>());
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/recordings/{id}/transcript", "What was said in a call or a voicemail", || {
+        web::get().to(transcript)
+    })
+    .named("getTranscript")
+    .of_role(Role::Agent)
+    .gives(TRANSCRIPT),
+    post("/api/v1/recordings/{id}/transcript", "Has a recording transcribed again", || {
+        web::post().to(retry)
+    })
+    .named("transcribeRecording")
+    .of_role(Role::Supervisor)
+    .gives(TRANSCRIPT),
+    get("/api/v1/recordings/{id}/summary", "A summary of a call, for its note", || {
+        web::get().to(summarize)
+    })
+    .named("getCallSummary")
+    .of_role(Role::Agent)
+    .asks(|schemas| schemas.subschema_for::<CallSummaryQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<CallSummary>())),
+];
+
+/// Which summary.
+#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+struct CallSummaryQuery {
+    /// The language of its own words; `en` by default. Quotations stay as they were said.
+    language: SummaryLanguage,
+    /// Whether the transcript is sent to the language model, which writes prose. That takes up to 30 seconds.
+    prose: bool,
+}
+
+/// A proposal for a call's note. Nothing of it is stored.
+#[derive(Debug, Serialize, JsonSchema)]
+struct CallSummary {
+    /// Facts and quotations, or facts and prose. It fits into a note.
+    text: String,
+    /// Whether a part of the call was not transcribed, or was too long for the model.
+    is_partial: bool,
+    /// Whether this node has a language model.
+    can_write_prose: bool,
+}
+
+async fn allowed(viewer: &Viewer<'_>, id: &str, role: Role) -> Result<RecordingId, ErrorBody> {
+    let name: Name = id.parse().map_err(|error| bad_request(&error))?;
+    let id = RecordingId(name.as_str().into());
+    viewer.may((Action::Listen, role), &id).await?;
+    Ok(id)
+}
+
+/// The access is committed before the first word leaves.
+async fn open(api: &Api, viewer: &Viewer<'_>, id: &RecordingId) -> Result<Transcript, ErrorBody> {
+    let name = id.to_string();
+    let found = reader(api, false).await?.ask(move |db| Transcript::read(db, &name)).await?;
+    if !found.lines.is_empty() {
+        viewer.reads_as(id, "transcript").await?;
+    }
+    Ok(found)
+}
+
+async fn transcript(
+    api: web::Data<Api>,
+    who: Who,
+    id: web::Path<String>,
+    request: HttpRequest,
+) -> Result<HttpResponse, ErrorBody> {
+    let viewer = Viewer::new(&api, &who, &request);
+    let id = allowed(&viewer, &id, Role::Agent).await?;
+    Ok(HttpResponse::Ok().json(open(&api, &viewer, &id).await?))
+}
+
+async fn retry(
+    api: web::Data<Api>,
+    who: Who,
+    id: web::Path<String>,
+    request: HttpRequest,
+) -> Result<HttpResponse, ErrorBody> {
+    let viewer = Viewer::new(&api, &who, &request);
+    let id = allowed(&viewer, &id, Role::Supervisor).await?;
+    if api.backend.running().and_then(|node| second_pass::endpoint(&node)).is_none() {
+        return Err(errors::transcript_no_recognizer());
+    }
+    let command = Command::Retry { recording: id.to_string() };
+    done::<Transcripts>(&api, Some(&who.0), None, &command).await?;
+    Ok(HttpResponse::Ok().json(open(&api, &viewer, &id).await?))
+}
+
+async fn summarize(
+    api: web::Data<Api>,
+    who: Who,
+    id: web::Path<String>,
+    query: web::Query<CallSummaryQuery>,
+    request: HttpRequest,
+) -> Result<HttpResponse, ErrorBody> {
+    let viewer = Viewer::new(&api, &who, &request);
+    let id = allowed(&viewer, &id, Role::Agent).await?;
+    let transcript = open(&api, &viewer, &id).await?;
+    if transcript.lines.iter().all(|line| line.text.is_empty()) {
+        return Err(errors::transcript_missing(&id));
+    }
+    let cdr = viewer.record(&id).await?;
+    let queue = cdr.queue.clone();
+    let queue = read(&*api.backend, Freshness::Local, move |center: &Center| {
+        let queue = queue?;
+        let name = center.directory().queues.get(&queue).map(|queue| queue.label.to_string());
+        name.or_else(|| Some(queue.to_string()))
+    });
+    let facts = summary::facts(&cdr, queue.await?.as_deref(), query.language);
+    let node = api.backend.running().filter(|node| node.config.model.url.is_some());
+    let (can_write_prose, mut is_partial) = (node.is_some(), transcript.has_gaps());
+    let text = if query.prose {
+        let node = node.ok_or_else(errors::summary_no_model)?;
+        let (text, is_cut) = prose::input(&transcript.lines);
+        let task = &prose::task(query.language);
+        let asked = ModelRequest {
+            task,
+            text: &text,
+            timeout_ms: MODEL_TIMEOUT_MS,
+            tokens_min: MODEL_TOKENS,
+        };
+        let answer = node.ask_model(asked).await.ok_or_else(errors::summary_no_model)?;
+        is_partial |= is_cut;
+        prose::checked(&facts, &answer.map_err(errors::summary_model_failed)?, &transcript.lines)?
+    } else {
+        summary::quoted(facts, &transcript.lines, query.language)
+    };
+    Ok(HttpResponse::Ok().json(CallSummary { text, is_partial, can_write_prose }))
+}

@@ -1,0 +1,21 @@
+//! Transcripts and summaries of recorded calls and voicemail.
+//!
+//! `live` puts each recognised utterance into the log. When a recording has ended, `second_pass` recognises it again with the
+//! accurate model, and its lines replace the live ones. `rules` stores both, `transcript` reads them, and `summary` condenses
+//! them. A transcript has no rights and no lifetime of its own: both are those of its recording (see `schema.sql`).
+
+mod errors;
+mod feature;
+mod http;
+mod live;
+pub mod rules;
+mod search;
+mod second_pass;
+mod summary;
+#[cfg(test)]
+mod tests;
+pub mod transcript;
+
+/// The feature.
+#[derive(Debug)]
+pub struct Transcripts;

@@ -1,0 +1,55 @@
+// The transcript of a call in progress: on the agent's desk, and in a drawer for a supervisor.
+
+import { Drawer } from "antd";
+import type { ReactNode } from "react";
+
+import { useFloor, useText } from "../context";
+import type { Call } from "../floor";
+import { Hint, Mark, Sheet } from "../parts";
+import { useTranscript } from "./api";
+import { SuggestedArticles } from "./articles";
+import { Dialogue, utterancesOf } from "./dialogue";
+import { Lines, Status } from "./lines";
+
+/** It takes no room until something is transcribed. A colleague who is only consulted may not read it. */
+export default function CallTranscript({ call }: { call: Call }): ReactNode {
+  const { t } = useText();
+  const { me, last } = useFloor();
+  const mayRead = call.recording && [call.agent, call.supervisedBy?.agent].includes(me);
+  const { answer, error } = useTranscript(mayRead ? call.id : undefined, true);
+  const lines = answer?.lines.filter(({ speaker, text }) => speaker === "customer" && text) ?? [];
+  const said = [...utterancesOf(call.variables), ...lines.map(({ text }) => text)];
+  if (!answer?.lines.length && said.length === 0) return null;
+  const isLive = last?.call.id !== call.id;
+  return (
+    <Sheet title={t(isLive && mayRead ? "transcriptLive" : "transcript")} data-testid="live-transcript">
+      <div className="transcript">
+        {answer && <Lines transcript={answer} />}
+        {!answer?.lines.length && <Hint>{t(call.recording ? "transcriptNothingYet" : "transcriptNotRecorded")}</Hint>}
+        {isLive && call.recordingPaused && <Mark tone="held">{t("transcriptPaused")}</Mark>}
+        {error && <div className="notice">{error}</div>}
+        <SuggestedArticles call={call} said={said} />
+        {answer && answer.lines.length > 0 && <Status transcript={answer} />}
+      </div>
+    </Sheet>
+  );
+}
+
+/** It stays open when the call ends. */
+export function TranscriptDrawer({ call, who, close }: { call: Call; who: string; close: () => void }): ReactNode {
+  const { t } = useText();
+  const { answer, error } = useTranscript(call.id, true);
+  const isPaused = useFloor().calls[call.id]?.recordingPaused;
+  return (
+    <Drawer open size={560} title={t("transcriptOf", { who })} onClose={close}>
+      <div className="transcript transcript-tall" data-testid="live-transcript">
+        <Dialogue variables={call.variables} />
+        {answer && <Lines transcript={answer} />}
+        {answer &&
+          (answer.lines.length > 0 ? <Status transcript={answer} /> : <Hint>{t("transcriptNothingYet")}</Hint>)}
+        {isPaused && <Mark tone="held">{t("transcriptPaused")}</Mark>}
+        {error && <div className="notice">{error}</div>}
+      </div>
+    </Drawer>
+  );
+}

@@ -1,0 +1,44 @@
+// The transcript under a recording's player. A click on a line plays from there.
+
+import { App, Button } from "antd";
+import type { ReactNode } from "react";
+
+import { useDesk, useText } from "../context";
+import { wrong } from "../desk";
+import { pathOf, useTranscript } from "./api";
+import { Lines, Status } from "./lines";
+
+interface Props {
+  id: string;
+  play: (ms: number) => void;
+  playingMs: number | undefined;
+}
+
+export default function RecordingTranscript({ id, play, playingMs }: Props): ReactNode {
+  const { api, person } = useDesk();
+  const { t } = useText();
+  const { message } = App.useApp();
+  const { answer, error, again } = useTranscript(id);
+  if (!answer) return error && <div className="transcript soft small">{error}</div>;
+  if (answer.state === "none") return null;
+
+  function retry(): void {
+    api.ask(pathOf(id, "transcript"), { method: "POST" }).then(again, (why: unknown) => void message.error(wrong(why)));
+  }
+
+  const mayRetry =
+    ["failed", "partial"].includes(answer.state) && ["supervisor", "administrator"].includes(person.role);
+  return (
+    <div className="transcript" data-testid="transcript" data-state={answer.state}>
+      <Lines transcript={answer} play={play} playingMs={playingMs} />
+      <Status transcript={answer} />
+      {mayRetry && (
+        <div>
+          <Button size="small" onClick={retry}>
+            {t("transcriptAgain")}
+          </Button>
+        </div>
+      )}
+    </div>
+  );
+}
