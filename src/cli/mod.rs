@@ -31,6 +31,8 @@ mod recover;
 mod replay;
 mod run;
 mod screen;
+mod speech;
+
 mod table;
 
 use std::path::PathBuf;
@@ -84,6 +86,9 @@ enum Command {
     Drill(drill::Arguments),
     /// Plan outbound campaigns.
     Campaign(campaign::Arguments),
+    /// Install or run speech recognition and natural voices.
+    Speech(speech::Arguments),
+
     /// Read a password and print its hash, for `password_hash` in the configuration.
     HashPassword {
         /// Read the password from this file's first line instead of asking.
@@ -121,6 +126,8 @@ impl Cli {
             Command::Recover(arguments) => arguments.run(),
             Command::Drill(arguments) => arguments.run(),
             Command::Campaign(arguments) => arguments.run(),
+            Command::Speech(arguments) => arguments.run(),
+
             Command::HashPassword { password_file } => {
                 hash(screen::read_password("Password", password_file.as_deref()))
             }
