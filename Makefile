@@ -39,7 +39,10 @@ NPM          = $(WITH_NODE) npm
 # npm writes this file at the end of an installation.
 INSTALLED    := node_modules/.package-lock.json
 
-.PHONY: help build run package test test-tools openapi generated lint lint-web lint-rust screenshots bench bench-build drill drill-long fuzz
+# The speech models of the tests, about 500 MB. They are downloaded once.
+export TANDEM_SPEECH_MODELS ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/tandem-speech
+
+.PHONY: help build run package test test-tools speech-models pipecat openapi generated lint lint-web lint-rust screenshots bench bench-build drill drill-long fuzz
 
 help:
 	@echo "make run    build and start a complete single node on loopback"
@@ -48,6 +51,7 @@ help:
 	@echo "make package  a Debian package and an archive in target/package"
 	@echo "make generated  write schemas, clients, and the references of the configuration and of errors"
 	@echo "make openapi  validate the API with openapi-generator, and run a generated client against a node"
+	@echo "make pipecat  install Pipecat, and test it as an external voice bot"
 	@echo "make bench  measure, print the table, write target/bench/results.json"
 	@echo "make bench-build  measure how long building and testing take"
 	@echo "make drill  kill, freeze and cut off nodes of a real cluster, ten rounds of each kind; the"
@@ -102,6 +106,7 @@ test:
 	$(call install,$(RUN_PACKAGES))
 	cargo fmt --all -- --check
 	tests/lanes --build & trap wait EXIT; make --no-print-directory test-tools; wait $$!
+	make --no-print-directory speech-models
 	$(NPM) --prefix web/desk test
 	TANDEM=$$(realpath $${CARGO_TARGET_DIR:-target}/debug/tandem) $(NPM) --prefix web/client test
 	MEANWHILE='cargo build --workspace --all-targets --locked && cargo test --workspace --locked --doc' \
@@ -116,6 +121,17 @@ target/s3/installed: tests/support/s3-server.txt
 	python3 -m venv --clear target/s3
 	target/s3/bin/pip install --quiet --disable-pip-version-check --no-compile --requirement $<
 	touch $@
+
+# The smallest model that understands Chinese menus serves both passes. It needs a built program.
+speech-models:
+	$${TANDEM:-$${CARGO_TARGET_DIR:-target}/debug/tandem} speech install --models $(TANDEM_SPEECH_MODELS) \
+	  --live base --accurate base --no-voices
+
+# Not part of `make test`, because Pipecat and its dependencies are large.
+pipecat:
+	python3 -m venv target/pipecat
+	target/pipecat/bin/pip install --quiet --disable-pip-version-check --requirement tests/pipecat/requirements.txt
+	cargo test --locked --test nodes speech::outside_bot -- --include-ignored
 
 # Not part of `make test`, because the generator needs Java.
 openapi:
@@ -148,6 +164,8 @@ bench:
 	$(MAKE) --no-print-directory $(DESK)
 	TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/release/tandem $(NPM) --prefix web/desk run bench
 	TANDEM_CUSTOMERS=100000 cargo test --release --locked --test nodes jobs::chats -- --nocapture
+	TANDEM=$${CARGO_TARGET_DIR:-target}/release/tandem $(MAKE) --no-print-directory speech-models
+	cargo test --release --locked --test nodes speech::latency -- --ignored --nocapture
 
 bench-build:
 	benches/build

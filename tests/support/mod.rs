@@ -66,6 +66,8 @@ impl Node {
             .arg(config)
             .arg("--data")
             .arg(data)
+            // A busy machine recognises speech late, which would make callers use keys.
+            .env("TANDEM_SPEECH_DEADLINE_MS", "60000")
             .stdin(Stdio::null())
             .stdout(output.try_clone().unwrap())
             .stderr(output)

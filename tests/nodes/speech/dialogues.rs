@@ -46,6 +46,8 @@ fn drivers_get_everything_by_voice_in_both_languages_though_their_node_is_killed
     let [carrier, _] = others(leader);
     let admin = Person::at(cluster.http(leader), "admin");
     install("car", admin.at);
+    let driver = include_str!("../../../config/solutions/car/customer.json");
+    admin.puts("customers/0000000000004711", &serde_json::from_str(driver).unwrap());
     cluster.nodes.iter().for_each(|node| is_listening(node, 1));
 
     let mut callers =

@@ -215,7 +215,7 @@ fn the_manual_names_every_step_every_key_and_every_cause() {
         assert!(top.contains(&format!("| `{key}` |")), "{key}");
     }
     let kinds = unknown("start = \"a\"\nsteps.a = { do = \"qqqqqqqqqqqq\" }");
-    assert_eq!(kinds.len(), 20);
+    assert_eq!(kinds.len(), 21);
     for kind in kinds {
         let section = manual.split(&format!("\n### `{kind}`\n")).nth(1);
         let section = section.unwrap_or_else(|| panic!("no section of `{kind}`"));
