@@ -14,7 +14,7 @@ use sha2::{Digest as _, Sha256};
 use tandem_audio::media_engine::{Engine, EngineConfig, PortEvent};
 use tandem_audio::recordings::Recordings;
 use tandem_audio::sounds;
-use tandem_audio::speech::{Process, PromptStore, SpeechSynthesizer};
+use tandem_audio::speech::{PromptStore, SpeechSynthesizer};
 use tandem_center::version::OLDEST;
 use tandem_center::{CallId, Directory, HomeId, NodeId};
 use tandem_history::{Copier, Target};
@@ -90,8 +90,7 @@ impl Running {
         let (handle, replica) = Replica::start(replica_config, machine)?;
         let leases = (handle.lease(), directory_lease.clone());
         let engine = start_engine(&config, leases, Arc::clone(&outlet), Arc::clone(&recordings))?;
-        let speech = Process::default();
-        let prompts = Arc::new(voices::prompt_store(&config, voice, &speech)?);
+        let (prompts, speech) = voices::prompt_store(&config, voice)?;
         let (folder, directory) = directory(&config, &prompts);
         let (nonce_key, records) = (nonce_key(&config), Reader::of_node(&config.node.data));
         let node = Arc::new(Node {

@@ -22,12 +22,12 @@ const PAUSES: (Duration, Duration) = (Duration::from_secs(2), Duration::from_sec
 
 const ENGINE: &str = "the natural voice";
 
-/// Recorded prompts, and the engines for those that are text.
+/// Recorded prompts, and the engines for those that are text. Also returns the handle of the speech process, which is one of them.
 pub(crate) fn prompt_store(
     config: &Config,
     fallback: Arc<dyn SpeechSynthesizer>,
-    process: &Process,
-) -> anyhow::Result<PromptStore> {
+) -> anyhow::Result<(Arc<PromptStore>, Process)> {
+    let process = Process::default();
     let folder = config.node.data.join("speech");
     // Published prompts have half of the space to themselves.
     let bytes_max = (config.speech.cache_mb_max.get() << 20) / 2;
@@ -36,9 +36,8 @@ pub(crate) fn prompt_store(
     let fixed = DiskCache::open(&published, bytes_max)?;
     let engine = Engine::new(&config.speech.synthesizer, process.clone(), published.join("model"));
     let store = PromptStore::new(config.input(&config.prompts.directory), fallback, Some(spoken));
-    Ok(store
-        .with_uploaded(uploaded_prompts::folder(&config.node.data))
-        .with_natural(engine, Some(fixed)))
+    let store = store.with_uploaded(uploaded_prompts::folder(&config.node.data));
+    Ok((Arc::new(store.with_natural(engine, Some(fixed))), process))
 }
 
 /// The worker. It starts again when the flows or the engine change, and skips what is on disk.
@@ -80,7 +79,7 @@ async fn keep_rendered(store: &PromptStore, directory: Arc<Directory>) {
         let began = Instant::now();
         match store.warm(prompts.iter().cloned()).await {
             0 => {
-                tracing::info!(prompts = prompts.len(), took = ?began.elapsed(), "the flows' prompts are rendered")
+                tracing::info!(prompts = prompts.len(), took = ?began.elapsed(), "the flows' prompts are rendered");
             }
             missing => tracing::warn!(
                 missing,

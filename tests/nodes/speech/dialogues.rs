@@ -47,7 +47,7 @@ fn drivers_get_everything_by_voice_in_both_languages_though_their_node_is_killed
     let admin = Person::at(cluster.http(leader), "admin");
     install("car", admin.at);
     let driver = include_str!("../../../config/solutions/car/customer.json");
-    admin.puts("customers/0000000000004711", &serde_json::from_str(driver).unwrap());
+    assert_eq!(admin.tries("PUT", "customers/0000000000004711", driver).0, 200);
     cluster.nodes.iter().for_each(|node| is_listening(node, 1));
 
     let mut callers =

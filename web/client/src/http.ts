@@ -912,6 +912,38 @@ export type CallDetail = {
 export type CallDirection = "inbound" | "outbound";
 
 /**
+ * A proposal for a call's note. Nothing of it is stored.
+ */
+export type CallSummary = {
+  /**
+   * Whether this node has a language model.
+   */
+  can_write_prose: boolean;
+  /**
+   * Whether a part of the call was not transcribed, or was too long for the model.
+   */
+  is_partial: boolean;
+  /**
+   * Facts and quotations, or facts and prose. It fits into a note.
+   */
+  text: string;
+};
+
+/**
+ * Which summary.
+ */
+export type CallSummaryQuery = {
+  /**
+   * The language of its own words; `en` by default. Quotations stay as they were said.
+   */
+  language?: SummaryLanguage;
+  /**
+   * Whether the transcript is sent to the language model, which writes prose. That takes up to 30 seconds.
+   */
+  prose?: boolean;
+};
+
+/**
  * One call.
  */
 export type CallView = {
@@ -3670,6 +3702,9 @@ export type Deed = {
   deed: "pressed";
   keys: string;
 } | {
+  deed: "said";
+  text: string;
+} | {
   deed: "waited";
 } | {
   deed: "answered";
@@ -4805,6 +4840,10 @@ export type FlowTrial = {
    * What the caller did, at each place where the flow waits, 500 at most.
    */
   deeds?: Array<Deed>;
+  /**
+   * Whether the flow is heard as with a speech process. Otherwise it works by keys.
+   */
+  speech?: boolean;
   /**
    * The flow, as TOML.
    */
@@ -10320,6 +10359,11 @@ export type Story = {
 };
 
 /**
+ * The language of a summary's own words.
+ */
+export type SummaryLanguage = "en" | "zh";
+
+/**
  * Who hears the supervisor. The supervisor always hears the whole conversation.
  */
 export type SupervisionMode = "listen" | "whisper" | "barge";
@@ -10619,6 +10663,76 @@ export type TraineeSummary = {
 };
 
 /**
+ * What was said in a recording.
+ */
+export type Transcript = {
+  /**
+   * When the recording begins, in Unix milliseconds. A line is heard at its `from` minus this.
+   */
+  began: number;
+  /**
+   * Its lines, the earliest first.
+   */
+  lines: Array<TranscriptLine>;
+  /**
+   * The model of the second pass.
+   */
+  model?: string | null;
+  /**
+   * The `about` of its changes on the WebSocket; 0 while the state is `none`.
+   */
+  number: number;
+  /**
+   * Why it is not complete.
+   */
+  problem?: string | null;
+  /**
+   * How far it is.
+   */
+  state: TranscriptState;
+};
+
+/**
+ * An utterance, or a stretch that could not be recognised.
+ */
+export type TranscriptLine = {
+  /**
+   * Which agent.
+   */
+  agent?: string | null;
+  /**
+   * When it began, in Unix milliseconds.
+   */
+  from: number;
+  /**
+   * Why nothing could be recognised here.
+   */
+  gap?: string | null;
+  /**
+   * Who spoke.
+   */
+  speaker: TranscriptSpeaker;
+  /**
+   * The words, with card numbers masked. Empty if `gap` is set.
+   */
+  text: string;
+  /**
+   * When it ended.
+   */
+  to: number;
+};
+
+/**
+ * Who spoke.
+ */
+export type TranscriptSpeaker = "customer" | "agent" | "other";
+
+/**
+ * How far a transcript is.
+ */
+export type TranscriptState = "none" | "live" | "waiting" | "final" | "partial" | "failed";
+
+/**
  * A list of work orders.
  */
 export type Tray = "all" | "open" | "inbox" | "due" | "back";
@@ -10707,6 +10821,24 @@ export type TrialEnd = {
 };
 
 /**
+ * How a flow listens at a place of a trial.
+ */
+export type TrialListening = {
+  /**
+   * What the caller is expected to say.
+   */
+  expect: "choice" | "digits" | "sentence";
+  /**
+   * `en` or `zh`, possibly with a region.
+   */
+  language: string;
+  /**
+   * The phrases that the flow listens for, one on each line.
+   */
+  phrases?: string;
+};
+
+/**
  * A place where a flow waits.
  */
 export type TrialPlace = {
@@ -10714,6 +10846,10 @@ export type TrialPlace = {
    * What the caller hears.
    */
   hears: Array<TrialPrompt>;
+  /**
+   * How the flow listens, if it does here: the parameters of `POST /api/v1/flows/try/speech`.
+   */
+  listens?: TrialListening | null;
   /**
    * The step.
    */
@@ -10740,6 +10876,16 @@ export type TrialPrompt = {
    * The words, or the name of the file.
    */
   text: string;
+};
+
+/**
+ * What was understood.
+ */
+export type TrialSpeech = {
+  /**
+   * The phrase, the number or the sentence, as the text of the deed `said`. None if nobody spoke.
+   */
+  text?: string | null;
 };
 
 /**

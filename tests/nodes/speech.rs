@@ -1,6 +1,6 @@
 //! Callers speak to flows over SIP, and a real model listens. `make test` installs it.
 //!
-//! The callers' words in `words/` are synthetic: Kokoro spoke them, and SoX made them G.711.
+//! The callers' words in `speech/words` are synthetic: Kokoro spoke them, and SoX made them G.711.
 
 mod dialogues;
 mod latency;
