@@ -19,8 +19,8 @@ const STATE_SHAPE: [usize; 3] = [2, 1, 128];
 const ONSET: f32 = 0.5;
 const OFFSET: f32 = 0.35;
 
-/// Frames before the onset that belong to the utterance. Soft consonants are there.
-const LEAD_IN: usize = 256 / FRAME_MS;
+/// Frames before the onset that belong to the utterance. Silero can miss a word's whole first syllable.
+const LEAD_IN: usize = 512 / FRAME_MS;
 /// Frames of silence after which recognition may begin.
 const PAUSE: usize = 100 / FRAME_MS;
 /// With fewer frames of speech, it was a click.
@@ -210,6 +210,17 @@ mod tests {
             cut(Expect::Digits, &[10, 12, 10, 20]),
             ["Started", "Paused 0-320", "Resumed", "Continues", "Paused 0-1024", "Ended 0-1024"]
         );
+    }
+
+    #[test]
+    fn a_syllable_before_a_late_onset_is_kept() {
+        let (mut cutter, mut changes) = (Cutter::new(Expect::Choice), Vec::new());
+        for (frames, sample, probability) in [(30, 0, 0.1), (14, 1, 0.1), (5, 2, 0.9), (9, 0, 0.1)]
+        {
+            (0..frames).for_each(|_| cutter.push(&[sample; FRAME], probability, &mut changes));
+        }
+        let Some(Change::Ended(utterance)) = changes.last() else { panic!("{changes:?}") };
+        assert_eq!(utterance.audio.iter().filter(|sample| **sample == 1).count(), 14 * FRAME);
     }
 
     #[test]
