@@ -15,17 +15,10 @@ use crate::install::Installed;
 use crate::install::files::Size;
 use crate::outside::Outside;
 use crate::scheduler::{Priority, Scheduler};
-use crate::text::phrases::{Found, Menu};
+use crate::text::phrases::{Candidate, Found, Menu};
 use crate::text::{self, Language, digits};
-use crate::whisper::{self, Encoded, Score, Vocabulary, Whisper};
+use crate::whisper::{self, Encoded, Vocabulary, Whisper};
 
-/// The mean log-probability from which a scored phrase is accepted. It and [`LEAD`] were fitted on the first half
-/// of the benchmark's recordings.
-const ACCEPTED: f32 = -1.3;
-/// How far its log-probability must be above that of every phrase with another meaning.
-const LEAD: f32 = 1.0;
-/// The same where something other than a phrase is likely: a sentence, a number, or a filler.
-const ACCEPTED_STRICTLY: f32 = -0.5;
 /// Whisper's own test for silence: this probability of no speech, and a text below this confidence.
 const NO_SPEECH: (f32, f32) = (0.6, -1.0);
 /// Added to the log-odds of the stream's language when its phrases allow the other one too.
@@ -189,16 +182,8 @@ impl Question {
             return Ok(None);
         }
         let is_likely = self.expect == Expect::Choice && !text::says_nothing(&answer.text);
-        let threshold = if is_likely { ACCEPTED } else { ACCEPTED_STRICTLY };
-        let scores = encoded.score(answer.language, &candidates)?;
-        let scored: Vec<_> = candidates.into_iter().zip(scores).collect();
-        let best = scored.iter().max_by(|a, b| a.1.sum.total_cmp(&b.1.sum));
-        let accepted = best.filter(|(phrase, best)| {
-            let is_rival = |(other, score): &(&str, Score)| {
-                score.sum > best.sum - LEAD && !self.menu.are_related(phrase, other)
-            };
-            best.sum / best.tokens as f32 > threshold && !scored.iter().any(is_rival)
-        });
-        Ok(accepted.map(|(phrase, _)| *phrase))
+        let phrases: Vec<&str> = candidates.iter().map(Candidate::text).collect();
+        let scores = encoded.score(answer.language, &phrases)?;
+        Ok(Candidate::choose(&candidates, &scores, is_likely))
     }
 }

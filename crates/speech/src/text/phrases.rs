@@ -12,6 +12,17 @@ const PHRASES_MAX: usize = 1_000;
 const PHRASE_CHARACTERS_MAX: usize = 100;
 /// How many phrases the model is asked about when the text has none.
 const CANDIDATES_MAX: usize = 12;
+/// A candidate's evidence is its log-probability, plus this times its similarity to the text. This and the next three were
+/// fitted on the first half of the benchmark's recordings.
+const SIMILARITY_WEIGHT: f32 = 3.0;
+/// The evidence that a phrase needs, before the allowance for its length.
+const EVIDENCE_MIN: f32 = 0.7;
+/// The allowance for each word or Chinese character. One for each token would favour rare characters, which have several.
+const ALLOWANCE: f32 = 2.0;
+/// How far its evidence must be above that of every phrase with another meaning.
+const LEAD: f32 = 1.0;
+/// The allowance where something other than a phrase is likely: a sentence, a number, or a filler.
+const STRICT_ALLOWANCE: f32 = 0.5;
 
 const NEGATIONS: &str =
     "not dont doesnt didnt isnt wont never without except neither nor instead 不 没 别 甭";
@@ -42,6 +53,13 @@ pub(crate) enum Found<'a> {
     /// A phrase was negated, or several were said.
     Unclear,
     Nothing,
+}
+
+/// A phrase that the text may be a mishearing of.
+pub(crate) struct Candidate<'a> {
+    phrase: &'a Phrase,
+    /// How much the two sound alike, from 0 to 1.
+    similarity: f32,
 }
 
 struct Match<'a> {
@@ -81,13 +99,6 @@ impl Menu {
 
     pub(crate) fn has(&self, language: Language) -> bool {
         self.phrases.iter().any(|phrase| phrase.language == language)
-    }
-
-    /// Whether two of its phrases mean the same.
-    pub(crate) fn are_related(&self, one: &str, other: &str) -> bool {
-        let [one, other] =
-            [one, other].map(|text| self.phrases.iter().find(|phrase| phrase.text == text));
-        one.zip(other).is_some_and(|(one, other)| one.is_related(other))
     }
 
     /// With `alone`, the phrase must be what the text is about: "a person, please", but not "how does a person apply".
@@ -136,8 +147,8 @@ impl Menu {
         }
     }
 
-    /// The phrases that the text may be a mishearing of, the most similar first.
-    pub(crate) fn candidates(&self, text: &str, language: Language) -> Vec<&str> {
+    /// The most similar come first.
+    pub(crate) fn candidates(&self, text: &str, language: Language) -> Vec<Candidate<'_>> {
         let mut said = words(text, language);
         if !said.iter().all(|word| word.is_in(FILLERS)) {
             said.retain(|word| !word.is_in(FILLERS));
@@ -154,12 +165,35 @@ impl Menu {
                 && said.len() <= phrase.words.len() * 3 / 2 + 1
                 && (said.len() == 1 || said.iter().all(|word| !word.is_in(NEGATIONS) || has(word)))
         };
-        let (heard, mut candidates) =
-            (sounds(&said), self.phrases.iter().filter(could_be).collect::<Vec<_>>());
-        candidates.sort_by_cached_key(|phrase| {
-            Reverse((strsim::normalized_levenshtein(&heard, &sounds(&phrase.words)) * 1e3) as u32)
+        let heard = sounds(&said);
+        let mut candidates = Vec::new();
+        for phrase in self.phrases.iter().filter(could_be) {
+            let similarity = strsim::normalized_levenshtein(&heard, &sounds(&phrase.words)) as f32;
+            candidates.push(Candidate { phrase, similarity });
+        }
+        candidates.sort_by(|a, b| b.similarity.total_cmp(&a.similarity));
+        candidates.truncate(CANDIDATES_MAX);
+        candidates
+    }
+}
+
+impl<'a> Candidate<'a> {
+    pub(crate) fn text(&self) -> &'a str {
+        &self.phrase.text
+    }
+
+    /// The phrase that was said, given the candidates' log-probabilities. `is_likely` says that a phrase was expected.
+    pub(crate) fn choose(candidates: &[Self], scores: &[f32], is_likely: bool) -> Option<&'a str> {
+        let weighed = candidates.iter().zip(scores).map(|(candidate, score)| {
+            (candidate.phrase, score + SIMILARITY_WEIGHT * candidate.similarity)
         });
-        candidates.iter().take(CANDIDATES_MAX).map(|phrase| phrase.text.as_str()).collect()
+        let (best, evidence) = weighed.clone().max_by(|a, b| a.1.total_cmp(&b.1))?;
+        let allowance = if is_likely { ALLOWANCE } else { STRICT_ALLOWANCE };
+        let has_rival = weighed
+            .into_iter()
+            .any(|(other, its)| its > evidence - LEAD && !best.is_related(other));
+        (evidence > EVIDENCE_MIN - allowance * best.words.len() as f32 && !has_rival)
+            .then_some(&best.text)
     }
 }
 

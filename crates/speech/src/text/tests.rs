@@ -1,7 +1,7 @@
 //! What a text chooses, which number it gives, and what is masked.
 
 use super::digits::{Masker, mask_lines, read};
-use super::phrases::{Found, Menu};
+use super::phrases::{Candidate, Found, Menu};
 use super::{Language, clean, says_nothing};
 
 fn menu(phrases: &str) -> Menu {
@@ -81,8 +81,23 @@ fn a_question_that_mentions_a_phrase_is_no_command() {
 #[test]
 fn only_phrases_of_a_similar_length_are_scored() {
     let menu = menu("news|weather|天气");
-    assert_eq!(menu.candidates("Whether. Whether.", Language::English), ["weather", "news"]);
+    let candidates = menu.candidates("Whether. Whether.", Language::English);
+    assert_eq!(Vec::from_iter(candidates.iter().map(Candidate::text)), ["weather", "news"]);
     assert!(menu.candidates("I rang about my bill", Language::English).is_empty());
+}
+
+#[test]
+fn a_scored_phrase_must_be_probable_or_sound_like_the_text_and_have_no_rival() {
+    let menu = menu("帮助|转人工");
+    // The scores are in the order of similarity.
+    let choose = |text, scores: [f32; 2], is_likely| {
+        Candidate::choose(&menu.candidates(text, Language::Chinese), &scores, is_likely)
+    };
+    assert_eq!(choose("丹竹", [-4.8, -9.0], true), Some("帮助"));
+    assert_eq!(choose("丹竹", [-4.8, -9.0], false), None);
+    assert_eq!(choose("丹竹", [-4.8, -4.0], true), None);
+    assert_eq!(choose("卓人宫", [-6.3, -9.0], true), Some("转人工"));
+    assert_eq!(choose("公道", [-9.0, -6.3], true), None);
 }
 
 #[test]

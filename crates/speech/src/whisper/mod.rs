@@ -64,12 +64,6 @@ pub(crate) struct Written {
     pub(crate) complete: bool,
 }
 
-pub(crate) struct Score {
-    /// The log-probability of all tokens together.
-    pub(crate) sum: f32,
-    pub(crate) tokens: usize,
-}
-
 /// The result of one run of the decoder.
 struct Step {
     scores: DynValue,
@@ -148,13 +142,13 @@ impl Encoded<'_> {
         })
     }
 
-    /// Scores each phrase with an ending after it, when the phrases are the prompt.
+    /// The log-probability of each phrase with an ending after it, when the phrases are the prompt.
     /// Only as many are scored as fit into [`SCORED_TOKENS_MAX`], so the likeliest go first.
     pub(crate) fn score(
         &mut self,
         language: Language,
         phrases: &[&str],
-    ) -> anyhow::Result<Vec<Score>> {
+    ) -> anyhow::Result<Vec<f32>> {
         let (space, comma, stop) = match language {
             Language::Chinese => ("", "、", "。"),
             Language::English => (" ", ",", "."),
@@ -199,7 +193,7 @@ impl Encoded<'_> {
             for token in &self.vocabulary.endings {
                 ending += step.score(row, *token)?.exp();
             }
-            scores.push(Score { sum: sum + ending.ln(), tokens: branch.len() + 1 });
+            scores.push(sum + ending.ln());
         }
         Ok(scores)
     }
