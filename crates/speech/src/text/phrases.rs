@@ -133,8 +133,10 @@ impl Menu {
         let is_matched = |at: usize| kept.iter().any(|found| found.words.contains(&at));
         let others =
             (0..english.len()).filter(|at| !is_matched(*at) && !english[*at].is_carrier()).count();
-        let meant: Vec<_> =
-            kept.iter().filter(|found| !is_negated(&english, &found.words, is_matched)).collect();
+        let is_meant = |found: &&Match<'_>| {
+            found.is_misheard_wish(&english) || !is_negated(&english, &found.words, is_matched)
+        };
+        let meant: Vec<_> = kept.iter().filter(is_meant).collect();
         match meant.split_first() {
             None if kept.is_empty() => Found::Nothing,
             Some((longest, rest))
@@ -197,6 +199,15 @@ impl<'a> Candidate<'a> {
     }
 }
 
+impl Match<'_> {
+    /// On a telephone, 我要转人工 can sound like 不要转人工. A needless transfer does less harm than a refused one.
+    fn is_misheard_wish(&self, said: &[Word]) -> bool {
+        let before: String =
+            said[..self.words.start].iter().map(|word| word.text.as_str()).collect();
+        ["不要", "不要转", "不要找"].contains(&before.as_str()) && names_a_person(&self.phrase.text)
+    }
+}
+
 impl Phrase {
     fn match_at(&self, said: &[Word], at: usize) -> Option<Match<'_>> {
         let words = at..at + self.words.len();
@@ -253,8 +264,7 @@ impl Phrase {
         });
         let group = |text: &str| {
             let is_any = |list: &str| list.split(' ').any(|word| word == text.replace(' ', ""));
-            let has_any = |list: &str| list.split(' ').any(|word| text.contains(word));
-            SYNONYMS[..2].iter().position(|list| is_any(list)).or(has_any(SYNONYMS[2]).then_some(2))
+            SYNONYMS[..2].iter().position(|list| is_any(list)).or(names_a_person(text).then_some(2))
         };
         let negates = |phrase: &Self| phrase.words.iter().any(|word| word.is_in(NEGATIONS));
         match (group(&own), group(&others)) {
@@ -264,6 +274,10 @@ impl Phrase {
             }
         }
     }
+}
+
+fn names_a_person(phrase: &str) -> bool {
+    SYNONYMS[2].split(' ').any(|word| phrase.contains(word))
 }
 
 /// Whether the word is the middle of a question like 能不能 or 有没有.

@@ -53,6 +53,19 @@ fn a_negated_phrase_or_two_phrases_choose_nothing() {
 }
 
 #[test]
+fn a_wish_for_a_person_survives_being_misheard_as_a_refusal() {
+    assert_chooses(
+        "转人工|人工服务",
+        &[
+            ("不要转人工", Some("转人工")),
+            ("不要人工服务", Some("人工服务")),
+            ("我不要转人工", None),
+            ("不用转人工", None),
+        ],
+    );
+}
+
+#[test]
 fn yes_and_no_are_not_found_inside_other_words() {
     assert_chooses(
         "是的|对|不是|不对|yes|correct|no|not right|that's right",
