@@ -8,10 +8,11 @@ mod outside_bot;
 
 use std::net::SocketAddr;
 use std::process::Command;
+use std::sync::Mutex;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::support::line::Line;
 use crate::support::line::voice::Voice;
@@ -20,6 +21,9 @@ use crate::support::{Node, fresh_directory, program, wait_until};
 
 /// After this time without an effect a caller speaks again: the words fell into an announcement or a takeover.
 const REPEATS_AFTER: Duration = Duration::from_secs(4);
+
+/// A caller who is not heard in time speaks again, so these tests do not share the cores.
+static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
 
 /// The section that gives a node its models.
 fn with_models() -> String {
@@ -51,6 +55,15 @@ fn is_listening(node: &Node, times: usize) {
     wait_until("the speech process is ready", A_MINUTE * 3, || {
         node.log_text().matches("the speech process is ready").count() >= times
     });
+}
+
+fn add_article(admin: &Person) {
+    let articles = json!([{
+        "key": "hours", "category": ["商店", "Shop"],
+        "en": { "title": "Opening hours", "body": "From nine to five.", "phrasings": ["When do you open"] },
+    }]);
+    admin.posts("knowledge/samples", &articles);
+    admin.sees("articles?q=opening", "/items/0/title", "Opening hours");
 }
 
 fn install(solution: &str, node: SocketAddr) {
@@ -103,21 +116,26 @@ impl<'a> Caller<'a> {
         self.call()["variables"][name].as_str().unwrap_or_default().to_owned()
     }
 
-    /// Interrupts the next prompt with these words, and waits until the flow has heard something.
-    fn says(&self, words: &str) {
-        let before = self.variable("dialogue");
+    /// Interrupts the next prompt with these words. Like a person, it repeats them until the flow has understood the phrase.
+    fn says(&self, words: &str, phrase: &str) {
+        let before = self.variable("dialogue").len();
         for _ in 0..10 {
+            let attempt = self.variable("dialogue");
             self.voice.hears_speech_after(Instant::now());
             self.voice.says(words);
             let said = Instant::now();
-            while said.elapsed() < REPEATS_AFTER {
-                if self.variable("dialogue") != before {
-                    return;
-                }
+            while said.elapsed() < REPEATS_AFTER && self.variable("dialogue") == attempt {
                 sleep(Duration::from_millis(100));
             }
+            if self
+                .variable("dialogue")
+                .get(before..)
+                .is_some_and(|new| new.to_lowercase().contains(phrase))
+            {
+                return;
+            }
         }
-        panic!("nobody hears {words}: {}", self.call());
+        panic!("nobody understands {words}: {}", self.call());
     }
 
     #[track_caller]

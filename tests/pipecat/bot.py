@@ -12,7 +12,7 @@ import uvicorn
 from fastapi import FastAPI, WebSocket
 from pipecat.audio.utils import is_silence
 from pipecat.frames.frames import (
-    EndFrame,
+    EndWorkerFrame,
     Frame,
     InputAudioRawFrame,
     InputDTMFFrame,
@@ -20,12 +20,12 @@ from pipecat.frames.frames import (
     OutputTransportMessageFrame,
 )
 from pipecat.pipeline.pipeline import Pipeline
-from pipecat.pipeline.runner import PipelineRunner
-from pipecat.pipeline.task import PipelineParams, PipelineTask
+from pipecat.pipeline.worker import PipelineParams, PipelineWorker
 from pipecat.processors.frame_processor import FrameDirection, FrameProcessor
 from pipecat.runner.utils import parse_telephony_websocket
 from pipecat.serializers.twilio import TwilioFrameSerializer
 from pipecat.transports.websocket.fastapi import FastAPIWebsocketParams, FastAPIWebsocketTransport
+from pipecat.workers.runner import WorkerRunner
 
 app = FastAPI()
 
@@ -44,7 +44,7 @@ class Parrot(FrameProcessor):
         elif isinstance(frame, InputDTMFFrame):
             data = self.data | {"key": frame.button.value}
             await self.push_frame(OutputTransportMessageFrame({"event": "data", "data": data}))
-            await self.push_frame(EndFrame())
+            await self.push_frame(EndWorkerFrame())
         else:
             await self.push_frame(frame, direction)
 
@@ -58,8 +58,10 @@ async def take_call(websocket: WebSocket) -> None:
     params = FastAPIWebsocketParams(audio_in_enabled=True, audio_out_enabled=True, serializer=serializer)
     transport = FastAPIWebsocketTransport(websocket, params)
     pipeline = Pipeline([transport.input(), Parrot(call["body"]["caller"]), transport.output()])
-    task = PipelineTask(pipeline, params=PipelineParams(audio_in_sample_rate=8000, audio_out_sample_rate=8000))
-    await PipelineRunner(handle_sigint=False).run(task)
+    rates = PipelineParams(audio_in_sample_rate=8000, audio_out_sample_rate=8000)
+    runner = WorkerRunner(handle_sigint=False)
+    await runner.add_workers(PipelineWorker(pipeline, params=rates))
+    await runner.run()
 
 
 def end_with_input() -> None:

@@ -1,33 +1,28 @@
 //! Whole dialogues, and what happens to them when a node or its speech process dies.
 
-use std::sync::Mutex;
 use std::time::Instant;
 
 use rustix::process::{Pid, Signal, kill_process};
-use serde_json::json;
 use tandem_drill::solutions;
 
-use super::{Caller, install, is_listening, node_with, with_models};
+use super::{Caller, ONE_AT_A_TIME, add_article, install, is_listening, node_with, with_models};
 use crate::support::cluster::{Cluster, others};
 use crate::support::person::{A_MINUTE, Person};
 use crate::support::wait_until;
 
-/// Recognition that is late gives way to keys, so these tests do not share the cores.
-static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
-
-/// What a driver says in English and in Chinese, and a part of what they are told then.
-const DRIVER: [[(&str, &str); 2]; 11] = [
-    [("weather", "Beijing"), ("tianqi", "北京")],
-    [("another-city", ""), ("qita-chengshi", "")],
-    [("shanghai", "Shanghai"), ("shanghai-zh", "上海")],
-    [("main-menu", ""), ("fanhui", "")],
-    [("shares", "Motors"), ("gupiao", "现价")],
-    [("news", ""), ("xinwen", "")],
-    [("traffic", "ring road"), ("jiaotong", "环路")],
-    [("main-menu", ""), ("fanhui", "")],
-    [("message", "new maps"), ("liuyan", "新地图")],
-    [("main-menu", ""), ("fanhui", "")],
-    [("hang-up", ""), ("rengong", "")],
+/// What a driver says in English and in Chinese: the file, the phrase that it holds, and a part of what they are told then.
+const DRIVER: [[(&str, &str, &str); 2]; 11] = [
+    [("weather", "weather", "Beijing"), ("tianqi", "天气", "北京")],
+    [("another-city", "another city", ""), ("qita-chengshi", "其他城市", "")],
+    [("shanghai", "shanghai", "Shanghai"), ("shanghai-zh", "上海", "上海")],
+    [("main-menu", "menu", ""), ("fanhui", "返回", "")],
+    [("shares", "shares", "Motors"), ("gupiao", "股票", "现价")],
+    [("news", "news", ""), ("xinwen", "新闻", "")],
+    [("traffic", "traffic", "ring road"), ("jiaotong", "交通", "环路")],
+    [("main-menu", "menu", ""), ("fanhui", "返回", "")],
+    [("message", "message", "new maps"), ("liuyan", "留言", "新地图")],
+    [("main-menu", "menu", ""), ("fanhui", "返回", "")],
+    [("hang-up", "hang up", ""), ("rengong", "转人工", "")],
 ];
 
 /// The node dies while both callers are being asked for a city.
@@ -52,12 +47,12 @@ fn drivers_get_everything_by_voice_in_both_languages_though_their_node_is_killed
 
     let mut callers =
         ["1000", "1001"].map(|number| Caller::dials(number, cluster.sip(carrier), &admin));
-    let talk = |callers: &mut [Caller<'_>; 2], turns: &[[(&str, &str); 2]]| {
+    let talk = |callers: &mut [Caller<'_>; 2], turns: &[[(&str, &str, &str); 2]]| {
         std::thread::scope(|threads| {
             for (language, caller) in callers.iter_mut().enumerate() {
                 threads.spawn(move || {
-                    for (words, told) in turns.iter().map(|turn| turn[language]) {
-                        caller.says(words);
+                    for (words, phrase, told) in turns.iter().map(|turn| turn[language]) {
+                        caller.says(words, phrase);
                         caller.has("said", told);
                     }
                 });
@@ -73,13 +68,12 @@ fn drivers_get_everything_by_voice_in_both_languages_though_their_node_is_killed
 
     let [mut english, chinese] = callers;
     chinese.waits_for_an_agent();
-    assert_eq!(
-        chinese.variable("dialogue").split(" / ").count(),
-        DRIVER.len(),
-        "the agent sees every turn: {}",
-        chinese.call()
-    );
-    english.says("yes");
+    let dialogue = chinese.variable("dialogue");
+    let mut turns = dialogue.split(" / ");
+    for [_, (_, phrase, _)] in DRIVER {
+        assert!(turns.any(|turn| turn.contains(phrase)), "the agent lacks {phrase}: {dialogue}");
+    }
+    english.says("yes", "yes");
     english.line.is_hung_up();
 }
 
@@ -95,19 +89,14 @@ fn the_bot_answers_from_an_article_and_keys_take_over_when_the_speech_process_is
         steps.end = { do = "hang_up" }
     "#;
     let (node, admin) = node_with("127.0.33.9", &[("bot", flow)], &with_models());
-    let articles = json!([{
-        "key": "hours", "category": ["商店", "Shop"],
-        "en": { "title": "Opening hours", "body": "From nine to five.", "phrasings": ["When do you open"] },
-    }]);
-    admin.posts("knowledge/samples", &articles);
-    admin.sees("articles?q=opening", "/items/0/title", "Opening hours");
+    add_article(&admin);
     is_listening(&node, 1);
 
     let mut caller = Caller::dials("bot", "127.0.33.9:5060".parse().unwrap(), &admin);
     // Two questions without an answer would end the call.
-    for words in ["when-do-you-open", "when-do-you-open", "no-thanks"] {
-        caller.says(words);
-    }
+    caller.says("when-do-you-open", "open");
+    caller.says("when-do-you-open", "open");
+    caller.says("no-thanks", "thank");
     caller.voice.hears_speech_after(Instant::now());
     let tasks = std::fs::read_dir(format!("/proc/{}/task", node.pid())).unwrap();
     let children: String = tasks

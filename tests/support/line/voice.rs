@@ -22,7 +22,8 @@ pub const LOUD: u16 = 1_000;
 #[derive(Default)]
 pub struct Audio {
     to_say: VecDeque<i16>,
-    /// When the last packet with speech was sent.
+    /// When the first and the last packet with speech of the latest words were sent.
+    pub first_sound: Option<Instant>,
     pub last_sound: Option<Instant>,
     /// When each packet came, and its peak.
     pub heard: Vec<(Instant, u16)>,
@@ -51,6 +52,7 @@ impl Voice {
     pub fn says(&self, name: &str) {
         let file = format!("{}/tests/nodes/speech/words/{name}.wav", env!("CARGO_MANIFEST_DIR"));
         let words = wav::read(&std::fs::read(file).unwrap()).unwrap().to_mono(Rate::Khz8).unwrap();
+        self.audio().first_sound = None;
         self.audio().to_say.extend(words);
         wait_until("the words are sent", A_MINUTE, || self.audio().to_say.is_empty());
     }
@@ -80,6 +82,7 @@ fn send(socket: &UdpSocket, to: SocketAddr, audio: &Weak<Mutex<Audio>>) {
         let pcm = [(); 160].map(|()| audio.to_say.pop_front().unwrap_or(0));
         if peak(pcm.into_iter()) > LOUD {
             audio.last_sound = Some(Instant::now());
+            audio.first_sound = audio.first_sound.or(audio.last_sound);
         }
         let header =
             [&[0x80, 0][..], &(frame as u16).to_be_bytes(), &(frame * 160).to_be_bytes(), b"ssrc"];

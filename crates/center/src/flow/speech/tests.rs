@@ -73,7 +73,7 @@ impl Caller {
         self.does(IvrResult::Digits { digits: digits.to_owned() })
     }
 
-    fn is_answered(self, answer: Option<&str>) -> Self {
+    fn gets_answer(self, answer: Option<&str>) -> Self {
         let fields = answer.iter().map(|text| ("answer".to_owned(), (*text).to_owned())).collect();
         self.does(IvrResult::Http { ok: answer.is_some(), fields })
     }
@@ -183,18 +183,18 @@ fn the_bot_answers_until_the_caller_is_done_and_gives_up_after_two_misses() {
     let asking = || Caller::at_menu().presses("2").says("When are you open?");
     let Next::Act(_, Action::Feature(request)) = asking().next else { panic!() };
     assert_eq!(request.argument("question"), "When are you open?");
-    let answered = || asking().is_answered(Some("From nine."));
+    let answered = || asking().gets_answer(Some("From nine."));
     assert_eq!(answered().hears(), "From nine. Do you have another question?");
     assert!(
         answered().says("No.").is_hung_up() && answered().does(IvrResult::NoInput).is_hung_up()
     );
     assert_eq!(answered().presses("0").queued().0, "people");
     assert_eq!(
-        asking().is_answered(None).says("Opening hours").is_answered(None).queued().0,
+        asking().gets_answer(None).says("Opening hours").is_answered(None).queued().0,
         "failed"
     );
     let echoed = (0..19)
-        .fold(answered(), |caller, _| caller.says("From nine").is_answered(Some("From nine.")));
+        .fold(answered(), |caller, _| caller.says("From nine").gets_answer(Some("From nine.")));
     assert_eq!(echoed.says("From nine").queued().0, "failed");
 }
 
@@ -202,7 +202,7 @@ fn the_bot_answers_until_the_caller_is_done_and_gives_up_after_two_misses() {
 fn a_bot_that_cannot_listen_fails_and_changes_no_variable() {
     let flow = "start = 'ask'\nsteps.ask = { do = 'bot', next = 'end', on_failure = 'failed' }\n\
                 steps.end = { do = 'hang_up' }\nsteps.failed = { do = 'enqueue', queue = 'failed' }";
-    let caller = Caller::of(flow).is_answered(None);
+    let caller = Caller::of(flow).gets_answer(None);
     assert_eq!((caller.queued(), caller.variables.len()), (("failed", vec![]), 0));
     assert!(!caller.flow.has_speech_keys() && Caller::of(FLOW).flow.has_speech_keys());
 }

@@ -112,8 +112,8 @@ impl State {
             Event::Heard(heard)
                 if may_interrupt && (heard.phrase.is_some() || !listener.only_phrases) =>
             {
-                let utterance =
-                    Utterance { text: heard.text, phrase: heard.phrase, digits: heard.digits };
+                let text = with_phrase(heard.text, heard.phrase.as_deref());
+                let utterance = Utterance { text, phrase: heard.phrase, digits: heard.digits };
                 self.node.metrics.speech_turns_total.with_label_values(&["heard"]).inc();
                 self.report(IvrResult::Heard(Box::new(utterance)));
             }
@@ -172,5 +172,24 @@ impl State {
             self.begin(self.performer.seq, &listener.fallback, false);
         }
         self.refresh_audio();
+    }
+}
+
+/// A phrase is matched by its sound, so the text may be spelt quite differently. The agent is shown what the flow took it for.
+fn with_phrase(text: String, phrase: Option<&str>) -> String {
+    match phrase.filter(|phrase| !text.to_lowercase().contains(&phrase.to_lowercase())) {
+        Some(phrase) => format!("{text} [{phrase}]"),
+        None => text,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_phrase_is_added_only_to_a_text_that_lacks_it() {
+        assert_eq!(with_phrase("伤害。".into(), Some("上海")), "伤害。 [上海]");
+        assert_eq!(with_phrase("Weather, please.".into(), Some("weather")), "Weather, please.");
     }
 }
