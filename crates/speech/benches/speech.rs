@@ -186,7 +186,7 @@ impl Bench {
         );
     }
 
-    /// Numbers of four and of eight digits, joined from single digits.
+    /// Numbers of four and of eight digits, joined from single digits with the silence that their recordings have.
     async fn digits(&self, name: &str, group: &[Recording]) {
         let mut random = StdRng::seed_from_u64(1);
         for length in [4, 8] {
@@ -200,7 +200,7 @@ impl Bench {
                     let digit = &speaker[random.random_range(0..10)];
                     number +=
                         &DIGITS.iter().position(|name| *name == digit.said).unwrap().to_string();
-                    audio.extend(digit.audio.iter().chain(&[0; SECOND / 10]));
+                    audio.extend(&digit.audio);
                 }
                 audio.extend([0; SECOND]);
                 let heard =

@@ -28,7 +28,7 @@ const TOKEN_VARIABLE: &str = "TANDEM_SPEECH_TOKEN";
 /// Added to the nice value. When both want the processor, a thread of the node gets three times as much as one of ours.
 const NICENESS: i32 = 5;
 /// One thread detects the voices of all streams, and these nearly fill it. One more is refused.
-const STREAMS_MAX: usize = 150;
+const STREAMS_MAX: usize = 80;
 /// How long after its end a turn is skipped. The node must know within 800 ms.
 const DEADLINE_MS: u64 = 750;
 /// An outside server cannot begin before the turn ends, and may be far away.

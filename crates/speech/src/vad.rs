@@ -18,8 +18,6 @@ const STATE_SHAPE: [usize; 3] = [2, 1, 128];
 /// The probabilities at which speech begins and ends, as Silero's makers recommend.
 const ONSET: f32 = 0.5;
 const OFFSET: f32 = 0.35;
-/// Speech begins only with a sample above this, -60 dBFS. After digital silence, Silero takes an idle line's hiss for a voice.
-const AUDIBLE: u16 = 32;
 
 /// Frames before the onset that belong to the utterance. Silero can miss a word's whole first syllable.
 const LEAD_IN: usize = 512 / FRAME_MS;
@@ -43,8 +41,17 @@ impl Silero {
     }
 
     fn probability(&self, samples: &[i16], state: &mut [f32]) -> ort::Result<f32> {
-        let samples: Vec<f32> =
-            samples.iter().map(|sample| f32::from(*sample) / 32_768.0).collect();
+        // After digital silence, Silero takes the faintest noise for a voice. So it hears a hiss instead.
+        let is_flat = samples.iter().all(|sample| *sample == samples[0]);
+        let mut random = 1_u32;
+        let mut hiss = || {
+            random = random.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
+            (random >> 28) as i16 - 8
+        };
+        let samples: Vec<f32> = samples
+            .iter()
+            .map(|sample| f32::from(if is_flat { hiss() } else { *sample }) / 32_768.0)
+            .collect();
         let mut session = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let outputs = session.run(ort::inputs![
             "input" => Tensor::from_array(([1, samples.len()], samples))?,
@@ -134,7 +141,7 @@ impl Cutter {
         self.audio.extend_from_slice(frame);
         self.seen += 1;
         let Some(mut open) = self.open else {
-            if probability >= ONSET && frame.iter().any(|sample| sample.unsigned_abs() > AUDIBLE) {
+            if probability >= ONSET {
                 self.open = Some(Open { from: self.seen - 1, speech: 1, silence: 0 });
                 changes.push(Change::Started);
             } else {
@@ -190,7 +197,7 @@ mod tests {
     fn cut(expect: Expect, stretches: &[usize]) -> Vec<String> {
         let (mut cutter, mut changes) = (Cutter::new(expect), Vec::new());
         for (frames, probability) in stretches.iter().zip([0.9, 0.1].into_iter().cycle()) {
-            (0..*frames).for_each(|_| cutter.push(&[100; FRAME], probability, &mut changes));
+            (0..*frames).for_each(|_| cutter.push(&[0; FRAME], probability, &mut changes));
         }
         let name = |change: &Change| match change {
             Change::Paused(part) => format!("Paused {}-{}", part.from_ms, part.to_ms),
@@ -217,20 +224,12 @@ mod tests {
     #[test]
     fn a_syllable_before_a_late_onset_is_kept() {
         let (mut cutter, mut changes) = (Cutter::new(Expect::Choice), Vec::new());
-        for (frames, sample, probability) in
-            [(30, 0, 0.1), (14, 1, 0.1), (5, 100, 0.9), (9, 0, 0.1)]
+        for (frames, sample, probability) in [(30, 0, 0.1), (14, 1, 0.1), (5, 2, 0.9), (9, 0, 0.1)]
         {
             (0..frames).for_each(|_| cutter.push(&[sample; FRAME], probability, &mut changes));
         }
         let Some(Change::Ended(utterance)) = changes.last() else { panic!("{changes:?}") };
         assert_eq!(utterance.audio.iter().filter(|sample| **sample == 1).count(), 14 * FRAME);
-    }
-
-    #[test]
-    fn the_hiss_of_an_idle_line_starts_nothing() {
-        let mut changes = Vec::new();
-        Cutter::new(Expect::Choice).push(&[-8; FRAME], 0.9, &mut changes);
-        assert_eq!(changes, []);
     }
 
     #[test]

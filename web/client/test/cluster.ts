@@ -43,6 +43,13 @@ export class Cluster {
     this.nodes[node]!.kill("SIGKILL");
   }
 
+  /** Starts a node that was killed again, on its data. */
+  restart(server: string): void {
+    const node = SERVERS.findIndex((at) => server.endsWith(at));
+    const { spawnfile, spawnargs } = this.nodes[node]!;
+    this.nodes[node] = spawn(spawnfile, spawnargs.slice(1), { stdio: "ignore" });
+  }
+
   end(): void {
     this.nodes.forEach((node) => node.kill("SIGKILL"));
     rmSync(this.folder, { recursive: true, force: true });

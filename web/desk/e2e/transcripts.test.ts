@@ -149,7 +149,12 @@ test("the agent and a supervisor read along, through the loss of the call's node
   const read = (): Promise<Http.Transcript> => get(`recordings/${recording}/transcript`);
   await until("it goes on", async () => (await read()).lines.some(({ from }) => from > resumed));
   const { lines, began } = await read();
-  const pause = (await get<Http.RecordingView>(`recordings/${recording}/parts`)).gaps.at(-1);
+  // It has the only copy of the recording's first part.
+  cluster.restart(ONE);
+  await until("node 1 is back", async () => (await ask("admin", `recordings/${recording}/parts`)).ok);
+  const pause = (await get<Http.RecordingView>(`recordings/${recording}/parts`)).gaps.find(
+    ({ reason }) => reason === "pause",
+  );
   expect(pause).toMatchObject({ reason: "pause", length_ms: expect.toSatisfy((ms) => ms > 5_000) });
   // A line's end includes a little of the silence after it.
   const [from, to] = [began + (pause?.at_ms ?? 0) + 1_500, began + (pause?.at_ms ?? 0) + (pause?.length_ms ?? 0) - 500];
@@ -187,12 +192,14 @@ test("the second pass replaces the lines, the search finds them, and a click pla
   const last = ana.getByTestId("transcript").locator(".transcript-line").last();
   await last.click();
   const start = ((lines.at(-1)?.from ?? 0) - began) / 1_000;
-  const played = (): Promise<number | undefined> =>
-    ana
-      .locator("[data-testid=wave] audio")
-      .evaluate(({ played }: HTMLAudioElement) => (played.length ? played.start(0) : undefined));
-  await until("it plays", async () => (await played()) !== undefined);
-  expect(await played()).toBeCloseTo(start - 0.3, 1);
+  // Where the stretches begin that have been played up to the line.
+  const played = (): Promise<number[]> =>
+    ana.locator("[data-testid=wave] audio").evaluate(({ played }: HTMLAudioElement, start) => {
+      const ranges = Array.from({ length: played.length }, (_, at) => at);
+      return ranges.filter((at) => played.end(at) > start).map((at) => played.start(at));
+    }, start);
+  await until("it plays", async () => (await played()).length > 0);
+  expect(await played()).toEqual([expect.closeTo(start - 0.3, 1)]);
   await looksWell(ana, "call");
   const accesses = await get<{ items: Http.AccessView[] }>(`access?recording=${recording}&agent=sue`);
   expect(accesses.items).toMatchObject([{ action: "listen", detail: "transcript" }]);
@@ -206,7 +213,8 @@ test("a voicemail is transcribed, and a transcript is deleted with its recording
 
   const hits = async (): Promise<string> => (await ask("admin", "search?q=kettle")).text();
   expect(await hits()).toContain(recording);
-  expect((await ask("admin", `recordings/${recording}?reason=test`, "DELETE")).ok).toBe(true);
+  const deleted = await ask("admin", `recordings/${recording}?reason=test`, "DELETE");
+  expect(deleted.status, await deleted.text()).toBe(204);
   await until("it is not found any more", async () => !(await hits()).includes(recording));
   expect((await ask("admin", `recordings/${recording}/transcript`)).ok).toBe(false);
 });

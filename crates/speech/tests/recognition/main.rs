@@ -10,6 +10,8 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use rand::rngs::StdRng;
+use rand::{Rng as _, SeedableRng as _};
 use serde_json::Value;
 use tandem_media::frame::Rate;
 use tandem_media::wav;
@@ -83,6 +85,13 @@ async fn callers_choose_from_menus_and_say_numbers() {
     let tone: Vec<i16> = tone.chain([0; SECOND]).collect();
     let events = process.listen(Expect::Choice, Some("en"), &ENGLISH).await.events(&tone).await;
     assert_eq!(process::heard(events), []);
+
+    // An idle line after lost packets must not lower the prompt.
+    let mut random = StdRng::seed_from_u64(1);
+    let hiss = (0..2 * SECOND).map(|_| random.random_range(-8..=8));
+    let idle: Vec<i16> = [0; 3 * SECOND].into_iter().chain(hiss).collect();
+    let events = process.listen(Expect::Choice, Some("en"), &ENGLISH).await.events(&idle).await;
+    assert!(events.is_empty(), "{events:?}");
 }
 
 #[tokio::test]
