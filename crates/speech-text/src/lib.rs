@@ -1,10 +1,12 @@
 //! How text is read aloud, in English and Chinese. The node and the speech process share it, so all voices read alike.
 //!
 //! [`sentences`] splits a text. [`normalize`] writes its numbers, dates and amounts as words: `scan` finds them, and `english` and
-//! `chinese` word them. [`syllables`] gives the pinyin of Chinese characters.
+//! `chinese` word them. [`syllables`] gives the pinyin of Chinese characters. [`heard`] goes the other way: it finds phrases and
+//! numbers in recognised text.
 
 mod chinese;
 mod english;
+pub mod heard;
 mod mandarin;
 mod polyphones;
 mod scan;
@@ -31,10 +33,29 @@ impl Language {
     /// The language of a tag such as `zh-CN` or `en-us`.
     #[must_use]
     pub fn of_tag(tag: &str) -> Option<Self> {
-        match tag.split(['-', '_']).next() {
-            Some("en") => Some(Self::English),
-            Some("zh") => Some(Self::Chinese),
+        match tag.split(['-', '_']).next()?.to_ascii_lowercase().as_str() {
+            "en" => Some(Self::English),
+            "zh" | "cmn" => Some(Self::Chinese),
             _ => None,
+        }
+    }
+
+    /// The same, with a message for a tag of another language.
+    pub fn parse(tag: &str) -> Result<Self, String> {
+        Self::of_tag(tag).ok_or_else(|| format!("the language must be zh or en, not {tag:.20}"))
+    }
+
+    /// Chinese if the text has any Chinese character.
+    #[must_use]
+    pub fn of(text: &str) -> Self {
+        if text.chars().any(heard::is_han) { Self::Chinese } else { Self::English }
+    }
+
+    #[must_use]
+    pub fn tag(self) -> &'static str {
+        match self {
+            Self::Chinese => "zh",
+            Self::English => "en",
         }
     }
 

@@ -8,7 +8,6 @@ mod recognizer;
 mod runtime;
 mod scheduler;
 mod server;
-mod text;
 mod transcriptions;
 mod vad;
 mod voice;

@@ -11,15 +11,15 @@ use actix_web::{HttpRequest, HttpResponse, rt, web};
 use actix_ws::{AggregatedMessage, AggregatedMessageStream, CloseCode, Session};
 use anyhow::{Context as _, anyhow, bail, ensure};
 use tandem_speech_api::{Event, Expect, Heard, Listen};
+use tandem_speech_text::Language;
+use tandem_speech_text::heard::digits::Masker;
+use tandem_speech_text::heard::phrases::Menu;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::recognizer::{Answer, Question, Recognizer};
 use crate::scheduler::Priority;
 use crate::server::State;
-use crate::text::Language;
-use crate::text::digits::Masker;
-use crate::text::phrases::Menu;
 use crate::vad::{Change, Detector, Utterance};
 
 /// 16 seconds of audio, or the largest menu. A longer message ends the stream.

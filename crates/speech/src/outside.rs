@@ -5,9 +5,9 @@ use std::time::Duration;
 use anyhow::{Context as _, ensure};
 use reqwest::Url;
 use tandem_media::wav;
+use tandem_speech_text::Language;
 use tokio::sync::Semaphore;
 
-use crate::text::Language;
 use crate::transcriptions::PATH;
 use crate::whisper::SAMPLE_RATE;
 

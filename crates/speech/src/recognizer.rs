@@ -10,13 +10,14 @@ use anyhow::Context as _;
 use ort::session::RunOptions;
 use tandem_media::resample::Resampler;
 use tandem_speech_api::{Expect, SAMPLE_RATE};
+use tandem_speech_text::Language;
+use tandem_speech_text::heard::phrases::{Candidate, Found, Menu};
+use tandem_speech_text::heard::{self, digits};
 
 use crate::install::Installed;
 use crate::install::files::Size;
 use crate::outside::Outside;
 use crate::scheduler::{Priority, Scheduler};
-use crate::text::phrases::{Candidate, Found, Menu};
-use crate::text::{self, Language, digits};
 use crate::whisper::{self, Encoded, Vocabulary, Whisper};
 
 /// Whisper's own test for silence: this probability of no speech, and a text below this confidence.
@@ -88,7 +89,7 @@ impl Recognizer {
         match self {
             Self::Outside(outside) => {
                 let language = question.language.filter(|_| !question.allows_both_languages());
-                let text = text::clean(&outside.transcribe(&wide, language).await?);
+                let text = heard::clean(&outside.transcribe(&wide, language).await?);
                 let has_letters = text.chars().any(char::is_alphabetic);
                 let language =
                     question.language.filter(|_| !has_letters).unwrap_or(Language::of(&text));
@@ -117,7 +118,7 @@ impl Recognizer {
 
 impl Answer {
     fn unless_empty(self) -> Option<Self> {
-        (self.phrase.is_some() || !text::says_nothing(&self.text)).then_some(self)
+        (self.phrase.is_some() || !heard::says_nothing(&self.text)).then_some(self)
     }
 }
 
@@ -167,7 +168,7 @@ impl Question {
         let written =
             encoded.write(language, 4 + (seconds * TOKENS_PER_SECOND_MAX) as usize, loop_tokens)?;
         let is_noise = impression.no_speech > NO_SPEECH.0 && written.confidence < NO_SPEECH.1;
-        let text = if is_noise { String::new() } else { text::clean(&written.text) };
+        let text = if is_noise { String::new() } else { heard::clean(&written.text) };
         let (mut answer, is_open) = self.understand(text, language);
         answer.digits = answer.digits.filter(|_| written.complete);
         if is_open && let Some(phrase) = self.score(&mut encoded, &answer)? {
@@ -181,7 +182,7 @@ impl Question {
         if candidates.is_empty() {
             return Ok(None);
         }
-        let is_likely = self.expect == Expect::Choice && !text::says_nothing(&answer.text);
+        let is_likely = self.expect == Expect::Choice && !heard::says_nothing(&answer.text);
         let phrases: Vec<&str> = candidates.iter().map(Candidate::text).collect();
         let scores = encoded.score(answer.language, &phrases)?;
         Ok(Candidate::choose(&candidates, &scores, is_likely))

@@ -13,6 +13,9 @@ use serde_json::json;
 use tandem_media::frame::Rate;
 use tandem_media::wav;
 use tandem_speech_api::{Expect, SAMPLE_RATE};
+use tandem_speech_text::Language;
+use tandem_speech_text::heard::digits;
+use tandem_speech_text::heard::phrases::Menu;
 use tokio::sync::{Mutex, Semaphore};
 
 use crate::command::say;
@@ -20,8 +23,6 @@ use crate::install::Installed;
 use crate::recognizer::{Question, Recognizer};
 use crate::scheduler::Priority;
 use crate::server::{State, refuse};
-use crate::text::phrases::Menu;
-use crate::text::{Language, digits};
 use crate::vad::{Change, Detector, Silero};
 
 pub(crate) const PATH: &str = "/v1/audio/transcriptions";

@@ -10,13 +10,13 @@ use std::sync::Arc;
 use anyhow::Context as _;
 use ort::session::{RunOptions, Session, SessionInputValue};
 use ort::value::{DynValue, Tensor, TensorRef};
+use tandem_speech_text::Language;
 
 pub(crate) use self::tokens::Vocabulary;
 use self::tokens::{CHINESE, END, ENGLISH, NO_SPEECH, NO_TIMESTAMPS, PREVIOUS_TEXT, START};
 use self::tokens::{TRANSCRIBE, Token};
 use crate::install::files::Size;
 use crate::runtime;
-use crate::text::Language;
 
 pub(crate) const SAMPLE_RATE: usize = 16_000;
 const SAMPLES_PER_POSITION: usize = 320;

@@ -132,7 +132,7 @@ fn count(run: &[Group]) -> usize {
 }
 
 /// The number, if the text is one. "One moment" and "12, no, 13" are not.
-pub(crate) fn read(text: &str) -> Option<String> {
+pub fn read(text: &str) -> Option<String> {
     let mut words = words(text, Language::English);
     // "Oh, it's 12" and "Oh." have no zero, but "oh, one, two" has.
     if words.first().is_some_and(|word| word.text == "oh") && leading(&words[1..]).is_none() {
@@ -148,7 +148,7 @@ pub(crate) fn read(text: &str) -> Option<String> {
 
 /// Masks card numbers in the lines of one speaker.
 #[derive(Debug, Default)]
-pub(crate) struct Masker {
+pub struct Masker {
     /// The length of the number that the line before ended in.
     carried: usize,
 }
@@ -156,7 +156,7 @@ pub(crate) struct Masker {
 impl Masker {
     /// Replaces all but the last four digits of a long number by `*`. Earlier lines cannot be taken back, so a number that began in
     /// one of them is masked to its end.
-    pub(crate) fn mask(&mut self, text: &str) -> String {
+    pub fn mask(&mut self, text: &str) -> String {
         let words = words(text, Language::English);
         let are_carriers =
             |words: &[Word]| words.iter().all(|word| word.is_carrier() || word.is_in(JOINERS));
@@ -190,6 +190,6 @@ impl Masker {
 }
 
 /// Masks the lines of a finished transcript, where a number can be followed from line to line. No line has a line break.
-pub(crate) fn mask_lines(lines: &[&str]) -> Vec<String> {
+pub fn mask_lines(lines: &[&str]) -> Vec<String> {
     Masker::default().mask(&lines.join("\n")).split('\n').map(str::to_owned).collect()
 }

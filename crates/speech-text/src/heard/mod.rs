@@ -1,13 +1,15 @@
-//! Recognised text: its language, its words and how they sound. Nothing here needs a model.
+//! Recognised text: its words and how they sound. The speech process and the designer's test call share it.
 
-pub(crate) mod digits;
-pub(crate) mod phrases;
+pub mod digits;
+pub mod phrases;
 #[cfg(test)]
 mod tests;
 
 use std::ops::Range;
 
 use pinyin::ToPinyin as _;
+
+use crate::Language;
 
 /// Sounds that say nothing.
 const FILLERS: &str = "mhm mhmm mm mmm hm hmm hmmm uh uhm um umm huh ah oh er erm eh ugh ahem ha haha \
@@ -29,37 +31,9 @@ const CREDITS: [&str; 8] = [
     "点赞订阅",
 ];
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Language {
-    Chinese,
-    English,
-}
-
-impl Language {
-    /// Reads a tag such as `zh-CN`.
-    pub(crate) fn parse(tag: &str) -> Result<Self, String> {
-        match tag.split(['-', '_']).next().unwrap_or_default().to_ascii_lowercase().as_str() {
-            "zh" | "cmn" => Ok(Self::Chinese),
-            "en" => Ok(Self::English),
-            _ => Err(format!("the language must be zh or en, not {tag:.20}")),
-        }
-    }
-
-    pub(crate) fn of(text: &str) -> Self {
-        if text.chars().any(is_han) { Self::Chinese } else { Self::English }
-    }
-
-    pub(crate) fn tag(self) -> &'static str {
-        match self {
-            Self::Chinese => "zh",
-            Self::English => "en",
-        }
-    }
-}
-
 /// A word, a Chinese character or a digit.
 #[derive(Clone, Debug)]
-pub(crate) struct Word {
+struct Word {
     /// In lower case, without apostrophes.
     text: String,
     /// Pinyin without its tone, or the word without a plural's s. A digit has its name.
@@ -82,7 +56,7 @@ impl Word {
     }
 }
 
-fn is_han(c: char) -> bool {
+pub(crate) fn is_han(c: char) -> bool {
     matches!(c, '〇' | '\u{3400}'..='\u{9fff}')
 }
 
@@ -121,7 +95,7 @@ fn pronounce(word: &str) -> (String, Option<char>) {
 
 /// Simplifies Chinese, and removes what is not speech: tags such as SenseVoice's `<|HAPPY|>`, the emoji that stand for them,
 /// and descriptions such as `[music]`.
-pub(crate) fn clean(text: &str) -> String {
+pub fn clean(text: &str) -> String {
     let (mut kept, mut rest) = (String::new(), text);
     while let Some(c) = rest.chars().next() {
         rest = &rest[c.len_utf8()..];
@@ -137,7 +111,7 @@ pub(crate) fn clean(text: &str) -> String {
 }
 
 /// Whether the text is empty, only fillers, or a subtitle's credit.
-pub(crate) fn says_nothing(text: &str) -> bool {
+pub fn says_nothing(text: &str) -> bool {
     let (words, lower) = (words(text, Language::English), text.to_lowercase());
     words.iter().all(|word| word.is_in(FILLERS))
         || (words.len() <= 12 && CREDITS.iter().any(|credit| lower.contains(credit)))

@@ -43,12 +43,12 @@ struct Phrase {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Menu {
+pub struct Menu {
     phrases: Vec<Phrase>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Found<'a> {
+pub enum Found<'a> {
     Phrase(&'a str),
     /// A phrase was negated, or several were said.
     Unclear,
@@ -56,7 +56,8 @@ pub(crate) enum Found<'a> {
 }
 
 /// A phrase that the text may be a mishearing of.
-pub(crate) struct Candidate<'a> {
+#[derive(Debug)]
+pub struct Candidate<'a> {
     phrase: &'a Phrase,
     /// How much the two sound alike, from 0 to 1.
     similarity: f32,
@@ -77,7 +78,7 @@ enum Likeness {
 }
 
 impl Menu {
-    pub(crate) fn new(texts: Vec<String>) -> Result<Self, String> {
+    pub fn new(texts: Vec<String>) -> Result<Self, String> {
         if texts.len() > PHRASES_MAX {
             return Err(format!(
                 "there are {} phrases, and the limit is {PHRASES_MAX}",
@@ -97,12 +98,12 @@ impl Menu {
         Ok(Self { phrases: texts.into_iter().map(phrase).collect::<Result<_, _>>()? })
     }
 
-    pub(crate) fn has(&self, language: Language) -> bool {
+    pub fn has(&self, language: Language) -> bool {
         self.phrases.iter().any(|phrase| phrase.language == language)
     }
 
     /// With `alone`, the phrase must be what the text is about: "a person, please", but not "how does a person apply".
-    pub(crate) fn find(&self, text: &str, alone: bool) -> Found<'_> {
+    pub fn find(&self, text: &str, alone: bool) -> Found<'_> {
         let (chinese, english) = (words(text, Language::Chinese), words(text, Language::English));
         let mut matches = Vec::new();
         for phrase in &self.phrases {
@@ -150,7 +151,7 @@ impl Menu {
     }
 
     /// The most similar come first.
-    pub(crate) fn candidates(&self, text: &str, language: Language) -> Vec<Candidate<'_>> {
+    pub fn candidates(&self, text: &str, language: Language) -> Vec<Candidate<'_>> {
         let mut said = words(text, language);
         if !said.iter().all(|word| word.is_in(FILLERS)) {
             said.retain(|word| !word.is_in(FILLERS));
@@ -180,12 +181,12 @@ impl Menu {
 }
 
 impl<'a> Candidate<'a> {
-    pub(crate) fn text(&self) -> &'a str {
+    pub fn text(&self) -> &'a str {
         &self.phrase.text
     }
 
     /// The phrase that was said, given the candidates' log-probabilities. `is_likely` says that a phrase was expected.
-    pub(crate) fn choose(candidates: &[Self], scores: &[f32], is_likely: bool) -> Option<&'a str> {
+    pub fn choose(candidates: &[Self], scores: &[f32], is_likely: bool) -> Option<&'a str> {
         let weighed = candidates.iter().zip(scores).map(|(candidate, score)| {
             (candidate.phrase, score + SIMILARITY_WEIGHT * candidate.similarity)
         });
