@@ -59,6 +59,10 @@ impl Arguments {
         if let Some(data) = self.data {
             config.node.data = data;
         }
+        if file.is_some() && config.speech.models.is_none() && !has_models(&config) {
+            // `tandem speech install` knows nothing of solutions, and one copy serves them all.
+            config.speech.models = Config::built_in().speech_models().canonicalize().ok();
+        }
         begin_log(&config.log)?;
         if self.demo {
             if !self.beside {
@@ -102,6 +106,10 @@ impl Arguments {
         }
         runtime.block_on(start::run(config))
     }
+}
+
+fn has_models(config: &Config) -> bool {
+    config.speech_models().exists()
 }
 
 fn begin_log(log: &Log) -> anyhow::Result<()> {
@@ -168,6 +176,11 @@ fn welcome(config: &Config) -> Vec<String> {
             "  see it busy  tandem run --demo, with simulated customers who speak".to_owned(),
         );
     }
+    if !config.is_witness() && config.speech.url.is_none() && !has_models(config) {
+        lines.push(
+            "  speech       off: callers use keys until `tandem speech install` has run".to_owned(),
+        );
+    }
     lines.push(format!("  watch it     {server}/metrics, {server}/readyz"));
     lines.push(format!("  data         {}", config.node.data.display()));
     lines
@@ -204,6 +217,7 @@ mod tests {
             "log in as admin, password admin",
             "sip:1000@127.0.0.1:5060",
             "tandem run --demo",
+            "tandem speech install",
         ];
         let places: Vec<_> = steps.map(|step| text.find(step).expect(step)).into();
         assert!(places.is_sorted(), "{text}");

@@ -19,7 +19,7 @@ use tandem_protocol::words::Role;
 use super::body::json;
 use super::commands::require;
 use super::configuration::DRAFT_BYTES_MAX;
-use super::flow_trial_speech::TrialListening;
+use super::flow_trial_speech::{TrialListening, typed};
 use super::routes::Who;
 use super::shared::Api;
 use crate::errors;
@@ -227,7 +227,7 @@ fn result(deed: TrialInput, action: &Action, waits: Option<Waits>) -> IvrResult 
         TrialInput::Pressed { keys } => IvrResult::Digits { digits: keys },
         TrialInput::Said { text } => {
             let Action::Listen(turn) = action else { return IvrResult::NoInput };
-            IvrResult::Heard(Box::new(turn.typed(&text)))
+            IvrResult::Heard(Box::new(typed(turn, &text)))
         }
         TrialInput::Waited => IvrResult::NoInput,
         TrialInput::Answered { fields } => IvrResult::Http { ok: true, fields },

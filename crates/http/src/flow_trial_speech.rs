@@ -9,6 +9,8 @@ use tandem_node::speech::clip::{ClipError, recognize};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
 use tandem_speech_api::{Expect, Listen};
+use tandem_speech_text::heard::phrases::{Found, Menu};
+use tandem_speech_text::heard::{clean, digits};
 
 use super::body::whole;
 use super::commands::require;
@@ -61,6 +63,18 @@ impl From<&flow::SpokenTurn> for TrialListening {
     }
 }
 
+/// What a call would make of this text, had it been recognised without a mistake.
+pub(super) fn typed(turn: &flow::SpokenTurn, text: &str) -> flow::Utterance {
+    let (menu, text) = (Menu::new(turn.phrases.clone()).unwrap_or_default(), clean(text));
+    let phrase = match menu.find(&text, turn.expect != flow::Expect::Choice) {
+        Found::Phrase(phrase) => Some(phrase.to_owned()),
+        Found::Unclear | Found::Nothing => None,
+    };
+    let digits =
+        digits::read(&text).filter(|_| turn.expect == flow::Expect::Digits && phrase.is_none());
+    flow::Utterance { text, phrase, digits }
+}
+
 pub(super) async fn recognized(
     api: web::Data<Api>,
     who: Who,
@@ -93,4 +107,28 @@ pub(super) async fn recognized(
     })?;
     let text = heard.map(|heard| heard.phrase.or(heard.digits).unwrap_or(heard.text));
     Ok(HttpResponse::Ok().json(TrialSpeech { text }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn typed_text_is_understood_as_in_a_call() {
+        let turn = flow::SpokenTurn {
+            prompts: Vec::new(),
+            language: "en".into(),
+            expect: flow::Expect::Digits,
+            phrases: ["correct", "that's right", "cancel my contract"].map(str::to_owned).into(),
+            only_phrases: false,
+            fallback: flow::Action::Music { ms: 1 },
+        };
+        assert_eq!(typed(&turn, "That is correct").phrase.as_deref(), Some("correct"));
+        for text in
+            ["that is not correct", "I don't think that's right", "never cancel my contract"]
+        {
+            assert_eq!(typed(&turn, text).phrase, None, "{text}");
+        }
+        assert_eq!(typed(&turn, "double four seven").digits.as_deref(), Some("447"));
+    }
 }

@@ -75,9 +75,12 @@ pub(super) fn write(
     let shared = played.centre.replace(solutions::SERVICE, &service);
     let shared = shared.replace(trunk::SHIPPED_ADDRESS, &trunk.to_string());
     let colleagues = colleagues(solution, phones);
+    // One core cannot transcribe all simulated calls, and the visitor's must not wait for them.
+    let agents: Vec<_> =
+        Cast::staff(solution).take(1).map(|of| of.id).chain(["ana", "sue", "admin"]).collect();
     let speech = speech_models
-        .map(|models| format!("[speech]\nmodels = {models:?}\n\n"))
-        .unwrap_or_default();
+        .map(|models| format!("[speech]\nmodels = {models:?}\ntranscribe_agents = {agents:?}\n\n"));
+    let speech = speech.unwrap_or_default();
     let file = |node: usize| {
         let file = folder.join(format!("node{}.toml", node + 1));
         let own = own(folder, places, node);
@@ -169,7 +172,8 @@ mod tests {
             (places(Ipv4Addr::LOCALHOST, 1).unwrap(), "127.0.0.1:9".parse().unwrap());
         let phones = vec![at; Cast::of(None).colleagues.len()];
         for name in ["shop", "hotline", "etc", "utility", "car", "telesales", "follow-up"] {
-            let files = write(folder.path(), &places, (&phones, at), name.parse().ok()).unwrap();
+            let files =
+                write(folder.path(), &places, (&phones, at), name.parse().ok(), None).unwrap();
             let config = Config::load(&files[0]).unwrap_or_else(|error| panic!("{error}"));
             let [trunk] = &config.trunk[..] else { panic!("{name} has not one trunk") };
             assert_eq!((trunk.address.as_str(), &*trunk.prefix), ("sip:127.0.0.1:9", ""), "{name}");

@@ -208,7 +208,9 @@ pub(crate) fn check(settings: &CampaignSettings) -> Result<(), ErrorBody> {
 
 #[cfg(test)]
 mod tests {
-    use tandem_center::flow::{Action, Context, IvrResult, Next, Variables, resume, start};
+    use tandem_center::flow::{
+        Action, Context, IvrResult, Next, Utterance, Variables, resume, start,
+    };
 
     use super::*;
 
@@ -228,8 +230,13 @@ mod tests {
             start(&flow, &mut variables, Context { open: &|_| true, rated: &mut vec![] });
         for words in [None].into_iter().chain(words.iter().map(Some)) {
             let Next::Act(position, Action::Listen(turn)) = &next else { panic!("{next:?}") };
-            let result = words
-                .map_or(IvrResult::NoInput, |words| IvrResult::Heard(Box::new(turn.typed(words))));
+            let result = words.map_or(IvrResult::NoInput, |words| {
+                let is_said =
+                    |phrase: &&String| words.to_lowercase().contains(&phrase.to_lowercase());
+                let phrase = turn.phrases.iter().find(is_said).cloned();
+                let digits = words.parse::<u8>().ok().map(|number| number.to_string());
+                IvrResult::Heard(Box::new(Utterance { text: (*words).to_owned(), phrase, digits }))
+            });
             next = resume(
                 &flow,
                 position,

@@ -51,7 +51,7 @@ pub(crate) fn bounded(text: &str) -> String {
 
 pub(crate) fn take(node: &Node, heard: &speech::Line) {
     // A cluster that is being upgraded has nodes that cannot read the command.
-    if node.version() < 5 || heard.text.as_ref().is_ok_and(|text| text.trim().is_empty()) {
+    if node.version() < 5 {
         return;
     }
     let call = node.replica.read_local(|machine| machine.center().call(heard.call).cloned());

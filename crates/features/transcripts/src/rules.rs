@@ -159,6 +159,10 @@ fn add(tx: &Transaction<'_>, live: LiveLine) -> rusqlite::Result<()> {
     let mut open: Vec<(i64, i64, bool)> =
         all(tx.db, open, (&recording, LIVE_LINES_MAX), |row| row.try_into())?;
     let Some((number, count, has_ended)) = open.pop() else { return Ok(()) };
+    // Listening has begun, which desks show before anything is said.
+    if line.text.is_empty() && line.gap.is_none() {
+        return publish(tx, number, "lines", watchers);
+    }
     if count == LIVE_LINES_MAX {
         line.text.clear();
         line.gap = Some(format!("a live transcript ends after {LIVE_LINES_MAX} lines"));

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, bail, ensure};
 use futures_util::{SinkExt as _, StreamExt as _};
 use tandem_audio::speech::{Endpoint, Process};
 use tandem_speech_api::{Event, LISTEN_PATH, Listen, SAMPLE_RATE};
@@ -12,11 +12,16 @@ use tokio::time::{Instant, sleep_until};
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 
+use super::supervisor::ANSWER_WITHIN;
+
 /// Packets that wait for the process: five seconds. Later ones are dropped, and become silence.
 pub(super) const PACKETS_MAX: usize = 250;
 
 /// Audio that is this late is not coming: the phone sends nothing in pauses, or the network has lost it.
 const OVERDUE: Duration = Duration::from_millis(120);
+
+/// A turn asks this often whether the process keeps up. It answers a ping once it has read the audio before it.
+const PING_EVERY: Duration = Duration::from_millis(200);
 
 /// How long the last utterance of a transcript is waited for after the audio has ended.
 const LINGER: Duration = Duration::from_secs(20);
@@ -73,11 +78,14 @@ async fn run(
     socket.send(Message::text(serde_json::to_string(listen)?)).await?;
     let is_transcript = listen.expect == tandem_speech_api::Expect::Transcript;
     let (mut pending, mut ended) = (0_u32, None);
+    let (mut pinged, mut is_answered) = (Instant::now(), true);
     while ended.is_none_or(|at: Instant| is_transcript && pending > 0 && at.elapsed() < LINGER) {
         let pcm = tokio::select! {
             biased;
             message = socket.next() => {
-                if let Message::Text(text) = message.context("the speech process closed the stream")?? {
+                let message = message.context("the speech process closed the stream")??;
+                is_answered |= message.is_pong();
+                if let Message::Text(text) = message {
                     let event: Event = serde_json::from_str(&text)?;
                     match &event {
                         Event::Refused { reason } => bail!("{reason}"),
@@ -95,6 +103,14 @@ async fn run(
             }
             () = sleep_until(clock.overdue()) => SampleClock::SILENCE.to_vec(),
         };
+        ensure!(
+            is_answered || pinged.elapsed() < ANSWER_WITHIN,
+            "the speech process is behind with the audio"
+        );
+        if !is_transcript && is_answered && pinged.elapsed() > PING_EVERY {
+            (pinged, is_answered) = (Instant::now(), false);
+            socket.send(Message::Ping(Vec::new().into())).await?;
+        }
         if !pcm.is_empty() {
             clock.count(&pcm);
             socket
@@ -135,5 +151,27 @@ impl SampleClock {
 
     pub(super) fn overdue(&self) -> Instant {
         self.until + OVERDUE
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_settings::config::types::Secret;
+    use tandem_speech_api::{Expect, Status};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_turn_gives_up_on_a_process_that_does_not_read_its_audio() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}", listener.local_addr().unwrap());
+        let endpoint =
+            Arc::new(Endpoint { url, token: Secret::new("t"), status: Status::default() });
+        let listen = Listen { expect: Expect::Choice, language: None, phrases: Vec::new() };
+        let ((_sender, audio), mut tell) = (mpsc::channel(1), drop);
+        let accept =
+            async { tokio_tungstenite::accept_async(listener.accept().await.unwrap().0).await };
+        let (_unread, ended) = tokio::join!(accept, run(&endpoint, &listen, audio, &mut tell));
+        assert_eq!(ended.unwrap_err().to_string(), "the speech process is behind with the audio");
     }
 }

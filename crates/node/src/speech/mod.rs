@@ -26,7 +26,7 @@ pub struct Line {
     pub from_ms: u64,
     /// When it ended.
     pub to_ms: u64,
-    /// The words with card numbers masked, or why there are none.
+    /// The words with card numbers masked, or why there are none. An empty text says that listening has begun.
     pub text: Result<String, String>,
     /// `en` or `zh`, as far as it is known.
     pub language: String,

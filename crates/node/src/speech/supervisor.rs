@@ -22,7 +22,7 @@ const ENGINE: &str = "the speech process";
 /// How often the process is asked whether it is there, and how long it may take. Together they bound how long callers talk
 /// to a frozen process. A debug build tolerates more, because tests share their cores.
 const ASK_EVERY: Duration = Duration::from_millis(250);
-const ANSWER_WITHIN: Duration =
+pub(super) const ANSWER_WITHIN: Duration =
     Duration::from_millis(if cfg!(debug_assertions) { 5_000 } else { 700 });
 
 /// A child that has not answered for this long is killed and started again.

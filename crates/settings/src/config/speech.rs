@@ -33,6 +33,8 @@ pub struct Speech {
     pub token_file: Option<PathBuf>,
     /// Whether recorded calls and voicemail are transcribed while a speech process runs.
     pub transcribe: bool,
+    /// Only the calls of these agents are transcribed, and voicemail. If it is empty, all calls are.
+    pub transcribe_agents: Vec<String>,
     /// Another engine for recognition.
     pub recognizer: Recognizer,
     /// Another engine for natural voices.
@@ -84,6 +86,7 @@ impl Default for Speech {
             token: None,
             token_file: None,
             transcribe: true,
+            transcribe_agents: Vec::new(),
             recognizer: Recognizer::default(),
             synthesizer: Synthesizer::default(),
         }

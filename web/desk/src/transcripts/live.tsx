@@ -11,7 +11,7 @@ import { SuggestedArticles } from "./articles";
 import { Dialogue, utterancesOf } from "./dialogue";
 import { Lines, Status } from "./lines";
 
-/** It takes no room until something is transcribed. A colleague who is only consulted may not read it. */
+/** It takes no room unless the call is being transcribed. A colleague who is only consulted may not read it. */
 export default function CallTranscript({ call }: { call: Call }): ReactNode {
   const { t } = useText();
   const { me, last } = useFloor();
@@ -19,7 +19,7 @@ export default function CallTranscript({ call }: { call: Call }): ReactNode {
   const { answer, error } = useTranscript(mayRead ? call.id : undefined, true);
   const lines = answer?.lines.filter(({ speaker, text }) => speaker === "customer" && text) ?? [];
   const said = [...utterancesOf(call.variables), ...lines.map(({ text }) => text)];
-  if (!answer?.lines.length && said.length === 0) return null;
+  if (answer?.state !== "live" && !answer?.lines.length && said.length === 0) return null;
   const isLive = last?.call.id !== call.id;
   return (
     <Sheet title={t(isLive && mayRead ? "transcriptLive" : "transcript")} data-testid="live-transcript">

@@ -144,6 +144,11 @@ impl Spoken {
     fn judge(&self, utterance: &Utterance, step: &Step, attempt: u8) -> Meaning {
         let (said, value, read_back) = if let Some((phrase, value)) = self.value_of(utterance) {
             (phrase.clone(), value.clone(), self.confirm.contains(value))
+        } else if let Step::Menu(menu) = step
+            && let Some(key) =
+                words::key(utterance.bare()).filter(|key| menu.choices.contains_key(key))
+        {
+            (key.clone(), key.clone(), self.confirm.contains(&key))
         } else {
             let value = match (self.expect, step) {
                 (Expect::Digits, Step::Collect(collect)) => {

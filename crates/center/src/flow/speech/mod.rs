@@ -104,25 +104,3 @@ pub enum Stage {
     /// The bot has found nothing, or heard nothing, so many times in a row.
     Missed { misses: u8 },
 }
-
-impl SpokenTurn {
-    /// What a typed text amounts to in this turn, for trying a flow without audio.
-    #[must_use]
-    pub fn typed(&self, text: &str) -> Utterance {
-        // Spaces around Latin words keep "no" from matching in "know".
-        let words = |text: &str| {
-            let lower = text.to_lowercase();
-            let parts = lower.split(|c: char| !c.is_alphanumeric()).filter(|part| !part.is_empty());
-            let joined = parts.collect::<Vec<_>>().join(" ");
-            if joined.is_ascii() { format!(" {joined} ") } else { joined }
-        };
-        let typed = words(text);
-        let found = self.phrases.iter().filter(|phrase| typed.contains(&words(phrase)));
-        let digits: String = text.chars().filter(char::is_ascii_digit).collect();
-        Utterance {
-            text: text.to_owned(),
-            phrase: found.max_by_key(|phrase| phrase.len()).cloned(),
-            digits: (self.expect == Expect::Digits && !digits.is_empty()).then_some(digits),
-        }
-    }
-}

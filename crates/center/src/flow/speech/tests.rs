@@ -65,7 +65,10 @@ impl Caller {
     }
 
     fn says(self, text: &str) -> Self {
-        let utterance = self.turn().typed(text);
+        let is_said = |phrase: &&String| text.to_lowercase().contains(*phrase);
+        let phrase = self.turn().phrases.iter().filter(is_said).max_by_key(|it| it.len()).cloned();
+        let digits = Some(text.replace(' ', "")).filter(|it| it.parse::<u64>().is_ok());
+        let utterance = Utterance { text: text.to_owned(), phrase, digits };
         self.does(IvrResult::Heard(Box::new(utterance)))
     }
 
@@ -155,8 +158,15 @@ fn the_last_attempt_of_a_menu_offers_keys_and_every_turn_has_a_fallback() {
 fn hanging_up_is_confirmed_when_spoken_and_not_when_pressed() {
     assert!(Caller::at_menu().presses("9").is_hung_up());
     assert!(Caller::at_menu().says("hang up").presses("1").is_hung_up());
-    assert!(!Caller::at_menu().says("hang up").says("I know").is_hung_up());
+    assert!(!Caller::at_menu().says("hang up").says("What?").is_hung_up());
     assert!(!Caller::at_menu().says("hang up").does(IvrResult::NoInput).is_hung_up());
+}
+
+#[test]
+fn a_menu_takes_the_name_of_a_key() {
+    assert_eq!(Caller::at_menu().says("One.").hears(), "Say it.");
+    assert!(Caller::at_menu().says("9").hears().starts_with("I heard: 9"));
+    assert!(Caller::at_menu().says("Three").hears().starts_with(SORRY));
 }
 
 #[test]
@@ -170,6 +180,7 @@ fn a_person_and_do_not_call_work_in_every_turn() {
     ];
     for turn in turns {
         assert_eq!(turn().says("Give me a person!").queued().0, "people");
+        assert_eq!(turn().says("Agent!").queued().0, "people");
         assert!(turn().says("Please stop calling").is_hung_up());
     }
     assert_eq!(
@@ -190,7 +201,7 @@ fn the_bot_answers_until_the_caller_is_done_and_gives_up_after_two_misses() {
     );
     assert_eq!(answered().presses("0").queued().0, "people");
     assert_eq!(
-        asking().gets_answer(None).says("Opening hours").is_answered(None).queued().0,
+        asking().gets_answer(None).says("Opening hours").gets_answer(None).queued().0,
         "failed"
     );
     let echoed = (0..19)

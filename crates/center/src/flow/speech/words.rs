@@ -25,7 +25,17 @@ const ENGLISH: Words = Words {
     ask: "What would you like to know?",
     nothing_found: "Sorry, I have no answer. Please ask in other words, or press 0 for a person.",
     anything_else: "Do you have another question?",
-    person: &["a person", "a human", "an agent", "operator", "representative", "real person"],
+    person: &[
+        "a person",
+        "real person",
+        "human",
+        "agent",
+        "operator",
+        "representative",
+        "customer service",
+        "talk to someone",
+        "speak to someone",
+    ],
     do_not_call: &["do not call me", "don't call me", "stop calling", "remove my number"],
     yes: &["yes", "yeah", "correct", "that's right"],
     no: &["no", "wrong", "not right"],
@@ -40,7 +50,7 @@ const CHINESE: Words = Words {
     ask: "请问您想了解什么？",
     nothing_found: "抱歉，没有找到答案。请换一种说法，或按0转人工。",
     anything_else: "请问还有其他问题吗？",
-    person: &["转人工", "人工服务", "人工客服", "找客服", "转客服", "找真人"],
+    person: &["转人工", "人工服务", "人工客服", "人工", "找客服", "转客服", "找真人"],
     do_not_call: &["不要再打", "别再打", "别给我打", "不要给我打"],
     yes: &["是的", "对的", "对", "正确", "没错"],
     no: &["不是", "不对", "错了", "不正确"],
@@ -50,4 +60,15 @@ const CHINESE: Words = Words {
 /// Chinese for `zh` with any region, and otherwise English.
 pub(super) fn of(language: &str) -> &'static Words {
     if language.starts_with("zh") { &CHINESE } else { &ENGLISH }
+}
+
+/// The key that this word names.
+pub(super) fn key(word: &str) -> Option<String> {
+    let names = [
+        "zero one two three four five six seven eight nine",
+        "零 一 二 三 四 五 六 七 八 九",
+        "0 1 2 3 4 5 6 7 8 9",
+    ];
+    let place = |names: &&str| names.split(' ').position(|name| name.eq_ignore_ascii_case(word));
+    names.iter().find_map(place).map(|digit| digit.to_string())
 }

@@ -10,7 +10,7 @@ use tandem_settings::clock::unix_ms;
 pub(crate) async fn answer(node: &Node, step: &Step) -> StepResult {
     let question = step.request.argument("question");
     if question.is_empty() {
-        return Err("the bot cannot listen: there is no speech process".into());
+        return Err("the bot cannot listen: recognition is not installed, or has failed".into());
     }
     let language = if step.request.argument("language").starts_with("zh") { "zh" } else { "en" };
     let found = super::model::helped(node, question, language).await?;

@@ -72,7 +72,8 @@ async fn work(
     looked_until: &mut i64,
 ) -> anyhow::Result<bool> {
     let (now, since) = (unix_ms().cast_signed(), *looked_until);
-    let new = node.ask(move |db| untranscribed(db, since)).await?;
+    let agents = node.config.speech.transcribe_agents.clone();
+    let new = node.ask(move |db| untranscribed(db, since, &agents)).await?;
     let is_all = new.len() < ENQUEUED_MAX;
     if !new.is_empty() {
         node.execute::<Transcripts>(&Command::Enqueue(new)).await?;
@@ -111,10 +112,18 @@ async fn hold_claim(node: &Node, recording: &str, attempt: u32) {
     }
 }
 
-pub(crate) fn untranscribed(db: &Connection, since: i64) -> rusqlite::Result<Vec<String>> {
+/// With `agents`, only their calls and voicemail.
+pub(crate) fn untranscribed(
+    db: &Connection,
+    since: i64,
+    agents: &[String],
+) -> rusqlite::Result<Vec<String>> {
     let text = "SELECT recording FROM recording AS its WHERE deleted_ms IS NULL AND ended_ms >= ?1
-                AND NOT EXISTS (SELECT 1 FROM transcript WHERE recording = its.recording) ORDER BY ended_ms LIMIT ?2";
-    all(db, text, (since, ENQUEUED_MAX as i64), |row| row.get(0))
+                AND NOT EXISTS (SELECT 1 FROM transcript WHERE recording = its.recording)
+                AND (?3 = '[]' OR recording <> call OR EXISTS (SELECT 1 FROM segment WHERE call = its.call AND kind = 'talk'
+                                                               AND agent IN (SELECT value FROM json_each(?3))))
+                ORDER BY ended_ms LIMIT ?2";
+    all(db, text, (since, ENQUEUED_MAX as i64, tandem_store::json(&agents)), |row| row.get(0))
 }
 
 /// Voicemail comes first, because somebody is about to read it. Its recording has another name than its call.

@@ -5,7 +5,7 @@ use crate::rules::{LEASE_MS, Missed, PassResult};
 use crate::second_pass::windows::{self, Utterance, Window};
 use crate::second_pass::{attribute, next_due, untranscribed};
 use crate::transcript::Speaker::{Agent, Customer, Other};
-use crate::transcript::TranscriptState::{Failed, Final, Partial, Waiting};
+use crate::transcript::TranscriptState::{Failed, Final, Live, Partial, Waiting};
 
 /// An ended call with two live lines.
 fn ended() -> (Centre, String) {
@@ -74,11 +74,28 @@ fn three_failures_leave_the_live_lines_and_the_reason_until_somebody_asks_again(
 }
 
 #[test]
+fn a_list_of_agents_leaves_out_the_calls_of_others_but_no_voicemail() {
+    let mut centre = Centre::new();
+    centre.ends(cdr(1, "support", "ana"));
+    centre.ends(cdr(2, "support", "ben"));
+    let voicemail = centre.takes_voicemail(3, "support");
+    assert_eq!(untranscribed(&centre.db, START, &["ben".into()]).unwrap(), [name(2), voicemail]);
+}
+
+#[test]
+fn a_transcript_is_live_before_its_first_line() {
+    let (mut centre, call) = (Centre::new(), name(1));
+    centre.hears(&call, &[line(0, Customer, "")]);
+    let transcript = centre.read(&call);
+    assert_eq!((transcript.state, transcript.lines.len()), (Live, 0));
+}
+
+#[test]
 fn recordings_without_live_lines_are_found_and_voicemail_goes_first() {
     let (mut centre, call) = ended();
     let voicemail = centre.takes_voicemail(2, "support");
-    assert_eq!(untranscribed(&centre.db, centre.now).unwrap(), [""; 0]);
-    assert_eq!(untranscribed(&centre.db, START).unwrap(), [voicemail.as_str()]);
+    assert_eq!(untranscribed(&centre.db, centre.now, &[]).unwrap(), [""; 0]);
+    assert_eq!(untranscribed(&centre.db, START, &[]).unwrap(), [voicemail.as_str()]);
     centre.run(Command::Enqueue(vec![voicemail.clone()])).unwrap();
     assert_eq!(next_due(&centre.db, centre.now).unwrap(), Some(voicemail.clone()));
     centre.claims(&voicemail).unwrap();

@@ -23,7 +23,7 @@ pub(super) type Transcribed = BTreeMap<LegNumber, Option<(AudioStream, Instant)>
 impl State {
     /// Starts and stops with the recording. A stream opens with the leg's first audio.
     pub(super) fn transcribe(&mut self, wants: &Wants) {
-        let is_on = wants.record.is_some() && self.node.config.speech.transcribe;
+        let is_on = wants.record.is_some() && self.is_to_be_transcribed();
         let is_wanted = |leg: &LegNumber| {
             is_on && wants.media.contains_key(leg) && !wants.off_record.contains(leg)
         };
@@ -33,6 +33,15 @@ impl State {
                 self.transcribed.entry(*leg).or_default();
             }
         }
+    }
+
+    fn is_to_be_transcribed(&self) -> bool {
+        let speech = &self.node.config.speech;
+        let legs = self.call.iter().flat_map(|call| call.legs.values());
+        let mut agents = legs.filter_map(|leg| leg.role.agent()).map(ToString::to_string);
+        speech.transcribe
+            && (speech.transcribe_agents.is_empty()
+                || agents.any(|agent| speech.transcribe_agents.contains(&agent)))
     }
 
     pub(super) fn transcribe_audio(&mut self, leg: LegNumber, pcm: &[i16]) {
@@ -65,6 +74,11 @@ impl State {
             text: Ok(String::new()),
             language: language.clone().unwrap_or_default(),
         };
+        self.node
+            .features
+            .services
+            .iter()
+            .for_each(|feature| feature.transcribed(&self.node, &blank));
         let node = Arc::downgrade(&self.node);
         let listen = Listen { expect: Expect::Transcript, language, phrases: Vec::new() };
         AudioStream::listen(&self.node.speech, listen, move |event| {
