@@ -172,7 +172,7 @@ impl Question {
         let (mut answer, is_open) = self.understand(text, language);
         answer.digits = answer.digits.filter(|_| written.complete);
         if is_open && let Some(phrase) = self.score(&mut encoded, &answer)? {
-            (answer.text, answer.phrase) = (phrase.to_owned(), Some(phrase.to_owned()));
+            answer.phrase = Some(phrase.to_owned());
         }
         Ok(answer.unless_empty())
     }

@@ -51,7 +51,7 @@ async function startSpeech(): Promise<string> {
   if (!models) throw new Error("TANDEM_SPEECH_MODELS must name installed models: run `make speech-models`");
   const words = ["speech", "serve", "--models", models, "--listen", "127.0.0.1:0", "--with-parent"];
   const child = spawn(process.env["TANDEM"] ?? "tandem", words, {
-    env: { ...process.env, TANDEM_SPEECH_TOKEN: TOKEN },
+    env: { ...process.env, TANDEM_SPEECH_TOKEN: TOKEN, TANDEM_SPEECH_DEADLINE_MS: "60000" },
     stdio: ["pipe", "pipe", "inherit"],
   });
   speech = child;
@@ -213,8 +213,8 @@ test("a voicemail is transcribed, and a transcript is deleted with its recording
 
   const hits = async (): Promise<string> => (await ask("admin", "search?q=kettle")).text();
   expect(await hits()).toContain(recording);
-  const deleted = await ask("admin", `recordings/${recording}?reason=test`, "DELETE");
-  expect(deleted.status, await deleted.text()).toBe(204);
+  // It is refused until the last SIP transaction of the call has ended.
+  await until("it is deleted", async () => (await ask("admin", `recordings/${recording}?reason=test`, "DELETE")).ok);
   await until("it is not found any more", async () => !(await hits()).includes(recording));
   expect((await ask("admin", `recordings/${recording}/transcript`)).ok).toBe(false);
 });

@@ -4,6 +4,7 @@
 
 pub(crate) mod bot;
 pub mod clip;
+pub(crate) mod echo;
 pub(crate) mod listening;
 mod supervisor;
 

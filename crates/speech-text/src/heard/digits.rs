@@ -162,7 +162,17 @@ impl Masker {
             |words: &[Word]| words.iter().all(|word| word.is_carrier() || word.is_in(JOINERS));
         let carried = std::mem::take(&mut self.carried);
         let (mut masked, mut copied) = (String::new(), 0);
-        for (index, run) in runs(&words).iter().enumerate() {
+        let mut runs = runs(&words);
+        // A single letter between digits is a misheard digit.
+        runs.dedup_by(|run, before| {
+            let between = &words[before[before.len() - 1].words.end..run[0].words.start];
+            let is_one_number = matches!(between, [word] if word.text.len() == 1);
+            if is_one_number {
+                before.append(run);
+            }
+            is_one_number
+        });
+        for (index, run) in runs.iter().enumerate() {
             let continues = index == 0 && are_carriers(&words[..run[0].words.start]);
             let (own, before) = (count(run), if continues { carried } else { 0 });
             let mut hidden = match own {

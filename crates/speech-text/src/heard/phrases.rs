@@ -23,6 +23,9 @@ const ALLOWANCE: f32 = 2.0;
 const LEAD: f32 = 1.0;
 /// The allowance where something other than a phrase is likely: a sentence, a number, or a filler.
 const STRICT_ALLOWANCE: f32 = 0.5;
+/// How similar a text must sound to be scored as a wish for a person. Every menu has several such phrases, and the model finds
+/// them probable after any noise.
+const PERSON_SIMILARITY_MIN: f32 = 0.5;
 
 const NEGATIONS: &str =
     "not dont doesnt didnt isnt wont never without except neither nor instead 不 没 别 甭";
@@ -172,7 +175,9 @@ impl Menu {
         let mut candidates = Vec::new();
         for phrase in self.phrases.iter().filter(could_be) {
             let similarity = strsim::normalized_levenshtein(&heard, &sounds(&phrase.words)) as f32;
-            candidates.push(Candidate { phrase, similarity });
+            if similarity >= PERSON_SIMILARITY_MIN || !names_a_person(&phrase.text) {
+                candidates.push(Candidate { phrase, similarity });
+            }
         }
         candidates.sort_by(|a, b| b.similarity.total_cmp(&a.similarity));
         candidates.truncate(CANDIDATES_MAX);

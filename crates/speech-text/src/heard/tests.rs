@@ -101,7 +101,8 @@ fn only_phrases_of_a_similar_length_are_scored() {
 
 #[test]
 fn a_scored_phrase_must_be_probable_or_sound_like_the_text_and_have_no_rival() {
-    let menu = menu("帮助|转人工");
+    assert!(menu("a person").candidates("Been hot correct.", Language::English).is_empty());
+    let menu = menu("帮助|转账号");
     // The scores are in the order of similarity.
     let choose = |text, scores: [f32; 2], is_likely| {
         Candidate::choose(&menu.candidates(text, Language::Chinese), &scores, is_likely)
@@ -109,8 +110,16 @@ fn a_scored_phrase_must_be_probable_or_sound_like_the_text_and_have_no_rival() {
     assert_eq!(choose("丹竹", [-4.8, -9.0], true), Some("帮助"));
     assert_eq!(choose("丹竹", [-4.8, -9.0], false), None);
     assert_eq!(choose("丹竹", [-4.8, -4.0], true), None);
-    assert_eq!(choose("卓人宫", [-6.3, -9.0], true), Some("转人工"));
+    assert_eq!(choose("卓张好", [-6.3, -9.0], true), Some("转账号"));
     assert_eq!(choose("公道", [-9.0, -6.3], true), None);
+}
+
+#[test]
+fn a_card_number_is_masked_although_a_digit_is_heard_as_a_letter() {
+    assert_eq!(
+        Masker::default().mask("It is 453-I-148, 0343-6467."),
+        "It is ***-I-***, ****-6467."
+    );
 }
 
 #[test]

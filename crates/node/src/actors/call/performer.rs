@@ -20,6 +20,7 @@ use super::dictation::Dictation;
 use super::{Message, State};
 use crate::features::stored_by_version_4;
 use crate::speech::bot::Bot;
+use crate::speech::echo::EchoGate;
 
 /// Digits kept for the next action of the flow. More are dropped: nobody types that far ahead.
 const DIGITS_AHEAD_MAX: usize = 32;
@@ -50,6 +51,7 @@ pub(super) struct Performer {
     restarts: u16,
     /// The turn, while the caller may speak.
     listener: Option<speech::Listener>,
+    echo: EchoGate,
 }
 
 /// How far the action is.
@@ -97,6 +99,7 @@ impl Default for Performer {
             played: None,
             restarts: 0,
             listener: None,
+            echo: EchoGate::default(),
         }
     }
 }
@@ -371,9 +374,7 @@ impl State {
         if leg != self.served() {
             return;
         }
-        if let Some(listener) = &self.performer.listener {
-            listener.stream.send(pcm);
-        }
+        self.performer.hear(pcm);
         if let Stage::Streaming(bot) = &self.performer.stage {
             bot.audio.send(pcm);
         }

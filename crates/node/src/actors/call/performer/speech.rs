@@ -6,10 +6,12 @@ use std::time::{Duration, Instant};
 
 use tandem_audio::media_engine::Clip;
 use tandem_center::flow::{Action, Expect, IvrResult, SpokenTurn, Utterance};
+use tandem_media::frame::FRAME_MS;
 use tandem_speech_api::{self as api, Event};
 
-use super::{Digits, Stage};
+use super::{Digits, Performer, Stage};
 use crate::actors::call::{Message, State};
+use crate::speech::echo::peak;
 use crate::speech::listening::AudioStream;
 
 /// How long a caller has to begin a question to the bot.
@@ -37,6 +39,33 @@ pub(super) struct Listener {
     began_at_ms: u32,
     /// The prompts, while the caller's speech has stopped them.
     stopped: Option<Vec<Clip>>,
+}
+
+impl Performer {
+    /// Gives the caller's audio to the turn. What may be the prompt's echo becomes silence.
+    pub(super) fn hear(&mut self, pcm: &[i16]) {
+        let Some(listener) = &self.listener else { return };
+        let now = Instant::now();
+        let (played, began) = (self.played_peak(now).unwrap_or(0), self.played.unwrap_or(now));
+        if self.echo.passes(peak(pcm), played, began, now) {
+            listener.stream.send(pcm);
+        } else {
+            listener.stream.send(&vec![0; pcm.len()]);
+        }
+    }
+
+    /// How loud the prompts are at this moment.
+    fn played_peak(&self, now: Instant) -> Option<u16> {
+        let Stage::Playing { clips, .. } = &self.stage else { return None };
+        let mut frame = (self.progress(self.seq, now)? / FRAME_MS) as usize;
+        let pcm = clips.iter().find_map(|clip| {
+            let pcm = clip.pcm_frame(frame);
+            frame = frame.saturating_sub(clip.frame_count());
+            pcm
+        })?;
+        // The port lowers a prompt by 12 dB.
+        Some(peak(pcm) / if self.is_interrupted() { 4 } else { 1 })
+    }
 }
 
 impl State {
@@ -178,7 +207,7 @@ impl State {
 /// A phrase is matched by its sound, so the text may be spelt quite differently. The agent is shown what the flow took it for.
 fn with_phrase(text: String, phrase: Option<&str>) -> String {
     match phrase.filter(|phrase| !text.to_lowercase().contains(&phrase.to_lowercase())) {
-        Some(phrase) => format!("{text} [{phrase}]"),
+        Some(phrase) => format!("{text} [{phrase}]").trim_start().to_owned(),
         None => text,
     }
 }
