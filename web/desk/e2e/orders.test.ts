@@ -160,7 +160,7 @@ test("the drivers' flow is tried with a customer that the designer makes up", as
   const [demo, desk] = await demonstration("--solution", "car", "--at", "127.0.50.3");
   try {
     const admin = await at(new URL(desk).host, "admin");
-    await admin.getByRole("link", { name: "Flows" }).click();
+    await admin.goto(`${desk}/#/flows/main`);
     await admin.getByLabel("customer_name").fill("Maria");
     await presses(admin, "Simulate success");
     await admin.getByTestId("trial").getByText("Welcome, Maria.").waitFor();

@@ -120,7 +120,7 @@ test("the solution utility", async () => {
 test("the solution car", async () => {
   await plays("--solution", "car", "--at", "127.0.48.5");
   const page = await goesIn("demoAdministrator", "en");
-  await page.goto(`${new URL(desk).origin}/#/flows`);
+  await page.goto(`${new URL(desk).origin}/#/flows/main`);
   await page.getByLabel("customer_name").fill("Maria Keller");
   for (const deed of ["Simulate success", "Continue"]) await page.getByTestId("trial").getByRole("button", { name: deed }).click();
   await shows(page, "car");
