@@ -86,7 +86,7 @@ struct Caller<'a> {
     line: Line,
     voice: Voice,
     number: &'a str,
-    /// Who looks at the call.
+    /// The session that reads the call's state.
     admin: &'a Person,
 }
 

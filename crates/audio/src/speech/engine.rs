@@ -13,7 +13,7 @@ use tandem_settings::config::speech::Synthesizer;
 use tandem_settings::config::types::Secret;
 use tandem_speech_text::{Language, REVISION, normalize};
 
-use super::kept::Utterance;
+use super::async_cache::Utterance;
 use super::openai::OpenAi;
 use super::synthesizer::voice_for;
 use super::{Process, SpeakError, wyoming};

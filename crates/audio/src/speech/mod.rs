@@ -3,17 +3,17 @@
 //! [`PromptStore`] turns a [`Prompt`] into a [`Clip`]. Text is heard in a [`Natural`] voice where that is ready, and otherwise from
 //! a [`SpeechSynthesizer`], which is espeak-ng. Each is asked once; after that the audio comes from memory or from disk. Losing
 //! either cache loses nothing but the time to speak again. Read in this order: `store`, `natural`, `engine`, `openai`, `wyoming`,
-//! `synthesizer`, `espeak`, `mandarin`, `kept`, `disk_cache`, `clip_cache`, `files`.
+//! `synthesizer`, `espeak`, `mandarin`, `async_cache`, `disk_cache`, `clip_cache`, `files`.
 //!
 //! [`Prompt`]: tandem_center::flow::Prompt
 //! [`Clip`]: tandem_media::clip::Clip
 
+mod async_cache;
 mod clip_cache;
 mod disk_cache;
 mod engine;
 mod espeak;
 mod files;
-mod kept;
 mod mandarin;
 mod natural;
 #[cfg(test)]

@@ -12,8 +12,8 @@ use tandem_media::clip::Clip;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout_at};
 
+use super::async_cache::{AsyncCache, Utterance};
 use super::clip_cache::ClipCache;
-use super::kept::{Kept, Utterance};
 use super::{Engine, SpeakError};
 
 /// After this many sentences in a row took longer than a caller waits, callers stop waiting, until one is in time again.
@@ -28,9 +28,9 @@ pub struct Natural {
     pub(super) engine: Engine,
     pub(super) clips: ClipCache<Utterance>,
     /// The sentences of published flows. Texts with variables cannot push them out.
-    fixed: Kept,
+    fixed: AsyncCache,
     /// All other sentences.
-    spoken: Kept,
+    spoken: AsyncCache,
     turns: Semaphore,
     state: Mutex<State>,
     rendered: AtomicU64,
@@ -47,7 +47,7 @@ struct State {
 }
 
 impl Natural {
-    pub(super) fn new(engine: Engine, fixed: Kept, spoken: Kept) -> Self {
+    pub(super) fn new(engine: Engine, fixed: AsyncCache, spoken: AsyncCache) -> Self {
         Self {
             turns: Semaphore::new(engine.limits().at_once),
             engine,

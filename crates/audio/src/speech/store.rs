@@ -20,7 +20,7 @@ use tandem_media::{
 
 use tandem_speech_text::sentences;
 
-use super::kept::{Kept, Utterance};
+use super::async_cache::{AsyncCache, Utterance};
 use super::{
     DiskCache, Engine, Natural, SpeakError, SpeechSynthesizer, clip_cache::ClipCache, files::Files,
 };
@@ -41,7 +41,7 @@ pub struct PromptStore {
     uploaded: Option<PathBuf>,
     engine: Arc<dyn SpeechSynthesizer>,
     natural: Option<Arc<Natural>>,
-    disk: Kept,
+    disk: AsyncCache,
     clips: ClipCache<Key>,
     /// Texts taken from the disk, and texts spoken by the engine.
     spoken: [AtomicU64; 2],
@@ -115,7 +115,7 @@ impl PromptStore {
             uploaded: None,
             engine,
             natural: None,
-            disk: Kept::new(disk, files.clone()),
+            disk: AsyncCache::new(disk, files.clone()),
             fallbacks: AtomicU64::new(0),
             clips: ClipCache::new(),
             spoken: Default::default(),
@@ -133,7 +133,7 @@ impl PromptStore {
     /// The same with a natural voice. `published` keeps what [`Self::warm`] renders.
     #[must_use]
     pub fn with_natural(self, engine: Engine, published: Option<DiskCache>) -> Self {
-        let published = Kept::new(published, self.files.clone());
+        let published = AsyncCache::new(published, self.files.clone());
         let natural = Natural::new(engine, published, self.disk.clone());
         Self { natural: Some(Arc::new(natural)), ..self }
     }

@@ -20,12 +20,12 @@ pub(super) struct Utterance {
 
 /// Spoken text on disk. Without a cache, nothing is kept.
 #[derive(Clone, Debug)]
-pub(super) struct Kept {
+pub(super) struct AsyncCache {
     disk: Option<Arc<DiskCache>>,
     files: Files,
 }
 
-impl Kept {
+impl AsyncCache {
     pub(super) fn new(disk: Option<DiskCache>, files: Files) -> Self {
         Self { disk: disk.map(Arc::new), files }
     }
