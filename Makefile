@@ -39,7 +39,7 @@ NPM          = $(WITH_NODE) npm
 # npm writes this file at the end of an installation.
 INSTALLED    := node_modules/.package-lock.json
 
-# The speech models of the tests, about 500 MB. They are downloaded once.
+# The speech models of the tests, about 400 MB. They are downloaded once.
 export TANDEM_SPEECH_MODELS ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/tandem-speech
 
 .PHONY: help build run package test test-tools speech-models pipecat openapi generated lint lint-web lint-rust screenshots bench bench-build drill drill-long fuzz
