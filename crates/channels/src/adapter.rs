@@ -6,6 +6,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// What an adapter or an inbox will have done.
@@ -123,8 +124,12 @@ pub struct Incoming {
     pub name: String,
     /// Of a mail.
     pub subject: String,
-    /// Its words. Of a mail, without what it quotes.
+    /// Its words. Of a mail, without the history that it quotes at its end.
     pub text: String,
+    /// Of a mail: what follows `text`. Together they have every word of the mail.
+    pub quoted: String,
+    /// Of a mail.
+    pub envelope: Option<Envelope>,
     /// Of a mail: all of it as HTML that runs nothing and fetches nothing.
     pub html: Option<String>,
     /// Its files.
@@ -139,6 +144,31 @@ pub struct Incoming {
     pub is_aside: bool,
     /// What it lets us send, where the service counts.
     pub budget: Option<Budget>,
+}
+
+/// The headers of a mail that an agent needs. Addresses are in small letters, and their domains in Unicode.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default)]
+#[schemars(rename = "MailEnvelope")]
+pub struct Envelope {
+    /// Its recipients.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub to: Vec<String>,
+    /// Who got a copy.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub cc: Vec<String>,
+    /// Of ours: who got a blind copy.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub bcc: Vec<String>,
+    /// The mailbox's alias that it was written to, or that it is sent from.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub alias: Option<String>,
+    /// Of a customer's: the group, list or other address that passed it on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub via: Option<String>,
+    /// Of a customer's: when it says it was written, in Unix milliseconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub date: Option<i64>,
 }
 
 /// So many messages may be sent within so long.
@@ -176,6 +206,16 @@ pub struct Outgoing {
     pub files: Vec<Attachment>,
     /// Of a mail: the ids of those before it, the nearest first.
     pub references: Vec<String>,
+    /// Of a mail: who gets a copy.
+    pub cc: Vec<String>,
+    /// Of a mail: who gets a blind copy.
+    pub bcc: Vec<String>,
+    /// Of a mail: the alias that it is sent from, if not the mailbox's own address.
+    pub alias: Option<String>,
+    /// Of a mail: `text` is Markdown, and is also sent as HTML.
+    pub is_markdown: bool,
+    /// Of a mail: the history below it, in plain text. Quoted lines begin with `>`.
+    pub quoted: String,
     /// No person wrote it.
     pub is_automatic: bool,
     /// Of a notice: what the service calls its registered template, and the values of its places.
@@ -187,6 +227,8 @@ pub struct Outgoing {
 pub enum Sent {
     /// The service has it, and its receipts will name it by these: one id for each part.
     Accepted(Vec<String>),
+    /// As `Accepted`, but it was not sent quite as it was written, for this reason.
+    Altered(Vec<String>, String),
     /// It will never take it.
     Refused(String),
     /// It certainly does not have it, and may take it later.

@@ -13,6 +13,6 @@ pub mod template;
 pub mod wechat;
 
 pub use adapter::{
-    Adapter, Answer, Attachment, Budget, Delivery, Heard, Inbox, Incoming, Later, Outgoing, Push,
-    SEND_TIMEOUT, Secrets, Sent,
+    Adapter, Answer, Attachment, Budget, Delivery, Envelope, Heard, Inbox, Incoming, Later,
+    Outgoing, Push, SEND_TIMEOUT, Secrets, Sent,
 };

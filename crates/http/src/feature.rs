@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 
+use actix_web::web::ServiceConfig;
 use futures_util::future::LocalBoxFuture;
 use tandem_center::AgentId;
 use tandem_node::features::{Features, Service};
@@ -17,6 +18,9 @@ use crate::shared::Api;
 pub trait Feature: Service {
     /// Its tables of routes.
     fn routes(&self) -> &'static [&'static [Endpoint]];
+
+    /// Adds pages for browsers, which are no part of the API.
+    fn pages(&self, _config: &mut ServiceConfig) {}
 
     /// Adds what it knows of the caller to the calls that are offered to this agent.
     fn introduce<'a>(

@@ -37,6 +37,9 @@ pub(super) fn configure(config: &mut web::ServiceConfig, features: FeatureList) 
     for entry in table::all(features) {
         all = all.route(entry.path, (entry.handler)());
     }
+    for feature in features.0 {
+        all = all.configure(|config| feature.pages(config));
+    }
     let all = all.configure(recordings::configure).configure(pages::configure);
     config.service(all.default_service(web::to(nothing)));
 }

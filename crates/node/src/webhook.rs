@@ -44,9 +44,10 @@ impl Receiver {
     /// Why it is not known to have arrived, in words that may stand in a log.
     pub(crate) async fn post(&self, body: &[u8], delivery: &str) -> Result<(), String> {
         match self.deliver(body, delivery).await {
-            DeliveryStatus::Accepted | DeliveryStatus::Named(_) | DeliveryStatus::Shortened(..) => {
-                Ok(())
-            }
+            DeliveryStatus::Accepted
+            | DeliveryStatus::Named(_)
+            | DeliveryStatus::Shortened(..)
+            | DeliveryStatus::Altered(..) => Ok(()),
             DeliveryStatus::Refused(why)
             | DeliveryStatus::Later(why)
             | DeliveryStatus::Unknown(why) => Err(why),

@@ -102,6 +102,8 @@ pub enum DeliveryStatus {
     Unknown(String),
     /// As `Named`, but the template fields of these names were shortened. Since format version 5.
     Shortened(Vec<String>, Vec<String>),
+    /// As `Named`, but it was not sent quite as it was written, for this reason. Since format version 5.
+    Altered(Vec<String>, String),
 }
 
 /// A letter as it is sent.
@@ -212,6 +214,7 @@ fn settle(
             shortened = format!("{SHORTENED}{}", fields.join(", "));
             ("accepted", &*shortened)
         }
+        DeliveryStatus::Altered(_, how) => ("accepted", &**how),
         DeliveryStatus::Later(why) if goes_on => ("waiting", &**why),
         DeliveryStatus::Unknown(why) if goes_on && !matches!(repeats, NEVER | LAST_COPY) => {
             ("waiting", &**why)
@@ -234,7 +237,10 @@ fn settle(
         "UPDATE outbox SET state = ?2, next_ms = ?3, detail = ?4, repeats = ?5 WHERE number = ?1",
         (of.letter, state, next, why, repeats),
     )?;
-    if let DeliveryStatus::Named(ids) | DeliveryStatus::Shortened(ids, _) = fate {
+    if let DeliveryStatus::Named(ids)
+    | DeliveryStatus::Shortened(ids, _)
+    | DeliveryStatus::Altered(ids, _) = fate
+    {
         // An id that another letter had has come round; a receipt that came early stays.
         let text = "INSERT INTO outbox_part SELECT partner, ?2, number, ?3, 'accepted', '' FROM outbox WHERE number = ?1
                     ON CONFLICT DO UPDATE SET letter = ?1, state = iif(letter IS NULL, state, 'accepted')";
@@ -258,8 +264,8 @@ fn follow_parts(tx: &Transaction<'_>, letter: i64) -> rusqlite::Result<bool> {
         all(tx.db, text, (letter, &state), |row| row.try_into())?.pop();
     let Some((subject, about, occasion)) = changes else { return Ok(false) };
     tx.run(
-        "UPDATE outbox SET state = ?2, detail = iif(?3 = '' AND instr(detail, ?4) = 1, detail, ?3) WHERE number = ?1",
-        (letter, &state, &why, SHORTENED),
+        "UPDATE outbox SET state = ?2, detail = iif(?3 = '' AND state IN ('accepted', 'delivered'), detail, ?3) WHERE number = ?1",
+        (letter, &state, &why),
     )?;
     let failure = (state == "failed").then_some(&*why);
     tx.delegate(&subject, |handler, tx| (handler.settled)(tx, about, &occasion, failure))

@@ -92,6 +92,7 @@ pub fn outgoing(
         references: earlier.into_iter().flatten().collect(),
         is_automatic: message.by != MessageSource::Agent,
         template,
+        ..Outgoing::default()
     };
     Ok(Some((it.channel, outgoing, message.files)))
 }

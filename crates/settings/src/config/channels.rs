@@ -108,6 +108,9 @@ pub struct Form {
     pub answers_by: Name,
     /// The page that the browser is sent to afterwards. Without it, a line of thanks.
     pub thanks: Option<HttpUrl>,
+    /// Whether to serve a public help page at `/help/ID`: articles, the status of an order, and this form.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub help_page: bool,
 }
 
 /// What a channel is to customers.

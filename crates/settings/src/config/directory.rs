@@ -6,7 +6,7 @@
 //! clear.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use argon2::password_hash::PasswordHasher as _;
 use argon2::{Argon2, PasswordHash};
@@ -332,11 +332,24 @@ fn password(agent: &Agent) -> CenterHash {
 }
 
 /// Argon2 with a salt that only depends on the id, for the reason that the module gives.
+///
+/// The directory is built again for each check and publication, and a hash takes 20 ms, so hashes are remembered.
 fn hash_for_trying(password: &str, id: &str) -> String {
+    const REMEMBERED_MAX: usize = 10_000;
+    static HASHES: Mutex<BTreeMap<Vec<u8>, String>> = Mutex::new(BTreeMap::new());
+
     let salt = Sha256::new().chain_update(b"tandem ").chain_update(id).finalize();
-    let hash: Result<PasswordHash, _> =
-        Argon2::default().hash_password_with_salt(password.as_bytes(), &salt[..16]);
-    hash.expect("a salt of 16 bytes and the default parameters are valid").to_string()
+    let key = Sha256::new().chain_update(salt).chain_update(password).finalize().to_vec();
+    let mut hashes = HASHES.lock().unwrap_or_else(PoisonError::into_inner);
+    if hashes.len() >= REMEMBERED_MAX {
+        hashes.clear();
+    }
+    let hash = hashes.entry(key).or_insert_with(|| {
+        let hash: Result<PasswordHash, _> =
+            Argon2::default().hash_password_with_salt(password.as_bytes(), &salt[..16]);
+        hash.expect("a salt of 16 bytes and the default parameters are valid").to_string()
+    });
+    hash.clone()
 }
 
 fn labels(names: &BTreeMap<Name, String>) -> BTreeMap<Arc<str>, Arc<str>> {

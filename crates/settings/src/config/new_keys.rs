@@ -6,7 +6,7 @@
 use serde_json::Value;
 
 /// The section, the key within each of its entries, and the first format version whose builds know it.
-const NEW_KEYS: [(&str, &str, u8); 9] = [
+const NEW_KEYS: [(&str, &str, u8); 10] = [
     ("trunk", "caller_ids", 5),
     ("trunk", "user_phone", 5),
     ("trunk", "codecs", 5),
@@ -16,6 +16,7 @@ const NEW_KEYS: [(&str, &str, u8); 9] = [
     ("channel", "sms.media_field", 5),
     ("channel", "sms.media_hosts", 5),
     ("channel", "hook.answers_checks", 5),
+    ("channel", "form.help_page", 5),
 ];
 
 /// The same for values: the section, the list within each of its entries, the key, and the value.

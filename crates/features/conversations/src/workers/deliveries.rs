@@ -117,7 +117,8 @@ async fn send(node: &Node, message: i64, of: DeliveryAttempt, delivery: String) 
         Sent::Accepted(ids) if is_upgraded && !shortened.is_empty() => {
             ("accepted", DeliveryStatus::Shortened(ids, shortened))
         }
-        Sent::Accepted(ids) => ("accepted", DeliveryStatus::Named(ids)),
+        Sent::Altered(ids, how) if is_upgraded => ("accepted", DeliveryStatus::Altered(ids, how)),
+        Sent::Accepted(ids) | Sent::Altered(ids, _) => ("accepted", DeliveryStatus::Named(ids)),
         Sent::Refused(why) => ("refused", DeliveryStatus::Refused(why)),
         Sent::Later(why) => ("later", DeliveryStatus::Later(why)),
         // Only a refusal keeps the outbox of version 4 from repeating a mail.

@@ -152,7 +152,10 @@ pub(crate) fn note_send(node: &Node, id: &str, mut fate: DeliveryStatus) -> Deli
     let in_force = node.in_force();
     let Some(channel) = in_force.config.channel(id) else { return fate };
     let error = match &mut fate {
-        DeliveryStatus::Accepted | DeliveryStatus::Named(_) | DeliveryStatus::Shortened(..) => None,
+        DeliveryStatus::Accepted
+        | DeliveryStatus::Named(_)
+        | DeliveryStatus::Shortened(..)
+        | DeliveryStatus::Altered(..) => None,
         DeliveryStatus::Refused(why)
         | DeliveryStatus::Later(why)
         | DeliveryStatus::Unknown(why) => {
