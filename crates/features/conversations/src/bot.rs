@@ -42,11 +42,25 @@ const DENIALS: [&str; 6] = ["0", "no", "noapersonplease", "未解决转人工", 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Bot {
+    /// The customer's last question. A choice, a greeting or a request for a person does not replace it.
     pub(super) question: Option<String>,
     offered: Vec<Candidate>,
     /// The article that was said last, while nobody knows whether it helped.
     said: Option<i64>,
     misses: u8,
+    /// The customer said that an article helped, or was given one and did not reject it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) has_helped: bool,
+    /// `has_helped` before the last article, which a rejection restores.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    had_helped: bool,
+}
+
+impl Bot {
+    /// Drops all that the customer wrote, and keeps whether they were helped.
+    pub(super) fn forget_words(&mut self) {
+        *self = Self { has_helped: self.has_helped, ..Self::default() };
+    }
 }
 
 /// Whether it has helped; none while it goes on.
@@ -75,7 +89,7 @@ impl FlowRun<'_, '_> {
     }
 
     pub(super) fn bot_begins(&mut self, greeting: &str) -> Step {
-        self.work.lifecycle.bot = Bot::default();
+        self.work.lifecycle.bot.forget_words();
         self.line(greeting);
         match self
             .work
@@ -102,6 +116,7 @@ impl FlowRun<'_, '_> {
             Bot {
                 question: Some(question.clone()),
                 misses: lifecycle.bot.misses,
+                has_helped: lifecycle.bot.has_helped,
                 ..Bot::default()
             },
             false,
@@ -121,6 +136,8 @@ impl FlowRun<'_, '_> {
             } else {
                 BotOutcome::NotHelped(article)
             })?;
+            let bot = &mut self.work.lifecycle.bot;
+            bot.has_helped &= has_helped || bot.had_helped;
             return Ok(Some(has_helped));
         }
         let mut offered = (1u8..).zip(&bot.offered);
@@ -170,6 +187,8 @@ impl FlowRun<'_, '_> {
         let lifecycle = &mut self.work.lifecycle;
         (lifecycle.bot.said, lifecycle.bot.misses, lifecycle.was_served) = (Some(article), 0, true);
         lifecycle.bot.offered.clear();
+        lifecycle.bot.had_helped = lifecycle.bot.has_helped;
+        lifecycle.bot.has_helped = self.work.tx.version()? >= 5;
         Ok(None)
     }
 }
