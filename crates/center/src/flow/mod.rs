@@ -40,6 +40,7 @@ pub use model::{
 };
 pub use names::{FlowName, FlowVersion, StepName};
 pub use parse::{FLOW_BYTES_MAX, FlowError, STEPS_MAX, Surroundings};
+pub use render::matches_pattern;
 pub use speech::{DIALOGUE, Expect, Speech, Spoken, SpokenTurn, Stage, Utterance};
 pub use stream::{StreamRequest, StreamStep};
 pub use template::{Template, TemplateError};

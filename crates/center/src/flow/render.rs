@@ -213,7 +213,8 @@ pub(super) fn number(text: &str) -> Option<i128> {
 
 /// `*` is any text, `?` any one character. Linear in the value for each star, without
 /// recursion.
-fn matches_pattern(pattern: &str, value: &str) -> bool {
+#[must_use]
+pub fn matches_pattern(pattern: &str, value: &str) -> bool {
     let pattern: Vec<char> = pattern.chars().collect();
     let value: Vec<char> = value.chars().collect();
     let (mut p, mut v) = (0, 0);
