@@ -4,8 +4,10 @@
 //! supervisor may do everything with what they see.
 
 use tandem_center::directory::Role;
+use tandem_center::task::Medium;
 use tandem_knowledge::bot::{self, BotOutcome};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_settings::config::channels::ChannelKind;
 use tandem_store::events::Audience;
 use tandem_store::{Failure, all, refuse};
 
@@ -15,13 +17,13 @@ use super::command::{
 use super::conversation::{Conversation, ConversationState as State, Message, MessageSource};
 use super::errors;
 use super::identity::REDIRECTED;
+use super::mail::MailOptions;
 use super::outgoing::{SendOptions, check};
 use super::query::last_of;
-use super::sealed::{self, Sealed};
 use super::update::{ConversationUpdate, Step, TYPING_MS, missing};
 
 /// People who follow one conversation.
-const COLLEAGUES_MAX: usize = 50;
+pub(super) const COLLEAGUES_MAX: usize = 50;
 
 const SNOOZE_MS_MAX: i64 = 366 * 86_400_000;
 
@@ -44,6 +46,7 @@ impl ConversationUpdate<'_> {
         mut self,
         act: ConversationAct,
         reach: &VisibleQueues,
+        reserves: bool,
     ) -> Result<ConversationResult, Failure> {
         let me = self.tx.person().unwrap_or_default();
         if !self.it.is_for(me, reach, &self.terms.queue) {
@@ -51,12 +54,23 @@ impl ConversationUpdate<'_> {
         }
         if !matches!(
             act.verb,
-            Verb::Read | Verb::Type | Verb::Whisper | Verb::Join | Verb::Identify
+            Verb::Read | Verb::Type | Verb::Whisper | Verb::Join | Verb::Identify | Verb::Label
         ) {
             self.is_free_for(me)?;
         }
         let (before, verb) = (self.it.agent.clone(), act.verb);
-        self.does(me, act, reach)?;
+        if verb == Verb::Split {
+            return self.split(me, needed(act.message, "message")?, &act.text);
+        }
+        let ends = (verb == Verb::Close || verb == Verb::Say && act.closes)
+            && self.it.state != State::Closed;
+        // An address that has just failed is not asked for a rating.
+        let is_rated = ends && !(verb == Verb::Close && self.it.is_undelivered);
+        self.classify(&act, ends)?;
+        self.does(me, act, (reach, reserves))?;
+        if is_rated {
+            self.ask_for_rating()?;
+        }
         if let Some(agent) = before.filter(|agent| Some(agent) != self.it.agent.as_ref()) {
             self.tx.publish(
                 self.it.number,
@@ -73,12 +87,18 @@ impl ConversationUpdate<'_> {
         self.save(details.iter().find(|of| of.0 == verb).map_or("changed", |of| of.1))
     }
 
-    fn does(&mut self, me: &str, act: ConversationAct, reach: &VisibleQueues) -> Step {
+    fn does(
+        &mut self,
+        me: &str,
+        act: ConversationAct,
+        (reach, reserves): (&VisibleQueues, bool),
+    ) -> Step {
         let message = Message {
             text: act.text.trim_end().to_owned(),
             files: act.files,
             ..Message::default()
         };
+        let options = MailOptions { cc: act.cc, bcc: act.bcc, markdown: act.markdown };
         match act.verb {
             Verb::Read => self.reads(me, act.seen)?,
             Verb::Type => {
@@ -86,6 +106,8 @@ impl ConversationUpdate<'_> {
                 self.it.typing.insert(me.to_owned(), self.tx.at + TYPING_MS);
             }
             Verb::Say => {
+                let quotes = if act.quote { self.last_mail()? } else { Vec::new() };
+                let message = self.as_mail(Message { quotes, ..message }, options)?;
                 self.says_knowing(
                     me,
                     message,
@@ -93,12 +115,11 @@ impl ConversationUpdate<'_> {
                     act.article,
                 )?;
             }
+            Verb::Forward => self.forward(&needed(act.to, "to")?, message, options, act.message)?,
             Verb::Whisper => {
                 self.whispers(message)?;
-                [me].into_iter()
-                    .chain(act.agent.as_deref())
-                    .try_for_each(|person| self.follows(person))?;
-                self.called = act.agent;
+                self.follows(me)?;
+                act.agent.map_or(Ok(()), |agent| self.mention(agent))?;
             }
             Verb::Take => {
                 self.is_held(me, State::Open)?;
@@ -108,21 +129,8 @@ impl ConversationUpdate<'_> {
                 self.follows(me)?;
                 self.event("joined".to_owned())?;
             }
-            Verb::Hand => {
-                let agent = needed(act.agent, "agent")?;
-                self.passes_on(format!("handed {agent}"), message)?;
-                self.is_held(&agent, State::Given)?;
-            }
-            Verb::Move => {
-                let queue = needed(act.queue.or(self.it.queue.clone()), "queue")?;
-                self.passes_on(format!("moved {queue}"), message)?;
-                self.it.priority =
-                    act.priority.filter(|_| self.leads()).map_or(self.it.priority, |of| of.min(9));
-                if self.it.queue.replace(queue) != self.it.queue {
-                    self.lifecycle.needs.clear();
-                }
-                self.waits(false)?;
-            }
+            Verb::Hand => self.hands(&needed(act.agent, "agent")?, message, reserves)?,
+            Verb::Move => self.moves(act.queue, act.priority, message)?,
             Verb::Snooze => self.snoozes(me, needed(act.until, "until")?)?,
             Verb::Close
                 if act
@@ -136,7 +144,50 @@ impl ConversationUpdate<'_> {
             Verb::Identify => self.identify(needed(act.who, "who")?)?,
             Verb::Redirect => self.redirect(&needed(act.to, "to")?)?,
             Verb::Resend => self.resends(needed(act.message, "message")?)?,
+            Verb::Spam => self.close_as_spam(act.blocks)?,
+            Verb::NotSpam if self.it.is_spam => {
+                self.event("reopened".to_owned())?;
+                self.waits(true)?;
+            }
+            Verb::NotSpam | Verb::Label | Verb::Split => (),
         }
+        Ok(())
+    }
+
+    fn hands(&mut self, agent: &str, note: Message, reserves: bool) -> Step {
+        if reserves && self.it.kind == ChannelKind::Chat && self.it.visitor_left.is_none() {
+            return refuse(ErrorCode::NotFound, format!("{agent} is not signed in"));
+        }
+        self.lifecycle.route = None;
+        if !reserves {
+            self.passes_on(format!("handed {agent}"), note)?;
+            return self.is_held(agent, State::Given);
+        }
+        self.is_due();
+        self.reserve(agent)?;
+        if note.text.is_empty() { Ok(()) } else { self.whispers(note) }
+    }
+
+    fn moves(&mut self, queue: Option<String>, priority: Option<u8>, note: Message) -> Step {
+        let queue = needed(queue.or(self.it.queue.clone()), "queue")?;
+        self.passes_on(format!("moved {queue}"), note)?;
+        self.it.priority =
+            priority.filter(|_| self.leads()).map_or(self.it.priority, |of| of.min(9));
+        if self.it.queue.replace(queue) != self.it.queue {
+            self.lifecycle.needs.clear();
+        }
+        self.lifecycle.route = None;
+        self.waits(false)
+    }
+
+    /// Tells a colleague. It stays in their list until they have read it.
+    pub(super) fn mention(&mut self, person: String) -> Step {
+        self.follows(&person)?;
+        if self.tx.version()? >= 5 {
+            self.it.colleagues.insert(person.clone());
+            self.it.mentioned.insert(person.clone());
+        }
+        self.called.insert(person);
         Ok(())
     }
 
@@ -145,8 +196,9 @@ impl ConversationUpdate<'_> {
     }
 
     /// Who has it now, so that it takes their room.
-    fn holder(&self) -> Option<&str> {
-        self.it.agent.as_deref().filter(|_| matches!(self.it.state, State::Given | State::Open))
+    pub(super) fn holder(&self) -> Option<&str> {
+        let is_held = matches!(self.it.state, State::Given | State::Open) && !self.it.is_reserved;
+        self.it.agent.as_deref().filter(|_| is_held)
     }
 
     pub(super) fn is_free_for(&self, me: &str) -> Step {
@@ -156,11 +208,11 @@ impl ConversationUpdate<'_> {
         }
     }
 
-    fn last(&self, who: &str) -> rusqlite::Result<i64> {
+    pub(super) fn last(&self, who: &str) -> rusqlite::Result<i64> {
         last_of(self.tx.db, self.it.number, &format!("who = '{who}'"))
     }
 
-    fn follows(&mut self, person: &str) -> Step {
+    pub(super) fn follows(&mut self, person: &str) -> Step {
         if self.it.agent.as_deref() != Some(person) {
             self.it.colleagues.insert(person.to_owned());
         }
@@ -172,6 +224,7 @@ impl ConversationUpdate<'_> {
 
     /// Only its agent's reading counts: who looks over their shoulder takes no mark away.
     fn reads(&mut self, me: &str, seen: Option<i64>) -> Step {
+        self.it.mentioned.remove(me);
         if self.it.agent.as_deref() != Some(me) {
             return Ok(());
         }
@@ -197,7 +250,7 @@ impl ConversationUpdate<'_> {
         article: Option<i64>,
     ) -> Step {
         let text = "SELECT body ->> 'agent' FROM said WHERE conversation = ?1 AND number > ?2 AND who = 'agent'
-                    AND body ->> 'agent' <> ?3 LIMIT 1";
+                    AND body ->> 'agent' <> ?3 AND body ->> 'is_forward' IS NULL LIMIT 1";
         if let Some(other) =
             all(self.tx.db, text, (self.it.number, seen, me), |row| row.get::<_, String>(0))?.pop()
         {
@@ -236,6 +289,7 @@ impl ConversationUpdate<'_> {
         )?);
         self.it.first_answered.get_or_insert(self.tx.at);
         self.it.typing.remove(me);
+        self.it.is_undelivered = false;
         if has_seen_all {
             self.it.due_since = None;
         }
@@ -246,7 +300,7 @@ impl ConversationUpdate<'_> {
         }
         if closes {
             self.closes()?;
-        } else if self.is_mail() || self.last("customer")? == 0 {
+        } else if self.medium() == Medium::Mail || self.last("customer")? == 0 {
             self.becomes(State::Answered);
         }
         Ok(())
@@ -301,29 +355,6 @@ impl ConversationUpdate<'_> {
         target.save("changed")?;
         self.becomes(State::Closed);
         self.it.merged_into = Some(into);
-        Ok(())
-    }
-
-    fn resends(&mut self, number: i64) -> Step {
-        let mut found = super::query::messages(
-            self.tx.db,
-            "said.number = ?1 AND conversation = ?2",
-            (number, self.it.number),
-        )?;
-        let Some(Message { text, files, article, .. }) =
-            found.pop().filter(|of| matches!(of.fate.as_deref(), Some("failed" | "unknown")))
-        else {
-            return Err(errors::message_not_resendable().into());
-        };
-        if let Some(Sealed { text, subject }) = sealed::open(self.tx.db, number)? {
-            let notice = Message { by: MessageSource::Notice, text, ..Message::default() };
-            let message = self.says(notice, SendOptions::as_result(true))?;
-            self.message = Some(message);
-            return self.seal(message, subject);
-        }
-        let stored =
-            Message { by: MessageSource::Agent, text, files, article, ..Message::default() };
-        self.message = Some(self.says(stored, SendOptions::as_result(true))?);
         Ok(())
     }
 }

@@ -26,7 +26,7 @@ const FAULTS: [(&str, &str, &str); 6] = [
     (
         "conversation",
         "needs a person, and the distributor is not asked for one, or the other way round",
-        "SELECT number FROM conversation WHERE (state IN ('waiting', 'given', 'open')) <>
+        "SELECT number FROM conversation WHERE (state IN ('waiting', 'given', 'open') AND body ->> 'is_reserved' IS NULL) <>
          EXISTS (SELECT 1 FROM task WHERE task = '{\"Conversation\":' || number || '}' AND ask <> 'null')",
     ),
     (

@@ -4,10 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_channels::{Budget, Delivery};
+use tandem_channels::{Budget, Delivery, Envelope};
 use tandem_knowledge::bot::Candidate;
 
 use super::conversation::{MessageFile, Writer};
+use super::help_desk::HelpDesk;
+use super::preferences::Preferences;
+use super::presence::Presence;
 use super::setup::Setup;
 
 /// Characters of a message. A customer's longer one is cut, and a mail has all of it in its HTML.
@@ -32,7 +35,14 @@ pub enum ConversationCommand {
     /// A visitor calls, or goes on with their call at another node.
     Call { channel: String, address: String, goes_on: bool },
     /// A person does something.
-    Act { number: i64, act: Box<ConversationAct>, reach: VisibleQueues },
+    Act {
+        number: i64,
+        act: Box<ConversationAct>,
+        reach: VisibleQueues,
+        /// Of `hand`: the colleague is signed out. Since version 5.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        reserves: bool,
+    },
     /// A person writes first.
     Begin(Box<NewConversation>),
     /// A notice is sent.
@@ -45,6 +55,12 @@ pub enum ConversationCommand {
     Delete { number: i64 },
     /// A person says for a customer whether notices are sent to an address. Since version 5.
     OptOut { customer: String, channel: String, address: String, opted_out: bool },
+    /// A visitor's page says something about them. Since version 5.
+    Presence { channel: String, address: String, presence: Presence },
+    /// A supervisor saves the inbox's settings. Since version 5.
+    Configure(Box<HelpDesk>),
+    /// A person saves their views and canned answers. Since version 5.
+    Prefer(Box<Preferences>),
 }
 
 /// What a service says.
@@ -87,6 +103,15 @@ pub struct Received {
     pub is_aside: bool,
     /// What it lets us send.
     pub budget: Option<Budget>,
+    /// Of a mail: the history that it quotes. Version 4 ignores this and the next two.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub quoted: String,
+    /// Of a mail.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub envelope: Option<Envelope>,
+    /// Of a mail: its recipients other than our mailboxes.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub others: Vec<String>,
 }
 
 /// What a flow was waiting for.
@@ -107,10 +132,10 @@ pub enum Found {
 pub struct ConversationAct {
     /// The verb.
     pub verb: ConversationVerb,
-    /// Of `say` and `whisper`; with `hand` and `move` it is whispered.
+    /// Of `say`, `forward` and `whisper`. With `hand` and `move` it is an internal note, with `split` the new subject.
     #[serde(default)]
     pub text: String,
-    /// Of `say` and `whisper`: uploaded files.
+    /// Of `say`, `forward` and `whisper`: uploaded files.
     #[serde(default)]
     pub files: Vec<MessageFile>,
     /// Of `say`, `read` and `close`: the number of the last message on the screen.
@@ -140,22 +165,52 @@ pub struct ConversationAct {
     /// Of `identify`: who the customer is.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub who: Option<Writer>,
-    /// Of `resend`: the number of the message.
+    /// Of `resend` and `split`: the number of the message. Of `forward`: only this one, not the whole conversation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<i64>,
-    /// Of `redirect`: the mail address or telephone number.
+    /// Of `redirect`: the mail address or telephone number. Of `forward`: the mail address.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
+    /// Of `say` and `forward` by mail: who gets a copy.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cc: Vec<String>,
+    /// Of `say` and `forward` by mail: who gets a blind copy.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub bcc: Vec<String>,
+    /// Of `say` and `forward` by mail: `text` is Markdown, and is sent as HTML too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub markdown: bool,
+    /// Of `say` by mail: quote the customer's last mail below the answer.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub quote: bool,
+    /// Of `label`: the labels to add.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub add_labels: Vec<String>,
+    /// Of `label`: the labels to remove.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub remove_labels: Vec<String>,
+    /// Of `label`, `close` and `say`: the conversation's result. Empty: none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub result: Option<String>,
+    /// Of `spam`: also block the sender.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub blocks: bool,
 }
 
 impl ConversationAct {
-    /// Whether a node of version 4 cannot read it.
+    /// Whether a node of version 4 cannot read it, even without its formatting and its quote.
     pub(crate) fn needs_version_5(&self) -> bool {
-        self.verb == ConversationVerb::Redirect || self.to.is_some()
+        use ConversationVerb::{Forward, Label, NotSpam, Redirect, Spam, Split};
+        let lists = [&self.cc, &self.bcc, &self.add_labels, &self.remove_labels];
+        matches!(self.verb, Redirect | Forward | Label | Split | Spam | NotSpam)
+            || self.to.is_some()
+            || self.result.is_some()
+            || self.blocks
+            || lists.iter().any(|list| !list.is_empty())
     }
 }
 
-/// The verbs. What a colleague has can be read, joined, whispered in and identified; only supervisors do the rest with it.
+/// The verbs. What a colleague has can be read, joined, whispered in, labelled and identified; only supervisors do the rest with it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum ConversationVerb {
@@ -173,7 +228,7 @@ pub enum ConversationVerb {
     Take,
     /// You follow it.
     Join,
-    /// A colleague who is signed in gets it.
+    /// A colleague gets it. It waits for one who is signed out, unless a chat's visitor is on the page.
     Hand,
     /// It waits in a queue, at its first time of waiting.
     Move,
@@ -189,6 +244,16 @@ pub enum ConversationVerb {
     Resend,
     /// Answers by mail or SMS go to another address from now on.
     Redirect,
+    /// A mail conversation is sent to a third party, whose reply is added to it.
+    Forward,
+    /// Its labels or its result change.
+    Label,
+    /// One of the customer's mails becomes a conversation of its own, which is yours. The result names that one.
+    Split,
+    /// It is closed, and left out of the reports.
+    Spam,
+    /// It is no spam: it waits in its queue, and its sender is unblocked.
+    NotSpam,
 }
 
 /// A person's first message, by mail or SMS.
@@ -210,6 +275,15 @@ pub struct NewConversation {
     /// Who the customer is.
     #[serde(default)]
     pub who: Writer,
+    /// Of a mail: who gets a copy.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cc: Vec<String>,
+    /// Of a mail: who gets a blind copy.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub bcc: Vec<String>,
+    /// Of a mail: `text` is Markdown, and is sent as HTML too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub markdown: bool,
 }
 
 /// A notice. It keeps the channel's sending hours, and is not sent to who has opted out.
@@ -244,6 +318,10 @@ pub struct ChatPost {
     pub typing: bool,
     /// They have read up to this message.
     pub read: Option<i64>,
+    /// Where they want the answer if they have left by then. Only the first address counts.
+    pub email: Option<String>,
+    /// Their page is being closed.
+    pub leaves: bool,
 }
 
 /// What came of an entry.
@@ -267,23 +345,31 @@ pub struct ConversationsQuery {
     pub channel: Option<String>,
     /// Only of this queue.
     pub queue: Option<String>,
+    /// Only with this label.
+    pub label: Option<String>,
+    /// Only those that this agent has, or had last.
+    pub agent: Option<String>,
     /// The `next` of the page before.
     pub after: Option<String>,
     /// So many at most.
     pub limit: Option<usize>,
 }
 
-/// A list of conversations. In all but `closed`, who has waited longest for an answer comes first.
+/// A list of conversations. In all but `closed` and `spam`, who has waited longest for an answer comes first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum ConversationList {
-    /// Yours and those that you follow, unless they are closed.
+    /// Yours and those that you follow, unless they are closed, and those in which you are mentioned.
     #[default]
     Mine,
     /// Those that wait in your queues.
     Waiting,
     /// All of your queues that are not closed.
     Open,
-    /// The others, the latest first.
+    /// The closed ones without spam, the latest first.
     Closed,
+    /// The open ones that have missed a deadline.
+    Overdue,
+    /// Spam, the latest first.
+    Spam,
 }

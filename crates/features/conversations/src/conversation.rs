@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_channels::Envelope;
 use tandem_protocol::dial_failure::DialFailure;
 use tandem_settings::config::channels::ChannelKind;
 
@@ -72,6 +73,56 @@ pub struct Conversation {
     pub typing: BTreeMap<String, i64>,
     /// Where the service counts: what may still be sent.
     pub budget: Option<ConversationBudget>,
+    /// The alias of the mailbox that was written to. Answers are sent from it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub alias: Option<String>,
+    /// What the customer asked the bot before it handed them over.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub question: Option<String>,
+    /// Its labels.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub labels: BTreeSet<String>,
+    /// How it ended: one of the results in the inbox's settings.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub result: Option<String>,
+    /// Who was mentioned, or notified by a rule, and has not read it since.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub mentioned: BTreeSet<String>,
+    /// It waits for its `agent`, even while they are signed out. It takes no capacity, and colleagues can take it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_reserved: bool,
+    /// An agent's message was not delivered, and nobody has dealt with that yet.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_undelivered: bool,
+    /// It was closed as spam.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_spam: bool,
+    /// Its sender is blocked: their further messages are added here, and nobody is told.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_blocked: bool,
+    /// Of a web chat: since when the visitor's page is closed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub visitor_left: Option<i64>,
+    /// Its deadlines, if a service level applies.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub service: Option<ServiceStatus>,
+    /// The customer's rating, from 1 to 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rating: Option<u8>,
+}
+
+/// The deadlines that a service level gives a conversation.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "ConversationDeadlines")]
+pub struct ServiceStatus {
+    /// When the first answer is due.
+    pub answer_by: Option<i64>,
+    /// When it has to be closed. This moves while it is the customer's turn.
+    pub resolve_by: Option<i64>,
+    /// The first answer was late, or is.
+    pub is_answer_late: bool,
+    /// The resolution was late, or is.
+    pub is_resolution_late: bool,
 }
 
 /// Who writes. An agent or the customer may have said it: it proves nothing.
@@ -133,7 +184,8 @@ pub struct Message {
     /// The log-in name of the person who wrote or did it.
     pub agent: Option<String>,
     /// Plain text. Of an event: `given`, `taken`, `back`, `handed`, `moved`, `snoozed`, `woke`, `closed`, `reopened`,
-    /// `merged`, `joined`, `called`, `opted-out`, `redirected` or `unlinked`, and maybe a space and whom or what that concerns.
+    /// `merged`, `joined`, `called`, `opted-out`, `redirected`, `unlinked`, `undelivered`, `rule`, `rule-reply-withheld`,
+    /// `overdue`, `rated`, `spam`, `blocked`, `split` or `split-from`, and maybe a space and whom or what that concerns.
     pub text: String,
     /// Of a mail: all of it, as HTML that runs and fetches nothing.
     pub html: Option<String>,
@@ -160,6 +212,24 @@ pub struct Message {
     /// Whether it is a notice about a confidential work order. Only its recipient gets the text.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_sealed: bool,
+    /// Of a customer's mail: the history that it quotes below `text`.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub quoted: String,
+    /// Of a mail.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub envelope: Option<Envelope>,
+    /// Of a customer's mail: its recipients other than our mailboxes, to whom *Reply all* goes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub others: Vec<String>,
+    /// Of our mail: `text` is Markdown.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_markdown: bool,
+    /// Of our mail: the numbers of the messages that it quotes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub quotes: Vec<i64>,
+    /// Of our mail: it went to a third party, and is no answer to the customer.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_forward: bool,
 }
 
 /// What a message is.
@@ -250,6 +320,21 @@ pub struct ChatView {
     pub messages: Vec<Message>,
     /// Whether there are earlier ones.
     pub has_more: bool,
+    /// Nobody who could answer is signed in.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unstaffed: bool,
+    /// The visitor can leave a mail address, to get the answer there.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub takes_email: bool,
+    /// They have left one, and get the answer by mail if they leave.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub answers_by_mail: bool,
+    /// The queue in which they wait, or would wait at once if they wrote.
+    #[serde(skip)]
+    pub queue: Option<String>,
+    /// Whether the records have to be told that the visitor is still there.
+    #[serde(skip)]
+    pub needs_presence: bool,
 }
 
 /// Everything of one customer.
@@ -292,6 +377,18 @@ pub struct InboxSetup {
     pub queues: BTreeMap<String, String>,
     /// The templates.
     pub templates: Vec<InboxTemplate>,
+    /// The labels that are offered.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub labels: Vec<String>,
+    /// The results that a conversation can have.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub results: Vec<String>,
+    /// Whether agents have to choose a result to close a conversation.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub requires_result: bool,
+    /// The names of the calendars.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub calendars: Vec<String>,
 }
 
 /// A channel.
@@ -314,29 +411,4 @@ pub struct InboxTemplate {
     pub id: String,
     /// Its text.
     pub text: String,
-}
-
-/// The conversations of a channel that began in a period.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct ChannelFigures {
-    /// Its id.
-    pub channel: String,
-    /// Those in which a customer wrote.
-    pub conversations: i64,
-    /// Of them: closed by the flow or the bot, without a person.
-    pub by_bot: i64,
-    /// Answered by a person.
-    pub answered: i64,
-    /// Not closed.
-    pub open: i64,
-    /// The mean time from the beginning to a person's first answer.
-    pub first_answer_ms: Option<i64>,
-    /// Customers' messages.
-    pub received: i64,
-    /// Ours.
-    pub sent: i64,
-    /// Of ours: failed.
-    pub failed: i64,
-    /// Of ours: nobody knows.
-    pub unknown: i64,
 }

@@ -11,6 +11,7 @@ use tandem_store::{DataSubject, Failure, Transaction, all, json};
 
 use crate::command::ConversationResult;
 use crate::conversation::{Conversation, ConversationState, Message, MessageSource, SUBJECT};
+use crate::help_desk::HelpDesk;
 use crate::identity::REDIRECTED;
 use crate::query::messages;
 use crate::timeline::{candidates, opt_outs, theirs};
@@ -22,8 +23,19 @@ const CONVERSATIONS_MAX: usize = 20;
 /// The messages of conversation `?1` that are not erased.
 const NOT_ERASED: &str = "conversation = ?1 AND known_as IS NOT 'erased-' || number";
 
-/// Events whose second word is an agent, a queue, a time or a conversation.
-const IMPERSONAL_EVENTS: [&str; 6] = ["given", "back", "handed", "moved", "snoozed", "merged"];
+/// Events whose second word is an agent, a queue, a time, a conversation or a score.
+const IMPERSONAL_EVENTS: [&str; 10] = [
+    "given",
+    "back",
+    "handed",
+    "moved",
+    "snoozed",
+    "merged",
+    "split",
+    "split-from",
+    "overdue",
+    "rated",
+];
 
 const OTHER_CUSTOMER: Reason = (
     "other-customer",
@@ -44,7 +56,7 @@ const OPT_OUT: Reason = (
 struct Rows {
     conversations: Vec<i64>,
     of_others: Vec<i64>,
-    /// Somebody else's conversation whose answers were directed to this address of the person.
+    /// Somebody else's conversation in which this address of the person occurs.
     recipient: Option<(i64, String)>,
     /// Channels.
     opt_outs: Vec<String>,
@@ -170,8 +182,10 @@ fn erase_recipient(
     }
     let [event, erased_event] = [address, ERASED].map(|to| format!("{REDIRECTED} {to}"));
     let text = "UPDATE said SET log_index = ?2, body = json_set(body, ?3, ?5) WHERE conversation = ?1 AND body ->> ?3 = ?4";
-    tx.run(text, (number, tx.index, "$.to", address, ERASED))?;
     tx.run(text, (number, tx.index, "$.text", event, erased_event))?;
+    // As the recipient, and in the envelopes.
+    let text = "UPDATE said SET log_index = ?2, body = replace(body, ?3, ?4) WHERE conversation = ?1 AND instr(body, ?3)";
+    tx.run(text, (number, tx.index, json(&address), json(&ERASED)))?;
     let text = "DELETE FROM conversation_recipient WHERE conversation = ?1 AND address = ?2";
     tx.run(text, (number, address))?;
     tx.reindex(number)?;
@@ -189,7 +203,8 @@ fn of_same_visitor(db: &Connection, number: i64) -> rusqlite::Result<Vec<i64>> {
 
 /// Its delivery is deleted, so the message keeps the status itself.
 fn erase_message(tx: &Transaction<'_>, message: Message) -> rusqlite::Result<()> {
-    let Message { number, conversation, at, by, agent, article, is_automatic, .. } = message;
+    let Message { number, conversation, at, by, agent, article, is_automatic, is_forward, .. } =
+        message;
     let event = message.text.split(' ').next().unwrap_or_default();
     let text = match by == MessageSource::Event {
         true if IMPERSONAL_EVENTS.contains(&event) => message.text.clone(),
@@ -209,6 +224,7 @@ fn erase_message(tx: &Transaction<'_>, message: Message) -> rusqlite::Result<()>
         text,
         article,
         is_automatic,
+        is_forward,
         fate,
         ..Message::default()
     };
@@ -232,6 +248,8 @@ fn erase_conversation(mut update: ConversationUpdate<'_>) -> Result<(), Failure>
     )?;
     tx.run("DELETE FROM conversation_recipient WHERE conversation = ?1", [it.number])?;
     tx.run("UPDATE conversation SET address = ?2 WHERE number = ?1", (it.number, ERASED))?;
+    // A label that an agent made up may name the person.
+    let offered = HelpDesk::read(tx.db)?.labels;
     update.it = Conversation {
         number: it.number,
         version: it.version,
@@ -249,9 +267,15 @@ fn erase_conversation(mut update: ConversationUpdate<'_>) -> Result<(), Failure>
         merged_into: it.merged_into,
         last_at: it.last_at,
         last_text: ERASED.to_owned(),
+        labels: it.labels.into_iter().filter(|label| offered.contains(label)).collect(),
+        result: it.result,
+        is_spam: it.is_spam,
+        service: it.service,
+        rating: it.rating,
         ..Conversation::default()
     };
-    update.lifecycle = Lifecycle::default();
+    update.lifecycle =
+        Lifecycle { is_unserved: update.lifecycle.is_unserved, ..Lifecycle::default() };
     update.save("changed").map(drop)
 }
 

@@ -6,7 +6,22 @@ tandem_protocol::errors! {
     /// Read the conversation again, and send the answer if the new recipient is right.
     pub(crate) recipient_changed(): Conflict, "a colleague has changed the recipient", "同事已更改收件人";
     pub(crate) opt_out_address_unknown(address, channel): NotFound, "channel {channel} sends this customer nothing at {address}", "渠道 {channel} 不会向该客户的 {address} 发送消息";
-    pub(crate) recipient_needs_upgrade(): WrongVersion, "the recipient can be changed once all nodes are upgraded", "所有节点升级后才能更改收件人";
+    pub(crate) mail_only(): NotAllowed, "this works only in a mail conversation", "此操作仅适用于邮件会话";
+    pub(crate) mail_copies_too_many(limit): TooLarge, "a mail has at most {limit} recipients in Cc and Bcc", "抄送和密送合计最多 {limit} 人";
+    pub(crate) conversation_message_not_found(number): NotFound, "this conversation has no such message {number}", "此会话中没有消息 {number}";
+    pub(crate) split_needs_other_message(): Conflict, "the only message of a conversation cannot be split off", "不能拆分会话中唯一的一条消息";
+    pub(crate) conversation_labels_invalid(count, characters): BadRequest, "a conversation has at most {count} labels of 1 to {characters} characters", "一个会话最多 {count} 个标签，每个 1 到 {characters} 个字";
+    pub(crate) conversation_result_unknown(result): BadRequest, "{result} is not one of the results", "没有名为 {result} 的处理结果";
+    pub(crate) conversation_result_missing(): BadRequest, "choose a result before you close the conversation", "结束会话前请先选择处理结果";
+    /// Read the settings again, and repeat your change.
+    pub(crate) inbox_settings_changed(): Conflict, "a colleague has changed the settings meanwhile", "同事刚刚修改了设置";
+    pub(crate) inbox_settings_restricted(): NotAllowed, "only a supervisor of all queues can change these settings", "只有管理全部队列的主管才能修改这些设置";
+    pub(crate) inbox_list_too_long(limit): TooLarge, "this list has at most {limit} entries", "此列表最多 {limit} 项";
+    pub(crate) inbox_name_invalid(name, limit): BadRequest, "the name “{name}” must have 1 to {limit} characters, and occur once", "名称“{name}”须为 1 到 {limit} 个字，且不能重复";
+    pub(crate) inbox_text_invalid(name, limit): BadRequest, "“{name}” has a text that is empty or longer than {limit} characters", "“{name}”中有内容为空或超过 {limit} 个字";
+    pub(crate) inbox_minutes_invalid(name, limit): BadRequest, "“{name}” needs a time from 1 to {limit} minutes", "“{name}”的时间须在 1 到 {limit} 分钟之间";
+    pub(crate) inbox_rule_does_nothing(name): BadRequest, "the rule “{name}” has no action", "规则“{name}”没有任何操作";
+    pub(crate) inbox_reference_unknown(name, missing): BadRequest, "“{name}” names {missing}, which does not exist", "“{name}”引用的 {missing} 不存在";
     pub(crate) conversation_taken(holder): Conflict, "{holder} has this conversation", "{holder} 正在处理此会话";
     pub(crate) conversation_too_many_followers(limit): TooLarge, "at most {limit} people follow a conversation", "一个会话最多 {limit} 人关注";
     pub(crate) snooze_time_invalid(): BadRequest, "a conversation wakes in the future, and within a year", "提醒时间须在未来一年以内";

@@ -10,6 +10,7 @@ const EVENTS: &[(&str, &str)] = &[
     ("typing", "The customer or an agent is typing."),
     ("given", "The conversation was assigned to an agent."),
     ("undelivered", "A message could not be delivered."),
+    ("overdue", "A deadline of its service level has passed."),
     ("changed", "Anything else has changed, such as the state or a delivery status."),
 ];
 

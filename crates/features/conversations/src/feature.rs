@@ -200,6 +200,7 @@ impl Feature for Conversations {
         &[
             http::ROUTES,
             http::visitors::ROUTES,
+            http::help_desk::ROUTES,
             http::privacy::ROUTES,
             http::services::ROUTES,
             http::channel_status::ROUTES,

@@ -7,7 +7,8 @@ use rusqlite::Connection;
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::all;
 
-use super::conversation::{Conversation, Writer};
+use super::command::Received;
+use super::conversation::{Conversation, Message, MessageSource, Writer};
 use super::update::{self, ConversationUpdate, Lifecycle, Step, cut};
 use super::{errors, is_mail_address};
 
@@ -54,6 +55,12 @@ pub(crate) fn is_about_sender(
 }
 
 impl Conversation {
+    /// Whether its customer's record has this address.
+    pub(crate) fn has_contact(&self, db: &Connection, address: &str) -> rusqlite::Result<bool> {
+        let known = self.who.customer.as_ref().map(|id| contacts(db, id)).transpose()?;
+        Ok(known.into_iter().flatten().any(|(_, known)| known == address))
+    }
+
     /// Who it is about, without the sender's address.
     pub(crate) fn who_without_sender(&self) -> Writer {
         let mut who = self.who.clone();
@@ -125,6 +132,33 @@ impl ConversationUpdate<'_> {
         }
         self.it.recipient = to;
         self.event(event)
+    }
+
+    /// Whether this address is the customer's, as opposed to that of somebody who got a copy or a forward.
+    pub(crate) fn is_customer(&self, address: &str) -> bool {
+        self.it.address == address || self.it.recipient.as_deref() == Some(address)
+    }
+
+    /// A customer who answers from another of their known mail addresses gets the next answer there.
+    pub(crate) fn follow_sender(&mut self, message: &Received) -> Step {
+        if self.tx.version()? >= 5
+            && self.is_mail()
+            && !message.is_aside
+            && self.it.has_contact(self.tx.db, &message.from)?
+        {
+            self.set_recipient(Some(message.from.clone()))?;
+        }
+        Ok(())
+    }
+
+    /// Records the other people's addresses in a message, so that their replies and their erasure find it.
+    pub(crate) fn note_addresses(&self, message: &Message) -> rusqlite::Result<()> {
+        let copies = message.envelope.iter().filter(|_| message.by != MessageSource::Customer);
+        let copies = copies.flat_map(|envelope| envelope.cc.iter().chain(&envelope.bcc));
+        let all = copies.chain(&message.others).chain(&message.from).chain(&message.to);
+        let text = "INSERT OR IGNORE INTO conversation_recipient VALUES (?1, ?2)";
+        all.filter(|address| **address != self.it.address)
+            .try_for_each(|address| self.tx.run(text, (self.it.number, address)))
     }
 
     /// Fills in what is missing about the customer from the other conversation of a merge.

@@ -9,8 +9,10 @@ use tandem_store::{Failure, Transaction, all};
 use super::command::{ChannelEvent, ConversationResult, FILES_MAX, Received, TEXT_CHARACTERS_MAX};
 use super::conversation::{ConversationBudget, ConversationState as State, Message, Writer};
 use super::opt_outs;
+use super::rules::Trigger;
 use super::setup::ChannelSettings;
 use super::update::{self, ConversationUpdate, Step, TYPING_MS, cut};
+use super::{threads, triage};
 use crate::errors;
 
 /// Characters of a name or a subject.
@@ -18,9 +20,6 @@ const LINE_CHARACTERS_MAX: usize = 300;
 
 /// After so long an unanswered conversation waits again, if nobody has taken it with its call.
 const CALL_MS: i64 = 300_000;
-
-/// Earlier mails that are looked for.
-const REFERENCES_MAX: usize = 50;
 
 pub(super) fn channel(tx: &Transaction<'_>, id: &str) -> Result<ChannelSettings, Failure> {
     ChannelSettings::read(tx.db, id)?.map_or_else(|| Err(errors::channel_not_found(id).into()), Ok)
@@ -83,71 +82,61 @@ fn take(
     if let Some(first) = taken(tx, &known_as)? {
         return Ok(first);
     }
-    let mut update = match &terms.answers_by {
-        Some(mailbox) => {
-            let mut update = ConversationUpdate::new(tx, channel(tx, mailbox)?, &message.from)?;
-            (update.it.kind, update.lifecycle.home) =
-                (ChannelKind::Form, Some(terms.queue.clone()));
-            update
-        }
-        None => match goes_on(tx, terms, &message)? {
-            Some(update) => update,
-            None => ConversationUpdate::new(tx, terms.clone(), &message.from)?,
-        },
-    };
-    update.learns(&message)?;
-    message.files.truncate(FILES_MAX);
-    let Received { id, html, files, is_automatic, is_aside, .. } = message;
-    let text = cut(message.text.trim(), TEXT_CHARACTERS_MAX);
-    let id = Some(id).filter(|_| terms.answers_by.is_none());
-    let from = Some(message.from.clone()).filter(|from| *from != update.it.address);
-    let stored =
-        Message { text: text.clone(), html, files, is_automatic, id, from, ..Message::default() };
-    update.message = Some(update.add(stored, Some(&known_as))?);
-    if is_aside || update.opts(&message.from, &text)? {
+    let (mut update, is_new) = conversation_for(tx, terms, &message)?;
+    // Anybody can type another's address into a form.
+    let is_automatic = message.is_automatic || terms.answers_by.is_some();
+    let (from, is_aside) = (message.from.clone(), message.is_aside);
+    let preview = update.it.last_text.clone();
+    let text = update.stores(message, terms, &known_as)?;
+    if is_aside || update.it.is_blocked || update.opts(&from, &text)? {
+        return update.save("changed");
+    }
+    if update.is_customer(&from) && update.takes_rating(&text)? {
+        update.it.last_text = preview;
+        return update.save("changed");
+    }
+    if let Some(target) = threads::merge_target(tx, &update.it)? {
+        let mut target = ConversationUpdate::load(tx, target.number)?;
+        target.it.unread += 1;
+        target.needs_person()?;
+        target.save("message")?;
         return update.save("changed");
     }
     update.it.unread += 1;
     update.it.typing.remove("");
-    // Anybody can type another's address into a form.
+    update.visitor_writes()?;
+    let trigger = if is_new { Trigger::New } else { Trigger::Message };
+    if update.run_rules(trigger, !is_automatic && update.is_customer(&from))? {
+        return update.save("changed");
+    }
     update.is_written_to(
         terms.flow.as_deref(),
         &text,
-        is_automatic || terms.answers_by.is_some(),
+        is_automatic || !update.is_customer(&from),
     )?;
+    update.finish_rules()?;
     update.save("message")
 }
 
-/// The conversation that a message belongs to, if it is not the first of one.
-fn goes_on<'a>(
+/// The conversation that a message is added to, and whether it is new.
+fn conversation_for<'a>(
     tx: &'a Transaction<'a>,
     terms: &ChannelSettings,
     message: &Received,
-) -> Result<Option<ConversationUpdate<'a>>, Failure> {
-    let (is_mail, mut named) =
-        (terms.kind == ChannelKind::Mail, Vec::from_iter(message.conversation));
-    for id in message.references.iter().take(REFERENCES_MAX) {
-        named
-            .extend(taken(tx, &format!("{} {} {id}", terms.id, message.from))?.map(|of| of.number));
+) -> Result<(ConversationUpdate<'a>, bool), Failure> {
+    let own = terms.answers_by.as_ref().unwrap_or(&terms.id);
+    let found = match triage::blocked_in(tx.db, own, &message.from)? {
+        None if terms.answers_by.is_none() => threads::continued_by(tx, terms, message)?,
+        blocked => blocked,
+    };
+    if let Some(number) = found {
+        return Ok((ConversationUpdate::load(tx, number)?, false));
     }
-    if !is_mail {
-        named = update::latest(tx.db, &terms.id, &message.from)?.into_iter().collect();
+    let mut update = ConversationUpdate::new(tx, channel(tx, own)?, &message.from)?;
+    if terms.answers_by.is_some() {
+        (update.it.kind, update.lifecycle.home) = (ChannelKind::Form, Some(terms.queue.clone()));
     }
-    for number in named {
-        // Only the address that gets the answers continues a conversation. Somebody who was sent a copy is another
-        // customer, and an office that has forwarded one customer's message may now write about the next.
-        let is_theirs = |(it, _): &(super::conversation::Conversation, _)| {
-            let answered = it.recipient.as_ref().unwrap_or(&it.address);
-            it.channel == terms.id
-                && (*answered == message.from || message.is_aside && it.address == message.from)
-        };
-        let Some((it, _)) = update::read(tx.db, number)?.filter(is_theirs) else { continue };
-        let is_recent = it.first_answered.is_some() && it.closed > Some(tx.at - terms.reopen_ms);
-        if is_mail || message.is_aside || it.state != State::Closed || is_recent {
-            return ConversationUpdate::load(tx, number).map(Some);
-        }
-    }
-    Ok(None)
+    Ok((update, true))
 }
 
 pub(super) fn sign(
@@ -191,6 +180,39 @@ pub(super) fn call(
 }
 
 impl ConversationUpdate<'_> {
+    /// Adds a message that came on a channel, and returns its text.
+    fn stores(
+        &mut self,
+        mut message: Received,
+        on: &ChannelSettings,
+        known_as: &str,
+    ) -> Result<String, Failure> {
+        self.follow_sender(&message)?;
+        if self.is_customer(&message.from) {
+            self.learns(&message)?;
+        }
+        message.files.truncate(FILES_MAX);
+        let text = cut(message.text.trim(), TEXT_CHARACTERS_MAX);
+        let mut stored = Message {
+            text: text.clone(),
+            html: message.html,
+            files: message.files,
+            is_automatic: message.is_automatic,
+            id: Some(message.id).filter(|_| on.answers_by.is_none()),
+            from: Some(message.from).filter(|from| *from != self.it.address),
+            ..Message::default()
+        };
+        if self.tx.version()? >= 5 {
+            stored.quoted = cut(message.quoted.trim(), TEXT_CHARACTERS_MAX);
+            (stored.envelope, stored.others) = (message.envelope, message.others);
+            let alias = stored.envelope.as_ref().and_then(|envelope| envelope.alias.clone());
+            self.it.alias = self.it.alias.take().or(alias);
+            self.note_addresses(&stored)?;
+        }
+        self.message = Some(self.add(stored, Some(known_as))?);
+        Ok(text)
+    }
+
     /// What a message says of its customer and its budget.
     fn learns(&mut self, message: &Received) -> Step {
         let (it, text) = (&mut self.it, &message.text);

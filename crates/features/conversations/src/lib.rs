@@ -1,8 +1,9 @@
 //! Conversations: what customers write on any channel, and what flows, the bot and people answer.
 //!
-//! Read [`conversation`] and [`command`] first. [`setup`] is what was configured. `work` reads and writes a conversation with
-//! all that follows from it. `incoming` is what comes in, `outgoing` what goes out, `actions` what people do, `flow` its
-//! flow and `bot` the step that answers from articles. [`query`], [`history`], [`delivery`] and [`audit`] only read.
+//! Read [`conversation`] and [`command`] first. [`setup`] is the published configuration, and [`help_desk`] what supervisors set.
+//! `update` reads and writes a conversation with all that follows from it. `incoming` is what comes in, `outgoing` what goes out,
+//! `actions` what people do, `flow` its flow and `bot` the step that answers from articles. [`query`], [`history`], [`figures`],
+//! [`delivery`] and [`audit`] only read.
 
 mod actions;
 pub mod audit;
@@ -15,23 +16,34 @@ mod erasure;
 mod errors;
 mod events;
 mod feature;
+pub mod figures;
 mod flow;
+pub mod help_desk;
 pub mod history;
 mod http;
 mod identity;
 mod incoming;
 mod live;
+mod mail;
 mod migration;
 pub mod notices;
 mod opt_outs;
 mod outgoing;
 mod overview;
+pub mod preferences;
+pub mod presence;
 pub mod query;
+mod rating;
+pub mod rules;
 pub mod sealed;
+pub mod service_level;
 pub mod setup;
 #[cfg(test)]
 mod tests;
+mod threads;
 mod timeline;
+mod triage;
+mod undelivered;
 mod update;
 mod workers;
 
@@ -68,13 +80,17 @@ impl Rules for Conversations {
             {
                 Care::Repeatable
             }
-            Entry::Act { .. } | Entry::Begin(_) | Entry::Notify(_) | Entry::OptOut { .. } => {
-                Care::Once
-            }
+            Entry::Act { .. }
+            | Entry::Configure(_)
+            | Entry::Prefer(_)
+            | Entry::Begin(_)
+            | Entry::Notify(_)
+            | Entry::OptOut { .. } => Care::Once,
             Entry::Delete { .. } => Care::OfAdministrator,
             Entry::SetUp { .. }
             | Entry::Hear { .. }
             | Entry::Sign { .. }
+            | Entry::Presence { .. }
             | Entry::Call { .. }
             | Entry::Resume { .. }
             | Entry::Read { .. } => Care::Repeatable,
@@ -92,6 +108,9 @@ impl Rules for Conversations {
             Entry::Notify(notice) => ("notify".to_owned(), notice.channel.clone()),
             Entry::Resume { number, .. } => ("resume".to_owned(), number.to_string()),
             Entry::Read { how, about } => (how.clone(), about.clone()),
+            Entry::Presence { channel, .. } => ("presence".to_owned(), channel.clone()),
+            Entry::Configure(_) => ("configure".to_owned(), String::new()),
+            Entry::Prefer(_) => ("prefer".to_owned(), String::new()),
             Entry::Delete { number } => ("delete".to_owned(), number.to_string()),
             Entry::OptOut { customer, opted_out, .. } => {
                 (if *opted_out { "opt-out" } else { "opt-in" }.to_owned(), customer.clone())
@@ -108,8 +127,8 @@ impl Rules for Conversations {
             Entry::Sign { channel, address, typing, read } => {
                 incoming::sign(tx, (&channel, &address), typing, read)
             }
-            Entry::Act { number, act, reach } => {
-                ConversationUpdate::load(tx, number)?.act(*act, &reach)
+            Entry::Act { number, act, reach, reserves } => {
+                ConversationUpdate::load(tx, number)?.act(*act, &reach, reserves)
             }
             Entry::Call { channel, address, goes_on } => {
                 incoming::call(tx, (&channel, &address), goes_on)
@@ -120,6 +139,11 @@ impl Rules for Conversations {
                 ConversationUpdate::load(tx, number)?.resume(step, found)
             }
             Entry::Read { .. } => Ok(ConversationResult::default()),
+            Entry::Presence { channel, address, presence } => {
+                presence::note(tx, (&channel, &address), presence)
+            }
+            Entry::Configure(settings) => settings.write(tx).map(|()| Default::default()),
+            Entry::Prefer(preferences) => preferences.write(tx).map(|()| Default::default()),
             Entry::Delete { number } => erasure::delete(tx, number),
             Entry::OptOut { channel, address, opted_out, .. } => {
                 opt_outs::set(tx, (&channel, &address), opted_out)
@@ -128,8 +152,8 @@ impl Rules for Conversations {
         }
     }
 
-    fn fire(tx: &Transaction<'_>, number: i64, _: &str) -> Result<(), Failure> {
-        ConversationUpdate::load(tx, number)?.fire()
+    fn fire(tx: &Transaction<'_>, number: i64, kind: &str) -> Result<(), Failure> {
+        ConversationUpdate::load(tx, number)?.fire(kind)
     }
 
     fn settled(
@@ -138,13 +162,15 @@ impl Rules for Conversations {
         occasion: &str,
         failure: Option<&str>,
     ) -> Result<(), Failure> {
-        let update = ConversationUpdate::load(tx, number)?;
+        let mut update = ConversationUpdate::load(tx, number)?;
         match (occasion.parse(), failure) {
             (Ok(step), Some(_)) => update.resume(step, command::Found::Fields(None)).map(drop),
             (Ok(_), None) => Ok(()),
-            (Err(_), _) => {
-                update.save(if failure.is_some() { "undelivered" } else { "changed" }).map(drop)
+            (Err(_), Some(_)) => {
+                update.notice_failures()?;
+                update.save("undelivered").map(drop)
             }
+            (Err(_), None) => update.save("changed").map(drop),
         }
     }
 

@@ -7,14 +7,14 @@ use tandem_store::{all, json};
 
 use crate::command::VisibleQueues;
 
-/// The service level's targets for a person's first answer.
+/// The targets for a person's first answer where no service level applies.
 const CHAT_TARGET_MS: i64 = 2 * 60_000;
 const MAIL_TARGET_MS: i64 = 4 * 3_600_000;
 
 /// The service level looks back this far at most, which is more than a day in any time zone.
 const PERIOD_MAX_MS: i64 = 48 * 3_600_000;
 
-const MEDIUM: &str = "iif(body ->> 'kind' IN ('mail', 'form'), 'mail', 'chat')";
+const IS_MAIL: &str = "body ->> 'kind' IN ('mail', 'form')";
 const VISIBLE: &str = "(?1 = 'null' OR queue IN (SELECT value FROM json_each(?1)))";
 
 /// The conversations of the queues that you supervise.
@@ -26,7 +26,7 @@ pub(crate) struct LiveConversations {
     pub(crate) held: Vec<HeldConversation>,
 }
 
-/// How soon customers got a person's first answer. The target is 2 minutes for chats and 4 hours for mail.
+/// How soon customers got a person's first answer. The target is that of their service level, or else 2 minutes for chats and 4 hours for mail.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct ConversationService {
     /// The id of the queue.
@@ -39,7 +39,7 @@ pub(crate) struct ConversationService {
     late: u32,
 }
 
-/// A conversation that an agent is working on.
+/// A conversation that an agent is working on. A chat whose visitor has left counts as mail.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(crate) struct HeldConversation {
     /// The id of the agent.
@@ -60,10 +60,12 @@ pub(crate) fn live(
 ) -> rusqlite::Result<LiveConversations> {
     let text = format!(
         "SELECT queue, kind, count(*) FILTER (WHERE is_answered AND took <= target), count(*) FILTER (WHERE took > target)
-         FROM (SELECT queue, {MEDIUM} AS kind, iif({MEDIUM} = 'mail', {MAIL_TARGET_MS}, {CHAT_TARGET_MS}) AS target,
+         FROM (SELECT queue, iif({IS_MAIL}, 'mail', 'chat') AS kind,
+                      coalesce(body ->> '$.service.answer_by' - began_ms,
+                               iif({IS_MAIL}, {MAIL_TARGET_MS}, {CHAT_TARGET_MS})) AS target,
                       answered_ms IS NOT NULL AS is_answered, coalesce(answered_ms, body ->> 'closed', ?3) - began_ms AS took
                FROM conversation AS its INDEXED BY conversation_by_beginning
-               WHERE began_ms >= ?2 AND queue IS NOT NULL AND merged_into IS NULL AND {VISIBLE}
+               WHERE began_ms >= ?2 AND queue IS NOT NULL AND merged_into IS NULL AND body ->> 'is_spam' IS NULL AND {VISIBLE}
                  AND (SELECT who FROM said WHERE conversation = its.number AND who IN ('customer', 'agent', 'notice')
                       ORDER BY number LIMIT 1) = 'customer')
          GROUP BY queue, kind"
@@ -73,8 +75,10 @@ pub(crate) fn live(
         Ok(ConversationService { queue, kind, in_time, late })
     })?;
     let text = format!(
-        "SELECT agent, {MEDIUM} AS kind, number FROM conversation INDEXED BY conversation_open
-         WHERE state <> 'closed' AND state IN ('given', 'open') AND agent IS NOT NULL AND {VISIBLE} ORDER BY number"
+        "SELECT agent, iif({IS_MAIL} OR body ->> 'visitor_left', 'mail', 'chat'), number
+         FROM conversation INDEXED BY conversation_open
+         WHERE state <> 'closed' AND state IN ('given', 'open') AND agent IS NOT NULL AND body ->> 'is_reserved' IS NULL
+           AND {VISIBLE} ORDER BY number"
     );
     let held = all(db, &text, [json(queues)], |row| {
         let (agent, kind, conversation) = row.try_into()?;

@@ -17,6 +17,7 @@ use super::command::{
 use super::conversation::{ConversationState as State, Message, MessageFile, MessageSource};
 use super::delivery::{self, OutboxTask};
 use super::incoming::{channel, taken};
+use super::mail::MailOptions;
 use super::opt_outs;
 use super::setup::{self, ChannelSettings};
 use super::update::{self, ConversationUpdate, Step, cut};
@@ -70,8 +71,10 @@ impl ConversationUpdate<'_> {
     /// Sends a message of ours.
     pub(super) fn says(&mut self, mut message: Message, how: SendOptions) -> Result<i64, Failure> {
         check(&message.text, &message.files)?;
-        // A notice names its own address.
-        message.to = self.it.recipient.clone().filter(|_| message.by != MessageSource::Notice);
+        // A notice and a forward name their own address.
+        if message.by != MessageSource::Notice && !message.is_forward {
+            message.to.clone_from(&self.it.recipient);
+        }
         let is_counted = self.it.kind == ChannelKind::Wechat && how.registered.is_none();
         let is_persons = message.by == MessageSource::Agent;
         if is_counted
@@ -93,6 +96,7 @@ impl ConversationUpdate<'_> {
         self.it.budget.iter_mut().filter(|_| is_counted).for_each(|budget| budget.left -= cost);
         let number = self.add(message, how.known_as.as_deref())?;
         if self.it.kind == ChannelKind::Chat {
+            self.mail_unread_answers()?;
             return Ok(number);
         }
         let (tx, body) = (self.tx, json(&OutboxTask::Send(number)));
@@ -286,11 +290,10 @@ pub(super) fn begin(
     }
     update.knows(new.who)?;
     update.set_recipient(None)?;
-    update.answers(
-        Message { text: new.text, files: new.files, ..Message::default() },
-        false,
-        true,
-    )?;
+    let message = Message { text: new.text, files: new.files, ..Message::default() };
+    let options = MailOptions { cc: new.cc, bcc: new.bcc, markdown: new.markdown };
+    let message = update.as_mail(message, options)?;
+    update.answers(message, false, true)?;
     update.save("message")
 }
 
@@ -341,7 +344,7 @@ pub(super) fn notify(
 }
 
 /// A text with the values of its places, which are not looked through for more. A template's must all have one.
-fn filled(
+pub(super) fn filled(
     text: &str,
     values: &BTreeMap<String, String>,
     is_strict: bool,

@@ -9,10 +9,10 @@ use tandem_store::{Document, all, json, of_json};
 
 use super::command::{ConversationList, ConversationsQuery, VisibleQueues};
 use super::conversation::{
-    ChannelFigures, ChatView, Conversation, ConversationDetail, Message, MessageSource, SUBJECT,
+    ChatView, Conversation, ConversationDetail, ConversationState, Message, MessageSource, SUBJECT,
 };
 use super::setup::ChannelSettings;
-use super::update;
+use super::{presence, update};
 
 /// Messages that a desk gets at a time; a visitor gets half.
 const MESSAGES_MAX: usize = 200;
@@ -21,8 +21,11 @@ const MESSAGES_MAX: usize = 200;
 const NOT_DUE: i64 = 9_000_000_000_000_000;
 
 /// The conversation `?1` and all that were merged into it.
-const MERGED: &str = "conversation IN (WITH RECURSIVE merged (number) AS
+pub(super) const MERGED: &str = "conversation IN (WITH RECURSIVE merged (number) AS
     (SELECT ?1 UNION SELECT its.number FROM merged CROSS JOIN conversation AS its ON merged_into = merged.number) SELECT * FROM merged)";
+
+/// The conversations with the mark that follows.
+const MARKED: &str = "SELECT conversation FROM conversation_mark WHERE mark =";
 
 /// What a visitor `?2` of the chat `?1` sees.
 const OF_VISITOR: &str = "conversation IN (SELECT number FROM conversation WHERE channel = ?1 AND address = ?2) AND who NOT IN ('whisper', 'event')";
@@ -62,7 +65,8 @@ pub(super) fn with_first_text(
 ) -> rusqlite::Result<Conversation> {
     let text = "SELECT body ->> 'text' FROM said WHERE conversation = ?1 AND who = 'customer'
                 AND body ->> 'text' <> '' ORDER BY number LIMIT 1";
-    let first: Option<String> = all(from, text, [it.number], |row| row.get(0))?.pop();
+    let first: Option<String> =
+        it.question.clone().or(all(from, text, [it.number], |row| row.get(0))?.pop());
     Ok(Conversation { first_text: first.as_deref().map(preview), ..it })
 }
 
@@ -86,18 +90,20 @@ fn file_of(
 
 pub(super) fn document(from: &Connection, number: i64) -> rusqlite::Result<Option<Document>> {
     let Some((it, _)) = update::read(from, number)? else { return Ok(None) };
-    let message = messages(from, "conversation = ?1 AND who <> 'event'", [number])?;
+    let messages = messages(from, "conversation = ?1 AND who <> 'event'", [number])?;
+    // A reply to a confidential notice quotes it.
+    let has_secret = messages.iter().any(|message| message.is_sealed);
+    let words = messages.into_iter().flat_map(|message| {
+        let quoted = Some(message.quoted).filter(|_| !has_secret);
+        let people = message.others.into_iter().chain(message.from).chain(message.to);
+        let files = message.files.into_iter().map(|file| file.name);
+        files.chain([message.text]).chain(quoted).chain(people)
+    });
+    let marks = it.marks().into_iter().chain(it.agent.iter().map(|agent| format!("agent {agent}")));
+    let marks: Vec<String> = marks.filter(|mark| !mark.starts_with("blocked ")).collect();
     let who = [it.who.name, it.who.phone, it.who.email, Some(it.subject), Some(number.to_string())];
-    let text = who
-        .into_iter()
-        .flatten()
-        .chain(
-            message
-                .into_iter()
-                .flat_map(|of| of.files.into_iter().map(|file| file.name).chain([of.text])),
-        )
-        .collect::<Vec<_>>()
-        .join("\n");
+    let text =
+        who.into_iter().flatten().chain(it.labels).chain(words).collect::<Vec<_>>().join("\n");
     let queue = it
         .queue
         .or(ChannelSettings::read(from, &it.channel)?.map(|terms| terms.queue))
@@ -105,7 +111,11 @@ pub(super) fn document(from: &Connection, number: i64) -> rusqlite::Result<Optio
     let people = it.agent.into_iter().chain(it.colleagues).map(|person| format!("person {person}"));
     Ok(Some(Document {
         text,
-        marks: people.chain(queue).chain([format!("channel {}", it.channel)]).collect(),
+        marks: people
+            .chain(queue)
+            .chain([format!("channel {}", it.channel)])
+            .chain(marks)
+            .collect(),
     }))
 }
 
@@ -175,6 +185,7 @@ impl Viewer<'_> {
         limit: usize,
     ) -> rusqlite::Result<Vec<Conversation>> {
         let due = "(coalesce(due_ms, 9e15), number) > (:due, :number) ORDER BY coalesce(due_ms, 9e15), number";
+        let latest = ":due >= 0 AND number < :number ORDER BY number DESC";
         let (which, first) = match query.list {
             ConversationList::Mine => (
                 format!(
@@ -186,24 +197,30 @@ impl Viewer<'_> {
                 (format!("state <> 'closed' AND state = 'waiting' AND {due}"), 0)
             }
             ConversationList::Open => (format!("state <> 'closed' AND {due}"), 0),
-            ConversationList::Closed => (
-                "state = 'closed' AND :due >= 0 AND number < :number ORDER BY number DESC"
-                    .to_owned(),
-                i64::MAX,
-            ),
+            ConversationList::Overdue => (format!("number IN ({MARKED} 'overdue') AND {due}"), 0),
+            ConversationList::Closed => {
+                (format!("state = 'closed' AND body ->> 'is_spam' IS NULL AND {latest}"), i64::MAX)
+            }
+            ConversationList::Spam => {
+                (format!("number IN ({MARKED} 'spam') AND {latest}"), i64::MAX)
+            }
+        };
+        let labelled = match query.label {
+            Some(_) => format!("number IN ({MARKED} 'label ' || :label)"),
+            None => ":label IS NULL".to_owned(),
         };
         let text = format!(
             "SELECT body FROM conversation WHERE (:channel IS NULL OR channel = :channel) AND (:queue IS NULL OR queue = :queue)
              AND (:reach IS NULL OR coalesce(queue, (SELECT body ->> 'queue' FROM channel_setup WHERE name = 'channel ' || channel))
                                     IN (SELECT value FROM json_each(:reach))
                   OR agent = :me OR number IN (SELECT conversation FROM conversation_person WHERE person = :me))
-             AND {which} LIMIT :limit"
+             AND (:agent IS NULL OR agent = :agent) AND {labelled} AND {which} LIMIT :limit"
         );
         let ((due, number), reach) =
             (query.place().unwrap_or((0, first)), self.reach.as_ref().map(json));
         let values = named_params! {
             ":channel": query.channel, ":queue": query.queue, ":reach": reach, ":me": self.person,
-            ":due": due, ":number": number, ":limit": limit as i64,
+            ":label": query.label, ":agent": query.agent, ":due": due, ":number": number, ":limit": limit as i64,
         };
         all(self.from, &text, values, |row| of_json(row, 0))
     }
@@ -221,7 +238,12 @@ impl Viewer<'_> {
                 .chain([format!("person {}", self.person)])
                 .collect()
         });
-        let only = [("channel", &query.channel), ("queue", &query.queue)];
+        let only = [
+            ("channel", &query.channel),
+            ("queue", &query.queue),
+            ("label", &query.label),
+            ("agent", &query.agent),
+        ];
         let only = only
             .into_iter()
             .filter_map(|(what, name)| Some(vec![format!("{what} {}", name.as_ref()?)]));
@@ -267,6 +289,18 @@ impl Viewer<'_> {
             message.fate = Some(if is_read { "read" } else { "accepted" }.to_owned());
         }
         let has_more = keep_last(&mut messages, MESSAGES_MAX);
+        // The sender of a merged conversation may be somebody else.
+        for message in &mut messages {
+            if message.conversation != number
+                && message.by == MessageSource::Customer
+                && message.from.is_none()
+            {
+                let own = update::read(self.from, message.conversation)?.map(|(it, _)| it);
+                let own = own.filter(|it| matches!(it.kind, ChannelKind::Mail | ChannelKind::Form));
+                message.from =
+                    own.map(|it| it.address).filter(|from| *from != conversation.address);
+            }
+        }
         Ok(Some(ConversationDetail { conversation, messages, has_more, position: None }))
     }
 
@@ -305,6 +339,8 @@ pub fn of_visitor(
     )?;
     for message in messages.iter_mut().filter(|of| of.by != MessageSource::Customer) {
         message.fate = (message.number <= lifecycle.customer_read).then(|| "read".to_owned());
+        // What a mail server said about the copy by mail is for agents.
+        (message.to, message.detail, message.quotes) = Default::default();
         if message.is_sealed
             && let Some(sealed) = super::sealed::open(from, message.number)?
         {
@@ -312,7 +348,23 @@ pub fn of_visitor(
         }
     }
     let typing = it.typing.iter().filter(|(who, _)| !who.is_empty()).map(|(_, until)| until - now);
+    let is_live = it.state != ConversationState::Closed;
+    let has_mailbox = is_live && presence::mailbox(from, &terms.queue)?.is_some();
+    let queue = match it.state {
+        ConversationState::Waiting => it.queue.clone(),
+        _ if !is_live && terms.flow.is_none() => Some(terms.queue),
+        ConversationState::Flow
+        | ConversationState::Given
+        | ConversationState::Open
+        | ConversationState::Answered
+        | ConversationState::Snoozed
+        | ConversationState::Closed => None,
+    };
     Ok(Some(ChatView {
+        queue,
+        takes_email: has_mailbox && it.who.email.is_none() && it.due_since.is_some(),
+        answers_by_mail: has_mailbox && it.who.email.is_some(),
+        needs_presence: is_live && presence::needs_renewal(lifecycle.present_until, now),
         title: terms.name,
         greeting: terms.greeting,
         may_call: terms.may_call,
@@ -346,46 +398,4 @@ pub fn file_of_visitor(
     hash: &str,
 ) -> rusqlite::Result<Option<StoredFile>> {
     file_of(from, OF_VISITOR, visitor, hash)
-}
-
-/// The figures of each channel, for the conversations that began in a period.
-///
-/// # Errors
-/// The file cannot be read.
-pub fn figures(from: &Connection, period: (i64, i64)) -> rusqlite::Result<Vec<ChannelFigures>> {
-    let text = "SELECT channel, sum(received > 0), sum(received > 0 AND by_bot), sum(received > 0 AND answered), sum(received > 0 AND open),
-                       CAST(avg(took) FILTER (WHERE received > 0) AS INTEGER), sum(received), sum(sent), sum(failed), sum(unknown)
-        FROM (SELECT channel, its.state = 'closed' AND queue IS NULL AND sum(who = 'bot') > 0 AS by_bot, answered_ms IS NOT NULL AS answered,
-                     its.state <> 'closed' AS open, answered_ms - began_ms AS took, sum(who = 'customer') AS received,
-                     sum(who IN ('agent', 'bot', 'notice')) AS sent, sum(outbox.state IS 'unknown') AS unknown,
-                     sum(coalesce(outbox.state, said.body ->> 'fate') IS 'failed') AS failed
-              FROM conversation AS its CROSS JOIN said ON conversation = its.number LEFT JOIN outbox ON outbox.number = letter
-              WHERE began_ms >= ?1 AND began_ms < ?2 GROUP BY began_ms, its.number)
-        GROUP BY channel";
-    all(from, text, period, |row| {
-        let (
-            channel,
-            conversations,
-            by_bot,
-            answered,
-            open,
-            first_answer_ms,
-            received,
-            sent,
-            failed,
-            unknown,
-        ) = row.try_into()?;
-        Ok(ChannelFigures {
-            channel,
-            conversations,
-            by_bot,
-            answered,
-            open,
-            first_answer_ms,
-            received,
-            sent,
-            failed,
-            unknown,
-        })
-    })
 }

@@ -4,7 +4,7 @@ CREATE TABLE IF NOT EXISTS channel_setup (  -- channels, templates, flows and ca
 ) WITHOUT ROWID;
 
 CREATE TABLE IF NOT EXISTS channel_state (  -- what stays when the configuration changes
-    name         TEXT PRIMARY KEY NOT NULL, -- the centre's key, counts for the audit, cursors, who has opted out
+    name         TEXT PRIMARY KEY NOT NULL, -- the centre's key, counts for the audit, cursors, opt-outs, the inbox's settings
     value        NOT NULL
 ) WITHOUT ROWID;
 
@@ -42,12 +42,24 @@ CREATE TABLE IF NOT EXISTS conversation_person ( -- who has or follows one that 
 ) WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS conversation_of_person ON conversation_person (person);
 
-CREATE TABLE IF NOT EXISTS conversation_recipient ( -- other addresses that answers were ever directed to, for erasures
+CREATE TABLE IF NOT EXISTS conversation_recipient ( -- all other addresses that occur in it, for threads and erasures
     conversation INTEGER NOT NULL,
     address      TEXT NOT NULL,
     PRIMARY KEY (conversation, address)
 ) WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS conversation_recipient_by_address ON conversation_recipient (address);
+
+CREATE TABLE IF NOT EXISTS conversation_mark ( -- repeats `body` for lists: `label NAME`, `overdue`, `spam`, `blocked CHANNEL ADDRESS`
+    conversation INTEGER NOT NULL,
+    mark         TEXT NOT NULL,
+    PRIMARY KEY (conversation, mark)
+) WITHOUT ROWID;
+CREATE INDEX IF NOT EXISTS conversation_by_mark ON conversation_mark (mark);
+
+CREATE TABLE IF NOT EXISTS inbox_preference ( -- a person's saved views and canned answers
+    person       TEXT PRIMARY KEY NOT NULL,
+    body         TEXT NOT NULL              -- JSON, as the API gives it
+) WITHOUT ROWID;
 
 CREATE TABLE IF NOT EXISTS said (           -- messages, whispers and events
     number       INTEGER PRIMARY KEY AUTOINCREMENT,

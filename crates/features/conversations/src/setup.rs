@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use rusqlite::Connection;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use tandem_center::calendar::{Calendar, Zone};
 use tandem_center::numbering::{Numbering, is_number};
 use tandem_center::task::Medium;
 use tandem_center::{Directory, Millis};
@@ -15,6 +16,7 @@ use tandem_store::words::narrow;
 use tandem_store::{Transaction, all, json, of_json};
 
 use super::conversation::{InboxChannel, InboxSetup, InboxTemplate};
+use super::help_desk::HelpDesk;
 
 const HOUR_MS: i64 = 3_600_000;
 
@@ -200,13 +202,20 @@ pub fn cursor(from: &Connection, channel: &str) -> rusqlite::Result<Option<Strin
     state(from, &format!("cursor {channel}"))
 }
 
+/// A calendar with its time zone.
+pub(super) fn calendar(
+    from: &Connection,
+    name: &str,
+) -> rusqlite::Result<Option<(Calendar, Zone)>> {
+    let bytes: Vec<u8> = read(from, "calendar", name)?.unwrap_or_default();
+    let both = postcard::from_bytes::<(Calendar, Option<Zone>)>(&bytes).ok();
+    Ok(both.and_then(|(calendar, zone)| Some((calendar, zone?))))
+}
+
 /// When a calendar is open next, from a time on. One that is not there always is.
 pub(super) fn opens(from: &Connection, name: &str, at: i64) -> rusqlite::Result<Option<i64>> {
-    let bytes: Vec<u8> = read(from, "calendar", name)?.unwrap_or_default();
     let mut directory = Directory::default();
-    if let Ok((calendar, Some(zone))) =
-        postcard::from_bytes::<(tandem_center::calendar::Calendar, _)>(&bytes)
-    {
+    if let Some((calendar, zone)) = calendar(from, name)? {
         directory.zones.insert(calendar.zone.clone(), zone);
         directory.calendars.insert(name.into(), calendar);
     }
@@ -231,7 +240,13 @@ pub fn of_inbox(from: &Connection) -> rusqlite::Result<InboxSetup> {
         signature,
     };
     let template = |Template { id, text, .. }| InboxTemplate { id: id.into(), text };
+    let HelpDesk { labels, results, requires_result, .. } = HelpDesk::read(from)?;
+    let calendars = "SELECT substr(name, 10) FROM channel_setup WHERE name GLOB 'calendar *'";
     Ok(InboxSetup {
+        labels,
+        results,
+        requires_result,
+        calendars: all(from, calendars, [], |row| row.get(0))?,
         queues: BTreeMap::new(),
         channels: all(from, text, ["channel *"], |row| of_json(row, 0).map(channel))?,
         templates: all(from, text, ["template *"], |row| of_json(row, 0).map(template))?,

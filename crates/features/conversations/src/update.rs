@@ -2,7 +2,7 @@
 //!
 //! The deadline is derived from its state whenever it is saved, so none outlives its reason. Knows nothing of who may do what.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use rusqlite::{Connection, params};
@@ -21,6 +21,9 @@ use super::command::ConversationResult;
 use super::conversation::{
     Conversation, ConversationState as State, Message, MessageFile, MessageSource, Writer,
 };
+use super::help_desk::HelpDesk;
+use super::rules::{Route, Waited};
+use super::service_level::Clock;
 use super::setup::ChannelSettings;
 use crate::errors;
 
@@ -34,7 +37,12 @@ const SILENCE_MS: i64 = 600_000;
 pub(super) const TYPING_MS: i64 = 6_000;
 
 /// Characters of a message that lists show.
-const PREVIEW_CHARACTERS: usize = 120;
+pub(super) const PREVIEW_CHARACTERS: usize = 120;
+
+/// The kinds of deadlines beside the one of its state.
+const VISITOR_LEAVES: &str = "visitor";
+const BECOMES_LATE: &str = "late";
+pub(super) const RULE_IS_DUE: &str = "rule";
 
 pub(super) type Step = Result<(), Failure>;
 
@@ -70,6 +78,27 @@ pub(super) struct Lifecycle {
     /// The details of its customer that came by a merge, by the other conversation. Each detail is there once at most.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) borrowed: BTreeMap<i64, Writer>,
+    /// How many failed messages of agents have been brought to somebody's attention.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) failures: Option<i64>,
+    /// Until when its visitor counts as there. None if their page has never said so.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) present_until: Option<i64>,
+    /// When the customer was asked for a rating.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) rating_asked: Option<i64>,
+    /// Where rules want it to go when it next waits.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) route: Option<Route>,
+    /// Which rules about waiting have run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) waited: Option<Waited>,
+    /// None until it first waits for a person.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) clock: Option<Clock>,
+    /// It was closed without a person, but nothing helped the customer either.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_unserved: bool,
 }
 
 /// One conversation at work.
@@ -79,11 +108,13 @@ pub(super) struct ConversationUpdate<'a> {
     pub(super) it: Conversation,
     pub(super) lifecycle: Lifecycle,
     /// Who is called to it beside its agent.
-    pub(super) called: Option<String>,
+    pub(super) called: BTreeSet<String>,
     /// The message that this entry is about.
     pub(super) message: Option<i64>,
     /// Its `merged_into` when it was read.
     was_merged_into: Option<i64>,
+    /// Its rows of `conversation_mark` when it was read.
+    marks: Vec<String>,
 }
 
 pub(super) fn read(
@@ -118,8 +149,8 @@ impl<'a> ConversationUpdate<'a> {
         let (it, lifecycle) = read(tx.db, number)?.ok_or_else(|| missing(number))?;
         let terms = ChannelSettings::read(tx.db, &it.channel)?
             .unwrap_or_else(|| ChannelSettings { kind: it.kind, ..ChannelSettings::default() });
-        let was_merged_into = it.merged_into;
-        Ok(Self { tx, terms, it, lifecycle, called: None, message: None, was_merged_into })
+        let (was_merged_into, marks, called) = (it.merged_into, it.marks(), BTreeSet::new());
+        Ok(Self { tx, terms, it, lifecycle, called, message: None, was_merged_into, marks })
     }
 
     /// A new conversation, still closed. It has the budget and language of the last one with this address, but not its
@@ -159,7 +190,8 @@ impl<'a> ConversationUpdate<'a> {
             terms,
             it,
             lifecycle: Lifecycle::default(),
-            called: None,
+            called: BTreeSet::new(),
+            marks: Vec::new(),
             message: None,
             was_merged_into: None,
         })
@@ -170,11 +202,12 @@ impl<'a> ConversationUpdate<'a> {
         (it.state, it.wakes, self.lifecycle.touched) = (state, None, at);
         it.closed = (state == State::Closed).then_some(at);
         it.merged_into = None;
+        (it.is_reserved, it.is_spam, it.is_blocked) = (false, false, false);
         if state != State::Flow {
             self.lifecycle.place = None;
         }
         if matches!(state, State::Answered | State::Snoozed | State::Closed) {
-            it.due_since = None;
+            (it.due_since, it.is_undelivered) = (None, false);
         }
     }
 
@@ -188,14 +221,55 @@ impl<'a> ConversationUpdate<'a> {
     /// It waits in its queue, at best for who had it.
     pub(super) fn waits(&mut self, is_for_last: bool) -> Step {
         self.is_due();
+        if self.it.state == State::Flow && self.tx.version()? >= 5 {
+            self.it.question.clone_from(&self.lifecycle.bot.question);
+        }
         self.becomes(State::Waiting);
-        let last = self
-            .it
-            .agent
-            .take()
-            .filter(|_| is_for_last)
-            .and_then(|name| AgentId::parse(&name).ok());
-        self.asks(last.map_or(Whom::Anybody, Whom::Rather))
+        let mut preferred = self.it.agent.take().filter(|_| is_for_last);
+        if let Some(Route { queue, agent, priority }) = self.lifecycle.route.take() {
+            self.it.priority = priority.unwrap_or(self.it.priority);
+            if queue.is_some() && queue != self.it.queue {
+                (self.it.queue, preferred) = (queue, None);
+                self.lifecycle.needs.clear();
+            }
+            match agent {
+                Some(agent) if self.medium() == Medium::Mail => return self.reserve(&agent),
+                // Somebody who waits in a chat cannot wait for one person.
+                agent => preferred = agent.or(preferred),
+            }
+        }
+        let preferred = preferred.and_then(|name| AgentId::parse(&name).ok());
+        self.asks(preferred.map_or(Whom::Anybody, Whom::Rather))
+    }
+
+    /// Somebody has to look at it, whatever its state.
+    pub(super) fn needs_person(&mut self) -> Step {
+        match self.it.state {
+            State::Waiting | State::Given | State::Open => {
+                self.is_due();
+                Ok(())
+            }
+            State::Flow | State::Answered | State::Snoozed | State::Closed => self.waits(true),
+        }
+    }
+
+    /// It waits for this person outside the distributor, which knows only those who are signed in.
+    pub(super) fn reserve(&mut self, agent: &str) -> Step {
+        self.becomes(State::Given);
+        (self.it.queue, self.it.agent) = (Some(self.queue().to_owned()), Some(agent.to_owned()));
+        self.it.is_reserved = true;
+        self.called.insert(agent.to_owned());
+        self.event(format!("given {agent}"))
+    }
+
+    /// Its queue, or the one that it would wait in.
+    pub(super) fn queue(&self) -> &str {
+        self.it.queue.as_ref().or(self.lifecycle.home.as_ref()).unwrap_or(&self.terms.queue)
+    }
+
+    /// A chat whose visitor has left is distributed like a mail.
+    pub(super) fn medium(&self) -> Medium {
+        if self.it.visitor_left.is_some() { Medium::Mail } else { self.terms.medium() }
     }
 
     /// It is this person's.
@@ -208,8 +282,8 @@ impl<'a> ConversationUpdate<'a> {
     }
 
     fn asks(&mut self, whom: Whom) -> Step {
-        let home = self.lifecycle.home.as_ref().unwrap_or(&self.terms.queue);
-        let name = self.it.queue.get_or_insert_with(|| home.clone());
+        let name = self.queue().to_owned();
+        let name = self.it.queue.insert(name);
         // Without a queue it stands in no lane, and supervisors see it wait.
         let queue = QueueId::parse(name)
             .or_else(|_| QueueId::parse("none"))
@@ -218,7 +292,7 @@ impl<'a> ConversationUpdate<'a> {
             Some(since) => (since, self.lifecycle.ticket),
             None => (self.tx.at, self.tx.index as u64),
         };
-        let (medium, needs) = (self.terms.medium(), Arc::new(self.lifecycle.needs.clone()));
+        let (medium, needs) = (self.medium(), Arc::new(self.lifecycle.needs.clone()));
         let ask = Ask {
             queue,
             medium,
@@ -265,11 +339,32 @@ impl<'a> ConversationUpdate<'a> {
         }
     }
 
-    pub(super) fn fire(mut self) -> Step {
+    /// A deadline has come. Lateness is noticed whenever it is saved.
+    pub(super) fn fire(mut self, kind: &str) -> Step {
+        match kind {
+            VISITOR_LEAVES => self.visitor_leaves()?,
+            RULE_IS_DUE => self.run_rules_about_waiting()?,
+            BECOMES_LATE => (),
+            _ => return self.ends_state(),
+        }
+        self.save("changed").map(drop)
+    }
+
+    fn ends_state(mut self) -> Step {
         match self.it.state {
             // Who was not understood has said what they want all the same.
             State::Flow if !self.lifecycle.was_served => self.enqueue()?,
-            State::Flow | State::Answered => self.closes()?,
+            State::Flow => {
+                self.lifecycle.is_unserved =
+                    !self.lifecycle.bot.has_helped && self.tx.version()? >= 5;
+                self.closes()?;
+            }
+            State::Answered => {
+                self.closes()?;
+                if self.is_mail() {
+                    self.ask_for_rating()?;
+                }
+            }
             State::Open => self.becomes(State::Answered),
             State::Snoozed => {
                 self.event("woke".to_owned())?;
@@ -291,6 +386,8 @@ impl<'a> ConversationUpdate<'a> {
         tx.run("DELETE FROM said WHERE conversation = ?1", [number])?;
         count(tx, "forgotten", tx.db.changes() as i64)?;
         tx.run("DELETE FROM conversation_recipient WHERE conversation = ?1", [number])?;
+        tx.run("DELETE FROM conversation_mark WHERE conversation = ?1", [number])?;
+        tx.run("DELETE FROM conversation_person WHERE conversation = ?1", [number])?;
         tx.run("DELETE FROM conversation WHERE number = ?1", [number])?;
         Ok(tx.forget(number)?)
     }
@@ -340,13 +437,16 @@ impl<'a> ConversationUpdate<'a> {
         if let Some(target) = self.was_merged_into.filter(|of| self.it.merged_into != Some(*of)) {
             self.undo_merge(target)?;
         }
+        let settings = HelpDesk::read(tx.db)?;
+        let is_late = self.track_service_level(&settings)?;
         self.it.version += 1;
         self.it.typing.retain(|_, until| *until > tx.at);
         let (it, who) = (&self.it, &self.it.who);
-        if !matches!(it.state, State::Waiting | State::Given | State::Open) {
+        if it.is_reserved || !matches!(it.state, State::Waiting | State::Given | State::Open) {
             tx.request_routing(TaskId::Conversation(number), None)?;
         }
-        tx.set_deadlines(number, self.deadline().map(|due| (word(&it.state), due)).as_slice())?;
+        self.set_deadlines(&settings)?;
+        self.write_marks()?;
         tx.run(
             "UPDATE conversation SET log_index = ?2, state = ?3, queue = ?4, agent = ?5, customer = ?6, phone = ?7,
              email = ?8, due_ms = ?9, answered_ms = ?10, merged_into = ?11, body = ?12, course = ?13 WHERE number = ?1",
@@ -355,20 +455,58 @@ impl<'a> ConversationUpdate<'a> {
                 it.due_since, it.first_answered, it.merged_into, json(it), json(&self.lifecycle)
             ],
         )?;
-        let watching = it.agent.iter().chain(&it.colleagues).cloned().collect();
+        let watching: BTreeSet<String> = it.agent.iter().chain(&it.colleagues).cloned().collect();
+        tx.run("DELETE FROM conversation_person WHERE conversation = ?1", [number])?;
+        for person in &watching {
+            if it.state != State::Closed || it.mentioned.contains(person) {
+                tx.run("INSERT INTO conversation_person VALUES (?1, ?2)", (person, number))?;
+            }
+        }
+        if is_late {
+            let (asked, watching) = (it.agent.iter().cloned().collect(), watching.clone());
+            tx.publish(number, "overdue", &Audience { asked, watching, asks_supervisors: true })?;
+        }
         let asked = it
             .agent
             .clone()
             .filter(|_| matches!(what, "message" | "given" | "whisper" | "undelivered"));
         let asked =
             asked.into_iter().chain(self.called).filter(|one| tx.person() != Some(one)).collect();
-        let audience = Audience { asked, watching, asks_supervisors: false };
-        tx.run("DELETE FROM conversation_person WHERE conversation = ?1", [number])?;
-        for person in audience.watching.iter().filter(|_| it.state != State::Closed) {
-            tx.run("INSERT INTO conversation_person VALUES (?1, ?2)", (person, number))?;
-        }
-        tx.publish(number, what, &audience)?;
+        tx.publish(number, what, &Audience { asked, watching, asks_supervisors: false })?;
         Ok(ConversationResult { number, message: self.message })
+    }
+
+    /// Writes a change of its lifecycle alone, which no client sees.
+    pub(super) fn save_lifecycle(self) -> Result<ConversationResult, Failure> {
+        let (tx, number) = (self.tx, self.it.number);
+        self.set_deadlines(&HelpDesk::read(tx.db)?)?;
+        let text = "UPDATE conversation SET course = ?2 WHERE number = ?1";
+        tx.run(text, (number, json(&self.lifecycle)))?;
+        Ok(ConversationResult { number, message: None })
+    }
+
+    fn set_deadlines(&self, settings: &HelpDesk) -> rusqlite::Result<()> {
+        let leaves = self.lifecycle.present_until.filter(|_| self.it.visitor_left.is_none());
+        let deadlines = [
+            (word(&self.it.state), self.deadline()),
+            (VISITOR_LEAVES.to_owned(), leaves),
+            (BECOMES_LATE.to_owned(), self.becomes_late()),
+            (RULE_IS_DUE.to_owned(), self.next_rule(settings)),
+        ];
+        let set = deadlines.into_iter().filter_map(|(kind, due)| Some((kind, due?)));
+        self.tx.set_deadlines(self.it.number, &set.collect::<Vec<_>>())
+    }
+
+    fn write_marks(&self) -> rusqlite::Result<()> {
+        let (tx, number, marks) = (self.tx, self.it.number, self.it.marks());
+        if marks == self.marks {
+            return Ok(());
+        }
+        tx.run("DELETE FROM conversation_mark WHERE conversation = ?1", [number])?;
+        for mark in marks {
+            tx.run("INSERT INTO conversation_mark VALUES (?1, ?2)", (number, mark))?;
+        }
+        tx.reindex(number)
     }
 
     pub(super) fn is_mail(&self) -> bool {

@@ -4,6 +4,7 @@
 //! searches is written down before they are answered.
 
 pub(crate) mod channel_status;
+pub(crate) mod help_desk;
 pub(crate) mod privacy;
 pub(crate) mod services;
 pub(crate) mod visitors;
@@ -18,6 +19,7 @@ use tandem_http::backend::{Freshness, read};
 use tandem_http::body::json;
 use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post};
+use tandem_http::jobs::require_version_5;
 use tandem_http::page::{Page, rows};
 use tandem_http::records::normalise;
 use tandem_http::routes::Who;
@@ -35,11 +37,12 @@ use crate::command::{
     NewConversation, NewNotice, VisibleQueues,
 };
 use crate::conversation::{
-    CALLER, ChannelFigures, Conversation, ConversationDetail, CustomerHistory, InboxSetup, Writer,
+    CALLER, Conversation, ConversationDetail, CustomerHistory, InboxSetup, Writer,
 };
 use crate::errors;
+use crate::figures::{ChannelFigures, TopicFigures, figures, topics};
 use crate::live::{LiveConversations, live};
-use crate::query::{Viewer, figures, place};
+use crate::query::{Viewer, place};
 use crate::{Conversations, setup};
 
 /// Bytes of a request: the longest text in Chinese, with all its characters escaped.
@@ -112,6 +115,15 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         .of_role(Role::Supervisor)
         .asks(|schemas| schemas.subschema_for::<ChannelFiguresQuery>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ChannelFigures>>())),
+    get(
+        "/api/v1/reports/conversation-topics",
+        "How many conversations have each label and result",
+        || web::get().to(topic_report),
+    )
+    .named("getConversationTopics")
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<ChannelFiguresQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<TopicFigures>>())),
 ];
 
 /// Which messages.
@@ -163,6 +175,11 @@ async fn reach(api: &Api, who: &Claims) -> Result<VisibleQueues, ErrorBody> {
         None => Some(Default::default()),
     };
     Ok(read(&*api.backend, Freshness::Local, queues).await?)
+}
+
+/// Whether all nodes read the commands of version 5, as far as this node knows.
+async fn is_upgraded(api: &Api) -> Result<bool, ErrorBody> {
+    Ok(read(&*api.backend, Freshness::Local, Center::version).await? >= 5)
 }
 
 /// Asks the records with somebody's rights, at one moment.
@@ -286,40 +303,43 @@ async fn act(
     query: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (reach, act): (_, Box<ConversationAct>) =
+    let (reach, mut act): (_, Box<ConversationAct>) =
         (reach(&api, &who).await?, json(&who, payload, BODY).await?);
-    if act.needs_version_5() && read(&*api.backend, Freshness::Local, Center::version).await? < 5 {
-        return Err(errors::recipient_needs_upgrade());
+    if act.needs_version_5() {
+        require_version_5(&api).await?;
     }
+    // During an upgrade an answer goes out as plain text, rather than not at all.
+    let is_upgraded = is_upgraded(&api).await?;
+    (act.markdown, act.quote) = (act.markdown && is_upgraded, act.quote && is_upgraded);
     let taker = (act.verb == ConversationVerb::Take).then(|| who.agent.clone());
-    let (agent, queue, hands) = (
-        taker.or(act.agent.clone()),
-        act.queue.clone(),
-        matches!(act.verb, ConversationVerb::Hand | ConversationVerb::Take),
-    );
-    let lacks = move |center: &Center| {
-        let is_there = |name: &str| {
-            AgentId::parse(name)
-                .ok()
-                .and_then(|id| center.agent(&id))
-                .is_some_and(|of| !hands || of.session.is_some())
-        };
-        let agent =
-            agent.filter(|name| !is_there(name)).map(|name| format!("{name} is not signed in"));
-        let queue = queue
-            .filter(|name| QueueId::parse(name).ok().and_then(|id| center.queue(&id)).is_none());
-        agent.or(queue.map(|name| format!("there is no queue {name}")))
+    let (agent, queue, verb) = (taker.or(act.agent.clone()), act.queue.clone(), act.verb);
+    let reserves = move |center: &Center| {
+        if let Some(name) = queue
+            .filter(|name| QueueId::parse(name).ok().and_then(|id| center.queue(&id)).is_none())
+        {
+            return Err(format!("there is no queue {name}"));
+        }
+        let Some(name) = agent else { return Ok(false) };
+        let agent = AgentId::parse(&name).ok().and_then(|id| center.agent(&id));
+        match agent.map(|agent| agent.session.is_some()) {
+            Some(false) if verb == ConversationVerb::Hand && is_upgraded => Ok(true),
+            Some(is_here)
+                if is_here || !matches!(verb, ConversationVerb::Hand | ConversationVerb::Take) =>
+            {
+                Ok(false)
+            }
+            Some(_) | None => Err(format!("{name} is not signed in")),
+        }
     };
-    if let Some(lacking) = read(&*api.backend, Freshness::Local, lacks).await? {
-        return Err(ErrorBody::not_found(lacking));
-    }
+    let reserves =
+        read(&*api.backend, Freshness::Local, reserves).await?.map_err(ErrorBody::not_found)?;
     let target = Some((Conversations::NAME, *number));
     require_attachable(&api, &who, target, act.files.iter().map(|file| &file.hash)).await?;
     enter(
         &api,
         &who,
         query.0,
-        &ConversationCommand::Act { number: number.into_inner(), act, reach },
+        &ConversationCommand::Act { number: number.into_inner(), act, reach, reserves },
     )
     .await
 }
@@ -331,7 +351,11 @@ async fn begin(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Agent)?;
-    let new: Box<NewConversation> = json(&who, payload, BODY).await?;
+    let mut new: Box<NewConversation> = json(&who, payload, BODY).await?;
+    if !new.cc.is_empty() || !new.bcc.is_empty() {
+        require_version_5(&api).await?;
+    }
+    new.markdown &= is_upgraded(&api).await?;
     require_attachable(&api, &who, None, new.files.iter().map(|file| &file.hash)).await?;
     enter(&api, &who, query.0, &ConversationCommand::Begin(new)).await
 }
@@ -403,4 +427,15 @@ async fn report(
     let period = (query.from, query.to);
     Ok(HttpResponse::Ok()
         .json(reader(&api, false).await?.ask(move |from| figures(from, period)).await?))
+}
+
+async fn topic_report(
+    api: web::Data<Api>,
+    Who(who): Who,
+    query: web::Query<ChannelFiguresQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    let (queues, period) = (reach(&api, &who).await?, (query.from, query.to));
+    Ok(HttpResponse::Ok()
+        .json(reader(&api, false).await?.ask(move |db| topics(db, &queues, period)).await?))
 }

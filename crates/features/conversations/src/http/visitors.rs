@@ -16,6 +16,7 @@ use tandem_http::backend::{Freshness, read};
 use tandem_http::body::{Whole, whole_of};
 use tandem_http::client_address::neighbours;
 use tandem_http::endpoint::{Authorization, Content, Endpoint, get, post};
+use tandem_http::jobs::require_version_5;
 use tandem_http::routes::bad_request;
 use tandem_http::sessions::servers;
 use tandem_http::shared::Api;
@@ -26,10 +27,11 @@ use tandem_store::Rules as _;
 use tandem_store::files::{self, FILE_BYTES_MAX, StoredFile};
 use tokio::time::sleep;
 
-use super::{BODY, position};
+use super::{BODY, is_upgraded, position};
 use crate::Conversations;
 use crate::command::{ChannelEvent, ChatPost, ConversationCommand, ConversationResult, Received};
 use crate::conversation::{CALLER, ChatView, ConversationState, MessageFile};
+use crate::presence::Presence;
 use crate::query::{file_of_visitor, of_visitor, version};
 use crate::workers::channels::Channels;
 
@@ -52,7 +54,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .tagged("chat")
     .asks(|schemas| schemas.subschema_for::<ChatQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<ChatView>())),
-    post("/api/v1/channels/{id}/chat", "A visitor writes, types or reads", || {
+    post("/api/v1/channels/{id}/chat", "A visitor writes, types, reads, or leaves", || {
         web::post().to(write)
     })
     .named("postToChat")
@@ -235,17 +237,30 @@ async fn view(
         }
     }
     let (before, now) = (query.before, api.backend.now().0 as i64);
+    let (channel, visitor) = (id.clone(), address.clone());
     let view = records.ask(move |from| of_visitor(from, (&id, &address), before, now)).await?;
     let mut view =
         view.ok_or_else(|| ErrorBody::new(ErrorCode::Unavailable, "this chat is not set up yet"))?;
     if view.state == ConversationState::Waiting {
         view.position = position(&api, view.conversation).await;
     }
+    if !is_upgraded(&api).await? {
+        (view.takes_email, view.answers_by_mail) = (false, false);
+    } else if view.needs_presence {
+        // The visitor sees their chat whether or not this succeeds. The next request tries again.
+        let entry =
+            ConversationCommand::Presence { channel, address: visitor, presence: Presence::Here };
+        let api = api.clone();
+        actix_web::rt::spawn(
+            async move { submit::<Conversations>(&api, None, None, &entry).await },
+        );
+    }
     view.servers = servers(&api);
     let named = move |center: &Center| {
         let name = |agent: String| {
             Some(center.directory().agents.get(&AgentId::parse(&agent).ok()?)?.name.to_string())
         };
+        view.is_unstaffed = view.queue.as_ref().is_some_and(|queue| !is_staffed(center, queue));
         view.messages
             .iter_mut()
             .for_each(|message| message.agent = message.agent.take().and_then(name));
@@ -256,6 +271,14 @@ async fn view(
         .json(read(&*api.backend, Freshness::Local, named).await?))
 }
 
+fn is_staffed(center: &Center, queue: &str) -> bool {
+    let serves = |id| {
+        let config = center.directory().agents.get(id);
+        config.is_some_and(|config| config.queues.iter().any(|served| served.as_str() == queue))
+    };
+    center.agents().any(|agent| agent.is_signed_in() && serves(&agent.id))
+}
+
 async fn write(
     api: web::Data<Api>,
     id: web::Path<String>,
@@ -264,7 +287,7 @@ async fn write(
 ) -> Result<HttpResponse, ErrorBody> {
     let ((address, account), channel) = (visitor(&api, &id, &request)?, id.into_inner());
     let body = brought(&api, &request, payload, BODY).await?;
-    let ChatPost { id, text, files, typing, read } =
+    let ChatPost { id, text, files, typing, read, email, leaves } =
         serde_json::from_slice(&body).map_err(|error| bad_request(&error))?;
     let mut result = ConversationResult::default();
     if id.is_some() || !text.is_empty() || !files.is_empty() {
@@ -284,6 +307,15 @@ async fn write(
             cursor: None,
         };
         result = done::<Conversations>(&api, None, None, &entry).await?;
+    }
+    if email.is_some() {
+        require_version_5(&api).await?;
+    }
+    let leaving = (leaves && is_upgraded(&api).await?).then_some(Presence::Leaving);
+    for presence in email.map(Presence::Email).into_iter().chain(leaving) {
+        let (channel, address) = (channel.clone(), address.clone());
+        let entry = ConversationCommand::Presence { channel, address, presence };
+        result.number = done::<Conversations>(&api, None, None, &entry).await?.number;
     }
     if typing || read.is_some() {
         let signed = done::<Conversations>(

@@ -13,7 +13,7 @@ fn receipt(id: &str, delivery: &str) -> Value {
 }
 
 #[test]
-fn mails_find_their_thread_by_our_token_or_their_references_and_nobody_elses() {
+fn mails_find_their_thread_by_our_token_or_their_references() {
     let mut shop = Shop::new();
     let first = shop.gets(MAIL, "Lamp", json!({ "id": "a@x", "subject": "灯" }));
     assert_eq!(shop.gets(MAIL, "Lamp", json!({ "id": "a@x" })), first);
@@ -40,7 +40,7 @@ fn mails_find_their_thread_by_our_token_or_their_references_and_nobody_elses() {
         (first, "waiting".into())
     );
     assert_ne!(
-        shop.gets(("mail", "eve@example.com"), "Me too", json!({ "conversation": first })),
+        shop.gets(("mail", "eve@example.com"), "Me too", json!({ "references": ["a@x"] })),
         first
     );
     assert_ne!(shop.writes(MAIL, "Another matter"), first);

@@ -7,7 +7,7 @@ use tandem_store::{Data as _, DataSubject, PersonalData, all};
 
 use super::catalog;
 use super::shop::Shop;
-use crate::query::figures;
+use crate::figures::figures;
 use crate::{Conversations, timeline};
 
 const PHONE: &str = "+8613800138000";
@@ -43,7 +43,7 @@ fn a_long_conversation_is_erased_in_parts_and_its_figures_stay() {
     let statuses = "SELECT body ->> 'fate' FROM said WHERE who = 'agent'";
     let statuses: Vec<String> = all(&shop.from, statuses, [], |row| row.get(0)).unwrap();
     assert_eq!((shop.is(sms), statuses), ("closed".into(), vec!["accepted".into()]));
-    let closed = before.into_iter().map(|of| crate::conversation::ChannelFigures { open: 0, ..of });
+    let closed = before.into_iter().map(|of| crate::figures::ChannelFigures { open: 0, ..of });
     assert_eq!(figures(&shop.from, (0, i64::MAX)).unwrap(), closed.collect::<Vec<_>>());
     shop.brings_wants();
     shop.is_sound();

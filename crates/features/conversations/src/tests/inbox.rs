@@ -9,7 +9,7 @@ use tandem_work_orders::Orders;
 use super::shop::{HOUR, MINUTE, Shop};
 use crate::command::{ConversationList, ConversationsQuery};
 use crate::conversation::Writer;
-use crate::query::figures;
+use crate::figures::figures;
 
 const LI: (&str, &str) = ("chat", "li");
 

@@ -3,7 +3,10 @@
 mod channels;
 mod erasure;
 mod flows;
+mod help_desk;
 mod inbox;
+mod mail;
+mod presence;
 mod privacy;
 mod shop;
 mod stress;

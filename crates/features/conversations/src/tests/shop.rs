@@ -66,6 +66,14 @@ keep_days = 30
 mail = { address = "help@example.org", imap_host = "localhost", smtp_host = "localhost" }
 
 [[channel]]
+id = "sales"
+name = "Sales"
+queue = "billing"
+secret = "password"
+signature = "{agent}, about {conversation}"
+mail = { address = "sales@example.org", imap_host = "localhost", smtp_host = "localhost" }
+
+[[channel]]
 id = "form"
 queue = "billing"
 form = { answers_by = "mail" }
@@ -362,7 +370,12 @@ impl Shop {
                 OutboxTask::Send(message) => {
                     messages.push((
                         of,
-                        outgoing(&self.from, message, delivery.delivery).unwrap().unwrap().1,
+                        outgoing(&self.from, message, delivery.delivery, |id| {
+                            Some(id.to_uppercase())
+                        })
+                        .unwrap()
+                        .unwrap()
+                        .1,
                     ));
                     continue;
                 }
@@ -405,7 +418,8 @@ impl Shop {
     /// The audit, and the records against the distributor.
     pub(super) fn is_sound(&self) {
         assert_eq!(audit::audit(&self.from).unwrap().1, [""; 0]);
-        let text = "SELECT number, iif(state = 'waiting', NULL, agent) FROM conversation WHERE state IN ('waiting', 'given', 'open')";
+        let text = "SELECT number, iif(state = 'waiting', NULL, agent) FROM conversation WHERE state IN ('waiting', 'given', 'open')
+                    AND body ->> 'is_reserved' IS NULL";
         let kept: Vec<(i64, Option<String>)> =
             tandem_store::all(&self.from, &format!("{text} ORDER BY 1"), [], |row| row.try_into())
                 .unwrap();

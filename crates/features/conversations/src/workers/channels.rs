@@ -6,12 +6,14 @@
 mod serving;
 pub(crate) mod status;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
 use anyhow::Context as _;
-use tandem_channels::{Adapter, Answer, Attachment, Heard, Inbox, Incoming, Later, Push, Secrets};
+use tandem_channels::{
+    Adapter, Answer, Attachment, Envelope, Heard, Inbox, Incoming, Later, Push, Secrets,
+};
 use tandem_node::node::Node;
 use tandem_node::workers::POLL_EVERY;
 use tandem_protocol::error::Unavailable;
@@ -217,14 +219,33 @@ fn line(text: &str) -> String {
     text.chars().take(300).collect()
 }
 
+/// The recipients of a mail, without its sender, our mailboxes and the group that passed it on.
+fn others(node: &Node, envelope: &Envelope, sender: &str) -> Vec<String> {
+    let in_force = node.in_force();
+    let mailboxes = in_force.config.channel.iter().filter_map(|channel| channel.mail.as_ref());
+    let own = mailboxes.flat_map(|mail| mail.aliases.iter().chain([&mail.address]));
+    let mut seen: BTreeSet<String> = own
+        .chain(&envelope.via)
+        .chain(&envelope.alias)
+        .map(|address| address.to_lowercase())
+        .collect();
+    seen.insert(sender.to_owned());
+    let recipients = envelope.to.iter().chain(&envelope.cc);
+    recipients.filter(|address| seen.insert((*address).clone())).cloned().collect()
+}
+
 /// Stores the files of a message, with whatever of it is too long for an entry among them.
 async fn received(node: &Node, mut message: Incoming) -> anyhow::Result<Received> {
     let text: String = message.text.chars().take(TEXT_CHARACTERS_MAX).collect();
     let long_text = (text.len() < message.text.len()).then_some(("message.txt", message.text));
+    let quoted: String = message.quoted.chars().take(TEXT_CHARACTERS_MAX).collect();
+    let long_quoted =
+        (quoted.len() < message.quoted.len()).then_some(("quoted.txt", message.quoted));
     let long_html =
         message.html.take_if(|html| html.len() > HTML_BYTES_MAX).map(|html| ("message.html", html));
     let long = long_text
         .into_iter()
+        .chain(long_quoted)
         .chain(long_html)
         .map(|(name, of)| Attachment { name: name.to_owned(), content: of.into() });
     let mut files = Vec::new();
@@ -236,7 +257,11 @@ async fn received(node: &Node, mut message: Incoming) -> anyhow::Result<Received
         let file = tandem_node::attachments::store(node, content).await?;
         files.push(MessageFile { name: line(&name), hash: file.hash, ..MessageFile::default() });
     }
+    let others = message.envelope.as_ref().map(|envelope| others(node, envelope, &message.from));
     Ok(Received {
+        quoted,
+        others: others.unwrap_or_default(),
+        envelope: message.envelope,
         id: message.id.map_or_else(|| format!("{:032x}", rand::random::<u128>()), |id| line(&id)),
         from: line(&message.from),
         who: Writer { name: Some(line(&message.name)), ..Writer::default() },

@@ -79,8 +79,12 @@ pub(crate) async fn run(
 }
 
 async fn send(node: &Node, message: i64, of: DeliveryAttempt, delivery: String) -> DeliveryStatus {
+    let in_force = node.in_force();
+    let name_of = move |id: &str| {
+        in_force.config.agent.iter().find(|agent| agent.id.as_str() == id)?.name.clone()
+    };
     let (channel, mut message, files) =
-        match node.ask(move |from| outgoing(from, message, delivery)).await {
+        match node.ask(move |from| outgoing(from, message, delivery, name_of)).await {
             Ok(Some(found)) => found,
             Ok(None) => return DeliveryStatus::Refused("it was deleted".to_owned()),
             Err(error) => return DeliveryStatus::Later(error.to_string()),
