@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use encoding_rs::{GB18030, WINDOWS_1252};
+use encoding_rs::{Encoding, GB18030, WINDOWS_1252};
 use mail_parser::decoders::base64::base64_decode;
 use mail_parser::decoders::quoted_printable::quoted_printable_decode;
 
@@ -33,6 +33,14 @@ pub(super) fn body(declared: &str, bytes: &[u8]) -> String {
     }
 }
 
+/// Bytes in the character set of this name, which may be unknown or wrong.
+pub(super) fn decode(label: &str, bytes: &[u8]) -> String {
+    match Encoding::for_label_no_replacement(label.as_bytes()) {
+        Some(encoding) => body(&encoding.decode_without_bom_handling(bytes).0, bytes),
+        None => guess(bytes),
+    }
+}
+
 fn is_mostly_whole(text: &str) -> bool {
     let broken = text.matches('\u{fffd}').count();
     broken * 3 <= text.chars().filter(|c| !c.is_ascii()).count()
@@ -41,6 +49,18 @@ fn is_mostly_whole(text: &str) -> bool {
 /// A header for the parser: in UTF-8, unfolded, and with neighbouring encoded words (RFC 2047) made one, as mailers
 /// cut them within a character.
 pub(super) fn mend(header: &[u8]) -> String {
+    let join = |charset: &str, bytes: &[u8]| format!("=?{charset}?B?{}?=", STANDARD.encode(bytes));
+    let fields = fields(header).into_iter().map(|field| replace_words(&field, join) + "\r\n");
+    fields.collect::<String>() + "\r\n"
+}
+
+/// A text with its encoded words (RFC 2047) decoded.
+pub(super) fn decode_words(text: &str) -> String {
+    replace_words(text, decode)
+}
+
+/// A header's fields, each on one line and in UTF-8.
+pub(super) fn fields(header: &[u8]) -> Vec<String> {
     let header = &header[..header.len().min(HEADER_BYTES_MAX)];
     let mut fields: Vec<Vec<u8>> = Vec::new();
     for line in header.split(|byte| *byte == b'\n') {
@@ -51,10 +71,11 @@ pub(super) fn mend(header: &[u8]) -> String {
             _ => fields.push(line.to_vec()),
         }
     }
-    fields.iter().map(|field| join_words(&guess(field)) + "\r\n").collect::<String>() + "\r\n"
+    fields.iter().map(|field| guess(field)).collect()
 }
 
-fn join_words(mut rest: &str) -> String {
+/// Replaces each run of encoded words by what is made of its character set and its bytes.
+fn replace_words(mut rest: &str, replacement: impl Fn(&str, &[u8]) -> String) -> String {
     let mut joined = String::new();
     while let Some(at) = rest.find("=?") {
         let Some((charset, mut bytes, mut after)) = word(&rest[at..]) else {
@@ -68,7 +89,7 @@ fn join_words(mut rest: &str) -> String {
             bytes.extend(more);
             after = later;
         }
-        joined += &format!("{}=?{charset}?B?{}?=", &rest[..at], STANDARD.encode(bytes));
+        joined.extend([&rest[..at], &replacement(charset, &bytes)]);
         rest = after;
     }
     joined + rest

@@ -4,9 +4,6 @@
 use std::collections::{BTreeMap, HashSet};
 
 use ammonia::{Builder, UrlRelative};
-use mail_parser::decoders::base64::base64_decode;
-
-use crate::Attachment;
 
 const BYTES_MAX: usize = 4 << 20;
 const TAGS_MAX: usize = 100_000;
@@ -85,31 +82,63 @@ fn name_of(tag: &str) -> (&str, bool) {
     (&name[..end], tag.starts_with('/'))
 }
 
-/// Takes the pictures that are written into the HTML itself out of it.
-pub(super) fn take_pictures(html: &str, files: &mut Vec<Attachment>) -> String {
-    let mut pieces = html.split("\"data:image/");
-    let mut left = pieces.next().unwrap_or_default().to_owned();
-    for piece in pieces {
-        let (address, rest) = piece.split_once('"').unwrap_or((piece, ""));
-        if let Some((kind @ ("png" | "jpeg" | "gif" | "webp"), data)) =
-            address.split_once(";base64,")
-            && let Some(content) = base64_decode(data.as_bytes())
-        {
-            files.push(Attachment { name: format!("picture-{}.{kind}", files.len() + 1), content });
+/// Replaces each picture by the text that `replacement` gives for its source, if it gives one.
+pub(super) fn replace_pictures(
+    html: &str,
+    mut replacement: impl FnMut(&str) -> Option<String>,
+) -> String {
+    let (mut replaced, mut done) = (String::new(), 0);
+    for (at, _) in html.match_indices('<') {
+        let (name, is_end) = name_of(&html[at + 1..]);
+        if at < done || is_end || !name.eq_ignore_ascii_case("img") {
+            continue;
         }
-        left.extend(["\"\"", rest]);
+        let (source, rest) = attribute(&html[at + "<img".len()..], "src");
+        let end = html.len() - rest.len();
+        replaced += &html[done..at];
+        match source.and_then(&mut replacement) {
+            Some(text) => replaced += &escaped(&text),
+            None => replaced += &html[at..end],
+        }
+        done = end;
     }
-    left
+    replaced + &html[done..]
+}
+
+/// The value of one among a tag's attributes, and what follows the tag.
+fn attribute<'a>(mut rest: &'a str, wanted: &str) -> (Option<&'a str>, &'a str) {
+    let mut found = None;
+    while let Some(at) = rest.find(['=', '>']) {
+        let (name, after) = (rest[..at].split_whitespace().next_back(), &rest[at + 1..]);
+        if rest[at..].starts_with('>') {
+            return (found, after);
+        }
+        let after = after.trim_start();
+        let value;
+        (value, rest) = match after.chars().next() {
+            Some(quote @ ('"' | '\'')) => after[1..].split_once(quote).unwrap_or_default(),
+            _ => after.split_at(after.find([' ', '\t', '\n', '>']).unwrap_or(after.len())),
+        };
+        if name.is_some_and(|name| name.eq_ignore_ascii_case(wanted)) {
+            found = Some(value);
+        }
+    }
+    (None, "")
+}
+
+pub(super) fn escaped(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
 pub(super) fn of_text(text: &str) -> String {
-    let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
-    format!("<div>{}</div>", text.replace("  ", " &nbsp;").replace('\n', "<br>"))
+    format!("<div>{}</div>", escaped(text).replace("  ", " &nbsp;").replace('\n', "<br>"))
 }
 
-/// The text of what [`clean`] gave, with `>` before the lines of a quote.
+/// The text of what [`clean`] gave, with `>` before the lines of a quote and a link's address after its words.
 pub(super) fn to_text(clean: &str) -> String {
     let (mut text, mut quotes, mut is_pre) = (String::new(), 0_usize, false);
+    // The address of the open link, and where its words begin.
+    let mut link = None;
     let is_fresh = |text: &str| text.is_empty() || text.ends_with('\n');
     for (index, piece) in clean.split('<').enumerate() {
         let (tag, words) = piece.split_once('>').filter(|_| index > 0).unwrap_or(("", piece));
@@ -120,6 +149,16 @@ pub(super) fn to_text(clean: &str) -> String {
         match (name, is_end) {
             ("blockquote", false) => quotes += 1,
             ("blockquote", true) => quotes = quotes.saturating_sub(1),
+            ("a", false) => link = attribute(&piece[1..], "href").0.map(|it| (it, text.len())),
+            ("a", true) => {
+                if let Some((address, start)) = link.take() {
+                    let (address, shown) = (address.replace("&amp;", "&"), text[start..].trim());
+                    let is_hidden = !shown.is_empty() && !address.contains(shown);
+                    if is_hidden && address.starts_with("http") && !is_fresh(&text) {
+                        text += &format!(" <{address}>");
+                    }
+                }
+            }
             ("pre", _) => is_pre = !is_end,
             ("td" | "th", true) if !is_fresh(&text) => text.push(' '),
             _ => (),
@@ -131,7 +170,7 @@ pub(super) fn to_text(clean: &str) -> String {
                 continue;
             }
             if quotes > 0 && is_fresh(&text) {
-                text += "> ";
+                text.extend([&">".repeat(quotes.min(10)), " "]);
             }
             text.push(if is_blank { ' ' } else { c });
         }

@@ -3,14 +3,18 @@
 //! Read `settings`, then `watch` (which mail is next) over `imap`, `read` (what a mail says), and `compose` and `smtp`.
 //! Keeps nothing that must last, and deletes and moves no mail.
 
+mod address;
 mod charset;
 mod check;
 mod compose;
 mod cursor;
+mod envelope;
 mod failures;
 mod html;
 mod imap;
 mod machines;
+mod markdown;
+mod names;
 mod oauth;
 mod parts;
 mod quotes;
@@ -51,6 +55,7 @@ impl Mail {
 
 /// What reading and sending both need to know.
 struct Account {
+    /// With its addresses in ASCII.
     settings: Mail,
     password: String,
     access: oauth::Access,
@@ -60,12 +65,13 @@ struct Account {
 
 impl Account {
     fn new(settings: &Mail, secrets: &Secrets, own_key: &[u8]) -> Self {
+        let settings = settings.on_wire();
         Self {
-            settings: settings.clone(),
             password: secrets.secret.clone(),
             access: oauth::Access::default(),
             tokens: token::Tokens::new(own_key, &settings.address),
             trust: wire::Trust::new(&settings.ca_pem),
+            settings,
         }
     }
 

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use mail_parser::decoders::base64::base64_decode;
 use mail_parser::decoders::html::html_to_text;
 use mail_parser::parsers::MessageStream;
-use mail_parser::{Encoding, Message, MessageParser, MessagePart, MimeHeaders, PartType};
+use mail_parser::{Encoding, Message, MessagePart, MimeHeaders, PartType};
 
-use super::{FILE_BYTES_MAX, charset, html, one_line, tnef};
+use super::{FILE_BYTES_MAX, charset, html, names, one_line, tnef};
 use crate::Attachment;
 
 const FILES_MAX: usize = 100;
@@ -38,31 +38,41 @@ pub(super) struct Content {
     pub files: Vec<Attachment>,
     /// What its reader must be told.
     pub notes: Vec<String>,
+    pictures: Vec<Picture>,
+}
+
+/// A file that may have a place in the text.
+struct Picture {
+    /// The number of its part, unless it is written into the HTML.
+    part: Option<usize>,
+    content_id: Option<String>,
+    /// `[image: NAME]`, which stands in its place.
+    marker: String,
 }
 
 /// Of a mail that `is_cut`, the file that reaches its end is not whole.
 pub(super) fn content(mail: &Message<'_>, is_cut: bool) -> Content {
     let mut content = Content::default();
-    let mut shown = BTreeSet::new();
-    let (mut plain, mut rich) = (Vec::new(), Vec::new());
-    for (id, part) in bodies(mail, &mail.text_body) {
-        shown.insert(id);
-        plain.push((part.is_text_html(), text_of(mail, part)));
-    }
-    for (id, part) in bodies(mail, &mail.html_body) {
-        shown.insert(id);
-        rich.push((part.is_text_html(), text_of(mail, part)));
-    }
+    let all = bodies(mail, &mail.text_body).chain(bodies(mail, &mail.html_body));
+    let shown: BTreeSet<_> = all.map(|(id, _)| id).collect();
+    let mut packed = Vec::new();
     for (id, part) in mail.parts.iter().enumerate() {
         let is_broken = is_cut && id + 1 == mail.parts.len();
         if shown.contains(&id) || part.is_multipart() || is_broken {
             continue;
         }
         let file = Attachment { name: name_of(mail, part, id), content: bytes_of(mail, part) };
-        let Some(unpacked) = tnef::unpack(&file.content) else {
-            content.files.push(file);
-            continue;
-        };
+        if let Some(unpacked) = tnef::unpack(&file.content) {
+            packed.push((file, unpacked));
+        } else if type_of(part).starts_with("image/") || is_picture(&file.name) {
+            content.add_picture(file, Some(id), part.content_id());
+        } else {
+            content.add(file);
+        }
+    }
+    let mut plain = content.texts(mail, &mail.text_body);
+    let mut rich = content.texts(mail, &mail.html_body);
+    for (file, unpacked) in packed {
         if is_blank(&plain) {
             plain = vec![(false, unpacked.text)];
         }
@@ -70,13 +80,18 @@ pub(super) fn content(mail: &Message<'_>, is_cut: bool) -> Content {
             rich = vec![(true, unpacked.html)];
         }
         let may_hide_text = unpacked.has_rtf || unpacked.files.is_empty();
-        content.files.extend(unpacked.files);
+        for file in unpacked.files {
+            content.add(file);
+        }
         if unpacked.has_more || may_hide_text && is_blank(&plain) && is_blank(&rich) {
-            content.files.push(file);
+            content.add(file);
         }
     }
     content.show(plain, rich);
-    content.bound_files();
+    if content.files.len() > FILES_MAX {
+        let more = content.files.drain(FILES_MAX..).count();
+        content.notes.push(format!("{more} more files are only in the mailbox."));
+    }
     content
 }
 
@@ -84,6 +99,22 @@ pub(super) fn content(mail: &Message<'_>, is_cut: bool) -> Content {
 type Bodies = Vec<(bool, String)>;
 
 impl Content {
+    /// The texts among these parts. Apple Mail cuts a text in two to put a picture between them.
+    fn texts(&self, mail: &Message<'_>, ids: &[u32]) -> Bodies {
+        let (mut texts, mut before) = (Vec::new(), None);
+        for (id, part) in bodies(mail, ids) {
+            let is_between = |at: usize| {
+                before.is_some_and(|before| (before..id).contains(&at))
+                    && ids.iter().any(|body| *body as usize == at)
+            };
+            let between = self.pictures.iter().filter(|it| it.part.is_some_and(is_between));
+            texts.extend(between.map(|picture| (false, picture.marker.clone())));
+            texts.push((part.is_text_html(), text_of(mail, part)));
+            before = Some(id);
+        }
+        texts
+    }
+
     fn show(&mut self, plain: Bodies, rich: Bodies) {
         let has_html = rich.iter().any(|(is_html, _)| *is_html);
         let has_text = !is_blank(&plain) && plain.iter().all(|(is_html, _)| !is_html);
@@ -95,6 +126,12 @@ impl Content {
             // QQ leaves these in the plain twin of its HTML.
             self.text = self.text.replace("&nbsp;", " ").replace("\n&gt;", "\n>");
         }
+        for Picture { content_id, marker, .. } in &self.pictures {
+            // Outlook leaves this where a picture stands.
+            if let Some(id) = content_id {
+                self.text = self.text.replace(&format!("[cid:{id}]"), marker);
+            }
+        }
         let as_html = |(is_html, text): (bool, String)| match is_html {
             true => text,
             false => html::of_text(&text),
@@ -102,10 +139,12 @@ impl Content {
         let mut clean = None;
         if rich.iter().any(|(is_html, _)| *is_html) {
             let whole: String = rich.into_iter().map(as_html).collect();
-            let whole = html::take_pictures(&whole, &mut self.files);
+            let whole = html::replace_pictures(&whole, |source| self.marker(source));
             clean = html::clean(&whole);
             if !has_text {
                 self.text = clean.as_deref().map_or_else(|| html_to_text(&whole), html::to_text);
+            } else if let Some(clean) = clean.as_ref().filter(|_| !self.pictures.is_empty()) {
+                self.prefer_with_pictures(html::to_text(clean));
             }
             if clean.is_none() {
                 self.put_aside("mail.html", whole);
@@ -119,27 +158,85 @@ impl Content {
         self.html = clean.unwrap_or_else(|| html::of_text(self.text.trim_end()));
     }
 
-    fn put_aside(&mut self, name: &str, text: String) {
-        self.notes.push(format!("This mail is too large to be shown whole: see {name}."));
-        self.files.insert(0, Attachment { name: name.to_owned(), content: text.into_bytes() });
+    /// The marker of the picture with this source. One that is written into the HTML becomes a file.
+    fn marker(&mut self, source: &str) -> Option<String> {
+        let (scheme, rest) = source.trim().split_once(':')?;
+        if scheme.eq_ignore_ascii_case("cid") {
+            let decoded = names::percent_decoded(rest);
+            let is_it = |id: &str| id == rest || id.as_bytes().eq_ignore_ascii_case(&decoded);
+            let found = self.pictures.iter().find(|it| it.content_id.as_deref().is_some_and(is_it));
+            return found.map(|picture| picture.marker.clone());
+        }
+        let (kind, data) = source.strip_prefix("data:image/")?.split_once(";base64,")?;
+        let name = Some(format!("picture-{}.{kind}", self.files.len() + 1));
+        let name = name.filter(|name| is_picture(name))?;
+        let file = Attachment { name, content: base64_decode(data.as_bytes())? };
+        Some(self.add_picture(file, None, None).unwrap_or_default())
     }
 
-    fn bound_files(&mut self) {
-        if self.files.len() > FILES_MAX {
-            let more = self.files.drain(FILES_MAX..).count();
-            self.notes.push(format!("{more} more files are only in the mailbox."));
+    /// Takes the HTML's text if only that shows where the pictures stand, unless the plain text says more.
+    fn prefer_with_pictures(&mut self, of_html: String) {
+        let is_missing =
+            |it: &Picture| of_html.contains(&it.marker) && !self.text.contains(&it.marker);
+        if self.pictures.iter().any(is_missing) && letters(&of_html) >= letters(&self.text) {
+            self.text = of_html;
         }
-        self.files.retain_mut(|file| {
-            file.name = file_name(&file.name).unwrap_or_else(|| "file".to_owned());
-            let fits = file.content.len() <= FILE_BYTES_MAX;
-            if !fits {
-                let name = &file.name;
-                self.notes
-                    .push(format!("{name} is larger than 25 MiB and is only in the mailbox."));
-            }
-            fits
-        });
     }
+
+    fn put_aside(&mut self, name: &str, text: String) {
+        let count = self.files.len();
+        self.add(Attachment { name: name.to_owned(), content: text.into_bytes() });
+        if let Some(Attachment { name, .. }) = self.files.get(count) {
+            self.notes.push(format!("This mail is too large to be shown whole: see {name}."));
+            self.files.rotate_right(1);
+        }
+    }
+
+    /// Returns its marker, unless it is beyond a limit.
+    fn add_picture(
+        &mut self,
+        mut file: Attachment,
+        part: Option<usize>,
+        content_id: Option<&str>,
+    ) -> Option<String> {
+        // A bracket would end the marker, and HTML runs blanks together.
+        let name = file.name.replace('[', "(").replace(']', ")");
+        file.name = name.split_whitespace().collect::<Vec<_>>().join(" ");
+        let marker = format!("[image: {}]", self.add(file)?);
+        let content_id = content_id.map(str::to_owned);
+        self.pictures.push(Picture { part, content_id, marker: marker.clone() });
+        Some(marker)
+    }
+
+    /// Returns its name, which no other file has, unless it is beyond a limit.
+    fn add(&mut self, file: Attachment) -> Option<String> {
+        let given = file_name(&file.name).unwrap_or_else(|| "file".to_owned());
+        if file.content.len() > FILE_BYTES_MAX {
+            self.notes.push(format!("{given} is larger than 25 MiB and is only in the mailbox."));
+            return None;
+        }
+        let (stem, ending) = given.split_at(given.rfind('.').unwrap_or(given.len()));
+        let numbered = (2..).map(|number| format!("{stem}-{number}{ending}"));
+        let fits = self.files.len() < FILES_MAX;
+        let is_free = |name: &String| !fits || self.files.iter().all(|file| file.name != *name);
+        let name = [given.clone()].into_iter().chain(numbered).find(is_free)?;
+        self.files.push(Attachment { name: name.clone(), content: file.content });
+        fits.then_some(name)
+    }
+}
+
+fn is_picture(name: &str) -> bool {
+    media_type(name).starts_with("image/")
+}
+
+/// How many letters a text has outside the brackets in which mailers put links and pictures.
+fn letters(text: &str) -> usize {
+    let pieces = text.split_inclusive([']', '>']);
+    let outside = pieces.map(|piece| match piece.ends_with([']', '>']) {
+        true => piece.rsplit_once(['[', '<']).map_or(piece, |(before, _)| before),
+        false => piece,
+    });
+    outside.flat_map(str::chars).filter(|c| c.is_alphabetic()).count()
 }
 
 fn is_blank(bodies: &Bodies) -> bool {
@@ -196,9 +293,8 @@ fn slice<'a>(mail: &'a Message<'_>, from: u32, to: u32) -> &'a [u8] {
 }
 
 fn name_of(mail: &Message<'_>, part: &MessagePart<'_>, id: usize) -> String {
-    let header = charset::mend(slice(mail, part.offset_header, part.offset_body));
-    let header = MessageParser::default().parse_headers(&header);
-    let name = header.as_ref().and_then(|header| header.attachment_name()).and_then(file_name);
+    let name = names::of_header(slice(mail, part.offset_header, part.offset_body));
+    let name = name.as_deref().and_then(file_name);
     if let Some(inner) = part.message() {
         let name = name.or_else(|| file_name(&inner.subject()?.replace(['/', '\\'], "-")));
         return format!("{}.eml", name.as_deref().unwrap_or("mail").trim_end_matches(".eml"));

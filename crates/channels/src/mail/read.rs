@@ -1,10 +1,10 @@
 //! What one mail says, as the inbox takes it. Whatever its bytes are, something is heard.
 
-use mail_parser::{Address, HeaderValue, Message, MessageParser};
+use mail_parser::{HeaderValue, Message, MessageParser};
 use sha2::{Digest, Sha256};
 
+use super::envelope::{Parties, Person, parties};
 use super::machines::{self, Report};
-use super::settings::is_address;
 use super::{Account, charset, hex, html, one_line, parts, quotes};
 use crate::{Delivery, Heard, Incoming};
 
@@ -31,7 +31,7 @@ pub(super) fn read(account: &Account, raw: &[u8], is_cut: bool) -> Heard {
     if header.from().is_none() && header.subject().is_none() && mail.body_text(0).is_none() {
         return unparsed(raw);
     }
-    let mut incoming = envelope(account, &header);
+    let mut incoming = of_header(account, &header);
     let mut content = parts::content(&mail, is_cut);
     let tokens = &account.tokens;
     let sender = header.from().and_then(|from| from.first()?.address()).unwrap_or_default();
@@ -57,9 +57,12 @@ pub(super) fn read(account: &Account, raw: &[u8], is_cut: bool) -> Heard {
     let is_answer = !incoming.references.is_empty()
         || incoming.conversation.is_some()
         || quotes::is_reply(&incoming.subject);
-    incoming.text = match is_answer && !quotes::is_forward(&incoming.subject) {
-        true => quotes::cut(&content.text),
-        false => content.text.trim().to_owned(),
+    if incoming.conversation.is_some() && machines::has_auto_reply_subject(&header) {
+        (incoming.is_automatic, incoming.is_aside) = (true, true);
+    }
+    (incoming.text, incoming.quoted) = match is_answer && !quotes::is_forward(&incoming.subject) {
+        true => quotes::split(&content.text),
+        false => (content.text.trim().to_owned(), String::new()),
     };
     if is_cut {
         content.notes.push("This mail is too large: the rest is only in the mailbox.".to_owned());
@@ -80,7 +83,7 @@ pub(super) fn read(account: &Account, raw: &[u8], is_cut: bool) -> Heard {
 pub(super) fn notice(account: &Account, header: &[u8], number: &str) -> Heard {
     let mended = charset::mend(header);
     let header = MessageParser::default().parse_headers(&mended);
-    let mut incoming = header.map_or_else(of_nobody, |header| envelope(account, &header));
+    let mut incoming = header.map_or_else(of_nobody, |header| of_header(account, &header));
     incoming.id = Some(format!("{MADE_UP}{}", incoming.id.as_deref().unwrap_or(number)));
     incoming.text = format!(
         "[A mail could not be read. It is in the mailbox as number {number}, and follows here if a later try succeeds.]"
@@ -105,16 +108,10 @@ pub(super) fn received(header: &[u8]) -> Option<i64> {
 }
 
 /// What the header says.
-fn envelope(account: &Account, header: &Message<'_>) -> Incoming {
-    let settings = &account.settings;
-    let author = person(header.from()).or_else(|| person(header.sender()));
-    let is_own = author.as_ref().is_some_and(|(address, _)| settings.is_own(address));
-    let reply_to = person(header.reply_to()).filter(|(address, _)| !settings.is_own(address));
-    let (from, name) = match (reply_to, author) {
-        (Some((address, name)), Some((_, author))) if name.is_empty() => (address, author),
-        (Some(person), _) | (None, Some(person)) => person,
-        (None, None) => (NOBODY.to_owned(), String::new()),
-    };
+fn of_header(account: &Account, header: &Message<'_>) -> Incoming {
+    let Parties { customer, is_own, envelope } = parties(&account.settings, header);
+    let Person { address: from, name } =
+        customer.unwrap_or_else(|| Person { address: NOBODY.to_owned(), name: String::new() });
     let mut references = Vec::new();
     for id in ids(header.in_reply_to()).chain(ids(header.references())) {
         if references.len() < REFERENCES_MAX && !references.contains(&id) {
@@ -129,19 +126,12 @@ fn envelope(account: &Account, header: &Message<'_>) -> Incoming {
         conversation: ours.map(|ours| ours.conversation),
         is_automatic: is_aside || is_own || from == NOBODY || machines::is_automatic(header, &from),
         is_aside,
+        envelope: Some(envelope),
         references,
         from,
         name,
         ..Incoming::default()
     }
-}
-
-/// The first that has an address, and the name.
-fn person(list: Option<&Address<'_>>) -> Option<(String, String)> {
-    list?.iter().find_map(|one| {
-        let address = one.address()?.trim().to_lowercase();
-        is_address(&address).then(|| (address, one_line(one.name().unwrap_or_default(), 200)))
-    })
 }
 
 /// A header's ids, the last first.

@@ -4,6 +4,7 @@ use rustls::pki_types::ServerName;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::address::on_wire;
 use super::wire::{self, Server};
 use crate::Secrets;
 use crate::hook::http;
@@ -16,7 +17,8 @@ pub struct Mail {
     pub address: String,
     /// The name that customers see beside the address.
     pub name: String,
-    /// Other addresses of your own that reach this mailbox. Mail from them is never answered automatically.
+    /// Other addresses of your own that reach this mailbox. Mail to one of them is answered from it, and mail from them
+    /// is never answered automatically.
     pub aliases: Vec<String>,
     /// The name to log in with. Empty: the address.
     pub user: String,
@@ -100,7 +102,7 @@ impl Mail {
         let mut problems = Vec::new();
         let aliases = self.aliases.iter().map(|alias| ("aliases", alias));
         for (key, address) in [("address", &self.address)].into_iter().chain(aliases) {
-            if !is_address(address) || !address.is_ascii() {
+            if !on_wire(address).is_some_and(|address| address.is_ascii()) {
                 problems.push(format!("{key}: {address:?} is no address like help@example.org"));
             }
         }
@@ -166,13 +168,25 @@ impl Mail {
         if self.user.is_empty() { &self.address } else { &self.user }
     }
 
-    pub(super) fn is_own(&self, address: &str) -> bool {
-        self.aliases.iter().chain([&self.address]).any(|own| own.eq_ignore_ascii_case(address))
+    /// The same settings, with the domains of the mailbox's addresses in Punycode.
+    pub(super) fn on_wire(&self) -> Self {
+        let convert = |address: &String| on_wire(address).unwrap_or_else(|| address.clone());
+        let aliases = self.aliases.iter().map(convert).collect();
+        Self { address: convert(&self.address), aliases, ..self.clone() }
     }
-}
 
-/// Whether this is one address, which can stand in a header and in a command as it is.
-pub(super) fn is_address(text: &str) -> bool {
-    let is_odd = |c: char| c.is_control() || c.is_whitespace() || "<>,;\"".contains(c);
-    text.len() <= 254 && !text.contains(is_odd) && text.parse::<lettre::Address>().is_ok()
+    pub(super) fn is_own(&self, address: &str) -> bool {
+        self.own(address).is_some()
+    }
+
+    /// The configured alias that this address is. None for the main address.
+    pub(super) fn alias(&self, address: &str) -> Option<&String> {
+        self.own(address).filter(|own| **own != self.address)
+    }
+
+    fn own(&self, address: &str) -> Option<&String> {
+        let address = on_wire(address)?;
+        let mut all = [&self.address].into_iter().chain(&self.aliases);
+        all.find(|own| own.eq_ignore_ascii_case(&address))
+    }
 }

@@ -1,4 +1,5 @@
-//! One try to submit one mail (RFC 6409, RFC 5321), and the truth about it. Never tries again.
+//! One try to submit one mail (RFC 6409, RFC 5321), and the truth about it. It repeats a mail only from the main
+//! address, after the server has refused it from an alias.
 //!
 //! Before the final dot the server certainly does not have the mail. After it, only a reply says.
 
@@ -11,6 +12,7 @@ use base64::engine::general_purpose::STANDARD;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout, timeout_at};
 
+use super::address::readable;
 use super::compose::{Composed, compose};
 use super::wire::{SILENCE_MAX, Wire};
 use super::{Account, Security, one_line};
@@ -35,12 +37,62 @@ pub(super) const TRY_TIMEOUT: Duration = DOT_TIMEOUT.saturating_mul(3);
 /// How long a refused password is not tried again, however many mails wait: providers lock the account.
 const LOGIN_PAUSE: Duration = Duration::from_secs(60);
 
+/// In lower case: how Microsoft 365, Postfix and others refuse a sender after `MAIL` has been accepted.
+const SENDER_REFUSED: &[&str] = &[
+    "5.7.60",
+    "553 5.7.1",
+    "sendas",
+    "send as",
+    "sender",
+    "mail from",
+    "from address",
+    "from header",
+    "not verified",
+];
+
 /// A reply of 4xx or 5xx.
 #[derive(Debug, thiserror::Error)]
 #[error("{said}")]
 struct Refusal {
     is_final: bool,
+    /// The mail might be taken from another address.
+    is_about_sender: bool,
     said: String,
+}
+
+impl Refusal {
+    fn for_good(said: String) -> Self {
+        Self { is_final: true, is_about_sender: false, said }
+    }
+}
+
+/// What the submissions of one try share.
+struct Try<'a> {
+    mail: Composed,
+    /// Awaited before the first final dot. A second one follows only a refusal, so one permit covers both.
+    permit: Option<Later<'a, Result<()>>>,
+    dot_by: Instant,
+    end_by: Instant,
+}
+
+/// Why a submission has failed.
+struct Failure {
+    sent: Sent,
+    /// The server's words, if it has refused the sender for good.
+    sender_refused: Option<String>,
+}
+
+impl Failure {
+    fn new(account: &Account, error: &anyhow::Error, without_reply: fn(String) -> Sent) -> Self {
+        let (why, refusal) = (described(account, error), error.downcast_ref::<Refusal>());
+        let sent = match refusal {
+            Some(Refusal { is_final: true, .. }) => Sent::Refused(why),
+            Some(Refusal { is_final: false, .. }) => Sent::Later(why),
+            None => without_reply(why),
+        };
+        let of_sender = refusal.filter(|it| it.is_final && it.is_about_sender);
+        Self { sent, sender_refused: of_sender.map(|it| it.said.clone()) }
+    }
 }
 
 /// What the mails of one mailbox share.
@@ -77,33 +129,61 @@ impl Sender {
         if let Some((_, why)) = refused.filter(|(at, _)| at.elapsed() < LOGIN_PAUSE) {
             return Sent::Later(described(account, &anyhow::Error::msg(why)));
         }
+        let (main, alias) = (&account.settings.address, mail.alias.clone());
+        let mut attempt = Try { mail, permit: Some(permit), dot_by, end_by };
+        let mut result = self.submit(account, &mut attempt, alias.as_ref().unwrap_or(main)).await;
+        if let (Some(alias), Err(Failure { sender_refused: Some(said), .. })) = (alias, &result) {
+            let [main, alias] = [main, &alias].map(|address| shown(address));
+            attempt.mail.changes.push(format!(
+                "Sent from {main}, because the mail server does not allow sending from {alias} ({said})."
+            ));
+            result = self.submit(account, &mut attempt, &account.settings.address).await;
+        }
+        let Composed { id, changes, .. } = attempt.mail;
+        match result.map(|refused| [changes, refused].concat()) {
+            Ok(changes) if changes.is_empty() => Sent::Accepted(vec![id]),
+            Ok(changes) => Sent::Altered(vec![id], changes.join(" ")),
+            Err(failure) => failure.sent,
+        }
+    }
+
+    /// Submits the mail on a connection of its own. Returns a sentence for each copy that was refused.
+    async fn submit(
+        &self,
+        account: &Account,
+        attempt: &mut Try<'_>,
+        from: &str,
+    ) -> Result<Vec<String>, Failure> {
+        let (dot_by, end_by) = (attempt.dot_by, attempt.end_by);
         // What fails before a mail is named is the account's problem, so the mail waits until that is fixed.
         let opening = self.open(account, SILENCE_MAX, COMMAND_TIMEOUT);
-        let (mut wire, offers) = match by(dot_by, opening).await {
-            Ok(opened) => opened,
-            Err(error) => return Sent::Later(described(account, &error)),
-        };
+        let (mut wire, offers) = by(dot_by, opening).await.map_err(|error| Failure {
+            sent: Sent::Later(described(account, &error)),
+            sender_refused: None,
+        })?;
+        let (mail, permit) = (&attempt.mail, &mut attempt.permit);
         let offering = async {
-            offer(&mut wire, account, &offers, &mail).await?;
-            permit.await.context("the cluster did not confirm this try")
+            let refused = offer(&mut wire, account, &offers, mail, from).await?;
+            if let Some(permit) = permit.take() {
+                permit.await.context("the cluster did not confirm this try")?;
+            }
+            Ok(refused)
         };
-        if let Err(error) = by(dot_by, offering).await {
-            return failure(account, &error, Sent::Later);
-        }
+        let refused = by(dot_by, offering).await;
+        let refused = refused.map_err(|error| Failure::new(account, &error, Sent::Later))?;
         wire.timeout = DOT_TIMEOUT;
-        if let Err(error) = by(end_by, ask(&mut wire, ".", '2')).await {
-            return failure(account, &error, Sent::Unknown);
-        }
+        let ended = by(end_by, ask(&mut wire, ".", '2')).await;
+        ended.map_err(|error| Failure::new(account, &error, Sent::Unknown))?;
         // The mail has gone, whatever comes of the farewell.
         let farewell = end_by.min(Instant::now() + Duration::from_millis(500));
         let _ = by(farewell, ask(&mut wire, "QUIT", '2')).await;
-        Sent::Accepted(vec![mail.id])
+        Ok(refused)
     }
 
     /// Logs in and names the sender, and sends no mail. The server has so long to connect and to greet.
     pub(super) async fn check(&self, account: &Account, greeting: Duration) -> Result<()> {
         let (mut wire, _) = self.open(account, greeting, greeting).await?;
-        let named = name_sender(&mut wire, account, "").await;
+        let named = name_sender(&mut wire, &account.settings.address, "").await;
         let refused = "the sender is refused (check that `user` may send as `address`)";
         named.context(refused)?;
         // Postfix refuses a sender only at RCPT (`smtpd_delay_reject`). A refusal of the recipient says nothing.
@@ -143,7 +223,7 @@ impl Sender {
         if account.settings.smtp_login
             && let Err(error) = login(&mut wire, account, &offers).await
         {
-            let Refusal { is_final, said } = error.downcast()?;
+            let Refusal { is_final, said, .. } = error.downcast()?;
             let advice = if is_final { account.login_advice() } else { "for now" };
             let why =
                 format!("the login is refused: {} ({advice})", account.without_password(&said));
@@ -171,42 +251,65 @@ fn described(account: &Account, error: &anyhow::Error) -> String {
     format!("{}: {error:#}", account.settings.smtp())
 }
 
-fn failure(account: &Account, error: &anyhow::Error, without_reply: fn(String) -> Sent) -> Sent {
-    let why = described(account, error);
-    match error.downcast_ref() {
-        Some(Refusal { is_final: true, .. }) => Sent::Refused(why),
-        Some(Refusal { is_final: false, .. }) => Sent::Later(why),
-        None => without_reply(why),
-    }
+fn shown(address: &str) -> String {
+    readable(address).unwrap_or_else(|| address.to_owned())
 }
 
-/// Sends all of a mail but the final dot.
+/// Sends all of a mail but the final dot. Returns a sentence for each copy that was refused.
 async fn offer(
     wire: &mut Wire,
     account: &Account,
     offers: &[String],
     mail: &Composed,
-) -> Result<()> {
+    from: &str,
+) -> Result<Vec<String>> {
+    let has_utf8 = offered(offers, "SMTPUTF8").is_some();
+    let head = mail.head(&account.settings, from, has_utf8)?;
+    let copies = || mail.cc.iter().chain(&mail.bcc);
     let mut parameters = String::new();
     if offered(offers, "SIZE").is_some() {
-        parameters += &format!(" SIZE={}", mail.data.len());
+        parameters += &format!(" SIZE={}", head.len() + mail.rest.len());
     }
-    if !mail.to.is_ascii() {
-        let said = "it takes only addresses in ASCII".to_owned();
-        offered(offers, "SMTPUTF8").ok_or(Refusal { is_final: true, said })?;
+    if has_utf8 && !(mail.to.is_ascii() && copies().all(|copy| copy.is_ascii())) {
         parameters += " SMTPUTF8";
     }
-    name_sender(wire, account, &parameters).await?;
-    ask(wire, &format!("RCPT TO:<{}>", mail.to), '2').await?;
+    name_sender(wire, from, &parameters).await?;
+    name_recipient(wire, &mail.to, has_utf8).await?;
+    let (mut refused, is_alias) = (Vec::new(), from != account.settings.address);
+    for copy in copies() {
+        let Err(error) = name_recipient(wire, copy, has_utf8).await else { continue };
+        // "Too many recipients" is temporary by its code, but no later try would have fewer.
+        let is_lost = |it: &&Refusal| it.is_final || it.said.contains("4.5.3");
+        match error.downcast_ref::<Refusal>().filter(is_lost) {
+            Some(Refusal { is_about_sender, said, .. }) if !(is_alias && *is_about_sender) => {
+                refused
+                    .push(format!("The mail server refused the copy to {} ({said}).", shown(copy)));
+            }
+            _ => return Err(error.context(format!("the copy to {}", shown(copy)))),
+        }
+    }
     wire.timeout = DATA_TIMEOUT;
     ask(wire, "DATA", '3').await?;
     wire.timeout = BLOCK_TIMEOUT;
-    wire.write(&mail.data).await
+    wire.write(head.as_bytes()).await?;
+    wire.write(&mail.rest).await?;
+    Ok(refused)
 }
 
-async fn name_sender(wire: &mut Wire, account: &Account, parameters: &str) -> Result<()> {
-    let command = format!("MAIL FROM:<{}>{parameters}", account.settings.address);
-    ask(wire, &command, '2').await.map(drop)
+async fn name_sender(wire: &mut Wire, from: &str, parameters: &str) -> Result<()> {
+    let mut named = ask(wire, &format!("MAIL FROM:<{from}>{parameters}"), '2').await;
+    if let Some(refusal) = named.as_mut().err().and_then(|error| error.downcast_mut::<Refusal>()) {
+        // 552 is about the size (RFC 1870 §6.1).
+        refusal.is_about_sender = !refusal.said.starts_with("552");
+    }
+    named.map(drop)
+}
+
+async fn name_recipient(wire: &mut Wire, address: &str, has_utf8: bool) -> Result<()> {
+    if !has_utf8 && !address.is_ascii() {
+        bail!(Refusal::for_good("it takes only addresses in ASCII".to_owned()));
+    }
+    ask(wire, &format!("RCPT TO:<{address}>"), '2').await.map(drop)
 }
 
 async fn login(wire: &mut Wire, account: &Account, offers: &[String]) -> Result<()> {
@@ -216,7 +319,7 @@ async fn login(wire: &mut Wire, account: &Account, offers: &[String]) -> Result<
         let line = account.xoauth2().await?;
         ask(wire, "AUTH XOAUTH2", '3').await?;
         // Some refuse a token with another challenge, which is no reply of 4xx or 5xx.
-        let refused = |error: anyhow::Error| Refusal { is_final: true, said: error.to_string() };
+        let refused = |error: anyhow::Error| Refusal::for_good(error.to_string());
         return Ok(ask(wire, &line, '2').await.map(drop).map_err(refused)?);
     }
     let last = if ways.contains(&"PLAIN") {
@@ -265,8 +368,10 @@ async fn reply(wire: &mut Wire, expected: char) -> Result<Vec<String>> {
         }
         let said = one_line(&format!("{code} {}", lines.join(" ")), 500);
         ensure!(code.starts_with(['4', '5']), "it answers out of turn: {said}");
+        let lower = said.to_lowercase();
+        let is_about_sender = SENDER_REFUSED.iter().any(|mark| lower.contains(mark));
         // 530 asks for a login or for TLS (RFC 4954 §6, RFC 3207 §4), which is not this mail's fault.
-        bail!(Refusal { is_final: code.starts_with('5') && code != "530", said });
+        bail!(Refusal { is_final: code.starts_with('5') && code != "530", is_about_sender, said });
     }
 }
 

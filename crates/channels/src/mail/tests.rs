@@ -1,6 +1,9 @@
 //! Mails of each kind, written for these tests, and what is heard of them.
 
 mod bodies;
+mod envelopes;
+mod history;
+mod outgoing;
 mod threads;
 
 use base64::Engine;
@@ -12,7 +15,8 @@ use crate::{Heard, Incoming, Secrets};
 const HEAD: &str = "From: Ana <ana@example.com>\nMessage-ID: <1@example.com>\n";
 
 fn account() -> Account {
-    let settings = Mail { address: "help@example.org".to_owned(), ..Mail::default() };
+    let aliases = ["Billing@example.org", "help@bücher.example"].map(str::to_owned).to_vec();
+    let settings = Mail { address: "help@example.org".to_owned(), aliases, ..Mail::default() };
     Account::new(&settings, &Secrets::default(), b"key")
 }
 

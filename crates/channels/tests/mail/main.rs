@@ -4,6 +4,7 @@
 #![cfg(test)]
 
 mod checks;
+mod copies;
 mod dovecot;
 mod kept;
 mod oauth;

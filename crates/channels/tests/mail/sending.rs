@@ -15,7 +15,7 @@ use crate::proxy::{self, Step};
 use crate::sink::Sink;
 use crate::{open, secret};
 
-fn to(address: &str) -> Outgoing {
+pub(crate) fn to(address: &str) -> Outgoing {
     Outgoing {
         delivery: "12-3".to_owned(),
         conversation: 7,
@@ -26,9 +26,22 @@ fn to(address: &str) -> Outgoing {
     }
 }
 
-fn accepted(sent: Sent) -> String {
+pub(crate) fn accepted(sent: Sent) -> String {
     let Sent::Accepted(mut ids) = sent else { panic!("{sent:?}") };
     ids.remove(0)
+}
+
+/// A mailbox that sends straight to the sink.
+pub(crate) fn relay(sink: &Sink) -> Mail {
+    Mail {
+        address: "help@example.org".to_owned(),
+        imap_host: "127.0.0.1".to_owned(),
+        smtp_host: "127.0.0.1".to_owned(),
+        smtp_port: sink.port,
+        smtp_security: Security::Plain,
+        smtp_login: false,
+        ..Mail::default()
+    }
 }
 
 #[tokio::test]
@@ -149,15 +162,7 @@ async fn mails_wait_for_the_right_password_and_do_not_each_try_the_wrong_one() {
 #[tokio::test]
 async fn the_final_dot_needs_a_permit_and_only_silence_after_it_is_unknown() {
     let sink = Sink::start().await;
-    let adapter = open(&Mail {
-        address: "help@example.org".to_owned(),
-        imap_host: "127.0.0.1".to_owned(),
-        smtp_host: "127.0.0.1".to_owned(),
-        smtp_port: sink.port,
-        smtp_security: Security::Plain,
-        smtp_login: false,
-        ..Mail::default()
-    });
+    let adapter = open(&relay(&sink));
     assert_eq!(adapter.send_timeout(), Duration::from_secs(1800));
     let (limit, mail) = (Duration::from_secs(3), to("slow@example.com"));
     let sent = tokio::join!(

@@ -1,5 +1,6 @@
 //! Where Dovecot relays to: keeps each mail, refuses those for `full@`, `gone@` and `spam@`, hangs up after the
-//! first copy of one for `mute@` and after each for `deaf@`, and takes 35 s to accept one for `slow@`.
+//! first copy of one for `mute@` and after each for `deaf@`, and takes 35 s to accept one for `slow@`. It refuses the
+//! senders `at-mail@`, `at-rcpt@` and `at-dot@` at those steps.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
@@ -9,8 +10,11 @@ use tokio::net::{TcpListener, TcpStream};
 
 pub(crate) struct Sink {
     pub port: u16,
-    mails: Arc<Mutex<Vec<String>>>,
+    mails: Arc<Mutex<Vec<Taken>>>,
 }
+
+/// A mail's sender and accepted recipients, and the mail.
+type Taken = (Vec<String>, String);
 
 impl Sink {
     pub(crate) async fn start() -> Self {
@@ -26,21 +30,33 @@ impl Sink {
     }
 
     pub(crate) fn mails(&self) -> Vec<String> {
-        self.mails.lock().unwrap().clone()
+        self.mails.lock().unwrap().iter().map(|(_, mail)| mail.clone()).collect()
+    }
+
+    /// The sender and the recipients of the last mail.
+    pub(crate) fn envelope(&self) -> Vec<String> {
+        self.mails.lock().unwrap().last().unwrap().0.clone()
     }
 }
 
 async fn talk(
     stream: TcpStream,
-    mails: Arc<Mutex<Vec<String>>>,
+    mails: Arc<Mutex<Vec<Taken>>>,
     muted: Arc<Mutex<BTreeSet<String>>>,
 ) -> Option<()> {
     let (from, mut to) = stream.into_split();
     let mut lines = BufReader::new(from).lines();
     let mut reply = "220 sink";
+    let mut envelope: Vec<String> = Vec::new();
     loop {
         to.write_all(format!("{reply}\r\n").as_bytes()).await.ok()?;
-        reply = match &*lines.next_line().await.ok()?? {
+        let command = lines.next_line().await.ok()??;
+        let is_from = |user: &str| envelope.first().is_some_and(|from| from.starts_with(user));
+        reply = match &*command {
+            "MAIL FROM:<at-mail@example.org>" => "501 not yours",
+            _ if command.starts_with("RCPT") && is_from("at-rcpt@") => {
+                "553 5.7.1 not owned by user"
+            }
             "RCPT TO:<full@example.com>" => "452 4.2.2 mailbox full",
             "RCPT TO:<gone@example.com>" => "550 5.1.1 no such user",
             "RCPT TO:<boss@example.org>" => "553 5.7.1 Sender address rejected: not owned by user",
@@ -54,13 +70,15 @@ async fn talk(
                 }
                 if mail.contains("To: spam@") {
                     "554 5.7.1 looks like spam"
+                } else if is_from("at-dot@") {
+                    "550 5.7.60 SMTP; Client does not have permissions"
                 } else {
                     let id = mail.lines().find(|line| line.starts_with("Message-ID:"));
                     let is_new = |id: &str| muted.lock().unwrap().insert(id.to_owned());
                     let is_mute = mail.contains("To: mute@") && id.is_some_and(is_new)
                         || mail.contains("To: deaf@");
                     let is_slow = mail.contains("To: slow@");
-                    mails.lock().unwrap().push(mail);
+                    mails.lock().unwrap().push((std::mem::take(&mut envelope), mail));
                     if is_mute {
                         return None;
                     }
@@ -70,7 +88,10 @@ async fn talk(
                     "250 2.0.0 queued"
                 }
             }
-            _ => "250 ok",
+            _ => {
+                envelope.extend(command.split(['<', '>']).nth(1).map(str::to_owned));
+                "250 ok"
+            }
         };
     }
 }

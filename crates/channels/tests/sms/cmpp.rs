@@ -241,7 +241,7 @@ async fn no_fate_is_a_lie_and_no_part_comes_twice_when_the_gateway_misbehaves() 
         match fate {
             Sent::Accepted(said) => assert_eq!((said, said.len()), (&ids, total(message))),
             Sent::Refused(_) | Sent::Later(_) => assert!(ids.is_empty()),
-            Sent::Unknown(_) => (),
+            Sent::Unknown(_) | Sent::Altered(..) => (),
         }
     }
     assert!(fates.iter().any(|fate| matches!(fate, Sent::Accepted(_))));

@@ -71,7 +71,55 @@ fn pictures_and_attached_mails_become_files() {
         ("a.pdf", b"PDF"),
         ("picture-4.gif", b"GIF"),
     ];
-    assert_eq!((&*mail.text, files(&mail)), ("See", expected.to_vec()));
+    assert_eq!(
+        (&*mail.text, files(&mail)),
+        ("See[image: file-3.png][image: picture-4.gif]", expected.to_vec())
+    );
+}
+
+#[test]
+fn a_marker_with_the_unique_name_stands_where_a_picture_stood() {
+    let picture = |id: &str| encoded(&format!("image/png; name=a.png\nContent-ID: <{id}>"), b"PNG");
+    let html = "Content-Type: text/html\n\n<p>Front</p><IMG alt='a > b' SRC='cid:one%40x'>\
+        <p><a href=https://example.com/b>Back</a></p><blockquote><img src=\"cid:two\"></blockquote>";
+    let with = |plain: &str| {
+        let both = multipart("alternative", &[&format!("\n{plain}"), html]);
+        let body = multipart("related", &[&both, &picture("one@x"), &picture("two")]);
+        let mail = message(&format!("{HEAD}Subject: Re: Lamp\n{body}"));
+        assert_eq!(files(&mail), [("a.png", &b"PNG"[..]), ("a-2.png", b"PNG")]);
+        [mail.text, mail.quoted]
+    };
+    let placed = ["Front\n[image: a.png]\nBack <https://example.com/b>", "> [image: a-2.png]"];
+    for plain in ["", "Front\nBack", "Front\n[image: a.png]\nBack\n> [image: a.png]"] {
+        assert_eq!(with(plain), placed, "{plain}");
+    }
+    let outlook = with("Front [cid:one@x] Back [cid:two]");
+    assert_eq!(outlook, ["Front [image: a.png] Back [image: a-2.png]", ""]);
+    assert_eq!(with("Words that the HTML lacks"), ["Words that the HTML lacks", ""]);
+    let apple = multipart("mixed", &["\nAbove", &picture("p"), "\nBelow", &picture("q")]);
+    assert_eq!(message(&format!("{HEAD}{apple}")).text, "Above\n[image: a.png]\nBelow");
+}
+
+#[test]
+fn file_names_are_read_in_every_encoding() {
+    let name = |parameters: &[u8]| {
+        let head = format!("{HEAD}Content-Type: application/pdf\nContent-Disposition: attachment;");
+        of_bytes(&[head.as_bytes(), parameters, b"\n\nPDF"].concat()).files.remove(0).name
+    };
+    for parameters in [
+        "filename*=UTF-8''%E5%8F%91%E7%A5%A8%201.pdf",
+        "filename=\"__ 1.pdf\"; filename*=utf-8'zh'%E5%8F%91%E7%A5%A8%201.pdf",
+        "\n filename*1*=%91%E7%A5%A8;\n filename*0*=utf-8''%E5%8F;\n filename*2=\" 1.pdf\"",
+        "filename*0*=gb2312''%B7%A2%C6; filename*1*=%B1%201.pdf",
+        "filename=\"=?utf-8?B?5Y+R56Wo?= 1.pdf\"",
+        "filename=\"=?GBK?Q?=B7=A2=C6?=\n =?GBK?Q?=B1_1.pdf?=\"",
+        "filename*0=\"=?utf-8?Q?=E5=8F=91\"; filename*1=\"=E7=A5=A8_1.pdf?=\"",
+        "FileName=\"C:\\scans\\发票 1.pdf\"; size=3",
+    ] {
+        assert_eq!(name(parameters.as_bytes()), "发票 1.pdf", "{parameters}");
+    }
+    assert_eq!(name(&gb("filename=\"发票 1.pdf\"")), "发票 1.pdf");
+    assert_eq!(name(br#"filename="a; \"b\" 5%.pdf""#), "a; \"b\" 5%.pdf");
 }
 
 fn winmail() -> Vec<u8> {
@@ -140,7 +188,7 @@ fn mutated_mails_are_all_heard() {
     let id = account().tokens.sign(7, "1-2").id;
     let answer = format!(
         "{HEAD}In-Reply-To: <{id}>\nSubject: =?utf-8?Q?Re:_=E7=81=AF?=\nContent-Type: text/html\n\n\
-         <p>好</p>在 2026 10:00 a@b 写道：<blockquote><pre>a\nb</pre></blockquote>"
+         <p>好<img src='cid:a'><a href=http://x>图</a></p>在 2026 10:00 a@b 写道：<blockquote><pre>a\nb</pre></blockquote>"
     );
     let bounce = threads::report("failed", &format!("\nMessage-ID: <{id}>"));
     let seeds = [chinese().into_bytes(), answer.into_bytes(), bounce.into_bytes(), winmail()];

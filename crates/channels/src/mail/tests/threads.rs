@@ -1,8 +1,8 @@
-//! Senders, threads, quotes, auto-replies and bounces.
+//! Senders, threads, auto-replies and bounces.
 
 use super::*;
-use crate::Delivery;
 use crate::mail::token::Tokens;
+use crate::{Delivery, Envelope};
 
 #[test]
 fn a_plain_mail_is_heard_whole() {
@@ -14,6 +14,7 @@ fn a_plain_mail_is_heard_whole() {
         name: "Ana B.".to_owned(),
         subject: "Lamp".to_owned(),
         text: "It shows\n> E4 <off>".to_owned(),
+        envelope: Some(Envelope::default()),
         html: Some("<div>It shows<br>&gt; E4 &lt;off&gt;</div>".to_owned()),
         ..Incoming::default()
     };
@@ -57,61 +58,8 @@ fn the_nearest_signed_id_or_the_marker_names_the_conversation() {
 }
 
 #[test]
-fn quotes_are_cut_from_the_text_and_stay_in_the_html() {
-    for quote in [
-        "On Mon, 2 Mar 2026 at 10:00, Help <help@example.org> wrote:\n\n> OLD\n>\n",
-        "On Mon, Mar 2, 2026 at 10:00 AM The Help Desk <\nhelp@example.org> wrote:\n\n> OLD\n",
-        "Help <help@example.org> 于2026年3月2日周一 10:00写道：\n\n> OLD\n",
-        "> On 2 Mar 2026, at 10:00, Help <help@example.org> wrote:\n> \n> OLD\n",
-        "________________________________\nFrom: Help\nSent: Monday\nTo: Ana\nSubject: Lamp\n\nOLD",
-        "-----Original Message-----\nFrom: Help\n\nOLD",
-        "------------------&nbsp;原始邮件&nbsp;------------------\n发件人: Help\n\nOLD",
-        "发件人： Help\n发送时间： 2026-03-02 10:00\n收件人： Ana\n主题： 灯\nOLD",
-        "在 2026-03-02 10:00:00，\"Help\" <help@example.org> 写道：\nOLD",
-        "---- 回复的原邮件 ----\n| 发件人 | Help |\nOLD",
-    ] {
-        let mail = message(&format!("{HEAD}Subject: Re: Lamp\n\n好的\nThanks\n\n{quote}"));
-        assert_eq!(mail.text, "好的\nThanks", "{quote}");
-        assert!(mail.html.unwrap().contains("OLD"));
-    }
-}
-
-#[test]
-fn quotes_are_cut_from_mails_that_have_only_html() {
-    for quote in [
-        "<div class=gmail_quote><div>On 2 Mar 2026 Help wrote:<br></div><blockquote>OLD<p>OLD",
-        "<blockquote type=cite><div>On 2 Mar 2026, Help wrote:</div><div>OLD</div></blockquote>",
-        "<hr><div><b>From:</b> Help<br><b>Sent:</b> Monday<br><b>Subject:</b> Lamp</div><p>OLD",
-        "<div>------------------&nbsp;原始邮件&nbsp;------------------</div><div>OLD</div>",
-    ] {
-        let body = format!("Content-Type: text/html\n\n<div>A &amp;\n B</div><div>C</div>{quote}");
-        assert_eq!(
-            message(&format!("{HEAD}Subject: 回复：灯\n{body}")).text,
-            "A & B\nC",
-            "{quote}"
-        );
-    }
-}
-
-#[test]
-fn words_between_quotes_and_forwarded_mails_are_kept() {
-    let text = |subject: &str, body: &str| {
-        message(&format!("{HEAD}In-Reply-To: <a@x>\nSubject: {subject}\n\n{body}")).text
-    };
-    assert_eq!(text("Re: A", "Help wrote:\n> Colour?\nRed\n> Size?\nSmall"), "Red\nSmall");
-    for (subject, whole) in [
-        ("FW: A", "See\nFrom: Bo\nSent: Monday\nSubject: A\nOLD"),
-        ("Re: A", "See\n---- Forwarded message ----\nFrom: Bo\nDate: Monday\nSubject: A\nOLD"),
-        ("Re: A", "My ticket:\nFrom: Beijing\nTo: Xi'an\nDate: Monday"),
-        ("Re: A", "The shop wrote:\nit is broken"),
-        ("Re: A", "> only a quote"),
-    ] {
-        assert_eq!(text(subject, whole), whole);
-    }
-}
-
-#[test]
 fn machines_are_marked_and_never_dropped() {
+    let exchange = "X-Auto-Response-Suppress: All\nX-MS-Exchange-Inbox-Rules-Loop: a@example.com";
     for (header, expected) in [
         ("Auto-Submitted: no", (false, false)),
         ("Subject: Out of office hours, who answers?", (false, false)),
@@ -122,7 +70,15 @@ fn machines_are_marked_and_never_dropped() {
         ("X-Auto-Response-Suppress: All", (true, false)),
         ("Reply-To: no-reply@example.com", (true, false)),
         ("auto-submitted: Auto-Replied (vacation)", (true, true)),
-        ("Subject: 自动回复：灯", (true, true)),
+        ("Subject: 自动回复：灯", (false, false)),
+        ("Subject: Out of office: stop my paper until June", (false, false)),
+        ("Auto-Submitted: auto-generated\nSubject: Out of office: from a form", (true, false)),
+        ("X-Autoreply: yes\nSubject: Poissa", (true, true)),
+        ("X-Autoreply: no", (false, false)),
+        ("Precedence: auto_reply", (true, true)),
+        (exchange, (true, true)),
+        (&format!("{exchange}\nSubject: FW: Lamp"), (true, false)),
+        (&format!("{exchange}\nResent-From: bo@example.org"), (true, false)),
         ("Return-Path: <>\nSubject: Automatic reply: Payment failed", (true, true)),
     ] {
         let mail = message(&format!("{HEAD}{header}\n\nWords"));
@@ -131,6 +87,41 @@ fn machines_are_marked_and_never_dropped() {
     }
     let own = message("From: HELP@example.org\nReply-To: ana@example.com\n\nForm");
     assert_eq!((&*own.from, own.is_automatic), ("ana@example.com", true));
+}
+
+#[test]
+fn the_subject_of_an_auto_reply_counts_on_an_answer_to_our_mail() {
+    let ours = account().tokens.sign(7, "1-1").id;
+    for (subject, is_aside) in [
+        ("Réponse automatique\u{a0}: Lampe", true),
+        ("Automatische Antwort: Lampe", true),
+        ("自动回复：灯", true),
+        ("Out of office: Lamp\nAuto-Submitted: auto-generated", true),
+        ("Out of office: please deliver in June", false),
+        ("Re: Automatic reply: Lamp", false),
+    ] {
+        let to = |id: &str| message(&format!("{HEAD}In-Reply-To: <{id}>\nSubject: {subject}\n\nA"));
+        assert_eq!([to(&ours).is_aside, to("other@x").is_aside], [is_aside, false], "{subject}");
+    }
+}
+
+#[test]
+fn a_bounce_names_the_recipients_that_failed() {
+    let id = account().tokens.sign(7, "1-2").id;
+    let failed = |detail: &str| Heard::Receipt {
+        id: id.clone(),
+        delivery: Delivery::Failed,
+        detail: detail.to_owned(),
+    };
+    let recipients = "delayed\nFinal-Recipient: rfc822; ana@example.com\nDiagnostic-Code: smtp; 451 busy\n\n\
+        Original-Recipient: rfc822;Bo@example.com\nFinal-Recipient: rfc822; b@example.net\nAction: failed\nStatus: 5.2.2\n\n\
+        Final-Recipient: rfc822; <cy@xn--bcher-kva.example>\nAction: failed";
+    let bounce = report(recipients, &format!("\nMessage-ID: <{id}>"));
+    assert_eq!(hear(&bounce), failed("bo@example.com, cy@bücher.example: 5.2.2; 550 no such user"));
+    let head = format!("From: Mailer-Daemon@x.org\nIn-Reply-To: <{id}>\n");
+    let exim = format!("{head}X-Failed-Recipients: bo@example.com\n\nGone");
+    assert_eq!(hear(&exim), failed("bo@example.com: Gone"));
+    assert!(message(&format!("{head}Subject: Status\n\nTHIS IS A WARNING ONLY.")).is_aside);
 }
 
 pub(super) fn report(action: &str, returned: &str) -> String {
