@@ -3,6 +3,9 @@
 //!
 //! With `TANDEM_PAIRS`, a file of `question, question, 0 or 1` with tabs such as the BQ corpus's `dev.tsv`, it measures
 //! instead how often the bot offers the right topic for questions that it has not seen.
+//!
+//! With `TANDEM_QUESTIONS`, a file of `articles, language, right keys or -, question` with tabs, it measures the bot's
+//! first reaction with the sample articles. `knowledge/held-out.tsv` is for reporting only: tune on `knowledge/tuning.tsv`.
 
 #![allow(clippy::print_stdout, reason = "a benchmark reports on standard output")]
 #![allow(clippy::unwrap_used, reason = "a benchmark that cannot run should end")]
@@ -37,9 +40,11 @@ fn main() {
         format!("[sip]\nudp = ['127.0.23.4:5060']\ntcp = []\n[http]\nlisten = '{HTTP}'\n{admin}");
     std::fs::write(&file, own).unwrap();
     std::fs::create_dir(file.with_file_name("flows")).unwrap();
-    match std::env::var("TANDEM_PAIRS") {
-        Ok(pairs) => unseen(&file, &topics(&std::fs::read_to_string(pairs).unwrap())),
-        Err(_) => at_size(&file),
+    let read = |name| std::env::var(name).map(|path| std::fs::read_to_string(path).unwrap());
+    match (read("TANDEM_PAIRS"), read("TANDEM_QUESTIONS")) {
+        (Ok(pairs), _) => unseen(&file, &topics(&pairs)),
+        (_, Ok(questions)) => first_reactions(&file, &questions),
+        _ => at_size(&file),
     }
 }
 
@@ -172,4 +177,42 @@ fn unseen(file: &Path, topics: &[Vec<&str>]) {
         topics.len()
     );
     println!("sure of {sure}, of which {sure_and_right} have the label");
+}
+
+/// A reaction is useful if it is the right answer, an offer with the right article, or nothing when none is right.
+fn first_reactions(file: &Path, questions: &str) {
+    let mut counts: BTreeMap<String, [u32; 2]> = BTreeMap::new();
+    for (name, articles) in [
+        ("etc", include_str!("../config/solutions/etc/articles.json")),
+        ("hotline", include_str!("../config/solutions/hotline/articles.json")),
+        ("demo", include_str!("../config/demo/articles.json")),
+    ] {
+        let node = Node::start(file, HTTP);
+        let admin = Person::at(node.http, "admin");
+        let sampled = admin.posts("knowledge/samples", &serde_json::from_str(articles).unwrap());
+        publishes(&admin, std::iter::empty());
+        for line in questions.lines().filter_map(|line| line.strip_prefix(name)) {
+            let [_, language, keys, question] = line.split('\t').collect::<Vec<_>>()[..] else {
+                panic!("four columns are needed: {line}");
+            };
+            let offered =
+                asks(&admin, &format!("knowledge/candidates?language={language}&"), question);
+            let is_right = |of: &Value| {
+                keys.split(',').any(|key| sampled["numbers"][key][language] == of["article"])
+            };
+            let (offered, is_sure) = (offered.as_array().unwrap(), offered[0]["is_sure"] == true);
+            let (kind, is_useful) = match (keys, is_sure) {
+                (_, true) => ("direct answers", is_right(&offered[0])),
+                ("-", false) => ("not covered", offered.is_empty()),
+                (_, false) => ("covered, no direct answer", offered.iter().any(is_right)),
+            };
+            for group in ["all", language, kind] {
+                let [useful, all] = counts.entry(group.to_owned()).or_default();
+                (*useful, *all) = (*useful + u32::from(is_useful), *all + 1);
+            }
+        }
+    }
+    for (group, [useful, all]) in counts {
+        println!("{group}: {useful} of {all} useful");
+    }
 }

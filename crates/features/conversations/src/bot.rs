@@ -1,13 +1,16 @@
-//! The step `bot`: a question, three candidates and a person; then the article as it is published, and whether it helped.
+//! The step `bot`: it answers a question with an article, or offers up to three and a person, and asks whether that helped.
 //!
 //! It has no words of its own but those here. Which articles are near is a node's to find, whose index may differ from
 //! another's; whether one may be said, and what it says, is read from the records at the moment of saying.
+
+pub(super) mod intent;
 
 use serde::{Deserialize, Serialize};
 use tandem_knowledge::bot::{self, BotOutcome, Candidate};
 use tandem_store::Failure;
 use tandem_store::words::squeezed;
 
+use self::intent::Intent;
 use super::conversation::MessageChoice;
 use super::delivery::OutboxTask;
 use super::flow::FlowRun;
@@ -23,6 +26,14 @@ type Words = [&'static str; 2];
 
 const ASK: Words = ["What would you like to know?", "请问您想了解什么？"];
 const WHICH: Words = ["Do you mean one of these?", "您想问的是不是："];
+const UNKNOWN: Words = [
+    "I don't know the answer to that. You can ask in other words, or ask for a person.",
+    "抱歉，这个问题我还不会回答。您可以换一种说法，或者转人工。",
+];
+const REPHRASE: Words = ["Could you say it in other words?", "请换一种说法。"];
+pub(super) const WELCOME: Words = ["You're welcome.", "不客气。"];
+pub(super) const GOODBYE: Words = ["Goodbye.", "再见。"];
+/// [`UNKNOWN`] in version 4.
 const NOTHING: Words = [
     "I found nothing on that. Could you say it in other words?",
     "没有找到相关内容，请换一种说法。",
@@ -32,7 +43,7 @@ const YES: Words = ["Yes", "已解决"];
 const NO: Words = ["No, a person please", "未解决，转人工"];
 const PERSON: Words = ["A person", "转人工"];
 
-/// What alone asks nothing.
+/// Whole messages that version 4 understands, too.
 const GREETINGS: [&str; 10] =
     ["", "hi", "hello", "hey", "你好", "您好", "在吗", "在不在", "喂", "help"];
 const THANKS: [&str; 9] = ["1", "yes", "thanks", "thankyou", "ok", "已解决", "是", "谢谢", "好的"];
@@ -45,6 +56,9 @@ pub(super) struct Bot {
     /// The customer's last question. A choice, a greeting or a request for a person does not replace it.
     pub(super) question: Option<String>,
     offered: Vec<Candidate>,
+    /// Whether `offered` holds starter topics, which have nothing to do with `question`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    offers_topics: bool,
     /// The article that was said last, while nobody knows whether it helped.
     said: Option<i64>,
     misses: u8,
@@ -67,7 +81,7 @@ impl Bot {
 type Ended = Result<Option<bool>, Failure>;
 
 impl FlowRun<'_, '_> {
-    fn word(&self, words: Words) -> &'static str {
+    pub(super) fn word(&self, words: Words) -> &'static str {
         words[usize::from(self.work.it.language == "zh")]
     }
 
@@ -89,23 +103,30 @@ impl FlowRun<'_, '_> {
     }
 
     pub(super) fn bot_begins(&mut self, greeting: &str) -> Step {
-        self.work.lifecycle.bot.forget_words();
+        let lifecycle = &mut self.work.lifecycle;
+        let earlier = lifecycle.bot.question.take().filter(|_| self.has_intents);
+        lifecycle.bot.forget_words();
+        lifecycle.bot.question = earlier;
+        let question = lifecycle.question.take();
         self.line(greeting);
-        match self
-            .work
-            .lifecycle
-            .question
-            .take()
-            .filter(|text| !GREETINGS.contains(&&*squeezed(text)))
-        {
-            Some(question) => self.looks_for(&question),
-            None => {
-                self.asks(if greeting.is_empty() { ASK } else { [""; 2] }, [], PERSON);
-                // Who says hello and goes away has asked for nothing.
-                self.work.lifecycle.was_served = self.work.it.unread < 2;
-                Ok(())
-            }
+        if let Some(question) = question.filter(|text| !GREETINGS.contains(&&*squeezed(text))) {
+            return self.looks_for(&question);
         }
+        // A visitor who says hello and goes away has asked for nothing.
+        self.work.lifecycle.was_served = self.work.it.unread < 2;
+        self.offers_topics(if greeting.is_empty() { ASK } else { [""; 2] })
+    }
+
+    fn offers_topics(&mut self, question: Words) -> Step {
+        let (tx, mut topics) = (self.work.tx, Vec::new());
+        if self.has_intents {
+            topics = bot::topics(tx.db, &self.work.it.language, tx.at)?;
+        }
+        let question = if self.intent == Some(Intent::Thanks) { WELCOME } else { question };
+        self.asks(question, topics.iter().map(|of| of.title.clone()), PERSON);
+        let bot = &mut self.work.lifecycle.bot;
+        (bot.offers_topics, bot.offered) = (!topics.is_empty(), topics);
+        Ok(())
     }
 
     fn looks_for(&mut self, question: &str) -> Step {
@@ -124,13 +145,25 @@ impl FlowRun<'_, '_> {
         self.sends_for(true, |number, step| OutboxTask::Find { number, step, question, language })
     }
 
-    pub(super) fn bot_hears(&mut self, text: &str) -> Ended {
+    /// The offered article that a message names, by its key or its title.
+    pub(super) fn bot_choice(&self, text: &str) -> Option<Candidate> {
         let (word, bot) = (squeezed(text), &self.work.lifecycle.bot);
-        self.work.lifecycle.question = None;
-        if let Some(article) =
-            bot.said.filter(|_| THANKS.contains(&&*word) || DENIALS.contains(&&*word))
-        {
-            let has_helped = THANKS.contains(&&*word);
+        let accepts_only_one =
+            self.intent == Some(Intent::Yes) && bot.offered.len() == 1 && !bot.offers_topics;
+        let is_named = |(key, of): &(u8, &Candidate)| {
+            accepts_only_one || word == key.to_string() || word == squeezed(&of.title)
+        };
+        (1..).zip(&bot.offered).find(is_named).map(|(_, of)| of.clone())
+    }
+
+    pub(super) fn bot_hears(&mut self, text: &str) -> Ended {
+        let word = squeezed(text);
+        let lifecycle = &mut self.work.lifecycle;
+        if self.intent == Some(Intent::PersonAndMore) {
+            lifecycle.bot.question.get_or_insert_with(|| cut(text, QUESTION_CHARACTERS_MAX));
+        }
+        lifecycle.question = None;
+        if let Some((article, has_helped)) = lifecycle.bot.said.zip(self.verdict(&word)) {
             self.notes(if has_helped {
                 BotOutcome::Helped(article)
             } else {
@@ -140,19 +173,45 @@ impl FlowRun<'_, '_> {
             bot.has_helped &= has_helped || bot.had_helped;
             return Ok(Some(has_helped));
         }
-        let mut offered = (1u8..).zip(&bot.offered);
-        if let Some((_, chosen)) =
-            offered.find(|(key, of)| word == key.to_string() || word == squeezed(&of.title))
-        {
-            let article = chosen.article;
-            self.notes(BotOutcome::Chosen(article))?;
-            return self.answers(article);
+        if let Some(chosen) = self.bot_choice(text) {
+            if self.work.lifecycle.bot.offers_topics {
+                self.work.lifecycle.bot.question = Some(chosen.title);
+            }
+            self.notes(BotOutcome::Chosen(chosen.article))?;
+            return self.answers(chosen.article);
         }
         // A picture or a voice note is for a person.
-        if word == "0" || text.is_empty() {
+        if word == "0" || text.is_empty() || self.wants_person() {
             return Ok(Some(false));
         }
-        self.looks_for(text).map(|()| None)
+        match self.intent {
+            Some(intent) => self.makes_small_talk(intent),
+            None => self.looks_for(text).map(|()| None),
+        }
+    }
+
+    /// Whether a message says that the last article helped, or that it did not.
+    fn verdict(&self, word: &str) -> Option<bool> {
+        let agrees =
+            THANKS.contains(&word) || matches!(self.intent, Some(Intent::Yes | Intent::Thanks));
+        let denies =
+            DENIALS.contains(&word) || self.intent == Some(Intent::No) || self.wants_person();
+        (agrees || denies).then_some(agrees)
+    }
+
+    /// Repeats what the bot waits for, unless the customer declines it.
+    fn makes_small_talk(&mut self, intent: Intent) -> Ended {
+        let bot = &self.work.lifecycle.bot;
+        let titles: Vec<_> = bot.offered.iter().map(|of| of.title.clone()).collect();
+        let has_candidates = !titles.is_empty() && !bot.offers_topics;
+        match intent == Intent::No {
+            true if has_candidates => return self.misses(REPHRASE),
+            true if bot.misses > 0 => return Ok(Some(false)),
+            _ if bot.said.is_some() => self.asks(HELPED, [self.word(YES).to_owned()], NO),
+            _ if has_candidates => self.asks(WHICH, titles, PERSON),
+            _ => self.offers_topics(ASK)?,
+        }
+        Ok(None)
     }
 
     pub(super) fn bot_has_found(&mut self, found: Vec<Candidate>) -> Ended {
@@ -161,19 +220,30 @@ impl FlowRun<'_, '_> {
             let published = bot::answer(tx.db, candidate.article, tx.at)?;
             offered.extend(published.map(|of| Candidate { title: of.title, ..candidate }));
         }
-        match offered.first() {
-            Some(best) if best.is_sure => return self.answers(best.article),
-            Some(_) => self.asks(WHICH, offered.iter().map(|of| of.title.clone()), PERSON),
-            None => {
-                self.notes(BotOutcome::Nothing)?;
-                self.work.lifecycle.bot.misses += 1;
-                if self.work.lifecycle.bot.misses >= MISSES_MAX {
-                    return Ok(Some(false));
-                }
-                self.asks(NOTHING, [], PERSON);
+        let Some(best) = offered.first() else {
+            return self.misses(if self.has_intents { UNKNOWN } else { NOTHING });
+        };
+        if best.is_sure {
+            if self.has_intents {
+                self.notes(BotOutcome::Answered)?;
             }
+            return self.answers(best.article);
         }
-        self.work.lifecycle.bot.offered = offered;
+        self.asks(WHICH, offered.iter().map(|of| of.title.clone()), PERSON);
+        let bot = &mut self.work.lifecycle.bot;
+        (bot.offered, bot.offers_topics) = (offered, false);
+        Ok(None)
+    }
+
+    fn misses(&mut self, reply: Words) -> Ended {
+        self.notes(BotOutcome::Nothing)?;
+        let bot = &mut self.work.lifecycle.bot;
+        bot.offered.clear();
+        bot.misses += 1;
+        if bot.misses >= MISSES_MAX {
+            return Ok(Some(false));
+        }
+        self.asks(reply, [], PERSON);
         Ok(None)
     }
 
@@ -188,7 +258,7 @@ impl FlowRun<'_, '_> {
         (lifecycle.bot.said, lifecycle.bot.misses, lifecycle.was_served) = (Some(article), 0, true);
         lifecycle.bot.offered.clear();
         lifecycle.bot.had_helped = lifecycle.bot.has_helped;
-        lifecycle.bot.has_helped = self.work.tx.version()? >= 5;
+        lifecycle.bot.has_helped = self.has_intents;
         Ok(None)
     }
 }

@@ -11,8 +11,10 @@ use tandem_center::flow::{
 };
 use tandem_settings::config::channels::ChannelKind;
 use tandem_store::words::{narrow, squeezed};
-use tandem_store::{Failure, json};
+use tandem_store::{Failure, Transaction, json};
 
+use super::bot::intent::Intent;
+use super::bot::{GOODBYE, WELCOME};
 use super::command::{ConversationResult, Found};
 use super::conversation::{ConversationState as State, Message, MessageChoice, Writer};
 use super::delivery::{self, OutboxTask};
@@ -22,7 +24,7 @@ use super::update::{ConversationUpdate, Step};
 /// Steps that wait for nothing, between two that do: announcements that go round would never end in writing.
 const STEPS_MAX: usize = 32;
 
-/// What customers write alone who want a person.
+/// The only requests for a person that version 4 understands.
 const PERSON: [&str; 9] =
     ["人工", "转人工", "人工客服", "人工服务", "客服", "person", "aperson", "human", "agent"];
 
@@ -33,6 +35,10 @@ pub(super) struct FlowRun<'a, 'b> {
     may_speak: bool,
     /// The last input was none of a menu's choices.
     is_puzzled: bool,
+    /// Whether the rules are those of version 5: intents, commands at any turn, and starter topics.
+    pub(super) has_intents: bool,
+    /// What the last message wants, unless it is a question or the answer to one.
+    pub(super) intent: Option<Intent>,
 }
 
 impl ConversationUpdate<'_> {
@@ -49,16 +55,23 @@ impl ConversationUpdate<'_> {
         let may_speak = may_speak && self.may_answer()?;
         self.becomes(State::Flow);
         self.tell_flow(text);
-        self.lifecycle.question = Some(format!("{} {text}", self.it.subject).trim().to_owned());
-        let mut walk =
-            FlowRun { work: self, said: Message::default(), may_speak, is_puzzled: false };
-        match (flow.filter(|_| !PERSON.contains(&&*squeezed(text))), place) {
+        let question = format!("{} {text}", self.it.subject).trim().to_owned();
+        let mut walk = FlowRun::new(self, may_speak)?;
+        if walk.has_intents {
+            walk.intent = Intent::of(if place.is_some() { text } else { &question });
+        }
+        let lifecycle = &mut walk.work.lifecycle;
+        if walk.has_intents && place.is_none() {
+            lifecycle.question = None;
+            lifecycle.bot.forget_words();
+        }
+        if matches!(walk.intent, None | Some(Intent::PersonAndMore)) {
+            lifecycle.question = Some(question);
+        }
+        let skips_flow = !walk.has_intents && PERSON.contains(&&*squeezed(text));
+        match (flow.filter(|_| !skips_flow), place) {
             (None, _) => walk.enqueue(),
-            (Some(flow), None) => {
-                let next = walk
-                    .interpret(|variables, context| flow::start_after(&flow, variables, context));
-                walk.follow(&flow, next)
-            }
+            (Some(flow), None) => walk.begins(&flow, text),
             (Some(flow), Some((_, position))) => walk.hears(&flow, &position, text),
         }
     }
@@ -90,8 +103,7 @@ impl ConversationUpdate<'_> {
         };
         self.lifecycle.step += 1;
         let (flow, may_speak) = (self.flow(&name)?, self.lifecycle.may_speak);
-        let mut walk =
-            FlowRun { work: &mut self, said: Message::default(), may_speak, is_puzzled: false };
+        let mut walk = FlowRun::new(&mut self, may_speak)?;
         match (flow, found) {
             (None, _) => walk.enqueue()?,
             (Some(flow), Found::Fields(fields)) => walk.goes_on(&flow, &position, fields)?,
@@ -109,17 +121,79 @@ impl ConversationUpdate<'_> {
     }
 
     pub(super) fn enqueue(&mut self) -> Step {
-        FlowRun { work: self, said: Message::default(), may_speak: false, is_puzzled: false }
-            .enqueue()
+        FlowRun::new(self, false)?.enqueue()
     }
 }
 
-impl FlowRun<'_, '_> {
+impl<'a, 'b> FlowRun<'a, 'b> {
+    fn new(work: &'b mut ConversationUpdate<'a>, may_speak: bool) -> Result<Self, Failure> {
+        let (said, has_intents) = (Message::default(), work.tx.version()? >= 5);
+        Ok(Self { work, said, may_speak, is_puzzled: false, has_intents, intent: None })
+    }
+
+    pub(super) fn wants_person(&self) -> bool {
+        self.intent.is_some_and(Intent::wants_person)
+    }
+
+    fn begins(&mut self, flow: &Flow, text: &str) -> Step {
+        match self.intent {
+            Some(Intent::Person) => self.enqueue(),
+            Some(Intent::Thanks | Intent::Yes) if self.work.lifecycle.bot.has_helped => {
+                self.ends_with(WELCOME)
+            }
+            _ => {
+                let command = self.command(flow, text);
+                self.starts(flow, command)
+            }
+        }
+    }
+
+    fn starts(&mut self, flow: &Flow, command: Option<String>) -> Step {
+        if let Some(command) = command {
+            self.work.tell_flow(&command);
+        }
+        let next = self.interpret(|variables, context| flow::start_after(flow, variables, context));
+        self.follow(flow, next)
+    }
+
+    /// The message, as it is or without capitals and punctuation, if the flow's opening branches treat it specially.
+    fn command(&self, flow: &Flow, text: &str) -> Option<String> {
+        let usual = self.has_intents.then(|| self.opening(flow, "-"))?;
+        let forms = [text.to_owned(), squeezed(text)];
+        forms.into_iter().find(|form| !form.is_empty() && self.opening(flow, form) != usual)
+    }
+
+    /// The steps that a first message would lead through until the flow waits or ends. Changes nothing.
+    fn opening(&self, flow: &Flow, message: &str) -> Vec<String> {
+        let (tx, mut variables) = (self.work.tx, self.work.lifecycle.variables.clone());
+        let [_, name, ..] = flow::OF_CONVERSATIONS;
+        variables.set(name, message);
+        let (open, mut rated, mut steps) = (|of: &str| is_open(tx, of), Vec::new(), Vec::new());
+        let mut next =
+            flow::start_after(flow, &mut variables, Context { open: &open, rated: &mut rated });
+        while let Next::Act(position, action) = &next {
+            steps.push(position.step.to_string());
+            if steps.len() == STEPS_MAX || !matches!(action, Action::Play { .. }) {
+                break;
+            }
+            let context = Context { open: &open, rated: &mut rated };
+            next = flow::resume(flow, position, IvrResult::Finished, &mut variables, context);
+        }
+        if let Next::Enqueue { queue, .. } = next {
+            steps.push(queue);
+        }
+        steps
+    }
+
+    fn ends_with(&mut self, words: [&'static str; 2]) -> Step {
+        self.line(self.word(words));
+        self.speak()?;
+        self.work.closes()
+    }
+
     fn interpret(&mut self, run: impl FnOnce(&mut flow::Variables, Context<'_>) -> Next) -> Next {
         let tx = self.work.tx;
-        let open = |calendar: &str| {
-            setup::opens(tx.db, calendar, tx.at).is_ok_and(|opens| opens == Some(tx.at))
-        };
+        let open = |calendar: &str| is_open(tx, calendar);
         let mut rated = Vec::new();
         let next =
             run(&mut self.work.lifecycle.variables, Context { open: &open, rated: &mut rated });
@@ -165,9 +239,14 @@ impl FlowRun<'_, '_> {
         if !self.may_speak {
             return self.enqueue();
         }
-        match flow::action_at(flow, position, &self.work.lifecycle.variables)
-            .map(Action::without_speech)
+        let action = flow::action_at(flow, position, &self.work.lifecycle.variables)
+            .map(Action::without_speech);
+        if let Some(action) = action.as_ref().filter(|_| self.has_intents)
+            && self.steers(flow, action, text)?
         {
+            return Ok(());
+        }
+        match action {
             Some(Action::Collect { prompts, .. }) => {
                 let clicked = choices(&written(&prompts))
                     .into_iter()
@@ -204,6 +283,43 @@ impl FlowRun<'_, '_> {
         }
     }
 
+    /// Acts on a message that does not answer the step that waits, and says whether it was one.
+    fn steers(&mut self, flow: &Flow, action: &Action, text: &str) -> Result<bool, Failure> {
+        let word = squeezed(text);
+        let (is_menu, is_bot) = (matches!(action, Action::Collect { .. }), is(action, Operation::Bot));
+        let is_choice = if let Action::Collect { prompts, .. } = action {
+            choices(&written(prompts)).iter().any(|of| squeezed(&of.label) == word)
+        } else {
+            is_bot && self.bot_choice(text).is_some()
+        };
+        if is_choice || !word.is_empty() && word.bytes().all(|of| of.is_ascii_digit()) {
+            self.intent.take_if(|intent| !is_bot || *intent != Intent::Yes);
+            return Ok(false);
+        }
+        // Any text may answer an `ask`, so there it is no command.
+        let (is_ask, takes_commands) = (is(action, Operation::Ask), is_menu || is_bot);
+        let may_be_command = matches!(self.intent, None | Some(Intent::Greeting | Intent::Restart));
+        let command = (takes_commands && may_be_command).then(|| self.command(flow, text)).flatten();
+        let was_served = self.work.lifecycle.was_served;
+        match self.intent {
+            _ if command.is_some() => self.starts(flow, command)?,
+            Some(Intent::Person) if !is_bot => self.enqueue()?,
+            Some(Intent::PersonAndMore) if !is_bot && !is_ask => self.enqueue()?,
+            Some(Intent::Restart) => {
+                self.starts(flow, None)?;
+                self.work.lifecycle.was_served |= was_served;
+            }
+            Some(Intent::Goodbye) if takes_commands => self.ends_with(GOODBYE)?,
+            Some(Intent::Greeting) if is_menu || is_ask => self.waits_for(action.clone())?,
+            Some(Intent::Thanks) if is_menu => self.waits_for(action.clone())?,
+            _ => {
+                self.intent.take_if(|intent| is_ask && !intent.wants_person());
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
     fn follow(&mut self, flow: &Flow, mut next: Next) -> Step {
         for _ in 0..STEPS_MAX {
             let (position, action) = match next {
@@ -214,14 +330,20 @@ impl FlowRun<'_, '_> {
                     break;
                 }
                 Next::HangUp { cause: HangUpCause::Normal | HangUpCause::Rejected, .. }
-                    if !self.is_puzzled && self.may_speak =>
+                    if !self.is_puzzled && self.may_speak && !self.wants_person() =>
                 {
                     self.speak()?;
                     return self.work.closes();
                 }
                 Next::HangUp { .. } | Next::Transfer { .. } | Next::CallBack { .. } => break,
             };
+            let is_self_service =
+                matches!(action, Action::Collect { .. }) || is(&action, Operation::Bot);
             let result = match action {
+                _ if is_self_service && self.wants_person() => break,
+                _ if is_self_service && self.intent == Some(Intent::Goodbye) => {
+                    return self.ends_with(GOODBYE);
+                }
                 Action::Play { prompts, .. } => {
                     self.line(&written(&prompts));
                     IvrResult::Finished
@@ -265,7 +387,7 @@ impl FlowRun<'_, '_> {
     }
 
     fn asks_feature(&mut self, request: FeatureRequest) -> Step {
-        let is_version_4 = self.work.tx.version()? < 5;
+        let is_version_4 = !self.has_intents;
         match request.operation {
             Operation::Ask | Operation::Bot if !self.may_speak => return self.enqueue(),
             Operation::Ask => self.line(request.argument("text")),
@@ -331,6 +453,14 @@ impl FlowRun<'_, '_> {
         self.work.knows(who)?;
         self.work.waits(false)
     }
+}
+
+fn is(action: &Action, operation: Operation) -> bool {
+    matches!(action, Action::Feature(request) if request.operation == operation)
+}
+
+fn is_open(tx: &Transaction<'_>, calendar: &str) -> bool {
+    setup::opens(tx.db, calendar, tx.at).is_ok_and(|opens| opens == Some(tx.at))
 }
 
 fn written(prompts: &[Prompt]) -> String {

@@ -1,7 +1,7 @@
 //! What the bot knows: which articles a question may mean, and what they say. It holds no conversation.
 //!
 //! Only what is published, valid and in a public library is ever named. The index brings some dozens; they are
-//! ranked by the angle between the question and all phrasings of each, over characters, pairs and words.
+//! ranked by the angle between the question and all phrasings of each, over characters, pairs, words and their synonyms.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use tandem_store::search::{Key, Search};
 use tandem_store::{Failure, Rules as _, Transaction, all, words};
 
 use super::search::{CHARACTERS_MAX, Found, SearchScope, has_word, head, of_index, words_of};
-use super::{Knowledge, notes, terms};
+use super::{Knowledge, notes, synonyms, terms};
 
 /// Articles that are offered.
 const OFFERED: usize = 3;
@@ -24,18 +24,35 @@ const BY_BODY: usize = 10;
 /// Terms of a question that the index is asked for.
 const TERMS_MAX: usize = 96;
 
-/// What a pair counts beside a single character, the likest phrasing beside all, and the body. The first two were
-/// chosen on questions to a bank: docs/use/knowledge.md.
-const PAIR: f32 = 0.6;
+/// What a pair counts beside a single character, the likest phrasing beside all, and the body. The weights and
+/// thresholds were chosen on the tuning questions and the BQ corpus: docs/use/knowledge.md.
+const PAIR: f32 = 0.45;
 const LIKEST: f32 = 0.3;
 const BODY: f32 = 0.3;
+
+/// What a word counts beside its group of synonyms, and what a weak word counts.
+const SYNONYM: f32 = 0.5;
+const WEAK: f32 = 0.4;
+
+/// The exponent of a term's inverse document frequency.
+const RARITY: f32 = 0.45;
+
+/// The best article is said at once if it has this score, and this much more than the next.
+const SURE: f32 = 0.8;
+const SURE_LEAD: f32 = 0.25;
+
+/// Added to the score of an article that has the question as a phrasing.
+const SAME: f32 = 10.0;
+
+/// Days of feedback by which starter topics are chosen.
+const TOPIC_DAYS: i64 = 30;
 
 /// Below this an article is not near; the same question as its only phrasing has 1.3.
 const NEAR: f32 = 0.17;
 
 /// Nothing is offered unless the best has this much. With [`NEAR`] alone, half of all questions about other
 /// things got an offer.
-const NEAR_ENOUGH: f32 = 0.24;
+const NEAR_ENOUGH: f32 = 0.31;
 
 /// Without a word or a pair in common it takes this much.
 const NEAR_BY_LETTERS: f32 = 0.25;
@@ -50,7 +67,7 @@ pub struct Candidate {
     pub revision: i64,
     /// Its title.
     pub title: String,
-    /// Whether the question is its title or one of its phrasings, and that of no other.
+    /// Whether the bot answers with it at once: it is very near the question, and no other is.
     pub is_sure: bool,
 }
 
@@ -70,6 +87,8 @@ pub struct BotAnswer {
 pub enum BotOutcome {
     /// No article was offered or taken.
     Nothing,
+    /// The bot answered at once.
+    Answered,
     /// The customer chose this one.
     Chosen(i64),
     /// They said that it helped.
@@ -100,13 +119,7 @@ pub fn candidates(
     let gist = terms::gist(&question);
     let is_same =
         |of: &Found| !gist.is_empty() && of.phrasings.lines().any(|of| terms::gist(of) == gist);
-    let mut sure = BTreeSet::new();
-    for one in &mut found {
-        if is_same(one) {
-            one.score += 10.0;
-            sure.insert(one.family.clone());
-        }
-    }
+    found.iter_mut().filter(|of| is_same(of)).for_each(|of| of.score += SAME);
     // "Thank you" and "好的" ask nothing, whatever letters they share with a phrasing.
     let asks =
         words_of(&question).iter().any(|word| terms::is_telling(word) || terms::is_plain(word));
@@ -114,18 +127,55 @@ pub fn candidates(
     found.retain(|of| is_any && of.score > 0.0 && (asks || is_same(of)));
     if found.is_empty() && asks && gist.len() > 3 {
         found = shelves.meant(&question, OFFERED)?;
+        // A likeness of sound or spelling is never enough for a direct answer.
+        found.iter_mut().for_each(|of| of.score *= NEAR);
     }
     let worth = |of: &Found| of.score * if of.language == language { 1.15 } else { 1.0 };
     found.sort_by(|a, b| worth(b).total_cmp(&worth(a)).then(a.number.cmp(&b.number)));
     let mut families = BTreeSet::new();
     found.retain(|of| families.insert(of.family.clone()));
-    let offered = found.into_iter().take(OFFERED).map(|of| Candidate {
-        is_sure: sure.len() == 1 && is_same(&of),
+    let [best, next] = [0, 1].map(|at| found.get(at).map_or(0.0, |of| of.score));
+    // A single word names a topic, and is no question yet.
+    let is_sentence = words_of(&question).len() > 1;
+    let is_sure = next < SAME
+        && (best >= SAME || is_sentence && best >= SURE && best - next >= SURE_LEAD);
+    let offered = found.into_iter().take(OFFERED).enumerate().map(|(at, of)| Candidate {
+        is_sure: is_sure && at == 0,
         article: of.number,
         revision: of.revision,
         title: of.title,
     });
     Ok(offered.collect())
+}
+
+/// What to offer before any question: the articles that helped most lately, then the first FAQ. It depends on the rows alone.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn topics(from: &Connection, language: &str, now_ms: i64) -> rusqlite::Result<Vec<Candidate>> {
+    let columns = "SELECT number, published, title FROM";
+    let is_sayable = "language = ?1 AND until_ms > ?2
+                      AND library IN (SELECT number FROM article_library WHERE public)";
+    let helpful = format!(
+        "{columns} (SELECT article, sum(iif(what = 'helped', times, -times)) AS votes FROM article_count
+           WHERE day > ?2 / {} - {TOPIC_DAYS} AND what IN ('helped', 'unhelpful') GROUP BY article)
+         CROSS JOIN article ON number = article
+         WHERE votes > 0 AND {is_sayable} ORDER BY votes DESC, number LIMIT {OFFERED}",
+        notes::DAY_MS
+    );
+    let faq = format!(
+        "{columns} article WHERE kind = 'faq' AND {is_sayable} ORDER BY number LIMIT {OFFERED}"
+    );
+    let (mut topics, mut seen) = (Vec::new(), BTreeSet::new());
+    for text in [helpful, faq] {
+        topics.extend(all(from, &text, (language, now_ms), |row| {
+            let (article, revision, title) = row.try_into()?;
+            Ok(Candidate { article, revision, title, is_sure: false })
+        })?);
+    }
+    topics.retain(|of| seen.insert(of.article));
+    topics.truncate(OFFERED);
+    Ok(topics)
 }
 
 fn public<'a>(
@@ -146,8 +196,10 @@ fn public<'a>(
 
 /// All that is worth a comparison.
 fn gathered(shelves: &SearchScope<'_>, question: &str) -> rusqlite::Result<Vec<Found>> {
-    let in_head = |term: &String| vec![(Key::Mark(head(term)), weight(term))];
-    let terms = terms::of(question);
+    let in_head = |term: &String| {
+        synonyms::members(term).map(|of| (Key::Mark(head(of)), weight(term))).collect()
+    };
+    let terms = with_synonyms(terms::of(question));
     let mut found =
         shelves.ranked(terms.iter().take(TERMS_MAX).map(in_head).collect(), 1, BY_HEAD)?;
     let mut words = words_of(question);
@@ -169,14 +221,24 @@ fn gathered(shelves: &SearchScope<'_>, question: &str) -> rusqlite::Result<Vec<F
     Ok(found)
 }
 
+fn with_synonyms(mut terms: BTreeSet<String>) -> BTreeSet<String> {
+    let groups: Vec<_> = terms.iter().filter_map(|term| synonyms::group(term)).collect();
+    terms.extend(groups.into_iter().map(str::to_owned));
+    terms
+}
+
 fn weight(term: &str) -> f32 {
-    if terms::is_spaced(term) || term.chars().count() == 1 { 1.0 } else { PAIR }
+    let is_pair = !terms::is_spaced(term) && term.chars().count() == 2;
+    [(is_pair, PAIR), (synonyms::group(term).is_some(), SYNONYM), (terms::is_weak(term), WEAK)]
+        .into_iter()
+        .filter_map(|(applies, factor)| applies.then_some(factor))
+        .product()
 }
 
 /// Gives each its score, and 0 to what is not near.
 fn score(shelves: &SearchScope<'_>, question: &str, found: &mut [Found]) -> rusqlite::Result<()> {
     let phrasings =
-        |of: &Found| of.phrasings.lines().chain([&*of.keywords]).map(terms::of).collect();
+        |of: &Found| of.phrasings.lines().chain([&*of.keywords]).map(terms::of).map(with_synonyms).collect();
     let heads: Vec<Vec<BTreeSet<String>>> = found.iter().map(phrasings).collect();
     let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
     for phrasings in &heads {
@@ -184,16 +246,18 @@ fn score(shelves: &SearchScope<'_>, question: &str, found: &mut [Found]) -> rusq
         own.into_iter().for_each(|term| *counts.entry(term).or_default() += 1);
     }
     let asked: BTreeSet<String> =
-        terms::of(question).into_iter().map(|of| spelt(of, &counts)).collect();
+        with_synonyms(terms::of(question).into_iter().map(|of| spelt(of, &counts)).collect());
     asked.iter().for_each(|term| _ = counts.entry(term).or_default());
     let marked = |mark: &str| shelves.view.marked(mark).map_err(of_index);
     let articles = marked(Knowledge::NAME)?.max(found.len() as u64) as f32;
     let mut weights = Vector::new();
     for (term, here) in counts {
-        let with = (marked(&head(term))?.max(here) as f32).min(articles);
+        let with = synonyms::members(term)
+            .try_fold(here, |most, of| marked(&head(of)).map(|with| with.max(most)))?;
+        let with = (with as f32).min(articles);
         // Of a few articles, every term is in many.
         let rarity = ((articles.max(20.0) + 1.0) / (with + 0.5)).ln();
-        weights.insert(term, weight(term) * rarity.sqrt());
+        weights.insert(term, weight(term) * rarity.powf(RARITY));
     }
     let vector = |terms: &BTreeSet<String>| {
         unit(
@@ -210,7 +274,7 @@ fn score(shelves: &SearchScope<'_>, question: &str, found: &mut [Found]) -> rusq
     };
     let telling: Vector<'_> = question
         .iter()
-        .filter(|(of, _)| terms::is_telling(of) && terms::is_plain(of))
+        .filter(|(of, _)| terms::is_telling(of) && (terms::is_plain(of) || of.contains(' ')))
         .map(|(a, b)| (*a, *b))
         .collect();
     let body =
@@ -224,8 +288,9 @@ fn score(shelves: &SearchScope<'_>, question: &str, found: &mut [Found]) -> rusq
         let body: Vec<String> =
             all(shelves.from, body, [one.number, one.revision], |row| row.get(0))?;
         let body: String = words::folded(&body.concat()).collect();
+        let is_in_body = |term| synonyms::members(term).any(|of| has_word(&body, of));
         let in_body: f32 =
-            telling.iter().filter(|(term, _)| has_word(&body, term)).map(|(_, of)| of).sum();
+            telling.iter().filter(|(term, _)| is_in_body(term)).map(|(_, of)| of).sum();
         let shares = in_body > 0.0
             || question.keys().any(|of| terms::is_telling(of) && together.contains_key(of));
         let in_body = in_body / telling.values().sum::<f32>().max(f32::MIN_POSITIVE);
@@ -237,7 +302,8 @@ fn score(shelves: &SearchScope<'_>, question: &str, found: &mut [Found]) -> rusq
 
 /// A word that no phrasing has is taken for one that differs by a letter.
 fn spelt(term: String, known: &BTreeMap<&str, u64>) -> String {
-    if term.len() < 5 || terms::errors(&term) == 0 || known.contains_key(&*term) {
+    let is_known = known.contains_key(&*term) || synonyms::group(&term).is_some();
+    if term.len() < 5 || terms::errors(&term) == 0 || is_known {
         return term;
     }
     let is_near = |of: &&&str| strsim::osa_distance(of, &term) == 1;
@@ -274,6 +340,7 @@ pub fn answer(from: &Connection, article: i64, now_ms: i64) -> rusqlite::Result<
 pub fn heard(tx: &Transaction<'_>, question: &str, came_to: BotOutcome) -> Result<(), Failure> {
     let (article, what, vote) = match came_to {
         BotOutcome::Nothing => return Ok(notes::asked(tx, question, (true, true))?),
+        BotOutcome::Answered => return Ok(notes::asked(tx, question, (true, false))?),
         BotOutcome::Chosen(article) => {
             notes::asked(tx, question, (true, false))?;
             (article, "chosen", 1)

@@ -23,6 +23,7 @@ pub mod reports;
 mod rights;
 pub mod samples;
 mod search;
+mod synonyms;
 mod terms;
 #[cfg(test)]
 mod tests;

@@ -18,6 +18,11 @@ const READINGS: &str = "行hang 行xing 还huan 还hai 重chong 重zhong 长chan
 const SMALL_WORDS: &str = "a about an and any are as at be by can could did do does for from get had has have hello \
     hi how i if in is it know like m me my need of ok on or our please s should so t tell thank thanks that the there this to want was we \
     what when where which who why will with would you your";
+/// What says little of it. These are in the index, unlike the small words.
+const WEAK_WORDS: &str = "after again all already also always am anything anywhere back been before being but cannot d didn \
+    doesn don even ever every got hadn hasn haven he her here him his into isn its just keep ll many may might more much must \
+    never no not now off one only other out over own re really same seem she some somebody someone something still than their \
+    them then these they those though through too up us ve very wasn were while won yet";
 const SMALL_LETTERS: &str = "的了吗呢啊呀吧么嘛哦我你您他她们是在有要想会能可以请问怎如何为什啥哪这那个就都也还和好不没样里谢嗯";
 
 /// What stands around a question, and changes nothing.
@@ -50,6 +55,13 @@ pub(super) fn stem(word: &str) -> &str {
 
 fn is_small_word(word: &str) -> bool {
     word.is_ascii() && SMALL_WORDS.split_ascii_whitespace().any(|small| small == word)
+}
+
+/// Whether a stem is that of a word such as "still" or "really".
+pub(super) fn is_weak(term: &str) -> bool {
+    static STEMS: LazyLock<BTreeSet<&str>> =
+        LazyLock::new(|| WEAK_WORDS.split_ascii_whitespace().map(stem).collect());
+    STEMS.contains(term)
 }
 
 /// Whether two texts that share this word or pair may be about the same.

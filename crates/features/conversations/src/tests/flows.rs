@@ -6,6 +6,7 @@ use tandem_knowledge::{Knowledge, samples};
 use tandem_store::files::{Files, StoredFile};
 
 use super::shop::{MINUTE, Shop};
+use crate::bot::Bot;
 
 const LI: (&str, &str) = ("guided", "li");
 
@@ -15,8 +16,11 @@ fn says_all(shop: &mut Shop, visitor: (&str, &str), lines: &[&str]) -> i64 {
 }
 
 fn with_articles() -> Shop {
-    let mut shop = Shop::new();
-    let article = |key, title, body, phrasing| json!({ "key": key, "en": { "title": title, "body": body, "phrasings": [phrasing] } });
+    stocked(Shop::new())
+}
+
+fn stocked(mut shop: Shop) -> Shop {
+    let article = |key, title, body, phrasing| json!({ "key": key, "faq": true, "en": { "title": title, "body": body, "phrasings": [phrasing] } });
     let articles = json!([
         article("hours", "Opening hours", "From **nine** to five.", "when are you open"),
         article("lamp", "Returning a lamp", "Bring the lamp back.", "my lamp is broken"),
@@ -61,7 +65,7 @@ fn a_list_says_what_the_customer_asked_after_a_flow_has_answered() {
 fn whom_a_flow_does_not_understand_or_cannot_serve_gets_a_person_and_is_never_hung_up_on() {
     let mut shop = Shop::new();
     let puzzled =
-        says_all(&mut shop, ("guided", "a"), &["My lamp", "is broken, 2 times", "hello?"]);
+        says_all(&mut shop, ("guided", "a"), &["My lamp", "is broken, 2 times", "it is dark"]);
     let wrong_keys = says_all(&mut shop, ("guided", "b"), &["Hello", "7", "8"]);
     let impatient = says_all(&mut shop, ("guided", "c"), &["你好", "转人工！"]);
     let (silent, failed) =
@@ -78,7 +82,7 @@ fn whom_a_flow_does_not_understand_or_cannot_serve_gets_a_person_and_is_never_hu
 #[test]
 fn the_bot_offers_articles_says_one_as_it_is_published_and_hands_over_with_all_that_was_said() {
     let mut shop = with_articles();
-    let chat = says_all(&mut shop, LI, &["Hello", "2", "the lamp does not work"]);
+    let chat = says_all(&mut shop, LI, &["Hello", "2", "the lamp flickers at night"]);
     let offered = shop.sees(LI).messages.pop().unwrap().choices;
     assert_eq!(
         (&*offered[0].label, &*offered.last().unwrap().label),
@@ -105,4 +109,104 @@ fn the_bot_offers_articles_says_one_as_it_is_published_and_hands_over_with_all_t
     says_all(&mut shop, ("guided", "wu"), &["Thanks!"]);
     let lost = says_all(&mut shop, ("guided", "xu"), &["Hello", "2", "qqq", "zzz"]);
     assert_eq!([shop.is(helped), shop.is(lost)], ["closed", "given ana"]);
+}
+
+fn bot(shop: &Shop, number: i64) -> Bot {
+    crate::update::read(&shop.from, number).unwrap().unwrap().1.bot
+}
+
+fn labels(shop: &Shop, visitor: (&str, &str)) -> Vec<String> {
+    shop.sees(visitor).messages.pop().unwrap().choices.into_iter().map(|of| of.label).collect()
+}
+
+#[test]
+fn a_sentence_that_asks_for_a_person_reaches_the_queue_at_any_turn() {
+    let mut shop = with_articles();
+    for (visitor, lines) in [
+        ("first", &["I need to speak to somebody about my lamp"][..]),
+        ("menu", &["你好", "我要找人工客服"]),
+        ("ask", &["Hello", "1", "I want to talk to a human"]),
+        ("bot", &["Hello", "2", "Can I talk to a real person?"]),
+    ] {
+        let chat = says_all(&mut shop, ("guided", visitor), lines);
+        assert_eq!(shop.is(chat), "waiting", "{visitor}");
+    }
+    let chat = says_all(&mut shop, LI, &["Hello", "2", "I don't need a human", "人工智能"]);
+    assert_eq!(shop.is(chat), "flow");
+    assert!(shop.told(chat).starts_with("抱歉，这个问题我还不会回答。"));
+}
+
+#[test]
+fn small_talk_repeats_what_is_open_and_is_never_a_miss() {
+    let mut shop = with_articles();
+    let chat = says_all(&mut shop, LI, &["Hello", "hello?", "thanks", "2", "Good morning!"]);
+    assert_eq!(shop.told(chat), "What would you like to know?");
+    assert_eq!(labels(&shop, LI), ["Opening hours", "Returning a lamp", "A person"]);
+    says_all(&mut shop, LI, &["Thank you very much"]);
+    assert_eq!(shop.told(chat), "You're welcome.");
+    says_all(&mut shop, LI, &["the lamp flickers at night", "are you there?"]);
+    assert_eq!(labels(&shop, LI), ["Returning a lamp", "A person"]);
+    says_all(&mut shop, LI, &["none of these"]);
+    assert_eq!(shop.told(chat), "Could you say it in other words?");
+    says_all(&mut shop, LI, &["start over"]);
+    assert_eq!(labels(&shop, LI), ["Invoices", "A question", "My balance"]);
+    says_all(&mut shop, LI, &["ok, bye"]);
+    assert_eq!((shop.told(chat), shop.is(chat)), ("Goodbye.".into(), "closed".into()));
+    assert!(!bot(&shop, chat).has_helped);
+}
+
+#[test]
+fn the_bot_has_helped_unless_its_article_is_rejected_and_keeps_the_question() {
+    let mut shop = with_articles();
+    let hours = "When are you open?";
+    for (visitor, lines, state, has_helped, question) in [
+        ("greets", &["hi"][..], "flow", false, None),
+        ("reads", &[hours], "flow", true, Some(hours)),
+        ("topic", &["1", "great, thanks"], "closed", true, Some("Opening hours")),
+        ("thanks again", &[hours, "yes", "thank you"], "closed", true, None),
+        ("rejects", &[hours, "0"], "waiting", false, Some(hours)),
+        ("leaves", &[hours, "I want a human"], "waiting", false, Some(hours)),
+        ("asks more", &[hours, "qqq", "转人工"], "waiting", true, Some("qqq")),
+    ] {
+        says_all(&mut shop, ("guided", visitor), &["Hello", "2"]);
+        let chat = says_all(&mut shop, ("guided", visitor), lines);
+        let bot = bot(&shop, chat);
+        assert_eq!(
+            (&*shop.is(chat), bot.has_helped, bot.question.as_deref()),
+            (state, has_helped, question),
+            "{visitor}"
+        );
+    }
+}
+
+#[test]
+fn the_commands_of_a_flow_work_at_any_turn_in_any_spelling() {
+    let mut shop = with_articles();
+    let flow = include_str!("../../../../../config/solutions/etc/flows/written.toml");
+    shop.from.execute("UPDATE_FLOW", [json!(flow).to_string()]).unwrap();
+    for (line, answer) in [
+        ("hi", "What would you like to know?"),
+        ("BALANCE!", "What is the number of your card?"),
+        ("进度", "What is the number of your order?"),
+        ("back to the menu", "What would you like to know?"),
+        ("When are you open?", "Did this help?"),
+        ("余额？", "What is the number of your card?"),
+        ("4701", "And its query code of four digits?"),
+    ] {
+        let chat = says_all(&mut shop, LI, &[line]);
+        assert!(shop.told(chat).ends_with(answer), "{line}: {}", shop.told(chat));
+    }
+}
+
+#[test]
+fn version_4_keeps_its_rules() {
+    let mut shop = stocked(Shop::at_version(4));
+    let chat = says_all(&mut shop, LI, &["Hello", "2"]);
+    assert_eq!(labels(&shop, LI), ["A person"]);
+    says_all(&mut shop, LI, &["I want to talk to a human"]);
+    assert!(shop.told(chat).starts_with("I found nothing on that."));
+    says_all(&mut shop, LI, &["When are you open?"]);
+    let stored = json!(bot(&shop, chat));
+    let keys: Vec<_> = stored.as_object().unwrap().keys().collect();
+    assert_eq!(keys.len(), 4, "{keys:?}");
 }

@@ -184,3 +184,29 @@ fn in_ten_thousand_questions_it_names_nothing_but_what_is_published_valid_and_pu
         );
     }
 }
+
+#[test]
+fn it_understands_synonyms_and_is_sure_of_a_question_that_is_very_near_one_article() {
+    let office = stocked();
+    office.indexes();
+    assert_eq!(office.offers("forgot something in the cab", "en"), [(2, true)]);
+    assert_eq!(office.offers("my mobile", "en"), [(2, false)]);
+    assert_eq!(office.offers("我的手机落在出租车上", "zh"), [(1, true)]);
+}
+
+#[test]
+fn starter_topics_are_the_articles_that_helped_lately_and_then_the_faq() {
+    let mut office = stocked();
+    let topics = |office: &Office, language| -> Vec<i64> {
+        let topics = bot::topics(&office.from, language, office.now).unwrap();
+        topics.into_iter().map(|of| of.article).collect()
+    };
+    assert_eq!([topics(&office, "zh"), topics(&office, "en")], [[1], [2]]);
+    hears(&office, "receipt", BotOutcome::Helped(4));
+    hears(&office, "phone", BotOutcome::NotHelped(2));
+    assert_eq!(topics(&office, "en"), [4, 2]);
+    office.now += 31 * DAY;
+    assert_eq!(topics(&office, "en"), [2]);
+    office.plays(2, "admin archive");
+    assert_eq!(topics(&office, "en"), [0; 0]);
+}
