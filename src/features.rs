@@ -14,6 +14,7 @@ pub const FEATURES: FeatureList = FeatureList(&[
     &tandem_sales::Sales,
     &tandem_follow_up::FollowUp,
     &tandem_transcripts::Transcripts,
+    &tandem_portal::Portal,
 ]);
 
 #[cfg(test)]

@@ -35,6 +35,7 @@ mod floor;
 mod flow_reload;
 mod follow_up;
 mod full_disk;
+mod help_page;
 mod hold;
 mod hook;
 mod https;

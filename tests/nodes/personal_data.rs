@@ -432,6 +432,7 @@ fn shows_events_and_totals(cluster: &Cluster, node: usize, admin: &Person) {
         "sales",
         "follow-up",
         "transcripts",
+        "portal",
     ];
     assert_eq!(column(&totals, "feature"), json!(features));
     assert_eq!(column(&events, "feature"), json!([&features[..], &["jobs"]].concat()));

@@ -9,7 +9,7 @@ use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
 use std::path::{Path, PathBuf};
 
 use super::people::Cast;
-use super::trunk;
+use super::{mailbox, trunk};
 use crate::solutions::{self, SHOP, Solution};
 
 /// The queue that every solution has, and its number.
@@ -73,7 +73,7 @@ pub(super) fn write(
     let played = solution.unwrap_or(SHOP);
     played.write(folder, &service)?;
     let shared = played.centre.replace(solutions::SERVICE, &service);
-    let shared = shared.replace(trunk::SHIPPED_ADDRESS, &trunk.to_string());
+    let shared = mailbox::serve(shared.replace(trunk::SHIPPED_ADDRESS, &trunk.to_string()))?;
     let colleagues = colleagues(solution, phones);
     // One core cannot transcribe all simulated calls, and the visitor's must not wait for them.
     let agents: Vec<_> =

@@ -16,6 +16,7 @@ mod chats;
 mod colleagues;
 mod desks;
 mod history;
+mod mailbox;
 mod nodes;
 mod people;
 mod phone;

@@ -35,6 +35,7 @@ pub mod presence;
 pub mod query;
 mod rating;
 pub mod rules;
+pub mod replies;
 pub mod sealed;
 pub mod service_level;
 pub mod setup;
@@ -55,6 +56,7 @@ use tandem_store::jobs::JobKind;
 use tandem_store::{Document, Failure, Rules, Transaction};
 
 use self::command::{ConversationCommand as Entry, ConversationResult, ConversationVerb};
+pub use self::http::services::FormSubmission;
 pub use self::identity::owners;
 pub use self::notices::notify;
 pub use self::outgoing::{check, is_mail_address};

@@ -102,6 +102,7 @@ impl OrderUpdate<'_> {
             }
             tx.run("DELETE FROM work_order WHERE number = ?1", [number])?;
             tx.run("DELETE FROM order_step WHERE work_order = ?1", [number])?;
+            tx.run("DELETE FROM order_notice WHERE work_order = ?1", [number])?;
             tx.run("UPDATE order_count SET forgotten = forgotten + 1", [])?;
             tx.forget(number)?;
         }

@@ -183,6 +183,7 @@ fn erase_order(update: &OrderUpdate<'_>, order: WorkOrder, report: &mut ErasureR
     let text =
         "UPDATE order_step SET log_index = ?2, text = ?3 WHERE work_order = ?1 AND text <> ''";
     tx.run(text, (number, tx.index, ERASED))?;
+    tx.run("DELETE FROM order_notice WHERE work_order = ?1", [number])?;
     update.step(number, "erased", "", "")?;
     tx.publish(number, "erased", &update.audience(&order, &[]))?;
     update.save(&mut WorkOrder { version: tx.index, ..emptied(order) })?;

@@ -5,7 +5,7 @@
 //! state, `opening` and `actions` are what people do, `merge` merges and splits, `clock` what time does, `partners`
 //! what partners do, `routing` what queues do, `jobs` what takes many commands.
 //! [`sales`] and [`satisfaction`] are what other features call.
-//! [`query`], [`list`], [`reports`], [`sheets`] and [`audit`] only read.
+//! [`query`], [`list`], [`replies`], [`reports`], [`sheets`] and [`audit`] only read.
 
 mod actions;
 pub mod audit;
@@ -30,6 +30,7 @@ pub mod order;
 mod overview;
 mod partners;
 pub mod query;
+pub mod replies;
 pub mod reports;
 mod rights;
 mod routing;

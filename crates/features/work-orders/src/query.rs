@@ -13,9 +13,10 @@ use tandem_store::search::{Question, Search};
 use tandem_store::{all, words};
 
 use super::actions::needs_words;
-use super::confidential::Mask;
+use super::confidential::{Mask, revealed_to};
 pub use super::list::{OrdersQuery, Tray, place};
 use super::order::{self, Reporter, SUBJECT, WorkOrder};
+use super::replies::{self, OrderReply};
 use super::rights::{Person, fits, next_stages};
 use super::setup::Setup;
 
@@ -76,6 +77,9 @@ pub struct OrderDetail {
     pub duplicates: Vec<WorkOrder>,
     /// What was sent to partners about it.
     pub letters: Vec<DeliveryView>,
+    /// What reporters have replied to its notices, the latest 100. Only for those who may know the reporter.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub replies: Vec<OrderReply>,
 }
 
 /// What is configured of work orders, and what the asker is to them.
@@ -217,6 +221,7 @@ impl<'a> Viewer<'a> {
             on_duty: self.setup.on_duty(&order).map(|unit| unit.id.to_string()),
             family: self.family(number)?,
             customer: if hidden.has_reporter { None } else { self.customer_of(&order.reporter)? },
+            replies: replies::of_order(from, &person, number, &hidden.mask)?,
             order: hidden.apply(order),
             can_reopen,
             names: BTreeMap::new(),
@@ -353,6 +358,26 @@ pub fn for_caller(
     let workdays =
         setup.kind(&order.kind).and_then(|kind| setup.workdays(kind)).cloned().unwrap_or_default();
     Ok(Some(CallerStatus { due: workdays.date(order.due.at - 1).to_string(), state, order }))
+}
+
+/// An order for somebody who has not signed in, and knows its number and its reporter's phone number or mail address.
+///
+/// A confidential order is never found: anybody could try a suspect's number and so learn who reported it.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn for_public(
+    from: &Connection,
+    number: i64,
+    contact: &str,
+) -> rusqlite::Result<Option<CallerStatus>> {
+    let Some(status) = for_caller(from, Some(number), "")? else { return Ok(None) };
+    let WorkOrder { reporter, concealed, parent, .. } = &status.order;
+    let is_given =
+        |known: &String| !known.is_empty() && known.to_lowercase() == contact.to_lowercase();
+    let is_own = reporter.phone.iter().chain(&reporter.email).any(is_given) && parent.is_none();
+    let is_confidential = *concealed || !revealed_to(from, number)?.is_empty();
+    Ok((is_own && !is_confidential).then_some(status))
 }
 
 /// An unanswered order that is due in a year whose holidays are not known.

@@ -67,6 +67,12 @@ CREATE TABLE IF NOT EXISTS order_step (     -- the history of orders
 CREATE INDEX IF NOT EXISTS step_by_order ON order_step (work_order, what, detail);
 CREATE INDEX IF NOT EXISTS step_by_log ON order_step (log_index);
 
+CREATE TABLE IF NOT EXISTS order_notice (   -- notices that went to reporters by a channel, by which their replies are found
+    work_order   INTEGER NOT NULL,
+    message      INTEGER NOT NULL,          -- its row in `said`
+    PRIMARY KEY (work_order, message)
+) WITHOUT ROWID;
+
 CREATE TABLE IF NOT EXISTS order_view (     -- saved filters of the list
     owner        TEXT NOT NULL,             -- a login name; empty: shared with everybody
     name         TEXT NOT NULL,

@@ -10,6 +10,7 @@ use std::rc::Rc;
 use rusqlite::params;
 use serde_json::json;
 use tandem_conversations::command::NewNotice;
+use tandem_conversations::replies;
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
 use tandem_settings::config::orders::{Holds, Occasion, Office, OrderNotice, OrderType};
@@ -287,12 +288,18 @@ impl<'a> OrderUpdate<'a> {
         };
         let who = &order.reporter;
         let is_confidential = order.concealed || terms.kind.confidential;
+        let before = replies::newest_message(self.tx.db)?;
         let why = tandem_conversations::notify(
             self.tx,
             (who.phone.as_deref(), who.email.as_deref()),
             new,
             is_confidential,
         )?;
+        if self.tx.version()? >= 5
+            && let Some(message) = replies::notice_after(self.tx.db, before)?
+        {
+            self.tx.run("INSERT INTO order_notice VALUES (?1, ?2)", [order.number, message])?;
+        }
         why.map_or(Ok(()), |why| self.step(order.number, "undelivered", &word(&notice.on), &why))
     }
 

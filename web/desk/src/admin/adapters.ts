@@ -20,6 +20,7 @@ export const ADAPTERS: Record<string, { usual: Record<string, Said> } & Record<s
     usual: {
       answers_by: ["Reply from", "回复邮箱", "用哪个邮件渠道回复。"],
       thanks: ["Redirect after submission", "提交后跳转", "不填：显示一行感谢语。"],
+      help_page: ["Public help page", "公开帮助页面", "任何人无需登录即可阅读公开知识库中已发布的文章、查询自己工单的进度并留言。"],
     },
   },
   mail: {

@@ -21,6 +21,7 @@ const ADAPTER_HELP: Record<string, string> = {
   "cmpp.version": "Your account's protocol version. The default is 2.0.",
   "cmpp.window": "How many segments can be unacknowledged, from 1 to 500. The default is 16, as the specification recommends.",
   "form.answers_by": "The email channel that sends the replies.",
+  "form.help_page": "Anyone can read the published articles of public libraries, check the status of their own work order and write to you, without signing in.",
   "form.thanks": "The page that opens after submission. Leave empty to show a thank-you message.",
   "hook.answers_checks": "Turn on if your integration responds to a check request without sending a message. Otherwise, a test only opens a connection.",
   "hook.recognises_repetitions": "Turn on if your integration ignores a repeated Tandem-Delivery header, even after a restart. Messages with an unknown delivery status are then resent automatically, instead of by an agent.",

@@ -150,7 +150,15 @@ function Entrance({ entry }: Special) {
     : kind === "form" ? ["form", `${at}/form`]
     : ["mail", "smpp", "cmpp"].includes(kind) ? ["out"]
     : ["hook", `${at}/hook${kind === "sms" ? `?token=TOKEN${retries}` : ""}`];
-  return <div className="set-rows">{word(language, `entrance:${how}`)}{lines.map((line) => <Typography.Text key={line} code copyable>{line}</Typography.Text>)}</div>;
+  const copyable = (line: string) => <Typography.Text key={line} code copyable>{line}</Typography.Text>;
+  const hasHelpPage = (entry["form"] as Entry | undefined)?.["help_page"] === true;
+  return (
+    <div className="set-rows">
+      {word(language, `entrance:${how}`)}
+      {lines.map(copyable)}
+      {hasHelpPage && <>{word(language, "entrance:help")}{copyable(`${location.origin}/help/${id}`)}</>}
+    </div>
+  );
 }
 
 export const SPECIAL: Record<string, ComponentType<Special>> = {

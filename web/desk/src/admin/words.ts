@@ -156,6 +156,7 @@ const WORDS: Record<string, [string, string]> = {
   wechat: ["WeChat official account", "微信公众号"], wecom: ["WeCom customer service", "微信客服（企业微信）"], hook: ["Other (webhook)", "其他渠道（Webhook）"],
   "entrance:chat": ["Add this snippet to your website's pages, or link to the URL below it.", "把这一行放入网站页面，或直接链接到下面的地址。"],
   "entrance:form": ["Use this URL as your form's action. The fields are name, email, phone, subject and text.", "表单的提交地址，字段为 name、email、phone、subject 和 text。"],
+  "entrance:help": ["Link to the help page at this URL.", "帮助页面的地址，可从您的网站链接到这里。"],
   "entrance:hook": ["Enter this URL at the provider. Use a host name at which the provider can reach this node.", "把此地址填到对方平台；主机名须是对方能访问到的。"],
   "entrance:out": ["Tandem connects automatically after you publish.", "发布后，Tandem 会自行连接。"],
   "group:connection": ["Connection", "连接"], "group:receiving": ["Incoming messages", "接收"], "group:templates": ["Approved templates", "已报备的模板"],

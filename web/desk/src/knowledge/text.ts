@@ -176,7 +176,7 @@ export const knowledge = {
   knowLibraries: ["Libraries", "文库"],
   knowNewLibrary: ["New library", "新建文库"],
   knowLibraryName: ["Library name", "文库名称"],
-  knowPublic: ["Public: the bot can share published articles with customers", "机器人可向客户提供此库已发布的内容"],
+  knowPublic: ["Public: customers can get published articles from the bot and on help pages", "公开：客户可通过机器人和帮助页面查看此库已发布的内容"],
   knowNeedsReview: ["Require a review before approval", "批准前须先审核"],
   knowFourEyes: ["Authors cannot approve their own articles", "撰写人不得批准自己的内容"],
   knowRightRead: ["Read", "阅读"],

@@ -11,6 +11,7 @@ import { ORDERS } from "./asking";
 import { Details } from "./details";
 import { History } from "./history";
 import { Attached, Lines, Marks, Wrong } from "./parts";
+import { Replies } from "./replies";
 import { Verbs } from "./verbs";
 import { LETTERS, useWords } from "./words";
 
@@ -94,6 +95,7 @@ export function Order({ number, setup, show, changed }: Props): ReactNode {
               <Lines orders={family} setup={setup} show={show} />
             </div>
           )}
+          <Replies detail={detail} />
           <History detail={detail} setup={setup} />
           {letters.length > 0 && (
             <div className="small">

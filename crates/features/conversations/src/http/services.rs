@@ -16,7 +16,7 @@ use tandem_store::files::StoredFile;
 use super::BODY;
 use super::visitors::{brought, configured, network};
 use crate::command::{ChannelEvent, ConversationCommand, Received};
-use crate::conversation::Writer;
+use crate::conversation::{MessageFile, Writer};
 use crate::workers::channels::Channels;
 use crate::{Conversations, check, is_mail_address};
 
@@ -40,6 +40,53 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .named("submitForm")
     .takes_form(form_schema),
 ];
+
+/// A form that a visitor has filled in. What they left out is empty.
+#[derive(Debug)]
+pub struct FormSubmission {
+    /// Their name.
+    pub name: String,
+    /// Where answers go.
+    pub email: String,
+    /// Their phone number.
+    pub phone: String,
+    /// What it is about.
+    pub subject: String,
+    /// Their message.
+    pub text: String,
+    /// Its files, which are stored already.
+    pub files: Vec<MessageFile>,
+    /// A hash of the content. The same form counts once a day, since people click twice or reload the page.
+    pub digest: String,
+}
+
+impl FormSubmission {
+    /// Starts a conversation on a form channel.
+    ///
+    /// # Errors
+    /// The message is empty or too long, or cannot be committed.
+    pub async fn submit(self, api: &Api, channel: &str) -> Result<(), ErrorBody> {
+        let Self { name, email, phone, subject, text, files, digest } = self;
+        check(&text, &files)?;
+        let [name, phone] =
+            [name, phone].map(|typed| Some(typed).filter(|typed| !typed.is_empty()));
+        let message = Received {
+            id: format!("{} {digest}", api.backend.now().0 / 86_400_000),
+            from: email.to_lowercase(),
+            who: Writer { name, phone, ..Writer::default() },
+            subject,
+            text,
+            files,
+            ..Received::default()
+        };
+        let entry = ConversationCommand::Hear {
+            channel: channel.to_owned(),
+            news: vec![ChannelEvent::Message(Box::new(message))],
+            cursor: None,
+        };
+        done::<Conversations>(api, None, None, &entry).await.map(drop)
+    }
+}
 
 /// Further fields are appended to the text.
 fn form_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
@@ -117,7 +164,7 @@ async fn form(
             let at = fields.iter().position(|(name, _)| name.eq_ignore_ascii_case(known))?;
             Some(fields.remove(at).1.trim().replace("\r\n", "\n"))
         });
-    let Some(from) = email.filter(|address| is_mail_address(address)) else {
+    let Some(email) = email.filter(|address| is_mail_address(address)) else {
         return Err(ErrorBody::new(
             ErrorCode::BadRequest,
             "`email` is no mail address: go back, and correct it",
@@ -128,24 +175,9 @@ async fn form(
         .chain(fields.iter().map(|(name, value)| format!("{name}: {value}")))
         .collect::<Vec<_>>()
         .join("\n");
-    check(&text, &[])?;
-    // Who clicks twice, or loads the page again, has written once that day.
-    let known_as = format!("{} {}", api.backend.now().0 / 86_400_000, StoredFile::of(&body).hash);
-    let who = Writer { name, phone, ..Writer::default() };
-    let message = Received {
-        id: known_as,
-        from: from.to_lowercase(),
-        who,
-        subject: subject.unwrap_or_default(),
-        text,
-        ..Received::default()
-    };
-    let entry = ConversationCommand::Hear {
-        channel: id.into_inner(),
-        news: vec![ChannelEvent::Message(Box::new(message))],
-        cursor: None,
-    };
-    done::<Conversations>(&api, None, None, &entry).await?;
+    let [name, phone, subject] = [name, phone, subject].map(Option::unwrap_or_default);
+    let (files, digest) = (Vec::new(), StoredFile::of(&body).hash);
+    FormSubmission { name, email, phone, subject, text, files, digest }.submit(&api, &id).await?;
     Ok(match thanks.filter(|_| !is_json) {
         Some(page) => HttpResponse::SeeOther().insert_header((LOCATION, page.as_str())).finish(),
         None => HttpResponse::Ok()

@@ -7,6 +7,7 @@ mod erasure;
 mod hotline;
 mod jobs;
 mod outside;
+mod replies;
 mod stress;
 mod table;
 
