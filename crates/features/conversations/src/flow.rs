@@ -286,7 +286,8 @@ impl<'a, 'b> FlowRun<'a, 'b> {
     /// Acts on a message that does not answer the step that waits, and says whether it was one.
     fn steers(&mut self, flow: &Flow, action: &Action, text: &str) -> Result<bool, Failure> {
         let word = squeezed(text);
-        let (is_menu, is_bot) = (matches!(action, Action::Collect { .. }), is(action, Operation::Bot));
+        let (is_menu, is_bot) =
+            (matches!(action, Action::Collect { .. }), is(action, Operation::Bot));
         let is_choice = if let Action::Collect { prompts, .. } = action {
             choices(&written(prompts)).iter().any(|of| squeezed(&of.label) == word)
         } else {
@@ -299,7 +300,8 @@ impl<'a, 'b> FlowRun<'a, 'b> {
         // Any text may answer an `ask`, so there it is no command.
         let (is_ask, takes_commands) = (is(action, Operation::Ask), is_menu || is_bot);
         let may_be_command = matches!(self.intent, None | Some(Intent::Greeting | Intent::Restart));
-        let command = (takes_commands && may_be_command).then(|| self.command(flow, text)).flatten();
+        let command =
+            (takes_commands && may_be_command).then(|| self.command(flow, text)).flatten();
         let was_served = self.work.lifecycle.was_served;
         match self.intent {
             _ if command.is_some() => self.starts(flow, command)?,

@@ -137,8 +137,8 @@ pub fn candidates(
     let [best, next] = [0, 1].map(|at| found.get(at).map_or(0.0, |of| of.score));
     // A single word names a topic, and is no question yet.
     let is_sentence = words_of(&question).len() > 1;
-    let is_sure = next < SAME
-        && (best >= SAME || is_sentence && best >= SURE && best - next >= SURE_LEAD);
+    let is_sure =
+        next < SAME && (best >= SAME || is_sentence && best >= SURE && best - next >= SURE_LEAD);
     let offered = found.into_iter().take(OFFERED).enumerate().map(|(at, of)| Candidate {
         is_sure: is_sure && at == 0,
         article: of.number,
@@ -237,8 +237,9 @@ fn weight(term: &str) -> f32 {
 
 /// Gives each its score, and 0 to what is not near.
 fn score(shelves: &SearchScope<'_>, question: &str, found: &mut [Found]) -> rusqlite::Result<()> {
-    let phrasings =
-        |of: &Found| of.phrasings.lines().chain([&*of.keywords]).map(terms::of).map(with_synonyms).collect();
+    let phrasings = |of: &Found| {
+        of.phrasings.lines().chain([&*of.keywords]).map(terms::of).map(with_synonyms).collect()
+    };
     let heads: Vec<Vec<BTreeSet<String>>> = found.iter().map(phrasings).collect();
     let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
     for phrasings in &heads {

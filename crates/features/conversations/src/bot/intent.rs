@@ -110,7 +110,10 @@ const PHRASES: [(Phrase, &str); 15] = [
     ),
     (Want, "want|wanna|need|like|prefer|get|give|is there|要|想|需要|有|有没有|来"),
     (Not, "dont|do not|not|no need|never|不要|不用|不需要|不想|不必|不转|不找|无需|别"),
-    (About, "about|regarding|who|because|instead|in|on|处理|解决|咨询|沟通|说|聊|问|解答|回答|投诉"),
+    (
+        About,
+        "about|regarding|who|because|instead|in|on|处理|解决|咨询|沟通|说|聊|问|解答|回答|投诉",
+    ),
     (
         Filler,
         "i|id|me|you|your|a|an|the|to|with|for|through|can|could|may|would|will|do|how|let|just|please|pls|now|right now|\
@@ -228,9 +231,15 @@ mod tests {
         for (intent, messages) in [
             (Intent::Greeting, "Hi there!|good morning|I need help|???|您好，在吗|客服你好"),
             (Intent::Greeting, "I don't need a human|no, I do not want an agent|不用转人工"),
-            (Intent::Thanks, "Thank you very much|ok thanks|thanks for your help|好的，谢谢你|非常感谢"),
+            (
+                Intent::Thanks,
+                "Thank you very much|ok thanks|thanks for your help|好的，谢谢你|非常感谢",
+            ),
             (Intent::Goodbye, "bye|No, that's all, thanks|再见|不用了，谢谢"),
-            (Intent::Restart, "Menu|I want to start over|back to the main menu|返回主菜单|重新开始"),
+            (
+                Intent::Restart,
+                "Menu|I want to start over|back to the main menu|返回主菜单|重新开始",
+            ),
             (Intent::Yes, "yes|That helped|👍|明白了|已解决"),
             (Intent::No, "no thanks|None of these|that didn't help|都不是|没解决"),
         ] {
