@@ -143,12 +143,10 @@ async fn the_form_makes_one_conversation(admin: &Person) {
 
 async fn only_its_reporter_finds_an_order(admin: &Person) {
     let reporter = json!({ "phone": "13800138000", "email": "Li@example.com" });
-    let [repair, complaint] =
-        ["repair", "complaint"].map(|kind| {
-            admin.posts("orders", &json!({ "type": kind, "text": "Secret", "reporter": reporter }))
-                ["number"]
-                .clone()
-        });
+    let [repair, complaint] = ["repair", "complaint"].map(|kind| {
+        let order = json!({ "type": kind, "text": "Secret", "reporter": reporter });
+        admin.posts("orders", &order)["number"].clone()
+    });
     let look_up = async |number: &Value, contact: &str| {
         let (status, page) =
             answer(post("order").body(format!("number={number}&contact={contact}"))).await;

@@ -777,7 +777,7 @@ export type BotCandidate = {
    */
   article: number;
   /**
-   * Whether the question is its title or one of its phrasings, and that of no other.
+   * Whether the bot answers with it at once: it is very near the question, and no other is.
    */
   is_sure: boolean;
   /**
@@ -2698,7 +2698,7 @@ export type ChannelFigures = {
    */
   answered: number;
   /**
-   * Of them: closed by the flow or the bot, without a person.
+   * Of them: the flow or the bot helped the customer, without a person.
    */
   by_bot: number;
   /**
@@ -2718,13 +2718,29 @@ export type ChannelFigures = {
    */
   first_answer_ms?: number | null;
   /**
+   * Conversations that were closed within their service level.
+   */
+  in_time: number;
+  /**
+   * Conversations that have missed a deadline of it.
+   */
+  late: number;
+  /**
    * Not closed.
    */
   open: number;
   /**
+   * Conversations that the customer rated.
+   */
+  rated: number;
+  /**
    * Customers' messages.
    */
   received: number;
+  /**
+   * Of them: with 4 or 5.
+   */
+  satisfied: number;
   /**
    * Ours.
    */
@@ -2818,6 +2834,10 @@ export type ChannelView = {
  */
 export type ChatPost = {
   /**
+   * Where they want the answer if they have left by then. Only the first address counts.
+   */
+  email?: string | null;
+  /**
    * Its files, uploaded to this chat.
    */
   files?: Array<SaidFile>;
@@ -2825,6 +2845,10 @@ export type ChatPost = {
    * Of a message: different for each, 64 bytes at most. One that comes again, at any node, is taken once.
    */
   id?: string | null;
+  /**
+   * Their page is being closed.
+   */
+  leaves?: boolean;
   /**
    * They have read up to this message.
    */
@@ -2862,6 +2886,10 @@ export type ChatQuery = {
  */
 export type ChatView = {
   /**
+   * They have left one, and get the answer by mail if they leave.
+   */
+  answers_by_mail?: boolean;
+  /**
    * Their last conversation; 0 if there is none.
    */
   conversation: number;
@@ -2873,6 +2901,10 @@ export type ChatView = {
    * Whether there are earlier ones.
    */
   has_more: boolean;
+  /**
+   * Nobody who could answer is signed in.
+   */
+  is_unstaffed?: boolean;
   /**
    * Whether they can call from the page.
    */
@@ -2898,6 +2930,10 @@ export type ChatView = {
    * Its state.
    */
   state: ConversationState;
+  /**
+   * The visitor can leave a mail address, to get the answer there.
+   */
+  takes_email?: boolean;
   /**
    * What the chat is called.
    */
@@ -3080,6 +3116,10 @@ export type Conversation = {
    */
   agent?: string | null;
   /**
+   * The alias of the mailbox that was written to. Answers are sent from it.
+   */
+  alias?: string | null;
+  /**
    * When it began. All times are Unix milliseconds.
    */
   began: number;
@@ -3116,9 +3156,29 @@ export type Conversation = {
    */
   first_text?: string | null;
   /**
+   * Its sender is blocked: their further messages are added here, and nobody is told.
+   */
+  is_blocked?: boolean;
+  /**
+   * It waits for its `agent`, even while they are signed out. It takes no capacity, and colleagues can take it.
+   */
+  is_reserved?: boolean;
+  /**
+   * It was closed as spam.
+   */
+  is_spam?: boolean;
+  /**
+   * An agent's message was not delivered, and nobody has dealt with that yet.
+   */
+  is_undelivered?: boolean;
+  /**
    * The kind of that.
    */
   kind: ChannelKind;
+  /**
+   * Its labels.
+   */
+  labels?: Array<string>;
   /**
    * `zh` or `en`, by what the customer writes.
    */
@@ -3132,6 +3192,10 @@ export type Conversation = {
    */
   last_text: string;
   /**
+   * Who was mentioned, or notified by a rule, and has not read it since.
+   */
+  mentioned?: Array<string>;
+  /**
    * The conversation that it goes on in.
    */
   merged_into?: number | null;
@@ -3144,13 +3208,29 @@ export type Conversation = {
    */
   priority: number;
   /**
+   * What the customer asked the bot before it handed them over.
+   */
+  question?: string | null;
+  /**
    * Its queue; none before it has left its flow.
    */
   queue?: string | null;
   /**
+   * The customer's rating, from 1 to 5.
+   */
+  rating?: number | null;
+  /**
    * Where answers by mail or SMS go, if not to `address`.
    */
   recipient?: string | null;
+  /**
+   * How it ended: one of the results in the inbox's settings.
+   */
+  result?: string | null;
+  /**
+   * Its deadlines, if a service level applies.
+   */
+  service?: ConversationDeadlines | null;
   /**
    * Who has to act.
    */
@@ -3172,6 +3252,10 @@ export type Conversation = {
    */
   version: number;
   /**
+   * Of a web chat: since when the visitor's page is closed.
+   */
+  visitor_left?: number | null;
+  /**
    * When it wakes, while it is snoozed.
    */
   wakes?: number | null;
@@ -3186,6 +3270,10 @@ export type Conversation = {
  */
 export type ConversationAct = {
   /**
+   * Of `label`: the labels to add.
+   */
+  add_labels?: Array<string>;
+  /**
    * Of `hand` and `whisper`: the colleague.
    */
   agent?: string | null;
@@ -3194,11 +3282,23 @@ export type ConversationAct = {
    */
   article?: number | null;
   /**
+   * Of `say` and `forward` by mail: who gets a blind copy.
+   */
+  bcc?: Array<string>;
+  /**
+   * Of `spam`: also block the sender.
+   */
+  blocks?: boolean;
+  /**
+   * Of `say` and `forward` by mail: who gets a copy.
+   */
+  cc?: Array<string>;
+  /**
    * Of `say`: this is the result. It closes the conversation, and may take the last message of a budget.
    */
   closes?: boolean;
   /**
-   * Of `say` and `whisper`: uploaded files.
+   * Of `say`, `forward` and `whisper`: uploaded files.
    */
   files?: Array<SaidFile>;
   /**
@@ -3206,7 +3306,11 @@ export type ConversationAct = {
    */
   into?: number | null;
   /**
-   * Of `resend`: the number of the message.
+   * Of `say` and `forward` by mail: `text` is Markdown, and is sent as HTML too.
+   */
+  markdown?: boolean;
+  /**
+   * Of `resend` and `split`: the number of the message. Of `forward`: only this one, not the whole conversation.
    */
   message?: number | null;
   /**
@@ -3218,15 +3322,27 @@ export type ConversationAct = {
    */
   queue?: string | null;
   /**
+   * Of `say` by mail: quote the customer's last mail below the answer.
+   */
+  quote?: boolean;
+  /**
+   * Of `label`: the labels to remove.
+   */
+  remove_labels?: Array<string>;
+  /**
+   * Of `label`, `close` and `say`: the conversation's result. Empty: none.
+   */
+  result?: string | null;
+  /**
    * Of `say`, `read` and `close`: the number of the last message on the screen.
    */
   seen?: number | null;
   /**
-   * Of `say` and `whisper`; with `hand` and `move` it is whispered.
+   * Of `say`, `forward` and `whisper`. With `hand` and `move` it is an internal note, with `split` the new subject.
    */
   text?: string;
   /**
-   * Of `redirect`: the mail address or telephone number.
+   * Of `redirect`: the mail address or telephone number. Of `forward`: the mail address.
    */
   to?: string | null;
   /**
@@ -3258,6 +3374,28 @@ export type ConversationBudget = {
 };
 
 /**
+ * The deadlines that a service level gives a conversation.
+ */
+export type ConversationDeadlines = {
+  /**
+   * When the first answer is due.
+   */
+  answer_by?: number | null;
+  /**
+   * The first answer was late, or is.
+   */
+  is_answer_late: boolean;
+  /**
+   * The resolution was late, or is.
+   */
+  is_resolution_late: boolean;
+  /**
+   * When it has to be closed. This moves while it is the customer's turn.
+   */
+  resolve_by?: number | null;
+};
+
+/**
  * A conversation with its messages.
  */
 export type ConversationDetail = {
@@ -3280,9 +3418,9 @@ export type ConversationDetail = {
 };
 
 /**
- * A list of conversations. In all but `closed`, who has waited longest for an answer comes first.
+ * A list of conversations. In all but `closed` and `spam`, who has waited longest for an answer comes first.
  */
-export type ConversationList = "mine" | "waiting" | "open" | "closed";
+export type ConversationList = "mine" | "waiting" | "open" | "closed" | "overdue" | "spam";
 
 /**
  * What came of an entry.
@@ -3299,7 +3437,7 @@ export type ConversationResult = {
 };
 
 /**
- * How soon customers got a person's first answer. The target is 2 minutes for chats and 4 hours for mail.
+ * How soon customers got a person's first answer. The target is that of their service level, or else 2 minutes for chats and 4 hours for mail.
  */
 export type ConversationService = {
   /**
@@ -3326,9 +3464,31 @@ export type ConversationService = {
 export type ConversationState = "flow" | "waiting" | "given" | "open" | "answered" | "snoozed" | "closed";
 
 /**
- * The verbs. What a colleague has can be read, joined, whispered in and identified; only supervisors do the rest with it.
+ * The conversations with one label or result.
  */
-export type ConversationVerb = "read" | "type" | "say" | "whisper" | "take" | "join" | "hand" | "move" | "snooze" | "close" | "merge" | "identify" | "resend" | "redirect";
+export type ConversationTopic = {
+  /**
+   * How many began in the period.
+   */
+  conversations: number;
+  /**
+   * `label` or `result`.
+   */
+  kind: string;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * Of them: not closed.
+   */
+  open: number;
+};
+
+/**
+ * The verbs. What a colleague has can be read, joined, whispered in, labelled and identified; only supervisors do the rest with it.
+ */
+export type ConversationVerb = "read" | "type" | "say" | "whisper" | "take" | "join" | "hand" | "move" | "snooze" | "close" | "merge" | "identify" | "resend" | "redirect" | "forward" | "label" | "split" | "spam" | "not-spam";
 
 /**
  * Which conversations are listed.
@@ -3339,9 +3499,17 @@ export type ConversationsQuery = {
    */
   after?: string | null;
   /**
+   * Only those that this agent has, or had last.
+   */
+  agent?: string | null;
+  /**
    * Only of this channel.
    */
   channel?: string | null;
+  /**
+   * Only with this label.
+   */
+  label?: string | null;
   /**
    * So many at most.
    */
@@ -4979,7 +5147,7 @@ export type Held = {
 };
 
 /**
- * A conversation that an agent is working on.
+ * A conversation that an agent is working on. A chat whose visitor has left counts as mail.
  */
 export type HeldConversation = {
   /**
@@ -5140,17 +5308,219 @@ export type InboxChannel = {
 };
 
 /**
+ * How a rule closes a conversation.
+ */
+export type InboxClosing = "closed" | "spam";
+
+/**
+ * Something that has to be true of a conversation. Upper and lower case are the same.
+ */
+export type InboxCondition = {
+  /**
+   * What is tested.
+   */
+  field: InboxField;
+  /**
+   * None of them may fit.
+   */
+  is_negated?: boolean;
+  /**
+   * How.
+   */
+  test: InboxTest;
+  /**
+   * One of these has to fit. 50 at most, of 200 characters each.
+   */
+  values: Array<string>;
+};
+
+/**
+ * What a condition tests. The message is the customer's last one.
+ */
+export type InboxField = "subject" | "text" | "anywhere" | "from" | "to" | "channel" | "queue" | "label" | "language" | "calendar";
+
+/**
+ * What you have saved in the inbox.
+ */
+export type InboxPreferences = {
+  /**
+   * Your canned answers, by what you type behind `/`. 200 at most.
+   */
+  answers: Record<string, string>;
+  /**
+   * Your views by name: the parameters of `GET /api/v1/conversations`, as a query string. 50 at most.
+   */
+  views: Record<string, string>;
+};
+
+/**
+ * What happens to conversations that meet some conditions.
+ */
+export type InboxRule = {
+  /**
+   * The agent to assign it to. A mail waits for them; a chat goes to them only if they are free.
+   */
+  agent?: string | null;
+  /**
+   * How it is closed. Later rules do not run then.
+   */
+  close?: InboxClosing | null;
+  /**
+   * All have to hold. 20 at most.
+   */
+  conditions: Array<InboxCondition>;
+  /**
+   * It is kept, and does not run.
+   */
+  is_off?: boolean;
+  /**
+   * The labels to add.
+   */
+  labels?: Array<string>;
+  /**
+   * Of `waiting`: after so many minutes without an answer.
+   */
+  minutes?: number | null;
+  /**
+   * Its name, which the conversation shows.
+   */
+  name: string;
+  /**
+   * The people to notify. 10 at most.
+   */
+  notify?: Array<string>;
+  /**
+   * Its priority, from 0 to 9.
+   */
+  priority?: number | null;
+  /**
+   * The queue to move it to. Only `waiting` takes it from an agent who has it.
+   */
+  queue?: string | null;
+  /**
+   * An automatic reply. `{name}` and `{conversation}` stand for their values.
+   */
+  reply?: string | null;
+  /**
+   * When it runs.
+   */
+  trigger: InboxTrigger;
+};
+
+/**
+ * What a rule would have applied to.
+ */
+export type InboxRuleTrial = {
+  /**
+   * The latest 20 of these.
+   */
+  examples: Array<Conversation>;
+  /**
+   * How many of them it applies to.
+   */
+  matched: number;
+  /**
+   * How many conversations were tried: those of the latest 500 that you may see, and in which a customer wrote.
+   */
+  tried: number;
+};
+
+/**
+ * How soon some conversations are answered and resolved.
+ */
+export type InboxServiceLevel = {
+  /**
+   * The time until a person's first answer.
+   */
+  answer_minutes?: number | null;
+  /**
+   * The calendar whose open hours count. Without it, all hours do.
+   */
+  calendar?: string | null;
+  /**
+   * Only on this channel.
+   */
+  channel?: string | null;
+  /**
+   * Only with this label.
+   */
+  label?: string | null;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * Only in this queue.
+   */
+  queue?: string | null;
+  /**
+   * The time until it is closed, without the time in which it waits for the customer.
+   */
+  resolution_minutes?: number | null;
+};
+
+/**
+ * The inbox's settings. Each list has 200 entries at most.
+ */
+export type InboxSettings = {
+  /**
+   * The labels that are offered. Agents can type others.
+   */
+  labels: Array<string>;
+  /**
+   * The ids of the channels on which customers are asked for a rating.
+   */
+  rated_channels: Array<string>;
+  /**
+   * Whether agents have to choose a result to close a conversation.
+   */
+  requires_result: boolean;
+  /**
+   * The results that a conversation can have.
+   */
+  results: Array<string>;
+  /**
+   * The rules, which run in this order.
+   */
+  rules: Array<InboxRule>;
+  /**
+   * The service levels. The first that fits a conversation applies.
+   */
+  service_levels: Array<InboxServiceLevel>;
+  /**
+   * Counts their changes. Send back the one that you have read.
+   */
+  version: number;
+};
+
+/**
  * The channels, and the canned answers.
  */
 export type InboxSetup = {
+  /**
+   * The names of the calendars.
+   */
+  calendars?: Array<string>;
   /**
    * The channels.
    */
   channels: Array<InboxChannel>;
   /**
+   * The labels that are offered.
+   */
+  labels?: Array<string>;
+  /**
    * All queues, with their names for people.
    */
   queues: Record<string, string>;
+  /**
+   * Whether agents have to choose a result to close a conversation.
+   */
+  requires_result?: boolean;
+  /**
+   * The results that a conversation can have.
+   */
+  results?: Array<string>;
   /**
    * The templates.
    */
@@ -5170,6 +5540,16 @@ export type InboxTemplate = {
    */
   text: string;
 };
+
+/**
+ * How a field is compared with a value.
+ */
+export type InboxTest = "contains" | "equals" | "matches";
+
+/**
+ * When a rule runs.
+ */
+export type InboxTrigger = "new" | "message" | "waiting";
 
 /**
  * The interval and its parts, and what counts as answered in time.
@@ -6642,6 +7022,36 @@ export type LostNode = {
 };
 
 /**
+ * The headers of a mail that an agent needs. Addresses are in small letters, and their domains in Unicode.
+ */
+export type MailEnvelope = {
+  /**
+   * The mailbox's alias that it was written to, or that it is sent from.
+   */
+  alias?: string | null;
+  /**
+   * Of ours: who got a blind copy.
+   */
+  bcc?: Array<string>;
+  /**
+   * Who got a copy.
+   */
+  cc?: Array<string>;
+  /**
+   * Of a customer's: when it says it was written, in Unix milliseconds.
+   */
+  date?: number | null;
+  /**
+   * Its recipients.
+   */
+  to?: Array<string>;
+  /**
+   * Of a customer's: the group, list or other address that passed it on.
+   */
+  via?: string | null;
+};
+
+/**
  * One member of the cluster.
  */
 export type MemberView = {
@@ -6758,6 +7168,14 @@ export type MessagesQuery = {
  */
 export type NewConversation = {
   /**
+   * Of a mail: who gets a blind copy.
+   */
+  bcc?: Array<string>;
+  /**
+   * Of a mail: who gets a copy.
+   */
+  cc?: Array<string>;
+  /**
    * The id of the channel.
    */
   channel: string;
@@ -6765,6 +7183,10 @@ export type NewConversation = {
    * Uploaded files.
    */
   files?: Array<SaidFile>;
+  /**
+   * Of a mail: `text` is Markdown, and is sent as HTML too.
+   */
+  markdown?: boolean;
   /**
    * Of a mail.
    */
@@ -7344,6 +7766,10 @@ export type OrderDetail = {
    */
   order: WorkOrder;
   /**
+   * What reporters have replied to its notices, the latest 100. Only for those who may know the reporter.
+   */
+  replies?: Array<OrderReply>;
+  /**
    * The stages that it can move to.
    */
   stages: Array<string>;
@@ -7459,6 +7885,32 @@ export type OrderNotice = {
    * What it says. `{number}`, `{due}` and `{answer}` stand for those of the order.
    */
   text?: string;
+};
+
+/**
+ * A reporter's reply to a notice.
+ */
+export type OrderReply = {
+  /**
+   * When it arrived.
+   */
+  at: number;
+  /**
+   * The conversation that has the reply.
+   */
+  conversation: number;
+  /**
+   * The names of its files, which are in the conversation.
+   */
+  files: Array<string>;
+  /**
+   * The order that sent the notice: this one, or one that was merged into it.
+   */
+  order: number;
+  /**
+   * What it says.
+   */
+  text: string;
 };
 
 /**
@@ -9279,6 +9731,10 @@ export type Said = {
    */
   detail: string;
   /**
+   * Of a mail.
+   */
+  envelope?: MailEnvelope | null;
+  /**
    * Of ours: `waiting`, `sending`, `accepted`, `delivered`, `read`, `failed`, or `unknown`: it may have arrived.
    */
   fate?: string | null;
@@ -9303,6 +9759,14 @@ export type Said = {
    */
   is_automatic: boolean;
   /**
+   * Of our mail: it went to a third party, and is no answer to the customer.
+   */
+  is_forward?: boolean;
+  /**
+   * Of our mail: `text` is Markdown.
+   */
+  is_markdown?: boolean;
+  /**
    * Whether it is a notice about a confidential work order. Only its recipient gets the text.
    */
   is_sealed?: boolean;
@@ -9311,8 +9775,21 @@ export type Said = {
    */
   number: number;
   /**
+   * Of a customer's mail: its recipients other than our mailboxes, to whom *Reply all* goes.
+   */
+  others?: Array<string>;
+  /**
+   * Of a customer's mail: the history that it quotes below `text`.
+   */
+  quoted?: string;
+  /**
+   * Of our mail: the numbers of the messages that it quotes.
+   */
+  quotes?: Array<number>;
+  /**
    * Plain text. Of an event: `given`, `taken`, `back`, `handed`, `moved`, `snoozed`, `woke`, `closed`, `reopened`,
-   * `merged`, `joined`, `called`, `opted-out`, `redirected` or `unlinked`, and maybe a space and whom or what that concerns.
+   * `merged`, `joined`, `called`, `opted-out`, `redirected`, `unlinked`, `undelivered`, `rule`, `rule-reply-withheld`,
+   * `overdue`, `rated`, `spam`, `blocked`, `split` or `split-from`, and maybe a space and whom or what that concerns.
    */
   text: string;
   /**

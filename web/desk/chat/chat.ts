@@ -115,6 +115,16 @@ export class Chat implements Sender {
     this.tell({ typing: true }).catch(() => undefined); // It is stale before it could be repeated.
   }
 
+  async leaveEmail(email: string): Promise<void> {
+    await this.tell({ email });
+    this.askNow();
+  }
+
+  /** The page is being closed. If this is lost, the node notices later that nobody asks any more. */
+  leaves(): void {
+    if (this.isLive()) this.nodes.tellLast(this.path, { leaves: true });
+  }
+
   async loadEarlier(): Promise<void> {
     const before = this.messages[0]?.number;
     const { messages, has_more } = await this.nodes.ask<Http.ChatView>(`${this.path}?before=${before}`);

@@ -137,6 +137,7 @@ export class Frame {
     });
     for (const name of ["resize", "scroll"]) window.visualViewport?.addEventListener(name, () => this.fit());
     addEventListener("online", () => this.chat.wake());
+    addEventListener("pagehide", () => this.chat.leaves());
     addEventListener("storage", ({ key }) => this.chat.stored(key));
     document.addEventListener("visibilitychange", () => this.chat.wake());
   }

@@ -88,6 +88,12 @@ export class Nodes {
     });
   }
 
+  /** A request that outlives its page, so nobody can be told of a failure. */
+  tellLast(path: string, body: object): void {
+    const headers = { Authorization: this.authorization(), "Content-Type": "application/json" };
+    fetch(this.current + path, { method: "POST", headers, body: JSON.stringify(body), keepalive: true }).catch(() => undefined);
+  }
+
   /** Ends the question that waits for news. */
   stopWaiting(): void {
     this.waiting?.abort();

@@ -5,6 +5,7 @@
 import { Call } from "./call";
 import type { Chat } from "./chat";
 import { Composer } from "./composer";
+import { EmailForm } from "./email-form";
 import { button, element, write } from "./parts";
 import { Thread } from "./thread";
 import type { Words } from "./words";
@@ -14,6 +15,7 @@ export class Panel {
   readonly composer: Composer;
   readonly call: Call;
   private readonly thread: Thread;
+  private readonly email: EmailForm;
   private readonly title: HTMLElement;
   private readonly status = element("p", { class: "status", role: "status" });
   private readonly complaint = element("p", { class: "complaint", role: "alert" });
@@ -30,10 +32,11 @@ export class Panel {
     this.thread = new Thread(chat, words, { complain, refocus: () => this.focus() });
     this.composer = new Composer(chat, words, complain, toEnd);
     this.call = new Call(chat, words, complain);
+    this.email = new EmailForm(chat, words, complain, () => this.focus());
     this.title = element(close ? "h2" : "h1", { id: "title" }, words.chat);
     this.below = button("choice below", "", () => (toEnd(), this.focus()));
     const head = element("div", { class: "head" }, this.title, this.call.start, this.call.end, this.call.speaker, ...(close ? [button("icon", words.close, close, "close")] : []));
-    const parts = [head, this.thread.element, this.below, this.status, this.complaint, this.composer.element, this.news];
+    const parts = [head, this.thread.element, this.below, this.status, this.email.element, this.complaint, this.composer.element, this.news];
     this.element = element("div", { class: "inside" }, ...parts);
     this.element.ondragover = (event) => {
       if (event.dataTransfer?.types.includes("Files")) event.preventDefault();
@@ -60,6 +63,7 @@ export class Panel {
     const { chat, words, thread } = this;
     write(this.title, chat.view?.title || words.chat);
     write(this.status, this.state());
+    this.email.draw();
     thread.draw();
     this.composer.draw();
     this.call.draw();
@@ -80,7 +84,9 @@ export class Panel {
     if (trouble) return `${trouble.status === 429 ? words.busy : words.offline} ${outbox.isAtRisk ? words.keepOpen : ""}`;
     if (!view) return words.connecting;
     if (chat.typingUntil > Date.now()) return words.typing;
-    if (view.position) return words.place(view.position);
+    const byMail = view.answers_by_mail ? ` ${words.byMail}` : "";
+    if (view.is_unstaffed) return words.unstaffed + byMail;
+    if (view.position) return words.place(view.position) + byMail;
     return view.conversation > 0 && view.state === "closed" ? words.closed : "";
   }
 

@@ -15,6 +15,7 @@ import { customers } from "./customers/text";
 import { demo } from "./demo/text";
 import { designer } from "./designer/text";
 import { followUp } from "./follow-up/text";
+import { inboxSettings } from "./inbox/settings/text";
 import { inbox } from "./inbox/text";
 import { jobs } from "./jobs/text";
 import { knowledge } from "./knowledge/text";
@@ -32,6 +33,7 @@ import { transcripts } from "./transcripts/text";
 
 export const texts = {
   ...planner,
+  ...inboxSettings,
   ...sales,
   ...jobs, ...search,
   ...followUp,

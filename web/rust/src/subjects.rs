@@ -717,6 +717,9 @@ pub struct OrderDetail {
     pub on_duty: Option<String>,
     /// The order.
     pub order: WorkOrder,
+    /// What reporters have replied to its notices, the latest 100. Only for those who may know the reporter.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub replies: Vec<OrderReply>,
     /// The stages that it can move to.
     pub stages: Vec<String>,
     /// Its history, the latest 1,000 steps.
@@ -793,6 +796,21 @@ pub struct OrderNotice {
     pub template: Option<String>,
     /// What it says. `{number}`, `{due}` and `{answer}` stand for those of the order.
     #[serde(default)]
+    pub text: String,
+}
+
+/// A reporter's reply to a notice.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderReply {
+    /// When it arrived.
+    pub at: i64,
+    /// The conversation that has the reply.
+    pub conversation: i64,
+    /// The names of its files, which are in the conversation.
+    pub files: Vec<String>,
+    /// The order that sent the notice: this one, or one that was merged into it.
+    pub order: i64,
+    /// What it says.
     pub text: String,
 }
 

@@ -76,24 +76,23 @@ fn named_by_mail(
     Ok(named)
 }
 
-/// Whoever can name a mail conversation was sent a part of it, and may continue it. The exception is an office that has
-/// forwarded one customer's message: it may now write about the next.
+/// Whoever can name a mail conversation was sent a part of it, and may continue it. The exception is a first sender
+/// whose answers now go to somebody else: an office that has forwarded one customer's message may write about the next.
 fn may_continue(
     tx: &Transaction<'_>,
     (it, lifecycle): (&Conversation, &Lifecycle),
     message: &Received,
 ) -> rusqlite::Result<bool> {
     let is_first_sender = it.address == message.from;
-    if *it.recipient.as_ref().unwrap_or(&it.address) == message.from
-        || message.is_aside && is_first_sender
-    {
+    let recipient = it.recipient.as_ref().unwrap_or(&it.address);
+    if *recipient == message.from || message.is_aside && is_first_sender {
         return Ok(true);
     }
     let is_mail = matches!(it.kind, ChannelKind::Mail | ChannelKind::Form);
     Ok(is_mail
         && tx.version()? >= 5
         && it.address != ERASED
-        && (!is_first_sender || is_about_sender(tx.db, it, lifecycle)?))
+        && (!is_first_sender || is_about_sender(tx.db, it, lifecycle)? && it.has_contact(tx.db, recipient)?))
 }
 
 /// The conversation in which a merged one goes on. Version 4 undid the merge instead.

@@ -69,6 +69,9 @@ export const VIEWS: Record<string, View[]> = {
   desk: [],
   inbox: [
     ...each("inbox/", ["new", ":conversation"]),
+    clicking("inbox", "inboxOwnResponses"),
+    clicking("inbox", "inboxSelect"),
+    clicking("inbox/settings", "ruleAdd", "levelAdd"),
     ...(["inboxMove", "inboxSnooze", "inboxMerge", "inboxDelete"] as const).map((action) =>
       clicking("inbox/:conversation", "next", action),
     ),

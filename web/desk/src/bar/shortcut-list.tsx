@@ -19,6 +19,9 @@ const FOR_AGENTS: [string, Key][] = [
   ["Alt+O", "keyOrder"],
   ["Alt+W", "keyInternalNote"],
   ["Alt+C", "keyCloseConversation"],
+  ["Ctrl+Shift+Enter", "keySendAndClose"],
+  ["Alt+L", "keyLabels"],
+  ["Alt+↓ / Alt+↑", "keyNextConversation"],
 ];
 
 const FOR_ALL: [string, Key][] = [

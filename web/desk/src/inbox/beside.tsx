@@ -91,7 +91,7 @@ export function Beside({ detail, done, showsOrder, hide, quote }: Props) {
         {customer?.note && <p className="note-of">{customer.note}</p>}
         {!order && Boolean(setup?.may_open.length) && <p><Button onClick={beginOrder}>{t("orderNewKeys")}</Button></p>}
       </Sheet>
-      {!it.merged_into && <Sheet title={t("knowledge")}><Suggestions question={theirs.at(-1)?.text ?? it.subject} onSend={(text, article) => (hide(), quote(text, article))} /></Sheet>}
+      {!it.merged_into && <Sheet title={t("knowledge")}><Suggestions question={(!it.first_answered && it.question) || (theirs.at(-1)?.text ?? it.subject)} onSend={(text, article) => (hide(), quote(text, article))} /></Sheet>}
       <Sheet><History key={JSON.stringify([who, opened, it.state === "closed"])} of={{ conversation: String(it.number) }} /></Sheet>
     </>
   );

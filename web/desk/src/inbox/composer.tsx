@@ -3,17 +3,21 @@
 // An answer names the last message that was there when it was begun. So whoever answers second is stopped once, and
 // sees the first. It keeps its command until the node has said yes or no: sending it again is no second message.
 
-import { Button, Segmented, Select } from "antd";
+import { Button, Checkbox, Segmented, Select } from "antd";
 import { useImperativeHandle, useRef, useState, type MouseEvent, type Ref } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useNow, useText } from "../context";
 import { useShown } from "../desk";
+import { useKept } from "../kept";
 import { codeOf, newId, useDraft, useWork } from "../orders/asking";
 import { Form, Pick, useUpload, Wrong } from "../orders/parts";
 import { Mark } from "../parts";
+import { isMail, parseAddresses, replyAll } from "./addresses";
 import { isUnseen, useAct, useKeys, useNames } from "./asking";
 import { Box, Parts } from "./box";
+import { Copies } from "./copies";
+import { FormattingSwitch, Preview } from "./formatting";
 import { Recipient } from "./recipient";
 import { allowed, PARTS_MAX, partsOf, unfilled } from "./writing";
 
@@ -28,6 +32,9 @@ interface Draft {
   article?: number | undefined;
   /** Whom a whisper calls. */
   agent?: string | undefined;
+  /** Of a mail, as typed. Until Cc is typed in, the reply goes to all. */
+  cc?: string | undefined;
+  bcc?: string | undefined;
 }
 
 /** Each has its own words, so that none that were meant for colleagues reach the customer. */
@@ -53,6 +60,7 @@ export interface Composing {
 interface Props {
   ref: Ref<Composing>;
   it: Http.Conversation;
+  messages: Http.Said[];
   seen: number;
   setup: Http.InboxSetup;
   mayAct: boolean;
@@ -60,7 +68,7 @@ interface Props {
   done: () => void;
 }
 
-export function Composer({ ref, it, seen, setup, mayAct, bySms, done }: Props) {
+export function Composer({ ref, it, messages: written, seen, setup, mayAct, bySms, done }: Props) {
   const { person, directory } = useDesk();
   const { t, language } = useText();
   const names = useNames();
@@ -70,6 +78,8 @@ export function Composer({ ref, it, seen, setup, mayAct, bySms, done }: Props) {
   const { team } = useShown(directory.house);
   const { isBusy, error, does } = useWork();
   const [kept, keep] = useDraft<Drafts>(`answer.${it.number}`);
+  const [formats, setFormats] = useKept(`${person.agent}.mail-formatting`);
+  const [omitsQuote, setOmitsQuote] = useKept(`${person.agent}.mail-omits-quote`);
   const [uploads, setUploads] = useState(0);
   const [fileError, setFileError] = useState<unknown>();
   // Answers of the node come while people go on typing.
@@ -81,12 +91,12 @@ export function Composer({ ref, it, seen, setup, mayAct, bySms, done }: Props) {
 
   function put(changes: Partial<Drafts>) {
     const all = (drafts.current = { ...drafts.current, ...changes });
-    keep(all.verb === "say" && [all.say, all.whisper].every((one) => !one.text && isEmpty(one)) ? undefined : all);
+    keep(all.verb === "say" && [all.say, all.whisper].every((one) => !one.text && isEmpty(one) && one.cc === undefined && !one.bcc) ? undefined : all);
   }
   function edit(verb: Drafts["verb"], change: (draft: Draft) => Changes) {
     const before = drafts.current[verb];
     const after = { ...before, seen: before.seen ?? seen, command: undefined, ...change(before) };
-    put({ [verb]: isEmpty(after) ? { ...EMPTY, text: after.text, agent: after.agent } : after });
+    put({ [verb]: isEmpty(after) ? { ...EMPTY, text: after.text, agent: after.agent, cc: after.cc, bcc: after.bcc } : after });
   }
   function choose(verb: Drafts["verb"]) {
     put({ verb });
@@ -110,6 +120,11 @@ export function Composer({ ref, it, seen, setup, mayAct, bySms, done }: Props) {
 
   const says = verb === "say";
   const isSms = says && it.kind === "sms";
+  const byMail = says && isMail(it);
+  const everybody = replyAll(it, written);
+  const { cc = everybody.join(", "), bcc = "" } = draft;
+  const mail = byMail && { cc: parseAddresses(cc), bcc: parseAddresses(bcc), markdown: Boolean(formats), quote: !omitsQuote };
+  const mailbox = it.who.email && setup.channels.some(({ kind }) => kind === "mail");
   const signed = draft.text.trim() + (setup.channels.find(({ id }) => id === it.channel)?.signature ?? "");
   const messages = Math.max(1, (draft.text.trim() ? 1 : 0) + draft.files.length);
   const budget = says ? allowed(it.budget, messages, now) : "yes";
@@ -122,7 +137,7 @@ export function Composer({ ref, it, seen, setup, mayAct, bySms, done }: Props) {
     const { text, files, article, agent, command = newId() } = draft;
     edit(verb, () => ({ command }));
     try {
-      await act(it.number, { verb, text: text.trim(), files, ...(says ? { seen: draft.seen ?? seen, closes, article } : { agent }) }, command);
+      await act(it.number, { verb, text: text.trim(), files, ...(says ? { seen: draft.seen ?? seen, closes, article, ...mail } : { agent }) }, command);
     } catch (error) {
       if (["unavailable", "unknown"].includes(codeOf(error) ?? "")) throw error;
       // What a service does not take is a conflict, too, and is told in the node's words.
@@ -133,7 +148,7 @@ export function Composer({ ref, it, seen, setup, mayAct, bySms, done }: Props) {
     }
     edit(verb, (later) => ({
       text: later.text.startsWith(text) ? later.text.slice(text.length) : later.text, files: later.files.filter(({ hash }) => files.every((sent) => sent.hash !== hash)),
-      article: undefined, agent: undefined,
+      article: undefined, agent: undefined, cc: undefined, bcc: undefined,
     }));
     typedAt.current = 0;
     done();
@@ -144,14 +159,19 @@ export function Composer({ ref, it, seen, setup, mayAct, bySms, done }: Props) {
   return (
     <div
       className="inbox-composer" data-verb={verb} data-testid="composer"
+      onKeyDownCapture={(event) => event.key === "Enter" && event.shiftKey && (event.ctrlKey || event.metaKey) && (event.preventDefault(), event.stopPropagation(), send(says))}
       onPaste={({ clipboardData }) => isSms || clipboardData.types.includes("text/plain") || [...clipboardData.files].forEach(attach)}
       onDragOver={(event) => event.dataTransfer.types.includes("Files") && event.preventDefault()}
       onDrop={(event) => event.dataTransfer.files.length > 0 && (event.preventDefault(), isSms || [...event.dataTransfer.files].forEach(attach))}
     >
       {says && <Recipient conversation={it} mayChange={mayAct} changed={done} />}
+      {byMail && <Copies cc={cc} bcc={bcc} everybody={everybody} change={(changes) => edit(verb, () => changes)} />}
+      {says && it.visitor_left && <p className="small" data-testid="left">{mailbox ? t("inboxLeftByMail", { address: it.who.email! }) : t("inboxLeftUnreachable")}</p>}
       <Form send={() => send(false)}>
         <div className="row">
           <Segmented size="small" aria-label={t("inboxText")} title="Alt+W" value={verb} onChange={(verb) => put({ verb })} options={[{ value: "say", label: t("inboxReply") }, { value: "whisper", label: t("inboxWhisper") }] as const satisfies unknown[]} />
+          {byMail && <FormattingSwitch isOn={Boolean(formats)} change={(isOn) => setFormats(isOn ? "yes" : "")} />}
+          {byMail && <Checkbox checked={!omitsQuote} onChange={(event) => setOmitsQuote(event.target.checked ? "" : "yes")}>{t("mailQuote")}</Checkbox>}
           {says && !mayAct && <span className="soft small">{t("inboxHeld", { who: names.person(it.agent!) })}</span>}
           {says && it.budget && (
             <span className="row small" role="status" data-testid="budget">
@@ -162,9 +182,10 @@ export function Composer({ ref, it, seen, setup, mayAct, bySms, done }: Props) {
           )}
         </div>
         <Box
-          key={focused} takesFocus={focused > 0 || matchMedia("(pointer: fine)").matches} text={draft.text} change={typed} templates={setup.templates} values={{ ...it.data, name: it.who.name, agent: person.name }}
+          key={focused} takesFocus={focused > 0 || matchMedia("(pointer: fine)").matches} text={draft.text} change={typed} templates={setup.templates} values={{ ...it.data, name: it.who.name, agent: person.name, conversation: String(it.number) }}
           enterSends={!says || it.kind === "chat" || it.kind === "hook"} hint={says ? undefined : t("inboxWhisperHint")}
         />
+        {byMail && formats && <Preview text={draft.text} />}
         <Wrong error={error ?? fileError} />
         <div className="row">
           {!isSms && <Pick takesMany label={t("orderAttach")} isBusy={uploads > 0} take={attach} />}
@@ -173,7 +194,7 @@ export function Composer({ ref, it, seen, setup, mayAct, bySms, done }: Props) {
           ))}
           {isSms && <Parts text={signed} />}
           <span className="row inbox-sends">
-            {says ? <Button type={budget === "to-close" ? "primary" : "default"} disabled={!maySend(true) || isBusy} onMouseDown={keepsFocus} onClick={() => send(true)}>{t("inboxSendCloses")}</Button> : (
+            {says ? <Button type={budget === "to-close" ? "primary" : "default"} title="Ctrl+Shift+Enter" disabled={!maySend(true) || isBusy} onMouseDown={keepsFocus} onClick={() => send(true)}>{t("inboxSendCloses")}</Button> : (
               <Select
                 allowClear showSearch={{ optionFilterProp: "label" }} aria-label={t("inboxCallsColleague")} placeholder={t("inboxCallsColleague")} style={{ width: 180 }} value={draft.agent ?? null}
                 options={team.filter(({ agent }) => agent !== person.agent).map(({ agent, name }) => ({ value: agent, label: name }))} onChange={(agent?: string | null) => edit(verb, () => ({ agent: agent ?? undefined }))}

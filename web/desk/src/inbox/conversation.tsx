@@ -15,6 +15,8 @@ import { CONVERSATIONS, customerLink, inboxLink, isNews, LOOK_EVERY_MS, show, us
 import { Beside } from "./beside";
 import { Composer, type Composing } from "./composer";
 import type { Begun } from "./first";
+import { Flags } from "./flags";
+import { Labels } from "./labels";
 import { State } from "./lists";
 import { Messages } from "./messages";
 import { Verbs } from "./verbs";
@@ -46,13 +48,13 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
     if (!it) return;
     setTold(person.role !== "agent" || isOwn || it.colleagues.includes(person.agent));
     // A failure shows in the next answer, which tries again.
-    if (isOwn && isInSight && (it.state === "given" || it.unread > 0)) act(number, { verb: "read", seen }).catch(() => undefined);
+    if (isInSight && ((isOwn && (it.state === "given" || it.unread > 0)) || it.mentioned?.includes(person.agent))) act(number, { verb: "read", seen }).catch(() => undefined);
   }, [it?.version, isInSight]);
 
   const back = <Button className="inbox-back" type="text" aria-label={t("inboxBack")} onClick={() => show()}>←</Button>;
   if (!detail || !it) return <div className="inbox-middle"><Sheet title={number} extra={back}>{error ? <Wrong error={error} /> : <Spin />}</Sheet></div>;
 
-  const isHeld = !isOwn && (it.state === "given" || it.state === "open");
+  const isHeld = !isOwn && !it.is_reserved && (it.state === "given" || it.state === "open");
   const mayAct = !isHeld || person.role !== "agent";
   const sms = setup.channels.find(({ kind }) => kind === "sms");
   const bySms = sms && it.kind !== "sms" ? (text: string) => begin({ channel: sms.id, to: it.who.phone ?? "", text, who: it.who }) : undefined;
@@ -74,13 +76,15 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
             <div className="soft small"><State of={it} /> · {facts.filter(Boolean).join(" · ")}</div>
           </div>
           <Button className="inbox-who" aria-expanded={showsCustomer} onClick={() => setShowsCustomer(!showsCustomer)}>{t("inboxDetails")}</Button>
-          <Verbs it={it} seen={seen} mayAct={mayAct} done={again} />
+          <Verbs detail={detail} seen={seen} mayAct={mayAct} done={again} />
           {it.subject && <h3 className="inbox-subject">{names.text(it.subject)}</h3>}
+          <Flags of={it} />
+          {!it.merged_into && <Labels conversation={it} setup={setup} done={again} />}
         </header>
         <Wrong error={error} />
         {it.merged_into && <a className="notice" href={inboxLink(it.merged_into)}>{t("inboxGoesOn", { number: it.merged_into })}</a>}
         <Messages detail={detail} mayAct={mayAct} bySms={bySms} done={again} />
-        {!it.merged_into && <Composer ref={composing} it={it} seen={seen} setup={setup} mayAct={mayAct} bySms={bySms} done={again} />}
+        {!it.merged_into && <Composer ref={composing} it={it} messages={detail.messages} seen={seen} setup={setup} mayAct={mayAct} bySms={bySms} done={again} />}
       </section>
       <aside className="inbox-side stack" data-shown={showsCustomer} aria-label={t("customer")}>
         <Beside detail={detail} done={again} showsOrder={() => setShowsCustomer(true)} hide={() => setShowsCustomer(false)} quote={(text, article) => composing.current?.quote(text, article)} />

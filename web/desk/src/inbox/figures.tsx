@@ -13,6 +13,7 @@ import type { Span } from "../reports/page";
 import { written } from "../reports/table";
 import { save, workbook } from "../reports/workbook";
 import { useInboxSetup } from "./asking";
+import { Topics } from "./topics";
 import { COUNTS } from "./words";
 
 type Count = keyof typeof COUNTS;
@@ -42,7 +43,7 @@ export function ChannelFigures({ span: { period, compare } }: { span: Span }) {
     const columns = [{ title: t("inboxChannel"), kind: "text" as const }, ...COLUMNS.map((count) => ({ title: say(COUNTS[count]), kind: kindOf(count) }) as const)];
     save(await workbook([{ name: t("inboxChannels"), columns, rows: rows.map(({ name, now }) => [name, ...COLUMNS.map((count) => figure(now, count))]) }]), "channels.xlsx");
   }
-  return (
+  const channels = (
     <Sheet data-testid="channel-figures" title={t("inboxChannels")} extra={<Button disabled={!now?.length} onClick={() => void excel()}>{t("excel")}</Button>}>
       <Wrong error={error ?? (errorBefore && t("compareFailed", { error: errorBefore }))} />
       {!now?.length ? now && <Vacant title={t("inboxNone")} /> : (
@@ -67,4 +68,5 @@ export function ChannelFigures({ span: { period, compare } }: { span: Span }) {
       )}
     </Sheet>
   );
+  return <div className="stack">{channels}<Topics period={period} /></div>;
 }

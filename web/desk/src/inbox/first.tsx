@@ -7,12 +7,15 @@ import { useDesk, useText } from "../context";
 import { codeOf, newId, useDraft, useWork } from "../orders/asking";
 import { Attach, Form, Wrong } from "../orders/parts";
 import { Sheet } from "../parts";
+import { parseAddresses } from "./addresses";
 import { CONVERSATIONS, show } from "./asking";
 import { Box, Parts } from "./box";
+import { Copies, type TypedCopies } from "./copies";
+import { FormattingSwitch, Preview } from "./formatting";
 import { PARTS_MAX, partsOf, unfilled } from "./writing";
 
 /** It keeps its command until the node has said yes or no. */
-export type Begun = Http.NewConversation & { command?: string | undefined };
+export type Begun = Http.NewConversation & { command?: string | undefined; copies?: TypedCopies };
 
 interface Props {
   setup: Http.InboxSetup;
@@ -37,7 +40,7 @@ export function First({ setup, channels, from, offered, customer }: Props) {
   const begun: Begun = draft ?? offered ?? { channel: first, to: first && addressIn(first), text: "", ...known };
   const channel = channels.find(({ id }) => id === begun.channel) ?? channels[0]!;
   const isMail = channel.kind === "mail";
-  const { text, files = [], subject = "", who = {} } = begun;
+  const { text, files = [], subject = "", who = {}, markdown = false, copies = { cc: "", bcc: "" } } = begun;
   const edit = (changes: Partial<Begun>) => change({ ...begun, command: undefined, ...changes });
   const isWhole = text.trim() !== "" && (isMail || partsOf(text.trim() + channel.signature).parts <= PARTS_MAX);
 
@@ -45,7 +48,7 @@ export function First({ setup, channels, from, offered, customer }: Props) {
     const place = unfilled(text, setup.templates);
     if (place) throw new Error(t("inboxUnfilled", { place }));
     const { command = newId() } = begun;
-    const json: Http.NewConversation = { channel: channel.id, to: begun.to.trim(), text: text.trim(), who, ...(isMail ? { subject, files } : {}) };
+    const json: Http.NewConversation = { channel: channel.id, to: begun.to.trim(), text: text.trim(), who, ...(isMail ? { subject, files, markdown, cc: parseAddresses(copies.cc), bcc: parseAddresses(copies.bcc) } : {}) };
     edit({ command });
     try {
       show((await api.ask<Http.ConversationResult>(`${CONVERSATIONS}?command=${command}`, { method: "POST", json })).number);
@@ -60,8 +63,11 @@ export function First({ setup, channels, from, offered, customer }: Props) {
       <Form send={send}>
         <Radio.Group aria-label={t("inboxChannel")} value={channel.id} options={channels.map(({ id, name }) => ({ value: id, label: name || id }))} onChange={({ target: { value } }) => edit({ channel: value as string, ...(begun.to === addressIn(channel.id) ? { to: addressIn(value as string) } : {}) })} />
         <label className="order-field">{t("inboxTo")}<Input autoFocus required inputMode={isMail ? "email" : "tel"} value={begun.to} onChange={(event) => edit({ to: event.target.value })} /></label>
+        {isMail && <Copies {...copies} change={(changes) => edit({ copies: { ...copies, ...changes } })} />}
         {isMail && <label className="order-field">{t("inboxSubject")}<Input required value={subject} onChange={(event) => edit({ subject: event.target.value })} /></label>}
         <Box text={text} change={(text) => edit({ text })} templates={setup.templates} values={{ name: who.name, agent: person.name }} enterSends={false} />
+        {isMail && <FormattingSwitch isOn={markdown} change={(markdown) => edit({ markdown })} />}
+        {isMail && markdown && <Preview text={text} />}
         {isMail ? <Attach files={files} add={(file) => edit({ files: [...files, file] })} remove={(gone) => edit({ files: files.filter(({ hash }) => hash !== gone) })} /> : <Parts text={text.trim() + channel.signature} />}
         <Wrong error={error} />
         <div className="row">

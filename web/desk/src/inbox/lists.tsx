@@ -1,18 +1,23 @@
 // The lists of conversations in the node's order, what is due first, and the search.
 
-import { Button, Input, Segmented, Select } from "antd";
+import { Button, Checkbox, Input, Segmented, Select } from "antd";
 import { useEffect, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useFilters, type Filters } from "../address";
 import { useDesk, useFloor, useNow, useText } from "../context";
+import { useShown } from "../desk";
 import { colour, type Colour } from "../frame/theme";
 import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Hint, Mark, Vacant, When } from "../parts";
 import { clock } from "../text";
 import { inboxLink, show, useKeys, useList, useNames } from "./asking";
+import { Bulk, selectionOf, type Selection } from "./bulk";
+import { Flags } from "./flags";
+import { options } from "./labels";
 import { LATE_MS, mediumOf } from "./media";
+import { Views, WITHOUT_TAB } from "./views";
 import { KINDS, LISTS, STATES } from "./words";
 
 const TONES: Record<Http.ConversationState, Colour> = { flow: "accent", waiting: "held", given: "rings", open: "free", answered: "free", snoozed: "away", closed: "away" };
@@ -34,17 +39,25 @@ export function Due({ of }: { of: Http.Conversation }) {
 }
 
 export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number }) {
-  const { person } = useDesk();
+  const { person, directory } = useDesk();
+  const { team } = useShown(directory.house);
+  const [selection, select] = useState<Selection>();
   const { t, say } = useWords();
   const names = useNames();
   const [filters, setFilters] = useFilters();
   const list = (Object.keys(LISTS) as Http.ConversationList[]).find((list) => list === filters["list"]) ?? (person.role === "agent" ? "mine" : "open");
-  const { q = "", channel = "", queue = "", after = "" } = filters;
+  const { q = "", channel = "", queue = "", label = "", agent = "", after = "" } = filters;
   const [typed, setTyped] = useState(q);
   useEffect(() => setTyped(q), [q]);
   const filter = (changes: Filters) => setFilters({ after: "", ...changes });
-  const { answer, error } = useList(list, Object.fromEntries(Object.entries({ q, channel, queue, after }).filter(([, value]) => value)));
+  const { answer, error } = useList(list, Object.fromEntries(Object.entries({ q, channel, queue, label, agent, after }).filter(([, value]) => value)));
   const items = answer?.items ?? [];
+
+  const labels = [...new Set([...(setup.labels ?? []), ...items.flatMap((one) => one.labels ?? [])])];
+  function toggle(one: Http.Conversation) {
+    const { [one.number]: was, ...others } = selection ?? {};
+    select(was === undefined ? { ...others, ...selectionOf([one]) } : others);
+  }
 
   function step(by: number) {
     const at = items.findIndex(({ number }) => number === shown);
@@ -59,7 +72,7 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
     <section className="sheet inbox-lists" data-testid="conversations">
       <Segmented<Http.ConversationList | "">
         block aria-label={t("inbox")} value={q ? "" : list} onChange={(list) => (setTyped(""), filter({ list, q: "" }))}
-        options={Object.entries(LISTS).map(([value, pair]) => ({ value: value as Http.ConversationList, label: say(pair) }))}
+        options={Object.entries(LISTS).filter(([value]) => WITHOUT_TAB.every((other) => other !== value)).map(([value, pair]) => ({ value: value as Http.ConversationList, label: say(pair) }))}
       />
       <Input.Search allowClear aria-label={t("search")} placeholder={t("inboxSearch")} value={typed} onChange={(event) => setTyped(event.target.value)} onSearch={(text) => filter({ q: text.trim() && text })} />
       <div className="inbox-filters">
@@ -75,7 +88,24 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
             popupMatchSelectWidth={false} onChange={(queue?: string | null) => filter({ queue: queue ?? "" })}
           />
         )}
+        {(label || labels.length > 0) && (
+          <Select
+            allowClear showSearch aria-label={t("inboxLabel")} placeholder={t("inboxAllLabels")} value={label || null} options={options(labels)}
+            popupMatchSelectWidth={false} onChange={(label?: string | null) => filter({ label: label ?? "" })}
+          />
+        )}
+        {(agent || list !== "mine" && list !== "waiting") && (
+          <Select
+            allowClear showSearch={{ optionFilterProp: "label" }} aria-label={t("inboxAgent")} placeholder={t("inboxAllAgents")} value={agent || null} options={team.map(({ agent, name }) => ({ value: agent, label: name }))}
+            popupMatchSelectWidth={false} onChange={(agent?: string | null) => filter({ agent: agent ?? "" })}
+          />
+        )}
       </div>
+      <div className="row inbox-tools">
+        <Views filters={{ ...filters, list }} filter={filter} />
+        <Button size="small" type={selection ? "primary" : "default"} aria-pressed={Boolean(selection)} onClick={() => select(selection ? undefined : {})}>{t("inboxSelect")}</Button>
+      </div>
+      {selection && <Bulk items={items} selection={selection} select={select} setup={setup} />}
       <Wrong error={error} />
       <div className="inbox-lines">
         {answer && items.length === 0 && <Vacant title={t("inboxNone")} hint={list === "mine" && !q && <WhyNone />} />}
@@ -84,14 +114,16 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
             const isOwn = one.agent === person.agent;
             return (
               <li key={one.number}>
+                {selection && <Checkbox aria-label={t("inboxSelectOne", { number: one.number })} checked={one.number in selection} onChange={() => toggle(one)} />}
                 <a id={`conversation-${one.number}`} href={inboxLink(one.number)} aria-current={one.number === shown}>
                   <b className="order-short">{names.customer(one)}</b>
                   <Due of={one} />
-                  <span className="order-short">{[...new Set([one.subject, (!one.first_answered && one.first_text) || one.last_text])].filter(Boolean).map(names.text).join(" · ")}</span>
+                  <span className="order-short">{[...new Set([one.subject, (!one.first_answered && (one.question || one.first_text)) || one.last_text])].filter(Boolean).map(names.text).join(" · ")}</span>
                   <span>{isOwn && one.unread > 0 && <b className="count" role="img" aria-label={t("inboxUnread", { count: one.unread })}>{one.unread}</b>}</span>
                   <span className="order-short soft small">
                     <State of={one} /> · {[say(KINDS[one.kind]), one.agent && !isOwn && one.state !== "waiting" ? names.person(one.agent) : one.queue && names.queue(one.queue)].filter(Boolean).join(" · ")}
                   </span>
+                  <Flags isBrief of={one} />
                 </a>
               </li>
             );

@@ -4,26 +4,26 @@
 // in a frame of its own, which runs no script and loads nothing.
 
 import { Button, Modal, Popconfirm } from "antd";
-import { Fragment, useEffect, useRef, useState } from "react";
+import { useEffect, useRef, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useNow } from "../context";
 import { useWork } from "../orders/asking";
-import { Attached, isVoiceNote, Wrong } from "../orders/parts";
+import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Mark, When } from "../parts";
-import { CONVERSATIONS, useAct, useNames } from "./asking";
+import { isMail } from "./addresses";
+import { CONVERSATIONS, inboxLink, useAct, useNames } from "./asking";
+import { MailActions } from "./mail-actions";
+import { Envelope, MessageText } from "./message-text";
 import { EVENTS, FATES } from "./words";
 import { otherSender } from "./sender";
 
-/** Pictures and voice notes of so many of the last messages are fetched without a click, up to this size each. */
-const [AT_ONCE, AT_ONCE_BYTES] = [30, 8 << 20];
+/** Pictures and voice notes of so many of the last messages are fetched without a click. */
+const AT_ONCE = 30;
 
 const MAIL_HEAD = `<!doctype html><meta http-equiv="Content-Security-Policy" content="default-src 'none'; img-src data:; style-src 'unsafe-inline'">
 <base target="_blank"><style>html { background: white; color: black; font: 14px/1.5 sans-serif; overflow-wrap: anywhere } img { max-width: 100% }</style>`;
-
-/** Up to the first letter that no address has, and without the sentence's last mark. */
-const LINK = /(https?:\/\/[\w\-.~:/?#@!$&*+,;=%]*[\w/#=])/;
 
 interface Props {
   detail: Http.ConversationDetail;
@@ -92,13 +92,15 @@ function Typing({ it }: { it: Http.Conversation }) {
 function Event({ said }: { said: Http.Said }) {
   const { say, time } = useWords();
   const names = useNames();
-  const [what = "", ...rest] = said.text.split(" ");
+  const [what = "", ...rest] = said.text in EVENTS ? [said.text] : said.text.split(" ");
   const of = rest.join(" ");
-  const about = !of ? "" : what === "snoozed" && Number(of) ? `→ ${time(Number(of))}` : what === "moved" ? names.queue(of) : what === "merged" || what === "redirected" ? of : names.person(of);
+  const about = !of ? "" : what === "snoozed" && Number(of) ? `→ ${time(Number(of))}` : what === "moved" ? names.queue(of) : what.startsWith("split") ? <a href={inboxLink(of)}>{of}</a>
+    : ["merged", "redirected", "rule", "rated"].includes(what) ? of : names.person(of);
   return <div id={`said-${said.number}`} className="inbox-event soft small">{say(EVENTS[what]) || what} {about}{said.agent && said.agent !== of && ` · ${names.person(said.agent)}`} · <When at={said.at} /></div>;
 }
 
-function Message({ said, isRecent, detail: { conversation: it, messages }, mayAct, bySms, done }: Props & { said: Http.Said; isRecent: boolean }) {
+function Message({ said, isRecent, detail, mayAct, bySms, done }: Props & { said: Http.Said; isRecent: boolean }) {
+  const { conversation: it, messages } = detail;
   const { t, say } = useWords();
   const names = useNames();
   const act = useAct();
@@ -106,6 +108,8 @@ function Message({ said, isRecent, detail: { conversation: it, messages }, mayAc
   const [showsMail, setShowsMail] = useState(false);
   const { by, fate } = said;
   const writer = by === "customer" ? otherSender(it, said) ?? names.customer(it) : by === "bot" ? t("inboxBot") : by === "notice" ? t("inboxNotice") : names.person(said.agent ?? "");
+  const isOutsider = by === "customer" && said.conversation === it.number && Boolean(said.from) && ![it.recipient, it.who.email, it.who.phone].includes(said.from);
+  const isFirst = !detail.has_more && messages.find((one) => one.conversation === said.conversation && one.by !== "event") === said;
   const isInDoubt = fate === "failed" || fate === "unknown";
   const words = ({ text, files }: Http.Said) => JSON.stringify([text, files]);
   const mayRepeat = isInDoubt && mayAct && said.conversation === it.number && !messages.some((later) => later.number > said.number && later.fate && words(later) === words(said));
@@ -113,15 +117,15 @@ function Message({ said, isRecent, detail: { conversation: it, messages }, mayAc
   return (
     <article id={`said-${said.number}`} className="inbox-said" data-by={by}>
       <div className="soft small">
-        {[writer, said.to && t("inboxSentTo", { address: said.to }), by === "whisper" && t("inboxWhispered"), said.is_automatic && t("inboxAutomatic"), said.conversation !== it.number && `${t("inboxConversation")} ${said.conversation}`].filter(Boolean).join(" · ")} · <When at={said.at} />
+        {[writer, said.is_forward && t("mailForwarded"), said.to && t("inboxSentTo", { address: said.to }), by === "whisper" && t("inboxWhispered"), said.is_automatic && t("inboxAutomatic"), said.conversation !== it.number && `${t("inboxConversation")} ${said.conversation}`].filter(Boolean).join(" · ")} · <When at={said.at} />
+        {isOutsider && <> <Mark tone="held">{t("mailOutsider")}</Mark></>}
+        {isMail(it) && mayAct && !it.merged_into && (by === "customer" || by === "agent") && <MailActions detail={detail} said={said} done={done} />}
       </div>
+      <Envelope said={said} />
       <div className="inbox-bubble">
-        {said.text && <p dir="auto">{names.text(said.text).split(LINK).map((piece, place) => (place % 2 ? <a key={place} href={piece} target="_blank" rel="noreferrer">{piece}</a> : <Fragment key={place}>{piece}</Fragment>))}</p>}
+        <MessageText said={said} conversation={it.number} isRecent={isRecent} isFirst={isFirst} />
         {said.is_sealed && <p className="soft">{t("inboxSealed")}</p>}
         {said.choices.length > 0 && <div className="row small">{said.choices.map(({ key, label }) => <span key={key} className="order-said">{key} {label}</span>)}</div>}
-        {said.files.map(({ hash, name, media_type = "", bytes = 0 }, place) => (
-          <Attached key={place} path={`${CONVERSATIONS}/${it.number}/files/${hash}`} name={name} atOnce={isRecent && bytes <= AT_ONCE_BYTES && (/^(image|audio)\//.test(media_type) || (media_type.startsWith("video/") && isVoiceNote(name)))} />
-        ))}
         {said.article && <a className="small" href={`#/knowledge/${said.article[0]}`}>{t("inboxArticle", { number: said.article[0] })}</a>}
         {said.html && <div><Button size="small" onClick={() => setShowsMail(true)}>{t("inboxWholeMail")}</Button></div>}
         {said.html && (

@@ -4,34 +4,46 @@ import "../agent/agent.css";
 import "./inbox.css";
 
 import { Button, Spin } from "antd";
-import { useState } from "react";
+import { lazy, Suspense, useState } from "react";
 import type { CustomerView, Http } from "tandem-client";
 
 import { useFilters, usePathParts } from "../address";
-import { useText } from "../context";
+import { useDesk, useText } from "../context";
 import { Head, Sheet, Vacant } from "../parts";
 import { useGet } from "../query";
 import { inboxLink, show, useInboxSetup } from "./asking";
 import { Conversation } from "./conversation";
 import { First, type Begun } from "./first";
 import { Lists } from "./lists";
+import { OwnResponses } from "./own-responses";
+import { usePreferences } from "./preferences";
 
-const NO_SETUP: Http.InboxSetup = { channels: [], queues: {}, templates: [] };
+const Settings = lazy(() => import("./settings/page"));
+
+const NO_SETUP: Http.InboxSetup = { channels: [], queues: {}, templates: [], labels: [], results: [], requires_result: false, calendars: [] };
 
 export default function InboxPage() {
   const { t } = useText();
-  const setup = useInboxSetup() ?? NO_SETUP;
+  const { person } = useDesk();
+  const shared = useInboxSetup();
+  const own = Object.entries(usePreferences().answers).map(([id, text]) => ({ id, text }));
+  const setup = shared ? { ...shared, templates: [...own, ...shared.templates.filter(({ id }) => own.every((one) => one.id !== id))] } : NO_SETUP;
+  const [showsResponses, setShowsResponses] = useState(false);
   const [shown = "", from = ""] = usePathParts();
   const [{ customer: id }] = useFilters();
   const customer = useGet<CustomerView>(shown === "new" && id ? `/api/v1/customers/${encodeURIComponent(id)}` : undefined);
   const [offered, setOffered] = useState<Record<string, Begun>>({});
   const outward = setup.channels.filter(({ kind }) => kind === "mail" || kind === "sms");
   const begin = (begun: Begun) => (setOffered({ [shown]: begun }), show(`new/${shown}`));
+  if (shown === "settings") return <Suspense fallback={<Spin />}><Settings setup={setup} /></Suspense>;
   return (
     <div className="inbox-page fills-screen">
       <Head title={t("inbox")}>
         {outward.length > 0 && <Button href={inboxLink("new")}>{t("inboxNew")}</Button>}
+        <Button onClick={() => setShowsResponses(true)}>{t("inboxOwnResponses")}</Button>
+        {person.role !== "agent" && <Button href="#/inbox/settings">{t("inboxSettings")}</Button>}
       </Head>
+      {showsResponses && <OwnResponses close={() => setShowsResponses(false)} />}
       <div className="inbox" data-shows={shown ? "one" : "list"}>
         <Lists setup={setup} shown={Number(shown)} />
         {Number(shown) ? <Conversation key={shown} number={Number(shown)} setup={setup} begin={begin} /> : (

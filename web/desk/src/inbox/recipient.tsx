@@ -73,6 +73,7 @@ export function Recipient({ conversation, mayChange, changed }: Props): ReactEle
           {t("colon")}
           <b>{recipient}</b>
         </span>
+        {conversation.alias && <span className="soft">{t("mailReplyFrom", { address: conversation.alias })}</span>}
         {isIdentified && recipient !== ofCustomer && <Mark tone="held">{t("inboxNotCustomers")}</Mark>}
         {mayChange && (
           <Button size="small" onClick={() => setTyped(recipient)}>

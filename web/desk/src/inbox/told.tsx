@@ -9,9 +9,12 @@ import { useShown } from "../desk";
 import { useAsked } from "../orders/asking";
 import type { Page } from "../records";
 import { chimes } from "../sound";
+import type { Key } from "../text";
 import { CONVERSATIONS, isMoreThanTyping, isNews, useNames } from "./asking";
 import { needing } from "./count";
 import { heldConversations } from "./held";
+
+const TITLES: Record<string, Key> = { given: "inboxGiven", whisper: "inboxCalled", message: "inboxWritten", overdue: "inboxOverdue" };
 
 export default function Told() {
   const desk = useDesk();
@@ -22,9 +25,10 @@ export default function Told() {
   const isOver = useShown(lights).connection === "over";
   const { answer } = useAsked<Page<Http.Conversation>>(isOver ? undefined : `${CONVERSATIONS}?list=mine`, undefined, { after: isMoreThanTyping });
   const own = (answer?.items ?? []).filter(({ agent }) => agent === person.agent);
-  const count = own.filter(({ state, due_since, unread }) => state === "given" || (state === "open" && due_since) || unread > 0).length;
-  const given = own.find(({ state }) => state === "given");
-  const held = own.filter(({ state }) => state === "given" || state === "open").length;
+  const count = own.filter(({ state, due_since, unread }) => state === "given" || (state === "open" && due_since) || unread > 0).length
+    + (answer?.items ?? []).filter(({ agent, mentioned }) => agent !== person.agent && mentioned?.includes(person.agent)).length;
+  const given = own.find(({ state, is_reserved }) => state === "given" && !is_reserved);
+  const held = own.filter(({ state, is_reserved }) => !is_reserved && (state === "given" || state === "open")).length;
   useEffect(() => heldConversations.set(held), [held]);
 
   function tell(key: string, title: string, about: number, duration?: number) {
@@ -35,9 +39,9 @@ export default function Told() {
   useEffect(() => changes.listen(() => {
     const change = changes.get().filter((change) => isNews(change) && change.asks_you).at(-1);
     if (!change || (location.hash.split("?")[0] === `#/inbox/${change.about}` && document.hasFocus())) return;
-    const title = t(change.what === "given" ? "inboxGiven" : change.what === "whisper" ? "inboxCalled" : "inboxWritten", { number: change.about });
+    const title = t(TITLES[change.what] ?? "inboxNeedsYou", { number: change.about });
     if (desk.isHolder) chimes();
-    if (change.what === "whisper" || (change.what !== "given" && !location.hash.startsWith("#/inbox"))) tell("written", title, change.about);
+    if (change.what !== "given" && (change.what !== "message" || !location.hash.startsWith("#/inbox"))) tell("written", title, change.about);
     if (!desk.isHolder || !document.hidden || window.Notification?.permission !== "granted") return;
     new Notification(title, { tag: "conversation" }).onclick = () => (window.focus(), (location.hash = `#/inbox/${change.about}`));
   }));

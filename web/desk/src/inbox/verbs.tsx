@@ -1,7 +1,7 @@
 // What can be done with a conversation, and the form of the verb that was chosen. Who may is for the node to say.
 
 import { App, Button, Dropdown, Input, InputNumber, Select } from "antd";
-import { useEffect } from "react";
+import { useEffect, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useText } from "../context";
@@ -12,7 +12,9 @@ import { Form, Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { refresh } from "../query";
 import { keyOf, type Key } from "../text";
+import { isMail } from "./addresses";
 import { CONVERSATIONS, isUnseen, show, useAct, useKeys, useNames } from "./asking";
+import { Forward } from "./forward";
 import { KINDS } from "./words";
 
 type Act = Http.ConversationAct;
@@ -24,7 +26,9 @@ const HOUR_MS = 3_600_000;
 /** A long conversation is deleted in several steps. */
 const DELETE_WITHIN_MS = 60_000;
 
-export function Verbs({ it, seen, mayAct, done }: { it: Http.Conversation; seen: number; mayAct: boolean; done: () => void }) {
+export function Verbs({ detail, seen, mayAct, done }: { detail: Http.ConversationDetail; seen: number; mayAct: boolean; done: () => void }) {
+  const it = detail.conversation;
+  const [forwards, setForwards] = useState(false);
   const { api, person } = useDesk();
   const { t } = useText();
   const { message, modal } = App.useApp();
@@ -63,6 +67,9 @@ export function Verbs({ it, seen, mayAct, done }: { it: Http.Conversation; seen:
   });
   const menu = [
     ...(isGoing ? (Object.keys(FORMS) as WithForm[]).slice(isOwn ? 1 : 0).map((verb) => ({ key: verb, label: t(FORMS[verb]), onClick: () => choose(verb) })) : []),
+    ...(mayAct && isMail(it) && !it.merged_into ? [{ key: "forward", label: t("mailForwardAll"), onClick: () => setForwards(true) }] : []),
+    ...(mayAct && !it.merged_into && !it.is_spam ? [{ key: "spam", label: t("inboxSpam"), onClick: () => send({ verb: "spam" }) }] : []),
+    ...(mayAct && !it.merged_into && !it.is_blocked ? [{ key: "block", label: t("inboxBlock"), onClick: () => send({ verb: "spam", blocks: true }) }] : []),
     ...(person.role === "administrator" ? [{ key: "delete", label: t("inboxDelete"), danger: true, onClick: askToDelete }] : []),
   ];
 
@@ -71,12 +78,14 @@ export function Verbs({ it, seen, mayAct, done }: { it: Http.Conversation; seen:
   return (
     <>
       <div className="row">
-        {!isOwn && mayAct && <Button disabled={isBusy} onClick={() => send({ verb: "take" })}>{t(isClosed ? "inboxReopen" : "inboxTake")}</Button>}
+        {mayAct && it.is_spam && <Button disabled={isBusy} onClick={() => send({ verb: "not-spam" })}>{t("inboxNotSpam")}</Button>}
+        {!isOwn && mayAct && !it.is_spam && <Button disabled={isBusy} onClick={() => send({ verb: "take" })}>{t(isClosed ? "inboxReopen" : "inboxTake")}</Button>}
         {!isOwn && !isClosed && !it.colleagues.includes(person.agent) && <Button disabled={isBusy} onClick={() => send({ verb: "join" })}>{t("inboxJoin")}</Button>}
         {isGoing && isOwn && <Button onClick={() => choose("hand")}>{t("inboxHand")}</Button>}
         {menu.length > 0 && <Dropdown autoFocus trigger={["click"]} menu={{ items: menu }}><Button aria-label={t("next")}>•••</Button></Dropdown>}
         {isGoing && <Button title="Alt+C" disabled={isBusy} onClick={close}>{t("inboxClose")}</Button>}
       </div>
+      {forwards && <Forward detail={detail} only={undefined} close={() => (setForwards(false), done())} />}
       {Boolean(error || (form && isGoing)) && (
         <div className="inbox-verb" data-testid="verb" onKeyDown={(event) => event.key === "Escape" && !form?.text && setForm(undefined)}>
           {form && isGoing && (
@@ -109,7 +118,10 @@ function Colleague({ it, form, change }: Field) {
   const { t } = useText();
   const { team } = useShown(directory.house);
   useEffect(() => void directory.look(), []);
-  const here = team.filter(({ agent, state }) => state !== "logged-out" && (agent !== it.agent || it.state === "waiting"));
+  const isLive = it.kind === "chat" && !it.visitor_left;
+  const here = team
+    .filter(({ agent, state }) => (!isLive || state !== "logged-out") && (agent !== it.agent || it.state === "waiting"))
+    .sort((one, other) => Number(one.state === "logged-out") - Number(other.state === "logged-out"));
   return (
     <Select
       autoFocus showSearch={{ optionFilterProp: "label" }} aria-label={t("inboxColleague")} placeholder={t("inboxColleague")} notFoundContent={t("nobody")} value={form.agent ?? null}

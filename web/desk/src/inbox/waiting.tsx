@@ -17,7 +17,7 @@ interface Props {
 
 export const WaitingConversation: NamedExoticComponent<Props> = memo(function WaitingConversation(props: Props) {
   const { conversation } = props;
-  const { number, queue, kind, subject, first_text, last_text } = conversation;
+  const { number, queue, kind, subject, question, first_text, last_text } = conversation;
   const { t, say } = useWords();
   const { message } = App.useApp();
   const names = useNames();
@@ -35,7 +35,7 @@ export const WaitingConversation: NamedExoticComponent<Props> = memo(function Wa
         <a href={customerLink(conversation) ?? linkTo.conversation(number)}>{who}</a>
       </b>
       <div className="soft order-short">
-        {[queue && names.queue(queue), say(KINDS[kind]), subject || first_text || last_text]
+        {[queue && names.queue(queue), say(KINDS[kind]), subject || question || first_text || last_text]
           .filter(Boolean)
           .join(" · ")}
       </div>

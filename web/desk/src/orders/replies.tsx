@@ -24,7 +24,9 @@ export function Replies({ detail }: { detail: Http.OrderDetail }): ReactNode {
         <a href={linkTo.conversation(reply.conversation)}>{t("orderConversation", { number: reply.conversation })}</a>
       )}
       <p>{reply.text}</p>
-      {reply.files.length > 0 && <p className="soft small">{t("orderReplyFiles", { names: reply.files.join(", ") })}</p>}
+      {reply.files.length > 0 && (
+        <p className="soft small">{t("orderReplyFiles", { names: reply.files.join(", ") })}</p>
+      )}
     </li>
   ));
   return (

@@ -73,6 +73,19 @@ fn mail_that_was_forwarded_for_somebody_else_and_an_opt_out_are_kept_and_reporte
 }
 
 #[test]
+fn somebody_who_only_got_copies_is_erased_from_the_envelopes() {
+    let (mut shop, catalog) = (Shop::new(), catalog());
+    let copied = json!({ "envelope": { "cc": [MAIL] }, "others": [MAIL] });
+    let number = shop.gets(super::mail::LI, "Mine", copied);
+    shop.replies(number, "Here it is", json!({ "bcc": [MAIL] }));
+    shop.sent();
+    let (report, _) = erase(&transaction(&shop.from, &catalog, shop.now), &wang()).unwrap();
+    assert_eq!(report.erased, [("recipients".into(), 1)].into());
+    let left = json!(shop.detail(number)).to_string();
+    assert!(!left.contains("wang") && left.contains("Mine"), "{left}");
+}
+
+#[test]
 fn an_address_that_somebody_elses_answers_went_to_is_erased_there_too() {
     let (mut shop, catalog) = (Shop::new(), catalog());
     let redirect = |to| json!({ "verb": "redirect", "to": to });

@@ -187,7 +187,8 @@ fn an_agent_changes_the_recipient_whose_reply_continues_the_conversation() {
     );
     shop.acts("ana", mail, redirect(OFFICE.1)).unwrap();
     assert_eq!((shop.it(mail).recipient, &*shop.answer_goes_to(mail)), (None, OFFICE.1));
-    assert_ne!(shop.gets(("mail", "wu@example.com"), "And?", reply), mail);
+    assert_eq!(shop.gets(("mail", "wu@example.com"), "And?", reply), mail);
+    assert_eq!(shop.answer_goes_to(mail), OFFICE.1, "a third party does not become the recipient");
 
     let (two, chat) = ("a@example.com, b@example.com", shop.writes(("chat", "li"), "?"));
     assert_eq!(shop.acts("ana", mail, redirect(two)), Err(errors::recipient_invalid(two)));

@@ -1,0 +1,87 @@
+// The labelled fields of the inbox's settings.
+
+import { Input, InputNumber, Select } from "antd";
+import { type ReactElement, type ReactNode, useId } from "react";
+
+export interface Option {
+  value: string;
+  label: string;
+}
+
+interface Props<T> {
+  label: string;
+  value: T;
+  change: (value: T) => void;
+}
+
+export function Field({ label, children }: { label: string; children: (id: string) => ReactNode }): ReactElement {
+  const id = useId();
+  return (
+    <div className="order-field">
+      <label htmlFor={id}>{label}</label>
+      {children(id)}
+    </div>
+  );
+}
+
+export function NameField({ label, value, change }: Props<string>): ReactElement {
+  return (
+    <Field label={label}>
+      {(id) => <Input id={id} maxLength={60} value={value} onChange={(event) => change(event.target.value)} />}
+    </Field>
+  );
+}
+
+type NumberProps = Props<number | null> & { min: number; max: number };
+
+export function NumberField({ label, value, change, min, max }: NumberProps): ReactElement {
+  return (
+    <Field label={label}>
+      {(id) => <InputNumber id={id} min={min} max={max} precision={0} value={value} onChange={change} />}
+    </Field>
+  );
+}
+
+/** With `none`, it may be empty, and then says that. */
+type OneProps = Props<string | null> & { options: Option[]; none?: string };
+
+export function OneOf({ label, value, change, options, none }: OneProps): ReactElement {
+  return (
+    <Field label={label}>
+      {(id) => (
+        <Select
+          id={id}
+          allowClear={none !== undefined}
+          showSearch={{ optionFilterProp: "label" }}
+          placeholder={none}
+          popupMatchSelectWidth={false}
+          value={value}
+          options={options}
+          onChange={(chosen?: string | null) => change(chosen ?? null)}
+        />
+      )}
+    </Field>
+  );
+}
+
+/** With `hint`, any text can be entered. */
+type ManyProps = Props<string[]> & { options?: Option[]; hint?: string | undefined };
+
+export function ManyOf({ label, value, change, options = [], hint }: ManyProps): ReactElement {
+  return (
+    <Field label={label}>
+      {(id) => (
+        <Select
+          id={id}
+          mode={hint ? "tags" : "multiple"}
+          showSearch={{ optionFilterProp: "label" }}
+          placeholder={hint}
+          {...(hint ? { notFoundContent: null } : {})}
+          value={value}
+          options={options}
+          onChange={change}
+        />
+      )}
+    </Field>
+  );
+}

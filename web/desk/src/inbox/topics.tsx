@@ -1,0 +1,62 @@
+// The report of labels and results: how many conversations of a period have each.
+
+import { Button } from "antd";
+import type { ReactElement } from "react";
+import type { Http } from "tandem-client";
+
+import { useText } from "../context";
+import { Wrong } from "../orders/parts";
+import { Sheet } from "../parts";
+import { useGet } from "../query";
+import type { Period } from "../reports/figures";
+import { save, workbook } from "../reports/workbook";
+
+export function Topics({ period: { from, to } }: { period: Period }): ReactElement | null {
+  const { t } = useText();
+  const path = `/api/v1/reports/conversation-topics?from=${from}&to=${to}`;
+  const { answer = [], error } = useGet<Http.ConversationTopic[]>(path);
+  if (answer.length === 0 && !error) return null;
+  const columns = [
+    { title: t("inboxName"), kind: "text" },
+    { title: t("inboxTopicKind"), kind: "text" },
+    { title: t("inboxTopicCount"), kind: "count" },
+    { title: t("inboxTopicOpen"), kind: "count" },
+  ] as const;
+  const rows = answer.map(({ kind, name, conversations, open }): [string, string, number, number] => [
+    name,
+    t(kind === "label" ? "inboxLabel" : "inboxResult"),
+    conversations,
+    open,
+  ]);
+
+  async function download(): Promise<void> {
+    save(await workbook([{ name: t("inboxTopics"), columns: [...columns], rows }]), "labels.xlsx");
+  }
+  const button = <Button onClick={() => void download()}>{t("excel")}</Button>;
+  return (
+    <Sheet data-testid="topics" title={t("inboxTopics")} extra={button}>
+      <Wrong error={error} />
+      <table className="list">
+        <thead>
+          <tr>
+            {columns.map(({ title, kind }) => (
+              <th key={title} className={kind === "count" ? "number" : undefined}>
+                {title}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(([name, kind, conversations, open]) => (
+            <tr key={`${kind} ${name}`}>
+              <th scope="row">{name}</th>
+              <td>{kind}</td>
+              <td className="number">{conversations}</td>
+              <td className="number">{open}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Sheet>
+  );
+}
