@@ -203,10 +203,11 @@ fn first_reactions(file: &Path, questions: &str) {
             let (offered, is_sure) = (offered.as_array().unwrap(), offered[0]["is_sure"] == true);
             let (kind, is_useful) = match (keys, is_sure) {
                 (_, true) => ("direct answers", is_right(&offered[0])),
-                ("-", false) => ("not covered", offered.is_empty()),
-                (_, false) => ("covered, no direct answer", offered.iter().any(is_right)),
+                _ if offered.is_empty() => ("nothing offered", keys == "-"),
+                _ => ("offers", offered.iter().any(is_right)),
             };
-            for group in ["all", language, kind] {
+            let coverage = if keys == "-" { "not covered" } else { "covered" };
+            for group in ["all", language, coverage, kind] {
                 let [useful, all] = counts.entry(group.to_owned()).or_default();
                 (*useful, *all) = (*useful + u32::from(is_useful), *all + 1);
             }

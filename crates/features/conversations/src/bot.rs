@@ -62,7 +62,7 @@ pub(super) struct Bot {
     /// The article that was said last, while nobody knows whether it helped.
     said: Option<i64>,
     misses: u8,
-    /// The customer said that an article helped, or was given one and did not reject it.
+    /// The customer was given an article and did not reject it, or the flow ended with an answer.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) has_helped: bool,
     /// `has_helped` before the last article, which a rejection restores.
@@ -129,6 +129,15 @@ impl FlowRun<'_, '_> {
         Ok(())
     }
 
+    /// Keeps a message that the bot does not look up as the question for a hand-over, unless there is one already.
+    pub(super) fn keeps_question(&mut self, text: &str) {
+        let may_ask = matches!(self.intent, None | Some(Intent::PersonAndMore));
+        if self.has_intents && may_ask && text.contains(char::is_alphabetic) {
+            let question = &mut self.work.lifecycle.bot.question;
+            question.get_or_insert_with(|| cut(text, QUESTION_CHARACTERS_MAX));
+        }
+    }
+
     fn looks_for(&mut self, question: &str) -> Step {
         let (question, language) =
             (cut(question, QUESTION_CHARACTERS_MAX), self.work.it.language.clone());
@@ -158,10 +167,10 @@ impl FlowRun<'_, '_> {
 
     pub(super) fn bot_hears(&mut self, text: &str) -> Ended {
         let word = squeezed(text);
-        let lifecycle = &mut self.work.lifecycle;
-        if self.intent == Some(Intent::PersonAndMore) {
-            lifecycle.bot.question.get_or_insert_with(|| cut(text, QUESTION_CHARACTERS_MAX));
+        if self.wants_person() {
+            self.keeps_question(text);
         }
+        let lifecycle = &mut self.work.lifecycle;
         lifecycle.question = None;
         if let Some((article, has_helped)) = lifecycle.bot.said.zip(self.verdict(&word)) {
             self.notes(if has_helped {
@@ -186,6 +195,10 @@ impl FlowRun<'_, '_> {
         }
         match self.intent {
             Some(intent) => self.makes_small_talk(intent),
+            // A key that was not offered.
+            None if self.has_intents && word.len() == 1 && word.parse::<u8>().is_ok() => {
+                self.makes_small_talk(Intent::Greeting)
+            }
             None => self.looks_for(text).map(|()| None),
         }
     }

@@ -62,7 +62,7 @@ impl ConversationUpdate<'_> {
         }
         let lifecycle = &mut walk.work.lifecycle;
         if walk.has_intents && place.is_none() {
-            lifecycle.question = None;
+            (lifecycle.question, lifecycle.is_unserved) = (None, false);
             lifecycle.bot.forget_words();
         }
         if matches!(walk.intent, None | Some(Intent::PersonAndMore)) {
@@ -136,16 +136,21 @@ impl<'a, 'b> FlowRun<'a, 'b> {
     }
 
     fn begins(&mut self, flow: &Flow, text: &str) -> Step {
-        match self.intent {
-            Some(Intent::Person) => self.enqueue(),
-            Some(Intent::Thanks | Intent::Yes) if self.work.lifecycle.bot.has_helped => {
-                self.ends_with(WELCOME)
-            }
-            _ => {
-                let command = self.command(flow, text);
-                self.starts(flow, command)
-            }
+        if self.intent == Some(Intent::Person) {
+            return self.enqueue();
         }
+        if !self.work.is_mail() {
+            self.keeps_question(text);
+        }
+        // Thanks often come after the conversation that they are for was closed. Nobody needs to answer them.
+        let thanks = self.intent == Some(Intent::Thanks);
+        if thanks {
+            self.line(self.word(WELCOME));
+            self.intent = Some(Intent::Greeting);
+        }
+        self.starts(flow, self.command(flow, text))?;
+        self.work.lifecycle.was_served |= thanks;
+        Ok(())
     }
 
     fn starts(&mut self, flow: &Flow, command: Option<String>) -> Step {
@@ -185,8 +190,17 @@ impl<'a, 'b> FlowRun<'a, 'b> {
         steps
     }
 
-    fn ends_with(&mut self, words: [&'static str; 2]) -> Step {
-        self.line(self.word(words));
+    fn says_goodbye(&mut self) -> Step {
+        self.line(self.word(GOODBYE));
+        self.speak()?;
+        self.work.closes()
+    }
+
+    /// A flow that ends with a reply to something other than small talk has helped.
+    fn hangs_up(&mut self) -> Step {
+        let is_small_talk = matches!(self.intent, Some(Intent::Greeting | Intent::Goodbye));
+        self.work.lifecycle.bot.has_helped |=
+            self.has_intents && !is_small_talk && !self.said.text.is_empty();
         self.speak()?;
         self.work.closes()
     }
@@ -259,6 +273,9 @@ impl<'a, 'b> FlowRun<'a, 'b> {
                 self.is_puzzled =
                     digits.is_empty() || !digits.chars().all(|of| of.is_ascii_digit() || of == '*');
                 self.work.lifecycle.question.take_if(|_| !self.is_puzzled);
+                if self.is_puzzled {
+                    self.keeps_question(text);
+                }
                 let digits = if self.is_puzzled { String::new() } else { digits };
                 let next = self.resumes(flow, position, IvrResult::Digits { digits });
                 self.is_puzzled |= matches!(next, Next::HangUp { .. }) && position.attempt > 0;
@@ -306,12 +323,16 @@ impl<'a, 'b> FlowRun<'a, 'b> {
         match self.intent {
             _ if command.is_some() => self.starts(flow, command)?,
             Some(Intent::Person) if !is_bot => self.enqueue()?,
-            Some(Intent::PersonAndMore) if !is_bot && !is_ask => self.enqueue()?,
+            Some(Intent::PersonAndMore) if !is_bot && !is_ask => {
+                self.keeps_question(text);
+                self.enqueue()?;
+            }
             Some(Intent::Restart) => {
+                self.work.lifecycle.question = None;
                 self.starts(flow, None)?;
                 self.work.lifecycle.was_served |= was_served;
             }
-            Some(Intent::Goodbye) if takes_commands => self.ends_with(GOODBYE)?,
+            Some(Intent::Goodbye) if takes_commands => self.says_goodbye()?,
             Some(Intent::Greeting) if is_menu || is_ask => self.waits_for(action.clone())?,
             Some(Intent::Thanks) if is_menu => self.waits_for(action.clone())?,
             _ => {
@@ -334,8 +355,7 @@ impl<'a, 'b> FlowRun<'a, 'b> {
                 Next::HangUp { cause: HangUpCause::Normal | HangUpCause::Rejected, .. }
                     if !self.is_puzzled && self.may_speak && !self.wants_person() =>
                 {
-                    self.speak()?;
-                    return self.work.closes();
+                    return self.hangs_up();
                 }
                 Next::HangUp { .. } | Next::Transfer { .. } | Next::CallBack { .. } => break,
             };
@@ -343,8 +363,8 @@ impl<'a, 'b> FlowRun<'a, 'b> {
                 matches!(action, Action::Collect { .. }) || is(&action, Operation::Bot);
             let result = match action {
                 _ if is_self_service && self.wants_person() => break,
-                _ if is_self_service && self.intent == Some(Intent::Goodbye) => {
-                    return self.ends_with(GOODBYE);
+                _ if is_self_service && self.may_speak && self.intent == Some(Intent::Goodbye) => {
+                    return self.says_goodbye();
                 }
                 Action::Play { prompts, .. } => {
                     self.line(&written(&prompts));

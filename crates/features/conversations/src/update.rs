@@ -354,11 +354,7 @@ impl<'a> ConversationUpdate<'a> {
         match self.it.state {
             // Who was not understood has said what they want all the same.
             State::Flow if !self.lifecycle.was_served => self.enqueue()?,
-            State::Flow => {
-                self.lifecycle.is_unserved =
-                    !self.lifecycle.bot.has_helped && self.tx.version()? >= 5;
-                self.closes()?;
-            }
+            State::Flow => self.closes()?,
             State::Answered => {
                 self.closes()?;
                 if self.is_mail() {
@@ -377,6 +373,9 @@ impl<'a> ConversationUpdate<'a> {
     }
 
     pub(super) fn closes(&mut self) -> Step {
+        if self.it.state == State::Flow && self.tx.version()? >= 5 {
+            self.lifecycle.is_unserved |= !self.lifecycle.bot.has_helped;
+        }
         self.becomes(State::Closed);
         self.event("closed".to_owned())
     }

@@ -25,7 +25,7 @@ const BY_BODY: usize = 10;
 const TERMS_MAX: usize = 96;
 
 /// What a pair counts beside a single character, the likest phrasing beside all, and the body. The weights and
-/// thresholds were chosen on the tuning questions and the BQ corpus: docs/use/knowledge.md.
+/// thresholds were chosen on the tuning questions and the BQ corpus: docs/reference/benchmarks.md.
 const PAIR: f32 = 0.45;
 const LIKEST: f32 = 0.3;
 const BODY: f32 = 0.3;

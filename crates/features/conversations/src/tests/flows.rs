@@ -7,6 +7,7 @@ use tandem_store::files::{Files, StoredFile};
 
 use super::shop::{MINUTE, Shop};
 use crate::bot::Bot;
+use crate::figures::figures;
 
 const LI: (&str, &str) = ("guided", "li");
 
@@ -152,38 +153,82 @@ fn small_talk_repeats_what_is_open_and_is_never_a_miss() {
     assert_eq!(labels(&shop, LI), ["Invoices", "A question", "My balance"]);
     says_all(&mut shop, LI, &["ok, bye"]);
     assert_eq!((shop.told(chat), shop.is(chat)), ("Goodbye.".into(), "closed".into()));
-    assert!(!bot(&shop, chat).has_helped);
+    let chat = says_all(&mut shop, LI, &["thanks"]);
+    assert!(shop.told(chat).starts_with("You're welcome.\nWhat is it about?"));
 }
 
 #[test]
-fn the_bot_has_helped_unless_its_article_is_rejected_and_keeps_the_question() {
-    let mut shop = with_articles();
-    let hours = "When are you open?";
-    for (visitor, lines, state, has_helped, question) in [
-        ("greets", &["hi"][..], "flow", false, None),
-        ("reads", &[hours], "flow", true, Some(hours)),
-        ("topic", &["1", "great, thanks"], "closed", true, Some("Opening hours")),
-        ("thanks again", &[hours, "yes", "thank you"], "closed", true, None),
-        ("rejects", &[hours, "0"], "waiting", false, Some(hours)),
-        ("leaves", &[hours, "I want a human"], "waiting", false, Some(hours)),
-        ("asks more", &[hours, "qqq", "转人工"], "waiting", true, Some("qqq")),
+fn only_visitors_who_were_helped_count_as_resolved_by_the_bot() {
+    let (mut shop, hours) = (with_articles(), "When are you open?");
+    for (visitor, lines, state, by_bot) in [
+        ("leaves the menu", &["Hello", "bye"][..], "closed", 0),
+        ("leaves the bot", &["Hello", "2", "再见"], "closed", 0),
+        ("gives up", &["Hello", "2", "qqq", "never mind"], "closed", 0),
+        ("only thanks", &["Thank you!"], "closed", 0),
+        ("rejects", &["Hello", "2", hours, "0"], "waiting", 0),
+        ("asks more", &["Hello", "2", hours, "qqq"], "waiting", 0),
+        ("reads", &["Hello", "2", hours], "closed", 1),
+        ("reads and leaves", &["Hello", "2", hours, "bye"], "closed", 1),
+        ("takes a topic", &["Hello", "2", "1", "great, thanks"], "closed", 1),
+        ("gets the balance", &["Hello", "3"], "closed", 1),
     ] {
-        says_all(&mut shop, ("guided", visitor), &["Hello", "2"]);
-        let chat = says_all(&mut shop, ("guided", visitor), lines);
-        let bot = bot(&shop, chat);
-        assert_eq!(
-            (&*shop.is(chat), bot.has_helped, bot.question.as_deref()),
-            (state, has_helped, question),
-            "{visitor}"
-        );
+        let (began, chat) = (shop.now, says_all(&mut shop, ("guided", visitor), lines));
+        shop.after(11 * MINUTE);
+        let report = figures(&shop.from, (began, i64::MAX)).unwrap().remove(0);
+        assert_eq!((&*shop.is(chat), report.by_bot), (state, by_bot), "{visitor}");
     }
 }
 
 #[test]
-fn the_commands_of_a_flow_work_at_any_turn_in_any_spelling() {
-    let mut shop = with_articles();
+fn a_hand_over_keeps_the_question_and_not_greetings_keys_or_the_request_for_a_person() {
+    let (mut shop, hours) = (with_articles(), "When are you open?");
+    let both = "I was charged twice and need to speak to somebody";
+    for (visitor, lines, question) in [
+        ("rejects", &["hi", "2", hours, "0"][..], Some(hours)),
+        ("insists", &["hi", "2", hours, "7", "This is silly. Human!"], Some(hours)),
+        ("asks more", &["hi", "2", hours, "qqq", "转人工"], Some("qqq")),
+        ("takes a topic", &["hi", "2", "1", "no"], Some("Opening hours")),
+        (
+            "tells the menu",
+            &["hi", "My bill is wrong", "1", "13800138000"],
+            Some("My bill is wrong"),
+        ),
+        (
+            "begins with it",
+            &["My bill is wrong", "This is silly. Human!"],
+            Some("My bill is wrong"),
+        ),
+        ("both at the menu", &["hi", both], Some(both)),
+        ("both at the bot", &["hi", "2", both], Some(both)),
+        ("asks nothing", &["hi", "2", "human"], None),
+    ] {
+        let chat = says_all(&mut shop, ("guided", visitor), lines);
+        let kept = shop.it(chat).question;
+        assert_eq!((&*shop.is(chat), kept.as_deref()), ("waiting", question), "{visitor}");
+    }
+}
+
+/// The toll service's flow, in which a few commands lead to services and all else to the bot.
+fn with_bot_first() -> Shop {
+    let shop = with_articles();
     let flow = include_str!("../../../../../config/solutions/etc/flows/written.toml");
-    shop.from.execute("UPDATE_FLOW", [json!(flow).to_string()]).unwrap();
+    let replace = "UPDATE channel_setup SET body = ?1 WHERE name = 'flow guide'";
+    assert_eq!(shop.from.execute(replace, [json!(flow).to_string()]), Ok(1));
+    shop
+}
+
+#[test]
+fn a_visitor_who_greets_the_bot_and_leaves_is_neither_queued_nor_counted() {
+    let mut shop = with_bot_first();
+    let chat = says_all(&mut shop, LI, &["hi", "anyone there?"]);
+    shop.after(11 * MINUTE);
+    let report = figures(&shop.from, (0, i64::MAX)).unwrap().remove(0);
+    assert_eq!((&*shop.is(chat), report.conversations, report.by_bot), ("closed", 1, 0));
+}
+
+#[test]
+fn the_commands_of_a_flow_work_at_any_turn_in_any_spelling() {
+    let mut shop = with_bot_first();
     for (line, answer) in [
         ("hi", "What would you like to know?"),
         ("BALANCE!", "What is the number of your card?"),

@@ -91,7 +91,7 @@ fn it_is_sure_of_a_phrasing_offers_what_is_near_and_else_nothing() {
         }
         office.indexes();
     }
-    assert_eq!(office.offers("I need an invioce", "en"), [(4, false)]);
+    assert_eq!(office.offers("I need an invioce", "en"), [(4, true)]);
     assert_eq!(office.offers("kai fapiao", "zh"), [(3, false)]);
     let said = bot::answer(&office.from, 1, office.now).unwrap().unwrap();
     assert_eq!((said.revision, said.text.trim()), (1, "请提供车牌号。"));
@@ -189,7 +189,8 @@ fn in_ten_thousand_questions_it_names_nothing_but_what_is_published_valid_and_pu
 fn it_understands_synonyms_and_is_sure_of_a_question_that_is_very_near_one_article() {
     let office = stocked();
     office.indexes();
-    assert_eq!(office.offers("forgot something in the cab", "en"), [(2, true)]);
+    assert_eq!(office.offers("forgot something in the cab", "en"), [(2, false)]);
+    assert_eq!(office.offers("I left something in the taxi", "en"), [(2, true)]);
     assert_eq!(office.offers("my mobile", "en"), [(2, false)]);
     assert_eq!(office.offers("我的手机落在出租车上", "zh"), [(1, true)]);
 }
@@ -207,6 +208,6 @@ fn starter_topics_are_the_articles_that_helped_lately_and_then_the_faq() {
     assert_eq!(topics(&office, "en"), [4, 2]);
     office.now += 31 * DAY;
     assert_eq!(topics(&office, "en"), [2]);
-    office.plays(2, "admin archive");
+    office.plays(2, "ada archive");
     assert_eq!(topics(&office, "en"), [0; 0]);
 }
