@@ -55,7 +55,9 @@ async fn every_route_is_served_and_refuses_those_who_may_not() {
             let mut place = place.replace("{id}", "0000000000000001");
             place += match path.as_str() {
                 "/api/v1/reports/adherence" => "?calendar=always",
-                "/api/v1/reports/orders" | "/api/v1/reports/conversations" | "/api/v1/reports/conversation-topics" => "?from=0&to=1",
+                "/api/v1/reports/orders"
+                | "/api/v1/reports/conversations"
+                | "/api/v1/reports/conversation-topics" => "?from=0&to=1",
                 "/api/v1/conversations/live" => "?from=0",
                 "/api/v1/flows/try/speech" => "?language=en&expect=choice",
                 "/api/v1/campaigns/{campaign}/open-leads" => "?state=callback",

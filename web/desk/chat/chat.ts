@@ -56,6 +56,7 @@ export class Chat implements Sender {
   /** A node is to be asked at once, and not to wait. */
   private isDue: boolean;
   private isOver = false;
+  private hasLeft = false;
 
   /** `user` is the site's signature of who is signed in there; a later one for the same account may replace it. */
   constructor(place: Place, public user: string | undefined, readonly changed: () => void) {
@@ -84,6 +85,8 @@ export class Chat implements Sender {
 
   /** Something has changed that no pause should outlast: the network is back, the tab is seen again. */
   wake(): void {
+    // A page that is being closed is hidden, too. Its question would say that the visitor is back.
+    if ((this.hasLeft &&= document.hidden)) return;
     if (this.isDue || this.isWanted()) this.askNow();
     this.outbox.send();
   }
@@ -122,7 +125,8 @@ export class Chat implements Sender {
 
   /** The page is being closed. If this is lost, the node notices later that nobody asks any more. */
   leaves(): void {
-    if (this.isLive()) this.nodes.tellLast(this.path, { leaves: true });
+    this.hasLeft = true;
+    if (this.isLive() || this.outbox.taken.size > 0) this.nodes.tellLast(this.path, { leaves: true });
   }
 
   async loadEarlier(): Promise<void> {

@@ -259,6 +259,7 @@ test("a visitor leaves an address and the page, and gets the answer by mail", as
   await row(sue, "Do you ship to Oslo?").click();
   await sue.getByText("Visitor is on the page").waitFor();
   await visitor.goto("about:blank");
+  // A page that cannot say that it closes is missed after 100 s.
   await sue.getByTestId("left").getByText("ida@home.example").waitFor({ timeout: 120_000 });
   await box(sue).fill("Yes, within a week.");
   await sue.keyboard.press("Enter");

@@ -4,13 +4,18 @@ import { readFileSync } from "node:fs";
 
 import { expect, test } from "vitest";
 
-import { LISTS } from "../src/inbox/words";
+import { COUNTS, FATES, LISTS } from "../src/inbox/words";
 import { TRAYS, VERBS } from "../src/orders/words";
 import { texts } from "../src/text";
 
-const PAIRS: (readonly [string, string])[] = [texts, LISTS, TRAYS, VERBS].flatMap((table) => Object.values(table));
+const PAIRS: (readonly [string, string])[] = [texts, COUNTS, FATES, LISTS, TRAYS, VERBS].flatMap((table) =>
+  Object.values(table),
+);
 
-const GUIDES = ["agent", "supervisor", "campaigns"].flatMap((name) => [`${name}.md`, `${name}.zh.md`]);
+const GUIDES = ["agent", "supervisor", "campaigns", "inbox", "inbox-settings"].flatMap((name) => [
+  `${name}.md`,
+  `${name}.zh.md`,
+]);
 
 test.each(GUIDES)("%s names the desk's labels", (file) => {
   const labels = new Set(PAIRS.map(([english, chinese]) => (file.endsWith(".zh.md") ? chinese : english)));

@@ -15,6 +15,7 @@ use super::people::{Cast, customer_id};
 use crate::solutions::Solution;
 
 const CHAT: &str = "/api/v1/channels/chat/chat";
+const SETTINGS: &str = "/api/v1/inbox/settings";
 
 /// Chats that begin at once, and the most that are open.
 const OPEN_MAX: usize = 6;
@@ -77,7 +78,32 @@ impl Chats {
             .await?)
     }
 
+    /// Gives the inbox a rule, a service level, a result and ratings, unless it has settings.
+    async fn set_up(&mut self) -> anyhow::Result<()> {
+        let (cast, admin) = (self.cast, self.desks.of("admin").await?);
+        if admin.get::<Value>(SETTINGS).await?["version"] != 0 {
+            return Ok(());
+        }
+        let label = cast.says("money", "费用");
+        let values = ["invoice", "refund", "pay", "send back", "发票", "退款", "费"];
+        let conditions = json!([{ "field": "anywhere", "test": "contains", "values": values }]);
+        let settings = json!({
+            "version": 0,
+            "labels": [label],
+            "results": [cast.says("Solved", "已解决"), cast.says("Passed on", "已转办")],
+            "requires_result": false,
+            "rules": [{ "name": cast.says("Questions about money", "费用问题"), "trigger": "new", "conditions": conditions, "labels": [label] }],
+            "service_levels": [{ "name": cast.says("Standard", "标准"), "answer_minutes": 5, "resolution_minutes": 60 }],
+            "rated_channels": ["chat"],
+        });
+        admin.put::<Value>(SETTINGS, &settings).await?;
+        Ok(())
+    }
+
     async fn begin(&mut self) -> anyhow::Result<()> {
+        if self.begun == 0 {
+            self.set_up().await?;
+        }
         let (visitor, place) = (self.begun, self.begun % self.cast.customers.len());
         let written = self
             .writes(visitor, "question", &self.samples[visitor % self.samples.len()].question)
@@ -97,6 +123,9 @@ impl Chats {
             let chat: ChatView = self.desks.of_visitor(secret(visitor))?.get(CHAT).await?;
             let last = chat.messages.last().map(|message| message.by);
             if chat.state == ConversationState::Closed {
+                if chat.messages.last().is_some_and(|question| !question.choices.is_empty()) {
+                    self.writes(visitor, "rating", ["5", "4", "5", "2"][visitor % 4]).await?;
+                }
                 self.open.retain(|other| *other != visitor);
             } else if last == Some(MessageSource::Agent) {
                 self.writes(

@@ -332,9 +332,6 @@ pub struct ChatView {
     /// The queue in which they wait, or would wait at once if they wrote.
     #[serde(skip)]
     pub queue: Option<String>,
-    /// Whether the records have to be told that the visitor is still there.
-    #[serde(skip)]
-    pub needs_presence: bool,
 }
 
 /// Everything of one customer.

@@ -38,8 +38,16 @@ pub enum Presence {
     Email(String),
 }
 
-pub(super) fn needs_renewal(present_until: Option<i64>, now: i64) -> bool {
-    present_until.is_none_or(|until| until - now < PRESENT_MS - RENEW_AFTER_MS)
+/// Whether the records have to be told that a visitor is still there.
+pub(super) fn needs_renewal(
+    db: &Connection,
+    visitor: (&str, &str),
+    now: i64,
+) -> rusqlite::Result<bool> {
+    let text = "SELECT state <> 'closed' AND coalesce(course ->> 'present_until', 0) < ?3 FROM conversation
+                WHERE channel = ?1 AND address = ?2 ORDER BY number DESC LIMIT 1";
+    let values = (visitor.0, visitor.1, now + PRESENT_MS - RENEW_AFTER_MS);
+    Ok(all(db, text, values, |row| row.get(0))?.pop().unwrap_or(false))
 }
 
 /// The mailbox that answers for a chat: one with the same queue, or else the first.

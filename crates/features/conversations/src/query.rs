@@ -364,7 +364,6 @@ pub fn of_visitor(
         queue,
         takes_email: has_mailbox && it.who.email.is_none() && it.due_since.is_some(),
         answers_by_mail: has_mailbox && it.who.email.is_some(),
-        needs_presence: is_live && presence::needs_renewal(lifecycle.present_until, now),
         title: terms.name,
         greeting: terms.greeting,
         may_call: terms.may_call,

@@ -92,7 +92,8 @@ fn may_continue(
     Ok(is_mail
         && tx.version()? >= 5
         && it.address != ERASED
-        && (!is_first_sender || is_about_sender(tx.db, it, lifecycle)? && it.has_contact(tx.db, recipient)?))
+        && (!is_first_sender
+            || is_about_sender(tx.db, it, lifecycle)? && it.has_contact(tx.db, recipient)?))
 }
 
 /// The conversation in which a merged one goes on. Version 4 undid the merge instead.

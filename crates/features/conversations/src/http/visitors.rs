@@ -31,7 +31,7 @@ use super::{BODY, is_upgraded, position};
 use crate::Conversations;
 use crate::command::{ChannelEvent, ChatPost, ConversationCommand, ConversationResult, Received};
 use crate::conversation::{CALLER, ChatView, ConversationState, MessageFile};
-use crate::presence::Presence;
+use crate::presence::{Presence, needs_renewal};
 use crate::query::{file_of_visitor, of_visitor, version};
 use crate::workers::channels::Channels;
 
@@ -222,6 +222,17 @@ async fn view(
     let ((address, _), records) = (visitor(&api, &id, &request)?, reader(&api, false).await?);
     api.waiting.admit(api.client_of(&request), 0)?;
     let (id, mut draining) = (id.into_inner(), api.draining.clone());
+    let is_upgraded = is_upgraded(&api).await?;
+    // Before the wait, at whose end the page may be closed.
+    let (channel, visitor, now) = (id.clone(), address.clone(), api.backend.now().0 as i64);
+    if is_upgraded && records.ask(move |db| needs_renewal(db, (&channel, &visitor), now)).await? {
+        // The visitor sees their chat whether or not this succeeds. The next request tries again.
+        let (api, channel, address) = (api.clone(), id.clone(), address.clone());
+        let entry = ConversationCommand::Presence { channel, address, presence: Presence::Here };
+        actix_web::rt::spawn(
+            async move { submit::<Conversations>(&api, None, None, &entry).await },
+        );
+    }
     if let Some(seen) = query.conversation.zip(query.version) {
         let (mut waiter, (id, address)) = (
             api.waiting.waits_for((crate::conversation::SUBJECT, seen.0))?,
@@ -237,23 +248,14 @@ async fn view(
         }
     }
     let (before, now) = (query.before, api.backend.now().0 as i64);
-    let (channel, visitor) = (id.clone(), address.clone());
     let view = records.ask(move |from| of_visitor(from, (&id, &address), before, now)).await?;
     let mut view =
         view.ok_or_else(|| ErrorBody::new(ErrorCode::Unavailable, "this chat is not set up yet"))?;
     if view.state == ConversationState::Waiting {
         view.position = position(&api, view.conversation).await;
     }
-    if !is_upgraded(&api).await? {
+    if !is_upgraded {
         (view.takes_email, view.answers_by_mail) = (false, false);
-    } else if view.needs_presence {
-        // The visitor sees their chat whether or not this succeeds. The next request tries again.
-        let entry =
-            ConversationCommand::Presence { channel, address: visitor, presence: Presence::Here };
-        let api = api.clone();
-        actix_web::rt::spawn(
-            async move { submit::<Conversations>(&api, None, None, &entry).await },
-        );
     }
     view.servers = servers(&api);
     let named = move |center: &Center| {

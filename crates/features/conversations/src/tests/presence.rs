@@ -5,6 +5,7 @@ use tandem_center::task::{Medium, TaskId};
 
 use super::shop::{HOUR, MINUTE, Shop};
 use crate::figures::figures;
+use crate::presence::needs_renewal;
 
 const VISITOR: (&str, &str) = ("chat", "visitor");
 
@@ -29,11 +30,11 @@ impl Shop {
 fn a_chat_waits_like_a_mail_while_its_visitor_is_away() {
     let mut shop = Shop::new();
     let number = shop.writes(VISITOR, "Hello?");
-    assert!(shop.sees(VISITOR).needs_presence);
+    assert!(needs_renewal(&shop.from, VISITOR, shop.now).unwrap());
     shop.page_says(&json!("here"));
     let version = shop.it(number).version;
     for _ in 0..5 {
-        assert!(!shop.sees(VISITOR).needs_presence);
+        assert!(!needs_renewal(&shop.from, VISITOR, shop.now).unwrap());
         shop.page_says(&json!("leaving"));
         shop.after(10_000);
         shop.page_says(&json!("here"));
