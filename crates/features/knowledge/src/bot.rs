@@ -35,10 +35,10 @@ const SYNONYM: f32 = 0.5;
 const WEAK: f32 = 0.4;
 
 /// The exponent of a term's inverse document frequency.
-const RARITY: f32 = 0.45;
+const RARITY: f32 = 0.35;
 
 /// The best article is said at once if it has this score, and this much more than the next.
-const SURE: f32 = 0.8;
+const SURE: f32 = 0.85;
 const SURE_LEAD: f32 = 0.25;
 
 /// Added to the score of an article that has the question as a phrasing.
