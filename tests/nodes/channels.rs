@@ -129,6 +129,7 @@ async fn a_chat_at_night_a_mail_in_the_morning_and_a_call_at_noon_are_one_histor
         has("We have it.").unwrap().contains("auto-replied")
             && has("its way").unwrap().contains("In-Reply-To: <picture@example.com>")
     );
+    assert_eq!(mailbox.sink.envelope().len(), 2, "one sender and one recipient");
     let sent = "tandem_channel_sends_total{channel=\"mail\",result=\"accepted\"}";
     wait_until("it is counted", A_MINUTE, || {
         (1..=3).any(|node| cluster.metric(node, sent) > Some(0.0))
