@@ -149,7 +149,7 @@ async fn work(mut desk: Cti, mut phases: broadcast::Receiver<Phase>) {
 
 /// A connection that has its snapshot.
 async fn connect(key: &TokenKey, name: &str, role: Role) -> Cti {
-    let token = key.sign(&Claims { agent: name.to_owned(), role, expires: u64::MAX / 2_000 });
+    let token = key.sign(&Claims::new(name.to_owned(), role, u64::MAX / 2_000));
     let mut cti = Server::new(HTTP).unwrap().connect().await.unwrap();
     cti.send_text(json!({ "type": "hello", "version": 1, "token": token }).to_string())
         .await

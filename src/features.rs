@@ -15,6 +15,9 @@ pub const FEATURES: FeatureList = FeatureList(&[
     &tandem_follow_up::FollowUp,
     &tandem_transcripts::Transcripts,
     &tandem_portal::Portal,
+    &tandem_quality::Quality,
+    &tandem_workforce::Workforce,
+    &tandem_reports::Reports,
 ]);
 
 #[cfg(test)]

@@ -79,7 +79,7 @@ async fn every_route_is_served_and_refuses_those_who_may_not() {
             for (name, who) in roles.iter().take_while(|(name, _)| *name != role) {
                 // Whatever the token says: the role is that of the directory.
                 let (agent, role) = ((*who).to_owned(), Role::Administrator);
-                let claims = Claims { agent, role, expires: u64::MAX };
+                let claims = Claims::new(agent, role, u64::MAX);
                 let body = match path.as_str() {
                     "/api/v1/members" => json!({ "node": 4, "address": "127.0.0.1:7000" }),
                     "/api/v1/route" => json!({ "from": "1", "to": "2" }),
@@ -118,7 +118,7 @@ fn path_parameters(operation: &Value) -> impl Iterator<Item = (String, bool)> {
 async fn the_parameters_of_paths_have_the_types_that_their_handlers_read() {
     let (script, client) = (Script::new(), reqwest::Client::new());
     let (agent, role) = ("root".to_owned(), Role::Administrator);
-    let token = script.key.sign(&Claims { agent, role, expires: u64::MAX });
+    let token = script.key.sign(&Claims::new(agent, role, u64::MAX));
     let (mut wrong, mut checked) = (Vec::new(), 0);
     for (path, operations) in description()["paths"].as_object().unwrap() {
         for (method, operation) in operations.as_object().unwrap() {

@@ -139,7 +139,7 @@ impl<'a> Viewer<'a> {
 
     /// A message is for those who serve or supervise its queue, whoever talked in its call.
     async fn may_have(&self, id: &RecordingId) -> Result<bool, ErrorBody> {
-        let message = may_hear(self.api, self.who.agent_id(), id).await?;
+        let message = may_hear(self.api, self.who, id).await?;
         if let Some(may) = message {
             return Ok(may || self.who.role == Role::Administrator);
         }

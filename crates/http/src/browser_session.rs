@@ -30,7 +30,7 @@ pub(super) async fn renew(
     if standing.is_leaving {
         return Err(ErrorBody::new(ErrorCode::NotLoggedIn, "this user no longer exists"));
     }
-    let answer = standing.granted(&api, claims.agent);
+    let answer = standing.granted(&api, claims.agent).await;
     let age = Duration::seconds(api.config.token_seconds.into());
     let cookie = cookie(&request, &answer.token, age);
     Ok(HttpResponse::Ok().cookie(cookie).json(answer))

@@ -15,6 +15,7 @@ use tandem_protocol::words::{Role, word};
 
 use super::backend::{Applied, Freshness, read};
 use super::shared::Api;
+use super::subscription::Wanted;
 
 /// Does what the frame asks for, on behalf of `who`.
 pub(super) async fn run(
@@ -62,8 +63,9 @@ pub(super) async fn command_id(
 
 /// The order that `wish` stands for.
 async fn order(api: &Api, who: &Claims, effect: &Do) -> Result<Order, ErrorBody> {
-    if supervised(who, effect).is_some() {
+    if let Some(target) = supervised(who, effect) {
         require(who, Role::Supervisor)?;
+        require_in_team(api, who, target).await?;
     }
     let id = CallId::parse;
     let text = |text: &str| Arc::<str>::from(text);
@@ -126,6 +128,24 @@ async fn order(api: &Api, who: &Claims, effect: &Do) -> Result<Order, ErrorBody>
             return Err(error.between(word(&who.role), word(&Role::Service)));
         }
     })
+}
+
+/// The centre knows no teams, so a lead's reach is checked here. `target` is an agent or a call.
+async fn require_in_team(api: &Api, who: &Claims, target: &str) -> Result<(), ErrorBody> {
+    if who.grant.members.is_none() {
+        return Ok(());
+    }
+    let (lead, named) = (who.clone(), target.to_owned());
+    let is_within = read(&*api.backend, Freshness::Local, move |center| {
+        let Some(reach) = Wanted::reach(&lead, center) else { return true };
+        let call = CallId::parse(&named).ok().and_then(|id| center.call(id));
+        reach.has_agent_named(&named) || call.is_some_and(|call| reach.has_call(call))
+    });
+    if is_within.await? { Ok(()) } else { Err(outside_team(target)) }
+}
+
+tandem_protocol::errors! {
+    outside_team(target): WrongRole, "{target} does not belong to a team that you lead", "{target} 不属于您负责的班组";
 }
 
 /// One's own state, or for supervisors another's.

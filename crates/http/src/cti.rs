@@ -24,6 +24,7 @@ use tandem_protocol::happened::EventView;
 use tandem_protocol::subscription::Subscription;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::{Role, SessionEnded, word};
+use tandem_settings::config::staff::PHONE;
 use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 
@@ -204,6 +205,7 @@ impl Conversation {
         let directories = api.backend.events().directories();
         let directory = *directories.borrow();
         let (who, standing) = holder(api, &token).await?;
+        let who = who.in_area(PHONE);
         guest.is(&who.agent)?;
         let wanted = resolve(api, &who, hello.subscribe.unwrap_or_default()).await?;
         let changes = match hello.changes_from {
@@ -429,6 +431,10 @@ impl Conversation {
         }
         self.directory = directory;
         self.check_rights(socket).await?;
+        self.resolve_again().await
+    }
+
+    async fn resolve_again(&mut self) -> Result<(), End> {
         let who = self.who.clone();
         let said = self.wanted.take().map(|wanted| wanted.said).unwrap_or_default();
         let wanted =
@@ -439,9 +445,13 @@ impl Conversation {
         Ok(())
     }
 
-    async fn check_rights(&self, socket: &mut Socket) -> Result<(), End> {
+    async fn check_rights(&mut self, socket: &mut Socket) -> Result<(), End> {
         match rights::check(&self.api, &self.who, &self.standing).await {
-            Ok(()) => Ok(()),
+            Ok(who) if who.grant == self.who.grant => Ok(()),
+            Ok(who) => {
+                self.who = who;
+                self.resolve_again().await
+            }
             Err(Lost::Everything) => Err(End::Close(CloseReason::Reconfigured)),
             Err(Lost::LogIn(error)) => {
                 socket.send(&self.api, &ServerFrame::Error(ErrorFrame { id: None, error })).await?;

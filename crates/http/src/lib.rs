@@ -67,6 +67,7 @@ pub mod sessions;
 pub mod shared;
 mod snapshot;
 mod socket;
+pub mod staff;
 pub mod submit;
 pub mod subscription;
 mod table;

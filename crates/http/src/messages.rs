@@ -3,11 +3,15 @@
 //! Owns that nobody sees or hears a message of a queue that they neither serve nor supervise. A
 //! message is dealt with by a command, as everything that changes.
 
+use std::collections::BTreeSet;
+
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use tandem_center::{AgentId, Center, QueueId, RecordingId};
+use tandem_center::{Center, QueueId, RecordingId};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
 use tandem_records::messages::{MessageQuery, MessageView, messages, queue_of};
 
 use super::backend::{Freshness, read};
@@ -15,6 +19,7 @@ use super::page::{Page, rows};
 use super::records::reader;
 use super::routes::Who;
 use super::shared::Api;
+use super::subscription::Wanted;
 use crate::errors;
 
 /// Which messages.
@@ -36,7 +41,7 @@ pub(super) async fn list(
     who: Who,
     query: web::Query<MessagesQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let mut queues = heard_by(&api, who.0.agent_id()).await?;
+    let mut queues = heard_by(&api, &who.0).await?;
     if let Some(queue) = &query.queue {
         let queue = QueueId::parse(queue)?.to_string();
         if queues.as_ref().is_some_and(|queues| !queues.contains(&queue)) {
@@ -58,25 +63,27 @@ pub(super) async fn list(
 /// nothing if it is no message.
 pub(super) async fn may_hear(
     api: &Api,
-    agent: AgentId,
+    who: &Claims,
     recording: &RecordingId,
 ) -> Result<Option<bool>, ErrorBody> {
     let Some(reader) = api.backend.records() else { return Ok(None) };
     let id = recording.to_string();
     let Some(queue) = reader.ask(move |from| queue_of(from, &id)).await? else { return Ok(None) };
-    let queues = heard_by(api, agent).await?;
+    let queues = heard_by(api, who).await?;
     Ok(Some(queues.is_none_or(|queues| queues.contains(&queue))))
 }
 
-/// The queues whose messages somebody may hear; none: all.
-pub async fn heard_by(api: &Api, agent: AgentId) -> Result<Option<Vec<String>>, ErrorBody> {
+/// The queues whose messages and conversations somebody may see; none: all.
+pub async fn heard_by(api: &Api, who: &Claims) -> Result<Option<Vec<String>>, ErrorBody> {
+    let who = who.clone();
     let queues = read(&*api.backend, Freshness::Local, move |center: &Center| {
-        let config = center.directory().agents.get(&agent)?;
-        Some(
-            config
-                .hears_messages_of()
-                .map(|queues| queues.into_iter().map(ToString::to_string).collect()),
-        )
+        let config = center.directory().agents.get(&who.agent_id())?;
+        let served = config.queues.iter().map(ToString::to_string);
+        Some(match Wanted::reach(&who, center) {
+            Some(reach) => Some(Vec::from_iter(BTreeSet::from_iter(served.chain(reach.shown_queues())))),
+            None if who.role < Role::Supervisor => Some(served.collect()),
+            None => config.hears_messages_of().map(|queues| queues.into_iter().map(ToString::to_string).collect()),
+        })
     });
     // Who is not configured any more hears nothing.
     Ok(queues.await?.unwrap_or(Some(Vec::new())))

@@ -9,7 +9,6 @@ use tandem_center::Center;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
-use tandem_records::condition::Condition;
 use tandem_store::Rules as _;
 use tandem_store::jobs::Jobs;
 use tandem_store::views::{EventKind, Requester, Totals, WaitingItems};
@@ -64,13 +63,23 @@ struct FeatureTotals {
 
 /// The user of a request with their rights, for questions to features.
 pub async fn requester(api: &Api, who: &Claims) -> Result<Requester, ErrorBody> {
-    let supervised = reach(api, who).await?.and_then(|reach| {
-        let Condition::Of(supervised) = reach.condition() else { return None };
-        Some((supervised.queues, supervised.agents))
-    });
-    let queues = heard_by(api, who.agent_id()).await?.map(|queues| queues.into_iter().collect());
+    let supervised = reach(api, who).await?.map(|reach| reach.supervised()).map(|of| (of.queues, of.agents));
+    let queues = heard_by(api, who).await?.map(|queues| queues.into_iter().collect());
     let now = api.backend.now().0 as i64;
     Ok(Requester { user: who.agent.clone(), role: who.role, queues, supervised, now })
+}
+
+/// The same for each feature, in their order. A custom role differs between them.
+pub async fn requesters(api: &Api, who: &Claims) -> Result<Vec<Requester>, ErrorBody> {
+    let features = api.config.features.0;
+    if who.grant.presets.is_none() {
+        return Ok(vec![requester(api, who).await?; features.len()]);
+    }
+    let mut all = Vec::new();
+    for feature in features {
+        all.push(requester(api, &who.in_area(crate::staff::area_of(feature.name()))).await?);
+    }
+    Ok(all)
 }
 
 async fn events(api: web::Data<Api>, _: Person) -> HttpResponse {

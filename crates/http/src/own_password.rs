@@ -53,7 +53,7 @@ pub(super) async fn change(
     submit_patiently(&api, Order::ChangePassword { change }.by(agent, command)).await?;
     tracing::info!(agent = who.agent, "somebody has changed their password");
     let known = Standing { password: hash.into(), ..known };
-    Ok(HttpResponse::Ok().json(known.granted(&api, who.agent)))
+    Ok(HttpResponse::Ok().json(known.granted(&api, who.agent).await))
 }
 
 fn check(new: &Secret, name: &str) -> Result<(), ErrorBody> {

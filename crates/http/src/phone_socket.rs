@@ -98,6 +98,7 @@ async fn open(
         (None, (name, Some(number)))
     } else {
         let (claims, standing) = holder(api, &token).await?;
+        let claims = claims.in_area(tandem_settings::config::staff::PHONE);
         require(&claims, Role::Agent)?;
         guest.is(&claims.agent)?;
         let agent = claims.agent_id();

@@ -12,10 +12,11 @@ use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
+use tandem_settings::config::staff::PHONE;
 
 use super::backend::{Freshness, read};
 use super::shared::Api;
-use crate::errors;
+use crate::{errors, staff};
 
 /// What the directory says of somebody.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,10 +59,11 @@ impl Standing {
     }
 }
 
-/// Who sends a request, with the role that they have now. It is their turn until the request is dropped.
+/// Who sends a request, with the role that they now have in its area. It is their turn until the request is dropped.
 pub(super) async fn viewer(request: &HttpRequest) -> Result<Claims, ErrorBody> {
-    let (claims, _) = of_request(request).await?;
+    let (mut claims, _) = of_request(request).await?;
     if let Some(api) = request.app_data::<web::Data<Api>>() {
+        claims = staff::at_route(api, request, claims);
         let turn = api.guests().turn(&claims.agent).await?;
         request.extensions_mut().insert(turn);
     }
@@ -90,7 +92,8 @@ pub(super) async fn holder(api: &Api, token: &str) -> Result<(Claims, Standing),
         let is_same =
             |mark: &String| standing.is_leaving || api.key.is_mark(mark, &standing.password);
         if mark.as_ref().is_none_or(is_same) {
-            judged = Ok((Claims { role: standing.role, ..claims.clone() }, standing));
+            let grant = staff::grant(api, &claims.agent).await;
+            judged = Ok((Claims { role: standing.role, grant, ..claims.clone() }, standing));
             break;
         }
         judged = Err(not_logged_in("the password has changed since; log in again"));
@@ -122,18 +125,19 @@ impl From<Lost> for ErrorBody {
     }
 }
 
-/// Whether somebody who is connected may go on.
-pub(super) async fn check(api: &Api, who: &Claims, before: &Standing) -> Result<(), Lost> {
-    let id = who.agent_id();
+/// Whether somebody who is connected may go on, and with which teams.
+pub(super) async fn check(api: &Api, who: &Claims, before: &Standing) -> Result<Claims, Lost> {
+    let (id, grant) = (who.agent_id(), staff::grant(api, &who.agent).await);
+    let renewed = Claims { role: before.role, grant, ..who.clone() }.in_area(PHONE);
     let now = read(&*api.backend, Freshness::Local, move |center| Standing::of_guest(center, &id));
     match now.await {
-        Ok(Some(now)) if now.follows(before) => Ok(()),
+        Ok(Some(now)) if now.follows(before) && renewed.role == who.role => Ok(renewed),
         Ok(Some(_)) => {
             Err(Lost::LogIn(not_logged_in("the role or the password has changed; log in again")))
         }
         Ok(None) => Err(Lost::Everything),
         // The node is ending, and says so itself.
-        Err(Unavailable::Stopping) => Ok(()),
+        Err(Unavailable::Stopping) => Ok(who.clone()),
         Err(error) => Err(Lost::LogIn(error.into())),
     }
 }

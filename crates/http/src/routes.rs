@@ -20,6 +20,7 @@ use tandem_protocol::token::Claims;
 use tandem_protocol::view::{Agent, CallDetail, CallView, QueueView};
 use tandem_protocol::words::{Role, word};
 use tandem_records::query::CdrQuery;
+use tandem_settings::config::staff::PHONE;
 use tandem_settings::config::types::Secret;
 use tokio::time::timeout;
 
@@ -109,8 +110,11 @@ pub struct LoginAnswer {
     pub agent: String,
     /// The name for people.
     pub name: String,
-    /// What the person may do.
+    /// What the person may do. Of a custom role: what it may do at the phone and on the live floor.
     pub role: Role,
+    /// Of a custom role: the preset that it equals in each area of the product. In the others it is a handler.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub areas: Option<BTreeMap<String, Role>>,
 }
 
 pub(super) async fn login(
@@ -120,7 +124,7 @@ pub(super) async fn login(
 ) -> Result<HttpResponse, ErrorBody> {
     let LoginRequest { user, password } = body.into_inner();
     Ok(HttpResponse::Ok()
-        .json(known_by(&api, &request, &user, password).await?.granted(&api, user)))
+        .json(known_by(&api, &request, &user, password).await?.granted(&api, user).await))
 }
 
 /// Whose password this is. Wrong ones are counted.
@@ -164,12 +168,15 @@ pub(super) async fn known_by(
 
 impl Standing {
     /// A token, from now on.
-    pub(super) fn granted(self, api: &Api, agent: String) -> LoginAnswer {
+    pub(super) async fn granted(self, api: &Api, agent: String) -> LoginAnswer {
         let expires = api.backend.now().plus_seconds(api.config.token_seconds).0 / 1000;
-        let claims = Claims { agent, role: self.role, expires };
+        let grant = crate::staff::grant(api, &agent).await;
+let claims = Claims { agent, role: self.role, expires, grant };
         let token = api.key.sign_for(&claims, &self.password);
-        let (name, role) = (self.name.to_string(), self.role);
-        LoginAnswer { token, expires: expires * 1000, agent: claims.agent, name, role }
+        let (name, role) = (self.name.to_string(), claims.in_area(PHONE).role);
+        let named = |(area, role): (&str, Role)| (area.to_owned(), role);
+        let areas = claims.grant.presets.map(|presets| presets.into_iter().map(named).collect());
+        LoginAnswer { token, expires: expires * 1000, agent: claims.agent, name, role, areas }
     }
 }
 

@@ -59,7 +59,10 @@ pub async fn submit<S: Rules>(
 ) -> Result<Index, ErrorBody> {
     let command = command.unwrap_or_else(|| format!("{:032x}", rand::random::<u128>()));
     let id = command_id(api, &command, None).await?;
-    let entry = tandem_store::entry::<S>(who.map(|who| (who.agent_id(), id)), entry);
+    let mut entry = tandem_store::entry::<S>(who.map(|who| (who.agent_id(), id)), entry);
+    if let Some(who) = who.filter(|who| who.grant.presets.is_some()) {
+        entry = tandem_store::with_role_at_most(entry, who.role);
+    }
     let reply = submit_patiently(api, Command::Entry(Box::new(entry))).await?.reply;
     if let Reply::Recorded { index } = reply { Ok(index) } else { Err(used()) }
 }

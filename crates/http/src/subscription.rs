@@ -125,7 +125,7 @@ fn ids(names: &[String]) -> Result<BTreeSet<QueueId>, ErrorBody> {
 }
 
 impl Wanted {
-    /// What a supervisor supervises, if the configuration names queues for them; none: everything
+    /// What a supervisor supervises, if they lead teams or the configuration names queues for them; none: everything
     /// that the role sees.
     pub(super) fn reach(who: &Claims, center: &Center) -> Option<Self> {
         if who.role != Role::Supervisor {
@@ -133,7 +133,7 @@ impl Wanted {
         }
         let (own, people) = (who.agent_id(), &center.directory().agents);
         let config = people.get(&own);
-        if config.is_some_and(|config| config.supervises.is_empty()) {
+        if config.is_some_and(|config| config.supervises.is_empty()) && who.grant.members.is_none() {
             return None;
         }
         // Who is not there any more supervises nothing.
@@ -141,9 +141,12 @@ impl Wanted {
         let queues: BTreeSet<QueueId> = supervised.cloned().collect();
         let serving =
             people.iter().filter(|(_, of)| of.queues.iter().any(|of| queues.contains(of)));
-        let agents = serving.map(|(agent, _)| agent.clone()).chain([own]).collect();
-        let (said, calls, shown) = (Subscription::default(), BTreeSet::new(), queues.clone());
-        Some(Self { said, agents, queues, calls, shown })
+        let members = || who.grant.members.iter().flatten();
+        let agents = serving.map(|(agent, _)| agent).chain(members()).cloned().chain([own]).collect();
+        // A lead sees how the queues of the team are doing, but not other teams' calls in them.
+        let served = members().filter_map(|member| people.get(member)).flat_map(|of| &of.queues);
+        let shown = served.chain(&queues).cloned().collect();
+        Some(Self { said: Subscription::default(), agents, queues, calls: BTreeSet::new(), shown })
     }
 
     fn covers(&self, other: &Self, center: &Center) -> bool {
@@ -154,10 +157,20 @@ impl Wanted {
 
     /// The records of all that.
     pub fn condition(&self) -> Condition {
-        Condition::Of(Supervised {
+        Condition::Of(self.supervised())
+    }
+
+    /// Its queues and people.
+    pub fn supervised(&self) -> Supervised {
+        Supervised {
             queues: self.queues.iter().map(ToString::to_string).collect(),
             agents: self.agents.iter().map(ToString::to_string).collect(),
-        })
+        }
+    }
+
+    /// The queues that are supervised, or served by a team that is.
+    pub fn shown_queues(&self) -> impl Iterator<Item = String> {
+        self.shown.iter().map(ToString::to_string)
     }
 
     pub fn has_agent(&self, agent: &AgentId) -> bool {

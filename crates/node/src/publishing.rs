@@ -22,6 +22,7 @@ use tandem_cluster::driver::PROPOSAL_BYTES_MAX;
 use tandem_protocol::error::ErrorReason;
 use tandem_settings::config::entries::Role;
 use tandem_settings::config::published::{completed, entries, hashed, shown};
+use tandem_settings::config::staff::SYSTEM;
 use tandem_settings::config::types::{Name, Secret};
 use tandem_settings::config::{Config, Problem, messages, new_keys};
 use tandem_settings::passwords::{HASH_BYTES, hash, is_password};
@@ -243,7 +244,7 @@ impl Publisher {
 fn together(config: &Config, draft: &Draft) -> Result<(), Vec<Fault>> {
     let mut administrators = config.agent.iter().filter(|agent| {
         let can_log_in = agent.password.is_some() || agent.password_hash.is_some();
-        agent.role == Role::Administrator && can_log_in
+        config.allows(agent, SYSTEM, Role::Administrator) && can_log_in
     });
     if administrators.next().is_none() {
         return Err(vec![fault(config_locks_out())]);

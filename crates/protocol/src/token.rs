@@ -5,6 +5,7 @@
 //! its own algorithm. A token says who somebody is until it expires; what they may is looked up each
 //! time, and whether their password is still the one that they logged in with (see `rights`).
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
@@ -60,6 +61,18 @@ pub struct Claims {
     /// Until when, in seconds of Unix time.
     #[serde(rename = "exp")]
     pub expires: u64,
+    /// What the configuration adds to the role. It is looked up for each request, and is not in the token.
+    #[serde(skip)]
+    pub grant: Grant,
+}
+
+/// A person's custom role and teams.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Grant {
+    /// Of a custom role: its preset in each area. In the others it is a handler.
+    pub presets: Option<BTreeMap<&'static str, Role>>,
+    /// Of somebody who leads teams: their members.
+    pub members: Option<BTreeSet<AgentId>>,
 }
 
 /// What a token says.
@@ -166,6 +179,19 @@ impl TokenKey {
 }
 
 impl Claims {
+    /// With a preset role, and no teams.
+    #[must_use]
+    pub fn new(agent: String, role: Role, expires: u64) -> Self {
+        Self { agent, role, expires, grant: Grant::default() }
+    }
+
+    /// The same person with the role that they have in an area of the product.
+    #[must_use]
+    pub fn in_area(&self, area: &str) -> Self {
+        let custom = self.grant.presets.as_ref().map(|presets| presets.get(area).copied());
+        Self { role: custom.map_or(self.role, |role| role.unwrap_or(Role::Handler)), ..self.clone() }
+    }
+
     /// The name as an id. [`TokenKey::verify`] has checked it.
     #[must_use]
     pub fn agent_id(&self) -> AgentId {
@@ -215,7 +241,7 @@ mod tests {
     use super::*;
 
     fn claims() -> Claims {
-        Claims { agent: "ana".to_owned(), role: Role::Supervisor, expires: 1_000 }
+        Claims::new("ana".to_owned(), Role::Supervisor, 1_000)
     }
 
     #[test]

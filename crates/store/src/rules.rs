@@ -13,6 +13,7 @@ use tandem_center::entry::{Care, Entered, Entry};
 use tandem_center::task::Moved;
 use tandem_center::{AgentId, CommandId, Index, Millis, Record, Wire};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::words;
 
 use crate::Catalog;
 use crate::jobs::JobKind;
@@ -197,6 +198,27 @@ pub fn entry<S: Rules>(by: Option<(AgentId, CommandId)>, entry: &S::Command) -> 
     Entry { by, id, care: S::care(entry), subject: S::NAME.into(), bytes: Wire(bytes.into()) }
 }
 
+/// Has the rules see no higher role than this in the entry's sender. The centre knows only the highest preset of a custom role.
+#[must_use]
+pub fn with_role_at_most(entry: Entry, role: words::Role) -> Entry {
+    // The centre must recognise these, and their routes leave the rules no role to decide by.
+    if &*entry.subject == tandem_center::dialer::GUARDS {
+        return entry;
+    }
+    Entry { subject: format!("{} {}", entry.subject, words::word(&role)).into(), ..entry }
+}
+
+/// The subject of an entry, and the highest role that its sender has there.
+fn subject_and_role(entry: &Entry) -> (&str, Role) {
+    match entry.subject.split_once(' ') {
+        None => (&entry.subject, Role::Administrator),
+        Some((subject, "administrator")) => (subject, Role::Administrator),
+        Some((subject, "supervisor")) => (subject, Role::Supervisor),
+        Some((subject, "agent")) => (subject, Role::Agent),
+        Some((subject, _)) => (subject, Role::Handler),
+    }
+}
+
 /// The same as it comes from the log, for who fills records without one.
 pub fn record<S: Rules>(at: Millis, by: Option<(AgentId, Role)>, what: &S::Command) -> Record {
     let (by, role) = by.unzip();
@@ -226,7 +248,8 @@ pub fn write(
     index: Index,
     Entered { at, role, entry }: &Entered,
 ) -> rusqlite::Result<bool> {
-    let (subject, by) = (&*entry.subject, entry.by.as_ref().map(AgentId::as_str).zip(*role));
+    let (subject, most) = subject_and_role(entry);
+    let by = entry.by.as_ref().map(AgentId::as_str).zip(role.map(|role| role.min(most)));
     let tx = Transaction { db: to, index: index as i64, at: at.0 as i64, by, subject, catalog };
     let handler = catalog.handler(subject);
     handler.map_or(Ok(false), |handler| (handler.write)(&tx, &entry.bytes.0))

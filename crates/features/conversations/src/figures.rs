@@ -62,6 +62,11 @@ pub struct TopicFigures {
 /// # Errors
 /// The file cannot be read.
 pub fn figures(db: &Connection, period: (i64, i64)) -> rusqlite::Result<Vec<ChannelFigures>> {
+    figures_of(db, &None, period)
+}
+
+/// The same for the conversations of these queues.
+pub(crate) fn figures_of(db: &Connection, queues: &VisibleQueues, (from, to): (i64, i64)) -> rusqlite::Result<Vec<ChannelFigures>> {
     let text = "SELECT channel, sum(received > 0), sum(received > 0 AND by_bot), sum(received > 0 AND answered), sum(received > 0 AND open),
                        CAST(avg(took) FILTER (WHERE received > 0) AS INTEGER), sum(received), sum(sent), sum(failed), sum(unknown),
                        sum(late IS 0 AND NOT open), sum(late IS 1), count(rating), count(*) FILTER (WHERE rating >= 4)
@@ -72,9 +77,10 @@ pub fn figures(db: &Connection, period: (i64, i64)) -> rusqlite::Result<Vec<Chan
                      sum(coalesce(outbox.state, said.body ->> 'fate') IS 'failed') AS failed, its.body ->> 'rating' AS rating,
                      its.body ->> '$.service.is_answer_late' OR its.body ->> '$.service.is_resolution_late' AS late
               FROM conversation AS its CROSS JOIN said ON conversation = its.number LEFT JOIN outbox ON outbox.number = letter
-              WHERE began_ms >= ?1 AND began_ms < ?2 AND its.body ->> 'is_spam' IS NULL GROUP BY began_ms, its.number)
+              WHERE began_ms >= ?1 AND began_ms < ?2 AND its.body ->> 'is_spam' IS NULL
+                AND (?3 = 'null' OR queue IN (SELECT value FROM json_each(?3))) GROUP BY began_ms, its.number)
         GROUP BY channel";
-    all(db, text, period, |row| {
+    all(db, text, (from, to, json(queues)), |row| {
         Ok(ChannelFigures {
             channel: row.get(0)?,
             conversations: row.get(1)?,

@@ -195,17 +195,11 @@ fn context(api: &Api) -> Context {
 
 /// The queues that somebody supervises, and whether there may be others.
 async fn queues(api: &Api, who: &Claims) -> Result<(BTreeSet<String>, bool), ErrorBody> {
-    let (agent, is_administrator) = (who.agent_id(), require(who, Role::Administrator).is_ok());
+    if let Some(reach) = tandem_http::subscription::reach(api, who).await? {
+        return Ok((reach.shown_queues().collect(), true));
+    }
     let queues = read(&*api.backend, Freshness::Local, move |center| {
-        let directory = center.directory();
-        match directory
-            .agents
-            .get(&agent)
-            .filter(|of| !is_administrator && !of.supervises.is_empty())
-        {
-            Some(person) => (person.supervises.iter().map(ToString::to_string).collect(), true),
-            None => (directory.queues.keys().map(ToString::to_string).collect(), false),
-        }
+        (center.directory().queues.keys().map(ToString::to_string).collect(), false)
     });
     Ok(queues.await?)
 }

@@ -9,8 +9,7 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
 use tandem_store::sheets::digits::counted;
 use tandem_store::sheets::escape::plain;
-use tandem_store::sheets::sheet::{self, Row, Rows, SheetError};
-use tandem_store::sheets::workbook;
+use tandem_store::sheets::sheet::{Row, SheetError};
 use tandem_store::words::narrow;
 
 use super::bank::QUESTIONS_MAX;
@@ -19,9 +18,6 @@ use super::items::Stored;
 use super::needs;
 use super::question::{ExamQuestion, ExamQuestionKind, OPTIONS_MAX, letter};
 use crate::errors;
-
-/// Rows among which the headings are: above them stand titles.
-const TITLES_MAX: usize = 20;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Column {
@@ -141,17 +137,8 @@ pub fn lines(file: &[u8]) -> Result<Vec<Line>, ErrorBody> {
 
 fn table(file: &[u8]) -> Result<Vec<Row>, ErrorBody> {
     let bad = |error: SheetError| ErrorBody::new(ErrorCode::BadRequest, error.to_string());
-    let rows = if workbook::is_one(file) {
-        let is_it = |rows: &[Row]| rows.iter().take(TITLES_MAX).any(is_head);
-        workbook::rows(file, is_it).map_err(bad)?.unwrap_or_default()
-    } else {
-        let text = sheet::decode(file, None).map_err(bad)?;
-        let has_head =
-            |rows: &Rows<'_>| rows.clone().take(TITLES_MAX).flatten().any(|row| is_head(&row));
-        let rows = Rows::readings(&text).into_iter().find(has_head).into_iter().flatten();
-        rows.take(TITLES_MAX + QUESTIONS_MAX + 1).collect::<Result<_, _>>().map_err(bad)?
-    };
-    if rows.len() > TITLES_MAX + QUESTIONS_MAX {
+    let rows = tandem_store::sheets::table(file, is_head, QUESTIONS_MAX + 1).map_err(bad)?;
+    if rows.len() > QUESTIONS_MAX + 1 {
         return Err(errors::question_file_too_many(QUESTIONS_MAX));
     }
     Ok(rows)

@@ -51,7 +51,7 @@ pub struct Line {
 /// How far a transcript is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum TranscriptState {
+pub enum TranscriptState {
     /// Nothing of the recording was transcribed.
     #[default]
     None,
@@ -69,11 +69,11 @@ pub(crate) enum TranscriptState {
 
 /// What was said in a recording.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
-pub(crate) struct Transcript {
+pub struct Transcript {
     /// The `about` of its changes on the WebSocket; 0 while the state is `none`.
     pub(crate) number: i64,
     /// How far it is.
-    pub(crate) state: TranscriptState,
+    pub state: TranscriptState,
     /// Why it is not complete.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) problem: Option<String>,
@@ -81,13 +81,14 @@ pub(crate) struct Transcript {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) model: Option<String>,
     /// When the recording begins, in Unix milliseconds. A line is heard at its `from` minus this.
-    pub(crate) began: i64,
+    pub began: i64,
     /// Its lines, the earliest first.
-    pub(crate) lines: Vec<Line>,
+    pub lines: Vec<Line>,
 }
 
 impl Transcript {
-    pub(crate) fn read(db: &Connection, recording: &str) -> rusqlite::Result<Self> {
+    /// Of a recording; empty if it has none.
+    pub fn read(db: &Connection, recording: &str) -> rusqlite::Result<Self> {
         let _snapshot = tandem_store::snapshot(db)?;
         let text = "SELECT number, json_quote(state), problem, model, lines FROM transcript WHERE recording = ?1";
         let found = db.prepare_cached(text)?.query_row([recording], |row| {
@@ -111,7 +112,8 @@ impl Transcript {
     }
 
     /// Whether something that was said may be missing.
-    pub(crate) fn has_gaps(&self) -> bool {
+    #[must_use]
+    pub fn has_gaps(&self) -> bool {
         self.state == TranscriptState::Partial || self.lines.iter().any(|line| line.gap.is_some())
     }
 }

@@ -17,7 +17,9 @@ const STOP_WORDS: &str = "the and for was were are has have had not but with fro
 /// It is loaded for the first Chinese text.
 static DICTIONARY: LazyLock<Jieba> = LazyLock::new(Jieba::new);
 
-pub(crate) fn of(text: &str) -> BTreeSet<String> {
+/// Each such word once.
+#[must_use]
+pub fn of(text: &str) -> BTreeSet<String> {
     let is_han = |character: char| ('一'..='鿿').contains(&character);
     let mut found: BTreeSet<String> =
         words::asked(&text.replace(is_han, " ")).into_iter().collect();

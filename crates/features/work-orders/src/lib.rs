@@ -18,7 +18,7 @@ mod errors;
 mod events;
 mod feature;
 mod fields;
-mod hot_words;
+pub mod hot_words;
 mod http;
 mod jobs;
 mod lifecycle;
@@ -53,6 +53,7 @@ use tandem_store::jobs::JobKind;
 use tandem_store::{Document, Failure, Rules, Transaction};
 
 use self::command::{OrderCommand, OrderResult};
+pub use self::timeline::reported_by;
 use self::update::OrderUpdate;
 
 /// The subject.

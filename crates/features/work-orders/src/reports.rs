@@ -11,6 +11,7 @@ use rusqlite::{Connection, Row};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::erasure::ERASED;
+use tandem_http::staff::Scope;
 use tandem_store::all;
 
 use super::hot_words;
@@ -125,7 +126,7 @@ pub fn figures(
     from: &Connection,
     query: &FiguresQuery,
     zone: &TimeZone,
-    now: i64,
+    (scope, now): (&Scope, i64),
 ) -> rusqlite::Result<Option<OrderFigures>> {
     let _moment = tandem_store::snapshot(from)?;
     let local =
@@ -143,9 +144,10 @@ pub fn figures(
         Grouping::Area => ("area", 0, length(&begin, &end)),
         Grouping::Handler => ("handler", 0, length(&begin, &end)),
     };
+    let within = within(scope);
     let mut rows = from.prepare(&format!(
         "SELECT ending, due_ms, answered_ms, redone, rating, {column}, opened_ms
-         FROM work_order INDEXED BY order_figures WHERE opened_ms >= ?1 AND opened_ms < ?2"
+         FROM work_order INDEXED BY order_figures WHERE {within}"
     ))?;
     let mut groups: BTreeMap<String, [OrderCounts; 3]> = BTreeMap::new();
     for (which, ago) in [Span::new(), before, 1.year()].into_iter().enumerate() {
@@ -175,14 +177,23 @@ pub fn figures(
         period_before,
         year_before,
     };
-    let text = "SELECT place, count(*) FROM work_order WHERE opened_ms >= ?1 AND opened_ms < ?2
-                AND place IS NOT NULL GROUP BY lower(place)";
+    let text = &format!("SELECT place, count(*) FROM work_order WHERE {within} AND place IS NOT NULL GROUP BY lower(place)");
     let places = hottest(all(from, text, [query.from, query.to], |row| row.try_into())?);
     Ok(Some(OrderFigures {
         groups: groups.into_iter().map(group).collect(),
-        words: frequent_words(from, query)?,
+        words: frequent_words(from, query, &within)?,
         places,
     }))
+}
+
+/// The condition for the orders of a period. An order is in the scope of whoever opened it, or else of its handler.
+fn within(scope: &Scope) -> String {
+    let period = "opened_ms >= ?1 AND opened_ms < ?2";
+    let owner = "SELECT '' AS queue, coalesce(body ->> 'opened_by', handler) AS agent";
+    match scope.0 {
+        None => period.to_owned(),
+        Some(_) => format!("{period} AND EXISTS (SELECT 1 FROM ({owner}) WHERE {})", scope.sql()),
+    }
 }
 
 /// March is compared with February, which is shorter.
@@ -220,8 +231,8 @@ impl OrderCounts {
     }
 }
 
-fn frequent_words(from: &Connection, query: &FiguresQuery) -> rusqlite::Result<Vec<HotSpot>> {
-    let latest = "opened_ms >= ?1 AND opened_ms < ?2 ORDER BY opened_ms DESC LIMIT ?3";
+fn frequent_words(from: &Connection, query: &FiguresQuery, within: &str) -> rusqlite::Result<Vec<HotSpot>> {
+    let latest = &format!("{within} ORDER BY opened_ms DESC LIMIT ?3");
     let mut counts: BTreeMap<String, u32> = BTreeMap::new();
     let orders = order::those(from, latest, [query.from, query.to, READ_MAX])?;
     for order in orders.into_iter().filter(|order| order.text != ERASED) {

@@ -15,7 +15,7 @@ use crate::rights::Person;
 use crate::setup::Setup;
 
 /// When the person's orders were opened, and their numbers, by number.
-pub(crate) fn reported_by(
+pub fn reported_by(
     db: &Connection,
     subject: &DataSubject,
 ) -> rusqlite::Result<Vec<(i64, i64)>> {

@@ -298,6 +298,7 @@ impl<'a> Whole<'a> {
         self.check_queues(config);
         self.check_retention(config);
         self.check_people(config);
+        self.check_staff(config);
         self.check_orders(config);
         self.check_channels(config);
         for (index, key, message) in config.trunk_problems() {

@@ -116,7 +116,7 @@ impl Config {
     fn agent_config(&self, agent: &Agent) -> AgentConfig {
         AgentConfig {
             name: tidied(agent.name.as_deref().unwrap_or(agent.id.as_str())).into(),
-            role: match agent.role {
+            role: match self.role_of(agent) {
                 entries::Role::Handler => Role::Handler,
                 entries::Role::Agent => Role::Agent,
                 entries::Role::Supervisor => Role::Supervisor,

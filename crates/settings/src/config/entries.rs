@@ -266,7 +266,7 @@ pub struct Queue {
 }
 
 /// What a person may do.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
     /// Works on the orders of their units, and sees no calls or customers.
@@ -330,6 +330,10 @@ pub struct Agent {
     /// What this person may do.
     #[serde(default)]
     pub role: Role,
+    /// A custom role, which replaces `role`.
+    pub custom_role: Option<Name>,
+    /// The person's team.
+    pub team: Option<Name>,
     /// The queues served.
     #[serde(default)]
     pub queues: Vec<Name>,
@@ -419,6 +423,7 @@ impl AgentRange {
                 phone_password: None,
                 phone_password_file: None,
                 role: Role::Agent,
+custom_role: None, team: None,
                 queues: self.queues.clone(),
                 device: device.transpose().ok()?,
                 shows: None,

@@ -31,7 +31,12 @@ tandem_center::diagnostics! {
     pub(super) config_queue_unknown(name): "there is no queue {name}", "没有队列 {name}";
     pub(super) config_service_unknown(name): "there is no service {name}", "没有外部服务 {name}";
     pub(super) config_site_unknown(name): "no member of the cluster is at site {name}", "站点 {name} 没有节点";
+    pub(super) config_team_unknown(name): "there is no team {name}", "没有班组 {name}";
+    pub(super) config_role_unknown(name): "there is no custom role {name}", "没有自定义角色 {name}";
 
+    pub(super) team_lead_not_supervisor(name): "{name} is no supervisor, and cannot lead a team", "{name} 不是班长，不能担任组长";
+    pub(super) role_takes_no_calls(role):
+        "the role {role} takes no calls or conversations: choose no queues", "角色 {role} 不接听电话或会话：请取消所选队列";
     pub(super) agent_range_overlaps(id): "agent {id} exists already", "坐席 {id} 已存在";
     pub(super) handler_with_queues():
         "a handler takes no calls", "承办人不接听电话：请取消所选队列", "a handler takes no calls: choose no queues";

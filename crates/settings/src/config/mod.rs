@@ -41,6 +41,7 @@ pub mod shared;
 pub mod sip;
 pub mod speech;
 pub mod spoken;
+pub mod staff;
 mod templates;
 pub mod trunk;
 pub mod trunk_headers;
@@ -73,6 +74,7 @@ use sections::{
 use services::Service;
 use sip::Sip;
 use speech::Speech;
+use staff::{CustomRole, Team};
 use trunk::Trunk;
 use types::{Name, Secret};
 
@@ -142,6 +144,10 @@ pub struct Config {
     pub agent: Vec<Agent>,
     /// Agents with numbered names.
     pub agent_range: Vec<AgentRange>,
+    /// Teams.
+    pub team: Vec<Team>,
+    /// Roles besides the four presets.
+    pub custom_role: Vec<CustomRole>,
     /// Providers and gateways.
     pub trunk: Vec<Trunk>,
     /// Programs outside that control calls.

@@ -12,12 +12,14 @@ use super::{Config, Problem, check, messages, redaction};
 use crate::passwords::HASH_BYTES;
 
 /// The sections of the call centre. All others are each node's own.
-pub const SECTIONS: [&str; 18] = [
+pub const SECTIONS: [&str; 20] = [
     "number",
     "screen",
     "queue",
     "agent",
     "agent_range",
+    "team",
+    "custom_role",
     "trunk",
     "service",
     "class",
@@ -106,13 +108,14 @@ impl Config {
         let Self { number, screen, queue, agent, agent_range, trunk, service, .. } = call_centre;
         let Self { class, calendar, phone, retention, reasons, order_type, unit, partner, .. } =
             call_centre;
-        let Self { channel, template, capacity, .. } = call_centre;
+        let Self { channel, template, capacity, team, custom_role, .. } = call_centre;
         Self {
             number,
             screen,
             queue,
             agent,
             agent_range,
+team, custom_role,
             trunk,
             service,
             class,

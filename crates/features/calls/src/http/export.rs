@@ -109,7 +109,7 @@ pub(super) async fn callbacks(
     let between = (query.from.unwrap_or(0), query.to.unwrap_or(u64::MAX));
     let mut items = reader(&api).await?.ask(move |from| records::callbacks(from, between)).await?;
     // Whoever hears what a queue's callers say may call them back.
-    if let Some(queues) = heard_by(&api, who.0.agent_id()).await? {
+    if let Some(queues) = heard_by(&api, &who.0).await? {
         items.retain(|caller| queues.contains(&caller.queue));
     }
     Ok(HttpResponse::Ok().json(Page { items, next: None }))

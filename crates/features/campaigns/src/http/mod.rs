@@ -6,7 +6,7 @@ pub(crate) mod planning;
 pub(crate) mod supervising;
 mod work_view;
 
-use tandem_center::directory::Role;
+use tandem_protocol::words::Role;
 use tandem_center::{AgentId, Center};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::shared::Api;
@@ -33,29 +33,22 @@ pub(crate) struct Scope {
 
 impl Scope {
     pub(crate) async fn of(api: &Api, who: &Claims) -> Result<Self, ErrorBody> {
-        Self::of_agent(api, who.agent_id()).await
+        let serves = Self::of_agent(api, who.agent_id()).await?;
+        if who.role < Role::Supervisor {
+            return Ok(serves);
+        }
+        let reach = tandem_http::subscription::reach(api, who).await?;
+        let supervises = reach.iter().flat_map(|reach| reach.shown_queues()).collect();
+        Ok(Self { plans_all: reach.is_none(), supervises, ..serves })
     }
 
+    /// Only the queues that they serve.
     async fn of_agent(api: &Api, agent: AgentId) -> Result<Self, ErrorBody> {
-        let scope = read(&*api.backend, Freshness::Local, move |center| {
-            let Some(person) = center.directory().agents.get(&agent) else {
-                return Self::default();
-            };
-            let plans = person.role >= Role::Supervisor;
-            let seats = center.queues_of([&agent].into_iter());
-            Self {
-                plans_all: person.role == Role::Administrator
-                    || plans && person.supervises.is_empty(),
-                supervises: person
-                    .supervises
-                    .iter()
-                    .filter(|_| plans)
-                    .map(ToString::to_string)
-                    .collect(),
-                serves: person.queues.iter().chain(seats).map(ToString::to_string).collect(),
-            }
+        let serves = read(&*api.backend, Freshness::Local, move |center| {
+            let own = center.directory().agents.get(&agent).into_iter().flat_map(|of| &of.queues);
+            own.chain(center.queues_of([&agent].into_iter())).map(ToString::to_string).collect()
         });
-        Ok(scope.await?)
+        Ok(Self { serves: serves.await?, ..Self::default() })
     }
 
     pub(crate) fn plans(&self, settings: &CampaignSettings) -> bool {
@@ -76,7 +69,7 @@ async fn find(api: &Api, number: i64) -> Result<Campaign, ErrorBody> {
 
 /// The campaign, if this person may plan it.
 pub(crate) async fn planned(api: &Api, who: &Claims, number: i64) -> Result<Campaign, ErrorBody> {
-    tandem_http::commands::require(who, tandem_protocol::words::Role::Supervisor)?;
+    tandem_http::commands::require(who, Role::Supervisor)?;
     let campaign = find(api, number).await?;
     ensure(Scope::of(api, who).await?.plans(&campaign.settings), errors::campaign_not_yours)?;
     Ok(campaign)

@@ -40,7 +40,7 @@ use crate::conversation::{
     CALLER, Conversation, ConversationDetail, CustomerHistory, InboxSetup, Writer,
 };
 use crate::errors;
-use crate::figures::{ChannelFigures, TopicFigures, figures, topics};
+use crate::figures::{ChannelFigures, TopicFigures, figures_of, topics};
 use crate::live::{LiveConversations, live};
 use crate::query::{Viewer, place};
 use crate::{Conversations, setup};
@@ -167,14 +167,7 @@ struct LiveConversationsQuery {
 /// The queues that somebody serves or supervises.
 async fn reach(api: &Api, who: &Claims) -> Result<VisibleQueues, ErrorBody> {
     require(who, Role::Agent)?;
-    let person = who.agent_id();
-    let queues = move |center: &Center| match center.directory().agents.get(&person) {
-        Some(config) => config
-            .hears_messages_of()
-            .map(|queues| queues.into_iter().map(ToString::to_string).collect()),
-        None => Some(Default::default()),
-    };
-    Ok(read(&*api.backend, Freshness::Local, queues).await?)
+    Ok(tandem_http::messages::heard_by(api, who).await?.map(|queues| queues.into_iter().collect()))
 }
 
 /// Whether all nodes read the commands of version 5, as far as this node knows.
@@ -424,9 +417,9 @@ async fn report(
     query: web::Query<ChannelFiguresQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
-    let period = (query.from, query.to);
+    let (queues, period) = (reach(&api, &who).await?, (query.from, query.to));
     Ok(HttpResponse::Ok()
-        .json(reader(&api, false).await?.ask(move |from| figures(from, period)).await?))
+        .json(reader(&api, false).await?.ask(move |from| figures_of(from, &queues, period)).await?))
 }
 
 async fn topic_report(

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use tandem_center::CustomerId;
 use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get};
-use tandem_http::overview::requester;
+use tandem_http::overview::{requester, requesters};
 use tandem_http::page::{Page, rows};
 use tandem_http::records::{dial_plan, reader};
 use tandem_http::routes::{Person, Who};
@@ -117,7 +117,7 @@ async fn timeline(
     let before = query.after.as_deref().map_or(Some((i64::MAX, String::new())), cursor);
     let (at, key) = before.ok_or_else(timeline_cursor_invalid)?;
     note(&api, &who, Reading::Look, &id.to_string()).await?;
-    let (requester, plan) = (requester(&api, &who).await?, dial_plan(&api).await?);
+    let (requesters, plan) = (requesters(&api, &who).await?, dial_plan(&api).await?);
     let catalog = api.config.features.catalog();
     let items = reader(&api)
         .await?
@@ -125,14 +125,14 @@ async fn timeline(
             let Some(stored) = subject::customer(db, id)? else { return Ok(None) };
             let subject = subject::of(db, &catalog, &plan, stored.customer)?;
             // One more tells whether there is a next page, and the merge may drop another.
-            let query = TimelineQuery {
+            let query = |requester| TimelineQuery {
                 subject: &subject,
-                requester: &requester,
+                requester,
                 before: (at, &key),
                 limit: limit + 2,
             };
-            let pages = catalog.features().iter().map(|feature| feature.timeline(db, &query));
-            Ok(Some(query.merge(pages.collect::<Result<Vec<_>, _>>()?.concat())))
+            let pages = catalog.features().iter().zip(&requesters).map(|(of, who)| of.timeline(db, &query(who)));
+            Ok(Some(query(&requesters[0]).merge(pages.collect::<Result<Vec<_>, _>>()?.concat())))
         })
         .await?;
     let items = items.ok_or_else(|| customer_not_found(id))?;
@@ -188,21 +188,15 @@ async fn search(
         return Err(search_length_invalid(SEARCH_CHARACTERS_MAX));
     }
     note(&api, &who, Reading::Search, &text).await?;
-    let (requester, plan) = (requester(&api, &who).await?, dial_plan(&api).await?);
+    let (requesters, plan) = (requesters(&api, &who).await?, dial_plan(&api).await?);
     // Not `reader`: a search box must not wait until the rows have the entry in the access log.
     let records = tandem_http::submit::reader(&api, false).await?;
     let (index, features) = (api.following.search(&records), api.config.features.0);
     let found = records
         .ask(move |db| {
-            let query = SearchQuery {
-                text: &text,
-                requester: &requester,
-                index: &index,
-                plan: &plan,
-                limit: limit + 1,
-            };
             let mut found = Vec::new();
-            for feature in features {
+            for (feature, requester) in features.iter().zip(&requesters) {
+                let query = SearchQuery { text: &text, requester, index: &index, plan: &plan, limit: limit + 1 };
                 let mut hits = feature.search(db, &query)?;
                 let has_more = hits.len() > limit;
                 hits.truncate(limit);

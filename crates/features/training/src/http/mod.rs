@@ -16,6 +16,7 @@ use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post};
 use tandem_http::routes::Person;
 use tandem_http::shared::Api;
+use tandem_http::staff::Scope;
 use tandem_http::submit::{EditQuery, done, reader};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
@@ -113,7 +114,7 @@ struct ExamQuestions {
 /// How far everybody is.
 #[derive(Serialize, JsonSchema)]
 struct TraineeList {
-    /// All people of the configuration.
+    /// The people whom you supervise.
     items: Vec<TraineeSummary>,
 }
 
@@ -214,7 +215,9 @@ async fn sitting(
 
 async fn trainees(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
-    let (people, now) = (people(&api, None).await?, api.backend.now().0 as i64);
+    let (mut people, now) = (people(&api, None).await?, api.backend.now().0 as i64);
+    let scope = Scope::of(&api, &who).await?;
+    people.retain(|of| scope.has_person(&of.person));
     let items = ask!(&api, |from| {
         let files = Files::new(from, now)?;
         people.into_iter().map(|trainee| files.summary(trainee)).collect()
@@ -233,6 +236,7 @@ async fn file(
         require(&who, Role::Supervisor)?;
     }
     let missing = ErrorBody::not_found(format!("nobody has the id {id:.64}"));
-    let trainee = people(&api, Some(id)).await?.pop().ok_or(missing)?;
+    let is_within = Scope::of(&api, &who).await?.has_person(&id);
+    let trainee = people(&api, Some(id)).await?.pop().filter(|_| is_within).ok_or(missing)?;
     Ok(HttpResponse::Ok().json(ask!(&api, |from| Files::new(from, now)?.file(trainee)).await?))
 }

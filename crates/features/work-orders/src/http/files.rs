@@ -132,12 +132,13 @@ async fn export(
     let _alone = ONE_FILE.lock().await;
     let index = note(&api, &who, "exported", serde_json::json!(query).to_string()).await?;
     let records = recorded(&api, index).await?;
-    let folder = beside(&records);
+    let (folder, scope) = (beside(&records), tandem_http::staff::Scope::of(&api, &who).await?);
     let file = ask_all((&api, &who), records, move |viewer, search| {
         let mut orders = viewer.list(search, &query, ROWS_MAX + 1)?;
         if orders.len() > ROWS_MAX {
             return Ok(Err(errors::order_export_too_large(ROWS_MAX)));
         }
+        orders.retain(|order| scope.has_person(order.opened_by.as_ref().or(order.handler.as_ref()).map_or("", String::as_str)));
         // The file of one unit is made to be given to it.
         if query.unit.is_some() {
             viewer.mask_related(&mut orders)?;

@@ -264,8 +264,9 @@ async fn report(
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     let (zone, now) = (read_zone(query.zone.as_deref())?, api.backend.now().0 as i64);
+    let scope = tandem_http::staff::Scope::of(&api, &who).await?;
     let found = ask_between_imports(&reader(&api, false).await?, OrderImport::KIND, move |from| {
-        figures(from, &query, &zone, now)
+        figures(from, &query, &zone, (&scope, now))
     })
     .await?;
     let wrong = || ErrorBody::new(ErrorCode::BadRequest, "`from` and `to` are no period");

@@ -1,0 +1,205 @@
+//! A call, a conversation or a work order as rules and reviewers see it, read from the rows of their features.
+
+use rusqlite::Connection;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_center::erasure::{ERASED, PSEUDONYM_PREFIX};
+use tandem_store::{all, of_json};
+use tandem_transcripts::transcript::{Line, Speaker, Transcript, TranscriptState};
+
+use crate::activity::Activity;
+
+/// Messages or steps of one contact. With more, its text counts as incomplete.
+const LINES_MAX: usize = 2_000;
+
+/// What is inspected.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum ContactKind {
+    /// A call, also of a campaign.
+    #[default]
+    Call,
+    /// A conversation on a written channel.
+    Conversation,
+    /// A work order.
+    Order,
+}
+
+/// A stretch of an agent's time in a call, in Unix milliseconds.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Stretch {
+    pub(crate) agent: String,
+    pub(crate) from: i64,
+    pub(crate) to: i64,
+}
+
+/// All that rules look at.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Contact {
+    pub(crate) kind: ContactKind,
+    pub(crate) id: String,
+    /// Empty if it has none.
+    pub(crate) queue: String,
+    /// Who handled it, in order.
+    pub(crate) agents: Vec<String>,
+    pub(crate) began: i64,
+    /// None while it goes on.
+    pub(crate) ended: Option<i64>,
+    pub(crate) lines: Vec<Line>,
+    /// Whether more or better lines are to come.
+    pub(crate) awaits_text: bool,
+    /// Whether something that was said is not in `lines`.
+    pub(crate) has_gaps: bool,
+    pub(crate) call: CallFacts,
+}
+
+/// What only calls have.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct CallFacts {
+    pub(crate) is_outbound: bool,
+    /// When its recording begins, if it has one.
+    pub(crate) recorded_from: Option<i64>,
+    pub(crate) activity: Option<Activity>,
+    pub(crate) talks: Vec<Stretch>,
+    pub(crate) holds: Vec<Stretch>,
+    /// Where the recording was paused.
+    pub(crate) pauses: Vec<(i64, i64)>,
+    pub(crate) transfers: u32,
+    pub(crate) is_ended_by_agent: bool,
+}
+
+impl Contact {
+    /// None if it does not exist, was erased, or no agent has had a part in it.
+    pub(crate) fn load(db: &Connection, kind: ContactKind, id: &str) -> rusqlite::Result<Option<Self>> {
+        let _snapshot = tandem_store::snapshot(db)?;
+        let blank = Self { kind, id: id.to_owned(), ..Self::default() };
+        let found = match kind {
+            ContactKind::Call => blank.of_call(db)?,
+            _ if id.parse::<i64>().map(|number| number.to_string()).as_deref() != Ok(id) => None,
+            ContactKind::Conversation => blank.of_conversation(db)?,
+            ContactKind::Order => blank.of_order(db)?,
+        };
+        Ok(found.filter(|contact| !contact.agents.is_empty()))
+    }
+
+    /// Whether a rule for these queues is for it.
+    pub(crate) fn is_in(&self, queues: &[String]) -> bool {
+        queues.is_empty() || self.kind == ContactKind::Order || queues.contains(&self.queue)
+    }
+
+    /// The agent who had it last.
+    pub(crate) fn agent(&self) -> &str {
+        self.agents.last().map_or("", String::as_str)
+    }
+
+    /// The agent who had it at this time.
+    pub(crate) fn agent_at(&self, at: i64) -> &str {
+        self.call.talks.iter().rfind(|talk| talk.from <= at).map_or(self.agent(), |talk| &talk.agent)
+    }
+
+    pub(crate) fn talk_ms(&self) -> i64 {
+        self.call.talks.iter().map(|talk| talk.to - talk.from).sum()
+    }
+
+    fn add_agent(&mut self, agent: String) {
+        self.agents.retain(|known| *known != agent);
+        self.agents.push(agent);
+    }
+
+    fn set_lines(&mut self, mut lines: Vec<Line>) {
+        self.has_gaps |= lines.len() > LINES_MAX;
+        lines.truncate(LINES_MAX);
+        lines.iter().filter_map(|line| line.agent.clone()).for_each(|agent| self.add_agent(agent));
+        self.lines = lines;
+    }
+
+    fn of_call(mut self, db: &Connection) -> rusqlite::Result<Option<Self>> {
+        let transcript = Transcript::read(db, &self.id)?;
+        self.has_gaps = transcript.has_gaps() || transcript.state == TranscriptState::Failed;
+        self.awaits_text = matches!(transcript.state, TranscriptState::Live | TranscriptState::Waiting);
+        self.began = transcript.began;
+        self.set_lines(transcript.lines.into_iter().filter(|line| line.gap.is_none()).collect());
+        let text = "SELECT coalesce(queue, ''), arrived_ms, ended_ms, transfers, ended_by = 'agent', direction = 'outbound',
+                           from_number GLOB ?2 || '*' OR to_number GLOB ?2 || '*',
+                           EXISTS (SELECT 1 FROM recording WHERE recording = cdr.recording AND deleted_ms IS NULL)
+                    FROM cdr WHERE call = ?1";
+        let found = all(db, text, (&self.id, PSEUDONYM_PREFIX), |row| row.try_into())?.pop();
+        let Some((queue, began, ended, transfers, is_ended_by_agent, is_outbound, is_erased, is_recorded)) = found else {
+            return Ok((transcript.state == TranscriptState::Live).then_some(self));
+        };
+        if is_erased {
+            return Ok(None);
+        }
+        let stretches = |text: &str| {
+            all(db, text, [&self.id], |row| Ok(Stretch { agent: row.get(0)?, from: row.get(1)?, to: row.get(2)? }))
+        };
+        let talks = stretches(
+            "SELECT agent, began_ms, ended_ms FROM segment WHERE call = ?1 AND +kind = 'talk' AND +agent NOT NULL ORDER BY number",
+        )?;
+        let holds = stretches("SELECT agent, began_ms, ended_ms FROM stint WHERE call = ?1 AND +state = 'held' ORDER BY 2")?;
+        self.call = CallFacts { is_outbound, talks, holds, transfers, is_ended_by_agent, ..CallFacts::default() };
+        if is_recorded {
+            self.read_recording(db, (began, ended))?;
+        }
+        (self.queue, self.began, self.ended) = (queue, began, Some(ended));
+        // A supervisor who joins in has lines, but has not handled the call.
+        self.agents.clear();
+        self.call.talks.clone().into_iter().for_each(|talk| self.add_agent(talk.agent));
+        Ok(Some(self))
+    }
+
+    fn read_recording(&mut self, db: &Connection, (began, ended): (i64, i64)) -> rusqlite::Result<()> {
+        let parts = tandem_records::file_list::parts_of(db, &self.id)?;
+        self.call.recorded_from = Some(parts.iter().map(|part| part.began_ms).min().unwrap_or(began));
+        let text = "SELECT body FROM quality_activity WHERE call = ?1";
+        self.call.activity = all(db, text, [&self.id], |row| of_json(row, 0))?.pop();
+        let text = "SELECT value ->> 0, value ->> 2 GLOB '* pauses *' FROM timelines, json_each(notes)
+                    WHERE call = ?1 AND instr(notes, ' pauses the recording') AND value ->> 2 GLOB '*es the recording'";
+        for (at, pauses) in all(db, text, [&self.id], |row| <(i64, bool)>::try_from(row))? {
+            match self.call.pauses.last_mut().filter(|(_, to)| *to == ended) {
+                Some((_, to)) if !pauses => *to = at,
+                None if pauses => self.call.pauses.push((at, ended)),
+                Some(_) | None => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn of_conversation(mut self, db: &Connection) -> rusqlite::Result<Option<Self>> {
+        let text = "SELECT coalesce(queue, ''), began_ms, iif(state = 'closed', body ->> 'closed', NULL) FROM conversation
+                    WHERE number = ?1 AND address <> ?2 AND body ->> 'is_spam' IS NULL";
+        let Some(found) = all(db, text, (&self.id, ERASED), |row| row.try_into())?.pop() else { return Ok(None) };
+        (self.queue, self.began, self.ended) = found;
+        let text = "SELECT at_ms, iif(who = 'agent', body ->> 'agent', NULL), body ->> 'text' FROM said
+                    WHERE conversation = ?1 AND who IN ('customer', 'agent') AND body ->> 'is_forward' IS NULL ORDER BY number LIMIT ?2";
+        self.set_lines(all(db, text, (&self.id, LINES_MAX as i64 + 1), written)?);
+        Ok(Some(self))
+    }
+
+    /// Of a confidential order, only the order's own page shows the texts.
+    fn of_order(mut self, db: &Connection) -> rusqlite::Result<Option<Self>> {
+        let text = "SELECT opened_ms, body ->> 'closed', body ->> 'opened_by', handler, body ->> 'concealed' FROM work_order
+                    WHERE number = ?1 AND body ->> 'text' <> ?2";
+        let found: Option<(_, _, Option<String>, Option<String>, bool)> =
+            all(db, text, (&self.id, ERASED), |row| row.try_into())?.pop();
+        let Some((began, ended, opener, handler, is_concealed)) = found else { return Ok(None) };
+        (self.began, self.ended, self.has_gaps) = (began, ended, is_concealed);
+        let text = "SELECT opened_ms, NULL, body ->> 'text', 0 FROM work_order WHERE number = ?1 UNION ALL
+                    SELECT at_ms, agent, text, number FROM order_step
+                    WHERE work_order = ?1 AND agent NOT NULL AND text <> '' AND what IN ('answer', 'reply', 'refuse', 'accept', 'close')
+                    ORDER BY 4 LIMIT ?2";
+        if !is_concealed {
+            self.set_lines(all(db, text, (&self.id, LINES_MAX as i64 + 1), written)?);
+        }
+        self.agents.clear();
+        opener.into_iter().chain(handler).for_each(|agent| self.add_agent(agent));
+        Ok(Some(self))
+    }
+}
+
+/// A line of a time, an agent or none, and a text.
+fn written(row: &rusqlite::Row<'_>) -> rusqlite::Result<Line> {
+    let (at, agent): (i64, Option<String>) = (row.get(0)?, row.get(1)?);
+    let speaker = if agent.is_some() { Speaker::Agent } else { Speaker::Customer };
+    Ok(Line { from: at, to: at, speaker, agent, text: row.get(2)?, gap: None })
+}

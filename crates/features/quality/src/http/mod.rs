@@ -1,0 +1,46 @@
+//! Quality inspection over HTTP. The sender's scope is checked here, and whose turn it is in the rules.
+
+pub(crate) mod reviews;
+pub(crate) mod setup;
+
+use std::collections::BTreeMap;
+
+use actix_web::HttpResponse;
+use schemars::JsonSchema;
+use serde::Serialize;
+use tandem_http::jobs::require_version_5;
+use tandem_http::shared::Api;
+use tandem_http::staff::{self, Scope};
+use tandem_http::submit::{EditQuery, done};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
+use tandem_store::Rules as _;
+
+use crate::Quality;
+use crate::command::QualityCommand;
+use crate::review::Viewer;
+
+/// Bytes of a request, which is one command.
+const BODY: (usize, &str) = (512 << 10, "a request");
+
+/// What a command has written.
+#[derive(Debug, Serialize, JsonSchema)]
+struct QualityResult {
+    /// The number of the review or finding, or the new version of the settings.
+    number: i64,
+}
+
+async fn viewer(api: &Api, who: &Claims) -> Result<Viewer, ErrorBody> {
+    Ok(Viewer { person: who.agent.clone(), is_supervisor: who.role >= Role::Supervisor, scope: Scope::of(api, who).await? })
+}
+
+/// Everybody who may review, with their scope.
+fn reviewers(api: &Api) -> BTreeMap<String, Scope> {
+    api.backend.running().map(|node| staff::supervisors(&node, Quality::NAME)).unwrap_or_default()
+}
+
+async fn run(api: &Api, who: &Claims, edit: EditQuery, command: &QualityCommand) -> Result<HttpResponse, ErrorBody> {
+    require_version_5(api).await?;
+    Ok(HttpResponse::Ok().json(QualityResult { number: done::<Quality>(api, Some(who), edit.command, command).await? }))
+}

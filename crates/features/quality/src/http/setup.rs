@@ -1,0 +1,132 @@
+//! The routes of the settings, and of trying a rule.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::Serialize;
+use tandem_http::body::json;
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, get, post, put};
+use tandem_http::routes::Person;
+use tandem_http::shared::Api;
+use tandem_http::staff::{Scope, Staff};
+use tandem_http::submit::{EditQuery, reader};
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::Role;
+use tandem_store::all;
+
+use super::{BODY, QualityResult, reviewers, run};
+use crate::command::QualityCommand;
+use crate::rule::{InspectionCheck, InspectionRule};
+use crate::setup::QualitySetup;
+use crate::trial::{self, ASKED_MAX, InspectionTrial};
+use crate::{ensure, errors, model};
+
+const TRIAL_TIMEOUT: Duration = Duration::from_secs(60);
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/quality/setup", "Score cards, inspection rules and sampling rules", || web::get().to(read))
+        .of_role(Role::Supervisor)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<QualitySetup>())),
+    put("/api/v1/quality/setup", "Saves score cards and rules", || web::put().to(save))
+        .of_role(Role::Supervisor)
+        .asks(|schemas| schemas.subschema_for::<EditQuery>())
+        .takes(|schemas| schemas.subschema_for::<QualitySetup>())
+        .gives(Content::Json(|schemas| schemas.subschema_for::<QualityResult>())),
+    post("/api/v1/quality/trials", "Tries a rule on the latest 10,000 contacts of each kind, or a question on 3", || {
+        web::post().to(try_rule)
+    })
+    .named("tryInspectionRule")
+    .of_role(Role::Supervisor)
+    .takes(|schemas| schemas.subschema_for::<InspectionRule>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<InspectionTrial>())),
+    get("/api/v1/quality/choices", "The names of people, queues and courses", || web::get().to(choices))
+        .of_role(Role::Handler)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<QualityChoices>())),
+];
+
+/// What the pages of quality inspection offer and name.
+#[derive(Debug, Serialize, JsonSchema)]
+struct QualityChoices {
+    /// The people whose work you may see, and all reviewers.
+    staff: Staff,
+    /// Who may review.
+    reviewers: Vec<String>,
+    /// The titles of courses, by number.
+    courses: BTreeMap<String, String>,
+    /// Whether this node has a language model, which questions need.
+    has_model: bool,
+    /// Whether this node transcribes calls, which checks of their words need.
+    has_transcripts: bool,
+}
+
+fn has_model(api: &Api) -> bool {
+    api.backend.running().is_some_and(|node| node.config.model.url.is_some())
+}
+
+async fn read(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    Ok(HttpResponse::Ok().json(reader(&api, true).await?.ask(QualitySetup::read).await?))
+}
+
+async fn save(api: web::Data<Api>, Person(who): Person, edit: web::Query<EditQuery>, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    let setup: QualitySetup = json(&who, payload, BODY).await?;
+    let (known, reviewers) = (Staff::within(&api, &Scope::default()).await?.queues, reviewers(&api));
+    let queues = setup.rules.iter().map(|rule| &rule.queues).chain(setup.samplings.iter().map(|rule| &rule.queues));
+    for queue in queues.flatten() {
+        ensure(known.contains_key(queue), || errors::quality_queue_unknown(format_args!("{queue:.64}")))?;
+    }
+    for person in setup.samplings.iter().flat_map(|rule| &rule.reviewers) {
+        ensure(reviewers.contains_key(person), || errors::quality_reviewer_unknown(format_args!("{person:.64}")))?;
+    }
+    let asks = setup.rules.iter().any(|rule| rule.check == InspectionCheck::Question && !rule.is_off);
+    ensure(!asks || has_model(&api), errors::quality_no_model)?;
+    run(&api, &who, edit.0, &QualityCommand::SetUp(setup)).await
+}
+
+async fn try_rule(api: web::Data<Api>, Person(who): Person, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    let rule: InspectionRule = json(&who, payload, BODY).await?;
+    rule.validate()?;
+    let (scope, now, records) = (Scope::of(&api, &who).await?, api.backend.now().0.cast_signed(), reader(&api, false).await?);
+    if rule.check != InspectionCheck::Question {
+        return Ok(HttpResponse::Ok().json(records.ask_within(TRIAL_TIMEOUT, move |db| trial::run(db, &rule, &scope, now)).await?));
+    }
+    let node = api.backend.running().filter(|_| has_model(&api)).ok_or_else(errors::quality_no_model)?;
+    let question = rule.question.clone();
+    let contacts = records.ask_within(TRIAL_TIMEOUT, move |db| {
+        let mut found = Vec::new();
+        trial::each(db, (&rule, &scope), |contact| {
+            found.extend(Some(contact).filter(|contact| !contact.lines.is_empty()));
+            Ok(found.len() < ASKED_MAX)
+        })?;
+        Ok(found)
+    });
+    let mut trial = InspectionTrial::default();
+    for contact in contacts.await? {
+        trial.add(&contact, model::ask(&node, &question, &contact).await);
+    }
+    Ok(HttpResponse::Ok().json(trial))
+}
+
+async fn choices(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
+    let (mut scope, reviewers) = (Scope::of(&api, &who).await?, Vec::from_iter(reviewers(&api).into_keys()));
+    if let Some(only) = &mut scope.0 {
+        only.agents.extend(reviewers.iter().cloned());
+    }
+    let text = "SELECT CAST(number AS TEXT), body ->> 'title' FROM learning_thing WHERE kind = 'course'";
+    let courses = reader(&api, false).await?.ask(|db| all(db, text, [], |row| row.try_into())).await?;
+    let transcribes = |node: std::sync::Arc<tandem_node::node::Node>| {
+        node.config.speech.transcribe && node.speech.current().is_some_and(|of| of.status.live_model.is_some())
+    };
+    Ok(HttpResponse::Ok().json(QualityChoices {
+        staff: Staff::within(&api, &scope).await?,
+        reviewers,
+        courses: BTreeMap::from_iter(courses),
+        has_model: has_model(&api),
+        has_transcripts: api.backend.running().is_some_and(transcribes),
+    }))
+}

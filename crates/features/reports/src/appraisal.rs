@@ -1,0 +1,175 @@
+//! The appraisal of people and teams: five parts from 0 to 100, and their weighted average.
+//!
+//! Each part is a quotient, and both of its numbers are shown. A team's parts are computed from the sums of its members' numbers.
+
+use std::collections::BTreeMap;
+
+use rusqlite::Connection;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_protocol::error::ErrorBody;
+use tandem_store::{all, of_json};
+use tandem_workforce::attendance::{Present, punctuality};
+
+use crate::definition::ReportDefinition;
+use crate::measure::Measure;
+use crate::run::Asker;
+use crate::{HOUR_MS, ensure, errors};
+
+const QUARTER_MS: i64 = HOUR_MS / 4;
+
+/// One value for each part of an appraisal.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "AppraisalParts{T}")]
+pub struct Parts<T> {
+    /// The sum of customers' ratings of calls and conversations, from 0 to 100, by their number.
+    pub satisfaction: T,
+    /// Handled calls and conversations by hours worked, as a share of the target, up to 100.
+    pub efficiency: T,
+    /// The sum of review scores by their number.
+    pub quality: T,
+    /// The sum of each exam's best percentage by the number of exams.
+    pub exams: T,
+    /// Shifts begun on time by all shifts.
+    pub attendance: T,
+}
+
+impl<T> Parts<T> {
+    fn each(self) -> [T; 5] {
+        [self.satisfaction, self.efficiency, self.quality, self.exams, self.attendance]
+    }
+
+    fn of([satisfaction, efficiency, quality, exams, attendance]: [T; 5]) -> Self {
+        Self { satisfaction, efficiency, quality, exams, attendance }
+    }
+}
+
+/// How an appraisal is computed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct AppraisalFormula {
+    /// From 0 to 100 each. A part without data is left out, and the others share its weight.
+    pub weights: Parts<u8>,
+    /// The contacts for each hour worked that give 100 in efficiency.
+    pub hourly_target: u16,
+}
+
+impl AppraisalFormula {
+    const DEFAULT: Self = Self { weights: Parts { satisfaction: 25, efficiency: 20, quality: 30, exams: 10, attendance: 15 }, hourly_target: 10 };
+
+    pub(crate) fn check(&self) -> Result<(), ErrorBody> {
+        let most = self.weights.each().into_iter().max().unwrap_or_default();
+        ensure((1..=100).contains(&most) && (1..=1_000).contains(&self.hourly_target), errors::appraisal_formula_invalid)
+    }
+
+    fn row(&self, id: String, numbers: [(f64, f64); 5]) -> AppraisalRow {
+        let factors = [1.0, 100.0 / f64::from(self.hourly_target), 1.0, 1.0, 100.0];
+        let parts: [AppraisalPart; 5] = std::array::from_fn(|at| {
+            let (sum, count) = numbers[at];
+            AppraisalPart { sum, count, score: (count > 0.0).then(|| (factors[at] * sum / count).min(100.0)) }
+        });
+        let known = parts.iter().zip(self.weights.each()).filter_map(|(part, weight)| Some((part.score?, f64::from(weight))));
+        let (earned, weights) = known.fold((0.0, 0.0), |(earned, weights), (score, weight)| (earned + score * weight, weights + weight));
+        AppraisalRow { id, parts: Parts::of(parts), score: (weights > 0.0).then(|| earned / weights) }
+    }
+}
+
+/// One part of an appraisal.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, JsonSchema)]
+pub struct AppraisalPart {
+    /// What is divided.
+    pub sum: f64,
+    /// What it is divided by.
+    pub count: f64,
+    /// From 0 to 100; null without data.
+    pub score: Option<f64>,
+}
+
+/// A person or a team.
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+pub struct AppraisalRow {
+    /// The login name, or the team's id.
+    pub id: String,
+    /// Its parts.
+    pub parts: Parts<AppraisalPart>,
+    /// Their weighted average.
+    pub score: Option<f64>,
+}
+
+/// The appraisal of a period.
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+pub struct Appraisal {
+    /// How it was computed.
+    pub formula: AppraisalFormula,
+    /// The people in your scope who have any data.
+    pub people: Vec<AppraisalRow>,
+    /// Their teams, as they are today.
+    pub teams: Vec<AppraisalRow>,
+    /// The names of those people, by login name.
+    pub names: BTreeMap<String, String>,
+    /// The names of the teams, by id.
+    pub team_names: BTreeMap<String, String>,
+}
+
+/// The appraisal of everybody in the asker's scope, or why there is none.
+///
+/// # Errors
+/// The rows cannot be read.
+pub fn of(db: &Connection, asker: &Asker, (from, to): (i64, i64), present: &Present) -> rusqlite::Result<Result<Appraisal, ErrorBody>> {
+    let _snapshot = tandem_store::snapshot(db)?;
+    let report = ReportDefinition {
+        measures: vec![Measure::Satisfaction, Measure::Rated, Measure::Handled],
+        dimensions: vec!["agent".to_owned()],
+        // An order mostly comes from a call, which is counted already.
+        filters: [("kind".to_owned(), ["call", "campaign", "conversation"].map(String::from).to_vec())].into(),
+        ..ReportDefinition::default()
+    };
+    let contacts = match asker.run(db, &report, (from, to))? {
+        Ok(result) => result.rows,
+        Err(error) => return Ok(Err(error)),
+    };
+    let mut numbers: BTreeMap<String, [(f64, f64); 5]> = BTreeMap::new();
+    for mut row in contacts {
+        let [rating, rated, handled] = [0, 1, 2].map(|at| row.values[at].unwrap_or_default());
+        let own = numbers.entry(row.keys.remove(0)).or_default();
+        (own[0], own[1].0) = (((rating * rated).round(), rated), handled);
+    }
+    let hours = format!(
+        "SELECT agent, 0, sum(talk_ms + wrap_up_ms + available_ms) / {HOUR_MS}.0 FROM agent_sum
+         WHERE quarter >= ?1 / {QUARTER_MS} AND quarter * {QUARTER_MS} < ?2 AND quarter <= ?2 / {QUARTER_MS} GROUP BY agent"
+    );
+    let reviews = "SELECT agent, sum(score), count(*) FROM quality_review
+                   WHERE at_ms >= ?1 AND at_ms < ?2 AND score NOT NULL AND NOT is_calibration GROUP BY +agent";
+    let exams = "SELECT person, sum(best), count(*) FROM (SELECT person, max(100 * score / total) AS best FROM exam_sitting
+                 WHERE handed_ms >= ?1 AND handed_ms < ?2 AND score NOT NULL AND total > 0 AND counts GROUP BY person, exam) GROUP BY person";
+    for (part, text) in [(1, &*hours), (2, reviews), (3, exams)] {
+        for (person, sum, count) in all(db, text, [from, to], |row| <(String, f64, f64)>::try_from(row))? {
+            let own = &mut numbers.entry(person).or_default()[part];
+            *own = (own.0 + sum, count);
+        }
+    }
+    for (person, (on_time, begun)) in punctuality(db, (from, to), present)? {
+        numbers.entry(person).or_default()[4] = (on_time as f64, begun as f64);
+    }
+    let formula = all(db, "SELECT body FROM appraisal_formula", [], |row| of_json(row, 0))?.pop().unwrap_or(AppraisalFormula::DEFAULT);
+    Ok(Ok(rank(asker, formula, numbers)))
+}
+
+fn rank(asker: &Asker, formula: AppraisalFormula, mut numbers: BTreeMap<String, [(f64, f64); 5]>) -> Appraisal {
+    let (mut people, mut names, mut teams) = (Vec::new(), BTreeMap::new(), BTreeMap::<String, [(f64, f64); 5]>::new());
+    for person in asker.staff.people.iter().filter(|person| asker.scope.has_person(&person.id)) {
+        let Some(own) = numbers.remove(&person.id).filter(|own| own.iter().any(|(_, count)| *count > 0.0)) else { continue };
+        if let Some(team) = &person.team {
+            let sums = teams.entry(team.clone()).or_default().iter_mut();
+            sums.zip(own).for_each(|(total, (sum, count))| *total = (total.0 + sum, total.1 + count));
+        }
+        people.push(formula.row(person.id.clone(), own));
+        names.insert(person.id.clone(), person.name.clone());
+    }
+    let mut teams: Vec<_> = teams.into_iter().map(|(team, numbers)| formula.row(team, numbers)).collect();
+    for rows in [&mut people, &mut teams] {
+        rows.sort_by(|one, other| other.score.unwrap_or(-1.0).total_cmp(&one.score.unwrap_or(-1.0)));
+    }
+    Appraisal { formula, people, teams, names, team_names: asker.staff.teams.clone() }
+}

@@ -1,0 +1,85 @@
+//! The commands of reports. Times of schedules, texts of mails and trends are computed before the log.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use tandem_center::directory::Role;
+use tandem_center::entry::Care;
+use tandem_store::events::Audience;
+use tandem_store::{Failure, Migration, Rules, Transaction, json};
+
+use crate::appraisal::AppraisalFormula;
+pub use crate::period::{ReportFrequency, ReportPeriod};
+pub use crate::saved::{Mailing, ReportSchedule, SavedReport};
+use crate::trends::{self, Trend};
+use crate::{Reports, counting, ensure, errors, saved};
+
+pub(crate) const EVENTS: &[(&str, &str)] = &[
+    ("saved", "A report was saved or deleted, or the formula of the appraisal has changed."),
+    ("mailed", "A saved report was handed to its mail channel."),
+    ("not-mailed", "A saved report could not be mailed."),
+    ("surge", "Many contacts of the last hour have the same topic, place or word."),
+];
+
+/// A command.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ReportCommand {
+    /// Adds the next contacts that are older than the triggers.
+    Count,
+    /// Saves a new report or a changed one, which is next mailed at this time.
+    Save { id: Option<i64>, report: Box<SavedReport>, next: Option<i64> },
+    /// Deletes a saved report.
+    Delete(i64),
+    /// Mails one.
+    Mail(Mailing),
+    /// Changes how appraisals are computed.
+    SetFormula(AppraisalFormula),
+    /// Tells these people of a surge.
+    Alert { trends: Vec<Trend>, asked: BTreeSet<String> },
+}
+
+impl Rules for Reports {
+    const NAME: &str = "reports";
+    const SCHEMA: &str = include_str!("schema.sql");
+    const MIGRATIONS: &[Migration] = &[counting::START];
+    type Command = ReportCommand;
+    /// The id of a report that was saved; otherwise 0.
+    type Output = i64;
+
+    fn care(command: &ReportCommand) -> Care {
+        match command {
+            ReportCommand::Count | ReportCommand::Alert { .. } | ReportCommand::Mail(Mailing { turn: Some(_), .. }) => Care::Repeatable,
+            ReportCommand::Save { .. } | ReportCommand::Delete(_) | ReportCommand::Mail(_) | ReportCommand::SetFormula(_) => Care::Once,
+        }
+    }
+
+    fn describe(command: &ReportCommand) -> (String, String) {
+        let (verb, id) = match command {
+            ReportCommand::Count => ("count", None),
+            ReportCommand::Save { id, .. } => ("save", *id),
+            ReportCommand::Delete(id) => ("delete", Some(*id)),
+            ReportCommand::Mail(mailing) => ("mail", Some(mailing.report)),
+            ReportCommand::SetFormula(_) => ("set-formula", None),
+            ReportCommand::Alert { .. } => ("alert", None),
+        };
+        (verb.to_owned(), id.map(|id| id.to_string()).unwrap_or_default())
+    }
+
+    fn apply(tx: &Transaction<'_>, command: ReportCommand) -> Result<i64, Failure> {
+        ensure(tx.by.is_none_or(|(_, role)| role >= Role::Supervisor), errors::report_forbidden)?;
+        match command {
+            ReportCommand::Count => counting::step(tx)?,
+            ReportCommand::Save { id, report, next } => return saved::save(tx, id, &report, next),
+            ReportCommand::Delete(id) => saved::delete(tx, id)?,
+            ReportCommand::Mail(mailing) => saved::mail(tx, mailing)?,
+            ReportCommand::SetFormula(formula) => {
+                formula.check()?;
+                tx.run("INSERT OR REPLACE INTO appraisal_formula VALUES (1, ?1)", [json(&formula)])?;
+                tx.publish(0, "saved", &Audience::default())?;
+            }
+            ReportCommand::Alert { trends, asked } => trends::alert(tx, &trends, asked)?,
+        }
+        Ok(0)
+    }
+}

@@ -1,0 +1,107 @@
+//! What this feature answers and adds: to the store, to the node and to the server.
+
+use rusqlite::Connection;
+use tandem_center::Center;
+use tandem_http::endpoint::Endpoint;
+use tandem_http::feature::Feature;
+use tandem_node::features::Service;
+use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::views::{
+    self, EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
+};
+use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction};
+use tandem_node::workers::{Place, Worker};
+use tandem_protocol::words::Role;
+use tandem_store::words::squeezed;
+
+use crate::{DAY_MS, Reports, command, counting, http, mailing, saved, trends};
+
+impl Data for Reports {
+    fn name(&self) -> &'static str {
+        Self::NAME
+    }
+
+    fn rules(&self) -> Vec<Handler> {
+        vec![Handler::of::<Self>()]
+    }
+
+    fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    fn caller_ids(&self, _: &Connection, _: &DataSubject) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    /// Its rows name contacts, but no customers.
+    fn timeline(&self, _: &Connection, _: &TimelineQuery<'_>) -> rusqlite::Result<Vec<TimelineItem>> {
+        Ok(Vec::new())
+    }
+
+    fn export(&self, _: &Connection, _: &DataSubject, _: &Requester, _: &mut PersonalData) -> rusqlite::Result<()> {
+        Ok(())
+    }
+
+    fn erasable(&self, _: &Connection, _: &DataSubject, _: i64) -> rusqlite::Result<Erasable> {
+        Ok(Erasable::default())
+    }
+
+    fn search(&self, db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
+        let asked = squeezed(query.text);
+        if query.requester.role < Role::Supervisor || asked.is_empty() {
+            return Ok(Vec::new());
+        }
+        let found = saved::seen_by(db, &query.requester.user, false)?.into_iter().filter(|of| squeezed(&of.saved.name).contains(&asked));
+        let hits = found.map(|of| SearchHit { kind: "report", id: of.id.to_string(), title: of.saved.name, ..SearchHit::default() });
+        Ok(hits.take(query.limit).collect())
+    }
+
+    fn totals(&self, db: &Connection, now: i64) -> rusqlite::Result<Totals> {
+        let mut totals = views::totals(db, "SELECT count(*) AS surges FROM trend_alert WHERE at_ms > ?1", [now - DAY_MS])?;
+        let failed = saved::those(db, "mailed_ms NOT NULL", [])?.into_iter().filter(|report| report.problem.is_some());
+        totals.insert("reports_not_mailed".to_owned(), failed.count() as i64);
+        Ok(totals)
+    }
+
+    fn audit(&self, db: &Connection) -> rusqlite::Result<Audit> {
+        if !db.table_exists(None, "contact_sum")? {
+            return Ok(Audit::default());
+        }
+        let text = "SELECT span_ms FROM contact_sum GROUP BY span_ms HAVING (sum(contacts), sum(handled), sum(talk_ms), sum(score))
+                    <> (SELECT count(*), total(handled), total(talk_ms), total(score) FROM contact)";
+        let wrong = |row: &rusqlite::Row<'_>| Ok(format!("the reports' sums over {} ms differ from their contacts", row.get::<_, i64>(0)?));
+        Ok(Audit { proven: None, findings: tandem_store::all(db, text, [], wrong)? })
+    }
+
+    fn erase(&self, _: &Transaction<'_>, _: &Batch, _: &mut ErasureReport) -> Result<(), Failure> {
+        Ok(())
+    }
+
+    fn merge(&self, _: &Transaction<'_>, _: &str, _: &str) -> Result<bool, Failure> {
+        Ok(true)
+    }
+
+    fn events(&self) -> Vec<EventKind> {
+        EventKind::changes(Self::NAME, command::EVENTS)
+    }
+
+    fn waiting(&self, _: &Center) -> Vec<WaitingItems> {
+        Vec::new()
+    }
+}
+
+impl Service for Reports {
+    fn workers(&self) -> Vec<Worker> {
+        vec![
+            Worker::new("contact-counting", Place::Serving, |node| Box::pin(counting::run(node))),
+            Worker::new("report-mails", Place::Outbound, |node| Box::pin(mailing::run(node))),
+            Worker::new("trends", Place::Serving, |node| Box::pin(trends::watch(node))),
+        ]
+    }
+}
+
+impl Feature for Reports {
+    fn routes(&self) -> &'static [&'static [Endpoint]] {
+        &[http::ROUTES]
+    }
+}

@@ -1,0 +1,150 @@
+//! The names of a report's keys, and a report as the text of a mail, in English or Chinese.
+
+use std::collections::BTreeMap;
+
+use jiff::tz::TimeZone;
+use rusqlite::Connection;
+use tandem_http::staff::Staff;
+use tandem_node::in_force::InForce;
+use tandem_records::grain::Grain;
+use tandem_store::all;
+
+use crate::measure::Measure;
+use crate::period::local;
+use crate::run::{ReportResult, ReportRow};
+use crate::saved::SavedReport;
+
+/// A mail has room for 20,000 characters. Later rows are left out, and it says so.
+const CHARACTERS_MAX: usize = 18_000;
+
+/// The values that mean the same everywhere: the dimension, the key, and both names.
+const FIXED: [(&str, &str, &str, &str); 23] = [
+    ("kind", "call", "Calls", "通话"),
+    ("kind", "campaign", "Campaign calls", "外呼任务"),
+    ("kind", "conversation", "Conversations", "会话"),
+    ("kind", "order", "Work orders", "工单"),
+    ("channel", "call:inbound", "Inbound calls", "呼入"),
+    ("channel", "call:outbound", "Outbound calls", "呼出"),
+    ("outcome", "answered", "Answered", "已答复"),
+    ("outcome", "abandoned", "Abandoned", "客户放弃"),
+    ("outcome", "rejected", "Rejected", "拒绝"),
+    ("outcome", "busy", "Busy", "忙"),
+    ("outcome", "no-answer", "No answer", "无人接听"),
+    ("outcome", "ivr-completed", "Self-service", "自助完成"),
+    ("outcome", "waited-too-long", "Waited too long", "等待超时"),
+    ("outcome", "queue-full", "Queue full", "队列已满"),
+    ("outcome", "failed", "Failed", "失败"),
+    ("outcome", "closed", "Closed", "已关闭"),
+    ("outcome", "not-reached", "Not reached", "未能回拨"),
+    ("outcome", "left-message", "Left a message", "已留言"),
+    ("outcome", "open", "Open", "处理中"),
+    ("outcome", "refused", "Refused", "不予受理"),
+    ("outcome", "merged", "Merged", "已合并"),
+    ("outcome", "finished", "Finished", "已办结"),
+    ("outcome", "cancelled", "Cancelled", "已取消"),
+];
+
+/// What people call the known values of each dimension.
+#[derive(Debug, Default)]
+pub(crate) struct Names {
+    pub(crate) by_dimension: BTreeMap<&'static str, BTreeMap<String, String>>,
+    is_chinese: bool,
+}
+
+impl Names {
+    pub(crate) fn read(db: &Connection, staff: &Staff, in_force: Option<&InForce>, is_chinese: bool) -> rusqlite::Result<Self> {
+        let mut by_dimension = BTreeMap::from([("team", staff.teams.clone()), ("queue", staff.queues.clone())]);
+        let mut add = |dimension, key: String, name: String| drop(by_dimension.entry(dimension).or_default().insert(key, name));
+        FIXED.into_iter().for_each(|(dimension, key, en, zh)| add(dimension, key.to_owned(), if is_chinese { zh } else { en }.to_owned()));
+        staff.people.iter().for_each(|person| add("agent", person.id.clone(), person.name.clone()));
+        let campaigns = all(db, "SELECT 'campaign:' || number, settings ->> 'name' FROM campaign", [], |row| row.try_into())?;
+        campaigns.into_iter().for_each(|(key, name)| add("channel", key, name));
+        let pick = |id: &dyn ToString, en: &Option<String>, zh: &Option<String>| {
+            zh.clone().filter(|_| is_chinese).or(en.clone()).unwrap_or_else(|| id.to_string())
+        };
+        if let Some(InForce { config, directory, .. }) = in_force {
+            config.channel.iter().for_each(|of| add("channel", format!("conversation:{}", of.id), pick(&of.id, &of.name, &None)));
+            config.order_type.iter().for_each(|of| add("channel", format!("order:{}", of.id), pick(&of.id, &of.name, &of.name_zh)));
+            config.unit.iter().for_each(|of| add("unit", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh)));
+            let fields = config.order_type.iter().flat_map(|of| &of.field);
+            fields.for_each(|of| add("field", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh)));
+            let results = directory.queues.values().flat_map(|queue| &queue.dispositions);
+            results.for_each(|(code, name)| add("result", code.to_string(), name.to_string()));
+        }
+        Ok(Self { by_dimension, is_chinese })
+    }
+
+    fn pick(&self, (en, zh): (&'static str, &'static str)) -> &'static str {
+        if self.is_chinese { zh } else { en }
+    }
+
+    fn of<'a>(&'a self, dimension: &str, key: &'a str) -> &'a str {
+        let known = self.by_dimension.get(dimension).and_then(|names| names.get(key));
+        if key.is_empty() { self.pick(("(none)", "（无）")) } else { known.map_or(key, String::as_str) }
+    }
+}
+
+fn title(measure: Measure) -> (&'static str, &'static str) {
+    match measure {
+        Measure::Contacts => ("Contacts", "服务量"),
+        Measure::Handled => ("Handled", "人工处理量"),
+        Measure::HandledShare => ("Handled share", "人工处理率"),
+        Measure::Lost => ("Lost", "流失量"),
+        Measure::LostShare => ("Lost share", "流失率"),
+        Measure::Wait => ("Average time to answer", "平均响应时长"),
+        Measure::TalkTotal => ("Total talk time", "通话总时长"),
+        Measure::Talk => ("Average talk time", "平均通话时长"),
+        Measure::InTime => ("In time", "及时率"),
+        Measure::Rated => ("Rated", "评价量"),
+        Measure::Satisfaction => ("Satisfaction", "满意度"),
+        Measure::Reviewed => ("Reviewed", "已质检"),
+        Measure::Quality => ("Quality score", "质检得分"),
+        Measure::Flagged => ("With findings", "有质检问题"),
+    }
+}
+
+fn written(measure: Measure, value: Option<f64>) -> String {
+    let Some(value) = value else { return "–".to_owned() };
+    let seconds = value.round() as i64;
+    match measure {
+        Measure::Contacts | Measure::Handled | Measure::Lost | Measure::Rated | Measure::Reviewed | Measure::Flagged => format!("{value}"),
+        Measure::HandledShare | Measure::LostShare | Measure::InTime => format!("{:.1} %", 100.0 * value),
+        Measure::Wait | Measure::TalkTotal | Measure::Talk => format!("{}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60),
+        Measure::Satisfaction | Measure::Quality => format!("{value:.1}"),
+    }
+}
+
+pub(crate) fn of(saved: &SavedReport, result: &ReportResult, names: &Names, zone: &TimeZone) -> String {
+    let report = &saved.report;
+    let time = |ms: i64, form: &str| local(ms, zone).map(|at| at.strftime(form).to_string()).unwrap_or_default();
+    let days = |(from, to): (i64, i64)| match [from, to - 1].map(|ms| time(ms, "%Y-%m-%d")) {
+        [first, last] if first >= last => first,
+        [first, last] => format!("{first} – {last}"),
+    };
+    let block = |heading: &str, row: &ReportRow| {
+        let lines = report.measures.iter().enumerate().map(|(at, measure)| {
+            let before = row.before.as_ref().map(|before| format!(" ({})", written(*measure, before[at])));
+            format!("  {}: {}{}\n", names.pick(title(*measure)), written(*measure, row.values[at]), before.unwrap_or_default())
+        });
+        format!("\n{heading}\n{}", String::from_iter(lines))
+    };
+    let mut text = format!("{}, {}\n", saved.name, days((result.total.from, result.total.to)));
+    text.extend(result.compared.map(|period| format!("{} {}\n", names.pick(("In brackets:", "括号内为：")), days(period))));
+    if result.is_incomplete {
+        text += names.pick(("Older contacts are still being counted.\n", "较早的记录仍在统计中。\n"));
+    }
+    text += &block(names.pick(("Total", "合计")), &result.total);
+    let mut length = text.chars().count();
+    for (at, row) in result.rows.iter().enumerate().filter(|_| report.grain.is_some() || !report.dimensions.is_empty()) {
+        let when = report.grain.map(|grain| if grain == Grain::Hour { time(row.from, "%Y-%m-%d %H:%M") } else { days((row.from, row.to)) });
+        let keys = report.dimensions.iter().zip(&row.keys).map(|(dimension, key)| names.of(dimension, key));
+        let block = block(&Vec::from_iter(when.as_deref().into_iter().chain(keys)).join(" / "), row);
+        length += block.chars().count();
+        if length > CHARACTERS_MAX {
+            let rest = names.pick(("more rows do not fit into a mail. Open the report in Tandem.", "行未列出，请在 Tandem 中查看完整报表。"));
+            return format!("{text}\n{} {rest}\n", result.rows.len() - at);
+        }
+        text += &block;
+    }
+    text
+}

@@ -1,0 +1,227 @@
+//! Computes a report, and lists the contacts behind a figure.
+//!
+//! Whole hours or days come from the sums, and only the edges of a period from single contacts. Rows are grouped here, because
+//! SQLite would sort them first.
+
+use std::collections::{BTreeMap, HashMap};
+
+use jiff::tz::TimeZone;
+use rusqlite::Connection;
+use schemars::JsonSchema;
+use serde::Serialize;
+use tandem_http::staff::{Scope, Staff};
+use tandem_protocol::error::ErrorBody;
+use tandem_records::grain::PARTS_MAX;
+use tandem_store::all;
+
+use crate::definition::{ReportDefinition, Sql};
+use crate::measure::{Columns, Measure};
+use crate::{counting, errors};
+
+pub(crate) const ROWS_MAX: usize = 20_000;
+
+/// The year 3000, by which no time can overflow.
+const TIME_MAX: i64 = 32_503_680_000_000;
+
+/// Who asks, and where and when.
+#[derive(Clone, Debug)]
+pub struct Asker {
+    /// Whose work they may see.
+    pub scope: Scope,
+    /// Everybody, for their teams.
+    pub staff: Staff,
+    /// The zone of days and months.
+    pub zone: TimeZone,
+    /// The time, in Unix milliseconds.
+    pub now: i64,
+}
+
+/// The figures of a report.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, JsonSchema)]
+pub struct ReportResult {
+    /// By time, and then by their keys.
+    pub rows: Vec<ReportRow>,
+    /// All contacts, each counted once. Only with `label` can one be in several rows.
+    pub total: ReportRow,
+    /// The beginning and the end of the period to compare with.
+    pub compared: Option<(i64, i64)>,
+    /// Contacts from before an upgrade are still being added, so the figures may be too low.
+    pub is_incomplete: bool,
+}
+
+/// One row of a report.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, JsonSchema)]
+pub struct ReportRow {
+    /// The beginning of its part of the period, in Unix milliseconds.
+    pub from: i64,
+    /// The end of that.
+    pub to: i64,
+    /// Its value in each dimension.
+    pub keys: Vec<String>,
+    /// One for each measure; null for an average of nothing.
+    pub values: Vec<Option<f64>>,
+    /// The same in the period to compare with.
+    pub before: Option<Vec<Option<f64>>>,
+}
+
+/// The sums of the columns, by the number of the period's part and the keys.
+type Groups = BTreeMap<(usize, Vec<String>), Vec<i64>>;
+
+pub(crate) fn check_period((from, to): (i64, i64)) -> Result<(), ErrorBody> {
+    crate::ensure(0 <= from && from < to && to <= TIME_MAX, errors::report_period_invalid)
+}
+
+impl Asker {
+    /// The figures of a period, or why there are none.
+    ///
+    /// # Errors
+    /// The rows cannot be read.
+    pub fn run(&self, db: &Connection, report: &ReportDefinition, period: (i64, i64)) -> rusqlite::Result<Result<ReportResult, ErrorBody>> {
+        if let Err(error) = report.check().and_then(|()| check_period(period)) {
+            return Ok(Err(error));
+        }
+        let _snapshot = tandem_store::snapshot(db)?;
+        let compared = report.compare.and_then(|how| how.of(period, self.now, &self.zone));
+        let Some(parts) = self.parts(report, period) else { return Ok(Err(errors::report_grain_too_fine(PARTS_MAX))) };
+        let mut found = Vec::new();
+        for parts in [Some(parts.clone()), compared.map(|period| self.parts(report, period).unwrap_or_default())].into_iter().flatten() {
+            let Some(groups) = self.groups(db, report, &parts)? else { return Ok(Err(errors::report_too_many_rows(ROWS_MAX))) };
+            let total = match report.dimensions.iter().any(|name| name == "label") {
+                true => total(&self.groups(db, &ReportDefinition { dimensions: Vec::new(), ..report.clone() }, &parts)?.unwrap_or_default()),
+                false => total(&groups),
+            };
+            found.push((groups, total));
+        }
+        let columns = Columns::of(&report.measures);
+        // What only the earlier period had is shown too, with nothing now.
+        let keys = std::collections::BTreeSet::from_iter(found.iter().flat_map(|(groups, _)| groups.keys()));
+        let rows = keys.into_iter().filter_map(|key| {
+            let (from, to) = *parts.get(key.0)?;
+            let mut values = found.iter().map(|(groups, _)| columns.values(groups.get(key).map_or(&[], Vec::as_slice)));
+            Some(ReportRow { from, to, keys: key.1.clone(), values: values.next()?, before: values.next() })
+        });
+        let mut totals = found.iter().map(|(_, total)| columns.values(total));
+        let (values, before) = (totals.next().unwrap_or_default(), totals.next());
+        let total = ReportRow { from: period.0, to: period.1, keys: Vec::new(), values, before };
+        Ok(Ok(ReportResult { rows: rows.collect(), total, compared, is_incomplete: !counting::is_done(db)? }))
+    }
+
+    fn parts(&self, report: &ReportDefinition, (from, to): (i64, i64)) -> Option<Vec<(i64, i64)>> {
+        let Some(grain) = report.grain else { return Some(vec![(from, to)]) };
+        let begins = grain.begins((from.cast_unsigned(), to.cast_unsigned()), &self.zone)?;
+        let limits: Vec<i64> = begins.into_iter().map(u64::cast_signed).chain([to]).collect();
+        Some(limits.windows(2).map(|pair| (pair[0], pair[1])).collect())
+    }
+
+    /// None if there are too many.
+    fn groups(&self, db: &Connection, report: &ReportDefinition, parts: &[(i64, i64)]) -> rusqlite::Result<Option<Groups>> {
+        let (sql, columns, span) = (Sql::of(report, &self.staff, &self.scope), Columns::of(&report.measures), report.span_ms(&self.scope));
+        let selected = Vec::from_iter(sql.keys.iter().map(String::as_str).chain(columns.names.iter().copied())).join(", ");
+        let single = format!("SELECT {selected} FROM {} WHERE {}", sql.from("contact"), sql.condition);
+        let summed = format!("SELECT {selected} FROM contact_sum AS its WHERE span_ms = {} AND {}", span.unwrap_or_default(), sql.condition);
+        let teams: HashMap<&str, &str> = self.staff.people.iter().filter_map(|of| Some((of.id.as_str(), of.team.as_deref()?))).collect();
+        let (mut groups, mut key) = (Groups::new(), Vec::new());
+        for (number, (from, to)) in parts.iter().copied().enumerate() {
+            let whole = span.map(|span| ((from + span - 1) / span * span, to / span * span)).filter(|(first, end)| first < end);
+            let (first, end) = whole.unwrap_or((to, to));
+            let mut part: HashMap<Vec<u8>, Vec<i64>> = HashMap::new();
+            for (text, period) in [(&single, (from, first)), (&summed, (first, end)), (&single, (end, to))] {
+                if period.0 >= period.1 {
+                    continue;
+                }
+                let mut statement = db.prepare_cached(text)?;
+                let mut rows = statement.query(sql.during(period))?;
+                while let Some(row) = rows.next()? {
+                    key.clear();
+                    for (at, dimension) in report.dimensions.iter().enumerate() {
+                        let value = row.get_ref(at)?.as_str()?;
+                        let value = if dimension == "team" { teams.get(value).copied().unwrap_or_default() } else { value };
+                        // No text has this byte.
+                        key.extend(value.bytes().chain([0xff]));
+                    }
+                    let add = |sums: &mut Vec<i64>| {
+                        sums.iter_mut().zip(sql.keys.len()..).try_for_each(|(sum, at)| row.get(at).map(|value: i64| *sum += value))
+                    };
+                    match part.get_mut(&key) {
+                        Some(sums) => add(sums)?,
+                        None if groups.len() + part.len() == ROWS_MAX => return Ok(None),
+                        None => add(part.entry(key.clone()).or_insert(vec![0; columns.names.len()]))?,
+                    }
+                }
+            }
+            let texts = |key: &[u8]| key.split(|byte| *byte == 0xff).take(sql.keys.len()).map(|text| String::from_utf8_lossy(text).into_owned()).collect();
+            groups.extend(part.into_iter().map(|(key, sums)| ((number, texts(&key)), sums)));
+        }
+        Ok(Some(groups))
+    }
+
+    /// The contacts that count for a measure, the newest first, from before a cursor.
+    pub(crate) fn contacts(
+        &self,
+        db: &Connection,
+        (report, measure): (&ReportDefinition, Measure),
+        (period, before): ((i64, i64), Option<(i64, String)>),
+        limit: usize,
+    ) -> rusqlite::Result<Vec<ReportContact>> {
+        let report = ReportDefinition { dimensions: Vec::new(), ..report.clone() };
+        let (mut sql, measures) = (Sql::of(&report, &self.staff, &self.scope), [measure]);
+        let (columns, (column, divisor, _)) = (Columns::of(&measures), measure.formula());
+        // A share of all contacts leads to those that it counts, and an average to all that it is of.
+        let counted = divisor.filter(|divisor| *divisor != "contacts").unwrap_or(column);
+        let (at, key) = before.unwrap_or((period.1, String::new()));
+        sql.values.push(key.into());
+        let text = format!(
+            "SELECT at_ms, source, id, channel, queue, agent, outcome, result, {} FROM contact AS its
+             WHERE {} AND {counted} > 0 AND (at_ms < {at} OR source || '.' || id < ?{}) ORDER BY at_ms DESC, source DESC, id DESC LIMIT {limit}",
+            columns.names.join(", "),
+            sql.condition,
+            sql.values.len()
+        );
+        all(db, &text, sql.during((period.0, period.1.min(at.saturating_add(1)))), |row| {
+            let sums = (8..8 + columns.names.len()).map(|at| row.get(at)).collect::<Result<Vec<i64>, _>>()?;
+            Ok(ReportContact {
+                at: row.get(0)?,
+                source: row.get(1)?,
+                id: row.get(2)?,
+                channel: row.get(3)?,
+                queue: row.get(4)?,
+                agent: row.get(5)?,
+                outcome: row.get(6)?,
+                result: row.get(7)?,
+                value: columns.values(&sums)[0],
+            })
+        })
+    }
+}
+
+fn total(groups: &Groups) -> Vec<i64> {
+    let mut total = Vec::new();
+    for sums in groups.values() {
+        total.resize(sums.len(), 0);
+        total.iter_mut().zip(sums).for_each(|(total, sum)| *total += sum);
+    }
+    total
+}
+
+/// A contact behind a figure. Texts are empty where it has none.
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+pub(crate) struct ReportContact {
+    /// When it began, in Unix milliseconds.
+    pub(crate) at: i64,
+    /// `call`, `conversation` or `order`.
+    pub(crate) source: String,
+    /// Its id or number.
+    pub(crate) id: String,
+    /// Its value in the dimension `channel`.
+    channel: String,
+    /// Its last queue.
+    queue: String,
+    /// Its agent.
+    agent: String,
+    /// How it ended.
+    outcome: String,
+    /// The result that the agent chose.
+    result: String,
+    /// Its own value of the measure.
+    pub(crate) value: Option<f64>,
+}

@@ -1,0 +1,218 @@
+//! Shifts, attendance and files of people over HTTP. Below a supervisor, people see only their own.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use actix_web::{HttpResponse, web};
+use jiff::tz::TimeZone;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_http::backend::{Freshness, read};
+use tandem_http::body::{json, whole};
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, get, post, put};
+use tandem_http::jobs::require_version_5;
+use tandem_http::messages::heard_by;
+use tandem_http::records::read_zone;
+use tandem_http::routes::Person;
+use tandem_http::shared::Api;
+use tandem_http::staff::{Scope, Staff};
+use tandem_http::submit::{EditQuery, done, reader};
+use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_protocol::words::Role;
+use tokio::task::spawn_blocking;
+
+use crate::attendance::{self, Attendance, Present};
+use crate::command::WorkforceCommand;
+use crate::coverage::{self, ShiftCoverage};
+use crate::people_file::{self, PeopleFile};
+use crate::shift::{self, CHANGES_MAX, Shift, ShiftChanges, ShiftsChanged, TIME_MAX};
+use crate::{DAY_MS, Workforce, errors, shift_file};
+
+const BODY: (usize, &str) = (512 << 10, "a request");
+const FILE: (usize, &str) = (8 << 20, "a file");
+
+/// Days of a period. Attendance reads every state of every agent in it.
+const DAYS_MAX: i64 = 62;
+const ATTENDANCE_TIMEOUT: Duration = Duration::from_secs(30);
+
+const CHANGED: Content = Content::Json(|schemas| schemas.subschema_for::<ShiftsChanged>());
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get("/api/v1/shifts", "The shift plan; for agents, their own shifts", || web::get().to(plan))
+        .of_role(Role::Handler)
+        .asks(|schemas| schemas.subschema_for::<ShiftsQuery>())
+        .gives(Content::Json(|schemas| schemas.subschema_for::<ShiftPlan>())),
+    post("/api/v1/shifts", "Adds and removes up to 2,000 shifts", || web::post().to(change))
+        .named("changeShifts")
+        .of_role(Role::Supervisor)
+        .asks(|schemas| schemas.subschema_for::<EditQuery>())
+        .takes(|schemas| schemas.subschema_for::<ShiftChanges>())
+        .gives(CHANGED),
+    post("/api/v1/shifts/import", "Adds the shifts of a CSV or XLSX file", || web::post().to(import))
+        .named("importShifts")
+        .takes_file()
+        .of_role(Role::Supervisor)
+        .asks(|schemas| schemas.subschema_for::<ShiftFileQuery>())
+        .gives(CHANGED),
+    get("/api/v1/shifts/coverage", "Planned and needed agents in each half hour", || web::get().to(covered))
+        .of_role(Role::Supervisor)
+        .asks(|schemas| schemas.subschema_for::<ShiftsQuery>())
+        .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ShiftCoverage>>())),
+    put("/api/v1/shifts/grace", "Sets the tolerance for lateness", || web::put().to(set_grace))
+        .of_role(Role::Supervisor)
+        .takes(|schemas| schemas.subschema_for::<ShiftGrace>())
+        .gives(CHANGED),
+    get("/api/v1/attendance", "Sign-ins, breaks and lateness; for agents, their own", || web::get().to(attended))
+        .of_role(Role::Handler)
+        .asks(|schemas| schemas.subschema_for::<ShiftsQuery>())
+        .gives(Content::Json(|schemas| schemas.subschema_for::<AttendanceReport>())),
+    post("/api/v1/configuration/people", "Reads the people of a CSV or XLSX file, and changes nothing", || web::post().to(people))
+        .named("readPeopleFile")
+        .takes_file()
+        .of_role(Role::Administrator)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<PeopleFile>())),
+];
+
+/// A period of 62 days at most.
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+struct ShiftsQuery {
+    /// Its beginning, in Unix milliseconds; now by default.
+    from: Option<i64>,
+    /// Its end; a week later by default.
+    to: Option<i64>,
+    /// The time zone of its days; UTC by default.
+    zone: Option<String>,
+    /// Only the people who serve this queue.
+    queue: Option<String>,
+}
+
+/// How a file of shifts is read.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ShiftFileQuery {
+    /// The time zone of its times; UTC by default.
+    zone: Option<String>,
+}
+
+/// The tolerance for lateness.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ShiftGrace {
+    /// From 0 to 60.
+    minutes: u8,
+}
+
+/// The shifts of a period.
+#[derive(Debug, Serialize, JsonSchema)]
+struct ShiftPlan {
+    /// The people whom you supervise, or you.
+    staff: Staff,
+    /// Their shifts that touch the period.
+    shifts: Vec<Shift>,
+}
+
+/// The attendance in a period.
+#[derive(Debug, Serialize, JsonSchema)]
+struct AttendanceReport {
+    /// The people whom you supervise, or you.
+    staff: Staff,
+    /// By person and time.
+    rows: Vec<Attendance>,
+    /// The minutes up to which nobody is late.
+    grace_minutes: u8,
+    /// The names of the configured reasons for not being ready.
+    reasons: BTreeMap<String, String>,
+}
+
+impl ShiftsQuery {
+    fn period(&self, api: &Api) -> Result<((i64, i64), TimeZone), ErrorBody> {
+        let from = self.from.unwrap_or(api.backend.now().0.cast_signed());
+        let to = self.to.unwrap_or(from.saturating_add(7 * DAY_MS));
+        if !(0..TIME_MAX).contains(&from) || !(from + 1..from + (DAYS_MAX + 1) * DAY_MS).contains(&to) {
+            return Err(errors::shift_period_invalid(DAYS_MAX));
+        }
+        Ok(((from, to), read_zone(self.zone.as_deref())?))
+    }
+
+    async fn staff(&self, api: &Api, who: &tandem_protocol::token::Claims) -> Result<Staff, ErrorBody> {
+        let mut staff = Staff::within(api, &Scope::of(api, who).await?).await?;
+        staff.people.retain(|person| self.queue.as_ref().is_none_or(|queue| person.queues.contains(queue)));
+        Ok(staff)
+    }
+}
+
+async fn plan(api: web::Data<Api>, Person(who): Person, query: web::Query<ShiftsQuery>) -> Result<HttpResponse, ErrorBody> {
+    let ((period, _), staff) = (query.period(&api)?, query.staff(&api, &who).await?);
+    let mut shifts = reader(&api, true).await?.ask(move |db| shift::between(db, period)).await?;
+    shifts.retain(|shift| staff.people.binary_search_by(|person| person.id.cmp(&shift.person)).is_ok());
+    Ok(HttpResponse::Ok().json(ShiftPlan { staff, shifts }))
+}
+
+async fn change(api: web::Data<Api>, Person(who): Person, edit: web::Query<EditQuery>, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    let (changes, staff): (ShiftChanges, _) = (json(&who, payload, BODY).await?, ShiftsQuery::default().staff(&api, &who).await?);
+    for Shift { person, .. } in changes.add.iter().chain(&changes.remove) {
+        staff.people.binary_search_by(|of| of.id.cmp(person)).map_err(|_| errors::shift_person_unknown(format_args!("{person:.64}")))?;
+    }
+    require_version_5(&api).await?;
+    Ok(HttpResponse::Ok().json(done::<Workforce>(&api, Some(&who), edit.0.command, &WorkforceCommand::Plan(changes)).await?))
+}
+
+/// The whole file is checked first. An import that is interrupted can be repeated, because shifts replace themselves.
+async fn import(api: web::Data<Api>, Person(who): Person, query: web::Query<ShiftFileQuery>, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    require_version_5(&api).await?;
+    let (zone, staff) = (read_zone(query.zone.as_deref())?, ShiftsQuery::default().staff(&api, &who).await?);
+    let file = whole(&who, payload, FILE).await?;
+    let shifts = spawn_blocking(move || shift_file::read(&file, &staff.people, &zone)).await;
+    let mut total = ShiftsChanged::default();
+    for part in shifts.map_err(|_| Unavailable::Stopping)??.chunks(CHANGES_MAX) {
+        let command = WorkforceCommand::Plan(ShiftChanges { add: part.to_vec(), remove: Vec::new() });
+        let changed = done::<Workforce>(&api, Some(&who), None, &command).await?;
+        (total.added, total.replaced) = (total.added + changed.added, total.replaced + changed.replaced);
+    }
+    Ok(HttpResponse::Ok().json(total))
+}
+
+async fn covered(api: web::Data<Api>, Person(who): Person, query: web::Query<ShiftsQuery>) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    let ((period, zone), now) = (query.period(&api)?, api.backend.now().0.cast_signed());
+    let everybody = Staff::within(&api, &Scope::default()).await?;
+    let mut queues = BTreeSet::from_iter(heard_by(&api, &who).await?.unwrap_or_else(|| everybody.queues.into_keys().collect()));
+    queues.retain(|queue| query.queue.as_ref().is_none_or(|only| only == queue));
+    let records = reader(&api, true).await?;
+    let slots = records.ask(move |db| coverage::of(db, (&everybody.people, &queues), (period, &zone), now));
+    Ok(HttpResponse::Ok().json(slots.await?))
+}
+
+async fn set_grace(api: web::Data<Api>, Person(who): Person, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    let ShiftGrace { minutes } = json(&who, payload, BODY).await?;
+    require_version_5(&api).await?;
+    Ok(HttpResponse::Ok().json(done::<Workforce>(&api, Some(&who), None, &WorkforceCommand::SetGrace(minutes)).await?))
+}
+
+async fn attended(api: web::Data<Api>, Person(who): Person, query: web::Query<ShiftsQuery>) -> Result<HttpResponse, ErrorBody> {
+    let ((period, zone), staff) = (query.period(&api)?, query.staff(&api, &who).await?);
+    let now = api.backend.now().0.cast_signed();
+    let (present, reasons) = read(&*api.backend, Freshness::Local, move |center| {
+        let reasons = center.directory().reasons.iter().map(|(code, name)| (code.to_string(), name.to_string()));
+        (Present::of(center, now), reasons.collect())
+    })
+    .await?;
+    let people: Vec<String> = staff.people.iter().map(|person| person.id.clone()).collect();
+    let records = reader(&api, true).await?;
+    let (rows, grace_minutes) = records
+        .ask_within(ATTENDANCE_TIMEOUT, move |db| Ok((attendance::report(db, &people, (period, &zone), &present)?, shift::grace_minutes(db)?)))
+        .await?;
+    Ok(HttpResponse::Ok().json(AttendanceReport { staff, rows, grace_minutes, reasons }))
+}
+
+async fn people(Person(who): Person, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Administrator)?;
+    let file = whole(&who, payload, FILE).await?;
+    let people = spawn_blocking(move || people_file::read(&file)).await;
+    Ok(HttpResponse::Ok().json(people.map_err(|_| Unavailable::Stopping)??))
+}

@@ -1,0 +1,221 @@
+//! Custom roles and teams: the role that somebody has in each area, and whom they supervise.
+//!
+//! A request gets the role that its sender has in the area of its route, so handlers know only the four presets.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use actix_web::HttpRequest;
+use schemars::JsonSchema;
+use serde::Serialize;
+use tandem_center::{AgentId, Center};
+use tandem_node::node::Node;
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::token::{Claims, Grant};
+use tandem_protocol::words::Role;
+pub use tandem_records::condition::Supervised;
+use tandem_settings::config::staff::{PHONE, SYSTEM};
+use tandem_settings::config::{Config, entries};
+
+use crate::backend::{Freshness, read};
+use crate::shared::Api;
+use crate::subscription::{Wanted, reach};
+
+/// A node reads a published configuration a moment after the centre has it. A request waits so many polls for that.
+const POLLS_MAX: usize = 50;
+const POLL_EVERY: Duration = Duration::from_millis(10);
+
+/// The areas of routes that are not in that of their feature, by the beginning of their path after `/api/v1/`.
+const AREAS: [(&str, &str); 15] = [
+    ("configuration", SYSTEM),
+    ("reports/knowledge", "knowledge"),
+    ("reports/campaigns", "campaigns"),
+    ("reports/", "reports"),
+    ("calls/{id}/story", "calls"),
+    ("cdrs", "calls"),
+    ("recordings", "calls"),
+    ("access", "calls"),
+    ("messages", "calls"),
+    ("calls", PHONE),
+    ("agents", PHONE),
+    ("commands", PHONE),
+    ("totals", PHONE),
+    ("conversations/live", PHONE),
+    ("campaigns/live", PHONE),
+];
+
+/// The area of a feature, which is its name unless it shares another's.
+#[must_use]
+pub fn area_of(feature: &'static str) -> &'static str {
+    match feature {
+        "transcripts" => "calls",
+        "sales" | "follow-up" => "campaigns",
+        own => own,
+    }
+}
+
+/// The sender of a request with their role in the area of its route.
+pub(crate) fn at_route(api: &Api, request: &HttpRequest, who: Claims) -> Claims {
+    if who.grant.presets.is_none() {
+        return who;
+    }
+    let path = request.match_pattern().unwrap_or_default();
+    let rest = path.trim_start_matches("/api/v1/");
+    let listed = AREAS.iter().find(|(start, _)| rest.starts_with(start)).map(|(_, area)| *area);
+    let mut features = api.config.features.0.iter();
+    let owner = features.find(|of| of.routes().iter().copied().flatten().any(|it| it.path == path));
+    who.in_area(listed.or(owner.map(|feature| area_of(feature.name()))).unwrap_or(SYSTEM))
+}
+
+/// What the configuration in force gives this person.
+pub(crate) async fn grant(api: &Api, id: &str) -> Grant {
+    let Some(node) = api.backend.running() else { return Grant::default() };
+    for _ in 0..POLLS_MAX {
+        let (revision, role) = node.replica.read_local(|machine| {
+            let center = machine.center();
+            (center.published().revision, role_in(center, id))
+        });
+        if revision == node.in_force().revision || role < Some(Role::Supervisor) {
+            break;
+        }
+        tokio::time::sleep(POLL_EVERY).await;
+    }
+    granted_by(&node.in_force().config, id)
+}
+
+fn role_in(center: &Center, id: &str) -> Option<Role> {
+    Some(center.directory().agents.get(&AgentId::parse(id).ok()?)?.role.into())
+}
+
+fn granted_by(config: &Config, id: &str) -> Grant {
+    let preset = |role| match role {
+        entries::Role::Handler => Role::Handler,
+        entries::Role::Agent => Role::Agent,
+        entries::Role::Supervisor => Role::Supervisor,
+        entries::Role::Administrator => Role::Administrator,
+    };
+    let person = config.agent.iter().find(|person| person.id.as_str() == id);
+    let custom = person.and_then(|person| config.custom_role_of(person));
+    let presets = custom.map(|role| role.presets().into_iter().map(|(area, role)| (area, preset(role))));
+    let is_led = |team: &&tandem_settings::config::staff::Team| {
+        team.lead.as_ref().is_some_and(|lead| lead.as_str() == id)
+    };
+    let led: Vec<_> = config.team.iter().filter(is_led).map(|team| &team.id).collect();
+    let members = (!led.is_empty()).then(|| {
+        let is_member = |person: &&entries::Agent| person.team.as_ref().is_some_and(|team| led.contains(&team));
+        let members = config.agent.iter().filter(is_member);
+        members.filter_map(|person| AgentId::parse(person.id.as_str()).ok()).collect()
+    });
+    Grant { presets: presets.map(Iterator::collect), members }
+}
+
+/// Whose work somebody may see: everybody's, or that of some queues and people.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Scope(pub Option<Supervised>);
+
+impl Scope {
+    /// Of the sender of a request. Below a supervisor, it is their own work.
+    pub async fn of(api: &Api, who: &Claims) -> Result<Self, ErrorBody> {
+        if who.role < Role::Supervisor {
+            return Ok(Self::own(&who.agent));
+        }
+        Ok(Self(reach(api, who).await?.map(|reach| reach.supervised())))
+    }
+
+    /// One person's work.
+    #[must_use]
+    pub fn own(person: &str) -> Self {
+        Self(Some(Supervised { agents: [person.to_owned()].into(), ..Supervised::default() }))
+    }
+
+    /// Whether it has this person.
+    #[must_use]
+    pub fn has_person(&self, person: &str) -> bool {
+        self.0.as_ref().is_none_or(|only| only.agents.contains(person))
+    }
+
+    /// Whether it has what this person did in this queue.
+    #[must_use]
+    pub fn has(&self, queue: &str, person: &str) -> bool {
+        self.has_person(person) || self.0.as_ref().is_some_and(|only| only.queues.contains(queue))
+    }
+
+    /// The same in SQL, for rows with `queue` and `agent`. Ids have no quotes in them.
+    #[must_use]
+    pub fn sql(&self) -> String {
+        let Some(Supervised { queues, agents }) = &self.0 else { return "1".to_owned() };
+        let [queues, agents] = [queues, agents].map(|ids| Vec::from_iter(ids.iter().map(|id| format!("'{id}'"))).join(", "));
+        format!("(+queue IN ({queues}) OR +agent IN ({agents}))")
+    }
+}
+
+/// Everybody who is at least a supervisor in an area, with their scope. For work that a node does in somebody's name.
+#[must_use]
+pub fn supervisors(node: &Node, area: &str) -> BTreeMap<String, Scope> {
+    let in_force = node.in_force();
+    let config = &in_force.config;
+    let people = config.agent.iter().filter(|person| config.allows(person, area, entries::Role::Supervisor));
+    let scope = |person: &entries::Agent| {
+        let (id, grant) = (person.id.to_string(), granted_by(config, person.id.as_str()));
+        node.replica.read_local(|machine| {
+            let center = machine.center();
+            let who = Claims { grant, ..Claims::new(id.clone(), role_in(center, &id)?, 0) };
+            Some((id, Scope(Wanted::reach(&who.in_area(area), center).map(|reach| reach.supervised()))))
+        })
+    };
+    people.filter_map(scope).collect()
+}
+
+/// A person.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct StaffMember {
+    /// Their login name.
+    pub id: String,
+    /// Their name for people.
+    pub name: String,
+    /// The id of their team.
+    pub team: Option<String>,
+    /// Their role; of a custom role, its highest preset.
+    pub role: Role,
+    /// The queues that they serve.
+    pub queues: Vec<String>,
+}
+
+/// People and teams.
+#[derive(Clone, Debug, Default, Serialize, JsonSchema)]
+pub struct Staff {
+    /// The people, by login name.
+    pub people: Vec<StaffMember>,
+    /// The names of the teams, by id.
+    pub teams: BTreeMap<String, String>,
+    /// The names of the queues, by id.
+    pub queues: BTreeMap<String, String>,
+}
+
+impl Staff {
+    /// The people within a scope.
+    pub async fn within(api: &Api, scope: &Scope) -> Result<Self, ErrorBody> {
+        let directory = read(&*api.backend, Freshness::Local, |center| center.directory().clone()).await?;
+        let in_force = api.backend.running().map(|node| node.in_force());
+        Ok(Self::of(&directory, in_force.as_ref().map(|of| &of.config), scope))
+    }
+
+    /// The same from a directory and its configuration.
+    #[must_use]
+    pub fn of(directory: &tandem_center::Directory, config: Option<&Config>, scope: &Scope) -> Self {
+        let configured = config.into_iter().flat_map(|config| &config.agent);
+        let teams: BTreeMap<_, _> = configured.filter_map(|of| Some((of.id.as_str(), of.team.as_ref()?))).collect();
+        let people = directory.agents.iter().filter(|(id, _)| scope.has_person(id.as_str()));
+        let people = people.map(|(id, person)| StaffMember {
+            id: id.to_string(),
+            name: person.name.to_string(),
+            team: teams.get(id.as_str()).map(ToString::to_string),
+            role: person.role.into(),
+            queues: person.queues.iter().map(ToString::to_string).collect(),
+        });
+        let teams = config.into_iter().flat_map(|config| &config.team);
+        let teams = teams.map(|of| (of.id.to_string(), of.name.clone().unwrap_or_else(|| of.id.to_string())));
+        let queues = directory.queues.iter().map(|(id, queue)| (id.to_string(), queue.label.to_string()));
+        Self { people: people.collect(), teams: teams.collect(), queues: queues.collect() }
+    }
+}
