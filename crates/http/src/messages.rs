@@ -80,9 +80,13 @@ pub async fn heard_by(api: &Api, who: &Claims) -> Result<Option<Vec<String>>, Er
         let config = center.directory().agents.get(&who.agent_id())?;
         let served = config.queues.iter().map(ToString::to_string);
         Some(match Wanted::reach(&who, center) {
-            Some(reach) => Some(Vec::from_iter(BTreeSet::from_iter(served.chain(reach.shown_queues())))),
+            Some(reach) => {
+                Some(Vec::from_iter(BTreeSet::from_iter(served.chain(reach.shown_queues()))))
+            }
             None if who.role < Role::Supervisor => Some(served.collect()),
-            None => config.hears_messages_of().map(|queues| queues.into_iter().map(ToString::to_string).collect()),
+            None => config
+                .hears_messages_of()
+                .map(|queues| queues.into_iter().map(ToString::to_string).collect()),
         })
     });
     // Who is not configured any more hears nothing.

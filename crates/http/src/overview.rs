@@ -63,7 +63,8 @@ struct FeatureTotals {
 
 /// The user of a request with their rights, for questions to features.
 pub async fn requester(api: &Api, who: &Claims) -> Result<Requester, ErrorBody> {
-    let supervised = reach(api, who).await?.map(|reach| reach.supervised()).map(|of| (of.queues, of.agents));
+    let supervised =
+        reach(api, who).await?.map(|reach| reach.supervised()).map(|of| (of.queues, of.agents));
     let queues = heard_by(api, who).await?.map(|queues| queues.into_iter().collect());
     let now = api.backend.now().0 as i64;
     Ok(Requester { user: who.agent.clone(), role: who.role, queues, supervised, now })

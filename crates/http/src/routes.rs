@@ -171,7 +171,7 @@ impl Standing {
     pub(super) async fn granted(self, api: &Api, agent: String) -> LoginAnswer {
         let expires = api.backend.now().plus_seconds(api.config.token_seconds).0 / 1000;
         let grant = crate::staff::grant(api, &agent).await;
-let claims = Claims { agent, role: self.role, expires, grant };
+        let claims = Claims { agent, role: self.role, expires, grant };
         let token = api.key.sign_for(&claims, &self.password);
         let (name, role) = (self.name.to_string(), claims.in_area(PHONE).role);
         let named = |(area, role): (&str, Role)| (area.to_owned(), role);

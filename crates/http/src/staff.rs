@@ -96,13 +96,15 @@ fn granted_by(config: &Config, id: &str) -> Grant {
     };
     let person = config.agent.iter().find(|person| person.id.as_str() == id);
     let custom = person.and_then(|person| config.custom_role_of(person));
-    let presets = custom.map(|role| role.presets().into_iter().map(|(area, role)| (area, preset(role))));
+    let presets =
+        custom.map(|role| role.presets().into_iter().map(|(area, role)| (area, preset(role))));
     let is_led = |team: &&tandem_settings::config::staff::Team| {
         team.lead.as_ref().is_some_and(|lead| lead.as_str() == id)
     };
     let led: Vec<_> = config.team.iter().filter(is_led).map(|team| &team.id).collect();
     let members = (!led.is_empty()).then(|| {
-        let is_member = |person: &&entries::Agent| person.team.as_ref().is_some_and(|team| led.contains(&team));
+        let is_member =
+            |person: &&entries::Agent| person.team.as_ref().is_some_and(|team| led.contains(&team));
         let members = config.agent.iter().filter(is_member);
         members.filter_map(|person| AgentId::parse(person.id.as_str()).ok()).collect()
     });
@@ -144,7 +146,8 @@ impl Scope {
     #[must_use]
     pub fn sql(&self) -> String {
         let Some(Supervised { queues, agents }) = &self.0 else { return "1".to_owned() };
-        let [queues, agents] = [queues, agents].map(|ids| Vec::from_iter(ids.iter().map(|id| format!("'{id}'"))).join(", "));
+        let [queues, agents] = [queues, agents]
+            .map(|ids| Vec::from_iter(ids.iter().map(|id| format!("'{id}'"))).join(", "));
         format!("(+queue IN ({queues}) OR +agent IN ({agents}))")
     }
 }
@@ -154,13 +157,17 @@ impl Scope {
 pub fn supervisors(node: &Node, area: &str) -> BTreeMap<String, Scope> {
     let in_force = node.in_force();
     let config = &in_force.config;
-    let people = config.agent.iter().filter(|person| config.allows(person, area, entries::Role::Supervisor));
+    let people =
+        config.agent.iter().filter(|person| config.allows(person, area, entries::Role::Supervisor));
     let scope = |person: &entries::Agent| {
         let (id, grant) = (person.id.to_string(), granted_by(config, person.id.as_str()));
         node.replica.read_local(|machine| {
             let center = machine.center();
             let who = Claims { grant, ..Claims::new(id.clone(), role_in(center, &id)?, 0) };
-            Some((id, Scope(Wanted::reach(&who.in_area(area), center).map(|reach| reach.supervised()))))
+            Some((
+                id,
+                Scope(Wanted::reach(&who.in_area(area), center).map(|reach| reach.supervised())),
+            ))
         })
     };
     people.filter_map(scope).collect()
@@ -195,16 +202,22 @@ pub struct Staff {
 impl Staff {
     /// The people within a scope.
     pub async fn within(api: &Api, scope: &Scope) -> Result<Self, ErrorBody> {
-        let directory = read(&*api.backend, Freshness::Local, |center| center.directory().clone()).await?;
+        let directory =
+            read(&*api.backend, Freshness::Local, |center| center.directory().clone()).await?;
         let in_force = api.backend.running().map(|node| node.in_force());
         Ok(Self::of(&directory, in_force.as_ref().map(|of| &of.config), scope))
     }
 
     /// The same from a directory and its configuration.
     #[must_use]
-    pub fn of(directory: &tandem_center::Directory, config: Option<&Config>, scope: &Scope) -> Self {
+    pub fn of(
+        directory: &tandem_center::Directory,
+        config: Option<&Config>,
+        scope: &Scope,
+    ) -> Self {
         let configured = config.into_iter().flat_map(|config| &config.agent);
-        let teams: BTreeMap<_, _> = configured.filter_map(|of| Some((of.id.as_str(), of.team.as_ref()?))).collect();
+        let teams: BTreeMap<_, _> =
+            configured.filter_map(|of| Some((of.id.as_str(), of.team.as_ref()?))).collect();
         let people = directory.agents.iter().filter(|(id, _)| scope.has_person(id.as_str()));
         let people = people.map(|(id, person)| StaffMember {
             id: id.to_string(),
@@ -214,8 +227,10 @@ impl Staff {
             queues: person.queues.iter().map(ToString::to_string).collect(),
         });
         let teams = config.into_iter().flat_map(|config| &config.team);
-        let teams = teams.map(|of| (of.id.to_string(), of.name.clone().unwrap_or_else(|| of.id.to_string())));
-        let queues = directory.queues.iter().map(|(id, queue)| (id.to_string(), queue.label.to_string()));
+        let teams = teams
+            .map(|of| (of.id.to_string(), of.name.clone().unwrap_or_else(|| of.id.to_string())));
+        let queues =
+            directory.queues.iter().map(|(id, queue)| (id.to_string(), queue.label.to_string()));
         Self { people: people.collect(), teams: teams.collect(), queues: queues.collect() }
     }
 }

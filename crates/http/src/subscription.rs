@@ -133,7 +133,8 @@ impl Wanted {
         }
         let (own, people) = (who.agent_id(), &center.directory().agents);
         let config = people.get(&own);
-        if config.is_some_and(|config| config.supervises.is_empty()) && who.grant.members.is_none() {
+        if config.is_some_and(|config| config.supervises.is_empty()) && who.grant.members.is_none()
+        {
             return None;
         }
         // Who is not there any more supervises nothing.
@@ -142,7 +143,8 @@ impl Wanted {
         let serving =
             people.iter().filter(|(_, of)| of.queues.iter().any(|of| queues.contains(of)));
         let members = || who.grant.members.iter().flatten();
-        let agents = serving.map(|(agent, _)| agent).chain(members()).cloned().chain([own]).collect();
+        let agents =
+            serving.map(|(agent, _)| agent).chain(members()).cloned().chain([own]).collect();
         // A lead sees how the queues of the team are doing, but not other teams' calls in them.
         let served = members().filter_map(|member| people.get(member)).flat_map(|of| &of.queues);
         let shown = served.chain(&queues).cloned().collect();

@@ -189,7 +189,10 @@ impl Claims {
     #[must_use]
     pub fn in_area(&self, area: &str) -> Self {
         let custom = self.grant.presets.as_ref().map(|presets| presets.get(area).copied());
-        Self { role: custom.map_or(self.role, |role| role.unwrap_or(Role::Handler)), ..self.clone() }
+        Self {
+            role: custom.map_or(self.role, |role| role.unwrap_or(Role::Handler)),
+            ..self.clone()
+        }
     }
 
     /// The name as an id. [`TokenKey::verify`] has checked it.

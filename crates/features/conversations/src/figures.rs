@@ -66,7 +66,11 @@ pub fn figures(db: &Connection, period: (i64, i64)) -> rusqlite::Result<Vec<Chan
 }
 
 /// The same for the conversations of these queues.
-pub(crate) fn figures_of(db: &Connection, queues: &VisibleQueues, (from, to): (i64, i64)) -> rusqlite::Result<Vec<ChannelFigures>> {
+pub(crate) fn figures_of(
+    db: &Connection,
+    queues: &VisibleQueues,
+    (from, to): (i64, i64),
+) -> rusqlite::Result<Vec<ChannelFigures>> {
     let text = "SELECT channel, sum(received > 0), sum(received > 0 AND by_bot), sum(received > 0 AND answered), sum(received > 0 AND open),
                        CAST(avg(took) FILTER (WHERE received > 0) AS INTEGER), sum(received), sum(sent), sum(failed), sum(unknown),
                        sum(late IS 0 AND NOT open), sum(late IS 1), count(rating), count(*) FILTER (WHERE rating >= 4)

@@ -70,7 +70,9 @@ impl Detector {
 
     /// The first channel has whoever began the call.
     pub(crate) fn finish(mut self, began: i64, is_outbound: bool) -> Activity {
-        self.voices.iter_mut().for_each(|voice| voice.retain(|(from, to)| to - from >= SOUND_MS_MIN));
+        self.voices
+            .iter_mut()
+            .for_each(|voice| voice.retain(|(from, to)| to - from >= SOUND_MS_MIN));
         self.voices.rotate_left(is_outbound.into());
         let [customer, agent] = self.voices;
         Activity { customer, agent, read: (began, self.at), gaps: Vec::new() }
@@ -78,7 +80,11 @@ impl Detector {
 }
 
 pub(crate) async fn read(node: &Node, call: &str, is_outbound: bool) -> anyhow::Result<Activity> {
-    let recording = node.recordings.get(&RecordingId(call.into())).await.context("the recording cannot be read")?;
+    let recording = node
+        .recordings
+        .get(&RecordingId(call.into()))
+        .await
+        .context("the recording cannot be read")?;
     let began = recording.parts().first().map_or(0, |part| part.began_ms.cast_signed());
     let mut detector = Detector::new(recording.rate_hz(), began);
     // A read ends where the header does.
@@ -91,7 +97,10 @@ pub(crate) async fn read(node: &Node, call: &str, is_outbound: bool) -> anyhow::
         at += (samples.len() * SAMPLE_BYTES) as u64;
         tokio::task::yield_now().await;
     }
-    let gaps = recording.gaps().iter().map(|gap| (began + gap.at_ms.cast_signed(), gap.length_ms.cast_signed()));
+    let gaps = recording
+        .gaps()
+        .iter()
+        .map(|gap| (began + gap.at_ms.cast_signed(), gap.length_ms.cast_signed()));
     let gaps = gaps.map(|(from, length)| (from, from + length)).collect();
     Ok(Activity { gaps, ..detector.finish(began, is_outbound) })
 }

@@ -83,12 +83,20 @@ impl ScoreCard {
         check_text(&self.name, NAME_CHARACTERS_MAX)?;
         let is_filled = self.sections.iter().all(|section| !section.questions.is_empty());
         ensure(is_filled && !self.sections.is_empty(), || errors::quality_card_empty(&self.name))?;
-        ensure(self.questions().count() <= QUESTIONS_MAX, || errors::quality_too_many(QUESTIONS_MAX))?;
-        self.sections.iter().try_for_each(|section| check_text(&section.name, NAME_CHARACTERS_MAX))?;
-        self.questions().try_for_each(|question| check_text(&question.text, QUESTION_CHARACTERS_MAX))?;
+        ensure(self.questions().count() <= QUESTIONS_MAX, || {
+            errors::quality_too_many(QUESTIONS_MAX)
+        })?;
+        self.sections
+            .iter()
+            .try_for_each(|section| check_text(&section.name, NAME_CHARACTERS_MAX))?;
+        self.questions()
+            .try_for_each(|question| check_text(&question.text, QUESTION_CHARACTERS_MAX))?;
         let weights = self.sections.iter().map(|section| section.weight);
-        let mut numbers = weights.chain(self.questions().map(|of| of.weight)).chain([self.pass_mark]);
-        ensure(numbers.all(|number| (1..=100).contains(&number)), || errors::quality_weight_invalid(&self.name))
+        let mut numbers =
+            weights.chain(self.questions().map(|of| of.weight)).chain([self.pass_mark]);
+        ensure(numbers.all(|number| (1..=100).contains(&number)), || {
+            errors::quality_weight_invalid(&self.name)
+        })
     }
 
     /// The score from 0 to 100, to one decimal. None if an answer is missing, or no question applies.
@@ -114,6 +122,7 @@ impl ScoreCard {
                 possible += f64::from(section.weight);
             }
         }
-        (possible > 0.0).then(|| if has_failed { 0.0 } else { (1_000.0 * earned / possible).round() / 10.0 })
+        (possible > 0.0)
+            .then(|| if has_failed { 0.0 } else { (1_000.0 * earned / possible).round() / 10.0 })
     }
 }

@@ -66,7 +66,12 @@ impl<'a> Examined<'a> {
     }
 
     /// A question for the language model stays unchecked here.
-    pub(crate) fn verdict(&self, db: &Connection, rule: &Prepared, now: i64) -> rusqlite::Result<Verdict> {
+    pub(crate) fn verdict(
+        &self,
+        db: &Connection,
+        rule: &Prepared,
+        now: i64,
+    ) -> rusqlite::Result<Verdict> {
         let (contact, limit) = (self.contact, i64::from(rule.rule.limit));
         let (call, limit_ms) = (&contact.call, limit * 1_000);
         let found = |evidence: Option<Evidence>| evidence.map_or(Verdict::Passed, Verdict::Found);
@@ -75,31 +80,54 @@ impl<'a> Examined<'a> {
             (InspectionCheck::AgentSays, _) => self.says(rule, Speaker::Agent),
             (InspectionCheck::CustomerSays, _) => self.says(rule, Speaker::Customer),
             (InspectionCheck::Question, _) | (_, None) => Verdict::Unchecked,
-            (InspectionCheck::NeverSays | InspectionCheck::NoGreeting | InspectionCheck::NoClosing, _) => self.omits(rule),
-            (InspectionCheck::PromisedOrder, Some(ended)) => self.promise(db, rule, (ended + ORDER_GRACE_MS, now))?,
-            (InspectionCheck::Silence, _) => self.activity().map_or(Verdict::Unchecked, |of| found(self.silence(&of, limit_ms))),
-            (InspectionCheck::TalkOver, _) => self.activity().map_or(Verdict::Unchecked, |of| found(self.talk_over(&of, limit_ms))),
+            (
+                InspectionCheck::NeverSays
+                | InspectionCheck::NoGreeting
+                | InspectionCheck::NoClosing,
+                _,
+            ) => self.omits(rule),
+            (InspectionCheck::PromisedOrder, Some(ended)) => {
+                self.promise(db, rule, (ended + ORDER_GRACE_MS, now))?
+            }
+            (InspectionCheck::Silence, _) => {
+                self.activity().map_or(Verdict::Unchecked, |of| found(self.silence(&of, limit_ms)))
+            }
+            (InspectionCheck::TalkOver, _) => self
+                .activity()
+                .map_or(Verdict::Unchecked, |of| found(self.talk_over(&of, limit_ms))),
             (InspectionCheck::Speed, _) if contact.lines.is_empty() => Verdict::Unchecked,
             (InspectionCheck::Speed, _) => found(self.speed(limit)),
             (InspectionCheck::LongHold, _) => {
                 let longest = call.holds.iter().max_by_key(|hold| hold.to - hold.from);
                 let long = longest.filter(|hold| hold.to - hold.from >= limit_ms);
-                found(long.map(|hold| Evidence::new(&hold.agent, (hold.from, hold.to), seconds(hold.to - hold.from))))
+                found(long.map(|hold| {
+                    Evidence::new(&hold.agent, (hold.from, hold.to), seconds(hold.to - hold.from))
+                }))
             }
             (InspectionCheck::Transfers, _) => {
                 let first = call.talks.first().filter(|_| i64::from(call.transfers) >= limit);
-                found(first.map(|talk| Evidence::new(&talk.agent, (talk.to, talk.to), format!("{} ×", call.transfers))))
+                found(first.map(|talk| {
+                    Evidence::new(&talk.agent, (talk.to, talk.to), format!("{} ×", call.transfers))
+                }))
             }
             (InspectionCheck::AgentHangsUp, _) => {
-                let cut = last.filter(|talk| call.is_ended_by_agent && talk.to - talk.from <= limit_ms);
-                found(cut.map(|talk| Evidence::new(&talk.agent, (talk.from.max(talk.to - 5_000), talk.to), seconds(talk.to - talk.from))))
+                let cut =
+                    last.filter(|talk| call.is_ended_by_agent && talk.to - talk.from <= limit_ms);
+                found(cut.map(|talk| {
+                    Evidence::new(
+                        &talk.agent,
+                        (talk.from.max(talk.to - 5_000), talk.to),
+                        seconds(talk.to - talk.from),
+                    )
+                }))
             }
         })
     }
 
     fn lines_of(&self, speaker: Speaker) -> impl Iterator<Item = (&Line, &Words)> {
         let lines = &self.contact.lines;
-        let words = self.words.get_or_init(|| lines.iter().map(|line| Words::of(&line.text)).collect());
+        let words =
+            self.words.get_or_init(|| lines.iter().map(|line| Words::of(&line.text)).collect());
         lines.iter().zip(words).filter(move |(line, _)| line.speaker == speaker)
     }
 
@@ -112,27 +140,42 @@ impl<'a> Examined<'a> {
             let phrase = rule.phrase_in(words, self.matching(Matching::Sound))?;
             Some(Evidence::of_line(self.contact, line, phrase.clone()))
         });
-        found.map_or(if self.contact.lines.is_empty() { Verdict::Unchecked } else { Verdict::Passed }, Verdict::Found)
+        found.map_or(
+            if self.contact.lines.is_empty() { Verdict::Unchecked } else { Verdict::Passed },
+            Verdict::Found,
+        )
     }
 
     /// That something was not said can be known only from a whole text.
     fn omits(&self, rule: &Prepared) -> Verdict {
         let own: Vec<_> = self.lines_of(Speaker::Agent).collect();
         let is = |check| rule.rule.check == check;
-        let start = if is(InspectionCheck::NoClosing) { own.len().saturating_sub(EDGE_LINES) } else { 0 };
-        let end = if is(InspectionCheck::NoGreeting) { own.len().min(EDGE_LINES) } else { own.len() };
+        let start =
+            if is(InspectionCheck::NoClosing) { own.len().saturating_sub(EDGE_LINES) } else { 0 };
+        let end =
+            if is(InspectionCheck::NoGreeting) { own.len().min(EDGE_LINES) } else { own.len() };
         let part = &own[start..end];
         let contact = self.contact;
-        if part.iter().any(|(_, words)| rule.phrase_in(words, self.matching(Matching::Lenient)).is_some()) {
+        if part
+            .iter()
+            .any(|(_, words)| rule.phrase_in(words, self.matching(Matching::Lenient)).is_some())
+        {
             return Verdict::Passed;
         }
         let is_whole = !contact.has_gaps && !contact.awaits_text && contact.call.pauses.is_empty();
         let line = if is(InspectionCheck::NoClosing) { part.last() } else { part.first() };
         let line = line.filter(|_| is_whole);
-        line.map_or(Verdict::Unchecked, |(line, _)| Verdict::Found(Evidence::of_line(contact, line, String::new())))
+        line.map_or(Verdict::Unchecked, |(line, _)| {
+            Verdict::Found(Evidence::of_line(contact, line, String::new()))
+        })
     }
 
-    fn promise(&self, db: &Connection, rule: &Prepared, (due, now): (i64, i64)) -> rusqlite::Result<Verdict> {
+    fn promise(
+        &self,
+        db: &Connection,
+        rule: &Prepared,
+        (due, now): (i64, i64),
+    ) -> rusqlite::Result<Verdict> {
         let promised = self.says(rule, Speaker::Agent);
         if !matches!(promised, Verdict::Found(_)) {
             return Ok(promised);
@@ -150,40 +193,58 @@ impl<'a> Examined<'a> {
     fn activity(&self) -> Option<Activity> {
         let contact = self.contact;
         let spans = |is_customer: bool| {
-            let own = contact.lines.iter().filter(|line| (line.speaker == Speaker::Customer) == is_customer);
+            let own = contact
+                .lines
+                .iter()
+                .filter(|line| (line.speaker == Speaker::Customer) == is_customer);
             own.map(|line| (line.from, line.to)).collect()
         };
         contact.call.activity.clone().or_else(|| {
             let is_whole = !contact.lines.is_empty() && !contact.has_gaps && !contact.awaits_text;
             let read = (contact.call.recorded_from?, i64::MAX);
-            is_whole.then(|| Activity { customer: spans(true), agent: spans(false), read, gaps: Vec::new() })
+            is_whole.then(|| Activity {
+                customer: spans(true),
+                agent: spans(false),
+                read,
+                gaps: Vec::new(),
+            })
         })
     }
 
     fn silence(&self, activity: &Activity, limit_ms: i64) -> Option<Evidence> {
         let call = &self.contact.call;
         let holds = call.holds.iter().map(|hold| (hold.from, hold.to));
-        let known = [&activity.customer, &activity.agent, &activity.gaps, &call.pauses].into_iter().flatten().copied();
+        let known = [&activity.customer, &activity.agent, &activity.gaps, &call.pauses]
+            .into_iter()
+            .flatten()
+            .copied();
         let mut filled: Vec<(i64, i64)> = known.chain(holds).collect();
         filled.sort_unstable();
         let mut silences = Vec::new();
         for talk in &call.talks {
             let (mut since, end) = (talk.from.max(activity.read.0), talk.to.min(activity.read.1));
-            for (from, to) in filled.iter().copied().filter(|(from, _)| *from < end).chain([(end, end)]) {
+            for (from, to) in
+                filled.iter().copied().filter(|(from, _)| *from < end).chain([(end, end)])
+            {
                 silences.push((from - since, since, &talk.agent));
                 since = since.max(to);
             }
         }
-        let (length, from, agent) = silences.into_iter().max().filter(|(length, ..)| *length >= limit_ms)?;
+        let (length, from, agent) =
+            silences.into_iter().max().filter(|(length, ..)| *length >= limit_ms)?;
         Some(Evidence::new(agent, (from, from + length), seconds(length)))
     }
 
     /// Only counts where the agent began while the customer was speaking.
     fn talk_over(&self, activity: &Activity, limit_ms: i64) -> Option<Evidence> {
         let overlaps = activity.agent.iter().filter_map(|(from, to)| {
-            let (_, end) = activity.customer[..activity.customer.partition_point(|(start, _)| start < from)].last()?;
-            let is_in_talk = self.contact.call.talks.iter().any(|talk| (talk.from..talk.to).contains(from));
-            Some((end.min(to) - from, *from)).filter(|(length, _)| is_in_talk && *length >= OVERLAP_MS_MIN)
+            let (_, end) = activity.customer
+                [..activity.customer.partition_point(|(start, _)| start < from)]
+                .last()?;
+            let is_in_talk =
+                self.contact.call.talks.iter().any(|talk| (talk.from..talk.to).contains(from));
+            Some((end.min(to) - from, *from))
+                .filter(|(length, _)| is_in_talk && *length >= OVERLAP_MS_MIN)
         });
         let total: i64 = overlaps.clone().map(|(length, _)| length).sum();
         let (length, from) = overlaps.max().filter(|_| total >= limit_ms)?;
@@ -191,9 +252,13 @@ impl<'a> Examined<'a> {
     }
 
     fn speed(&self, limit: i64) -> Option<Evidence> {
-        let lines: Vec<_> = self.lines_of(Speaker::Agent).map(|(line, words)| (words.count() as i64, line)).collect();
+        let lines: Vec<_> = self
+            .lines_of(Speaker::Agent)
+            .map(|(line, words)| (words.count() as i64, line))
+            .collect();
         let spoken_ms: i64 = lines.iter().map(|(_, line)| line.to - line.from).sum();
-        let per_minute = lines.iter().map(|(words, _)| words).sum::<i64>() * 60_000 / spoken_ms.max(1);
+        let per_minute =
+            lines.iter().map(|(words, _)| words).sum::<i64>() * 60_000 / spoken_ms.max(1);
         let (_, longest) = lines.iter().max_by_key(|(words, _)| *words)?;
         let is_fast = spoken_ms >= SPEED_SAMPLE_MS_MIN && per_minute > limit;
         is_fast.then(|| Evidence::of_line(self.contact, longest, format!("{per_minute}/min")))

@@ -10,9 +10,9 @@ use tandem_store::{Failure, Rules, Transaction};
 use crate::finding::{self, FindingDecision, Inspection};
 use crate::review::Review;
 pub use crate::reviewing::ReviewStep;
-pub use crate::{activity::Activity, sampling::Sample};
 use crate::setup::QualitySetup;
 use crate::{Quality, ensure, errors, reviewing};
+pub use crate::{activity::Activity, sampling::Sample};
 
 pub(crate) const EVENTS: &[(&str, &str)] = &[
     ("set-up", "The score cards or rules have changed."),
@@ -68,7 +68,10 @@ impl Rules for Quality {
         let is_allowed = match &command {
             QualityCommand::Inspected(_) => tx.by.is_none(),
             QualityCommand::Step { step, .. } if step.is_of_agent() => true,
-            QualityCommand::SetUp(_) | QualityCommand::Decide { .. } | QualityCommand::Begin { .. } | QualityCommand::Step { .. } => {
+            QualityCommand::SetUp(_)
+            | QualityCommand::Decide { .. }
+            | QualityCommand::Begin { .. }
+            | QualityCommand::Step { .. } => {
                 tx.by.is_some_and(|(_, role)| role >= Role::Supervisor)
             }
         };
@@ -76,10 +79,18 @@ impl Rules for Quality {
         let person = tx.person().unwrap_or_default();
         match command {
             QualityCommand::SetUp(setup) => setup.save(tx),
-            QualityCommand::Inspected(all) => all.iter().try_for_each(|one| finding::store(tx, one)).map(|()| 0),
-            QualityCommand::Decide { finding, decision } => finding::decide(tx, person, finding, decision).map(|()| finding),
-            QualityCommand::Begin { review, reviewers } => reviewing::begin(tx, &review, &reviewers),
-            QualityCommand::Step { review, step } => reviewing::step(tx, person, review, step).map(|()| review),
+            QualityCommand::Inspected(all) => {
+                all.iter().try_for_each(|one| finding::store(tx, one)).map(|()| 0)
+            }
+            QualityCommand::Decide { finding, decision } => {
+                finding::decide(tx, person, finding, decision).map(|()| finding)
+            }
+            QualityCommand::Begin { review, reviewers } => {
+                reviewing::begin(tx, &review, &reviewers)
+            }
+            QualityCommand::Step { review, step } => {
+                reviewing::step(tx, person, review, step).map(|()| review)
+            }
         }
     }
 }

@@ -13,7 +13,9 @@ use crate::activity::Activity;
 const LINES_MAX: usize = 2_000;
 
 /// What is inspected.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum ContactKind {
     /// A call, also of a campaign.
@@ -70,7 +72,11 @@ pub(crate) struct CallFacts {
 
 impl Contact {
     /// None if it does not exist, was erased, or no agent has had a part in it.
-    pub(crate) fn load(db: &Connection, kind: ContactKind, id: &str) -> rusqlite::Result<Option<Self>> {
+    pub(crate) fn load(
+        db: &Connection,
+        kind: ContactKind,
+        id: &str,
+    ) -> rusqlite::Result<Option<Self>> {
         let _snapshot = tandem_store::snapshot(db)?;
         let blank = Self { kind, id: id.to_owned(), ..Self::default() };
         let found = match kind {
@@ -94,7 +100,11 @@ impl Contact {
 
     /// The agent who had it at this time.
     pub(crate) fn agent_at(&self, at: i64) -> &str {
-        self.call.talks.iter().rfind(|talk| talk.from <= at).map_or(self.agent(), |talk| &talk.agent)
+        self.call
+            .talks
+            .iter()
+            .rfind(|talk| talk.from <= at)
+            .map_or(self.agent(), |talk| &talk.agent)
     }
 
     pub(crate) fn talk_ms(&self) -> i64 {
@@ -116,7 +126,8 @@ impl Contact {
     fn of_call(mut self, db: &Connection) -> rusqlite::Result<Option<Self>> {
         let transcript = Transcript::read(db, &self.id)?;
         self.has_gaps = transcript.has_gaps() || transcript.state == TranscriptState::Failed;
-        self.awaits_text = matches!(transcript.state, TranscriptState::Live | TranscriptState::Waiting);
+        self.awaits_text =
+            matches!(transcript.state, TranscriptState::Live | TranscriptState::Waiting);
         self.began = transcript.began;
         self.set_lines(transcript.lines.into_iter().filter(|line| line.gap.is_none()).collect());
         let text = "SELECT coalesce(queue, ''), arrived_ms, ended_ms, transfers, ended_by = 'agent', direction = 'outbound',
@@ -124,20 +135,41 @@ impl Contact {
                            EXISTS (SELECT 1 FROM recording WHERE recording = cdr.recording AND deleted_ms IS NULL)
                     FROM cdr WHERE call = ?1";
         let found = all(db, text, (&self.id, PSEUDONYM_PREFIX), |row| row.try_into())?.pop();
-        let Some((queue, began, ended, transfers, is_ended_by_agent, is_outbound, is_erased, is_recorded)) = found else {
+        let Some((
+            queue,
+            began,
+            ended,
+            transfers,
+            is_ended_by_agent,
+            is_outbound,
+            is_erased,
+            is_recorded,
+        )) = found
+        else {
             return Ok((transcript.state == TranscriptState::Live).then_some(self));
         };
         if is_erased {
             return Ok(None);
         }
         let stretches = |text: &str| {
-            all(db, text, [&self.id], |row| Ok(Stretch { agent: row.get(0)?, from: row.get(1)?, to: row.get(2)? }))
+            all(db, text, [&self.id], |row| {
+                Ok(Stretch { agent: row.get(0)?, from: row.get(1)?, to: row.get(2)? })
+            })
         };
         let talks = stretches(
             "SELECT agent, began_ms, ended_ms FROM segment WHERE call = ?1 AND +kind = 'talk' AND +agent NOT NULL ORDER BY number",
         )?;
-        let holds = stretches("SELECT agent, began_ms, ended_ms FROM stint WHERE call = ?1 AND +state = 'held' ORDER BY 2")?;
-        self.call = CallFacts { is_outbound, talks, holds, transfers, is_ended_by_agent, ..CallFacts::default() };
+        let holds = stretches(
+            "SELECT agent, began_ms, ended_ms FROM stint WHERE call = ?1 AND +state = 'held' ORDER BY 2",
+        )?;
+        self.call = CallFacts {
+            is_outbound,
+            talks,
+            holds,
+            transfers,
+            is_ended_by_agent,
+            ..CallFacts::default()
+        };
         if is_recorded {
             self.read_recording(db, (began, ended))?;
         }
@@ -148,9 +180,14 @@ impl Contact {
         Ok(Some(self))
     }
 
-    fn read_recording(&mut self, db: &Connection, (began, ended): (i64, i64)) -> rusqlite::Result<()> {
+    fn read_recording(
+        &mut self,
+        db: &Connection,
+        (began, ended): (i64, i64),
+    ) -> rusqlite::Result<()> {
         let parts = tandem_records::file_list::parts_of(db, &self.id)?;
-        self.call.recorded_from = Some(parts.iter().map(|part| part.began_ms).min().unwrap_or(began));
+        self.call.recorded_from =
+            Some(parts.iter().map(|part| part.began_ms).min().unwrap_or(began));
         let text = "SELECT body FROM quality_activity WHERE call = ?1";
         self.call.activity = all(db, text, [&self.id], |row| of_json(row, 0))?.pop();
         let text = "SELECT value ->> 0, value ->> 2 GLOB '* pauses *' FROM timelines, json_each(notes)
@@ -168,7 +205,9 @@ impl Contact {
     fn of_conversation(mut self, db: &Connection) -> rusqlite::Result<Option<Self>> {
         let text = "SELECT coalesce(queue, ''), began_ms, iif(state = 'closed', body ->> 'closed', NULL) FROM conversation
                     WHERE number = ?1 AND address <> ?2 AND body ->> 'is_spam' IS NULL";
-        let Some(found) = all(db, text, (&self.id, ERASED), |row| row.try_into())?.pop() else { return Ok(None) };
+        let Some(found) = all(db, text, (&self.id, ERASED), |row| row.try_into())?.pop() else {
+            return Ok(None);
+        };
         (self.queue, self.began, self.ended) = found;
         let text = "SELECT at_ms, iif(who = 'agent', body ->> 'agent', NULL), body ->> 'text' FROM said
                     WHERE conversation = ?1 AND who IN ('customer', 'agent') AND body ->> 'is_forward' IS NULL ORDER BY number LIMIT ?2";

@@ -5,12 +5,15 @@ use tandem_center::Center;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
 use tandem_node::features::Service;
+use tandem_node::workers::{Place, Worker};
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
-    self, EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
+    self, EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals,
+    WaitingItems,
 };
-use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction};
-use tandem_node::workers::{Place, Worker};
+use tandem_store::{
+    Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction,
+};
 
 use crate::{Quality, command, http, personal_data, worker};
 
@@ -31,11 +34,21 @@ impl Data for Quality {
         Ok(Vec::new())
     }
 
-    fn timeline(&self, db: &Connection, query: &TimelineQuery<'_>) -> rusqlite::Result<Vec<TimelineItem>> {
+    fn timeline(
+        &self,
+        db: &Connection,
+        query: &TimelineQuery<'_>,
+    ) -> rusqlite::Result<Vec<TimelineItem>> {
         personal_data::timeline(db, query)
     }
 
-    fn export(&self, db: &Connection, subject: &DataSubject, requester: &Requester, data: &mut PersonalData) -> rusqlite::Result<()> {
+    fn export(
+        &self,
+        db: &Connection,
+        subject: &DataSubject,
+        requester: &Requester,
+        data: &mut PersonalData,
+    ) -> rusqlite::Result<()> {
         personal_data::export(db, subject, requester, data)
     }
 

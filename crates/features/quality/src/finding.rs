@@ -39,7 +39,11 @@ impl Evidence {
     }
 
     pub(crate) fn of_line(contact: &Contact, line: &Line, detail: String) -> Self {
-        Self::new(line.agent.as_deref().unwrap_or(contact.agent_at(line.from)), (line.from, line.to), detail)
+        Self::new(
+            line.agent.as_deref().unwrap_or(contact.agent_at(line.from)),
+            (line.from, line.to),
+            detail,
+        )
     }
 }
 
@@ -97,7 +101,13 @@ impl Finding {
             queue: row.get(5)?,
             began: row.get(6)?,
             name: row.get(7)?,
-            evidence: Evidence { agent, from, to, detail, is_unclear: state == FindingState::Unclear },
+            evidence: Evidence {
+                agent,
+                from,
+                to,
+                detail,
+                is_unclear: state == FindingState::Unclear,
+            },
             state,
             decided_by: row.get(12)?,
             course: row.get(13)?,
@@ -105,10 +115,15 @@ impl Finding {
     }
 
     pub(crate) fn read(db: &Connection, number: i64) -> rusqlite::Result<Option<Self>> {
-        Ok(all(db, "SELECT * FROM quality_finding WHERE number = ?1", [number], Self::of_row)?.pop())
+        Ok(all(db, "SELECT * FROM quality_finding WHERE number = ?1", [number], Self::of_row)?
+            .pop())
     }
 
-    pub(crate) fn of_contact(db: &Connection, kind: ContactKind, id: &str) -> rusqlite::Result<Vec<Self>> {
+    pub(crate) fn of_contact(
+        db: &Connection,
+        kind: ContactKind,
+        id: &str,
+    ) -> rusqlite::Result<Vec<Self>> {
         let text = "SELECT * FROM quality_finding WHERE kind = ?1 AND contact = ?2 ORDER BY from_ms, number";
         all(db, text, (word(&kind), id), Self::of_row)
     }
@@ -134,7 +149,12 @@ pub struct FindingsQuery {
     pub after: Option<i64>,
 }
 
-pub(crate) fn list(db: &Connection, scope: &Scope, query: FindingsQuery, limit: usize) -> rusqlite::Result<Vec<Finding>> {
+pub(crate) fn list(
+    db: &Connection,
+    scope: &Scope,
+    query: FindingsQuery,
+    limit: usize,
+) -> rusqlite::Result<Vec<Finding>> {
     let mut only = Conditions { texts: vec![scope.sql()], ..Conditions::default() };
     only.add("at_ms >= ?", query.from);
     only.add("at_ms < ?", query.to);
@@ -145,7 +165,10 @@ pub(crate) fn list(db: &Connection, scope: &Scope, query: FindingsQuery, limit: 
         Some(FindingState::Open) => only.texts.push("state IN ('open', 'unclear')".to_owned()),
         state => only.add("state = ?", state.as_ref().map(word)),
     }
-    let text = format!("SELECT * FROM quality_finding WHERE {} ORDER BY number DESC LIMIT {limit}", only.texts.join(" AND "));
+    let text = format!(
+        "SELECT * FROM quality_finding WHERE {} ORDER BY number DESC LIMIT {limit}",
+        only.texts.join(" AND ")
+    );
     all(db, &text, params_from_iter(only.values), Finding::of_row)
 }
 
@@ -178,7 +201,12 @@ pub struct RuleResult {
 }
 
 pub(crate) fn store(tx: &Transaction<'_>, inspection: &Inspection) -> Result<(), Failure> {
-    if tx.db.prepare_cached("DELETE FROM quality_pending WHERE serial = ?1")?.execute([inspection.serial])? == 0 {
+    if tx
+        .db
+        .prepare_cached("DELETE FROM quality_pending WHERE serial = ?1")?
+        .execute([inspection.serial])?
+        == 0
+    {
         return Ok(());
     }
     let Inspection { contact, queue, began, .. } = inspection;
@@ -188,7 +216,8 @@ pub(crate) fn store(tx: &Transaction<'_>, inspection: &Inspection) -> Result<(),
         tx.run(text, (&kind, contact, is_slow, due))?;
     }
     if let Some(activity) = &inspection.activity {
-        let text = "INSERT OR REPLACE INTO quality_activity SELECT call, ?2 FROM cdr WHERE call = ?1";
+        let text =
+            "INSERT OR REPLACE INTO quality_activity SELECT call, ?2 FROM cdr WHERE call = ?1";
         tx.run(text, (contact, json(activity)))?;
     }
     let known = Finding::of_contact(tx.db, inspection.kind, contact)?;
@@ -199,14 +228,18 @@ pub(crate) fn store(tx: &Transaction<'_>, inspection: &Inspection) -> Result<(),
             (None, None) => {}
             (_, Some(old)) if is_decided => {
                 // During the call, its last queue and its beginning were not known.
-                tx.run("UPDATE quality_finding SET queue = ?2, at_ms = ?3 WHERE number = ?1", (old.number, queue, began))?;
+                tx.run(
+                    "UPDATE quality_finding SET queue = ?2, at_ms = ?3 WHERE number = ?1",
+                    (old.number, queue, began),
+                )?;
             }
             (None, Some(old)) => {
                 tx.run("DELETE FROM quality_finding WHERE number = ?1", [old.number])?;
                 tx.publish(old.number, "withdrawn", &Audience::default())?;
             }
             (Some(Evidence { agent, from, to, detail, is_unclear }), _) => {
-                let (number, state) = (old.map(|old| old.number), if *is_unclear { "unclear" } else { "open" });
+                let (number, state) =
+                    (old.map(|old| old.number), if *is_unclear { "unclear" } else { "open" });
                 tx.run(
                     "INSERT OR REPLACE INTO quality_finding VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, NULL, NULL)",
                     params![number, kind, contact, rule, agent, queue, began, name, from, to, detail, state],
@@ -231,8 +264,14 @@ pub struct FindingDecision {
     pub course: Option<i64>,
 }
 
-pub(crate) fn decide(tx: &Transaction<'_>, person: &str, number: i64, decision: FindingDecision) -> Result<(), Failure> {
-    let finding = Finding::read(tx.db, number)?.ok_or_else(|| errors::quality_finding_not_found(number))?;
+pub(crate) fn decide(
+    tx: &Transaction<'_>,
+    person: &str,
+    number: i64,
+    decision: FindingDecision,
+) -> Result<(), Failure> {
+    let finding =
+        Finding::read(tx.db, number)?.ok_or_else(|| errors::quality_finding_not_found(number))?;
     let agent = finding.evidence.agent;
     ensure(agent != person, errors::quality_own_work)?;
     let course = decision.course.filter(|_| decision.is_right);
@@ -242,5 +281,9 @@ pub(crate) fn decide(tx: &Transaction<'_>, person: &str, number: i64, decision: 
     let state = if decision.is_right { "confirmed" } else { "overruled" };
     let text = "UPDATE quality_finding SET state = ?2, decided_by = ?3, course = coalesce(?4, course) WHERE number = ?1";
     tx.run(text, (number, state, person, course))?;
-    Ok(tx.publish(number, "decided", &Audience { watching: [agent].into(), ..Audience::default() })?)
+    Ok(tx.publish(
+        number,
+        "decided",
+        &Audience { watching: [agent].into(), ..Audience::default() },
+    )?)
 }

@@ -42,11 +42,16 @@ fn ensure(holds: bool, error: impl FnOnce() -> ErrorBody) -> Result<(), ErrorBod
 /// Refuses a text that is blank or too long.
 fn check_text(text: &str, max: usize) -> Result<(), ErrorBody> {
     ensure(!text.trim().is_empty(), errors::quality_text_missing)?;
-    ensure(text.chars().count() <= max, || errors::quality_text_too_long(format_args!("{text:.20}"), max))
+    ensure(text.chars().count() <= max, || {
+        errors::quality_text_too_long(format_args!("{text:.20}"), max)
+    })
 }
 
 /// A word of a row as the choice that it names.
-fn of_word<T: serde::de::DeserializeOwned>(row: &rusqlite::Row<'_>, column: usize) -> rusqlite::Result<T> {
+fn of_word<T: serde::de::DeserializeOwned>(
+    row: &rusqlite::Row<'_>,
+    column: usize,
+) -> rusqlite::Result<T> {
     serde_json::from_value(row.get::<_, String>(column)?.into()).map_err(|error| {
         rusqlite::Error::FromSqlConversionFailure(column, rusqlite::types::Type::Text, error.into())
     })

@@ -43,10 +43,22 @@ pub(crate) async fn ask(node: &Node, question: &str, contact: &Contact) -> Verdi
          question about it: {question}\nReply with JSON alone: {{\"yes\": true or false, \"quote\": \"…\"}}. With yes, the quote \
          is the evidence, copied exactly from one line and not translated."
     );
-    match node.ask_model(ModelRequest { task: &task, text: &text, timeout_ms: TIMEOUT_MS, tokens_min: TOKENS }).await {
+    match node
+        .ask_model(ModelRequest {
+            task: &task,
+            text: &text,
+            timeout_ms: TIMEOUT_MS,
+            tokens_min: TOKENS,
+        })
+        .await
+    {
         Some(Ok(answer)) => checked(contact, &answer),
         Some(Err(error)) => {
-            tracing::warn!(error, contact.id, "the language model did not answer an inspection rule");
+            tracing::warn!(
+                error,
+                contact.id,
+                "the language model did not answer an inspection rule"
+            );
             unclear(contact, "model-failed")
         }
         None => unclear(contact, "model-failed"),
@@ -55,8 +67,10 @@ pub(crate) async fn ask(node: &Node, question: &str, contact: &Contact) -> Verdi
 
 pub(crate) fn checked(contact: &Contact, answer: &str) -> Verdict {
     // Models like to wrap JSON in a code block or a sentence.
-    let object = answer.find('{').zip(answer.rfind('}')).and_then(|(from, to)| answer.get(from..=to));
-    let Some(Answer { yes, quote }) = object.and_then(|object| serde_json::from_str(object).ok()) else {
+    let object =
+        answer.find('{').zip(answer.rfind('}')).and_then(|(from, to)| answer.get(from..=to));
+    let Some(Answer { yes, quote }) = object.and_then(|object| serde_json::from_str(object).ok())
+    else {
         return unclear(contact, "model-failed");
     };
     let quote = squeezed(quote.trim_start_matches("Agent:").trim_start_matches("Customer:"));

@@ -4,7 +4,9 @@ use rusqlite::Connection;
 use serde_json::json;
 use tandem_http::staff::{Scope, Supervised};
 use tandem_protocol::words::{Role, word};
-use tandem_store::views::{Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, preview};
+use tandem_store::views::{
+    Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, preview,
+};
 use tandem_store::{DataSubject, PersonalData, all};
 
 use crate::review::{Review, Viewer};
@@ -14,18 +16,29 @@ const SEARCHED_MAX: i64 = 20_000;
 
 impl Viewer {
     fn of(requester: &Requester) -> Self {
-        let scope = requester.supervised.clone().map(|(queues, agents)| Supervised { queues, agents });
-        Self { person: requester.user.clone(), is_supervisor: requester.role >= Role::Supervisor, scope: Scope(scope) }
+        let scope =
+            requester.supervised.clone().map(|(queues, agents)| Supervised { queues, agents });
+        Self {
+            person: requester.user.clone(),
+            is_supervisor: requester.role >= Role::Supervisor,
+            scope: Scope(scope),
+        }
     }
 }
 
 /// The scored reviews of a person's contacts.
-fn reviews_of(db: &Connection, subject: &DataSubject, requester: &Requester) -> rusqlite::Result<Vec<Review>> {
+fn reviews_of(
+    db: &Connection,
+    subject: &DataSubject,
+    requester: &Requester,
+) -> rusqlite::Result<Vec<Review>> {
     if !db.prepare_cached("SELECT 1 FROM quality_review")?.exists([])? {
         return Ok(Vec::new());
     }
     let conversations = tandem_conversations::conversations_of(db, subject)?;
-    let orders = Vec::from_iter(tandem_work_orders::reported_by(db, subject)?.into_iter().map(|(_, number)| number));
+    let orders = Vec::from_iter(
+        tandem_work_orders::reported_by(db, subject)?.into_iter().map(|(_, number)| number),
+    );
     // A review of a confidential order would tell whose it is.
     let theirs = "number IN (
         WITH numbers AS (SELECT value FROM json_each(?1)), theirs (kind, contact) AS (
@@ -35,29 +48,39 @@ fn reviews_of(db: &Connection, subject: &DataSubject, requester: &Requester) -> 
             UNION SELECT 'order', CAST(value AS TEXT) FROM json_each(?3) CROSS JOIN work_order ON number = value
                   WHERE NOT body ->> 'concealed')
         SELECT number FROM theirs CROSS JOIN quality_review USING (kind, contact)) AND state <> 'open' AND NOT is_calibration";
-    let values = [json!(subject.numbers), json!(conversations), json!(orders)].map(|list| list.to_string());
+    let values =
+        [json!(subject.numbers), json!(conversations), json!(orders)].map(|list| list.to_string());
     Viewer::of(requester).reviews(db, theirs, values)
 }
 
-pub(crate) fn timeline(db: &Connection, query: &TimelineQuery<'_>) -> rusqlite::Result<Vec<TimelineItem>> {
+pub(crate) fn timeline(
+    db: &Connection,
+    query: &TimelineQuery<'_>,
+) -> rusqlite::Result<Vec<TimelineItem>> {
     if query.requester.role < Role::Supervisor {
         return Ok(Vec::new());
     }
-    let items = reviews_of(db, query.subject, query.requester)?.into_iter().map(|review| TimelineItem {
-        kind: "review",
-        id: review.number.to_string(),
-        at: review.began,
-        category: word(&review.kind),
-        state: word(&review.state),
-        agent: Some(review.agent),
-        disposition: review.score.map(|score| score.to_string()),
-        ..TimelineItem::default()
-    });
+    let items =
+        reviews_of(db, query.subject, query.requester)?.into_iter().map(|review| TimelineItem {
+            kind: "review",
+            id: review.number.to_string(),
+            at: review.began,
+            category: word(&review.kind),
+            state: word(&review.state),
+            agent: Some(review.agent),
+            disposition: review.score.map(|score| score.to_string()),
+            ..TimelineItem::default()
+        });
     Ok(items.filter(|item| (item.at, item.position().1.as_str()) < query.before).collect())
 }
 
 /// Only the comments, which may speak of the customer. Scores are about the agent.
-pub(crate) fn export(db: &Connection, subject: &DataSubject, requester: &Requester, data: &mut PersonalData) -> rusqlite::Result<()> {
+pub(crate) fn export(
+    db: &Connection,
+    subject: &DataSubject,
+    requester: &Requester,
+    data: &mut PersonalData,
+) -> rusqlite::Result<()> {
     for review in reviews_of(db, subject, requester)? {
         for comment in review.comments(db)? {
             let record = json!({ "kind": review.kind, "contact": review.contact, "at": comment.at, "text": comment.text });
@@ -77,6 +100,12 @@ pub(crate) fn search(db: &Connection, query: &SearchQuery<'_>) -> rusqlite::Resu
     );
     all(db, &text, (query.text, query.limit as i64), |row| {
         let (number, text, at): (i64, String, _) = row.try_into()?;
-        Ok(SearchHit { kind: "review", id: number.to_string(), title: preview(&text), at, ..SearchHit::default() })
+        Ok(SearchHit {
+            kind: "review",
+            id: number.to_string(),
+            title: preview(&text),
+            at,
+            ..SearchHit::default()
+        })
     })
 }

@@ -74,7 +74,9 @@ impl Words {
 
     pub(crate) fn has(&self, Self(phrase): &Self, matching: Matching) -> bool {
         let is_same = |said: &Word, wanted: &Word| match (said, wanted) {
-            (Word::Chinese(_, said), Word::Chinese(_, wanted)) if matching != Matching::Spelling => {
+            (Word::Chinese(_, said), Word::Chinese(_, wanted))
+                if matching != Matching::Spelling =>
+            {
                 let needs_tone = phrase.len() < TONELESS_MIN && matching == Matching::Sound;
                 if needs_tone { said == wanted } else { blurred(said) == blurred(wanted) }
             }
@@ -82,7 +84,8 @@ impl Words {
         };
         let misses_max = usize::from(matching == Matching::Lenient && phrase.len() >= LENIENT_MIN);
         self.0.windows(phrase.len().max(1)).any(|window| {
-            let mut misses = window.iter().zip(phrase).filter(|(said, wanted)| !is_same(said, wanted));
+            let mut misses =
+                window.iter().zip(phrase).filter(|(said, wanted)| !is_same(said, wanted));
             misses.nth(misses_max).is_none()
         })
     }

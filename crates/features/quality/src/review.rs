@@ -99,12 +99,21 @@ impl Viewer {
     /// The condition for the reviews that they may see. Nobody sees a draft or a calibration about themselves.
     pub(crate) fn sql(&self) -> String {
         let (person, scope) = (&self.person, self.scope.sql());
-        let of_others = if self.is_supervisor { format!("reviewer = '{person}' OR {scope}") } else { "0".to_owned() };
+        let of_others = if self.is_supervisor {
+            format!("reviewer = '{person}' OR {scope}")
+        } else {
+            "0".to_owned()
+        };
         format!("iif(agent = '{person}', state <> 'open' AND NOT is_calibration, {of_others})")
     }
 
     /// The reviews that meet a condition, as they may see them. Who has yet to calibrate does not see others' answers.
-    pub(crate) fn reviews(&self, db: &Connection, rest: &str, values: impl rusqlite::Params) -> rusqlite::Result<Vec<Review>> {
+    pub(crate) fn reviews(
+        &self,
+        db: &Connection,
+        rest: &str,
+        values: impl rusqlite::Params,
+    ) -> rusqlite::Result<Vec<Review>> {
         let text = format!(
             "SELECT body, is_calibration AND reviewer <> '{0}' AND EXISTS (
                  SELECT 1 FROM quality_review AS own WHERE own.kind = its.kind AND own.contact = its.contact
@@ -116,7 +125,11 @@ impl Viewer {
         all(db, &text, values, |row| {
             let review: Review = of_json(row, 0)?;
             let is_hidden: bool = row.get(1)?;
-            Ok(if is_hidden { Review { answers: Vec::new(), score: None, has_passed: None, ..review } } else { review })
+            Ok(if is_hidden {
+                Review { answers: Vec::new(), score: None, has_passed: None, ..review }
+            } else {
+                review
+            })
         })
     }
 
@@ -124,7 +137,12 @@ impl Viewer {
         Ok(self.reviews(db, "number = ?1", [number])?.pop())
     }
 
-    pub(crate) fn list(&self, db: &Connection, query: ReviewsQuery, limit: usize) -> rusqlite::Result<Vec<Review>> {
+    pub(crate) fn list(
+        &self,
+        db: &Connection,
+        query: ReviewsQuery,
+        limit: usize,
+    ) -> rusqlite::Result<Vec<Review>> {
         let mut only = Conditions { texts: vec!["1".to_owned()], ..Conditions::default() };
         let own = (!self.is_supervisor).then(|| self.person.clone());
         only.add("at_ms >= ?", query.from);
@@ -136,7 +154,11 @@ impl Viewer {
             "iif(agent = ?, state = 'scored', state = 'appealed' OR state = 'open' AND coalesce(reviewer = ?, 1))",
             query.waiting.then(|| self.person.clone()),
         );
-        self.reviews(db, &format!("{} ORDER BY number DESC LIMIT {limit}", only.texts.join(" AND ")), params_from_iter(only.values))
+        self.reviews(
+            db,
+            &format!("{} ORDER BY number DESC LIMIT {limit}", only.texts.join(" AND ")),
+            params_from_iter(only.values),
+        )
     }
 }
 
@@ -162,7 +184,10 @@ pub struct ReviewsQuery {
 
 impl Review {
     pub(crate) fn read(db: &Connection, number: i64) -> rusqlite::Result<Option<Self>> {
-        Ok(all(db, "SELECT body FROM quality_review WHERE number = ?1", [number], |row| of_json(row, 0))?.pop())
+        Ok(all(db, "SELECT body FROM quality_review WHERE number = ?1", [number], |row| {
+            of_json(row, 0)
+        })?
+        .pop())
     }
 
     pub(crate) fn comments(&self, db: &Connection) -> rusqlite::Result<Vec<ReviewComment>> {
@@ -179,7 +204,19 @@ impl Review {
             let next = "SELECT coalesce(max(seq), 0) + 1 FROM sqlite_sequence WHERE name = 'quality_review'";
             self.number = tx.db.query_row(next, [], |row| row.get(0))?;
         }
-        let Self { number, kind, contact, agent, queue, began, reviewer, state, is_calibration, score, .. } = &*self;
+        let Self {
+            number,
+            kind,
+            contact,
+            agent,
+            queue,
+            began,
+            reviewer,
+            state,
+            is_calibration,
+            score,
+            ..
+        } = &*self;
         tx.run(
             "INSERT OR REPLACE INTO quality_review VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)",
             params![number, word(kind), contact, agent, queue, began, reviewer, word(state), is_calibration, score, json(self)],
@@ -190,7 +227,8 @@ impl Review {
             "scored" | "resolved" => agent.clone(),
             _ => None,
         };
-        let asked = asked.filter(|person| Some(person.as_str()) != tx.person()).into_iter().collect();
+        let asked =
+            asked.filter(|person| Some(person.as_str()) != tx.person()).into_iter().collect();
         let watching = agent.into_iter().chain(reviewer.clone()).collect();
         tx.publish(*number, event, &Audience { asked, watching, asks_supervisors: false })
     }

@@ -60,9 +60,17 @@ impl ReviewStep {
 }
 
 /// Begins one review for each reviewer, and gives the number of the sender's own, or else the first.
-pub(crate) fn begin(tx: &Transaction<'_>, review: &Review, reviewers: &BTreeSet<String>) -> Result<i64, Failure> {
+pub(crate) fn begin(
+    tx: &Transaction<'_>,
+    review: &Review,
+    reviewers: &BTreeSet<String>,
+) -> Result<i64, Failure> {
     let setup = QualitySetup::read(tx.db)?;
-    let card = setup.cards.iter().find(|card| card.id == review.card).ok_or_else(errors::quality_card_not_found)?;
+    let card = setup
+        .cards
+        .iter()
+        .find(|card| card.id == review.card)
+        .ok_or_else(errors::quality_card_not_found)?;
     ensure(!reviewers.contains(&review.agent), errors::quality_own_work)?;
     let sizes = if review.is_calibration { 2..=CALIBRATORS_MAX } else { 1..=1 };
     ensure(sizes.contains(&reviewers.len()), || errors::quality_calibration_size(CALIBRATORS_MAX))?;
@@ -73,7 +81,11 @@ pub(crate) fn begin(tx: &Transaction<'_>, review: &Review, reviewers: &BTreeSet<
     }
     let mut shown = 0;
     for reviewer in reviewers {
-        let mut review = Review { reviewer: Some(reviewer.clone()), card_version: card.version, ..review.clone() };
+        let mut review = Review {
+            reviewer: Some(reviewer.clone()),
+            card_version: card.version,
+            ..review.clone()
+        };
         review.save(tx, "assigned")?;
         if shown == 0 || Some(reviewer.as_str()) == tx.person() {
             shown = review.number;
@@ -82,9 +94,16 @@ pub(crate) fn begin(tx: &Transaction<'_>, review: &Review, reviewers: &BTreeSet<
     Ok(shown)
 }
 
-pub(crate) fn step(tx: &Transaction<'_>, person: &str, number: i64, step: ReviewStep) -> Result<(), Failure> {
-    let mut review = Review::read(tx.db, number)?.ok_or_else(|| errors::quality_review_not_found(number))?;
-    let card = ScoreCard::read(tx.db, review.card, review.card_version)?.ok_or_else(errors::quality_card_not_found)?;
+pub(crate) fn step(
+    tx: &Transaction<'_>,
+    person: &str,
+    number: i64,
+    step: ReviewStep,
+) -> Result<(), Failure> {
+    let mut review =
+        Review::read(tx.db, number)?.ok_or_else(|| errors::quality_review_not_found(number))?;
+    let card = ScoreCard::read(tx.db, review.card, review.card_version)?
+        .ok_or_else(errors::quality_card_not_found)?;
     check_turn(&review, person, &step)?;
     let event = match step {
         ReviewStep::Save { mut answers } => {
@@ -102,7 +121,9 @@ pub(crate) fn step(tx: &Transaction<'_>, person: &str, number: i64, step: Review
             "scored"
         }
         ReviewStep::Comment { text, about } => {
-            ensure(review.comments(tx.db)?.len() < COMMENTS_MAX, || errors::quality_too_many(COMMENTS_MAX))?;
+            ensure(review.comments(tx.db)?.len() < COMMENTS_MAX, || {
+                errors::quality_too_many(COMMENTS_MAX)
+            })?;
             write(tx, number, ("comment", about), &text)?;
             "changed"
         }
@@ -142,7 +163,9 @@ fn check_turn(review: &Review, person: &str, step: &ReviewStep) -> Result<(), Fa
         ReviewStep::Take => (ReviewState::Open, !review.is_calibration),
         ReviewStep::Discard => (ReviewState::Open, true),
         ReviewStep::Comment { .. } => (review.state, true),
-        ReviewStep::Accept | ReviewStep::Appeal { .. } => (ReviewState::Scored, review.agent == person && !review.is_calibration),
+        ReviewStep::Accept | ReviewStep::Appeal { .. } => {
+            (ReviewState::Scored, review.agent == person && !review.is_calibration)
+        }
         ReviewStep::Resolve { .. } => (ReviewState::Appealed, true),
     };
     ensure(step.is_of_agent() || review.agent != person, errors::quality_own_work)?;
@@ -150,14 +173,24 @@ fn check_turn(review: &Review, person: &str, step: &ReviewStep) -> Result<(), Fa
     Ok(ensure(is_theirs, errors::quality_review_not_yours)?)
 }
 
-fn score(review: &mut Review, card: &ScoreCard, mut answers: Vec<Option<ReviewAnswer>>) -> Result<(), Failure> {
+fn score(
+    review: &mut Review,
+    card: &ScoreCard,
+    mut answers: Vec<Option<ReviewAnswer>>,
+) -> Result<(), Failure> {
     let score = card.score(&answers).ok_or_else(errors::quality_answers_missing)?;
     answers.truncate(card.questions().count());
-    (review.answers, review.score, review.has_passed) = (answers, Some(score), Some(score >= f64::from(card.pass_mark)));
+    (review.answers, review.score, review.has_passed) =
+        (answers, Some(score), Some(score >= f64::from(card.pass_mark)));
     Ok(())
 }
 
-fn write(tx: &Transaction<'_>, review: i64, (purpose, about): (&str, Option<i64>), text: &str) -> Result<(), Failure> {
+fn write(
+    tx: &Transaction<'_>,
+    review: i64,
+    (purpose, about): (&str, Option<i64>),
+    text: &str,
+) -> Result<(), Failure> {
     check_text(text, COMMENT_CHARACTERS_MAX)?;
     let values = (review, tx.at, tx.person(), purpose, about, text.trim());
     Ok(tx.run("INSERT INTO quality_comment VALUES (NULL, ?1, ?2, ?3, ?4, ?5, ?6)", values)?)

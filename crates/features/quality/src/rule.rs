@@ -80,7 +80,9 @@ pub enum InspectionCheck {
 
 impl InspectionCheck {
     pub(crate) fn has_phrases(self) -> bool {
-        use InspectionCheck::{AgentSays, CustomerSays, NeverSays, NoClosing, NoGreeting, PromisedOrder};
+        use InspectionCheck::{
+            AgentSays, CustomerSays, NeverSays, NoClosing, NoGreeting, PromisedOrder,
+        };
         [AgentSays, CustomerSays, NeverSays, NoGreeting, NoClosing, PromisedOrder].contains(&self)
     }
 
@@ -101,12 +103,17 @@ impl InspectionRule {
         ensure(!kinds.is_empty(), || errors::quality_rule_needs_kind(name))?;
         ensure(phrases.len() <= PHRASES_MAX, || errors::quality_too_many(PHRASES_MAX))?;
         phrases.iter().try_for_each(|phrase| check_text(phrase, PHRASE_CHARACTERS_MAX))?;
-        let has_words = !phrases.is_empty() && phrases.iter().all(|of| of.contains(char::is_alphanumeric));
+        let has_words =
+            !phrases.is_empty() && phrases.iter().all(|of| of.contains(char::is_alphanumeric));
         ensure(has_words || !check.has_phrases(), || errors::quality_rule_needs_phrases(name))?;
         let has_limit = (1..=LIMIT_MAX).contains(&self.limit);
-        ensure(has_limit || !check.has_limit(), || errors::quality_rule_needs_limit(name, LIMIT_MAX))?;
+        ensure(has_limit || !check.has_limit(), || {
+            errors::quality_rule_needs_limit(name, LIMIT_MAX)
+        })?;
         let needs_call = check.has_limit() || *check == InspectionCheck::PromisedOrder;
-        ensure(!needs_call || kinds == &[ContactKind::Call], || errors::quality_rule_only_calls(name))?;
+        ensure(!needs_call || kinds == &[ContactKind::Call], || {
+            errors::quality_rule_only_calls(name)
+        })?;
         if *check == InspectionCheck::Question || !self.question.is_empty() {
             check_text(&self.question, QUESTION_CHARACTERS_MAX)?;
         }

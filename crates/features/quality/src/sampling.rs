@@ -39,10 +39,13 @@ pub(crate) fn pick(
     let agent = flagged.unwrap_or(contact.agent());
     for rule in setup.samplings.iter().filter(|rule| is_drawn(rule, contact)) {
         let may = |person: &&String| {
-            *person != agent && supervisors.get(*person).is_some_and(|scope| scope.has(&contact.queue, agent))
+            *person != agent
+                && supervisors.get(*person).is_some_and(|scope| scope.has(&contact.queue, agent))
         };
         let Some(card) = setup.card(&rule.card) else { continue };
-        if (flagged.is_some() || !rule.needs_finding) && has_room(db, (agent, contact.began), rule.weekly_max)? {
+        if (flagged.is_some() || !rule.needs_finding)
+            && has_room(db, (agent, contact.began), rule.weekly_max)?
+        {
             return Ok(Some(Sample {
                 rule: rule.name.clone(),
                 agent: agent.to_owned(),
@@ -58,19 +61,33 @@ pub(crate) fn pick(
 fn is_drawn(rule: &SamplingRule, contact: &Contact) -> bool {
     // FNV-1a. Its last bytes hardly reach the high bits, so they are mixed once more.
     let bytes = rule.name.bytes().chain(contact.id.bytes());
-    let hash = bytes.fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3));
+    let hash = bytes.fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
+        (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3)
+    });
     let lot = ((hash ^ (hash >> 29)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32) % 100;
-    let is_long = contact.kind != ContactKind::Call || contact.talk_ms() >= i64::from(rule.seconds_min) * 1_000;
-    rule.kind == contact.kind && contact.is_in(&rule.queues) && is_long && lot < u64::from(rule.percent)
+    let is_long = contact.kind != ContactKind::Call
+        || contact.talk_ms() >= i64::from(rule.seconds_min) * 1_000;
+    rule.kind == contact.kind
+        && contact.is_in(&rule.queues)
+        && is_long
+        && lot < u64::from(rule.percent)
 }
 
-fn has_room(db: &Connection, (agent, began): (&str, i64), most: Option<u16>) -> rusqlite::Result<bool> {
+fn has_room(
+    db: &Connection,
+    (agent, began): (&str, i64),
+    most: Option<u16>,
+) -> rusqlite::Result<bool> {
     let Some(most) = most else { return Ok(true) };
     let text = "SELECT count(*) < ?3 FROM quality_review WHERE agent = ?1 AND at_ms > ?2 AND NOT is_calibration";
     db.prepare_cached(text)?.query_row((agent, began - WEEK_MS, most), |row| row.get(0))
 }
 
-pub(crate) fn assign(tx: &Transaction<'_>, inspection: &Inspection, sample: &Sample) -> Result<(), Failure> {
+pub(crate) fn assign(
+    tx: &Transaction<'_>,
+    inspection: &Inspection,
+    sample: &Sample,
+) -> Result<(), Failure> {
     let Inspection { kind, contact, queue, began, .. } = inspection.clone();
     let text = "SELECT 1 FROM quality_review WHERE kind = ?1 AND contact = ?2";
     let is_reviewed = tx.db.prepare_cached(text)?.exists((word(&kind), &contact))?;
@@ -81,7 +98,10 @@ pub(crate) fn assign(tx: &Transaction<'_>, inspection: &Inspection, sample: &Sam
     let text = "SELECT count(*) FROM quality_review WHERE state IN ('open', 'appealed') AND state = 'open' AND reviewer = ?1";
     let mut loads = Vec::new();
     for reviewer in &sample.reviewers {
-        loads.push((tx.db.prepare_cached(text)?.query_row([reviewer], |row| row.get::<_, i64>(0))?, reviewer));
+        loads.push((
+            tx.db.prepare_cached(text)?.query_row([reviewer], |row| row.get::<_, i64>(0))?,
+            reviewer,
+        ));
     }
     let mut review = Review {
         kind,

@@ -53,7 +53,9 @@ impl QualitySetup {
         self.samplings.iter().try_for_each(|rule| {
             check_text(&rule.name, NAME_CHARACTERS_MAX)?;
             let is_whole = self.card(&rule.card).is_some() && !rule.reviewers.is_empty();
-            ensure(is_whole && (1..=100).contains(&rule.percent), || errors::quality_sampling_invalid(&rule.name))
+            ensure(is_whole && (1..=100).contains(&rule.percent), || {
+                errors::quality_sampling_invalid(&rule.name)
+            })
         })
     }
 
@@ -64,9 +66,14 @@ impl QualitySetup {
         ensure(before.version == self.version, errors::quality_setup_changed)?;
         let last = "SELECT coalesce(max(last_id), 0) FROM quality_setup";
         let mut last: i64 = tx.db.query_row(last, [], |row| row.get(0))?;
-        let ids = before.cards.iter().map(|card| card.id).chain(before.rules.iter().map(|rule| rule.id));
+        let ids =
+            before.cards.iter().map(|card| card.id).chain(before.rules.iter().map(|rule| rule.id));
         let mut unused: BTreeSet<i64> = ids.collect();
-        let ids = self.cards.iter_mut().map(|card| &mut card.id).chain(self.rules.iter_mut().map(|rule| &mut rule.id));
+        let ids = self
+            .cards
+            .iter_mut()
+            .map(|card| &mut card.id)
+            .chain(self.rules.iter_mut().map(|rule| &mut rule.id));
         for id in ids {
             if !unused.remove(id) {
                 last += 1;
@@ -78,7 +85,10 @@ impl QualitySetup {
             card.version = old.map_or(0, |old| old.version);
             if old != Some(card) {
                 card.version += 1;
-                tx.run("INSERT INTO quality_card VALUES (?1, ?2, ?3)", (card.id, card.version, json(card)))?;
+                tx.run(
+                    "INSERT INTO quality_card VALUES (?1, ?2, ?3)",
+                    (card.id, card.version, json(card)),
+                )?;
             }
         }
         self.version += 1;

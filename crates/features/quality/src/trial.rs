@@ -52,7 +52,11 @@ impl InspectionTrial {
             Verdict::Found(evidence) => {
                 *if evidence.is_unclear { &mut self.unchecked } else { &mut self.found } += 1;
                 if self.examples.len() < EXAMPLES_MAX {
-                    self.examples.push(InspectionExample { kind: contact.kind, contact: contact.id.clone(), evidence });
+                    self.examples.push(InspectionExample {
+                        kind: contact.kind,
+                        contact: contact.id.clone(),
+                        evidence,
+                    });
                 }
             }
         }
@@ -60,7 +64,11 @@ impl InspectionTrial {
 }
 
 /// The ids of the latest ended contacts within a scope that a rule is for.
-fn latest(db: &Connection, kind: ContactKind, (rule, scope): (&InspectionRule, &Scope)) -> rusqlite::Result<Vec<String>> {
+fn latest(
+    db: &Connection,
+    kind: ContactKind,
+    (rule, scope): (&InspectionRule, &Scope),
+) -> rusqlite::Result<Vec<String>> {
     let rows = match kind {
         ContactKind::Call => "SELECT call AS id, queue, agent FROM cdr WHERE agent NOT NULL AND talk_ms > 0 ORDER BY arrived_ms DESC",
         ContactKind::Conversation => {
@@ -100,7 +108,12 @@ pub(crate) fn each(
 ///
 /// # Errors
 /// The rows cannot be read.
-pub fn run(db: &Connection, rule: &InspectionRule, scope: &Scope, now: i64) -> rusqlite::Result<InspectionTrial> {
+pub fn run(
+    db: &Connection,
+    rule: &InspectionRule,
+    scope: &Scope,
+    now: i64,
+) -> rusqlite::Result<InspectionTrial> {
     let (prepared, mut trial) = (Prepared::new(rule.clone()), InspectionTrial::default());
     each(db, (rule, scope), |contact| {
         trial.add(&contact, Examined::new(&contact).verdict(db, &prepared, now)?);

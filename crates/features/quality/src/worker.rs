@@ -32,13 +32,18 @@ const BATCH_MAX: usize = 50;
 const SETTLE_MS: i64 = 3_000;
 
 pub(crate) async fn quick(node: Weak<Node>) {
-    when_due(node, |db| next(db, false), |node: Arc<Node>| async move {
-        let (people, now) = (supervisors(&node, Quality::NAME), unix_ms().cast_signed());
-        let due = node.ask(move |db| pending(db, false, now, BATCH_MAX)).await?;
-        let live = node.replica.read_local(|machine| live_queues(machine.center(), &due));
-        let done = node.ask(move |db| Inspector::new(db, people, now)?.batch(db, due, &live)).await?;
-        commit(&node, done).await
-    })
+    when_due(
+        node,
+        |db| next(db, false),
+        |node: Arc<Node>| async move {
+            let (people, now) = (supervisors(&node, Quality::NAME), unix_ms().cast_signed());
+            let due = node.ask(move |db| pending(db, false, now, BATCH_MAX)).await?;
+            let live = node.replica.read_local(|machine| live_queues(machine.center(), &due));
+            let done =
+                node.ask(move |db| Inspector::new(db, people, now)?.batch(db, due, &live)).await?;
+            commit(&node, done).await
+        },
+    )
     .await;
 }
 
@@ -47,7 +52,8 @@ pub(crate) async fn slow(node: Weak<Node>) {
 }
 
 fn next(db: &Connection, is_slow: bool) -> rusqlite::Result<Option<i64>> {
-    db.prepare_cached("SELECT min(due_ms) FROM quality_pending WHERE is_slow = ?1")?.query_row([is_slow], |row| row.get(0))
+    db.prepare_cached("SELECT min(due_ms) FROM quality_pending WHERE is_slow = ?1")?
+        .query_row([is_slow], |row| row.get(0))
 }
 
 /// The queues of those contacts that are calls in progress, which the rows do not have yet.
@@ -64,10 +70,20 @@ async fn commit(node: &Node, done: Vec<Inspection>) -> anyhow::Result<bool> {
 }
 
 /// The contacts that are due, each as a blank inspection.
-pub(crate) fn pending(db: &Connection, is_slow: bool, now: i64, limit: usize) -> rusqlite::Result<Vec<Inspection>> {
+pub(crate) fn pending(
+    db: &Connection,
+    is_slow: bool,
+    now: i64,
+    limit: usize,
+) -> rusqlite::Result<Vec<Inspection>> {
     let text = "SELECT serial, kind, contact FROM quality_pending WHERE is_slow = ?1 AND due_ms <= ?2 ORDER BY due_ms, serial LIMIT ?3";
     all(db, text, (is_slow, now, limit as i64), |row| {
-        Ok(Inspection { serial: row.get(0)?, kind: of_word(row, 1)?, contact: row.get(2)?, ..Inspection::default() })
+        Ok(Inspection {
+            serial: row.get(0)?,
+            kind: of_word(row, 1)?,
+            contact: row.get(2)?,
+            ..Inspection::default()
+        })
     })
 }
 
@@ -75,24 +91,38 @@ async fn inspect_slowly(node: Arc<Node>) -> anyhow::Result<bool> {
     let (people, now) = (supervisors(&node, Quality::NAME), unix_ms().cast_signed());
     let found = node.ask(move |db| {
         let Some(blank) = pending(db, true, now, 1)?.pop() else { return Ok(None) };
-        Ok(Some((Inspector::new(db, people, now)?, Contact::load(db, blank.kind, &blank.contact)?, blank)))
+        Ok(Some((
+            Inspector::new(db, people, now)?,
+            Contact::load(db, blank.kind, &blank.contact)?,
+            blank,
+        )))
     });
     let Some((inspector, contact, mut inspection)) = found.await? else { return Ok(false) };
     let Some(mut contact) = contact else { return commit(&node, vec![inspection]).await };
     let mut verdicts = BTreeMap::new();
     if inspector.needs_audio(&contact) {
         match activity::read(&node, &contact.id, contact.call.is_outbound).await {
-            Ok(activity) => (inspection.activity, contact.call.activity) = (Some(activity.clone()), Some(activity)),
+            Ok(activity) => {
+                (inspection.activity, contact.call.activity) =
+                    (Some(activity.clone()), Some(activity));
+            }
             Err(error) => {
-                tracing::warn!(error = format!("{error:#}"), call = contact.id, "timing rules cannot be checked");
-                let timing = inspector.rules_for(&contact).filter(|rule| rule.check.needs_activity());
+                tracing::warn!(
+                    error = format!("{error:#}"),
+                    call = contact.id,
+                    "timing rules cannot be checked"
+                );
+                let timing =
+                    inspector.rules_for(&contact).filter(|rule| rule.check.needs_activity());
                 verdicts.extend(timing.map(|rule| (rule.id, model::unclear(&contact, "no-audio"))));
             }
         }
     }
     if inspector.needs_model(&contact) {
-        let questions = inspector.rules_for(&contact).filter(|rule| rule.check == InspectionCheck::Question);
-        for (id, question) in Vec::from_iter(questions.map(|rule| (rule.id, rule.question.clone()))) {
+        let questions =
+            inspector.rules_for(&contact).filter(|rule| rule.check == InspectionCheck::Question);
+        for (id, question) in Vec::from_iter(questions.map(|rule| (rule.id, rule.question.clone())))
+        {
             verdicts.insert(id, model::ask(&node, &question, &contact).await);
         }
     }
@@ -110,21 +140,35 @@ pub(crate) struct Inspector {
 }
 
 impl Inspector {
-    pub(crate) fn new(db: &Connection, supervisors: BTreeMap<String, Scope>, now: i64) -> rusqlite::Result<Self> {
+    pub(crate) fn new(
+        db: &Connection,
+        supervisors: BTreeMap<String, Scope>,
+        now: i64,
+    ) -> rusqlite::Result<Self> {
         let setup = QualitySetup::read(db)?;
-        let rules = setup.rules.iter().filter(|rule| !rule.is_off).cloned().map(Prepared::new).collect();
+        let rules =
+            setup.rules.iter().filter(|rule| !rule.is_off).cloned().map(Prepared::new).collect();
         Ok(Self { setup, rules, supervisors, now })
     }
 
     /// The quick inspection of the next contacts.
-    pub(crate) fn batch(&self, db: &Connection, due: Vec<Inspection>, live_queues: &BTreeMap<String, String>) -> rusqlite::Result<Vec<Inspection>> {
+    pub(crate) fn batch(
+        &self,
+        db: &Connection,
+        due: Vec<Inspection>,
+        live_queues: &BTreeMap<String, String>,
+    ) -> rusqlite::Result<Vec<Inspection>> {
         let limit = RESULTS_MAX / self.rules.len().max(1);
         let inspect = |mut blank: Inspection| {
-            let Some(mut contact) = Contact::load(db, blank.kind, &blank.contact)? else { return Ok(blank) };
+            let Some(mut contact) = Contact::load(db, blank.kind, &blank.contact)? else {
+                return Ok(blank);
+            };
             if let Some(queue) = live_queues.get(&contact.id).filter(|_| contact.ended.is_none()) {
                 contact.queue.clone_from(queue);
             }
-            if let Some(ended) = contact.ended.filter(|_| self.needs_audio(&contact) || self.needs_model(&contact)) {
+            if let Some(ended) =
+                contact.ended.filter(|_| self.needs_audio(&contact) || self.needs_model(&contact))
+            {
                 blank.again.push((true, ended + SETTLE_MS));
             }
             self.inspect(db, &contact, blank, BTreeMap::new())
@@ -139,7 +183,9 @@ impl Inspector {
     /// A transcript's lines say who spoke when only if it is whole, and it may take minutes to come.
     fn needs_audio(&self, contact: &Contact) -> bool {
         let is_unread = contact.call.recorded_from.is_some() && contact.call.activity.is_none();
-        contact.kind == ContactKind::Call && is_unread && self.rules_for(contact).any(|rule| rule.check.needs_activity())
+        contact.kind == ContactKind::Call
+            && is_unread
+            && self.rules_for(contact).any(|rule| rule.check.needs_activity())
     }
 
     fn needs_model(&self, contact: &Contact) -> bool {
@@ -157,10 +203,15 @@ impl Inspector {
     ) -> rusqlite::Result<Inspection> {
         (inspection.queue, inspection.began) = (contact.queue.clone(), contact.began);
         let examined = Examined::new(contact);
-        let is_wanted = |of: &&Prepared| of.rule.applies_to(contact) && (of.rule.alerts || contact.ended.is_some());
+        let is_wanted = |of: &&Prepared| {
+            of.rule.applies_to(contact) && (of.rule.alerts || contact.ended.is_some())
+        };
         for prepared in self.rules.iter().filter(is_wanted) {
             let rule = &prepared.rule;
-            let evidence = match given.remove(&rule.id).map_or_else(|| examined.verdict(db, prepared, self.now), Ok)? {
+            let evidence = match given
+                .remove(&rule.id)
+                .map_or_else(|| examined.verdict(db, prepared, self.now), Ok)?
+            {
                 Verdict::Passed => None,
                 Verdict::Found(evidence) => Some(evidence),
                 Verdict::Unchecked => continue,
@@ -171,17 +222,33 @@ impl Inspector {
             };
             let found = evidence.as_ref().filter(|evidence| rule.alerts && !evidence.is_unclear);
             let alerted = self.supervisors.iter().filter(|(person, scope)| {
-                found.is_some_and(|found| **person != found.agent && scope.has(&contact.queue, &found.agent))
+                found.is_some_and(|found| {
+                    **person != found.agent && scope.has(&contact.queue, &found.agent)
+                })
             });
             let alerted = alerted.map(|(person, _)| person.clone()).collect();
-            inspection.results.push(RuleResult { rule: rule.id, name: rule.name.clone(), evidence, alerted });
+            inspection.results.push(RuleResult {
+                rule: rule.id,
+                name: rule.name.clone(),
+                evidence,
+                alerted,
+            });
         }
         if contact.ended.is_some() {
             let known = Finding::of_contact(db, contact.kind, &contact.id)?;
-            let is_overruled = |rule| known.iter().any(|of| of.rule == rule && of.state == FindingState::Overruled);
-            let mut found = inspection.results.iter().filter(|of| !is_overruled(of.rule)).filter_map(|of| of.evidence.as_ref());
-            let flagged = found.find(|of| !of.is_unclear && contact.agents.contains(&of.agent)).map(|of| of.agent.as_str());
-            inspection.sample = sampling::pick(db, (&self.setup, &self.supervisors), contact, flagged)?;
+            let is_overruled = |rule| {
+                known.iter().any(|of| of.rule == rule && of.state == FindingState::Overruled)
+            };
+            let mut found = inspection
+                .results
+                .iter()
+                .filter(|of| !is_overruled(of.rule))
+                .filter_map(|of| of.evidence.as_ref());
+            let flagged = found
+                .find(|of| !of.is_unclear && contact.agents.contains(&of.agent))
+                .map(|of| of.agent.as_str());
+            inspection.sample =
+                sampling::pick(db, (&self.setup, &self.supervisors), contact, flagged)?;
         }
         Ok(inspection)
     }

@@ -56,22 +56,41 @@ pub struct AppraisalFormula {
 }
 
 impl AppraisalFormula {
-    const DEFAULT: Self = Self { weights: Parts { satisfaction: 25, efficiency: 20, quality: 30, exams: 10, attendance: 15 }, hourly_target: 10 };
+    const DEFAULT: Self = Self {
+        weights: Parts { satisfaction: 25, efficiency: 20, quality: 30, exams: 10, attendance: 15 },
+        hourly_target: 10,
+    };
 
     pub(crate) fn check(&self) -> Result<(), ErrorBody> {
         let most = self.weights.each().into_iter().max().unwrap_or_default();
-        ensure((1..=100).contains(&most) && (1..=1_000).contains(&self.hourly_target), errors::appraisal_formula_invalid)
+        ensure(
+            (1..=100).contains(&most) && (1..=1_000).contains(&self.hourly_target),
+            errors::appraisal_formula_invalid,
+        )
     }
 
     fn row(&self, id: String, numbers: [(f64, f64); 5]) -> AppraisalRow {
         let factors = [1.0, 100.0 / f64::from(self.hourly_target), 1.0, 1.0, 100.0];
         let parts: [AppraisalPart; 5] = std::array::from_fn(|at| {
             let (sum, count) = numbers[at];
-            AppraisalPart { sum, count, score: (count > 0.0).then(|| (factors[at] * sum / count).min(100.0)) }
+            AppraisalPart {
+                sum,
+                count,
+                score: (count > 0.0).then(|| (factors[at] * sum / count).min(100.0)),
+            }
         });
-        let known = parts.iter().zip(self.weights.each()).filter_map(|(part, weight)| Some((part.score?, f64::from(weight))));
-        let (earned, weights) = known.fold((0.0, 0.0), |(earned, weights), (score, weight)| (earned + score * weight, weights + weight));
-        AppraisalRow { id, parts: Parts::of(parts), score: (weights > 0.0).then(|| earned / weights) }
+        let known = parts
+            .iter()
+            .zip(self.weights.each())
+            .filter_map(|(part, weight)| Some((part.score?, f64::from(weight))));
+        let (earned, weights) = known.fold((0.0, 0.0), |(earned, weights), (score, weight)| {
+            (earned + score * weight, weights + weight)
+        });
+        AppraisalRow {
+            id,
+            parts: Parts::of(parts),
+            score: (weights > 0.0).then(|| earned / weights),
+        }
     }
 }
 
@@ -116,13 +135,22 @@ pub struct Appraisal {
 ///
 /// # Errors
 /// The rows cannot be read.
-pub fn of(db: &Connection, asker: &Asker, (from, to): (i64, i64), present: &Present) -> rusqlite::Result<Result<Appraisal, ErrorBody>> {
+pub fn of(
+    db: &Connection,
+    asker: &Asker,
+    (from, to): (i64, i64),
+    present: &Present,
+) -> rusqlite::Result<Result<Appraisal, ErrorBody>> {
     let _snapshot = tandem_store::snapshot(db)?;
     let report = ReportDefinition {
         measures: vec![Measure::Satisfaction, Measure::Rated, Measure::Handled],
         dimensions: vec!["agent".to_owned()],
         // An order mostly comes from a call, which is counted already.
-        filters: [("kind".to_owned(), ["call", "campaign", "conversation"].map(String::from).to_vec())].into(),
+        filters: [(
+            "kind".to_owned(),
+            ["call", "campaign", "conversation"].map(String::from).to_vec(),
+        )]
+        .into(),
         ..ReportDefinition::default()
     };
     let contacts = match asker.run(db, &report, (from, to))? {
@@ -144,7 +172,9 @@ pub fn of(db: &Connection, asker: &Asker, (from, to): (i64, i64), present: &Pres
     let exams = "SELECT person, sum(best), count(*) FROM (SELECT person, max(100 * score / total) AS best FROM exam_sitting
                  WHERE handed_ms >= ?1 AND handed_ms < ?2 AND score NOT NULL AND total > 0 AND counts GROUP BY person, exam) GROUP BY person";
     for (part, text) in [(1, &*hours), (2, reviews), (3, exams)] {
-        for (person, sum, count) in all(db, text, [from, to], |row| <(String, f64, f64)>::try_from(row))? {
+        for (person, sum, count) in
+            all(db, text, [from, to], |row| <(String, f64, f64)>::try_from(row))?
+        {
             let own = &mut numbers.entry(person).or_default()[part];
             *own = (own.0 + sum, count);
         }
@@ -152,24 +182,39 @@ pub fn of(db: &Connection, asker: &Asker, (from, to): (i64, i64), present: &Pres
     for (person, (on_time, begun)) in punctuality(db, (from, to), present)? {
         numbers.entry(person).or_default()[4] = (on_time as f64, begun as f64);
     }
-    let formula = all(db, "SELECT body FROM appraisal_formula", [], |row| of_json(row, 0))?.pop().unwrap_or(AppraisalFormula::DEFAULT);
+    let formula = all(db, "SELECT body FROM appraisal_formula", [], |row| of_json(row, 0))?
+        .pop()
+        .unwrap_or(AppraisalFormula::DEFAULT);
     Ok(Ok(rank(asker, formula, numbers)))
 }
 
-fn rank(asker: &Asker, formula: AppraisalFormula, mut numbers: BTreeMap<String, [(f64, f64); 5]>) -> Appraisal {
-    let (mut people, mut names, mut teams) = (Vec::new(), BTreeMap::new(), BTreeMap::<String, [(f64, f64); 5]>::new());
+fn rank(
+    asker: &Asker,
+    formula: AppraisalFormula,
+    mut numbers: BTreeMap<String, [(f64, f64); 5]>,
+) -> Appraisal {
+    let (mut people, mut names, mut teams) =
+        (Vec::new(), BTreeMap::new(), BTreeMap::<String, [(f64, f64); 5]>::new());
     for person in asker.staff.people.iter().filter(|person| asker.scope.has_person(&person.id)) {
-        let Some(own) = numbers.remove(&person.id).filter(|own| own.iter().any(|(_, count)| *count > 0.0)) else { continue };
+        let Some(own) =
+            numbers.remove(&person.id).filter(|own| own.iter().any(|(_, count)| *count > 0.0))
+        else {
+            continue;
+        };
         if let Some(team) = &person.team {
             let sums = teams.entry(team.clone()).or_default().iter_mut();
-            sums.zip(own).for_each(|(total, (sum, count))| *total = (total.0 + sum, total.1 + count));
+            sums.zip(own)
+                .for_each(|(total, (sum, count))| *total = (total.0 + sum, total.1 + count));
         }
         people.push(formula.row(person.id.clone(), own));
         names.insert(person.id.clone(), person.name.clone());
     }
-    let mut teams: Vec<_> = teams.into_iter().map(|(team, numbers)| formula.row(team, numbers)).collect();
+    let mut teams: Vec<_> =
+        teams.into_iter().map(|(team, numbers)| formula.row(team, numbers)).collect();
     for rows in [&mut people, &mut teams] {
-        rows.sort_by(|one, other| other.score.unwrap_or(-1.0).total_cmp(&one.score.unwrap_or(-1.0)));
+        rows.sort_by(|one, other| {
+            other.score.unwrap_or(-1.0).total_cmp(&one.score.unwrap_or(-1.0))
+        });
     }
     Appraisal { formula, people, teams, names, team_names: asker.staff.teams.clone() }
 }

@@ -49,8 +49,13 @@ impl Rules for Reports {
 
     fn care(command: &ReportCommand) -> Care {
         match command {
-            ReportCommand::Count | ReportCommand::Alert { .. } | ReportCommand::Mail(Mailing { turn: Some(_), .. }) => Care::Repeatable,
-            ReportCommand::Save { .. } | ReportCommand::Delete(_) | ReportCommand::Mail(_) | ReportCommand::SetFormula(_) => Care::Once,
+            ReportCommand::Count
+            | ReportCommand::Alert { .. }
+            | ReportCommand::Mail(Mailing { turn: Some(_), .. }) => Care::Repeatable,
+            ReportCommand::Save { .. }
+            | ReportCommand::Delete(_)
+            | ReportCommand::Mail(_)
+            | ReportCommand::SetFormula(_) => Care::Once,
         }
     }
 
@@ -75,7 +80,10 @@ impl Rules for Reports {
             ReportCommand::Mail(mailing) => saved::mail(tx, mailing)?,
             ReportCommand::SetFormula(formula) => {
                 formula.check()?;
-                tx.run("INSERT OR REPLACE INTO appraisal_formula VALUES (1, ?1)", [json(&formula)])?;
+                tx.run(
+                    "INSERT OR REPLACE INTO appraisal_formula VALUES (1, ?1)",
+                    [json(&formula)],
+                )?;
                 tx.publish(0, "saved", &Audience::default())?;
             }
             ReportCommand::Alert { trends, asked } => trends::alert(tx, &trends, asked)?,

@@ -18,7 +18,8 @@ const FILTER_VALUES_MAX: usize = 200;
 const FILTERS_MAX: usize = 12;
 
 /// The dimensions that are columns. The hourly sums have the first three, and the daily sums the first four.
-const COLUMNS: [&str; 8] = ["kind", "channel", "queue", "agent", "outcome", "result", "unit", "area"];
+const COLUMNS: [&str; 8] =
+    ["kind", "channel", "queue", "agent", "outcome", "result", "unit", "area"];
 
 /// A report without its period.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -49,13 +50,17 @@ pub enum ReportComparison {
 
 /// The name of a field, if the dimension is one.
 fn field(dimension: &str) -> Option<&str> {
-    let is_name = |name: &&str| (1..=64).contains(&name.len()) && name.chars().all(|of| of.is_alphanumeric() || "_-.".contains(of));
+    let is_name = |name: &&str| {
+        (1..=64).contains(&name.len())
+            && name.chars().all(|of| of.is_alphanumeric() || "_-.".contains(of))
+    };
     dimension.strip_prefix("field:").filter(is_name)
 }
 
 impl ReportDefinition {
     fn used(&self) -> impl Iterator<Item = &str> {
-        let filtered = self.filters.iter().filter(|(_, values)| !values.is_empty()).map(|(name, _)| name);
+        let filtered =
+            self.filters.iter().filter(|(_, values)| !values.is_empty()).map(|(name, _)| name);
         self.dimensions.iter().chain(filtered).map(String::as_str)
     }
 
@@ -63,17 +68,23 @@ impl ReportDefinition {
         let count = BTreeSet::from_iter(&self.measures).len();
         ensure(count > 0 && count == self.measures.len(), errors::report_measures_missing)?;
         let values: usize = self.filters.values().map(Vec::len).sum();
-        let fits = self.dimensions.len() <= DIMENSIONS_MAX && self.filters.len() <= FILTERS_MAX && values <= FILTER_VALUES_MAX;
+        let fits = self.dimensions.len() <= DIMENSIONS_MAX
+            && self.filters.len() <= FILTERS_MAX
+            && values <= FILTER_VALUES_MAX;
         ensure(fits, || errors::report_too_complex(DIMENSIONS_MAX, FILTER_VALUES_MAX))?;
         self.dimensions.iter().chain(self.filters.keys()).try_for_each(|name| {
-            let is_known = COLUMNS.contains(&&**name) || ["team", "label"].contains(&&**name) || field(name).is_some();
+            let is_known = COLUMNS.contains(&&**name)
+                || ["team", "label"].contains(&&**name)
+                || field(name).is_some();
             ensure(is_known, || errors::report_dimension_unknown(format_args!("{name:.64}")))
         })
     }
 
     /// The span of the sums that can answer it, if any can.
     pub(crate) fn span_ms(&self, scope: &Scope) -> Option<i64> {
-        let has_only = |columns: &[&str], more: &str| self.used().all(|name| columns.contains(&name) || name == more);
+        let has_only = |columns: &[&str], more: &str| {
+            self.used().all(|name| columns.contains(&name) || name == more)
+        };
         if scope.0.is_none() && has_only(&COLUMNS[..3], "") {
             return Some(HOUR_MS);
         }
@@ -105,18 +116,29 @@ impl Sql {
                 "team" => {
                     // Without a team are also those who have left, and nobody.
                     let is_open = values.contains(&String::new());
-                    let is_chosen = |team: &Option<String>| team.as_ref().map_or(is_open, |team| values.contains(team));
-                    let people = staff.people.iter().filter(|person| is_chosen(&person.team) != is_open);
+                    let is_chosen = |team: &Option<String>| {
+                        team.as_ref().map_or(is_open, |team| values.contains(team))
+                    };
+                    let people =
+                        staff.people.iter().filter(|person| is_chosen(&person.team) != is_open);
                     let list = sql.list(&Vec::from_iter(people.map(|person| &person.id)));
                     format!("agent {} {list}", if is_open { "NOT IN" } else { "IN" })
                 }
                 "label" if !has_labels => {
-                    format!("EXISTS (SELECT 1 FROM (SELECT 1) LEFT JOIN {LABELS} WHERE {} IN {})", sql.expression(name), sql.list(values))
+                    format!(
+                        "EXISTS (SELECT 1 FROM (SELECT 1) LEFT JOIN {LABELS} WHERE {} IN {})",
+                        sql.expression(name),
+                        sql.list(values)
+                    )
                 }
                 _ => format!("{} IN {}", sql.expression(name), sql.list(values)),
             });
         }
-        Self { condition: conditions.join(" AND "), join: if has_labels { LABELS } else { "" }, ..sql }
+        Self {
+            condition: conditions.join(" AND "),
+            join: if has_labels { LABELS } else { "" },
+            ..sql
+        }
     }
 
     fn bind(&mut self, value: String) -> String {
@@ -148,10 +170,16 @@ impl Sql {
     }
 
     pub(crate) fn from(&self, table: &str) -> String {
-        if self.join.is_empty() { format!("{table} AS its") } else { format!("{table} AS its LEFT JOIN {}", self.join) }
+        if self.join.is_empty() {
+            format!("{table} AS its")
+        } else {
+            format!("{table} AS its LEFT JOIN {}", self.join)
+        }
     }
 
     pub(crate) fn during(&self, (from, to): (i64, i64)) -> impl rusqlite::Params {
-        rusqlite::params_from_iter([from.into(), to.into()].into_iter().chain(self.values[2..].iter().cloned()))
+        rusqlite::params_from_iter(
+            [from.into(), to.into()].into_iter().chain(self.values[2..].iter().cloned()),
+        )
     }
 }

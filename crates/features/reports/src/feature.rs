@@ -5,14 +5,17 @@ use tandem_center::Center;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
 use tandem_node::features::Service;
-use tandem_store::erasure::{Batch, Erasable, ErasureReport};
-use tandem_store::views::{
-    self, EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
-};
-use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction};
 use tandem_node::workers::{Place, Worker};
 use tandem_protocol::words::Role;
+use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::views::{
+    self, EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals,
+    WaitingItems,
+};
 use tandem_store::words::squeezed;
+use tandem_store::{
+    Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction,
+};
 
 use crate::{DAY_MS, Reports, command, counting, http, mailing, saved, trends};
 
@@ -34,11 +37,21 @@ impl Data for Reports {
     }
 
     /// Its rows name contacts, but no customers.
-    fn timeline(&self, _: &Connection, _: &TimelineQuery<'_>) -> rusqlite::Result<Vec<TimelineItem>> {
+    fn timeline(
+        &self,
+        _: &Connection,
+        _: &TimelineQuery<'_>,
+    ) -> rusqlite::Result<Vec<TimelineItem>> {
         Ok(Vec::new())
     }
 
-    fn export(&self, _: &Connection, _: &DataSubject, _: &Requester, _: &mut PersonalData) -> rusqlite::Result<()> {
+    fn export(
+        &self,
+        _: &Connection,
+        _: &DataSubject,
+        _: &Requester,
+        _: &mut PersonalData,
+    ) -> rusqlite::Result<()> {
         Ok(())
     }
 
@@ -51,14 +64,27 @@ impl Data for Reports {
         if query.requester.role < Role::Supervisor || asked.is_empty() {
             return Ok(Vec::new());
         }
-        let found = saved::seen_by(db, &query.requester.user, false)?.into_iter().filter(|of| squeezed(&of.saved.name).contains(&asked));
-        let hits = found.map(|of| SearchHit { kind: "report", id: of.id.to_string(), title: of.saved.name, ..SearchHit::default() });
+        let found = saved::seen_by(db, &query.requester.user, false)?
+            .into_iter()
+            .filter(|of| squeezed(&of.saved.name).contains(&asked));
+        let hits = found.map(|of| SearchHit {
+            kind: "report",
+            id: of.id.to_string(),
+            title: of.saved.name,
+            ..SearchHit::default()
+        });
         Ok(hits.take(query.limit).collect())
     }
 
     fn totals(&self, db: &Connection, now: i64) -> rusqlite::Result<Totals> {
-        let mut totals = views::totals(db, "SELECT count(*) AS surges FROM trend_alert WHERE at_ms > ?1", [now - DAY_MS])?;
-        let failed = saved::those(db, "mailed_ms NOT NULL", [])?.into_iter().filter(|report| report.problem.is_some());
+        let mut totals = views::totals(
+            db,
+            "SELECT count(*) AS surges FROM trend_alert WHERE at_ms > ?1",
+            [now - DAY_MS],
+        )?;
+        let failed = saved::those(db, "mailed_ms NOT NULL", [])?
+            .into_iter()
+            .filter(|report| report.problem.is_some());
         totals.insert("reports_not_mailed".to_owned(), failed.count() as i64);
         Ok(totals)
     }
@@ -69,7 +95,12 @@ impl Data for Reports {
         }
         let text = "SELECT span_ms FROM contact_sum GROUP BY span_ms HAVING (sum(contacts), sum(handled), sum(talk_ms), sum(score))
                     <> (SELECT count(*), total(handled), total(talk_ms), total(score) FROM contact)";
-        let wrong = |row: &rusqlite::Row<'_>| Ok(format!("the reports' sums over {} ms differ from their contacts", row.get::<_, i64>(0)?));
+        let wrong = |row: &rusqlite::Row<'_>| {
+            Ok(format!(
+                "the reports' sums over {} ms differ from their contacts",
+                row.get::<_, i64>(0)?
+            ))
+        };
         Ok(Audit { proven: None, findings: tandem_store::all(db, text, [], wrong)? })
     }
 

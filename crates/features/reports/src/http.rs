@@ -44,20 +44,30 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         .of_role(Role::Supervisor)
         .takes(|schemas| schemas.subschema_for::<ReportRequest>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<ReportResult>())),
-    post("/api/v1/reports/contacts", "The contacts that count for the first measure of a report, the newest first", || web::post().to(contacts))
-        .named("listReportContacts")
-        .of_role(Role::Supervisor)
-        .asks(|schemas| schemas.subschema_for::<ReportContactsQuery>())
-        .takes(|schemas| schemas.subschema_for::<ReportRequest>())
-        .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ReportContact>>())),
-    get("/api/v1/reports/choices", "The names of the values of dimensions", || web::get().to(choices))
-        .of_role(Role::Supervisor)
-        .asks(|schemas| schemas.subschema_for::<ReportChoicesQuery>())
-        .gives(Content::Json(|schemas| schemas.subschema_for::<ReportChoices>())),
-    get("/api/v1/reports/saved", "Your saved reports and the shared ones; for administrators, also all that are mailed", || web::get().to(list))
-        .named("listSavedReports")
-        .of_role(Role::Supervisor)
-        .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<StoredReport>>())),
+    post(
+        "/api/v1/reports/contacts",
+        "The contacts that count for the first measure of a report, the newest first",
+        || web::post().to(contacts),
+    )
+    .named("listReportContacts")
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<ReportContactsQuery>())
+    .takes(|schemas| schemas.subschema_for::<ReportRequest>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<ReportContact>>())),
+    get("/api/v1/reports/choices", "The names of the values of dimensions", || {
+        web::get().to(choices)
+    })
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<ReportChoicesQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<ReportChoices>())),
+    get(
+        "/api/v1/reports/saved",
+        "Your saved reports and the shared ones; for administrators, also all that are mailed",
+        || web::get().to(list),
+    )
+    .named("listSavedReports")
+    .of_role(Role::Supervisor)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<StoredReport>>())),
     post("/api/v1/reports/saved", "Saves a new report", || web::post().to(create))
         .named("createSavedReport")
         .of_role(Role::Supervisor)
@@ -77,28 +87,38 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         .of_role(Role::Supervisor)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .gives(ID),
-    post("/api/v1/reports/saved/{report}/mail", "Mails a saved report now", || web::post().to(mail))
-        .named("mailSavedReport")
-        .with_integers(&["report"])
-        .of_role(Role::Supervisor)
-        .asks(|schemas| schemas.subschema_for::<EditQuery>())
-        .gives(ID),
-    get("/api/v1/reports/appraisal", "The appraisal of people and teams; for agents, their own", || web::get().to(appraise))
-        .named("getAppraisal")
-        .of_role(Role::Handler)
-        .asks(|schemas| schemas.subschema_for::<AppraisalQuery>())
-        .gives(Content::Json(|schemas| schemas.subschema_for::<Appraisal>())),
-    put("/api/v1/reports/appraisal", "Changes the weights of the appraisal", || web::put().to(set_formula))
-        .named("setAppraisalFormula")
-        .of_role(Role::Supervisor)
-        .asks(|schemas| schemas.subschema_for::<EditQuery>())
-        .takes(|schemas| schemas.subschema_for::<AppraisalFormula>())
-        .gives(ID),
-    get("/api/v1/reports/trends", "Topics, places and words that are rising", || web::get().to(rising))
-        .named("getTrends")
-        .of_role(Role::Supervisor)
-        .asks(|schemas| schemas.subschema_for::<TrendsQuery>())
-        .gives(Content::Json(|schemas| schemas.subschema_for::<Trends>())),
+    post("/api/v1/reports/saved/{report}/mail", "Mails a saved report now", || {
+        web::post().to(mail)
+    })
+    .named("mailSavedReport")
+    .with_integers(&["report"])
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .gives(ID),
+    get(
+        "/api/v1/reports/appraisal",
+        "The appraisal of people and teams; for agents, their own",
+        || web::get().to(appraise),
+    )
+    .named("getAppraisal")
+    .of_role(Role::Handler)
+    .asks(|schemas| schemas.subschema_for::<AppraisalQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Appraisal>())),
+    put("/api/v1/reports/appraisal", "Changes the weights of the appraisal", || {
+        web::put().to(set_formula)
+    })
+    .named("setAppraisalFormula")
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .takes(|schemas| schemas.subschema_for::<AppraisalFormula>())
+    .gives(ID),
+    get("/api/v1/reports/trends", "Topics, places and words that are rising", || {
+        web::get().to(rising)
+    })
+    .named("getTrends")
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<TrendsQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Trends>())),
 ];
 
 /// A report with its period.
@@ -172,38 +192,76 @@ async fn asker(api: &Api, who: &Claims, zone: Option<&str>) -> Result<Asker, Err
     Ok(Asker { scope, staff, zone: read_zone(zone)?, now: api.backend.now().0.cast_signed() })
 }
 
-async fn command(api: &Api, who: &Claims, edit: EditQuery, command: ReportCommand) -> Result<HttpResponse, ErrorBody> {
+async fn command(
+    api: &Api,
+    who: &Claims,
+    edit: EditQuery,
+    command: ReportCommand,
+) -> Result<HttpResponse, ErrorBody> {
     require_version_5(api).await?;
-    Ok(HttpResponse::Ok().json(SavedReportId { id: done::<Reports>(api, Some(who), edit.command, &command).await? }))
+    Ok(HttpResponse::Ok()
+        .json(SavedReportId { id: done::<Reports>(api, Some(who), edit.command, &command).await? }))
 }
 
 fn mailboxes(api: &Api) -> Vec<String> {
     let in_force = api.backend.running().map(|node| node.in_force());
     let channels = in_force.iter().flat_map(|of| &of.config.channel);
-    channels.filter(|channel| channel.kind() == ChannelKind::Mail).map(|channel| channel.id.to_string()).collect()
+    channels
+        .filter(|channel| channel.kind() == ChannelKind::Mail)
+        .map(|channel| channel.id.to_string())
+        .collect()
 }
 
-async fn run(api: web::Data<Api>, Person(who): Person, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+async fn run(
+    api: web::Data<Api>,
+    Person(who): Person,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     let ReportRequest { report, from, to, zone } = json(&who, payload, BODY).await?;
     let (asker, records) = (asker(&api, &who, zone.as_deref()).await?, reader(&api, true).await?);
-    Ok(HttpResponse::Ok().json(records.ask_within(REPORT_TIMEOUT, move |db| asker.run(db, &report, (from, to))).await??))
+    Ok(HttpResponse::Ok().json(
+        records.ask_within(REPORT_TIMEOUT, move |db| asker.run(db, &report, (from, to))).await??,
+    ))
 }
 
-async fn contacts(api: web::Data<Api>, Person(who): Person, query: web::Query<ReportContactsQuery>, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+async fn contacts(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<ReportContactsQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     let ReportRequest { report, from, to, .. } = json(&who, payload, BODY).await?;
     report.check().and_then(|()| check_period((from, to)))?;
-    let cursor = |text: &String| text.split_once('.').and_then(|(at, key)| Some((at.parse().ok()?, key.to_owned())));
-    let before = query.after.as_ref().map(|text| cursor(text).ok_or_else(errors::report_cursor_invalid)).transpose()?;
-    let (asker, limit, records) = (asker(&api, &who, None).await?, rows(query.limit), reader(&api, true).await?);
-    let found = records.ask_within(REPORT_TIMEOUT, move |db| asker.contacts(db, (&report, report.measures[0]), ((from, to), before), limit + 1));
-    Ok(HttpResponse::Ok().json(Page::of(found.await?.into_iter(), limit, |of| format!("{}.{}.{}", of.at, of.source, of.id))))
+    let cursor = |text: &String| {
+        text.split_once('.').and_then(|(at, key)| Some((at.parse().ok()?, key.to_owned())))
+    };
+    let before = query
+        .after
+        .as_ref()
+        .map(|text| cursor(text).ok_or_else(errors::report_cursor_invalid))
+        .transpose()?;
+    let (asker, limit, records) =
+        (asker(&api, &who, None).await?, rows(query.limit), reader(&api, true).await?);
+    let found = records.ask_within(REPORT_TIMEOUT, move |db| {
+        asker.contacts(db, (&report, report.measures[0]), ((from, to), before), limit + 1)
+    });
+    Ok(HttpResponse::Ok().json(Page::of(found.await?.into_iter(), limit, |of| {
+        format!("{}.{}.{}", of.at, of.source, of.id)
+    })))
 }
 
-async fn choices(api: web::Data<Api>, Person(who): Person, query: web::Query<ReportChoicesQuery>) -> Result<HttpResponse, ErrorBody> {
+async fn choices(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<ReportChoicesQuery>,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
-    let (staff, in_force) = (Staff::within(&api, &Scope::default()).await?, api.backend.running().map(|node| node.in_force()));
+    let (staff, in_force) = (
+        Staff::within(&api, &Scope::default()).await?,
+        api.backend.running().map(|node| node.in_force()),
+    );
     let is_chinese = query.language.as_deref() == Some("zh");
     let names = reader(&api, false).await?.ask(move |db| {
         let mut names = Names::read(db, &staff, in_force.as_deref(), is_chinese)?.by_dimension;
@@ -217,65 +275,129 @@ async fn choices(api: web::Data<Api>, Person(who): Person, query: web::Query<Rep
 async fn list(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     let records = reader(&api, true).await?;
-    Ok(HttpResponse::Ok().json(records.ask(move |db| saved::seen_by(db, &who.agent, who.role == Role::Administrator)).await?))
+    Ok(HttpResponse::Ok().json(
+        records
+            .ask(move |db| saved::seen_by(db, &who.agent, who.role == Role::Administrator))
+            .await?,
+    ))
 }
 
-async fn save(api: &Api, who: &Claims, id: Option<i64>, edit: EditQuery, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+async fn save(
+    api: &Api,
+    who: &Claims,
+    id: Option<i64>,
+    edit: EditQuery,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
     require(who, Role::Supervisor)?;
     let report: Box<SavedReport> = json(who, payload, BODY).await?;
     report.check()?;
     if let Some(channel) = report.schedule.as_ref().map(|schedule| &schedule.channel) {
-        ensure(mailboxes(api).contains(channel), || errors::report_mailbox_unknown(format_args!("{channel:.64}")))?;
+        ensure(mailboxes(api).contains(channel), || {
+            errors::report_mailbox_unknown(format_args!("{channel:.64}"))
+        })?;
     }
-    let next = report.schedule.as_ref().map(|schedule| schedule.next(api.backend.now().0.cast_signed())).transpose()?;
+    let next = report
+        .schedule
+        .as_ref()
+        .map(|schedule| schedule.next(api.backend.now().0.cast_signed()))
+        .transpose()?;
     command(api, who, edit, ReportCommand::Save { id, report, next }).await
 }
 
-async fn create(api: web::Data<Api>, Person(who): Person, edit: web::Query<EditQuery>, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+async fn create(
+    api: web::Data<Api>,
+    Person(who): Person,
+    edit: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
     save(&api, &who, None, edit.0, payload).await
 }
 
-async fn change(api: web::Data<Api>, Person(who): Person, id: web::Path<i64>, edit: web::Query<EditQuery>, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+async fn change(
+    api: web::Data<Api>,
+    Person(who): Person,
+    id: web::Path<i64>,
+    edit: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
     save(&api, &who, Some(*id), edit.0, payload).await
 }
 
-async fn remove(api: web::Data<Api>, Person(who): Person, id: web::Path<i64>, edit: web::Query<EditQuery>) -> Result<HttpResponse, ErrorBody> {
+async fn remove(
+    api: web::Data<Api>,
+    Person(who): Person,
+    id: web::Path<i64>,
+    edit: web::Query<EditQuery>,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     command(&api, &who, edit.0, ReportCommand::Delete(*id)).await
 }
 
-async fn mail(api: web::Data<Api>, Person(who): Person, id: web::Path<i64>, edit: web::Query<EditQuery>) -> Result<HttpResponse, ErrorBody> {
+async fn mail(
+    api: web::Data<Api>,
+    Person(who): Person,
+    id: web::Path<i64>,
+    edit: web::Query<EditQuery>,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     let report = *id;
-    let found = reader(&api, true).await?.ask(move |db| saved::those(db, "id = ?1", [report])).await?.pop();
-    let found = found.filter(|of| of.owner == who.agent || who.role == Role::Administrator).ok_or_else(|| errors::report_not_found(report))?;
+    let found =
+        reader(&api, true).await?.ask(move |db| saved::those(db, "id = ?1", [report])).await?.pop();
+    let found = found
+        .filter(|of| of.owner == who.agent || who.role == Role::Administrator)
+        .ok_or_else(|| errors::report_not_found(report))?;
     let node = api.backend.running().ok_or(Unavailable::Store)?;
     let text = Ok(mailing::text(&node, found, api.backend.now().0.cast_signed()).await?);
     command(&api, &who, edit.0, ReportCommand::Mail(Mailing { report, turn: None, text })).await
 }
 
-async fn appraise(api: web::Data<Api>, Person(who): Person, query: web::Query<AppraisalQuery>) -> Result<HttpResponse, ErrorBody> {
+async fn appraise(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<AppraisalQuery>,
+) -> Result<HttpResponse, ErrorBody> {
     let asker = asker(&api, &who, None).await?;
     let (now, to) = (asker.now, query.to.unwrap_or(asker.now));
     let period = (query.from.unwrap_or(to.saturating_sub(30 * DAY_MS).max(0)), to);
-    let present = read(&*api.backend, Freshness::Local, move |center| Present::of(center, now)).await?;
+    let present =
+        read(&*api.backend, Freshness::Local, move |center| Present::of(center, now)).await?;
     let records = reader(&api, true).await?;
-    let mut found = records.ask_within(REPORT_TIMEOUT, move |db| appraisal::of(db, &asker, period, &present)).await??;
+    let mut found = records
+        .ask_within(REPORT_TIMEOUT, move |db| appraisal::of(db, &asker, period, &present))
+        .await??;
     if who.role < Role::Supervisor {
         found.teams.clear();
     }
     Ok(HttpResponse::Ok().json(found))
 }
 
-async fn set_formula(api: web::Data<Api>, Person(who): Person, edit: web::Query<EditQuery>, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+async fn set_formula(
+    api: web::Data<Api>,
+    Person(who): Person,
+    edit: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     command(&api, &who, edit.0, ReportCommand::SetFormula(json(&who, payload, BODY).await?)).await
 }
 
-async fn rising(api: web::Data<Api>, Person(who): Person, query: web::Query<TrendsQuery>) -> Result<HttpResponse, ErrorBody> {
+async fn rising(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<TrendsQuery>,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
-    let (hours, scope, now) = (query.hours.unwrap_or(24), Scope::of(&api, &who).await?, api.backend.now().0.cast_signed());
-    ensure((1..=TREND_HOURS_MAX).contains(&hours), || errors::trend_hours_invalid(TREND_HOURS_MAX))?;
+    let (hours, scope, now) = (
+        query.hours.unwrap_or(24),
+        Scope::of(&api, &who).await?,
+        api.backend.now().0.cast_signed(),
+    );
+    ensure((1..=TREND_HOURS_MAX).contains(&hours), || {
+        errors::trend_hours_invalid(TREND_HOURS_MAX)
+    })?;
     let records = reader(&api, true).await?;
-    Ok(HttpResponse::Ok().json(records.ask_within(REPORT_TIMEOUT, move |db| trends::of(db, &scope, hours, now)).await?))
+    Ok(HttpResponse::Ok().json(
+        records.ask_within(REPORT_TIMEOUT, move |db| trends::of(db, &scope, hours, now)).await?,
+    ))
 }

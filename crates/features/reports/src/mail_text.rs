@@ -52,22 +52,46 @@ pub(crate) struct Names {
 }
 
 impl Names {
-    pub(crate) fn read(db: &Connection, staff: &Staff, in_force: Option<&InForce>, is_chinese: bool) -> rusqlite::Result<Self> {
-        let mut by_dimension = BTreeMap::from([("team", staff.teams.clone()), ("queue", staff.queues.clone())]);
-        let mut add = |dimension, key: String, name: String| drop(by_dimension.entry(dimension).or_default().insert(key, name));
-        FIXED.into_iter().for_each(|(dimension, key, en, zh)| add(dimension, key.to_owned(), if is_chinese { zh } else { en }.to_owned()));
+    pub(crate) fn read(
+        db: &Connection,
+        staff: &Staff,
+        in_force: Option<&InForce>,
+        is_chinese: bool,
+    ) -> rusqlite::Result<Self> {
+        let mut by_dimension =
+            BTreeMap::from([("team", staff.teams.clone()), ("queue", staff.queues.clone())]);
+        let mut add = |dimension, key: String, name: String| {
+            drop(by_dimension.entry(dimension).or_default().insert(key, name))
+        };
+        FIXED.into_iter().for_each(|(dimension, key, en, zh)| {
+            add(dimension, key.to_owned(), if is_chinese { zh } else { en }.to_owned())
+        });
         staff.people.iter().for_each(|person| add("agent", person.id.clone(), person.name.clone()));
-        let campaigns = all(db, "SELECT 'campaign:' || number, settings ->> 'name' FROM campaign", [], |row| row.try_into())?;
+        let campaigns = all(
+            db,
+            "SELECT 'campaign:' || number, settings ->> 'name' FROM campaign",
+            [],
+            |row| row.try_into(),
+        )?;
         campaigns.into_iter().for_each(|(key, name)| add("channel", key, name));
         let pick = |id: &dyn ToString, en: &Option<String>, zh: &Option<String>| {
             zh.clone().filter(|_| is_chinese).or(en.clone()).unwrap_or_else(|| id.to_string())
         };
         if let Some(InForce { config, directory, .. }) = in_force {
-            config.channel.iter().for_each(|of| add("channel", format!("conversation:{}", of.id), pick(&of.id, &of.name, &None)));
-            config.order_type.iter().for_each(|of| add("channel", format!("order:{}", of.id), pick(&of.id, &of.name, &of.name_zh)));
-            config.unit.iter().for_each(|of| add("unit", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh)));
+            config.channel.iter().for_each(|of| {
+                add("channel", format!("conversation:{}", of.id), pick(&of.id, &of.name, &None))
+            });
+            config.order_type.iter().for_each(|of| {
+                add("channel", format!("order:{}", of.id), pick(&of.id, &of.name, &of.name_zh))
+            });
+            config
+                .unit
+                .iter()
+                .for_each(|of| add("unit", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh)));
             let fields = config.order_type.iter().flat_map(|of| &of.field);
-            fields.for_each(|of| add("field", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh)));
+            fields.for_each(|of| {
+                add("field", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh))
+            });
             let results = directory.queues.values().flat_map(|queue| &queue.dispositions);
             results.for_each(|(code, name)| add("result", code.to_string(), name.to_string()));
         }
@@ -80,7 +104,11 @@ impl Names {
 
     fn of<'a>(&'a self, dimension: &str, key: &'a str) -> &'a str {
         let known = self.by_dimension.get(dimension).and_then(|names| names.get(key));
-        if key.is_empty() { self.pick(("(none)", "（无）")) } else { known.map_or(key, String::as_str) }
+        if key.is_empty() {
+            self.pick(("(none)", "（无）"))
+        } else {
+            known.map_or(key, String::as_str)
+        }
     }
 }
 
@@ -107,41 +135,85 @@ fn written(measure: Measure, value: Option<f64>) -> String {
     let Some(value) = value else { return "–".to_owned() };
     let seconds = value.round() as i64;
     match measure {
-        Measure::Contacts | Measure::Handled | Measure::Lost | Measure::Rated | Measure::Reviewed | Measure::Flagged => format!("{value}"),
-        Measure::HandledShare | Measure::LostShare | Measure::InTime => format!("{:.1} %", 100.0 * value),
-        Measure::Wait | Measure::TalkTotal | Measure::Talk => format!("{}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60),
+        Measure::Contacts
+        | Measure::Handled
+        | Measure::Lost
+        | Measure::Rated
+        | Measure::Reviewed
+        | Measure::Flagged => format!("{value}"),
+        Measure::HandledShare | Measure::LostShare | Measure::InTime => {
+            format!("{:.1} %", 100.0 * value)
+        }
+        Measure::Wait | Measure::TalkTotal | Measure::Talk => {
+            format!("{}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60)
+        }
         Measure::Satisfaction | Measure::Quality => format!("{value:.1}"),
     }
 }
 
-pub(crate) fn of(saved: &SavedReport, result: &ReportResult, names: &Names, zone: &TimeZone) -> String {
+pub(crate) fn of(
+    saved: &SavedReport,
+    result: &ReportResult,
+    names: &Names,
+    zone: &TimeZone,
+) -> String {
     let report = &saved.report;
-    let time = |ms: i64, form: &str| local(ms, zone).map(|at| at.strftime(form).to_string()).unwrap_or_default();
+    let time = |ms: i64, form: &str| {
+        local(ms, zone).map(|at| at.strftime(form).to_string()).unwrap_or_default()
+    };
     let days = |(from, to): (i64, i64)| match [from, to - 1].map(|ms| time(ms, "%Y-%m-%d")) {
         [first, last] if first >= last => first,
         [first, last] => format!("{first} – {last}"),
     };
     let block = |heading: &str, row: &ReportRow| {
         let lines = report.measures.iter().enumerate().map(|(at, measure)| {
-            let before = row.before.as_ref().map(|before| format!(" ({})", written(*measure, before[at])));
-            format!("  {}: {}{}\n", names.pick(title(*measure)), written(*measure, row.values[at]), before.unwrap_or_default())
+            let before =
+                row.before.as_ref().map(|before| format!(" ({})", written(*measure, before[at])));
+            format!(
+                "  {}: {}{}\n",
+                names.pick(title(*measure)),
+                written(*measure, row.values[at]),
+                before.unwrap_or_default()
+            )
         });
         format!("\n{heading}\n{}", String::from_iter(lines))
     };
     let mut text = format!("{}, {}\n", saved.name, days((result.total.from, result.total.to)));
-    text.extend(result.compared.map(|period| format!("{} {}\n", names.pick(("In brackets:", "括号内为：")), days(period))));
+    text.extend(result.compared.map(|period| {
+        format!("{} {}\n", names.pick(("In brackets:", "括号内为：")), days(period))
+    }));
     if result.is_incomplete {
-        text += names.pick(("Older contacts are still being counted.\n", "较早的记录仍在统计中。\n"));
+        text +=
+            names.pick(("Older contacts are still being counted.\n", "较早的记录仍在统计中。\n"));
     }
     text += &block(names.pick(("Total", "合计")), &result.total);
     let mut length = text.chars().count();
-    for (at, row) in result.rows.iter().enumerate().filter(|_| report.grain.is_some() || !report.dimensions.is_empty()) {
-        let when = report.grain.map(|grain| if grain == Grain::Hour { time(row.from, "%Y-%m-%d %H:%M") } else { days((row.from, row.to)) });
-        let keys = report.dimensions.iter().zip(&row.keys).map(|(dimension, key)| names.of(dimension, key));
-        let block = block(&Vec::from_iter(when.as_deref().into_iter().chain(keys)).join(" / "), row);
+    for (at, row) in result
+        .rows
+        .iter()
+        .enumerate()
+        .filter(|_| report.grain.is_some() || !report.dimensions.is_empty())
+    {
+        let when = report.grain.map(|grain| {
+            if grain == Grain::Hour {
+                time(row.from, "%Y-%m-%d %H:%M")
+            } else {
+                days((row.from, row.to))
+            }
+        });
+        let keys = report
+            .dimensions
+            .iter()
+            .zip(&row.keys)
+            .map(|(dimension, key)| names.of(dimension, key));
+        let block =
+            block(&Vec::from_iter(when.as_deref().into_iter().chain(keys)).join(" / "), row);
         length += block.chars().count();
         if length > CHARACTERS_MAX {
-            let rest = names.pick(("more rows do not fit into a mail. Open the report in Tandem.", "行未列出，请在 Tandem 中查看完整报表。"));
+            let rest = names.pick((
+                "more rows do not fit into a mail. Open the report in Tandem.",
+                "行未列出，请在 Tandem 中查看完整报表。",
+            ));
             return format!("{text}\n{} {rest}\n", result.rows.len() - at);
         }
         text += &block;

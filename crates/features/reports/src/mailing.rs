@@ -21,12 +21,21 @@ use crate::{Reports, errors};
 pub(crate) const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(crate) async fn run(node: Weak<Node>) {
-    let next = |db: &Connection| db.prepare_cached("SELECT min(next_ms) FROM saved_report")?.query_row([], |row| row.get(0));
+    let next = |db: &Connection| {
+        db.prepare_cached("SELECT min(next_ms) FROM saved_report")?.query_row([], |row| row.get(0))
+    };
     when_due(node, next, |node: Arc<Node>| async move {
         let now = unix_ms().cast_signed();
-        let Some(report) = node.ask(move |db| saved::those(db, "next_ms <= ?1", [now])).await?.pop() else { return Ok(false) };
+        let Some(report) =
+            node.ask(move |db| saved::those(db, "next_ms <= ?1", [now])).await?.pop()
+        else {
+            return Ok(false);
+        };
         let due = report.next.unwrap_or(now);
-        let turn = Some((due, report.saved.schedule.as_ref().and_then(|schedule| schedule.next(now).ok())));
+        let turn = Some((
+            due,
+            report.saved.schedule.as_ref().and_then(|schedule| schedule.next(now).ok()),
+        ));
         let mailing = Mailing { report: report.id, turn, text: text(&node, report, due).await };
         node.execute::<Reports>(&ReportCommand::Mail(mailing)).await.map(|_| true)
     })
@@ -35,21 +44,31 @@ pub(crate) async fn run(node: Weak<Node>) {
 
 impl ReportSchedule {
     pub(crate) fn next(&self, now: i64) -> Result<i64, ErrorBody> {
-        self.frequency.next(self.hour, now, &read_zone(Some(&self.zone))?).ok_or_else(errors::report_period_invalid)
+        self.frequency
+            .next(self.hour, now, &read_zone(Some(&self.zone))?)
+            .ok_or_else(errors::report_period_invalid)
     }
 }
 
 /// The mail of a report for the period that it has at this time.
-pub(crate) async fn text(node: &Node, StoredReport { owner, saved, .. }: StoredReport, at: i64) -> Result<String, ErrorBody> {
+pub(crate) async fn text(
+    node: &Node,
+    StoredReport { owner, saved, .. }: StoredReport,
+    at: i64,
+) -> Result<String, ErrorBody> {
     let schedule = saved.schedule.clone().ok_or_else(errors::report_not_scheduled)?;
-    let scope = supervisors(node, Reports::NAME).remove(&owner).ok_or_else(|| errors::report_owner_gone(owner))?;
+    let scope = supervisors(node, Reports::NAME)
+        .remove(&owner)
+        .ok_or_else(|| errors::report_owner_gone(owner))?;
     let (in_force, zone) = (node.in_force(), read_zone(Some(&schedule.zone))?);
     let period = saved.period.at(at, &zone).ok_or_else(errors::report_period_invalid)?;
     let staff = Staff::of(&in_force.directory, Some(&in_force.config), &Scope::default());
     let asker = Asker { scope, staff, zone, now: unix_ms().cast_signed() };
     let written = node.records.ask_within(REPORT_TIMEOUT, move |db| {
         let names = Names::read(db, &asker.staff, Some(&in_force), schedule.is_chinese)?;
-        Ok(asker.run(db, &saved.report, period)?.map(|result| mail_text::of(&saved, &result, &names, &asker.zone)))
+        Ok(asker
+            .run(db, &saved.report, period)?
+            .map(|result| mail_text::of(&saved, &result, &names, &asker.zone)))
     });
     written.await?
 }

@@ -4,7 +4,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A figure of a report. Shares go from 0 to 1, and times are seconds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(rename = "ReportMeasure")]
 pub enum Measure {
@@ -70,7 +72,8 @@ pub(crate) struct Columns<'a> {
 impl<'a> Columns<'a> {
     pub(crate) fn of(measures: &'a [Measure]) -> Self {
         let formulas = measures.iter().map(|measure| measure.formula());
-        let mut names: Vec<_> = formulas.flat_map(|(column, divisor, _)| divisor.into_iter().chain([column])).collect();
+        let mut names: Vec<_> =
+            formulas.flat_map(|(column, divisor, _)| divisor.into_iter().chain([column])).collect();
         names.sort_unstable();
         names.dedup();
         Self { measures, names }
@@ -78,10 +81,18 @@ impl<'a> Columns<'a> {
 
     /// The measures from the sums of the columns. A quotient of nothing is none.
     pub(crate) fn values(&self, sums: &[i64]) -> Vec<Option<f64>> {
-        let sum = |name| self.names.iter().zip(sums).find(|(known, _)| **known == name).map_or(0.0, |(_, sum)| *sum as f64);
+        let sum = |name| {
+            self.names
+                .iter()
+                .zip(sums)
+                .find(|(known, _)| **known == name)
+                .map_or(0.0, |(_, sum)| *sum as f64)
+        };
         let value = |measure: &Measure| {
             let (column, divisor, scale) = measure.formula();
-            Some(divisor.map_or(1.0, sum)).filter(|divisor| *divisor > 0.0).map(|divisor| sum(column) / divisor / scale)
+            Some(divisor.map_or(1.0, sum))
+                .filter(|divisor| *divisor > 0.0)
+                .map(|divisor| sum(column) / divisor / scale)
         };
         self.measures.iter().map(value).collect()
     }

@@ -76,34 +76,72 @@ impl Asker {
     ///
     /// # Errors
     /// The rows cannot be read.
-    pub fn run(&self, db: &Connection, report: &ReportDefinition, period: (i64, i64)) -> rusqlite::Result<Result<ReportResult, ErrorBody>> {
+    pub fn run(
+        &self,
+        db: &Connection,
+        report: &ReportDefinition,
+        period: (i64, i64),
+    ) -> rusqlite::Result<Result<ReportResult, ErrorBody>> {
         if let Err(error) = report.check().and_then(|()| check_period(period)) {
             return Ok(Err(error));
         }
         let _snapshot = tandem_store::snapshot(db)?;
         let compared = report.compare.and_then(|how| how.of(period, self.now, &self.zone));
-        let Some(parts) = self.parts(report, period) else { return Ok(Err(errors::report_grain_too_fine(PARTS_MAX))) };
+        let Some(parts) = self.parts(report, period) else {
+            return Ok(Err(errors::report_grain_too_fine(PARTS_MAX)));
+        };
         let mut found = Vec::new();
-        for parts in [Some(parts.clone()), compared.map(|period| self.parts(report, period).unwrap_or_default())].into_iter().flatten() {
-            let Some(groups) = self.groups(db, report, &parts)? else { return Ok(Err(errors::report_too_many_rows(ROWS_MAX))) };
+        for parts in [
+            Some(parts.clone()),
+            compared.map(|period| self.parts(report, period).unwrap_or_default()),
+        ]
+        .into_iter()
+        .flatten()
+        {
+            let Some(groups) = self.groups(db, report, &parts)? else {
+                return Ok(Err(errors::report_too_many_rows(ROWS_MAX)));
+            };
             let total = match report.dimensions.iter().any(|name| name == "label") {
-                true => total(&self.groups(db, &ReportDefinition { dimensions: Vec::new(), ..report.clone() }, &parts)?.unwrap_or_default()),
+                true => total(
+                    &self
+                        .groups(
+                            db,
+                            &ReportDefinition { dimensions: Vec::new(), ..report.clone() },
+                            &parts,
+                        )?
+                        .unwrap_or_default(),
+                ),
                 false => total(&groups),
             };
             found.push((groups, total));
         }
         let columns = Columns::of(&report.measures);
         // What only the earlier period had is shown too, with nothing now.
-        let keys = std::collections::BTreeSet::from_iter(found.iter().flat_map(|(groups, _)| groups.keys()));
+        let keys = std::collections::BTreeSet::from_iter(
+            found.iter().flat_map(|(groups, _)| groups.keys()),
+        );
         let rows = keys.into_iter().filter_map(|key| {
             let (from, to) = *parts.get(key.0)?;
-            let mut values = found.iter().map(|(groups, _)| columns.values(groups.get(key).map_or(&[], Vec::as_slice)));
-            Some(ReportRow { from, to, keys: key.1.clone(), values: values.next()?, before: values.next() })
+            let mut values = found
+                .iter()
+                .map(|(groups, _)| columns.values(groups.get(key).map_or(&[], Vec::as_slice)));
+            Some(ReportRow {
+                from,
+                to,
+                keys: key.1.clone(),
+                values: values.next()?,
+                before: values.next(),
+            })
         });
         let mut totals = found.iter().map(|(_, total)| columns.values(total));
         let (values, before) = (totals.next().unwrap_or_default(), totals.next());
         let total = ReportRow { from: period.0, to: period.1, keys: Vec::new(), values, before };
-        Ok(Ok(ReportResult { rows: rows.collect(), total, compared, is_incomplete: !counting::is_done(db)? }))
+        Ok(Ok(ReportResult {
+            rows: rows.collect(),
+            total,
+            compared,
+            is_incomplete: !counting::is_done(db)?,
+        }))
     }
 
     fn parts(&self, report: &ReportDefinition, (from, to): (i64, i64)) -> Option<Vec<(i64, i64)>> {
@@ -114,18 +152,44 @@ impl Asker {
     }
 
     /// None if there are too many.
-    fn groups(&self, db: &Connection, report: &ReportDefinition, parts: &[(i64, i64)]) -> rusqlite::Result<Option<Groups>> {
-        let (sql, columns, span) = (Sql::of(report, &self.staff, &self.scope), Columns::of(&report.measures), report.span_ms(&self.scope));
-        let selected = Vec::from_iter(sql.keys.iter().map(String::as_str).chain(columns.names.iter().copied())).join(", ");
-        let single = format!("SELECT {selected} FROM {} WHERE {}", sql.from("contact"), sql.condition);
-        let summed = format!("SELECT {selected} FROM contact_sum AS its WHERE span_ms = {} AND {}", span.unwrap_or_default(), sql.condition);
-        let teams: HashMap<&str, &str> = self.staff.people.iter().filter_map(|of| Some((of.id.as_str(), of.team.as_deref()?))).collect();
+    fn groups(
+        &self,
+        db: &Connection,
+        report: &ReportDefinition,
+        parts: &[(i64, i64)],
+    ) -> rusqlite::Result<Option<Groups>> {
+        let (sql, columns, span) = (
+            Sql::of(report, &self.staff, &self.scope),
+            Columns::of(&report.measures),
+            report.span_ms(&self.scope),
+        );
+        let selected = Vec::from_iter(
+            sql.keys.iter().map(String::as_str).chain(columns.names.iter().copied()),
+        )
+        .join(", ");
+        let single =
+            format!("SELECT {selected} FROM {} WHERE {}", sql.from("contact"), sql.condition);
+        let summed = format!(
+            "SELECT {selected} FROM contact_sum AS its WHERE span_ms = {} AND {}",
+            span.unwrap_or_default(),
+            sql.condition
+        );
+        let teams: HashMap<&str, &str> = self
+            .staff
+            .people
+            .iter()
+            .filter_map(|of| Some((of.id.as_str(), of.team.as_deref()?)))
+            .collect();
         let (mut groups, mut key) = (Groups::new(), Vec::new());
         for (number, (from, to)) in parts.iter().copied().enumerate() {
-            let whole = span.map(|span| ((from + span - 1) / span * span, to / span * span)).filter(|(first, end)| first < end);
+            let whole = span
+                .map(|span| ((from + span - 1) / span * span, to / span * span))
+                .filter(|(first, end)| first < end);
             let (first, end) = whole.unwrap_or((to, to));
             let mut part: HashMap<Vec<u8>, Vec<i64>> = HashMap::new();
-            for (text, period) in [(&single, (from, first)), (&summed, (first, end)), (&single, (end, to))] {
+            for (text, period) in
+                [(&single, (from, first)), (&summed, (first, end)), (&single, (end, to))]
+            {
                 if period.0 >= period.1 {
                     continue;
                 }
@@ -135,21 +199,35 @@ impl Asker {
                     key.clear();
                     for (at, dimension) in report.dimensions.iter().enumerate() {
                         let value = row.get_ref(at)?.as_str()?;
-                        let value = if dimension == "team" { teams.get(value).copied().unwrap_or_default() } else { value };
+                        let value = if dimension == "team" {
+                            teams.get(value).copied().unwrap_or_default()
+                        } else {
+                            value
+                        };
                         // No text has this byte.
                         key.extend(value.bytes().chain([0xff]));
                     }
                     let add = |sums: &mut Vec<i64>| {
-                        sums.iter_mut().zip(sql.keys.len()..).try_for_each(|(sum, at)| row.get(at).map(|value: i64| *sum += value))
+                        sums.iter_mut()
+                            .zip(sql.keys.len()..)
+                            .try_for_each(|(sum, at)| row.get(at).map(|value: i64| *sum += value))
                     };
+                    let is_full = groups.len() + part.len() == ROWS_MAX;
                     match part.get_mut(&key) {
                         Some(sums) => add(sums)?,
-                        None if groups.len() + part.len() == ROWS_MAX => return Ok(None),
-                        None => add(part.entry(key.clone()).or_insert(vec![0; columns.names.len()]))?,
+                        None if is_full => return Ok(None),
+                        None => {
+                            add(part.entry(key.clone()).or_insert(vec![0; columns.names.len()]))?
+                        }
                     }
                 }
             }
-            let texts = |key: &[u8]| key.split(|byte| *byte == 0xff).take(sql.keys.len()).map(|text| String::from_utf8_lossy(text).into_owned()).collect();
+            let texts = |key: &[u8]| {
+                key.split(|byte| *byte == 0xff)
+                    .take(sql.keys.len())
+                    .map(|text| String::from_utf8_lossy(text).into_owned())
+                    .collect()
+            };
             groups.extend(part.into_iter().map(|(key, sums)| ((number, texts(&key)), sums)));
         }
         Ok(Some(groups))
@@ -178,7 +256,9 @@ impl Asker {
             sql.values.len()
         );
         all(db, &text, sql.during((period.0, period.1.min(at.saturating_add(1)))), |row| {
-            let sums = (8..8 + columns.names.len()).map(|at| row.get(at)).collect::<Result<Vec<i64>, _>>()?;
+            let sums = (8..8 + columns.names.len())
+                .map(|at| row.get(at))
+                .collect::<Result<Vec<i64>, _>>()?;
             Ok(ReportContact {
                 at: row.get(0)?,
                 source: row.get(1)?,

@@ -75,7 +75,11 @@ pub(crate) struct StoredReport {
 }
 
 /// The reports that meet a condition.
-pub(crate) fn those(db: &Connection, condition: &str, values: impl rusqlite::Params) -> rusqlite::Result<Vec<StoredReport>> {
+pub(crate) fn those(
+    db: &Connection,
+    condition: &str,
+    values: impl rusqlite::Params,
+) -> rusqlite::Result<Vec<StoredReport>> {
     let text = format!(
         "SELECT id, owner, body, next_ms, mailed_ms, problem,
                 (SELECT json_array(value ->> 0, detail) FROM json_each(letters) JOIN outbox ON number = value ->> 1
@@ -83,31 +87,58 @@ pub(crate) fn those(db: &Connection, condition: &str, values: impl rusqlite::Par
          FROM saved_report WHERE {condition} ORDER BY id"
     );
     all(db, &text, values, |row| {
-        let failed = row.get::<_, Option<String>>(6)?.and_then(|text| serde_json::from_str::<(String, String)>(&text).ok());
-        let problem = of_json::<Option<ErrorBody>>(row, 5)?.or(failed.map(|(to, why)| errors::report_not_mailed(to, why)));
-        Ok(StoredReport { id: row.get(0)?, owner: row.get(1)?, saved: of_json(row, 2)?, next: row.get(3)?, mailed: row.get(4)?, problem })
+        let failed = row
+            .get::<_, Option<String>>(6)?
+            .and_then(|text| serde_json::from_str::<(String, String)>(&text).ok());
+        let problem = of_json::<Option<ErrorBody>>(row, 5)?
+            .or(failed.map(|(to, why)| errors::report_not_mailed(to, why)));
+        Ok(StoredReport {
+            id: row.get(0)?,
+            owner: row.get(1)?,
+            saved: of_json(row, 2)?,
+            next: row.get(3)?,
+            mailed: row.get(4)?,
+            problem,
+        })
     })
 }
 
-pub(crate) fn seen_by(db: &Connection, person: &str, is_administrator: bool) -> rusqlite::Result<Vec<StoredReport>> {
-    those(db, "owner = ?1 OR body ->> 'is_shared' OR ?2 AND next_ms NOT NULL", (person, is_administrator))
+pub(crate) fn seen_by(
+    db: &Connection,
+    person: &str,
+    is_administrator: bool,
+) -> rusqlite::Result<Vec<StoredReport>> {
+    those(
+        db,
+        "owner = ?1 OR body ->> 'is_shared' OR ?2 AND next_ms NOT NULL",
+        (person, is_administrator),
+    )
 }
 
 /// The report, if the sender of the command may change it.
 fn own(tx: &Transaction<'_>, id: i64) -> Result<StoredReport, Failure> {
-    let may = |report: &StoredReport| tx.by.is_none_or(|(person, role)| person == report.owner || role == Role::Administrator);
-    Ok(those(tx.db, "id = ?1", [id])?.pop().filter(may).ok_or_else(|| errors::report_not_found(id))?)
+    let may = |report: &StoredReport| {
+        tx.by.is_none_or(|(person, role)| person == report.owner || role == Role::Administrator)
+    };
+    Ok(those(tx.db, "id = ?1", [id])?
+        .pop()
+        .filter(may)
+        .ok_or_else(|| errors::report_not_found(id))?)
 }
 
 impl SavedReport {
     pub(crate) fn check(&self) -> Result<(), ErrorBody> {
-        let fits = !self.name.trim().is_empty() && self.name.chars().count() <= NAME_CHARACTERS_MAX && !self.name.contains(char::is_control);
+        let fits = !self.name.trim().is_empty()
+            && self.name.chars().count() <= NAME_CHARACTERS_MAX
+            && !self.name.contains(char::is_control);
         ensure(fits, || errors::report_name_invalid(NAME_CHARACTERS_MAX))?;
         if let Some(ReportSchedule { hour, to, .. }) = &self.schedule {
             let fits = (0..24).contains(hour) && (1..=RECIPIENTS_MAX).contains(&to.len());
             ensure(fits, || errors::report_schedule_invalid(RECIPIENTS_MAX))?;
             for address in to {
-                ensure(tandem_conversations::is_mail_address(address), || errors::report_address_invalid(format_args!("{address:.80}")))?;
+                ensure(tandem_conversations::is_mail_address(address), || {
+                    errors::report_address_invalid(format_args!("{address:.80}"))
+                })?;
             }
         }
         self.report.check()
@@ -115,7 +146,12 @@ impl SavedReport {
 }
 
 /// It was checked before the log.
-pub(crate) fn save(tx: &Transaction<'_>, id: Option<i64>, report: &SavedReport, next: Option<i64>) -> Result<i64, Failure> {
+pub(crate) fn save(
+    tx: &Transaction<'_>,
+    id: Option<i64>,
+    report: &SavedReport,
+    next: Option<i64>,
+) -> Result<i64, Failure> {
     let id = match id {
         Some(id) => {
             own(tx, id)?;
@@ -123,9 +159,16 @@ pub(crate) fn save(tx: &Transaction<'_>, id: Option<i64>, report: &SavedReport, 
             id
         }
         None => {
-            let count: i64 = tx.db.query_row("SELECT count(*) FROM saved_report WHERE owner = ?1", [tx.person()], |row| row.get(0))?;
+            let count: i64 = tx.db.query_row(
+                "SELECT count(*) FROM saved_report WHERE owner = ?1",
+                [tx.person()],
+                |row| row.get(0),
+            )?;
             ensure(count < REPORTS_MAX, || errors::reports_too_many(REPORTS_MAX))?;
-            tx.run("INSERT INTO saved_report VALUES (NULL, ?1, ?2, ?3, NULL, '[]', 'null')", (tx.person(), json(report), next))?;
+            tx.run(
+                "INSERT INTO saved_report VALUES (NULL, ?1, ?2, ?3, NULL, '[]', 'null')",
+                (tx.person(), json(report), next),
+            )?;
             tx.db.last_insert_rowid()
         }
     };
@@ -150,7 +193,10 @@ pub struct Mailing {
 }
 
 /// A turn is mailed once, whichever nodes propose it. Agents cannot read the mails in the inbox.
-pub(crate) fn mail(tx: &Transaction<'_>, Mailing { report, turn, text }: Mailing) -> Result<(), Failure> {
+pub(crate) fn mail(
+    tx: &Transaction<'_>,
+    Mailing { report, turn, text }: Mailing,
+) -> Result<(), Failure> {
     let stored = own(tx, report)?;
     if turn.is_some_and(|(due, _)| Some(due) != stored.next) {
         return Ok(());
@@ -158,7 +204,11 @@ pub(crate) fn mail(tx: &Transaction<'_>, Mailing { report, turn, text }: Mailing
     let schedule = stored.saved.schedule.ok_or_else(errors::report_not_scheduled)?;
     let (mut letters, mut problem) = (Vec::new(), text.clone().err());
     for (to, text) in schedule.to.iter().zip(text.iter().cycle()) {
-        let notice = NewNotice { channel: schedule.channel.clone(), text: text.clone(), ..NewNotice::default() };
+        let notice = NewNotice {
+            channel: schedule.channel.clone(),
+            text: text.clone(),
+            ..NewNotice::default()
+        };
         let why = match notices::send(tx, (None, Some(to)), notice, true)? {
             NoticeOutcome::Queued(letter) => {
                 letters.push((to, letter));
@@ -171,7 +221,20 @@ pub(crate) fn mail(tx: &Transaction<'_>, Mailing { report, turn, text }: Mailing
         problem = Some(errors::report_not_mailed(to, why));
     }
     let text = "UPDATE saved_report SET next_ms = ?2, mailed_ms = ?3, letters = ?4, problem = ?5 WHERE id = ?1";
-    tx.run(text, params![report, turn.map_or(stored.next, |(_, next)| next), tx.at, json(&letters), json(&problem)])?;
+    tx.run(
+        text,
+        params![
+            report,
+            turn.map_or(stored.next, |(_, next)| next),
+            tx.at,
+            json(&letters),
+            json(&problem)
+        ],
+    )?;
     let asked = problem.iter().map(|_| stored.owner.clone()).collect();
-    Ok(tx.publish(report, if problem.is_some() { "not-mailed" } else { "mailed" }, &Audience { asked, ..Audience::default() })?)
+    Ok(tx.publish(
+        report,
+        if problem.is_some() { "not-mailed" } else { "mailed" },
+        &Audience { asked, ..Audience::default() },
+    )?)
 }

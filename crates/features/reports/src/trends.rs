@@ -39,7 +39,9 @@ const ALERTS_MAX: usize = 3;
 const WATCH_EVERY: Duration = Duration::from_secs(60);
 
 /// What a trend is of.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 pub enum TrendKind {
     /// The type of work orders, as the dimension `channel` names it.
@@ -93,12 +95,22 @@ struct Counts {
 }
 
 fn contacts(db: &Connection, scope: &Scope, period: (i64, i64)) -> rusqlite::Result<i64> {
-    db.query_row(&format!("SELECT count(*) FROM contact WHERE at_ms >= ?1 AND at_ms < ?2 AND {}", scope.sql()), period, |row| row.get(0))
+    db.query_row(
+        &format!(
+            "SELECT count(*) FROM contact WHERE at_ms >= ?1 AND at_ms < ?2 AND {}",
+            scope.sql()
+        ),
+        period,
+        |row| row.get(0),
+    )
 }
 
 impl Counts {
     fn read(db: &Connection, scope: &Scope, (from, to): (i64, i64)) -> rusqlite::Result<Self> {
-        let mut counts = Self { step: contacts(db, scope, (from, to))? / (SAMPLE_MAX + 1) + 1, ..Self::default() };
+        let mut counts = Self {
+            step: contacts(db, scope, (from, to))? / (SAMPLE_MAX + 1) + 1,
+            ..Self::default()
+        };
         let text = format!(
             "SELECT source, id, iif(source = 'order', channel, ''), result,
                     (SELECT json_group_array(substr(mark, 7)) FROM conversation_mark
@@ -116,16 +128,27 @@ impl Counts {
             scope.sql()
         );
         all(db, &text, (from, to, counts.step), |row| {
-            let text = row.get::<_, Option<String>>(6)?.filter(|text| !text.contains(ERASED)).unwrap_or_default();
-            let mut terms = BTreeSet::from([(TrendKind::OrderType, row.get(2)?), (TrendKind::Result, row.get(3)?), (TrendKind::Place, row.get(5)?)]);
-            terms.extend(of_json::<Vec<String>>(row, 4)?.into_iter().map(|label| (TrendKind::Label, label)));
+            let text = row
+                .get::<_, Option<String>>(6)?
+                .filter(|text| !text.contains(ERASED))
+                .unwrap_or_default();
+            let mut terms = BTreeSet::from([
+                (TrendKind::OrderType, row.get(2)?),
+                (TrendKind::Result, row.get(3)?),
+                (TrendKind::Place, row.get(5)?),
+            ]);
+            terms.extend(
+                of_json::<Vec<String>>(row, 4)?.into_iter().map(|label| (TrendKind::Label, label)),
+            );
             terms.extend(hot_words::of(&text).into_iter().map(|word| (TrendKind::Word, word)));
             terms.retain(|(_, term)| !term.is_empty());
             for kind in BTreeSet::from_iter(terms.iter().map(|(kind, _)| *kind)) {
                 *counts.totals.entry(kind).or_default() += 1;
             }
             let contact: (String, String) = (row.get(0)?, row.get(1)?);
-            terms.into_iter().for_each(|term| counts.terms.entry(term).or_default().push(contact.clone()));
+            terms
+                .into_iter()
+                .for_each(|term| counts.terms.entry(term).or_default().push(contact.clone()));
             Ok(())
         })?;
         Ok(counts)
@@ -133,7 +156,12 @@ impl Counts {
 }
 
 /// Compares the last `hours` with the week before them, or with four times as long if that is more.
-fn rising(db: &Connection, scope: &Scope, (hours, now): (i64, i64), (count_min, factor): (i64, f64)) -> rusqlite::Result<Trends> {
+fn rising(
+    db: &Connection,
+    scope: &Scope,
+    (hours, now): (i64, i64),
+    (count_min, factor): (i64, f64),
+) -> rusqlite::Result<Trends> {
     let _snapshot = tandem_store::snapshot(db)?;
     let from = now - hours * HOUR_MS;
     let earlier = (from - (4 * hours * HOUR_MS).max(7 * DAY_MS), from);
@@ -141,7 +169,8 @@ fn rising(db: &Connection, scope: &Scope, (hours, now): (i64, i64), (count_min, 
     if lacks_history || contacts(db, scope, (from, now + 1))? < count_min {
         return Ok(Trends { lacks_history, ..Trends::default() });
     }
-    let (latest, usual) = (Counts::read(db, scope, (from, now + 1))?, Counts::read(db, scope, earlier)?);
+    let (latest, usual) =
+        (Counts::read(db, scope, (from, now + 1))?, Counts::read(db, scope, earlier)?);
     let trends = latest.terms.iter().filter_map(|(key, having)| {
         let before = *usual.totals.get(&key.0).filter(|total| **total >= USUAL_MIN)?;
         // Half a contact more, so that a new term is not infinitely surprising.
@@ -149,14 +178,27 @@ fn rising(db: &Connection, scope: &Scope, (hours, now): (i64, i64), (count_min, 
         let (seen, expected) = (having.len() as i64, share * latest.totals[&key.0] as f64);
         let surprise = (seen as f64 - expected) / expected.max(1.0).sqrt();
         let examples = having.iter().take(5).cloned().collect();
-        let trend = Trend { kind: key.0, term: key.1.clone(), count: seen * latest.step, expected: expected * latest.step as f64, examples };
-        (seen >= count_min && seen as f64 >= factor * expected && surprise >= 2.0).then_some((surprise, trend))
+        let trend = Trend {
+            kind: key.0,
+            term: key.1.clone(),
+            count: seen * latest.step,
+            expected: expected * latest.step as f64,
+            examples,
+        };
+        (seen >= count_min && seen as f64 >= factor * expected && surprise >= 2.0)
+            .then_some((surprise, trend))
     });
     let mut trends: Vec<(f64, Trend)> = trends.collect();
     trends.sort_by(|one, other| other.0.total_cmp(&one.0));
     let mut listed: BTreeMap<TrendKind, usize> = BTreeMap::new();
-    trends.retain(|(_, trend)| *listed.entry(trend.kind).and_modify(|count| *count += 1).or_insert(1) <= LISTED_MAX);
-    Ok(Trends { rising: trends.into_iter().map(|(_, trend)| trend).collect(), is_sampled: latest.step > 1, ..Trends::default() })
+    trends.retain(|(_, trend)| {
+        *listed.entry(trend.kind).and_modify(|count| *count += 1).or_insert(1) <= LISTED_MAX
+    });
+    Ok(Trends {
+        rising: trends.into_iter().map(|(_, trend)| trend).collect(),
+        is_sampled: latest.step > 1,
+        ..Trends::default()
+    })
 }
 
 /// The trends of the last hours within a scope.
@@ -177,13 +219,19 @@ fn is_known(db: &Connection, trend: &Trend, now: i64) -> rusqlite::Result<bool> 
 /// What has surged in the last hour, and had no alert within a day. One event has many words, so only the first few count.
 pub(crate) fn surges(db: &Connection, now: i64) -> rusqlite::Result<Vec<Trend>> {
     let mut new = Vec::new();
-    for trend in rising(db, &Scope::default(), (1, now), SURGING)?.rising.into_iter().take(ALERTS_MAX) {
+    for trend in
+        rising(db, &Scope::default(), (1, now), SURGING)?.rising.into_iter().take(ALERTS_MAX)
+    {
         new.extend((!is_known(db, &trend, now)?).then_some(trend));
     }
     Ok(new)
 }
 
-pub(crate) fn alert(tx: &Transaction<'_>, trends: &[Trend], asked: BTreeSet<String>) -> rusqlite::Result<()> {
+pub(crate) fn alert(
+    tx: &Transaction<'_>,
+    trends: &[Trend],
+    asked: BTreeSet<String>,
+) -> rusqlite::Result<()> {
     tx.run("DELETE FROM trend_alert WHERE at_ms < ?1", [tx.at - 30 * DAY_MS])?;
     let mut first = None;
     for trend in trends {
@@ -192,7 +240,9 @@ pub(crate) fn alert(tx: &Transaction<'_>, trends: &[Trend], asked: BTreeSet<Stri
             first.get_or_insert(tx.db.last_insert_rowid());
         }
     }
-    first.map_or(Ok(()), |number| tx.publish(number, "surge", &Audience { asked, ..Audience::default() }))
+    first.map_or(Ok(()), |number| {
+        tx.publish(number, "surge", &Audience { asked, ..Audience::default() })
+    })
 }
 
 /// The job leader's loop.
@@ -207,7 +257,10 @@ pub(crate) async fn watch(node: Weak<Node>) {
             let trends = node.ask(|db| surges(db, unix_ms().cast_signed())).await?;
             if !trends.is_empty() {
                 let people = supervisors(&node, Reports::NAME).into_iter();
-                let asked = people.filter(|(_, scope)| scope.0.is_none()).map(|(person, _)| person).collect();
+                let asked = people
+                    .filter(|(_, scope)| scope.0.is_none())
+                    .map(|(person, _)| person)
+                    .collect();
                 node.execute::<Reports>(&ReportCommand::Alert { trends, asked }).await?;
             }
             anyhow::Ok(())

@@ -120,11 +120,16 @@ pub fn assign_course(tx: &Transaction<'_>, person: &str, course: i64) -> Result<
     let tx = tx.of_feature(<crate::Learning as tandem_store::Rules>::NAME);
     let title = one::<Course>(tx.db, course)?.it.title;
     let is_it = |plan: &Stored<LearningPlan>| {
-        plan.it.title == title && plan.it.courses == [course] && plan.it.exams.is_empty() && plan.it.roles.is_empty()
+        plan.it.title == title
+            && plan.it.courses == [course]
+            && plan.it.exams.is_empty()
+            && plan.it.roles.is_empty()
     };
     let (which, mut plan) = match every(tx.db)?.into_iter().find(is_it) {
         Some(Stored { number, version, it }) => ((Some(number), Some(version)), it),
-        None => ((None, None), LearningPlan { title, courses: vec![course], ..LearningPlan::default() }),
+        None => {
+            ((None, None), LearningPlan { title, courses: vec![course], ..LearningPlan::default() })
+        }
     };
     if !plan.people.iter().any(|other| other == person) {
         plan.people.push(person.to_owned());

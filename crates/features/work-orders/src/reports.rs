@@ -177,7 +177,9 @@ pub fn figures(
         period_before,
         year_before,
     };
-    let text = &format!("SELECT place, count(*) FROM work_order WHERE {within} AND place IS NOT NULL GROUP BY lower(place)");
+    let text = &format!(
+        "SELECT place, count(*) FROM work_order WHERE {within} AND place IS NOT NULL GROUP BY lower(place)"
+    );
     let places = hottest(all(from, text, [query.from, query.to], |row| row.try_into())?);
     Ok(Some(OrderFigures {
         groups: groups.into_iter().map(group).collect(),
@@ -231,7 +233,11 @@ impl OrderCounts {
     }
 }
 
-fn frequent_words(from: &Connection, query: &FiguresQuery, within: &str) -> rusqlite::Result<Vec<HotSpot>> {
+fn frequent_words(
+    from: &Connection,
+    query: &FiguresQuery,
+    within: &str,
+) -> rusqlite::Result<Vec<HotSpot>> {
     let latest = &format!("{within} ORDER BY opened_ms DESC LIMIT ?3");
     let mut counts: BTreeMap<String, u32> = BTreeMap::new();
     let orders = order::those(from, latest, [query.from, query.to, READ_MAX])?;

@@ -15,10 +15,7 @@ use crate::rights::Person;
 use crate::setup::Setup;
 
 /// When the person's orders were opened, and their numbers, by number.
-pub fn reported_by(
-    db: &Connection,
-    subject: &DataSubject,
-) -> rusqlite::Result<Vec<(i64, i64)>> {
+pub fn reported_by(db: &Connection, subject: &DataSubject) -> rusqlite::Result<Vec<(i64, i64)>> {
     let text = "SELECT opened_ms, number FROM work_order INDEXED BY order_by_phone WHERE phone IN (SELECT value FROM json_each(?1))
           UNION SELECT opened_ms, number FROM work_order INDEXED BY order_by_email
                 WHERE lower(body ->> '$.reporter.email') IN (SELECT value FROM json_each(?2))

@@ -36,9 +36,14 @@ impl Present {
     /// At this time, in Unix milliseconds.
     #[must_use]
     pub fn of(center: &Center, now: i64) -> Self {
-        let here = center.agents().filter(|agent| !matches!(agent.state, AgentState::LoggedOut { .. }));
+        let here =
+            center.agents().filter(|agent| !matches!(agent.state, AgentState::LoggedOut { .. }));
         let stints = here.map(|agent| {
-            let reason = if let AgentState::NotReady { reason, .. } = &agent.state { Some(reason.to_string()) } else { None };
+            let reason = if let AgentState::NotReady { reason, .. } = &agent.state {
+                Some(reason.to_string())
+            } else {
+                None
+            };
             (agent.id.to_string(), Stint { from: agent.entered.0.cast_signed(), to: now, reason })
         });
         Self { now, stints: stints.collect() }
@@ -51,24 +56,44 @@ impl Present {
     }
 
     /// A person's first `limit` stints in a period, cut to it.
-    fn stints(&self, db: &Connection, person: &str, (from, to): (i64, i64), limit: i64) -> rusqlite::Result<Vec<Stint>> {
+    fn stints(
+        &self,
+        db: &Connection,
+        person: &str,
+        (from, to): (i64, i64),
+        limit: i64,
+    ) -> rusqlite::Result<Vec<Stint>> {
         let text = "SELECT began_ms, ended_ms, iif(state = 'not-ready', coalesce(reason, ''), NULL) FROM stint INDEXED BY stint_by_agent
                     WHERE agent = ?1 AND began_ms < ?3 AND ended_ms > ?2
                       AND began_ms >= coalesce((SELECT max(began_ms) FROM stint WHERE agent = ?1 AND began_ms <= ?2), ?2)
                     ORDER BY began_ms LIMIT ?4";
-        let read = |row: &rusqlite::Row<'_>| Ok(Stint { from: row.get(0)?, to: row.get(1)?, reason: row.get(2)? });
+        let read = |row: &rusqlite::Row<'_>| {
+            Ok(Stint { from: row.get(0)?, to: row.get(1)?, reason: row.get(2)? })
+        };
         let mut stints = all(db, text, (person, from, to, limit), read)?;
         // The rows may have got it since the centre was asked.
         let end = stints.last().map_or(from, |last| last.to);
-        stints.extend(self.stints.get(person).map(|live| Stint { from: live.from.max(end), ..live.clone() }));
-        stints.iter_mut().for_each(|stint| (stint.from, stint.to) = (stint.from.max(from), stint.to.min(to)));
+        stints.extend(
+            self.stints.get(person).map(|live| Stint { from: live.from.max(end), ..live.clone() }),
+        );
+        stints
+            .iter_mut()
+            .for_each(|stint| (stint.from, stint.to) = (stint.from.max(from), stint.to.min(to)));
         stints.retain(|stint| stint.from < stint.to);
         Ok(stints)
     }
 
     /// How somebody has begun a shift, and how late.
-    fn arrival(&self, db: &Connection, shift: &Shift, grace_ms: i64) -> rusqlite::Result<(AttendanceStatus, i64)> {
-        let first = self.stints(db, &shift.person, (shift.from, shift.to), 1)?.first().map(|stint| stint.from - shift.from);
+    fn arrival(
+        &self,
+        db: &Connection,
+        shift: &Shift,
+        grace_ms: i64,
+    ) -> rusqlite::Result<(AttendanceStatus, i64)> {
+        let first = self
+            .stints(db, &shift.person, (shift.from, shift.to), 1)?
+            .first()
+            .map(|stint| stint.from - shift.from);
         Ok(match first {
             Some(late) if late > grace_ms => (AttendanceStatus::Late, late),
             Some(_) => (AttendanceStatus::OnTime, 0),
@@ -123,7 +148,8 @@ impl Attendance {
         for Stint { from, to, reason } in stints {
             self.signed_in.get_or_insert(from);
             self.signed_out = Some(to).filter(|to| *to < now);
-            *reason.map_or(&mut self.worked_ms, |reason| self.breaks.entry(reason).or_default()) += to - from;
+            *reason.map_or(&mut self.worked_ms, |reason| self.breaks.entry(reason).or_default()) +=
+                to - from;
         }
     }
 
@@ -142,24 +168,45 @@ pub(crate) fn report(
     let _snapshot = tandem_store::snapshot(db)?;
     let grace_ms = i64::from(shift::grace_minutes(db)?) * MINUTE_MS;
     let shifts = shift::between(db, (from - DAY_MS, to + 2 * DAY_MS))?;
-    let days = Grain::Day.begins((from.cast_unsigned(), to.cast_unsigned()), zone).unwrap_or_default();
+    let days =
+        Grain::Day.begins((from.cast_unsigned(), to.cast_unsigned()), zone).unwrap_or_default();
     let days: Vec<i64> = days.into_iter().map(u64::cast_signed).chain([to]).collect();
     let mut rows = Vec::new();
     for person in people {
         let first = shifts.partition_point(|shift| shift.person < *person);
-        let own: Vec<&Shift> = shifts[first..].iter().take_while(|shift| shift.person == *person).collect();
+        let own: Vec<&Shift> =
+            shifts[first..].iter().take_while(|shift| shift.person == *person).collect();
         let (windows, mut found) = (windows(&own), Vec::new());
-        for (shift, window) in own.iter().zip(&windows).filter(|(shift, _)| (from..to).contains(&shift.from)) {
+        for (shift, window) in
+            own.iter().zip(&windows).filter(|(shift, _)| (from..to).contains(&shift.from))
+        {
             let (status, late_ms) = present.arrival(db, shift, grace_ms)?;
-            let mut row = Attendance { person: person.clone(), shift: Some((*shift).clone()), status, late_ms, ..Attendance::default() };
+            let mut row = Attendance {
+                person: person.clone(),
+                shift: Some((*shift).clone()),
+                status,
+                late_ms,
+                ..Attendance::default()
+            };
             row.add(present.stints(db, person, *window, -1)?, present.now);
-            let early = row.signed_out.filter(|_| status != AttendanceStatus::Absent && present.now >= shift.to);
-            row.early_ms = early.map(|out| shift.to - out).filter(|early| *early > grace_ms).unwrap_or_default();
+            let early = row
+                .signed_out
+                .filter(|_| status != AttendanceStatus::Absent && present.now >= shift.to);
+            row.early_ms = early
+                .map(|out| shift.to - out)
+                .filter(|early| *early > grace_ms)
+                .unwrap_or_default();
             found.push(row);
         }
         for day in days.windows(2) {
-            let (mut row, mut since) = (Attendance { person: person.clone(), ..Attendance::default() }, day[0]);
-            for (start, end) in windows.iter().copied().filter(|(start, _)| *start < day[1]).chain([(day[1], day[1])]) {
+            let (mut row, mut since) =
+                (Attendance { person: person.clone(), ..Attendance::default() }, day[0]);
+            for (start, end) in windows
+                .iter()
+                .copied()
+                .filter(|(start, _)| *start < day[1])
+                .chain([(day[1], day[1])])
+            {
                 if since < start {
                     row.add(present.stints(db, person, (since, start), -1)?, present.now);
                 }
@@ -175,10 +222,12 @@ pub(crate) fn report(
 
 /// The time that belongs to each of one person's shifts. Two that are close share what lies between them.
 fn windows(shifts: &[&Shift]) -> Vec<(i64, i64)> {
-    let mut windows: Vec<_> = shifts.iter().map(|shift| (shift.from - MARGIN_MS, shift.to + MARGIN_MS)).collect();
+    let mut windows: Vec<_> =
+        shifts.iter().map(|shift| (shift.from - MARGIN_MS, shift.to + MARGIN_MS)).collect();
     for (at, pair) in shifts.windows(2).enumerate() {
         let middle = pair[0].to.midpoint(pair[1].from);
-        (windows[at].1, windows[at + 1].0) = (windows[at].1.min(middle), windows[at + 1].0.max(middle));
+        (windows[at].1, windows[at + 1].0) =
+            (windows[at].1.min(middle), windows[at + 1].0.max(middle));
     }
     windows
 }
@@ -187,9 +236,17 @@ fn windows(shifts: &[&Shift]) -> Vec<(i64, i64)> {
 ///
 /// # Errors
 /// The rows cannot be read.
-pub fn punctuality(db: &Connection, period: (i64, i64), present: &Present) -> rusqlite::Result<BTreeMap<String, (i64, i64)>> {
-    let (grace_ms, mut counts) = (i64::from(shift::grace_minutes(db)?) * MINUTE_MS, BTreeMap::<_, (i64, i64)>::new());
-    for shift in shift::between(db, (period.0, period.1.min(present.now)))?.into_iter().filter(|shift| shift.from >= period.0) {
+pub fn punctuality(
+    db: &Connection,
+    period: (i64, i64),
+    present: &Present,
+) -> rusqlite::Result<BTreeMap<String, (i64, i64)>> {
+    let (grace_ms, mut counts) =
+        (i64::from(shift::grace_minutes(db)?) * MINUTE_MS, BTreeMap::<_, (i64, i64)>::new());
+    for shift in shift::between(db, (period.0, period.1.min(present.now)))?
+        .into_iter()
+        .filter(|shift| shift.from >= period.0)
+    {
         let (status, _) = present.arrival(db, &shift, grace_ms)?;
         let (on_time, begun) = counts.entry(shift.person).or_default();
         *on_time += i64::from(status == AttendanceStatus::OnTime);

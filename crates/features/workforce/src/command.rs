@@ -11,7 +11,8 @@ use crate::{Workforce, errors};
 
 const GRACE_MINUTES_MAX: u8 = 60;
 
-pub(crate) const EVENTS: &[(&str, &str)] = &[("planned", "Shifts or the tolerance for lateness have changed.")];
+pub(crate) const EVENTS: &[(&str, &str)] =
+    &[("planned", "Shifts or the tolerance for lateness have changed.")];
 
 /// A command.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -36,7 +37,9 @@ impl Rules for Workforce {
     fn describe(command: &WorkforceCommand) -> (String, String) {
         match command {
             WorkforceCommand::Plan(ShiftChanges { remove, add }) => {
-                let people = std::collections::BTreeSet::from_iter(remove.iter().chain(add).map(|of| of.person.as_str()));
+                let people = std::collections::BTreeSet::from_iter(
+                    remove.iter().chain(add).map(|of| of.person.as_str()),
+                );
                 ("plan".to_owned(), Vec::from_iter(people).join(" "))
             }
             WorkforceCommand::SetGrace(minutes) => ("set-grace".to_owned(), minutes.to_string()),
@@ -45,7 +48,9 @@ impl Rules for Workforce {
 
     fn apply(tx: &Transaction<'_>, command: WorkforceCommand) -> Result<ShiftsChanged, Failure> {
         match command {
-            _ if tx.by.is_none_or(|(_, role)| role < Role::Supervisor) => Err(errors::shifts_forbidden().into()),
+            _ if tx.by.is_none_or(|(_, role)| role < Role::Supervisor) => {
+                Err(errors::shifts_forbidden().into())
+            }
             WorkforceCommand::Plan(changes) => shift::change(tx, &changes),
             WorkforceCommand::SetGrace(minutes) if minutes > GRACE_MINUTES_MAX => {
                 Err(errors::shift_grace_invalid(GRACE_MINUTES_MAX).into())

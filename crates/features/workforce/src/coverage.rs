@@ -40,15 +40,22 @@ pub(crate) fn of(
     for slot in slots.into_iter().filter(|slot| queues.contains(&slot.queue)) {
         *needed.entry((slot.weekday, slot.minute)).or_default() += slot.agents;
     }
-    let serving = people.iter().filter(|person| person.queues.iter().any(|queue| queues.contains(queue)));
+    let serving =
+        people.iter().filter(|person| person.queues.iter().any(|queue| queues.contains(queue)));
     let serving: BTreeSet<&String> = serving.map(|person| &person.id).collect();
     let mut shifts = shift::between(db, (from, to))?;
     shifts.retain(|shift| serving.contains(&shift.person));
     let slots = (from..to).step_by(SLOT_MS as usize).filter_map(|from| {
         let local = Timestamp::from_millisecond(from).ok()?.to_zoned_datetime(zone.clone());
         let minute = i32::from(local.hour()) * 60 + i32::from(local.minute()) / 30 * 30;
-        let needed = needed.get(&(local.weekday().to_monday_one_offset(), minute)).copied().unwrap_or_default();
-        let planned = shifts.iter().filter(|shift| (shift.from..shift.to).contains(&(from + SLOT_MS / 2))).count();
+        let needed = needed
+            .get(&(local.weekday().to_monday_one_offset(), minute))
+            .copied()
+            .unwrap_or_default();
+        let planned = shifts
+            .iter()
+            .filter(|shift| (shift.from..shift.to).contains(&(from + SLOT_MS / 2)))
+            .count();
         (planned > 0 || needed > 0).then_some(ShiftCoverage { from, planned, needed })
     });
     Ok(slots.collect())

@@ -7,9 +7,12 @@ use tandem_http::feature::Feature;
 use tandem_node::features::Service;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
-    self, EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
+    self, EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals,
+    WaitingItems,
 };
-use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction};
+use tandem_store::{
+    Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction,
+};
 
 use crate::{DAY_MS, Workforce, command, http};
 
@@ -31,11 +34,21 @@ impl Data for Workforce {
     }
 
     /// Shifts are about staff, and have nothing about customers.
-    fn timeline(&self, _: &Connection, _: &TimelineQuery<'_>) -> rusqlite::Result<Vec<TimelineItem>> {
+    fn timeline(
+        &self,
+        _: &Connection,
+        _: &TimelineQuery<'_>,
+    ) -> rusqlite::Result<Vec<TimelineItem>> {
         Ok(Vec::new())
     }
 
-    fn export(&self, _: &Connection, _: &DataSubject, _: &Requester, _: &mut PersonalData) -> rusqlite::Result<()> {
+    fn export(
+        &self,
+        _: &Connection,
+        _: &DataSubject,
+        _: &Requester,
+        _: &mut PersonalData,
+    ) -> rusqlite::Result<()> {
         Ok(())
     }
 

@@ -49,29 +49,39 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<ShiftChanges>())
         .gives(CHANGED),
-    post("/api/v1/shifts/import", "Adds the shifts of a CSV or XLSX file", || web::post().to(import))
-        .named("importShifts")
-        .takes_file()
-        .of_role(Role::Supervisor)
-        .asks(|schemas| schemas.subschema_for::<ShiftFileQuery>())
-        .gives(CHANGED),
-    get("/api/v1/shifts/coverage", "Planned and needed agents in each half hour", || web::get().to(covered))
-        .of_role(Role::Supervisor)
-        .asks(|schemas| schemas.subschema_for::<ShiftsQuery>())
-        .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ShiftCoverage>>())),
+    post("/api/v1/shifts/import", "Adds the shifts of a CSV or XLSX file", || {
+        web::post().to(import)
+    })
+    .named("importShifts")
+    .takes_file()
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<ShiftFileQuery>())
+    .gives(CHANGED),
+    get("/api/v1/shifts/coverage", "Planned and needed agents in each half hour", || {
+        web::get().to(covered)
+    })
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<ShiftsQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ShiftCoverage>>())),
     put("/api/v1/shifts/grace", "Sets the tolerance for lateness", || web::put().to(set_grace))
         .of_role(Role::Supervisor)
         .takes(|schemas| schemas.subschema_for::<ShiftGrace>())
         .gives(CHANGED),
-    get("/api/v1/attendance", "Sign-ins, breaks and lateness; for agents, their own", || web::get().to(attended))
-        .of_role(Role::Handler)
-        .asks(|schemas| schemas.subschema_for::<ShiftsQuery>())
-        .gives(Content::Json(|schemas| schemas.subschema_for::<AttendanceReport>())),
-    post("/api/v1/configuration/people", "Reads the people of a CSV or XLSX file, and changes nothing", || web::post().to(people))
-        .named("readPeopleFile")
-        .takes_file()
-        .of_role(Role::Administrator)
-        .gives(Content::Json(|schemas| schemas.subschema_for::<PeopleFile>())),
+    get("/api/v1/attendance", "Sign-ins, breaks and lateness; for agents, their own", || {
+        web::get().to(attended)
+    })
+    .of_role(Role::Handler)
+    .asks(|schemas| schemas.subschema_for::<ShiftsQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<AttendanceReport>())),
+    post(
+        "/api/v1/configuration/people",
+        "Reads the people of a CSV or XLSX file, and changes nothing",
+        || web::post().to(people),
+    )
+    .named("readPeopleFile")
+    .takes_file()
+    .of_role(Role::Administrator)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<PeopleFile>())),
 ];
 
 /// A period of 62 days at most.
@@ -130,82 +140,142 @@ impl ShiftsQuery {
     fn period(&self, api: &Api) -> Result<((i64, i64), TimeZone), ErrorBody> {
         let from = self.from.unwrap_or(api.backend.now().0.cast_signed());
         let to = self.to.unwrap_or(from.saturating_add(7 * DAY_MS));
-        if !(0..TIME_MAX).contains(&from) || !(from + 1..from + (DAYS_MAX + 1) * DAY_MS).contains(&to) {
+        if !(0..TIME_MAX).contains(&from)
+            || !(from + 1..from + (DAYS_MAX + 1) * DAY_MS).contains(&to)
+        {
             return Err(errors::shift_period_invalid(DAYS_MAX));
         }
         Ok(((from, to), read_zone(self.zone.as_deref())?))
     }
 
-    async fn staff(&self, api: &Api, who: &tandem_protocol::token::Claims) -> Result<Staff, ErrorBody> {
+    async fn staff(
+        &self,
+        api: &Api,
+        who: &tandem_protocol::token::Claims,
+    ) -> Result<Staff, ErrorBody> {
         let mut staff = Staff::within(api, &Scope::of(api, who).await?).await?;
-        staff.people.retain(|person| self.queue.as_ref().is_none_or(|queue| person.queues.contains(queue)));
+        staff
+            .people
+            .retain(|person| self.queue.as_ref().is_none_or(|queue| person.queues.contains(queue)));
         Ok(staff)
     }
 }
 
-async fn plan(api: web::Data<Api>, Person(who): Person, query: web::Query<ShiftsQuery>) -> Result<HttpResponse, ErrorBody> {
+async fn plan(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<ShiftsQuery>,
+) -> Result<HttpResponse, ErrorBody> {
     let ((period, _), staff) = (query.period(&api)?, query.staff(&api, &who).await?);
     let mut shifts = reader(&api, true).await?.ask(move |db| shift::between(db, period)).await?;
-    shifts.retain(|shift| staff.people.binary_search_by(|person| person.id.cmp(&shift.person)).is_ok());
+    shifts.retain(|shift| {
+        staff.people.binary_search_by(|person| person.id.cmp(&shift.person)).is_ok()
+    });
     Ok(HttpResponse::Ok().json(ShiftPlan { staff, shifts }))
 }
 
-async fn change(api: web::Data<Api>, Person(who): Person, edit: web::Query<EditQuery>, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+async fn change(
+    api: web::Data<Api>,
+    Person(who): Person,
+    edit: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
-    let (changes, staff): (ShiftChanges, _) = (json(&who, payload, BODY).await?, ShiftsQuery::default().staff(&api, &who).await?);
+    let (changes, staff): (ShiftChanges, _) =
+        (json(&who, payload, BODY).await?, ShiftsQuery::default().staff(&api, &who).await?);
     for Shift { person, .. } in changes.add.iter().chain(&changes.remove) {
-        staff.people.binary_search_by(|of| of.id.cmp(person)).map_err(|_| errors::shift_person_unknown(format_args!("{person:.64}")))?;
+        staff
+            .people
+            .binary_search_by(|of| of.id.cmp(person))
+            .map_err(|_| errors::shift_person_unknown(format_args!("{person:.64}")))?;
     }
     require_version_5(&api).await?;
-    Ok(HttpResponse::Ok().json(done::<Workforce>(&api, Some(&who), edit.0.command, &WorkforceCommand::Plan(changes)).await?))
+    Ok(HttpResponse::Ok().json(
+        done::<Workforce>(&api, Some(&who), edit.0.command, &WorkforceCommand::Plan(changes))
+            .await?,
+    ))
 }
 
 /// The whole file is checked first. An import that is interrupted can be repeated, because shifts replace themselves.
-async fn import(api: web::Data<Api>, Person(who): Person, query: web::Query<ShiftFileQuery>, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+async fn import(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<ShiftFileQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     require_version_5(&api).await?;
-    let (zone, staff) = (read_zone(query.zone.as_deref())?, ShiftsQuery::default().staff(&api, &who).await?);
+    let (zone, staff) =
+        (read_zone(query.zone.as_deref())?, ShiftsQuery::default().staff(&api, &who).await?);
     let file = whole(&who, payload, FILE).await?;
     let shifts = spawn_blocking(move || shift_file::read(&file, &staff.people, &zone)).await;
     let mut total = ShiftsChanged::default();
     for part in shifts.map_err(|_| Unavailable::Stopping)??.chunks(CHANGES_MAX) {
-        let command = WorkforceCommand::Plan(ShiftChanges { add: part.to_vec(), remove: Vec::new() });
+        let command =
+            WorkforceCommand::Plan(ShiftChanges { add: part.to_vec(), remove: Vec::new() });
         let changed = done::<Workforce>(&api, Some(&who), None, &command).await?;
-        (total.added, total.replaced) = (total.added + changed.added, total.replaced + changed.replaced);
+        (total.added, total.replaced) =
+            (total.added + changed.added, total.replaced + changed.replaced);
     }
     Ok(HttpResponse::Ok().json(total))
 }
 
-async fn covered(api: web::Data<Api>, Person(who): Person, query: web::Query<ShiftsQuery>) -> Result<HttpResponse, ErrorBody> {
+async fn covered(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<ShiftsQuery>,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     let ((period, zone), now) = (query.period(&api)?, api.backend.now().0.cast_signed());
     let everybody = Staff::within(&api, &Scope::default()).await?;
-    let mut queues = BTreeSet::from_iter(heard_by(&api, &who).await?.unwrap_or_else(|| everybody.queues.into_keys().collect()));
+    let mut queues = BTreeSet::from_iter(
+        heard_by(&api, &who).await?.unwrap_or_else(|| everybody.queues.into_keys().collect()),
+    );
     queues.retain(|queue| query.queue.as_ref().is_none_or(|only| only == queue));
     let records = reader(&api, true).await?;
-    let slots = records.ask(move |db| coverage::of(db, (&everybody.people, &queues), (period, &zone), now));
+    let slots =
+        records.ask(move |db| coverage::of(db, (&everybody.people, &queues), (period, &zone), now));
     Ok(HttpResponse::Ok().json(slots.await?))
 }
 
-async fn set_grace(api: web::Data<Api>, Person(who): Person, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+async fn set_grace(
+    api: web::Data<Api>,
+    Person(who): Person,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     let ShiftGrace { minutes } = json(&who, payload, BODY).await?;
     require_version_5(&api).await?;
-    Ok(HttpResponse::Ok().json(done::<Workforce>(&api, Some(&who), None, &WorkforceCommand::SetGrace(minutes)).await?))
+    Ok(HttpResponse::Ok().json(
+        done::<Workforce>(&api, Some(&who), None, &WorkforceCommand::SetGrace(minutes)).await?,
+    ))
 }
 
-async fn attended(api: web::Data<Api>, Person(who): Person, query: web::Query<ShiftsQuery>) -> Result<HttpResponse, ErrorBody> {
+async fn attended(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<ShiftsQuery>,
+) -> Result<HttpResponse, ErrorBody> {
     let ((period, zone), staff) = (query.period(&api)?, query.staff(&api, &who).await?);
     let now = api.backend.now().0.cast_signed();
     let (present, reasons) = read(&*api.backend, Freshness::Local, move |center| {
-        let reasons = center.directory().reasons.iter().map(|(code, name)| (code.to_string(), name.to_string()));
+        let reasons = center
+            .directory()
+            .reasons
+            .iter()
+            .map(|(code, name)| (code.to_string(), name.to_string()));
         (Present::of(center, now), reasons.collect())
     })
     .await?;
     let people: Vec<String> = staff.people.iter().map(|person| person.id.clone()).collect();
     let records = reader(&api, true).await?;
     let (rows, grace_minutes) = records
-        .ask_within(ATTENDANCE_TIMEOUT, move |db| Ok((attendance::report(db, &people, (period, &zone), &present)?, shift::grace_minutes(db)?)))
+        .ask_within(ATTENDANCE_TIMEOUT, move |db| {
+            Ok((
+                attendance::report(db, &people, (period, &zone), &present)?,
+                shift::grace_minutes(db)?,
+            ))
+        })
         .await?;
     Ok(HttpResponse::Ok().json(AttendanceReport { staff, rows, grace_minutes, reasons }))
 }

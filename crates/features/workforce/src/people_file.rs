@@ -50,16 +50,33 @@ pub(crate) struct PersonRow {
 pub(crate) fn read(file: &[u8]) -> Result<PeopleFile, ErrorBody> {
     let rows = table(file, |row| column(row, COLUMNS[0]).is_some())?;
     let (head, rows) = rows.split_first().ok_or_else(errors::people_headings_missing)?;
-    let (columns, mut seen, mut people) = (COLUMNS.map(|names| column(head, names)), BTreeSet::new(), Vec::new());
+    let (columns, mut seen, mut people) =
+        (COLUMNS.map(|names| column(head, names)), BTreeSet::new(), Vec::new());
     for row in rows {
         let [id, name, password, role, team, queues] = columns.map(|column| cell(row, column));
-        id.parse::<Name>().map_err(|_| errors::people_line_id(row.line, format_args!("{id:.40}")))?;
+        id.parse::<Name>()
+            .map_err(|_| errors::people_line_id(row.line, format_args!("{id:.40}")))?;
         if !seen.insert(id.clone()) {
             return Err(errors::people_line_repeated(row.line, id));
         }
-        let queues = queues.split([',', '，', ';', '；', '、', '|', '\n']).map(str::trim).filter(|of| !of.is_empty());
-        people.push(PersonRow { line: row.line, id, name, password, role, team, queues: queues.map(str::to_owned).collect() });
+        let queues = queues
+            .split([',', '，', ';', '；', '、', '|', '\n'])
+            .map(str::trim)
+            .filter(|of| !of.is_empty());
+        people.push(PersonRow {
+            line: row.line,
+            id,
+            name,
+            password,
+            role,
+            team,
+            queues: queues.map(str::to_owned).collect(),
+        });
     }
-    let others = head.cells.iter().enumerate().filter(|(at, heading)| !columns.contains(&Some(*at)) && !heading.trim().is_empty());
+    let others = head
+        .cells
+        .iter()
+        .enumerate()
+        .filter(|(at, heading)| !columns.contains(&Some(*at)) && !heading.trim().is_empty());
     Ok(PeopleFile { people, ignored: others.map(|(_, heading)| heading.clone()).collect() })
 }

@@ -65,16 +65,24 @@ pub fn between(db: &Connection, (from, to): (i64, i64)) -> rusqlite::Result<Vec<
 }
 
 pub(crate) fn grace_minutes(db: &Connection) -> rusqlite::Result<u8> {
-    Ok(all(db, "SELECT minutes FROM shift_grace", [], |row| row.get(0))?.pop().unwrap_or(GRACE_MINUTES))
+    Ok(all(db, "SELECT minutes FROM shift_grace", [], |row| row.get(0))?
+        .pop()
+        .unwrap_or(GRACE_MINUTES))
 }
 
-pub(crate) fn change(tx: &Transaction<'_>, ShiftChanges { remove, add }: &ShiftChanges) -> Result<ShiftsChanged, Failure> {
+pub(crate) fn change(
+    tx: &Transaction<'_>,
+    ShiftChanges { remove, add }: &ShiftChanges,
+) -> Result<ShiftsChanged, Failure> {
     if remove.len() + add.len() > CHANGES_MAX {
         return Err(errors::shifts_too_many(CHANGES_MAX).into());
     }
     let mut changed = ShiftsChanged { added: add.len(), ..ShiftsChanged::default() };
     for Shift { person, from, .. } in remove {
-        changed.removed += tx.db.prepare_cached("DELETE FROM shift WHERE person = ?1 AND from_ms = ?2")?.execute((person, from))?;
+        changed.removed += tx
+            .db
+            .prepare_cached("DELETE FROM shift WHERE person = ?1 AND from_ms = ?2")?
+            .execute((person, from))?;
     }
     for Shift { person, from, to, note } in add {
         if !(0..TIME_MAX).contains(from) || !(from + 1..=from + DAY_MS).contains(to) {
@@ -84,7 +92,8 @@ pub(crate) fn change(tx: &Transaction<'_>, ShiftChanges { remove, add }: &ShiftC
             return Err(errors::shift_note_too_long(NOTE_CHARACTERS_MAX).into());
         }
         let overlapped = "DELETE FROM shift WHERE person = ?1 AND from_ms > ?2 - ?4 AND from_ms < ?3 AND to_ms > ?2";
-        changed.replaced += tx.db.prepare_cached(overlapped)?.execute((person, from, to, DAY_MS))?;
+        changed.replaced +=
+            tx.db.prepare_cached(overlapped)?.execute((person, from, to, DAY_MS))?;
         tx.run("INSERT INTO shift VALUES (?1, ?2, ?3, ?4)", (person, from, to, note))?;
     }
     let watching = remove.iter().chain(add).map(|shift| shift.person.clone()).collect();

@@ -22,30 +22,42 @@ const HOURS: &str = "shift hours time 班次 时间 时段";
 const NOTE: &str = "note notes comment 备注";
 
 /// What stands for a day off.
-const OFF: [&str; 13] = ["", "off", "x", "free", "leave", "holiday", "vacation", "sick", "休", "休息", "假", "请假", "休假"];
+const OFF: [&str; 13] = [
+    "", "off", "x", "free", "leave", "holiday", "vacation", "sick", "休", "休息", "假", "请假",
+    "休假",
+];
 
 fn person_column(row: &Row) -> Option<usize> {
     column(row, LOGIN).or(column(row, NAME))
 }
 
 fn is_head(row: &Row) -> bool {
-    let is_list = column(row, DATE).is_some() && column(row, START).and(column(row, END)).or(column(row, HOURS)).is_some();
+    let is_list = column(row, DATE).is_some()
+        && column(row, START).and(column(row, END)).or(column(row, HOURS)).is_some();
     person_column(row).is_some() && (is_list || row.cells.iter().any(|cell| date(cell).is_some()))
 }
 
-pub(crate) fn read(file: &[u8], people: &[StaffMember], zone: &TimeZone) -> Result<Vec<Shift>, ErrorBody> {
+pub(crate) fn read(
+    file: &[u8],
+    people: &[StaffMember],
+    zone: &TimeZone,
+) -> Result<Vec<Shift>, ErrorBody> {
     let rows = table(file, is_head)?;
     let (head, rows) = rows.split_first().ok_or_else(errors::shift_headings_missing)?;
-    let [day, start, end, hours, note] = [DATE, START, END, HOURS, NOTE].map(|names| column(head, names));
-    let dated: Vec<(usize, Date)> = head.cells.iter().enumerate().filter_map(|(at, cell)| Some((at, date(cell)?))).collect();
+    let [day, start, end, hours, note] =
+        [DATE, START, END, HOURS, NOTE].map(|names| column(head, names));
+    let dated: Vec<(usize, Date)> =
+        head.cells.iter().enumerate().filter_map(|(at, cell)| Some((at, date(cell)?))).collect();
     let (mut shifts, whose) = (Vec::new(), person_column(head));
     for row in rows {
         let cells = match day {
             None => dated.iter().map(|(at, date)| (*date, cell(row, Some(*at)))).collect(),
             Some(_) => {
                 let text = cell(row, day);
-                let day = date(&text).ok_or_else(|| errors::shift_line_date(row.line, format_args!("{text:.40}")))?;
-                let times = start.and(end).map(|_| format!("{}-{}", cell(row, start), cell(row, end)));
+                let day = date(&text)
+                    .ok_or_else(|| errors::shift_line_date(row.line, format_args!("{text:.40}")))?;
+                let times =
+                    start.and(end).map(|_| format!("{}-{}", cell(row, start), cell(row, end)));
                 vec![(day, times.unwrap_or_else(|| cell(row, hours)))]
             }
         };
@@ -54,9 +66,15 @@ pub(crate) fn read(file: &[u8], people: &[StaffMember], zone: &TimeZone) -> Resu
             return Err(errors::shift_note_too_long(NOTE_CHARACTERS_MAX));
         }
         for (day, text) in cells.iter().filter(|(_, text)| !OFF.contains(&&*squeezed(text))) {
-            for part in text.split([',', '，', ';', '；', '\n']).filter(|part| !part.trim().is_empty()) {
-                let (from, to) = times(*day, part, zone).ok_or_else(|| errors::shift_line_time(row.line, format_args!("{text:.40}")))?;
-                shifts.push((Shift { person: person.to_owned(), from, to, note: note.clone() }, row.line));
+            for part in
+                text.split([',', '，', ';', '；', '\n']).filter(|part| !part.trim().is_empty())
+            {
+                let (from, to) = times(*day, part, zone)
+                    .ok_or_else(|| errors::shift_line_time(row.line, format_args!("{text:.40}")))?;
+                shifts.push((
+                    Shift { person: person.to_owned(), from, to, note: note.clone() },
+                    row.line,
+                ));
             }
         }
         if shifts.len() > ROWS_MAX {
@@ -64,7 +82,10 @@ pub(crate) fn read(file: &[u8], people: &[StaffMember], zone: &TimeZone) -> Resu
         }
     }
     shifts.sort();
-    match shifts.windows(2).find(|pair| pair[0].0.person == pair[1].0.person && pair[0].0.to > pair[1].0.from) {
+    match shifts
+        .windows(2)
+        .find(|pair| pair[0].0.person == pair[1].0.person && pair[0].0.to > pair[1].0.from)
+    {
         Some(pair) => Err(errors::shift_line_overlaps(pair[1].1, pair[0].1)),
         None => Ok(shifts.into_iter().map(|(shift, _)| shift).collect()),
     }
@@ -75,7 +96,9 @@ fn find<'a>(people: &'a [StaffMember], text: &str, line: usize) -> Result<&'a st
     if let Ok(at) = people.binary_search_by(|person| person.id.as_str().cmp(text)) {
         return Ok(&people[at].id);
     }
-    let mut found = people.iter().filter(|of| of.name.eq_ignore_ascii_case(text) || of.id.eq_ignore_ascii_case(text));
+    let mut found = people
+        .iter()
+        .filter(|of| of.name.eq_ignore_ascii_case(text) || of.id.eq_ignore_ascii_case(text));
     match (found.next(), found.next()) {
         (Some(person), None) => Ok(&person.id),
         (Some(_), Some(_)) => Err(errors::shift_line_ambiguous(line, format_args!("{text:.40}"))),
@@ -85,7 +108,11 @@ fn find<'a>(people: &'a [StaffMember], text: &str, line: usize) -> Result<&'a st
 
 fn numbers(text: &str) -> Vec<String> {
     let narrowed: String = text.chars().map(narrow).collect();
-    narrowed.split(|of: char| !of.is_ascii_digit()).filter(|part| !part.is_empty()).map(str::to_owned).collect()
+    narrowed
+        .split(|of: char| !of.is_ascii_digit())
+        .filter(|part| !part.is_empty())
+        .map(str::to_owned)
+        .collect()
 }
 
 /// Only with the year first: 04/01/2027 is two different days.

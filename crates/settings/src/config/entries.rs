@@ -266,7 +266,9 @@ pub struct Queue {
 }
 
 /// What a person may do.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize, JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize, JsonSchema,
+)]
 #[serde(rename_all = "lowercase")]
 pub enum Role {
     /// Works on the orders of their units, and sees no calls or customers.
@@ -423,7 +425,8 @@ impl AgentRange {
                 phone_password: None,
                 phone_password_file: None,
                 role: Role::Agent,
-custom_role: None, team: None,
+                custom_role: None,
+                team: None,
                 queues: self.queues.clone(),
                 device: device.transpose().ok()?,
                 shows: None,

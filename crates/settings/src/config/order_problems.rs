@@ -68,7 +68,10 @@ impl Whole<'_> {
             }
         }
         for (at, person) in config.agent.iter().enumerate() {
-            if person.role == Role::Handler && person.custom_role.is_none() && !person.queues.is_empty() {
+            if person.role == Role::Handler
+                && person.custom_role.is_none()
+                && !person.queues.is_empty()
+            {
                 note("agent", at, ("queues".into(), messages::handler_with_queues()));
             }
         }

@@ -130,7 +130,9 @@ impl CustomRole {
         let mut presets = BTreeMap::new();
         for (areas, role) in self.permissions.iter().map(|permission| permission.grants()) {
             // Every page needs the names of queues and colleagues.
-            for (area, role) in areas.iter().map(|area| (*area, role)).chain([(SYSTEM, Role::Agent)]) {
+            for (area, role) in
+                areas.iter().map(|area| (*area, role)).chain([(SYSTEM, Role::Agent)])
+            {
                 let held = presets.entry(area).or_insert(role);
                 *held = role.max(*held);
             }
@@ -150,7 +152,8 @@ impl Config {
     #[must_use]
     pub fn role_of(&self, person: &Agent) -> Role {
         let highest = |role: &CustomRole| role.presets().into_values().max();
-        self.custom_role_of(person).map_or(person.role, |role| highest(role).unwrap_or(Role::Handler))
+        self.custom_role_of(person)
+            .map_or(person.role, |role| highest(role).unwrap_or(Role::Handler))
     }
 
     /// Whether this person has at least this preset in an area.
@@ -197,15 +200,22 @@ mod tests {
 
     use super::*;
 
-    const ROLE: &str = "[[custom_role]]\nid = 'qa'\npermissions = ['review-quality', 'open-orders']\n";
+    const ROLE: &str =
+        "[[custom_role]]\nid = 'qa'\npermissions = ['review-quality', 'open-orders']\n";
 
     #[test]
     fn a_custom_role_has_a_preset_in_each_area_and_the_highest_for_the_call_core() {
-        let text = format!("{ROLE}[[agent]]\nid = 'quinn'\nrole = 'administrator'\ncustom_role = 'qa'\n");
+        let text =
+            format!("{ROLE}[[agent]]\nid = 'quinn'\nrole = 'administrator'\ncustom_role = 'qa'\n");
         let config = Config::parse(&text, Path::new("test.toml")).unwrap();
         let presets = Vec::from_iter(config.custom_role[0].presets());
         let (agent, supervisor) = (Role::Agent, Role::Supervisor);
-        let expected = [("calls", supervisor), ("quality", supervisor), (SYSTEM, agent), ("work-orders", agent)];
+        let expected = [
+            ("calls", supervisor),
+            ("quality", supervisor),
+            (SYSTEM, agent),
+            ("work-orders", agent),
+        ];
         assert_eq!(presets, expected);
         assert_eq!(config.role_of(&config.agent[0]), supervisor);
     }
@@ -218,7 +228,13 @@ mod tests {
              [[agent]]\nid = 'cy'\ncustom_role = 'qa'\nqueues = ['q']\n"
         );
         let problems = Config::parse(&text, Path::new("test.toml")).unwrap_err().to_string();
-        let expected = ["ana is no supervisor", "no agent nobody", "no team late", "no custom role boss", "role qa takes no"];
+        let expected = [
+            "ana is no supervisor",
+            "no agent nobody",
+            "no team late",
+            "no custom role boss",
+            "role qa takes no",
+        ];
         assert_eq!(expected.map(|words| problems.contains(words)), [true; 5], "{problems}");
     }
 }

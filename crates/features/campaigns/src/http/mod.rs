@@ -6,13 +6,13 @@ pub(crate) mod planning;
 pub(crate) mod supervising;
 mod work_view;
 
-use tandem_protocol::words::Role;
 use tandem_center::{AgentId, Center};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
 
 use crate::campaign::{self, Campaign};
 use crate::command::{CampaignCommand, Campaigns, Guards};

@@ -131,7 +131,11 @@ async fn timeline(
                 before: (at, &key),
                 limit: limit + 2,
             };
-            let pages = catalog.features().iter().zip(&requesters).map(|(of, who)| of.timeline(db, &query(who)));
+            let pages = catalog
+                .features()
+                .iter()
+                .zip(&requesters)
+                .map(|(of, who)| of.timeline(db, &query(who)));
             Ok(Some(query(&requesters[0]).merge(pages.collect::<Result<Vec<_>, _>>()?.concat())))
         })
         .await?;
@@ -196,7 +200,13 @@ async fn search(
         .ask(move |db| {
             let mut found = Vec::new();
             for (feature, requester) in features.iter().zip(&requesters) {
-                let query = SearchQuery { text: &text, requester, index: &index, plan: &plan, limit: limit + 1 };
+                let query = SearchQuery {
+                    text: &text,
+                    requester,
+                    index: &index,
+                    plan: &plan,
+                    limit: limit + 1,
+                };
                 let mut hits = feature.search(db, &query)?;
                 let has_more = hits.len() > limit;
                 hits.truncate(limit);

@@ -32,7 +32,11 @@ struct QualityResult {
 }
 
 async fn viewer(api: &Api, who: &Claims) -> Result<Viewer, ErrorBody> {
-    Ok(Viewer { person: who.agent.clone(), is_supervisor: who.role >= Role::Supervisor, scope: Scope::of(api, who).await? })
+    Ok(Viewer {
+        person: who.agent.clone(),
+        is_supervisor: who.role >= Role::Supervisor,
+        scope: Scope::of(api, who).await?,
+    })
 }
 
 /// Everybody who may review, with their scope.
@@ -40,7 +44,14 @@ fn reviewers(api: &Api) -> BTreeMap<String, Scope> {
     api.backend.running().map(|node| staff::supervisors(&node, Quality::NAME)).unwrap_or_default()
 }
 
-async fn run(api: &Api, who: &Claims, edit: EditQuery, command: &QualityCommand) -> Result<HttpResponse, ErrorBody> {
+async fn run(
+    api: &Api,
+    who: &Claims,
+    edit: EditQuery,
+    command: &QualityCommand,
+) -> Result<HttpResponse, ErrorBody> {
     require_version_5(api).await?;
-    Ok(HttpResponse::Ok().json(QualityResult { number: done::<Quality>(api, Some(who), edit.command, command).await? }))
+    Ok(HttpResponse::Ok().json(QualityResult {
+        number: done::<Quality>(api, Some(who), edit.command, command).await?,
+    }))
 }

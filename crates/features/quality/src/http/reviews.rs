@@ -28,47 +28,59 @@ use crate::{ensure, errors};
 const RESULT: Content = Content::Json(|schemas| schemas.subschema_for::<QualityResult>());
 
 pub(crate) const ROUTES: &[Endpoint] = &[
-    get("/api/v1/quality/findings", "What rules have found; for agents, in their own work", || web::get().to(findings))
-        .of_role(Role::Handler)
-        .asks(|schemas| schemas.subschema_for::<FindingsQuery>())
-        .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Finding>>())),
+    get("/api/v1/quality/findings", "What rules have found; for agents, in their own work", || {
+        web::get().to(findings)
+    })
+    .of_role(Role::Handler)
+    .asks(|schemas| schemas.subschema_for::<FindingsQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Finding>>())),
     get("/api/v1/quality/findings/{finding}", "A finding", || web::get().to(one_finding))
         .named("getFinding")
         .with_integers(&["finding"])
         .of_role(Role::Handler)
         .gives(Content::Json(|schemas| schemas.subschema_for::<Finding>())),
-    post("/api/v1/quality/findings/{finding}", "Confirms or overrules a finding", || web::post().to(decide))
-        .named("decideFinding")
-        .with_integers(&["finding"])
-        .of_role(Role::Supervisor)
-        .asks(|schemas| schemas.subschema_for::<EditQuery>())
-        .takes(|schemas| schemas.subschema_for::<FindingDecision>())
-        .gives(RESULT),
-    get("/api/v1/quality/reviews", "Reviews; for agents, their own results", || web::get().to(reviews))
-        .of_role(Role::Handler)
-        .asks(|schemas| schemas.subschema_for::<ReviewsQuery>())
-        .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Review>>())),
+    post("/api/v1/quality/findings/{finding}", "Confirms or overrules a finding", || {
+        web::post().to(decide)
+    })
+    .named("decideFinding")
+    .with_integers(&["finding"])
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .takes(|schemas| schemas.subschema_for::<FindingDecision>())
+    .gives(RESULT),
+    get("/api/v1/quality/reviews", "Reviews; for agents, their own results", || {
+        web::get().to(reviews)
+    })
+    .of_role(Role::Handler)
+    .asks(|schemas| schemas.subschema_for::<ReviewsQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Page<Review>>())),
     post("/api/v1/quality/reviews", "Begins a review or a calibration", || web::post().to(begin))
         .named("createReview")
         .of_role(Role::Supervisor)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<NewReview>())
         .gives(RESULT),
-    get("/api/v1/quality/reviews/{review}", "A review with its score card and comments", || web::get().to(review))
-        .named("getReview")
-        .with_integers(&["review"])
-        .of_role(Role::Handler)
-        .gives(Content::Json(|schemas| schemas.subschema_for::<ReviewDetail>())),
-    post("/api/v1/quality/reviews/{review}", "Scores, comments, appeals or decides", || web::post().to(step))
-        .named("actOnReview")
-        .with_integers(&["review"])
-        .of_role(Role::Handler)
-        .asks(|schemas| schemas.subschema_for::<EditQuery>())
-        .takes(|schemas| schemas.subschema_for::<ReviewStep>())
-        .gives(RESULT),
-    get("/api/v1/quality/contacts/{kind}/{id}", "A call, conversation or order with its findings and reviews", || {
-        web::get().to(contact)
+    get("/api/v1/quality/reviews/{review}", "A review with its score card and comments", || {
+        web::get().to(review)
     })
+    .named("getReview")
+    .with_integers(&["review"])
+    .of_role(Role::Handler)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<ReviewDetail>())),
+    post("/api/v1/quality/reviews/{review}", "Scores, comments, appeals or decides", || {
+        web::post().to(step)
+    })
+    .named("actOnReview")
+    .with_integers(&["review"])
+    .of_role(Role::Handler)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .takes(|schemas| schemas.subschema_for::<ReviewStep>())
+    .gives(RESULT),
+    get(
+        "/api/v1/quality/contacts/{kind}/{id}",
+        "A call, conversation or order with its findings and reviews",
+        || web::get().to(contact),
+    )
     .named("getInspectedContact")
     .of_role(Role::Handler)
     .gives(Content::Json(|schemas| schemas.subschema_for::<InspectedContact>())),
@@ -132,18 +144,29 @@ impl Viewer {
         self.scope.has(&finding.queue, &finding.evidence.agent)
     }
 
-    fn finding(&self, db: &Connection, number: i64) -> rusqlite::Result<Result<Finding, ErrorBody>> {
+    fn finding(
+        &self,
+        db: &Connection,
+        number: i64,
+    ) -> rusqlite::Result<Result<Finding, ErrorBody>> {
         let found = Finding::read(db, number)?.filter(|finding| self.sees(finding));
         Ok(found.ok_or_else(|| errors::quality_finding_not_found(number)))
     }
 
     /// An agent sees a contact here only once there is a finding or a review of their work in it.
-    fn contact(&self, db: &Connection, kind: ContactKind, id: &str) -> rusqlite::Result<Option<InspectedContact>> {
+    fn contact(
+        &self,
+        db: &Connection,
+        kind: ContactKind,
+        id: &str,
+    ) -> rusqlite::Result<Option<InspectedContact>> {
         let Some(contact) = Contact::load(db, kind, id)? else { return Ok(None) };
-        let reviews = self.reviews(db, "kind = ?1 AND contact = ?2 ORDER BY number", (word(&kind), id))?;
+        let reviews =
+            self.reviews(db, "kind = ?1 AND contact = ?2 ORDER BY number", (word(&kind), id))?;
         let mut findings = Finding::of_contact(db, kind, id)?;
         findings.retain(|finding| self.sees(finding));
-        let supervises = self.is_supervisor && contact.agents.iter().any(|agent| self.scope.has(&contact.queue, agent));
+        let supervises = self.is_supervisor
+            && contact.agents.iter().any(|agent| self.scope.has(&contact.queue, agent));
         Ok((supervises || !reviews.is_empty() || !findings.is_empty()).then(|| InspectedContact {
             has_text: !contact.lines.is_empty(),
             lines: if kind == ContactKind::Call { Vec::new() } else { contact.lines },
@@ -159,15 +182,28 @@ impl Viewer {
     }
 }
 
-async fn findings(api: web::Data<Api>, Person(who): Person, query: web::Query<FindingsQuery>) -> Result<HttpResponse, ErrorBody> {
+async fn findings(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<FindingsQuery>,
+) -> Result<HttpResponse, ErrorBody> {
     let (scope, limit) = (viewer(&api, &who).await?.scope, rows(query.limit));
-    let found = reader(&api, true).await?.ask(move |db| finding::list(db, &scope, query.0, limit + 1)).await?;
-    Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, |finding| finding.number.to_string())))
+    let found = reader(&api, true)
+        .await?
+        .ask(move |db| finding::list(db, &scope, query.0, limit + 1))
+        .await?;
+    Ok(HttpResponse::Ok()
+        .json(Page::of(found.into_iter(), limit, |finding| finding.number.to_string())))
 }
 
-async fn one_finding(api: web::Data<Api>, Person(who): Person, number: web::Path<i64>) -> Result<HttpResponse, ErrorBody> {
+async fn one_finding(
+    api: web::Data<Api>,
+    Person(who): Person,
+    number: web::Path<i64>,
+) -> Result<HttpResponse, ErrorBody> {
     let viewer = viewer(&api, &who).await?;
-    Ok(HttpResponse::Ok().json(reader(&api, true).await?.ask(move |db| viewer.finding(db, *number)).await??))
+    Ok(HttpResponse::Ok()
+        .json(reader(&api, true).await?.ask(move |db| viewer.finding(db, *number)).await??))
 }
 
 async fn decide(
@@ -178,26 +214,45 @@ async fn decide(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
-    let (finding, decision, viewer) = (*number, json(&who, payload, BODY).await?, viewer(&api, &who).await?);
+    let (finding, decision, viewer) =
+        (*number, json(&who, payload, BODY).await?, viewer(&api, &who).await?);
     reader(&api, true).await?.ask(move |db| viewer.finding(db, finding)).await??;
     run(&api, &who, edit.0, &QualityCommand::Decide { finding, decision }).await
 }
 
-async fn reviews(api: web::Data<Api>, Person(who): Person, query: web::Query<ReviewsQuery>) -> Result<HttpResponse, ErrorBody> {
+async fn reviews(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<ReviewsQuery>,
+) -> Result<HttpResponse, ErrorBody> {
     let (viewer, limit) = (viewer(&api, &who).await?, rows(query.limit));
-    let found = reader(&api, true).await?.ask(move |db| viewer.list(db, query.0, limit + 1)).await?;
-    Ok(HttpResponse::Ok().json(Page::of(found.into_iter(), limit, |review| review.number.to_string())))
+    let found =
+        reader(&api, true).await?.ask(move |db| viewer.list(db, query.0, limit + 1)).await?;
+    Ok(HttpResponse::Ok()
+        .json(Page::of(found.into_iter(), limit, |review| review.number.to_string())))
 }
 
-async fn begin(api: web::Data<Api>, Person(who): Person, edit: web::Query<EditQuery>, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+async fn begin(
+    api: web::Data<Api>,
+    Person(who): Person,
+    edit: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
-    let NewReview { kind, contact, card, agent, reviewers: mut chosen } = json(&who, payload, BODY).await?;
+    let NewReview { kind, contact, card, agent, reviewers: mut chosen } =
+        json(&who, payload, BODY).await?;
     let found = reader(&api, true).await?.ask(move |db| Contact::load(db, kind, &contact)).await?;
     let contact = found.ok_or_else(errors::quality_contact_not_found)?;
     let agent = agent.unwrap_or_else(|| contact.agent().to_owned());
-    ensure(viewer(&api, &who).await?.scope.has(&contact.queue, &agent), errors::quality_contact_not_found)?;
+    ensure(
+        viewer(&api, &who).await?.scope.has(&contact.queue, &agent),
+        errors::quality_contact_not_found,
+    )?;
     ensure(contact.agents.contains(&agent), errors::quality_agent_not_involved)?;
-    ensure(contact.ended.is_some() || kind != ContactKind::Call, errors::quality_contact_not_ended)?;
+    ensure(
+        contact.ended.is_some() || kind != ContactKind::Call,
+        errors::quality_contact_not_ended,
+    )?;
     let known = reviewers(&api);
     for person in &chosen {
         let may = known.get(person).is_some_and(|scope| scope.has(&contact.queue, &agent));
@@ -207,18 +262,39 @@ async fn begin(api: web::Data<Api>, Person(who): Person, edit: web::Query<EditQu
         chosen.insert(who.agent.clone());
     }
     let Contact { id, queue, began, .. } = contact;
-    let review = Review { kind, contact: id, queue, began, agent, card, is_calibration: chosen.len() > 1, ..Review::default() };
-    run(&api, &who, edit.0, &QualityCommand::Begin { review: Box::new(review), reviewers: chosen }).await
+    let review = Review {
+        kind,
+        contact: id,
+        queue,
+        began,
+        agent,
+        card,
+        is_calibration: chosen.len() > 1,
+        ..Review::default()
+    };
+    run(&api, &who, edit.0, &QualityCommand::Begin { review: Box::new(review), reviewers: chosen })
+        .await
 }
 
-async fn review(api: web::Data<Api>, Person(who): Person, number: web::Path<i64>) -> Result<HttpResponse, ErrorBody> {
+async fn review(
+    api: web::Data<Api>,
+    Person(who): Person,
+    number: web::Path<i64>,
+) -> Result<HttpResponse, ErrorBody> {
     let (number, viewer) = (*number, viewer(&api, &who).await?);
-    let found = reader(&api, true).await?.ask(move |db| {
-        let Some(review) = viewer.review(db, number)? else { return Ok(None) };
-        let is_hidden = review.is_calibration && review.score.is_none() && review.state != ReviewState::Open;
-        let comments = if is_hidden { Vec::new() } else { review.comments(db)? };
-        Ok(ScoreCard::read(db, review.card, review.card_version)?.map(|card| ReviewDetail { review, card, comments }))
-    }).await?;
+    let found =
+        reader(&api, true)
+            .await?
+            .ask(move |db| {
+                let Some(review) = viewer.review(db, number)? else { return Ok(None) };
+                let is_hidden = review.is_calibration
+                    && review.score.is_none()
+                    && review.state != ReviewState::Open;
+                let comments = if is_hidden { Vec::new() } else { review.comments(db)? };
+                Ok(ScoreCard::read(db, review.card, review.card_version)?
+                    .map(|card| ReviewDetail { review, card, comments }))
+            })
+            .await?;
     Ok(HttpResponse::Ok().json(found.ok_or_else(|| errors::quality_review_not_found(number))?))
 }
 
@@ -229,15 +305,21 @@ async fn step(
     edit: web::Query<EditQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
-    let (review, step, viewer) = (*number, json(&who, payload, BODY).await?, viewer(&api, &who).await?);
+    let (review, step, viewer) =
+        (*number, json(&who, payload, BODY).await?, viewer(&api, &who).await?);
     let found = reader(&api, true).await?.ask(move |db| viewer.review(db, review)).await?;
     found.ok_or_else(|| errors::quality_review_not_found(review))?;
     run(&api, &who, edit.0, &QualityCommand::Step { review, step }).await
 }
 
-async fn contact(api: web::Data<Api>, Person(who): Person, path: web::Path<(String, String)>) -> Result<HttpResponse, ErrorBody> {
+async fn contact(
+    api: web::Data<Api>,
+    Person(who): Person,
+    path: web::Path<(String, String)>,
+) -> Result<HttpResponse, ErrorBody> {
     let ((kind, id), viewer) = (path.into_inner(), viewer(&api, &who).await?);
-    let kind = serde_json::from_value(kind.into()).map_err(|_| errors::quality_contact_not_found())?;
+    let kind =
+        serde_json::from_value(kind.into()).map_err(|_| errors::quality_contact_not_found())?;
     let found = reader(&api, true).await?.ask(move |db| viewer.contact(db, kind, &id)).await?;
     Ok(HttpResponse::Ok().json(found.ok_or_else(errors::quality_contact_not_found)?))
 }

@@ -27,24 +27,30 @@ use crate::{ensure, errors, model};
 const TRIAL_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(crate) const ROUTES: &[Endpoint] = &[
-    get("/api/v1/quality/setup", "Score cards, inspection rules and sampling rules", || web::get().to(read))
-        .of_role(Role::Supervisor)
-        .gives(Content::Json(|schemas| schemas.subschema_for::<QualitySetup>())),
+    get("/api/v1/quality/setup", "Score cards, inspection rules and sampling rules", || {
+        web::get().to(read)
+    })
+    .of_role(Role::Supervisor)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<QualitySetup>())),
     put("/api/v1/quality/setup", "Saves score cards and rules", || web::put().to(save))
         .of_role(Role::Supervisor)
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<QualitySetup>())
         .gives(Content::Json(|schemas| schemas.subschema_for::<QualityResult>())),
-    post("/api/v1/quality/trials", "Tries a rule on the latest 10,000 contacts of each kind, or a question on 3", || {
-        web::post().to(try_rule)
-    })
+    post(
+        "/api/v1/quality/trials",
+        "Tries a rule on the latest 10,000 contacts of each kind, or a question on 3",
+        || web::post().to(try_rule),
+    )
     .named("tryInspectionRule")
     .of_role(Role::Supervisor)
     .takes(|schemas| schemas.subschema_for::<InspectionRule>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<InspectionTrial>())),
-    get("/api/v1/quality/choices", "The names of people, queues and courses", || web::get().to(choices))
-        .of_role(Role::Handler)
-        .gives(Content::Json(|schemas| schemas.subschema_for::<QualityChoices>())),
+    get("/api/v1/quality/choices", "The names of people, queues and courses", || {
+        web::get().to(choices)
+    })
+    .of_role(Role::Handler)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<QualityChoices>())),
 ];
 
 /// What the pages of quality inspection offer and name.
@@ -71,31 +77,57 @@ async fn read(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, 
     Ok(HttpResponse::Ok().json(reader(&api, true).await?.ask(QualitySetup::read).await?))
 }
 
-async fn save(api: web::Data<Api>, Person(who): Person, edit: web::Query<EditQuery>, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+async fn save(
+    api: web::Data<Api>,
+    Person(who): Person,
+    edit: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     let setup: QualitySetup = json(&who, payload, BODY).await?;
-    let (known, reviewers) = (Staff::within(&api, &Scope::default()).await?.queues, reviewers(&api));
-    let queues = setup.rules.iter().map(|rule| &rule.queues).chain(setup.samplings.iter().map(|rule| &rule.queues));
+    let (known, reviewers) =
+        (Staff::within(&api, &Scope::default()).await?.queues, reviewers(&api));
+    let queues = setup
+        .rules
+        .iter()
+        .map(|rule| &rule.queues)
+        .chain(setup.samplings.iter().map(|rule| &rule.queues));
     for queue in queues.flatten() {
-        ensure(known.contains_key(queue), || errors::quality_queue_unknown(format_args!("{queue:.64}")))?;
+        ensure(known.contains_key(queue), || {
+            errors::quality_queue_unknown(format_args!("{queue:.64}"))
+        })?;
     }
     for person in setup.samplings.iter().flat_map(|rule| &rule.reviewers) {
-        ensure(reviewers.contains_key(person), || errors::quality_reviewer_unknown(format_args!("{person:.64}")))?;
+        ensure(reviewers.contains_key(person), || {
+            errors::quality_reviewer_unknown(format_args!("{person:.64}"))
+        })?;
     }
-    let asks = setup.rules.iter().any(|rule| rule.check == InspectionCheck::Question && !rule.is_off);
+    let asks =
+        setup.rules.iter().any(|rule| rule.check == InspectionCheck::Question && !rule.is_off);
     ensure(!asks || has_model(&api), errors::quality_no_model)?;
     run(&api, &who, edit.0, &QualityCommand::SetUp(setup)).await
 }
 
-async fn try_rule(api: web::Data<Api>, Person(who): Person, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
+async fn try_rule(
+    api: web::Data<Api>,
+    Person(who): Person,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     let rule: InspectionRule = json(&who, payload, BODY).await?;
     rule.validate()?;
-    let (scope, now, records) = (Scope::of(&api, &who).await?, api.backend.now().0.cast_signed(), reader(&api, false).await?);
+    let (scope, now, records) = (
+        Scope::of(&api, &who).await?,
+        api.backend.now().0.cast_signed(),
+        reader(&api, false).await?,
+    );
     if rule.check != InspectionCheck::Question {
-        return Ok(HttpResponse::Ok().json(records.ask_within(TRIAL_TIMEOUT, move |db| trial::run(db, &rule, &scope, now)).await?));
+        return Ok(HttpResponse::Ok().json(
+            records.ask_within(TRIAL_TIMEOUT, move |db| trial::run(db, &rule, &scope, now)).await?,
+        ));
     }
-    let node = api.backend.running().filter(|_| has_model(&api)).ok_or_else(errors::quality_no_model)?;
+    let node =
+        api.backend.running().filter(|_| has_model(&api)).ok_or_else(errors::quality_no_model)?;
     let question = rule.question.clone();
     let contacts = records.ask_within(TRIAL_TIMEOUT, move |db| {
         let mut found = Vec::new();
@@ -113,14 +145,18 @@ async fn try_rule(api: web::Data<Api>, Person(who): Person, payload: web::Payloa
 }
 
 async fn choices(api: web::Data<Api>, Person(who): Person) -> Result<HttpResponse, ErrorBody> {
-    let (mut scope, reviewers) = (Scope::of(&api, &who).await?, Vec::from_iter(reviewers(&api).into_keys()));
+    let (mut scope, reviewers) =
+        (Scope::of(&api, &who).await?, Vec::from_iter(reviewers(&api).into_keys()));
     if let Some(only) = &mut scope.0 {
         only.agents.extend(reviewers.iter().cloned());
     }
-    let text = "SELECT CAST(number AS TEXT), body ->> 'title' FROM learning_thing WHERE kind = 'course'";
-    let courses = reader(&api, false).await?.ask(|db| all(db, text, [], |row| row.try_into())).await?;
+    let text =
+        "SELECT CAST(number AS TEXT), body ->> 'title' FROM learning_thing WHERE kind = 'course'";
+    let courses =
+        reader(&api, false).await?.ask(|db| all(db, text, [], |row| row.try_into())).await?;
     let transcribes = |node: std::sync::Arc<tandem_node::node::Node>| {
-        node.config.speech.transcribe && node.speech.current().is_some_and(|of| of.status.live_model.is_some())
+        node.config.speech.transcribe
+            && node.speech.current().is_some_and(|of| of.status.live_model.is_some())
     };
     Ok(HttpResponse::Ok().json(QualityChoices {
         staff: Staff::within(&api, &scope).await?,

@@ -138,7 +138,11 @@ async fn export(
         if orders.len() > ROWS_MAX {
             return Ok(Err(errors::order_export_too_large(ROWS_MAX)));
         }
-        orders.retain(|order| scope.has_person(order.opened_by.as_ref().or(order.handler.as_ref()).map_or("", String::as_str)));
+        orders.retain(|order| {
+            scope.has_person(
+                order.opened_by.as_ref().or(order.handler.as_ref()).map_or("", String::as_str),
+            )
+        });
         // The file of one unit is made to be given to it.
         if query.unit.is_some() {
             viewer.mask_related(&mut orders)?;
