@@ -9,6 +9,9 @@ use mail_parser::decoders::quoted_printable::quoted_printable_decode;
 /// Of a longer header only the beginning is read.
 const HEADER_BYTES_MAX: usize = 256 << 10;
 
+/// How far into HTML a `<meta>` is looked for.
+const META_BYTES_MAX: usize = 16 << 10;
+
 /// Bytes without a name, as UTF-8, GB18030 or Windows-1252.
 pub(super) fn guess(bytes: &[u8]) -> String {
     let text = String::from_utf8_lossy(bytes);
@@ -39,6 +42,22 @@ pub(super) fn decode(label: &str, bytes: &[u8]) -> String {
         Some(encoding) => body(&encoding.decode_without_bom_handling(bytes).0, bytes),
         None => guess(bytes),
     }
+}
+
+/// HTML in the character set that its `<meta>` names. None if it names none, or if the bytes show that it is UTF-8.
+pub(super) fn by_meta(bytes: &[u8]) -> Option<String> {
+    if !bytes.is_ascii() && str::from_utf8(bytes).is_ok() {
+        return None;
+    }
+    let head = String::from_utf8_lossy(&bytes[..bytes.len().min(META_BYTES_MAX)]);
+    let encoding = head.to_ascii_lowercase().split("<meta").skip(1).find_map(|rest| {
+        let (_, value) = rest.split('>').next()?.split_once("charset")?;
+        let value = value.trim_start().strip_prefix('=')?.trim_start_matches([' ', '"', '\'']);
+        let label = value.split(|c: char| c.is_whitespace() || "\"';/".contains(c)).next()?;
+        Encoding::for_label_no_replacement(label.as_bytes())
+    })?;
+    // A tag that could be read as ASCII is not in UTF-16, whatever it says.
+    Some(body(&encoding.output_encoding().decode_without_bom_handling(bytes).0, bytes))
 }
 
 fn is_mostly_whole(text: &str) -> bool {

@@ -256,7 +256,11 @@ fn bodies<'a>(
 
 pub(super) fn text_of(mail: &Message<'_>, part: &MessagePart<'_>) -> String {
     let bytes = bytes_of(mail, part);
-    let text = match &part.body {
+    let declared = part.content_type().and_then(|kind| kind.attribute("charset"));
+    // Mailers write `us-ascii` where they know no better.
+    let is_unnamed = declared.is_none_or(|name| name.eq_ignore_ascii_case("us-ascii"));
+    let by_meta = (is_unnamed && part.is_text_html()).then(|| charset::by_meta(&bytes)).flatten();
+    let text = by_meta.unwrap_or_else(|| match &part.body {
         PartType::Text(text) | PartType::Html(text) if !part.is_encoding_problem => {
             charset::body(text, &bytes)
         }
@@ -264,7 +268,7 @@ pub(super) fn text_of(mail: &Message<'_>, part: &MessagePart<'_>) -> String {
         PartType::Binary(_) | PartType::InlineBinary(_) | PartType::Message(_) => {
             charset::guess(&bytes)
         }
-    };
+    });
     text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\0', "")
 }
 

@@ -337,6 +337,9 @@ impl ConversationUpdate<'_> {
         if !target.it.is_for(me, reach, &target.terms.queue) {
             return Err(missing(into).into());
         }
+        if target.it.state == State::Closed && self.tx.version()? >= 5 {
+            return Err(errors::merge_target_closed(into).into());
+        }
         if matches!(target.it.state, State::Closed | State::Flow) {
             return Err(errors::merge_target_unassigned(into).into());
         }
@@ -350,6 +353,10 @@ impl ConversationUpdate<'_> {
                 Some(_),
                 State::Flow | State::Waiting | State::Given | State::Open | State::Closed,
             ) => target.is_due(),
+        }
+        if self.tx.version()? >= 5 {
+            target.add_labels(self.it.labels.iter().map(String::as_str), &[])?;
+            target.adopt_deadlines(self)?;
         }
         self.borrow_customer(&target)?;
         target.save("changed")?;

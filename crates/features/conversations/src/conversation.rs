@@ -123,6 +123,9 @@ pub struct ServiceStatus {
     pub is_answer_late: bool,
     /// The resolution was late, or is.
     pub is_resolution_late: bool,
+    /// An unanswered conversation was merged into it, so `answer_by` holds for the next answer.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_answer_owed: bool,
 }
 
 /// Who writes. An agent or the customer may have said it: it proves nothing.

@@ -56,7 +56,7 @@ pub(super) fn with_choices(message: &Message) -> String {
 }
 
 /// The id of a channel, a message for it, and the files that are still to be read for that; none if it was deleted.
-/// `name_of` gives an agent's name for the signature.
+/// For the signature, `name_of` gives an agent's name, and `mailbox_of` the name of a channel's mailbox.
 ///
 /// # Errors
 /// The file cannot be read.
@@ -65,6 +65,7 @@ pub fn outgoing(
     number: i64,
     delivery: String,
     name_of: impl Fn(&str) -> Option<String>,
+    mailbox_of: impl Fn(&str) -> Option<String>,
 ) -> rusqlite::Result<Option<(String, Outgoing, Vec<MessageFile>)>> {
     let text = "SELECT body, coalesce(template, 'null') FROM said WHERE number = ?1";
     let found: Option<(Message, _)> =
@@ -75,9 +76,13 @@ pub fn outgoing(
         (message.text, it.subject) = (text, subject.unwrap_or(it.subject));
     }
     let mut terms = ChannelSettings::read(from, &it.channel)?.unwrap_or_default();
-    let text = "SELECT body ->> 'id' FROM said WHERE conversation = ?1 AND number < ?2 AND who = 'customer' ORDER BY number DESC LIMIT ?3";
+    // A third party's mail is named only to those who got it.
+    let text = "SELECT body ->> 'id' FROM said WHERE conversation = ?1 AND number < ?2 AND who = 'customer'
+                AND (coalesce(body ->> 'from', ?4) = ?4 OR ?4 IN (SELECT value FROM json_each(said.body, '$.others')))
+                ORDER BY number DESC LIMIT ?3";
+    let to = message.to.as_ref().unwrap_or(&it.address);
     let mut earlier: Vec<Option<String>> =
-        all(from, text, [it.number, number, REFERENCES_MAX], |row| row.get(0))?;
+        all(from, text, (it.number, number, REFERENCES_MAX, to), |row| row.get(0))?;
     let is_named =
         ["re:", "回复", "答复"].iter().any(|mark| it.subject.to_lowercase().starts_with(mark));
     let subject = if it.kind == ChannelKind::Chat {
@@ -96,8 +101,17 @@ pub fn outgoing(
     };
     let agent = message.agent.as_deref().filter(|_| message.by == MessageSource::Agent);
     let agent = agent.map(|id| name_of(id).unwrap_or_else(|| id.to_owned()));
+    let agent = agent.or_else(|| {
+        // A channel without a name has its id for one.
+        let channel = Some(terms.name.clone()).filter(|name| *name != terms.id);
+        let name = mailbox_of(&terms.id).filter(|name| !name.is_empty()).or(channel);
+        name.filter(|name| !terms.signature.contains(name))
+    });
+    if agent.is_none() {
+        terms.signature = without_agent(&terms.signature);
+    }
     let values = [
-        ("agent", agent.unwrap_or_else(|| terms.name.clone())),
+        ("agent", agent.unwrap_or_default()),
         ("name", it.who.name.clone().unwrap_or_default()),
         ("conversation", it.number.to_string()),
     ];
@@ -107,7 +121,7 @@ pub fn outgoing(
     let outgoing = Outgoing {
         delivery,
         conversation: it.number,
-        quoted: mail::quoted(from, &it, &message.quotes, name_of)?,
+        quoted: mail::quoted(from, &it, &message, name_of)?,
         to: message.to.take().unwrap_or(it.address),
         subject,
         text: terms.signed(&with_choices(&message)),
@@ -121,4 +135,28 @@ pub fn outgoing(
         template,
     };
     Ok(Some((it.channel, outgoing, message.files)))
+}
+
+/// A signature without `{agent}`, and without the punctuation that sets it off.
+pub(super) fn without_agent(signature: &str) -> String {
+    const PLACE: &str = "{agent}";
+    if !signature.contains(PLACE) {
+        return signature.to_owned();
+    }
+    let is_separator = |of: char| of.is_whitespace() || ",，、;:|/·-–—".contains(of);
+    let signature = signature.replace("({agent})", PLACE).replace("（{agent}）", PLACE);
+    let lines = signature.lines().filter_map(|line| {
+        let mut line = line.to_owned();
+        while let Some((before, after)) = line.split_once(PLACE) {
+            line = match after.trim_start_matches(is_separator) {
+                "" => before.trim_end_matches(is_separator).to_owned(),
+                after => format!("{before}{after}"),
+            };
+            if line.is_empty() {
+                return None;
+            }
+        }
+        Some(line)
+    });
+    lines.collect::<Vec<_>>().join("\n").trim_end_matches(is_separator).to_owned()
 }

@@ -11,6 +11,7 @@ mod bot;
 pub mod channel_status;
 pub mod command;
 pub mod conversation;
+mod courtesy;
 pub mod delivery;
 mod erasure;
 mod errors;

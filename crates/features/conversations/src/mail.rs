@@ -10,7 +10,7 @@ use tandem_store::{Failure, all};
 use super::conversation::{Conversation, Message, MessageSource};
 use super::outgoing::SendOptions;
 use super::query::{MERGED, messages};
-use super::update::{ConversationUpdate, Step, cut};
+use super::update::{self, ConversationUpdate, Step, cut};
 use super::{errors, is_mail_address};
 
 /// Recipients in Cc and Bcc together.
@@ -117,25 +117,31 @@ impl ConversationUpdate<'_> {
     }
 }
 
-/// These messages as the history below a mail.
+/// The messages that a mail quotes, as the history below it.
 pub(super) fn quoted(
     db: &Connection,
     it: &Conversation,
-    numbers: &[i64],
+    mail: &Message,
     name_of: impl Fn(&str) -> Option<String>,
 ) -> rusqlite::Result<String> {
-    let mut blocks = Vec::new();
+    let (mut blocks, numbers) = (Vec::new(), &mail.quotes);
     for (place, number) in numbers.iter().enumerate() {
         let Some(message) = messages(db, "number = ?1", [number])?.pop() else { continue };
+        // It may be one of a merged conversation, with another sender and subject.
+        let own = update::read(db, message.conversation)?;
+        let own = own.as_ref().map_or(it, |(own, _)| own);
         let who = match (&message.agent, &message.from) {
             (Some(agent), _) => name_of(agent).unwrap_or_else(|| agent.clone()),
             (None, Some(from)) => from.clone(),
-            (None, None) if is_mail_address(&it.address) => it.address.clone(),
-            (None, None) => it.who.email.clone().unwrap_or_default(),
+            (None, None) if is_mail_address(&own.address) => own.address.clone(),
+            (None, None) => own.who.email.clone().unwrap_or_default(),
         };
         let at = jiff::Timestamp::from_millisecond(message.at).unwrap_or_default();
         let at = at.strftime("%Y-%m-%d %H:%M UTC");
         let head = match it.language.as_str() {
+            language if mail.is_forward => {
+                forward_head(language, own, &message, [who, at.to_string()])
+            }
             "zh" => format!("在 {at}，{who} 写道："),
             _ => format!("On {at}, {who} wrote:"),
         };
@@ -145,4 +151,25 @@ pub(super) fn quoted(
         blocks.push(lines.fold(head, |block, line| block + "\n> " + line));
     }
     Ok(blocks.join("\n\n"))
+}
+
+/// The header lines above a forwarded message. Blind copies stay blind.
+fn forward_head(
+    language: &str,
+    own: &Conversation,
+    message: &Message,
+    [from, date]: [String; 2],
+) -> String {
+    let labels = match language {
+        "zh" => ["发件人：", "日期：", "主题：", "收件人：", "抄送："],
+        _ => ["From: ", "Date: ", "Subject: ", "To: ", "Cc: "],
+    };
+    let Envelope { mut to, cc, .. } = message.envelope.clone().unwrap_or_default();
+    if message.by == MessageSource::Agent {
+        to = vec![message.to.as_ref().unwrap_or(&own.address).clone()];
+        to.retain(|address| is_mail_address(address));
+    }
+    let values = [from, date, own.subject.clone(), to.join(", "), cc.join(", ")];
+    let lines = labels.iter().zip(values).filter(|(_, value)| !value.is_empty());
+    lines.map(|(label, value)| format!("{label}{value}")).collect::<Vec<_>>().join("\n")
 }

@@ -8,15 +8,13 @@ use tandem_store::words::{narrow, squeezed};
 use super::conversation::{
     Conversation, ConversationState as State, Message, MessageChoice, MessageSource,
 };
+use super::courtesy;
 use super::help_desk::HelpDesk;
 use super::outgoing::SendOptions;
 use super::update::{ConversationUpdate, Lifecycle, Step};
 
 /// For how long a digit counts as a rating.
 const ANSWER_WITHIN_MS: i64 = 7 * 86_400_000;
-
-/// With this score or a lower one, what the customer adds is brought to an agent.
-const DISSATISFIED: u8 = 3;
 
 const QUESTION: [&str; 2] = [
     "How satisfied are you with our service? Reply with a number.",
@@ -36,8 +34,8 @@ pub(super) fn is_expected(it: &Conversation, lifecycle: &Lifecycle, now: i64) ->
     is_open && it.state == State::Closed && it.rating.is_none()
 }
 
-/// The score in a message's first line, and whether more follows.
-pub(super) fn read(text: &str) -> Option<(u8, bool)> {
+/// The score in a message's first line, and the lines that follow.
+pub(super) fn read(text: &str) -> Option<(u8, impl Iterator<Item = &str>)> {
     let mut lines = text.lines().filter(|line| !line.trim().is_empty());
     let first = squeezed(&lines.next()?.chars().take(60).map(narrow).collect::<String>());
     let (score, _) = SCORES.iter().find(|(score, labels)| {
@@ -45,7 +43,7 @@ pub(super) fn read(text: &str) -> Option<(u8, bool)> {
         let rest = first.strip_prefix(&digit);
         rest == Some("") || labels.iter().any(|label| squeezed(label) == rest.unwrap_or(&first))
     })?;
-    Some((*score, lines.next().is_some()))
+    Some((*score, lines))
 }
 
 impl ConversationUpdate<'_> {
@@ -83,9 +81,9 @@ impl ConversationUpdate<'_> {
     /// Takes the rating in a message. Returns whether that is all that it needs.
     pub(super) fn takes_rating(&mut self, text: &str) -> Result<bool, Failure> {
         let rating = read(text).filter(|_| is_expected(&self.it, &self.lifecycle, self.tx.at));
-        let Some((score, has_comment)) = rating else { return Ok(false) };
+        let Some((score, rest)) = rating else { return Ok(false) };
         self.it.rating = Some(score);
         self.event(format!("rated {score}"))?;
-        Ok(score > DISSATISFIED || !has_comment)
+        Ok(courtesy::is_all(rest, self.it.who.name.as_deref().unwrap_or_default()))
     }
 }

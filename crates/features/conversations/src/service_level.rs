@@ -12,7 +12,7 @@ use tandem_store::Failure;
 use super::conversation::{ConversationState as State, ServiceStatus};
 use super::help_desk::{HelpDesk, check_minutes};
 use super::setup;
-use super::update::ConversationUpdate;
+use super::update::{ConversationUpdate, Step};
 
 /// Days of a calendar that are looked through. Beyond them, all hours count.
 const DAYS_MAX: i64 = 1_000;
@@ -53,6 +53,19 @@ pub(super) struct Clock {
     running_since: Option<i64>,
     /// Working time before `running_since`.
     spent_ms: i64,
+    /// The working time until the resolution, if a merge has brought a deadline.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    allowed_ms: Option<i64>,
+}
+
+impl Clock {
+    fn started_at(started: i64) -> Self {
+        Self { started, running_since: Some(started), spent_ms: 0, allowed_ms: None }
+    }
+}
+
+fn least(one: Option<i64>, other: Option<i64>) -> Option<i64> {
+    one.into_iter().chain(other).min()
 }
 
 /// None: all hours.
@@ -99,7 +112,9 @@ impl ConversationUpdate<'_> {
     fn open_deadlines(&self) -> [Option<i64>; 2] {
         let is_running = self.lifecycle.clock.is_some_and(|clock| clock.running_since.is_some());
         let service = self.it.service.filter(|_| is_running).unwrap_or_default();
-        let is_unanswered = |by: &i64| self.it.first_answered.is_none_or(|answered| answered > *by);
+        let is_unanswered = |by: &i64| {
+            service.is_answer_owed || self.it.first_answered.is_none_or(|answered| answered > *by)
+        };
         [
             service.answer_by.filter(|by| !service.is_answer_late && is_unanswered(by)),
             service.resolve_by.filter(|_| !service.is_resolution_late),
@@ -117,9 +132,7 @@ impl ConversationUpdate<'_> {
         let started = self.it.due_since.unwrap_or(tx.at);
         let mut clock = match self.lifecycle.clock {
             Some(clock) if is_ours || clock.running_since.is_some() => clock,
-            None if is_ours && tx.version()? >= 5 => {
-                Clock { started, running_since: Some(started), spent_ms: 0 }
-            }
+            None if is_ours && tx.version()? >= 5 => Clock::started_at(started),
             Some(_) | None => return Ok(false),
         };
         let [answer, resolution] = self.open_deadlines().map(|by| by.is_some_and(|by| by <= tx.at));
@@ -130,26 +143,59 @@ impl ConversationUpdate<'_> {
             self.event(format!("overdue {what}"))?;
         }
 
-        let level = settings.service_levels.iter().find(|level| self.is_under(level));
-        let calendar = level.and_then(|level| level.calendar.as_ref());
-        let hours =
-            WorkingHours(calendar.map(|name| setup::calendar(tx.db, name)).transpose()?.flatten());
+        let (level, hours) = self.level(settings)?;
         let since = *clock.running_since.get_or_insert(tx.at);
         let ms = |minutes: u32| i64::from(minutes) * 60_000;
         if self.it.first_answered.is_none() {
-            service.answer_by =
+            let own =
                 level.and_then(|level| Some(hours.after(clock.started, ms(level.answer_minutes?))));
+            service.answer_by = least(own, service.answer_by.filter(|_| service.is_answer_owed));
         }
-        let left =
-            level.and_then(|level| Some((ms(level.resolution_minutes?) - clock.spent_ms).max(0)));
-        service.resolve_by = left.map(|left| hours.after(since, left));
+        let allowed =
+            least(level.and_then(|level| level.resolution_minutes).map(ms), clock.allowed_ms);
+        service.resolve_by =
+            allowed.map(|allowed| hours.after(since, (allowed - clock.spent_ms).max(0)));
         if !is_ours {
+            service.is_answer_owed = false;
             clock.spent_ms += hours.between(since, tx.at);
             clock.running_since = None;
         }
         self.lifecycle.clock = Some(clock);
         self.it.service = Some(service).filter(|service| *service != ServiceStatus::default());
         Ok(is_ours && (answer || resolution))
+    }
+
+    /// Takes the deadlines of a waiting conversation that is merged into this one, where they are earlier.
+    pub(super) fn adopt_deadlines(&mut self, merged: &ConversationUpdate<'_>) -> Step {
+        let (Some(theirs), Some(_), Some(due_since)) =
+            (merged.it.service, merged.it.due_since, self.it.due_since)
+        else {
+            return Ok(());
+        };
+        if let Some(by) = theirs.answer_by.filter(|_| merged.it.lacks_first_answer()) {
+            let mut service = self.it.service.unwrap_or_default();
+            let own = service.answer_by.filter(|_| self.it.lacks_first_answer());
+            (service.answer_by, service.is_answer_owed) = (least(own, Some(by)), true);
+            self.it.service = Some(service);
+        }
+        if let Some(by) = theirs.resolve_by {
+            let (_, hours) = self.level(&HelpDesk::read(self.tx.db)?)?;
+            let clock = self.lifecycle.clock.get_or_insert(Clock::started_at(due_since));
+            let left = hours.between(clock.running_since.unwrap_or(self.tx.at), by);
+            clock.allowed_ms = least(clock.allowed_ms, Some(clock.spent_ms + left));
+        }
+        Ok(())
+    }
+
+    /// The service level that applies, and the hours that it counts.
+    fn level<'a>(
+        &self,
+        settings: &'a HelpDesk,
+    ) -> Result<(Option<&'a ServiceLevel>, WorkingHours), Failure> {
+        let level = settings.service_levels.iter().find(|level| self.is_under(level));
+        let calendar = level.and_then(|level| level.calendar.as_ref());
+        let calendar = calendar.map(|name| setup::calendar(self.tx.db, name)).transpose()?;
+        Ok((level, WorkingHours(calendar.flatten())))
     }
 
     fn is_under(&self, level: &ServiceLevel) -> bool {

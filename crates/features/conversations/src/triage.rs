@@ -28,10 +28,15 @@ pub(super) fn blocked_in(
 }
 
 impl Conversation {
+    /// Whether it, or a conversation that was merged into it, still waits for its first answer.
+    pub(super) fn lacks_first_answer(&self) -> bool {
+        self.first_answered.is_none() || self.service.is_some_and(|service| service.is_answer_owed)
+    }
+
     /// Its rows of `conversation_mark`.
     pub(super) fn marks(&self) -> Vec<String> {
         let is_late = self.service.is_some_and(|service| {
-            service.is_resolution_late || service.is_answer_late && self.first_answered.is_none()
+            service.is_resolution_late || service.is_answer_late && self.lacks_first_answer()
         });
         let states = [
             (is_late && self.state != State::Closed).then(|| "overdue".to_owned()),
@@ -53,21 +58,10 @@ impl ConversationUpdate<'_> {
         {
             return Ok(());
         }
-        let (settings, it) = (HelpDesk::read(self.tx.db)?, &mut self.it);
-        it.labels.retain(|label| !act.remove_labels.contains(label));
-        for typed in act.add_labels.iter().map(|label| label.trim()) {
-            // "VIP" and "vip" are one label.
-            let mut known = it.labels.iter().chain(&settings.labels);
-            let known = known.find(|known| known.to_lowercase() == typed.to_lowercase());
-            it.labels.insert(known.map_or(typed, String::as_str).to_owned());
-            if !(1..=NAME_CHARACTERS_MAX).contains(&typed.chars().count())
-                || it.labels.len() > LABELS_MAX
-            {
-                return Err(
-                    errors::conversation_labels_invalid(LABELS_MAX, NAME_CHARACTERS_MAX).into()
-                );
-            }
-        }
+        let settings = HelpDesk::read(self.tx.db)?;
+        self.it.labels.retain(|label| !act.remove_labels.contains(label));
+        self.add_labels(act.add_labels.iter().map(|label| label.trim()), &settings.labels)?;
+        let it = &mut self.it;
         match &act.result {
             Some(result) if result.is_empty() => it.result = None,
             Some(result) if settings.results.contains(result) => it.result = Some(result.clone()),
@@ -77,6 +71,29 @@ impl ConversationUpdate<'_> {
         if closes && settings.requires_result && !settings.results.is_empty() && it.result.is_none()
         {
             return Err(errors::conversation_result_missing().into());
+        }
+        Ok(())
+    }
+
+    /// Adds labels, spelled as it has them already or as they are `offered`.
+    pub(super) fn add_labels<'a>(
+        &mut self,
+        labels: impl Iterator<Item = &'a str>,
+        offered: &[String],
+    ) -> Step {
+        let it = &mut self.it;
+        for typed in labels {
+            // "VIP" and "vip" are one label.
+            let mut known = it.labels.iter().chain(offered);
+            let known = known.find(|known| known.to_lowercase() == typed.to_lowercase());
+            it.labels.insert(known.map_or(typed, String::as_str).to_owned());
+            if !(1..=NAME_CHARACTERS_MAX).contains(&typed.chars().count())
+                || it.labels.len() > LABELS_MAX
+            {
+                return Err(
+                    errors::conversation_labels_invalid(LABELS_MAX, NAME_CHARACTERS_MAX).into()
+                );
+            }
         }
         Ok(())
     }

@@ -16,15 +16,22 @@ export function parseAddresses(typed: string): string[] {
     });
 }
 
-/** Who was on the last mail that the recipient has seen. A third party that wrote only to us is not among them. */
+/**
+ * Who was on the last mail between the recipient and us, and on others' mails to the recipient since then.
+ * A third party that wrote only to us is not among them.
+ */
 export function replyAll(conversation: Http.Conversation, messages: Http.Said[]): string[] {
   const recipient = conversation.recipient ?? conversation.address;
   let all: string[] = [];
-  for (const { by, from, to, others = [], envelope, is_forward, is_automatic } of messages) {
+  for (const message of messages) {
+    const { by, from, to, others = [], envelope, is_forward, is_automatic } = message;
+    // An answer in a merged conversation went to that one's customer.
+    const isOwn = message.conversation === conversation.number;
     if (by === "customer" && !is_automatic) {
       const everybody = [from ?? conversation.address, ...others];
-      if (everybody.includes(recipient)) all = everybody;
-    } else if (by === "agent" && !is_forward && (to ?? conversation.address) === recipient) {
+      if (everybody[0] === recipient) all = everybody;
+      else if (everybody.includes(recipient)) all = [...all, ...everybody];
+    } else if (by === "agent" && isOwn && !is_forward && (to ?? conversation.address) === recipient) {
       all = envelope?.cc ?? [];
     }
   }

@@ -19,8 +19,8 @@ export function Flags({ of, isBrief = false }: Props): ReactElement {
   const { t, shortTime } = useWords();
   const flags: [Colour, string][] = [];
   const isOpen = of.state !== "closed";
-  const { answer_by, resolve_by, is_answer_late, is_resolution_late } = of.service ?? {};
-  const needsAnswer = isOpen && !of.first_answered;
+  const { answer_by, resolve_by, is_answer_late, is_answer_owed, is_resolution_late } = of.service ?? {};
+  const needsAnswer = isOpen && (!of.first_answered || is_answer_owed);
 
   if (of.is_undelivered) flags.push(["talks", t("inboxUndelivered")]);
   if (of.mentioned?.includes(person.agent)) flags.push(["held", t("inboxMentioned")]);

@@ -114,7 +114,7 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
             const isOwn = one.agent === person.agent;
             return (
               <li key={one.number}>
-                {selection && <Checkbox aria-label={t("inboxSelectOne", { number: one.number })} checked={one.number in selection} onChange={() => toggle(one)} />}
+                {selection && <Checkbox aria-label={t("inboxSelectOne", { number: one.number, about: [names.customer(one), names.text(one.subject)].filter(Boolean).join(", ") })} checked={one.number in selection} onChange={() => toggle(one)} />}
                 <a id={`conversation-${one.number}`} href={inboxLink(one.number)} aria-current={one.number === shown}>
                   <b className="order-short">{names.customer(one)}</b>
                   <Due of={one} />

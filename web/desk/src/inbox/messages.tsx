@@ -108,7 +108,7 @@ function Message({ said, isRecent, detail, mayAct, bySms, done }: Props & { said
   const [showsMail, setShowsMail] = useState(false);
   const { by, fate } = said;
   const writer = by === "customer" ? otherSender(it, said) ?? names.customer(it) : by === "bot" ? t("inboxBot") : by === "notice" ? t("inboxNotice") : names.person(said.agent ?? "");
-  const isOutsider = by === "customer" && said.conversation === it.number && Boolean(said.from) && ![it.recipient, it.who.email, it.who.phone].includes(said.from);
+  const isOutsider = by === "customer" && (said.conversation === it.number || isMail(it) || Boolean(it.who.email)) && Boolean(said.from) && ![it.recipient, it.who.email, it.who.phone].includes(said.from);
   const isFirst = !detail.has_more && messages.find((one) => one.conversation === said.conversation && one.by !== "event") === said;
   const isInDoubt = fate === "failed" || fate === "unknown";
   const words = ({ text, files }: Http.Said) => JSON.stringify([text, files]);

@@ -160,7 +160,7 @@ export const inbox = {
   inboxReplace: ["Replace", "替换"],
   inboxSave: ["Save", "保存"],
   inboxSelect: ["Select several", "批量选择"],
-  inboxSelectOne: ["Select conversation {number}", "选择会话 {number}"],
+  inboxSelectOne: ["Select conversation {number}: {about}", "选择会话 {number}：{about}"],
   inboxSelectAll: ["All on this page", "本页全选"],
   inboxAction: ["Action", "操作"],
   inboxApplyTo: ["Apply to {count}", "应用于 {count} 个"],

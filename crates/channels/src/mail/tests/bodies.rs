@@ -43,6 +43,25 @@ fn a_missing_or_wrong_character_set_is_guessed() {
 }
 
 #[test]
+fn html_is_read_in_the_character_set_of_its_meta_unless_the_header_names_one() {
+    use encoding_rs::{KOI8_R, UTF_8, WINDOWS_1250, WINDOWS_1251};
+    let long = "<META http-equiv=\"Content-Type\" content=\"text/html; charset=Windows-1251\">";
+    for (kind, meta, encoding, text) in [
+        ("text/html", long, WINDOWS_1251, "Где мой заказ"),
+        ("text/html; charset=us-ascii", long, WINDOWS_1251, "Где мой заказ"),
+        ("text/html", "<meta name=a><meta charset='windows-1250'/>", WINDOWS_1250, "Žluťoučký kůň"),
+        ("text/html; charset=koi8-r", long, KOI8_R, "Где мой заказ"),
+        ("text/html", long, UTF_8, "Да"),
+        ("text/html", "<meta charset=utf-16>", UTF_8, "Hello"),
+        ("text/html", "<meta charset=", UTF_8, ""),
+    ] {
+        let html = format!("<html><head>{meta}</head><body><p>{text}</p></body></html>");
+        let mail = message(&format!("{HEAD}{}", encoded(kind, &encoding.encode(&html).0)));
+        assert_eq!(mail.text, text, "{kind} {meta}");
+    }
+}
+
+#[test]
 fn html_runs_nothing_and_fetches_nothing() {
     let html = "<title>T</title><link rel=stylesheet href=http://x.invalid><style>p{}</style>\
         <script>run()</script><p onclick=run() style='background:url(http://x.invalid)'>Hi</p>\

@@ -184,3 +184,111 @@ fn a_sentence_that_begins_with_a_digit_is_no_rating() {
         [Some(4), Some(4), Some(2), None, None, None]
     );
 }
+
+#[test]
+fn a_rating_reopens_its_conversation_unless_only_courtesies_follow() {
+    let mut shop = Shop::new();
+    shop.sets("rated_channels", json!(["sales"])).unwrap();
+    let (closed, waiting) = ("closed cy", "waiting");
+    for (rest, state) in [
+        ("Thanks! One more thing: please cancel my order 778 before it ships tomorrow.", waiting),
+        ("Thanks\nCANCEL ORDER 778", waiting),
+        ("Thanks, and the invoice?", waiting),
+        ("Leaking", waiting),
+        ("Best regards\nRita\nP.S. The lid came loose", waiting),
+        ("谢谢，请取消订单", waiting),
+        ("谢谢\n还在漏水", waiting),
+        ("", closed),
+        ("Best regards\nRita Four\nACME Ltd", closed),
+        ("Best regards / Rita Four / ACME Ltd", closed),
+        ("Thank you very much for your help, Cy! 🙂", closed),
+        ("Rita Four\nHead of Sales\nTel: +44 20 7946 0000 | https://acme.example", closed),
+        ("-- \nR. Four\nrita@acme.example", closed),
+        ("非常感谢！\n张三\n示例科技有限公司\n电话：138 0013 8000", closed),
+    ] {
+        for score in [3, 5] {
+            let number = shop.gets(LI, "Hello", json!({ "who": { "name": "Rita Four" } }));
+            shop.replies(number, "Done", json!({ "closes": true }));
+            shop.gets(LI, &format!("{score}\n\n{rest}"), json!({ "conversation": number }));
+            assert_eq!((shop.it(number).rating, &*shop.is(number)), (Some(score), state), "{rest}");
+        }
+    }
+}
+
+/// Two mails, of which the first is ten minutes older.
+fn two_under_a_service_level(shop: &mut Shop) -> [i64; 2] {
+    let level = json!({ "name": "All", "answer_minutes": 60, "resolution_minutes": 300 });
+    shop.sets("service_levels", json!([level])).unwrap();
+    ["One", "Two"].map(|text| {
+        shop.after(10 * MINUTE);
+        shop.writes(LI, text)
+    })
+}
+
+#[test]
+fn a_merge_keeps_the_labels_and_the_earlier_deadlines() {
+    for is_into_later in [true, false] {
+        let mut shop = Shop::new();
+        let [early, late] = two_under_a_service_level(&mut shop);
+        let due = shop.it(early).service.unwrap();
+        let (merged, into) = if is_into_later { (early, late) } else { (late, early) };
+        shop.acts("sue", merged, json!({ "verb": "label", "add_labels": ["vip", "refund"] }))
+            .unwrap();
+        shop.acts("sue", into, json!({ "verb": "label", "add_labels": ["VIP"] })).unwrap();
+        shop.acts("sue", merged, json!({ "verb": "merge", "into": into })).unwrap();
+        shop.gets(LI, "Well?", json!({ "conversation": into }));
+        let (it, service) = (shop.it(into), shop.it(into).service.unwrap());
+        assert_eq!(Vec::from_iter(it.labels), ["VIP", "refund"]);
+        assert_eq!((service.answer_by, service.resolve_by), (due.answer_by, due.resolve_by));
+    }
+}
+
+#[test]
+fn an_unanswered_mail_keeps_its_deadline_in_an_answered_conversation() {
+    for is_in_time in [true, false] {
+        let mut shop = Shop::new();
+        let [merged, into] = two_under_a_service_level(&mut shop);
+        let due = shop.it(merged).service.unwrap();
+        shop.replies(into, "Which?", json!({}));
+        shop.acts("sue", merged, json!({ "verb": "merge", "into": into })).unwrap();
+        let service = shop.it(into).service.unwrap();
+        assert_eq!((service.answer_by, service.resolve_by), (due.answer_by, due.resolve_by));
+        if is_in_time {
+            shop.replies(into, "Both done", json!({}));
+        }
+        shop.after(51 * MINUTE);
+        assert_eq!(shop.it(into).service.unwrap().is_answer_late, !is_in_time);
+        let overdue = Vec::from_iter((!is_in_time).then_some(into));
+        assert_eq!(shop.in_list("sue", ConversationList::Overdue), overdue);
+        shop.replies(into, "Done", json!({}));
+        assert_eq!(shop.in_list("sue", ConversationList::Overdue), [0; 0]);
+    }
+}
+
+#[test]
+fn an_automatic_mail_is_signed_with_a_name_and_never_with_an_id() {
+    let signed = |mailbox: &str, channel: &str| {
+        let mut shop = Shop::new();
+        shop.mailbox_name = Some(mailbox.to_owned());
+        let text = "UPDATE channel_setup SET body = json_set(body, '$.name', ?1, '$.signature', '{agent}, Example Shop')
+                    WHERE name = 'channel mail'";
+        assert_eq!(shop.from.execute(text, [channel]), Ok(1));
+        shop.writes(("mail", LI.1), "Hello");
+        shop.sent()[0].text.lines().next_back().unwrap().to_owned()
+    };
+    assert_eq!(signed("", "mail"), "Example Shop");
+    assert_eq!(signed("", "Service"), "Service, Example Shop");
+    assert_eq!(signed("Help desk", "Service"), "Help desk, Example Shop");
+    assert_eq!(signed("Example Shop", "mail"), "Example Shop");
+    assert_eq!(
+        [
+            "Regards,\n{agent}\nShop",
+            "Regards,\n{agent}",
+            "Shop ({agent})",
+            "A | {agent} | B",
+            "{agent}"
+        ]
+        .map(crate::delivery::without_agent),
+        ["Regards,\nShop", "Regards", "Shop", "A | B", ""]
+    );
+}

@@ -236,3 +236,39 @@ fn version_4_stores_nothing_that_its_nodes_would_not() {
     );
     assert_eq!(shop.is(number), "closed cy");
 }
+
+#[test]
+fn a_merge_into_a_closed_conversation_says_that_it_is_closed() {
+    for (version, refusal) in [
+        (4, "no person has conversation 1: take it first"),
+        (5, "conversation 1 is closed: reopen it first"),
+    ] {
+        let mut shop = Shop::at_version(version);
+        let [into, merged] = ["One", "Two"].map(|text| shop.writes(LI, text));
+        shop.acts("sue", into, json!({ "verb": "close" })).unwrap();
+        let done = shop.acts("sue", merged, json!({ "verb": "merge", "into": into }));
+        assert_eq!(done.unwrap_err().message, refusal);
+    }
+}
+
+#[test]
+fn the_mails_of_a_merged_sender_stay_theirs() {
+    let mut shop = Shop::new();
+    let envelope = json!({ "to": ["sales@example.org"] });
+    let merged = shop.gets(TOM, "Mine", json!({ "subject": "Fridge", "envelope": envelope }));
+    let into = shop.gets(LI, "Hello", json!({ "id": "li@x", "subject": "Oven" }));
+    shop.acts("sue", merged, json!({ "verb": "merge", "into": into })).unwrap();
+    shop.gets(TOM, "To all", json!({ "id": "all@x", "conversation": merged, "others": [LI.1] }));
+    shop.gets(TOM, "To you", json!({ "id": "tom@x", "conversation": merged }));
+    shop.replies(into, "Sorry", json!({}));
+    assert_eq!(shop.sent()[0].references, ["all@x", "li@x"]);
+
+    let first = shop.detail(into).messages.remove(0);
+    assert_eq!(first.from.as_deref(), Some(TOM.1));
+    let forward = json!({ "verb": "forward", "to": "maker@example.net", "text": "See", "message": first.number });
+    shop.acts("cy", into, forward).unwrap();
+    assert_eq!(
+        shop.sent()[0].quoted,
+        "From: tom@example.com\nDate: 2054-03-02 02:00 UTC\nSubject: Fridge\nTo: sales@example.org\n> Mine"
+    );
+}

@@ -118,6 +118,8 @@ pub(super) struct Shop {
     pub(super) center: Center,
     pub(super) from: Connection,
     pub(super) search: Search,
+    /// The `name` of every mailbox.
+    pub(super) mailbox_name: Option<String>,
     records: Records,
     count: u64,
     _folder: tempfile::TempDir,
@@ -136,8 +138,16 @@ impl Shop {
         let (from, search) =
             (Connection::open(&path).unwrap(), Search::beside(&path, crate::tests::catalog()));
         let now = "2054-03-02T10:00:00+08:00".parse::<jiff::Timestamp>().unwrap().as_millisecond();
-        let mut shop =
-            Self { now, center: Center::new(), from, search, records, count: 0, _folder };
+        let mut shop = Self {
+            now,
+            center: Center::new(),
+            from,
+            search,
+            mailbox_name: None,
+            records,
+            count: 0,
+            _folder,
+        };
         let config =
             Config::parse(CENTRE, "test.toml".as_ref()).unwrap_or_else(|error| panic!("{error}"));
         let directory = config.directory(BTreeMap::from([("guide".into(), GUIDE.into())]));
@@ -370,9 +380,13 @@ impl Shop {
                 OutboxTask::Send(message) => {
                     messages.push((
                         of,
-                        outgoing(&self.from, message, delivery.delivery, |id| {
-                            Some(id.to_uppercase())
-                        })
+                        outgoing(
+                            &self.from,
+                            message,
+                            delivery.delivery,
+                            |id| Some(id.to_uppercase()),
+                            |_| self.mailbox_name.clone(),
+                        )
                         .unwrap()
                         .unwrap()
                         .1,

@@ -83,8 +83,13 @@ async fn send(node: &Node, message: i64, of: DeliveryAttempt, delivery: String) 
     let name_of = move |id: &str| {
         in_force.config.agent.iter().find(|agent| agent.id.as_str() == id)?.name.clone()
     };
+    let in_force = node.in_force();
+    let mailbox_of = move |id: &str| {
+        let channel = in_force.config.channel.iter().find(|channel| channel.id.as_str() == id)?;
+        Some(channel.mail.as_ref()?.name.clone())
+    };
     let (channel, mut message, files) =
-        match node.ask(move |from| outgoing(from, message, delivery, name_of)).await {
+        match node.ask(move |from| outgoing(from, message, delivery, name_of, mailbox_of)).await {
             Ok(Some(found)) => found,
             Ok(None) => return DeliveryStatus::Refused("it was deleted".to_owned()),
             Err(error) => return DeliveryStatus::Later(error.to_string()),
