@@ -5,6 +5,7 @@
 
 mod addition;
 pub(crate) mod campaigns;
+mod quality;
 
 use std::collections::BTreeMap;
 use std::net::{SocketAddr, TcpListener};
@@ -37,6 +38,8 @@ pub struct Solution {
     second_flow: Option<(&'static str, &'static str)>,
     /// Its articles, and the questions of its exam.
     knowledge: Option<(&'static str, &'static str)>,
+    /// Its score card, inspection rules and shifts.
+    quality: Option<&'static str>,
     /// What its web service answers, by path.
     service: Option<&'static str>,
     /// A customer to try it with.
@@ -67,6 +70,7 @@ macro_rules! named {
             flow: ("main", file!($name, "/flows/main.toml")),
             second_flow: None,
             knowledge: None,
+            quality: None,
             service: None,
             customer: None,
             samples: "[]",
@@ -83,6 +87,7 @@ macro_rules! with_channels {
         Solution {
             second_flow: Some(("written", file!($name, "/flows/written.toml"))),
             knowledge: Some((file!($name, "/articles.json"), file!($name, "/questions.json"))),
+            quality: Some(file!($name, "/quality.json")),
             service: Some(file!($name, "/service.json")),
             samples: file!($name, "/samples.json"),
             chats: file!($name, "/chats.json"),
@@ -127,6 +132,7 @@ pub(crate) const SHOP: Solution = Solution {
     flow: ("message", file!("../demo/message.toml")),
     second_flow: Some(("bot", file!("../demo/bot.toml"))),
     knowledge: Some((file!("../demo/articles.json"), file!("../demo/questions.json"))),
+    quality: Some(file!("../demo/quality.json")),
     service: None,
     customer: None,
     samples: file!("../demo/samples.json"),
@@ -177,10 +183,11 @@ impl Solution {
         [self.flow].into_iter().chain(self.second_flow)
     }
 
-    /// Gives a new node its sample customer, articles, exam and draft campaigns, as soon as it is up.
+    /// Gives a new node its sample customer, articles, exam, score card, shifts and draft campaigns, as soon as it is up.
     pub async fn furnish(self, node: SocketAddr) {
         keep_trying(|| async move {
             let admin = self.give_samples(node).await?;
+            self.add_quality(&admin, false).await?;
             self.add_drafts(&admin).await
         })
         .await;
@@ -189,6 +196,14 @@ impl Solution {
     /// The same without the campaigns, which a demonstration runs itself.
     pub(crate) async fn furnish_demo(self, node: SocketAddr) {
         keep_trying(|| self.give_samples(node)).await;
+        // The made-up history ends ten minutes before the start.
+        let until = jiff::Timestamp::now().as_millisecond() - 600_000;
+        keep_trying(|| async move {
+            let server = format!("http://{node}");
+            self.add_quality(&logged_in(&server, "admin").await?, true).await?;
+            self.add_reviews(&server, until).await
+        })
+        .await;
     }
 
     /// Returns the administrator's session.

@@ -237,6 +237,148 @@ export type Alarm = {
 };
 
 /**
+ * The appraisal of a period.
+ */
+export type Appraisal = {
+  /**
+   * How it was computed.
+   */
+  formula: AppraisalFormula;
+  /**
+   * The names of those people, by login name.
+   */
+  names: Record<string, string>;
+  /**
+   * The people in your scope who have any data.
+   */
+  people: Array<AppraisalRow>;
+  /**
+   * The names of the teams, by id.
+   */
+  team_names: Record<string, string>;
+  /**
+   * Their teams, as they are today.
+   */
+  teams: Array<AppraisalRow>;
+};
+
+/**
+ * How an appraisal is computed.
+ */
+export type AppraisalFormula = {
+  /**
+   * The contacts for each hour worked that give 100 in efficiency.
+   */
+  hourly_target: number;
+  /**
+   * From 0 to 100 each. A part without data is left out, and the others share its weight.
+   */
+  weights: AppraisalPartsuint8;
+};
+
+/**
+ * One part of an appraisal.
+ */
+export type AppraisalPart = {
+  /**
+   * What it is divided by.
+   */
+  count: number;
+  /**
+   * From 0 to 100; null without data.
+   */
+  score?: number | null;
+  /**
+   * What is divided.
+   */
+  sum: number;
+};
+
+/**
+ * One value for each part of an appraisal.
+ */
+export type AppraisalPartsAppraisalPart = {
+  /**
+   * Shifts begun on time by all shifts.
+   */
+  attendance: AppraisalPart;
+  /**
+   * Handled calls and conversations by hours worked, as a share of the target, up to 100.
+   */
+  efficiency: AppraisalPart;
+  /**
+   * The sum of each exam's best percentage by the number of exams.
+   */
+  exams: AppraisalPart;
+  /**
+   * The sum of review scores by their number.
+   */
+  quality: AppraisalPart;
+  /**
+   * The sum of customers' ratings of calls and conversations, from 0 to 100, by their number.
+   */
+  satisfaction: AppraisalPart;
+};
+
+/**
+ * One value for each part of an appraisal.
+ */
+export type AppraisalPartsuint8 = {
+  /**
+   * Shifts begun on time by all shifts.
+   */
+  attendance: number;
+  /**
+   * Handled calls and conversations by hours worked, as a share of the target, up to 100.
+   */
+  efficiency: number;
+  /**
+   * The sum of each exam's best percentage by the number of exams.
+   */
+  exams: number;
+  /**
+   * The sum of review scores by their number.
+   */
+  quality: number;
+  /**
+   * The sum of customers' ratings of calls and conversations, from 0 to 100, by their number.
+   */
+  satisfaction: number;
+};
+
+/**
+ * The period of an appraisal.
+ */
+export type AppraisalQuery = {
+  /**
+   * Its beginning, in Unix milliseconds; 30 days before its end by default.
+   */
+  from?: number | null;
+  /**
+   * Its end; now by default.
+   */
+  to?: number | null;
+};
+
+/**
+ * A person or a team.
+ */
+export type AppraisalRow = {
+  /**
+   * The login name, or the team's id.
+   */
+  id: string;
+  /**
+   * Its parts.
+   */
+  parts: AppraisalPartsAppraisalPart;
+  /**
+   * Their weighted average.
+   */
+  score?: number | null;
+};
+
+/**
  * What is known of an article apart from what it says.
  */
 export type Article = {
@@ -744,6 +886,75 @@ export type Attachment = {
    */
   name: string;
 };
+
+/**
+ * One person's shift, or their work outside of shifts on one day. Times are Unix milliseconds.
+ */
+export type Attendance = {
+  /**
+   * The time in which they were not ready, by reason.
+   */
+  breaks: Record<string, number>;
+  /**
+   * How early they left, if beyond the tolerance.
+   */
+  early_ms: number;
+  /**
+   * How late they were, if beyond the tolerance.
+   */
+  late_ms: number;
+  /**
+   * Their login name.
+   */
+  person: string;
+  /**
+   * The shift.
+   */
+  shift?: Shift | null;
+  /**
+   * When they first signed in.
+   */
+  signed_in?: number | null;
+  /**
+   * When they last signed out; none while they are signed in.
+   */
+  signed_out?: number | null;
+  /**
+   * How they began it.
+   */
+  status: AttendanceStatus;
+  /**
+   * The time in which they were ready, in a call or in wrap-up.
+   */
+  worked_ms: number;
+};
+
+/**
+ * The attendance in a period.
+ */
+export type AttendanceReport = {
+  /**
+   * The minutes up to which nobody is late.
+   */
+  grace_minutes: number;
+  /**
+   * The names of the configured reasons for not being ready.
+   */
+  reasons: Record<string, string>;
+  /**
+   * By person and time.
+   */
+  rows: Array<Attendance>;
+  /**
+   * The people whom you supervise, or you.
+   */
+  staff: Staff;
+};
+
+/**
+ * How somebody has begun a shift.
+ */
+export type AttendanceStatus = "planned" | "on-time" | "late" | "absent" | "unplanned";
 
 /**
  * How a column is used.
@@ -3090,6 +3301,11 @@ export type ConsultationView = {
 };
 
 /**
+ * What is inspected.
+ */
+export type ContactKind = "call" | "conversation" | "order";
+
+/**
  * A number or address.
  */
 export type ContactView = {
@@ -4971,6 +5187,85 @@ export type Finding = {
 };
 
 /**
+ * A person's decision on a finding.
+ */
+export type FindingDecision = {
+  /**
+   * A course to assign to the agent, if it is confirmed.
+   */
+  course?: number | null;
+  /**
+   * True confirms it, and false overrules it. A decision can be changed.
+   */
+  is_right: boolean;
+};
+
+/**
+ * Where a rule has found something.
+ */
+export type FindingEvidence = {
+  /**
+   * The agent concerned.
+   */
+  agent: string;
+  /**
+   * The rule's phrase or the measured value. If it is unclear: `model-failed`, `quote-not-found`, `too-long` or `no-audio`.
+   */
+  detail: string;
+  /**
+   * When it begins, in Unix milliseconds.
+   */
+  from: number;
+  /**
+   * The rule could not decide, so a person has to look.
+   */
+  is_unclear: boolean;
+  /**
+   * When it ends.
+   */
+  to: number;
+};
+
+/**
+ * What became of a finding.
+ */
+export type FindingState = "open" | "unclear" | "confirmed" | "overruled";
+
+/**
+ * Which findings. The newest come first.
+ */
+export type FindingsQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: number | null;
+  /**
+   * Of this agent.
+   */
+  agent?: string | null;
+  /**
+   * Of contacts that began at or after, in Unix milliseconds.
+   */
+  from?: number | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+  /**
+   * Of this rule.
+   */
+  rule?: number | null;
+  /**
+   * In this state. `open` includes `unclear`.
+   */
+  state?: FindingState | null;
+  /**
+   * And before.
+   */
+  to?: number | null;
+};
+
+/**
  * A customer as they would be after the import.
  */
 export type FirstView = {
@@ -5550,6 +5845,143 @@ export type InboxTest = "contains" | "equals" | "matches";
  * When a rule runs.
  */
 export type InboxTrigger = "new" | "message" | "waiting";
+
+/**
+ * A contact as reviewers see it.
+ */
+export type InspectedContact = {
+  /**
+   * Who handled it, in order.
+   */
+  agents: Array<string>;
+  /**
+   * When it began, in Unix milliseconds.
+   */
+  began: number;
+  /**
+   * When it ended.
+   */
+  ended?: number | null;
+  /**
+   * The findings that you may see.
+   */
+  findings: Array<QualityFinding>;
+  /**
+   * Whether some of what was said or written is missing.
+   */
+  has_gaps: boolean;
+  /**
+   * Whether words could be checked in it.
+   */
+  has_text: boolean;
+  /**
+   * The messages of a conversation, or the request and replies of an order. A call's are in its transcript.
+   */
+  lines: Array<TranscriptLine>;
+  /**
+   * Its queue; empty if there is none.
+   */
+  queue: string;
+  /**
+   * When the recording of a call begins, if it has one. The recording has the call's id.
+   */
+  recorded_from?: number | null;
+  /**
+   * The reviews that you may see.
+   */
+  reviews: Array<QualityReview>;
+};
+
+/**
+ * What an inspection rule looks for.
+ */
+export type InspectionCheck = "agent-says" | "customer-says" | "never-says" | "no-greeting" | "no-closing" | "promised-order" | "silence" | "talk-over" | "speed" | "long-hold" | "transfers" | "agent-hangs-up" | "question";
+
+/**
+ * A finding of a trial.
+ */
+export type InspectionExample = {
+  /**
+   * The id of that.
+   */
+  contact: string;
+  /**
+   * Where it is.
+   */
+  evidence: FindingEvidence;
+  /**
+   * What it is in.
+   */
+  kind: ContactKind;
+};
+
+/**
+ * Something that every contact is checked for.
+ */
+export type InspectionRule = {
+  /**
+   * Supervisors are told of a finding at once. `agent-says` and `customer-says` are then checked during the call.
+   */
+  alerts?: boolean;
+  /**
+   * What it looks for.
+   */
+  check: InspectionCheck;
+  /**
+   * Its id; 0 for a new one.
+   */
+  id?: number;
+  /**
+   * It is kept, but not applied.
+   */
+  is_off?: boolean;
+  /**
+   * What it looks at. Checks of timing and events are only for calls.
+   */
+  kinds: Array<ContactKind>;
+  /**
+   * For checks of timing and events; see `check`.
+   */
+  limit?: number;
+  /**
+   * What its findings are called.
+   */
+  name: string;
+  /**
+   * For checks of words: any one of them counts. In calls, Chinese is matched by sound.
+   */
+  phrases?: Array<string>;
+  /**
+   * For `question`.
+   */
+  question?: string;
+  /**
+   * Only in these queues; in all if empty. Work orders have no queue, and are always checked.
+   */
+  queues?: Array<string>;
+};
+
+/**
+ * What a rule would have found.
+ */
+export type InspectionTrial = {
+  /**
+   * The latest 20 findings.
+   */
+  examples: Array<InspectionExample>;
+  /**
+   * Of them, those with a finding.
+   */
+  found: number;
+  /**
+   * The contacts that it was tried on.
+   */
+  tried: number;
+  /**
+   * Of them, those without what it needs, such as a whole transcript.
+   */
+  unchecked: number;
+};
 
 /**
  * The interval and its parts, and what counts as answered in time.
@@ -6980,6 +7412,10 @@ export type LoginAnswer = {
    */
   agent: string;
   /**
+   * Of a custom role: the preset that it equals in each area of the product. In the others it is a handler.
+   */
+  areas?: Record<string, Role> | null;
+  /**
    * When the token expires, in Unix milliseconds.
    */
   expires: number;
@@ -6988,7 +7424,7 @@ export type LoginAnswer = {
    */
   name: string;
   /**
-   * What the person may do.
+   * What the person may do. Of a custom role: what it may do at the phone and on the live floor.
    */
   role: Role;
   /**
@@ -7337,6 +7773,32 @@ export type NewPassword = {
    * The present password.
    */
   old: string;
+};
+
+/**
+ * A review to begin.
+ */
+export type NewReview = {
+  /**
+   * Who is reviewed; by default, who had the contact last.
+   */
+  agent?: string | null;
+  /**
+   * The id of the score card.
+   */
+  card: number;
+  /**
+   * The id of that.
+   */
+  contact: string;
+  /**
+   * What is reviewed.
+   */
+  kind: ContactKind;
+  /**
+   * Who reviews; by default, you. Two or more make a calibration.
+   */
+  reviewers?: Array<string>;
 };
 
 /**
@@ -8741,6 +9203,34 @@ export type PageOfPromptView = {
 /**
  * A page of a list.
  */
+export type PageOfQualityFinding = {
+  /**
+   * The rows.
+   */
+  items: Array<QualityFinding>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfQualityReview = {
+  /**
+   * The rows.
+   */
+  items: Array<QualityReview>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
 export type PageOfQueueReport = {
   /**
    * The rows.
@@ -8774,6 +9264,20 @@ export type PageOfRegistrationView = {
    * The rows.
    */
   items: Array<RegistrationView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfReportContact = {
+  /**
+   * The rows.
+   */
+  items: Array<ReportContact>;
   /**
    * The `after` of the next page, if there is one.
    */
@@ -8999,6 +9503,54 @@ export type PastCall = {
 };
 
 /**
+ * The people of a file.
+ */
+export type PeopleFile = {
+  /**
+   * The headings of the columns that were not read.
+   */
+  ignored: Array<string>;
+  /**
+   * One for each row.
+   */
+  people: Array<PersonRow>;
+};
+
+/**
+ * A person as a file has them. What it does not say is empty.
+ */
+export type PersonRow = {
+  /**
+   * The login name.
+   */
+  id: string;
+  /**
+   * The line in the file, from 1.
+   */
+  line: number;
+  /**
+   * The name for people.
+   */
+  name: string;
+  /**
+   * The first password.
+   */
+  password: string;
+  /**
+   * The ids or the names of the queues.
+   */
+  queues: Array<string>;
+  /**
+   * The id or the name of the role.
+   */
+  role: string;
+  /**
+   * The id or the name of the team.
+   */
+  team: string;
+};
+
+/**
  * Everything that is stored about a customer.
  */
 export type PersonalDataExport = {
@@ -9202,6 +9754,197 @@ export type PublishedAs = {
    * Its number.
    */
   revision: number;
+};
+
+/**
+ * What the pages of quality inspection offer and name.
+ */
+export type QualityChoices = {
+  /**
+   * The titles of courses, by number.
+   */
+  courses: Record<string, string>;
+  /**
+   * Whether this node has a language model, which questions need.
+   */
+  has_model: boolean;
+  /**
+   * Whether this node transcribes calls, which checks of their words need.
+   */
+  has_transcripts: boolean;
+  /**
+   * Who may review.
+   */
+  reviewers: Array<string>;
+  /**
+   * The people whose work you may see, and all reviewers.
+   */
+  staff: Staff;
+};
+
+/**
+ * Something that a rule has found in a contact.
+ */
+export type QualityFinding = {
+  /**
+   * When the contact began, in Unix milliseconds.
+   */
+  began: number;
+  /**
+   * The id of that.
+   */
+  contact: string;
+  /**
+   * The course that the agent was given for it.
+   */
+  course?: number | null;
+  /**
+   * Who confirmed or overruled it.
+   */
+  decided_by?: string | null;
+  /**
+   * Where it is.
+   */
+  evidence: FindingEvidence;
+  /**
+   * What it was found in.
+   */
+  kind: ContactKind;
+  /**
+   * The rule's name at the time.
+   */
+  name: string;
+  /**
+   * Its number.
+   */
+  number: number;
+  /**
+   * The queue; empty if there is none.
+   */
+  queue: string;
+  /**
+   * The id of the rule.
+   */
+  rule: number;
+  /**
+   * What became of it.
+   */
+  state: FindingState;
+};
+
+/**
+ * What a command has written.
+ */
+export type QualityResult = {
+  /**
+   * The number of the review or finding, or the new version of the settings.
+   */
+  number: number;
+};
+
+/**
+ * One reviewer's judgement of one agent in one contact.
+ */
+export type QualityReview = {
+  /**
+   * Who is reviewed.
+   */
+  agent: string;
+  /**
+   * One for each question of the card, in their order.
+   */
+  answers: Array<ReviewAnswer | null>;
+  /**
+   * When it began, in Unix milliseconds. Reports count the score at this time.
+   */
+  began: number;
+  /**
+   * The id of the score card.
+   */
+  card: number;
+  /**
+   * The version of that.
+   */
+  card_version: number;
+  /**
+   * The id of that.
+   */
+  contact: string;
+  /**
+   * The course that the agent was given.
+   */
+  course?: number | null;
+  /**
+   * The score before an appeal was decided.
+   */
+  first_score?: number | null;
+  /**
+   * Whether the score reaches the card's pass mark.
+   */
+  has_passed?: boolean | null;
+  /**
+   * It is one of several by which reviewers compare themselves. The agent does not see it, and reports do not count it.
+   */
+  is_calibration: boolean;
+  /**
+   * What is reviewed.
+   */
+  kind: ContactKind;
+  /**
+   * Its number.
+   */
+  number: number;
+  /**
+   * Its queue; empty if there is none.
+   */
+  queue: string;
+  /**
+   * Who decided the appeal.
+   */
+  resolved_by?: string | null;
+  /**
+   * Who reviews. Without one, the first supervisor who saves it.
+   */
+  reviewer?: string | null;
+  /**
+   * The sampling rule that picked it.
+   */
+  sampled_by?: string | null;
+  /**
+   * From 0 to 100.
+   */
+  score?: number | null;
+  /**
+   * How far it is.
+   */
+  state: QualityReviewState;
+};
+
+/**
+ * How far a review is.
+ */
+export type QualityReviewState = "open" | "scored" | "accepted" | "appealed" | "resolved";
+
+/**
+ * Score cards, inspection rules and sampling rules.
+ */
+export type QualitySetup = {
+  /**
+   * The score cards.
+   */
+  cards: Array<ScoreCard>;
+  /**
+   * The inspection rules. They apply to contacts that end from then on.
+   */
+  rules: Array<InspectionRule>;
+  /**
+   * The sampling rules.
+   */
+  samplings: Array<SamplingRule>;
+  /**
+   * The version that was read. Saving is refused if there is a newer one.
+   */
+  version: number;
 };
 
 /**
@@ -9544,6 +10287,233 @@ export type Report = {
 };
 
 /**
+ * What a report can be filtered by, and mailed through.
+ */
+export type ReportChoices = {
+  /**
+   * The ids of the mail channels.
+   */
+  mailboxes: Array<string>;
+  /**
+   * For each dimension, the names of its known values. Under `field` are the fields of work orders.
+   */
+  names: Record<string, Record<string, string>>;
+};
+
+/**
+ * In which language.
+ */
+export type ReportChoicesQuery = {
+  /**
+   * `zh`, or else English.
+   */
+  language?: string | null;
+};
+
+/**
+ * The period to compare with. If the report's period goes on, only as much of it counts.
+ */
+export type ReportComparison = "before" | "year";
+
+/**
+ * A contact behind a figure. Texts are empty where it has none.
+ */
+export type ReportContact = {
+  /**
+   * Its agent.
+   */
+  agent: string;
+  /**
+   * When it began, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * Its value in the dimension `channel`.
+   */
+  channel: string;
+  /**
+   * Its id or number.
+   */
+  id: string;
+  /**
+   * How it ended.
+   */
+  outcome: string;
+  /**
+   * Its last queue.
+   */
+  queue: string;
+  /**
+   * The result that the agent chose.
+   */
+  result: string;
+  /**
+   * `call`, `conversation` or `order`.
+   */
+  source: string;
+  /**
+   * Its own value of the measure.
+   */
+  value?: number | null;
+};
+
+/**
+ * Which page.
+ */
+export type ReportContactsQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: string | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+};
+
+/**
+ * A report without its period.
+ */
+export type ReportDefinition = {
+  /**
+   * Adds the figures of an earlier period.
+   */
+  compare?: ReportComparison | null;
+  /**
+   * What its rows are, three at most: `kind`, `channel`, `queue`, `agent`, `team`, `outcome`, `result`, `unit`, `area`,
+   * `label`, or `field:` and the name of an order's field, a flow's variable or a campaign's question.
+   */
+  dimensions?: Array<string>;
+  /**
+   * For each dimension here, only contacts with one of these values. An empty text means none.
+   */
+  filters?: Record<string, Array<string>>;
+  /**
+   * Splits the period.
+   */
+  grain?: Grain | null;
+  /**
+   * Its figures, in this order.
+   */
+  measures?: Array<ReportMeasure>;
+};
+
+/**
+ * How often a report is mailed.
+ */
+export type ReportFrequency = "daily" | "weekly" | "monthly";
+
+/**
+ * A figure of a report. Shares go from 0 to 1, and times are seconds.
+ */
+export type ReportMeasure = "contacts" | "handled" | "handled-share" | "lost" | "lost-share" | "wait" | "talk-total" | "talk" | "in-time" | "rated" | "satisfaction" | "reviewed" | "quality" | "flagged";
+
+/**
+ * A period that moves with the calendar. Weeks begin on Monday.
+ */
+export type ReportPeriod = "today" | "yesterday" | "this-week" | "last-week" | "this-month" | "last-month" | "this-year";
+
+/**
+ * A report with its period.
+ */
+export type ReportRequest = {
+  /**
+   * Contacts that began at or after, in Unix milliseconds.
+   */
+  from: number;
+  /**
+   * What it shows.
+   */
+  report: ReportDefinition;
+  /**
+   * And before.
+   */
+  to: number;
+  /**
+   * The time zone of days and months; UTC by default.
+   */
+  zone?: string | null;
+};
+
+/**
+ * The figures of a report.
+ */
+export type ReportResult = {
+  /**
+   * The beginning and the end of the period to compare with.
+   */
+  compared?: [number, number] | null;
+  /**
+   * Contacts from before an upgrade are still being added, so the figures may be too low.
+   */
+  is_incomplete: boolean;
+  /**
+   * By time, and then by their keys.
+   */
+  rows: Array<ReportRow>;
+  /**
+   * All contacts, each counted once. Only with `label` can one be in several rows.
+   */
+  total: ReportRow;
+};
+
+/**
+ * One row of a report.
+ */
+export type ReportRow = {
+  /**
+   * The same in the period to compare with.
+   */
+  before?: Array<number | null> | null;
+  /**
+   * The beginning of its part of the period, in Unix milliseconds.
+   */
+  from: number;
+  /**
+   * Its value in each dimension.
+   */
+  keys: Array<string>;
+  /**
+   * The end of that.
+   */
+  to: number;
+  /**
+   * One for each measure; null for an average of nothing.
+   */
+  values: Array<number | null>;
+};
+
+/**
+ * When and to whom a report is mailed.
+ */
+export type ReportSchedule = {
+  /**
+   * The id of the mail channel that sends it.
+   */
+  channel: string;
+  /**
+   * On which days.
+   */
+  frequency: ReportFrequency;
+  /**
+   * At which hour, 0 to 23.
+   */
+  hour: number;
+  /**
+   * The mail is in Chinese, not in English.
+   */
+  is_chinese?: boolean;
+  /**
+   * The mail addresses, 20 at most.
+   */
+  to: Array<string>;
+  /**
+   * In this time zone, which is also that of the report's days.
+   */
+  zone: string;
+};
+
+/**
  * Who wants something, and the call in which they said so.
  */
 export type Reporter = {
@@ -9614,6 +10584,118 @@ export type ReturnedLine = {
    * How many come back.
    */
   quantity: number;
+};
+
+/**
+ * An answer on a score card.
+ */
+export type ReviewAnswer = "yes" | "partly" | "no" | "not-applicable";
+
+/**
+ * Something written on a review.
+ */
+export type ReviewComment = {
+  /**
+   * The moment of the contact that it is about, in Unix milliseconds.
+   */
+  about?: number | null;
+  /**
+   * When it was written, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * Who wrote it.
+   */
+  author: string;
+  /**
+   * `comment`, `appeal` or `decision`.
+   */
+  purpose: string;
+  /**
+   * The text.
+   */
+  text: string;
+};
+
+/**
+ * A review with all that belongs to it.
+ */
+export type ReviewDetail = {
+  /**
+   * Its score card, in its version.
+   */
+  card: ScoreCard;
+  /**
+   * Its comments, the oldest first.
+   */
+  comments: Array<ReviewComment>;
+  /**
+   * The review.
+   */
+  review: QualityReview;
+};
+
+/**
+ * A step of a review.
+ */
+export type ReviewStep = {
+  answers: Array<ReviewAnswer | null>;
+  do: "save";
+} | {
+  answers: Array<ReviewAnswer | null>;
+  course?: number | null;
+  do: "submit";
+} | {
+  about?: number | null;
+  do: "comment";
+  text: string;
+} | {
+  do: "take";
+} | {
+  do: "discard";
+} | {
+  do: "accept";
+} | {
+  do: "appeal";
+  text: string;
+} | {
+  answers: Array<ReviewAnswer | null>;
+  do: "resolve";
+  text: string;
+};
+
+/**
+ * Which reviews. The newest come first.
+ */
+export type ReviewsQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: number | null;
+  /**
+   * Of this agent.
+   */
+  agent?: string | null;
+  /**
+   * Of contacts that began at or after, in Unix milliseconds.
+   */
+  from?: number | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+  /**
+   * In this state.
+   */
+  state?: QualityReviewState | null;
+  /**
+   * And before.
+   */
+  to?: number | null;
+  /**
+   * Only those that wait for you.
+   */
+  waiting?: boolean;
 };
 
 /**
@@ -10033,6 +11115,88 @@ export type SalesSaved = Record<string, unknown>;
 export type SalesState = "open" | "shipped" | "delivered" | "returned" | "cancelled";
 
 /**
+ * Picks ended contacts for reviewers. The first rule that picks a contact gets it.
+ */
+export type SamplingRule = {
+  /**
+   * The name of the score card.
+   */
+  card: string;
+  /**
+   * What it picks.
+   */
+  kind: ContactKind;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * Only contacts with a finding.
+   */
+  needs_finding?: boolean;
+  /**
+   * The share of them that is picked, 1 to 100.
+   */
+  percent: number;
+  /**
+   * Only from these queues; from all if empty.
+   */
+  queues?: Array<string>;
+  /**
+   * Of those who supervise the contact, the one with the fewest open reviews gets it. Without one, anybody may take it.
+   */
+  reviewers: Array<string>;
+  /**
+   * Only calls with at least so many seconds of talk.
+   */
+  seconds_min?: number;
+  /**
+   * No more is picked of an agent who has so many reviews of contacts in the last seven days.
+   */
+  weekly_max?: number | null;
+};
+
+/**
+ * A report to keep.
+ */
+export type SavedReport = {
+  /**
+   * All supervisors see it, each with the figures of their own scope.
+   */
+  is_shared?: boolean;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * It is on the dashboard of everybody who sees it.
+   */
+  on_dashboard?: boolean;
+  /**
+   * For which period.
+   */
+  period: ReportPeriod;
+  /**
+   * What it shows.
+   */
+  report: ReportDefinition;
+  /**
+   * When and to whom it is mailed, with the figures of its owner's scope.
+   */
+  schedule?: ReportSchedule | null;
+};
+
+/**
+ * Which report a command was about.
+ */
+export type SavedReportId = {
+  /**
+   * The id of a report that was saved; otherwise 0.
+   */
+  id: number;
+};
+
+/**
  * Filters of the list of work orders under a name.
  */
 export type SavedView = {
@@ -10080,6 +11244,68 @@ export type Schedule = {
    * The end, in Unix milliseconds; now by default.
    */
   to?: number | null;
+};
+
+/**
+ * The form on which a contact is reviewed.
+ */
+export type ScoreCard = {
+  /**
+   * Its id; 0 for a new one.
+   */
+  id?: number;
+  /**
+   * Its name, which no other card has.
+   */
+  name: string;
+  /**
+   * The lowest score that passes, 1 to 100.
+   */
+  pass_mark: number;
+  /**
+   * Its sections.
+   */
+  sections: Array<ScoreCardSection>;
+  /**
+   * Rises when it is saved with changes. A review keeps the version with which it began.
+   */
+  version?: number;
+};
+
+/**
+ * A question to which yes is the good answer.
+ */
+export type ScoreCardQuestion = {
+  /**
+   * A no makes the whole score 0.
+   */
+  is_critical?: boolean;
+  /**
+   * The question.
+   */
+  text: string;
+  /**
+   * Its weight within its section, 1 to 100.
+   */
+  weight: number;
+};
+
+/**
+ * Questions that count together.
+ */
+export type ScoreCardSection = {
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * Its questions.
+   */
+  questions: Array<ScoreCardQuestion>;
+  /**
+   * Its weight among the sections, 1 to 100.
+   */
+  weight: number;
 };
 
 /**
@@ -10262,6 +11488,134 @@ export type SegmentView = {
  * How urgent it is.
  */
 export type Severity = "ticket" | "page";
+
+/**
+ * When somebody is to work.
+ */
+export type Shift = {
+  /**
+   * When it begins, in Unix milliseconds.
+   */
+  from: number;
+  /**
+   * A few words, such as its name.
+   */
+  note?: string;
+  /**
+   * Their login name.
+   */
+  person: string;
+  /**
+   * When it ends, 24 hours later at most.
+   */
+  to: number;
+};
+
+/**
+ * Changes of the shift plan.
+ */
+export type ShiftChanges = {
+  /**
+   * Shifts to add. Each replaces those of its person that it overlaps.
+   */
+  add?: Array<Shift>;
+  /**
+   * Shifts to remove, which are known by their person and beginning.
+   */
+  remove?: Array<Shift>;
+};
+
+/**
+ * Half an hour in which somebody is planned or needed.
+ */
+export type ShiftCoverage = {
+  /**
+   * When it begins, in Unix milliseconds.
+   */
+  from: number;
+  /**
+   * The agents that the queues need together to answer 80 % of calls in 20 s, by the last four weeks.
+   */
+  needed: number;
+  /**
+   * The people of these queues whose shifts cover its middle.
+   */
+  planned: number;
+};
+
+/**
+ * How a file of shifts is read.
+ */
+export type ShiftFileQuery = {
+  /**
+   * The time zone of its times; UTC by default.
+   */
+  zone?: string | null;
+};
+
+/**
+ * The tolerance for lateness.
+ */
+export type ShiftGrace = {
+  /**
+   * From 0 to 60.
+   */
+  minutes: number;
+};
+
+/**
+ * The shifts of a period.
+ */
+export type ShiftPlan = {
+  /**
+   * Their shifts that touch the period.
+   */
+  shifts: Array<Shift>;
+  /**
+   * The people whom you supervise, or you.
+   */
+  staff: Staff;
+};
+
+/**
+ * What has changed.
+ */
+export type ShiftsChanged = {
+  /**
+   * Shifts that were added.
+   */
+  added: number;
+  /**
+   * Shifts that were removed.
+   */
+  removed: number;
+  /**
+   * Shifts that they replaced.
+   */
+  replaced: number;
+};
+
+/**
+ * A period of 62 days at most.
+ */
+export type ShiftsQuery = {
+  /**
+   * Its beginning, in Unix milliseconds; now by default.
+   */
+  from?: number | null;
+  /**
+   * Only the people who serve this queue.
+   */
+  queue?: string | null;
+  /**
+   * Its end; a week later by default.
+   */
+  to?: number | null;
+  /**
+   * The time zone of its days; UTC by default.
+   */
+  zone?: string | null;
+};
 
 /**
  * One attempt at an exam.
@@ -10671,6 +12025,50 @@ export type SourceProblem = {
 export type SourceState = "reading" | "watching" | "done" | "stopped";
 
 /**
+ * People and teams.
+ */
+export type Staff = {
+  /**
+   * The people, by login name.
+   */
+  people: Array<StaffMember>;
+  /**
+   * The names of the queues, by id.
+   */
+  queues: Record<string, string>;
+  /**
+   * The names of the teams, by id.
+   */
+  teams: Record<string, string>;
+};
+
+/**
+ * A person.
+ */
+export type StaffMember = {
+  /**
+   * Their login name.
+   */
+  id: string;
+  /**
+   * Their name for people.
+   */
+  name: string;
+  /**
+   * The queues that they serve.
+   */
+  queues: Array<string>;
+  /**
+   * Their role; of a custom role, its highest preset.
+   */
+  role: Role;
+  /**
+   * The id of their team.
+   */
+  team?: string | null;
+};
+
+/**
  * How an import is started.
  */
 export type StartJobQuery = {
@@ -10799,6 +12197,36 @@ export type StoredFile = {
    * What it is, by its content. Anything but pictures, sound, video and PDF is `application/octet-stream`.
    */
   media_type: string;
+};
+
+/**
+ * A saved report with what became of its mails.
+ */
+export type StoredReport = {
+  /**
+   * Its id.
+   */
+  id: number;
+  /**
+   * When it was last to be mailed.
+   */
+  mailed?: number | null;
+  /**
+   * When it is mailed next, in Unix milliseconds.
+   */
+  next?: number | null;
+  /**
+   * Who saved it. Only they and administrators can change it.
+   */
+  owner: string;
+  /**
+   * Why that failed.
+   */
+  problem?: ErrorBody | null;
+  /**
+   * What was saved.
+   */
+  saved: SavedReport;
 };
 
 /**
@@ -11060,7 +12488,7 @@ export type TraineeHindrance = "passed" | "marking" | "no-attempts" | "not-yet" 
  */
 export type TraineeList = {
   /**
-   * All people of the configuration.
+   * The people whom you supervise.
    */
   items: Array<TraineeSummary>;
 };
@@ -11238,6 +12666,69 @@ export type TrayCounts = {
    * Of `open`.
    */
   open: number;
+};
+
+/**
+ * Something that is rising.
+ */
+export type Trend = {
+  /**
+   * The contacts that have it. Above 2,000 contacts in all, this is estimated from a sample.
+   */
+  count: number;
+  /**
+   * The latest five, each as `call`, `conversation` or `order`, and its id.
+   */
+  examples: Array<[string, string]>;
+  /**
+   * How many would have it at its earlier share.
+   */
+  expected: number;
+  /**
+   * What it is.
+   */
+  kind: TrendKind;
+  /**
+   * Its name.
+   */
+  term: string;
+};
+
+/**
+ * What a trend is of.
+ */
+export type TrendKind = "order-type" | "result" | "label" | "place" | "word";
+
+/**
+ * The trends of the latest hours.
+ */
+export type Trends = {
+  /**
+   * The alerts of the last 30 days, the newest first, each with its time. Only for those who supervise everything.
+   */
+  alerts: Array<[number, Trend]>;
+  /**
+   * Whether the counts are estimated from a sample.
+   */
+  is_sampled: boolean;
+  /**
+   * Whether there are too few earlier contacts to compare with.
+   */
+  lacks_history: boolean;
+  /**
+   * The most surprising first.
+   */
+  rising: Array<Trend>;
+};
+
+/**
+ * Which trends.
+ */
+export type TrendsQuery = {
+  /**
+   * Of the last so many hours, 744 at most; 24 by default.
+   */
+  hours?: number | null;
 };
 
 /**

@@ -53,6 +53,8 @@ export const linkTo = {
   call: (id: string): string => `#/calls/${encodeURIComponent(id)}`,
   campaign: (number: number | string): string => `#/campaigns/${number}`,
   conversation: (number: number | string): string => `#/inbox/${number}`,
+  inspected: (kind: string, id: string): string => `#/quality/${kind}/${encodeURIComponent(id)}`,
+  review: (number: number | string): string => `#/quality/review/${number}`,
   order: (number: number | string): string => `#/orders/${number}`,
   article: (number: number | string): string => `#/knowledge/${number}`,
 };

@@ -13,6 +13,7 @@ export interface Person {
   agent: string;
   name: string;
   role: Role;
+  areas?: Record<string, Role> | null;
 }
 
 interface Question {

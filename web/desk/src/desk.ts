@@ -11,6 +11,7 @@ import { after, emptyFloor, ownCall, type Floor, type Last } from "./floor";
 import { Directory } from "./house";
 import { Notes } from "./notes";
 import { BrowserPhone, KEPT, type PhoneState } from "./phone";
+import { isAtLeast } from "./rights";
 import { Shown } from "./shown";
 import { rings } from "./sound";
 import { Tabs } from "./tabs";
@@ -119,7 +120,7 @@ export class Desk {
     this.api.isOver = () => this.end("expired");
     window.addEventListener("beforeunload", this.warnBeforeClosing);
     this.tabs.start();
-    if (this.person.role !== "handler") this.directory.start();
+    if (isAtLeast(this.person, "agent", "system")) this.directory.start();
     // Whoever closes the page and comes back within the grace finds everything as it was.
     this.timers = [setInterval(() => void this.api.renew(), 240_000), setInterval(() => this.checkSound(), 1_000)];
   }

@@ -4,6 +4,7 @@
 export const terms = {
   groupServe: ["Workspace", "工作区"],
   groupKnow: ["Resources", "知识"],
+  groupTeam: ["Team", "团队"],
   groupLead: ["Supervision", "管理"],
   groupSetUp: ["Administration", "系统设置"],
   groupRun: ["Operations", "运维"],

@@ -24,15 +24,19 @@ import { lines } from "./lines/text";
 import { me } from "./me/text";
 import { messages } from "./messages/text";
 import { orders } from "./orders/text";
+import { quality } from "./quality/text";
+import { reportBuilder } from "./reports/builder/text";
 import { reports } from "./reports/text";
 import { sales } from "./sales/text";
 import { search } from "./search/text";
 import { supervisor } from "./supervisor/text";
 import { terms } from "./terms";
 import { transcripts } from "./transcripts/text";
+import { workforce } from "./workforce/text";
 
 export const texts = {
   ...planner,
+  ...quality, ...reportBuilder, ...workforce,
   ...inboxSettings,
   ...sales,
   ...jobs, ...search,

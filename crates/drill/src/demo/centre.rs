@@ -121,16 +121,21 @@ fn own(folder: &Path, places: &[Place], node: usize) -> String {
 
 fn colleagues(solution: Option<Solution>, phones: &[SocketAddr]) -> String {
     let (cast, mut text) = (Cast::of(solution), String::new());
-    for (colleague, phone) in Cast::staff(solution).zip(phones) {
+    let teams = if solution.is_some_and(|of| of.is_chinese) { ["一组", "二组"] } else { ["A", "B"] };
+    for (number, name) in teams.iter().enumerate() {
+        let _ = write!(text, "[[team]]\nid = \"team-{number}\"\nname = {name:?}\n\n");
+    }
+    for (number, (colleague, phone)) in Cast::staff(solution).zip(phones).enumerate() {
         let queues = solution.filter(|_| !colleague.is_outbound()).map(|_| &[OF_SOLUTIONS][..]);
         let id = colleague.id;
         let _ = write!(
             text,
             "[[agent]]\nid = \"{id}\"\nname = {:?}\npassword = \"{id}\"\nqueues = {:?}\n\
-             device = \"sip:{id}@{phone}\"\nskills = {{ orders = {} }}\n\n",
+             device = \"sip:{id}@{phone}\"\nskills = {{ orders = {} }}\nteam = \"team-{}\"\n\n",
             cast.marked(colleague.name),
             queues.unwrap_or(colleague.queues),
             colleague.orders,
+            number % teams.len(),
         );
     }
     // A chat must not keep them or Ana from calls.

@@ -119,6 +119,11 @@ export const VIEWS: Record<string, View[]> = {
     clicking("learning/banks/:bank", "learnQuestionNew"),
     clicking("learning", "learnStart", "learnYes", ({ page }) => page.waitForURL(/sitting/)),
   ],
+  quality: [
+    ...each("quality/", ["findings", "review/1"]),
+    clicking("quality/setup", "qaCardAdd", "qaRuleAdd", "qaSamplingAdd"),
+  ],
+  shifts: [{ at: "shifts/attendance" }, clicking("shifts", click(".shift-cell button"))],
   floor: each("floor/", ["wall"]),
   campaigns: [
     ...each("campaigns/", ["new", "do-not-call", ":campaign"]),
@@ -132,7 +137,20 @@ export const VIEWS: Record<string, View[]> = {
     { at: "campaigns/:campaign/lists?dialog=upload", name: "preview", steps: [previewList] },
     clicking("campaigns/:campaign/lists", "sourceAdd"),
   ],
-  reports: each("reports/", ["agents", "numbers", "channels", "orders", "staffing"]),
+  reports: [
+    ...each("reports/", [
+      "queues",
+      "agents",
+      "numbers",
+      "channels",
+      "orders",
+      "staffing",
+      "dashboard",
+      "appraisal",
+      "trends",
+    ]),
+    clicking("reports/builder", "rbSave"),
+  ],
   configuration: [
     ...each("configuration/", ["queue", "agent", "queue/0", "reasons", "sounds", "text", "history"]),
     ...SECTIONS.map((section) => ({

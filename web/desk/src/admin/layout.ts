@@ -35,13 +35,15 @@ export const LAYOUTS: Record<string, Layout> = {
     },
   },
   agent: {
-    usual: ["name", "id", "password", "queues", "role"],
+    usual: ["name", "id", "password", "queues", "role", "team"],
     more: {
       phone: ["phone_password", "answers_on", "device", "shows", "always_ready"],
       skills: ["skills"],
-      leads: ["supervises"],
+      leads: ["custom_role", "supervises"],
     },
   },
+  team: { usual: ["name", "lead"], more: { names: ["id"] } },
+  custom_role: { usual: ["name", "permissions"], more: { names: ["id"] } },
   number: { usual: ["number", "+answer"], more: { sometimes: ["when"], rest: ["prefix"] } },
   when: { usual: ["open", "closed", "callers", "+answer"], more: { rest: ["share", "site"] } },
   calendar: { usual: ["name", "hours", "+days", "+keepers", "zone"], more: {} },
@@ -105,7 +107,7 @@ export const LAYOUTS: Record<string, Layout> = {
 
 /** What a list shows beside the name of each entry. */
 export const COLUMNS: Record<string, string[]> = {
-  queue: ["+crew", "calendar", "record"], agent: ["id", "queues", "role"], number: ["+answer"], calendar: ["hours", "zone"],
+  queue: ["+crew", "calendar", "record"], agent: ["id", "queues", "role", "team"], team: ["lead"], custom_role: ["permissions"], number: ["+answer"], calendar: ["hours", "zone"],
   trunk: ["address", "prefix", "shows"], screen: ["action"], class: ["callers", "priority"], phone: ["device"],
   agent_range: ["first", "count", "queues"], retention: ["disposition", "keep_days"], service: ["fallback", "webhook"],
   order_type: ["due", "counted_in", "checks"], unit: ["people", "duties", "offices"], partner: ["webhook", "hands_in"],
@@ -114,7 +116,7 @@ export const COLUMNS: Record<string, string[]> = {
 
 /** What one sets up first, in this order; then the rest. */
 export const FIRST = ["queue", "agent", "number", "calendar", "trunk"];
-export const REST = ["channel", "template", "capacity", "order_type", "unit", "partner", "reasons", "screen", "class", "phone", "retention", "service", "agent_range"];
+export const REST = ["team", "custom_role", "channel", "template", "capacity", "order_type", "unit", "partner", "reasons", "screen", "class", "phone", "retention", "service", "agent_range"];
 
 /** Without them there is no entry. */
 export const NEEDED: Record<string, string[]> = { number: ["number", "+answer"], agent: ["id"], retention: [], channel: ["name", "queue", "+kind"] };

@@ -11,6 +11,7 @@ import type { Draft, Entry } from "./drafts";
 import { called, choicesFor, listOf } from "./entries";
 import { help } from "./help";
 import { COLUMNS, TOGETHER } from "./layout";
+import { PeopleImport } from "./people-import";
 import { masked } from "./secrets";
 import { summary } from "./special";
 import { EntryStatus, hasStatus, Statuses } from "./status";
@@ -30,6 +31,7 @@ export function Section({ name, draft }: { name: string; draft: Draft }) {
     const value = entry[key];
     if (key === "+kind") return word(language, TOGETHER[key]!.find((kind) => entry[kind]) ?? "");
     if (key.startsWith("+")) return summary(draft, name, key, entry);
+    if (key === "role" && entry["custom_role"]) return shown("custom_role", entry);
     if (key === "role" && value === undefined) return word(language, "=agent");
     if (value === undefined || value === null) return "";
     if (value === true) return "✓";
@@ -59,6 +61,7 @@ export function Section({ name, draft }: { name: string; draft: Draft }) {
           />
         </Statuses>
       )}
+      {name === "agent" && <PeopleImport draft={draft} />}
     </Sheet>
   );
 }

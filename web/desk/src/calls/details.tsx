@@ -1,21 +1,22 @@
 // One call that is over: what it came to, how it sounded, where its time went, and what was said before.
 
-import type { CSSProperties } from "react";
+import type { CSSProperties, RefObject } from "react";
 import type { Caller, KnownCaller, Outcome } from "tandem-client";
 
 import { linkTo } from "../address";
-import { useFloor, useText } from "../context";
+import { useDesk, useFloor, useText } from "../context";
 import { History } from "../customers/history";
 import { isTraceable } from "../customers/links";
 import { colour, type Colour } from "../frame/theme";
 import { Mark, When } from "../parts";
 import { useGet } from "../query";
 import type { Cdr, Segment } from "../records";
+import { isAtLeast } from "../rights";
 import { clock, type Key } from "../text";
 import { Dialogue } from "../transcripts/dialogue";
 import { CallerLink } from "./caller-link";
 import { failureCodes, failureHint, outcomeKey } from "./outcome";
-import { Recording } from "./recording";
+import { Recording, type Remote } from "./recording";
 import { timeline } from "./timeline";
 import { why } from "./why";
 
@@ -35,12 +36,13 @@ interface Story {
   steps: { at: number; what: string; why?: string | string[] | null }[];
 }
 
-export function Details({ call, tellsAll }: { call: Cdr; tellsAll: boolean }) {
+export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boolean; remote?: RefObject<Remote> }) {
   const { t } = useText();
   const { queues, agents } = useFloor();
   const { number } = customer(call);
+  const knowsCaller = isAtLeast(useDesk().person, "agent", "customers") && isTraceable(number);
   const { answer: story } = useGet<Story>(tellsAll ? `/api/v1/calls/${call.call}/story` : undefined);
-  const known = useGet<KnownCaller>(isTraceable(number) ? `/api/v1/callers/${encodeURIComponent(number)}?limit=1` : undefined).answer?.customer;
+  const known = useGet<KnownCaller>(knowsCaller ? `/api/v1/callers/${encodeURIComponent(number)}?limit=1` : undefined).answer?.customer;
 
   const result = queues[call.queue ?? ""]?.dispositions[call.disposition ?? ""] ?? call.disposition;
   const hint = call.failure && failureHint(call.failure);
@@ -55,7 +57,7 @@ export function Details({ call, tellsAll }: { call: Cdr; tellsAll: boolean }) {
       {hint && <p>{t(hint)}</p>}
       {call.note && <p className="quote">{call.note}</p>}
       <Dialogue variables={call.variables} />
-      {call.recording && <Recording key={call.recording} id={call.recording} showsTranscript />}
+      {call.recording && <Recording key={call.recording} id={call.recording} showsTranscript {...(remote && { remote })} />}
       <section>
         <h3>{t("story")}</h3>
         <Track call={call} />
@@ -83,7 +85,7 @@ export function Details({ call, tellsAll }: { call: Cdr; tellsAll: boolean }) {
           </details>
         )}
       </section>
-      {isTraceable(number) && <History of={{ phone: number }} besideCall={call.call} />}
+      {knowsCaller && !remote && <History of={{ phone: number }} besideCall={call.call} />}
     </div>
   );
 }

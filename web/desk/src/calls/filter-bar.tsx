@@ -7,6 +7,7 @@ import type { Outcome } from "tandem-client";
 import { useFilters } from "../address";
 import { useDesk, useFloor, useText } from "../context";
 import { PeriodFilter } from "../reports/period-filter";
+import { roleIn } from "../rights";
 import { type Key, keyOf } from "../text";
 
 const OUTCOMES: Outcome[] = [
@@ -57,7 +58,7 @@ export function FilterBar(): ReactElement {
     <search className="row filters">
       <TextFilter name="number" label="number" type="text" />
       <PeriodFilter fallback="always" />
-      {person.role !== "agent" && select("agent", "agent", named(agents))}
+      {roleIn(person, "calls") !== "agent" && select("agent", "agent", named(agents))}
       {select("queue", "queue", named(queues))}
       {select("outcome", "outcome", outcomes)}
       {showsAll ? (

@@ -18,6 +18,7 @@ import { usePages } from "../paging";
 import { Head, Mark, Sheet, Since, Vacant, When, Who } from "../parts";
 import { queries, useGet } from "../query";
 import type { Cdr, Page } from "../records";
+import { isAtLeast, roleIn } from "../rights";
 import { clock, keyOf } from "../text";
 import { CallerLink } from "./caller-link";
 import { customer, Details, toneOf } from "./details";
@@ -31,7 +32,7 @@ export default function CallsPage(): ReactElement {
   const { message } = App.useApp();
   const [id] = usePathParts();
   const where = conditionOf(useFilters()[0]);
-  const isSupervisor = person.role !== "agent";
+  const isSupervisor = roleIn(person, "calls") !== "agent";
 
   function exportCalls(): void {
     const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
@@ -63,12 +64,15 @@ function Opened({ id }: { id: string }): ReactElement {
   const isMissing = queries.getQueryData<Page<Cdr>>([path])?.items.length !== 1;
   const { answer, error } = useGet<Page<Cdr>>(path, { everyMs: isMissing && isRecent ? 1_000 : undefined });
   const call = answer?.items[0];
-  const hint = t(person.role === "agent" ? "callMissingOwn" : "callMissingHint");
+  const hint = t(roleIn(person, "calls") === "agent" ? "callMissingOwn" : "callMissingHint");
   return (
     <Drawer open size={600} title={t("callDetails")} onClose={() => void navigate({ pathname: "/calls", search })}>
       {!answer && !error && <Spin />}
       <Wrong error={error} />
-      {call && <Details key={id} call={call} tellsAll={person.role !== "agent"} />}
+      {call && <Details key={id} call={call} tellsAll={roleIn(person, "calls") !== "agent"} />}
+      {call?.agent && isAtLeast(person, "supervisor", "quality") && (
+        <Button href={linkTo.inspected("call", id)}>{t("qaOpen")}</Button>
+      )}
       {answer && !call && (isLive ? <Vacant title={t("callLive")} /> : <Vacant title={t("callMissing")} hint={hint} />)}
     </Drawer>
   );

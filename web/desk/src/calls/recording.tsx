@@ -1,7 +1,7 @@
 // A recording or voicemail: a Play button that becomes the player, and its transcript.
 
 import { App, Button } from "antd";
-import { lazy, type ReactElement, Suspense, useState } from "react";
+import { lazy, type ReactElement, type RefObject, Suspense, useEffect, useState } from "react";
 
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
@@ -10,15 +10,22 @@ import { Guarded } from "../frame/guarded";
 const Wave = lazy(() => import("./wave").then((module) => ({ default: module.Wave })));
 const Transcript = lazy(() => import("../transcripts/of-recording"));
 
+export interface Remote {
+  playFrom?: (ms: number) => void;
+  playingMs?: number | undefined;
+}
+
 interface Props {
   id: string;
   /** Tells the button from others in a list, for screen readers. */
   label?: string;
   /** Reading is logged like listening, so long lists show a transcript only with its player. */
   showsTranscript?: boolean;
+  /** Gets the function that plays from a time, and the player's time. */
+  remote?: RefObject<Remote>;
 }
 
-export function Recording({ id, label, showsTranscript }: Props): ReactElement {
+export function Recording({ id, label, showsTranscript, remote }: Props): ReactElement {
   const { api } = useDesk();
   const { t } = useText();
   const { message } = App.useApp();
@@ -39,6 +46,10 @@ export function Recording({ id, label, showsTranscript }: Props): ReactElement {
     setStart({ ms });
     if (!sound && !isLoading) load();
   }
+
+  useEffect(() => {
+    if (remote) remote.current = { playFrom, playingMs };
+  });
 
   return (
     <>

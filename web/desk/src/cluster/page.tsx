@@ -8,6 +8,7 @@ import { wrong } from "../desk";
 import { Figure, Head, Hint, Mark, Sheet, When } from "../parts";
 import { refresh, useGet } from "../query";
 import type { Page } from "../records";
+import { roleIn } from "../rights";
 import { AlarmText, toneOfAlarm } from "./alarm";
 import "./cluster.css";
 
@@ -34,7 +35,7 @@ export default function ClusterPage() {
   const [ofNodes, ofAlarms] = [useGet<Page<NodeView>>("/api/v1/nodes", { everyMs: EVERY_MS }), useGet<Page<Alarm>>("/api/v1/alarms", { everyMs: EVERY_MS })];
   const [nodes, alarms] = [ofNodes.answer?.items ?? [], ofAlarms.answer?.items ?? []];
   const failure = ofNodes.error ?? ofAlarms.error;
-  const isAdministrator = person.role === "administrator";
+  const isAdministrator = roleIn(person, "system") === "administrator";
   const ask = () => refresh("/api/v1/nodes");
 
   async function change(path: string, json?: unknown) {

@@ -10,6 +10,7 @@ import { wrong } from "../desk";
 import { ownCall } from "../floor";
 import { useInboxSetup } from "../inbox/asking";
 import { useSetup } from "../orders/asking";
+import { roleIn } from "../rights";
 import { customerPath } from "./links";
 import { saveAs } from "./save";
 
@@ -61,7 +62,8 @@ export function Actions({ customer }: { customer: CustomerView }): ReactElement 
     { key: "export", label: t("exportPersonal") },
     { key: "erase", label: t("eraseTitle"), danger: true },
   ];
-  const items = person.role === "administrator" ? [...ofSupervisors, ...ofAdministrators] : ofSupervisors;
+  const items =
+    roleIn(person, "customers") === "administrator" ? [...ofSupervisors, ...ofAdministrators] : ofSupervisors;
   return (
     <div className="row">
       {phone && (
@@ -71,7 +73,7 @@ export function Actions({ customer }: { customer: CustomerView }): ReactElement 
       )}
       {mayWrite && <Button href={`#/inbox/new?customer=${customer.id}`}>{t("customerWrite")}</Button>}
       {mayOpenOrder && <Button href={`#/orders/new?customer=${customer.id}`}>{t("customerNewOrder")}</Button>}
-      {person.role !== "agent" && (
+      {roleIn(person, "customers") !== "agent" && (
         <Dropdown trigger={["click"]} autoFocus menu={{ items, onClick: choose }}>
           <Button aria-haspopup="menu">{t("customerMoreActions")}</Button>
         </Dropdown>

@@ -36,6 +36,7 @@ export function Entry({ item }: { item: Item }): ReactElement {
       const title = `${say(KINDS[category as Http.ChannelKind])} ${id}`;
       return [title, say(STATES[state as Http.ConversationState]), linkTo.conversation(id)];
     }
+    if (kind === "review") return [t("qaReviewNumber", { number: id }), item.disposition ?? "", linkTo.review(id)];
     // Agents may open only their own calls.
     const mayOpen = person.role !== "agent" || agent === person.agent;
     const ofCampaign = campaignWords(kind, state);

@@ -13,6 +13,7 @@ import { newId, useDraft, useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { refresh } from "../query";
 import type { Page } from "../records";
+import { roleIn } from "../rights";
 import {
   bodyOf,
   type Contact,
@@ -179,7 +180,7 @@ export default function CustomerForm({ customer, draftKey, close }: Props): Reac
       <>
         {t(place === "account" ? "customerAccountTaken" : "customerContactTaken")}{" "}
         <a href={linkTo.customer(other.id)}>{other.name}</a>{" "}
-        {person.role !== "agent" && (
+        {roleIn(person, "customers") !== "agent" && (
           <Button size="small" onClick={() => submit(other)}>
             {t("customerSaveAndMerge")}
           </Button>

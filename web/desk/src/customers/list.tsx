@@ -11,6 +11,7 @@ import { wrong } from "../desk";
 import { usePages } from "../paging";
 import { Head, Sheet, Vacant } from "../parts";
 import { refresh } from "../query";
+import { roleIn } from "../rights";
 import CustomerForm from "./form";
 import { CUSTOMERS } from "./links";
 import { More } from "./more";
@@ -27,7 +28,7 @@ export function CustomerList(): ReactElement {
   const [typed, setTyped] = useState(q);
   useEffect(() => setTyped(q), [q]);
   // Agents search for customers, but may not list all of them.
-  const mayBrowse = person.role !== "agent";
+  const mayBrowse = roleIn(person, "customers") !== "agent";
   const order = sort === "name" ? "name" : "newest";
   const query = new URLSearchParams({ order, limit: "50", ...(q && { q }) });
   const found = usePages<CustomerView>(q || mayBrowse ? `${CUSTOMERS}?${query}` : undefined);

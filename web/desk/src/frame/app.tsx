@@ -11,6 +11,7 @@ import { Api, type Person } from "../api";
 import { DeskContext, TextContext } from "../context";
 import { Desk } from "../desk";
 import { queries } from "../query";
+import { isAtLeast } from "../rights";
 import { firstLanguage, say, type Key, type Language } from "../text";
 import { Guarded } from "./guarded";
 import { Frame } from "./frame";
@@ -70,7 +71,7 @@ export function App() {
               <QueryClientProvider client={queries}>
                 <HashRouter useTransitions={false}>
                   <Frame leave={() => (desk.stop(), setDesk(undefined))} />
-                  {desk.person.role !== "handler" && <Guarded><Written /></Guarded>}
+                  {isAtLeast(desk.person, "agent", "conversations") && <Guarded><Written /></Guarded>}
                 </HashRouter>
               </QueryClientProvider>
             </DeskContext>

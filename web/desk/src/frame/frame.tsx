@@ -10,6 +10,7 @@ import { useDesk, useText } from "../context";
 import { DemoBar } from "../demo/bar";
 import { lacksAudio, useShown } from "../desk";
 import { Vacant } from "../parts";
+import { isAtLeast } from "../rights";
 import type { Key } from "../text";
 import { Guarded } from "./guarded";
 import { Icon } from "./icons";
@@ -19,6 +20,7 @@ const Search = lazy(() => import("../search/search"));
 const Knowledge = lazy(() => import("../knowledge/everywhere"));
 const CampaignWatcher = lazy(() => import("../campaigns/agent/watcher"));
 const Told = lazy(() => import("../orders/told"));
+const Alerts = lazy(() => import("../quality/alerts"));
 
 const ENDINGS: Record<string, Key> = { "signed-in-elsewhere": "signedInElsewhere", "forced-out": "signedOutForced", reconfigured: "signedOutChanged", "signed-out": "signedOut" };
 
@@ -70,7 +72,8 @@ export function Frame({ leave }: { leave: () => void }) {
         <DemoBar />
         <CustomerDrafts />
         <Guarded><Told /></Guarded>
-        {desk.person.role !== "handler" && <Guarded><CampaignWatcher /></Guarded>}
+        <Guarded><Alerts /></Guarded>
+        {desk.person.role !== "handler" && isAtLeast(desk.person, "agent", "campaigns") && <Guarded><CampaignWatcher /></Guarded>}
         {lights.connection === "lost" && <div role="alert" className="notice">{t(desk.api.servers.length > 1 ? "reconnecting" : "reconnectingAlone")}</div>}
         {lights.isSoundBlocked && (
           <div role="alert" className="notice row">

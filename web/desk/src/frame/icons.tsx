@@ -13,6 +13,8 @@ const LINES = {
   floor: "M3 4h18v12H3zM8 20h8M12 16v4M7 12V9m5 3V7m5 5v-2",
   campaigns: "M4 10v4h4l8 5V5l-8 5zM8 14l1 6M19 9a4 4 0 0 1 0 6",
   reports: "M4 20V4M4 20h16M8 16v-4m4 4V8m4 8v-6",
+  quality: "M12 3l8 3v6c0 5-4 8-8 9-4-1-8-4-8-9V6zM8.5 12l2.5 2.5 4.5-5",
+  shifts: "M4 6h16v14H4zM4 10h16M8 3v4M16 3v4M8 14h3",
   flows: "M4 4h6v5H4zM14 15h6v5h-6zM7 9v4a4 4 0 0 0 4 4h3",
   configuration: "M4 7h9m5 0h2M4 17h2m5 0h9M15.5 9.500a2.5 2.5 0 1 0 0-5 2.5 2.5 0 0 0 0 5M8.5 19.500a2.5 2.5 0 1 0 0-5 2.5 2.5 0 0 0 0 5",
   lines: "M12 21V10M12 10a2 2 0 1 0 0-4 2 2 0 0 0 0 4M7.5 12.500a6 6 0 0 1 0-9M16.5 12.500a6 6 0 0 0 0-9",

@@ -10,6 +10,7 @@ import { Shown, useShown } from "../desk";
 import { nameIn } from "../house";
 import { newId, useAsked } from "../orders/asking";
 import type { Page } from "../records";
+import { roleIn } from "../rights";
 
 export const CONVERSATIONS = "/api/v1/conversations";
 
@@ -44,7 +45,7 @@ export function useInboxSetup(): Http.InboxSetup | undefined {
 }
 
 export function useList(list: Http.ConversationList, rest: Record<string, string> = {}) {
-  const isTold = useDesk().person.role !== "agent" || list === "mine";
+  const isTold = roleIn(useDesk().person, "conversations") !== "agent" || list === "mine";
   const path = `${CONVERSATIONS}?${new URLSearchParams({ list, ...rest })}`;
   // Each search is written down, so none is repeated by itself.
   return useAsked<Page<Http.Conversation>>(path, rest["q"] ? 0 : undefined, { after: isMoreThanTyping, ...(isTold || rest["q"] ? {} : { everyMs: LOOK_EVERY_MS }) });

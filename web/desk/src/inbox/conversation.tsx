@@ -11,6 +11,7 @@ import { useAsked } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Sheet } from "../parts";
+import { roleIn } from "../rights";
 import { CONVERSATIONS, customerLink, inboxLink, isNews, LOOK_EVERY_MS, show, useAct, useNames } from "./asking";
 import { Beside } from "./beside";
 import { Composer, type Composing } from "./composer";
@@ -46,7 +47,7 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
 
   useEffect(() => {
     if (!it) return;
-    setTold(person.role !== "agent" || isOwn || it.colleagues.includes(person.agent));
+    setTold(roleIn(person, "conversations") !== "agent" || isOwn || it.colleagues.includes(person.agent));
     // A failure shows in the next answer, which tries again.
     if (isInSight && ((isOwn && (it.state === "given" || it.unread > 0)) || it.mentioned?.includes(person.agent))) act(number, { verb: "read", seen }).catch(() => undefined);
   }, [it?.version, isInSight]);
@@ -55,7 +56,7 @@ export function Conversation({ number, setup, begin }: { number: number; setup: 
   if (!detail || !it) return <div className="inbox-middle"><Sheet title={number} extra={back}>{error ? <Wrong error={error} /> : <Spin />}</Sheet></div>;
 
   const isHeld = !isOwn && !it.is_reserved && (it.state === "given" || it.state === "open");
-  const mayAct = !isHeld || person.role !== "agent";
+  const mayAct = !isHeld || roleIn(person, "conversations") !== "agent";
   const sms = setup.channels.find(({ kind }) => kind === "sms");
   const bySms = sms && it.kind !== "sms" ? (text: string) => begin({ channel: sms.id, to: it.who.phone ?? "", text, who: it.who }) : undefined;
   const link = customerLink(it);

@@ -11,6 +11,7 @@ import { colour, type Colour } from "../frame/theme";
 import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { Hint, Mark, Vacant, When } from "../parts";
+import { roleIn } from "../rights";
 import { clock } from "../text";
 import { inboxLink, show, useKeys, useList, useNames } from "./asking";
 import { Bulk, selectionOf, type Selection } from "./bulk";
@@ -45,7 +46,7 @@ export function Lists({ setup, shown }: { setup: Http.InboxSetup; shown: number 
   const { t, say } = useWords();
   const names = useNames();
   const [filters, setFilters] = useFilters();
-  const list = (Object.keys(LISTS) as Http.ConversationList[]).find((list) => list === filters["list"]) ?? (person.role === "agent" ? "mine" : "open");
+  const list = (Object.keys(LISTS) as Http.ConversationList[]).find((list) => list === filters["list"]) ?? (roleIn(person, "conversations") === "agent" ? "mine" : "open");
   const { q = "", channel = "", queue = "", label = "", agent = "", after = "" } = filters;
   const [typed, setTyped] = useState(q);
   useEffect(() => setTyped(q), [q]);

@@ -11,6 +11,7 @@ import { useFilters, usePathParts } from "../address";
 import { useDesk, useText } from "../context";
 import { Head, Sheet, Vacant } from "../parts";
 import { useGet } from "../query";
+import { roleIn } from "../rights";
 import { inboxLink, show, useInboxSetup } from "./asking";
 import { Conversation } from "./conversation";
 import { First, type Begun } from "./first";
@@ -41,7 +42,7 @@ export default function InboxPage() {
       <Head title={t("inbox")}>
         {outward.length > 0 && <Button href={inboxLink("new")}>{t("inboxNew")}</Button>}
         <Button onClick={() => setShowsResponses(true)}>{t("inboxOwnResponses")}</Button>
-        {person.role !== "agent" && <Button href="#/inbox/settings">{t("inboxSettings")}</Button>}
+        {roleIn(person, "conversations") !== "agent" && <Button href="#/inbox/settings">{t("inboxSettings")}</Button>}
       </Head>
       {showsResponses && <OwnResponses close={() => setShowsResponses(false)} />}
       <div className="inbox" data-shows={shown ? "one" : "list"}>

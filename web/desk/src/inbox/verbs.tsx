@@ -4,6 +4,7 @@ import { App, Button, Dropdown, Input, InputNumber, Select } from "antd";
 import { useEffect, useState } from "react";
 import type { Http } from "tandem-client";
 
+import { linkTo } from "../address";
 import { useDesk, useText } from "../context";
 import { useHistory } from "../customers/history";
 import { useShown, wrong } from "../desk";
@@ -11,6 +12,7 @@ import { useDraft, useWork } from "../orders/asking";
 import { Form, Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
 import { refresh } from "../query";
+import { isAtLeast, roleIn } from "../rights";
 import { keyOf, type Key } from "../text";
 import { isMail } from "./addresses";
 import { CONVERSATIONS, isUnseen, show, useAct, useKeys, useNames } from "./asking";
@@ -49,7 +51,7 @@ export function Verbs({ detail, seen, mayAct, done }: { detail: Http.Conversatio
     }
     if (sent === form) setForm(undefined);
     // An agent may not be allowed to read it in another queue.
-    if (sent.verb === "merge" || (sent.verb === "move" && person.role === "agent")) show(sent.into ?? undefined);
+    if (sent.verb === "merge" || (sent.verb === "move" && roleIn(person, "conversations") === "agent")) show(sent.into ?? undefined);
     else done();
   });
   const close = () => send({ verb: "close", seen });
@@ -70,7 +72,8 @@ export function Verbs({ detail, seen, mayAct, done }: { detail: Http.Conversatio
     ...(mayAct && isMail(it) && !it.merged_into ? [{ key: "forward", label: t("mailForwardAll"), onClick: () => setForwards(true) }] : []),
     ...(mayAct && !it.merged_into && !it.is_spam ? [{ key: "spam", label: t("inboxSpam"), onClick: () => send({ verb: "spam" }) }] : []),
     ...(mayAct && !it.merged_into && !it.is_blocked ? [{ key: "block", label: t("inboxBlock"), onClick: () => send({ verb: "spam", blocks: true }) }] : []),
-    ...(person.role === "administrator" ? [{ key: "delete", label: t("inboxDelete"), danger: true, onClick: askToDelete }] : []),
+    ...(it.first_answered && isAtLeast(person, "supervisor", "quality") ? [{ key: "quality", label: t("qaOpen"), onClick: () => location.assign(linkTo.inspected("conversation", String(it.number))) }] : []),
+    ...(roleIn(person, "conversations") === "administrator" ? [{ key: "delete", label: t("inboxDelete"), danger: true, onClick: askToDelete }] : []),
   ];
 
   const change = (changes: Partial<Omit<Act, "verb">>) => form && setForm({ ...form, ...changes });
@@ -140,7 +143,7 @@ function Queue({ form, change }: Field) {
         autoFocus showSearch={{ optionFilterProp: "label" }} aria-label={t("queue")} placeholder={t("queue")} value={form.queue ?? null}
         options={Object.entries(queues).map(([value, label]) => ({ value, label }))} onChange={(queue: string) => change({ queue })}
       />
-      {person.role !== "agent" && <InputNumber aria-label={t("inboxPriority")} placeholder={t("inboxPriority")} style={{ width: "100%" }} min={0} max={9} precision={0} value={form.priority ?? null} onChange={(priority) => change({ priority })} />}
+      {roleIn(person, "conversations") !== "agent" && <InputNumber aria-label={t("inboxPriority")} placeholder={t("inboxPriority")} style={{ width: "100%" }} min={0} max={9} precision={0} value={form.priority ?? null} onChange={(priority) => change({ priority })} />}
     </div>
   );
 }

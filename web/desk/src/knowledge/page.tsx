@@ -10,6 +10,7 @@ import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { Wrong } from "../orders/parts";
 import { Head, Sheet, Vacant } from "../parts";
+import { roleIn } from "../rights";
 import { Article } from "./article";
 import { ARTICLES, enters, LIBRARIES, queryOf, show, useKnown, useSearch, withFilters } from "./asking";
 import { Editor, NewArticle, readDocument } from "./editor";
@@ -77,7 +78,7 @@ export default function KnowledgePage() {
 
   const [writes, leads] = [libraries.some((of) => of.writes), libraries.some((of) => of.looks_after)];
   const tabs = ([
-    ["", "knowArticles", true], ["feedback", "knowFeedback", true], ["phrasings", "knowBot", libraries.some((of) => of.approves)], ["figures", "knowFigures", leads], ["libraries", "knowLibraries", person.role === "administrator"],
+    ["", "knowArticles", true], ["feedback", "knowFeedback", true], ["phrasings", "knowBot", libraries.some((of) => of.approves)], ["figures", "knowFigures", leads], ["libraries", "knowLibraries", roleIn(person, "knowledge") === "administrator"],
   ] as const).filter(([, , isShown]) => isShown);
   const tab = tabs.find(([path]) => path === first)?.[0] ?? "";
   const editor = first === "new" || first === "share" ? <NewArticle key={first} place={place} libraries={libraries} />

@@ -10,6 +10,7 @@ import { useDraft, useWork } from "../orders/asking";
 import { Form, Wrong } from "../orders/parts";
 import { Figure, Mark, Sheet, Vacant, When } from "../parts";
 import type { Page } from "../records";
+import { roleIn } from "../rights";
 import type { Key } from "../text";
 import { enters, KNOWLEDGE, queryOf, useKnown } from "./asking";
 import { Suggest, useNames } from "./parts";
@@ -38,7 +39,7 @@ function Suggestion({ one: { number, suggestion, title, by, at, answer, answered
           <Wrong error={error} />
           <div className="row"><Button type="primary" htmlType="submit" loading={isBusy}>{t("knowSend")}</Button><Button onClick={() => keep(undefined)}>{t("cancel")}</Button></div>
         </Form>
-      ) : (by !== person.agent || ["supervisor", "administrator"].includes(person.role)) && <div><Button size="small" onClick={() => keep({ text: "" })}>{t("knowAnswer")}</Button></div>}
+      ) : (by !== person.agent || ["supervisor", "administrator"].includes(roleIn(person, "knowledge"))) && <div><Button size="small" onClick={() => keep({ text: "" })}>{t("knowAnswer")}</Button></div>}
     </li>
   );
 }

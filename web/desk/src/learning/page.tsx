@@ -7,6 +7,7 @@ import { usePathParts } from "../address";
 import { useDesk, useText } from "../context";
 import { Wrong } from "../orders/parts";
 import { Head, Sheet, Vacant } from "../parts";
+import { roleIn } from "../rights";
 import type { Key } from "../text";
 import { Article } from "./articles";
 import { place, show, useLearning } from "./asking";
@@ -24,7 +25,7 @@ const TABS: Record<string, Key> = {
 export default function LearningPage() {
   const { person } = useDesk();
   const { t } = useText();
-  const isTrainer = ["supervisor", "administrator"].includes(person.role);
+  const isTrainer = ["supervisor", "administrator"].includes(roleIn(person, "training"));
   const [part = "", shown = ""] = usePathParts();
   const tab = part === "sitting" || (isTrainer && Object.hasOwn(TABS, part)) ? part : "mine";
   const { answer: setup, error, again } = useLearning<Http.LearningSetup>(isTrainer ? "" : undefined);

@@ -8,6 +8,7 @@ import { useDesk, useFloor, useText } from "../context";
 import { wrong } from "../desk";
 import { Head, Mark, Sheet, Since, Vacant, When } from "../parts";
 import "./lines.css";
+import { roleIn } from "../rights";
 import { useList } from "./list";
 import { routeWords } from "./route-words";
 import { ChannelStatus, Stale, TrunkStatus, type Channel, type Load, type Trunk } from "./status";
@@ -42,7 +43,7 @@ function Trunks() {
   const load = ({ calls, calls_max }: Load) => (calls_max > 0 ? t("callsOf", { calls, max: calls_max }) : String(calls));
   return (
     <Sheet title={t("trunks")} extra={isStale && <Stale />} data-testid="trunks">
-      {trunks?.length === 0 && <Vacant title={t("noTrunks")} hint={t("noTrunksHint")}>{person.role === "administrator" && <Button type="primary" href="#/configuration">{t("configuration")}</Button>}</Vacant>}
+      {trunks?.length === 0 && <Vacant title={t("noTrunks")} hint={t("noTrunksHint")}>{roleIn(person, "system") === "administrator" && <Button type="primary" href="#/configuration">{t("configuration")}</Button>}</Vacant>}
       {trunks && trunks.length > 0 && (
         <div className="wide" tabIndex={0} role="region" aria-label={t("trunks")}>
           <table className="list">

@@ -8,6 +8,7 @@ import { wrong } from "../desk";
 import { errorText, type Explained } from "../errors";
 import type { Colour } from "../frame/theme";
 import { Mark, When } from "../parts";
+import { roleIn } from "../rights";
 import type { Key } from "../text";
 import "./lines.css";
 
@@ -137,7 +138,7 @@ function Status({ name, state, test, refresh, isEdited = false, children }: Prop
           )}
         </div>
       </div>
-      {person.role === "administrator" && <Button size="small" aria-label={`${t("testLine")}${t("colon")}${name}`} disabled={isEdited} loading={isRunning} onClick={() => void run()}>{t("testLine")}</Button>}
+      {roleIn(person, "system") === "administrator" && <Button size="small" aria-label={`${t("testLine")}${t("colon")}${name}`} disabled={isEdited} loading={isRunning} onClick={() => void run()}>{t("testLine")}</Button>}
     </div>
   );
 }

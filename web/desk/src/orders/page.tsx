@@ -15,6 +15,7 @@ import { useDesk, useText } from "../context";
 import { Head, Vacant } from "../parts";
 import { refresh, useGet } from "../query";
 import type { Page } from "../records";
+import { roleIn } from "../rights";
 import { ORDERS } from "./asking";
 import { CreateOrder } from "./create";
 import { Exchange } from "./exchange";
@@ -34,7 +35,7 @@ export default function OrdersPage(): ReactNode {
       <div className="orders-page">
         {setup.types.length === 0 && (
           <Vacant title={t("orderNoTypes")} hint={t("orderNoTypesHint")}>
-            {person.role === "administrator" && (
+            {roleIn(person, "work-orders") === "administrator" && (
               <Button type="primary" href="#/configuration/order_type/new">
                 {t("add")}
               </Button>

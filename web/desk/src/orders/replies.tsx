@@ -5,12 +5,13 @@ import type { Http } from "tandem-client";
 
 import { linkTo } from "../address";
 import { useDesk } from "../context";
+import { roleIn } from "../rights";
 import { useWords } from "./words";
 
 export function Replies({ detail }: { detail: Http.OrderDetail }): ReactNode {
   const { t, time } = useWords();
   // Handlers have no inbox.
-  const hasInbox = useDesk().person.role !== "handler";
+  const hasInbox = roleIn(useDesk().person, "conversations") !== "handler";
   const { order, replies = [] } = detail;
   if (replies.length === 0) return null;
   const items = replies.map((reply, index) => (

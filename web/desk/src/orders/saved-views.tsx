@@ -9,6 +9,7 @@ import { type Filters, useFilters } from "../address";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { refresh, useGet } from "../query";
+import { roleIn } from "../rights";
 import { ORDERS, useWork } from "./asking";
 import { Form, Wrong } from "./parts";
 import { savedFilters } from "./view";
@@ -32,7 +33,7 @@ export function SavedViews(): ReactNode {
   const [filters] = useFilters();
   const { answer: views = [], error, again } = useGet<Http.SavedView[]>(VIEWS);
   const [isSaving, setSaving] = useState(false);
-  const canShare = ["supervisor", "administrator"].includes(person.role);
+  const canShare = ["supervisor", "administrator"].includes(roleIn(person, "work-orders"));
   const current = views.filter((view) => searchOf(view.filters) === searchOf(filters));
 
   function remove(view: Http.SavedView): void {

@@ -5,7 +5,9 @@
 import { App, Button, Dropdown, Input, InputNumber, Radio, Select } from "antd";
 import type { Http } from "tandem-client";
 
+import { linkTo } from "../address";
 import { useDesk } from "../context";
+import { isAtLeast, roleIn } from "../rights";
 import { codeOf, newId, ORDERS, useDraft, useWork } from "./asking";
 import { worksOn } from "./bulk-rules";
 import { fitted, OrderFields, useCheck } from "./form";
@@ -76,7 +78,8 @@ export function Verbs({ detail, setup, done, show }: { detail: Http.OrderDetail;
   const words = t(act?.verb === "split" ? "orderParts" : act?.verb === "accept" ? "orderAnswer" : act?.verb === "close" ? "orderClosingAnswer" : "orderWords");
   const rest = [
     ...verbs.slice(SEEN).map((verb) => ({ key: verb, label: say(VERBS[verb]), onClick: () => choose(verb) })),
-    ...(person.role === "administrator" && order.text !== ERASED ? [{ key: "delete", label: t("orderDelete"), danger: true, onClick: remove }] : []),
+    ...((order.opened_by || order.handler) && isAtLeast(person, "supervisor", "quality") ? [{ key: "quality", label: t("qaOpen"), onClick: () => location.assign(linkTo.inspected("order", String(order.number))) }] : []),
+    ...(roleIn(person, "work-orders") === "administrator" && order.text !== ERASED ? [{ key: "delete", label: t("orderDelete"), danger: true, onClick: remove }] : []),
   ];
   return (
     <>

@@ -8,6 +8,8 @@ import type { AgentReport, NumberReport, QueueReport } from "../records";
 export const GRAINS = ["hour", "day", "week", "month"] as const;
 export type Grain = (typeof GRAINS)[number];
 
+export const GRAIN_NAMES = { hour: "byHour", day: "byDay", week: "byWeek", month: "byMonth" } as const;
+
 export interface Period {
   from: number;
   to: number;

@@ -10,12 +10,17 @@ import { ChannelFigures } from "../inbox/figures";
 import { OrderFigures } from "../orders/figures";
 import { Head } from "../parts";
 import type { Key } from "../text";
+import { Appraisal } from "./appraisal";
+import { Builder } from "./builder/builder";
+import { Dashboard } from "./builder/dashboard";
+import { AgentsOverAllChannels, OrderRates, Overview } from "./builder/standard";
 import { Agents, Numbers, Queues } from "./kinds";
-import { grainFor, GRAINS, isFine, type Grain, type Period } from "./figures";
+import { GRAIN_NAMES, grainFor, GRAINS, isFine, type Grain, type Period } from "./figures";
 import { periodIn } from "./period-address";
 import { PeriodFilter } from "./period-filter";
 import "./reports.css";
 import { Staffing } from "./staffing";
+import { Trends } from "./trends";
 
 /** What a report is about. */
 export interface Span {
@@ -24,10 +29,17 @@ export interface Span {
   grain: Grain;
 }
 
-const TABS = { queues: Queues, agents: Agents, numbers: Numbers, channels: ChannelFigures, orders: OrderFigures, staffing: Staffing };
+const TABS = {
+  all: Overview, dashboard: Dashboard, builder: Builder, appraisal: Appraisal, trends: Trends,
+  queues: Queues, agents: Agents, numbers: Numbers, channels: ChannelFigures, orders: OrderFigures, staffing: Staffing,
+};
 type Tab = keyof typeof TABS;
-const TITLES: Record<Tab, Key> = { queues: "queues", agents: "agents", numbers: "numbers", channels: "inboxChannels", orders: "orders", staffing: "staffing" };
-const GRAIN_NAMES: Record<Grain, Key> = { hour: "byHour", day: "byDay", week: "byWeek", month: "byMonth" };
+const TITLES: Record<Tab, Key> = {
+  all: "rbAllChannels", dashboard: "rbDashboard", builder: "rbBuilder", appraisal: "appraisal", trends: "trends",
+  queues: "queues", agents: "agents", numbers: "numbers", channels: "inboxChannels", orders: "orders", staffing: "staffing",
+};
+/** These choose their periods themselves. */
+const WITHOUT_PERIOD: Tab[] = ["dashboard", "builder", "trends", "staffing"];
 
 /** These filters stay when another report is chosen. */
 const SHARED = ["period", "from", "to", "compare"];
@@ -37,7 +49,7 @@ export default function ReportsPage() {
   const navigate = useNavigate();
   const [named] = usePathParts();
   const [filters, setFilters] = useFilters();
-  const tab = (Object.keys(TABS) as Tab[]).find((tab) => tab === named) ?? "queues";
+  const tab = (Object.keys(TABS) as Tab[]).find((tab) => tab === named) ?? "all";
   const Shows = TABS[tab];
   const { from, to } = periodIn(filters, "thisWeek");
   const compare = filters["compare"] === "none" ? undefined : filters["compare"] === "year" ? "year" : "before";
@@ -63,14 +75,14 @@ export default function ReportsPage() {
           />
         </div>
       </Head>
-      {tab !== "staffing" && (
+      {!WITHOUT_PERIOD.includes(tab) && (
         <div className="row controls">
           <PeriodFilter fallback="thisWeek" />
-          <Select
+          {tab !== "appraisal" && <Select
             aria-label={t("compareWith")} value={compare ?? ("none" as const)} onChange={(how: "before" | "year" | "none") => setFilters({ compare: how })} style={{ width: 250 }}
             options={[{ value: "before" as const, label: t("compareBefore") }, { value: "year" as const, label: t("compareYear") }, { value: "none" as const, label: t("compareNone") }]}
-          />
-          {tab === "queues" && (
+          />}
+          {(tab === "queues" || tab === "all") && (
             <Segmented
               aria-label={t("grain")} value={span.grain} onChange={(grain) => setFilters({ grain })}
               options={GRAINS.map((value) => ({ value, label: t(GRAIN_NAMES[value]), disabled: !isFine(span.period, value) }))}
@@ -78,7 +90,11 @@ export default function ReportsPage() {
           )}
         </div>
       )}
-      <Shows span={span} />
+      <div className="stack">
+        <Shows span={span} />
+        {tab === "agents" && <AgentsOverAllChannels span={span} />}
+        {tab === "orders" && <OrderRates span={span} />}
+      </div>
     </>
   );
 }

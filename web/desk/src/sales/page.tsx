@@ -7,6 +7,7 @@ import { useNavigate } from "react-router";
 import { usePathParts } from "../address";
 import { useDesk, useText } from "../context";
 import { Head } from "../parts";
+import { roleIn } from "../rights";
 import { Orders } from "./orders";
 import { Products } from "./products";
 import { Segments } from "./segments";
@@ -15,7 +16,7 @@ export default function SalesPage(): ReactElement {
   const { t } = useText();
   const navigate = useNavigate();
   const [part] = usePathParts();
-  const isSupervisor = useDesk().person.role !== "agent";
+  const isSupervisor = roleIn(useDesk().person, "campaigns") !== "agent";
   const items = [
     { key: "orders", label: t("salesOrders"), children: <Orders /> },
     { key: "products", label: t("salesProducts"), children: <Products mayEdit={isSupervisor} /> },

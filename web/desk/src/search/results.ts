@@ -25,6 +25,8 @@ export const KINDS: Record<string, { title: Key; link: (id: string) => string }>
   campaign: { title: "searchCampaigns", link: linkTo.campaign },
   lead: { title: "planLeads", link: linkToLead },
   article: { title: "searchArticles", link: linkTo.article },
+  review: { title: "qaReviews", link: linkTo.review },
+  report: { title: "reports", link: (id) => `#/reports/builder?saved=${id}` },
   course: { title: "searchCourses", link: (id) => `#/learning/courses/${id}` },
   exam: { title: "searchExams", link: (id) => `#/learning/exams/${id}` },
 };

@@ -6,6 +6,7 @@ import { AlarmText, toneOfAlarm } from "../cluster/alarm";
 import { useCommand, useDesk, useText } from "../context";
 import { Hint, reasonOf } from "../parts";
 import { colour } from "../frame/theme";
+import { roleIn } from "../rights";
 import { apart, clock } from "../text";
 import { isIn } from "./backlog";
 import { MEDIUM_NAMES, type Live } from "./live";
@@ -28,7 +29,7 @@ export function Troubles({ live, isWall = false }: { live: Live; isWall?: boolea
   const kinds = alarms.filter((alarm) => alarms.find(({ name }) => name === alarm.name) === alarm);
   const [moreAlarms, moreQueues] = [kinds.length - ROWS_MAX, found.length - ROWS_MAX];
   function buttonFor(alarm: string) {
-    if (alarm === "holidays-unknown") return person.role === "administrator" && <Button href="#/configuration/calendar">{t("configuration")}</Button>;
+    if (alarm === "holidays-unknown") return roleIn(person, "system") === "administrator" && <Button href="#/configuration/calendar">{t("configuration")}</Button>;
     return /^(trunk|channel)-/.test(alarm) ? <Button href="#/lines">{t("lines")}</Button> : <Button href="#/cluster">{t("nodes")}</Button>;
   }
   if (found.length + alarms.length + failures.length === 0) return null;

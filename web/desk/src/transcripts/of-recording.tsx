@@ -5,6 +5,7 @@ import type { ReactNode } from "react";
 
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
+import { roleIn } from "../rights";
 import { pathOf, useTranscript } from "./api";
 import { Lines, Status } from "./lines";
 
@@ -27,7 +28,7 @@ export default function RecordingTranscript({ id, play, playingMs }: Props): Rea
   }
 
   const mayRetry =
-    ["failed", "partial"].includes(answer.state) && ["supervisor", "administrator"].includes(person.role);
+    ["failed", "partial"].includes(answer.state) && ["supervisor", "administrator"].includes(roleIn(person, "calls"));
   return (
     <div className="transcript" data-testid="transcript" data-state={answer.state}>
       <Lines transcript={answer} play={play} playingMs={playingMs} />

@@ -7,6 +7,7 @@ import type { Http } from "tandem-client";
 import { useDesk, useFloor, useText } from "../../context";
 import { Wrong } from "../../orders/parts";
 import { useGet } from "../../query";
+import { roleIn } from "../../rights";
 import type { Key } from "../../text";
 import { CAMPAIGNS, useChoices } from "../api";
 import { Field, Group, useForm } from "./inputs";
@@ -51,7 +52,7 @@ export function CallerIdField(): ReactElement {
 export function Prerequisites(): ReactElement {
   const { t } = useText();
   const { answer, error } = useChoices();
-  const isAdministrator = useDesk().person.role === "administrator";
+  const isAdministrator = roleIn(useDesk().person, "campaigns") === "administrator";
   const lacking = (text: Key, section: string): ReactElement => {
     const remedy = isAdministrator ? (
       <a href={`#/configuration/${section}`}>{t("configuration")}</a>

@@ -10,6 +10,7 @@ import { nameIn } from "../../house";
 import { codeOf, useWork } from "../../orders/asking";
 import { Wrong } from "../../orders/parts";
 import { Figure, Mark, Sheet, When } from "../../parts";
+import { roleIn } from "../../rights";
 import type { Key } from "../../text";
 import { CAMPAIGNS } from "../api";
 import { Chooser, Skipped, TextOption, useImport } from "./importing";
@@ -83,7 +84,7 @@ function OneNumber(): ReactElement {
               {t("planDncAdd")}
             </Button>
           )}
-          {entry && person.role === "administrator" && (
+          {entry && roleIn(person, "campaigns") === "administrator" && (
             <Popconfirm
               title={t("planDncRemoveAsk", { phone: entry.phone })}
               description={t("planDncRemoveHelp")}
@@ -103,7 +104,9 @@ function OneNumber(): ReactElement {
               {entry.phone} · <When at={entry.at_ms} />
               {entry.added_by && ` · ${nameIn(house, entry.added_by)}`}
               {entry.source && ` · ${entry.source}`}
-              {person.role !== "administrator" && <div className="soft">{t("planDncOnlyAdministrator")}</div>}
+              {roleIn(person, "campaigns") !== "administrator" && (
+                <div className="soft">{t("planDncOnlyAdministrator")}</div>
+              )}
             </div>
           )}
         </div>

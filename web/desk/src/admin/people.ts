@@ -1,0 +1,72 @@
+// Merges the people of a file into the entries of the configuration. Pure.
+
+import type { Http } from "tandem-client";
+
+import type { Edit, Entry } from "./drafts";
+import { type Entries, idFrom, listOf } from "./entries";
+
+const PRESETS: Record<string, string[]> = {
+  handler: ["承办人"],
+  agent: ["坐席", "座席", "客服"],
+  supervisor: ["班长", "主管"],
+  administrator: ["admin", "管理员"],
+};
+
+export interface Merged {
+  edits: Edit[];
+  added: number;
+  changed: number;
+  teams: number;
+  withoutPassword: number;
+}
+
+/** The id of the entry that has this id or name. */
+function find(entries: Entry[], text: string): string | undefined {
+  const is = (value: unknown): boolean => typeof value === "string" && value.toLowerCase() === text.toLowerCase();
+  return (entries.find((entry) => is(entry["id"])) ?? entries.find((entry) => is(entry["name"])))?.["id"] as
+    | string
+    | undefined;
+}
+
+/** Teams that do not exist are made. An unknown role or queue gives its line instead. */
+export function merge(entries: Entries, rows: Http.PersonRow[]): Merged | { line: number; name: string } {
+  const [people, teams] = [listOf(entries, "agent"), [...listOf(entries, "team")]];
+  const places = new Map(people.map((person, place) => [person["id"], place]));
+  const merged: Merged = { edits: [], added: 0, changed: 0, teams: 0, withoutPassword: 0 };
+  for (const { line, id, name, password, role, team, queues } of rows) {
+    const place = places.get(id);
+    const person: Entry = { ...people[place ?? -1], id, ...(name && { name }), ...(password && { password }) };
+    if (password) delete person["password_hash"];
+    if (role) {
+      const custom = find(listOf(entries, "custom_role"), role);
+      const preset = Object.keys(PRESETS).find((preset) =>
+        [preset, ...(PRESETS[preset] ?? [])].includes(role.toLowerCase()),
+      );
+      if (!custom && !preset) return { line, name: role };
+      delete person["custom_role"];
+      person[custom ? "custom_role" : "role"] = custom ?? preset;
+    }
+    const known = queues.map((queue) => find(listOf(entries, "queue"), queue));
+    const missing = queues.find((_, at) => !known[at]);
+    if (missing) return { line, name: missing };
+    if (known.length > 0) person["queues"] = [...new Set(known)];
+    if (team && !find(teams, team)) {
+      const value = {
+        id: idFrom(
+          team,
+          teams.map((other) => String(other["id"])),
+          "team",
+        ),
+        name: team,
+      };
+      merged.edits.push({ key: "team", entry: teams.length, value });
+      teams.push(value);
+      merged.teams += 1;
+    }
+    if (team) person["team"] = find(teams, team);
+    merged.edits.push({ key: "agent", entry: place ?? people.length + merged.added, value: person });
+    merged[place === undefined ? "added" : "changed"] += 1;
+    merged.withoutPassword += Number(place === undefined && !password);
+  }
+  return merged;
+}

@@ -1,0 +1,223 @@
+// The score card of one review, with its comments and the steps that are this person's to take.
+
+import { Button, Input, Popconfirm, Radio } from "antd";
+import type { ReactElement } from "react";
+import type { Http } from "tandem-client";
+
+import { useNavigateIfShown } from "../address";
+import { useDesk, useText } from "../context";
+import { OneOf } from "../inbox/settings/fields";
+import { useDraft, useWork } from "../orders/asking";
+import { Wrong } from "../orders/parts";
+import { useWords } from "../orders/words";
+import { Mark, Sheet, When } from "../parts";
+import { refresh } from "../query";
+import { useSendTo } from "../send";
+import type { Key } from "../text";
+import { type Choices, QUALITY } from "./api";
+import type { Moments } from "./contact";
+import { ReviewMark, Score } from "./parts";
+
+const ANSWERS: Record<Http.ReviewAnswer, Key> = {
+  yes: "qaYes",
+  partly: "qaPartly",
+  no: "qaNo",
+  "not-applicable": "qaNotApplicable",
+};
+const PURPOSES: Record<string, Key> = { appeal: "qaAppeal", decision: "qaDecision" };
+
+interface Props {
+  detail: Http.ReviewDetail;
+  /** All reviews of the contact. Those of the same calibration are compared. */
+  others: Http.QualityReview[];
+  choices: Choices;
+  moments: Moments;
+}
+
+interface Draft {
+  answers?: Http.QualityReview["answers"];
+  text?: string;
+  course?: string | null;
+}
+
+export function ReviewForm({ detail: { review, card, comments }, others, choices, moments }: Props): ReactElement {
+  const { t } = useText();
+  const { content } = useWords();
+  const { person } = useDesk();
+  const send = useSendTo(QUALITY);
+  const navigate = useNavigateIfShown();
+  const { isBusy, error, does } = useWork();
+  const [draft = {}, keep] = useDraft<Draft>(`review.${review.number}.${review.state}`);
+  const { text = "", course = null } = draft;
+  const isOwnWork = review.agent === person.agent;
+  const judges = choices.isReviewer && !isOwnWork;
+  const isOpen = judges && review.state === "open";
+  const scores = isOpen && (review.reviewer ?? person.agent) === person.agent;
+  const decides = judges && review.state === "appealed";
+  const answers = card.sections
+    .flatMap(({ questions }) => questions)
+    .map((_, place) => (draft.answers ?? review.answers)[place] ?? null);
+  const peers = others.filter(
+    (other) =>
+      review.is_calibration && other.is_calibration && other.agent === review.agent && other.number !== review.number,
+  );
+
+  function step(
+    label: Key,
+    body: Http.ReviewStep,
+    options: { isMain?: boolean; needsText?: boolean } = {},
+  ): ReactElement {
+    async function take(): Promise<void> {
+      // A comment that was typed but not added must not be lost with the score.
+      const comment = { do: "comment", text, about: moments.current() };
+      if (body.do === "submit" && text.trim()) {
+        await send("POST", `reviews/${review.number}`, comment);
+        keep({ ...draft, text: "" });
+      }
+      await send("POST", `reviews/${review.number}`, body.do === "comment" ? comment : body);
+      await refresh(QUALITY);
+      keep(body.do === "comment" ? { ...draft, text: "" } : body.do === "save" ? { text, course } : undefined);
+    }
+    return (
+      <Button
+        type={options.isMain ? "primary" : "default"}
+        disabled={isBusy || Boolean(options.needsText && !text.trim())}
+        onClick={() => does(take)}
+      >
+        {t(label)}
+      </Button>
+    );
+  }
+  function question({ text, weight, is_critical }: Http.ScoreCardQuestion, place: number): ReactElement {
+    const given = answers[place];
+    const differing = peers.flatMap(({ reviewer, answers }) => {
+      const other = answers[place];
+      return other && other !== given ? [`${choices.nameOf(reviewer)}${t("colon")}${t(ANSWERS[other])}`] : [];
+    });
+    return (
+      <li key={place}>
+        <div>
+          {text} <span className="soft small">{t("qaWeightOf", { weight })}</span>{" "}
+          {is_critical && <Mark tone="talks">{t("qaCritical")}</Mark>}
+        </div>
+        {scores || decides ? (
+          <Radio.Group
+            aria-label={text}
+            name={`answer-${place}`}
+            value={given}
+            options={Object.entries(ANSWERS).map(([value, key]) => ({ value, label: t(key) }))}
+            onChange={(event) =>
+              keep({ ...draft, answers: answers.map((old, at) => (at === place ? event.target.value : old)) })
+            }
+          />
+        ) : (
+          <b>{given ? t(ANSWERS[given]) : "–"}</b>
+        )}
+        {differing.map((other) => (
+          <Mark key={other} tone="held">
+            {other}
+          </Mark>
+        ))}
+      </li>
+    );
+  }
+  const firstOf = (section: number): number =>
+    card.sections.slice(0, section).reduce((count, { questions }) => count + questions.length, 0);
+  const answersNow = isOwnWork && review.state === "scored";
+  const discard = (): Promise<void> =>
+    send("POST", `reviews/${review.number}`, { do: "discard" }).then(() => navigate("/quality"));
+  return (
+    <Sheet title={card.name} extra={<ReviewMark review={review} />} data-testid="review">
+      <div className="staff-form">
+        <div className="soft">
+          {t("qaParties", {
+            agent: choices.nameOf(review.agent),
+            reviewer: choices.nameOf(review.reviewer),
+            version: review.card_version,
+            mark: card.pass_mark,
+          })}
+        </div>
+        {typeof review.score === "number" && (
+          <div className="row" data-testid="score">
+            <b>{t("qaScore")}</b>
+            <Score review={review} />
+            {typeof review.first_score === "number" && (
+              <span className="soft">{t("qaFirstScore", { score: review.first_score })}</span>
+            )}
+          </div>
+        )}
+        {review.course && (
+          <a className="staff-link" href="#/learning">
+            {t("qaCourseGiven", { course: choices.known?.courses[review.course] ?? review.course })}
+          </a>
+        )}
+        {card.sections.map(({ name, weight, questions }, section) => (
+          <section key={firstOf(section)}>
+            <h3>
+              {name} <span className="soft small">{t("qaWeightOf", { weight })}</span>
+            </h3>
+            <ol className="staff-items">{questions.map((one, place) => question(one, firstOf(section) + place))}</ol>
+          </section>
+        ))}
+        <ol className="staff-items" data-testid="comments">
+          {comments.map(({ at, author, purpose, about, text }) => (
+            <li key={`${at} ${purpose} ${text}`}>
+              <div className="row small">
+                <b>{choices.nameOf(author)}</b>
+                <When at={at} />
+                {PURPOSES[purpose] && <Mark tone="held">{t(PURPOSES[purpose])}</Mark>}
+                {about && moments.show && (
+                  <Button size="small" onClick={() => moments.show?.(about)}>
+                    {t("qaShowEvidence", { time: moments.name(about) })}
+                  </Button>
+                )}
+              </div>
+              <div className="staff-text" dir="auto">
+                {content(text)}
+              </div>
+            </li>
+          ))}
+        </ol>
+        {(judges || answersNow) && (
+          <Input.TextArea
+            rows={2}
+            maxLength={2_000}
+            aria-label={t("qaComment")}
+            placeholder={t(answersNow ? "qaAppealHint" : decides ? "qaDecisionHint" : "qaCommentHint")}
+            value={text}
+            onChange={(event) => keep({ ...draft, text: event.target.value })}
+          />
+        )}
+        {scores && !review.is_calibration && choices.courses.length > 0 && (
+          <OneOf
+            label={t("qaAssignCourse")}
+            none={t("nobody")}
+            value={course}
+            options={choices.courses}
+            change={(course) => keep({ ...draft, course })}
+          />
+        )}
+        <div className="row">
+          {scores &&
+            step("qaSubmit", { do: "submit", answers, course: course ? Number(course) : null }, { isMain: true })}
+          {scores && step("qaSaveDraft", { do: "save", answers })}
+          {decides && step("qaResolve", { do: "resolve", answers, text }, { isMain: true, needsText: true })}
+          {judges && step("qaAddComment", { do: "comment", text }, { needsText: true })}
+          {isOpen && !scores && !review.is_calibration && step("qaTake", { do: "take" })}
+          {answersNow && step("qaAccept", { do: "accept" }, { isMain: !text.trim() })}
+          {answersNow && step("qaAppeal", { do: "appeal", text }, { needsText: true })}
+          {isOpen && (
+            <Popconfirm
+              title={t("qaDiscardAsk", { number: review.number })}
+              okButtonProps={{ danger: true }}
+              onConfirm={() => does(discard)}
+            >
+              <Button danger>{t("qaDiscard")}</Button>
+            </Popconfirm>
+          )}
+        </div>
+        <Wrong error={error} />
+      </div>
+    </Sheet>
+  );
+}

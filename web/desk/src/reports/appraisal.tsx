@@ -1,0 +1,149 @@
+// The appraisal of people and teams, with the two numbers behind each part. Agents see their own.
+
+import "../staff.css";
+import "./reports.css";
+
+import { Button, Spin } from "antd";
+import { type ReactElement, useState } from "react";
+import type { Http } from "tandem-client";
+
+import { useDesk, useText } from "../context";
+import { NumberField } from "../inbox/settings/fields";
+import { Wrong } from "../orders/parts";
+import { Sheet, Vacant } from "../parts";
+import { useGet } from "../query";
+import { isAtLeast } from "../rights";
+import { SaveDialog } from "../sales/parts";
+import { useSendTo } from "../send";
+import type { Key } from "../text";
+import type { Period } from "./figures";
+import { written } from "./table";
+import { save, workbook } from "./workbook";
+
+const PATH = "/api/v1/reports/appraisal";
+
+type Part = keyof Http.AppraisalRow["parts"];
+
+const PARTS: [Part, title: Key, help: Key][] = [
+  ["satisfaction", "rbSatisfaction", "appraisalSatisfactionHelp"],
+  ["efficiency", "appraisalEfficiency", "appraisalEfficiencyHelp"],
+  ["quality", "rbQuality", "appraisalQualityHelp"],
+  ["exams", "appraisalExams", "appraisalExamsHelp"],
+  ["attendance", "attendance", "appraisalAttendanceHelp"],
+];
+
+const short = (value: number): string => String(Math.round(value * 100) / 100);
+
+export function Appraisal({ span: { period } }: { span: { period: Period } }): ReactElement {
+  const { t } = useText();
+  const send = useSendTo(PATH);
+  const mayEdit = isAtLeast(useDesk().person, "supervisor", "reports");
+  const [form, setForm] = useState<Http.AppraisalFormula>();
+  const { answer, error } = useGet<Http.Appraisal>(`${PATH}?from=${period.from}&to=${period.to}`);
+  if (!answer) return error ? <Wrong error={error} /> : <Spin />;
+  const { formula, people, teams, names, team_names } = answer;
+  const tables = [
+    { title: t("agent"), rows: people, names },
+    { title: t("team"), rows: teams, names: team_names },
+  ].filter(({ rows }) => rows.length > 0);
+
+  async function excel(): Promise<void> {
+    const figures = ["appraisalTotal" as const, ...PARTS.map(([, title]) => title)].map((key) => ({
+      title: t(key),
+      kind: "score" as const,
+    }));
+    const sheets = tables.map(({ title, rows, names }) => ({
+      name: title,
+      columns: [{ title, kind: "text" as const }, ...figures],
+      rows: rows.map(({ id, score, parts }) => [
+        names[id] ?? id,
+        score ?? undefined,
+        ...PARTS.map(([part]) => parts[part].score ?? undefined),
+      ]),
+    }));
+    save(await workbook(sheets), "appraisal.xlsx");
+  }
+  const extra = (
+    <>
+      {mayEdit && <Button onClick={() => setForm(formula)}>{t("appraisalWeights")}</Button>}
+      <Button disabled={tables.length === 0} onClick={() => void excel()}>
+        {t("excel")}
+      </Button>
+    </>
+  );
+  return (
+    <Sheet title={t("appraisal")} extra={extra} data-testid="appraisal">
+      <div className="stack staff-page">
+        {tables.length === 0 && <Vacant title={t("rbNothing")} hint={t("noCallsHint")} />}
+        {tables.map(({ title, rows, names }) => (
+          // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard has to scroll it
+          <div key={title} className="wide" tabIndex={0}>
+            <table className="list">
+              <thead>
+                <tr>
+                  <th>{title}</th>
+                  <th className="number">{t("appraisalTotal")}</th>
+                  {PARTS.map(([part, title]) => (
+                    <th key={part} className="number">
+                      {t(title)}
+                      <div>{t("qaWeightOf", { weight: formula.weights[part] })}</div>
+                    </th>
+                  ))}
+                </tr>
+              </thead>
+              <tbody>
+                {rows.map(({ id, score, parts }) => (
+                  <tr key={id}>
+                    <th scope="row">{names[id] ?? id}</th>
+                    <td className="number">
+                      <b>{written(score ?? undefined, "score")}</b>
+                    </td>
+                    {PARTS.map(([part]) => (
+                      <td key={part} className="number" data-part={part}>
+                        {written(parts[part].score ?? undefined, "score")}
+                        {parts[part].count > 0 && (
+                          <div className="soft small">{`${short(parts[part].sum)} ÷ ${short(parts[part].count)}`}</div>
+                        )}
+                      </td>
+                    ))}
+                  </tr>
+                ))}
+              </tbody>
+            </table>
+          </div>
+        ))}
+        <dl className="formulas soft">
+          {[["total", "appraisalTotal", "appraisalTotalHelp"] as const, ...PARTS].map(([part, title, help]) => (
+            <div key={part}>
+              <dt>{t(title)}</dt>
+              <dd>{t(help, { target: formula.hourly_target })}</dd>
+            </div>
+          ))}
+        </dl>
+      </div>
+      {form && (
+        <SaveDialog title={t("appraisalWeights")} close={() => setForm(undefined)} save={() => send("PUT", "", form)}>
+          <div className="staff-form">
+            {PARTS.map(([part, title]) => (
+              <NumberField
+                key={part}
+                label={t(title)}
+                min={0}
+                max={100}
+                value={form.weights[part]}
+                change={(weight) => setForm({ ...form, weights: { ...form.weights, [part]: weight ?? 0 } })}
+              />
+            ))}
+            <NumberField
+              label={t("appraisalTarget")}
+              min={1}
+              max={1_000}
+              value={form.hourly_target || null}
+              change={(target) => setForm({ ...form, hourly_target: target ?? 0 })}
+            />
+          </div>
+        </SaveDialog>
+      )}
+    </Sheet>
+  );
+}

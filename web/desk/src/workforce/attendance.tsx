@@ -1,0 +1,158 @@
+// Who signed in when, who was late, and breaks by reason.
+
+import { Button, Checkbox, InputNumber, Pagination, Spin } from "antd";
+import { type ReactElement, useState } from "react";
+import type { Agent, Http } from "tandem-client";
+
+import { useFilters } from "../address";
+import { useDesk, useText } from "../context";
+import type { Colour } from "../frame/theme";
+import { Wrong } from "../orders/parts";
+import { Mark, reasonOf, Sheet, Vacant } from "../parts";
+import { useGet } from "../query";
+import { periodIn } from "../reports/period-address";
+import { PeriodFilter } from "../reports/period-filter";
+import { save, workbook } from "../reports/workbook";
+import { Field, Headings, SaveDialog } from "../sales/parts";
+import { clock, type Key } from "../text";
+import { SHIFTS } from "./shift-dialog";
+import { dayName, hoursOf, timeOf, zone } from "./week";
+
+const PAGE_ROWS = 100;
+
+const STATUSES: Record<Http.AttendanceStatus, [Key, Colour]> = {
+  planned: ["shiftUpcoming", "away"],
+  "on-time": ["shiftOnTime", "free"],
+  late: ["shiftLate", "held"],
+  absent: ["shiftAbsent", "talks"],
+  unplanned: ["shiftUnplanned", "away"],
+};
+
+const TEXTS: Key[] = ["name", "shiftDay", "shift", "state", "shiftSignedIn", "shiftSignedOut", "shiftBreaks"];
+const FIGURES: Key[] = ["shiftLateBy", "shiftEarlyBy", "shiftWorked"];
+
+export function Attendance({ plans }: { plans: boolean }): ReactElement {
+  const { t, language } = useText();
+  const { api } = useDesk();
+  const [filters, setFilters] = useFilters();
+  const [grace, setGrace] = useState<number | null>();
+  const fallback = plans ? "today" : "thisWeek";
+  const { from, to } = periodIn(filters, fallback);
+  const { answer, error, again } = useGet<Http.AttendanceReport>(
+    `/api/v1/attendance?from=${from}&to=${to}&zone=${encodeURIComponent(zone())}`,
+    {
+      after: ({ subject }) => subject === "workforce",
+      everyMs: to - from < 2 * 86_400_000 ? 30_000 : undefined,
+    },
+  );
+  const isIrregular = ({ status, early_ms }: Http.Attendance): boolean =>
+    ["late", "absent"].includes(status) || early_ms > 0;
+  const rows = (answer?.rows ?? []).filter((row) => !filters["irregular"] || isIrregular(row));
+  const page = Math.min(Number(filters["page"]) || 1, Math.ceil(rows.length / PAGE_ROWS));
+  const names = new Map(answer?.staff.people.map(({ id, name }) => [id, name]));
+  const reason = (reason: string): string =>
+    reasonOf({ state: "not-ready", reason } as Agent, answer?.reasons ?? {}, t) ?? t("notReady");
+  const begins = (row: Http.Attendance): number => row.shift?.from ?? row.signed_in ?? 0;
+  const breaks = (row: Http.Attendance): string =>
+    Object.entries(row.breaks)
+      .map(([why, ms]) => `${reason(why)} ${clock(ms)}`)
+      .join(", ");
+
+  async function excel(): Promise<void> {
+    const reasons = [...new Set(rows.flatMap((row) => Object.keys(row.breaks)))];
+    const kinds = ["text", "date", "text", "text", "time", "time"] as const;
+    const columns = [
+      ...kinds.map((kind, place) => ({ title: t(TEXTS[place] ?? "name"), kind })),
+      ...[...FIGURES.map((key) => t(key)), ...reasons.map(reason)].map((title) => ({
+        title,
+        kind: "seconds" as const,
+      })),
+    ];
+    const cells = rows.map((row) => [
+      names.get(row.person),
+      begins(row),
+      row.shift ? hoursOf(row.shift) : undefined,
+      t(STATUSES[row.status][0]),
+      row.signed_in ?? undefined,
+      row.signed_out ?? undefined,
+      ...[row.late_ms, row.early_ms, row.worked_ms, ...reasons.map((why) => row.breaks[why] ?? 0)].map(
+        (ms) => ms / 1_000,
+      ),
+    ]);
+    save(await workbook([{ name: t("attendance"), columns, rows: cells }]), "attendance.xlsx");
+  }
+  function line(row: Http.Attendance): ReactElement {
+    const [status, tone] = STATUSES[row.status];
+    return (
+      <tr key={`${row.person} ${begins(row)} ${row.status}`}>
+        <th scope="row">{names.get(row.person)}</th>
+        <td>{dayName(begins(row), language)}</td>
+        <td>{row.shift ? hoursOf(row.shift) : "–"}</td>
+        <td>
+          <Mark tone={tone}>{t(status)}</Mark>
+        </td>
+        <td>{row.signed_in ? timeOf(row.signed_in) : "–"}</td>
+        <td>{row.signed_out ? timeOf(row.signed_out) : "–"}</td>
+        <td>{breaks(row)}</td>
+        <td className="number">{row.late_ms ? clock(row.late_ms) : ""}</td>
+        <td className="number">{row.early_ms ? clock(row.early_ms) : ""}</td>
+        <td className="number">{clock(row.worked_ms)}</td>
+      </tr>
+    );
+  }
+  return (
+    <div className="stack">
+      <div className="row">
+        <PeriodFilter fallback={fallback} />
+        <Checkbox
+          checked={Boolean(filters["irregular"])}
+          onChange={(event) => setFilters({ irregular: event.target.checked ? "1" : "" })}
+        >
+          {t("shiftOnlyIrregular")}
+        </Checkbox>
+        {plans && answer && (
+          <Button onClick={() => setGrace(answer.grace_minutes)}>
+            {t("shiftGraceIs", { minutes: answer.grace_minutes })}
+          </Button>
+        )}
+        <Button disabled={rows.length === 0} onClick={() => void excel()}>
+          {t("excel")}
+        </Button>
+      </div>
+      <Sheet data-testid="attendance">
+        <Wrong error={error} />
+        {!answer && !error && <Spin />}
+        {answer && rows.length === 0 && <Vacant title={t("shiftNoAttendance")} />}
+        {rows.length > 0 && (
+          // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard has to scroll it
+          <div className="wide" tabIndex={0}>
+            <table className="list">
+              <Headings texts={TEXTS} figures={FIGURES} />
+              <tbody>{rows.slice((page - 1) * PAGE_ROWS, page * PAGE_ROWS).map(line)}</tbody>
+            </table>
+          </div>
+        )}
+        <Pagination
+          hideOnSinglePage
+          simple
+          showSizeChanger={false}
+          current={page}
+          pageSize={PAGE_ROWS}
+          total={rows.length}
+          onChange={(page) => setFilters({ page: String(page) })}
+        />
+      </Sheet>
+      {grace !== undefined && (
+        <SaveDialog
+          title={t("shiftGrace")}
+          close={() => setGrace(undefined)}
+          save={() => api.ask(`${SHIFTS}/grace`, { method: "PUT", json: { minutes: grace ?? 0 } }).then(again)}
+        >
+          <Field label={t("shiftGraceHint")}>
+            <InputNumber min={0} max={60} precision={0} value={grace} onChange={setGrace} />
+          </Field>
+        </SaveDialog>
+      )}
+    </div>
+  );
+}

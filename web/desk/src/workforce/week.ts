@@ -1,0 +1,37 @@
+// Days and times of the shift plan, on this computer's calendar. Pure.
+
+import type { Http } from "tandem-client";
+
+export function zone(): string {
+  return Intl.DateTimeFormat().resolvedOptions().timeZone;
+}
+
+/** The same time of day, so many days later. */
+export function daysLater(at: number, days: number): number {
+  const date = new Date(at);
+  return date.setDate(date.getDate() + days);
+}
+
+/** `09:30`, as a time field writes it. */
+export function timeOf(at: number): string {
+  return new Date(at).toTimeString().slice(0, 5);
+}
+
+export function dayName(at: number, language: string): string {
+  return new Date(at).toLocaleDateString(language === "zh" ? "zh-CN" : "en-GB", {
+    weekday: "short",
+    day: "numeric",
+    month: "short",
+  });
+}
+
+export function hoursOf({ from, to }: Pick<Http.Shift, "from" | "to">): string {
+  return `${timeOf(from)}–${timeOf(to)}`;
+}
+
+/** The times of a shift on a day. One that does not end after it begins ends on the next day. */
+export function timesOn(day: number, start: string, end: string): Pick<Http.Shift, "from" | "to"> {
+  const at = (day: number, time: string): number =>
+    new Date(day).setHours(Number(time.slice(0, 2)), Number(time.slice(3, 5)), 0, 0);
+  return { from: at(day, start), to: at(end > start ? day : daysLater(day, 1), end) };
+}

@@ -1,0 +1,38 @@
+// People of a file are merged into the configuration.
+
+import { expect, test } from "vitest";
+
+import { merge } from "../src/admin/people";
+
+const entries = {
+  agent: [{ id: "ana", name: "Ana", password_hash: "(unchanged)", custom_role: "qa", queues: ["sales"] }],
+  queue: [{ id: "sales" }, { id: "support", name: "售后" }],
+  custom_role: [{ id: "qa", name: "质检员" }],
+};
+const blank = { line: 2, id: "ana", name: "", password: "", role: "", team: "", queues: [] };
+
+test("an empty cell changes nothing, names find their ids, and a team is made once", () => {
+  const rows = [
+    { ...blank, role: "班长", team: "夜班" },
+    { ...blank, id: "bo", role: "质检员", team: "夜班", queues: ["售后", "Support"] },
+  ];
+  expect(merge(entries, rows)).toEqual({
+    edits: [
+      { key: "team", entry: 0, value: { id: "team", name: "夜班" } },
+      {
+        key: "agent",
+        entry: 0,
+        value: { ...entries.agent[0], custom_role: undefined, role: "supervisor", team: "team" },
+      },
+      { key: "agent", entry: 1, value: { id: "bo", custom_role: "qa", queues: ["support"], team: "team" } },
+    ],
+    added: 1,
+    changed: 1,
+    teams: 1,
+    withoutPassword: 1,
+  });
+});
+
+test("an unknown role is named with its line", () => {
+  expect(merge(entries, [{ ...blank, role: "boss" }])).toEqual({ line: 2, name: "boss" });
+});
