@@ -212,7 +212,9 @@ pub(crate) fn store(tx: &Transaction<'_>, inspection: &Inspection) -> Result<(),
     let Inspection { contact, queue, began, .. } = inspection;
     let kind = word(&inspection.kind);
     for (is_slow, due) in &inspection.again {
-        let text = "INSERT OR REPLACE INTO quality_pending VALUES (NULL, ?1, ?2, ?3, ?4)";
+        // A change that came during a slow inspection must not be put off.
+        let text = "INSERT OR REPLACE INTO quality_pending SELECT NULL, ?1, ?2, ?3, min(?4, coalesce(min(due_ms), ?4))
+                    FROM quality_pending WHERE kind = ?1 AND contact = ?2 AND is_slow = ?3";
         tx.run(text, (&kind, contact, is_slow, due))?;
     }
     if let Some(activity) = &inspection.activity {

@@ -21,7 +21,7 @@ const QUARTER_MS: i64 = HOUR_MS / 4;
 /// One value for each part of an appraisal.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(rename = "AppraisalParts{T}")]
+#[schemars(inline)]
 pub struct Parts<T> {
     /// The sum of customers' ratings of calls and conversations, from 0 to 100, by their number.
     pub satisfaction: T,

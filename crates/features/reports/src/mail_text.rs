@@ -61,10 +61,10 @@ impl Names {
         let mut by_dimension =
             BTreeMap::from([("team", staff.teams.clone()), ("queue", staff.queues.clone())]);
         let mut add = |dimension, key: String, name: String| {
-            drop(by_dimension.entry(dimension).or_default().insert(key, name))
+            by_dimension.entry(dimension).or_default().insert(key, name);
         };
         FIXED.into_iter().for_each(|(dimension, key, en, zh)| {
-            add(dimension, key.to_owned(), if is_chinese { zh } else { en }.to_owned())
+            add(dimension, key.to_owned(), if is_chinese { zh } else { en }.to_owned());
         });
         staff.people.iter().for_each(|person| add("agent", person.id.clone(), person.name.clone()));
         let campaigns = all(
@@ -79,10 +79,10 @@ impl Names {
         };
         if let Some(InForce { config, directory, .. }) = in_force {
             config.channel.iter().for_each(|of| {
-                add("channel", format!("conversation:{}", of.id), pick(&of.id, &of.name, &None))
+                add("channel", format!("conversation:{}", of.id), pick(&of.id, &of.name, &None));
             });
             config.order_type.iter().for_each(|of| {
-                add("channel", format!("order:{}", of.id), pick(&of.id, &of.name, &of.name_zh))
+                add("channel", format!("order:{}", of.id), pick(&of.id, &of.name, &of.name_zh));
             });
             config
                 .unit
@@ -90,7 +90,7 @@ impl Names {
                 .for_each(|of| add("unit", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh)));
             let fields = config.order_type.iter().flat_map(|of| &of.field);
             fields.for_each(|of| {
-                add("field", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh))
+                add("field", of.id.to_string(), pick(&of.id, &of.name, &of.name_zh));
             });
             let results = directory.queues.values().flat_map(|queue| &queue.dispositions);
             results.for_each(|(code, name)| add("result", code.to_string(), name.to_string()));

@@ -217,17 +217,11 @@ impl Asker {
                         Some(sums) => add(sums)?,
                         None if is_full => return Ok(None),
                         None => {
-                            add(part.entry(key.clone()).or_insert(vec![0; columns.names.len()]))?
+                            add(part.entry(key.clone()).or_insert(vec![0; columns.names.len()]))?;
                         }
                     }
                 }
             }
-            let texts = |key: &[u8]| {
-                key.split(|byte| *byte == 0xff)
-                    .take(sql.keys.len())
-                    .map(|text| String::from_utf8_lossy(text).into_owned())
-                    .collect()
-            };
             groups.extend(part.into_iter().map(|(key, sums)| ((number, texts(&key)), sums)));
         }
         Ok(Some(groups))
@@ -272,6 +266,12 @@ impl Asker {
             })
         })
     }
+}
+
+/// The values in a key, each of which ends with the byte 0xff.
+fn texts(key: &[u8]) -> Vec<String> {
+    let values = key.split_inclusive(|byte| *byte == 0xff);
+    values.map(|value| String::from_utf8_lossy(&value[..value.len() - 1]).into_owned()).collect()
 }
 
 fn total(groups: &Groups) -> Vec<i64> {

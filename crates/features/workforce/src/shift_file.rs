@@ -66,8 +66,9 @@ pub(crate) fn read(
             return Err(errors::shift_note_too_long(NOTE_CHARACTERS_MAX));
         }
         for (day, text) in cells.iter().filter(|(_, text)| !OFF.contains(&&*squeezed(text))) {
-            for part in
-                text.split([',', '，', ';', '；', '\n']).filter(|part| !part.trim().is_empty())
+            for part in text
+                .split([',', '，', ';', '；', '、', '/', '\n'])
+                .filter(|part| !part.trim().is_empty())
             {
                 let (from, to) = times(*day, part, zone)
                     .ok_or_else(|| errors::shift_line_time(row.line, format_args!("{text:.40}")))?;
@@ -122,15 +123,24 @@ fn date(text: &str) -> Option<Date> {
     Date::new(year, month.parse().ok()?, day.parse().ok()?).ok()
 }
 
+/// Words may stand around it, but no other number: that would be a second shift, or part of a name.
 fn time(text: &str) -> Option<Time> {
-    let (parts, lower) = (numbers(text), text.to_lowercase());
-    let mut parts = parts.iter().map(|part| part.parse::<i8>().ok());
-    let (hour, minute) = (parts.next()??, parts.next().unwrap_or(Some(0))?);
-    let hour = match (lower.contains("pm") || lower.contains("下午"), lower.contains("am")) {
-        (true, _) => hour % 12 + 12,
-        (false, true) => hour % 12,
-        (false, false) if (hour, minute) == (24, 0) => 0,
-        (false, false) => hour,
+    let text: String = text.chars().map(narrow).flat_map(char::to_lowercase).collect();
+    let is_digit = |of: char| of.is_ascii_digit();
+    let (first, last) = (text.find(is_digit)?, text.rfind(is_digit)?);
+    let (before, after) = (&text[..first], squeezed(&text[last + 1..]));
+    let parts = text[first..=last].split([':', '.', 'h', '点', '时']).map(|part| part.parse().ok());
+    let (hour, minute): (i8, i8) = match parts.collect::<Option<Vec<_>>>()?[..] {
+        [hour] => (hour, if after.starts_with("点半") { 30 } else { 0 }),
+        [hour, minute] | [hour, minute, _] => (hour, minute),
+        _ => return None,
+    };
+    let is_evening = before.contains("晚上");
+    let hour = match hour {
+        1..12 if after.starts_with("pm") || before.contains("下午") || is_evening => hour + 12,
+        12 if after.starts_with("am") || is_evening => 0,
+        24 if minute == 0 => 0,
+        _ => hour,
     };
     Time::new(hour, minute, 0, 0).ok()
 }

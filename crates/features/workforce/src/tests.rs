@@ -1,1 +1,263 @@
-//! Tests.
+//! Worked examples of the plan, attendance and coverage, and files as people save them.
+
+use jiff::tz::TimeZone;
+use rusqlite::Connection;
+use tandem_center::directory::Role;
+use tandem_center::{AgentId, Millis, Record};
+use tandem_cluster::records::Records;
+use tandem_http::staff::StaffMember;
+use tandem_protocol::error::ErrorBody;
+use tandem_records::{Row, Sink};
+use tandem_store::{Catalog, outcome, record};
+
+use crate::attendance::{self, Present};
+use crate::command::WorkforceCommand;
+use crate::shift::{self, Shift, ShiftChanges, ShiftsChanged};
+use crate::{DAY_MS, MINUTE_MS, Workforce, coverage, errors, people_file, shift_file};
+
+fn zone() -> TimeZone {
+    TimeZone::get("Asia/Shanghai").unwrap()
+}
+
+/// A day of January 2027 and a time in Shanghai. The 4th is a Monday.
+fn at(time: &str) -> i64 {
+    format!("2027-01-{time}+08").parse::<jiff::Timestamp>().unwrap().as_millisecond()
+}
+
+fn written(ms: i64) -> String {
+    let time = jiff::Timestamp::from_millisecond(ms).unwrap().to_zoned_datetime(zone());
+    time.strftime("%d %H:%M").to_string()
+}
+
+fn shift(person: &str, from: &str, to: &str) -> Shift {
+    Shift { person: person.to_owned(), from: at(from), to: at(to), note: String::new() }
+}
+
+fn lines(shifts: &[Shift]) -> Vec<String> {
+    let line = |of: &Shift| format!("{} {} to {}", of.person, written(of.from), written(of.to));
+    shifts.iter().map(line).collect()
+}
+
+fn people() -> [StaffMember; 4] {
+    let people = [
+        ("ana", "Ana Lee", "support"),
+        ("ben", "张伟", "support"),
+        ("cy", "王芳", "billing"),
+        ("di", "王芳", "billing"),
+    ];
+    people.map(|(id, name, queue)| StaffMember {
+        id: id.to_owned(),
+        name: name.to_owned(),
+        team: None,
+        role: Role::Agent.into(),
+        queues: vec![queue.to_owned()],
+    })
+}
+
+struct Centre {
+    db: Connection,
+    index: u64,
+    records: Records,
+    _folder: tempfile::TempDir,
+}
+
+impl Centre {
+    fn planning(add: &[Shift]) -> Self {
+        let _folder = tempfile::tempdir().unwrap();
+        let path = _folder.path().join("records.sqlite");
+        let records =
+            Records::open(&path, Box::new(Sink::new(Catalog::of(&[&Workforce])))).unwrap();
+        let mut centre = Self { db: Connection::open(&path).unwrap(), index: 0, records, _folder };
+        centre.write(&Record::Agreed { version: 5 });
+        centre.adds(Role::Supervisor, add).unwrap();
+        centre
+    }
+
+    fn write(&mut self, record: &Record) {
+        self.index += 1;
+        self.records.write(&[(self.index, vec![Row::encode(record)])], self.index).unwrap();
+    }
+
+    fn does(&mut self, role: Role, command: &WorkforceCommand) -> Result<ShiftsChanged, ErrorBody> {
+        self.write(&record::<Workforce>(
+            Millis(1),
+            Some((AgentId::parse("sue").unwrap(), role)),
+            command,
+        ));
+        outcome::<Workforce>(&self.db, self.index).unwrap().unwrap()
+    }
+
+    fn adds(&mut self, role: Role, add: &[Shift]) -> Result<ShiftsChanged, ErrorBody> {
+        self.does(
+            role,
+            &WorkforceCommand::Plan(ShiftChanges { add: add.to_vec(), remove: Vec::new() }),
+        )
+    }
+
+    /// With a reason, it is a break.
+    fn was_there(&self, person: &str, reason: Option<&str>, from: &str, to: &str) {
+        let text = "INSERT INTO stint VALUES (0, ?1, iif(?2 IS NULL, 'ready', 'not-ready'), ?2, NULL, ?3, ?4)";
+        self.db.execute(text, (person, reason, at(from), at(to))).unwrap();
+    }
+}
+
+#[test]
+fn a_shift_replaces_those_it_overlaps_and_a_bad_one_changes_nothing() {
+    let mut centre = Centre::planning(&[
+        shift("ana", "04 22:00", "05 06:00"),
+        shift("ana", "05 12:00", "05 18:00"),
+    ]);
+    let morning = shift("ana", "05 05:00", "05 12:00");
+    let with_long = [morning.clone(), shift("ben", "05 05:00", "06 05:01")];
+    assert_eq!(centre.adds(Role::Supervisor, &with_long), Err(errors::shift_length_invalid()));
+    assert_eq!(centre.adds(Role::Agent, &with_long[..1]), Err(errors::shifts_forbidden()));
+    assert_eq!(
+        centre.adds(Role::Supervisor, &[morning]),
+        Ok(ShiftsChanged { added: 1, replaced: 1, removed: 0 })
+    );
+    let plan = shift::between(&centre.db, (at("04 00:00"), at("07 00:00"))).unwrap();
+    assert_eq!(lines(&plan), ["ana 05 05:00 to 05 12:00", "ana 05 12:00 to 05 18:00"]);
+}
+
+#[test]
+fn attendance_with_a_night_shift_lateness_breaks_and_unplanned_work() {
+    let mut centre = Centre::planning(&[
+        shift("ana", "04 22:00", "05 06:00"),
+        shift("ben", "04 09:00", "04 17:00"),
+        shift("ben", "05 09:00", "05 17:00"),
+        shift("ben", "06 09:00", "06 17:00"),
+        shift("cy", "04 09:00", "04 17:00"),
+    ]);
+    centre.was_there("ana", None, "04 21:50", "05 02:00");
+    centre.was_there("ana", Some("meal"), "05 02:00", "05 02:30");
+    centre.was_there("ana", None, "05 02:30", "05 06:10");
+    centre.was_there("ana", None, "05 14:00", "05 15:00");
+    centre.was_there("ben", None, "04 09:12", "04 16:00");
+    centre.was_there("cy", None, "04 09:05", "04 16:55");
+    let (period, present) = ((at("04 00:00"), at("07 00:00")), Present::nobody(at("06 08:00")));
+    let rows =
+        attendance::report(&centre.db, &people().map(|of| of.id), (period, &zone()), &present)
+            .unwrap();
+    let rows = rows.into_iter().map(|row| {
+        let [first, last] =
+            [row.signed_in, row.signed_out].map(|at| at.map_or("-".to_owned(), written));
+        let minutes = [row.late_ms, row.early_ms, row.worked_ms].map(|ms| ms / MINUTE_MS);
+        format!("{} {:?} {first} to {last} {minutes:?} {:?}", row.person, row.status, row.breaks)
+    });
+    // The minutes are: late, left early, worked.
+    let expected = [
+        r#"ana OnTime 04 21:50 to 05 06:10 [0, 0, 470] {"meal": 1800000}"#,
+        "ana Unplanned 05 14:00 to 05 15:00 [0, 0, 60] {}",
+        "ben Late 04 09:12 to 04 16:00 [12, 60, 408] {}",
+        "ben Absent - to - [0, 0, 0] {}",
+        "ben Planned - to - [0, 0, 0] {}",
+        "cy OnTime 04 09:05 to 04 16:55 [0, 0, 470] {}",
+    ];
+    assert_eq!(Vec::from_iter(rows), expected);
+    let on_time = |centre: &Centre| {
+        Vec::from_iter(attendance::punctuality(&centre.db, period, &present).unwrap().into_values())
+    };
+    assert_eq!(on_time(&centre), [(1, 1), (0, 2), (1, 1)]);
+    centre.does(Role::Supervisor, &WorkforceCommand::SetGrace(12)).unwrap();
+    assert_eq!(on_time(&centre), [(1, 1), (1, 2), (1, 1)]);
+}
+
+#[test]
+fn coverage_shows_the_half_hours_with_too_few_people() {
+    let centre = Centre::planning(&[
+        shift("ana", "11 09:20", "11 10:30"),
+        shift("ben", "11 09:00", "11 10:00"),
+        shift("cy", "11 09:00", "11 10:00"),
+    ]);
+    // 400 calls of 180 s on one of four Mondays are 10 erlangs in the half hour, which need 14 agents.
+    let calls = "WITH RECURSIVE calls (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM calls WHERE n < 400)
+                 INSERT INTO segment SELECT n, 0, 'queue', NULL, 'support', NULL, ?1 + n, ?1 + n, 0, 0, 'answered' FROM calls";
+    centre.db.execute(calls, [at("04 09:00")]).unwrap();
+    let sums =
+        "INSERT OR REPLACE INTO queue_sum (quarter, queue, since, offered, answered, handled_ms)
+                VALUES (?1 / 900000, 'support', -1, 400, 400, 400 * 180000)";
+    centre.db.execute(sums, [at("04 09:00")]).unwrap();
+    let (monday, queues) = (at("11 00:00"), ["support".to_owned()].into());
+    let slots = coverage::of(
+        &centre.db,
+        (&people(), &queues),
+        ((monday, monday + DAY_MS), &zone()),
+        monday,
+    )
+    .unwrap();
+    let slots = slots
+        .iter()
+        .map(|slot| format!("{}: {} of {}", written(slot.from), slot.planned, slot.needed));
+    assert_eq!(
+        Vec::from_iter(slots),
+        ["11 09:00: 1 of 14", "11 09:30: 2 of 0", "11 10:00: 1 of 0"]
+    );
+}
+
+fn shifts_of(file: impl AsRef<[u8]>) -> Result<Vec<String>, ErrorBody> {
+    shift_file::read(file.as_ref(), &people(), &zone()).map(|shifts| lines(&shifts))
+}
+
+#[test]
+fn shift_files_are_read_as_people_save_them() {
+    let expected = ["ana 04 09:00 to 04 17:30", "ben 04 22:00 to 05 06:00"];
+    let chinese = "一月排班表\r\n姓名,日期,上班时间,下班时间\r\nana,2027年1月4日,9点,下午5点半\r\n张伟,2027/1/4,晚上10点,次日6：00\r\n";
+    let files = [
+        b"\xef\xbb\xbfName;Date;Start;End\r\nAna Lee;2027-01-04;09:00:00;17:30:00\r\n\r\nben;2027-01-04;22.00;6.00\r\nben;2027-01-05;;\r\n".to_vec(),
+        encoding_rs::GBK.encode(chinese).0.into_owned(),
+        b"Login\tDay\tShift\nANA\t2027-01-04\t9am - 5:30 p.m.\nben\t2027-01-04\tNight team 22:00-06:00\n".to_vec(),
+        "姓名,2027-01-04 周一,2027-01-05 周二\nana,09:00～17:30,休\n张伟,晚班 22:00-06:00,OFF\n".into(),
+    ];
+    for file in files {
+        assert_eq!(
+            shifts_of(&file),
+            Ok(expected.map(String::from).to_vec()),
+            "{}",
+            String::from_utf8_lossy(&file)
+        );
+    }
+    let split = shifts_of("Name,2027-01-04\nana,09:00-12:00 / 13:00-24:00\n").unwrap();
+    assert_eq!(split, ["ana 04 09:00 to 04 12:00", "ana 04 13:00 to 05 00:00"]);
+}
+
+#[test]
+fn a_bad_line_refuses_a_shift_file_and_is_named() {
+    let refusals = [
+        ("eve,2027-01-05,9-17", errors::shift_line_person(3, "eve")),
+        ("王芳,2027-01-05,9-17", errors::shift_line_ambiguous(3, "王芳")),
+        ("ana,05/01/2027,9-17", errors::shift_line_date(3, "05/01/2027")),
+        ("ana,2027-01-05,early", errors::shift_line_time(3, "early")),
+        ("ana,2027-01-05,9:00-25:00", errors::shift_line_time(3, "9:00-25:00")),
+        (
+            "ana,2027-01-05,9:00-12:00 13:00-17:00",
+            errors::shift_line_time(3, "9:00-12:00 13:00-17:00"),
+        ),
+        ("ana,2027-01-05,Line 2 9:00-17:00", errors::shift_line_time(3, "Line 2 9:00-17:00")),
+        ("ana,2027-01-05,5-9", errors::shift_line_overlaps(3, 2)),
+    ];
+    for (line, refusal) in refusals {
+        assert_eq!(
+            shifts_of(format!("Name,Date,Shift\nana,2027-01-04,22-6\n{line}\n")),
+            Err(refusal)
+        );
+    }
+    assert_eq!(shifts_of("Name,Monday\nana,9-17\n"), Err(errors::shift_headings_missing()));
+}
+
+#[test]
+fn people_files_are_read_as_people_save_them() {
+    let chinese = "工号,姓名,角色,班组,技能组,电话\r\n1001,张伟,坐席,一组,support、billing,123\r\n";
+    let english = "\u{feff}Queues;Team;Role;Full name;Login (required);电话\n\"support, billing\";一组;坐席; 张伟 ;1001;\n";
+    for file in [&*encoding_rs::GBK.encode(chinese).0, english.as_bytes()] {
+        let read = people_file::read(file).unwrap();
+        let people = read.people.iter().map(|of| {
+            format!("{} {} {} {} {} {:?}", of.line, of.id, of.name, of.role, of.team, of.queues)
+        });
+        assert_eq!(Vec::from_iter(people), [r#"2 1001 张伟 坐席 一组 ["support", "billing"]"#]);
+        assert_eq!(read.ignored, ["电话"]);
+    }
+    let refusal = |file: &str| people_file::read(file.as_bytes()).unwrap_err();
+    assert_eq!(refusal("Login\nana\nAna Lee\n"), errors::people_line_id(3, "Ana Lee"));
+    assert_eq!(refusal("Login\nana\nana\n"), errors::people_line_repeated(3, "ana"));
+    assert_eq!(refusal("Name\nAna\n"), errors::people_headings_missing());
+}

@@ -1,0 +1,129 @@
+//! Saved reports, their turns and their mails.
+
+use serde_json::{Value, json};
+use tandem_conversations::delivery::outgoing;
+
+use super::{Centre, MONDAY, asker, call, ended};
+use crate::mail_text::{self, Names};
+use crate::saved::{self, SavedReport, StoredReport};
+use crate::{DAY_MS, HOUR_MS, Reports, errors};
+
+fn daily(channel: &str) -> Value {
+    json!({
+        "name": "Daily", "period": "yesterday",
+        "report": { "measures": ["contacts", "lost-share", "talk"], "dimensions": ["kind", "agent"], "compare": "before" },
+        "schedule": { "frequency": "daily", "hour": 0, "zone": "UTC", "channel": channel, "to": ["a@example.org", "b@example.org"] },
+    })
+}
+
+impl Centre {
+    fn saves(&mut self, report: &Value) -> i64 {
+        self.does::<Reports>("sue", json!({ "save": { "report": report, "next": MONDAY } }))
+            .unwrap()
+    }
+
+    fn mails(&mut self, report: i64, due: i64, text: Value) {
+        self.now = due;
+        let mailing = json!({ "report": report, "turn": [due, due + DAY_MS], "text": text });
+        self.does::<Reports>("", json!({ "mail": mailing })).unwrap();
+    }
+
+    fn stored(&self, id: i64) -> StoredReport {
+        saved::those(&self.db, "id = ?1", [id]).unwrap().remove(0)
+    }
+}
+
+#[test]
+fn each_turn_is_mailed_once_under_its_own_subject() {
+    let mut centre = Centre::new();
+    let id = centre.saves(&daily("mail"));
+    for (day, text) in [(0, "Sunday\n{one}"), (0, "Again\n1"), (1, "Monday\n2")] {
+        centre.mails(id, MONDAY + day * DAY_MS, json!({ "Ok": text }));
+    }
+    let sent =
+        centre.lines("SELECT number FROM said WHERE letter NOT NULL").into_iter().map(|number| {
+            let mail =
+                outgoing(&centre.db, number.parse().unwrap(), String::new(), |_| None, |_| None);
+            let (_, mail, _) = mail.unwrap().unwrap();
+            format!("{} {}", mail.to, mail.subject)
+        });
+    let expected = [
+        "a@example.org Sunday",
+        "b@example.org Sunday",
+        "a@example.org Monday",
+        "b@example.org Monday",
+    ];
+    assert_eq!(Vec::from_iter(sent), expected);
+    let stored = centre.stored(id);
+    assert_eq!(
+        (stored.next, stored.mailed, stored.problem),
+        (Some(MONDAY + 2 * DAY_MS), Some(MONDAY + DAY_MS), None)
+    );
+    assert_eq!(centre.lines("SELECT id FROM contact"), [""; 0], "a report's mail is no contact");
+}
+
+#[test]
+fn a_mail_that_fails_is_shown_and_the_next_turn_comes() {
+    let mut centre = Centre::new();
+    let [id, astray] = ["mail", "gone"].map(|channel| centre.saves(&daily(channel)));
+    centre.mails(astray, MONDAY, json!({ "Ok": "Sunday" }));
+    let problem = errors::report_not_mailed("b@example.org", "there is no mail channel gone");
+    assert_eq!(centre.stored(astray).problem, Some(problem));
+    centre.mails(id, MONDAY, json!({ "Err": errors::report_owner_gone("sue") }));
+    assert_eq!(centre.stored(id).problem, Some(errors::report_owner_gone("sue")));
+    centre.mails(id, MONDAY + DAY_MS, json!({ "Ok": "Monday" }));
+    assert_eq!(centre.stored(id).problem, None);
+    centre
+        .db
+        .execute("UPDATE outbox SET state = 'failed', detail = '550' WHERE number = 2", [])
+        .unwrap();
+    assert_eq!(centre.stored(id).problem, Some(errors::report_not_mailed("b@example.org", "550")));
+    let told = centre.lines("SELECT what FROM news WHERE subject = 'reports' AND what <> 'saved'");
+    assert_eq!(told, ["not-mailed", "not-mailed", "mailed"]);
+}
+
+#[test]
+fn only_its_owner_changes_a_report_and_others_see_it_if_it_is_shared() {
+    let (mut centre, mut shared) = (Centre::new(), daily("mail"));
+    shared["is_shared"] = true.into();
+    let [own, shared] = [daily("mail"), shared].map(|report| centre.saves(&report));
+    let seen = |person, is_administrator| {
+        Vec::from_iter(
+            saved::seen_by(&centre.db, person, is_administrator).unwrap().iter().map(|of| of.id),
+        )
+    };
+    assert_eq!(
+        [seen("sue", false), seen("sam", false), seen("root", true)],
+        [vec![own, shared], vec![shared], vec![own, shared]]
+    );
+    let deletions =
+        ["ana", "sam", "sue"].map(|who| centre.does::<Reports>(who, json!({ "delete": shared })));
+    assert_eq!(
+        deletions,
+        [Err(errors::report_forbidden()), Err(errors::report_not_found(shared)), Ok(0)]
+    );
+}
+
+#[test]
+fn the_text_of_a_mail_in_both_languages() {
+    let mut centre = Centre::new();
+    let calls = [(1, MONDAY - HOUR_MS, "ana"), (2, MONDAY, "ana"), (3, MONDAY, "")];
+    centre.write(calls.map(|(number, at, agent)| ended(call(number, at, "support", agent))));
+    let (saved, asker): (SavedReport, _) =
+        (serde_json::from_value(daily("mail")).unwrap(), asker("UTC"));
+    let result = centre.report(daily("mail")["report"].take());
+    let [english, chinese] = [false, true].map(|is_chinese| {
+        let names = Names::read(&centre.db, &asker.staff, None, is_chinese).unwrap();
+        mail_text::of(&saved, &result, &names, &asker.zone)
+    });
+    let expected = "Daily, 2026-03-02\nIn brackets: 2026-03-01\n\n\
+        Total\n  Contacts: 2 (1)\n  Lost share: 50.0 % (0.0 %)\n  Average talk time: 0:01:00 (0:01:00)\n\n\
+        Calls / (none)\n  Contacts: 1 (0)\n  Lost share: 100.0 % (–)\n  Average talk time: – (–)\n\n\
+        Calls / ANA\n  Contacts: 1 (1)\n  Lost share: 0.0 % (0.0 %)\n  Average talk time: 0:01:00 (0:01:00)\n";
+    assert_eq!(english, expected);
+    let expected = "Daily, 2026-03-02\n括号内为： 2026-03-01\n\n\
+        合计\n  服务量: 2 (1)\n  流失率: 50.0 % (0.0 %)\n  平均通话时长: 0:01:00 (0:01:00)\n\n\
+        通话 / （无）\n  服务量: 1 (0)\n  流失率: 100.0 % (–)\n  平均通话时长: – (–)\n\n\
+        通话 / ANA\n  服务量: 1 (1)\n  流失率: 0.0 % (0.0 %)\n  平均通话时长: 0:01:00 (0:01:00)\n";
+    assert_eq!(chinese, expected);
+}

@@ -1,0 +1,107 @@
+//! A worked appraisal, and a surge.
+
+use serde_json::json;
+use tandem_http::staff::Scope;
+use tandem_workforce::Workforce;
+use tandem_workforce::attendance::Present;
+
+use super::{Centre, MONDAY, asker, call, ended, rated};
+use crate::appraisal::{self, AppraisalRow};
+use crate::run::Asker;
+use crate::trends::{self, TrendKind};
+use crate::{DAY_MS, HOUR_MS, Reports, errors};
+
+/// Ana handles eight calls in an hour, and Ben comes ten minutes late and handles two in half an hour.
+fn worked_day() -> Centre {
+    let (mut centre, nine) = (Centre::new(), MONDAY + 9 * HOUR_MS);
+    let calls = (1..=10)
+        .map(|number| ended(call(number, nine, "support", if number > 8 { "ben" } else { "ana" })));
+    centre.write(calls.chain([
+        rated(1, "polite", 10),
+        rated(2, "polite", 8),
+        rated(9, "polite", 6),
+    ]));
+    let text = "INSERT INTO stint VALUES (0, 'ana', 'ready', NULL, NULL, ?1, ?1 + 3600000),
+                  (0, 'ana', 'not-ready', 'lunch', NULL, ?1 + 3600000, ?1 + 7200000), (0, 'ben', 'ready', NULL, NULL, ?1 + 600000, ?1 + 2400000)";
+    centre.db.execute(text, [nine]).unwrap();
+    let text = "INSERT INTO exam_sitting SELECT NULL, 1, 'ana', '', 'passed', ?1, ?1, ?1, value, 20, value < 20 FROM json_each('[10, 14, 20]')";
+    centre.db.execute(text, [nine]).unwrap();
+    for (score, is_calibration) in [(100.0, false), (70.0, false), (0.0, true)] {
+        centre.reviews(("call", "other"), "ana", score, is_calibration);
+    }
+    let shifts = ["ana", "ben"]
+        .map(|person| json!({ "person": person, "from": nine, "to": nine + 8 * HOUR_MS }));
+    centre.does::<Workforce>("sue", json!({ "plan": { "add": shifts } })).unwrap();
+    centre
+}
+
+#[test]
+fn an_appraisal_weighs_the_parts_that_have_data() {
+    let mut centre = worked_day();
+    let rows = |centre: &Centre, scope| {
+        let (asker, day) = (Asker { scope, ..asker("UTC") }, (MONDAY, MONDAY + DAY_MS));
+        let found =
+            appraisal::of(&centre.db, &asker, day, &Present::nobody(day.1)).unwrap().unwrap();
+        let line = |AppraisalRow { id, parts: of, score }: &AppraisalRow| {
+            let parts = [of.satisfaction, of.efficiency, of.quality, of.exams, of.attendance];
+            let parts =
+                parts.map(|part| part.score.map_or("-".to_owned(), |score| format!("{score:.1}")));
+            format!("{id}: {} = {:.2}", parts.join(" "), score.unwrap())
+        };
+        Vec::from_iter(found.people.iter().chain(&found.teams).map(line))
+    };
+    // Ana: (25 × 90 + 20 × 80 + 30 × 85 + 10 × 70 + 15 × 100) ÷ 100. Ben: (25 × 60 + 20 × 40 + 15 × 0) ÷ 60.
+    let expected = [
+        "ana: 90.0 80.0 85.0 70.0 100.0 = 86.00",
+        "ben: 60.0 40.0 - - 0.0 = 38.33",
+        "day: 80.0 66.7 85.0 70.0 50.0 = 73.33",
+    ];
+    assert_eq!(rows(&centre, Scope::default()), expected);
+    let formula = |efficiency: u8| {
+        let weights = json!({ "satisfaction": 0, "efficiency": efficiency, "quality": 0, "exams": 0, "attendance": 0 });
+        json!({ "set-formula": { "weights": weights, "hourly_target": 2 } })
+    };
+    assert_eq!(centre.does::<Reports>("sue", formula(0)), Err(errors::appraisal_formula_invalid()));
+    centre.does::<Reports>("sue", formula(1)).unwrap();
+    let expected = ["ben: 60.0 100.0 - - 0.0 = 100.00", "day: 60.0 100.0 - - 0.0 = 100.00"];
+    assert_eq!(rows(&centre, Scope::own("ben")), expected);
+}
+
+#[test]
+fn a_surge_alerts_once_and_a_rush_of_the_usual_does_not() {
+    let mut centre = Centre::new();
+    let open = |centre: &mut Centre, count: usize, text: &str| {
+        for _ in 0..count {
+            centre.now += 1_000;
+            centre.opens("ana", json!({ "type": "repair", "text": text }));
+        }
+    };
+    open(&mut centre, 30, "invoice");
+    assert!(trends::of(&centre.db, &Scope::default(), 1, centre.now).unwrap().lacks_history);
+    centre.now += DAY_MS;
+    open(&mut centre, 12, "invoice");
+    open(&mut centre, 8, "flood");
+    centre.chats("one", "A flood!");
+    assert_eq!(trends::surges(&centre.db, centre.now).unwrap(), []);
+    let lines = json!([{ "speaker": "customer", "text": "flood" }, { "speaker": "agent", "text": "sorry" }]);
+    let text =
+        "INSERT INTO transcript (recording, call, state, lines) VALUES (?1, ?1, 'final', ?2)";
+    centre.write([ended(call(1, centre.now, "support", "ana"))]);
+    centre.db.execute(text, [tandem_center::CallId(1).to_string(), lines.to_string()]).unwrap();
+    let surges = trends::surges(&centre.db, centre.now).unwrap();
+    let found = Vec::from_iter(surges.iter().map(|of| (of.kind, &*of.term, of.count)));
+    assert_eq!(found, [(TrendKind::Word, "flood", 10)]);
+    for _ in 0..2 {
+        centre
+            .does::<Reports>("", json!({ "alert": { "trends": surges, "asked": ["sue"] } }))
+            .unwrap();
+    }
+    assert_eq!(
+        centre.lines("SELECT audience ->> 'asked' FROM news WHERE what = 'surge'"),
+        [r#"["sue"]"#]
+    );
+    assert_eq!(trends::surges(&centre.db, centre.now).unwrap(), []);
+    let seen = [Scope::default(), Scope::own("ben")]
+        .map(|scope| trends::of(&centre.db, &scope, 1, centre.now).unwrap());
+    assert_eq!(seen.map(|of| (of.rising.len(), of.alerts.len())), [(1, 1), (0, 0)]);
+}
