@@ -45,7 +45,7 @@ pub(crate) struct Prepared {
 #[derive(Debug)]
 pub(crate) struct Examined<'a> {
     contact: &'a Contact,
-    words: OnceCell<Vec<Words>>,
+    words: Vec<OnceCell<Words>>,
 }
 
 impl Prepared {
@@ -62,7 +62,7 @@ impl Prepared {
 
 impl<'a> Examined<'a> {
     pub(crate) fn new(contact: &'a Contact) -> Self {
-        Self { contact, words: OnceCell::new() }
+        Self { contact, words: contact.lines.iter().map(|_| OnceCell::new()).collect() }
     }
 
     /// A question for the language model stays unchecked here.
@@ -125,10 +125,9 @@ impl<'a> Examined<'a> {
     }
 
     fn lines_of(&self, speaker: Speaker) -> impl Iterator<Item = (&Line, &Words)> {
-        let lines = &self.contact.lines;
-        let words =
-            self.words.get_or_init(|| lines.iter().map(|line| Words::of(&line.text)).collect());
-        lines.iter().zip(words).filter(move |(line, _)| line.speaker == speaker)
+        let lines = self.contact.lines.iter().zip(&self.words);
+        let own = lines.filter(move |(line, _)| line.speaker == speaker);
+        own.map(|(line, words)| (line, words.get_or_init(|| Words::of(&line.text))))
     }
 
     fn matching(&self, of_speech: Matching) -> Matching {

@@ -31,8 +31,8 @@ const CONTRACTIONS: [(&str, [&str; 2]); 11] = [
 #[derive(Debug, PartialEq, Eq)]
 enum Word {
     Written(String),
-    /// With its pinyin, which ends with the number of its tone unless that is neutral.
-    Chinese(char, &'static str),
+    /// With its pinyin, which ends with the number of its tone unless that is neutral, and the same [`blurred`].
+    Chinese(char, &'static str, (&'static str, &'static str)),
 }
 
 /// A text, ready to be compared.
@@ -52,18 +52,21 @@ impl Words {
     pub(crate) fn of(text: &str) -> Self {
         let (mut words, mut word) = (Vec::new(), String::new());
         for character in text.chars().map(narrow).filter(|of| !"'’".contains(*of)).chain([' ']) {
-            let sound = character.to_pinyin();
+            let sound = character.to_pinyin().map(pinyin::Pinyin::with_tone_num_end);
             if sound.is_none() && character.is_alphanumeric() {
                 word.extend(character.to_lowercase());
                 continue;
             }
-            match CONTRACTIONS.iter().find(|(short, _)| *short == word) {
-                Some((_, long)) => words.extend(long.map(|part| Word::Written(part.to_owned()))),
-                None if word.is_empty() => {}
-                None => words.push(Word::Written(word.clone())),
+            if !word.is_empty() {
+                match CONTRACTIONS.iter().find(|(short, _)| *short == word) {
+                    Some((_, long)) => {
+                        words.extend(long.map(|part| Word::Written(part.to_owned())));
+                    }
+                    None => words.push(Word::Written(word.clone())),
+                }
+                word.clear();
             }
-            word.clear();
-            words.extend(sound.map(|sound| Word::Chinese(character, sound.with_tone_num_end())));
+            words.extend(sound.map(|sound| Word::Chinese(character, sound, blurred(sound))));
         }
         Self(words)
     }
@@ -74,11 +77,11 @@ impl Words {
 
     pub(crate) fn has(&self, Self(phrase): &Self, matching: Matching) -> bool {
         let is_same = |said: &Word, wanted: &Word| match (said, wanted) {
-            (Word::Chinese(_, said), Word::Chinese(_, wanted))
+            (Word::Chinese(_, said, heard), Word::Chinese(_, wanted, meant))
                 if matching != Matching::Spelling =>
             {
                 let needs_tone = phrase.len() < TONELESS_MIN && matching == Matching::Sound;
-                if needs_tone { said == wanted } else { blurred(said) == blurred(wanted) }
+                if needs_tone { said == wanted } else { heard == meant }
             }
             (Word::Chinese(..) | Word::Written(_), _) => said == wanted,
         };
