@@ -76,6 +76,7 @@ mod shared_storage;
 mod sipp_scenarios;
 mod solutions;
 mod speech;
+mod staff;
 mod strategies;
 mod supervision;
 mod supervision_stream;
