@@ -156,6 +156,7 @@ bench:
 	cargo bench --locked --bench conversations
 	cargo bench --locked --bench knowledge
 	cargo bench --locked --bench search
+	cargo bench --locked --bench reports
 	cargo bench --locked -p tandem-center --bench mixed
 	cargo bench --locked --bench calls
 	cargo bench --locked --bench campaigns
@@ -166,6 +167,9 @@ bench:
 	TANDEM_CUSTOMERS=100000 cargo test --release --locked --test nodes jobs::chats -- --nocapture
 	TANDEM=$${CARGO_TARGET_DIR:-target}/release/tandem $(MAKE) --no-print-directory speech-models
 	cargo test --release --locked --test nodes speech::latency -- --ignored --nocapture
+	export TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/release/tandem TANDEM_SPEECH_MODELS=$(TANDEM_SPEECH_MODELS)-voices; \
+	  $$TANDEM speech install --models $$TANDEM_SPEECH_MODELS --live base --accurate base && \
+	  cargo test --release --locked -p tandem-quality planted -- --ignored --nocapture
 
 bench-build:
 	benches/build

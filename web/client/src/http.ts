@@ -273,7 +273,28 @@ export type AppraisalFormula = {
   /**
    * From 0 to 100 each. A part without data is left out, and the others share its weight.
    */
-  weights: AppraisalPartsuint8;
+  weights: {
+    /**
+     * Shifts begun on time by all shifts.
+     */
+    attendance: number;
+    /**
+     * Handled calls and conversations by hours worked, as a share of the target, up to 100.
+     */
+    efficiency: number;
+    /**
+     * The sum of each exam's best percentage by the number of exams.
+     */
+    exams: number;
+    /**
+     * The sum of review scores by their number.
+     */
+    quality: number;
+    /**
+     * The sum of customers' ratings of calls and conversations, from 0 to 100, by their number.
+     */
+    satisfaction: number;
+  };
 };
 
 /**
@@ -292,58 +313,6 @@ export type AppraisalPart = {
    * What is divided.
    */
   sum: number;
-};
-
-/**
- * One value for each part of an appraisal.
- */
-export type AppraisalPartsAppraisalPart = {
-  /**
-   * Shifts begun on time by all shifts.
-   */
-  attendance: AppraisalPart;
-  /**
-   * Handled calls and conversations by hours worked, as a share of the target, up to 100.
-   */
-  efficiency: AppraisalPart;
-  /**
-   * The sum of each exam's best percentage by the number of exams.
-   */
-  exams: AppraisalPart;
-  /**
-   * The sum of review scores by their number.
-   */
-  quality: AppraisalPart;
-  /**
-   * The sum of customers' ratings of calls and conversations, from 0 to 100, by their number.
-   */
-  satisfaction: AppraisalPart;
-};
-
-/**
- * One value for each part of an appraisal.
- */
-export type AppraisalPartsuint8 = {
-  /**
-   * Shifts begun on time by all shifts.
-   */
-  attendance: number;
-  /**
-   * Handled calls and conversations by hours worked, as a share of the target, up to 100.
-   */
-  efficiency: number;
-  /**
-   * The sum of each exam's best percentage by the number of exams.
-   */
-  exams: number;
-  /**
-   * The sum of review scores by their number.
-   */
-  quality: number;
-  /**
-   * The sum of customers' ratings of calls and conversations, from 0 to 100, by their number.
-   */
-  satisfaction: number;
 };
 
 /**
@@ -371,7 +340,28 @@ export type AppraisalRow = {
   /**
    * Its parts.
    */
-  parts: AppraisalPartsAppraisalPart;
+  parts: {
+    /**
+     * Shifts begun on time by all shifts.
+     */
+    attendance: AppraisalPart;
+    /**
+     * Handled calls and conversations by hours worked, as a share of the target, up to 100.
+     */
+    efficiency: AppraisalPart;
+    /**
+     * The sum of each exam's best percentage by the number of exams.
+     */
+    exams: AppraisalPart;
+    /**
+     * The sum of review scores by their number.
+     */
+    quality: AppraisalPart;
+    /**
+     * The sum of customers' ratings of calls and conversations, from 0 to 100, by their number.
+     */
+    satisfaction: AppraisalPart;
+  };
   /**
    * Their weighted average.
    */
@@ -3601,6 +3591,10 @@ export type ConversationDeadlines = {
    * The first answer was late, or is.
    */
   is_answer_late: boolean;
+  /**
+   * An unanswered conversation was merged into it, so `answer_by` holds for the next answer.
+   */
+  is_answer_owed?: boolean;
   /**
    * The resolution was late, or is.
    */

@@ -111,6 +111,7 @@ test("a supervisor helps those who wait, listens, and reads what came of it", as
 
   // The report adds up, and Excel gets what the page shows.
   await sue.getByRole("link", { name: "Reports" }).click();
+  await sue.locator(".head").getByTitle("Queues").click();
   await sue.getByTestId("report").getByRole("button", { name: /^Offered 2/ }).waitFor();
   const [file] = await Promise.all([sue.waitForEvent("download"), sue.getByTestId("report").getByRole("button", { name: "Excel" }).click()]);
   expect(readFileSync(await file.path()).subarray(0, 2).toString()).toBe("PK");

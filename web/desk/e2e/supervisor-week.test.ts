@@ -203,10 +203,10 @@ test("the rule finds a call, which is scored, appealed and decided", async () =>
   await answer(quinn, "Let the customer end the call", "No");
   await quinn.getByLabel("Comment", { exact: true }).fill("The customer was still talking.");
   await press(quinn, "Submit score");
+  await ana.getByText("Your work was reviewed").waitFor();
   await quinn.getByTestId("score").getByText("75 · Not passed").waitFor();
   await looksWell(quinn, "review");
 
-  await ana.getByText("Your work was reviewed").waitFor();
   await open(ana, "quality/review/1");
   await ana
     .getByTestId("comments")

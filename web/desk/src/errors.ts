@@ -5,7 +5,6 @@
 
 import type { ErrorCode, ErrorReason } from "tandem-client";
 
-import generated from "./error-texts.json";
 import { apart, type Language } from "./text";
 
 /** An error of a request, a fault of a draft, or a step of a test. */
@@ -19,9 +18,14 @@ export interface Explained {
 export const NO_ANSWER = "no-node-answers";
 
 const TEXTS = new Map<string, Record<Language, string>>([
-  ...Object.entries(generated),
   [NO_ANSWER, { en: "the server cannot be reached; try again", zh: "无法连接服务器，请重试" }],
 ]);
+
+/** The texts load beside the first page, which does not wait for them. Without them an error reads as the node wrote it. */
+export const errorTextsLoaded: Promise<void> = import("./error-texts.json").then(
+  ({ default: generated }) => Object.entries(generated).forEach(([code, texts]) => TEXTS.set(code, texts)),
+  (error: unknown) => console.error("the texts of errors were not loaded", error),
+);
 
 const KINDS: Partial<Record<ErrorCode, string>> = {
   "bad-request": "输入有误",

@@ -9,7 +9,9 @@ import { afterEach, expect, test, vi } from "vitest";
 import { fieldFault } from "../src/admin/channel-faults";
 import { Refused } from "../src/api";
 import { wrong } from "../src/desk";
-import { errorText } from "../src/errors";
+import { errorText, errorTextsLoaded } from "../src/errors";
+
+await errorTextsLoaded;
 
 const reason = (code: string, params: Record<string, string> = {}) => ({ code, params });
 

@@ -12,10 +12,16 @@ const PAIRS: (readonly [string, string])[] = [texts, COUNTS, FATES, LISTS, TRAYS
   Object.values(table),
 );
 
-const GUIDES = ["agent", "supervisor", "campaigns", "inbox", "inbox-settings"].flatMap((name) => [
-  `${name}.md`,
-  `${name}.zh.md`,
-]);
+const GUIDES = [
+  "agent",
+  "supervisor",
+  "campaigns",
+  "inbox",
+  "inbox-settings",
+  "quality",
+  "shifts",
+  "report-builder",
+].flatMap((name) => [`${name}.md`, `${name}.zh.md`]);
 
 test.each(GUIDES)("%s names the desk's labels", (file) => {
   const labels = new Set(PAIRS.map(([english, chinese]) => (file.endsWith(".zh.md") ? chinese : english)));

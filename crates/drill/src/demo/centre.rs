@@ -121,7 +121,8 @@ fn own(folder: &Path, places: &[Place], node: usize) -> String {
 
 fn colleagues(solution: Option<Solution>, phones: &[SocketAddr]) -> String {
     let (cast, mut text) = (Cast::of(solution), String::new());
-    let teams = if solution.is_some_and(|of| of.is_chinese) { ["一组", "二组"] } else { ["A", "B"] };
+    let teams =
+        if solution.is_some_and(|of| of.is_chinese) { ["一组", "二组"] } else { ["A", "B"] };
     for (number, name) in teams.iter().enumerate() {
         let _ = write!(text, "[[team]]\nid = \"team-{number}\"\nname = {name:?}\n\n");
     }

@@ -45,10 +45,14 @@ impl Solution {
         for person in people.filter(|person| person["role"] == "agent") {
             for days in if is_demo { DAYS_OF_DEMO } else { DAYS } {
                 let day = now.date().checked_add(days.days())?;
-                let [from, to] = HOURS.map(|hour| day.at(hour, 0, 0, 0).to_zoned_datetime(now.time_zone().clone()));
-                let (from, to) = (from?.timestamp().as_millisecond(), to?.timestamp().as_millisecond());
+                let [from, to] = HOURS
+                    .map(|hour| day.at(hour, 0, 0, 0).to_zoned_datetime(now.time_zone().clone()));
+                let (from, to) =
+                    (from?.timestamp().as_millisecond(), to?.timestamp().as_millisecond());
                 let is_workday = !matches!(day.weekday(), Weekday::Saturday | Weekday::Sunday);
-                shifts.extend(is_workday.then(|| json!({ "person": person["id"], "from": from, "to": to, "note": shift })));
+                shifts.extend(is_workday.then(
+                    || json!({ "person": person["id"], "from": from, "to": to, "note": shift }),
+                ));
             }
         }
         admin.post::<Value>("/api/v1/shifts", &json!({ "add": shifts })).await?;
@@ -60,14 +64,24 @@ impl Solution {
     /// Sue reviews the latest calls. One review is left open, and one is appealed. Each command has an id, so it can be repeated.
     pub(super) async fn add_reviews(self, server: &str, until: i64) -> anyhow::Result<()> {
         let Some(text) = self.quality else { return Ok(()) };
-        let (Samples { comment, appeal, .. }, sue) = (serde_json::from_str(text)?, logged_in(server, "sue").await?);
+        let (Samples { comment, appeal, .. }, sue) =
+            (serde_json::from_str(text)?, logged_in(server, "sue").await?);
         let card = sue.get::<Value>("/api/v1/quality/setup").await?["cards"][0].take();
-        let calls: Value = sue.get(&format!("/api/v1/cdrs?to={until}&limit={}", 2 * REVIEWED)).await?;
-        let answered = calls["items"].as_array().into_iter().flatten().filter(|call| call["agent"].is_string());
+        let calls: Value =
+            sue.get(&format!("/api/v1/cdrs?to={until}&limit={}", 2 * REVIEWED)).await?;
+        let answered = calls["items"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter(|call| call["agent"].is_string());
         for (place, call) in answered.take(REVIEWED).enumerate() {
             let review = json!({ "kind": "call", "contact": call["call"], "card": card["id"] });
-            let begun: Value = sue.post(&format!("/api/v1/quality/reviews?command=sample-{place}"), &review).await?;
-            let path = |step: &str| format!("/api/v1/quality/reviews/{}?command=sample-{place}-{step}", begun["number"]);
+            let begun: Value = sue
+                .post(&format!("/api/v1/quality/reviews?command=sample-{place}"), &review)
+                .await?;
+            let path = |step: &str| {
+                format!("/api/v1/quality/reviews/{}?command=sample-{place}-{step}", begun["number"])
+            };
             if place == 0 {
                 continue;
             }
@@ -80,9 +94,11 @@ impl Solution {
             };
             let answers: Vec<_> = questions.enumerate().map(answer).collect();
             if place == 1 {
-                sue.post::<Value>(&path("comment"), &json!({ "do": "comment", "text": comment })).await?;
+                sue.post::<Value>(&path("comment"), &json!({ "do": "comment", "text": comment }))
+                    .await?;
             }
-            sue.post::<Value>(&path("submit"), &json!({ "do": "submit", "answers": answers })).await?;
+            sue.post::<Value>(&path("submit"), &json!({ "do": "submit", "answers": answers }))
+                .await?;
             if let Some(agent) = call["agent"].as_str().filter(|_| place == 1) {
                 let appeal = json!({ "do": "appeal", "text": appeal });
                 logged_in(server, agent).await?.post::<Value>(&path("appeal"), &appeal).await?;

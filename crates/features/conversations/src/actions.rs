@@ -338,7 +338,7 @@ impl ConversationUpdate<'_> {
             return Err(missing(into).into());
         }
         if target.it.state == State::Closed && self.tx.version()? >= 5 {
-            return Err(errors::merge_target_closed(into).into());
+            return Err(errors::conversation_merge_target_closed(into).into());
         }
         if matches!(target.it.state, State::Closed | State::Flow) {
             return Err(errors::merge_target_unassigned(into).into());

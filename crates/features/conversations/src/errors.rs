@@ -26,7 +26,7 @@ tandem_protocol::errors! {
     pub(crate) conversation_too_many_followers(limit): TooLarge, "at most {limit} people follow a conversation", "一个会话最多 {limit} 人关注";
     pub(crate) snooze_time_invalid(): BadRequest, "a conversation wakes in the future, and within a year", "提醒时间须在未来一年以内";
     pub(crate) conversation_merged_into_itself(): BadRequest, "a conversation is merged into another one", "请选择另一个会话进行合并";
-    pub(crate) merge_target_closed(into): Conflict, "conversation {into} is closed: reopen it first", "会话 {into} 已结束，请先重新打开";
+    pub(crate) conversation_merge_target_closed(into): Conflict, "conversation {into} is closed: reopen it first", "会话 {into} 已结束，请先重新打开";
     pub(crate) merge_target_unassigned(into): Conflict, "no person has conversation {into}: take it first", "会话 {into} 尚无人处理，请先领取";
     pub(crate) message_not_resendable(): Conflict, "only a message that failed, or of which nobody knows, is sent again", "只有发送失败或状态未知的消息才能重发";
     pub(crate) channel_not_found(id): NotFound, "there is no channel {id}", "渠道 {id} 不存在";

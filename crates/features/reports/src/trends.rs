@@ -201,13 +201,17 @@ fn rising(
     })
 }
 
+const ALERT_KEPT_MS: i64 = 30 * DAY_MS;
+
 /// The trends of the last hours within a scope.
 ///
 /// # Errors
 /// The rows cannot be read.
 pub fn of(db: &Connection, scope: &Scope, hours: i64, now: i64) -> rusqlite::Result<Trends> {
-    let text = "SELECT at_ms, body FROM trend_alert WHERE ?1 ORDER BY number DESC LIMIT 100";
-    let alerts = all(db, text, [scope.0.is_none()], |row| Ok((row.get(0)?, of_json(row, 1)?)))?;
+    let text = "SELECT at_ms, body FROM trend_alert WHERE ?1 AND at_ms > ?2 ORDER BY number DESC LIMIT 100";
+    let alerts = all(db, text, (scope.0.is_none(), now - ALERT_KEPT_MS), |row| {
+        Ok((row.get(0)?, of_json(row, 1)?))
+    })?;
     Ok(Trends { alerts, ..rising(db, scope, (hours, now), RISING)? })
 }
 
@@ -232,7 +236,7 @@ pub(crate) fn alert(
     trends: &[Trend],
     asked: BTreeSet<String>,
 ) -> rusqlite::Result<()> {
-    tx.run("DELETE FROM trend_alert WHERE at_ms < ?1", [tx.at - 30 * DAY_MS])?;
+    tx.run("DELETE FROM trend_alert WHERE at_ms < ?1", [tx.at - ALERT_KEPT_MS])?;
     let mut first = None;
     for trend in trends {
         if !is_known(tx.db, trend, tx.at)? {

@@ -26,7 +26,7 @@ export const Team = memo(function Team({ call, isFree }: { call: string | undefi
   const first = ({ state }: { state: string }) => Number(state === "ready");
   const others = team.filter(({ agent, state }) => agent !== person.agent && state !== "logged-out").sort((a, b) => first(b) - first(a));
   return (
-    <Sheet title={t("team")}>
+    <Sheet title={t("colleaguesTitle")}>
       {others.length === 0 && <Hint>{t("nobody")}</Hint>}
       <ul className="desk-lines">
         {others.slice(0, SHOWN).map(({ agent, name, state }) => (

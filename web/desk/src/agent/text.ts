@@ -37,7 +37,7 @@ export const agent = {
   resumeRecording: ["Resume recording", "继续录音"],
   retrieve: ["Resume", "恢复通话"],
   talk: ["In a call", "通话中"],
-  team: ["Colleagues", "同事"],
+  colleaguesTitle: ["Colleagues", "同事"],
   transfer: ["Transfer", "转接"],
   transferTo: ["Name or number", "姓名或号码"],
   unmute: ["Unmute", "取消静音"],

@@ -1,6 +1,7 @@
 //! One node's records without a cluster, the calls that the tests put into them, and the worker's quick loop.
 
 mod inspection;
+mod planted;
 mod reviews;
 
 use std::collections::BTreeMap;

@@ -79,9 +79,19 @@ export function ManyOf({ label, value, change, options = [], hint }: ManyProps):
           {...(hint ? { notFoundContent: null } : {})}
           value={value}
           options={options}
-          onChange={change}
+          onChange={(chosen: string[]) => change(asValues(chosen, options))}
         />
       )}
     </Field>
   );
+}
+
+/** A typed tag that is an option's label means that option. */
+export function asValues(chosen: string[], options: { value: string; label: string }[]): string[] {
+  const valueFor = (typed: string): string =>
+    (
+      options.find(({ value }) => value === typed) ??
+      options.find(({ label }) => label.toLowerCase() === typed.trim().toLowerCase())
+    )?.value ?? typed;
+  return [...new Set(chosen.map(valueFor))];
 }

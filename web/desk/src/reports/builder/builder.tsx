@@ -6,7 +6,7 @@ import type { Http } from "tandem-client";
 
 import { useFilters } from "../../address";
 import { useText } from "../../context";
-import { Field, ManyOf, OneOf } from "../../inbox/settings/fields";
+import { asValues, Field, ManyOf, OneOf } from "../../inbox/settings/fields";
 import { Wrong } from "../../orders/parts";
 import { Sheet } from "../../parts";
 import { useGet } from "../../query";
@@ -101,7 +101,9 @@ export function Builder(): ReactElement {
                     showSearch={{ optionFilterProp: "label" }}
                     value={values}
                     options={names.values(name)}
-                    onChange={(chosen: string[]) => edit({ filters: { ...filters, [name]: chosen } })}
+                    onChange={(chosen: string[]) =>
+                      edit({ filters: { ...filters, [name]: asValues(chosen, names.values(name)) } })
+                    }
                   />
                 )}
               </Field>
