@@ -95,7 +95,7 @@ export function customerOf(call: Pick<Call, "direction" | "caller" | "called" | 
 }
 
 /** What a call came to, in the words of its queue. */
-export function resultOf(floor: Floor, call: { queue?: string | null; disposition?: string | null }): string | undefined {
+export function resultOf(floor: { queues: Record<string, Pick<QueueView, "dispositions">> }, call: { queue?: string | null; disposition?: string | null }): string | undefined {
   const code = call.disposition;
   if (!code || !call.queue) return code || undefined;
   const queue = floor.queues[call.queue];

@@ -11,14 +11,14 @@ const entries = {
 };
 const blank = { line: 2, id: "ana", name: "", password: "", role: "", team: "", queues: [] };
 
-test("an empty cell changes nothing, names find their ids, and a team is made once", () => {
+test("an empty cell changes nothing, names find their ids, and a team is made once, with its lead", () => {
   const rows = [
-    { ...blank, role: "班长", team: "夜班" },
+    { ...blank, id: "Ana", role: "班长", team: "夜班" },
     { ...blank, id: "bo", role: "质检员", team: "夜班", queues: ["售后", "Support"] },
   ];
   expect(merge(entries, rows)).toEqual({
     edits: [
-      { key: "team", entry: 0, value: { id: "team", name: "夜班" } },
+      { key: "team", entry: 0, value: { id: "team", name: "夜班", lead: "ana" } },
       {
         key: "agent",
         entry: 0,

@@ -160,7 +160,14 @@ impl Chats {
                     | ConversationState::Answered
                     | ConversationState::Snoozed
                     | ConversationState::Closed => {
-                        json!({ "verb": "say", "text": answer, "seen": i64::MAX })
+                        // Every fifth answer lacks its greeting, so that inspection finds something.
+                        let greeting = if it.number % 5 == 0 {
+                            ""
+                        } else {
+                            self.cast.says("Hello! ", "您好！")
+                        };
+                        let text = format!("{greeting}{answer}");
+                        json!({ "verb": "say", "text": text, "seen": i64::MAX })
                     }
                 };
                 desk.post::<Value>(&format!("/api/v1/conversations/{}", it.number), &act).await?;

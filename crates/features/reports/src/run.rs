@@ -5,13 +5,14 @@
 
 use std::collections::{BTreeMap, HashMap};
 
+use jiff::Unit;
 use jiff::tz::TimeZone;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_http::staff::{Scope, Staff};
 use tandem_protocol::error::ErrorBody;
-use tandem_records::grain::PARTS_MAX;
+use tandem_records::grain::{Grain, PARTS_MAX};
 use tandem_store::all;
 
 use crate::definition::{ReportDefinition, Sql};
@@ -93,7 +94,7 @@ impl Asker {
         let mut found = Vec::new();
         for parts in [
             Some(parts.clone()),
-            compared.map(|period| self.parts(report, period).unwrap_or_default()),
+            compared.map(|earlier| self.like_parts(report, &parts, earlier).unwrap_or_default()),
         ]
         .into_iter()
         .flatten()
@@ -148,6 +149,27 @@ impl Asker {
         let Some(grain) = report.grain else { return Some(vec![(from, to)]) };
         let begins = grain.begins((from.cast_unsigned(), to.cast_unsigned()), &self.zone)?;
         let limits: Vec<i64> = begins.into_iter().map(u64::cast_signed).chain([to]).collect();
+        Some(limits.windows(2).map(|pair| (pair[0], pair[1])).collect())
+    }
+
+    /// The parts of the period to compare with. Weeks and months are cut to match, so that like days meet.
+    fn like_parts(
+        &self,
+        report: &ReportDefinition,
+        parts: &[(i64, i64)],
+        (from, to): (i64, i64),
+    ) -> Option<Vec<(i64, i64)>> {
+        if !matches!(report.grain, Some(Grain::Week | Grain::Month)) {
+            return self.parts(report, (from, to));
+        }
+        let local = |ms| crate::period::local(ms, &self.zone);
+        let (first, earlier) = (local(parts.first()?.0)?, local(from)?);
+        let unit = if first.day() == 1 && earlier.day() == 1 { Unit::Month } else { Unit::Day };
+        let begins = parts.iter().map(|(begin, _)| {
+            let passed = first.until((unit, &local(*begin)?)).ok()?;
+            Some(earlier.checked_add(passed).ok()?.timestamp().as_millisecond().min(to))
+        });
+        let limits = begins.chain([Some(to)]).collect::<Option<Vec<i64>>>()?;
         Some(limits.windows(2).map(|pair| (pair[0], pair[1])).collect())
     }
 

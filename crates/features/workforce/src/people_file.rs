@@ -56,7 +56,7 @@ pub(crate) fn read(file: &[u8]) -> Result<PeopleFile, ErrorBody> {
         let [id, name, password, role, team, queues] = columns.map(|column| cell(row, column));
         id.parse::<Name>()
             .map_err(|_| errors::people_line_id(row.line, format_args!("{id:.40}")))?;
-        if !seen.insert(id.clone()) {
+        if !seen.insert(id.to_lowercase()) {
             return Err(errors::people_line_repeated(row.line, id));
         }
         let queues = queues

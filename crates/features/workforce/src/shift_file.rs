@@ -22,10 +22,17 @@ const HOURS: &str = "shift hours time 班次 时间 时段";
 const NOTE: &str = "note notes comment 备注";
 
 /// What stands for a day off.
-const OFF: [&str; 13] = [
-    "", "off", "x", "free", "leave", "holiday", "vacation", "sick", "休", "休息", "假", "请假",
-    "休假",
-];
+const OFF: [&str; 7] = ["", "x", "free", "holiday", "vacation", "sick", "休息"];
+
+/// A longer shift is taken for a mistake, such as `9-5`, unless it is a duty of a whole day.
+const HOURS_MAX: i64 = 16;
+
+/// Kinds of leave have many names, such as "annual leave", 年假 and 调休.
+fn is_off(text: &str) -> bool {
+    let word = squeezed(text);
+    let is_leave = ["leave", "off", "假", "休"].iter().any(|end| word.ends_with(end));
+    OFF.contains(&&*word) || is_leave && numbers(text).is_empty()
+}
 
 fn person_column(row: &Row) -> Option<usize> {
     column(row, LOGIN).or(column(row, NAME))
@@ -48,8 +55,16 @@ pub(crate) fn read(
         [DATE, START, END, HOURS, NOTE].map(|names| column(head, names));
     let dated: Vec<(usize, Date)> =
         head.cells.iter().enumerate().filter_map(|(at, cell)| Some((at, date(cell)?))).collect();
+    let is_bad_date = |text: &&String| numbers(text).len() > 1 && date(text).is_none();
+    if let Some(text) = head.cells.iter().filter(|_| day.is_none()).find(is_bad_date) {
+        return Err(errors::shift_line_date(head.line, format_args!("{text:.40}")));
+    }
     let (mut shifts, whose) = (Vec::new(), person_column(head));
-    for row in rows {
+    // A roster often has the days of the week below its dates.
+    let is_weekdays = |row: &Row| {
+        cell(row, whose).is_empty() && row.cells.iter().all(|text| numbers(text).is_empty())
+    };
+    for row in rows.iter().filter(|row| !is_weekdays(row)) {
         let cells = match day {
             None => dated.iter().map(|(at, date)| (*date, cell(row, Some(*at)))).collect(),
             Some(_) => {
@@ -65,7 +80,7 @@ pub(crate) fn read(
         if note.chars().count() > NOTE_CHARACTERS_MAX {
             return Err(errors::shift_note_too_long(NOTE_CHARACTERS_MAX));
         }
-        for (day, text) in cells.iter().filter(|(_, text)| !OFF.contains(&&*squeezed(text))) {
+        for (day, text) in cells.iter().filter(|(_, text)| !is_off(text)) {
             for part in text
                 .split([',', '，', ';', '；', '、', '/', '\n'])
                 .filter(|part| !part.trim().is_empty())
@@ -129,6 +144,10 @@ fn time(text: &str) -> Option<Time> {
     let is_digit = |of: char| of.is_ascii_digit();
     let (first, last) = (text.find(is_digit)?, text.rfind(is_digit)?);
     let (before, after) = (&text[..first], squeezed(&text[last + 1..]));
+    // Excel keeps 9.30 as 9.3, which could also be a fraction of an hour.
+    if text[..last].ends_with('.') {
+        return None;
+    }
     let parts = text[first..=last].split([':', '.', 'h', '点', '时']).map(|part| part.parse().ok());
     let (hour, minute): (i8, i8) = match parts.collect::<Option<Vec<_>>>()?[..] {
         [hour] => (hour, if after.starts_with("点半") { 30 } else { 0 }),
@@ -148,9 +167,12 @@ fn time(text: &str) -> Option<Time> {
 /// A shift that does not end after it begins ends on the next day.
 fn times(day: Date, text: &str, zone: &TimeZone) -> Option<(i64, i64)> {
     let (start, end) = text.split_once(['-', '–', '—', '－', '~', '～', '至'])?;
+    let ends_at_24 = numbers(end).first().is_some_and(|hour| hour == "24");
     let (start, end) = (time(start)?, time(end)?);
+    let is_whole_day = start == end && (start != Time::midnight() || ends_at_24);
     let last = if end > start { day } else { day.checked_add(1.day()).ok()? };
     let at = |day: Date, time| zone.to_ambiguous_timestamp(day.to_datetime(time)).compatible().ok();
     let (from, to) = (at(day, start)?.as_millisecond(), at(last, end)?.as_millisecond());
-    (1..=crate::DAY_MS).contains(&(to - from)).then_some((from, to))
+    let longest = if is_whole_day { 24 } else { HOURS_MAX } * 3_600_000;
+    (1..=longest).contains(&(to - from)).then_some((from, to))
 }

@@ -216,6 +216,9 @@ fn shift_files_are_read_as_people_save_them() {
             String::from_utf8_lossy(&file)
         );
     }
+    let duty =
+        "姓名,2027-01-04,2027-01-05\n,周一,周二\nana,8:00-8:00,年假\nben,调休,Annual leave\n";
+    assert_eq!(shifts_of(duty).unwrap(), ["ana 04 08:00 to 05 08:00"]);
     let split = shifts_of("Name,2027-01-04\nana,09:00-12:00 / 13:00-24:00\n").unwrap();
     assert_eq!(split, ["ana 04 09:00 to 04 12:00", "ana 04 13:00 to 05 00:00"]);
 }
@@ -233,6 +236,9 @@ fn a_bad_line_refuses_a_shift_file_and_is_named() {
             errors::shift_line_time(3, "9:00-12:00 13:00-17:00"),
         ),
         ("ana,2027-01-05,Line 2 9:00-17:00", errors::shift_line_time(3, "Line 2 9:00-17:00")),
+        ("ana,2027-01-05,9-5", errors::shift_line_time(3, "9-5")),
+        ("ana,2027-01-05,9.3-17.3", errors::shift_line_time(3, "9.3-17.3")),
+        ("ana,2027-01-05,0:00-0:00", errors::shift_line_time(3, "0:00-0:00")),
         ("ana,2027-01-05,5-9", errors::shift_line_overlaps(3, 2)),
     ];
     for (line, refusal) in refusals {
@@ -240,6 +246,10 @@ fn a_bad_line_refuses_a_shift_file_and_is_named() {
             shifts_of(format!("Name,Date,Shift\nana,2027-01-04,22-6\n{line}\n")),
             Err(refusal)
         );
+    }
+    for heading in ["2027-02-30", "24/02/2027"] {
+        let roster = format!("Name,2027-02-23,{heading}\nana,9-17,9-17\n");
+        assert_eq!(shifts_of(roster), Err(errors::shift_line_date(1, heading)));
     }
     assert_eq!(shifts_of("Name,Monday\nana,9-17\n"), Err(errors::shift_headings_missing()));
 }

@@ -33,7 +33,10 @@ export function merge(entries: Entries, rows: Http.PersonRow[]): Merged | { line
   const [people, teams] = [listOf(entries, "agent"), [...listOf(entries, "team")]];
   const places = new Map(people.map((person, place) => [person["id"], place]));
   const merged: Merged = { edits: [], added: 0, changed: 0, teams: 0, withoutPassword: 0 };
-  for (const { line, id, name, password, role, team, queues } of rows) {
+  // Spreadsheets capitalise the first letter of a cell.
+  const spellings = new Map([...places.keys()].map((id) => [String(id).toLowerCase(), String(id)]));
+  for (const { line, id: login, name, password, role, team, queues } of rows) {
+    const id = places.has(login) ? login : (spellings.get(login.toLowerCase()) ?? login);
     const place = places.get(id);
     const person: Entry = { ...people[place ?? -1], id, ...(name && { name }), ...(password && { password }) };
     if (password) delete person["password_hash"];
@@ -64,6 +67,17 @@ export function merge(entries: Entries, rows: Http.PersonRow[]): Merged | { line
       merged.teams += 1;
     }
     if (team) person["team"] = find(teams, team);
+    // Without a team to lead, a supervisor would see the whole centre.
+    const own = teams.findIndex((one) => one["id"] === person["team"]);
+    if (role && team && person["role"] === "supervisor" && !person["custom_role"] && !teams[own]?.["lead"]) {
+      const value = { ...teams[own], lead: id };
+      teams[own] = value;
+      merged.edits = merged.edits.filter((edit) => edit.key !== "team" || edit.entry !== own);
+      merged.edits.push({ key: "team", entry: own, value });
+      merged.edits.sort(
+        (a, b) => Number(a.key !== "team") - Number(b.key !== "team") || Number(a.entry) - Number(b.entry),
+      );
+    }
     merged.edits.push({ key: "agent", entry: place ?? people.length + merged.added, value: person });
     merged[place === undefined ? "added" : "changed"] += 1;
     merged.withoutPassword += Number(place === undefined && !password);

@@ -4,7 +4,8 @@ import type { CSSProperties, RefObject } from "react";
 import type { Caller, KnownCaller, Outcome } from "tandem-client";
 
 import { linkTo } from "../address";
-import { useDesk, useFloor, useText } from "../context";
+import { useDesk, useText } from "../context";
+import { useNamedFloor } from "../named-floor";
 import { History } from "../customers/history";
 import { isTraceable } from "../customers/links";
 import { colour, type Colour } from "../frame/theme";
@@ -38,7 +39,7 @@ interface Story {
 
 export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boolean; remote?: RefObject<Remote> }) {
   const { t } = useText();
-  const { queues, agents } = useFloor();
+  const { queues, agents } = useNamedFloor();
   const { number } = customer(call);
   const knowsCaller = isAtLeast(useDesk().person, "agent", "customers") && isTraceable(number);
   const { answer: story } = useGet<Story>(tellsAll ? `/api/v1/calls/${call.call}/story` : undefined);

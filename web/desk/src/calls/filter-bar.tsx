@@ -5,7 +5,8 @@ import { type ReactElement, useEffect, useRef, useState } from "react";
 import type { Outcome } from "tandem-client";
 
 import { useFilters } from "../address";
-import { useDesk, useFloor, useText } from "../context";
+import { useDesk, useText } from "../context";
+import { useNamedFloor } from "../named-floor";
 import { PeriodFilter } from "../reports/period-filter";
 import { roleIn } from "../rights";
 import { type Key, keyOf } from "../text";
@@ -31,7 +32,7 @@ const TYPING_MS = 300;
 export function FilterBar(): ReactElement {
   const { person } = useDesk();
   const { t } = useText();
-  const { agents, queues } = useFloor();
+  const { agents, queues } = useNamedFloor();
   const [filters, setFilters] = useFilters();
   const [isExpanded, setExpanded] = useState(false);
   const showsAll = isExpanded || ["direction", "disposition", "talk"].some((name) => filters[name]);

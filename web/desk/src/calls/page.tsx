@@ -13,6 +13,7 @@ import { saveAs } from "../customers/save";
 import { wrong } from "../desk";
 import { EndCall } from "../end-call";
 import { resultOf } from "../floor";
+import { useNamedFloor } from "../named-floor";
 import { Wrong } from "../orders/parts";
 import { usePages } from "../paging";
 import { Head, Mark, Sheet, Since, Vacant, When, Who } from "../parts";
@@ -88,7 +89,7 @@ function useLiveness(id: string): [isLive: boolean, wasLive: boolean] {
 
 function Ended({ where }: { where: string }): ReactElement {
   const { t } = useText();
-  const floor = useFloor();
+  const floor = useNamedFloor();
   const { search } = useLocation();
   const calls = usePages<Cdr>(`/api/v1/cdrs?${new URLSearchParams({ limit: "50", where })}`);
   const isFiltered = where !== conditionOf({});

@@ -4,7 +4,8 @@ import { Button, Segmented, Select, Spin } from "antd";
 import { useMemo, type ReactNode } from "react";
 
 import { useFilters } from "../address";
-import { useFloor, useText } from "../context";
+import { useText } from "../context";
+import { useNamedFloor } from "../named-floor";
 import { isTraceable, linkToCaller } from "../customers/links";
 import { Hint, Sheet, Vacant } from "../parts";
 import { useGet } from "../query";
@@ -155,7 +156,7 @@ const zone = () => encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().ti
 
 export function Queues({ span }: { span: Span }) {
   const { t, language } = useText();
-  const { queues } = useFloor();
+  const { queues } = useNamedFloor();
   const [filters, setFilters] = useFilters();
   const only = filters["queues"]?.split(",") ?? [];
   const { period, grain } = span;
@@ -208,7 +209,7 @@ const all = <R,>(rows: R[]) => rows;
 
 export function Agents({ span }: { span: Span }) {
   const { t } = useText();
-  const { agents } = useFloor();
+  const { agents } = useNamedFloor();
   return (
     <Report<AgentReport, AgentReport[], keyof typeof AGENT_MEASURES>
       of={AGENTS} title={t("agent")} span={span} path="/api/v1/reports/agents?" sums={all} by={(row) => row.agent} nameOf={(agent) => agents[agent]?.name ?? agent} linkOf={(agent) => callsOf(span, { agent })}

@@ -4,7 +4,8 @@ import { Button, InputNumber, Select, Spin } from "antd";
 import { useState } from "react";
 
 import { useFilters } from "../address";
-import { useFloor, useText } from "../context";
+import { useText } from "../context";
+import { useNamedFloor } from "../named-floor";
 import { Hint, Sheet, Vacant } from "../parts";
 import { useGet } from "../query";
 import type { Page, Slot } from "../records";
@@ -17,7 +18,7 @@ const clockOf = (minute: number) => `${Math.floor(minute / 60)}:${String(minute 
 
 export function Staffing() {
   const { t, language } = useText();
-  const { queues } = useFloor();
+  const { queues } = useNamedFloor();
   const [filters, setFilters] = useFilters();
   const numberIn = (name: string, max: number) => (/^[1-9]\d*$/.test(filters[name] ?? "") ? Math.min(Number(filters[name]), max) : undefined);
   const weeks = WEEKS.find((weeks) => String(weeks) === filters["weeks"]) ?? 4;

@@ -212,6 +212,20 @@ fn a_day_that_goes_on_is_compared_with_as_much_of_the_day_before() {
 }
 
 #[test]
+fn parts_of_weeks_are_compared_with_as_many_days() {
+    let mut centre = Centre::new();
+    let days = (0..8).map(|day| MONDAY + (day - 7) * DAY_MS);
+    centre.write(days.zip(1..).map(|(at, number)| ended(call(number, at, "support", "ana"))));
+    let report =
+        definition(json!({ "measures": ["contacts"], "grain": "week", "compare": "before" }));
+    let later = crate::run::Asker { now: MONDAY + 9 * DAY_MS, ..asker("UTC") };
+    let period = (MONDAY - 3 * DAY_MS, MONDAY + DAY_MS);
+    let result = later.run(&centre.db, &report, period).unwrap().unwrap();
+    let rows = result.rows.iter().map(|row| json!([row.values, row.before]));
+    assert_eq!(Value::from_iter(rows), json!([[[3.0], [3.0]], [[1.0], [1.0]]]));
+}
+
+#[test]
 fn periods_and_schedules_follow_the_calendar_when_clocks_change() {
     let zone = asker("Europe/Berlin").zone;
     let (winter, summer) =

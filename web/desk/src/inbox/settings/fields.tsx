@@ -76,7 +76,7 @@ export function ManyOf({ label, value, change, options = [], hint }: ManyProps):
           mode={hint ? "tags" : "multiple"}
           showSearch={{ optionFilterProp: "label" }}
           placeholder={hint}
-          {...(hint ? { notFoundContent: null } : {})}
+          {...(hint ? { notFoundContent: null, tokenSeparators: [",", "，", ";", "；", "、", "\n"] } : {})}
           value={value}
           options={options}
           onChange={(chosen: string[]) => change(asValues(chosen, options))}
