@@ -433,6 +433,9 @@ fn shows_events_and_totals(cluster: &Cluster, node: usize, admin: &Person) {
         "follow-up",
         "transcripts",
         "portal",
+        "quality",
+        "workforce",
+        "reports",
     ];
     assert_eq!(column(&totals, "feature"), json!(features));
     assert_eq!(column(&events, "feature"), json!([&features[..], &["jobs"]].concat()));

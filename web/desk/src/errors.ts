@@ -23,7 +23,9 @@ const TEXTS = new Map<string, Record<Language, string>>([
 
 /** The texts load beside the first page, which does not wait for them. Without them an error reads as the node wrote it. */
 export const errorTextsLoaded: Promise<void> = import("./error-texts.json").then(
-  ({ default: generated }) => Object.entries(generated).forEach(([code, texts]) => TEXTS.set(code, texts)),
+  ({ default: generated }) => {
+    for (const [code, texts] of Object.entries(generated)) TEXTS.set(code, texts);
+  },
   (error: unknown) => console.error("the texts of errors were not loaded", error),
 );
 
