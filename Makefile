@@ -166,7 +166,7 @@ bench:
 	TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/release/tandem $(NPM) --prefix web/desk run bench
 	TANDEM_CUSTOMERS=100000 cargo test --release --locked --test nodes jobs::chats -- --nocapture
 	TANDEM=$${CARGO_TARGET_DIR:-target}/release/tandem $(MAKE) --no-print-directory speech-models
-	cargo test --release --locked --test nodes speech::latency -- --ignored --nocapture
+	cargo test --release --locked --test nodes -- speech::latency speech::findings --ignored --nocapture
 	export TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/release/tandem TANDEM_SPEECH_MODELS=$(TANDEM_SPEECH_MODELS)-voices; \
 	  $$TANDEM speech install --models $$TANDEM_SPEECH_MODELS --live base --accurate base && \
 	  cargo test --release --locked -p tandem-quality planted -- --ignored --nocapture

@@ -92,6 +92,15 @@ async fn an_agent_takes_a_call_at_the_terminal() {
 }
 
 #[tokio::test]
+async fn a_script_that_ends_with_quit_succeeds() {
+    let script = Script::new();
+    let mut ana = Terminal::start(&script.base(), "ana");
+    ana.says("* signed in at node 1").await;
+    ana.types("quit").await;
+    assert_eq!(ana.ends().await, 0);
+}
+
+#[tokio::test]
 async fn a_script_waits_and_tells_by_its_exit_code_whether_it_went_well() {
     let script = Script::new();
     let mut ana = Terminal::start(&script.base(), "ana");

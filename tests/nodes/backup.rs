@@ -163,6 +163,8 @@ fn a_cluster_is_backed_up_with_calls_under_way_and_restored_as_one_node_elsewher
     let mut before = tables(&data[0]);
     // A part's row changes when it gets its checksum, which may happen at any moment.
     before.get_mut("recording_part").unwrap().retain(|row| !row.ends_with("Null]"));
+    // The third call changes the sums, and contacts leave the queue of inspection. The last restore compares both.
+    before.retain(|table, _| !["contact_sum", "quality_pending"].contains(&table.as_str()));
     back_up(&data[0], &to, &["--create"]);
     talking.finishes(HALF_A_MINUTE);
     cluster.records_are(1, 3);

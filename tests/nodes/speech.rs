@@ -3,6 +3,7 @@
 //! The callers' words in `speech/words` are synthetic: Kokoro spoke them, and SoX made them G.711.
 
 mod dialogues;
+mod findings;
 mod latency;
 mod outside_bot;
 

@@ -107,7 +107,8 @@ impl Terminal {
                     Some(line) => self.desk.handle_line(&line),
                     None => {
                         self.lines = None;
-                        self.desk.handle_line("quit")
+                        // A second sign-out would be refused, and fail the script.
+                        self.desk.handle_line(if self.quit.is_some() { "" } else { "quit" })
                     }
                 },
                 () = sleep_until(until.unwrap_or_else(Instant::now)), if until.is_some() => {

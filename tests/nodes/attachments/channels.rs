@@ -69,8 +69,7 @@ fn a_received_file_is_stored_and_a_reply_is_never_sent_without_its_file() {
 
     fs::remove_file(stored(data, hash)).unwrap();
     ana.posts("conversations/1", &reply);
-    let last =
-        || ana.gets("conversations/1")["messages"].as_array().unwrap().last().cloned().unwrap();
+    let last = || ana.gets("conversations/1")["messages"][2].clone();
     wait_until("the reply fails", A_MINUTE, || last()["fate"] == "failed");
     assert_eq!(last()["detail"], "a.txt: the file is lost: no node has a good copy");
     assert_eq!(receive(&bridge), None);

@@ -67,7 +67,7 @@ test("a complaint is accepted, assigned, returned, redone, answered and rated, a
   await opens(tao);
   await reads(tao, "对承办单位保密");
   expect(await tao.locator("main").innerText()).not.toContain(NUMBER);
-  expect(await tao.getByRole("navigation").getByRole("link").allInnerTexts()).toEqual(["工单", "知识库", "学习"]);
+  expect(await tao.getByRole("navigation").getByRole("link").allInnerTexts()).toEqual(["工单", "知识库", "学习", "质检", "排班"]);
   await says(tao, "退单", "缺少车牌号");
   await reads(rui, "缺少车牌号");
 
@@ -150,7 +150,7 @@ test("an administrator adds a type and next year's holidays, and reads the figur
   await admin.goto(`http://${ONE}/#/reports/orders`);
   await admin.getByTestId("order-figures").getByText("Type", { exact: true }).click();
   await admin.getByRole("row", { name: /^Lost property 1 / }).waitFor();
-  const [saved] = await Promise.all([admin.waitForEvent("download"), presses(admin, "Excel")]);
+  const [saved] = await Promise.all([admin.waitForEvent("download"), admin.getByTestId("order-figures").getByRole("button", { name: "Excel" }).click()]);
   expect(saved.suggestedFilename()).toBe("orders.xlsx");
   await admin.close();
   cluster.end();
