@@ -1018,6 +1018,10 @@ export type BotProposal = {
  */
 export type BotQuery = {
   /**
+   * Also weaker matches, as suggestions for an agent.
+   */
+  for_agent?: boolean;
+  /**
    * The language that is preferred.
    */
   language?: string;

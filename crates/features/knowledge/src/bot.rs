@@ -54,6 +54,9 @@ const NEAR: f32 = 0.17;
 /// things got an offer.
 const NEAR_ENOUGH: f32 = 0.31;
 
+/// The same for an agent, who can ignore a weak suggestion, and whose caller wraps the question in other words.
+const NEAR_ENOUGH_FOR_AGENT: f32 = 0.24;
+
 /// Without a word or a pair in common it takes this much.
 const NEAR_BY_LETTERS: f32 = 0.25;
 
@@ -112,6 +115,16 @@ pub fn candidates(
     language: &str,
     now_ms: i64,
 ) -> anyhow::Result<Vec<Candidate>> {
+    nearest(from, search, (question, language), now_ms, false)
+}
+
+pub(crate) fn nearest(
+    from: &Connection,
+    search: &Search,
+    (question, language): (&str, &str),
+    now_ms: i64,
+    is_for_agent: bool,
+) -> anyhow::Result<Vec<Candidate>> {
     let question: String = question.chars().take(CHARACTERS_MAX).collect();
     let shelves = public(from, search, now_ms)?;
     let mut found = gathered(&shelves, &question)?;
@@ -123,7 +136,8 @@ pub fn candidates(
     // "Thank you" and "好的" ask nothing, whatever letters they share with a phrasing.
     let asks =
         words_of(&question).iter().any(|word| terms::is_telling(word) || terms::is_plain(word));
-    let is_any = found.iter().any(|of| of.score >= NEAR_ENOUGH);
+    let enough = if is_for_agent { NEAR_ENOUGH_FOR_AGENT } else { NEAR_ENOUGH };
+    let is_any = found.iter().any(|of| of.score >= enough);
     found.retain(|of| is_any && of.score > 0.0 && (asks || is_same(of)));
     if found.is_empty() && asks && gist.len() > 3 {
         found = shelves.meant(&question, OFFERED)?;

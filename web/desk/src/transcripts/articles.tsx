@@ -18,7 +18,7 @@ const QUESTION_CHARACTERS_MAX = 300;
 
 function pathFor(utterance: string): string {
   const q = [...utterance].slice(0, QUESTION_CHARACTERS_MAX).join("");
-  return `${KNOWLEDGE}/candidates?${queryOf({ q, language: /\p{Script=Han}/u.test(q) ? "zh" : "en" })}`;
+  return `${KNOWLEDGE}/candidates?${queryOf({ q, for_agent: true, language: /\p{Script=Han}/u.test(q) ? "zh" : "en" })}`;
 }
 
 export function SuggestedArticles({ call, said }: { call: Call; said: string[] }): ReactNode {

@@ -49,6 +49,8 @@ pub(super) struct BotQuery {
     q: String,
     /// The language that is preferred.
     language: String,
+    /// Also weaker matches, as suggestions for an agent.
+    for_agent: bool,
 }
 
 /// Of which days.
@@ -143,9 +145,11 @@ pub(super) async fn candidates(
     query: web::Query<BotQuery>,
 ) -> Result<HttpResponse, ErrorBody> {
     let (records, now) = (reader(&api, false).await?, api.backend.now().0 as i64);
-    let (search, BotQuery { q, language }) = (api.following.search(&records), query.into_inner());
-    let found =
-        records.ask(move |from| Ok(bot::candidates(from, &search, &q, &language, now))).await?;
+    let (search, BotQuery { q, language, for_agent }) =
+        (api.following.search(&records), query.into_inner());
+    let found = records
+        .ask(move |from| Ok(bot::nearest(from, &search, (&q, &language), now, for_agent)))
+        .await?;
     let found = found.inspect_err(|error| tracing::error!(%error, "articles cannot be searched"));
     Ok(HttpResponse::Ok().json(found.map_err(|_| Unavailable::Store)?))
 }
