@@ -5225,7 +5225,7 @@ export type FindingEvidence = {
 };
 
 /**
- * What became of a finding.
+ * The status of a finding.
  */
 export type FindingState = "open" | "unclear" | "confirmed" | "overruled";
 
@@ -7778,7 +7778,7 @@ export type NewPassword = {
  */
 export type NewReview = {
   /**
-   * Who is reviewed; by default, who had the contact last.
+   * The reviewed agent; by default, the contact's last agent.
    */
   agent?: string | null;
   /**
@@ -9825,7 +9825,7 @@ export type QualityFinding = {
    */
   rule: number;
   /**
-   * What became of it.
+   * Its status.
    */
   state: FindingState;
 };
@@ -9845,7 +9845,7 @@ export type QualityResult = {
  */
 export type QualityReview = {
   /**
-   * Who is reviewed.
+   * The reviewed agent.
    */
   agent: string;
   /**
@@ -12198,7 +12198,7 @@ export type StoredFile = {
 };
 
 /**
- * A saved report with what became of its mails.
+ * A saved report with the delivery status of its mails.
  */
 export type StoredReport = {
   /**

@@ -16,7 +16,7 @@ pub(super) struct Person {
 }
 
 pub(super) struct Parties {
-    /// Who gets the answer.
+    /// The recipient of a reply.
     pub customer: Option<Person>,
     /// Whether one of the mailbox's own addresses wrote it.
     pub is_own: bool,

@@ -83,10 +83,10 @@ async fn a_mail_comes_from_its_alias_or_else_from_the_main_address() {
         assert!(last().starts_with(&head), "{}", last());
     }
     assert_eq!(
-        altered(send("ceo@example.org", "ana@example.com").await),
-        "Sent from help@example.org, because ceo@example.org is not an alias of this mailbox."
+        altered(send("law@example.org", "ana@example.com").await),
+        "Sent from help@example.org, because law@example.org is not an alias of this mailbox."
     );
-    assert!(!last().contains("ceo@"));
+    assert!(!last().contains("law@"));
     assert!(matches!(send("billing@example.org", "gone@example.com").await, Sent::Refused(_)));
     assert_eq!(sink.mails().len(), 5);
 }

@@ -47,7 +47,7 @@ impl Evidence {
     }
 }
 
-/// What became of a finding.
+/// The status of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum FindingState {
@@ -81,7 +81,7 @@ pub struct Finding {
     pub name: String,
     /// Where it is.
     pub evidence: Evidence,
-    /// What became of it.
+    /// Its status.
     pub state: FindingState,
     /// Who confirmed or overruled it.
     pub decided_by: Option<String>,

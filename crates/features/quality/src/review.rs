@@ -26,7 +26,7 @@ pub struct Review {
     pub queue: String,
     /// When it began, in Unix milliseconds. Reports count the score at this time.
     pub began: i64,
-    /// Who is reviewed.
+    /// The reviewed agent.
     pub agent: String,
     /// Who reviews. Without one, the first supervisor who saves it.
     pub reviewer: Option<String>,
@@ -107,7 +107,7 @@ impl Viewer {
         format!("iif(agent = '{person}', state <> 'open' AND NOT is_calibration, {of_others})")
     }
 
-    /// The reviews that meet a condition, as they may see them. Who has yet to calibrate does not see others' answers.
+    /// The matching reviews that this viewer may see. Others' answers are hidden until the viewer has calibrated.
     pub(crate) fn reviews(
         &self,
         db: &Connection,

@@ -57,7 +57,7 @@ pub struct ReportSchedule {
     pub is_chinese: bool,
 }
 
-/// A saved report with what became of its mails.
+/// A saved report with the delivery status of its mails.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub(crate) struct StoredReport {
     /// Its id.

@@ -20,7 +20,7 @@ interface Draft extends TypedCopies {
   /** The hashes of the conversation's files that are left out. */
   without: string[];
   added: Http.Attachment[];
-  /** Kept until the node has answered, so that a repetition sends no second mail. */
+  /** Kept until the server has answered, so that a retry sends no second mail. */
   command?: string | undefined;
 }
 

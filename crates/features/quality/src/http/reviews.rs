@@ -96,7 +96,7 @@ struct NewReview {
     contact: String,
     /// The id of the score card.
     card: i64,
-    /// Who is reviewed; by default, who had the contact last.
+    /// The reviewed agent; by default, the contact's last agent.
     agent: Option<String>,
     /// Who reviews; by default, you. Two or more make a calibration.
     #[serde(default)]
