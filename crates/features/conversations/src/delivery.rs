@@ -72,8 +72,8 @@ pub fn outgoing(
         all(from, text, [number], |row| Ok((of_json(row, 0)?, of_json(row, 1)?)))?.pop();
     let Some((mut message, template)) = found else { return Ok(None) };
     let Some((mut it, _)) = update::read(from, message.conversation)? else { return Ok(None) };
-    if let Some(Sealed { text, subject }) = sealed::open(from, number)? {
-        (message.text, it.subject) = (text, subject.unwrap_or(it.subject));
+    if let Some(Sealed { text, subject, files }) = sealed::open(from, number)? {
+        (message.text, message.files, it.subject) = (text, files, subject.unwrap_or(it.subject));
     }
     let mut terms = ChannelSettings::read(from, &it.channel)?.unwrap_or_default();
     // A third party's mail is named only to those who got it.

@@ -137,7 +137,7 @@ impl Rules for Conversations {
                 incoming::call(tx, (&channel, &address), goes_on)
             }
             Entry::Begin(new) => outgoing::begin(tx, *new),
-            Entry::Notify(notice) => outgoing::notify(tx, *notice),
+            Entry::Notify(notice) => outgoing::notify(tx, *notice, Vec::new()),
             Entry::Resume { number, step, found } => {
                 ConversationUpdate::load(tx, number)?.resume(step, found)
             }

@@ -8,6 +8,7 @@ use tandem_settings::config::channels::{ChannelKind, Template};
 use tandem_store::{Rules as _, Transaction};
 
 use crate::command::NewNotice;
+use crate::conversation::MessageFile;
 use crate::update::ConversationUpdate;
 use crate::{Conversations, errors, outgoing, setup};
 
@@ -30,8 +31,18 @@ pub enum NoticeOutcome {
 /// confidential notice.
 pub fn send(
     tx: &Transaction<'_>,
-    (phone, email): (Option<&str>, Option<&str>),
+    to: (Option<&str>, Option<&str>),
     notice: NewNotice,
+    is_confidential: bool,
+) -> rusqlite::Result<NoticeOutcome> {
+    send_with_files(tx, to, (notice, Vec::new()), is_confidential)
+}
+
+/// The same with stored files attached. Needs cluster version 5 if there are any.
+pub fn send_with_files(
+    tx: &Transaction<'_>,
+    (phone, email): (Option<&str>, Option<&str>),
+    (notice, files): (NewNotice, Vec<MessageFile>),
     is_confidential: bool,
 ) -> rusqlite::Result<NoticeOutcome> {
     let is_mail = setup::ChannelSettings::read(tx.db, &notice.channel)?
@@ -41,7 +52,7 @@ pub fn send(
     };
     let own = tx.of_feature(Conversations::NAME);
     let sent = own.atomically(|| {
-        let sent = outgoing::notify(&own, NewNotice { to: to.to_owned(), ..notice })?;
+        let sent = outgoing::notify(&own, NewNotice { to: to.to_owned(), ..notice }, files)?;
         let outcome = outcome(tx.db, sent.message)?;
         if let Some(message) = sent.message
             && is_confidential

@@ -300,6 +300,7 @@ pub(super) fn begin(
 pub(super) fn notify(
     tx: &Transaction<'_>,
     notice: NewNotice,
+    files: Vec<MessageFile>,
 ) -> Result<ConversationResult, Failure> {
     let terms = channel(tx, &notice.channel)?;
     let known_as = notice
@@ -338,8 +339,8 @@ pub(super) fn notify(
         known_as,
         registered: registered.map(|id| (id, notice.values)),
     };
-    update.message =
-        Some(update.says(Message { by: MessageSource::Notice, text, ..Message::default() }, how)?);
+    let message = Message { by: MessageSource::Notice, text, files, ..Message::default() };
+    update.message = Some(update.says(message, how)?);
     update.save("changed")
 }
 

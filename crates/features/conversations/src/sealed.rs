@@ -4,9 +4,9 @@
 //! notice is stored under a key of the message that desks and the search never get.
 
 use rusqlite::Connection;
-use tandem_store::{Failure, Transaction, all, json};
+use tandem_store::{Failure, Transaction, all, json, of_json};
 
-use super::conversation::{Conversation, MessageSource, SUBJECT, Writer};
+use super::conversation::{Conversation, MessageFile, MessageSource, SUBJECT, Writer};
 use super::query::{last_of, messages};
 use super::update::{self, ConversationUpdate, Step};
 
@@ -15,13 +15,16 @@ pub(crate) struct Sealed {
     pub(crate) text: String,
     /// Of a mail.
     pub(crate) subject: Option<String>,
+    pub(crate) files: Vec<MessageFile>,
 }
 
 /// None if the message is not sealed.
 pub(crate) fn open(from: &Connection, message: i64) -> rusqlite::Result<Option<Sealed>> {
-    let text = "SELECT body ->> '$.sealed.text', body ->> '$.sealed.subject' FROM said
+    let text = "SELECT body ->> '$.sealed.text', body ->> '$.sealed.subject', coalesce(body -> '$.sealed.files', '[]') FROM said
                 WHERE number = ?1 AND body ->> 'is_sealed'";
-    let read = |row: &rusqlite::Row<'_>| Ok(Sealed { text: row.get(0)?, subject: row.get(1)? });
+    let read = |row: &rusqlite::Row<'_>| {
+        Ok(Sealed { text: row.get(0)?, subject: row.get(1)?, files: of_json(row, 2)? })
+    };
     Ok(all(from, text, [message], read)?.pop())
 }
 
@@ -36,8 +39,8 @@ impl ConversationUpdate<'_> {
             self.it.last_text.clear();
         }
         tx.run(
-            "UPDATE said SET log_index = ?2, body = json_set(body, '$.text', '', '$.is_sealed', json('true'),
-             '$.sealed', json_object('text', body ->> 'text', 'subject', ?3)) WHERE number = ?1",
+            "UPDATE said SET log_index = ?2, body = json_set(body, '$.text', '', '$.files', json('[]'), '$.is_sealed', json('true'),
+             '$.sealed', json_object('text', body ->> 'text', 'subject', ?3, 'files', body -> 'files')) WHERE number = ?1",
             (message, tx.index, subject),
         )?;
         Ok(tx.reindex(number)?)

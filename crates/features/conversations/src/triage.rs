@@ -164,7 +164,8 @@ impl ConversationUpdate<'_> {
 
     fn keep_only_own_files(&self) -> Step {
         let (tx, own) = (self.tx, self.it.number);
-        let text = "SELECT file.value ->> 'hash' FROM said, json_each(said.body, '$.files') AS file WHERE conversation = ?1";
+        let text = "SELECT file.value ->> 'hash' FROM said, json_each(coalesce(said.body -> '$.sealed.files', said.body -> 'files')) AS file
+                    WHERE conversation = ?1";
         tx.release_files(own)?;
         let hashes: Vec<String> = all(tx.db, text, [own], |row| row.get(0))?;
         hashes.iter().try_for_each(|hash| tx.attach_file(own, hash))

@@ -48,8 +48,8 @@ impl ConversationUpdate<'_> {
         else {
             return Err(errors::message_not_resendable().into());
         };
-        if let Some(Sealed { text, subject }) = sealed::open(self.tx.db, number)? {
-            let notice = Message { by: MessageSource::Notice, text, ..Message::default() };
+        if let Some(Sealed { text, subject, files }) = sealed::open(self.tx.db, number)? {
+            let notice = Message { by: MessageSource::Notice, text, files, ..Message::default() };
             let message = self.says(notice, SendOptions::as_result(true))?;
             self.message = Some(message);
             return self.seal(message, subject);
