@@ -71,7 +71,8 @@ pub(crate) struct CallFacts {
 }
 
 impl Contact {
-    /// None if it does not exist, was erased, or no agent has had a part in it.
+    /// None if it does not exist, was erased, or no agent has had a part in it. The rows know the agent of a call in
+    /// progress only once they speak, so such a call may have none.
     pub(crate) fn load(
         db: &Connection,
         kind: ContactKind,
@@ -85,7 +86,9 @@ impl Contact {
             ContactKind::Conversation => blank.of_conversation(db)?,
             ContactKind::Order => blank.of_order(db)?,
         };
-        Ok(found.filter(|contact| !contact.agents.is_empty()))
+        Ok(found.filter(|contact| {
+            !contact.agents.is_empty() || kind == ContactKind::Call && contact.ended.is_none()
+        }))
     }
 
     /// Whether a rule for these queues is for it.
@@ -111,7 +114,7 @@ impl Contact {
         self.call.talks.iter().map(|talk| talk.to - talk.from).sum()
     }
 
-    fn add_agent(&mut self, agent: String) {
+    pub(crate) fn add_agent(&mut self, agent: String) {
         self.agents.retain(|known| *known != agent);
         self.agents.push(agent);
     }
@@ -119,7 +122,11 @@ impl Contact {
     fn set_lines(&mut self, mut lines: Vec<Line>) {
         self.has_gaps |= lines.len() > LINES_MAX;
         lines.truncate(LINES_MAX);
-        lines.iter().filter_map(|line| line.agent.clone()).for_each(|agent| self.add_agent(agent));
+        for agent in lines.iter().filter_map(|line| line.agent.as_ref()) {
+            if agent != self.agent() {
+                self.add_agent(agent.clone());
+            }
+        }
         self.lines = lines;
     }
 

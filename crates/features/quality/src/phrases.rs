@@ -3,6 +3,10 @@
 //! A recogniser often writes Chinese with other characters of the same sound, so speech is compared by pinyin. Phrases of one or
 //! two characters sound like too many others, and must also have the same tones.
 
+use std::hash::{DefaultHasher, Hash, Hasher as _};
+use std::ops::RangeInclusive;
+use std::sync::LazyLock;
+
 use pinyin::ToPinyin as _;
 use tandem_store::words::narrow;
 
@@ -27,12 +31,27 @@ const CONTRACTIONS: [(&str, [&str; 2]); 11] = [
     ("theres", ["there", "is"]),
 ];
 
-/// A word or a Chinese character.
-#[derive(Debug, PartialEq, Eq)]
-enum Word {
-    Written(String),
-    /// With its pinyin, which ends with the number of its tone unless that is neutral, and the same [`blurred`].
-    Chinese(char, &'static str, (&'static str, &'static str)),
+/// The Chinese characters of nearly all text.
+const COMMON: RangeInclusive<char> = '\u{4e00}'..='\u{9fff}';
+
+/// Their sounds, computed once. A trial reads millions of characters.
+static SOUNDS: LazyLock<Vec<Option<Word>>> = LazyLock::new(|| COMMON.map(chinese).collect());
+
+/// A word or a Chinese character, as one hash for each way to compare it.
+type Word = [u64; 3];
+const SPELLING: usize = 0;
+const WITH_TONE: usize = 1;
+const BLURRED: usize = 2;
+
+fn hash(of: impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    of.hash(&mut hasher);
+    hasher.finish()
+}
+
+fn chinese(character: char) -> Option<Word> {
+    let sound = character.to_pinyin()?.with_tone_num_end();
+    Some([character.into(), hash((sound, WITH_TONE)), hash(blurred(sound))])
 }
 
 /// A text, ready to be compared.
@@ -50,24 +69,38 @@ pub(crate) enum Matching {
 
 impl Words {
     pub(crate) fn of(text: &str) -> Self {
-        let (mut words, mut word) = (Vec::new(), String::new());
-        for character in text.chars().map(narrow).filter(|of| !"'’".contains(*of)).chain([' ']) {
-            let sound = character.to_pinyin().map(pinyin::Pinyin::with_tone_num_end);
-            if sound.is_none() && character.is_alphanumeric() {
-                word.extend(character.to_lowercase());
+        let (mut words, mut word) = (Vec::with_capacity(text.len() / 3), String::new());
+        let end = |word: &mut String, words: &mut Vec<Word>| {
+            if word.is_empty() {
+                return;
+            }
+            match CONTRACTIONS.iter().find(|(short, _)| short == word) {
+                Some((_, long)) => words.extend(long.map(|part| [hash(part); 3])),
+                None => words.push([hash(word.as_str()); 3]),
+            }
+            word.clear();
+        };
+        let (sounds, first) = (SOUNDS.as_slice(), *COMMON.start() as usize);
+        for character in text.chars() {
+            if character.is_ascii_alphanumeric() {
+                word.push(character.to_ascii_lowercase());
                 continue;
             }
-            if !word.is_empty() {
-                match CONTRACTIONS.iter().find(|(short, _)| *short == word) {
-                    Some((_, long)) => {
-                        words.extend(long.map(|part| Word::Written(part.to_owned())));
-                    }
-                    None => words.push(Word::Written(word.clone())),
-                }
-                word.clear();
+            let sound = match sounds.get((character as usize).wrapping_sub(first)) {
+                Some(sound) => *sound,
+                None if character.is_ascii() => None,
+                None => chinese(character),
+            };
+            if let Some(sound) = sound {
+                end(&mut word, &mut words);
+                words.push(sound);
+            } else if character.is_alphanumeric() {
+                word.extend(narrow(character).to_lowercase());
+            } else if !matches!(character, '\'' | '’' | '＇') {
+                end(&mut word, &mut words);
             }
-            words.extend(sound.map(|sound| Word::Chinese(character, sound, blurred(sound))));
         }
+        end(&mut word, &mut words);
         Self(words)
     }
 
@@ -76,20 +109,20 @@ impl Words {
     }
 
     pub(crate) fn has(&self, Self(phrase): &Self, matching: Matching) -> bool {
-        let is_same = |said: &Word, wanted: &Word| match (said, wanted) {
-            (Word::Chinese(_, said, heard), Word::Chinese(_, wanted, meant))
-                if matching != Matching::Spelling =>
-            {
-                let needs_tone = phrase.len() < TONELESS_MIN && matching == Matching::Sound;
-                if needs_tone { said == wanted } else { heard == meant }
-            }
-            (Word::Chinese(..) | Word::Written(_), _) => said == wanted,
+        let by = match matching {
+            Matching::Spelling => SPELLING,
+            Matching::Sound if phrase.len() < TONELESS_MIN => WITH_TONE,
+            Matching::Sound | Matching::Lenient => BLURRED,
         };
         let misses_max = usize::from(matching == Matching::Lenient && phrase.len() >= LENIENT_MIN);
-        self.0.windows(phrase.len().max(1)).any(|window| {
-            let mut misses =
-                window.iter().zip(phrase).filter(|(said, wanted)| !is_same(said, wanted));
-            misses.nth(misses_max).is_none()
+        let (said, phrase) = (self.0.as_slice(), phrase.as_slice());
+        (0..(said.len() + 1).saturating_sub(phrase.len().max(1))).any(|start| {
+            let (mut at, mut misses) = (0, 0);
+            while at < phrase.len() && misses <= misses_max {
+                misses += usize::from(said[start + at][by] != phrase[at][by]);
+                at += 1;
+            }
+            misses <= misses_max
         })
     }
 }

@@ -38,7 +38,7 @@ pub(crate) async fn quick(node: Weak<Node>) {
         |node: Arc<Node>| async move {
             let (people, now) = (supervisors(&node, Quality::NAME), unix_ms().cast_signed());
             let due = node.ask(move |db| pending(db, false, now, BATCH_MAX)).await?;
-            let live = node.replica.read_local(|machine| live_queues(machine.center(), &due));
+            let live = node.replica.read_local(|machine| live_calls(machine.center(), &due));
             let done =
                 node.ask(move |db| Inspector::new(db, people, now)?.batch(db, due, &live)).await?;
             commit(&node, done).await
@@ -56,10 +56,18 @@ fn next(db: &Connection, is_slow: bool) -> rusqlite::Result<Option<i64>> {
         .query_row([is_slow], |row| row.get(0))
 }
 
-/// The queues of those contacts that are calls in progress, which the rows do not have yet.
-fn live_queues(center: &Center, due: &[Inspection]) -> BTreeMap<String, String> {
+/// The queue of each call in progress, and the agents who talk in it, which the rows do not have yet.
+type LiveCalls = BTreeMap<String, (String, Vec<String>)>;
+
+fn live_calls(center: &Center, due: &[Inspection]) -> LiveCalls {
     let calls = due.iter().filter_map(|of| center.call(CallId::parse(&of.contact).ok()?));
-    calls.filter_map(|call| Some((call.id.to_string(), call.queue.as_ref()?.to_string()))).collect()
+    let found = calls.map(|call| {
+        let agents = call.legs.values().filter_map(|leg| leg.role.agent());
+        let talking = agents.filter(|agent| call.talking_leg_of(agent).is_some());
+        let queue = call.queue.as_ref().map(ToString::to_string).unwrap_or_default();
+        (call.id.to_string(), (queue, talking.map(ToString::to_string).collect()))
+    });
+    found.collect()
 }
 
 async fn commit(node: &Node, done: Vec<Inspection>) -> anyhow::Result<bool> {
@@ -156,15 +164,20 @@ impl Inspector {
         &self,
         db: &Connection,
         due: Vec<Inspection>,
-        live_queues: &BTreeMap<String, String>,
+        live_calls: &LiveCalls,
     ) -> rusqlite::Result<Vec<Inspection>> {
         let limit = RESULTS_MAX / self.rules.len().max(1);
         let inspect = |mut blank: Inspection| {
             let Some(mut contact) = Contact::load(db, blank.kind, &blank.contact)? else {
                 return Ok(blank);
             };
-            if let Some(queue) = live_queues.get(&contact.id).filter(|_| contact.ended.is_none()) {
+            if let Some((queue, agents)) =
+                live_calls.get(&contact.id).filter(|_| contact.ended.is_none())
+            {
                 contact.queue.clone_from(queue);
+                if !agents.iter().any(|agent| agent == contact.agent()) {
+                    agents.iter().rev().for_each(|agent| contact.add_agent(agent.clone()));
+                }
             }
             if let Some(ended) =
                 contact.ended.filter(|_| self.needs_audio(&contact) || self.needs_model(&contact))

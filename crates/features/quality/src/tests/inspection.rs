@@ -13,7 +13,7 @@ use crate::contact::{Contact, ContactKind};
 use crate::finding::Inspection;
 use crate::phrases::Matching::{Lenient, Sound, Spelling};
 use crate::phrases::Words;
-use crate::worker::pending;
+use crate::worker::{Inspector, pending};
 use crate::{Quality, errors, model, trial};
 
 const NONE: [&str; 0] = [];
@@ -213,6 +213,26 @@ fn a_live_finding_alerts_once_and_a_better_transcript_withdraws_it_unless_it_was
     assert_eq!(
         told,
         ["set-up[]", r#"found["sam","sue"]"#, r#"found["sam","sue"]"#, "decided[]", "withdrawn[]"]
+    );
+}
+
+#[test]
+fn a_live_finding_alerts_the_lead_before_the_agent_has_spoken() {
+    let mut alerting = rule("customer-says", &["lawyer"], 0);
+    alerting["alerts"] = true.into();
+    let mut centre = Centre::with(json!({ "rules": [alerting] }));
+    centre.hears(1, (0, 1, "> My lawyer"));
+    let leads =
+        [("sue", "ben"), ("sam", "ana")].map(|(lead, of)| (lead.to_owned(), Scope::own(of)));
+    let inspector = Inspector::new(&centre.db, leads.into(), centre.now).unwrap();
+    let live = [(name(1), ("support".to_owned(), vec!["ben".to_owned()]))].into();
+    let due = pending(&centre.db, false, centre.now, 9).unwrap();
+    let done = inspector.batch(&centre.db, due, &live).unwrap();
+    centre.does::<Quality>("", json!({ "inspected": done })).unwrap();
+    assert_eq!(centre.inspects(), ["1 customer-says ben 0-1 lawyer"]);
+    assert_eq!(
+        centre.texts("SELECT audience ->> 'asked' FROM news WHERE what = 'found'"),
+        [r#"["sue"]"#]
     );
 }
 

@@ -1,4 +1,6 @@
 //! Measures how many planted violations the rules find in 200 synthetic calls, spoken by Kokoro and heard by Whisper.
+//!
+//! `TANDEM_HEARD` names a folder that keeps the transcripts, so that a change of the matching can be measured in seconds.
 
 use std::fmt::Write as _;
 use std::net::TcpStream;
@@ -104,6 +106,10 @@ fn request(path: &str) -> Command {
 
 /// What the recogniser makes of a sentence on a telephone line, at a tempo that differs from call to call.
 fn heard(folder: &Path, script: &Script, text: &str, call: usize) -> String {
+    let kept = folder.join(format!("{call} {text}.txt"));
+    if let Ok(heard) = std::fs::read_to_string(&kept) {
+        return heard;
+    }
     let voice = script.voices[call / 2 % 2];
     let (spoken, line) = (folder.join(format!("{voice} {text}.wav")), folder.join("line.wav"));
     if !spoken.exists() {
@@ -117,7 +123,10 @@ fn heard(folder: &Path, script: &Script, text: &str, call: usize) -> String {
     output(sox.args(effects.split(' ')));
     let form = [format!("file=@{}", line.display()), format!("language={}", script.language)];
     let answer = output(request("transcriptions").args(["-F", &form[0], "-F", &form[1]]));
-    serde_json::from_slice::<Value>(&answer).unwrap()["text"].as_str().unwrap().to_owned()
+    let answer: Value = serde_json::from_slice(&answer).unwrap();
+    let heard = answer["text"].as_str().unwrap();
+    std::fs::write(kept, heard).unwrap();
+    heard.to_owned()
 }
 
 #[test]
@@ -135,7 +144,8 @@ fn planted_violations_are_found() {
         assert_eq!(speech.try_wait().unwrap(), None, "the speech process has ended");
         std::thread::sleep(std::time::Duration::from_millis(100));
     }
-    let folder = tempfile::tempdir().unwrap();
+    let temporary = tempfile::tempdir().unwrap();
+    let folder = std::env::var_os("TANDEM_HEARD").map_or(temporary.path().to_owned(), Into::into);
     let rules = [rule("no-greeting", &GREETINGS, 0), rule("agent-says", &FORBIDDEN, 0)];
     let mut centre = Centre::with(json!({ "rules": rules }));
     // By language: planted, found, not planted, found all the same.
@@ -144,7 +154,7 @@ fn planted_violations_are_found() {
         let (script, turn) = (&SCRIPTS[number % 2], number / 4);
         let middles = [&script.forbidden[..], &script.harmless].concat();
         let said = [script.openings[turn % 4], middles[turn % middles.len()]];
-        let texts = said.map(|text| heard(folder.path(), script, text, number));
+        let texts = said.map(|text| heard(&folder, script, text, number));
         let id = number as u64 + 1;
         centre.ends(call(id, "ana"));
         centre.transcribes(id, &[(1, 4, &texts[0]), (10, 13, &texts[1])]);
