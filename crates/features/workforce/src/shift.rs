@@ -3,6 +3,7 @@
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_center::directory::Role;
 use tandem_store::events::Audience;
 use tandem_store::{Failure, Transaction, all};
 
@@ -70,6 +71,13 @@ pub(crate) fn grace_minutes(db: &Connection) -> rusqlite::Result<u8> {
         .unwrap_or(GRACE_MINUTES))
 }
 
+/// The times of the sender's own shifts that have begun. They decide the sender's attendance, so only administrators change their own.
+fn own_begun(tx: &Transaction<'_>) -> rusqlite::Result<Vec<(i64, i64)>> {
+    let person = tx.by.filter(|(_, role)| *role < Role::Administrator).map(|(person, _)| person);
+    let text = "SELECT from_ms, to_ms FROM shift WHERE person = ?1 AND from_ms <= ?2 ORDER BY 1";
+    all(tx.db, text, (person, tx.at), |row| row.try_into())
+}
+
 pub(crate) fn change(
     tx: &Transaction<'_>,
     ShiftChanges { remove, add }: &ShiftChanges,
@@ -77,6 +85,7 @@ pub(crate) fn change(
     if remove.len() + add.len() > CHANGES_MAX {
         return Err(errors::shifts_too_many(CHANGES_MAX).into());
     }
+    let own_before = own_begun(tx)?;
     let mut changed = ShiftsChanged { added: add.len(), ..ShiftsChanged::default() };
     for Shift { person, from, .. } in remove {
         changed.removed += tx
@@ -95,6 +104,10 @@ pub(crate) fn change(
         changed.replaced +=
             tx.db.prepare_cached(overlapped)?.execute((person, from, to, DAY_MS))?;
         tx.run("INSERT INTO shift VALUES (?1, ?2, ?3, ?4)", (person, from, to, note))?;
+    }
+    let own_after = own_begun(tx)?;
+    if own_before.iter().any(|times| own_after.binary_search(times).is_err()) {
+        return Err(errors::shift_own_begun().into());
     }
     let watching = remove.iter().chain(add).map(|shift| shift.person.clone()).collect();
     tx.publish(0, "planned", &Audience { watching, ..Audience::default() })?;
