@@ -2,16 +2,24 @@
 //!
 //! `TANDEM_CALLS` (10,000) calls with transcripts are written through the triggers, and rules are tried on them.
 //! `TANDEM_MONTH` (1,000,000) and `TANDEM_YEAR` (10,000,000) contacts are written directly, as copies of one day and its sums.
-//! With `TANDEM_EDGES=1` the year keeps only its sums and the contacts of its first and last day, so it has no peer.
+//! A real node then answers calls while it computes the month's slowest report over and over.
 
 #![allow(clippy::print_stdout, reason = "a benchmark reports on standard output")]
 #![allow(clippy::unwrap_used, reason = "a benchmark that cannot run should end")]
 
+#[path = "../tests/support/mod.rs"]
+mod support;
+
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use jiff::tz::TimeZone;
 use rusqlite::Connection;
+use rustix::time::{ClockId, clock_gettime};
 use serde_json::{Value, json};
+use support::line::Line;
+use support::person::{A_MINUTE, Person};
+use support::{Node, fresh_directory, request_within};
 use tandem_center::record::{Segment, SegmentKind};
 use tandem_center::{
     AgentId, CallId, CallResult, Cause, Cdr, Direction, Millis, NodeId, Party, QueueId, Record,
@@ -20,7 +28,7 @@ use tandem_center::{
 use tandem_cluster::records::Records;
 use tandem_http::staff::{Scope, Staff};
 use tandem_records::{Row, Sink};
-use tandem_reports::run::Asker;
+use tandem_reports::asker::Asker;
 use tandem_store::testing::Random;
 
 const DAY_MS: i64 = 86_400_000;
@@ -28,20 +36,26 @@ const DAY_MS: i64 = 86_400_000;
 /// 1 January 2026 in Shanghai, which is not where a day of the sums begins.
 const START: i64 = 1_767_196_800_000;
 
-/// `?1` contacts in the `?3` ms from `?2` on, in 20 queues with 15 agents each. One in ten is a conversation.
+/// `?1` contacts, evenly over the `?3` ms from `?2` on. 20 teams of 15 agents have a queue each. A tenth are conversations, and a
+/// twentieth are orders of 20 units. There are 13 results, and a field has 31 values.
 const CONTACTS: &str = "
-    WITH RECURSIVE more (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM more WHERE n + 1 < ?1),
-    drawn AS (SELECT n, n * 48271 % 2147483647 AS lot, iif(n % 10, 'call', 'conversation') AS kind FROM more)
-    INSERT INTO contact SELECT ?2 + n * ?3 / ?1, kind, printf('%016x', n), kind, kind || ':inbound', 'q' || (lot % 20),
-        'a' || (lot % 300), 'answered', 'r' || (lot % 13), '', '', 1, 1, 0, 1, lot % 40000, 1, lot % 400000, 1, lot % 40000 <= 20000,
-        0, 0, 0, 0, 0
+    CREATE TEMP TABLE first AS
+    WITH RECURSIVE more (n, lot) AS (SELECT 0, 1 UNION ALL SELECT n + 1, lot * 48271 % 2147483647 FROM more WHERE n + 1 < ?1),
+    drawn AS (SELECT *, CASE WHEN n % 10 = 0 THEN 'conversation' WHEN n % 20 = 1 THEN 'order' ELSE 'call' END AS kind FROM more)
+    SELECT * FROM contact WHERE 0 UNION ALL
+    SELECT ?2 + n * ?3 / ?1, kind, '', kind, kind || ':inbound', iif(kind = 'order', '', 'q' || (lot % 20)), 'a' || (lot % 300), 'answered',
+        iif(kind = 'order', '', 'r' || (lot % 13)), iif(kind = 'order', 'u' || (lot / 300 % 20), ''), '',
+        1, 1, 0, 1, lot % 40000, 1, lot % 400000, 1, lot % 40000 <= 20000, 0, 0, 0, 0, 0, 0, 0, json_object('brand', 'b' || (lot % 31))
     FROM drawn";
 
-/// Their calls, each with one of 31 values in a variable.
-const CALLS: &str = "
-    INSERT INTO cdr SELECT id, 0, 'inbound', '', NULL, '', NULL, queue, agent, at_ms, at_ms, at_ms, wait_ms, 0, talk_ms, 0, outcome, 'caller',
-        '', NULL, NULL, 0, NULL, 0, 2, 1, 0, json_object('brand', 'b' || (talk_ms % 31)), zeroblob(200)
-    FROM contact WHERE source = 'call'";
+const MEASURES: [&str; 5] = ["contacts", "handled-share", "wait", "talk", "in-time"];
+
+const NODE: &str = "
+http = { listen = '127.0.35.1:8080' }
+sip = { udp = ['127.0.35.1:5060'], tcp = [] }
+number = [{ number = 'echo', echo = true }]
+agent = [{ id = 'sue', password = 'sue', role = 'supervisor' }]
+";
 
 fn size(name: &str, usual: i64) -> i64 {
     std::env::var(name).map_or(usual, |many| many.parse().unwrap())
@@ -59,105 +73,114 @@ struct Rows {
 }
 
 impl Rows {
-    /// Without the triggers whose names match one of these patterns.
     fn without(triggers: &[&str]) -> Self {
         let _folder = tempfile::tempdir().unwrap();
         let path = _folder.path().join("records.sqlite");
         let catalog = tandem::features::FEATURES.catalog();
         let mut records = Records::open(&path, Box::new(Sink::new(catalog))).unwrap();
         records.write(&[(1, vec![Row::encode(&Record::Agreed { version: 5 })])], 1).unwrap();
-        let db = Connection::open(&path).unwrap();
-        let drops = "SELECT 'DROP TRIGGER ' || sqlite_schema.name FROM sqlite_schema, json_each(?1)
-                     WHERE sqlite_schema.type = 'trigger' AND sqlite_schema.name GLOB value";
-        let drops = tandem_store::all(&db, drops, [json!(triggers).to_string()], |row| {
-            row.get::<_, String>(0)
-        });
-        db.execute_batch(&drops.unwrap().join(";")).unwrap();
-        db.execute_batch(
-            "PRAGMA synchronous = OFF; INSERT INTO quality_setup VALUES (1, 1, 0, 0, '{}')",
-        )
-        .unwrap();
+        let db = open_without(&path, triggers);
+        db.execute("INSERT INTO quality_setup VALUES (1, 1, 0, 0, '{}')", []).unwrap();
         Self { records, db, _folder }
     }
 
-    /// In transactions of 100. Gives the time for each call.
+    /// In transactions of 100. Gives the CPU time for each call.
     fn write_calls(&mut self, calls: u64) -> Duration {
         let rows =
             Vec::from_iter((2..calls + 2).map(|index| (index, vec![Row::encode(&call(index))])));
-        let begun = Instant::now();
-        rows.chunks(100).for_each(|some| self.records.write(some, some[some.len() - 1].0).unwrap());
-        begun.elapsed() / calls as u32
-    }
-
-    /// Writes the first day, and copies its sums to the others, and its contacts to those that `keeps` chooses.
-    fn fill(&self, (contacts, days): (i64, i64), keeps: impl Fn(i64) -> bool) {
-        let measures = "contacts handled lost waits wait_ms talks talk_ms timed in_time rated rating reviewed score flagged";
-        let each = |form: &str| {
-            Vec::from_iter(measures.split(' ').map(|name| form.replace('?', name))).join(", ")
-        };
-        let (columns, sums, added) = (each("?"), each("sum(?) AS ?"), each("? = ? + excluded.?"));
-        self.db.execute(CONTACTS, [contacts / days, START, DAY_MS]).unwrap();
-        let text = format!(
-            "CREATE TEMP TABLE first AS SELECT * FROM contact;
-             CREATE TEMP TABLE sums AS SELECT span, at_ms - at_ms % span AS at, channel, queue, iif(span = {DAY_MS}, agent, '') AS who, kind, {sums}
-             FROM contact, (SELECT 3600000 AS span UNION SELECT {DAY_MS}) GROUP BY 1, 2, 3, 4, 5"
-        );
-        self.db.execute_batch(&text).unwrap();
-        let of_sums = format!(
-            "INSERT INTO contact_sum SELECT span, at + ?1, channel, queue, who, kind, {columns} FROM sums WHERE true ON CONFLICT DO UPDATE SET {added}"
-        );
-        let of_contacts = format!(
-            "INSERT INTO contact SELECT at_ms + ?1, source, printf('%016x', at_ms + ?1), kind, channel, queue, agent, outcome, result, unit, area,
-             {columns} FROM first"
-        );
-        for day in 0..days {
-            self.db.execute(&of_sums, [day * DAY_MS]).unwrap();
-            if day > 0 && keeps(day) {
-                self.db.execute(&of_contacts, [day * DAY_MS]).unwrap();
-            }
-        }
-    }
-
-    /// `keys` is the same grouping in SQL.
-    fn report(
-        &self,
-        what: &str,
-        mut report: Value,
-        (contacts, days): (i64, i64),
-        keys: Option<&str>,
-    ) {
-        report["measures"] = json!(["contacts", "handled-share", "wait", "talk", "in-time"]);
-        let (report, zone) =
-            (serde_json::from_value(report).unwrap(), TimeZone::get("Asia/Shanghai").unwrap());
-        let asker = Asker { scope: Scope::default(), staff: Staff::default(), zone, now: START };
-        let run = || asker.run(&self.db, &report, (START, START + days * DAY_MS)).unwrap().unwrap();
-        let (result, ours) = median(run);
-        assert_eq!(result.total.values[0], Some(contacts as f64));
-        let peer = keys.map(|keys| {
-            let text = format!(
-                "SELECT count(*), avg(handled), avg(wait_ms), avg(talk_ms), avg(in_time) FROM contact WHERE at_ms >= {START} GROUP BY {keys}"
-            );
-            let begun = Instant::now();
-            assert_eq!(tandem_store::all(&self.db, &text, [], |_| Ok(())).unwrap().len(), result.rows.len());
-            format!("; GROUP BY {:.2?}", begun.elapsed())
-        });
-        println!(
-            "{what}, {contacts} contacts in {days} days, {} rows: {ours:.2?}{}",
-            result.rows.len(),
-            peer.unwrap_or_default()
-        );
+        let write = |some: &[(u64, _)]| self.records.write(some, some[some.len() - 1].0).unwrap();
+        timed(|| rows.chunks(100).for_each(write)).1.cpu / calls as u32
     }
 }
 
-/// Of three runs.
-fn median<T>(work: impl Fn() -> T) -> (T, Duration) {
-    let mut runs = [(); 3].map(|()| {
-        let begun = Instant::now();
-        (work(), begun.elapsed())
+/// Drops the triggers whose names match one of these patterns.
+fn open_without(path: &Path, triggers: &[&str]) -> Connection {
+    let db = Connection::open(path).unwrap();
+    let drops = "SELECT 'DROP TRIGGER ' || sqlite_schema.name FROM sqlite_schema, json_each(?1)
+                 WHERE sqlite_schema.type = 'trigger' AND sqlite_schema.name GLOB value";
+    let drops =
+        tandem_store::all(&db, drops, [json!(triggers).to_string()], |row| row.get::<_, String>(0));
+    db.execute_batch(&format!("PRAGMA synchronous = OFF; {}", drops.unwrap().join(";"))).unwrap();
+    db
+}
+
+/// Makes one day, and copies its contacts and its sums to each day.
+fn fill(db: &Connection, (contacts, days): (i64, i64)) {
+    let measures = "contacts handled lost waits wait_ms talks talk_ms timed in_time rated rating reviewed score flagged";
+    let each = |form: &str| {
+        Vec::from_iter(measures.split(' ').map(|name| form.replace('?', name))).join(", ")
+    };
+    let [columns, sums, multiples, added] =
+        ["?", "sum(?) AS ?", "times * ?", "? = ? + excluded.?"].map(each);
+    db.execute(CONTACTS, [contacts / days, START, DAY_MS]).unwrap();
+    let text = format!(
+        "INSERT INTO team_member SELECT DISTINCT agent, 0, 't' || (substr(agent, 2) % 20) FROM first;
+         CREATE TEMP TABLE sums AS SELECT detail, span_ms, iif(detail > 0, agent, '') AS agent, at_ms - at_ms % min(span_ms, {DAY_MS}) AS at,
+             channel, queue, iif(detail = 1, '', unit) AS unit, iif(detail = 2, outcome, '') AS outcome,
+             iif(detail = 2, result, '') AS result, kind, {sums}
+         FROM first, contact_tier GROUP BY 1, 2, 3, 4, 5, 6, 7, 8, 9;
+         WITH RECURSIVE days (day) AS (SELECT 0 UNION ALL SELECT day + 1 FROM days WHERE day + 1 < {days}),
+         copies AS (SELECT span_ms, at, (at + day * {DAY_MS}) / span_ms * span_ms AS target, count(*) AS times
+                    FROM (SELECT DISTINCT span_ms, at FROM sums), days GROUP BY 1, 2, 3)
+         INSERT INTO contact_sum SELECT detail, span_ms, agent, target, 0, channel, queue, unit, outcome, result, kind, {multiples}
+         FROM sums CROSS JOIN copies USING (span_ms, at) WHERE true ON CONFLICT DO UPDATE SET {added}"
+    );
+    db.execute_batch(&text).unwrap();
+    let text = format!(
+        "INSERT INTO contact SELECT at_ms + ?1, source, at_ms + ?1, kind, channel, queue, agent, outcome, result, unit, area,
+         {columns}, joined_ms, is_confidential, fields FROM first"
+    );
+    for day in 0..days {
+        db.execute(&text, [day * DAY_MS]).unwrap();
+    }
+}
+
+/// Prints the median of three runs. `peer` is what follows the period in the same query on single contacts, which runs once.
+fn report(db: &Connection, asker: &Asker, mut report: Value, days: i64, peer: Option<&str>) {
+    let who = if asker.teams.is_empty() { "all" } else { "a lead" };
+    let what = format!("{days} days, {who}, {}, {report}", asker.zone.iana_name().unwrap());
+    report["measures"] = json!(MEASURES);
+    let report = serde_json::from_value(report).unwrap();
+    let from = jiff::civil::date(2026, 1, 1)
+        .to_zoned_datetime(asker.zone.clone())
+        .unwrap()
+        .timestamp()
+        .as_millisecond();
+    let period = (from, from + days * DAY_MS);
+    let mut runs = [(); 3].map(|()| timed(|| asker.run(db, &report, period).unwrap().unwrap()));
+    runs.sort_by_key(|(_, time)| time.cpu);
+    let [_, (result, ours), _] = runs;
+    let peer = peer.map(|rest| {
+        let text = format!(
+            "SELECT count(*), avg(handled), avg(wait_ms), avg(talk_ms), avg(in_time) FROM contact WHERE at_ms >= ?1 AND at_ms < ?2 {rest}"
+        );
+        let (counts, time) = timed(|| tandem_store::all(db, &text, period, |row| row.get::<_, Option<f64>>(0)));
+        assert_eq!(counts.unwrap(), Vec::from_iter(result.rows.iter().map(|row| row.values[0])));
+        format!("; GROUP BY {time}")
     });
-    runs.sort_by_key(|(_, time)| *time);
-    let [_, middle, _] = runs;
-    middle
+    let contacts = result.total.values[0].unwrap();
+    println!(
+        "{what}: {contacts} contacts, {} rows, {ours}{}",
+        result.rows.len(),
+        peer.unwrap_or_default()
+    );
+}
+
+struct Time {
+    cpu: Duration,
+    wall: Duration,
+}
+
+impl std::fmt::Display for Time {
+    fn fmt(&self, to: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(to, "{:.2?} CPU, {:.2?} wall", self.cpu, self.wall)
+    }
+}
+
+fn timed<T>(work: impl FnOnce() -> T) -> (T, Time) {
+    let cpu = || Duration::try_from(clock_gettime(ClockId::ThreadCPUTime)).unwrap();
+    let (used, begun) = (cpu(), Instant::now());
+    (work(), Time { cpu: cpu().saturating_sub(used), wall: begun.elapsed() })
 }
 
 fn call(number: u64) -> Record {
@@ -213,7 +236,7 @@ fn calls_and_rules(calls: u64) {
     let (with, without) =
         (rows.write_calls(calls), Rows::without(&["contact_*", "quality_*"]).write_calls(calls));
     println!(
-        "writing a call: {with:.2?}; without the triggers of reports and inspection {without:.2?}"
+        "writing a call: {with:.2?} CPU; without the triggers of reports and inspection {without:.2?}"
     );
     let db = rows.db.transaction().unwrap();
     for number in 2..calls + 2 {
@@ -231,14 +254,118 @@ fn calls_and_rules(calls: u64) {
     let phrases = ["我真的不知道", "不归我们管", "你自己看着办", "爱投诉就投诉", "没有办法解决"];
     let rule =
         json!({ "name": "Rude", "check": "agent-says", "kinds": ["call"], "phrases": phrases });
-    let (rule, begun) = (serde_json::from_value(rule).unwrap(), Instant::now());
-    let trial = tandem_quality::trial::run(&rows.db, &rule, &Scope::default(), START).unwrap();
+    let rule = serde_json::from_value(rule).unwrap();
+    let (trial, time) =
+        timed(|| tandem_quality::trial::run(&rows.db, &rule, &Scope::default(), START).unwrap());
     println!(
-        "a rule of five phrases tried on {} calls, {} found: {:.1?}",
-        trial.tried,
-        trial.found,
-        begun.elapsed()
+        "a rule of five phrases tried on {} calls, {} found: {time}",
+        trial.tried, trial.found
     );
+}
+
+fn asker(zone: &str) -> Asker {
+    Asker::new(Scope::default(), Staff::default(), TimeZone::get(zone).unwrap(), START)
+}
+
+fn by(dimensions: &[&str]) -> Value {
+    json!({ "dimensions": dimensions })
+}
+
+fn daily(dimension: &str) -> Value {
+    json!({ "dimensions": [dimension], "grain": "day" })
+}
+
+fn month(size: (i64, i64)) {
+    let (file, http) = (fresh_directory("reports").join("node.toml"), "127.0.35.1:8080");
+    std::fs::write(&file, NODE).unwrap();
+    let mut first = Node::start(&file, http);
+    first.end();
+    let db = open_without(tandem_store::Reader::of_node(&first.data).file(), &["contact_*"]);
+    fill(&db, size);
+    let labels = "INSERT INTO conversation_mark SELECT id, 'label l' || (talk_ms % 7) FROM contact WHERE source = 'conversation'";
+    db.execute(labels, []).unwrap();
+    let label = "GROUP BY iif(source = 'conversation', (SELECT mark FROM conversation_mark WHERE conversation = CAST(id AS INTEGER)), '')";
+    for (zone, definition, peer) in [
+        ("Asia/Shanghai", by(&["result", "agent"]), "GROUP BY result, agent"),
+        ("Asia/Shanghai", by(&["label"]), label),
+        ("Asia/Shanghai", by(&["field:brand"]), "GROUP BY fields ->> 'brand'"),
+        ("Asia/Shanghai", daily("agent"), "GROUP BY (at_ms - ?1) / 86400000, agent"),
+        ("Asia/Kolkata", daily("agent"), "GROUP BY (at_ms - ?1) / 86400000, agent"),
+    ] {
+        report(&db, &asker(zone), definition, size.1, Some(peer));
+    }
+    drop(db);
+    let mut node = Node::start_in(&file, http, &first.data);
+    node.wait_ready();
+    beside_calls(&Person::at(node.http, "sue"), size);
+}
+
+/// Calls during a report and calls without one take turns, so that both meet the same other load.
+fn beside_calls(sue: &Person, (contacts, days): (i64, i64)) {
+    let answered = || {
+        std::thread::sleep(Duration::from_millis(40));
+        let mut caller = Line::new("127.0.0.1", "127.0.35.1:5060".parse().unwrap());
+        let (offer, begun) = (caller.sdp("sendrecv"), Instant::now());
+        caller.calls("bob", "echo", &offer);
+        caller.is_told(200);
+        let time = begun.elapsed();
+        caller.acks("");
+        caller.hangs_up();
+        time
+    };
+    let report = json!({ "measures": MEASURES, "dimensions": ["field:brand"] });
+    let body = json!({ "report": report, "from": START, "to": START + days * DAY_MS }).to_string();
+    let run = || {
+        request_within(A_MINUTE, sue.at, ("POST", "/api/v1/reports/run"), Some(&sue.token), &body)
+            .unwrap()
+            .1
+    };
+    let (mut with, mut without, mut reports) = (Vec::new(), Vec::new(), Vec::new());
+    for _ in 0..5 {
+        without.extend((0..40).map(|_| answered()));
+        let (result, time) = std::thread::scope(|threads| {
+            let running = threads.spawn(|| timed(run));
+            while !running.is_finished() {
+                with.push(answered());
+            }
+            running.join().unwrap()
+        });
+        assert_eq!(
+            serde_json::from_str::<Value>(&result).unwrap()["total"]["values"][0],
+            contacts as f64
+        );
+        reports.push(time.wall);
+    }
+    for (what, mut times) in
+        [("INVITE to 200 without a report", without), ("during one", with), ("the report", reports)]
+    {
+        times.sort();
+        let [p50, p99] = [50, 99].map(|share| times[times.len() * share / 100]);
+        println!("{what}: p50 {p50:.1?}, p99 {p99:.1?} of {}", times.len());
+    }
+}
+
+fn year(size: (i64, i64)) {
+    let (rows, days) = (Rows::without(&["*"]), size.1);
+    fill(&rows.db, size);
+    let units = json!({ "dimensions": ["unit"], "filters": { "kind": ["order"] } });
+    let of_team = "AND agent IN (SELECT person FROM team_member WHERE team = 't1') GROUP BY (at_ms - ?1) / 86400000, agent";
+    for (zone, has_peer) in [("Asia/Shanghai", false), ("Asia/Kolkata", true)] {
+        let (all, teams, inbox) = (asker(zone), ["t1".to_owned()].into(), ["q1".to_owned()].into());
+        let lead = Asker { scope: Scope::own("sue"), teams, inbox, ..all.clone() };
+        for (asker, definition, peer) in [
+            (&all, by(&["channel"]), None),
+            (&all, daily("kind"), None),
+            (&all, by(&["agent", "kind"]), Some("GROUP BY agent, kind")),
+            (&all, units.clone(), Some("AND kind = 'order' GROUP BY unit")),
+            (&lead, by(&["channel"]), None),
+            (&lead, daily("kind"), None),
+            (&lead, daily("agent"), Some(of_team)),
+            (&lead, units.clone(), None),
+        ] {
+            report(&rows.db, asker, definition, days, peer.filter(|_| has_peer));
+        }
+    }
 }
 
 fn main() {
@@ -246,27 +373,6 @@ fn main() {
         return;
     }
     calls_and_rules(size("TANDEM_CALLS", 10_000) as u64);
-
-    let (rows, month) = (Rows::without(&["*"]), period("TANDEM_MONTH", 1_000_000, 31));
-    rows.fill(month, |_| true);
-    rows.db.execute(CALLS, []).unwrap();
-    let by = |dimensions: &[&str]| json!({ "dimensions": dimensions });
-    rows.report("by result and agent", by(&["result", "agent"]), month, Some("result, agent"));
-    let field = "(SELECT variables ->> 'brand' FROM cdr WHERE call = id)";
-    rows.report("by a field", by(&["field:brand"]), month, Some(field));
-    rows.report("by agent", by(&["agent"]), month, Some("agent"));
-    drop(rows);
-
-    let (rows, year) = (Rows::without(&["*"]), period("TANDEM_YEAR", 10_000_000, 365));
-    let is_whole = size("TANDEM_EDGES", 0) == 0;
-    rows.fill(year, |day| is_whole || day == 364);
-    let daily = json!({ "dimensions": ["queue"], "grain": "day" });
-    rows.report("by kind", by(&["kind"]), year, is_whole.then_some("kind"));
-    rows.report(
-        "by queue and day",
-        daily,
-        year,
-        is_whole.then_some("(at_ms + 28800000) / 86400000, queue"),
-    );
-    rows.report("by agent", by(&["agent"]), year, is_whole.then_some("agent"));
+    month(period("TANDEM_MONTH", 1_000_000, 31));
+    year(period("TANDEM_YEAR", 10_000_000, 365));
 }

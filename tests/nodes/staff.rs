@@ -171,7 +171,7 @@ fn a_lead_sees_only_their_team(node: &Node, sue: &Person) {
         "shifts": ["ana", "ben"], "attendance": ["ana", "ben"], "export": [true, true], "channels": ["billing", "support"],
     });
     let team = json!({
-        "report": ["ana"], "contacts": ["ana"], "appraisal": ["ana"],
+        "report": ["", "ana"], "contacts": ["", "ana"], "appraisal": ["ana"],
         "shifts": ["ana"], "attendance": ["ana"], "export": [true, false], "channels": ["support"],
     });
     assert_eq!([seen(sue), seen(&lea)], [all, team]);

@@ -1,6 +1,7 @@
 //! The appraisal of people and teams: five parts from 0 to 100, and their weighted average.
 //!
-//! Each part is a quotient, and both of its numbers are shown. A team's parts are computed from the sums of its members' numbers.
+//! Each part is a quotient, and both of its numbers are shown. A team's parts are computed from what people did while they were
+//! its members.
 
 use std::collections::BTreeMap;
 
@@ -11,12 +12,16 @@ use tandem_protocol::error::ErrorBody;
 use tandem_store::{all, of_json};
 use tandem_workforce::attendance::{Present, punctuality};
 
+use crate::asker::Asker;
 use crate::definition::ReportDefinition;
 use crate::measure::Measure;
-use crate::run::Asker;
+use crate::teams::{self, History};
 use crate::{HOUR_MS, ensure, errors};
 
 const QUARTER_MS: i64 = HOUR_MS / 4;
+
+/// The two numbers of each part, by person and team.
+type Numbers = BTreeMap<(String, String), [(f64, f64); 5]>;
 
 /// One value for each part of an appraisal.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -123,7 +128,7 @@ pub struct Appraisal {
     pub formula: AppraisalFormula,
     /// The people in your scope who have any data.
     pub people: Vec<AppraisalRow>,
-    /// Their teams, as they are today.
+    /// The teams that they were in at the time.
     pub teams: Vec<AppraisalRow>,
     /// The names of those people, by login name.
     pub names: BTreeMap<String, String>,
@@ -144,7 +149,7 @@ pub fn of(
     let _snapshot = tandem_store::snapshot(db)?;
     let report = ReportDefinition {
         measures: vec![Measure::Satisfaction, Measure::Rated, Measure::Handled],
-        dimensions: vec!["agent".to_owned()],
+        dimensions: vec!["agent".to_owned(), "team".to_owned()],
         // An order mostly comes from a call, which is counted already.
         filters: [(
             "kind".to_owned(),
@@ -157,64 +162,67 @@ pub fn of(
         Ok(result) => result.rows,
         Err(error) => return Ok(Err(error)),
     };
-    let mut numbers: BTreeMap<String, [(f64, f64); 5]> = BTreeMap::new();
+    let (mut numbers, history) = (Numbers::new(), History::read(db)?);
     for mut row in contacts {
         let [rating, rated, handled] = [0, 1, 2].map(|at| row.values[at].unwrap_or_default());
-        let own = numbers.entry(row.keys.remove(0)).or_default();
+        let own = numbers.entry((row.keys.remove(0), row.keys.remove(0))).or_default();
         (own[0], own[1].0) = (((rating * rated).round(), rated), handled);
     }
+    let mut add = |part: usize, (person, at, sum, count): (String, i64, f64, f64)| {
+        let team = history.team_at(&person, at.max(from)).to_owned();
+        let own = &mut numbers.entry((person, team)).or_default()[part];
+        *own = (own.0 + sum, own.1 + count);
+    };
     let hours = format!(
-        "SELECT agent, 0, sum(talk_ms + wrap_up_ms + available_ms) / {HOUR_MS}.0 FROM agent_sum
-         WHERE quarter >= ?1 / {QUARTER_MS} AND quarter * {QUARTER_MS} < ?2 AND quarter <= ?2 / {QUARTER_MS} GROUP BY agent"
+        "SELECT agent, quarter * {QUARTER_MS}, 0, talk_ms + wrap_up_ms + available_ms FROM agent_sum
+         WHERE quarter >= ?1 / {QUARTER_MS} AND quarter <= (?2 - 1) / {QUARTER_MS}"
     );
-    let reviews = "SELECT agent, sum(score), count(*) FROM quality_review
-                   WHERE at_ms >= ?1 AND at_ms < ?2 AND score NOT NULL AND NOT is_calibration GROUP BY +agent";
-    let exams = "SELECT person, sum(best), count(*) FROM (SELECT person, max(100 * score / total) AS best FROM exam_sitting
-                 WHERE handed_ms >= ?1 AND handed_ms < ?2 AND score NOT NULL AND total > 0 AND counts GROUP BY person, exam) GROUP BY person";
-    for (part, text) in [(1, &*hours), (2, reviews), (3, exams)] {
-        for (person, sum, count) in
-            all(db, text, [from, to], |row| <(String, f64, f64)>::try_from(row))?
-        {
-            let own = &mut numbers.entry(person).or_default()[part];
-            *own = (own.0 + sum, count);
-        }
+    let reviews = "SELECT +agent, at_ms, score, 1 FROM quality_review
+                   WHERE at_ms >= ?1 AND at_ms < ?2 AND score NOT NULL AND NOT is_calibration";
+    let exams = "SELECT person, handed_ms, max(100 * score / total), 1 FROM exam_sitting
+                 WHERE handed_ms >= ?1 AND handed_ms < ?2 AND score NOT NULL AND total > 0 AND counts GROUP BY person, exam";
+    for (part, rows, unit) in [(1, &*hours, HOUR_MS), (2, reviews, 1), (3, exams, 1)] {
+        let text = format!(
+            "WITH its (who, at, amount, weight) AS ({rows}) SELECT who, min(at), total(amount), total(weight) / {unit} FROM its
+             GROUP BY who, iif(who IN (SELECT person FROM team_member WHERE since_ms > ?1),
+                               (SELECT max(since_ms) FROM team_member WHERE person = who AND since_ms <= at), 0)"
+        );
+        all(db, &text, [from, to], |row| row.try_into().map(|found| add(part, found)))?;
     }
-    for (person, (on_time, begun)) in punctuality(db, (from, to), present)? {
-        numbers.entry(person).or_default()[4] = (on_time as f64, begun as f64);
+    for (shift, is_on_time) in punctuality(db, (from, to), present)? {
+        add(4, (shift.person, shift.from, is_on_time.into(), 1.0));
     }
     let formula = all(db, "SELECT body FROM appraisal_formula", [], |row| of_json(row, 0))?
         .pop()
         .unwrap_or(AppraisalFormula::DEFAULT);
-    Ok(Ok(rank(asker, formula, numbers)))
+    Ok(Ok(rank(asker, formula, numbers, teams::names(db, &asker.staff)?)))
 }
 
 fn rank(
     asker: &Asker,
     formula: AppraisalFormula,
-    mut numbers: BTreeMap<String, [(f64, f64); 5]>,
+    numbers: Numbers,
+    [mut names, team_names]: [BTreeMap<String, String>; 2],
 ) -> Appraisal {
-    let (mut people, mut names, mut teams) =
-        (Vec::new(), BTreeMap::new(), BTreeMap::<String, [(f64, f64); 5]>::new());
-    for person in asker.staff.people.iter().filter(|person| asker.scope.has_person(&person.id)) {
-        let Some(own) =
-            numbers.remove(&person.id).filter(|own| own.iter().any(|(_, count)| *count > 0.0))
-        else {
+    let mut totals: [BTreeMap<String, [(f64, f64); 5]>; 2] = Default::default();
+    for ((person, team), own) in numbers {
+        if !asker.scope.has_person(&person) && !asker.teams.contains(&team) {
             continue;
-        };
-        if let Some(team) = &person.team {
-            let sums = teams.entry(team.clone()).or_default().iter_mut();
-            sums.zip(own)
-                .for_each(|(total, (sum, count))| *total = (total.0 + sum, total.1 + count));
         }
-        people.push(formula.row(person.id.clone(), own));
-        names.insert(person.id.clone(), person.name.clone());
+        for (totals, id) in totals.iter_mut().zip([person, team]).filter(|(_, id)| !id.is_empty()) {
+            for (total, (sum, count)) in totals.entry(id).or_default().iter_mut().zip(own) {
+                *total = (total.0 + sum, total.1 + count);
+            }
+        }
     }
-    let mut teams: Vec<_> =
-        teams.into_iter().map(|(team, numbers)| formula.row(team, numbers)).collect();
-    for rows in [&mut people, &mut teams] {
+    names.retain(|person, _| totals[0].contains_key(person));
+    let [people, teams] = totals.map(|totals| {
+        let known = totals.into_iter().filter(|(_, own)| own.iter().any(|(_, count)| *count > 0.0));
+        let mut rows = Vec::from_iter(known.map(|(id, own)| formula.row(id, own)));
         rows.sort_by(|one, other| {
             other.score.unwrap_or(-1.0).total_cmp(&one.score.unwrap_or(-1.0))
         });
-    }
-    Appraisal { formula, people, teams, names, team_names: asker.staff.teams.clone() }
+        rows
+    });
+    Appraisal { formula, people, teams, names, team_names }
 }

@@ -10,7 +10,8 @@ use tandem_store::{Failure, Migration, Rules, Transaction, json};
 
 use crate::appraisal::AppraisalFormula;
 pub use crate::period::{ReportFrequency, ReportPeriod};
-pub use crate::saved::{Mailing, ReportSchedule, SavedReport};
+pub use crate::saved::{Mailing, ReportMail, ReportSchedule, SavedReport};
+pub use crate::teams::TeamChanges;
 use crate::trends::{self, Trend};
 use crate::{Reports, counting, ensure, errors, saved};
 
@@ -27,6 +28,8 @@ pub(crate) const EVENTS: &[(&str, &str)] = &[
 pub enum ReportCommand {
     /// Adds the next contacts that are older than the triggers.
     Count,
+    /// Records changes of teams and their members.
+    SetTeams(TeamChanges),
     /// Saves a new report or a changed one, which is next mailed at this time.
     Save { id: Option<i64>, report: Box<SavedReport>, next: Option<i64> },
     /// Deletes a saved report.
@@ -50,6 +53,7 @@ impl Rules for Reports {
     fn care(command: &ReportCommand) -> Care {
         match command {
             ReportCommand::Count
+            | ReportCommand::SetTeams(_)
             | ReportCommand::Alert { .. }
             | ReportCommand::Mail(Mailing { turn: Some(_), .. }) => Care::Repeatable,
             ReportCommand::Save { .. }
@@ -62,6 +66,7 @@ impl Rules for Reports {
     fn describe(command: &ReportCommand) -> (String, String) {
         let (verb, id) = match command {
             ReportCommand::Count => ("count", None),
+            ReportCommand::SetTeams(_) => ("set-teams", None),
             ReportCommand::Save { id, .. } => ("save", *id),
             ReportCommand::Delete(id) => ("delete", Some(*id)),
             ReportCommand::Mail(mailing) => ("mail", Some(mailing.report)),
@@ -75,6 +80,7 @@ impl Rules for Reports {
         ensure(tx.by.is_none_or(|(_, role)| role >= Role::Supervisor), errors::report_forbidden)?;
         match command {
             ReportCommand::Count => counting::step(tx)?,
+            ReportCommand::SetTeams(changes) => changes.apply(tx)?,
             ReportCommand::Save { id, report, next } => return saved::save(tx, id, &report, next),
             ReportCommand::Delete(id) => saved::delete(tx, id)?,
             ReportCommand::Mail(mailing) => saved::mail(tx, mailing)?,

@@ -11,7 +11,7 @@ use tandem_store::{Migration, Transaction, all};
 use crate::Reports;
 use crate::command::ReportCommand;
 
-const STEP_CONTACTS: i64 = 300;
+const STEP_CONTACTS: i64 = 200;
 
 /// Each source with its table and key.
 const SOURCES: [(&str, &str, &str); 3] = [

@@ -5,19 +5,22 @@ use std::collections::{BTreeMap, BTreeSet};
 use rusqlite::types::Value;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_http::staff::{Scope, Staff};
 use tandem_protocol::error::ErrorBody;
 use tandem_records::grain::Grain;
 use tandem_store::json;
 
+use crate::asker::Asker;
 use crate::measure::Measure;
-use crate::{DAY_MS, HOUR_MS, ensure, errors};
+use crate::{ensure, errors};
 
 const DIMENSIONS_MAX: usize = 3;
 const FILTER_VALUES_MAX: usize = 200;
 const FILTERS_MAX: usize = 12;
 
-/// The dimensions that are columns. The hourly sums have the first three, and the daily sums the first four.
+/// Stands for free text in a field of a confidential order.
+pub(crate) const CONFIDENTIAL: &str = "[confidential]";
+
+/// The dimensions that are columns.
 const COLUMNS: [&str; 8] =
     ["kind", "channel", "queue", "agent", "outcome", "result", "unit", "area"];
 
@@ -58,7 +61,7 @@ fn field(dimension: &str) -> Option<&str> {
 }
 
 impl ReportDefinition {
-    fn used(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn used(&self) -> impl Iterator<Item = &str> {
         let filtered =
             self.filters.iter().filter(|(_, values)| !values.is_empty()).map(|(name, _)| name);
         self.dimensions.iter().chain(filtered).map(String::as_str)
@@ -79,107 +82,111 @@ impl ReportDefinition {
             ensure(is_known, || errors::report_dimension_unknown(format_args!("{name:.64}")))
         })
     }
-
-    /// The span of the sums that can answer it, if any can.
-    pub(crate) fn span_ms(&self, scope: &Scope) -> Option<i64> {
-        let has_only = |columns: &[&str], more: &str| {
-            self.used().all(|name| columns.contains(&name) || name == more)
-        };
-        if scope.0.is_none() && has_only(&COLUMNS[..3], "") {
-            return Some(HOUR_MS);
-        }
-        has_only(&COLUMNS[..4], "team").then_some(DAY_MS)
-    }
 }
 
-/// The parts of a query on `contact` or `contact_sum`, which it calls `its`. `?1` and `?2` are the period.
+/// The parts of a query on `contact` or `contact_sum`, which it calls `its`. `?1` and `?2` are left to the caller.
 #[derive(Debug, Default)]
 pub(crate) struct Sql {
-    /// One expression for each dimension. That of `team` gives the agent.
+    /// One expression for each dimension.
     pub(crate) keys: Vec<String>,
-    pub(crate) join: &'static str,
     pub(crate) condition: String,
-    pub(crate) values: Vec<Value>,
+    has_labels: bool,
+    /// The contacts whose reviews and findings count, unless all do.
+    supervised: Option<String>,
+    values: Vec<Value>,
 }
 
 /// A conversation's labels. `mark` begins with `label `.
 const LABELS: &str = "conversation_mark ON its.source = 'conversation' AND conversation = CAST(its.id AS INTEGER) AND mark GLOB 'label *'";
 
 impl Sql {
-    pub(crate) fn of(report: &ReportDefinition, staff: &Staff, scope: &Scope) -> Self {
-        let mut sql = Self { values: vec![Value::Null; 2], ..Self::default() };
-        let mut conditions = vec!["at_ms >= ?1 AND at_ms < ?2".to_owned(), scope.sql()];
-        sql.keys = report.dimensions.iter().map(|name| sql.expression(name)).collect();
+    pub(crate) fn of(report: &ReportDefinition, asker: &Asker) -> Self {
         let has_labels = report.dimensions.iter().any(|name| name == "label");
+        let mut sql = Self { has_labels, ..Self::default() };
+        sql.keys = report.dimensions.iter().map(|name| sql.expression(name, asker)).collect();
+        let mut conditions = vec![sql.scope(asker)];
         for (name, values) in report.filters.iter().filter(|(_, values)| !values.is_empty()) {
-            conditions.push(match name.as_str() {
-                "team" => {
-                    // Without a team are also those who have left, and nobody.
-                    let is_open = values.contains(&String::new());
-                    let is_chosen = |team: &Option<String>| {
-                        team.as_ref().map_or(is_open, |team| values.contains(team))
-                    };
-                    let people =
-                        staff.people.iter().filter(|person| is_chosen(&person.team) != is_open);
-                    let list = sql.list(&Vec::from_iter(people.map(|person| &person.id)));
-                    format!("agent {} {list}", if is_open { "NOT IN" } else { "IN" })
-                }
-                "label" if !has_labels => {
-                    format!(
-                        "EXISTS (SELECT 1 FROM (SELECT 1) LEFT JOIN {LABELS} WHERE {} IN {})",
-                        sql.expression(name),
-                        sql.list(values)
-                    )
-                }
-                _ => format!("{} IN {}", sql.expression(name), sql.list(values)),
+            let condition = format!("+{} IN {}", sql.expression(name, asker), sql.list(values));
+            conditions.push(match name == "label" && !has_labels {
+                true => format!(
+                    "EXISTS (SELECT 1 FROM (SELECT 1) LEFT JOIN {LABELS} WHERE {condition})"
+                ),
+                false => condition,
             });
         }
-        Self {
-            condition: conditions.join(" AND "),
-            join: if has_labels { LABELS } else { "" },
-            ..sql
-        }
+        Self { condition: conditions.join(" AND "), ..sql }
     }
 
-    fn bind(&mut self, value: String) -> String {
+    fn scope(&mut self, asker: &Asker) -> String {
+        if asker.scope.0.is_none() {
+            return asker.scope.sql();
+        }
+        let supervised = format!(
+            "({} OR agent || ' ' || joined_ms IN (SELECT person || ' ' || since_ms FROM team_member WHERE team IN {}))",
+            asker.scope.sql(),
+            self.list(&asker.teams)
+        );
+        let all = format!(
+            "({supervised} OR kind = 'conversation' AND +queue IN {})",
+            self.list(&asker.inbox)
+        );
+        self.supervised = Some(supervised);
+        all
+    }
+
+    pub(crate) fn bind(&mut self, value: String) -> String {
         self.values.push(value.into());
-        format!("?{}", self.values.len())
+        format!("?{}", self.values.len() + 2)
     }
 
     fn list(&mut self, values: &impl Serialize) -> String {
         format!("(SELECT value FROM json_each({}))", self.bind(json(values)))
     }
 
-    fn expression(&mut self, dimension: &str) -> String {
+    fn expression(&mut self, dimension: &str, asker: &Asker) -> String {
         if let Some(name) = field(dimension) {
-            let key = self.bind(format!("\"{name}\""));
+            let value = format!(
+                "CAST(coalesce(fields ->> {}, '') AS TEXT)",
+                self.bind(format!("$.\"{name}\""))
+            );
+            let choices = self.list(&asker.choices);
             return format!(
-                "CAST(coalesce(CASE its.kind
-                   WHEN 'order' THEN (SELECT body ->> ('$.fields.' || {key}) FROM work_order
-                                      WHERE number = CAST(its.id AS INTEGER) AND NOT body ->> 'concealed')
-                   WHEN 'conversation' THEN (SELECT body ->> ('$.data.' || {key}) FROM conversation WHERE number = CAST(its.id AS INTEGER))
-                   WHEN 'campaign' THEN (SELECT answers ->> ('$.' || {key}) FROM campaign_attempt WHERE call = its.id)
-                   ELSE (SELECT variables ->> ('$.' || {key}) FROM cdr WHERE call = its.id) END, '') AS TEXT)"
+                "iif(is_confidential AND {value} <> '' AND {value} NOT IN {choices}, '{CONFIDENTIAL}', {value})"
             );
         }
         match COLUMNS.iter().find(|column| **column == dimension) {
             Some(column) => format!("its.{column}"),
-            None if dimension == "team" => "its.agent".to_owned(),
+            None if dimension == "team" => {
+                "coalesce((SELECT team FROM team_member WHERE person = agent AND since_ms = joined_ms), '')".to_owned()
+            }
             None => "coalesce(substr(mark, 7), '')".to_owned(),
         }
     }
 
-    pub(crate) fn from(&self, table: &str) -> String {
-        if self.join.is_empty() {
-            format!("{table} AS its")
-        } else {
-            format!("{table} AS its LEFT JOIN {}", self.join)
+    /// A column of measures, as the asker may see it.
+    pub(crate) fn column(&self, name: &str) -> String {
+        match self.supervised.as_ref().filter(|_| ["reviewed", "score", "flagged"].contains(&name))
+        {
+            Some(supervised) => format!("iif({name} AND {supervised}, {name}, 0)"),
+            None => name.to_owned(),
         }
     }
 
-    pub(crate) fn during(&self, (from, to): (i64, i64)) -> impl rusqlite::Params {
-        rusqlite::params_from_iter(
-            [from.into(), to.into()].into_iter().chain(self.values[2..].iter().cloned()),
-        )
+    /// The single contacts, each once for each of its labels if those are a dimension.
+    pub(crate) fn contacts(&self) -> String {
+        if self.has_labels {
+            format!("contact AS its LEFT JOIN {LABELS}")
+        } else {
+            "contact AS its".to_owned()
+        }
+    }
+
+    /// The values of a query, with `?1` and `?2`.
+    pub(crate) fn with<T: Into<Value>>(
+        &self,
+        first: T,
+        second: T,
+    ) -> rusqlite::ParamsFromIter<Vec<Value>> {
+        rusqlite::params_from_iter([&[first.into(), second.into()], &self.values[..]].concat())
     }
 }

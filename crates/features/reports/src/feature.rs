@@ -2,11 +2,14 @@
 
 use rusqlite::Connection;
 use tandem_center::Center;
+use tandem_center::entry::Entry;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
-use tandem_node::features::Service;
+use tandem_http::staff::{Scope, Staff};
+use tandem_node::features::{Configured, Service};
 use tandem_node::workers::{Place, Worker};
 use tandem_protocol::words::Role;
+use tandem_settings::config::Config;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     self, EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals,
@@ -17,6 +20,7 @@ use tandem_store::{
     Audit, Data, DataSubject, Failure, Handler, PersonalData, Rules as _, Transaction,
 };
 
+use crate::command::{ReportCommand, TeamChanges};
 use crate::{DAY_MS, Reports, command, counting, http, mailing, saved, trends};
 
 impl Data for Reports {
@@ -93,7 +97,7 @@ impl Data for Reports {
         if !db.table_exists(None, "contact_sum")? {
             return Ok(Audit::default());
         }
-        let text = "SELECT span_ms FROM contact_sum GROUP BY span_ms HAVING (sum(contacts), sum(handled), sum(talk_ms), sum(score))
+        let text = "SELECT span_ms FROM contact_sum GROUP BY detail, span_ms HAVING (sum(contacts), sum(handled), sum(talk_ms), sum(score))
                     <> (SELECT count(*), total(handled), total(talk_ms), total(score) FROM contact)";
         let wrong = |row: &rusqlite::Row<'_>| {
             Ok(format!(
@@ -122,6 +126,19 @@ impl Data for Reports {
 }
 
 impl Service for Reports {
+    fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
+        let staff = Staff::of(of.directory, Some(of.config), &Scope::default());
+        let command = TeamChanges::of(db, staff, of.seen)?.map(ReportCommand::SetTeams);
+        Ok(command.map(|command| tandem_store::entry::<Self>(None, &command)))
+    }
+
+    /// Empty without teams, as it is in releases that have none.
+    fn fingerprint(&self, config: &Config) -> Vec<u8> {
+        let members =
+            config.agent.iter().filter_map(|of| Some(format!("{} {}\n", of.id, of.team.as_ref()?)));
+        String::from_iter(std::collections::BTreeSet::from_iter(members)).into_bytes()
+    }
+
     fn workers(&self) -> Vec<Worker> {
         vec![
             Worker::new("contact-counting", Place::Serving, |node| Box::pin(counting::run(node))),

@@ -24,11 +24,12 @@ use tandem_store::all;
 use tandem_workforce::attendance::Present;
 
 use crate::appraisal::{self, Appraisal, AppraisalFormula};
+use crate::asker::Asker;
 use crate::command::ReportCommand;
 use crate::definition::ReportDefinition;
 use crate::mail_text::Names;
 use crate::mailing::{self, REPORT_TIMEOUT};
-use crate::run::{Asker, ReportContact, ReportResult, check_period};
+use crate::run::{ReportContact, ReportResult, check_period};
 use crate::saved::{self, Mailing, SavedReport, StoredReport};
 use crate::trends::{self, Trends};
 use crate::{DAY_MS, Reports, ensure, errors};
@@ -189,7 +190,11 @@ struct TrendsQuery {
 
 async fn asker(api: &Api, who: &Claims, zone: Option<&str>) -> Result<Asker, ErrorBody> {
     let (scope, staff) = (Scope::of(api, who).await?, Staff::within(api, &Scope::default()).await?);
-    Ok(Asker { scope, staff, zone: read_zone(zone)?, now: api.backend.now().0.cast_signed() })
+    let asker = Asker::new(scope, staff, read_zone(zone)?, api.backend.now().0.cast_signed());
+    Ok(match api.backend.running().filter(|_| who.role >= Role::Supervisor) {
+        Some(node) => asker.supervising(&who.agent, &node.in_force().config),
+        None => asker,
+    })
 }
 
 async fn command(
@@ -348,8 +353,8 @@ async fn mail(
         .filter(|of| of.owner == who.agent || who.role == Role::Administrator)
         .ok_or_else(|| errors::report_not_found(report))?;
     let node = api.backend.running().ok_or(Unavailable::Store)?;
-    let text = Ok(mailing::text(&node, found, api.backend.now().0.cast_signed()).await?);
-    command(&api, &who, edit.0, ReportCommand::Mail(Mailing { report, turn: None, text })).await
+    let mail = Ok(mailing::write(&node, found, api.backend.now().0.cast_signed()).await?);
+    command(&api, &who, edit.0, ReportCommand::Mail(Mailing { report, turn: None, mail })).await
 }
 
 async fn appraise(

@@ -2,9 +2,11 @@
 //!
 //! Triggers keep one row of `contact` for each call, conversation and work order, and sums of those (see `schema.sql`);
 //! `counting` adds the rows that are older than the triggers. A [`definition`] chooses [`measure`]s and dimensions, and [`run`]
-//! computes it. `saved` keeps reports, and `mailing` sends them. [`appraisal`] and [`trends`] only read.
+//! computes it from `sums`, for an [`asker`]. `teams` keeps who was in which team. `saved` keeps reports, and `mailing` sends them.
+//! [`appraisal`] and [`trends`] only read.
 
 pub mod appraisal;
+pub mod asker;
 pub mod command;
 mod counting;
 pub mod definition;
@@ -17,6 +19,8 @@ pub mod measure;
 mod period;
 pub mod run;
 mod saved;
+mod sums;
+mod teams;
 #[cfg(test)]
 mod tests;
 pub mod trends;

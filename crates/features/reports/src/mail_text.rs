@@ -1,6 +1,7 @@
-//! The names of a report's keys, and a report as the text of a mail, in English or Chinese.
+//! The names of a report's keys, and a report as the text and the spreadsheet of a mail, in English or Chinese.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use jiff::tz::TimeZone;
 use rusqlite::Connection;
@@ -8,7 +9,9 @@ use tandem_http::staff::Staff;
 use tandem_node::in_force::InForce;
 use tandem_records::grain::Grain;
 use tandem_store::all;
+use tandem_store::sheets::workbook::with_numbers;
 
+use crate::definition::{CONFIDENTIAL, ReportDefinition};
 use crate::measure::Measure;
 use crate::period::local;
 use crate::run::{ReportResult, ReportRow};
@@ -58,15 +61,15 @@ impl Names {
         in_force: Option<&InForce>,
         is_chinese: bool,
     ) -> rusqlite::Result<Self> {
+        let [people, teams] = crate::teams::names(db, staff)?;
         let mut by_dimension =
-            BTreeMap::from([("team", staff.teams.clone()), ("queue", staff.queues.clone())]);
+            BTreeMap::from([("agent", people), ("team", teams), ("queue", staff.queues.clone())]);
         let mut add = |dimension, key: String, name: String| {
             by_dimension.entry(dimension).or_default().insert(key, name);
         };
         FIXED.into_iter().for_each(|(dimension, key, en, zh)| {
             add(dimension, key.to_owned(), if is_chinese { zh } else { en }.to_owned());
         });
-        staff.people.iter().for_each(|person| add("agent", person.id.clone(), person.name.clone()));
         let campaigns = all(
             db,
             "SELECT 'campaign:' || number, settings ->> 'name' FROM campaign",
@@ -102,10 +105,28 @@ impl Names {
         if self.is_chinese { zh } else { en }
     }
 
+    fn heading<'a>(&'a self, dimension: &'a str) -> &'a str {
+        self.pick(match dimension {
+            "kind" => ("Kind", "类别"),
+            "channel" => ("Channel", "渠道"),
+            "queue" => ("Queue", "队列"),
+            "agent" => ("Agent", "坐席"),
+            "team" => ("Team", "班组"),
+            "outcome" => ("Outcome", "结果"),
+            "result" => ("Result", "小结"),
+            "label" => ("Label", "标签"),
+            "unit" => ("Unit", "承办单位"),
+            "area" => ("Area", "区域"),
+            field => return self.of("field", field.trim_start_matches("field:")),
+        })
+    }
+
     fn of<'a>(&'a self, dimension: &str, key: &'a str) -> &'a str {
         let known = self.by_dimension.get(dimension).and_then(|names| names.get(key));
         if key.is_empty() {
             self.pick(("(none)", "（无）"))
+        } else if key == CONFIDENTIAL {
+            self.pick(("(confidential)", "（保密）"))
         } else {
             known.map_or(key, String::as_str)
         }
@@ -131,24 +152,89 @@ fn title(measure: Measure) -> (&'static str, &'static str) {
     }
 }
 
-fn written(measure: Measure, value: Option<f64>) -> String {
-    let Some(value) = value else { return "–".to_owned() };
-    let seconds = value.round() as i64;
+/// What a measure's values are.
+enum Unit {
+    Count,
+    Share,
+    Seconds,
+    Score,
+}
+
+fn unit(measure: Measure) -> Unit {
     match measure {
         Measure::Contacts
         | Measure::Handled
         | Measure::Lost
         | Measure::Rated
         | Measure::Reviewed
-        | Measure::Flagged => format!("{value}"),
-        Measure::HandledShare | Measure::LostShare | Measure::InTime => {
-            format!("{:.1} %", 100.0 * value)
-        }
-        Measure::Wait | Measure::TalkTotal | Measure::Talk => {
+        | Measure::Flagged => Unit::Count,
+        Measure::HandledShare | Measure::LostShare | Measure::InTime => Unit::Share,
+        Measure::Wait | Measure::TalkTotal | Measure::Talk => Unit::Seconds,
+        Measure::Satisfaction | Measure::Quality => Unit::Score,
+    }
+}
+
+fn written(measure: Measure, value: Option<f64>) -> String {
+    let Some(value) = value else { return "–".to_owned() };
+    let seconds = value.round() as i64;
+    match unit(measure) {
+        Unit::Count => format!("{value}"),
+        Unit::Share => format!("{:.1} %", 100.0 * value),
+        Unit::Seconds => {
             format!("{}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60)
         }
-        Measure::Satisfaction | Measure::Quality => format!("{value:.1}"),
+        Unit::Score => format!("{value:.1}"),
     }
+}
+
+/// The name and the content of a workbook with all rows and the total. `folder` takes temporary files.
+pub(crate) fn workbook(
+    report: &ReportDefinition,
+    result: &ReportResult,
+    names: &Names,
+    zone: &TimeZone,
+    folder: &Path,
+) -> anyhow::Result<(String, Vec<u8>)> {
+    let time = |ms, form: &str| {
+        local(ms, zone).map(|at| at.strftime(form).to_string()).unwrap_or_default()
+    };
+    let dimensions = report.dimensions.iter().map(|dimension| names.heading(dimension));
+    let mut head = Vec::from_iter(
+        [names.pick(("From", "开始时间"))].into_iter().chain(dimensions).map(str::to_owned),
+    );
+    let (first, mut factors) = (head.len(), Vec::new());
+    for period in
+        [""].into_iter().chain(result.compared.map(|_| names.pick((", earlier", "，对比期"))))
+    {
+        for measure in &report.measures {
+            let (factor, unit) = match unit(*measure) {
+                Unit::Count | Unit::Score => (1.0, ""),
+                Unit::Share => (100.0, " (%)"),
+                Unit::Seconds => (1.0, names.pick((" (s)", " (秒)"))),
+            };
+            head.push(format!("{}{unit}{period}", names.pick(title(*measure))));
+            factors.push(factor);
+        }
+    }
+    let line = |label: String, row: &ReportRow| {
+        let keys = report.dimensions.iter().zip(&row.keys);
+        let mut cells = vec![label];
+        cells.extend(keys.map(|(dimension, key)| names.of(dimension, key).to_owned()));
+        cells.resize(first, String::new());
+        let values = row.values.iter().chain(row.before.iter().flatten()).zip(&factors);
+        cells.extend(values.map(|(value, factor)| {
+            value.map(|value| format!("{:.2}", value * factor)).unwrap_or_default()
+        }));
+        cells
+    };
+    let numbers = Vec::from_iter(first as u16..head.len() as u16);
+    let rows = result.rows.iter().map(|row| line(time(row.from, "%Y-%m-%d %H:%M:%S"), row));
+    let rows = [head]
+        .into_iter()
+        .chain(rows)
+        .chain([line(names.pick(("Total", "合计")).to_owned(), &result.total)]);
+    let content = with_numbers(names.pick(("Report", "报表")), rows, (&[0], &numbers), folder)?;
+    Ok((time(result.total.from, "report-%Y-%m-%d.xlsx"), content))
 }
 
 pub(crate) fn of(
@@ -210,10 +296,8 @@ pub(crate) fn of(
             block(&Vec::from_iter(when.as_deref().into_iter().chain(keys)).join(" / "), row);
         length += block.chars().count();
         if length > CHARACTERS_MAX {
-            let rest = names.pick((
-                "more rows do not fit into a mail. Open the report in Tandem.",
-                "行未列出，请在 Tandem 中查看完整报表。",
-            ));
+            let rest = names
+                .pick(("more rows are in the attached spreadsheet.", "行未列出，完整报表见附件。"));
             return format!("{text}\n{} {rest}\n", result.rows.len() - at);
         }
         text += &block;

@@ -4,18 +4,19 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use rusqlite::Connection;
-use tandem_http::records::read_zone;
+use tandem_conversations::conversation::MessageFile;
+use tandem_http::records::{beside, not_written, read_zone};
 use tandem_http::staff::{Scope, Staff, supervisors};
 use tandem_node::node::Node;
 use tandem_node::workers::when_due;
-use tandem_protocol::error::ErrorBody;
+use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_settings::clock::unix_ms;
 use tandem_store::Rules as _;
 
+use crate::asker::Asker;
 use crate::command::ReportCommand;
 use crate::mail_text::{self, Names};
-use crate::run::Asker;
-use crate::saved::{self, Mailing, ReportSchedule, StoredReport};
+use crate::saved::{self, Mailing, ReportMail, ReportSchedule, StoredReport};
 use crate::{Reports, errors};
 
 pub(crate) const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
@@ -36,7 +37,7 @@ pub(crate) async fn run(node: Weak<Node>) {
             due,
             report.saved.schedule.as_ref().and_then(|schedule| schedule.next(now).ok()),
         ));
-        let mailing = Mailing { report: report.id, turn, text: text(&node, report, due).await };
+        let mailing = Mailing { report: report.id, turn, mail: write(&node, report, due).await };
         node.execute::<Reports>(&ReportCommand::Mail(mailing)).await.map(|_| true)
     })
     .await;
@@ -51,24 +52,33 @@ impl ReportSchedule {
 }
 
 /// The mail of a report for the period that it has at this time.
-pub(crate) async fn text(
+pub(crate) async fn write(
     node: &Node,
     StoredReport { owner, saved, .. }: StoredReport,
     at: i64,
-) -> Result<String, ErrorBody> {
+) -> Result<ReportMail, ErrorBody> {
     let schedule = saved.schedule.clone().ok_or_else(errors::report_not_scheduled)?;
     let scope = supervisors(node, Reports::NAME)
         .remove(&owner)
-        .ok_or_else(|| errors::report_owner_gone(owner))?;
+        .ok_or_else(|| errors::report_owner_gone(&owner))?;
     let (in_force, zone) = (node.in_force(), read_zone(Some(&schedule.zone))?);
     let period = saved.period.at(at, &zone).ok_or_else(errors::report_period_invalid)?;
     let staff = Staff::of(&in_force.directory, Some(&in_force.config), &Scope::default());
-    let asker = Asker { scope, staff, zone, now: unix_ms().cast_signed() };
+    let asker = Asker::new(scope, staff, zone, unix_ms().cast_signed());
+    let (asker, folder) = (asker.supervising(&owner, &in_force.config), beside(&node.records));
     let written = node.records.ask_within(REPORT_TIMEOUT, move |db| {
         let names = Names::read(db, &asker.staff, Some(&in_force), schedule.is_chinese)?;
-        Ok(asker
-            .run(db, &saved.report, period)?
-            .map(|result| mail_text::of(&saved, &result, &names, &asker.zone)))
+        Ok(asker.run(db, &saved.report, period)?.map(|result| {
+            let workbook =
+                mail_text::workbook(&saved.report, &result, &names, &asker.zone, &folder);
+            (mail_text::of(&saved, &result, &names, &asker.zone), workbook)
+        }))
     });
-    written.await?
+    let (text, workbook) = written.await??;
+    let (name, content) = workbook.map_err(|error| not_written(&error))?;
+    let stored = tandem_node::attachments::store(node, content).await.map_err(|error| {
+        tracing::warn!(%error, "a report's spreadsheet cannot be stored");
+        Unavailable::Store
+    })?;
+    Ok(ReportMail { text, file: MessageFile { name, hash: stored.hash, ..MessageFile::default() } })
 }

@@ -66,6 +66,7 @@ impl Measure {
 #[derive(Debug)]
 pub(crate) struct Columns<'a> {
     measures: &'a [Measure],
+    /// The first is always `contacts`.
     pub(crate) names: Vec<&'static str>,
 }
 
@@ -74,7 +75,8 @@ impl<'a> Columns<'a> {
         let formulas = measures.iter().map(|measure| measure.formula());
         let mut names: Vec<_> =
             formulas.flat_map(|(column, divisor, _)| divisor.into_iter().chain([column])).collect();
-        names.sort_unstable();
+        names.push("contacts");
+        names.sort_unstable_by_key(|name| (*name != "contacts", *name));
         names.dedup();
         Self { measures, names }
     }

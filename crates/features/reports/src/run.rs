@@ -1,41 +1,21 @@
 //! Computes a report, and lists the contacts behind a figure.
-//!
-//! Whole hours or days come from the sums, and only the edges of a period from single contacts. Rows are grouped here, because
-//! SQLite would sort them first.
-
-use std::collections::{BTreeMap, HashMap};
 
 use jiff::Unit;
-use jiff::tz::TimeZone;
 use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::Serialize;
-use tandem_http::staff::{Scope, Staff};
 use tandem_protocol::error::ErrorBody;
 use tandem_records::grain::{Grain, PARTS_MAX};
 use tandem_store::all;
 
+use crate::asker::Asker;
 use crate::definition::{ReportDefinition, Sql};
 use crate::measure::{Columns, Measure};
+use crate::sums::{self, Groups, ROWS_MAX};
 use crate::{counting, errors};
-
-pub(crate) const ROWS_MAX: usize = 20_000;
 
 /// The year 3000, by which no time can overflow.
 const TIME_MAX: i64 = 32_503_680_000_000;
-
-/// Who asks, and where and when.
-#[derive(Clone, Debug)]
-pub struct Asker {
-    /// Whose work they may see.
-    pub scope: Scope,
-    /// Everybody, for their teams.
-    pub staff: Staff,
-    /// The zone of days and months.
-    pub zone: TimeZone,
-    /// The time, in Unix milliseconds.
-    pub now: i64,
-}
 
 /// The figures of a report.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, JsonSchema)]
@@ -64,9 +44,6 @@ pub struct ReportRow {
     /// The same in the period to compare with.
     pub before: Option<Vec<Option<f64>>>,
 }
-
-/// The sums of the columns, by the number of the period's part and the keys.
-type Groups = BTreeMap<(usize, Vec<String>), Vec<i64>>;
 
 pub(crate) fn check_period((from, to): (i64, i64)) -> Result<(), ErrorBody> {
     crate::ensure(0 <= from && from < to && to <= TIME_MAX, errors::report_period_invalid)
@@ -99,18 +76,18 @@ impl Asker {
         .into_iter()
         .flatten()
         {
-            let Some(groups) = self.groups(db, report, &parts)? else {
+            let Some(groups) = sums::groups(db, self, report, &parts)? else {
                 return Ok(Err(errors::report_too_many_rows(ROWS_MAX)));
             };
             let total = match report.dimensions.iter().any(|name| name == "label") {
                 true => total(
-                    &self
-                        .groups(
-                            db,
-                            &ReportDefinition { dimensions: Vec::new(), ..report.clone() },
-                            &parts,
-                        )?
-                        .unwrap_or_default(),
+                    &sums::groups(
+                        db,
+                        self,
+                        &ReportDefinition { dimensions: Vec::new(), ..report.clone() },
+                        &parts,
+                    )?
+                    .unwrap_or_default(),
                 ),
                 false => total(&groups),
             };
@@ -173,82 +150,6 @@ impl Asker {
         Some(limits.windows(2).map(|pair| (pair[0], pair[1])).collect())
     }
 
-    /// None if there are too many.
-    fn groups(
-        &self,
-        db: &Connection,
-        report: &ReportDefinition,
-        parts: &[(i64, i64)],
-    ) -> rusqlite::Result<Option<Groups>> {
-        let (sql, columns, span) = (
-            Sql::of(report, &self.staff, &self.scope),
-            Columns::of(&report.measures),
-            report.span_ms(&self.scope),
-        );
-        let selected = Vec::from_iter(
-            sql.keys.iter().map(String::as_str).chain(columns.names.iter().copied()),
-        )
-        .join(", ");
-        let single =
-            format!("SELECT {selected} FROM {} WHERE {}", sql.from("contact"), sql.condition);
-        let summed = format!(
-            "SELECT {selected} FROM contact_sum AS its WHERE span_ms = {} AND {}",
-            span.unwrap_or_default(),
-            sql.condition
-        );
-        let teams: HashMap<&str, &str> = self
-            .staff
-            .people
-            .iter()
-            .filter_map(|of| Some((of.id.as_str(), of.team.as_deref()?)))
-            .collect();
-        let (mut groups, mut key) = (Groups::new(), Vec::new());
-        for (number, (from, to)) in parts.iter().copied().enumerate() {
-            let whole = span
-                .map(|span| ((from + span - 1) / span * span, to / span * span))
-                .filter(|(first, end)| first < end);
-            let (first, end) = whole.unwrap_or((to, to));
-            let mut part: HashMap<Vec<u8>, Vec<i64>> = HashMap::new();
-            for (text, period) in
-                [(&single, (from, first)), (&summed, (first, end)), (&single, (end, to))]
-            {
-                if period.0 >= period.1 {
-                    continue;
-                }
-                let mut statement = db.prepare_cached(text)?;
-                let mut rows = statement.query(sql.during(period))?;
-                while let Some(row) = rows.next()? {
-                    key.clear();
-                    for (at, dimension) in report.dimensions.iter().enumerate() {
-                        let value = row.get_ref(at)?.as_str()?;
-                        let value = if dimension == "team" {
-                            teams.get(value).copied().unwrap_or_default()
-                        } else {
-                            value
-                        };
-                        // No text has this byte.
-                        key.extend(value.bytes().chain([0xff]));
-                    }
-                    let add = |sums: &mut Vec<i64>| {
-                        sums.iter_mut()
-                            .zip(sql.keys.len()..)
-                            .try_for_each(|(sum, at)| row.get(at).map(|value: i64| *sum += value))
-                    };
-                    let is_full = groups.len() + part.len() == ROWS_MAX;
-                    match part.get_mut(&key) {
-                        Some(sums) => add(sums)?,
-                        None if is_full => return Ok(None),
-                        None => {
-                            add(part.entry(key.clone()).or_insert(vec![0; columns.names.len()]))?;
-                        }
-                    }
-                }
-            }
-            groups.extend(part.into_iter().map(|(key, sums)| ((number, texts(&key)), sums)));
-        }
-        Ok(Some(groups))
-    }
-
     /// The contacts that count for a measure, the newest first, from before a cursor.
     pub(crate) fn contacts(
         &self,
@@ -258,20 +159,20 @@ impl Asker {
         limit: usize,
     ) -> rusqlite::Result<Vec<ReportContact>> {
         let report = ReportDefinition { dimensions: Vec::new(), ..report.clone() };
-        let (mut sql, measures) = (Sql::of(&report, &self.staff, &self.scope), [measure]);
+        let (mut sql, measures) = (Sql::of(&report, self), [measure]);
         let (columns, (column, divisor, _)) = (Columns::of(&measures), measure.formula());
         // A share of all contacts leads to those that it counts, and an average to all that it is of.
         let counted = divisor.filter(|divisor| *divisor != "contacts").unwrap_or(column);
         let (at, key) = before.unwrap_or((period.1, String::new()));
-        sql.values.push(key.into());
+        let (key, counted) = (sql.bind(key), sql.column(counted));
         let text = format!(
             "SELECT at_ms, source, id, channel, queue, agent, outcome, result, {} FROM contact AS its
-             WHERE {} AND {counted} > 0 AND (at_ms < {at} OR source || '.' || id < ?{}) ORDER BY at_ms DESC, source DESC, id DESC LIMIT {limit}",
+             WHERE at_ms >= ?1 AND at_ms < ?2 AND {} AND {counted} > 0 AND (at_ms < {at} OR source || '.' || id < {key})
+             ORDER BY at_ms DESC, source DESC, id DESC LIMIT {limit}",
             columns.names.join(", "),
             sql.condition,
-            sql.values.len()
         );
-        all(db, &text, sql.during((period.0, period.1.min(at.saturating_add(1)))), |row| {
+        all(db, &text, sql.with(period.0, period.1.min(at.saturating_add(1))), |row| {
             let sums = (8..8 + columns.names.len())
                 .map(|at| row.get(at))
                 .collect::<Result<Vec<i64>, _>>()?;
@@ -288,12 +189,6 @@ impl Asker {
             })
         })
     }
-}
-
-/// The values in a key, each of which ends with the byte 0xff.
-fn texts(key: &[u8]) -> Vec<String> {
-    let values = key.split_inclusive(|byte| *byte == 0xff);
-    values.map(|value| String::from_utf8_lossy(&value[..value.len() - 1]).into_owned()).collect()
 }
 
 fn total(groups: &Groups) -> Vec<i64> {

@@ -5,6 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::directory::Role;
 use tandem_conversations::command::NewNotice;
+use tandem_conversations::conversation::MessageFile;
 use tandem_conversations::notices::{self, NoticeOutcome};
 use tandem_protocol::error::ErrorBody;
 use tandem_store::events::Audience;
@@ -188,28 +189,41 @@ pub struct Mailing {
     pub report: i64,
     /// The time that it was due at, and the next one. None if somebody sends it by hand.
     pub turn: Option<(i64, Option<i64>)>,
+    pub mail: Result<ReportMail, ErrorBody>,
+}
+
+/// What each recipient gets.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct ReportMail {
     /// Its first line is the subject.
-    pub text: Result<String, ErrorBody>,
+    pub text: String,
+    /// The spreadsheet.
+    pub file: MessageFile,
 }
 
 /// A turn is mailed once, whichever nodes propose it. Agents cannot read the mails in the inbox.
 pub(crate) fn mail(
     tx: &Transaction<'_>,
-    Mailing { report, turn, text }: Mailing,
+    Mailing { report, turn, mail }: Mailing,
 ) -> Result<(), Failure> {
     let stored = own(tx, report)?;
     if turn.is_some_and(|(due, _)| Some(due) != stored.next) {
         return Ok(());
     }
     let schedule = stored.saved.schedule.ok_or_else(errors::report_not_scheduled)?;
-    let (mut letters, mut problem) = (Vec::new(), text.clone().err());
-    for (to, text) in schedule.to.iter().zip(text.iter().cycle()) {
+    let (mut letters, mut problem) = (Vec::new(), mail.clone().err());
+    for (to, ReportMail { text, file }) in schedule.to.iter().zip(mail.iter().cycle()) {
         let notice = NewNotice {
             channel: schedule.channel.clone(),
             text: text.clone(),
             ..NewNotice::default()
         };
-        let why = match notices::send(tx, (None, Some(to)), notice, true)? {
+        let why = match notices::send_with_files(
+            tx,
+            (None, Some(to)),
+            (notice, vec![file.clone()]),
+            true,
+        )? {
             NoticeOutcome::Queued(letter) => {
                 letters.push((to, letter));
                 continue;

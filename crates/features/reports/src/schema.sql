@@ -33,21 +33,50 @@ CREATE TABLE IF NOT EXISTS contact (        -- texts are empty where there is no
     reviewed     INTEGER NOT NULL,
     score        INTEGER NOT NULL,          -- 0 to 1,000
     flagged      INTEGER NOT NULL,
+    joined_ms    INTEGER NOT NULL,          -- `since_ms` of the agent's row in `team_member` when the contact began
+    is_confidential INTEGER NOT NULL,
+    fields       TEXT NOT NULL,             -- JSON: a copy of its fields, variables or answers, which spares reports a join
     PRIMARY KEY (at_ms, source, id)
 ) WITHOUT ROWID;
 
 CREATE TABLE IF NOT EXISTS contact_sum (
-    span_ms      INTEGER NOT NULL,          -- an hour, without agents; or a day in UTC, with them
-    at_ms        INTEGER NOT NULL,
+    detail       INTEGER NOT NULL,          -- with `span_ms`, a row of `contact_tier`
+    span_ms      INTEGER NOT NULL,
+    agent        TEXT NOT NULL,
+    at_ms        INTEGER NOT NULL,          -- a multiple of `span_ms`
+    joined_ms    INTEGER NOT NULL,
     channel      TEXT NOT NULL,
     queue        TEXT NOT NULL,
-    agent        TEXT NOT NULL,
+    unit         TEXT NOT NULL,
+    outcome      TEXT NOT NULL,
+    result       TEXT NOT NULL,
     kind         TEXT NOT NULL,
     contacts INTEGER NOT NULL, handled INTEGER NOT NULL, lost INTEGER NOT NULL, waits INTEGER NOT NULL,
     wait_ms INTEGER NOT NULL, talks INTEGER NOT NULL, talk_ms INTEGER NOT NULL, timed INTEGER NOT NULL,
     in_time INTEGER NOT NULL, rated INTEGER NOT NULL, rating INTEGER NOT NULL, reviewed INTEGER NOT NULL,
     score INTEGER NOT NULL, flagged INTEGER NOT NULL,
-    PRIMARY KEY (span_ms, at_ms, channel, queue, agent)
+    PRIMARY KEY (detail, span_ms, agent, at_ms, joined_ms, channel, queue, unit, outcome, result)
+) WITHOUT ROWID;
+
+-- The sums that each contact is in. `sums.rs` says which dimensions each detail has; the others are empty.
+CREATE VIEW IF NOT EXISTS contact_tier (detail, span_ms) AS VALUES
+    (0, 900000), (0, 7200000), (0, 86400000),     -- 15 minutes, 2 hours, a day
+    (1, 7200000), (1, 28800000), (1, 691200000),  -- 2 hours, 8 hours, 8 days
+    (2, 345600000);                               -- 4 days
+
+CREATE TABLE IF NOT EXISTS team_member (    -- who was in which team when; a row holds until the person's next one
+    person       TEXT NOT NULL,
+    since_ms     INTEGER NOT NULL,          -- 0 in a person's first row
+    team         TEXT NOT NULL,             -- empty: none
+    PRIMARY KEY (person, since_ms)
+) WITHOUT ROWID;
+
+CREATE TABLE IF NOT EXISTS staff_name (     -- the latest names of people and teams, also of those that were removed
+    dimension    TEXT NOT NULL,             -- agent, team
+    id           TEXT NOT NULL,
+    name         TEXT NOT NULL,
+    log_index    INTEGER NOT NULL,          -- where the name or the person's team last changed
+    PRIMARY KEY (dimension, id)
 ) WITHOUT ROWID;
 
 CREATE TABLE IF NOT EXISTS saved_report (
@@ -75,21 +104,22 @@ CREATE TABLE IF NOT EXISTS trend_alert (    -- the last 30 days
 CREATE VIEW IF NOT EXISTS contact_add AS SELECT 1 AS sign, * FROM contact WHERE 0;
 CREATE TRIGGER IF NOT EXISTS contact_add INSTEAD OF INSERT ON contact_add BEGIN
     INSERT INTO contact_sum
-    SELECT span, new.at_ms - new.at_ms % span, new.channel, new.queue, iif(span = 3600000, '', new.agent), new.kind,
+    SELECT detail, span_ms, iif(detail > 0, new.agent, ''), new.at_ms - new.at_ms % span_ms, iif(detail > 0, new.joined_ms, 0),
+        new.channel, new.queue, iif(detail = 1, '', new.unit), iif(detail = 2, new.outcome, ''), iif(detail = 2, new.result, ''), new.kind,
         new.sign * new.contacts, new.sign * new.handled, new.sign * new.lost, new.sign * new.waits, new.sign * new.wait_ms,
         new.sign * new.talks, new.sign * new.talk_ms, new.sign * new.timed, new.sign * new.in_time, new.sign * new.rated,
         new.sign * new.rating, new.sign * new.reviewed, new.sign * new.score, new.sign * new.flagged
-    FROM (SELECT 3600000 AS span UNION ALL SELECT 86400000) WHERE true
+    FROM contact_tier WHERE true
     ON CONFLICT DO UPDATE SET
         contacts = contacts + excluded.contacts, handled = handled + excluded.handled, lost = lost + excluded.lost,
         waits = waits + excluded.waits, wait_ms = wait_ms + excluded.wait_ms, talks = talks + excluded.talks,
         talk_ms = talk_ms + excluded.talk_ms, timed = timed + excluded.timed, in_time = in_time + excluded.in_time,
         rated = rated + excluded.rated, rating = rating + excluded.rating, reviewed = reviewed + excluded.reviewed,
         score = score + excluded.score, flagged = flagged + excluded.flagged;
-    DELETE FROM contact_sum WHERE new.sign < 0 AND span_ms = 3600000 AND at_ms = new.at_ms - new.at_ms % 3600000
-        AND channel = new.channel AND queue = new.queue AND agent = '' AND contacts = 0;
-    DELETE FROM contact_sum WHERE new.sign < 0 AND span_ms = 86400000 AND at_ms = new.at_ms - new.at_ms % 86400000
-        AND channel = new.channel AND queue = new.queue AND agent = new.agent AND contacts = 0;
+END;
+CREATE TRIGGER IF NOT EXISTS contact_sum_emptied AFTER UPDATE ON contact_sum WHEN new.contacts = 0 BEGIN
+    DELETE FROM contact_sum WHERE (detail, span_ms, agent, at_ms, joined_ms, channel, queue, unit, outcome, result) = (
+        new.detail, new.span_ms, new.agent, new.at_ms, new.joined_ms, new.channel, new.queue, new.unit, new.outcome, new.result);
 END;
 CREATE TRIGGER IF NOT EXISTS contact_inserted AFTER INSERT ON contact BEGIN
     INSERT INTO contact_add SELECT 1, * FROM contact WHERE at_ms = new.at_ms AND source = new.source AND id = new.id;
@@ -103,21 +133,21 @@ CREATE VIEW IF NOT EXISTS contact_put AS SELECT * FROM contact WHERE 0;
 CREATE TRIGGER IF NOT EXISTS contact_put INSTEAD OF INSERT ON contact_put BEGIN
     DELETE FROM contact WHERE at_ms = new.at_ms AND source = new.source AND id = new.id AND (
         kind, channel, queue, agent, outcome, result, unit, area, contacts, handled, lost, waits, wait_ms, talks, talk_ms,
-        timed, in_time, rated, rating, reviewed, score, flagged) <> (
+        timed, in_time, rated, rating, reviewed, score, flagged, is_confidential, fields) <> (
         new.kind, new.channel, new.queue, new.agent, new.outcome, new.result, new.unit, new.area, new.contacts, new.handled,
         new.lost, new.waits, new.wait_ms, new.talks, new.talk_ms, new.timed, new.in_time, new.rated, new.rating, new.reviewed,
-        new.score, new.flagged);
+        new.score, new.flagged, new.is_confidential, new.fields);
     INSERT INTO contact SELECT
         new.at_ms, new.source, new.id, new.kind, new.channel, new.queue, new.agent, new.outcome, new.result, new.unit,
         new.area, new.contacts, new.handled, new.lost, new.waits, new.wait_ms, new.talks, new.talk_ms, new.timed, new.in_time,
-        new.rated, new.rating, new.reviewed, new.score, new.flagged
+        new.rated, new.rating, new.reviewed, new.score, new.flagged, new.joined_ms, new.is_confidential, new.fields
     WHERE new.contacts AND NOT EXISTS (SELECT 1 FROM contact WHERE at_ms = new.at_ms AND source = new.source AND id = new.id);
 END;
 
--- The same, with what quality inspection says of it.
+-- The same, with its agent's team and what quality inspection says of it.
 CREATE VIEW IF NOT EXISTS contact_judge AS SELECT
     at_ms, source, id, kind, channel, queue, agent, outcome, result, unit, area, contacts, handled, lost, waits, wait_ms,
-    talks, talk_ms, timed, in_time, rated, rating
+    talks, talk_ms, timed, in_time, rated, rating, is_confidential, fields
 FROM contact WHERE 0;
 CREATE TRIGGER IF NOT EXISTS contact_judge INSTEAD OF INSERT ON contact_judge BEGIN
     INSERT INTO contact_put SELECT
@@ -125,7 +155,9 @@ CREATE TRIGGER IF NOT EXISTS contact_judge INSTEAD OF INSERT ON contact_judge BE
         new.area, new.contacts, new.handled, new.lost, new.waits, new.wait_ms, new.talks, new.talk_ms, new.timed, new.in_time,
         new.rated, new.rating,
         count(score) > 0, CAST(round(10 * coalesce(avg(score), 0)) AS INTEGER),
-        EXISTS (SELECT 1 FROM quality_finding WHERE kind = new.source AND contact = new.id AND +state IN ('open', 'confirmed'))
+        EXISTS (SELECT 1 FROM quality_finding WHERE kind = new.source AND contact = new.id AND +state IN ('open', 'confirmed')),
+        (SELECT coalesce(max(since_ms), 0) FROM team_member WHERE person = new.agent AND since_ms <= new.at_ms),
+        new.is_confidential, new.fields
     FROM quality_review WHERE kind = new.source AND contact = new.id AND NOT is_calibration;
 END;
 
@@ -138,8 +170,9 @@ WHEN new.source = 'call' AND EXISTS (SELECT 1 FROM contact_counting) BEGIN
         coalesce(queue, ''), coalesce(agent, ''), outcome, coalesce(result, ''), '', '',
         1, is_handled, is_lost, is_queued AND is_handled, (is_queued AND is_handled) * wait_ms, is_handled, is_handled * talk_ms,
         is_queued AND NOT (outcome = 'abandoned' AND wait_ms < 5000), is_queued AND is_handled AND wait_ms <= 20000,
-        rating NOT NULL, coalesce(rating, 0)
+        rating NOT NULL, coalesce(rating, 0), 0, fields
     FROM (SELECT cdr.call, arrived_ms, direction, queue, cdr.agent, cdr.outcome, wait_ms, cdr.talk_ms, campaign,
+            coalesce(answers, variables) AS fields,
             cdr.outcome = 'answered' AND cdr.agent NOT NULL AS is_handled,
             coalesce(abandoned, direction = 'inbound' AND cdr.outcome IN ('abandoned', 'queue-full', 'waited-too-long')) AS is_lost,
             direction = 'inbound' AND queue NOT NULL AND campaign IS NULL AS is_queued,
@@ -157,7 +190,7 @@ WHEN new.source = 'conversation' AND EXISTS (SELECT 1 FROM contact_counting) BEG
         answered_ms NOT NULL, state = 'closed' AND queue NOT NULL AND answered_ms IS NULL,
         answered_ms NOT NULL, coalesce(answered_ms - began_ms, 0), 0, 0,
         is_late IS 1 OR is_late IS 0 AND state = 'closed', is_late IS 0 AND state = 'closed',
-        body ->> 'rating' NOT NULL, coalesce(25 * ((body ->> 'rating') - 1), 0)
+        body ->> 'rating' NOT NULL, coalesce(25 * ((body ->> 'rating') - 1), 0), 0, coalesce(body -> 'data', '{}')
     FROM (SELECT *, body ->> '$.service.is_answer_late' OR body ->> '$.service.is_resolution_late' AS is_late
           FROM conversation WHERE number = CAST(new.id AS INTEGER)) AS its;
 END;
@@ -167,7 +200,9 @@ WHEN new.source = 'order' AND EXISTS (SELECT 1 FROM contact_counting) BEGIN
     SELECT opened_ms, 'order', CAST(number AS TEXT), 'order', 'order:' || type,
         '', coalesce(body ->> 'opened_by', handler, ''), coalesce(ending, 'open'), '', coalesce(unit, ''), coalesce(area, ''),
         1, answered_ms NOT NULL, 0, answered_ms NOT NULL, coalesce(answered_ms - opened_ms, 0), 0, 0,
-        answered_ms NOT NULL, coalesce(answered_ms <= due_ms, 0), rating NOT NULL, coalesce(25 * (rating - 1), 0)
+        answered_ms NOT NULL, coalesce(answered_ms <= due_ms, 0), rating NOT NULL, coalesce(25 * (rating - 1), 0),
+        body ->> 'concealed' IS 1 OR EXISTS (SELECT 1 FROM order_step WHERE work_order = CAST(new.id AS INTEGER) AND what = 'reveal'),
+        coalesce(body -> 'fields', '{}')
     FROM work_order WHERE number = CAST(new.id AS INTEGER);
 END;
 
@@ -180,7 +215,7 @@ END;
 CREATE TRIGGER IF NOT EXISTS contact_call_rated AFTER INSERT ON score BEGIN
     INSERT INTO contact_refresh VALUES ('call', new.call);
 END;
-CREATE TRIGGER IF NOT EXISTS contact_attempt_changed AFTER UPDATE OF result, abandoned ON campaign_attempt BEGIN
+CREATE TRIGGER IF NOT EXISTS contact_attempt_changed AFTER UPDATE OF result, abandoned, answers ON campaign_attempt BEGIN
     INSERT INTO contact_refresh VALUES ('call', new.call);
 END;
 CREATE TRIGGER IF NOT EXISTS contact_conversation_saved AFTER UPDATE OF body ON conversation BEGIN
@@ -202,6 +237,12 @@ CREATE TRIGGER IF NOT EXISTS contact_finding_withdrawn AFTER DELETE ON quality_f
     INSERT INTO contact_refresh VALUES (old.kind, old.contact);
 END;
 
+CREATE TRIGGER IF NOT EXISTS contact_call_erased AFTER UPDATE OF variables ON cdr BEGIN
+    UPDATE contact SET fields = new.variables WHERE at_ms = new.arrived_ms AND source = 'call' AND id = new.call AND kind = 'call';
+END;
+CREATE TRIGGER IF NOT EXISTS contact_attempt_deleted AFTER DELETE ON campaign_attempt BEGIN
+    UPDATE contact SET fields = '{}' WHERE at_ms = (SELECT arrived_ms FROM cdr WHERE call = old.call) AND source = 'call' AND id = old.call;
+END;
 CREATE TRIGGER IF NOT EXISTS contact_call_deleted AFTER DELETE ON cdr BEGIN
     DELETE FROM contact WHERE at_ms = old.arrived_ms AND source = 'call' AND id = old.call;
 END;

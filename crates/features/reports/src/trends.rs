@@ -116,9 +116,9 @@ impl Counts {
                     (SELECT json_group_array(substr(mark, 7)) FROM conversation_mark
                      WHERE source = 'conversation' AND conversation = CAST(id AS INTEGER) AND mark GLOB 'label *'),
                     coalesce(iif(source = 'order', (SELECT place FROM work_order
-                                                    WHERE number = CAST(id AS INTEGER) AND NOT body ->> 'concealed'), NULL), area),
+                                                    WHERE number = CAST(id AS INTEGER) AND NOT is_confidential), NULL), area),
                     substr(CASE source
-                      WHEN 'order' THEN (SELECT body ->> 'text' FROM work_order WHERE number = CAST(id AS INTEGER) AND NOT body ->> 'concealed')
+                      WHEN 'order' THEN (SELECT body ->> 'text' FROM work_order WHERE number = CAST(id AS INTEGER) AND NOT is_confidential)
                       WHEN 'conversation' THEN (SELECT group_concat(text, ' ') FROM (SELECT body ->> 'text' AS text FROM said
                                                 WHERE conversation = CAST(id AS INTEGER) AND who = 'customer' ORDER BY number LIMIT 3))
                       ELSE (SELECT group_concat(value ->> 'text', ' ') FROM transcript, json_each(lines)

@@ -232,7 +232,7 @@ fn windows(shifts: &[&Shift]) -> Vec<(i64, i64)> {
     windows
 }
 
-/// For each person, the shifts of a period that they began on time, and all that have begun.
+/// The shifts of a period that have begun, each with whether its person was on time.
 ///
 /// # Errors
 /// The rows cannot be read.
@@ -240,17 +240,16 @@ pub fn punctuality(
     db: &Connection,
     period: (i64, i64),
     present: &Present,
-) -> rusqlite::Result<BTreeMap<String, (i64, i64)>> {
-    let (grace_ms, mut counts) =
-        (i64::from(shift::grace_minutes(db)?) * MINUTE_MS, BTreeMap::<_, (i64, i64)>::new());
+) -> rusqlite::Result<Vec<(Shift, bool)>> {
+    let (grace_ms, mut begun) = (i64::from(shift::grace_minutes(db)?) * MINUTE_MS, Vec::new());
     for shift in shift::between(db, (period.0, period.1.min(present.now)))?
         .into_iter()
         .filter(|shift| shift.from >= period.0)
     {
         let (status, _) = present.arrival(db, &shift, grace_ms)?;
-        let (on_time, begun) = counts.entry(shift.person).or_default();
-        *on_time += i64::from(status == AttendanceStatus::OnTime);
-        *begun += i64::from(status != AttendanceStatus::Planned);
+        if status != AttendanceStatus::Planned {
+            begun.push((shift, status == AttendanceStatus::OnTime));
+        }
     }
-    Ok(counts)
+    Ok(begun)
 }

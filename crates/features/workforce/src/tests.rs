@@ -120,6 +120,29 @@ fn a_shift_replaces_those_it_overlaps_and_a_bad_one_changes_nothing() {
 }
 
 #[test]
+fn a_supervisor_cannot_remove_or_move_their_own_shift_once_it_has_begun() {
+    // Sue's commands are applied at the time 1.
+    let of = |person: &str, from| Shift {
+        person: person.to_owned(),
+        from,
+        to: from + DAY_MS,
+        note: String::new(),
+    };
+    let mut centre = Centre::planning(&[of("sue", 0), of("sue", DAY_MS), of("ana", 0)]);
+    let remove = |remove| WorkforceCommand::Plan(ShiftChanges { remove, add: Vec::new() });
+    let missed = remove(vec![of("sue", 0)]);
+    assert_eq!(centre.does(Role::Supervisor, &missed), Err(errors::shift_own_begun()));
+    assert_eq!(
+        centre.adds(Role::Supervisor, &[of("sue", MINUTE_MS)]),
+        Err(errors::shift_own_begun())
+    );
+    assert_eq!(centre.adds(Role::Supervisor, &[of("sue", 0)]).unwrap().replaced, 1);
+    let others = remove(vec![of("sue", DAY_MS), of("ana", 0)]);
+    assert_eq!(centre.does(Role::Supervisor, &others).unwrap().removed, 2);
+    assert_eq!(centre.does(Role::Administrator, &missed).unwrap().removed, 1);
+}
+
+#[test]
 fn attendance_with_a_night_shift_lateness_breaks_and_unplanned_work() {
     let mut centre = Centre::planning(&[
         shift("ana", "04 22:00", "05 06:00"),
@@ -155,11 +178,14 @@ fn attendance_with_a_night_shift_lateness_breaks_and_unplanned_work() {
     ];
     assert_eq!(Vec::from_iter(rows), expected);
     let on_time = |centre: &Centre| {
-        Vec::from_iter(attendance::punctuality(&centre.db, period, &present).unwrap().into_values())
+        let begun = attendance::punctuality(&centre.db, period, &present).unwrap();
+        Vec::from_iter(
+            begun.iter().map(|(shift, is_on_time)| format!("{} {is_on_time}", shift.person)),
+        )
     };
-    assert_eq!(on_time(&centre), [(1, 1), (0, 2), (1, 1)]);
+    assert_eq!(on_time(&centre), ["ana true", "ben false", "ben false", "cy true"]);
     centre.does(Role::Supervisor, &WorkforceCommand::SetGrace(12)).unwrap();
-    assert_eq!(on_time(&centre), [(1, 1), (1, 2), (1, 1)]);
+    assert_eq!(on_time(&centre), ["ana true", "ben true", "ben false", "cy true"]);
 }
 
 #[test]

@@ -6,7 +6,7 @@ use tandem_conversations::Conversations;
 use tandem_http::staff::Scope;
 use tandem_work_orders::Orders;
 
-use super::{Centre, MONDAY, asker, call, definition, disposed, ended, ms, rated};
+use super::{Centre, MONDAY, asker, call, definition, disposed, ended, lead, ms, rated};
 use crate::definition::ReportComparison::{Before, Year};
 use crate::measure::Measure;
 use crate::period::{ReportFrequency, ReportPeriod};
@@ -147,7 +147,10 @@ fn labels_fields_teams_and_results_group_and_filter() {
     );
     assert_eq!(by(&["agent"], json!({ "label": ["refund", "urgent"] })), ["ana=1", "=1"]);
     assert_eq!(by(&[], json!({ "label": [""] })), ["=10", "=10"]);
-    assert_eq!(by(&["field:brand"], json!({})), ["=8", "Acme=2", "Bolt=1", "=11"]);
+    assert_eq!(
+        by(&["field:brand"], json!({})),
+        ["=7", "Acme=2", "Bolt=1", "[confidential]=1", "=11"]
+    );
     assert_eq!(
         by(&["channel"], json!({ "field:brand": ["Acme"] })),
         ["call:inbound=1", "order:repair=1", "=2"]
@@ -159,10 +162,61 @@ fn labels_fields_teams_and_results_group_and_filter() {
 }
 
 #[test]
+fn a_confidential_order_shows_its_choices_but_no_free_text() {
+    let mut centre = Centre::new();
+    let fields = json!({ "brand": "Mr Wu's taxi", "topic": "Fares" });
+    centre.opens("ana", json!({ "type": "complaint", "text": "Rude", "fields": fields }));
+    let keys = |filters: Value| {
+        let report = json!({ "measures": ["contacts"], "dimensions": ["field:topic", "field:brand"], "filters": filters });
+        let result =
+            lead(asker("UTC")).run(&centre.db, &definition(report), (MONDAY, MONDAY + DAY_MS));
+        Vec::from_iter(result.unwrap().unwrap().rows.into_iter().flat_map(|row| row.keys))
+    };
+    assert_eq!(keys(json!({})), ["Fares", "[confidential]"]);
+    assert_eq!(keys(json!({ "field:brand": ["Mr Wu's taxi"] })), [""; 0]);
+}
+
+#[test]
+fn erased_variables_and_answers_leave_no_copy() {
+    for of_attempts in
+        ["UPDATE campaign_attempt SET answers = '{}'", "DELETE FROM campaign_attempt"]
+    {
+        let centre = monday();
+        centre.db.execute("UPDATE cdr SET variables = '{}'", []).unwrap();
+        centre.db.execute(of_attempts, []).unwrap();
+        assert_eq!(
+            centre.lines("SELECT DISTINCT fields FROM contact WHERE source = 'call'"),
+            ["{}"]
+        );
+    }
+}
+
+#[test]
+fn a_lead_counts_the_conversations_of_the_teams_queues_without_other_teams_reviews() {
+    let (mut centre, mut everybody) = (Centre::new(), asker("UTC"));
+    everybody.staff.people[0].queues = vec!["support".to_owned()];
+    centre.chats("waiting", "Hello");
+    for (agent, score) in [("ana", 80.0), ("cy", 20.0)] {
+        let number = centre.chats(agent, "Hello");
+        centre.acts(agent, number, json!({ "verb": "take" }));
+        centre.reviews(("conversation", &number.to_string()), agent, score, false);
+    }
+    centre.write([ended(call(1, MONDAY, "support", "cy"))]);
+    let (sue, day) = (lead(everybody), (MONDAY, MONDAY + DAY_MS));
+    let report = definition(json!({ "measures": ["contacts", "quality"] }));
+    assert_eq!(
+        sue.run(&centre.db, &report, day).unwrap().unwrap().total.values,
+        [Some(3.0), Some(80.0)]
+    );
+    let reviewed = sue.contacts(&centre.db, (&report, Measure::Quality), (day, None), 9).unwrap();
+    assert_eq!(Vec::from_iter(reviewed.iter().map(|of| of.value)), [Some(80.0)]);
+}
+
+#[test]
 fn a_figure_leads_to_its_contacts_page_by_page() {
     let centre = monday();
     let pages = |scope: Scope, measure: Measure| {
-        let asker = crate::run::Asker { scope, ..asker("UTC") };
+        let asker = crate::asker::Asker { scope, ..asker("UTC") };
         let (report, mut found, mut before) = (definition(json!({})), Vec::new(), None);
         loop {
             let period = ((MONDAY, MONDAY + DAY_MS), before);
@@ -198,7 +252,7 @@ fn a_day_that_goes_on_is_compared_with_as_much_of_the_day_before() {
     let report = definition(
         json!({ "measures": ["contacts"], "dimensions": ["queue"], "compare": "before" }),
     );
-    let at_noon = crate::run::Asker { now: MONDAY + 12 * HOUR_MS, ..asker("UTC") };
+    let at_noon = crate::asker::Asker { now: MONDAY + 12 * HOUR_MS, ..asker("UTC") };
     let result = at_noon.run(&centre.db, &report, (MONDAY, MONDAY + DAY_MS)).unwrap().unwrap();
     assert_eq!(result.compared, Some((MONDAY - DAY_MS, MONDAY - 12 * HOUR_MS)));
     let rows = result
@@ -218,7 +272,7 @@ fn parts_of_weeks_are_compared_with_as_many_days() {
     centre.write(days.zip(1..).map(|(at, number)| ended(call(number, at, "support", "ana"))));
     let report =
         definition(json!({ "measures": ["contacts"], "grain": "week", "compare": "before" }));
-    let later = crate::run::Asker { now: MONDAY + 9 * DAY_MS, ..asker("UTC") };
+    let later = crate::asker::Asker { now: MONDAY + 9 * DAY_MS, ..asker("UTC") };
     let period = (MONDAY - 3 * DAY_MS, MONDAY + DAY_MS);
     let result = later.run(&centre.db, &report, period).unwrap().unwrap();
     let rows = result.rows.iter().map(|row| json!([row.values, row.before]));

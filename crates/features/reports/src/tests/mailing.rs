@@ -1,7 +1,10 @@
 //! Saved reports, their turns and their mails.
 
+use calamine::{Reader as _, Xlsx};
 use serde_json::{Value, json};
+use tandem_center::Millis;
 use tandem_conversations::delivery::outgoing;
+use tandem_store::files::{Files, StoredFile};
 
 use super::{Centre, MONDAY, asker, call, ended};
 use crate::mail_text::{self, Names};
@@ -22,9 +25,14 @@ impl Centre {
             .unwrap()
     }
 
-    fn mails(&mut self, report: i64, due: i64, text: Value) {
+    fn mails(&mut self, report: i64, due: i64, mut mail: Value) {
         self.now = due;
-        let mailing = json!({ "report": report, "turn": [due, due + DAY_MS], "text": text });
+        let file = StoredFile::of(b"figures");
+        self.write([tandem_store::record::<Files>(Millis(due as u64), None, &file.in_store())]);
+        if let Some(text) = mail.get_mut("Ok") {
+            *text = json!({ "text": text, "file": { "name": "report.xlsx", "hash": file.hash } });
+        }
+        let mailing = json!({ "report": report, "turn": [due, due + DAY_MS], "mail": mail });
         self.does::<Reports>("", json!({ "mail": mailing })).unwrap();
     }
 
@@ -44,7 +52,11 @@ fn each_turn_is_mailed_once_under_its_own_subject() {
         centre.lines("SELECT number FROM said WHERE letter NOT NULL").into_iter().map(|number| {
             let mail =
                 outgoing(&centre.db, number.parse().unwrap(), String::new(), |_| None, |_| None);
-            let (_, mail, _) = mail.unwrap().unwrap();
+            let (_, mail, files) = mail.unwrap().unwrap();
+            assert_eq!(
+                Vec::from_iter(files.iter().map(|file| (&*file.name, file.bytes))),
+                [("report.xlsx", 7)]
+            );
             format!("{} {}", mail.to, mail.subject)
         });
     let expected = [
@@ -54,6 +66,11 @@ fn each_turn_is_mailed_once_under_its_own_subject() {
         "b@example.org Monday",
     ];
     assert_eq!(Vec::from_iter(sent), expected);
+    assert_eq!(
+        centre.lines("SELECT DISTINCT body -> 'files' FROM said"),
+        ["[]"],
+        "agents cannot open the spreadsheet"
+    );
     let stored = centre.stored(id);
     assert_eq!(
         (stored.next, stored.mailed, stored.problem),
@@ -105,7 +122,7 @@ fn only_its_owner_changes_a_report_and_others_see_it_if_it_is_shared() {
 }
 
 #[test]
-fn the_text_of_a_mail_in_both_languages() {
+fn the_text_of_a_mail_in_both_languages_and_its_spreadsheet() {
     let mut centre = Centre::new();
     let calls = [(1, MONDAY - HOUR_MS, "ana"), (2, MONDAY, "ana"), (3, MONDAY, "")];
     centre.write(calls.map(|(number, at, agent)| ended(call(number, at, "support", agent))));
@@ -126,4 +143,21 @@ fn the_text_of_a_mail_in_both_languages() {
         通话 / （无）\n  服务量: 1 (0)\n  流失率: 100.0 % (–)\n  平均通话时长: – (–)\n\n\
         通话 / ANA\n  服务量: 1 (1)\n  流失率: 0.0 % (0.0 %)\n  平均通话时长: 0:01:00 (0:01:00)\n";
     assert_eq!(chinese, expected);
+
+    let (names, folder) =
+        (Names::read(&centre.db, &asker.staff, None, false).unwrap(), std::env::temp_dir());
+    let (name, content) =
+        mail_text::workbook(&saved.report, &result, &names, &asker.zone, &folder).unwrap();
+    assert_eq!(name, "report-2026-03-02.xlsx");
+    let sheet =
+        Xlsx::new(std::io::Cursor::new(content)).unwrap().worksheet_range("Report").unwrap();
+    let rows =
+        sheet.rows().map(|row| Vec::from_iter(row.iter().map(ToString::to_string)).join("|"));
+    let expected = [
+        "From|Kind|Agent|Contacts|Lost share (%)|Average talk time (s)|Contacts, earlier|Lost share (%), earlier|Average talk time (s), earlier",
+        "46083|Calls|(none)|1|100||0||",
+        "46083|Calls|ANA|1|0|60|1|0|60",
+        "Total|||2|50|60|1|0|60",
+    ];
+    assert_eq!(Vec::from_iter(rows), expected);
 }

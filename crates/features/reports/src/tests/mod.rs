@@ -16,22 +16,26 @@ use tandem_center::{
 use tandem_cluster::records::Records;
 use tandem_conversations::Conversations;
 use tandem_http::records::read_zone;
-use tandem_http::staff::{Scope, Staff, StaffMember};
+use tandem_http::staff::{Scope, Staff, StaffMember, Supervised};
 use tandem_protocol::error::ErrorBody;
 use tandem_records::{Row, Sink};
 use tandem_settings::config::Config;
 use tandem_store::{Catalog, Rules, all, outcome, record};
 use tandem_work_orders::Orders;
 
+use crate::asker::Asker;
 use crate::definition::ReportDefinition;
-use crate::run::{Asker, ReportResult};
+use crate::run::ReportResult;
+use crate::teams::TeamChanges;
 use crate::{DAY_MS, Reports};
 
 const CENTRE: &str = r#"
 queue = [{ id = "support" }, { id = "billing" }]
+team = [{ id = "day", lead = "sue" }]
+agent = [{ id = "sue", role = "supervisor", password = "sue" }]
 order_type = [
   { id = "repair", counted_in = "days", field = [{ id = "brand" }, { id = "area" }] },
-  { id = "complaint", counted_in = "days", confidential = true, field = [{ id = "brand" }] },
+  { id = "complaint", counted_in = "days", confidential = true, field = [{ id = "brand" }, { id = "topic", holds = "choice", values = ["Fares"] }] },
 ]
 [[channel]]
 id = "chat"
@@ -119,7 +123,16 @@ fn asker(zone: &str) -> Asker {
     });
     let staff = Staff { people: people.into(), ..Staff::default() };
     let (scope, zone) = (Scope::default(), read_zone(Some(zone)).unwrap());
-    Asker { scope, staff, zone, now: MONDAY + 1_000 * DAY_MS }
+    Asker::new(scope, staff, zone, MONDAY + 1_000 * DAY_MS)
+}
+
+/// Sue, who leads the team `day`.
+fn lead(asker: Asker) -> Asker {
+    let members = asker.staff.people.iter().filter(|of| of.team.as_deref() == Some("day"));
+    let agents = members.map(|of| of.id.clone()).chain(["sue".to_owned()]).collect();
+    let scope = Scope(Some(Supervised { agents, ..Supervised::default() }));
+    Asker { scope, ..asker }
+        .supervising("sue", &Config::parse(CENTRE, "test.toml".as_ref()).unwrap())
 }
 
 fn definition(report: Value) -> ReportDefinition {
@@ -165,7 +178,14 @@ impl Centre {
         centre.does::<Conversations>("", command).unwrap();
         let setup = tandem_work_orders::setup::Setup::of(&config, &directory);
         centre.does::<Orders>("", json!({ "set-up": { "setup": setup, "seen": 0 } })).unwrap();
+        centre.has_staff(asker("UTC").staff);
         centre
+    }
+
+    fn has_staff(&mut self, staff: Staff) {
+        if let Some(changes) = TeamChanges::of(&self.db, staff, self.index as i64).unwrap() {
+            self.does::<Reports>("", json!({ "set-teams": changes })).unwrap();
+        }
     }
 
     fn write(&mut self, records: impl IntoIterator<Item = Record>) {

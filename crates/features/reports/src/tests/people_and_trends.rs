@@ -5,9 +5,10 @@ use tandem_http::staff::Scope;
 use tandem_workforce::Workforce;
 use tandem_workforce::attendance::Present;
 
-use super::{Centre, MONDAY, asker, call, ended, rated};
+use super::{Centre, MONDAY, asker, call, definition, ended, lead, rated};
 use crate::appraisal::{self, AppraisalRow};
-use crate::run::Asker;
+use crate::asker::Asker;
+use crate::teams::TeamChanges;
 use crate::trends::{self, TrendKind};
 use crate::{DAY_MS, HOUR_MS, Reports, errors};
 
@@ -65,6 +66,44 @@ fn an_appraisal_weighs_the_parts_that_have_data() {
     centre.does::<Reports>("sue", formula(1)).unwrap();
     let expected = ["ben: 60.0 100.0 - - 0.0 = 100.00", "day: 60.0 100.0 - - 0.0 = 100.00"];
     assert_eq!(rows(&centre, Scope::own("ben")), expected);
+}
+
+#[test]
+fn moving_or_removing_people_leaves_a_teams_past_as_it_was() {
+    let (mut centre, mut today, day) = (worked_day(), asker("UTC"), (MONDAY, MONDAY + DAY_MS));
+    centre.write([ended(call(11, MONDAY, "support", "cy"))]);
+    let appraised = |centre: &Centre, asker: &Asker| {
+        appraisal::of(&centre.db, asker, day, &Present::nobody(day.1)).unwrap().unwrap()
+    };
+    let before = appraised(&centre, &lead(today.clone()));
+    // In the evening Ana and Cy swap teams, and Ben leaves. A command from before that comes late.
+    today.staff.people[0].team = None;
+    let stale = TeamChanges::of(&centre.db, today.staff.clone(), centre.index as i64).unwrap();
+    today.staff.people[0].team = Some("night".to_owned());
+    today.staff.people[2].team = Some("day".to_owned());
+    today.staff.people.remove(1);
+    centre.now = MONDAY + 19 * HOUR_MS;
+    centre.has_staff(today.staff.clone());
+    centre.does::<Reports>("", json!({ "set-teams": stale })).unwrap();
+    assert_eq!(TeamChanges::of(&centre.db, today.staff.clone(), 0).unwrap(), None);
+    centre.write([ended(call(12, centre.now, "support", "ana")), super::disposed(1, "solved")]);
+    centre.reviews(("call", "later"), "ana", 10.0, false);
+
+    assert_eq!(appraised(&centre, &lead(today.clone())), before);
+    assert_eq!(before.names["ben"], "BEN");
+    let teams = appraised(&centre, &today).teams;
+    let quality = Vec::from_iter(teams.iter().map(|team| (&*team.id, team.parts.quality.score)));
+    assert_eq!(quality, [("day", Some(85.0)), ("night", Some(10.0))]);
+    let rows = |asker: &Asker| {
+        let report =
+            definition(json!({ "measures": ["contacts"], "dimensions": ["team", "agent"] }));
+        let rows = asker.run(&centre.db, &report, day).unwrap().unwrap().rows;
+        Vec::from_iter(
+            rows.iter().map(|row| format!("{} {}", row.keys.join(" "), row.values[0].unwrap())),
+        )
+    };
+    assert_eq!(rows(&today), ["day ana 8", "day ben 2", "night ana 1", "night cy 1"]);
+    assert_eq!(rows(&lead(today)), ["day ana 8", "day ben 2"]);
 }
 
 #[test]

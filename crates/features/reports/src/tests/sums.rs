@@ -12,7 +12,7 @@ use tandem_store::Data as _;
 use tandem_store::testing::Random;
 
 use super::{Centre, MONDAY, asker, call, definition, disposed, ended, ms, rated};
-use crate::run::Asker;
+use crate::asker::Asker;
 use crate::{DAY_MS, HOUR_MS, Reports, counting};
 
 /// Each zone with a time at which its clocks change, or a month begins.
@@ -25,7 +25,11 @@ const ZONES: [(&str, &str); 6] = [
     ("America/Santiago", "2026-09-06T04:00Z"),
 ];
 
-const DIMENSIONS: [&str; 6] = ["kind", "queue", "agent", "team", "outcome", "result"];
+/// When Ben goes from the team `day` to `night`.
+const BEN_MOVES: &str = "2026-04-30T07:11Z";
+
+const DIMENSIONS: [&str; 8] =
+    ["unit", "area", "kind", "queue", "agent", "team", "outcome", "result"];
 
 /// What the test knows of a call without asking the records.
 #[derive(Clone, Debug)]
@@ -44,9 +48,10 @@ impl Known {
             ("kind", _) => "call",
             ("queue", _) => self.queue,
             ("agent", agent) => agent,
+            ("team", "ben") if self.at >= ms(BEN_MOVES) => "night",
             ("team", "ana" | "ben") => "day",
             ("team", "cy") => "night",
-            ("team", _) => "",
+            ("team" | "unit" | "area", _) => "",
             ("outcome", "") => "abandoned",
             ("outcome", _) => "answered",
             _ => self.result,
@@ -119,7 +124,8 @@ fn check(
         Supervised { queues: ["billing".to_owned()].into(), agents: ["ana".to_owned()].into() };
     let scope =
         random.of(&[Scope::default(), Scope::default(), Scope::own("cy"), Scope(Some(some))]);
-    let asker = Asker { scope, ..asker(zone) };
+    let asker =
+        Asker { scope, teams: random.of(&[[].into(), ["day".to_owned()].into()]), ..asker(zone) };
     let dimensions = BTreeSet::from_iter((0..random.below(4)).map(|_| random.of(&DIMENSIONS)));
     let filters = BTreeMap::from_iter((0..random.below(2)).map(|_| {
         let dimension = random.of(&DIMENSIONS);
@@ -133,9 +139,10 @@ fn check(
     let what = format!("{report} in {zone} from {from} to {to} for {:?}", asker.scope);
     let result = asker.run(&centre.db, &definition(report), (from, to)).unwrap().expect(&what);
     let (mut expected, mut total) = (BTreeMap::<_, [f64; 4]>::new(), [0.0; 4]);
-    for its in
-        known.iter().filter(|of| (from..to).contains(&of.at) && asker.scope.has(of.queue, of.agent))
-    {
+    for its in known.iter().filter(|of| {
+        (from..to).contains(&of.at)
+            && (asker.scope.has(of.queue, of.agent) || asker.teams.contains(&of.key("team")))
+    }) {
         if filters.iter().all(|(dimension, values)| values.contains(&its.key(dimension))) {
             let keys = Vec::from_iter(dimensions.iter().map(|dimension| its.key(dimension)));
             for sums in
@@ -159,11 +166,14 @@ fn rows_and_totals_equal_an_independent_count() {
     let seeds = std::env::var("TANDEM_SEEDS").map_or(1, |seeds| seeds.parse().unwrap());
     for seed in 0..seeds {
         let (mut centre, mut random) = (Centre::new(), Random(seed));
+        let mut staff = asker("UTC").staff;
+        (centre.now, staff.people[1].team) = (ms(BEN_MOVES), Some("night".to_owned()));
+        centre.has_staff(staff);
         for ((zone, middle), first) in ZONES.into_iter().zip((1..).step_by(1_000)) {
             let known = fill(&mut centre, &mut random, ms(middle), first);
             let grains =
                 [None, Some(Grain::Hour), Some(Grain::Day), Some(Grain::Week), Some(Grain::Month)];
-            for grain in grains.repeat(12) {
+            for grain in grains.repeat(18) {
                 check(&centre, &mut random, (zone, ms(middle)), &known, grain);
             }
         }
@@ -199,7 +209,14 @@ fn version_4_writes_nothing_and_the_upgrade_adds_the_same_rows_as_the_triggers()
         centre.opens("ana", json!({ "type": "repair", "text": "It leaks", "answer": "Mended" }));
         centre
     });
-    for table in ["contact", "contact_sum", "contact_counting", "quality_pending"] {
+    for table in [
+        "contact",
+        "contact_sum",
+        "contact_counting",
+        "team_member",
+        "staff_name",
+        "quality_pending",
+    ] {
         assert_eq!(old.lines(&format!("SELECT * FROM {table}")), [""; 0]);
     }
     old.write([Record::Agreed { version: 5 }]);

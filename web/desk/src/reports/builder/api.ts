@@ -65,6 +65,7 @@ export function useNames(): Names {
   }));
   const dimensions = [...Object.entries(DIMENSIONS).map(([value, key]) => ({ value, label: t(key) })), ...fields];
   function value(dimension: string, key: string): string {
+    if (key === "[confidential]") return t("rbConfidential");
     const known = names[dimension] ?? {};
     return (Object.hasOwn(known, key) && known[key]) || key || t("rbNone");
   }

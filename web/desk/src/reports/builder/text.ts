@@ -56,6 +56,7 @@ export const reportBuilder = {
   rbUnit: ["Unit", "承办单位"],
   rbArea: ["Area", "区域"],
   rbField: ["Field: {name}", "字段：{name}"],
+  rbConfidential: ["(confidential)", "（保密）"],
   rbNone: ["(none)", "（无）"],
   rbMeasures: ["Measures", "指标"],
   rbDimensions: ["Group by", "分组"],

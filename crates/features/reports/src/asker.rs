@@ -1,0 +1,56 @@
+//! Who asks for a report, and which contacts they may count.
+
+use std::collections::BTreeSet;
+
+use jiff::tz::TimeZone;
+use tandem_http::staff::{Scope, Staff};
+use tandem_settings::config::Config;
+
+/// Who asks, and where and when.
+#[derive(Clone, Debug)]
+pub struct Asker {
+    /// The queues and people whose work they see, whenever it was done.
+    pub scope: Scope,
+    /// The teams that they lead. They see what people did while they were members.
+    pub teams: BTreeSet<String>,
+    /// The queues whose conversations they see in the inbox, and so count here, but without other teams' reviews and findings.
+    pub inbox: BTreeSet<String>,
+    /// The configured choices of orders' fields. Any other value of a confidential order may name its reporter.
+    pub choices: BTreeSet<String>,
+    /// Everybody.
+    pub staff: Staff,
+    /// The zone of days and months.
+    pub zone: TimeZone,
+    /// The time, in Unix milliseconds.
+    pub now: i64,
+}
+
+impl Asker {
+    /// Somebody who sees this scope and no more.
+    #[must_use]
+    pub fn new(scope: Scope, staff: Staff, zone: TimeZone, now: i64) -> Self {
+        let (teams, inbox, choices) = Default::default();
+        Self { scope, teams, inbox, choices, staff, zone, now }
+    }
+
+    /// The same for a supervisor. Their teams take the place of today's members.
+    pub(crate) fn supervising(mut self, person: &str, config: &Config) -> Self {
+        let fields = config.order_type.iter().flat_map(|of| &of.field);
+        self.choices = fields.flat_map(|field| field.values.clone()).collect();
+        let Some(only) = &mut self.scope.0 else { return self };
+        let led = config
+            .team
+            .iter()
+            .filter(|team| team.lead.as_ref().is_some_and(|lead| lead.as_str() == person));
+        self.teams = led.map(|team| team.id.to_string()).collect();
+        for one in &self.staff.people {
+            if one.id == person || one.team.as_ref().is_some_and(|team| self.teams.contains(team)) {
+                self.inbox.extend(one.queues.iter().cloned());
+                if one.id != person && !one.queues.iter().any(|queue| only.queues.contains(queue)) {
+                    only.agents.remove(&one.id);
+                }
+            }
+        }
+        self
+    }
+}

@@ -1,0 +1,151 @@
+//! Groups the contacts of a period, from the fewest stored sums that give the same figures.
+//!
+//! Sums cover fixed spans of UTC, and serve every time zone: a period is rounded to the longest span, and what that adds or omits
+//! at its edges is corrected with shorter spans, and at last with single contacts. A day in China is a day in UTC, plus the eight
+//! hours before it, minus its last eight.
+
+use std::collections::BTreeMap;
+
+use rusqlite::Connection;
+use tandem_store::{all, json};
+
+use crate::DAY_MS;
+use crate::asker::Asker;
+use crate::definition::{ReportDefinition, Sql};
+use crate::measure::Columns;
+
+pub(crate) const ROWS_MAX: usize = 20_000;
+
+/// The dimensions of each `detail` of `contact_sum`, from the fewest rows to the most.
+const DETAILS: [&[&str]; 3] = [
+    &["kind", "channel", "queue", "unit"],
+    &["kind", "channel", "queue", "agent", "team"],
+    &["kind", "channel", "queue", "agent", "team", "unit", "outcome", "result"],
+];
+
+/// SQLite sorts what it groups. So single contacts are grouped a day at a time, or in this many slices if that is fewer.
+const SLICES_MAX: i64 = 366;
+
+/// The sums of the columns, by the number of the period's part and the keys.
+pub(crate) type Groups = BTreeMap<(usize, Vec<String>), Vec<i64>>;
+
+/// Times to add (1) or subtract (-1), which together are a period.
+#[derive(Debug, Default)]
+struct Cover {
+    /// The sign, the beginning, the end and the span.
+    sums: Vec<[i64; 4]>,
+    /// The sign, the beginning and the end.
+    contacts: Vec<[i64; 3]>,
+}
+
+impl Cover {
+    /// `spans` has the longest first. A period that runs backwards is subtracted.
+    fn add(&mut self, from: i64, to: i64, spans: &[i64]) {
+        let (sign, length) = ((to - from).signum(), (to - from).abs());
+        match spans {
+            [] => {
+                let (step, end) = (DAY_MS.max(length / SLICES_MAX), from.max(to));
+                let slices = (from.min(to)..end).step_by(step as usize);
+                self.contacts.extend(slices.map(|begin| [sign, begin, end.min(begin + step)]));
+            }
+            [span, shorter @ ..] => {
+                let [first, last] = [from, to].map(|at| (at + span / 2) / span * span);
+                if (first - from).abs() + (to - last).abs() >= length {
+                    return self.add(from, to, shorter);
+                }
+                self.sums.push([sign, first.min(last), first.max(last), *span]);
+                self.add(from, first, shorter);
+                self.add(last, to, shorter);
+            }
+        }
+    }
+}
+
+fn spans(db: &Connection, detail: Option<i64>) -> rusqlite::Result<Vec<i64>> {
+    let text = "SELECT span_ms FROM contact_tier WHERE detail = ?1 ORDER BY 1 DESC";
+    all(db, text, [detail], |row| row.get(0))
+}
+
+/// The agents who may have contacts of a report in or near its parts. Only their sums are read, so a small team's report is quick.
+fn agents(
+    db: &Connection,
+    asker: &Asker,
+    report: &ReportDefinition,
+    parts: &[(i64, i64)],
+) -> rusqlite::Result<Vec<String>> {
+    let Some(((from, _), (_, to))) = parts.first().zip(parts.last()) else { return Ok(Vec::new()) };
+    let mut filters = report.filters.clone();
+    filters.retain(|name, _| DETAILS[1].contains(&name.as_str()));
+    let sql = Sql::of(&ReportDefinition { filters, ..ReportDefinition::default() }, asker);
+    let span = spans(db, Some(1))?[0];
+    let text = format!(
+        "SELECT DISTINCT agent FROM contact_sum AS its WHERE detail = 1 AND span_ms = {span} AND at_ms >= ?1 AND at_ms < ?2 AND {}",
+        sql.condition
+    );
+    all(db, &text, sql.with(from - 2 * span, to + span), |row| row.get(0))
+}
+
+/// None if there are more than [`ROWS_MAX`].
+pub(crate) fn groups(
+    db: &Connection,
+    asker: &Asker,
+    report: &ReportDefinition,
+    parts: &[(i64, i64)],
+) -> rusqlite::Result<Option<Groups>> {
+    let used = || report.used().chain(asker.scope.0.as_ref().map(|_| "agent"));
+    let detail = DETAILS.iter().position(|has| used().all(|name| has.contains(&name)));
+    let spans = spans(db, detail.map(|detail| detail as i64))?;
+    let detail = detail.unwrap_or_default();
+    let agents = if detail == 0 { json(&[""]) } else { json(&agents(db, asker, report, parts)?) };
+    let (sql, columns) = (Sql::of(report, asker), Columns::of(&report.measures));
+    let query = |factor: &str, rows: &str| {
+        let sums = columns.names.iter().map(|name| format!("sum({factor}{})", sql.column(name)));
+        let selected = Vec::from_iter(sql.keys.iter().cloned().chain(sums)).join(", ");
+        let keys = Vec::from_iter((1..=sql.keys.len()).map(|at| at.to_string())).join(", ");
+        let grouping = if keys.is_empty() { "HAVING count(*)" } else { "GROUP BY" };
+        format!("SELECT {selected} FROM {rows} AND {} {grouping} {keys}", sql.condition)
+    };
+    let of_contacts = query("", &format!("{} WHERE at_ms >= ?1 AND at_ms < ?2", sql.contacts()));
+    let rows = format!(
+        "json_each(?2) AS one CROSS JOIN cover CROSS JOIN contact_sum AS its
+         WHERE detail = {detail} AND span_ms = span AND agent = one.value AND at_ms >= from_ms AND at_ms < to_ms"
+    );
+    let of_sums = format!(
+        "WITH cover (sign, from_ms, to_ms, span) AS MATERIALIZED (SELECT value ->> 0, value ->> 1, value ->> 2, value ->> 3 FROM json_each(?1)) {}",
+        query("sign * ", &rows)
+    );
+    let mut groups = Vec::new();
+    for (number, (from, to)) in parts.iter().enumerate() {
+        let (mut cover, mut part) = (Cover::default(), BTreeMap::new());
+        cover.add(*from, *to, &spans);
+        let summed = (!cover.sums.is_empty())
+            .then(|| (&of_sums, 1, sql.with(json(&cover.sums), agents.clone())));
+        let single = cover
+            .contacts
+            .iter()
+            .map(|[sign, from, to]| (&of_contacts, *sign, sql.with(*from, *to)));
+        for (text, sign, values) in summed.into_iter().chain(single) {
+            let mut statement = db.prepare_cached(text)?;
+            let mut rows = statement.query(values)?;
+            while let Some(row) = rows.next()? {
+                let keys = (0..sql.keys.len())
+                    .map(|at| row.get(at))
+                    .collect::<Result<Vec<String>, _>>()?;
+                let sums = part.entry(keys).or_insert_with(|| vec![0; columns.names.len()]);
+                for (sum, at) in sums.iter_mut().zip(sql.keys.len()..) {
+                    *sum += sign * row.get::<_, i64>(at)?;
+                }
+                // Some of them may yet be subtracted.
+                if part.len() > 4 * ROWS_MAX {
+                    return Ok(None);
+                }
+            }
+        }
+        let with_contacts = part.into_iter().filter(|(_, sums)| sums[0] > 0);
+        groups.extend(with_contacts.map(|(keys, sums)| ((number, keys), sums)));
+        if groups.len() > ROWS_MAX {
+            return Ok(None);
+        }
+    }
+    Ok(Some(Groups::from_iter(groups)))
+}
