@@ -5,14 +5,15 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
-# What the node needs to build and to speak, and what the tests and benchmarks use as peers.
+# What the node needs to build, speak, read PDF and fax, and what the tests and benchmarks use as peers.
 # A Node.js of another origin brings its npm with it, and does not go with Debian's.
 NODE_PACKAGES  := $(shell command -v npm >/dev/null || echo nodejs npm)
-RUN_PACKAGES   := cmake pkg-config espeak-ng sox libsox-fmt-mp3 $(NODE_PACKAGES)
+RUN_PACKAGES   := cmake pkg-config espeak-ng sox libsox-fmt-mp3 poppler-utils poppler-data libspandsp2 $(NODE_PACKAGES)
 TEST_PACKAGES  := $(RUN_PACKAGES) sip-tester baresip-core opus-tools prometheus prometheus-alertmanager \
                   iproute2 iptables libfaketime chromium-headless-shell procps xz-utils mmdebstrap systemd openssl pebble \
                   kamailio kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql pgbouncer \
-                  dovecot-imapd dovecot-submissiond python3-venv fonts-wqy-zenhei
+                  dovecot-imapd dovecot-submissiond python3-venv fonts-wqy-zenhei fontconfig libtiff-tools \
+                  libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui tesseract-ocr tesseract-ocr-chi-sim
 PACK_PACKAGES  := $(RUN_PACKAGES) binutils xz-utils
 BENCH_PACKAGES := $(TEST_PACKAGES) etcd-server
 DRILL_PACKAGES := $(RUN_PACKAGES) iproute2 iptables libfaketime
@@ -168,7 +169,7 @@ bench:
 	TANDEM=$${CARGO_TARGET_DIR:-target}/release/tandem $(MAKE) --no-print-directory speech-models
 	cargo test --release --locked --test nodes -- speech::latency speech::findings --ignored --nocapture
 	export TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/release/tandem TANDEM_SPEECH_MODELS=$(TANDEM_SPEECH_MODELS)-voices; \
-	  $$TANDEM speech install --models $$TANDEM_SPEECH_MODELS --live base --accurate base && \
+	  $$TANDEM speech install --models $$TANDEM_SPEECH_MODELS && \
 	  cargo test --release --locked -p tandem-quality planted -- --ignored --nocapture
 
 bench-build:
