@@ -93,9 +93,9 @@ async fn samples_come_once_and_go_to_another_centre_with_their_pictures() {
     assert_eq!(here.gets("articles/2")["translations"][0]["title"], "车场在哪里");
 }
 
-/// One page that moves the pen so many times before it says "Fares". Each move takes hundreds of bytes when parsed.
-fn pdf(moves: usize) -> String {
-    let content = format!("BT /F 10 Tf {}60 700 Td (Fares) Tj ET", "0 0 m ".repeat(moves));
+/// One page that says "Fares".
+fn pdf() -> String {
+    let content = "BT /F 10 Tf 60 700 Td (Fares) Tj ET";
     let objects = [
         "<</Type/Catalog/Pages 2 0 R>>".to_owned(),
         "<</Type/Pages/Kids[3 0 R]/Count 1>>".to_owned(),
@@ -133,12 +133,18 @@ fn a_document_that_needs_too_much_memory_is_refused_and_costs_the_node_nothing()
     let mut library = admin.gets("libraries")[0]["library"].clone();
     library["readers"]["role"] = json!("agent");
     admin.posts("libraries", &library);
-    assert_eq!(converts("tao", &pdf(1)).0, 403);
-    let (status, answer) = converts("ana", &pdf(1));
+    assert_eq!(converts("tao", &pdf()).0, 403);
+    let (status, answer) = converts("ana", &pdf());
     assert!(status == 200 && answer.contains(r#""body":"Fares\n""#), "{answer}");
+    assert!(!answer.contains("warnings"), "released programs send it back as content: {answer}");
+    let (status, answer) = converts("ana", r"{\rtf1 Fares}");
+    assert!(status == 200 && answer.contains(r#""body":"Fares\n""#), "{answer}");
+    let page = "<html>Fares<p hidden>Cost";
+    let answer = admin.tries("POST", "knowledge/documents?warnings=true", page).1;
+    assert_eq!(answer["warnings"][0]["kind"], "hidden-text");
     let before = peak_mib();
-    let (status, answer) = converts("ana", &pdf(850_000));
+    let (status, answer) = converts("ana", &"a\n\n".repeat(5_000_000));
     assert!(status == 413 && answer.contains("more than 384 MiB of memory"), "{answer}");
-    assert!(peak_mib() < before + 64, "from {before} to {} MiB", peak_mib());
-    assert_eq!(converts("ana", &pdf(1)).0, 200);
+    assert!(peak_mib() < before + 47, "from {before} to {} MiB", peak_mib());
+    assert_eq!(converts("ana", &pdf()).0, 200);
 }

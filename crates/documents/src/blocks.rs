@@ -3,7 +3,12 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use crate::Unreadable;
+use crate::{Error, WarningKind, Warnings};
+
+/// Pictures of a document, the bytes of one, and of all. Further ones are named in a warning.
+const PICTURES_MAX: usize = 200;
+const PICTURE_BYTES_MAX: usize = 8 << 20;
+const PICTURES_BYTES_MAX: usize = 64 << 20;
 
 /// Cells of all tables of a document, blank ones too.
 const CELLS_MAX: usize = 1_000_000;
@@ -18,6 +23,7 @@ pub(crate) struct Look {
     pub code: bool,
     pub struck: bool,
     pub raised: bool,
+    pub lowered: bool,
     /// From [`link`].
     pub link: Option<Rc<str>>,
 }
@@ -38,9 +44,15 @@ pub(crate) enum Block {
     Heading(usize, Vec<Span>),
     Paragraph(Vec<Span>),
     Quote(Vec<Span>),
-    Item { depth: usize, number: Option<u32>, spans: Vec<Span> },
+    Item {
+        depth: usize,
+        number: Option<u32>,
+        spans: Vec<Span>,
+    },
     Table(Vec<Vec<Cell>>),
     Code(String),
+    /// A warning about a place, which also stands in the text.
+    Mark(WarningKind, String),
 }
 
 impl Span {
@@ -97,7 +109,7 @@ pub(crate) fn flat(blocks: Vec<Block>) -> Vec<Span> {
                     line.extend(cell.iter().cloned().chain([Span::plain(" ")]));
                 }
             }
-            Block::Code(text) => line.push(Span::plain(text)),
+            Block::Code(text) | Block::Mark(_, text) => line.push(Span::plain(text)),
         }
         line.push(Span::plain("\n"));
     }
@@ -124,13 +136,24 @@ pub(crate) fn is_picture(bytes: &[u8]) -> bool {
 pub(crate) struct Store {
     pictures: BTreeMap<Vec<u8>, usize>,
     cells: usize,
+    pub warnings: Warnings,
 }
 
 impl Store {
     /// The number of a picture, which is kept once however often it is shown.
     pub(crate) fn keep(&mut self, bytes: Vec<u8>) -> Option<usize> {
         let next = self.pictures.len();
-        is_picture(&bytes).then(|| *self.pictures.entry(bytes).or_insert(next))
+        let total = self.pictures.keys().map(Vec::len).sum::<usize>() + bytes.len();
+        let fits =
+            next < PICTURES_MAX && bytes.len() <= PICTURE_BYTES_MAX && total <= PICTURES_BYTES_MAX;
+        (is_picture(&bytes) && (fits || self.pictures.contains_key(&bytes)))
+            .then(|| *self.pictures.entry(bytes).or_insert(next))
+    }
+
+    /// Warns of an object that is not imported, and returns the text that marks its place.
+    pub(crate) fn skip(&mut self, name: &str) -> String {
+        self.warnings.add(WarningKind::Object, name);
+        format!("[{name:.200}]")
     }
 
     pub(crate) fn into_pictures(self) -> Vec<Vec<u8>> {
@@ -145,13 +168,13 @@ impl Store {
         row: &mut Vec<Cell>,
         column: usize,
         cell: &Cell,
-    ) -> Result<(), Unreadable> {
+    ) -> Result<(), Error> {
         if column >= COLUMNS_MAX {
-            return Err(Unreadable::too_much(format_args!("{COLUMNS_MAX} columns in a table")));
+            return Err(Error::too_much(format_args!("{COLUMNS_MAX} columns in a table")));
         }
         self.cells += (column + 1).saturating_sub(row.len()).max(1);
         if self.cells > CELLS_MAX {
-            return Err(Unreadable::too_much(format_args!("{CELLS_MAX} cells")));
+            return Err(Error::too_much(format_args!("{CELLS_MAX} cells")));
         }
         row.resize_with(row.len().max(column + 1), Cell::default);
         row[column] = Rc::clone(cell);

@@ -8,7 +8,7 @@ use base64::engine::general_purpose::STANDARD_NO_PAD;
 use htmd::node::{Node, NodeType};
 
 use crate::blocks::{self, Block, Cell, Look, Span, Store};
-use crate::{DEPTH_MAX, Document, Unreadable, markdown};
+use crate::{DEPTH_MAX, Document, Error, WarningKind, markdown};
 
 /// Tags of a page.
 const TAGS_MAX: usize = 2_000_000;
@@ -16,8 +16,8 @@ const TAGS_MAX: usize = 2_000_000;
 /// Tags that are not closed, before it is parsed: the parser's time grows with their square.
 const UNCLOSED_MAX: usize = 2_000;
 
-const UNSEEN: &str = "head title script style template noscript iframe object embed svg canvas \
-    audio video select textarea button nav xml rt rp";
+const UNSEEN: &str = "head title script style template noscript button nav xml rt rp";
+const OBJECTS: &str = "iframe object embed svg canvas audio video select textarea math";
 const BLOCKS: &str = "p div section article main header footer aside address figure figcaption \
     dl dt dd center form fieldset details summary hr caption tr td th";
 const NEED_NO_END: &str = "p li dt dd tr td th tbody thead col option br hr img input meta link \
@@ -36,18 +36,21 @@ struct Page {
     store: Store,
 }
 
-pub(crate) fn read(html: &str) -> Result<Document, Unreadable> {
+pub(crate) fn read(html: &str) -> Result<Document, Error> {
     check_tags(html)?;
-    let tree = htmd::HtmlToMarkdown::new().html_to_tree(html).map_err(Unreadable::damaged)?;
+    let tree = htmd::HtmlToMarkdown::new().html_to_tree(html).map_err(Error::damaged)?;
     let (root, mut page) = (tree.root(), Page::default());
     check_depth(&root, 0)?;
     let blocks = page.inside(&root, &Look::default())?;
+    if root.find(|node| is_hidden(node) && !words(node).trim().is_empty()).is_some() {
+        page.store.warnings.add(WarningKind::HiddenText, "");
+    }
     let head = root.find(|node| node.tag_name() == Some("head"));
     let title = head.and_then(|head| head.find(|node| node.tag_name() == Some("title")));
     markdown::write(&title.map(|title| words(&title)).unwrap_or_default(), &blocks, page.store)
 }
 
-fn check_tags(html: &str) -> Result<(), Unreadable> {
+fn check_tags(html: &str) -> Result<(), Error> {
     let (mut open, mut unclosed) = (BTreeMap::<String, usize>::new(), 0);
     for (count, tag) in html.split('<').skip(1).enumerate() {
         let name = tag.trim_start_matches('/').split(|c: char| !c.is_ascii_alphanumeric()).next();
@@ -55,7 +58,7 @@ fn check_tags(html: &str) -> Result<(), Unreadable> {
         let is_empty = tag.split_once('>').is_none_or(|(inner, _)| inner.ends_with('/'));
         let needs_none = is_empty && name != "div" || is_among(NEED_NO_END, &name);
         if count > TAGS_MAX {
-            return Err(Unreadable::too_much(format_args!("{TAGS_MAX} tags")));
+            return Err(Error::too_much(format_args!("{TAGS_MAX} tags")));
         } else if needs_none || !name.starts_with(char::is_alphabetic) {
             continue;
         }
@@ -66,7 +69,7 @@ fn check_tags(html: &str) -> Result<(), Unreadable> {
             (*same, unclosed) = (*same - 1, unclosed - 1);
         }
         if unclosed > UNCLOSED_MAX {
-            return Err(Unreadable::too_deep());
+            return Err(Error::too_deep());
         }
     }
     Ok(())
@@ -76,9 +79,9 @@ fn children<'a>(node: &Node<'a>) -> impl Iterator<Item = Node<'a>> + use<'a> {
     std::iter::successors(node.first_child(), Node::next_sibling)
 }
 
-fn check_depth(node: &Node<'_>, depth: usize) -> Result<(), Unreadable> {
+fn check_depth(node: &Node<'_>, depth: usize) -> Result<(), Error> {
     if depth > DEPTH_MAX {
-        return Err(Unreadable::too_deep());
+        return Err(Error::too_deep());
     }
     children(node).try_for_each(|child| check_depth(&child, depth + 1))
 }
@@ -130,7 +133,7 @@ impl Page {
     }
 
     /// The blocks within an element, apart from those around it.
-    fn inside(&mut self, node: &Node<'_>, look: &Look) -> Result<Vec<Block>, Unreadable> {
+    fn inside(&mut self, node: &Node<'_>, look: &Look) -> Result<Vec<Block>, Error> {
         self.end_paragraph();
         let around = std::mem::take(&mut self.blocks);
         children(node).try_for_each(|child| self.node(&child, look))?;
@@ -138,7 +141,7 @@ impl Page {
         Ok(std::mem::replace(&mut self.blocks, around))
     }
 
-    fn node(&mut self, node: &Node<'_>, look: &Look) -> Result<(), Unreadable> {
+    fn node(&mut self, node: &Node<'_>, look: &Look) -> Result<(), Error> {
         let Some(tag) = node.tag_name() else {
             self.spans.push(Span::Text(unwrapped(&words(node)), look.clone()));
             return Ok(());
@@ -154,11 +157,13 @@ impl Page {
             italic: look.italic || is_among("i em", tag) || says("font-style:italic"),
             code: look.code || is_among("code kbd", tag),
             struck: look.struck || is_among("s strike del", tag) || has(&["line-through"]),
-            raised: look.raised || tag == "sup",
+            raised: look.raised || tag == "sup" || says("vertical-align:super"),
+            lowered: look.lowered || tag == "sub" || says("vertical-align:sub"),
             link: blocks::link(&attribute(node, "href")).or(look.link.clone()),
         };
         match tag {
             _ if is_among(UNSEEN, tag) || is_hidden(node) => {}
+            _ if is_among(OBJECTS, tag) => self.spans.push(Span::plain(self.store.skip(tag))),
             _ if has(&["mso-list:ignore"]) => self.label = Some(words(node).trim().to_owned()),
             "br" => self.spans.push(Span::plain("\n")),
             "img" => self.picture(node),
@@ -206,13 +211,13 @@ impl Page {
         self.spans.push(match bytes.and_then(|bytes| self.store.keep(bytes)) {
             Some(number) => Span::Picture(text, number),
             None => Span::Text(
-                format!("[{name}]"),
+                self.store.skip(name),
                 Look { link: blocks::link(&source), ..Look::default() },
             ),
         });
     }
 
-    fn list(&mut self, list: &Node<'_>, look: &Look) -> Result<(), Unreadable> {
+    fn list(&mut self, list: &Node<'_>, look: &Look) -> Result<(), Error> {
         let start = attribute(list, "start").parse().unwrap_or(1_u32);
         let mut next = (list.tag_name() == Some("ol")).then_some(start);
         for child in children(list).filter(|child| !is_hidden(child)) {
@@ -229,12 +234,7 @@ impl Page {
         Ok(())
     }
 
-    fn item(
-        &mut self,
-        item: &Node<'_>,
-        look: &Look,
-        number: Option<u32>,
-    ) -> Result<(), Unreadable> {
+    fn item(&mut self, item: &Node<'_>, look: &Look, number: Option<u32>) -> Result<(), Error> {
         let mut inner = self.inside(item, look)?;
         let own = inner.iter().take_while(|block| matches!(block, Block::Paragraph(_))).count();
         let mut rest = inner.split_off(own);
@@ -244,7 +244,7 @@ impl Page {
         Ok(())
     }
 
-    fn table(&mut self, table: &Node<'_>, look: &Look) -> Result<(), Unreadable> {
+    fn table(&mut self, table: &Node<'_>, look: &Look) -> Result<(), Error> {
         self.end_paragraph();
         for caption in children(table).filter(|child| child.tag_name() == Some("caption")) {
             self.node(&caption, look)?;

@@ -1,94 +1,196 @@
-//! What a file is, by its bytes, and who reads it. Refuses other kinds with what to do.
+//! Tells a file's kind by its bytes, and hands it to its reader. Refuses other kinds with advice.
 
+use std::io::{Cursor, Read as _};
+
+use memchr::memmem;
+use zip::ZipArchive;
+
+use crate::office::Application::{self, Calc, Impress, Writer};
 use crate::package::Package;
-use crate::{Document, Unreadable, blocks, html, letters, pdf, sheets, text, word};
+use crate::{
+    Document, Error, WarningKind, blocks, html, letters, office, pdf, recognition, sheets, text,
+    word,
+};
 
-const OLD_WORD: &str = "files of Word 97-2003 (DOC) and WPS are not read: save it as DOCX";
-const SLIDES: &str = "slides are not read: save them as PDF";
+/// Entries of an archive. A node lists them in its own memory.
+const ENTRIES_MAX: usize = 20_000;
 
-pub(crate) fn read(name: &str, content: &[u8]) -> Result<Document, Unreadable> {
-    let start = &content[..content.len().min(1_024)];
-    if start.starts_with(b"PK\x03\x04") {
+/// How much of a part is searched for a word.
+const SEARCHED_BYTES_MAX: u64 = 8 << 20;
+
+pub(crate) enum Kind {
+    Pdf,
+    Picture,
+    /// With its usual extension. WPS Office writes Microsoft's formats under other extensions.
+    Office(Application, &'static str),
+    Text,
+}
+
+pub(crate) fn read(name: &str, content: &[u8]) -> Result<Document, Error> {
+    let mut document = match of(content)? {
+        Kind::Pdf => return pdf::read(content, pdf::Origin::Unknown),
+        Kind::Picture => return recognition::picture(content),
+        Kind::Text => return written(name, content),
+        Kind::Office(_, "docx") => return docx(content),
+        Kind::Office(_, "xlsb") => {
+            return sheets::read(&office::convert(Calc, "xlsb", "xlsx", content)?);
+        }
+        Kind::Office(Calc, _) => return sheets::read(content),
+        Kind::Office(Impress, from) => {
+            let mut slides =
+                pdf::read(&office::convert(Impress, from, "pdf", content)?, pdf::Origin::Slides)?;
+            slides.warnings.add(WarningKind::Slides, "");
+            slides
+        }
+        Kind::Office(application, from) => {
+            docx(&office::convert(application, from, "docx", content)?)?
+        }
+    };
+    if let Err(Error::Missing { package }) = Application::Math.program()
+        && has_formulas(content)
+    {
+        document.warnings.add(WarningKind::Formulas, package);
+    }
+    Ok(document)
+}
+
+fn docx(content: &[u8]) -> Result<Document, Error> {
+    let mut package = Package::open(content)?;
+    let main = package.relations("")?.of_kind("officeDocument");
+    word::read(&mut package, &main.ok_or_else(|| Error::damaged("it has no main part"))?)
+}
+
+pub(crate) fn of(content: &[u8]) -> Result<Kind, Error> {
+    let begins = |start: &[u8]| content.starts_with(start);
+    if begins(b"PK\x03\x04") {
         packed(content)
-    } else if start.starts_with(b"\xd0\xcf\x11\xe0") {
+    } else if begins(b"\xd0\xcf\x11\xe0") {
         compound(content)
-    } else if start.starts_with(b"%PDF-") || (has(start, b"%PDF-") && has(content, b"startxref")) {
-        pdf::read(content)
-    } else if blocks::is_picture(start) {
-        Err(Unreadable::because("this is a picture: put it into an article, or recognise its text"))
+    } else if is_pdf(content) {
+        Ok(Kind::Pdf)
+    } else if blocks::is_picture(content) || begins(b"II*\0") || begins(b"MM\0*") {
+        Ok(Kind::Picture)
+    } else if begins(b"{\\rtf") {
+        Ok(Kind::Office(Writer, "rtf"))
     } else {
-        written(name, content)
+        Ok(Kind::Text)
     }
 }
 
-fn has(bytes: &[u8], part: &[u8]) -> bool {
-    bytes.windows(part.len()).any(|window| window == part)
+pub(crate) fn is_pdf(content: &[u8]) -> bool {
+    let start = &content[..content.len().min(1_024)];
+    start.starts_with(b"%PDF-")
+        || (!start.starts_with(b"PK") && has(start, "%PDF-") && has(content, "startxref"))
 }
 
-fn packed(content: &[u8]) -> Result<Document, Unreadable> {
-    let mut package = Package::open(content)?;
-    let main = package.relations("")?.of_kind("officeDocument").unwrap_or_default();
-    let media_type = package.bytes("mimetype")?.unwrap_or_default();
-    let refusal = if main.starts_with("word/") {
-        return word::read(&mut package, &main);
-    } else if main.ends_with(".bin") {
-        "binary workbooks (XLSB) are not read: save it as XLSX"
-    } else if main.starts_with("xl/") {
-        return sheets::xlsx(content);
-    } else if has(&media_type, b"opendocument.spreadsheet") {
-        return sheets::ods(&mut package);
-    } else if has(&media_type, b"opendocument.text") {
-        "texts of LibreOffice (ODT) are not read: save it as DOCX"
-    } else if main.starts_with("ppt/") || has(&media_type, b"opendocument.presentation") {
-        SLIDES
-    } else {
-        "this archive is neither DOCX, XLSX nor ODS: unpack it, or save the document as DOCX or PDF"
+fn has(bytes: &[u8], word: &str) -> bool {
+    memmem::find(bytes, word.as_bytes()).is_some()
+}
+
+fn part_has(archive: &mut ZipArchive<Cursor<&[u8]>>, name: &str, word: &str) -> bool {
+    let mut bytes = Vec::new();
+    archive
+        .by_name(name)
+        .is_ok_and(|part| part.take(SEARCHED_BYTES_MAX).read_to_end(&mut bytes).is_ok())
+        && has(&bytes, word)
+}
+
+pub(crate) fn has_formulas(content: &[u8]) -> bool {
+    let archive = content.starts_with(b"PK\x03\x04").then(|| ZipArchive::new(Cursor::new(content)));
+    let Some(Ok(mut archive)) = archive else {
+        return has(content, "\\moMath") || has(content, "Equation.3");
     };
-    Err(Unreadable::because(refusal))
+    part_has(&mut archive, "word/document.xml", ":oMath>")
+        || part_has(&mut archive, "META-INF/manifest.xml", "opendocument.formula")
 }
 
-/// The container of Office before 2007, and of every file of it that has a password.
-fn compound(content: &[u8]) -> Result<Document, Unreadable> {
+fn packed(content: &[u8]) -> Result<Kind, Error> {
+    if memmem::find_iter(content, b"PK\x01\x02").count() > ENTRIES_MAX {
+        return Err(Error::too_much(format_args!("{ENTRIES_MAX} parts")));
+    }
+    let mut archive = ZipArchive::new(Cursor::new(content)).map_err(Error::damaged)?;
+    if part_has(&mut archive, "META-INF/manifest.xml", "encryption-data") {
+        return Err(Error::locked());
+    }
+    for (word, application, extension) in [
+        ("word/", Writer, "docx"),
+        ("xl/workbook.bin", Calc, "xlsb"),
+        ("xl/", Calc, "xlsx"),
+        ("ppt/", Impress, "pptx"),
+        ("opendocument.text", Writer, "odt"),
+        ("opendocument.spreadsheet", Calc, "ods"),
+        ("opendocument.presentation", Impress, "odp"),
+    ] {
+        if ["_rels/.rels", "_rels\\.rels", "mimetype"]
+            .iter()
+            .any(|part| part_has(&mut archive, part, word))
+        {
+            return Ok(Kind::Office(application, extension));
+        }
+    }
+    Err(Error::because(
+        "this archive is not an office document: unpack it, or save the document as PDF",
+    ))
+}
+
+/// The container of Office before 2007, and of every Office file that has a password.
+fn compound(content: &[u8]) -> Result<Kind, Error> {
     // Entries of its directory have 128 bytes and begin with a name in UTF-16 (MS-CFB §2.6).
     let holds = |name: &str| {
         let name: Vec<u8> = name.encode_utf16().chain([0]).flat_map(u16::to_le_bytes).collect();
         content.chunks(128).any(|entry| entry.starts_with(&name))
     };
-    let refusal = if holds("EncryptedPackage") {
-        "the file has a password: save it without one"
+    if holds("EncryptedPackage") {
+        Err(Error::locked())
     } else if holds("WordDocument") {
-        OLD_WORD
+        Ok(Kind::Office(Writer, "doc"))
     } else if holds("PowerPoint Document") {
-        SLIDES
+        Ok(Kind::Office(Impress, "ppt"))
     } else if holds("Workbook") || holds("Book") {
-        return sheets::xls(content);
+        Ok(Kind::Office(Calc, "xls"))
     } else {
-        "files of this old kind are not read: save it as DOCX, XLSX or PDF"
-    };
-    Err(Unreadable::because(refusal))
+        Err(Error::because(
+            "the file is damaged or in an unknown old format: save it as DOCX, XLSX or PDF",
+        ))
+    }
 }
 
-fn written(name: &str, content: &[u8]) -> Result<Document, Unreadable> {
-    let text = letters::decode(content)?;
+fn is_named_markdown(name: &str) -> bool {
+    [".md", ".markdown"].iter().any(|extension| name.to_lowercase().ends_with(extension))
+}
+
+/// Other markup is an error, because its source is not what its author sees.
+pub(crate) fn is_html(name: &str, text: &str) -> Result<bool, Error> {
     let start = text.trim_start().chars().take(2_048).collect::<String>().to_lowercase();
-    let name = name.to_lowercase();
-    let is_named_markdown = name.ends_with(".md") || name.ends_with(".markdown");
     let has_tag = |tags: &[&str]| start.starts_with('<') && tags.iter().any(|t| start.contains(t));
-    let refusal = if start.starts_with("{\\rtf") {
-        "rich text (RTF) is not read: save it as DOCX"
+    if start.starts_with("{\\rtf") {
+        Err(Error::damaged("its RTF was saved by a text editor"))
     } else if start.contains("mime-version:") && start.contains("multipart/related") {
-        "web pages in one file (MHT) are not read: open it in Word and save it as DOCX"
+        Err(Error::because(
+            "web pages in one file (MHT) are not read: open it in Word and save it as DOCX",
+        ))
     } else if start.starts_with("<?xml") && !has_tag(&["<html"]) {
-        "this is XML: open it in Word or Excel and save it as DOCX or XLSX"
-    } else if start.starts_with("<!doctype html")
-        || start.starts_with("<html")
-        || (!is_named_markdown && has_tag(&["<html", "<meta", "<body", "</", "<p>", "<table"]))
-    {
-        return html::read(&text);
-    } else if is_named_markdown || text::signs(&text) > usize::from(name.ends_with(".txt")) {
-        return text::markdown(&text);
+        Err(Error::because("this is XML: open it in Word or Excel and save it as DOCX or XLSX"))
     } else {
-        return text::lines(&text);
+        Ok(start.starts_with("<!doctype html")
+            || start.starts_with("<html")
+            || (!is_named_markdown(name)
+                && has_tag(&["<html", "<meta", "<body", "</", "<p>", "<table"])))
+    }
+}
+
+fn written(name: &str, content: &[u8]) -> Result<Document, Error> {
+    let (text, guessed) = letters::decode(content)?;
+    let is_named_text = name.to_lowercase().ends_with(".txt");
+    let mut document = if is_html(name, &text)? {
+        html::read(&text)?
+    } else if is_named_markdown(name) || text::signs(&text) > usize::from(is_named_text) {
+        text::markdown(&text)?
+    } else {
+        text::lines(&text)?
     };
-    Err(Unreadable::because(refusal))
+    if let Some(encoding) = guessed {
+        document.warnings.add(WarningKind::Encoding, encoding);
+    }
+    Ok(document)
 }

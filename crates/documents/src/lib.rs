@@ -1,25 +1,39 @@
-//! Documents as people have them, read as Markdown with their pictures. Keeps nothing, and fetches nothing.
+//! Reads documents as Markdown with their pictures, and prints them as PDF.
 //!
-//! `kinds` tells what a file is. `word`, `sheets`, `pdf`, `html` and `text` each turn one kind into
-//! the `blocks` that `markdown` writes, so that text is escaped in one place.
+//! `kinds` tells what a file is. `word`, `sheets`, `pdf`, `html` and `text` each turn one kind into the `blocks` that
+//! `markdown` writes, so that text is escaped in one place. Poppler, LibreOffice and Tesseract run in a `sandbox`.
+//! DOCX has its own reader, so that the most common format does not need LibreOffice.
 
 mod blocks;
-mod formats;
+mod error;
+mod formulas;
 mod html;
 mod kinds;
 mod letters;
 mod markdown;
 mod numbering;
+mod office;
 mod package;
 mod pdf;
 mod plain;
+mod programs;
+mod recognition;
+mod sandbox;
 mod sheets;
+mod symbols;
 mod text;
+mod warnings;
 mod word;
 
 use std::panic::catch_unwind;
 
+pub use error::Error;
+pub use office::to_pdf;
 pub use plain::plain;
+pub use programs::{Program, lacks};
+pub use recognition::ocr;
+pub use sandbox::{Sandbox, weakness};
+pub use warnings::{Warning, WarningKind, Warnings};
 
 /// Bytes of a file.
 pub const BYTES_MAX: usize = 64 << 20;
@@ -43,47 +57,31 @@ pub struct Document {
     /// The contents of its pictures: PNG, JPEG, GIF, WebP or BMP. In the place of another one, or
     /// of one that is not in the file, the text has its name in brackets.
     pub pictures: Vec<Vec<u8>>,
-}
-
-/// Why a file is not read, in words for who brought it.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0}")]
-pub struct Unreadable(pub String);
-
-impl Unreadable {
-    fn because(why: &str) -> Self {
-        Self(why.to_owned())
-    }
-
-    fn damaged(cause: impl std::fmt::Display) -> Self {
-        Self(format!("the file is damaged ({cause}): open it and save it again"))
-    }
-
-    fn too_much(than: impl std::fmt::Display) -> Self {
-        Self(format!("the file has more than {than}: divide it into several"))
-    }
-
-    fn too_deep() -> Self {
-        Self(format!("the file is nested more than {DEPTH_MAX} deep: copy its text into a new one"))
-    }
+    /// What was left out, guessed or not read.
+    pub warnings: Warnings,
 }
 
 /// Reads a file by its content. Its name only helps to tell Markdown from plain text.
 ///
-/// A long document takes seconds: call it where a thread may block.
+/// It blocks for seconds and may take much memory, so a node calls it in a child process.
 ///
 /// # Errors
 /// It is of another kind, damaged, locked, empty or too large.
-pub fn read(name: &str, content: &[u8]) -> Result<Document, Unreadable> {
+pub fn read(name: &str, content: &[u8]) -> Result<Document, Error> {
     if content.len() > BYTES_MAX {
-        return Err(Unreadable::too_much(format_args!("{} MiB", BYTES_MAX >> 20)));
+        return Err(Error::too_much(format_args!("{} MiB", BYTES_MAX >> 20)));
     }
-    // The library for PDF panics at what it does not know.
+    // A library may panic at a damaged file.
     let mut document = catch_unwind(|| kinds::read(name, content)).map_err(|_| {
-        Unreadable::because("the file is damaged or built in a rare way: save it again, as DOCX")
+        Error::because("the file is damaged or built in a rare way: save it again, as DOCX")
     })??;
     if document.markdown.trim().is_empty() {
-        return Err(Unreadable::because("the file has no text"));
+        return Err(Error::because("the file has no text"));
+    }
+    let is_unknown = |c| matches!(c, '\u{fffd}' | '\u{e000}'..='\u{f8ff}');
+    if document.markdown.contains(is_unknown) {
+        document.markdown = document.markdown.replace(is_unknown, "\u{fffd}");
+        document.warnings.add(WarningKind::Characters, "");
     }
     let file = name.rsplit(['/', '\\']).next().unwrap_or(name);
     let stem = file.rsplit_once('.').map_or(file, |(stem, _)| stem);

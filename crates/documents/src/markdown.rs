@@ -3,16 +3,17 @@
 use std::rc::Rc;
 
 use crate::blocks::{Block, Cell, Look, Span, Store, is_blank};
-use crate::{Document, MARKDOWN_BYTES_MAX, Unreadable};
+use crate::{Document, Error, MARKDOWN_BYTES_MAX, WarningKind, Warnings, letters};
 
 /// Lists within lists, as in Word. Deeper ones go on at this depth.
 const LISTS_MAX: usize = 9;
 
 /// The document, with its first heading for a title unless it has one.
-pub(crate) fn write(title: &str, blocks: &[Block], store: Store) -> Result<Document, Unreadable> {
+pub(crate) fn write(title: &str, blocks: &[Block], mut store: Store) -> Result<Document, Error> {
     let (mut title, mut out) = (title.trim().to_owned(), String::new());
-    // The depth of each open list, and how far the text of its item is indented.
-    let mut lists: Vec<(usize, usize)> = Vec::new();
+    // The depth of each open list, the indent of its text, and its last number with the sign after it.
+    let mut lists: Vec<(usize, usize, Option<Label>)> = Vec::new();
+    let is_chinese = blocks.iter().any(has_chinese);
     for block in blocks {
         let text = match block {
             Block::Heading(_, spans)
@@ -32,22 +33,31 @@ pub(crate) fn write(title: &str, blocks: &[Block], store: Store) -> Result<Docum
             Block::Paragraph(spans) => paragraph(spans, "")?,
             Block::Quote(spans) => format!("> {}", paragraph(spans, "> ")?),
             Block::Item { depth, number, spans } => {
-                let around = lists.iter().take_while(|(open, _)| open < depth).count();
+                let around = lists.iter().take_while(|(open, ..)| open < depth).count();
                 let around = around.min(LISTS_MAX - 1);
                 // A list that does not begin with 1 cannot interrupt the text above it.
                 let is_tight = around < lists.len() || number.is_none_or(|number| number == 1);
                 if !lists.is_empty() && is_tight {
                     out.pop();
                 }
+                let label =
+                    number.map(|number| label(number, lists.get(around).and_then(|list| list.2)));
                 lists.truncate(around);
-                let indent = " ".repeat(lists.last().map_or(0, |(_, indent)| *indent));
-                let mark = number.map_or("-".into(), |n| format!("{}.", n.min(999_999_999)));
+                let indent = " ".repeat(lists.last().map_or(0, |(_, indent, _)| *indent));
+                let mark = label.map_or("-".into(), |(number, sign)| format!("{number}{sign}"));
                 let width = indent.len() + mark.len() + 1;
-                lists.push((*depth, width));
+                lists.push((*depth, width, label));
                 format!("{indent}{mark} {}", paragraph(spans, &" ".repeat(width))?)
             }
-            Block::Table(rows) => table(rows)?,
+            Block::Table(rows) => table(rows, &mut store.warnings)?,
             Block::Code(text) => fenced(text),
+            Block::Mark(kind, place) => {
+                store.warnings.add(*kind, place);
+                format!(
+                    "> ⚠ {}",
+                    line(&[Span::plain(&kind.texts(place)[usize::from(is_chinese)])])?
+                )
+            }
         };
         if !matches!(block, Block::Item { .. }) {
             lists.clear();
@@ -58,19 +68,45 @@ pub(crate) fn write(title: &str, blocks: &[Block], store: Store) -> Result<Docum
         }
     }
     out.pop();
-    Ok(Document { title, markdown: out, pictures: store.into_pictures() })
+    let warnings = std::mem::take(&mut store.warnings);
+    Ok(Document { title, markdown: out, pictures: store.into_pictures(), warnings })
+}
+
+/// An item's number, and the sign after it.
+type Label = (u32, char);
+
+/// Markdown counts on from a list's first number. Where the document does not, the other sign starts a new list.
+fn label(number: u32, previous: Option<Label>) -> Label {
+    let sign = match previous {
+        Some((before, sign)) if before + 1 == number => sign,
+        Some((_, '.')) => ')',
+        _ => '.',
+    };
+    (number.min(999_999_999), sign)
+}
+
+fn has_chinese(block: &Block) -> bool {
+    let has = |spans: &[Span]| spans.iter().any(|span| span.words().contains(letters::is_chinese));
+    match block {
+        Block::Heading(_, spans)
+        | Block::Paragraph(spans)
+        | Block::Quote(spans)
+        | Block::Item { spans, .. } => has(spans),
+        Block::Table(rows) => rows.iter().flatten().any(|cell| has(cell)),
+        Block::Code(_) | Block::Mark(..) => false,
+    }
 }
 
 /// Appends, within the limit: one text or address of a file may stand in many places.
-pub(crate) fn push(out: &mut String, text: &str) -> Result<(), Unreadable> {
+pub(crate) fn push(out: &mut String, text: &str) -> Result<(), Error> {
     if out.len() + text.len() > MARKDOWN_BYTES_MAX {
-        return Err(Unreadable::too_much(format_args!("{} MiB of text", MARKDOWN_BYTES_MAX >> 20)));
+        return Err(Error::too_much(format_args!("{} MiB of text", MARKDOWN_BYTES_MAX >> 20)));
     }
     out.push_str(text);
     Ok(())
 }
 
-fn heading(level: usize, spans: &[Span]) -> Result<String, Unreadable> {
+fn heading(level: usize, spans: &[Span]) -> Result<String, Error> {
     let light = |span: &Span| match span {
         Span::Text(text, look) => Span::Text(text.clone(), Look { bold: false, ..look.clone() }),
         Span::Picture(..) => span.clone(),
@@ -88,13 +124,14 @@ fn fenced(text: &str) -> String {
     format!("{fence}\n{}\n{fence}", text.trim_matches('\n'))
 }
 
-fn table(rows: &[Vec<Cell>]) -> Result<String, Unreadable> {
+fn table(rows: &[Vec<Cell>], warnings: &mut Warnings) -> Result<String, Error> {
     let rows: Vec<_> = rows.iter().filter(|row| row.iter().any(|cell| !is_blank(cell))).collect();
     let width = rows.iter().map(|row| row.len()).max().unwrap_or(0);
     let is_used =
         |column: &usize| rows.iter().any(|r| r.get(*column).is_some_and(|c| !is_blank(c)));
     let columns: Vec<_> = (0..width).filter(is_used).collect();
     let (mut out, mut has_head) = (String::new(), false);
+    let mut written = std::collections::BTreeSet::new();
     for row in rows {
         let first = columns.first().and_then(|column| row.get(*column));
         let is_first = |cell: &Cell| first.is_some_and(|first| Rc::ptr_eq(cell, first));
@@ -106,6 +143,12 @@ fn table(rows: &[Vec<Cell>]) -> Result<String, Unreadable> {
         }
         for (place, column) in columns.iter().enumerate() {
             let cell = row.get(*column).filter(|_| place == 0 || !is_alone);
+            if let Some(cell) = cell.filter(|cell| !written.insert(cell.as_ptr())) {
+                let text: String = cell.iter().map(Span::words).collect();
+                if text.contains(char::is_numeric) {
+                    warnings.add(WarningKind::Merged, &format!("{text:.40}"));
+                }
+            }
             push(&mut out, &format!("| {} ", line(cell.map_or(&[], |cell| cell))?))?;
         }
         out.push_str("|\n");
@@ -116,12 +159,12 @@ fn table(rows: &[Vec<Cell>]) -> Result<String, Unreadable> {
     Ok(out.trim_end().to_owned())
 }
 
-fn line(spans: &[Span]) -> Result<String, Unreadable> {
+fn line(spans: &[Span]) -> Result<String, Error> {
     Ok(inline(spans)?.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
 /// Lines that each begin with `indent`, but for the first.
-fn paragraph(spans: &[Span], indent: &str) -> Result<String, Unreadable> {
+fn paragraph(spans: &[Span], indent: &str) -> Result<String, Error> {
     let mut out = String::new();
     for line in inline(spans)?.lines().map(str::trim).filter(|line| !line.is_empty()) {
         if !out.is_empty() {
@@ -139,7 +182,7 @@ fn paragraph(spans: &[Span], indent: &str) -> Result<String, Unreadable> {
     Ok(out)
 }
 
-fn inline(spans: &[Span]) -> Result<String, Unreadable> {
+fn inline(spans: &[Span]) -> Result<String, Error> {
     // Word cuts a text wherever somebody has typed in it.
     let mut joined: Vec<Span> = Vec::new();
     for span in spans {
@@ -174,12 +217,13 @@ fn inline(spans: &[Span]) -> Result<String, Unreadable> {
 
 /// What CommonMark has no mark for, and changes the sense: a fare that is struck out, and 10³.
 fn spelled(text: &str, look: &Look) -> String {
-    let raised = text
-        .chars()
-        .map(crate::letters::raised)
-        .collect::<Option<String>>()
-        .filter(|_| look.raised);
-    let text = raised.unwrap_or_else(|| text.to_owned());
+    let text = if look.raised {
+        letters::raised(text)
+    } else if look.lowered {
+        letters::lowered(text)
+    } else {
+        text.to_owned()
+    };
     if look.struck && !text.trim().is_empty() { format!("~~{text}~~") } else { text }
 }
 

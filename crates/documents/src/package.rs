@@ -7,16 +7,16 @@ use std::io::{self, Cursor, Read as _};
 use quick_xml::events::{BytesStart, Event};
 use quick_xml::{XmlVersion, escape};
 
-use crate::{DEPTH_MAX, Unreadable};
+use crate::{DEPTH_MAX, Error};
 
 /// Bytes of all that is unpacked of a file.
-pub(crate) const UNPACKED_BYTES_MAX: u64 = 256 << 20;
+const UNPACKED_BYTES_MAX: u64 = 256 << 20;
 
 /// Elements and attributes of one part. A page of Word has a few thousand.
 const NODES_MAX: usize = 4_000_000;
 
-pub(crate) fn too_large() -> Unreadable {
-    Unreadable::too_much(format_args!("{} MiB when it is unpacked", UNPACKED_BYTES_MAX >> 20))
+fn too_large() -> Error {
+    Error::too_much(format_args!("{} MiB when it is unpacked", UNPACKED_BYTES_MAX >> 20))
 }
 
 pub(crate) struct Package<'a> {
@@ -34,41 +34,45 @@ impl Relations {
     }
 
     pub(crate) fn of_kind(&self, wanted: &str) -> Option<String> {
-        self.0.values().find(|(kind, _)| kind == wanted).map(|(_, target)| target.clone())
+        self.all_of_kind(wanted).next()
+    }
+
+    pub(crate) fn all_of_kind(&self, wanted: &str) -> impl Iterator<Item = String> {
+        self.0.values().filter(move |(kind, _)| kind == wanted).map(|(_, target)| target.clone())
     }
 }
 
 impl<'a> Package<'a> {
-    pub(crate) fn open(bytes: &'a [u8]) -> Result<Self, Unreadable> {
-        let mut archive = zip::ZipArchive::new(Cursor::new(bytes)).map_err(Unreadable::damaged)?;
+    pub(crate) fn open(bytes: &'a [u8]) -> Result<Self, Error> {
+        let mut archive = zip::ZipArchive::new(Cursor::new(bytes)).map_err(Error::damaged)?;
         let mut room = UNPACKED_BYTES_MAX;
         for number in 0..archive.len() {
-            let part = archive.by_index(number).map_err(Unreadable::damaged)?;
+            let part = archive.by_index(number).map_err(Error::damaged)?;
             let size = io::copy(&mut part.take(room + 1), &mut io::sink());
-            room = room.checked_sub(size.map_err(Unreadable::damaged)?).ok_or_else(too_large)?;
+            room = room.checked_sub(size.map_err(Error::damaged)?).ok_or_else(too_large)?;
         }
         Ok(Self { archive, room: UNPACKED_BYTES_MAX })
     }
 
-    pub(crate) fn bytes(&mut self, name: &str) -> Result<Option<Vec<u8>>, Unreadable> {
+    pub(crate) fn bytes(&mut self, name: &str) -> Result<Option<Vec<u8>>, Error> {
         let index = |name: &str| self.archive.index_for_name(name);
         let Some(number) = index(name).or_else(|| index(&name.replace('/', "\\"))) else {
             return Ok(None);
         };
         let mut bytes = Vec::new();
-        let mut part = self.archive.by_index(number).map_err(Unreadable::damaged)?;
-        let size = part.read_to_end(&mut bytes).map_err(Unreadable::damaged)?;
+        let mut part = self.archive.by_index(number).map_err(Error::damaged)?;
+        let size = part.read_to_end(&mut bytes).map_err(Error::damaged)?;
         self.room = self.room.checked_sub(size as u64).ok_or_else(too_large)?;
         Ok(Some(bytes))
     }
 
     /// The root of a part; an empty element if there is none.
-    pub(crate) fn xml(&mut self, name: &str) -> Result<Element, Unreadable> {
+    pub(crate) fn xml(&mut self, name: &str) -> Result<Element, Error> {
         let bytes = self.bytes(name)?.unwrap_or_default();
         parse(&encoding_rs::UTF_8.decode(&bytes).0)
     }
 
-    pub(crate) fn relations(&mut self, part: &str) -> Result<Relations, Unreadable> {
+    pub(crate) fn relations(&mut self, part: &str) -> Result<Relations, Error> {
         let (folder, file) = part.split_at(part.rfind('/').map_or(0, |slash| slash + 1));
         let mut relations = Relations::default();
         for relation in self.xml(&format!("{folder}_rels/{file}.rels"))?.children {
@@ -126,23 +130,23 @@ impl Element {
     }
 }
 
-fn parse(xml: &str) -> Result<Element, Unreadable> {
+pub(crate) fn parse(xml: &str) -> Result<Element, Error> {
     let mut reader = quick_xml::Reader::from_str(xml);
     reader.config_mut().expand_empty_elements = true;
     let (mut open, mut current, mut nodes) = (Vec::new(), Element::default(), 0);
     loop {
-        let text = match reader.read_event().map_err(Unreadable::damaged)? {
-            Event::Start(_) if open.len() >= DEPTH_MAX => return Err(Unreadable::too_deep()),
+        let text = match reader.read_event().map_err(Error::damaged)? {
+            Event::Start(_) if open.len() >= DEPTH_MAX => return Err(Error::too_deep()),
             Event::Start(start) => {
                 open.push(std::mem::replace(&mut current, element(&start)?));
                 nodes += 1 + current.attributes.len();
                 if nodes > NODES_MAX {
-                    return Err(Unreadable::too_much(format_args!("{NODES_MAX} pieces of XML")));
+                    return Err(Error::too_much(format_args!("{NODES_MAX} pieces of XML")));
                 }
                 continue;
             }
             Event::End(_) => {
-                let parent = open.pop().ok_or_else(|| Unreadable::damaged("a stray tag"))?;
+                let parent = open.pop().ok_or_else(|| Error::damaged("a stray tag"))?;
                 let mut child = std::mem::replace(&mut current, parent);
                 child.children.shrink_to_fit();
                 current.children.push(child);
@@ -152,9 +156,9 @@ fn parse(xml: &str) -> Result<Element, Unreadable> {
             Event::CData(text) => text.xml10_content().into_owned(),
             Event::GeneralRef(name) => {
                 let reference = format!("&{};", name.xml10_content());
-                escape::unescape(&reference).map_err(Unreadable::damaged)?.into_owned()
+                escape::unescape(&reference).map_err(Error::damaged)?.into_owned()
             }
-            Event::Eof if !open.is_empty() => return Err(Unreadable::damaged("it ends early")),
+            Event::Eof if !open.is_empty() => return Err(Error::damaged("it ends early")),
             Event::Eof => break,
             Event::Empty(_)
             | Event::Comment(_)
@@ -170,12 +174,12 @@ fn parse(xml: &str) -> Result<Element, Unreadable> {
     Ok(current.children.into_iter().find(|child| !child.name.is_empty()).unwrap_or_default())
 }
 
-fn element(start: &BytesStart<'_>) -> Result<Element, Unreadable> {
+fn element(start: &BytesStart<'_>) -> Result<Element, Error> {
     let mut attributes = Vec::new();
     for attribute in start.attributes().with_checks(false).take(256) {
-        let attribute = attribute.map_err(Unreadable::damaged)?;
+        let attribute = attribute.map_err(Error::damaged)?;
         let value = attribute.normalized_value(XmlVersion::Implicit1_0);
-        let value = value.map_err(Unreadable::damaged)?;
+        let value = value.map_err(Error::damaged)?;
         attributes.push((attribute.key.local_name().into_inner().into(), value.into()));
     }
     attributes.shrink_to_fit();

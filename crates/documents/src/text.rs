@@ -7,7 +7,7 @@ use pulldown_cmark::{Event, LinkType, Options, Parser, Tag};
 use quick_xml::escape::escape;
 
 use crate::blocks::{self, Block, Span, Store};
-use crate::{DEPTH_MAX, Document, Unreadable, html, markdown};
+use crate::{DEPTH_MAX, Document, Error, html, markdown};
 
 /// Other names in angle brackets are words, as in "Dear \<name\>".
 const TAGS: &str = "a b i u s p br hr em strong code kbd pre img span font sub sup div center table \
@@ -18,7 +18,7 @@ pub(crate) fn events(markdown: &str) -> Parser<'_> {
 }
 
 /// Plain text, with its lines.
-pub(crate) fn lines(text: &str) -> Result<Document, Unreadable> {
+pub(crate) fn lines(text: &str) -> Result<Document, Error> {
     let lines: Vec<_> = text.lines().collect();
     let paragraphs = lines.split(|line| line.trim().is_empty()).filter(|lines| !lines.is_empty());
     let blocks: Vec<_> =
@@ -43,7 +43,7 @@ pub(crate) fn signs(text: &str) -> usize {
     events(text).into_offset_iter().filter_map(sign).collect::<BTreeSet<_>>().len()
 }
 
-pub(crate) fn markdown(text: &str) -> Result<Document, Unreadable> {
+pub(crate) fn markdown(text: &str) -> Result<Document, Error> {
     let (own_title, text) = front_matter(text).unwrap_or(("", text));
     let (mut depth, mut is_clean, mut heading) = (0, true, None);
     for (event, range) in events(text).into_offset_iter() {
@@ -61,7 +61,7 @@ pub(crate) fn markdown(text: &str) -> Result<Document, Unreadable> {
             Event::Html(_) | Event::InlineHtml(_) | Event::Start(Tag::Image { .. })
         );
         if depth > DEPTH_MAX {
-            return Err(Unreadable::too_deep());
+            return Err(Error::too_deep());
         }
     }
     let mut document = Document::default();

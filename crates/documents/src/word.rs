@@ -1,5 +1,5 @@
 //! DOCX of Word and WPS (ECMA-376 part 1 §17), as with all changes accepted. Leaves out hidden text,
-//! comments, and the heads and feet of pages.
+//! comments, and headers and footers, each with a warning.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -7,7 +7,7 @@ use std::rc::Rc;
 use crate::blocks::{self, Block, Cell, Look, Span, Store};
 use crate::numbering::Numbering;
 use crate::package::{Element, Package, Relations};
-use crate::{Document, Unreadable, markdown};
+use crate::{Document, Error, WarningKind, formulas, markdown, symbols};
 
 /// Styles that are based on each other. They may form a circle.
 const BASES_MAX: usize = 16;
@@ -30,7 +30,7 @@ struct Word<'a, 'b> {
     title: String,
 }
 
-pub(crate) fn read(package: &mut Package<'_>, main: &str) -> Result<Document, Unreadable> {
+pub(crate) fn read(package: &mut Package<'_>, main: &str) -> Result<Document, Error> {
     let (relations, document) = (package.relations(main)?, package.xml(main)?);
     let mut part = |kind| {
         let name = relations.of_kind(kind).unwrap_or_else(|| format!("word/{kind}.xml"));
@@ -52,6 +52,7 @@ pub(crate) fn read(package: &mut Package<'_>, main: &str) -> Result<Document, Un
         title: String::new(),
     };
     let mut blocks = word.blocks(&document)?;
+    word.warn_of_omissions(&document)?;
     for (name, part) in &notes {
         word.relations = word.package.relations(name)?;
         for note in &part.children {
@@ -67,7 +68,32 @@ pub(crate) fn read(package: &mut Package<'_>, main: &str) -> Result<Document, Un
 }
 
 impl<'a> Word<'a, '_> {
-    fn blocks(&mut self, parent: &'a Element) -> Result<Vec<Block>, Unreadable> {
+    fn warn_of_omissions(&mut self, document: &Element) -> Result<(), Error> {
+        for (name, kind) in [
+            ("del", WarningKind::Changes),
+            ("ins", WarningKind::Changes),
+            ("commentReference", WarningKind::Comments),
+        ] {
+            if document.find(name).is_some() {
+                self.store.warnings.add(kind, "");
+            }
+        }
+        for part in self.relations.all_of_kind("header").chain(self.relations.all_of_kind("footer"))
+        {
+            let (part, mut texts) = (self.package.xml(&part)?, Vec::new());
+            within(&part, "t", &mut texts);
+            let text: String = texts.into_iter().map(Element::words).collect();
+            if !text.trim().is_empty() {
+                self.store.warnings.add(WarningKind::Margins, &text);
+            }
+            if let Some(text) = part.find("textpath").and_then(|shape| shape.get("string")) {
+                self.store.warnings.add(WarningKind::Watermark, text);
+            }
+        }
+        Ok(())
+    }
+
+    fn blocks(&mut self, parent: &'a Element) -> Result<Vec<Block>, Error> {
         let mut blocks = Vec::new();
         for child in &parent.children {
             match &*child.name {
@@ -76,9 +102,12 @@ impl<'a> Word<'a, '_> {
                     blocks.append(&mut self.boxes);
                 }
                 "tbl" => blocks.push(self.table(child)?),
+                "oMath" | "oMathPara" => {
+                    blocks.push(Block::Paragraph(vec![Span::plain(formulas::text(child))]));
+                }
                 "altChunk" => {
                     let why = "the file has another one inside: open it in Word and save it again";
-                    return Err(Unreadable::because(why));
+                    return Err(Error::because(why));
                 }
                 "del" | "moveFrom" | "Fallback" => {}
                 _ => blocks.extend(self.blocks(child)?),
@@ -98,7 +127,7 @@ impl<'a> Word<'a, '_> {
         [element].into_iter().chain(bases.take(BASES_MAX)).collect()
     }
 
-    fn paragraph(&mut self, paragraph: &'a Element) -> Result<Option<Block>, Unreadable> {
+    fn paragraph(&mut self, paragraph: &'a Element) -> Result<Option<Block>, Error> {
         let mut spans = std::mem::take(&mut self.carried);
         self.spans(paragraph, &Look::default(), &mut spans)?;
         let end = paragraph.child("pPr").and_then(|properties| properties.child("rPr"));
@@ -145,16 +174,25 @@ impl<'a> Word<'a, '_> {
         parent: &'a Element,
         look: &Look,
         spans: &mut Vec<Span>,
-    ) -> Result<(), Unreadable> {
+    ) -> Result<(), Error> {
         for child in &parent.children {
             let linked =
                 |link: Option<_>| Look { link: link.or(look.link.clone()), ..look.clone() };
             let text = match &*child.name {
-                "t" => child.words(),
+                "t" => self.text(parent, child),
+                "oMath" | "oMathPara" => {
+                    // Digits beside a formula are not part of it.
+                    let follows_digit =
+                        spans.last().is_some_and(|span| span.words().ends_with(char::is_numeric));
+                    format!("{}{}", if follows_digit { " " } else { "" }, formulas::text(child))
+                }
+                "OLEObject" => self.store.skip(child.get("ProgID").unwrap_or("object")),
+                "textpath" => child.get("string").unwrap_or_default().to_owned(),
+                "fldChar" | "instrText" => self.field(child),
                 "tab" | "ptab" => " ".to_owned(),
                 "br" | "cr" => "\n".to_owned(),
                 "noBreakHyphen" => "-".to_owned(),
-                "sym" => symbol(child).to_owned(),
+                "sym" => symbols::of(child).into(),
                 "footnoteReference" | "endnoteReference" => {
                     let kind = child.name.trim_end_matches("Reference");
                     let (id, next) = (child.get("id").unwrap_or_default(), self.notes.len() + 1);
@@ -168,7 +206,6 @@ impl<'a> Word<'a, '_> {
                         "fldSimple" => {
                             self.spans(child, &linked(child.get("instr").and_then(link)), spans)?;
                         }
-                        "fldChar" | "instrText" => self.field(child),
                         "blip" | "imagedata" => spans.extend(self.picture(child, "")?),
                         "inline" | "anchor" if child.find("txbxContent").is_none() => {
                             self.drawing(child, spans)?;
@@ -189,18 +226,30 @@ impl<'a> Word<'a, '_> {
         Ok(())
     }
 
-    fn run(&mut self, run: &'a Element, look: &Look, to: &mut Vec<Span>) -> Result<(), Unreadable> {
+    fn text(&self, run: &'a Element, text: &Element) -> String {
+        let styled = self.styled(run, &["rPr", "rStyle"]);
+        let font =
+            styled.iter().find_map(|element| element.child("rPr")?.child("rFonts")?.get("ascii"));
+        text.words()
+            .chars()
+            .map(|character| symbols::in_font(font.unwrap_or_default(), character))
+            .collect()
+    }
+
+    fn run(&mut self, run: &'a Element, look: &Look, to: &mut Vec<Span>) -> Result<(), Error> {
         let styled = self.styled(run, &["rPr", "rStyle"]);
         let is = |name| {
             let switch = styled.iter().find_map(|element| element.child("rPr")?.child(name));
             switch.is_some_and(|switch| !matches!(switch.get("val"), Some("0" | "false" | "off")))
         };
         if is("vanish") {
+            self.store.warnings.add(WarningKind::HiddenText, "");
             return Ok(());
         }
         let (bold, italic, struck) = (is("b"), is("i"), is("strike") || is("dstrike"));
-        let raised = run.value(&["rPr", "vertAlign"]) == Some("superscript");
-        self.spans(run, &Look { bold, italic, struck, raised, ..look.clone() }, to)
+        let position = styled.iter().find_map(|element| element.value(&["rPr", "vertAlign"]));
+        let (raised, lowered) = (position == Some("superscript"), position == Some("subscript"));
+        self.spans(run, &Look { bold, italic, struck, raised, lowered, ..look.clone() }, to)
     }
 
     fn address(&self, hyperlink: &Element) -> Option<Rc<str>> {
@@ -209,18 +258,28 @@ impl<'a> Word<'a, '_> {
         blocks::link(&format!("{address:.4096}{}", anchor.unwrap_or_default()))
     }
 
-    /// WPS writes links as fields.
-    fn field(&mut self, part: &Element) {
+    /// Follows fields, and returns the text of those that store no result. WPS writes links as fields.
+    fn field(&mut self, part: &Element) -> String {
         match (part.get("fldCharType"), self.fields.last_mut()) {
-            (Some("begin"), _) => self.fields.push((String::new(), None)),
-            (Some("separate"), Some((said, address))) => *address = link(&std::mem::take(said)),
-            (Some("end"), _) => drop(self.fields.pop()),
-            (_, Some((said, _))) => said.push_str(&part.words()),
+            (Some("begin"), _) => {
+                self.fields.push((String::new(), None));
+                return form_value(part).unwrap_or_default().to_owned();
+            }
+            (Some("separate"), Some((instruction, address))) => *address = link(instruction),
+            (Some("end"), _) => {
+                let (instruction, _) = self.fields.pop().unwrap_or_default();
+                let name = instruction.split_whitespace().next().unwrap_or_default().to_uppercase();
+                if name == "EQ" || name == "SYMBOL" {
+                    return self.store.skip(instruction.trim());
+                }
+            }
+            (_, Some((instruction, _))) => instruction.push_str(&part.words()),
             (_, None) => {}
         }
+        String::new()
     }
 
-    fn drawing(&mut self, drawing: &'a Element, spans: &mut Vec<Span>) -> Result<(), Unreadable> {
+    fn drawing(&mut self, drawing: &'a Element, spans: &mut Vec<Span>) -> Result<(), Error> {
         let described = |key| drawing.child("docPr").and_then(|properties| properties.get(key));
         let mut pictures = Vec::new();
         within(drawing, "blip", &mut pictures);
@@ -228,12 +287,12 @@ impl<'a> Word<'a, '_> {
             spans.extend(self.picture(picture, described("descr").unwrap_or_default())?);
         }
         if drawing.find("chart").or(drawing.find("relIds")).is_some() {
-            spans.push(Span::plain(format!("[{}]", described("name").unwrap_or("chart"))));
+            spans.push(Span::plain(self.store.skip(described("name").unwrap_or("chart"))));
         }
         Ok(())
     }
 
-    fn picture(&mut self, picture: &Element, text: &str) -> Result<Option<Span>, Unreadable> {
+    fn picture(&mut self, picture: &Element, text: &str) -> Result<Option<Span>, Error> {
         let id = ["embed", "id", "link"].iter().find_map(|key| picture.get(key));
         let Some(part) = id.and_then(|id| self.relations.get(id)) else { return Ok(None) };
         if !self.pictures.contains_key(part) {
@@ -242,11 +301,11 @@ impl<'a> Word<'a, '_> {
         }
         Ok(Some(match self.pictures[part] {
             Some(number) => Span::Picture(text.to_owned(), number),
-            None => Span::plain(format!("[{:.100}]", part.rsplit('/').next().unwrap_or(part))),
+            None => Span::plain(self.store.skip(part.rsplit('/').next().unwrap_or(part))),
         }))
     }
 
-    fn table(&mut self, table: &'a Element) -> Result<Block, Unreadable> {
+    fn table(&mut self, table: &'a Element) -> Result<Block, Error> {
         let (mut rows, mut lines): (Vec<Vec<Cell>>, _) = Default::default();
         within(table, "tr", &mut lines);
         for line in lines {
@@ -290,15 +349,15 @@ fn link(instruction: &str) -> Option<Rc<str>> {
     blocks::link(rest.split('"').nth(1).unwrap_or(rest))
 }
 
-/// The ticks and boxes of forms, which are letters of Wingdings.
-fn symbol(symbol: &Element) -> &'static str {
-    let code = symbol.get("char").and_then(|code| u16::from_str_radix(code, 16).ok());
-    match (symbol.get("font").unwrap_or_default(), code.unwrap_or(0) & 0xff) {
-        ("Wingdings", 0xfc) | ("Wingdings 2", 0x50) => "✓",
-        ("Wingdings", 0xfb) | ("Wingdings 2", 0x4f) => "✗",
-        ("Wingdings", 0xfe) | ("Wingdings 2", 0x52) => "☑",
-        ("Wingdings", 0xa8 | 0x6f) | ("Wingdings 2", 0xa3) => "☐",
-        ("Wingdings", 0xe0 | 0xe8) => "→",
-        _ => "\u{fffd}",
+/// The state of a form's check box, or the choice in its list.
+fn form_value(field: &Element) -> Option<&str> {
+    if let Some(list) = field.find("ddList") {
+        let chosen = list.number(&["result"]).or(list.number(&["default"])).unwrap_or(0);
+        return list.all("listEntry").nth(chosen)?.get("val");
     }
+    let check_box = field.find("checkBox")?;
+    let state = check_box.child("checked").or(check_box.child("default"));
+    let is_checked =
+        state.is_some_and(|state| !matches!(state.get("val"), Some("0" | "false" | "off")));
+    Some(if is_checked { "☑" } else { "☐" })
 }

@@ -1,107 +1,114 @@
-//! Converts a document in a child process, so that no file can take the node's memory or stop it.
+//! Reads a document in a child process, so that no file can take the node's memory or stop it.
 //!
-//! The child is this program again. It reads the file from its input, writes the result to its output, and sets its own
-//! limits before it reads anything.
+//! The child is this program again, in the converters' sandbox. The upload and the pictures are files there, so the node
+//! holds only the text and one picture at a time.
 
-use std::io::{self, Read as _, Write as _};
-use std::os::unix::process::ExitStatusExt as _;
-use std::process::{ExitStatus, Stdio};
-use std::time::Duration;
+use std::{fs, io};
+
+use actix_web::web::Payload;
+use futures_util::StreamExt as _;
+use serde::{Deserialize, Serialize};
+use tandem_documents::{Document, Error, Program, Sandbox, Warning};
+use tandem_protocol::error::ErrorBody;
+use tandem_store::files::FILE_BYTES_MAX;
+use tokio::io::AsyncWriteExt as _;
+use tokio::sync::{Mutex, MutexGuard, Semaphore};
 
 use crate::errors;
-use rustix::process::{Resource, Rlimit, Signal, setpriority_process, setrlimit};
-use tandem_documents::Document;
-use tandem_protocol::error::{ErrorBody, ErrorCode};
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-use tokio::process::Command;
-use tokio::sync::Mutex;
+use crate::routes::bad_request;
 
-/// Memory of a conversion. With the node's own it fits a machine of 1 GiB.
-const MEMORY_BYTES_MAX: u64 = 384 << 20;
+/// Text of one document. The child refuses more, so that the node never holds it.
+const TEXT_BYTES_MAX: usize = 2 << 20;
 
-/// Processor time of a conversion, in seconds, and how long it may take on a busy machine.
-const CPU_SECONDS_MAX: u64 = 60;
-const TIMEOUT: Duration = Duration::from_secs(180);
+/// Uploads that are on disk at once. Further ones are refused.
+static UPLOADS: Semaphore = Semaphore::const_new(16);
 
-/// Text and pictures of one document together.
-const OUTPUT_BYTES_MAX: u64 = 64 << 20;
-
-/// Each conversion takes a processor, so the others wait.
+/// Imports take one of the sandbox's two turns, which leaves one for faxes.
 static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
 
-/// What the child writes: title, Markdown and pictures, or why the file cannot be read.
-type Output = Result<(String, String, Vec<Vec<u8>>), String>;
+/// A [`Document`] without the content of its pictures.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Converted {
+    pub title: String,
+    pub markdown: String,
+    pub picture_count: usize,
+    pub warnings: Vec<Warning>,
+}
 
-/// Reads a file as an article's content. Dropping the future ends the child.
-pub async fn convert(name: &str, content: &[u8]) -> Result<Document, ErrorBody> {
-    let _turn = ONE_AT_A_TIME.lock().await;
-    let too_large = |than: String| errors::document_too_complex(than);
-    let too_slow = || too_large(format!("{CPU_SECONDS_MAX} s"));
-    let ended =
-        tokio::time::timeout(TIMEOUT, run_child(name, content)).await.map_err(|_| too_slow())?;
-    let (status, output) = ended.map_err(|error| {
-        tracing::error!(%error, "the process that converts documents cannot be run");
-        errors::conversion_unavailable(error)
-    })?;
-    match postcard::from_bytes::<Output>(&output) {
-        Ok(Ok((title, markdown, pictures))) => Ok(Document { title, markdown, pictures }),
-        Ok(Err(why)) => Err(ErrorBody::new(ErrorCode::BadRequest, why)),
-        Err(_) if output.len() as u64 >= OUTPUT_BYTES_MAX => {
-            Err(too_large(format!("{} MiB for its pictures", OUTPUT_BYTES_MAX >> 20)))
-        }
-        Err(_) if status.signal() == Some(Signal::XCPU.as_raw()) => Err(too_slow()),
-        // A failed allocation aborts the process, and so does a stack that overflows.
-        Err(_) => {
-            tracing::warn!(%status, "the conversion of a document was stopped");
-            Err(too_large(format!("{} MiB of memory", MEMORY_BYTES_MAX >> 20)))
+/// The pictures of a converted document. The next import waits until this is dropped.
+#[derive(Debug)]
+pub struct Pictures {
+    sandbox: Sandbox,
+    _turn: MutexGuard<'static, ()>,
+}
+
+impl Pictures {
+    /// The content of `picture:number`.
+    pub async fn read(&self, number: usize) -> Result<Vec<u8>, ErrorBody> {
+        self.sandbox.read(&format!("picture-{number}")).await.map_err(refusal)
+    }
+}
+
+/// The answer to a request whose document was not converted.
+#[must_use]
+pub fn refusal(error: Error) -> ErrorBody {
+    match error {
+        Error::Missing { package } => errors::converter_missing(package),
+        Error::Unreadable(_) | Error::Failed { .. } => errors::document_unreadable(error),
+        Error::Limit(limit) => errors::document_too_complex(limit),
+        Error::Unavailable(error) => {
+            tracing::error!(%error, "documents cannot be converted");
+            errors::conversion_unavailable(error)
         }
     }
 }
 
-async fn run_child(name: &str, content: &[u8]) -> io::Result<(ExitStatus, Vec<u8>)> {
-    // By this path the running program is found even after an upgrade has replaced its file.
-    let mut child = Command::new("/proc/self/exe")
-        .arg("convert-document")
-        .env_clear()
-        // The allocator's first arena of 1 GiB would be there before the limit.
-        .env("MIMALLOC_ARENA_RESERVE", "32MiB")
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::null())
-        .kill_on_drop(true)
-        .spawn()?;
-    let (mut input, result) = child.stdin.take().zip(child.stdout.take()).expect("both are piped");
-    let heading = format!("{}\n", name.replace('\n', " "));
-    // A child that ends early closes the pipe, and its status says why.
-    let _closed = (input.write_all(heading.as_bytes()).await, input.write_all(content).await);
-    drop(input);
-    let mut output = Vec::new();
-    result.take(OUTPUT_BYTES_MAX).read_to_end(&mut output).await?;
-    Ok((child.wait().await?, output))
+/// Reads an upload as an article's content. Dropping the future ends the child.
+pub async fn convert(name: &str, payload: Payload) -> Result<(Converted, Pictures), ErrorBody> {
+    let _place = UPLOADS
+        .try_acquire()
+        .map_err(|_| errors::conversion_unavailable("too many are waiting"))?;
+    let sandbox = Sandbox::new().map_err(refusal)?;
+    sandbox.write("name", name.as_bytes()).await.map_err(refusal)?;
+    receive(payload, &sandbox).await?;
+    let turn = ONE_AT_A_TIME.lock().await;
+    let output = sandbox.run(Program::OWN, &["convert-document"]).await.map_err(refusal)?;
+    let converted: Result<Converted, ErrorBody> =
+        serde_json::from_slice(&output).map_err(errors::conversion_unavailable)?;
+    Ok((converted?, Pictures { sandbox, _turn: turn }))
 }
 
-/// The child's side. Its input is the file's name in one line, then its content.
+async fn receive(mut payload: Payload, sandbox: &Sandbox) -> Result<(), ErrorBody> {
+    let of_disk = |error: io::Error| refusal(error.into());
+    let mut file = tokio::fs::File::create(sandbox.path().join("input")).await.map_err(of_disk)?;
+    let mut bytes = 0;
+    while let Some(chunk) = payload.next().await {
+        let chunk = chunk.map_err(|error| bad_request(&error))?;
+        bytes += chunk.len();
+        if bytes > FILE_BYTES_MAX {
+            return Err(errors::body_too_large("a file", format!("{} MiB", FILE_BYTES_MAX >> 20)));
+        }
+        file.write_all(&chunk).await.map_err(of_disk)?;
+    }
+    file.flush().await.map_err(of_disk)
+}
+
+/// The child's side. Its working directory is the sandbox.
 ///
 /// # Errors
-/// A limit cannot be set, or the node has gone.
+/// The result cannot be written.
 pub fn serve() -> anyhow::Result<()> {
-    for (resource, soft, hard) in [
-        (Resource::Data, MEMORY_BYTES_MAX, MEMORY_BYTES_MAX),
-        (Resource::Cpu, CPU_SECONDS_MAX, CPU_SECONDS_MAX + 5),
-        (Resource::Core, 0, 0),
-    ] {
-        setrlimit(resource, Rlimit { current: Some(soft), maximum: Some(hard) })?;
+    Ok(serde_json::to_writer(io::stdout().lock(), &read_input().map_err(refusal))?)
+}
+
+fn read_input() -> Result<Converted, Error> {
+    let Document { title, markdown, pictures, warnings } =
+        tandem_documents::read(&fs::read_to_string("name")?, &fs::read("input")?)?;
+    if markdown.len() > TEXT_BYTES_MAX {
+        return Err(Error::Limit(format!("{} MiB of text", TEXT_BYTES_MAX >> 20)));
     }
-    // Calls go first, for the processor and when the kernel must end a process for lack of memory.
-    let _best_effort =
-        (setpriority_process(None, 10), std::fs::write("/proc/self/oom_score_adj", "1000"));
-    let (mut name, mut content) = (String::new(), Vec::new());
-    io::stdin().read_line(&mut name)?;
-    io::stdin().read_to_end(&mut content)?;
-    let output: Output = tandem_documents::read(name.trim_end_matches('\n'), &content)
-        .map(|Document { title, markdown, pictures }| (title, markdown, pictures))
-        .map_err(|why| why.0);
-    let mut to = io::stdout().lock();
-    to.write_all(&postcard::to_stdvec(&output)?)?;
-    Ok(to.flush()?)
+    for (number, picture) in pictures.iter().enumerate() {
+        fs::write(format!("picture-{number}"), picture)?;
+    }
+    Ok(Converted { title, markdown, picture_count: pictures.len(), warnings: warnings.list() })
 }

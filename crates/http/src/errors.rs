@@ -27,6 +27,9 @@ tandem_protocol::errors! {
     pub(crate) publish_note_too_long(limit): TooLarge, "a note has at most {limit} bytes", "备注最多 {limit} 字节";
     pub(crate) configuration_version_not_found(number): NotFound, "nothing was published as {number}", "配置版本 {number} 不存在";
     pub(crate) document_too_complex(than): TooLarge, "the file needs more than {than} to be read: divide it into several", "文件过大或过于复杂，请拆分为多个文件";
+    /// `problem` is in English.
+    pub(crate) document_unreadable(problem): BadRequest, "{problem}", "无法读取文档：{problem}";
+    pub(crate) converter_missing(package): BadRequest, "this file needs the package {package}: ask an administrator to install it on the server", "处理此文件需要软件包 {package}，请联系管理员在服务器上安装";
     pub(crate) conversion_unavailable(error): Unavailable, "documents cannot be converted now: {error}", "暂时无法转换文档：{error}";
     pub(crate) flow_test_too_long(limit): TooLarge, "a trial has at most {limit} deeds", "一次测试最多 {limit} 个操作";
     pub(crate) speech_too_long(seconds): TooLarge, "speak for at most {seconds} seconds", "录音最长 {seconds} 秒";

@@ -3,6 +3,8 @@
 #![expect(clippy::unwrap_used, reason = "the makers of files are part of the tests")]
 
 mod pdf;
+mod programs;
+mod samples;
 mod sheets;
 mod texts;
 mod word;
@@ -10,7 +12,7 @@ mod word;
 use std::io::{Cursor, Write as _};
 
 use pulldown_cmark::{Event, Options, Parser, Tag};
-use tandem_documents::{BYTES_MAX, read};
+use tandem_documents::{BYTES_MAX, Document, read};
 
 const PNG: &[u8] = b"\x89PNG\r\n\x1a\n";
 
@@ -22,16 +24,12 @@ fn other_kinds_are_refused_with_what_to_do() {
         bytes.extend(entry.encode_utf16().chain([0]).flat_map(u16::to_le_bytes));
         bytes
     };
-    let odt = zipped(&[("mimetype", b"application/vnd.oasis.opendocument.text")]);
     for (file, words) in [
-        (&compound("WordDocument")[..], "(DOC) and WPS are not read: save it as DOCX"),
-        (&compound("EncryptedPackage"), "has a password"),
-        (&compound("PowerPoint Document"), "save them as PDF"),
-        (&odt, "(ODT)"),
+        (&compound("EncryptedPackage")[..], "has a password"),
+        (&compound("Visio"), "unknown old format"),
+        (b"%PDF-1.7 and no more", "damaged"),
         (&zipped(&[("a.txt", b"a")]), "unpack it"),
-        (b"{\\rtf1 a}", "(RTF)"),
         (b"MIME-Version: 1.0\nContent-Type: multipart/related", "(MHT)"),
-        (PNG, "a picture"),
         (b"\x7fELF\x02\x01\x01\0\0\0\0\0\0", "kind of file is not read"),
         (b" \r\n", "no text"),
         (b"", "no text"),
@@ -133,16 +131,20 @@ fn damaged_files_are_refused_or_give_markdown_that_is_safe() {
         bytes
     };
     let (pdf, mut taken) = (pdf::notice(), 0);
-    for _ in 0..150 {
+    for round in 0..150 {
         let body = String::from_utf8_lossy(&damaged(word::MERGED.as_bytes())).into_owned();
         let own =
             [word::docx(&body), damaged(texts::PAGE.as_bytes()), damaged(texts::UNSAFE.as_bytes())];
         for file in &own {
             let outcome = read("a.md", file);
-            assert!(!outcome.is_err_and(|why| why.0.contains("rare way")), "a panic of ours");
+            assert!(
+                !outcome.is_err_and(|why| why.to_string().contains("rare way")),
+                "a panic of ours"
+            );
         }
-        for document in own.into_iter().chain([damaged(&pdf)]).filter_map(|f| read("a.md", &f).ok())
-        {
+        // Each PDF starts five programs.
+        let pdf = Some(damaged(&pdf)).filter(|_| round % 15 == 0);
+        for document in own.into_iter().chain(pdf).filter_map(|f| read("a.md", &f).ok()) {
             taken += 1;
             for event in Parser::new_ext(&document.markdown, Options::ENABLE_TABLES) {
                 assert!(!matches!(event, Event::Html(_) | Event::InlineHtml(_)), "{document:?}");
@@ -171,7 +173,15 @@ fn markdown(file: impl AsRef<[u8]>) -> String {
 }
 
 fn refusal(file: impl AsRef<[u8]>) -> String {
-    read("file", file.as_ref()).unwrap_err().0
+    read("file", file.as_ref()).unwrap_err().to_string()
+}
+
+fn warnings(document: &Document) -> String {
+    document.warnings.list().into_iter().map(|warning| warning.en).collect::<Vec<_>>().join("\n")
+}
+
+fn sample(name: &str) -> Vec<u8> {
+    std::fs::read(format!("{}/tests/files/{name}", env!("CARGO_MANIFEST_DIR"))).unwrap()
 }
 
 fn zipped(parts: &[(&str, &[u8])]) -> Vec<u8> {

@@ -1,10 +1,8 @@
 //! PDF, with a Chinese font that is not embedded and with Courier.
 
-use pdf_extract::{
-    Document, EncryptionState, EncryptionVersion, Object, Permissions, Stream, dictionary,
-};
+use tandem_documents::read;
 
-use crate::{markdown, refusal};
+use crate::{markdown, refusal, sample, warnings};
 
 #[test]
 fn paragraphs_are_joined_over_lines_and_pages_without_their_numbers() {
@@ -20,7 +18,7 @@ fn english_lines_are_joined_with_a_space_also_within_a_form() {
     let line = "word ".repeat(14) + "word";
     let form = format!("BT /E 10 Tf 12 TL 60 700 Td ({line}) Tj (ends *here*.) ' (Next.) ' ET");
     assert_eq!(
-        markdown(saved(pdf(&["/X Do".into()], &form))),
+        markdown(pdf(&["/X Do".into()], &form)),
         format!("{line} ends \\*here\\*.\n\nNext.\n")
     );
 }
@@ -28,45 +26,97 @@ fn english_lines_are_joined_with_a_space_also_within_a_form() {
 #[test]
 fn the_mark_of_a_footnote_is_no_digit_of_a_fare() {
     let page = "BT /E 10 Tf 60 700 Td (25) Tj /E 6 Tf 4 Ts (1) Tj ET";
-    assert_eq!(markdown(saved(pdf(&[page.into()], ""))), "25¹\n");
+    assert_eq!(markdown(pdf(&[page.into()], "")), "25¹\n");
 }
 
 #[test]
-fn a_scan_a_circle_and_a_panic_are_refusals() {
-    let of = |page: &str, form| refusal(saved(pdf(&[page.into()], form)));
-    assert!(of("0 0 9 9 re f", "").contains("as a scan"));
-    assert!(of("/X Do", "/X Do").contains("contains itself"));
-    assert!(of("BT (no font) Tj ET", "").contains("save it again"));
+fn a_page_without_text_is_refused_even_if_it_contains_itself() {
+    for page in ["0 0 9 9 re f", "/X Do", "BT (no font) Tj ET"] {
+        assert!(refusal(pdf(&[page.into()], "/X Do")).contains("no text"), "{page}");
+    }
 }
 
 #[test]
 fn a_password_is_refused_unless_it_only_forbids_changes() {
-    let locked = |user_password| {
-        let mut document = pdf(&[text(60, 700, 12, "须知")], "");
-        document.trailer.set("ID", vec![Object::string_literal("a"); 2]);
-        let version = EncryptionVersion::V2 {
-            document: &document,
-            owner_password: "owner",
-            user_password,
-            key_length: 128,
-            permissions: Permissions::all(),
-        };
-        document.encrypt(&EncryptionState::try_from(version).unwrap()).unwrap();
-        saved(document)
-    };
-    assert!(refusal(locked("user")).contains("has a password"));
-    assert_eq!(markdown(locked("")), "须知\n");
+    assert!(refusal(sample("password.pdf")).contains("has a password"));
+    assert!(markdown(sample("read-only.pdf")).starts_with("罚款200元"));
 }
 
 #[test]
-fn what_unpacks_to_too_much_is_refused() {
-    let mut document = pdf(&[text(60, 700, 12, "须知")], "");
-    let mut stream = Stream::new(dictionary! {}, vec![b' '; 1 << 20]);
-    stream.compress().unwrap();
-    for _ in 0..257 {
-        document.add_object(stream.clone());
+fn a_footer_stays_once_and_lines_that_differ_in_a_digit_all_stay() {
+    let page = |n| {
+        text(60, 700, 9, "须知")
+            + &text(60, 30, 9, &format!("电话{n}"))
+            + &text(400, 30, 9, "热线12328")
+    };
+    let document = read("a", &pdf(&[7011, 7012, 7013].map(page), "")).unwrap();
+    assert_eq!(
+        document.markdown,
+        "须知\n\n电话7011 热线12328\n\n须知\n\n电话7012\n\n须知\n\n电话7013\n"
+    );
+    assert!(warnings(&document).ends_with("left out: 热线12328"));
+}
+
+#[test]
+fn a_table_without_rules_keeps_its_empty_cells_also_on_a_turned_page() {
+    let mut page = String::new();
+    for (y, row) in [
+        (500, ["Car type", "By day", "At night"]),
+        (485, ["Small car", "", "12"]),
+        (470, ["Big car", "30", ""]),
+    ] {
+        for (x, cell) in [60, 200, 300].iter().zip(row) {
+            page += &format!("BT /E 10 Tf {x} {y} Td ({cell}) Tj ET ");
+        }
     }
-    assert!(refusal(saved(document)).contains("256 MiB when it is unpacked"));
+    for turn in ["", "0 1 -1 0 595 0 cm ", "0 -1 1 0 0 842 cm "] {
+        let document = read("a", &pdf(&[format!("{turn}{page}")], "")).unwrap();
+        assert!(
+            document.markdown.ends_with("| Small car |  | 12 |\n| Big car | 30 |  |\n"),
+            "{}",
+            document.markdown
+        );
+        assert!(warnings(&document).starts_with("Page 1: table cells were inferred"));
+    }
+}
+
+#[test]
+fn a_ruled_table_goes_on_over_pages_and_names_its_merged_amounts() {
+    let page = |last: &str, rules: &str| {
+        format!(
+            "50 680 300 40 re 50 700 m 350 700 l 150 680 m 150 720 l {rules} S \
+        BT /E 10 Tf 60 706 Td (Car) Tj 100 0 Td (5) Tj 100 0 Td (6) Tj -200 -20 Td (Bus) Tj 200 0 Td ({last}) Tj ET"
+        )
+    };
+    let pages = [page("7", "250 680 m 250 720 l"), page("8", "250 700 m 250 720 l")];
+    let document = read("a", &pdf(&pages, "")).unwrap();
+    assert!(
+        document.markdown.ends_with("| Bus |  | 7 |\n| Car | 5 | 6 |\n| Bus | 8 | 8 |\n"),
+        "{document:?}"
+    );
+    assert!(warnings(&document).ends_with("more than once: 8"));
+}
+
+#[test]
+fn a_small_watermark_adds_no_digit_to_the_text_beneath_it() {
+    for turn in [".87 .5 -.5 .87", ".5 .87 -.87 .5", ".94 -.34 .34 .94"] {
+        let page = format!(
+            "BT /E 10 Tf 60 700 Td (Pay 250 yuan) Tj .8 g /E 14 Tf {turn} 70 690 Tm (ana 8116) Tj ET"
+        );
+        assert_eq!(markdown(pdf(&[page], "")), "Pay 250 yuan\n", "{turn}");
+    }
+}
+
+#[test]
+fn fractions_overprinted_amounts_and_drawings_are_marked() {
+    for (more, mark) in [
+        ("BT 82 706 Td (1) Tj 0 -12 Td (2) Tj ET", "text overlaps or is stacked"),
+        ("BT 90 700 Td (200) Tj 2 0 Td (350) Tj ET", "text overlaps or is stacked"),
+        ("60 300 m 200 600 300 200 400 500 c S", "a drawing"),
+    ] {
+        let text = markdown(pdf(&[format!("BT /E 10 Tf 60 700 Td (Pay) Tj ET {more}")], ""));
+        assert!(text.starts_with(&format!("> ⚠ Page 1: {mark}")), "{more}: {text}");
+    }
 }
 
 pub(crate) fn notice() -> Vec<u8> {
@@ -89,7 +139,7 @@ pub(crate) fn notice() -> Vec<u8> {
     let page = |lines: &[(u32, u32, u32, &str)]| {
         lines.iter().map(|(x, y, size, words)| text(*x, *y, *size, words)).collect()
     };
-    saved(pdf(&[page(&first), page(&second)], ""))
+    pdf(&[page(&first), page(&second)], "")
 }
 
 fn text(x: u32, y: u32, size: u32, words: &str) -> String {
@@ -98,38 +148,33 @@ fn text(x: u32, y: u32, size: u32, words: &str) -> String {
     format!("BT /C {size} Tf {x} {y} Td <{hex}> Tj ET\n")
 }
 
-fn pdf(pages: &[String], form: &str) -> Document {
-    let mut document = Document::with_version("1.4");
-    let tree = document.new_object_id();
-    let form = document.add_object(Stream::new(dictionary! { "Subtype" => "Form" }, form.into()));
-    let inner = dictionary! { "Subtype" => "CIDFontType0", "FontDescriptor" => dictionary! {} };
-    let fonts = dictionary! {
-        "E" => dictionary! { "Subtype" => "Type1", "BaseFont" => "Courier" },
-        "C" => dictionary! { "Subtype" => "Type0", "BaseFont" => "STSong-Light", "Encoding" => "GBK-EUC-H", "DescendantFonts" => vec![inner.into()] },
+fn pdf(pages: &[String], form: &str) -> Vec<u8> {
+    let stream = |keys: &str, content: &str| {
+        format!("<<{keys}/Length {}>>stream\n{content}\nendstream", content.len())
     };
-    let mut kids: Vec<Object> = Vec::new();
+    let kids: String = (0..pages.len()).map(|page| format!("{} 0 R ", 5 + 2 * page)).collect();
+    let mut objects = vec![
+        "<</Type/Catalog/Pages 2 0 R>>".to_owned(),
+        format!(
+            "<</Type/Pages/Kids[{kids}]/Count {}/MediaBox[0 0 595 842]/Resources 3 0 R>>",
+            pages.len()
+        ),
+        "<</XObject<</X 4 0 R>>/Font<</E<</Type/Font/Subtype/Type1/BaseFont/Courier>>\
+        /C<</Type/Font/Subtype/Type0/BaseFont/STSong-Light/Encoding/GBK-EUC-H/DescendantFonts[<<\
+        /Subtype/CIDFontType0/W[814 907 500 7716 7716 500]/CIDSystemInfo<</Registry(Adobe)/Ordering(GB1)>>>>]>>>>>>"
+            .to_owned(),
+        stream("/Subtype/Form/BBox[0 0 595 842]", form),
+    ];
     for page in pages {
-        let content = document.add_object(Stream::new(dictionary! {}, page.clone().into()));
-        kids.push(
-            document
-                .add_object(
-                    dictionary! { "Type" => "Page", "Parent" => tree, "Contents" => content },
-                )
-                .into(),
-        );
+        objects.push(format!("<</Type/Page/Parent 2 0 R/Contents {} 0 R>>", objects.len() + 2));
+        objects.push(stream("", page));
     }
-    let resources = dictionary! { "Font" => fonts, "XObject" => dictionary! { "X" => form } };
-    document.set_object(
-        tree,
-        dictionary! { "Type" => "Pages", "Kids" => kids, "Resources" => resources },
-    );
-    let root = document.add_object(dictionary! { "Type" => "Catalog", "Pages" => tree });
-    document.trailer.set("Root", root);
-    document
-}
-
-fn saved(mut document: Document) -> Vec<u8> {
-    let mut bytes = Vec::new();
-    document.save_to(&mut bytes).unwrap();
-    bytes
+    let (mut file, mut index, size) = ("%PDF-1.4\n".to_owned(), String::new(), objects.len() + 1);
+    for (number, object) in (1..).zip(objects) {
+        index += &format!("{:010} 00000 n \n", file.len());
+        file += &format!("{number} 0 obj\n{object}\nendobj\n");
+    }
+    let trailer =
+        format!("trailer\n<</Size {size}/Root 1 0 R>>\nstartxref\n{}\n%%EOF\n", file.len());
+    format!("{file}xref\n0 {size}\n0000000000 65535 f \n{index}{trailer}").into()
 }

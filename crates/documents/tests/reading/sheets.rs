@@ -60,5 +60,5 @@ fn libreoffice_repeats_cells_within_a_limit() {
         ])
     };
     assert_eq!(markdown(ods(2)), "| 50% | 50% |\n| --- | --- |\n| 50% | 50% |\n");
-    assert!(refusal(ods(4_000_000_000)).contains("1000000 cells"));
+    assert!(refusal(ods(4_000_000_000)).contains("too large"));
 }

@@ -34,6 +34,11 @@ fn a_page_of_word_has_lists_and_its_declared_encoding() {
 }
 
 #[test]
+fn a_list_that_skips_a_number_is_not_renumbered() {
+    assert_eq!(markdown("<html><ol><li>a<li value=5>b<li>c</ol>"), "1. a\n5) b\n6) c\n");
+}
+
+#[test]
 fn nesting_has_a_limit() {
     assert_eq!(markdown(format!("<html>{}a", "<div>".repeat(190))), "a\n");
     for deep in ["<div>".repeat(300), "<div>".repeat(100_000), "<ul><li>".repeat(100_000)] {
@@ -61,7 +66,9 @@ fn letters_are_read_in_the_encodings_of_windows() {
     ] {
         assert_eq!(markdown(file), expected);
     }
-    assert_eq!(markdown(WINDOWS_1252.encode("Grüße, café – 5 €").0), "Grüße, café – 5 €\n");
+    assert!(crate::warnings(&read("a", &GB18030.encode(text).0).unwrap()).contains("was guessed"));
+    let western = "Grüße aus dem Café – 5 €\n";
+    assert_eq!(markdown(WINDOWS_1252.encode(western).0), western);
     assert!(refusal(WINDOWS_1251.encode("Иван Петров").0).contains("save it as UTF-8"));
 }
 

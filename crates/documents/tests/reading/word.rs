@@ -2,7 +2,7 @@
 
 use tandem_documents::read;
 
-use crate::{PNG, markdown, refusal, zipped};
+use crate::{PNG, markdown, refusal, warnings, zipped};
 
 pub(crate) const MERGED: &str = r#"<w:tbl>
 <w:tr><w:tc><w:tcPr><w:gridSpan w:val="3"/></w:tcPr>{票价表}</w:tc></w:tr>
@@ -82,6 +82,47 @@ fn what_is_struck_out_or_raised_keeps_its_sense() {
     let body = "<w:p><w:r><w:rPr><w:strike/></w:rPr><w:t>5</w:t></w:r><w:r><w:t>10</w:t></w:r>\
         <w:r><w:rPr><w:vertAlign w:val='superscript'/></w:rPr><w:t>3</w:t></w:r></w:p>";
     assert_eq!(tandem_documents::plain(&markdown(docx(body))), "~~5~~10³");
+}
+
+#[test]
+fn formulas_symbols_and_form_fields_keep_their_meaning() {
+    let half = "<m:f><m:num><m:t>1</m:t></m:num><m:den><m:t>2</m:t></m:den></m:f>";
+    let run = |look: &str, text: &str| format!("<w:r><w:rPr>{look}</w:rPr><w:t>{text}</w:t></w:r>");
+    let shifted =
+        |to: &str, text| run("", "10") + &run(&format!("<w:vertAlign w:val='{to}'/>"), text);
+    for (inner, expected) in [
+        (format!("<m:oMath><m:t>1</m:t>{half}</m:oMath>"), "1 1/2"),
+        (format!("{}<m:oMath>{half}</m:oMath>", run("", "1")), "1 1/2"),
+        (format!("<m:oMath>{half}<m:t>x</m:t></m:oMath>"), "(1/2)x"),
+        (format!("<m:oMath>{}</m:oMath>", half.replace('1', "a+1")), "(a+1)/2"),
+        ("<m:oMath><m:rad><m:e><m:t>9</m:t></m:e></m:rad></m:oMath>".into(), "√(9)"),
+        (shifted("superscript", "-3"), "10⁻³"),
+        (shifted("superscript", "1.5"), "10^(1.5)"),
+        (shifted("subscript", "2"), "10₂"),
+        (run("<w:rFonts w:ascii='Symbol'/>", "³5\u{f0b1}1"), "≥5±1"),
+        (
+            "<w:fldChar w:fldCharType='begin'><w:checkBox><w:checked/></w:checkBox></w:fldChar>"
+                .into(),
+            "☑",
+        ),
+    ] {
+        assert_eq!(markdown(docx(&format!("<w:p>{inner}</w:p>"))).trim(), expected);
+    }
+}
+
+#[test]
+fn what_is_left_out_is_named() {
+    for (inner, warning) in [
+        ("<w:r><w:rPr><w:vanish/></w:rPr><w:t>5</w:t></w:r>", "Hidden text"),
+        ("<w:del/>", "Tracked changes"),
+        ("<w:commentReference/>", "Comments"),
+        ("<v:imagedata r:id='emf'/>", "not imported: 2.emf"),
+        ("<o:OLEObject ProgID='Excel.Sheet'/>", "not imported: Excel.Sheet"),
+        ("<w:sym w:font='Webdings' w:char='F021'/>", "Some characters"),
+    ] {
+        let document = read("a", &docx(&format!("{{a}}<w:p>{inner}</w:p>"))).unwrap();
+        assert!(warnings(&document).contains(warning), "{document:?}");
+    }
 }
 
 #[test]

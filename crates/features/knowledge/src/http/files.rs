@@ -10,11 +10,12 @@ use actix_web::http::header;
 use actix_web::{HttpResponse, web};
 use futures_util::{StreamExt as _, stream};
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
+use tandem_documents::Warning;
 use tandem_http::attachments::{download, require_attachable, store};
-use tandem_http::body::{json, whole};
+use tandem_http::body::json;
 use tandem_http::commands::require;
-use tandem_http::conversion::convert;
+use tandem_http::conversion::{Converted, convert};
 use tandem_http::jobs::{self, StartJobQuery, Upload};
 use tandem_http::records::beside;
 use tandem_http::routes::{Person, bad_request};
@@ -24,7 +25,6 @@ use tandem_node::attachments;
 use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
-use tandem_store::files::FILE_BYTES_MAX;
 use tandem_store::jobs::NewJob;
 use tokio::sync::{Mutex, mpsc};
 use tokio::task::spawn_blocking;
@@ -54,6 +54,18 @@ static ONE_ARCHIVE: Mutex<()> = Mutex::const_new(());
 pub(super) struct KnowledgeDocumentQuery {
     /// Its name, which is the title if it has none.
     name: String,
+    /// Adds `warnings` to the answer. Without it, the answer can be sent back unchanged as an article's content.
+    warnings: bool,
+}
+
+/// A document as the content of an article.
+#[derive(Debug, Serialize, JsonSchema)]
+pub(super) struct ConvertedDocument {
+    #[serde(flatten)]
+    content: ArticleContent,
+    /// What was left out, guessed or not read, if the request asked for it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warnings: Option<Vec<Warning>>,
 }
 
 async fn blocking<T: Send + 'static>(
@@ -88,24 +100,24 @@ pub(super) async fn document(
     if !ask(&api, who.clone(), |viewer| Ok(viewer.may_write())).await? {
         return Err(errors::no_writable_library());
     }
-    let bytes = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
-    let tandem_documents::Document { title, markdown: mut body, pictures } =
-        convert(&query.name, &bytes).await?;
+    let (Converted { title, markdown: mut body, picture_count, warnings }, pictures) =
+        convert(&query.name, payload).await?;
     // A picture's hash is 64 bytes longer than its number.
-    if body.len() + pictures.len() * 64 > BODY_BYTES_MAX || pictures.len() > FILES_MAX {
+    if body.len() + picture_count * 64 > BODY_BYTES_MAX || picture_count > FILES_MAX {
         return Err(errors::document_too_large(BODY_BYTES_MAX, FILES_MAX));
     }
     let mut files: Vec<ArticleFile> = Vec::new();
-    for (place, picture) in pictures.into_iter().enumerate() {
-        let file = store(&api, &who, picture).await?;
+    for place in 0..picture_count {
+        let file = store(&api, &who, pictures.read(place).await?).await?;
         body = body.replace(&format!("](picture:{place})"), &format!("](file:{})", file.hash));
         if files.iter().all(|known| known.hash != file.hash) {
             let ending = file.media_type.strip_prefix("image/").unwrap_or("bin");
             files.push(ArticleFile { name: format!("{}.{ending}", place + 1), hash: file.hash });
         }
     }
-    let title = title.chars().take(200).collect();
-    Ok(HttpResponse::Ok().json(ArticleContent { title, body, files, ..Default::default() }))
+    let content = ArticleContent { title, body, files, ..Default::default() };
+    Ok(HttpResponse::Ok()
+        .json(ConvertedDocument { content, warnings: query.warnings.then_some(warnings) }))
 }
 
 pub(super) async fn export(

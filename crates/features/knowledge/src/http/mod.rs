@@ -18,7 +18,6 @@ use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
 
 use crate::Knowledge;
-use crate::article::ArticleContent;
 use crate::bot::{BotAnswer, Candidate};
 use crate::command::{
     ArticleAct, ArticleDraft, BotVerdict, KnowledgeCommand, KnowledgeNote, KnowledgeResult,
@@ -168,14 +167,14 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .gives(Content::Json(|schemas| schemas.subschema_for::<KnowledgeFigures>())),
     post(
         "/api/v1/knowledge/documents",
-        "Reads a Word, Excel, PDF, HTML or Markdown file as the content of an article",
+        "Reads an office document, PDF, scan, web page or text as the content of an article",
         || web::post().to(files::document),
     )
     .named("convertDocument")
     .takes_file()
     .of_role(Role::Handler)
     .asks(|schemas| schemas.subschema_for::<files::KnowledgeDocumentQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<ArticleContent>())),
+    .gives(Content::Json(|schemas| schemas.subschema_for::<files::ConvertedDocument>())),
     get("/api/v1/knowledge/archive", "All libraries as one ZIP file", || {
         web::get().to(files::export)
     })
