@@ -490,6 +490,7 @@ pub(super) fn check(file: Option<&PathBuf>) -> anyhow::Result<()> {
     let silent = advice::advice(&config, &machine);
     let here = silent.iter().map(ToString::to_string);
     let here = here.chain(lacks::of(&config)).chain(ports::of_others(&config));
+    let here = here.chain(super::optional::missing(&config));
     here.for_each(|advice| screen::say(&format!("on this machine: {advice}")));
     let folder = config.input(&config.flows.directory);
     let problems = if folder.is_dir() { check_flows(&config, &folder)? } else { Vec::new() };
@@ -527,6 +528,7 @@ fn check_flows(config: &Config, folder: &Path) -> anyhow::Result<Vec<String>> {
         languages: Some(config.speech.voices.keys().cloned().collect()),
         calendars: Some(config.calendar.iter().map(|calendar| calendar.name.to_string()).collect()),
         called: Some(config.called_flows()),
+        fax_channels: Some(config.fax_channels()),
         services: Some(config.service.iter().map(|service| service.id.to_string()).collect()),
     };
     let mut flows = FlowFolder::new(folder.to_owned());

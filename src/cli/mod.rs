@@ -24,6 +24,7 @@ mod login;
 mod manual;
 mod members;
 mod object_store;
+mod optional;
 mod phones;
 mod recordings;
 mod records;
@@ -98,6 +99,9 @@ enum Command {
     /// Convert the document on standard input, for a node.
     #[command(hide = true)]
     ConvertDocument,
+    /// Send or receive one fax on standard input and output, for a node.
+    #[command(hide = true)]
+    FaxModem,
     /// Write the manual's pages and the completions of shells into a folder, for packages.
     #[command(hide = true)]
     Manual {
@@ -132,6 +136,7 @@ impl Cli {
                 hash(screen::read_password("Password", password_file.as_deref()))
             }
             Command::ConvertDocument => tandem_http::conversion::serve(),
+            Command::FaxModem => tandem_modem::serve(),
             Command::Manual { folder } => manual::write(&folder),
         };
         match result {

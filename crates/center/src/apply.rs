@@ -36,6 +36,7 @@ mod elsewhere;
 mod end;
 mod entries;
 mod failover;
+mod fax;
 mod hours;
 mod ivr;
 mod legs;

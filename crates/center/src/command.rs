@@ -134,6 +134,8 @@ pub enum Command {
     ForgetCaller { numbers: Vec<Arc<str>> },
     /// The terms or the calls of a campaign.
     Dialer(crate::dialer::DialerCommand),
+    /// Calls a number to send a fax.
+    DialFax(Box<crate::fax::DialFax>),
 }
 
 /// Why bytes are not a command.

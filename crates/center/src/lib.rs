@@ -28,6 +28,7 @@ pub mod directory;
 pub mod entry;
 pub mod erasure;
 pub mod event;
+pub mod fax;
 pub mod flow;
 pub mod hash;
 mod home;

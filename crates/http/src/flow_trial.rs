@@ -209,6 +209,7 @@ fn place(position: &Position, action: Action) -> TrialPlace {
         Action::Feature(_) => (Waits::Web, Vec::new(), Some(VERSION_4_URL.to_owned())),
         Action::Record { .. } => (Waits::Message, Vec::new(), None),
         Action::Music { .. } => (Waits::Prompts, vec![Prompt::File("♪".to_owned())], None),
+        Action::Fax { .. } => (Waits::Prompts, vec![Prompt::File("📠".to_owned())], None),
         Action::Await(_) => (Waits::Service, Vec::new(), None),
     };
     let hears = prompts.into_iter().map(|prompt| match prompt {

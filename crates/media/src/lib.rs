@@ -15,6 +15,7 @@ pub mod clip;
 pub mod codec;
 pub mod conceal;
 pub mod dtmf;
+pub mod fax_tone;
 pub mod frame;
 pub mod heard_keys;
 pub mod jitter;

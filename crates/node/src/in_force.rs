@@ -105,6 +105,7 @@ pub fn around(config: &Config, prompts: &PromptStore) -> Surroundings {
         languages: Some(prompts.languages()).filter(|languages| !languages.is_empty()),
         calendars: Some(config.calendar.iter().map(|calendar| calendar.name.to_string()).collect()),
         called: Some(config.called_flows()),
+        fax_channels: Some(config.fax_channels()),
         services: Some(config.service.iter().map(|of| of.id.as_str().to_owned()).collect()),
     }
 }

@@ -14,6 +14,7 @@ pub mod certificate;
 pub mod clock;
 pub mod drain;
 pub mod events;
+pub mod fax;
 pub mod features;
 pub mod files;
 pub mod flows;

@@ -274,6 +274,7 @@ fn start_engine(
             | PortEvent::Died { key }
             | PortEvent::Voice { key }
             | PortEvent::Audio { key, .. }
+            | PortEvent::Fax { key, .. }
             | PortEvent::Answered { key, .. }
             | PortEvent::RecordingFailed { key, .. } => *key,
         };

@@ -5,7 +5,7 @@
 use std::path::PathBuf;
 
 use tandem_media::answer_detection::{Awaited, Verdict};
-use tandem_media::port::PortKey;
+use tandem_media::port::{FaxInput, PortKey};
 
 /// What a port tells its call. Called on a packet thread: hand it on, do not work in it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,6 +56,13 @@ pub enum PortEvent {
         key: PortKey,
         /// What the peer said.
         pcm: Vec<i16>,
+    },
+    /// A packet for the modem, from a port that carries a fax.
+    Fax {
+        /// The port.
+        key: PortKey,
+        /// What the peer sent.
+        input: FaxInput,
     },
     /// The port has found out who answered. Told again with each later plan that still asks for it.
     Answered {

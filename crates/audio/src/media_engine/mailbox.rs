@@ -16,12 +16,15 @@ use std::os::fd::OwnedFd;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use rustix::event::EventfdFlags;
-use tandem_media::port::{PortKey, PortPlan, PortState};
+use tandem_media::port::{FaxOutput, PortKey, PortPlan, PortState};
 
 use super::ports::Reservation;
 
 /// Keys that wait for the thread, which looks every few milliseconds. Further ones are dropped.
 const KEYS_MAX: usize = 32;
+
+/// Packets of a fax modem that wait for the thread: two seconds. Further ones are lost, as on a network.
+const FAX_PACKETS_MAX: usize = 100;
 
 /// Called with the exported state of a port.
 pub(super) type ExportReply = Box<dyn FnOnce(Option<PortState>) + Send>;
@@ -61,6 +64,7 @@ pub(super) struct Request {
     pub(super) plan: Option<Described>,
     /// Keys that the peer told by its signalling.
     pub(super) keys: Vec<char>,
+    pub(super) fax: Vec<FaxOutput>,
     pub(super) panic: bool,
     pub(super) export: Option<ExportReply>,
 }
@@ -154,6 +158,14 @@ impl Mailbox {
         self.post(key, Look::Now, |request| {
             if request.keys.len() < KEYS_MAX {
                 request.keys.push(digit);
+            }
+        });
+    }
+
+    pub(super) fn send_fax(&self, key: PortKey, output: FaxOutput) {
+        self.post(key, Look::Now, |request| {
+            if request.fax.len() < FAX_PACKETS_MAX {
+                request.fax.push(output);
             }
         });
     }

@@ -34,8 +34,8 @@ pub use tandem_media::answer_detection::{Awaited, Verdict};
 pub use tandem_media::clip::Clip;
 pub use tandem_media::codec::CodecKind;
 pub use tandem_media::port::{
-    CodecSpec, Direction, EventSpec, Feed, Format, PortKey, PortPlan, PortState, RecordTap,
-    SendDigits, Source,
+    CodecSpec, Direction, EventSpec, FaxOutput, Feed, Format, PortKey, PortPlan, PortState,
+    RecordTap, SendDigits, Source,
 };
 use tandem_replica::Lease;
 use tandem_replica::directory_lease::DirectoryLease;
@@ -230,6 +230,11 @@ impl Engine {
     /// passed on, unless its audio or an event has told the same press.
     pub fn hear_key(&self, key: PortKey, digit: char) {
         self.mailbox(key).hear_key(key, digit);
+    }
+
+    /// Sends a modem's packet, if the port carries a fax.
+    pub fn send_fax(&self, key: PortKey, output: FaxOutput) {
+        self.mailbox(key).send_fax(key, output);
     }
 
     /// Continues the output stream of a port that another node exported. Before

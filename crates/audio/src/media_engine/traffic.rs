@@ -10,7 +10,9 @@ use std::time::Duration;
 
 use tandem_media::frame::{FRAME_SAMPLES_8K, FRAME_SAMPLES_MAX, Rate};
 use tandem_media::mix::Mixer;
-use tandem_media::port::{Heard, PACKET_BYTES_MAX, Port, Refused, Source, What};
+use tandem_media::port::{
+    FaxOutput, FaxTransport, Heard, PACKET_BYTES_MAX, Port, Refused, Source, What,
+};
 use tandem_media::rtcp::REPORT_BYTES_MAX;
 use tandem_media::rtp::DATAGRAM_BYTES_MAX;
 
@@ -142,6 +144,14 @@ impl Worker {
             return;
         };
         slot.trip();
+        if slot.port.plan().fax.is_some() {
+            let key = slot.key;
+            if let Some(input) = slot.port.handle_fax(datagram, source, self.now) {
+                self.round.packets_in += 1;
+                self.tell(PortEvent::Fax { key, input });
+            }
+            return;
+        }
         let heard = match slot.port.handle_rtp(datagram, source, self.now) {
             Ok(heard) => heard,
             Err(Refused::Rtcp) => return self.handle_rtcp(index, datagram, source),
@@ -243,6 +253,18 @@ impl Worker {
         {
             let sent = slot.send(&packet[..bytes], now);
             self.count_sent(sent);
+        }
+    }
+
+    pub(super) fn send_fax(&mut self, index: u32, outputs: Vec<FaxOutput>) {
+        let now = self.now;
+        for output in outputs {
+            if let Some(slot) = self.slot(index)
+                && let Some(datagram) = slot.port.send_fax(output, now)
+            {
+                let sent = slot.send(&datagram, now);
+                self.count_sent(sent);
+            }
         }
     }
 
@@ -367,6 +389,10 @@ impl Worker {
         let Some(slot) = slot_mut(&mut self.slots, index) else {
             return;
         };
+        // A T.38 peer would misread reports and keep-alives.
+        if slot.port.plan().fax == Some(FaxTransport::T38) {
+            return;
+        }
         slot.port.handle_timeout(now);
         if let Some(bytes) = slot.port.poll_report(&mut buffers.report, ntp, false, now) {
             slot.send_rtcp(&buffers.report[..bytes]);

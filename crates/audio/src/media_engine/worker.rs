@@ -269,7 +269,7 @@ impl Worker {
     }
 
     fn handle_request(&mut self, key: PortKey, request: Request) {
-        let Request { close, resume, attach, hold, plan, keys, panic, export } = request;
+        let Request { close, resume, attach, hold, plan, keys, fax, panic, export } = request;
         if let Some(how) = close {
             self.close(key, how);
         }
@@ -283,6 +283,9 @@ impl Worker {
         let index = self.links.index(key);
         if let Some(index) = index.filter(|_| !keys.is_empty()) {
             self.guard(index, |worker| worker.handle_keys(index, &keys));
+        }
+        if let Some(index) = index.filter(|_| !fax.is_empty()) {
+            self.guard(index, |worker| worker.send_fax(index, fax));
         }
         if panic && let Some(slot) = index.and_then(|index| self.slot(index)) {
             slot.panic = true;

@@ -181,6 +181,7 @@ impl Recordings {
             | PortEvent::Quiet { .. }
             | PortEvent::Died { .. }
             | PortEvent::Voice { .. }
+            | PortEvent::Fax { .. }
             | PortEvent::Audio { .. }
             | PortEvent::Answered { .. }
             | PortEvent::RecordingFailed { .. } => return,

@@ -15,7 +15,7 @@ use crate::turn::Turn;
 use crate::{Arrived, Call, Center, Direction, LegNumber, Millis, Party, Rejected, Reply, Wire};
 
 /// The customer's leg in a call that no agent has dialled. Leg 0 of an outbound call is always an agent's.
-const CUSTOMER: LegNumber = LegNumber(1);
+pub(super) const CUSTOMER: LegNumber = LegNumber(1);
 
 impl Center {
     pub(super) fn run_dialer(

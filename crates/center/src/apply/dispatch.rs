@@ -59,6 +59,7 @@ impl Center {
             Command::Expire { period, due } => Ok(self.expire(turn, period, due)),
             Command::ForgetCaller { numbers } => self.forget_caller(turn, &numbers),
             Command::Dialer(command) => self.run_dialer(turn, command),
+            Command::DialFax(dial) => self.dial_fax(turn, *dial),
             Command::SetClock => Ok(self.set_clock(turn)),
         }
     }
@@ -157,6 +158,7 @@ impl Center {
             Seen::AnsweredBy { after_screening, answerer, ago_ms } => {
                 self.answered_by(turn, (call, after_screening), (answerer, ago_ms))
             }
+            Seen::FaxTone => self.fax_tone(turn, call),
             Seen::HandedOver => Ok(self.handed_over(turn, call)),
         }
     }

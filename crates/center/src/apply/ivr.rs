@@ -174,6 +174,7 @@ impl Center {
             | Action::Music { .. }
             | Action::Listen(_)
             | Action::Stream(_)
+            | Action::Fax { .. }
             | Action::Await(_) => action,
         };
         self.begin_act(turn, id, (key, position), action);
@@ -224,6 +225,7 @@ impl Center {
                 | Action::Music { .. }
                 | Action::Await(_)
                 | Action::Feature(_)
+                | Action::Fax { .. }
                 | Action::Stream(_)) => action,
             });
             if let Some(Action::Collect { ahead, digits_max, .. }) = act {

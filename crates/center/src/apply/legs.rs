@@ -94,6 +94,9 @@ impl Center {
             Phase::Dialing { leg, then: Some(then), .. } if *leg == number => {
                 self.own_phone_answered(turn, id, then.clone());
             }
+            Phase::Dialing { leg, .. } if *leg == number && call.sends_fax() => {
+                self.fax_answered(turn, id);
+            }
             Phase::Dialing { leg, .. } if *leg == number && call.served == number => {
                 self.lead_answered(turn, id);
             }

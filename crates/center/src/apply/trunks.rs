@@ -116,6 +116,9 @@ impl Center {
             // Nobody is shown their own number.
             invitation.shows.get_or_insert_with(|| call.known_as());
         }
+        if call.sends_fax() {
+            invitation.shows = Some(call.caller.number.clone());
+        }
         if config.ring_seconds > 0 {
             invitation.ring_seconds = config.ring_seconds;
         }

@@ -102,6 +102,8 @@ pub enum Seen {
     InviteFailed { leg: LegNumber, report: Box<InviteFailure> },
     /// The verdict on a [`crate::dialer::Listen`]. A person's greeting ended `ago_ms` before it.
     AnsweredBy { after_screening: bool, answerer: crate::dialer::Answerer, ago_ms: u32 },
+    /// The far end is a fax machine: it has sent its calling tone, or offered T.38.
+    FaxTone,
 }
 
 impl Seen {

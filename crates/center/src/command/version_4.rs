@@ -23,7 +23,9 @@ const RULES: [&str; 9] = [
 /// Whether a node of version 4 can read this command.
 pub(super) fn has(command: &Command) -> bool {
     let is_new = |flow: Flow| {
-        flow.has_speech_keys() || flow.feature_steps().any(|step| step.on_unavailable.is_some())
+        flow.has_speech_keys()
+            || flow.fax_steps().next().is_some()
+            || flow.feature_steps().any(|step| step.on_unavailable.is_some())
     };
     if directory(command).is_some_and(|directory| flows(directory).any(is_new)) {
         return false;
@@ -33,8 +35,11 @@ pub(super) fn has(command: &Command) -> bool {
     }
     !matches!(command.seen(), Some(Seen::HandedOver | Seen::InviteFailed { .. }))
         && !matches!(command, Command::SetClock | Command::TrunkReport { .. })
-        && !matches!(command, Command::ForgetCaller { .. } | Command::Dialer(_))
-        && !matches!(command.seen(), Some(Seen::AnsweredBy { .. }))
+        && !matches!(
+            command,
+            Command::ForgetCaller { .. } | Command::Dialer(_) | Command::DialFax(_)
+        )
+        && !matches!(command.seen(), Some(Seen::AnsweredBy { .. } | Seen::FaxTone))
 }
 
 /// The directory that a command brings.

@@ -139,6 +139,8 @@ pub enum Action {
     Listen(Box<SpokenTurn>),
     /// Connect the caller's audio to an outside bot. Answered by [`IvrResult::Http`] when it lets go. Since version 5.
     Stream(Box<StreamRequest>),
+    /// Send or receive a fax. Answered by [`IvrResult::Finished`] if it is complete. Since version 5.
+    Fax { channel: String },
 }
 
 /// One thing to hear.

@@ -7,9 +7,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
-    Action, Again, Collect, DIGITS_MAX, Digits, FeatureStep, Flow, HangUpCause, HttpStep,
+    Action, Again, Collect, DIGITS_MAX, Digits, FaxStep, FeatureStep, Flow, HangUpCause, HttpStep,
     IvrResult, Listen, Menu, MessageStep, Next, Position, Rate, Rated, SCORE_MAX, Step, StepName,
     StreamStep, Template, Variables, When,
+    fax::AFTER_PROMPT,
     render::{dialable, passes, request, said},
     speech::{ANNOUNCED, DIALOGUE, Meaning},
 };
@@ -127,6 +128,7 @@ fn after_keys(mut walk: Walk<'_>, position: &Position, result: IvrResult) -> Nex
             walk.ahead.clear();
             walk.run(if result == IvrResult::Finished { next } else { on_error }.clone())
         }
+        Some(Step::Fax(fax)) => walk.after_fax(fax, position, &result),
         // The position was not made by this flow.
         Some(
             Step::Answer { .. }
@@ -169,6 +171,7 @@ fn action_by_keys(step: &Step, position: &Position, variables: &Variables) -> Op
             Some(Action::Record { queue, terminator, max_ms: *max_ms, silence_ms: *silence_ms })
         }
         Step::Music { seconds, .. } => Some(Action::Music { ms: seconds.saturating_mul(1_000) }),
+        Step::Fax(step) => Some(step.action(position, variables)),
         Step::Service { .. } => Some(Action::Await(None)),
         Step::Stream(step) => Some(Action::Stream(Box::new(step.request(variables)))),
         Step::Answer { .. }
@@ -301,14 +304,13 @@ impl<'a> Walk<'a> {
                         Went::Again { attempt, again } => return self.waits(&name, attempt, again),
                     }
                 }
-                Step::Http(http) => match request(http, self.variables) {
-                    Some(_) => return self.waits(&name, 0, Again::First),
-                    None => http.on_error.clone(),
-                },
-                Step::Feature(step) => match step.request(self.variables) {
-                    Some(_) => return self.waits(&name, 0, Again::First),
-                    None => step.on_failure.clone(),
-                },
+                Step::Http(http) if request(http, self.variables).is_none() => {
+                    http.on_error.clone()
+                }
+                Step::Feature(step) if step.request(self.variables).is_none() => {
+                    step.on_failure.clone()
+                }
+                Step::Http(_) | Step::Feature(_) => return self.waits(&name, 0, Again::First),
                 Step::Service { service, .. } => return self.waits(&name, 0, Again::by(service)),
                 Step::Set { variables, next } => {
                     self.set(variables);
@@ -319,7 +321,8 @@ impl<'a> Walk<'a> {
                     holds.map_or(otherwise, |case| &case.next).clone()
                 }
                 Step::Rate(rate) => self.rate(rate),
-                Step::Record(_) | Step::Stream(_) => {
+                Step::Record(_) | Step::Stream(_) | Step::Fax(_) => {
+                    self.answered |= matches!(step, Step::Fax(_));
                     self.ahead.clear(); // What was pressed before is no part of a message.
                     return self.waits(&name, 0, Again::First);
                 }
@@ -355,6 +358,14 @@ impl<'a> Walk<'a> {
         let unavailable =
             step.on_unavailable.as_ref().filter(|_| matches!(result, IvrResult::Failed { .. }));
         self.run(unavailable.unwrap_or(&step.on_failure).clone())
+    }
+
+    fn after_fax(self, step: &FaxStep, position: &Position, result: &IvrResult) -> Next {
+        if step.is_prompting(position) {
+            return self.waits(&position.step, AFTER_PROMPT, Again::First);
+        }
+        let is_complete = *result == IvrResult::Finished;
+        self.hangs_up(if is_complete { HangUpCause::Normal } else { HangUpCause::Failure })
     }
 
     /// Keys that were pressed before the caller spoke instead count for nothing.
@@ -501,6 +512,7 @@ impl<'a> Walk<'a> {
             | Step::Music { .. }
             | Step::CallBack { .. }
             | Step::Stream(_)
+            | Step::Fax(_)
             | Step::Service { .. } => self.hangs_up(HangUpCause::Failure),
         }
     }

@@ -12,6 +12,7 @@
 //! `docs/administer/flows.md`.
 
 mod action;
+mod fax;
 mod feature;
 mod interpret;
 mod model;
@@ -29,6 +30,7 @@ pub use action::{
     Action, Again, BEEP_MS, Control, DIGITS_MAX, Ended, HangUpCause, HttpMethod, HttpRequest,
     IvrResult, Next, PROMPTS_MAX, Position, Prompt, Rated, SCORE_MAX,
 };
+pub use fax::FaxStep;
 pub use feature::{FEATURE_TIMEOUT_MS, FeatureRequest, FeatureStep, Operation, VERSION_4_URL};
 pub(crate) use interpret::is_key;
 pub use interpret::{

@@ -68,6 +68,8 @@ pub enum Step {
     Feature(FeatureStep),
     /// Connect the caller's audio to an outside bot.
     Stream(StreamStep),
+    /// Receive a fax, and hang up.
+    Fax(super::FaxStep),
 }
 
 /// A prompt before the variables are put in.
@@ -257,6 +259,7 @@ impl Flow {
                 | Step::Music { .. }
                 | Step::CallBack { .. }
                 | Step::Stream(_)
+                | Step::Fax(_)
                 | Step::Service { .. } => None,
             }
         }
@@ -311,7 +314,9 @@ impl Step {
             Self::Record(message) => vec![&message.next, &message.on_failure],
             Self::Service { next, on_error, .. }
             | Self::Stream(StreamStep { next, on_error, .. }) => vec![next, on_error],
-            Self::Enqueue { .. } | Self::Transfer { .. } | Self::HangUp { .. } => vec![],
+            Self::Enqueue { .. } | Self::Transfer { .. } | Self::Fax(_) | Self::HangUp { .. } => {
+                vec![]
+            }
         }
     }
 
@@ -330,6 +335,7 @@ impl Step {
         }
         match self {
             Self::Play { prompts, .. } => prompts.iter().collect(),
+            Self::Fax(fax) => fax.prompts.iter().collect(),
             Self::Menu(menu) => of_listen(&menu.listen),
             Self::Collect(collect) => of_listen(&collect.listen),
             Self::Answer { .. }

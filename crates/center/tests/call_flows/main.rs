@@ -15,6 +15,7 @@ mod dialled_numbers;
 mod distribution;
 mod endings;
 mod entries;
+mod fax;
 mod hours;
 mod inbound;
 mod ivr;

@@ -371,7 +371,7 @@ impl<'a, 'b> FlowRun<'a, 'b> {
                     IvrResult::Finished
                 }
                 Action::Music { .. } => IvrResult::Finished,
-                Action::Await(_) | Action::Stream(_) | Action::Listen(_) => {
+                Action::Await(_) | Action::Stream(_) | Action::Fax { .. } | Action::Listen(_) => {
                     IvrResult::Failed { reason: "a program controls calls only".to_owned() }
                 }
                 Action::Record { queue, .. } => {

@@ -7,10 +7,11 @@
 //! header.
 //!
 //! Read `plan`, then this file, then `hear` (what arrives), `say` (what leaves), `playing`,
-//! `early`, `translate`, `seat` and `detection`.
+//! `early`, `translate`, `seat`, `detection` and `fax`.
 
 mod detection;
 mod early;
+mod fax;
 mod feed;
 mod hear;
 mod plan;
@@ -23,6 +24,7 @@ use std::collections::VecDeque;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
+pub use fax::{FaxInput, FaxOutput, FaxTransport};
 pub use feed::Feed;
 pub use hear::{Heard, Refused, What};
 pub use plan::{

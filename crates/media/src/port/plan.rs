@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use super::fax::FaxTransport;
 use super::feed::Feed;
 use crate::answer_detection::Awaited;
 use crate::clip::Clip;
@@ -67,6 +68,8 @@ pub struct PortPlan {
     pub record: Option<RecordTap>,
     /// Digits to send to the peer.
     pub digits: Option<SendDigits>,
+    /// The port carries a fax: what arrives goes to the modem only.
+    pub fax: Option<FaxTransport>,
 }
 
 impl PortPlan {
@@ -90,6 +93,7 @@ impl PortPlan {
             patience: None,
             record: None,
             digits: None,
+            fax: None,
         }
     }
 }

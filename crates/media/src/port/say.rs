@@ -299,7 +299,7 @@ impl Port {
     }
 
     /// Puts the header in front of a payload of ours.
-    fn say(
+    pub(super) fn say(
         &mut self,
         bytes: usize,
         ms: u32,
@@ -323,7 +323,7 @@ impl Port {
 }
 
 /// The room for the header and that for the payload.
-fn split(out: &mut [u8; PACKET_BYTES_MAX]) -> (&mut [u8; HEADER_BYTES], &mut [u8]) {
+pub(super) fn split(out: &mut [u8; PACKET_BYTES_MAX]) -> (&mut [u8; HEADER_BYTES], &mut [u8]) {
     out.split_first_chunk_mut().expect("a packet is longer than its header")
 }
 

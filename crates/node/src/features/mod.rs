@@ -42,6 +42,11 @@ pub trait Service: Data {
         None
     }
 
+    /// Sends or receives the fax of a call on this node. The future runs to its end, and then the call is hung up.
+    fn fax(&self, _node: &Arc<Node>, _call: &crate::fax::FaxCall) -> Option<Later<'static, ()>> {
+        None
+    }
+
     /// Something was said in a recorded call on this node. It must not block.
     fn transcribed(&self, _node: &Arc<Node>, _line: &crate::speech::Line) {}
 

@@ -21,7 +21,7 @@ use tandem_center::flow::FlowName;
 use tandem_center::names::tidied;
 use tandem_center::recordings::Retention;
 use tandem_center::service::{Permission, ServiceConfig};
-use tandem_center::{AgentId, Directory, NodeId, QueueId, Route, directory as center};
+use tandem_center::{AgentId, Directory, NodeId, QueueId, Route, directory as center, fax};
 
 use super::Config;
 use super::calendar::{Calendar, Closing, zones};
@@ -38,8 +38,14 @@ impl Config {
     #[must_use]
     pub fn directory(&self, mut flows: BTreeMap<FlowName, Arc<str>>) -> Directory {
         flows.extend(self.flows_of_services());
-        let numbers: BTreeMap<Arc<str>, Route> =
+        let mut numbers: BTreeMap<Arc<str>, Route> =
             self.number.iter().map(|entry| (text_of(&entry.number), entry.route())).collect();
+        for channel in &self.channel {
+            let (id, Some(line)) = (channel.id.as_str(), &channel.fax) else { continue };
+            flows.insert(fax::flow_name(id), fax::flow_text(id));
+            // A `[[number]]` comes first, so that voice and fax can share one.
+            numbers.entry(line.number.as_str().into()).or_insert(Route::Flow(fax::flow_name(id)));
+        }
         let queues = self.queue.iter().map(|queue| (queue_id(&queue.id), config(queue, &numbers)));
         let agents =
             self.people().into_iter().map(|agent| (agent_id(&agent.id), self.agent_config(&agent)));
@@ -92,6 +98,13 @@ impl Config {
                 .collect(),
             numbering: Some(Arc::new(self.numbering.rule())),
         }
+    }
+
+    /// The ids of the fax channels.
+    #[must_use]
+    pub fn fax_channels(&self) -> BTreeSet<String> {
+        let channels = self.channel.iter().filter(|channel| channel.fax.is_some());
+        channels.map(|channel| channel.id.to_string()).collect()
     }
 
     /// The flows to which numbers lead.

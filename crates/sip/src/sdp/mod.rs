@@ -14,6 +14,7 @@ mod description;
 mod direction;
 mod error;
 mod offer;
+mod t38;
 mod terms;
 #[cfg(test)]
 mod tests;
@@ -24,6 +25,7 @@ pub use codec::{Codec, CodecKind, TelephoneEvent};
 pub use direction::Direction;
 pub use error::{SDP_BYTES_MAX, STREAMS_MAX, SdpError};
 pub use offer::{offer, reoffer};
+pub use t38::T38;
 pub use terms::{Capabilities, Local, Meaning, Negotiated, PTIME_MS_USUAL};
 pub use versions::{Versions, compare_versions};
 

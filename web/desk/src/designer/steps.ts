@@ -75,6 +75,7 @@ const KINDS: Record<string, Record<string, Schema>> = {
   bot: { text: TEXT, next: TEXT, on_failure: TEXT },
   notify: { channel: TEXT, to: TEXT, template: TEXT, text: TEXT, values: PAIRS, next: TEXT, on_failure: TEXT, on_unavailable: TEXT },
   service: { service: TEXT, next: TEXT, on_error: TEXT },
+  fax: { channel: TEXT, prompts: PROMPTS, detect: { ...FLAG, default: false } },
   stream: { url: TEXT, parameters: PAIRS, save: PAIRS, seconds_max: number(1, 840, 600, "seconds"), next: TEXT, on_error: TEXT },
 };
 

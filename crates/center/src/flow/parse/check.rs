@@ -10,7 +10,7 @@ use super::{
 };
 use crate::flow::{
     AGENT, CALLED_NUMBER, CALLER_NAME, CALLER_NUMBER, OF_CONVERSATIONS, QUEUE, QUEUE_POSITION,
-    QUEUE_WAIT_MINUTES, VARIABLES_MAX,
+    QUEUE_WAIT_MINUTES, Step, VARIABLES_MAX,
 };
 
 type Steps<'a, 'b> = BTreeMap<&'a str, &'b ReadStep<'a>>;
@@ -42,7 +42,9 @@ pub(super) fn check<'a>(
     if steps.iter().any(|step| step.step.is_none()) || !by_name.contains_key(start) {
         return;
     }
-    let reached = reach(start, &by_name, |_| true);
+    let mut reached = reach(start, &by_name, |_| true);
+    let detects = |step: &&ReadStep<'_>| matches!(&step.step, Some(Step::Fax(fax)) if fax.detect);
+    reached.extend(steps.iter().filter(detects).map(|step| step.name).min());
     for step in steps.iter().filter(|step| !reached.contains(step.name)) {
         notes.error_in(step.name, step.at, messages::step_unreached(step.name));
     }

@@ -56,6 +56,8 @@ pub struct Surroundings {
     pub called: Option<BTreeSet<String>>,
     /// Programs outside that control calls.
     pub services: Option<BTreeSet<String>>,
+    /// Ids of the fax channels.
+    pub fax_channels: Option<BTreeSet<String>>,
 }
 
 /// What is noted while a file is read.

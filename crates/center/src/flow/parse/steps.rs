@@ -8,8 +8,9 @@ use super::messages;
 use super::reader::{Fields, Notes, Value};
 use super::{feature, speech};
 use crate::flow::{
-    Case, Collect, Comparison, DIGITS_MAX, Digits, HangUpCause, HttpMethod, HttpStep, Listen, Menu,
-    MessageStep, Rate, Say, Spoken, Step, StepName, Template, Test, When, interpret::is_key,
+    Case, Collect, Comparison, DIGITS_MAX, Digits, FaxStep, HangUpCause, HttpMethod, HttpStep,
+    Listen, Menu, MessageStep, Rate, Say, Spoken, Step, StepName, Template, Test, When,
+    interpret::is_key,
 };
 use crate::ids::ServiceId;
 
@@ -59,7 +60,7 @@ const SILENCE_SECONDS_DEFAULT: u32 = 5;
 /// Bytes of a step's name.
 const STEP_NAME_BYTES_MAX: usize = 64;
 
-const KINDS: [(&str, Kind); 21] = [
+const KINDS: [(&str, Kind); 22] = [
     ("answer", Kind::Answer),
     ("play", Kind::Play),
     ("menu", Kind::Menu),
@@ -81,6 +82,7 @@ const KINDS: [(&str, Kind); 21] = [
     ("bot", Kind::Bot),
     ("notify", Kind::Notify),
     ("stream", Kind::Stream),
+    ("fax", Kind::Fax),
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -106,6 +108,7 @@ pub(super) enum Kind {
     Bot,
     Notify,
     Stream,
+    Fax,
 }
 
 /// A step as far as it could be read.
@@ -203,6 +206,7 @@ impl<'a> Reading<'a> {
                 };
                 Some(Step::CallBack { number, on_failure })
             }
+            Kind::Fax => self.fax().map(Step::Fax),
             Kind::Service => self.service(),
             Kind::Stream => {
                 speech::stream(&self.fields, [self.target("next"), self.target("on_error")])
@@ -493,6 +497,12 @@ impl<'a> Reading<'a> {
             return None;
         }
         Some(value)
+    }
+
+    fn fax(&self) -> Option<FaxStep> {
+        let channel = self.known("channel", self.fields.notes.around.fax_channels.as_ref());
+        let (prompts, detect) = (self.prompts("prompts"), self.fields.boolean("detect", false));
+        Some(FaxStep { channel: channel?.text()?.to_owned(), prompts: prompts?, detect: detect? })
     }
 
     fn service(&self) -> Option<Step> {

@@ -305,6 +305,7 @@ fn around() -> Surroundings {
         calendars: names(&["office"]),
         called: names(&["test"]),
         services: names(&["booking"]),
+        fax_channels: names(&["fax"]),
     }
 }
 

@@ -80,6 +80,7 @@ impl State {
                     .map(|Keys { seq, keys, .. }| SendDigits { seq: *seq, digits: keys.clone() }),
                 ..PortPlan::new(codec(agreed))
             };
+            let plan = if number == self.served() { self.fax.plan(plan) } else { plan };
             self.node.engine.apply_under(self.confirmed, port_key(self.id, number), plan);
         }
     }

@@ -43,6 +43,7 @@ impl State {
             }
             LegEvent::ReofferAnswered { sdp: None } => self.is_there(number),
             LegEvent::ReofferRefused { status } => {
+                self.fax_refused(now);
                 if self.legs.get(&number).is_some_and(|leg| leg.untold.is_some()) {
                     self.reoffer_refused(now, number, status);
                 } else {
@@ -173,6 +174,9 @@ impl State {
 
     /// The answer to an offer of ours that was in a 2xx.
     fn late_answer(&mut self, now: Instant, number: LegNumber, answer: Vec<u8>) {
+        if self.fax_answered(now, number, &answer) {
+            return;
+        }
         let Some(leg) = self.legs.get_mut(&number) else { return };
         if let Err(error) = leg.accept(
             Here { node: &self.node, station: &self.station },
@@ -202,7 +206,10 @@ impl State {
 
     /// A re-INVITE or UPDATE. In a confirmed dialog the answer waits for its commit; in an early one
     /// it is sent first and committed then, as a 183 is.
-    fn far_reoffers(&mut self, now: Instant, number: LegNumber, sdp: Option<Vec<u8>>) {
+    pub(super) fn far_reoffers(&mut self, now: Instant, number: LegNumber, sdp: Option<Vec<u8>>) {
+        if self.fax_reoffered(now, number, sdp.as_deref()) {
+            return;
+        }
         let key = port_key(self.id, number);
         let Some(leg) = self.legs.get_mut(&number) else { return };
         let (before, codec) = (leg.audio.clone(), leg.codec());

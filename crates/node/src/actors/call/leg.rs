@@ -431,6 +431,31 @@ impl LiveLeg {
         self.dialog.reoffer(now, self.audio.local.clone())
     }
 
+    /// Offers only the codecs that carry a fax.
+    pub(super) fn offer_g711(&mut self, now: Instant, here: Here<'_>, key: PortKey) {
+        let codecs = vec![sdp::CodecKind::Pcma, sdp::CodecKind::Pcmu];
+        let g711 = prefer(&Capabilities { codecs, ..here.node.capabilities.clone() }, self.codec());
+        let version = self.audio.versions.raise();
+        let local = local(&self.seen(here.station), self.rtp_port, key, version);
+        self.audio.local = sdp::reoffer(&self.audio.local, &g711, &local)
+            .unwrap_or_else(|_| sdp::offer(&g711, &local));
+        expected(self.dialog.reoffer(now, self.audio.local.clone()));
+    }
+
+    /// Our T.38 description after `before`, in a new version unless it is the one in force.
+    pub(super) fn describe_t38(
+        &mut self,
+        station: &Station,
+        key: PortKey,
+        before: &[u8],
+    ) -> Result<Vec<u8>, SdpError> {
+        let mut local = local(&self.seen(station), self.rtp_port, key, self.version());
+        if sdp::T38::describe(before, &local)? != self.audio.local {
+            local.version = self.audio.versions.raise();
+        }
+        sdp::T38::describe(before, &local)
+    }
+
     /// Takes the far end's answer to our offer.
     pub(super) fn accept(
         &mut self,

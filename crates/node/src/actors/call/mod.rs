@@ -17,6 +17,7 @@ mod dial_out;
 mod dictation;
 mod events;
 mod failure;
+mod fax;
 mod greeting;
 mod hand_over;
 mod invite;
@@ -49,6 +50,7 @@ use crate::strangers::StrangersPlace;
 use leg::{Far, LiveLeg};
 use performer::Performer;
 
+pub use fax::FaxMessage;
 pub use phones::phone_registered;
 pub(super) use reconcile::end_of_refused;
 pub use wire::{CommittedLeg, LegNames, WireError};
@@ -78,6 +80,8 @@ pub enum Message {
     Speech { seq: u32, event: Box<tandem_speech_api::Event> },
     /// The words of a greeting have shown what has answered.
     Greeting(tandem_audio::media_engine::Verdict),
+    /// News of its fax.
+    Fax(FaxMessage),
     /// A digit timer of the IVR, by its generation.
     DigitTimer { generation: u64 },
     /// A timer of a transaction or dialog may be due.
@@ -153,6 +157,7 @@ pub struct State {
     performer: Performer,
     transcribed: transcription::Transcribed,
     greeting: greeting::Greeting,
+    fax: fax::Fax,
     /// When [`Message::Timer`] will come; an earlier need sets another one.
     timer: Option<Instant>,
     /// The INVITE was refused before the cluster knew of it.
@@ -266,6 +271,7 @@ impl State {
             performer,
             transcribed: BTreeMap::new(),
             greeting: greeting::Greeting::Ignored,
+            fax: fax::Fax::default(),
             timer: None,
             uncommitted_refused: false,
             is_asked: false,
@@ -320,6 +326,7 @@ impl State {
             Message::InviteKept(number) => self.invite_kept(number),
             Message::Prompts { playing, clips } => self.prompts_ready(playing, clips),
             Message::Speech { seq, event } => self.speech(seq, *event),
+            Message::Fax(message) => self.handle_fax(now, message),
             Message::Greeting(verdict) => self.greeting_is(verdict),
             Message::ActEnded { seq, result } => self.act_ended(seq, result),
             Message::DigitTimer { generation } => self.digit_timer(generation),

@@ -65,7 +65,7 @@ enum Stage {
     Playing { clips: Vec<Clip>, barge_in: bool, digits: Option<Digits> },
     /// The prompts are over, digits are awaited.
     Collecting { digits: Digits },
-    /// A web service is asked.
+    /// A web service or a feature is at work.
     Asking,
     /// The caller talks with an outside bot.
     Streaming(Bot),
@@ -205,6 +205,10 @@ impl State {
                 let left = Duration::from_millis(ms.saturating_sub(from_ms).into());
                 let is_over = left.is_zero() || !self.performer.typed.is_empty();
                 if is_over { self.report_interrupted() } else { self.wait_for_digit(left) }
+            }
+            Action::Fax { channel } => {
+                self.performer.stage = Stage::Asking;
+                self.begin_fax(seq, channel, resumes);
             }
             Action::Await(ended) => self.await_program(ended.is_none()),
             Action::Feature(request) => {
@@ -352,6 +356,7 @@ impl State {
                 self.node.metrics.actor_restarts_total.with_label_values(&["media_port"]).inc();
                 tracing::error!(call = %self.id, leg = key.leg, "a media port was rebuilt");
             }
+            PortEvent::Fax { input, .. } => self.fax.handle_input(input),
             PortEvent::Voice { .. } => self.voice(),
             PortEvent::Audio { key, pcm } => self.audio(LegNumber(key.leg), &pcm),
             PortEvent::Answered { awaited, verdict, .. } => self.answered_by(awaited, verdict),
@@ -375,6 +380,7 @@ impl State {
             return;
         }
         self.performer.hear(pcm);
+        self.listen_for_fax(pcm);
         if let Stage::Streaming(bot) = &self.performer.stage {
             bot.audio.send(pcm);
         }

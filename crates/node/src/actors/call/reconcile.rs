@@ -198,6 +198,7 @@ impl State {
         self.perform(&wants);
         self.transcribe(&wants);
         self.listen_to_greeting(&wants);
+        self.follow_fax(now, &wants);
         self.arrange_audio(&wants);
         if has_ended {
             self.give_up_place();
