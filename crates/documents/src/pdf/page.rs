@@ -61,6 +61,13 @@ pub(super) struct Word {
     pub order: usize,
 }
 
+impl Word {
+    /// Whether it runs up or down, as in the heading of a narrow column.
+    pub(super) fn is_sideways(&self) -> bool {
+        self.area.height() > 1.5 * self.area.width() && self.text.len() > 3
+    }
+}
+
 #[derive(Default)]
 pub(super) struct Page {
     pub number: usize,
@@ -128,7 +135,10 @@ pub(super) fn text(row: &[Word]) -> String {
         let is_small =
             word.area.height() < 0.85 * base.area.height() && word.size < 0.9 * base.size;
         // The mark of a footnote must not become a digit of the number before it.
-        if is_small && gap < 0.3 && rise > 0.1 {
+        if word.is_sideways() || before.is_sideways() {
+            append_line(&mut text, &word.text);
+            base = word;
+        } else if is_small && gap < 0.3 && rise > 0.1 {
             text += &raised(&word.text);
         } else if is_small && gap < 0.15 && rise < -0.18 {
             text += &lowered(&word.text);

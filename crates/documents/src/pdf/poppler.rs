@@ -23,6 +23,8 @@ const SCAN_CHARACTERS_MAX: usize = 100;
 struct Appearance {
     /// Visible text, with the size and the name of its font.
     texts: Vec<(Area, f64, &'static str)>,
+    /// The point at which each text starts, and how far it advances to the right.
+    starts: Vec<(Area, f64)>,
     pictures: Vec<(Area, String)>,
 }
 
@@ -73,16 +75,16 @@ pub(super) fn pages(
         if origin == Origin::Unknown {
             classify(&mut page, &appearance);
         }
-        for (area, file) in appearance.pictures {
-            let content = sandbox.take(&file);
+        for (area, file) in &appearance.pictures {
+            let content = sandbox.take(file);
             // Narrow pictures are rules and shading.
             if area.width().min(area.height()) > 3.0 {
                 let number = content.ok().and_then(|content| store.keep(content));
                 page.has_drawing |= number.is_none();
-                page.pictures.extend(number.map(|number| (area, number)));
+                page.pictures.extend(number.map(|number| (*area, number)));
             }
         }
-        turn_upright(&mut page);
+        turn_upright(&mut page, &appearance);
         pages.push(page);
     }
     Ok(pages)
@@ -118,6 +120,8 @@ fn appearances(xml: &str) -> BTreeMap<usize, Appearance> {
                 fonts.insert(get("id"), (value(&tag, "size"), name.unwrap_or_default()));
             }
             "text" => {
+                let baseline = top + 0.8 * height;
+                page.starts.push((between([left, baseline, left, baseline]), width));
                 page.texts.extend(fonts.get(&get("font")).map(|(size, name)| (area, *size, *name)));
             }
             "image" if get("src").starts_with("look-") && !get("src").contains('/') => {
@@ -206,18 +210,31 @@ fn classify(page: &mut Page, appearance: &Appearance) {
 }
 
 /// Turns a page whose text runs up, down or upside down. Single lines that run vertically become one word each.
-fn turn_upright(page: &mut Page) {
+fn turn_upright(page: &mut Page, appearance: &Appearance) {
     let direction = |line: &[Word]| {
         let (first, last) = (line[0].area, line[line.len() - 1].area);
         let (dx, dy) = (last.x() - first.x(), last.y() - first.y());
         match line {
-            [_] => (first.width() > 2.0 * first.height()).then_some(0),
+            [_] => None,
             _ if dx.abs() >= dy.abs() => Some(if dx < 0.0 { 2 } else { 0 }),
             _ => Some(if dy < 0.0 { 1 } else { 3 }),
         }
     };
     let is_one_line = |a: &Word, b: &Word| a.order == b.order;
-    let directions: Vec<_> = page.words.chunk_by(is_one_line).filter_map(direction).collect();
+    // A line of Chinese is one word, so only the end at which it starts tells its direction.
+    let by_start = appearance.starts.iter().filter_map(|(start, advance)| {
+        if advance.abs() > 0.5 {
+            return Some(if *advance < 0.0 { 2 } else { 0 });
+        }
+        let touches = |word: &&Word| {
+            word.area.height() > word.area.width()
+                && word.area.shared_width(*start) >= 0.0
+                && word.area.shared_height(*start) > -2.0
+        };
+        page.words.iter().find(touches).map(|word| if start.top > word.area.y() { 1 } else { 3 })
+    });
+    let directions: Vec<_> =
+        page.words.chunk_by(is_one_line).filter_map(direction).chain(by_start).collect();
     let turns =
         (0..4).rev().max_by_key(|turns| directions.iter().filter(|other| *other == turns).count());
     for _ in 0..turns.unwrap_or(0) {
@@ -227,7 +244,13 @@ fn turn_upright(page: &mut Page) {
                 between([page.height - area.bottom, area.left, page.height - area.top, area.right]);
         }
         (page.width, page.height) = (page.height, page.width);
-        page.words.iter_mut().for_each(|word| word.size = word.area.height().max(1.0));
+        for word in &mut page.words {
+            let font = appearance
+                .texts
+                .iter()
+                .find(|text| (text.0.height() - word.area.height()).abs() < 0.1);
+            word.size = font.map_or(word.area.height(), |(_, size, _)| *size).max(1.0);
+        }
     }
     for line in std::mem::take(&mut page.words).chunk_by(is_one_line) {
         if direction(line).is_some_and(|turns| turns > 0) {

@@ -40,7 +40,14 @@ pub(super) fn inspect(page: &mut Page, pgm: &[u8], pictures: &[Area]) -> Option<
     page.words.iter().for_each(|word| fill(word.area, 3.0, 3.0, Pixel::NearText));
     // A watermark must not hide the rules beneath it.
     for word in page.words.iter().filter(|word| word.area.height().min(word.area.width()) < 24.0) {
-        fill(word.area, 0.0, -0.1 * word.area.height().min(12.0), Pixel::Covered);
+        // A word's box is higher than its letters, and may reach over a rule.
+        let (width, height) = (word.area.width(), word.area.height());
+        let (wider, taller) = if word.is_sideways() {
+            (-0.1 * width.min(12.0), 0.0)
+        } else {
+            (0.0, -0.1 * height.min(12.0))
+        };
+        fill(word.area, wider, taller, Pixel::Covered);
     }
     for picture in pictures.iter().filter(|area| area.width().min(area.height()) > 3.0) {
         fill(*picture, 1.0, 1.0, Pixel::Covered);

@@ -81,6 +81,15 @@ fn a_table_without_rules_keeps_its_empty_cells_also_on_a_turned_page() {
 }
 
 #[test]
+fn chinese_lines_keep_their_order_on_a_turned_page() {
+    for turn in ["0 1 -1 0 595 0", "-1 0 0 -1 595 842", "0 -1 1 0 0 842"] {
+        let page =
+            format!("{turn} cm {}{}", text(60, 500, 12, "先下后上"), text(60, 480, 12, "排队乘车"));
+        assert_eq!(markdown(pdf(&[page], "")), "先下后上\n\n排队乘车\n", "{turn}");
+    }
+}
+
+#[test]
 fn a_ruled_table_goes_on_over_pages_and_names_its_merged_amounts() {
     let page = |last: &str, rules: &str| {
         format!(
