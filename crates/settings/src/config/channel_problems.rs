@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use tandem_center::diagnostic::Diagnostic;
 
-use super::channels::{Channel, ChannelKind};
+use super::channels::{Channel, ChannelKind, FaxChannel};
 use super::check::Whole;
 use super::types::Name;
 use super::{Config, messages};
@@ -76,7 +76,7 @@ impl Whole<'_> {
 
 fn of_channel(channel: &Channel, config: &Config) -> Vec<(&'static str, Diagnostic)> {
     let [(table, _)] = channel.tables().collect::<Vec<_>>()[..] else {
-        let kinds = "chat, form, mail, sms, smpp, cmpp, wechat, wecom and hook";
+        let kinds = "chat, form, mail, sms, smpp, cmpp, wechat, wecom, fax and hook";
         return vec![("id", messages::channel_kind_unclear(kinds))];
     };
     let secrets = &channel.secrets();
@@ -113,5 +113,32 @@ fn of_channel(channel: &Channel, config: &Config) -> Vec<(&'static str, Diagnost
     {
         problems.push(("sending_hours", messages::config_calendar_unknown(name)));
     }
+    problems.extend(channel.fax.iter().flat_map(|fax| of_fax(channel, fax, config)));
+    problems
+}
+
+fn of_fax(channel: &Channel, fax: &FaxChannel, config: &Config) -> Vec<(&'static str, Diagnostic)> {
+    let (mut problems, rule) = (Vec::new(), config.numbering.rule());
+    let digits = fax.number.strip_prefix('+').unwrap_or(&fax.number);
+    // A station ID has 20 characters (T.30 §5.3.6.2.4).
+    if !(2..=20).contains(&fax.number.len()) || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        problems.push(("fax", messages::fax_channel_number_invalid(&fax.number)));
+    }
+    let earlier = config.channel.iter().take_while(|other| other.id != channel.id);
+    let mut earlier = earlier.filter_map(|other| other.fax.as_ref());
+    if earlier.any(|other| rule.normal(&other.number) == rule.normal(&fax.number)) {
+        problems.push(("fax", messages::config_duplicate("number", &fax.number)));
+    }
+    if !FaxChannel::is_header(&fax.header) {
+        problems.push(("fax", messages::fax_channel_header_invalid()));
+    }
+    let keys = [
+        ("flow", channel.flow.is_some()),
+        ("signature", channel.signature.is_some()),
+        ("acknowledgement", channel.acknowledgement.is_some()),
+        ("stop_words", channel.stop_words.is_some()),
+    ];
+    let unused = keys.into_iter().filter(|(_, is_set)| *is_set);
+    problems.extend(unused.map(|(key, _)| (key, messages::fax_channel_key_unused(key))));
     problems
 }

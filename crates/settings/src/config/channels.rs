@@ -18,7 +18,10 @@ use tandem_channels::wechat::{WeChat, WeCom};
 use tandem_channels::{Adapter, Secrets};
 
 use super::Config;
-use super::types::{Count, Dialled, HttpUrl, KeepDays, Name, Secret, WaitMinutes};
+use super::types::{
+    Count, Dialled, FaxAttempts, FaxCallsMax, FaxRetrySeconds, HttpUrl, KeepDays, Name, Secret,
+    WaitMinutes,
+};
 
 /// An account at which customers write. It has exactly one of the tables `chat` to `hook`: docs/administer/channels.md.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
@@ -78,6 +81,9 @@ pub struct Channel {
     pub wechat: Option<WeChat>,
     /// WeCom's customer service.
     pub wecom: Option<WeCom>,
+    /// A fax number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fax: Option<FaxChannel>,
     /// Anything else, by a pair of webhooks.
     pub hook: Option<Hook>,
 }
@@ -113,6 +119,48 @@ pub struct Form {
     pub help_page: bool,
 }
 
+/// A fax number: docs/administer/fax.md.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct FaxChannel {
+    /// Calls to this number are received as faxes. It is also the caller ID and the station ID.
+    pub number: String,
+    /// The text at the top of each sent page: at most 50 Latin-1 or 25 Chinese characters.
+    #[serde(default)]
+    pub header: String,
+    /// Whether to use T.38 where the provider supports it. Otherwise faxes travel as G.711 audio.
+    #[serde(default = "enabled")]
+    pub t38: bool,
+    /// A fax fails after this many calls in a row in which no page was confirmed.
+    #[serde(default = "FaxAttempts::of::<5>")]
+    pub attempts: FaxAttempts,
+    /// The pause between two attempts.
+    #[serde(default = "FaxRetrySeconds::of::<120>")]
+    pub retry_seconds: FaxRetrySeconds,
+    /// How many faxes are sent at once. The others wait.
+    #[serde(default = "FaxCallsMax::of::<32>")]
+    pub calls_max: FaxCallsMax,
+}
+
+const fn enabled() -> bool {
+    true
+}
+
+impl FaxChannel {
+    /// Whether a text fits into the header line, and its fonts have all of its characters.
+    #[must_use]
+    pub fn is_header(text: &str) -> bool {
+        let widths = text.chars().map(|character| match character {
+            ' '..='~' | '¡'..='ÿ' => Some(1),
+            '—' | '‘' | '’' | '“' | '”' | '\u{3000}'..='】' | '一'..='龥' | '！'..='～' => {
+                Some(2)
+            }
+            _ => None,
+        });
+        widths.sum::<Option<usize>>().is_some_and(|width| width <= 50)
+    }
+}
+
 /// What a channel is to customers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
@@ -130,6 +178,8 @@ pub enum ChannelKind {
     Wechat,
     /// Anything else.
     Hook,
+    /// Fax.
+    Fax,
 }
 
 /// A canned answer for agents, and the text of notices.
@@ -171,7 +221,7 @@ pub struct Capacity {
     /// How many of these at a time.
     #[serde(default = "count::<3>")]
     pub chats: Count,
-    /// The points of a mail or a form.
+    /// The points of a mail, a form or a fax.
     #[serde(default = "count::<50>")]
     pub mail_points: Count,
     /// How many of these at a time.
@@ -191,7 +241,7 @@ pub struct Capacity {
 pub enum Medium {
     /// Web chat, SMS, WeChat, webhooks.
     Chat,
-    /// Mails and forms.
+    /// Mails, forms and faxes.
     Mail,
     /// Work orders.
     Order,
@@ -228,6 +278,7 @@ impl Channel {
             (self.cmpp.is_some(), "cmpp", ChannelKind::Sms),
             (self.wechat.is_some(), "wechat", ChannelKind::Wechat),
             (self.wecom.is_some(), "wecom", ChannelKind::Wechat),
+            (self.fax.is_some(), "fax", ChannelKind::Fax),
             (self.hook.is_some(), "hook", ChannelKind::Hook),
         ];
         all.into_iter().filter(|of| of.0).map(|(_, table, kind)| (table, kind))
@@ -248,7 +299,7 @@ impl Channel {
         Secrets { secret, token, aes_key, previous_aes_key }
     }
 
-    /// Its adapter, which signs with the centre's own key. A chat and a form have none: nodes serve them themselves.
+    /// Its adapter, which signs with the centre's own key. A chat, a form and a fax number have none: nodes serve them themselves.
     #[must_use]
     pub fn open(&self, own_key: &[u8]) -> Option<Result<Arc<dyn Adapter>, String>> {
         let secrets = &self.secrets();

@@ -95,6 +95,11 @@ tandem_center::diagnostics! {
     pub(super) channel_kind_unclear(kinds):
         "a channel has exactly one of the tables {kinds}, such as [channel.chat]", "每个渠道必须且只能选择一种类型";
     pub(super) channel_secret_too_short(min): "the secret is shorter than {min} bytes", "密钥至少需要 {min} 个字符";
+    pub(super) fax_channel_number_invalid(number):
+        "{number} is no fax number: write 2 to 20 digits, with or without a +", "{number} 不是传真号码：请填写 2 至 20 位数字，可带 +";
+    pub(super) fax_channel_header_invalid():
+        "a fax header has at most 50 Latin-1 or 25 Chinese characters", "传真页眉最多 50 个西文字符或 25 个汉字";
+    pub(super) fax_channel_key_unused(key): "a fax channel has no `{key}`", "传真渠道不支持 {key}";
     pub(super) capacity_default_twice():
         "another capacity names nobody already, and is that of all others", "已有一项未指定人员的容量，适用于其他所有人";
     pub(super) capacity_person_twice(name): "{name} has another capacity already", "{name} 已有另一项容量";

@@ -6,7 +6,7 @@
 use serde_json::Value;
 
 /// The section, the key within each of its entries, and the first format version whose builds know it.
-const NEW_KEYS: [(&str, &str, u8); 14] = [
+const NEW_KEYS: [(&str, &str, u8); 15] = [
     ("team", "id", 5),
     ("custom_role", "id", 5),
     ("agent", "team", 5),
@@ -21,6 +21,7 @@ const NEW_KEYS: [(&str, &str, u8); 14] = [
     ("channel", "sms.media_hosts", 5),
     ("channel", "hook.answers_checks", 5),
     ("channel", "form.help_page", 5),
+    ("channel", "fax", 5),
 ];
 
 /// The same for values: the section, the list within each of its entries, the key, and the value.

@@ -281,6 +281,15 @@ bounded!(
     /// How often somebody is called in vain.
     CallBackTries: u8, 1..=20, "");
 bounded!(
+    /// Calls for one fax that fail in a row.
+    FaxAttempts: u32, 1..=20, "");
+bounded!(
+    /// Seconds between two calls for one fax.
+    FaxRetrySeconds: u32, 1..=3_600, " seconds");
+bounded!(
+    /// Faxes that are sent at once.
+    FaxCallsMax: u32, 1..=100, " calls");
+bounded!(
     /// Calls that wait in one queue.
     LengthMax: u32, 1..=100_000, " calls");
 bounded!(
