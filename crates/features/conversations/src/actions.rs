@@ -242,7 +242,7 @@ impl ConversationUpdate<'_> {
         Ok(())
     }
 
-    fn says_knowing(
+    pub(super) fn says_knowing(
         &mut self,
         me: &str,
         mut message: Message,

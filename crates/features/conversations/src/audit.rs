@@ -9,7 +9,13 @@ use super::setup::state;
 const NAMED_MAX: usize = 100;
 
 /// Each fault, with the question for the numbers that have it.
-const FAULTS: [(&str, &str, &str); 6] = [
+const FAULTS: [(&str, &str, &str); 7] = [
+    (
+        "fax",
+        "is pending and not queued, or the other way round",
+        "SELECT number FROM said WHERE (body -> 'fax' IS NOT NULL AND coalesce(body ->> 'fate', '') IN ('waiting', 'sending'))
+         <> (number IN (SELECT message FROM fax_outgoing))",
+    ),
     ("message", "is of no conversation", "SELECT number FROM said WHERE conversation NOT IN (SELECT number FROM conversation)"),
     (
         "message",
@@ -50,6 +56,10 @@ pub fn audit(from: &Connection) -> rusqlite::Result<(Option<String>, Vec<String>
         .transpose()?;
     let Some(written) = written.flatten() else { return Ok((None, wrong)) };
     for (thing, fault, question) in FAULTS {
+        // The records of an earlier release may be audited without being opened by a node.
+        if thing == "fax" && !from.table_exists(None, "fax_outgoing")? {
+            continue;
+        }
         let numbers: Vec<i64> =
             all(from, &format!("{question} LIMIT {NAMED_MAX}"), [], |row| row.get(0))?;
         wrong.extend(numbers.iter().map(|number| format!("{thing} {number} {fault}")));

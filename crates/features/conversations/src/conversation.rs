@@ -27,7 +27,7 @@ pub struct Conversation {
     pub kind: ChannelKind,
     /// The address that wrote first, or that was written to.
     pub address: String,
-    /// Where answers by mail or SMS go, if not to `address`.
+    /// Where answers by mail, SMS or fax go, if not to `address`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recipient: Option<String>,
     /// Who the customer is, as far as that is known.
@@ -230,9 +230,12 @@ pub struct Message {
     /// Of our mail: the numbers of the messages that it quotes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub quotes: Vec<i64>,
-    /// Of our mail: it went to a third party, and is no answer to the customer.
+    /// Of our mail or fax: it went to a third party, and is no answer to the customer.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_forward: bool,
+    /// Of a fax: its pages and its transmission.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fax: Option<Box<crate::fax::FaxDetails>>,
 }
 
 /// What a message is.

@@ -167,6 +167,14 @@ fn erase_recipient(
     (number, address): (i64, &str),
     report: &mut ErasureReport,
 ) -> Result<(), Failure> {
+    let faxes = "SELECT message FROM fax_outgoing CROSS JOIN said ON number = message
+                 WHERE conversation = ?1 AND recipient = ?2 ORDER BY message";
+    for message in all(tx.db, faxes, (number, address), |row| row.get(0))? {
+        crate::fax::sending::cancel(tx, message)?;
+    }
+    let station = "UPDATE said SET body = json_replace(body, '$.fax.remote_id', '')
+                   WHERE conversation = ?1 AND body ->> 'to' = ?2 AND body -> 'fax' IS NOT NULL";
+    tx.run(station, (number, address))?;
     let written = format!("{NOT_ERASED} AND body ->> 'from' = ?2");
     let written = messages(tx.db, &written, (number, address))?;
     let mut update = ConversationUpdate::load(tx, number)?;
@@ -228,6 +236,7 @@ fn erase_message(tx: &Transaction<'_>, message: Message) -> rusqlite::Result<()>
         fate,
         ..Message::default()
     };
+    crate::fax::forget(tx, number)?;
     let letter = "(SELECT letter FROM said WHERE number = ?1)";
     tx.run(&format!("DELETE FROM outbox_part WHERE letter = {letter}"), [number])?;
     tx.run(&format!("DELETE FROM outbox WHERE number = {letter}"), [number])?;

@@ -50,6 +50,18 @@ tandem_protocol::errors! {
     pub(crate) wechat_last_message(): Conflict, "the last message that WeChat takes is kept for the result: send it as that, or send an SMS", "最后一条微信消息留给办理结果，请作为结果发送，或改用短信";
     pub(crate) mail_address_invalid(to): BadRequest, "{to} is no mail address", "{to} 不是邮箱地址";
     pub(crate) sms_number_invalid(to): BadRequest, "{to} is no telephone number", "{to} 不是电话号码";
+    pub(crate) fax_channel_not_found(id): NotFound, "there is no fax channel {id}", "传真渠道 {id} 不存在";
+    pub(crate) fax_number_invalid(to): BadRequest, "{to} is not a fax number", "{to} 不是传真号码";
+    pub(crate) fax_number_not_allowed(to): NotAllowed, "the dialling rules allow no call to {to}", "拨号规则不允许呼叫 {to}";
+    pub(crate) fax_too_large(pages, megabytes): TooLarge, "a fax has at most {pages} pages and {megabytes} MiB", "一份传真最多 {pages} 页、{megabytes} MiB";
+    /// `problem` is in English.
+    pub(crate) fax_file_unreadable(name, problem): BadRequest, "{name} cannot be faxed: {problem}", "无法将 {name} 转为传真：{problem}";
+    pub(crate) fax_recipient_missing(): Conflict, "the recipient's fax number is not known", "收件人的传真号码未知";
+    pub(crate) fax_reply_automatic(): NotAllowed, "automatic replies are not sent by fax", "传真不发送自动回复";
+    pub(crate) fax_header_invalid(): BadRequest, "a fax header has at most 50 Latin-1 or 25 Chinese characters", "传真页眉最多 50 个西文字符或 25 个汉字";
+    pub(crate) fax_subject_too_long(limit): TooLarge, "a subject has at most {limit} characters", "主题最多 {limit} 个字";
+    pub(crate) fax_conversation_needed(channel): BadRequest, "this needs a conversation of the fax channel {channel}", "此操作需要传真渠道 {channel} 的会话";
+    pub(crate) fax_not_pending(message): NotFound, "message {message} is not a fax that is queued or being sent", "消息 {message} 不是排队中或发送中的传真";
     pub(crate) customer_wrote_meanwhile(): Conflict, "the customer has written meanwhile", "客户刚刚发来了新消息";
     pub(crate) colleague_answered_meanwhile(other): Conflict, "{other} has answered meanwhile", "{other} 刚刚已回复";
 }

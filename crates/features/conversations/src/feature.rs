@@ -13,6 +13,7 @@ use tandem_http::feature::Feature;
 use tandem_http::feature::Visitor;
 use tandem_http::shared::Api;
 use tandem_node::alarms::Condition;
+use tandem_node::fax::FaxCall;
 use tandem_node::features::Configured;
 use tandem_node::features::Service;
 use tandem_node::features::StepResult;
@@ -32,6 +33,7 @@ use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Tra
 
 use crate::channel_status::ChannelStatus;
 use crate::command::ConversationCommand;
+use crate::fax::{self, Faxes};
 use crate::setup::Setup;
 use crate::workers::{self, State};
 use crate::{Conversations, delivery, erasure, events, http, overview, timeline};
@@ -42,7 +44,7 @@ impl Data for Conversations {
     }
 
     fn rules(&self) -> Vec<Handler> {
-        vec![Handler::of::<Self>(), Handler::of::<ChannelStatus>()]
+        vec![Handler::of::<Self>(), Handler::of::<ChannelStatus>(), Handler::of::<Faxes>()]
     }
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
@@ -128,7 +130,12 @@ impl Service for Conversations {
             Worker::new("channel_status", Place::Outbound, |node| {
                 Box::pin(workers::channels::status::follow(node))
             }),
+            Worker::new("fax", Place::Outbound, |node| Box::pin(workers::fax::run(node))),
         ]
+    }
+
+    fn fax(&self, node: &Arc<Node>, call: &FaxCall) -> Option<Later<'static, ()>> {
+        Some(Box::pin(workers::fax::transmit(Arc::clone(node), call.clone())))
     }
 
     fn step<'a>(&self, node: &'a Node, step: &'a Step) -> Option<Later<'a, StepResult>> {
@@ -173,6 +180,10 @@ impl Service for Conversations {
             .expect("text has a postcard form")
     }
 
+    fn problems(&self, db: &Connection, now: i64) -> rusqlite::Result<Vec<(Kind, String)>> {
+        Ok(Vec::from_iter(fax::receiving::stuck(db, now)?.map(|why| (Kind::ChannelFailing, why))))
+    }
+
     fn alarms(&self, node: &Node) -> Vec<Condition> {
         let failing = workers::channels::status::failing_channels(node).into_iter().map(
             |(mark, node, detail)| Condition {
@@ -200,6 +211,7 @@ impl Feature for Conversations {
         &[
             http::ROUTES,
             http::visitors::ROUTES,
+            http::fax::ROUTES,
             http::help_desk::ROUTES,
             http::privacy::ROUTES,
             http::services::ROUTES,

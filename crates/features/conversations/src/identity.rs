@@ -10,7 +10,7 @@ use tandem_store::all;
 use super::command::Received;
 use super::conversation::{Conversation, Message, MessageSource, Writer};
 use super::update::{self, ConversationUpdate, Lifecycle, Step, cut};
-use super::{errors, is_mail_address};
+use super::{errors, fax, is_mail_address};
 
 /// The first word of the event that records a new recipient.
 pub(crate) const REDIRECTED: &str = "redirected";
@@ -43,6 +43,11 @@ pub(crate) fn is_about_sender(
     let (own, other) = match it.kind {
         ChannelKind::Mail | ChannelKind::Form => (&it.who.email, &it.who.phone),
         ChannelKind::Sms => (&it.who.phone, &it.who.email),
+        // Fax machines are shared, and all hidden numbers have one address.
+        ChannelKind::Fax if it.who.customer.is_none() => {
+            return Ok(!lifecycle.is_identified && it.address != fax::HIDDEN);
+        }
+        ChannelKind::Fax => (&None, &None),
         // The address is one person's browser or account.
         ChannelKind::Chat | ChannelKind::Wechat | ChannelKind::Hook => return Ok(true),
     };
@@ -111,7 +116,7 @@ impl ConversationUpdate<'_> {
         let to = to.trim();
         let checked = match self.it.kind {
             ChannelKind::Mail | ChannelKind::Form => is_mail_address(to).then(|| to.to_lowercase()),
-            ChannelKind::Sms => self.terms.number(to),
+            ChannelKind::Sms | ChannelKind::Fax => self.terms.number(to),
             ChannelKind::Chat | ChannelKind::Wechat | ChannelKind::Hook => {
                 return Err(errors::recipient_is_fixed().into());
             }

@@ -270,9 +270,10 @@ impl ConversationUpdate<'_> {
             .or(own(&[ChannelKind::Mail, ChannelKind::Form]))
             .map(|of| of.to_lowercase());
         who.customer = who.customer.take().or(line(details.customer));
-        for address in [who.phone.clone(), who.email.clone(), own(&[ChannelKind::Wechat])]
-            .into_iter()
-            .flatten()
+        for address in
+            [who.phone.clone(), who.email.clone(), own(&[ChannelKind::Wechat, ChannelKind::Fax])]
+                .into_iter()
+                .flatten()
         {
             let text = "SELECT id FROM customer_current WHERE number IN
                         (SELECT customer FROM customer_contact_current WHERE address = ?1) LIMIT 2";

@@ -16,6 +16,7 @@ pub mod delivery;
 mod erasure;
 mod errors;
 mod events;
+pub mod fax;
 mod feature;
 pub mod figures;
 mod flow;

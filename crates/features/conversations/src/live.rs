@@ -14,7 +14,7 @@ const MAIL_TARGET_MS: i64 = 4 * 3_600_000;
 /// The service level looks back this far at most, which is more than a day in any time zone.
 const PERIOD_MAX_MS: i64 = 48 * 3_600_000;
 
-const IS_MAIL: &str = "body ->> 'kind' IN ('mail', 'form')";
+const IS_MAIL: &str = "body ->> 'kind' IN ('mail', 'form', 'fax')";
 const VISIBLE: &str = "(?1 = 'null' OR queue IN (SELECT value FROM json_each(?1)))";
 
 /// The conversations of the queues that you supervise.

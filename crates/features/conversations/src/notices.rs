@@ -45,8 +45,11 @@ pub fn send_with_files(
     (notice, files): (NewNotice, Vec<MessageFile>),
     is_confidential: bool,
 ) -> rusqlite::Result<NoticeOutcome> {
-    let is_mail = setup::ChannelSettings::read(tx.db, &notice.channel)?
-        .is_some_and(|of| of.kind == ChannelKind::Mail);
+    let kind = setup::ChannelSettings::read(tx.db, &notice.channel)?.map(|of| of.kind);
+    if kind == Some(ChannelKind::Fax) {
+        return Ok(NoticeOutcome::Refused(errors::fax_recipient_missing().message));
+    }
+    let is_mail = kind == Some(ChannelKind::Mail);
     let Some(to) = (if is_mail { email } else { phone }) else {
         return Ok(NoticeOutcome::NoAddress);
     };

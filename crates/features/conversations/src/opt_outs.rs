@@ -42,10 +42,15 @@ pub(crate) fn set(
     for letter in all(tx.db, waiting, [channel, address], |row| row.get(0))? {
         tx.cancel_delivery(letter, "the customer has opted out")?;
     }
+    let notices = "SELECT message FROM fax_outgoing CROSS JOIN said ON number = message
+                   WHERE channel = ?1 AND recipient = ?2 AND who = 'notice' ORDER BY message";
+    for message in all(tx.db, notices, [channel, address], |row| row.get(0))? {
+        crate::fax::sending::cancel(tx, message)?;
+    }
     Ok(true)
 }
 
-/// Every address at which a notice can reach a customer: their own on mail and SMS channels, and those they have written from.
+/// Every address at which a notice can reach a customer: their own on mail, SMS and fax channels, and those they have written from.
 pub(crate) fn of_customer(db: &Connection, id: &str) -> rusqlite::Result<Vec<OptOut>> {
     let text = "SELECT DISTINCT channel, address FROM conversation WHERE customer = ?1 AND body ->> 'kind' IN ('wechat', 'hook')";
     let mut reached: Vec<(String, String)> = all(db, text, [id], |row| row.try_into())?;
@@ -56,6 +61,7 @@ pub(crate) fn of_customer(db: &Connection, id: &str) -> rusqlite::Result<Vec<Opt
         let wanted = match ChannelSettings::read(db, &channel)?.map(|settings| settings.kind) {
             Some(ChannelKind::Mail) => "email",
             Some(ChannelKind::Sms) => "phone",
+            Some(ChannelKind::Fax) => "fax",
             Some(ChannelKind::Wechat) => "wechat",
             Some(ChannelKind::Chat | ChannelKind::Form | ChannelKind::Hook) | None => continue,
         };

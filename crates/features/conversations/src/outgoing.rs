@@ -94,6 +94,9 @@ impl ConversationUpdate<'_> {
             return self.add(message, how.known_as.as_deref());
         }
         self.it.budget.iter_mut().filter(|_| is_counted).for_each(|budget| budget.left -= cost);
+        if self.it.kind == ChannelKind::Fax {
+            return self.queue_fax(message, how.known_as.as_deref(), how.not_before);
+        }
         let number = self.add(message, how.known_as.as_deref())?;
         if self.it.kind == ChannelKind::Chat {
             self.mail_unread_answers()?;
@@ -164,6 +167,11 @@ impl ConversationUpdate<'_> {
             && setup::state::<i64>(self.tx.db, &opt_outs::key(&it.channel, to))?.is_some()
         {
             errors::customer_opted_out()
+        } else if it.kind == ChannelKind::Fax && self.terms.number(to).is_none() {
+            errors::fax_recipient_missing()
+        } else if it.kind == ChannelKind::Fax && message.by == MessageSource::Bot {
+            // A caller ID can be forged, and each fax is a paid call.
+            errors::fax_reply_automatic()
         } else if it.kind == ChannelKind::Sms && !message.files.is_empty() {
             errors::sms_with_files()
         } else if it.kind == ChannelKind::Sms && sms::parts(&text) > sms::PARTS_MAX {
@@ -243,6 +251,10 @@ fn with<'a>(
         ChannelKind::Mail => return Err(errors::mail_address_invalid(cut(to, 80)).into()),
         ChannelKind::Form => {
             return Err(errors::form_channel_cannot_send().into());
+        }
+        ChannelKind::Fax => {
+            let number = terms.fax_number(to)?;
+            return ConversationUpdate::new(tx, terms, &number);
         }
         ChannelKind::Sms => match terms.number(to) {
             Some(number) => number,

@@ -82,7 +82,8 @@ fn file_of(
     hash: &str,
 ) -> rusqlite::Result<Option<StoredFile>> {
     let text = format!(
-        "SELECT file.value ->> 'hash' FROM said, json_each(said.body, '$.files') AS file WHERE {condition}"
+        "SELECT file.value ->> 'hash' FROM said, json_each(said.body, '$.files') AS file WHERE {condition}
+         UNION ALL SELECT body ->> '$.fax.document' AS hash FROM said WHERE hash IS NOT NULL AND {condition}"
     );
     let hashes: Vec<String> = all(from, &text, values, |row| row.get(0))?;
     if hashes.iter().any(|of| of == hash) { files::describe(from, hash) } else { Ok(None) }
@@ -97,11 +98,14 @@ pub(super) fn document(from: &Connection, number: i64) -> rusqlite::Result<Optio
         let quoted = Some(message.quoted).filter(|_| !has_secret);
         let people = message.others.into_iter().chain(message.from).chain(message.to);
         let files = message.files.into_iter().map(|file| file.name);
-        files.chain([message.text]).chain(quoted).chain(people)
+        let fax = message.fax.into_iter().flat_map(|fax| [fax.text, fax.outcome.remote_id]);
+        files.chain([message.text]).chain(fax).chain(quoted).chain(people)
     });
     let marks = it.marks().into_iter().chain(it.agent.iter().map(|agent| format!("agent {agent}")));
     let marks: Vec<String> = marks.filter(|mark| !mark.starts_with("blocked ")).collect();
-    let who = [it.who.name, it.who.phone, it.who.email, Some(it.subject), Some(number.to_string())];
+    let fax = (it.kind == ChannelKind::Fax).then_some(it.address);
+    let who =
+        [it.who.name, it.who.phone, it.who.email, fax, Some(it.subject), Some(number.to_string())];
     let text =
         who.into_iter().flatten().chain(it.labels).chain(words).collect::<Vec<_>>().join("\n");
     let queue = it

@@ -87,7 +87,7 @@ impl ChannelSettings {
     }
 
     pub(super) fn medium(&self) -> Medium {
-        if matches!(self.kind, ChannelKind::Mail | ChannelKind::Form) {
+        if matches!(self.kind, ChannelKind::Mail | ChannelKind::Form | ChannelKind::Fax) {
             Medium::Mail
         } else {
             Medium::Chat
@@ -107,7 +107,9 @@ impl ChannelSettings {
         let signature = &self.signature;
         match self.kind {
             _ if signature.is_empty() || text.is_empty() => text.to_owned(),
-            ChannelKind::Mail | ChannelKind::Form => format!("{text}\n\n-- \n{signature}"),
+            ChannelKind::Mail | ChannelKind::Form | ChannelKind::Fax => {
+                format!("{text}\n\n-- \n{signature}")
+            }
             _ if signature.starts_with('【') => format!("{signature}{text}"),
             ChannelKind::Chat | ChannelKind::Sms | ChannelKind::Wechat | ChannelKind::Hook => {
                 format!("{text}{signature}")

@@ -18,6 +18,11 @@ impl ConversationUpdate<'_> {
             return Ok(());
         }
         self.lifecycle.failures = Some(failures);
+        self.report_undelivered()
+    }
+
+    pub(super) fn report_undelivered(&mut self) -> Step {
+        let tx = self.tx;
         match threads::merge_target(tx, &self.it)? {
             Some(target) => {
                 let mut target = ConversationUpdate::load(tx, target.number)?;

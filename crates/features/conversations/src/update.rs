@@ -13,6 +13,7 @@ use tandem_center::task::{Ask, Medium, Moved, TaskId, Whom};
 use tandem_center::{AgentId, Millis, QueueId};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
+use tandem_settings::config::channels::ChannelKind;
 use tandem_store::events::Audience;
 use tandem_store::{Failure, Transaction, all, files, json, of_json};
 
@@ -382,6 +383,10 @@ impl<'a> ConversationUpdate<'a> {
 
     fn forget(self) -> Step {
         let (tx, number) = (self.tx, self.it.number);
+        let faxes = "SELECT number FROM said WHERE conversation = ?1 AND body -> 'fax' IS NOT NULL";
+        for message in all(tx.db, faxes, [number], |row| row.get(0))? {
+            crate::fax::forget(tx, message)?;
+        }
         tx.run("DELETE FROM said WHERE conversation = ?1", [number])?;
         count(tx, "forgotten", tx.db.changes() as i64)?;
         tx.run("DELETE FROM conversation_recipient WHERE conversation = ?1", [number])?;
@@ -509,7 +514,7 @@ impl<'a> ConversationUpdate<'a> {
     }
 
     pub(super) fn is_mail(&self) -> bool {
-        self.terms.medium() == Medium::Mail
+        matches!(self.terms.kind, ChannelKind::Mail | ChannelKind::Form)
     }
 }
 

@@ -63,10 +63,10 @@ struct ChannelView {
     last_error: Option<ChannelError>,
 }
 
-/// The channel whose provider account this one depends on. A chat needs none.
+/// The channel whose provider account this one depends on. A chat and a fax number need none.
 fn account_of(channel: &Channel) -> Option<&str> {
     let id = channel.form.as_ref().map_or(&channel.id, |form| &form.answers_by);
-    channel.chat.is_none().then_some(id.as_str())
+    (channel.chat.is_none() && channel.fax.is_none()).then_some(id.as_str())
 }
 
 async fn list(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
@@ -98,6 +98,9 @@ async fn test(
     require(&who.0, Role::Administrator)?;
     let channel = api.backend.running().map(Channels).and_then(|channels| channels.configured(&id));
     let channel = channel.ok_or_else(|| errors::channel_not_found(id))?;
+    if let Some(fax) = &channel.fax {
+        return Ok(HttpResponse::Ok().json(super::fax::test(fax).await));
+    }
     let Some(account) = account_of(&channel) else {
         let detail = "the nodes serve this chat themselves; it needs no provider".to_owned();
         return Ok(

@@ -4,6 +4,7 @@
 //! searches is written down before they are answered.
 
 pub(crate) mod channel_status;
+pub(crate) mod fax;
 pub(crate) mod help_desk;
 pub(crate) mod privacy;
 pub(crate) mod services;

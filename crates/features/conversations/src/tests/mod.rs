@@ -2,6 +2,7 @@
 
 mod channels;
 mod erasure;
+mod fax;
 mod flows;
 mod help_desk;
 mod inbox;

@@ -94,6 +94,12 @@ token = "0123456789abcdef"
 wechat = { app_id = "wx0123456789abcdef" }
 
 [[channel]]
+id = "fax"
+queue = "support"
+keep_days = 30
+fax = { number = "5550100" }
+
+[[channel]]
 id = "hook"
 queue = "support"
 secret = "sixteen bytes or more"

@@ -129,7 +129,7 @@ pub(crate) async fn serve(of: Weak<Node>) {
         let channels = in_force
             .iter()
             .flat_map(|of| &of.config.channel)
-            .filter(|of| of.chat.is_none() && of.form.is_none());
+            .filter(|of| of.chat.is_none() && of.form.is_none() && of.fax.is_none());
         let made = |of: &Channel| (serde_json::to_string(of).unwrap_or_default(), of.secrets());
         let wanted: BTreeMap<String, (AdapterSource, &Channel)> =
             channels.map(|of| (of.id.to_string(), (made(of), of))).collect();

@@ -2,6 +2,7 @@
 
 pub(crate) mod channels;
 pub(crate) mod deliveries;
+pub(crate) mod fax;
 pub(crate) mod model;
 pub(crate) mod voice_bot;
 

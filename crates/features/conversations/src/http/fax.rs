@@ -1,0 +1,132 @@
+//! Sending, previewing and cancelling faxes over HTTP. They are read as the messages of their conversations.
+
+use std::sync::Arc;
+
+use actix_web::{HttpResponse, web};
+use tandem_fax::{Composer, Cover, pdf};
+use tandem_http::attachments::require_attachable;
+use tandem_http::body::json;
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, post};
+use tandem_http::jobs::require_version_5;
+use tandem_http::routes::Who;
+use tandem_http::shared::Api;
+use tandem_http::submit::{EditQuery, done, reader};
+use tandem_node::fax::PAGES_MAX;
+use tandem_node::node::Node;
+use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
+use tandem_settings::config::channels::FaxChannel;
+use tandem_store::files::FILE_BYTES_MAX;
+use tokio::sync::Semaphore;
+
+use super::{BODY, noted, reach};
+use crate::channel_status::{ChannelTest, ChannelTestResult};
+use crate::command::ConversationResult;
+use crate::conversation::SUBJECT;
+use crate::errors;
+use crate::fax::{FaxCommand, Faxes, NewFax};
+use crate::setup::ChannelSettings;
+use crate::workers::fax::compose;
+
+/// Previews that are drawn at once, each with a file in memory. The others wait.
+static PREVIEWS: Semaphore = Semaphore::const_new(2);
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    post("/api/v1/faxes", "Sends a fax", || web::post().to(send))
+        .named("sendFax")
+        .tagged("conversations")
+        .of_role(Role::Agent)
+        .asks(|schemas| schemas.subschema_for::<EditQuery>())
+        .takes(|schemas| schemas.subschema_for::<NewFax>())
+        .gives(Content::Json(|schemas| schemas.subschema_for::<ConversationResult>())),
+    post("/api/v1/faxes/preview", "The pages that a fax would have", || web::post().to(preview))
+        .named("previewFax")
+        .tagged("conversations")
+        .of_role(Role::Agent)
+        .takes(|schemas| schemas.subschema_for::<NewFax>())
+        .gives(Content::Download(&["application/pdf"])),
+    post("/api/v1/faxes/{message}/cancel", "Stops a fax that is queued or being sent", || {
+        web::post().to(cancel)
+    })
+    .named("cancelFax")
+    .tagged("conversations")
+    .with_integers(&["message"])
+    .of_role(Role::Agent)
+    .asks(|schemas| schemas.subschema_for::<EditQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<ConversationResult>())),
+];
+
+/// Reads a fax that this person may send, and puts its number into the normal form.
+async fn checked(
+    api: &Api,
+    who: &Claims,
+    payload: web::Payload,
+) -> Result<(Box<NewFax>, Arc<Node>), ErrorBody> {
+    require(who, Role::Agent)?;
+    let mut fax: Box<NewFax> = json(who, payload, BODY).await?;
+    require_version_5(api).await?;
+    let id = fax.channel.clone();
+    let channel = reader(api, true).await?.ask(move |db| ChannelSettings::read(db, &id)).await?;
+    fax.to = fax.check(channel)?.1;
+    let node = api.backend.running().ok_or(Unavailable::Stopping)?;
+    if !node.can_fax_to(&fax.to) {
+        return Err(errors::fax_number_not_allowed(&fax.to));
+    }
+    let target = fax.conversation.map(|number| (SUBJECT, number));
+    require_attachable(api, who, target, fax.files.iter().map(|file| &file.hash)).await?;
+    Ok((fax, node))
+}
+
+async fn send(
+    api: web::Data<Api>,
+    Who(who): Who,
+    query: web::Query<EditQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let (fax, _) = checked(&api, &who, payload).await?;
+    let command = FaxCommand::Send { fax, reach: reach(&api, &who).await? };
+    Ok(HttpResponse::Ok().json(done::<Faxes>(&api, Some(&who), query.0.command, &command).await?))
+}
+
+async fn preview(
+    api: web::Data<Api>,
+    Who(who): Who,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    let (new, node) = checked(&api, &who, payload).await?;
+    // It shows the files, so it is in the access log like a download.
+    let hashes: Vec<&str> = new.files.iter().map(|file| &*file.hash).collect();
+    noted(&api, &who, "previewed", hashes.join(" ")).await?;
+    let (mut fax, _turn) = (new.to_fax(), PREVIEWS.acquire().await);
+    fax.message.agent = Some(who.agent);
+    let pages = compose::pages(&node, &new.channel, &new.to, &fax).await?;
+    Ok(HttpResponse::Ok().content_type("application/pdf").body(pdf::write(pages)))
+}
+
+async fn cancel(
+    api: web::Data<Api>,
+    Who(who): Who,
+    message: web::Path<i64>,
+    query: web::Query<EditQuery>,
+) -> Result<HttpResponse, ErrorBody> {
+    let command = FaxCommand::Cancel { message: *message, reach: reach(&api, &who).await? };
+    Ok(HttpResponse::Ok().json(done::<Faxes>(&api, Some(&who), query.0.command, &command).await?))
+}
+
+/// The test of a fax channel draws a cover page with its header.
+pub(super) async fn test(channel: &FaxChannel) -> ChannelTest {
+    let drawn = async {
+        let mut composer = Composer::new(PAGES_MAX, FILE_BYTES_MAX)?;
+        composer.introduce(Some(&Cover::default()), "").await?;
+        composer.finish(&channel.header).await
+    };
+    let (result, detail) = match drawn.await {
+        Ok(_) => {
+            (ChannelTestResult::Passed, "this node can draw pages; no call was made".to_owned())
+        }
+        Err(error) => (ChannelTestResult::Failed, compose::refusal(error).message),
+    };
+    ChannelTest { result, detail }
+}
