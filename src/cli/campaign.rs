@@ -10,7 +10,7 @@ use tandem_dialer::Pace;
 use tandem_dialer::simulation::{
     Customer, Customers, Day, RING_SECONDS_MAX, Response, Scene, WRAP_UP_SECONDS_MAX,
 };
-use tandem_store::sheets::sheet::{self, Rows};
+use tandem_sheets::csv::Rows;
 
 use super::screen;
 use super::table::Table;
@@ -81,7 +81,7 @@ fn read(file: &Path) -> anyhow::Result<Vec<Customer>> {
     let mut bytes = Vec::new();
     File::open(file)?.take((FILE_MIB_MAX << 20) + 1).read_to_end(&mut bytes)?;
     ensure!(bytes.len() as u64 <= FILE_MIB_MAX << 20, "it is larger than {FILE_MIB_MAX} MiB");
-    parse(&sheet::decode(&bytes, None)?)
+    parse(&tandem_sheets::text::decode(&bytes, None)?.text)
 }
 
 fn parse(text: &str) -> anyhow::Result<Vec<Customer>> {

@@ -26,6 +26,9 @@ pub(super) enum Files {
         /// The encoding of the file, such as windows-1250, where it cannot be told.
         #[arg(long)]
         encoding: Option<String>,
+        /// Choices for columns and sheets, such as 1.C:phone,2:skip.
+        #[arg(long)]
+        mapping: Option<String>,
     },
     /// Write all customers to a file that can be imported again: a workbook if it is called .xlsx, else CSV.
     Export {
@@ -38,15 +41,16 @@ impl Files {
     /// Does it; what the node answered.
     pub(super) async fn make(&self, server: &Server) -> anyhow::Result<Value> {
         match self {
-            Self::Import { file, dry_run, bad_rows, encoding } => {
+            Self::Import { file, dry_run, bad_rows, encoding, mapping } => {
                 let unreadable = || format!("{} cannot be read", file.display());
                 let bytes = fs::read(file).with_context(unreadable)?;
                 let skip_bad = bad_rows.is_some();
                 let mut path =
                     format!("/api/v1/customers/import?dry_run={dry_run}&skip_bad={skip_bad}");
-                if let Some(encoding) = encoding {
-                    let coded = encoding.bytes().map(|byte| format!("%{byte:02x}"));
-                    path += &format!("&encoding={}", coded.collect::<String>());
+                for (name, value) in [("encoding", encoding), ("mapping", mapping)] {
+                    let Some(value) = value else { continue };
+                    let coded = value.bytes().map(|byte| format!("%{byte:02x}"));
+                    path += &format!("&{name}={}", coded.collect::<String>());
                 }
                 let done: Imported = server.post_file(&path, bytes).await?;
                 if let (Some(to), Some(rows)) = (bad_rows, &done.to_mend) {
@@ -89,6 +93,16 @@ fn told(done: &Imported, is_trial: bool, bad_rows: Option<&Path>) -> Vec<String>
         .iter()
         .map(|column| format!("column {:?} is: {}", column.heading, word(&column.becomes)))
         .collect();
+    for sheet in &done.file.sheets {
+        let name =
+            if sheet.name.is_empty() { String::new() } else { format!("sheet {:?}: ", sheet.name) };
+        lines.extend(sheet.warnings.iter().map(|warning| format!("{name}{}", warning.message)));
+        let skipped = sheet.rows.iter().filter(|row| !row.is_refused);
+        lines.extend(
+            skipped
+                .map(|row| format!("{name}line {} is skipped: {}", row.line, row.reason.message)),
+        );
+    }
     lines.extend(done.problems.iter().cloned());
     let Imported { added, changed, unchanged, by_number, refused, .. } = done;
     let would = if is_trial { "nothing is changed yet: " } else { "" };

@@ -4,8 +4,8 @@ use rusqlite::Connection;
 use serde_json::{Value, json};
 use tandem_center::directory::QueueConfig;
 use tandem_center::{AgentId, QueueId};
+use tandem_sheets::workbook;
 use tandem_store::Reader;
-use tandem_store::sheets::workbook;
 
 use crate::http::{is_described, refused};
 use crate::recordings::configure;
@@ -49,8 +49,8 @@ async fn supervisors_get_the_reports_of_their_campaigns_and_exports_are_logged()
     let days = String::from_utf8(file("sheet=days").await.to_vec()).unwrap();
     assert!(days.ends_with("1,'=Winter,1970-01-01,1,0,1,0,0.00,3.00,true\r\n"), "{days}");
     let attempts = file("sheet=attempts&format=xlsx").await;
-    let rows = workbook::rows(&attempts, |_| true).unwrap().unwrap();
-    assert_eq!([&rows[0].cells[9], &rows[1].cells[9]], ["phone", "+49305551"]);
+    let rows = workbook::read(&attempts).unwrap().remove(0).rows;
+    assert_eq!([rows[0].cells[9].shown(), rows[1].cells[9].shown()], ["phone", "+49305551"]);
     let logged = "SELECT count(*) FROM entry WHERE subject = 'campaign-exports'";
     assert_eq!(db.query_row(logged, [], |row| row.get::<_, i64>(0)).unwrap(), 1);
 

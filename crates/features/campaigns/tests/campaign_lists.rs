@@ -18,6 +18,7 @@ use tandem_center::numbering::Numbering;
 use tandem_center::{AgentId, Millis, Record};
 use tandem_cluster::records::Records;
 use tandem_records::{Row, Sink};
+use tandem_sheets::Import;
 use tandem_store::jobs::{self, JobCommand, JobState, JobView, Jobs, NewJob};
 use tandem_store::{Catalog, Failure, outcome, record, testing};
 
@@ -86,11 +87,11 @@ impl Office {
     }
 
     fn plan(&self, file: impl AsRef<[u8]>) -> Plan {
-        plan::of_file(&self.db, self.target(), file.as_ref(), None).unwrap()
+        plan::of_file(&self.db, self.target(), &mut Import::of(&file)).unwrap()
     }
 
     fn refusal(&self, file: &str) -> String {
-        match plan::of_file(&self.db, self.target(), file.as_bytes(), None) {
+        match plan::of_file(&self.db, self.target(), &mut Import::of(file)) {
             Err(Failure::Refused(error)) => error.message,
             other => panic!("{other:?}"),
         }
@@ -113,7 +114,7 @@ impl Office {
 
     fn start_do_not_call(&mut self, file: &str, code: &str) -> (i64, DoNotCallReport) {
         let planned =
-            do_not_call_file::plan(&self.db, (&self.numbering, code), file.as_bytes(), None);
+            do_not_call_file::plan(&self.db, (&self.numbering, code), &mut Import::of(file));
         let (report, parts) = planned.unwrap();
         (self.start(DoNotCallImport::job(&report.counts), &parts), report)
     }
@@ -279,7 +280,7 @@ fn a_list_of_another_country_is_read_as_its_people_write_numbers() {
         let office = Office::new(numbering);
         let file = b"phone\n020 7946 0123\n0044 20 7946 0124\n2079460125\n";
         let target = Target { country_code: "44", ..office.target() };
-        let leads = plan::of_file(&office.db, target, file, None).unwrap().report.first;
+        let leads = plan::of_file(&office.db, target, &mut Import::of(file)).unwrap().report.first;
         let phones = Vec::from_iter(leads.iter().map(|lead| lead.phones[0].as_str()));
         assert_eq!(phones, ["+442079460123", "+442079460124", "+442079460125"]);
     }
@@ -367,6 +368,8 @@ fn a_file_that_cannot_be_used_is_refused_with_the_cause() {
         ("name,phone,Name\nAnn,2125550123,x\n", "two columns"),
         ("name,phone\n\"Ann,2125550123\n", "line 2, column 1"),
         ("name,phone\nAnn,2.13E+09\n", "line 2: \"2.13E+09\" is not a telephone number"),
+        ("phone,card\n2125550123,4.11E+15\n", "has lost digits"),
+        ("phone\n21255501/23\n", "not a telephone number"),
         ("<html></html>", "web page"),
     ] {
         let message = office.refusal(file);
@@ -426,7 +429,7 @@ fn a_do_not_call_export_is_a_column_of_numbers() {
     );
     // Without a country these numbers would protect nobody.
     let refused =
-        do_not_call_file::plan(&office.db, (&office.numbering, ""), file.as_bytes(), None);
+        do_not_call_file::plan(&office.db, (&office.numbering, ""), &mut Import::of(file));
     assert!(
         matches!(refused, Err(Failure::Refused(error)) if error.message.contains("no country code"))
     );

@@ -7,7 +7,8 @@ tandem_protocol::errors! {
     pub(crate) customer_number_invalid(text): BadRequest, "{text:?} is no telephone number", "“{text}”不是电话号码";
     pub(crate) customer_number_too_long(text, limit): BadRequest, "{text:?} has more than {limit} digits: separate two numbers by a semicolon", "“{text}”超过 {limit} 位，多个号码请用分号分隔";
     pub(crate) customer_email_invalid(text): BadRequest, "{text:?} is no e-mail address", "“{text}”不是邮箱地址";
-    pub(crate) customer_import_too_large(problem): TooLarge, "{problem}", "客户过多，请分成多个文件导入";
-    pub(crate) customer_import_without_names(problem): BadRequest, "{problem}", "找不到表头为“姓名”或“name”的列";
-    pub(crate) customer_import_heading_twice(line, heading): BadRequest, "line {line}: two columns are called {heading:?}", "第 {line} 行：有两列的表头都是“{heading}”";
+    pub(crate) customer_import_too_large(limit): TooLarge, "there are more than {limit} customers; import them in several files", "客户超过 {limit} 位，请分成多个文件导入";
+    pub(crate) customer_row_again(line): BadRequest, "the customer of line {line} again", "与第 {line} 行是同一位客户";
+    pub(crate) customer_row_repeated(): BadRequest, "an earlier row has the same name and contacts", "前面已有姓名和联系方式相同的行";
+    pub(crate) customer_row_merged(): BadRequest, "this customer was merged into another", "此客户已合并到其他客户";
 }

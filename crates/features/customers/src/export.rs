@@ -4,12 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use rust_xlsxwriter::XlsxError;
+use tandem_sheets::{Layout as _, Meaning, headings};
 use tandem_store::sheets::escape::harmless;
 use tandem_store::sheets::workbook;
 
 use super::cells::BETWEEN;
 use super::command::Channel;
-use super::headings::{self, Column};
+use super::layout::CustomerLayout;
 use super::rows::StoredCustomer;
 
 /// Columns before those of contacts and fields.
@@ -98,12 +99,14 @@ fn read_back(mut names: BTreeSet<&str>) -> BTreeSet<&str> {
     names.retain(|name| taken.insert(name.to_lowercase()));
     // Without one of them another may be taken for what that was.
     loop {
-        let head: Vec<String> = own().chain(names.iter().copied()).map(harmless).collect();
-        let columns = headings::columns(&head, true).unwrap_or_default();
+        let head: Vec<String> = own().chain(names.iter().copied()).map(str::to_owned).collect();
+        let columns = headings::meanings(&head, CustomerLayout::MEANINGS);
         let columns = columns.iter().skip(own().count());
-        let fields = names.iter().copied().zip(columns).filter(|(name, column)| {
-            matches!(column, Column::Field(of) | Column::Company(of) if of == name)
-        });
+        let fields = names
+            .iter()
+            .copied()
+            .zip(columns)
+            .filter(|(_, column)| matches!(column, Meaning::Field | Meaning::Company));
         let fields: BTreeSet<&str> = fields.map(|(name, _)| name).collect();
         if fields.len() == names.len() {
             return fields;

@@ -74,7 +74,7 @@ impl CustomerImport {
             added: added as u32,
             changed: (plan.customers.len() - added) as u32,
             unchanged: plan.unchanged,
-            refused: plan.refused.len() as u32,
+            refused: plan.refused,
             merged: plan.merged,
             repeated: plan.repeated.len() as u32,
             repeated_lines: plan

@@ -10,6 +10,7 @@ use tandem_center::{AgentId, CustomerId, Index, Millis, Record};
 use tandem_cluster::records::Records;
 use tandem_protocol::error::ErrorBody;
 use tandem_records::{Row, Sink};
+use tandem_sheets::Import;
 use tandem_store::jobs::{self, JobCommand, JobState, JobView, Jobs, NewJob};
 use tandem_store::{Catalog, Rules, all, outcome, record};
 
@@ -136,8 +137,9 @@ fn a_merged_duplicate_is_found_by_its_account_number_and_no_import_brings_it_bac
         "name,phone\nAlice,+4930123456\nAlly,+4930999999\n",
         "id,name\n0000000000000001,Alice\n0000000000000002,A. Smith\n",
     ] {
-        let plan = plan(&node.db, (file.as_bytes(), None), &Numbering::default(), || CustomerId(9));
-        let plan = plan.unwrap().unwrap().whole().unwrap();
+        let plan = plan(&node.db, &mut Import::of(file), &Numbering::default(), || CustomerId(9));
+        let plan = plan.unwrap();
+        assert_eq!(plan.refused, 0);
         assert_eq!((plan.customers, plan.unchanged, plan.merged), (Vec::new(), 1, 1), "{file}");
     }
     let remove = Edit::Remove { customer: CustomerId(1), over: alice[0].version };
@@ -150,8 +152,9 @@ fn a_repeated_row_is_reported_only_if_its_other_cells_are_lost() {
     let file =
         "name,phone,note\nBob,+4930111111,gold\nBob,+49 30 111111,gold \nBob,+4930111111,moved\n";
     let node = Node::with_alice();
-    let plan = plan(&node.db, (file.as_bytes(), None), &Numbering::default(), || CustomerId(9));
-    let plan = plan.unwrap().unwrap().whole().unwrap();
+    let plan = plan(&node.db, &mut Import::of(file), &Numbering::default(), || CustomerId(9));
+    let plan = plan.unwrap();
+    assert_eq!(plan.refused, 0);
     assert_eq!((plan.customers.len(), plan.unchanged, plan.repeated), (1, 2, vec![4]));
     assert_eq!(plan.customers[0].0.note.as_deref(), Some("gold"));
 }
@@ -197,9 +200,10 @@ impl Node {
     fn imports(&mut self) -> i64 {
         let rows: String = (0..COUNT).map(|n| format!("K{n},Person {n},+493055{n:04}\n")).collect();
         let (file, mut ids) = (format!("account,name,phone\n{rows}"), (1_000..).map(CustomerId));
-        let file = (file.as_bytes(), None);
+        let file = &mut Import::of(&file);
         let plan = plan(&self.db, file, &Numbering::default(), || ids.next().unwrap());
-        let plan = plan.unwrap().unwrap().whole().unwrap();
+        let plan = plan.unwrap();
+        assert_eq!(plan.refused, 0);
         let (parts, total, cursor) = CustomerImport::input(&plan);
         let commands =
             JobCommand::whole(NewJob::of::<CustomerImport>("", total, &cursor), -1, &parts);

@@ -7,7 +7,6 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 
 use super::command::{self, Customer};
 use super::errors;
-use super::import::ImportError;
 use super::rows::{Refusal, StoredCustomer};
 use super::validation::{self, InvalidCustomer};
 
@@ -81,23 +80,6 @@ impl From<Refusal> for ErrorBody {
             Refusal::Incomplete => ErrorCode::Unavailable,
         };
         Self::new(code, refusal.to_string())
-    }
-}
-
-impl From<ImportError> for ErrorBody {
-    fn from(error: ImportError) -> Self {
-        match &error {
-            ImportError::TooMany => errors::customer_import_too_large(&error),
-            ImportError::NoNames { .. } | ImportError::NoSheet(_) => {
-                errors::customer_import_without_names(&error)
-            }
-            ImportError::Twice { line, heading } => {
-                errors::customer_import_heading_twice(line, heading)
-            }
-            ImportError::Sheet(_) | ImportError::Rows(_) => {
-                Self::new(ErrorCode::BadRequest, error.to_string())
-            }
-        }
     }
 }
 

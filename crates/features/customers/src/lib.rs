@@ -2,8 +2,8 @@
 //!
 //! [`rows`] writes edits of the log and finds customers by id, account, number or [`words`].
 //! [`numbering`] is how numbers are written here, and [`validation`] says what a customer may be made of.
-//! [`tandem_store::sheets`] reads CSV and XLSX, `vcard` the cards of telephones; `reading` finds the table in them,
-//! and [`headings`] say what its columns are. [`import`] makes edits of its rows, [`export`] files of customers.
+//! [`tandem_sheets`] reads spreadsheets, `vcard` the cards of telephones, and [`layout`] names their columns.
+//! [`import`] makes edits of its rows, [`export`] files of customers.
 //! `matching` decides which customer a row is, and `aliases` remembers merged duplicates.
 //! [`import_job`] writes an import in short steps, through the side tables of `pending`.
 //! What an edit is stands in [`command`]; who may make it is the API's.
@@ -17,16 +17,15 @@ mod erasure_job;
 mod errors;
 pub mod export;
 mod feature;
-pub mod headings;
 pub mod http;
 pub mod import;
 pub mod import_job;
 pub mod json;
+pub mod layout;
 mod matching;
 mod merge;
 mod overview;
 mod pending;
-mod reading;
 mod row;
 pub mod rows;
 mod search;
@@ -36,7 +35,6 @@ pub mod validation;
 mod vcard;
 pub mod words;
 
-pub use self::reading::LEADS as VICIDIAL_COLUMNS;
 pub use self::vcard::joined_name;
 
 #[cfg(test)]

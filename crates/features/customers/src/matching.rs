@@ -8,13 +8,11 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use rusqlite::Connection;
 use tandem_center::CustomerId;
 use tandem_center::numbering::Numbering;
-use tandem_store::sheets::sheet::Row;
+use tandem_sheets::{Fault, Row, Table};
 
 use crate::aliases;
 use crate::command::{Channel, Contact, Customer};
-use crate::headings::Column;
-use crate::import::place;
-use crate::reading::Table;
+use crate::errors;
 use crate::row::RowValues;
 use crate::rows::{self, Lookup, Refusal, StoredCustomer};
 
@@ -41,19 +39,18 @@ enum Existing {
 /// Matches the rows of one file, in order.
 pub(crate) struct Matcher<'a> {
     db: &'a Connection,
-    table: &'a Table,
     numbering: &'a Numbering,
     /// The line of each customer and of each account number so far.
-    lines: BTreeMap<CustomerId, usize>,
-    account_lines: BTreeMap<String, usize>,
+    lines: BTreeMap<CustomerId, String>,
+    account_lines: BTreeMap<String, String>,
     /// The name and contacts of each row that has neither id nor account number, and a hash of its other cells.
     unnumbered: BTreeMap<(String, Vec<Contact>), u64>,
 }
 
 impl<'a> Matcher<'a> {
-    pub(crate) fn new(db: &'a Connection, table: &'a Table, numbering: &'a Numbering) -> Self {
+    pub(crate) fn new(db: &'a Connection, numbering: &'a Numbering) -> Self {
         let (lines, account_lines, unnumbered) = Default::default();
-        Self { db, table, numbering, lines, account_lines, unnumbered }
+        Self { db, numbering, lines, account_lines, unnumbered }
     }
 
     /// How many different customers the rows so far are.
@@ -64,21 +61,22 @@ impl<'a> Matcher<'a> {
     /// Matches the next row. The inner error says what is wrong in it, and where.
     pub(crate) fn next(
         &mut self,
+        table: &Table,
         row: &Row,
         new_id: impl FnOnce() -> CustomerId,
-    ) -> rusqlite::Result<Result<Match, String>> {
-        let values = match RowValues::of(self.table, row, self.numbering) {
+    ) -> rusqlite::Result<Result<Match, Fault>> {
+        let values = match RowValues::of(table, row, self.numbering) {
             Ok(values) => values,
             Err(problem) => return Ok(Err(problem)),
         };
         let contacts: Vec<Contact> = values.contacts().cloned().collect();
         let is_unnumbered = values.id.is_none() && values.account.is_none() && !contacts.is_empty();
         let person = is_unnumbered.then(|| (values.name.clone(), contacts));
-        let other_cells = self.other_cells(row);
+        let other_cells = Self::other_cells(table, row);
         if let Some(first) = person.as_ref().and_then(|person| self.unnumbered.get(person)) {
             return Ok(Ok(Match::Repeated { has_other_cells: *first != other_cells }));
         }
-        let (existing, by_contact) = match self.by_id_or_account(row, &values)? {
+        let (existing, by_contact) = match self.by_id_or_account(&values)? {
             Ok(Existing::Nobody) if values.id.is_none() => (self.by_contact(&values)?, true),
             Ok(existing) => (existing, false),
             Err(problem) => return Ok(Err(problem)),
@@ -94,37 +92,32 @@ impl<'a> Matcher<'a> {
             // A customer who is restored from an export keeps their id.
             None => Customer { id: values.id.unwrap_or_else(new_id), ..Customer::default() },
         };
-        Ok(values.apply(self.table, row, (present, by_contact)).and_then(|customer| {
-            self.remember(&customer, row.line)?;
+        Ok(values.apply(table, row, (present, by_contact)).and_then(|customer| {
+            self.remember(&customer, table.line_name(row.line))?;
             self.unnumbered.extend(person.map(|person| (person, other_cells)));
             Ok(Match::Customer { before, customer: Box::new(customer), by_contact })
         }))
     }
 
     /// A hash of the cells that are imported, but for the contacts: one number can be written in several ways.
-    fn other_cells(&self, row: &Row) -> u64 {
+    fn other_cells(table: &Table, row: &Row) -> u64 {
         let mut hasher = DefaultHasher::new();
-        for (at, (column, cell)) in self.table.columns.iter().zip(&row.cells).enumerate() {
-            if !matches!(column, Column::Contact(_) | Column::Unused) && !cell.trim().is_empty() {
-                (at, cell.trim()).hash(&mut hasher);
+        for (at, meaning, cell) in table.cells(row) {
+            if !meaning.is_contact() && !cell.is_empty() {
+                (at, cell).hash(&mut hasher);
             }
         }
         hasher.finish()
     }
 
-    fn remember(&mut self, customer: &Customer, line: usize) -> Result<(), String> {
+    fn remember(&mut self, customer: &Customer, line: String) -> Result<(), Fault> {
         let account = customer.account.clone();
-        let first = account.and_then(|account| self.account_lines.insert(account, line));
+        let first = account.and_then(|account| self.account_lines.insert(account, line.clone()));
         let first = self.lines.insert(customer.id, line).or(first);
-        first
-            .map_or(Ok(()), |first| Err(format!("line {line}: the customer of line {first} again")))
+        first.map_or(Ok(()), |first| Err(errors::customer_row_again(first).into()))
     }
 
-    fn by_id_or_account(
-        &self,
-        row: &Row,
-        values: &RowValues,
-    ) -> rusqlite::Result<Result<Existing, String>> {
+    fn by_id_or_account(&self, values: &RowValues) -> rusqlite::Result<Result<Existing, Fault>> {
         let find = |lookup| rows::find(self.db, &lookup, (0, 1)).map(|mut found| found.pop());
         let by_id = values.id.map(|id| find(Lookup::Id(id))).transpose()?.flatten();
         if let (Some(id), None) = (values.id, &by_id)
@@ -141,7 +134,7 @@ impl<'a> Matcher<'a> {
         let has_it = |found: &StoredCustomer| found.customer.account.as_ref() == Some(account);
         Ok(match (by_id, by_account) {
             (Some(one), Some(other)) if has_it(&other) && one.customer.id != other.customer.id => {
-                Err(place(row, *column, &Refusal::AccountTaken(other.customer.id)))
+                Err(Fault::at(*column, Refusal::AccountTaken(other.customer.id)))
             }
             (None, Some(found)) if !has_it(&found) => Ok(Existing::Merged),
             (Some(found), _) | (None, Some(found)) => Ok(Existing::Customer(found.into())),

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use tandem_center::CustomerId;
 use tandem_center::numbering::Numbering;
-use tandem_store::sheets::sheet::Row;
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_sheets::cells::counted;
+use tandem_sheets::{Fault, Meaning, Row, Table, headings};
 
 use super::cells;
 use super::command::{Channel, Contact, Customer};
-use super::headings::{Column, NamePart};
-use super::import::place;
-use super::reading::Table;
+use super::layout::NAME_PARTS;
 use super::validation;
 use super::vcard::joined_name;
 
@@ -31,6 +31,17 @@ const UNTOUCHED: [&str; 10] = [
     "普通",
 ];
 
+/// Headings by which such a program is known.
+const OF_MAIL_PROGRAMS: [&str; 5] =
+    ["sensitivity", "vertraulichkeit", "敏感度", "phone 1 - value", "e-mail 1 - value"];
+
+const CHANNELS: [(Meaning, Channel); 4] = [
+    (Meaning::Phone, Channel::Phone),
+    (Meaning::Fax, Channel::Fax),
+    (Meaning::Email, Channel::Email),
+    (Meaning::Wechat, Channel::Wechat),
+];
+
 /// See the file.
 pub(super) struct RowValues {
     pub(super) id: Option<CustomerId>,
@@ -45,38 +56,29 @@ pub(super) struct RowValues {
 impl RowValues {
     /// # Errors
     /// What is wrong, with its place.
-    pub(super) fn of(table: &Table, row: &Row, numbering: &Numbering) -> Result<Self, String> {
-        let more = row.cells.iter().skip(table.columns.len()).any(|cell| !cell.trim().is_empty());
-        if more {
-            let (line, has, named) = (row.line, row.cells.len(), table.columns.len());
-            return Err(format!("line {line}: {has} columns, the first line names {named}"));
-        }
-        let cells = || table.columns.iter().zip(&row.cells).enumerate();
-        let text_of = |lookup: &Column| {
-            let found = cells().find(|(_, (column, _))| *column == lookup);
-            found
-                .map(|(at, (_, cell))| (at, cells::text(cell)))
-                .filter(|(_, text)| !text.is_empty())
-        };
-        let id = text_of(&Column::Id)
-            .map(|(at, id)| CustomerId::parse(&id).map_err(|error| place(row, at, &error)));
-        let account = text_of(&Column::Account)
-            .map(|(at, text)| (at, if table.is_ours { text } else { cells::account(&text) }));
-        let code = text_of(&Column::CountryCode).map_or(String::new(), |(_, code)| code);
+    pub(super) fn of(table: &Table, row: &Row, numbering: &Numbering) -> Result<Self, Fault> {
+        // The texts of an export mean what they say.
+        let is_export = table.has(Meaning::CustomerId);
+        let filled = |meaning| table.cells(row).find(|of| of.1 == meaning && !of.2.is_empty());
+        let id = filled(Meaning::CustomerId)
+            .map(|(at, _, id)| CustomerId::parse(id).map_err(|error| Fault::at(at, error)));
+        let account = filled(Meaning::Account).map(|(at, _, text)| {
+            (at, if is_export { text.to_owned() } else { cells::account(text) })
+        });
+        let code = counted(table.cell(row, Meaning::CountryCode).trim_start_matches('+'));
         let (mut contacts, mut extensions) = (BTreeMap::<Channel, Vec<Contact>>::new(), Vec::new());
         // A row that ends early says nothing of the columns behind its end.
-        for (at, (column, cell)) in cells() {
-            let Column::Contact(channel) = column else { continue };
-            let cell = cells::text(cell);
+        for (at, meaning, cell) in table.cells(row) {
+            let Some((_, channel)) = CHANNELS.iter().find(|of| of.0 == meaning) else { continue };
             let read = match channel {
-                Channel::Email | Channel::Wechat if table.is_ours => {
-                    cells::exported(*channel, &cell, numbering)
+                Channel::Email | Channel::Wechat if is_export => {
+                    cells::exported(*channel, cell, numbering)
                 }
                 Channel::Phone | Channel::Fax | Channel::Email | Channel::Wechat => {
-                    cells::contacts(*channel, &cell, (numbering, &code))
+                    cells::contacts(*channel, cell, (numbering, &code))
                 }
             };
-            let (new, behind) = read.map_err(|error| place(row, at, &error))?;
+            let (new, behind) = read.map_err(|error| Fault::at(at, error))?;
             contacts.entry(*channel).or_default().extend(new);
             extensions.extend(behind);
         }
@@ -103,45 +105,42 @@ impl RowValues {
         table: &Table,
         row: &Row,
         (mut customer, by_number): (Customer, bool),
-    ) -> Result<Customer, String> {
+    ) -> Result<Customer, Fault> {
         let mut addresses: Vec<(&str, Vec<String>)> = Vec::new();
-        for (at, (column, cell)) in table.columns.iter().zip(&row.cells).enumerate() {
-            let cell = cells::text(cell);
-            match column {
-                Column::Others if !cell.is_empty() => {
+        for (at, meaning, cell) in table.cells(row) {
+            let (cell, name) = (cell.to_owned(), &table.headings[at]);
+            #[expect(clippy::wildcard_enum_match_arm, reason = "`of` has read the rest")]
+            match meaning {
+                Meaning::OtherFields if !cell.is_empty() => {
                     let others: BTreeMap<String, String> =
-                        serde_json::from_str(&cell).map_err(|error| place(row, at, &error))?;
+                        serde_json::from_str(&cell).map_err(|error| {
+                            Fault::at(at, ErrorBody::new(ErrorCode::BadRequest, error.to_string()))
+                        })?;
                     customer.fields.extend(others);
                 }
-                Column::AddressPart(of) => {
-                    let known = addresses.iter().position(|(known, _)| known == of);
+                Meaning::AddressPart => {
+                    let of = headings::address_of(name).unwrap_or("address");
+                    let known = addresses.iter().position(|(known, _)| *known == of);
                     let known = known.unwrap_or_else(|| {
                         addresses.push((of, Vec::new()));
                         addresses.len() - 1
                     });
                     addresses[known].1.extend((!cell.is_empty()).then_some(cell));
                 }
-                Column::Field(_)
-                    if table.is_mail_program && UNTOUCHED.contains(&&*cell.to_lowercase()) => {}
-                Column::Account => {
+                Meaning::Field if is_untouched(table, &cell) => {}
+                Meaning::Account => {
                     customer.account = self.account.as_ref().map(|(_, text)| text.clone());
                 }
-                Column::Address => customer.address = some(cell),
-                Column::Class => customer.class = some(cell),
-                Column::Note => customer.note = some(cell),
-                Column::Field(name) | Column::Company(name) => {
+                Meaning::Address => customer.address = some(cell),
+                Meaning::Class => customer.class = some(cell),
+                Meaning::Note => customer.note = some(cell),
+                Meaning::Field | Meaning::Company => {
                     match some(cell) {
                         Some(text) => customer.fields.insert(name.clone(), text),
                         None => customer.fields.remove(name),
                     };
                 }
-                Column::Id
-                | Column::Name
-                | Column::NamePart(_)
-                | Column::CountryCode
-                | Column::Contact(_)
-                | Column::Others
-                | Column::Unused => {}
+                _ => {}
             }
         }
         let mut addresses = addresses.into_iter().filter(|(_, lines)| !lines.is_empty());
@@ -166,37 +165,32 @@ impl RowValues {
                 customer.contacts.extend(new);
             }
         }
-        let is_name = |column: &Column| matches!(column, Column::Name | Column::NamePart(_));
-        let name = table.columns.iter().position(is_name).unwrap_or(0);
-        validation::customer(customer).map_err(|error| place(row, name, &error))
+        let name = table
+            .meanings
+            .iter()
+            .position(|of| *of == Meaning::Name || NAME_PARTS.contains(of))
+            .unwrap_or(0);
+        validation::customer(customer).map_err(|error| Fault::at(name, error))
     }
 }
 
 /// The name, as one or in parts, else that of the company; none where the row ends before it.
 fn name_of(table: &Table, row: &Row) -> Option<String> {
-    let cells =
-        || table.columns.iter().zip(&row.cells).map(|(column, cell)| (column, cells::text(cell)));
-    let part = |part| {
-        let lookup = Column::NamePart(part);
-        cells().find(|(column, _)| **column == lookup).map(|(_, text)| text)
-    };
-    let parts = [NamePart::Given, NamePart::Middle, NamePart::Family].map(part);
-    let whole = cells().find(|(column, _)| **column == Column::Name).map(|(_, text)| text);
-    let joined = || {
-        let known = parts.iter().any(Option::is_some);
-        known.then(|| joined_name(parts.each_ref().map(|part| part.as_deref().unwrap_or_default())))
-    };
-    let name = whole.or_else(joined);
+    let whole = table.cells(row).find(|of| of.1 == Meaning::Name).map(|of| of.2.to_owned());
+    let joined = || some(joined_name(NAME_PARTS.map(|part| table.cell(row, part))));
     let company = || {
-        let mut cells = cells()
-            .filter(|(column, text)| matches!(column, Column::Company(_)) && !text.is_empty());
-        cells.next().map(|(_, text)| text)
+        table.cells(row).filter(|of| of.1 == Meaning::Company).find_map(|of| some(of.2.to_owned()))
     };
-    name.filter(|name| !name.is_empty()).or_else(company).or_else(|| {
-        let has_column =
-            table.columns.iter().take(row.cells.len()).any(|column| *column == Column::Name);
-        has_column.then(String::new)
-    })
+    whole.clone().and_then(some).or_else(joined).or_else(company).or(whole)
+}
+
+fn is_untouched(table: &Table, cell: &str) -> bool {
+    UNTOUCHED.contains(&&*cell.to_lowercase())
+        && !table.has(Meaning::CustomerId)
+        && table
+            .headings
+            .iter()
+            .any(|of| OF_MAIL_PROGRAMS.iter().any(|known| of.eq_ignore_ascii_case(known)))
 }
 
 fn some(text: String) -> Option<String> {

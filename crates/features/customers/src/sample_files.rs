@@ -3,7 +3,7 @@
 use rust_xlsxwriter::Workbook;
 
 use super::command::Customer;
-use super::import::{self, Plan};
+use super::import::Plan;
 use super::tests::{Node, phone};
 
 const WANG: (&str, &[&str]) = ("王小明", &["+8613800138000"]);
@@ -91,7 +91,7 @@ fn spreadsheets_are_read_as_people_type_them() {
         assert_eq!(reads(&chinese), are(&[WANG]), "{text}");
     }
     let total = plan(&Node::in_china(), "姓名,电话\n王小明,13800138000\n合计,1\n".as_bytes());
-    assert_eq!((total.customers.len(), total.problems().len()), (1, 1));
+    assert_eq!((total.customers.len(), total.refused), (1, 0));
     let none = "姓名,电话\n王小明,无\n李娜,13912345678\n".as_bytes();
     assert_eq!(reads(none), are(&[("王小明", &[]), li]));
     let behind = plan(&Node::in_china(), "姓名,电话\n王小明,010-65529988-801\n".as_bytes());
@@ -116,17 +116,15 @@ fn spreadsheets_are_read_as_people_type_them() {
 
 #[test]
 fn what_is_no_table_says_what_it_is() {
-    let error_of = |file: &[u8]| Node::in_china().plans_whatever(file).unwrap_err().to_string();
+    let error_of = |file: &[u8]| Node::in_china().plans_whatever(file).unwrap_err().message;
     assert!(error_of(b"<html><table><tr><td>name</td></tr></table></html>").contains("web page"));
     let mut locked = b"\xd0\xcf\x11\xe0".to_vec();
-    assert!(error_of(&locked).contains("old kind"));
+    assert!(error_of(&locked).contains("cannot be read"));
     locked.extend("EncryptedPackage".encode_utf16().flat_map(u16::to_le_bytes));
     assert!(error_of(&locked).contains("password"));
-    let sheet = b"PK\x03\x04..........................mimetypeapplication/vnd.oasis.opendocument.spreadsheet";
-    assert!(error_of(sheet).contains("LibreOffice"));
     let mut book = Workbook::new();
-    book.add_worksheet().set_name("Notes").unwrap();
-    assert!(error_of(&book.save_to_buffer().unwrap()).ends_with("there are Notes"));
+    book.add_worksheet().set_name("Notes").unwrap().write(0, 0, "Read me").unwrap();
+    assert!(error_of(&book.save_to_buffer().unwrap()).ends_with("found: \"Read me\" (Notes)"));
 }
 
 #[test]
@@ -160,19 +158,17 @@ fn bad_rows_come_back_as_a_file_that_can_be_mended() {
     let text = "姓名,电话,备注\n王小明,13800138000,\n李娜,4.93E+10,\"a, b\"\n,139,\n";
     let first = plan(&node, text.as_bytes());
     let reason = "line 3, column 2: \"4.93E+10\" is no telephone number";
-    assert_eq!((first.refused.len(), first.problems()[0].as_str()), (2, reason));
-    let to_mend = first.to_mend();
+    assert_eq!((first.refused, first.problems[0].as_str()), (2, reason));
+    let to_mend = first.rejects.csv().unwrap();
     node.imports(first).unwrap();
     let mended = to_mend.replace("4.93E+10", "13912345678").replace(",,139", ",李雷,139");
     let second = plan(&node, mended.as_bytes());
     let names: Vec<_> =
         second.customers.iter().map(|(customer, _)| customer.name.as_str()).collect();
-    assert_eq!((names, second.refused.len()), (vec!["李娜", "李雷"], 0), "{mended}");
+    assert_eq!((names, second.refused), (vec!["李娜", "李雷"], 0), "{mended}");
     assert_eq!(second.customers[0].0.note.as_deref(), Some("a, b"));
     assert!(second.customers[0].0.fields.is_empty());
-    assert!(
-        matches!(plan(&node, text.as_bytes()).whole(), Err(import::ImportError::Rows(of)) if of.len() == 2)
-    );
+    assert_eq!(node.plans(text).unwrap_err().message.lines().count(), 2);
 }
 
 #[test]

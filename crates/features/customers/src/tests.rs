@@ -14,7 +14,7 @@ use tandem_store::{outcome, record};
 
 use super::command::{Channel, Contact, Customer, Edit, Reading};
 use super::export;
-use super::import::{ImportError, Plan, plan};
+use super::import::{Plan, plan};
 use super::rows::{self, Customers, EditCounts, Lookup, Refusal, StoredCustomer};
 
 type EditResult = Result<EditCounts, ErrorBody>;
@@ -67,22 +67,31 @@ impl Node {
         found.into_iter().map(|stored| stored.customer.name).collect()
     }
 
-    fn plans(&self, text: &str) -> Result<Plan, ImportError> {
+    pub(super) fn plans(&self, text: &str) -> Result<Plan, ErrorBody> {
         self.plans_file(text.as_bytes())
     }
 
-    fn plans_file(&self, file: &[u8]) -> Result<Plan, ImportError> {
-        self.plans_whatever(file)?.whole()
+    fn plans_file(&self, file: &[u8]) -> Result<Plan, ErrorBody> {
+        self.plans_with(file, true)
     }
 
     /// Also where some rows cannot be taken.
-    pub(super) fn plans_whatever(&self, file: &[u8]) -> Result<Plan, ImportError> {
+    pub(super) fn plans_whatever(&self, file: &[u8]) -> Result<Plan, ErrorBody> {
+        self.plans_with(file, false)
+    }
+
+    fn plans_with(&self, file: &[u8], is_whole: bool) -> Result<Plan, ErrorBody> {
         let mut id = self.index * 1_000;
         let next = || {
             id += 1;
             CustomerId(id)
         };
-        plan(&self.connection(), (file, None), &self.numbering, next).unwrap()
+        let mut file = tandem_sheets::Import::of(file);
+        let plan = plan(&self.connection(), &mut file, &self.numbering, next);
+        if is_whole {
+            file.require_valid()?;
+        }
+        Ok(file.finish_query(plan).unwrap()?.0)
     }
 
     /// Who is to be written, and how many are as the file says.
@@ -310,24 +319,27 @@ fn an_export_comes_back_as_it_was() {
 #[test]
 fn what_is_wrong_in_a_file_is_told_with_its_place() {
     let mut node = Node::new();
-    let error_of = |node: &Node, text: &str| node.plans(text).unwrap_err().to_string();
+    let error_of = |node: &Node, text: &str| node.plans(text).unwrap_err().message;
     let text = "name,phone,email\nAlice,4.93E+10,a@b\n,030 1,\nBob,,bob\nCy,,,x\n";
     let lines = [
         "line 2, column 2: \"4.93E+10\" is no telephone number",
         "line 3, column 1: a customer needs a name",
         "line 4, column 3: \"bob\" is no e-mail address",
-        "line 5: 4 columns, the first line names 3",
+        "line 5: it has more cells (4) than there are headings (3); put text with a separator in quotes",
     ];
     assert_eq!(error_of(&node, text), lines.join("\n"));
     assert_eq!(
         error_of(&node, "account,name\n1,Alice\n1,Bob\n"),
         "line 3: the customer of line 2 again"
     );
-    let nameless = "line 1: no column is called `name`; it has \"phone\"";
+    let nameless = "the file needs the headings name (姓名); found: \"phone\"";
     assert_eq!(error_of(&node, "phone\n1\n"), nameless);
-    assert_eq!(error_of(&node, "name,Name\na,b\n"), "line 1: two columns are called \"Name\"");
+    assert_eq!(
+        error_of(&node, "name,Name\na,b\n"),
+        "line 1: two columns are called \"Name\", or mean the same"
+    );
     assert!(error_of(&node, "name\n\"x\n").starts_with("line 2, column 1: the quote"));
-    assert_eq!(error_of(&node, ""), "line 1: no column is called `name`");
+    assert_eq!(error_of(&node, ""), "the file has no rows, or only in hidden or skipped sheets");
     assert!(
         error_of(&node, &format!("name{}\n", ",".repeat(300))).contains("more than 256 columns")
     );

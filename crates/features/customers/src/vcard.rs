@@ -3,8 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use encoding_rs::Encoding;
-use tandem_store::sheets::sheet::Row;
+use tandem_sheets::Row;
 
 /// The properties that are kept, by the headings that they get.
 const PROPERTIES: [(&str, &str); 8] = [
@@ -104,8 +103,9 @@ fn decoded(value: &str, parameters: &str) -> String {
         rest = if code.is_some() { &behind[2..] } else { behind };
     }
     let named = parameters.split(';').find_map(|parameter| parameter.strip_prefix("CHARSET="));
-    let encoding = named.and_then(|name| Encoding::for_label(name.as_bytes()));
-    encoding.unwrap_or(encoding_rs::UTF_8).decode(&bytes).0.into_owned()
+    // The import refuses a row with replacement characters.
+    let decoded = tandem_sheets::text::decode(&bytes, named.or(Some("utf-8")));
+    decoded.map_or_else(|_| String::from_utf8_lossy(&bytes).into_owned(), |of| of.text)
 }
 
 /// Family; given; middle; before; behind.

@@ -20,8 +20,6 @@ tandem_protocol::errors! {
     pub(crate) training_item_changed(): Conflict, "somebody else has changed this meanwhile", "其他人刚刚修改了此内容，请刷新后重试";
     pub(crate) training_item_in_use(user): Conflict, "{user} needs this", "仍被使用，不能删除：{user}";
     pub(crate) course_article_not_found(article): NotFound, "the course has no article {article}", "课程中没有文章 {article}";
-    pub(crate) question_headings_missing(): BadRequest, "no row has the headings \"question\" and \"answer\" (题目, 答案)", "找不到含“题目”和“答案”的表头行";
-    pub(crate) question_file_too_many(limit): TooLarge, "a file has at most {limit} questions", "一个文件最多 {limit} 道题";
     pub(crate) question_answer_missing(): BadRequest, "the answer is missing", "缺少答案";
     pub(crate) question_answer_ambiguous(answer): BadRequest, "the answer {answer} can mean two options: write the letter", "答案 {answer} 可能指两个选项，请填写字母";
     pub(crate) question_answer_unknown(answer): BadRequest, "the answer {answer} is none of the options: write letters, such as AC", "答案 {answer} 不是任何选项，请填写字母，例如 AC";
@@ -61,9 +59,8 @@ tandem_protocol::errors! {
     pub(crate) right_answer_unknown(): BadRequest, "the right answer is no option", "正确答案不在选项中";
     pub(crate) course_article_unknown(article): BadRequest, "there is no article {article}", "文章 {article} 不存在";
     pub(crate) training_items_too_many(limit): BadRequest, "there are {limit} banks, courses, exams and plans: remove some", "题库、课程、考试和计划已达 {limit} 个，请先删除一些";
-    pub(crate) question_columns_repeat(line, heading): BadRequest, "line {line}: two columns mean {heading}", "第 {line} 行：有两列都是 {heading}";
-    pub(crate) question_cells_too_many(): BadRequest, "it has more cells than there are headings", "单元格多于表头的列数";
     pub(crate) question_conflicts(first): BadRequest, "line {first} has the same question with another answer or points", "第 {first} 行有相同的题目，但答案或分值不同";
+    pub(crate) question_repeated(first): BadRequest, "line {first} has the same question", "与第 {first} 行的题目相同";
     pub(crate) question_file_empty(): BadRequest, "there is no question below the headings", "表头下面没有题目";
     pub(crate) question_kind_unknown(kind): BadRequest, "{kind} is no kind: write one, many, true-false or text", "{kind} 不是题型，请填写单选、多选、判断或简答";
     pub(crate) question_options_missing(): BadRequest, "the options are missing: their headings are A, B, C, …", "缺少选项，其表头应为 A、B、C…";

@@ -31,7 +31,7 @@ pub(crate) struct QuestionImport;
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct ImportCursor {
     /// Its `number` is the bank.
-    result: LearningResult,
+    pub(crate) result: LearningResult,
     /// The [`state`] of the bank with which the file was compared.
     seen: (i64, i64),
     /// The next part of the input.

@@ -1,16 +1,14 @@
 //! Questions in CSV and XLSX files, a row each, with the headings and answers that trainers type.
 //!
-//! Columns that it does not know, such as a running number or a difficulty, are passed over. What could be meant in
-//! two ways is refused with its line, and so is the whole file.
+//! What could be meant in two ways is refused with its line, and so is the whole file.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::word;
-use tandem_store::sheets::digits::counted;
-use tandem_store::sheets::escape::plain;
-use tandem_store::sheets::sheet::{Row, SheetError};
-use tandem_store::words::narrow;
+use tandem_sheets::cells::counted;
+use tandem_sheets::{Import, Layout, Meaning, Outcome, Row, Table, headings};
+use tandem_store::words::{narrow, squeezed};
 
 use super::bank::QUESTIONS_MAX;
 use super::command::Line;
@@ -19,39 +17,41 @@ use super::needs;
 use super::question::{ExamQuestion, ExamQuestionKind, OPTIONS_MAX, letter};
 use crate::errors;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Column {
-    Kind,
-    Text,
-    /// All options in one cell.
-    Options,
-    Option(usize),
-    Answer,
-    Points,
-    Explanation,
-    Article,
-    Number,
+struct QuestionLayout;
+
+impl Layout for QuestionLayout {
+    const MEANINGS: &[Meaning] = &[
+        Meaning::Question,
+        Meaning::QuestionType,
+        Meaning::Option,
+        Meaning::Options,
+        Meaning::Solution,
+        Meaning::Points,
+        Meaning::Explanation,
+        Meaning::Article,
+        Meaning::QuestionId,
+    ];
+    const ROWS_MAX: usize = QUESTIONS_MAX;
+    const PREFILLED: &[Meaning] = &[Meaning::QuestionType, Meaning::Points, Meaning::QuestionId];
+    const AS_SHOWN: bool = true;
+    const NEEDS: &str = "question (题目), answer (答案)";
+
+    fn is_complete(&self, table: &Table) -> bool {
+        table.has(Meaning::Question)
+            && (table.has(Meaning::Solution) || table.has(Meaning::QuestionType))
+    }
+
+    /// Of two columns with answers neither wins, so the file is refused until one is chosen.
+    fn refine(&self, table: &mut Table) {
+        for (heading, meaning) in table.headings.iter().zip(&mut table.meanings) {
+            if Meaning::Solution.is_called(heading) {
+                *meaning = Meaning::Solution;
+            }
+        }
+    }
 }
 
-/// What people call the columns.
-const COLUMNS: [(Column, &str); 8] = [
-    (Column::Kind, "kind type questiontype 题型 类型 题目类型 试题类型"),
-    (
-        Column::Text,
-        "question questions questiontext text stem 题目 题干 问题 试题 题目内容 试题内容",
-    ),
-    (Column::Options, "options choices 选项 备选答案"),
-    (
-        Column::Answer,
-        "answer answers right correct key rightanswer correctanswer correctanswers correctoption 答案 正确答案 参考答案 标准答案 正确选项",
-    ),
-    (Column::Points, "points point score marks mark 分值 分数 得分"),
-    (Column::Explanation, "explanation feedback 解析 答案解析 试题解析 题目解析 说明"),
-    (Column::Article, "article 文章 文章编号"),
-    (Column::Number, "tandemid"),
-];
-
-/// And the kinds.
+/// What people call the kinds.
 const KINDS: [(ExamQuestionKind, &str); 4] = [
     (ExamQuestionKind::One, "one single singlechoice singleanswer 单选 单选题 单项选择 单项选择题"),
     (
@@ -93,84 +93,39 @@ pub fn rows(questions: Vec<Stored<ExamQuestion>>) -> Vec<Vec<String>> {
 ///
 /// # Errors
 /// It is no table of questions, or one of them is wrong.
-pub fn lines(file: &[u8]) -> Result<Vec<Line>, ErrorBody> {
-    let mut rows = table(file)?.into_iter();
-    let Some(head) = rows.find(is_head) else {
-        return Err(errors::question_headings_missing());
-    };
-    let columns: Vec<Option<Column>> = head.cells.iter().map(|cell| column(cell)).collect();
-    for (at, one) in columns.iter().enumerate().filter(|(_, one)| one.is_some()) {
-        needs(!columns[..at].contains(one), || {
-            errors::question_columns_repeat(head.line, format_args!("{:.40}", head.cells[at]))
-        })?;
-    }
+pub fn lines(file: &mut Import<'_>) -> Result<Vec<Line>, ErrorBody> {
     let (mut lines, mut seen) = (Vec::<Line>::new(), BTreeMap::new());
-    for Row { line, cells } in rows.filter(|row| row.cells != head.cells) {
-        let at_line = |error: ErrorBody| {
-            ErrorBody::new(error.code, format!("line {line}: {}", error.message))
-        };
-        let beyond = cells.iter().skip(columns.len()).all(|cell| cell.trim().is_empty());
-        needs(beyond, errors::question_cells_too_many).map_err(at_line)?;
-        let cells = columns.iter().zip(&cells).map(|(column, cell)| (column, cell.trim()));
-        let cells: BTreeMap<Column, String> = cells
-            .filter_map(|(column, cell)| {
-                column.filter(|_| !cell.is_empty()).map(|of| (of, plain(cell)))
-            })
-            .collect();
-        // A form has its running numbers and kinds filled in below the last question.
-        if cells.keys().all(|of| matches!(of, Column::Kind | Column::Points | Column::Number)) {
-            continue;
-        }
-        let (number, question) = read(cells).map_err(at_line)?;
-        let said = (question.text.clone(), question.options.clone());
-        let (first, place) = *seen.entry(said).or_insert((line, lines.len()));
-        match lines.get(place) {
-            Some((_, same)) => {
-                needs(*same == question, || errors::question_conflicts(first)).map_err(at_line)?;
+    file.read_all(&QuestionLayout, |table, row| {
+        let (number, question) = read(table, row)?;
+        let wording = (question.text.clone(), question.options.clone());
+        let (first, place) =
+            seen.entry(wording).or_insert((table.line_name(row.line), lines.len()));
+        match lines.get(*place) {
+            Some((_, same)) if *same == question => {
+                Ok(Outcome::Skipped(errors::question_repeated(first)))
             }
-            None => lines.push((number, question)),
+            Some(_) => Err(errors::question_conflicts(first).into()),
+            None => {
+                lines.push((number, question));
+                Ok(Outcome::Accepted)
+            }
         }
-    }
+    })?;
     needs(!lines.is_empty(), errors::question_file_empty)?;
     Ok(lines)
 }
 
-fn table(file: &[u8]) -> Result<Vec<Row>, ErrorBody> {
-    let bad = |error: SheetError| ErrorBody::new(ErrorCode::BadRequest, error.to_string());
-    let rows = tandem_store::sheets::table(file, is_head, QUESTIONS_MAX + 1).map_err(bad)?;
-    if rows.len() > QUESTIONS_MAX + 1 {
-        return Err(errors::question_file_too_many(QUESTIONS_MAX));
-    }
-    Ok(rows)
-}
-
-fn is_head(row: &Row) -> bool {
-    let has = |wanted| row.cells.iter().any(|cell| column(cell) == Some(wanted));
-    has(Column::Text) && (has(Column::Answer) || has(Column::Kind))
-}
-
-fn column(heading: &str) -> Option<Column> {
-    // Forms say in brackets what to fill in.
-    let heading = squeezed(heading.split(['(', '（']).next().unwrap_or_default());
-    let option = ["option", "choice", "answer", "选项", "答案", ""].into_iter().find_map(|word| {
-        let place = heading.strip_prefix(word).filter(|_| !word.is_empty());
-        let place = place.or(heading.strip_suffix(word))?;
-        let number = place.parse::<usize>().ok().filter(|_| !word.is_empty());
-        number.and_then(|of| of.checked_sub(1)).or(place.parse().ok().and_then(place_of))
-    });
-    option.filter(|at| *at < OPTIONS_MAX + 2).map(Column::Option).or(named(&COLUMNS, &heading))
-}
-
-fn read(mut cells: BTreeMap<Column, String>) -> Result<Line, ErrorBody> {
-    let options = options(&cells)?;
-    let mut cell = |column| cells.remove(&column).unwrap_or_default();
-    let (kind, text, answer) = (cell(Column::Kind), cell(Column::Text), cell(Column::Answer));
+fn read(table: &Table, row: &Row) -> Result<Line, ErrorBody> {
+    let options = options(table, row)?;
+    let cell = |meaning| table.cell(row, meaning).to_owned();
+    let [kind, text, answer] =
+        [Meaning::QuestionType, Meaning::Question, Meaning::Solution].map(cell);
     let said = named(&KINDS, &squeezed(&kind));
     let is_known =
         said.is_some() || kind.is_empty() || CHOICE.split(' ').any(|of| of == squeezed(&kind));
     needs(is_known, || errors::question_kind_unknown(format_args!("{kind:.40}")))?;
     needs(!text.is_empty(), errors::question_text_missing)?;
-    let mut explanation = cell(Column::Explanation);
+    let mut explanation = cell(Meaning::Explanation);
     let (kind, right) = match said {
         Some(ExamQuestionKind::Text) => (ExamQuestionKind::Text, BTreeSet::new()),
         _ if answer.is_empty() => return Err(errors::question_answer_missing()),
@@ -195,24 +150,31 @@ fn read(mut cells: BTreeMap<Column, String>) -> Result<Line, ErrorBody> {
         explanation = format!("{answer}\n{explanation}");
     }
     let options = options.into_values().filter(|_| kind != ExamQuestionKind::TrueFalse).collect();
-    let points = number("points", &cell(Column::Points))?.unwrap_or(1.0);
-    let article = number("an article", &cell(Column::Article))?;
+    let points = number("points", &cell(Meaning::Points))?.unwrap_or(1.0);
+    let article = number("an article", &cell(Meaning::Article))?;
     let question = ExamQuestion { kind, text, options, right, points, explanation, article };
-    Ok((number("tandem_id", &cell(Column::Number))?, question.checked()?))
+    Ok((number("tandem_id", &cell(Meaning::QuestionId))?, question.checked()?))
 }
 
 /// By their letters, of which some may be left out.
-fn options(cells: &BTreeMap<Column, String>) -> Result<BTreeMap<usize, String>, ErrorBody> {
-    let own = cells.range(Column::Option(0)..=Column::Option(usize::MAX));
-    let mut options: BTreeMap<usize, String> =
-        own.filter_map(|(column, cell)| {
-            if let Column::Option(at) = column { Some((*at, cell.clone())) } else { None }
-        })
-        .collect();
-    if let Some(cell) = cells.get(&Column::Options) {
+fn options(table: &Table, row: &Row) -> Result<BTreeMap<usize, String>, ErrorBody> {
+    let columns = || table.cells(row).filter(|of| of.1 == Meaning::Option);
+    let lettered = |(at, _, cell): (usize, _, &str)| {
+        Some((headings::option(&table.headings[at])?, cell.to_owned()))
+    };
+    let mut options: BTreeMap<usize, String> = columns().filter_map(lettered).collect();
+    // Columns that were mapped by hand count from the left.
+    if options.len() < columns().count() {
+        options = columns().map(|(.., cell)| cell.to_owned()).enumerate().collect();
+    }
+    options.retain(|_, option| !option.is_empty());
+    let cell = table.cell(row, Meaning::Options);
+    if !cell.is_empty() {
         needs(options.is_empty(), errors::question_options_twice)?;
         let between = ['\n', '|', '；', ';'].into_iter().find(|of| cell.contains(*of));
-        let all = cell.split(between.unwrap_or('\n')).map(str::trim).filter(|of| !of.is_empty());
+        let split = Vec::from_iter(cell.split(between.unwrap_or('\n')));
+        let all =
+            labelled(cell).unwrap_or(split).into_iter().map(str::trim).filter(|of| !of.is_empty());
         options = all.map(str::to_owned).enumerate().take(OPTIONS_MAX + 1).collect();
     }
     let bare = |(at, option): (&usize, &String)| {
@@ -222,6 +184,30 @@ fn options(cells: &BTreeMap<Column, String>) -> Result<BTreeMap<usize, String>, 
         is_label.then(|| (*at, letters.as_str().trim().to_owned()))
     };
     Ok(options.iter().map(bare).collect::<Option<_>>().unwrap_or(options))
+}
+
+/// Splits `A. one B. two` before each label. Labels that begin a line go first, since an option may mention `B.` too.
+fn labelled(cell: &str) -> Option<Vec<&str>> {
+    let is_break = |of: char| "\n|;；".contains(of);
+    let mut starts = Vec::new();
+    while starts.len() <= OPTIONS_MAX {
+        let from = starts.last().copied().unwrap_or(0);
+        let mut labels = cell[from..].char_indices().map(|(at, _)| from + at).filter(|at| {
+            let mut rest = cell[*at..].chars().map(narrow);
+            rest.next().and_then(place_of) == Some(starts.len())
+                && rest.next().is_some_and(|of| ".、):".contains(of))
+                && !cell[..*at].ends_with(|of: char| of.is_ascii_alphabetic())
+        });
+        let best = labels
+            .clone()
+            .find(|at| *at == 0 || cell[..*at].trim_end_matches(' ').ends_with(is_break));
+        let Some(start) = best.or_else(|| labels.next()) else { break };
+        starts.push(start);
+    }
+    starts.push(cell.len());
+    let options =
+        starts.windows(2).map(|of| cell[of[0]..of[1]].trim_end().trim_end_matches(is_break));
+    (starts.len() > 2 && starts[0] == 0).then(|| options.collect())
 }
 
 /// The places of the options that an answer names: by letters, by its words, or by numbers from 1.
@@ -284,12 +270,4 @@ fn place_of(letter: char) -> Option<usize> {
 
 fn named<T: Copy>(all: &[(T, &str)], written: &str) -> Option<T> {
     all.iter().find(|(_, names)| names.split(' ').any(|of| of == written)).map(|(it, _)| *it)
-}
-
-fn squeezed(text: &str) -> String {
-    text.chars()
-        .map(narrow)
-        .filter(|of| of.is_alphanumeric())
-        .flat_map(char::to_lowercase)
-        .collect()
 }

@@ -31,9 +31,14 @@ tandem_protocol::errors! {
     pub(crate) order_field_file_unknown(field): NotAllowed, "{field} is none of the order's files", "{field}须为本工单的附件";
     pub(crate) order_import_failed(lines): BadRequest, "nothing was imported\n{lines}", "未导入任何内容：\n{lines}";
     pub(crate) order_import_too_large(limit): TooLarge, "a file has at most {limit} orders", "一个文件最多 {limit} 张工单";
-    pub(crate) order_import_duplicate(line, first): BadRequest, "line {line}: line {first} has the same reference", "第 {line} 行与第 {first} 行的外部编号相同";
-    pub(crate) order_import_heading_missing(needed): BadRequest, "no column has the heading {needed:?}", "缺少表头为 {needed} 的列";
-    pub(crate) order_import_heading_invalid(line, column): BadRequest, "line {line}: column {column} has no heading of its own", "第 {line} 行：第 {column} 列的表头为空或重复";
+    pub(crate) order_row_duplicate(first): BadRequest, "line {first} has the same reference", "与第 {first} 行的外部编号相同";
+    pub(crate) order_row_repeated(first): BadRequest, "it repeats line {first}", "与第 {first} 行重复";
+    pub(crate) order_row_known(number): BadRequest, "it was imported before, for order {number}", "此前已导入，对应工单 {number}";
+    pub(crate) order_row_differs(number): BadRequest, "order {number} has this reference, but other content; a new order needs a new reference", "工单 {number} 已使用此编号，但内容不同；新工单请使用新的编号";
+    pub(crate) order_row_unanswered(): BadRequest, "it has no final answer yet", "尚无最终答复";
+    pub(crate) order_row_state_unknown(state): BadRequest, "the state {state:?} is unknown: write answered, refused or in progress", "无法识别状态“{state}”，请填写已办结、退回或办理中";
+    pub(crate) order_row_not_handed(partner, reference): BadRequest, "{partner} was handed no order {reference:?}", "没有向 {partner} 派发过工单“{reference}”";
+    pub(crate) order_feedback_without_partner(): BadRequest, "feedback comes from a partner: name it", "请选择反馈来自哪个协作单位";
     pub(crate) order_import_unreadable(error): BadRequest, "this is no list of orders: {error}", "这不是工单列表：{error}";
     pub(crate) order_not_found(number): NotFound, "there is no order {number}", "工单 {number} 不存在";
     pub(crate) order_merged_into_itself(): WrongState, "an order is not merged into itself", "工单不能合并到自身";

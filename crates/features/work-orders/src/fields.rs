@@ -40,14 +40,18 @@ pub(super) fn label(field: &OrderField) -> &str {
 }
 
 /// What a field keeps of what was written.
-pub(super) fn value(field: &OrderField, written: &str) -> Result<String, ErrorBody> {
+pub(super) fn value(
+    field: &OrderField,
+    written: &str,
+    is_version_4: bool,
+) -> Result<String, ErrorBody> {
     let (name, written) = (label(field), tidy(label(field), written, VALUE_CHARACTERS_MAX)?);
     match field.holds {
         Holds::Text | Holds::File => Ok(written),
         Holds::Place => Ok(written.split_whitespace().collect::<Vec<_>>().join(" ")),
         Holds::Plate => Ok(squeezed(&written).to_uppercase()),
         Holds::Number => number(&written).ok_or_else(|| errors::field_is_no_number(name, &written)),
-        Holds::Date => date(&written)
+        Holds::Date => date(&written, is_version_4)
             .map(|date| date.to_string())
             .ok_or_else(|| errors::field_is_no_date(name, &written)),
         Holds::Choice | Holds::Tree => chosen(field, &written).cloned().ok_or_else(|| {
@@ -104,13 +108,17 @@ fn chosen<'a>(field: &'a OrderField, written: &str) -> Option<&'a String> {
 
 /// The year first, the day first with dots, an English month, or a spreadsheet's count of days. With slashes and the
 /// year last, only what can be read in one way.
-fn date(written: &str) -> Option<Date> {
+fn date(written: &str, is_version_4: bool) -> Option<Date> {
     let written: String = written.chars().map(narrow).flat_map(char::to_lowercase).collect();
     let named = (1..).zip(MONTHS).find(|(_, month)| written.contains(month));
     let numbers = written
         .split(|character: char| !character.is_ascii_digit())
         .filter(|part| !part.is_empty());
     let numbers: Vec<u32> = numbers.take(3).map(|part| part.parse().ok()).collect::<Option<_>>()?;
+    // Version 4 also took the dots of `a.m.` for those of a date.
+    let is_digit = |of: char| of.is_ascii_digit();
+    let after_first = written.trim_start_matches(|of| !is_digit(of)).trim_start_matches(is_digit);
+    let is_dotted = if is_version_4 { written.contains('.') } else { after_first.starts_with('.') };
     let (year, month, day) = match numbers[..] {
         [year @ (1_000..), day, ..] | [day, year, ..] if named.is_some() => (year, named?.0, day),
         [days @ SPREADSHEET_1982..=SPREADSHEET_2091] => {
@@ -118,9 +126,7 @@ fn date(written: &str) -> Option<Date> {
         }
         [all] => (all / 10_000, all / 100 % 100, all % 100),
         [year @ (1_000..), month, day] => (year, month, day),
-        [day, month, year] if written.contains('.') || day > 12 || day == month => {
-            (year, month, day)
-        }
+        [day, month, year] if is_dotted || day > 12 || day == month => (year, month, day),
         [month, day @ (13..), year] => (year, month, day),
         _ => return None,
     };
@@ -167,12 +173,16 @@ mod tests {
             "December 24, 2026 8:00",
             "46380",
         ] {
-            assert_eq!(date(written), Date::new(2026, 12, 24), "{written}");
+            assert_eq!(date(written, false), Date::new(2026, 12, 24), "{written}");
         }
+        assert_eq!(
+            [true, false].map(|old| date("12/3/2026 8:00 a.m.", old)),
+            [Date::new(2026, 3, 12), None]
+        );
         for written in
             ["03/04/2026", "2026-02-30", "yesterday", "24.12.26", "24-Dec-26", "99999999999"]
         {
-            assert_eq!(date(written), None, "{written}");
+            assert_eq!(date(written, false), None, "{written}");
         }
     }
 }

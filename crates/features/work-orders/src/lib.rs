@@ -20,6 +20,7 @@ mod feature;
 mod fields;
 pub mod hot_words;
 mod http;
+mod import;
 mod jobs;
 mod lifecycle;
 pub mod list;

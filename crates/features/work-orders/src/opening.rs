@@ -164,7 +164,7 @@ impl OrderUpdate<'_> {
         let (mut text, mut is_complete) = (new.text, true);
         order.fields.clear();
         for (name, written) in new.fields.iter().filter(|(_, written)| !written.trim().is_empty()) {
-            match field(kind, &order.files, name, written) {
+            match field(kind, &order.files, name, written, self.tx.version()? < 5) {
                 Ok((id, value)) => drop(order.fields.insert(id, value)),
                 // People's tables have columns of their own.
                 Err(_) if is_row && named(kind, name).is_none() => {
@@ -203,7 +203,7 @@ impl OrderUpdate<'_> {
     }
 }
 
-fn named<'a>(kind: &'a OrderType, name: &str) -> Option<&'a OrderField> {
+pub(crate) fn named<'a>(kind: &'a OrderType, name: &str) -> Option<&'a OrderField> {
     let by_name =
         || kind.field.iter().find(|of| is_called(name, of.id.as_str(), [&of.name, &of.name_zh]));
     kind.field.iter().find(|of| of.id.as_str() == name).or_else(by_name)
@@ -214,6 +214,7 @@ fn field(
     files: &[Attachment],
     name: &str,
     written: &str,
+    is_version_4: bool,
 ) -> Result<(String, String), ErrorBody> {
     let Some(field) = named(kind, name) else {
         return Err(errors::order_field_unknown(&kind.id, name));
@@ -221,7 +222,7 @@ fn field(
     if field.holds == Holds::File && files.iter().all(|file| file.hash != written) {
         return Err(errors::order_field_file_unknown(label(field)));
     }
-    Ok((field.id.to_string(), fields::value(field, written)?))
+    Ok((field.id.to_string(), fields::value(field, written, is_version_4)?))
 }
 
 pub(crate) fn short(what: &str, text: Option<&str>) -> Result<Option<String>, ErrorBody> {

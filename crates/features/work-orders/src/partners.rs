@@ -38,6 +38,11 @@ impl Progress {
     }
 }
 
+/// The order that was handed out under a reference such as `T1001-1`, or 0.
+pub(crate) fn number_of(reference: &str) -> i64 {
+    reference.trim_start_matches('T').split('-').next().and_then(|of| of.parse().ok()).unwrap_or(0)
+}
+
 impl OrderUpdate<'_> {
     pub(super) fn receive(
         &self,
@@ -88,9 +93,7 @@ impl OrderUpdate<'_> {
         answer: &str,
         refused: bool,
     ) -> Result<OrderResult, Failure> {
-        let number =
-            reference.trim_start_matches('T').split('-').next().and_then(|of| of.parse().ok());
-        let number = number.unwrap_or_default();
+        let number = number_of(reference);
         let mut had_it = false;
         for unit in self
             .setup

@@ -90,6 +90,6 @@ impl Service for Workforce {}
 
 impl Feature for Workforce {
     fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES]
+        &[crate::import::ROUTES, http::ROUTES]
     }
 }

@@ -1,4 +1,4 @@
-//! Shifts, attendance and files of people over HTTP. Below a supervisor, people see only their own.
+//! Shifts and attendance over HTTP. Below a supervisor, people see only their own.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -8,7 +8,7 @@ use jiff::tz::TimeZone;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_http::backend::{Freshness, read};
-use tandem_http::body::{json, whole};
+use tandem_http::body::json;
 use tandem_http::commands::require;
 use tandem_http::endpoint::{Content, Endpoint, get, post, put};
 use tandem_http::jobs::require_version_5;
@@ -18,19 +18,16 @@ use tandem_http::routes::Person;
 use tandem_http::shared::Api;
 use tandem_http::staff::{Scope, Staff};
 use tandem_http::submit::{EditQuery, done, reader};
-use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
-use tokio::task::spawn_blocking;
 
 use crate::attendance::{self, Attendance, Present};
 use crate::command::WorkforceCommand;
 use crate::coverage::{self, ShiftCoverage};
-use crate::people_file::{self, PeopleFile};
-use crate::shift::{self, CHANGES_MAX, Shift, ShiftChanges, ShiftsChanged, TIME_MAX};
-use crate::{DAY_MS, Workforce, errors, shift_file};
+use crate::shift::{self, Shift, ShiftChanges, ShiftsChanged, TIME_MAX};
+use crate::{DAY_MS, Workforce, errors};
 
 const BODY: (usize, &str) = (512 << 10, "a request");
-const FILE: (usize, &str) = (8 << 20, "a file");
 
 /// Days of a period. Attendance reads every state of every agent in it.
 const DAYS_MAX: i64 = 62;
@@ -49,14 +46,6 @@ pub(crate) const ROUTES: &[Endpoint] = &[
         .asks(|schemas| schemas.subschema_for::<EditQuery>())
         .takes(|schemas| schemas.subschema_for::<ShiftChanges>())
         .gives(CHANGED),
-    post("/api/v1/shifts/import", "Adds the shifts of a CSV or XLSX file", || {
-        web::post().to(import)
-    })
-    .named("importShifts")
-    .takes_file()
-    .of_role(Role::Supervisor)
-    .asks(|schemas| schemas.subschema_for::<ShiftFileQuery>())
-    .gives(CHANGED),
     get("/api/v1/shifts/coverage", "Planned and needed agents in each half hour", || {
         web::get().to(covered)
     })
@@ -73,15 +62,6 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .of_role(Role::Handler)
     .asks(|schemas| schemas.subschema_for::<ShiftsQuery>())
     .gives(Content::Json(|schemas| schemas.subschema_for::<AttendanceReport>())),
-    post(
-        "/api/v1/configuration/people",
-        "Reads the people of a CSV or XLSX file, and changes nothing",
-        || web::post().to(people),
-    )
-    .named("readPeopleFile")
-    .takes_file()
-    .of_role(Role::Administrator)
-    .gives(Content::Json(|schemas| schemas.subschema_for::<PeopleFile>())),
 ];
 
 /// A period of 62 days at most.
@@ -96,14 +76,6 @@ struct ShiftsQuery {
     zone: Option<String>,
     /// Only the people who serve this queue.
     queue: Option<String>,
-}
-
-/// How a file of shifts is read.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-struct ShiftFileQuery {
-    /// The time zone of its times; UTC by default.
-    zone: Option<String>,
 }
 
 /// The tolerance for lateness.
@@ -196,30 +168,6 @@ async fn change(
     ))
 }
 
-/// The whole file is checked first. An import that is interrupted can be repeated, because shifts replace themselves.
-async fn import(
-    api: web::Data<Api>,
-    Person(who): Person,
-    query: web::Query<ShiftFileQuery>,
-    payload: web::Payload,
-) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Supervisor)?;
-    require_version_5(&api).await?;
-    let (zone, staff) =
-        (read_zone(query.zone.as_deref())?, ShiftsQuery::default().staff(&api, &who).await?);
-    let file = whole(&who, payload, FILE).await?;
-    let shifts = spawn_blocking(move || shift_file::read(&file, &staff.people, &zone)).await;
-    let mut total = ShiftsChanged::default();
-    for part in shifts.map_err(|_| Unavailable::Stopping)??.chunks(CHANGES_MAX) {
-        let command =
-            WorkforceCommand::Plan(ShiftChanges { add: part.to_vec(), remove: Vec::new() });
-        let changed = done::<Workforce>(&api, Some(&who), None, &command).await?;
-        (total.added, total.replaced) =
-            (total.added + changed.added, total.replaced + changed.replaced);
-    }
-    Ok(HttpResponse::Ok().json(total))
-}
-
 async fn covered(
     api: web::Data<Api>,
     Person(who): Person,
@@ -278,11 +226,4 @@ async fn attended(
         })
         .await?;
     Ok(HttpResponse::Ok().json(AttendanceReport { staff, rows, grace_minutes, reasons }))
-}
-
-async fn people(Person(who): Person, payload: web::Payload) -> Result<HttpResponse, ErrorBody> {
-    require(&who, Role::Administrator)?;
-    let file = whole(&who, payload, FILE).await?;
-    let people = spawn_blocking(move || people_file::read(&file)).await;
-    Ok(HttpResponse::Ok().json(people.map_err(|_| Unavailable::Stopping)??))
 }

@@ -1,4 +1,4 @@
-//! Worked examples of the plan, attendance and coverage, and files as people save them.
+//! Worked examples of the plan, attendance and coverage.
 
 use jiff::tz::TimeZone;
 use rusqlite::Connection;
@@ -13,9 +13,9 @@ use tandem_store::{Catalog, outcome, record};
 use crate::attendance::{self, Present};
 use crate::command::WorkforceCommand;
 use crate::shift::{self, Shift, ShiftChanges, ShiftsChanged};
-use crate::{DAY_MS, MINUTE_MS, Workforce, coverage, errors, people_file, shift_file};
+use crate::{DAY_MS, MINUTE_MS, Workforce, coverage, errors};
 
-fn zone() -> TimeZone {
+pub(crate) fn zone() -> TimeZone {
     TimeZone::get("Asia/Shanghai").unwrap()
 }
 
@@ -33,12 +33,12 @@ fn shift(person: &str, from: &str, to: &str) -> Shift {
     Shift { person: person.to_owned(), from: at(from), to: at(to), note: String::new() }
 }
 
-fn lines(shifts: &[Shift]) -> Vec<String> {
+pub(crate) fn lines(shifts: &[Shift]) -> Vec<String> {
     let line = |of: &Shift| format!("{} {} to {}", of.person, written(of.from), written(of.to));
     shifts.iter().map(line).collect()
 }
 
-fn people() -> [StaffMember; 4] {
+pub(crate) fn people() -> [StaffMember; 4] {
     let people = [
         ("ana", "Ana Lee", "support"),
         ("ben", "张伟", "support"),
@@ -218,82 +218,4 @@ fn coverage_shows_the_half_hours_with_too_few_people() {
         Vec::from_iter(slots),
         ["11 09:00: 1 of 14", "11 09:30: 2 of 0", "11 10:00: 1 of 0"]
     );
-}
-
-fn shifts_of(file: impl AsRef<[u8]>) -> Result<Vec<String>, ErrorBody> {
-    shift_file::read(file.as_ref(), &people(), &zone()).map(|shifts| lines(&shifts))
-}
-
-#[test]
-fn shift_files_are_read_as_people_save_them() {
-    let expected = ["ana 04 09:00 to 04 17:30", "ben 04 22:00 to 05 06:00"];
-    let chinese = "一月排班表\r\n姓名,日期,上班时间,下班时间\r\nana,2027年1月4日,9点,下午5点半\r\n张伟,2027/1/4,晚上10点,次日6：00\r\n";
-    let files = [
-        b"\xef\xbb\xbfName;Date;Start;End\r\nAna Lee;2027-01-04;09:00:00;17:30:00\r\n\r\nben;2027-01-04;22.00;6.00\r\nben;2027-01-05;;\r\n".to_vec(),
-        encoding_rs::GBK.encode(chinese).0.into_owned(),
-        b"Login\tDay\tShift\nANA\t2027-01-04\t9am - 5:30 p.m.\nben\t2027-01-04\tNight team 22:00-06:00\n".to_vec(),
-        "姓名,2027-01-04 周一,2027-01-05 周二\nana,09:00～17:30,休\n张伟,晚班 22:00-06:00,OFF\n".into(),
-    ];
-    for file in files {
-        assert_eq!(
-            shifts_of(&file),
-            Ok(expected.map(String::from).to_vec()),
-            "{}",
-            String::from_utf8_lossy(&file)
-        );
-    }
-    let duty =
-        "姓名,2027-01-04,2027-01-05\n,周一,周二\nana,8:00-8:00,年假\nben,调休,Annual leave\n";
-    assert_eq!(shifts_of(duty).unwrap(), ["ana 04 08:00 to 05 08:00"]);
-    let split = shifts_of("Name,2027-01-04\nana,09:00-12:00 / 13:00-24:00\n").unwrap();
-    assert_eq!(split, ["ana 04 09:00 to 04 12:00", "ana 04 13:00 to 05 00:00"]);
-}
-
-#[test]
-fn a_bad_line_refuses_a_shift_file_and_is_named() {
-    let refusals = [
-        ("eve,2027-01-05,9-17", errors::shift_line_person(3, "eve")),
-        ("王芳,2027-01-05,9-17", errors::shift_line_ambiguous(3, "王芳")),
-        ("ana,05/01/2027,9-17", errors::shift_line_date(3, "05/01/2027")),
-        ("ana,2027-01-05,early", errors::shift_line_time(3, "early")),
-        ("ana,2027-01-05,9:00-25:00", errors::shift_line_time(3, "9:00-25:00")),
-        (
-            "ana,2027-01-05,9:00-12:00 13:00-17:00",
-            errors::shift_line_time(3, "9:00-12:00 13:00-17:00"),
-        ),
-        ("ana,2027-01-05,Line 2 9:00-17:00", errors::shift_line_time(3, "Line 2 9:00-17:00")),
-        ("ana,2027-01-05,9-5", errors::shift_line_time(3, "9-5")),
-        ("ana,2027-01-05,9.3-17.3", errors::shift_line_time(3, "9.3-17.3")),
-        ("ana,2027-01-05,0:00-0:00", errors::shift_line_time(3, "0:00-0:00")),
-        ("ana,2027-01-05,5-9", errors::shift_line_overlaps(3, 2)),
-    ];
-    for (line, refusal) in refusals {
-        assert_eq!(
-            shifts_of(format!("Name,Date,Shift\nana,2027-01-04,22-6\n{line}\n")),
-            Err(refusal)
-        );
-    }
-    for heading in ["2027-02-30", "24/02/2027"] {
-        let roster = format!("Name,2027-02-23,{heading}\nana,9-17,9-17\n");
-        assert_eq!(shifts_of(roster), Err(errors::shift_line_date(1, heading)));
-    }
-    assert_eq!(shifts_of("Name,Monday\nana,9-17\n"), Err(errors::shift_headings_missing()));
-}
-
-#[test]
-fn people_files_are_read_as_people_save_them() {
-    let chinese = "工号,姓名,角色,班组,技能组,电话\r\n1001,张伟,坐席,一组,support、billing,123\r\n";
-    let english = "\u{feff}Queues;Team;Role;Full name;Login (required);电话\n\"support, billing\";一组;坐席; 张伟 ;1001;\n";
-    for file in [&*encoding_rs::GBK.encode(chinese).0, english.as_bytes()] {
-        let read = people_file::read(file).unwrap();
-        let people = read.people.iter().map(|of| {
-            format!("{} {} {} {} {} {:?}", of.line, of.id, of.name, of.role, of.team, of.queues)
-        });
-        assert_eq!(Vec::from_iter(people), [r#"2 1001 张伟 坐席 一组 ["support", "billing"]"#]);
-        assert_eq!(read.ignored, ["电话"]);
-    }
-    let refusal = |file: &str| people_file::read(file.as_bytes()).unwrap_err();
-    assert_eq!(refusal("Login\nana\nAna Lee\n"), errors::people_line_id(3, "Ana Lee"));
-    assert_eq!(refusal("Login\nana\nana\n"), errors::people_line_repeated(3, "ana"));
-    assert_eq!(refusal("Name\nAna\n"), errors::people_headings_missing());
 }

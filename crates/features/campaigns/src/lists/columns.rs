@@ -1,31 +1,13 @@
-//! What the columns of a list hold. Headings are understood as in an import of customers, and a few more are known.
+//! How the columns of a list are described, and which fields they become.
 
 use std::collections::BTreeSet;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::flow;
-use tandem_customers::command::Channel;
-use tandem_customers::headings::{self, Column, NamePart};
-use tandem_protocol::error::ErrorBody;
-
-use super::errors;
-
-/// Headings in the form of [`key`].
-const ZONE: [&str; 6] = ["time_zone", "timezone", "tz", "iana_time_zone", "zeitzone", "时区"];
-const CONSENT: [&str; 9] = [
-    "consent",
-    "consent_evidence",
-    "opt_in",
-    "optin",
-    "einwilligung",
-    "同意",
-    "授权",
-    "客户同意",
-    "同意记录",
-];
-const REFERENCE: [&str; 2] = ["reference", "external_id"];
-const NUMBER: [&str; 4] = ["number", "nummer", "号码", "被叫号码"];
+use tandem_customers::layout::NAME_PARTS;
+use tandem_protocol::words::word;
+use tandem_sheets::{Meaning, Table};
 
 /// Variables that flows set themselves.
 const RESERVED: [&str; 8] = [
@@ -42,21 +24,6 @@ const RESERVED: [&str; 8] = [
 /// Leaves room for a prefix and a suffix in a variable's name.
 const FIELD_NAME_BYTES_MAX: usize = 50;
 
-/// What a column holds.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Content {
-    Phone,
-    CountryCode,
-    Name,
-    NamePart(NamePart),
-    Zone,
-    Consent,
-    Reference,
-    /// A field of this name.
-    Field(String),
-    Nothing,
-}
-
 /// How a column of a list is used.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ListColumn {
@@ -69,54 +36,15 @@ pub struct ListColumn {
     pub field: Option<String>,
 }
 
-impl Content {
-    pub(super) fn describe(&self, heading: &str) -> ListColumn {
-        let becomes = match self {
-            Self::Phone => "phone",
-            Self::CountryCode => "country-code",
-            Self::Name | Self::NamePart(_) => "name",
-            Self::Zone => "time-zone",
-            Self::Consent => "consent",
-            Self::Reference => "reference",
-            Self::Field(_) => "field",
-            Self::Nothing => "nothing",
-        };
-        let field = if let Self::Field(name) = self { Some(name.clone()) } else { None };
-        ListColumn { heading: heading.to_owned(), becomes: becomes.to_owned(), field }
-    }
-}
-
-/// What the columns under these headings hold.
-pub(super) fn read(cells: &[String]) -> Result<Vec<Content>, ErrorBody> {
-    let columns = headings::columns(cells, false).map_err(errors::list_heading_twice)?;
-    let keys: Vec<String> = cells.iter().map(|heading| key(heading)).collect();
-    let has_phone = columns.contains(&Column::Contact(Channel::Phone));
-    let reference = keys.iter().position(|key| REFERENCE.contains(&key.as_str()));
-    let reference = reference.or_else(|| columns.iter().position(|of| *of == Column::Account));
-    let (mut contents, mut names) = (Vec::new(), BTreeSet::new());
-    for (at, (column, key)) in columns.iter().zip(&keys).enumerate() {
-        let is = |words: &[&str]| words.contains(&key.as_str());
-        contents.push(if *column == Column::Contact(Channel::Phone) || !has_phone && is(&NUMBER) {
-            Content::Phone
-        } else if let Column::NamePart(part) = column {
-            Content::NamePart(*part)
-        } else if *column == Column::Name {
-            Content::Name
-        } else if *column == Column::CountryCode {
-            Content::CountryCode
-        } else if *column == Column::Unused {
-            Content::Nothing
-        } else if is(&ZONE) {
-            Content::Zone
-        } else if is(&CONSENT) {
-            Content::Consent
-        } else if reference == Some(at) {
-            Content::Reference
-        } else {
-            Content::Field(field_name(key, at + 1, &mut names))
-        });
-    }
-    Ok(contents)
+/// The columns of a table, with the names of their fields.
+pub(super) fn describe(table: &Table) -> Vec<ListColumn> {
+    let mut taken = BTreeSet::new();
+    let describe = |(number, (heading, meaning)): (usize, (&String, &Meaning))| ListColumn {
+        heading: heading.clone(),
+        becomes: word(if NAME_PARTS.contains(meaning) { &Meaning::Name } else { meaning }),
+        field: (*meaning == Meaning::Field).then(|| field_name(&key(heading), number, &mut taken)),
+    };
+    (1..).zip(table.headings.iter().zip(&table.meanings)).map(describe).collect()
 }
 
 /// The names of the fields that columns with these headings become.

@@ -10,11 +10,12 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::directory::Role;
 use tandem_center::numbering::Numbering;
+use tandem_sheets::{FileReport, Import, Outcome};
 use tandem_store::jobs::{Job, NewJob, Next, Step};
 use tandem_store::{Failure, Transaction, json};
 
 use super::report::{RowProblem, Skipped};
-use super::{ROWS_MAX, errors, table};
+use super::{errors, table};
 use crate::do_not_call;
 use crate::numbers::Numbers;
 
@@ -52,62 +53,60 @@ pub struct DoNotCallReport {
     pub problem_details: Vec<RowProblem>,
     /// The invalid rows as a CSV file with the reason in the first column. It can be corrected and imported.
     pub skipped_csv: Option<String>,
+    /// What became of each sheet, column and row of a file.
+    #[serde(default)]
+    pub file: FileReport,
 }
 
 /// Checks a file, and returns the report and the job's input as JSON. A number need not exist to be forbidden.
 pub fn plan(
     db: &Connection,
     (numbering, country_code): (&Numbering, &str),
-    file: &[u8],
-    encoding: Option<&str>,
+    file: &mut Import<'_>,
 ) -> Result<(DoNotCallReport, Vec<String>), Failure> {
-    table::read(file, encoding, |table, rows| {
-        let (mut numbers, mut skipped) = (Numbers::new(numbering), Skipped::default());
-        let (mut counts, mut phones) = (DoNotCallCounts::default(), BTreeSet::new());
-        for row in rows {
-            let row = row?;
-            counts.rows += 1;
-            let (written, mut problem) = match table.lead(&row, numbering, country_code) {
-                Ok(lead) if lead.phones.is_empty() => {
-                    (Vec::new(), Some(errors::lead_without_number()))
-                }
-                Ok(lead) => (lead.phones, None),
-                Err(error) => (Vec::new(), Some(error)),
-            };
-            for phone in written {
-                let checked = numbers.check(&phone).map(|number| number.phone).or_else(|error| {
-                    let phone = numbers.e164(&phone)?;
-                    counts.unknown += 1;
-                    skipped.mention(row.line, &error, Some("it is added anyway"));
-                    Ok(phone)
-                });
-                match checked {
-                    Ok(phone) => counts.duplicates += u32::from(!phones.insert(phone)),
-                    Err(error) => problem = Some(error),
-                }
-            }
-            if let Some(error) = problem {
-                counts.invalid += 1;
-                skipped.add(row, &error);
-            }
-            if counts.rows > ROWS_MAX {
-                return Err(errors::list_too_many_rows(ROWS_MAX).into());
+    let (mut numbers, mut skipped) = (Numbers::new(numbering), Skipped::default());
+    let (mut counts, mut phones) = (DoNotCallCounts::default(), BTreeSet::new());
+    file.read::<_, Failure>(&table::ListLayout::<false>, |table, row, checked| {
+        skipped.enter(table);
+        counts.rows += 1;
+        let (written, mut problem) = match table::lead(table, &[], row, (numbering, country_code)) {
+            Ok(lead) if lead.phones.is_empty() => (Vec::new(), Some(errors::lead_without_number())),
+            Ok(lead) => (lead.phones, checked.err().map(|fault| fault.error)),
+            Err(error) => (Vec::new(), Some(error)),
+        };
+        for phone in written {
+            let checked = numbers.check(&phone).map(|number| number.phone).or_else(|error| {
+                let phone = numbers.e164(&phone)?;
+                counts.unknown += 1;
+                skipped.mention(row.line, &error, Some("it is added anyway"));
+                Ok(phone)
+            });
+            match checked {
+                Ok(phone) => counts.duplicates += u32::from(!phones.insert(phone)),
+                Err(error) => problem = Some(error),
             }
         }
-        if phones.is_empty() {
-            return Err(skipped.all_invalid().into());
-        }
-        let phones = Vec::from_iter(phones);
-        for phone in &phones {
-            counts.already_listed += u32::from(do_not_call::contains(db, phone)?);
-        }
-        counts.added = phones.len() as u32 - counts.already_listed;
-        let problem_details = std::mem::take(&mut skipped.details);
-        let (problems, skipped_csv) = skipped.finish(&table.headings);
-        // Listed numbers are sent too: they may belong to an import that is cancelled later.
-        let parts = phones.chunks(STEP_NUMBERS).map(|part| json(&part)).collect();
-        Ok((DoNotCallReport { job: None, counts, problems, problem_details, skipped_csv }, parts))
-    })?
+        let Some(error) = problem else { return Ok(Outcome::Accepted) };
+        counts.invalid += 1;
+        skipped.add(row, &error);
+        Ok(Outcome::Refused(error.into()))
+    })?;
+    if phones.is_empty() {
+        return Err(skipped.all_invalid().into());
+    }
+    let phones = Vec::from_iter(phones);
+    for phone in &phones {
+        counts.already_listed += u32::from(do_not_call::contains(db, phone)?);
+    }
+    counts.added = phones.len() as u32 - counts.already_listed;
+    let problem_details = std::mem::take(&mut skipped.details);
+    let (problems, skipped_csv) = skipped.finish();
+    // Listed numbers are sent too: they may belong to an import that is cancelled later.
+    let parts = phones.chunks(STEP_NUMBERS).map(|part| json(&part)).collect();
+    Ok((
+        DoNotCallReport { counts, problems, problem_details, skipped_csv, ..Default::default() },
+        parts,
+    ))
 }
 
 /// The job.

@@ -1,12 +1,7 @@
 //! The errors of list files, and the reasons why a row is not loaded.
 
 tandem_protocol::errors! {
-    pub(super) list_unreadable(problem): BadRequest, "{problem}", "无法读取文件：{problem}";
     pub(super) list_empty(): BadRequest, "the list has no rows", "名单中没有数据行";
-    pub(super) list_without_numbers(found): BadRequest,
-        "no column is called `phone`, `mobile` or the like; found: {found}",
-        "找不到表头为“电话”“手机”或“phone”的列；文件中有：{found}";
-    pub(super) list_heading_twice(heading): BadRequest, "two columns are called {heading:?}", "有两列的表头都是“{heading}”";
     pub(super) list_too_many_rows(limit): TooLarge, "a file has at most {limit} rows; split it", "一个文件最多 {limit} 行，请拆分文件";
     pub(super) list_too_large(limit): TooLarge,
         "the leads take more than {limit} MiB; split the file, or remove columns",
@@ -26,9 +21,6 @@ tandem_protocol::errors! {
     pub(super) lead_without_number(): BadRequest, "there is no telephone number", "没有电话号码";
     pub(super) lead_number_forbidden(phone): BadRequest, "{phone} is on the do-not-call list", "{phone} 在禁呼名单中";
     pub(super) lead_too_many_numbers(limit): BadRequest, "a lead has at most {limit} numbers", "每条名单最多 {limit} 个号码";
-    pub(super) lead_too_many_cells(cells, headings): BadRequest,
-        "the row has {cells} cells for {headings} headings; put text with a separator in quotes",
-        "该行有 {cells} 个单元格，但只有 {headings} 个表头；含分隔符的文本请加引号";
     pub(super) lead_text_too_long(name, limit): BadRequest, "`{name}` is longer than {limit} bytes", "`{name}` 超过 {limit} 字节";
     pub(super) lead_zone_unknown(text): BadRequest,
         "{text:?} is not a time zone such as America/Chicago", "“{text}”不是时区名称（如 Asia/Shanghai）";

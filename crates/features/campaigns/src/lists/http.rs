@@ -16,6 +16,7 @@ use tandem_http::submit::reader;
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
+use tandem_sheets::{FileOptions, Import};
 use tandem_store::Failure;
 use tandem_store::jobs::NewJob;
 use tokio::sync::{Mutex, MutexGuard};
@@ -89,8 +90,8 @@ struct LoadListQuery {
     allow_unknown_numbers: bool,
     /// For a file: the country code of numbers that are written without it, such as `1`.
     country_code: String,
-    /// For a file: its encoding, such as `windows-1250`, if that cannot be detected.
-    encoding: Option<String>,
+    #[serde(flatten)]
+    options: FileOptions,
     /// Answers 202 as soon as the job has started, with the counts that are expected.
     background: bool,
     /// Different for each list, 1 to 64 bytes. A request that is repeated with the same id starts no second job.
@@ -105,8 +106,8 @@ struct DoNotCallImportQuery {
     dry_run: bool,
     /// The country code of numbers that are written without it, such as `1`.
     country_code: String,
-    /// The file's encoding, such as `windows-1250`, if that cannot be detected.
-    encoding: Option<String>,
+    #[serde(flatten)]
+    options: FileOptions,
     /// Answers 202 as soon as the job has started, with the counts that are expected.
     background: bool,
     /// Different for each import, 1 to 64 bytes. A request that is repeated with the same id starts no second job.
@@ -125,14 +126,18 @@ async fn from_file(
     api: web::Data<Api>,
     Person(who): Person,
     campaign: web::Path<i64>,
-    query: web::Query<LoadListQuery>,
+    mut query: web::Query<LoadListQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
+    query.0.dry_run |= query.0.options.preview;
     let settings = admit(&api, &who, *campaign, &query).await?;
     let file = body::whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
-    let encoding = query.encoding.clone();
+    let options = query.options.clone();
     load(&api, &who, (*campaign, settings), query.into_inner(), move |db, target| {
-        plan::of_file(db, target, &file, encoding.as_deref())
+        let mut file = Import::new(&file, options);
+        let plan = plan::of_file(db, target, &mut file);
+        let (plan, file) = file.finish_query(plan)??;
+        Ok(Plan { report: ListReport { file, ..plan.report }, ..plan })
     })
     .await
 }
@@ -141,9 +146,10 @@ async fn from_json(
     api: web::Data<Api>,
     Person(who): Person,
     campaign: web::Path<i64>,
-    query: web::Query<LoadListQuery>,
+    mut query: web::Query<LoadListQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
+    query.0.dry_run |= query.0.options.preview;
     let settings = admit(&api, &who, *campaign, &query).await?;
     let LeadsBody { leads } = body::json(&who, payload, (JSON_BYTES_MAX, "a list")).await?;
     let check = move |db: &Connection, target: Target<'_>| plan::of_leads(db, target, leads);
@@ -224,12 +230,16 @@ async fn import_do_not_call(
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     jobs::require_version_5(&api).await?;
-    let DoNotCallImportQuery { dry_run, country_code: code, encoding, background, command } =
+    let DoNotCallImportQuery { dry_run, country_code: code, options, background, command } =
         query.into_inner();
+    let dry_run = dry_run || options.preview;
     let (numbering, code) = (api.config.numbering.rule(), country_code(&code)?);
     let file = body::whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
     let (alone, (mut report, parts)) = checked(&api, move |db| {
-        do_not_call_file::plan(db, (&numbering, &code), &file, encoding.as_deref())
+        let mut file = Import::new(&file, options);
+        let plan = do_not_call_file::plan(db, (&numbering, &code), &mut file);
+        let ((report, parts), file) = file.finish_query(plan)??;
+        Ok((DoNotCallReport { file, ..report }, parts))
     })
     .await?;
     if !dry_run {

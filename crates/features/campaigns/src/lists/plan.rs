@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use tandem_center::flow::VALUE_BYTES_MAX;
 use tandem_center::numbering::Numbering;
 use tandem_protocol::error::ErrorBody;
-use tandem_store::sheets::sheet::Row;
+use tandem_sheets::{Import, Meaning, Outcome, Row, Table};
 use tandem_store::{Failure, json};
 
 use super::job::{self, Part, Repeats};
@@ -106,7 +106,7 @@ pub struct Target<'a> {
 }
 
 /// A checked list.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Plan {
     /// What will become of the rows.
     pub report: ListReport,
@@ -118,18 +118,20 @@ pub struct Plan {
 pub fn of_file(
     db: &Connection,
     target: Target<'_>,
-    file: &[u8],
-    encoding: Option<&str>,
+    file: &mut Import<'_>,
 ) -> Result<Plan, Failure> {
-    table::read(file, encoding, |table, rows| {
-        let mut planner = Planner::new(db, target, table.is_vicidial());
-        planner.report.columns = table.columns();
-        for row in rows {
-            let row = row?;
-            planner.add(table.lead(&row, target.numbering, target.country_code), row)?;
+    let (mut planner, mut columns) = (Planner::new(db, target), Vec::new());
+    file.read(&table::ListLayout::<true>, |table, row, checked| {
+        if planner.skipped.enter(table) {
+            (columns, planner.is_vicidial) = (columns::describe(table), table::is_vicidial(table));
+            planner.report.columns.extend_from_slice(&columns);
         }
-        planner.finish(&table.headings)
-    })?
+        let lead = table::lead(table, &columns, row, (target.numbering, target.country_code));
+        let must_stay = lead.as_ref().is_ok_and(|lead| DO_NOT_CALL.contains(&&*status(lead)));
+        planner
+            .add(if must_stay { lead } else { checked.map_err(|fault| fault.error).and(lead) }, row)
+    })?;
+    planner.finish()
 }
 
 /// Checks leads that a program has sent. Their lines are their positions, from 1.
@@ -138,13 +140,18 @@ pub fn of_leads(
     target: Target<'_>,
     leads: Vec<LeadBody>,
 ) -> Result<Plan, Failure> {
-    let mut planner = Planner::new(db, target, false);
+    let mut planner = Planner::new(db, target);
+    planner.skipped.table = Table {
+        headings: ["phone", "name", "reference"].map(str::to_owned).into(),
+        meanings: vec![Meaning::Phone, Meaning::Name, Meaning::Reference],
+        ..Table::default()
+    };
     for (line, lead) in (1..).zip(leads) {
         let reference = lead.reference.clone().unwrap_or_default();
         let cells = vec![lead.phones.join("; "), lead.name.clone(), reference];
-        planner.add(Ok(lead), Row { line, cells })?;
+        planner.add(Ok(lead), &Row { line, cells })?;
     }
-    planner.finish(&["phone", "name", "reference"].map(str::to_owned))
+    planner.finish()
 }
 
 /// A row as a lead, or why it is none.
@@ -157,7 +164,7 @@ pub fn of_rows(
     repeats: Repeats,
     rows: Vec<LeadBody>,
 ) -> rusqlite::Result<(ListReport, Vec<CheckedRow>)> {
-    let mut planner = Planner { repeats, ..Planner::new(db, target, false) };
+    let mut planner = Planner { repeats, ..Planner::new(db, target) };
     let checked = (1..).zip(rows).map(|(line, lead)| planner.count(Ok(lead), line));
     let checked = checked.collect::<Result<_, _>>()?;
     Ok((planner.report, checked))
@@ -182,11 +189,11 @@ struct Planner<'a> {
 }
 
 impl<'a> Planner<'a> {
-    fn new(db: &'a Connection, target: Target<'a>, is_vicidial: bool) -> Self {
+    fn new(db: &'a Connection, target: Target<'a>) -> Self {
         Self {
             db,
             target,
-            is_vicidial,
+            is_vicidial: false,
             repeats: Repeats::Never,
             numbers: Numbers::new(target.numbering),
             seen: HashMap::new(),
@@ -199,15 +206,21 @@ impl<'a> Planner<'a> {
         }
     }
 
-    fn add(&mut self, lead: Result<LeadBody, ErrorBody>, row: Row) -> Result<(), Failure> {
+    fn add(&mut self, lead: Result<LeadBody, ErrorBody>, row: &Row) -> Result<Outcome, Failure> {
         if self.report.counts.rows >= ROWS_MAX {
             return Err(errors::list_too_many_rows(ROWS_MAX).into());
         }
         match self.count(lead, row.line)? {
-            Ok(lead) => self.keep(lead)?,
-            Err((_, reason)) => self.skipped.add(row, &reason),
+            Ok(lead) => Ok(self.keep(lead).map(|()| Outcome::Accepted)?),
+            Err((reason, error)) => {
+                self.skipped.add(row, &error);
+                Ok(if reason == Invalid {
+                    Outcome::Refused(error.into())
+                } else {
+                    Outcome::Skipped(error)
+                })
+            }
         }
-        Ok(())
     }
 
     /// Checks a row, and enters it in the report.
@@ -237,7 +250,7 @@ impl<'a> Planner<'a> {
     }
 
     fn judge(&mut self, lead: LeadBody, line: usize) -> rusqlite::Result<CheckedRow> {
-        let status = lead.fields.get("status").map_or_else(String::new, |of| of.to_uppercase());
+        let status = status(&lead);
         // Before any other check: a flaw in the row must not lose the request.
         if DO_NOT_CALL.contains(&status.as_str()) {
             let mut phones =
@@ -350,7 +363,7 @@ impl<'a> Planner<'a> {
         Ok(())
     }
 
-    fn finish(mut self, headings: &[String]) -> Result<Plan, Failure> {
+    fn finish(mut self) -> Result<Plan, Failure> {
         let ListCounts { rows, invalid, .. } = self.report.counts;
         if invalid == rows {
             return Err(self.skipped.all_invalid().into());
@@ -365,9 +378,13 @@ impl<'a> Planner<'a> {
             forbidden.chunks(STEP_NUMBERS).map(|phones| json(&Part::DoNotCall(phones.to_vec())));
         self.parts.extend(parts);
         self.report.problem_details = std::mem::take(&mut self.skipped.details);
-        (self.report.problems, self.report.skipped_csv) = self.skipped.finish(headings);
+        (self.report.problems, self.report.skipped_csv) = self.skipped.finish();
         Ok(Plan { report: self.report, parts: self.parts })
     }
+}
+
+fn status(lead: &LeadBody) -> String {
+    lead.fields.get("status").map_or_else(String::new, |of| of.to_uppercase())
 }
 
 /// How often VICIdial has called a lead.
@@ -383,7 +400,7 @@ fn one_line(name: &str) -> String {
 
 fn is_consent(text: &str) -> bool {
     let text = text.trim().to_lowercase();
-    !text.is_empty() && !NO_CONSENT.contains(&text.as_str())
+    !tandem_sheets::cells::is_placeholder(&text) && !NO_CONSENT.contains(&text.as_str())
 }
 
 fn check_sizes(lead: &LeadBody) -> Result<(), ErrorBody> {

@@ -2,21 +2,14 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use tandem_customers::headings::PROBLEM;
 use tandem_protocol::error::ErrorBody;
-use tandem_store::sheets::sheet::Row;
+use tandem_sheets::{Fault, FileReport, Rejects, Row, Table};
 
 pub use super::columns::ListColumn;
 use super::plan::LeadBody;
 
 /// Problems that are named one by one.
 const PROBLEMS_MAX: usize = 20;
-
-/// Bytes of rows in the file of skipped rows. Further rows are only counted, and the report says so.
-const SKIPPED_BYTES_MAX: usize = 16 << 20;
-
-/// Characters of a reason, which may quote a cell.
-const REASON_CHARACTERS_MAX: usize = 300;
 
 /// The rows of a list, counted by outcome. `rows` is the sum of the six counts that follow it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -75,6 +68,9 @@ pub struct ListReport {
     pub skipped_csv: Option<String>,
     /// The first ten leads as they are loaded. Their `time_zone` may have several names.
     pub first: Vec<LeadBody>,
+    /// What became of each sheet, column and row of a file.
+    #[serde(default)]
+    pub file: FileReport,
 }
 
 /// Something that is wrong with a row.
@@ -212,34 +208,34 @@ const NOTES: [(&str, &str); 12] = [
 pub(super) struct Skipped {
     pub(super) problems: Vec<String>,
     pub(super) details: Vec<RowProblem>,
-    rows: Vec<Vec<String>>,
-    bytes: usize,
-    left_out: u32,
+    /// The sheet that is being read.
+    pub(super) table: Table,
+    rejects: Rejects,
 }
 
 impl Skipped {
     /// Names a problem, if it is one of the first. `kept` says why its row is loaded anyway.
     pub(super) fn mention(&mut self, line: usize, error: &ErrorBody, kept: Option<&str>) {
         if self.problems.len() < PROBLEMS_MAX {
-            let mut error = ErrorBody { message: short(&error.message), ..error.clone() };
-            for value in error.reason.iter_mut().flat_map(|reason| reason.params.values_mut()) {
-                *value = short(value);
-            }
+            let Fault { error, .. } = error.clone().into();
             let end = kept.map_or_else(String::new, |why| format!("; {why}"));
-            self.problems.push(format!("line {line}: {}{end}", error.message));
+            self.problems.push(format!("{}: {}{end}", self.table.place(line), error.message));
             self.details.push(RowProblem { line, error, is_skipped: kept.is_none() });
         }
     }
 
-    pub(super) fn add(&mut self, Row { line, mut cells }: Row, error: &ErrorBody) {
-        self.mention(line, error, None);
-        cells.insert(0, short(&error.message));
-        self.bytes += cells.iter().map(|cell| cell.len() + 1).sum::<usize>();
-        if self.bytes <= SKIPPED_BYTES_MAX {
-            self.rows.push(cells);
-        } else {
-            self.left_out += 1;
+    /// Notes the sheet of the next rows, and returns whether it is a new one.
+    pub(super) fn enter(&mut self, table: &Table) -> bool {
+        let is_new = self.table.headings.is_empty() || self.table.sheet != table.sheet;
+        if is_new {
+            self.table = table.clone();
         }
+        is_new
+    }
+
+    pub(super) fn add(&mut self, row: &Row, error: &ErrorBody) {
+        self.mention(row.line, error, None);
+        self.rejects.add(&self.table, row, &Fault::from(error.clone()).error.message);
     }
 
     /// The error for a file in which no row is valid.
@@ -250,29 +246,8 @@ impl Skipped {
     }
 
     /// The problems and the file. If the file is cut, the last problem says so.
-    pub(super) fn finish(mut self, headings: &[String]) -> (Vec<String>, Option<String>) {
-        if self.left_out > 0 {
-            let (limit, more) = (SKIPPED_BYTES_MAX >> 20, self.left_out);
-            self.problems.push(format!(
-                "the file of skipped rows ends at {limit} MiB, and lacks {more} rows"
-            ));
-        }
-        if self.rows.is_empty() {
-            return (self.problems, None);
-        }
-        // A file that was returned before has an old reason, which the new one replaces.
-        let is_returned = headings.first().is_some_and(|first| first == PROBLEM);
-        let top = std::iter::once(PROBLEM.to_owned()).chain(headings.iter().cloned()).collect();
-        let rows = std::iter::once(top).chain(self.rows).map(|mut row: Vec<String>| {
-            if is_returned {
-                row.remove(1);
-            }
-            row
-        });
-        (self.problems, Some(tandem_store::sheets::csv(rows)))
+    pub(super) fn finish(mut self) -> (Vec<String>, Option<String>) {
+        self.problems.extend(self.rejects.shortfall());
+        (self.problems, self.rejects.csv())
     }
-}
-
-fn short(reason: &str) -> String {
-    reason.chars().take(REASON_CHARACTERS_MAX).collect()
 }

@@ -19,6 +19,7 @@ use tandem_protocol::error::ErrorBody;
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::Role;
+use tandem_sheets::{FileOptions, FileReport, Import};
 use tandem_store::jobs::NewJob;
 use tokio::time::timeout;
 
@@ -49,8 +50,8 @@ const READ_AT_ONCE: usize = 1_000;
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(super) struct ImportQuery {
-    /// The name of the encoding, such as `windows-1250`, if it cannot be detected.
-    encoding: Option<String>,
+    #[serde(flatten)]
+    options: FileOptions,
     /// Only shows what would be imported, and how each column would be used. Nothing is changed.
     dry_run: bool,
     /// If some rows have errors, imports the others and returns the bad ones. Without it, nothing
@@ -101,6 +102,9 @@ pub struct Imported {
     /// In a dry run: the first customers of the file as they would be.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub first: Vec<FirstView>,
+    /// What became of each sheet, column and row.
+    #[serde(default)]
+    pub file: FileReport,
 }
 
 /// A customer as they would be after the import.
@@ -125,7 +129,8 @@ pub(super) async fn imported(
     let bytes = whole(&who.0, payload, (FILE_BYTES_MAX, "a file")).await?;
     // Not before: how long that takes is up to whoever sends it.
     let alone = timeout(TIMEOUT, ONE_FILE.lock()).await.map_err(|_| Unavailable::Busy)?;
-    let ImportQuery { encoding, dry_run, skip_bad, command, background } = query.into_inner();
+    let ImportQuery { options, dry_run, skip_bad, command, background } = query.into_inner();
+    let dry_run = dry_run || options.preview;
     if !dry_run {
         jobs::wait_for_earlier::<CustomerImport>(&api).await?;
     }
@@ -133,16 +138,17 @@ pub(super) async fn imported(
     let reader = reader(&api, true).await?;
     let numbering = api.config.numbering.rule();
     let plan = reader.ask_within(TIMEOUT, move |from| {
-        let file = (&*bytes, encoding.as_deref());
-        import::plan(from, file, &numbering, || CustomerId(rand::random()))
+        let mut file = Import::new(&bytes, options);
+        let plan = import::plan(from, &mut file, &numbering, || CustomerId(rand::random()));
+        let valid = if skip_bad || dry_run { Ok(()) } else { file.require_valid() };
+        file.finish_query(plan.and_then(|plan| Ok(valid.map(|()| plan)?)))
     });
-    let plan = plan.await??;
-    let mut result = Imported::of(&plan);
+    let (plan, file) = plan.await??;
+    let mut result = Imported::of(&plan, file);
     if dry_run {
         result.first = plan.first.into_iter().map(Into::into).collect();
         return Ok(HttpResponse::Ok().json(result));
     }
-    let plan = if skip_bad { plan } else { plan.whole()? };
     (result.added, result.changed) = if jobs::are_available(&api).await? {
         let job = start_job(&api, &who.0, plan, command).await?;
         drop(alone);
@@ -191,7 +197,13 @@ async fn import_at_once(
 
 impl Imported {
     /// What a plan comes to, if nobody edits a customer meanwhile.
-    fn of(plan: &import::Plan) -> Self {
+    fn of(plan: &import::Plan, file: FileReport) -> Self {
+        let columns = file
+            .sheets
+            .iter()
+            .filter(|sheet| sheet.is_read)
+            .flat_map(|sheet| &sheet.columns)
+            .filter(|of| !of.heading.is_empty());
         let count = |of: usize| u32::try_from(of).unwrap_or(u32::MAX);
         let added = plan.customers.iter().filter(|(_, version)| *version == 0).count();
         Self {
@@ -202,10 +214,13 @@ impl Imported {
             merged: plan.merged,
             repeated: count(plan.repeated.len()),
             repeated_lines: plan.repeated.iter().take(import::PROBLEMS_MAX).copied().collect(),
-            columns: plan.columns.clone(),
-            refused: count(plan.refused.len()),
-            problems: plan.problems(),
-            to_mend: (!plan.refused.is_empty()).then(|| plan.to_mend()),
+            columns: columns
+                .map(|of| ColumnUse { heading: of.heading.clone(), becomes: of.meaning.into() })
+                .collect(),
+            refused: plan.refused,
+            problems: plan.problems.clone(),
+            to_mend: plan.rejects.csv(),
+            file,
             first: Vec::new(),
         }
     }

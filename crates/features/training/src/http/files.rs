@@ -1,15 +1,18 @@
 //! Banks of questions as files over HTTP. A file comes in as a whole or not at all.
 
 use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use tandem_http::body::whole;
 use tandem_http::commands::require;
-use tandem_http::jobs::{self, StartJobQuery, Upload};
+use tandem_http::jobs::{self, Upload};
 use tandem_http::records::{FileFormat, beside, not_written};
 use tandem_http::routes::Person;
 use tandem_http::shared::Api;
 use tandem_http::submit::{done, reader, stage};
 use tandem_protocol::error::{ErrorBody, Unavailable};
 use tandem_protocol::words::Role;
+use tandem_sheets::{FileOptions, FileReport, Import};
 use tandem_store::jobs::NewJob;
 use tandem_store::sheets::{csv, workbook};
 use tokio::sync::Mutex;
@@ -17,7 +20,7 @@ use tokio::task::spawn_blocking;
 
 use super::questions;
 use crate::Learning;
-use crate::command::TrainingCommand;
+use crate::command::{LearningResult, TrainingCommand};
 use crate::errors;
 use crate::import_job::{self, QuestionImport, STEP_QUESTIONS};
 use crate::sheets;
@@ -28,31 +31,62 @@ const FILE_BYTES_MAX: usize = 16 << 20;
 /// The cells of a file are in memory: one at a time.
 static ONE_FILE: Mutex<()> = Mutex::const_new(());
 
+/// How to import a file of questions.
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(super) struct QuestionImportQuery {
+    #[serde(flatten)]
+    options: FileOptions,
+    /// Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
+    /// ignored until all nodes are upgraded to a version with jobs.
+    background: bool,
+    /// Different for each import, 1 to 64 bytes. A request that is repeated with the same id starts no second job.
+    command: Option<String>,
+}
+
+/// The result of an import of questions, or its preview.
+#[derive(Debug, Serialize, JsonSchema)]
+pub(super) struct QuestionsImported {
+    #[serde(flatten)]
+    result: LearningResult,
+    /// What became of each sheet, column and row.
+    file: FileReport,
+}
+
 pub(super) async fn import(
     api: web::Data<Api>,
     Person(who): Person,
     bank: web::Path<i64>,
-    web::Query(query): web::Query<StartJobQuery>,
+    web::Query(query): web::Query<QuestionImportQuery>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
     let bytes = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
     let alone = ONE_FILE.lock().await;
-    let lines = spawn_blocking(move || sheets::lines(&bytes)).await;
-    let lines = lines.map_err(|_| Unavailable::Stopping)??;
+    let is_preview = query.options.preview;
+    let read = spawn_blocking(move || {
+        let mut file = Import::new(&bytes, query.options);
+        let lines = sheets::lines(&mut file);
+        file.finish(lines)
+    });
+    let (lines, file) = read.await.map_err(|_| Unavailable::Stopping)??;
+    let answer = |result| Ok(HttpResponse::Ok().json(QuestionsImported { result, file }));
     let json = serde_json::to_vec(&lines).map_err(|error| not_written(&error))?;
     if json.len() > FILE_BYTES_MAX {
         return Err(errors::question_file_too_large(FILE_BYTES_MAX));
     }
     let bank = bank.into_inner();
-    if !jobs::are_available(&api).await? {
+    if !is_preview && !jobs::are_available(&api).await? {
         let entry = TrainingCommand::Import { bank, file: stage(&api, &who, json).await?.hash };
         let result = done::<Learning>(&api, Some(&who), query.command, &entry).await?;
-        return Ok(HttpResponse::Ok().json(result));
+        return answer(result);
     }
     jobs::wait_for_earlier::<QuestionImport>(&api).await?;
     let records = reader(&api, false).await?;
     let (changes, cursor) = records.ask(move |from| import_job::plan(from, bank, lines)).await??;
+    if is_preview {
+        return answer(cursor.result);
+    }
     let mut upload = Upload::new(&api, &who);
     for part in changes.chunks(STEP_QUESTIONS) {
         upload.add(&part).await?;
@@ -60,7 +94,10 @@ pub(super) async fn import(
     let job = NewJob::of::<QuestionImport>("", changes.len() as i64, &cursor);
     let job = upload.start(job, query.command).await?;
     drop((json, changes, alone));
-    jobs::answer::<QuestionImport>(&api, job, query.background).await
+    if query.background {
+        return jobs::accepted(&api, job).await;
+    }
+    answer(jobs::wait::<QuestionImport>(&api, job).await?)
 }
 
 pub(super) async fn export(

@@ -71,8 +71,8 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .takes_file()
     .with_integers(&["bank"])
     .of_role(Role::Supervisor)
-    .asks(|schemas| schemas.subschema_for::<tandem_http::jobs::StartJobQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<LearningResult>())),
+    .asks(|schemas| schemas.subschema_for::<files::QuestionImportQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<files::QuestionsImported>())),
     get("/api/v1/learning/banks/{bank}/export.{format}", "A bank as a file: csv or xlsx", || {
         web::get().to(files::export)
     })

@@ -1,5 +1,6 @@
 //! Banks in spreadsheets: as trainers type them, out and in again, and damaged.
 
+use tandem_sheets::Import;
 use tandem_store::files::{Files, StoredFile};
 use tandem_store::sheets::{csv, workbook};
 
@@ -12,7 +13,7 @@ const TYPED: &str = "2026年题库,,,,,,,,\r\n\r\n序号,题型,题干（必填�
     4,判断题,是吗？,错误,正确,,,B,\r\n5,简答,为什么？,,,,,因为。,5.0\r\n6,单选,,,,,,,\r\n";
 
 fn short(file: &[u8]) -> Result<Value, String> {
-    let lines = sheets::lines(file).map_err(|error| error.message)?;
+    let lines = sheets::lines(&mut Import::of(file)).map_err(|error| error.message)?;
     Ok(lines
         .into_iter()
         .map(|(_, of)| json!([of.kind, of.options.concat(), of.right, of.points]))
@@ -20,7 +21,7 @@ fn short(file: &[u8]) -> Result<Value, String> {
 }
 
 fn imports(school: &mut School, file: &[u8]) -> (usize, usize) {
-    let lines = serde_json::to_vec(&sheets::lines(file).unwrap()).unwrap();
+    let lines = serde_json::to_vec(&sheets::lines(&mut Import::of(file)).unwrap()).unwrap();
     let stored = StoredFile::of(&lines);
     stored.parts(&lines).for_each(|part| school.enters::<Files>("sue", &part).unwrap());
     let entry = TrainingCommand::Import { bank: BANK, file: stored.hash };
@@ -93,7 +94,24 @@ fn a_damaged_file_is_read_or_refused() {
             let (at, piece) = (lot.below(letters.len()), pieces[lot.below(pieces.len())]);
             drop(letters.splice(at..at + lot.below(2), (0..lot.below(3)).map(|_| piece)));
         }
-        read += usize::from(sheets::lines(String::from_iter(letters).as_bytes()).is_ok());
+        read += usize::from(sheets::lines(&mut Import::of(&String::from_iter(letters))).is_ok());
     }
     assert!((100..1_900).contains(&read), "{read}");
+}
+
+#[test]
+fn all_sheets_percentages_and_usual_forms_of_options_are_read() {
+    let sample = |name: &str| {
+        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/src/tests/samples");
+        short(&std::fs::read(format!("{folder}/questions-{name}")).unwrap()).unwrap()
+    };
+    let first = json!(["one", "周日国庆从不", [1], 1.0]);
+    let all =
+        json!([first, ["many", "救护车出租车消防车", [0, 2], 1.0], ["true-false", "", [1], 1.0]]);
+    assert_eq!(sample("three-sheets.xlsx"), all);
+    assert_eq!(sample("percent.xlsx"), json!([["one", "5%10%95%", [0], 1.0]]));
+    assert_eq!(sample("option-headings.csv"), json!([first]));
+    assert_eq!(sample("options-in-a-line.csv"), json!([first]));
+    let mentioned = short(b"question,options,answer\nWhich?,A. Plan B.|B. None,B\n");
+    assert_eq!(mentioned, Ok(json!([["one", "Plan B.None", [1], 1.0]])));
 }

@@ -1,10 +1,11 @@
 //! Files of work orders over HTTP: tables that come in as a whole or not at all, tables that go out, and attachments.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use actix_web::{HttpResponse, web};
 use schemars::JsonSchema;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use tandem_http::attachments::download;
 use tandem_http::body::whole;
 use tandem_http::commands::require;
@@ -14,22 +15,27 @@ use tandem_http::records::normalise;
 use tandem_http::records::{FileFormat, beside, not_written, read_zone};
 use tandem_http::routes::{Person, Who};
 use tandem_http::shared::Api;
-use tandem_http::submit::{done, recorded, stage};
-use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_http::submit::{done, reader, recorded, stage};
+use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
+use tandem_sheets::{FileOptions, FileReport, Import};
 use tandem_store::jobs::NewJob;
 use tandem_store::sheets::{csv, workbook};
 use tokio::sync::Mutex;
 
 use super::{ask, ask_all, note};
-use crate::command::{OrderCommand, OrderResult, PartnerMessage};
+use crate::command::{OrderCommand, OrderResult};
 use crate::errors;
+use crate::import::{self, Origin};
 use crate::jobs::{ImportCursor, OrderImport, STEP_ORDERS};
 use crate::query::OrdersQuery;
 use crate::{Orders, sheets};
 
 /// Bytes of a file that comes in.
 const FILE_BYTES_MAX: usize = 16 << 20;
+
+/// How long reading and checking it may take.
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Orders of a file that goes out.
 const ROWS_MAX: usize = 100_000;
@@ -46,7 +52,7 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .takes_file()
     .of_role(Role::Supervisor)
     .asks(|schemas| schemas.subschema_for::<OrdersImportQuery>())
-    .gives(Content::Json(|schemas| schemas.subschema_for::<OrderResult>())),
+    .gives(Content::Json(|schemas| schemas.subschema_for::<OrdersImported>())),
     get("/api/v1/orders/export.{format}", "Work orders as a file: csv, xlsx or json", || {
         web::get().to(export)
     })
@@ -63,6 +69,8 @@ pub(crate) const ROUTES: &[Endpoint] = &[
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 struct OrdersImportQuery {
+    #[serde(flatten)]
+    options: FileOptions,
     /// The partner that it comes from.
     partner: Option<String>,
     /// Whether it has that partner's answers to orders that were handed out.
@@ -76,6 +84,15 @@ struct OrdersImportQuery {
     command: Option<String>,
 }
 
+/// The result of an import of orders or feedback, or its preview.
+#[derive(Debug, Serialize, JsonSchema)]
+struct OrdersImported {
+    #[serde(flatten)]
+    result: OrderResult,
+    /// What became of each sheet, column and row.
+    file: FileReport,
+}
+
 async fn import(
     api: web::Data<Api>,
     Who(who): Who,
@@ -83,19 +100,30 @@ async fn import(
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who, Role::Supervisor)?;
-    let OrdersImportQuery { partner, feedback, r#type: usual, background, command } =
-        query.into_inner();
+    let OrdersImportQuery {
+        options,
+        partner,
+        feedback: is_feedback,
+        r#type: kind,
+        background,
+        command,
+    } = query.into_inner();
     let bytes = whole(&who, payload, (FILE_BYTES_MAX, "a file")).await?;
     let alone = ONE_FILE.lock().await;
-    let lines = tokio::task::spawn_blocking(move || sheets::lines(&bytes, feedback)).await;
-    let mut lines = lines.map_err(|_| Unavailable::Stopping)??;
-    for (_, message) in &mut lines {
-        if let PartnerMessage::Order { order } = message {
-            normalise(&api, &mut order.reporter.phone);
-            if order.kind.is_empty() {
-                order.kind = usual.clone().unwrap_or_default();
-            }
-        }
+    let (is_preview, numbering) = (options.preview, api.config.numbering.rule());
+    let origin = Origin { partner: partner.clone(), is_feedback, kind, numbering };
+    jobs::wait_for_earlier::<OrderImport>(&api).await?;
+    let records = reader(&api, true).await?;
+    let read = records.ask_within(TIMEOUT, move |db| {
+        let mut file = Import::new(&bytes, options);
+        let lines = import::lines(db, &mut file, &origin);
+        file.finish_query(lines)
+    });
+    let (lines, file) = read.await??;
+    let taken = file.sheets.iter().map(|sheet| sheet.accepted).sum();
+    let answer = |result| Ok(HttpResponse::Ok().json(OrdersImported { result, file }));
+    if is_preview {
+        return answer(OrderResult { taken, ..OrderResult::default() });
     }
     if jobs::are_available(&api).await? {
         let mut upload = Upload::new(&api, &who);
@@ -107,11 +135,14 @@ async fn import(
         let job = NewJob::of::<OrderImport>(&about, total, &ImportCursor::new(partner));
         let job = upload.start(job, command).await?;
         drop((lines, alone));
-        return jobs::answer::<OrderImport>(&api, job, background).await;
+        if background {
+            return jobs::accepted(&api, job).await;
+        }
+        return answer(jobs::wait::<OrderImport>(&api, job).await?);
     }
     let lines = serde_json::to_vec(&lines).map_err(|error| not_written(&error))?;
     let entry = OrderCommand::Import { partner, file: stage(&api, &who, lines).await?.hash };
-    Ok(HttpResponse::Ok().json(done::<Orders>(&api, Some(&who), command, &entry).await?))
+    answer(done::<Orders>(&api, Some(&who), command, &entry).await?)
 }
 
 async fn export(

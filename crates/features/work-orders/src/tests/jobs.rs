@@ -8,7 +8,6 @@ use tandem_store::jobs::{self, Job as _, JobCommand, JobState, JobView, Jobs, Ne
 
 use super::hotline::{Hotline, at, shipped};
 use crate::jobs::{ImportCursor, OrderImport, STEP_ORDERS};
-use crate::sheets;
 
 #[test]
 fn a_wrong_line_or_a_cancellation_leaves_no_order_and_no_notice() {
@@ -93,8 +92,11 @@ fn upgraded() -> Hotline {
 
 /// Starts the import of so many good lines, and one more.
 fn imports(line: &mut Hotline, count: usize, last: &str) -> i64 {
-    let rows: String = (0..count).map(|n| format!("complaint,Late {n},Taxi\n")).collect();
-    let lines = sheets::lines(format!("type,text,sector\n{rows}{last}").as_bytes(), false).unwrap();
+    let kinds = std::iter::repeat_n("complaint", count).chain(last.split_terminator(',').take(1));
+    let lines = Vec::from_iter((2..).zip(kinds).map(|(n, kind)| {
+        let order = json!({ "type": kind, "text": format!("Late {n}"), "reference": format!("{n}"), "fields": { "sector": "Taxi" } });
+        json!([n, { "what": "order", "order": order }])
+    }));
     let job = NewJob::of::<OrderImport>("", 2 * lines.len() as i64, &ImportCursor::new(None));
     let parts: Vec<_> = lines.chunks(STEP_ORDERS).collect();
     let commands = JobCommand::whole(job, -(line.log.len() as i64), &parts);

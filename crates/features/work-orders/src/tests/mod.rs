@@ -5,6 +5,7 @@ mod confidential;
 mod days;
 mod erasure;
 mod hotline;
+mod import;
 mod jobs;
 mod outside;
 mod replies;

@@ -6,15 +6,17 @@ use calamine::{DataType as _, Reader as _, Xlsx};
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_sheets::Import;
 use tandem_store::outbox::{DeliveryStatus, LEASE_MS, Outbox, OutboxCommand};
 use tandem_store::sheets::{csv, workbook};
 use tandem_store::testing::Random;
 
 use super::hotline::{DAY, Hotline, at, shipped};
+use crate::import::{self, Origin};
 use crate::order::OrderState;
 use crate::sheets;
 
-fn handed_out(city: &mut Hotline) -> i64 {
+pub(super) fn handed_out(city: &mut Hotline) -> i64 {
     let order = city.opens(
         json!({ "text": "=The train was late,\n\"again\"", "fields": { "sector": "Railway" } }),
     );
@@ -34,9 +36,8 @@ fn imports(
     file: &[u8],
     is_feedback: bool,
 ) -> Result<u32, ErrorBody> {
-    let file = line.uploads(json!(sheets::lines(file, is_feedback)?).to_string().as_bytes());
-    line.says("sue", json!({ "import": { "partner": partner, "file": file } }))
-        .map(|done| done.taken)
+    let origin = Origin { partner: partner.map(str::to_owned), is_feedback, ..Origin::default() };
+    super::import::imports(line, file, &origin).map(|(taken, _)| taken)
 }
 
 #[test]
@@ -181,14 +182,15 @@ fn a_file_with_wrong_rows_names_them_and_nothing_is_half_done() {
 
 #[test]
 fn no_file_breaks_the_reader() {
-    let (mut lot, mut read) = (Random(3), 0);
+    let (mut lot, mut read, line) = (Random(3), 0, Hotline::new());
+    let origin = Origin { partner: Some("province".to_owned()), ..Origin::default() };
     for _ in 0..std::env::var("TANDEM_MUTATIONS").map_or(1_000, |many| many.parse().unwrap()) {
         let mut letters: Vec<char> = BROUGHT.chars().collect();
         for _ in 0..=lot.below(3) {
             let at = lot.below(letters.len() as u64) as usize;
             letters[at] = ['"', ';', '\n', ',', '[', '\0', '\'', '='][lot.below(8) as usize];
         }
-        read += sheets::lines(String::from_iter(letters).as_bytes(), false)
+        read += import::lines(&line.from, &mut Import::of(&String::from_iter(letters)), &origin)
             .map_or(0, |lines| lines.len());
     }
     assert!(read > 500, "{read}");

@@ -6,26 +6,39 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tandem_protocol::error::ErrorBody;
 use tandem_settings::config::types::Name;
+use tandem_sheets::cells::{counted, is_placeholder};
+use tandem_sheets::{FileReport, Import, Layout, Meaning, Outcome, Table};
 
-use crate::{cell, column, errors, table};
+use super::{ROWS_MAX, errors};
 
-/// The headings of the login name, the name, the password, the role, the team and the queues.
-const COLUMNS: [&str; 6] = [
-    "login loginname username user id 登录名 用户名 工号 账号",
-    "name fullname displayname 姓名",
-    "password 密码 初始密码",
-    "role 角色",
-    "team group 班组 团队 小组",
-    "queues queue 队列 技能组",
+const COLUMNS: [Meaning; 6] = [
+    Meaning::Login,
+    Meaning::Employee,
+    Meaning::Password,
+    Meaning::Role,
+    Meaning::Team,
+    Meaning::Queues,
 ];
+
+struct PeopleLayout;
+
+impl Layout for PeopleLayout {
+    const MEANINGS: &[Meaning] = &COLUMNS;
+    const ROWS_MAX: usize = ROWS_MAX;
+    const NEEDS: &str = "login (工号)";
+
+    fn is_complete(&self, table: &Table) -> bool {
+        table.has(Meaning::Login)
+    }
+}
 
 /// The people of a file.
 #[derive(Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub(crate) struct PeopleFile {
     /// One for each row.
     pub(crate) people: Vec<PersonRow>,
-    /// The headings of the columns that were not read.
-    pub(crate) ignored: Vec<String>,
+    /// What became of each sheet, column and row.
+    pub(crate) file: FileReport,
 }
 
 /// A person as a file has them. What it does not say is empty.
@@ -47,17 +60,17 @@ pub(crate) struct PersonRow {
     pub(crate) queues: Vec<String>,
 }
 
-pub(crate) fn read(file: &[u8]) -> Result<PeopleFile, ErrorBody> {
-    let rows = table(file, |row| column(row, COLUMNS[0]).is_some())?;
-    let (head, rows) = rows.split_first().ok_or_else(errors::people_headings_missing)?;
-    let (columns, mut seen, mut people) =
-        (COLUMNS.map(|names| column(head, names)), BTreeSet::new(), Vec::new());
-    for row in rows {
-        let [id, name, password, role, team, queues] = columns.map(|column| cell(row, column));
-        id.parse::<Name>()
-            .map_err(|_| errors::people_line_id(row.line, format_args!("{id:.40}")))?;
+pub(super) fn read(mut file: Import<'_>) -> Result<PeopleFile, ErrorBody> {
+    let (mut seen, mut people) = (BTreeSet::new(), Vec::new());
+    let read = file.read_all(&PeopleLayout, |table, row| {
+        let [id, name, password, role, team, queues] =
+            COLUMNS.map(|meaning| table.cell(row, meaning));
+        let [password, role, team, queues] = [password, role, team, queues]
+            .map(|of| if is_placeholder(of) { "" } else { of }.to_owned());
+        let (id, name) = (counted(id).into_owned(), name.to_owned());
+        id.parse::<Name>().map_err(|_| errors::people_line_id(format_args!("{id:.40}")))?;
         if !seen.insert(id.to_lowercase()) {
-            return Err(errors::people_line_repeated(row.line, id));
+            return Err(errors::people_line_repeated(id).into());
         }
         let queues = queues
             .split([',', '，', ';', '；', '、', '|', '\n'])
@@ -72,11 +85,8 @@ pub(crate) fn read(file: &[u8]) -> Result<PeopleFile, ErrorBody> {
             team,
             queues: queues.map(str::to_owned).collect(),
         });
-    }
-    let others = head
-        .cells
-        .iter()
-        .enumerate()
-        .filter(|(at, heading)| !columns.contains(&Some(*at)) && !heading.trim().is_empty());
-    Ok(PeopleFile { people, ignored: others.map(|(_, heading)| heading.clone()).collect() })
+        Ok(Outcome::Accepted)
+    });
+    let (people, file) = file.finish(read.map(|()| people))?;
+    Ok(PeopleFile { people, file })
 }

@@ -1,0 +1,98 @@
+//! What one row of a file says: an order with its reporter, or an answer.
+
+use tandem_center::numbering::{Numbering, is_number};
+use tandem_protocol::error::ErrorBody;
+use tandem_sheets::cells::{self, is_among, is_placeholder};
+use tandem_sheets::{Fault, Meaning, Row, Table};
+
+use crate::command::NewOrder;
+use crate::order::Reporter;
+use crate::setup::squeezed;
+use crate::{errors, sheets};
+
+/// How far a row says that its order is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Status {
+    Open,
+    Answered,
+    Refused,
+}
+
+const OPEN: &str = "new approval unassigned split assigned working open pending inprogress processing waiting tbd \
+    办理中 处理中 正在办理 正在处理 在办 待处理 待办理 待办 未办结 未处理 已受理 已签收 待答复 未答复 待定";
+const ANSWERED: &str = "answered replied callback closed merged finished done complete completed resolved solved \
+    已办结 办结 已答复 已回复 已完成 完成 已处理 已办理 已解决 已关闭 已结案 待回访";
+const REFUSED: &str = "refused rejected declined returned sentback 退回 已退回 退单 已退单 拒绝 已拒绝 驳回 已驳回 不予受理 不受理";
+
+/// By the state, or by an answer that is only a state. An unknown state must not close an order.
+pub(super) fn status(table: &Table, row: &Row) -> Result<Status, ErrorBody> {
+    let [state, answer] = [Meaning::State, Meaning::Answer].map(|of| table.cell(row, of));
+    let says = |words| [state, answer].iter().any(|cell| is_among(&squeezed(cell), words));
+    let is_answered = is_among(&squeezed(state), ANSWERED);
+    if says(REFUSED) && !is_answered {
+        Ok(Status::Refused)
+    } else if says(OPEN) || is_placeholder(answer) {
+        Ok(Status::Open)
+    } else if is_answered || is_placeholder(state) {
+        Ok(Status::Answered)
+    } else {
+        Err(errors::order_row_state_unknown(format_args!("{state:.40}")))
+    }
+}
+
+pub(super) fn order(table: &Table, row: &Row, numbering: &Numbering) -> Result<NewOrder, Fault> {
+    // An export writes `refused` for an order that has ended so.
+    let has_ended =
+        status(table, row)? == Status::Answered || table.cell(row, Meaning::State) == "refused";
+    let filled = |meaning| Some(table.cell(row, meaning)).filter(|of| !is_placeholder(of));
+    let answer = filled(Meaning::Answer);
+    // An interim answer joins the text.
+    let is_field =
+        |of| of == Meaning::Field || of == Meaning::Answer && answer.is_some() && !has_ended;
+    let fields =
+        table.cells(row).filter(|(_, meaning, cell)| is_field(*meaning) && !cell.is_empty());
+    Ok(NewOrder {
+        kind: filled(Meaning::Type).unwrap_or_default().to_owned(),
+        text: table.cell(row, Meaning::Text).to_owned(),
+        reference: filled(Meaning::Reference).map(str::to_owned),
+        fields: fields.map(|(at, _, cell)| (table.headings[at].clone(), cell.to_owned())).collect(),
+        reporter: reporter(table, row, numbering)?,
+        answer: answer.filter(|_| has_ended).map(str::to_owned),
+        ..NewOrder::default()
+    })
+}
+
+/// A reporter has one number and one address. Further ones are kept among their details.
+fn reporter(table: &Table, row: &Row, numbering: &Numbering) -> Result<Reporter, Fault> {
+    let personal = [Meaning::Name, Meaning::Phone, Meaning::Email, Meaning::ReporterDetail];
+    let mut cells = Vec::from_iter(
+        table.cells(row).filter(|of| personal.contains(&of.1) && !is_placeholder(of.2)),
+    );
+    // `Phone` goes before `Office phone`.
+    cells.sort_by_cached_key(|(at, ..)| sheets::column(&table.headings[*at]).is_none());
+    let mut reporter = Reporter::default();
+    for (at, meaning, cell) in cells {
+        let mut has_more = true;
+        if meaning == Meaning::Name {
+            (reporter.name, has_more) = (Some(cell.to_owned()), false);
+        } else if meaning == Meaning::Email && reporter.email.is_none() {
+            reporter.email = cells::entries(cell).next().map(str::to_owned);
+            has_more = cells::entries(cell).count() > 1;
+        } else if meaning == Meaning::Phone {
+            let phones = cells::check_digits(cell).and_then(|()| cells::phones(cell, numbering));
+            let phones = phones.map_err(|error| Fault::at(at, error))?;
+            if let ([(first, extension), others @ ..], None) = (&phones[..], &reporter.phone) {
+                reporter.phone =
+                    Some(if is_number(first) { numbering.normal(first) } else { first.clone() });
+                has_more = extension.is_some() || !others.is_empty();
+            }
+        }
+        if has_more {
+            let details = reporter.context.entry(table.headings[at].clone());
+            details
+                .and_modify(|text| *text = format!("{text}; {cell}"))
+                .or_insert_with(|| cell.to_owned());
+        }
+    }
+    Ok(reporter)
+}

@@ -1,0 +1,121 @@
+//! The routes that read spreadsheets of shifts and of people.
+
+mod errors;
+mod people;
+mod shifts;
+#[cfg(test)]
+mod tests;
+
+use actix_web::{HttpResponse, web};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_http::body::whole;
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, post};
+use tandem_http::jobs::require_version_5;
+use tandem_http::records::read_zone;
+use tandem_http::routes::Person;
+use tandem_http::shared::Api;
+use tandem_http::staff::{Scope, Staff};
+use tandem_http::submit::done;
+use tandem_protocol::error::{ErrorBody, Unavailable};
+use tandem_protocol::words::Role;
+use tandem_sheets::{FileOptions, FileReport, Import};
+use tokio::sync::Mutex;
+use tokio::task::spawn_blocking;
+
+use self::people::PeopleFile;
+use crate::Workforce;
+use crate::command::WorkforceCommand;
+use crate::shift::{CHANGES_MAX, ShiftChanges};
+
+const FILE: (usize, &str) = (8 << 20, "a file");
+
+/// Rows of a file, and its shifts. A larger file is refused.
+const ROWS_MAX: usize = 50_000;
+
+/// The cells of a file are in memory, so a node reads one at a time.
+static ONE_FILE: Mutex<()> = Mutex::const_new(());
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    post("/api/v1/shifts/import", "Adds the shifts of a CSV or XLSX file", || {
+        web::post().to(import)
+    })
+    .named("importShifts")
+    .takes_file()
+    .of_role(Role::Supervisor)
+    .asks(|schemas| schemas.subschema_for::<ShiftFileQuery>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<ShiftsImported>())),
+    post(
+        "/api/v1/configuration/people",
+        "Reads the people of a CSV or XLSX file, and changes nothing",
+        || web::post().to(people),
+    )
+    .named("readPeopleFile")
+    .takes_file()
+    .of_role(Role::Administrator)
+    .asks(|schemas| schemas.subschema_for::<FileOptions>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<PeopleFile>())),
+];
+
+/// How a file of shifts is read.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ShiftFileQuery {
+    #[serde(flatten)]
+    options: FileOptions,
+    /// The time zone of its times; UTC by default.
+    zone: Option<String>,
+}
+
+/// The result of an import of shifts, or its preview.
+#[derive(Debug, Serialize, JsonSchema)]
+struct ShiftsImported {
+    /// The shifts of the file.
+    added: usize,
+    /// Shifts that they replaced; 0 in a preview.
+    replaced: usize,
+    /// What became of each sheet, column and row.
+    file: FileReport,
+}
+
+/// The whole file is checked first. An import that is interrupted can be repeated, because shifts replace themselves.
+async fn import(
+    api: web::Data<Api>,
+    Person(who): Person,
+    query: web::Query<ShiftFileQuery>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Supervisor)?;
+    require_version_5(&api).await?;
+    let (zone, staff) = (
+        read_zone(query.zone.as_deref())?,
+        Staff::within(&api, &Scope::of(&api, &who).await?).await?,
+    );
+    let file = whole(&who, payload, FILE).await?;
+    let (is_preview, _alone) = (query.options.preview, ONE_FILE.lock().await);
+    let read = spawn_blocking(move || {
+        shifts::read(Import::new(&file, query.0.options), &staff.people, &zone)
+    });
+    let (shifts, file) = read.await.map_err(|_| Unavailable::Stopping)??;
+    let mut total = ShiftsImported { added: shifts.len(), replaced: 0, file };
+    for part in shifts.chunks(CHANGES_MAX).filter(|_| !is_preview) {
+        let command =
+            WorkforceCommand::Plan(ShiftChanges { add: part.to_vec(), remove: Vec::new() });
+        let changed = done::<Workforce>(&api, Some(&who), None, &command).await?;
+        total.replaced += changed.replaced;
+    }
+    Ok(HttpResponse::Ok().json(total))
+}
+
+async fn people(
+    Person(who): Person,
+    options: web::Query<FileOptions>,
+    payload: web::Payload,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Administrator)?;
+    let file = whole(&who, payload, FILE).await?;
+    let _alone = ONE_FILE.lock().await;
+    let people = spawn_blocking(move || people::read(Import::new(&file, options.0))).await;
+    Ok(HttpResponse::Ok().json(people.map_err(|_| Unavailable::Stopping)??))
+}
