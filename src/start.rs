@@ -39,7 +39,8 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
     let starting = notify::TakesTime::begin();
     // Before anything is opened: a node that finds a port taken later has its calls, and serves none.
     ports::check(&config)?;
-    lacks::of(&config).iter().for_each(|lack| tracing::warn!("{lack}"));
+    let lacks = lacks::of(&config).into_iter().chain(tandem_documents::weakness());
+    lacks.for_each(|lack| tracing::warn!("{lack}"));
     let metrics = Arc::new(Metrics::new());
     // Before a standby is waited for: it is to take over without looking for voices.
     let voice = voice(&config).await;

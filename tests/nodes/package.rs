@@ -50,6 +50,7 @@ fn a_machine_gets_the_package_a_call_an_upgrade_and_is_clean_afterwards() {
     assert!(again.contains("/etc/tandem/node.toml exists"), "{again}");
     let checked = machine.does(&["tandem", "check"]);
     assert!(checked.contains("the configuration and its flows are valid"), "{checked}");
+    assert!(checked.contains("tesseract-ocr is not") && !checked.contains("poppler"), "{checked}");
 
     let password = said.split("as admin, password ").nth(1).unwrap().split_whitespace().next();
     let logs_in = || {
