@@ -176,11 +176,12 @@ test("a library is set up, a document becomes its announcement, and who has read
   await admin.getByRole("combobox", { name: "Type" }).click();
   await admin.getByTitle("Announcement").click();
   await admin.locator("input[type=file]").setInputFiles([
-    { name: "Snow.md", mimeType: "text/markdown", buffer: Buffer.from("No buses run north of the river today.") },
+    { name: "Snow.md", mimeType: "text/markdown", buffer: Buffer.from("No buses run north of the river today.<span hidden>Internal</span>") },
     { name: "Broken.pdf", mimeType: "application/pdf", buffer: Buffer.from("%PDF-1.7 and no more") },
   ]);
   await admin.getByRole("alert").getByText("Broken.pdf").waitFor();
   expect(await admin.getByTestId("imported").textContent()).toBe("Imported as drafts (1): Snow.md");
+  expect(await admin.getByTestId("document-warnings").textContent()).toMatch(/Snow\.md.*Hidden text was left out/);
   await admin.getByTestId("imported").getByRole("link", { name: "Snow.md" }).click();
   for (const verb of ["Submit for review", "Approve", "Publish"]) await presses(admin, verb);
   await reads(admin, "Published");

@@ -14,6 +14,7 @@ import { Form, Pick, UPLOAD_WITHIN_MS, Wrong } from "../orders/parts";
 import { Sheet } from "../parts";
 import { ARTICLES, changed, enters, KNOWLEDGE, queryOf, show, useKnown } from "./asking";
 import { BodyField, type BodyHandle } from "./body";
+import { DocumentWarnings, type WarnedFile } from "./document-warnings";
 import { Difference } from "./history";
 import { KINDS, languageName, libraryName, optionsOf } from "./words";
 
@@ -23,7 +24,7 @@ const FILE_BYTES_MAX = 25 << 20;
 type Draft = Http.ArticleDraft & { version?: number };
 
 export const readDocument = (api: Api, file: File) =>
-  api.ask<Http.ArticleContent>(`${KNOWLEDGE}/documents?${queryOf({ name: file.name })}`, { method: "POST", body: file, within: UPLOAD_WITHIN_MS });
+  api.ask<Http.ConvertedDocument>(`${KNOWLEDGE}/documents?${queryOf({ name: file.name, warnings: "true" })}`, { method: "POST", body: file, within: UPLOAD_WITHIN_MS });
 
 function Field({ name, children }: { name: string; children: ReactNode }) {
   return <label className="order-field">{name}{children}</label>;
@@ -77,6 +78,7 @@ function Writing({ name, begun, number, libraries }: { name: string; begun: Draf
   const set = (more: Partial<Http.ArticleContent>) => keep((latest.current = { ...latest.current, content: { ...latest.current.content, ...more } }));
   const [box, uploaded] = [useRef<BodyHandle>(null), useRef(new Map<string, Blob>())];
   const [saving, uploading, refusal] = [useWork(), useWork(), useLock(number)];
+  const [warned, setWarned] = useState<WarnedFile[]>([]);
   const isOvertaken = draft.version !== begun.version;
 
   /** The first Chinese character of a new title says the language, unless somebody has chosen one. */
@@ -104,7 +106,8 @@ function Writing({ name, begun, number, libraries }: { name: string; begun: Draf
   });
   const read = (file: File) => uploading.does(async () => {
     checkSize(file);
-    const { title = "", body = "", files = [] } = await readDocument(api, file);
+    const { title = "", body = "", files = [], warnings } = await readDocument(api, file);
+    setWarned((before) => [...before.filter((of) => of.file !== file.name), { file: file.name, warnings }]);
     set({ title: latest.current.content.title || title, files: [...(latest.current.content.files ?? []), ...files] });
     box.current?.insert(body);
   });
@@ -152,6 +155,7 @@ function Writing({ name, begun, number, libraries }: { name: string; begun: Draf
         {files.map(({ hash, name }) => <Button key={hash} size="small" type="text" aria-label={`${t("remove")} ${name}`} onClick={() => set({ files: files.filter((of) => of.hash !== hash) })}>{name} ✕</Button>)}
         <Wrong error={uploading.error} />
       </div>
+      <DocumentWarnings files={warned} />
       <div className="order-fields know-dates">
         <Field name={t("knowTags")}>{list("tags")}</Field>
         <Field name={t("knowKeywords")}>{list("keywords")}</Field>

@@ -13,6 +13,7 @@ import { Head, Sheet, Vacant } from "../parts";
 import { roleIn } from "../rights";
 import { Article } from "./article";
 import { ARTICLES, enters, LIBRARIES, queryOf, show, useKnown, useSearch, withFilters } from "./asking";
+import { DocumentWarnings, type WarnedFile } from "./document-warnings";
 import { Editor, NewArticle, readDocument } from "./editor";
 import { Libraries } from "./libraries";
 import { Finder } from "./parts";
@@ -33,17 +34,17 @@ function listIn({ list = "", library, folder, kind = "", language, tag, after }:
 /** Each file becomes a draft. One that cannot be read is named, and the others go on. */
 function useImport(place: Http.ArticlePlace) {
   const { api } = useDesk();
-  const [state, setState] = useState({ left: 0, errors: "", drafts: [] as { number: number; file: string }[] });
+  const [state, setState] = useState({ left: 0, errors: "", drafts: [] as ({ number: number } & WarnedFile)[] });
   async function take(files: File[]) {
     let errors = "";
     let drafts: typeof state.drafts = [];
     for (const [done, file] of files.entries()) {
       setState({ left: files.length - done, errors, drafts });
       try {
-        const content = await readDocument(api, file);
+        const { warnings, ...content } = await readDocument(api, file);
         const language = /\p{Script=Han}/u.test(content.body ?? "") ? "zh" : "en";
         const { number } = await enters(api, ARTICLES, { place: { ...place, language }, content });
-        drafts = [...drafts, { number, file: file.name }];
+        drafts = [...drafts, { number, file: file.name, warnings }];
         if (location.hash.startsWith("#/knowledge") && done === files.length - 1) show(`${number}/work`);
       } catch (error) {
         errors += `${file.name}: ${wrong(error)}\n`;
@@ -114,6 +115,7 @@ export default function KnowledgePage() {
           {importing.drafts.map(({ number, file }, place) => <span key={number}>{place > 0 && ", "}<a href={`#/knowledge/${number}/work`} style={{ textDecoration: "underline" }}>{file}</a></span>)}
         </p>
       )}
+      <DocumentWarnings files={importing.drafts} />
       <Wrong error={importing.errors} />
       {tab === "feedback" ? <Feedback /> : tab === "phrasings" ? <Phrasings /> : tab === "figures" ? <Figures /> : tab === "libraries" ? <Libraries libraries={libraries} /> : editor || (
         <div className={number ? "know know-beside" : "know"}>

@@ -26,6 +26,7 @@ export const knowledge = {
   knowNew: ["New article", "新建文章"],
   knowShare: ["Share a tip", "分享经验"],
   knowImported: ["Imported as drafts ({count}): ", "已导入 {count} 篇草稿："],
+  knowCompareImport: ["Compare the draft with {file} before publishing:", "发布前请对照原文件 {file} 核对："],
   knowImportDocuments: ["Import documents", "导入文档"],
   knowUnread: ["Unread", "未阅"],
   knowMine: ["My articles", "我的文章"],
