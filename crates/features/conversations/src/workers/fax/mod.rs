@@ -81,7 +81,10 @@ async fn settle_ended_calls(
     let before = std::mem::take(&mut *gone);
     for (call, message, channel) in calls {
         let id = CallId::parse(&call)?;
-        if node.replica.read_local(|machine| machine.center().call(id).is_some()) {
+        if node
+            .replica
+            .read_local(|machine| machine.center().call(id).is_some_and(|call| !call.has_ended()))
+        {
             continue;
         }
         let since = before.get(&call).copied().unwrap_or_else(Instant::now);
