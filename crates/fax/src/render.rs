@@ -79,8 +79,7 @@ impl Composer {
         let (sandbox, file) = (&self.sandbox, format!("{}.pdf", self.parts.len()));
         if is_picture(content) {
             sandbox.write("picture", content).await?;
-            let options =
-                ["-S", "A4", "--auto-orient", "--rotation=ifvalid", "-o", &file, "picture"];
+            let options = ["--imgsize=280mmx280mm", "--rotation=ifvalid", "-o", &file, "picture"];
             sandbox.run(IMG2PDF, &options).await?;
         } else if content.starts_with(b"%PDF-") {
             sandbox.write(&file, content).await?;

@@ -43,11 +43,11 @@ async fn pages_keep_their_size_unless_they_must_be_turned_or_scaled_down() {
 }
 
 #[tokio::test]
-async fn a_picture_fills_the_width_of_a4() {
+async fn a_picture_fills_the_width_of_the_page() {
     let black_dot =
         b"GIF87a\x01\0\x01\0\x80\0\0\0\0\0\xff\xff\xff,\0\0\0\0\x01\0\x01\0\0\x02\x02D\x01\0;";
     let pages = compose("scan", black_dot).await.unwrap();
-    assert_eq!(ink(&pages[0])[..2], [2, 212]);
+    assert_eq!(ink(&pages[0])[..2], [0, 215]);
 }
 
 #[tokio::test]
