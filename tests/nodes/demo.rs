@@ -77,6 +77,7 @@ async fn a_customer_calls_and_speaks_on_when_a_node_dies() {
         closed.is_some_and(|closed| closed["items"][0]["first_answered"].is_i64())
     });
     the_shop_sells_and_gets_more_leads(&Person::at(desk, "sue"));
+    only_every_fifth_chat_lacks_its_greeting(&Person::at(desk, "sue"));
     let alarms = get(desk, "/api/v1/alarms", Some(&admin)).unwrap();
     assert!(
         alarms.0 == 200 && !alarms.1.contains("records-"),
@@ -90,6 +91,16 @@ async fn a_customer_calls_and_speaks_on_when_a_node_dies() {
     let left: Vec<_> = fs::read_dir(&folder).unwrap().collect();
     assert!(left.is_empty(), "{left:?}");
     assert!(get(desk, "/healthz", None).is_err(), "no node is left");
+}
+
+fn only_every_fifth_chat_lacks_its_greeting(sue: &Person) {
+    let rules = sue.gets("quality/setup")["rules"].take();
+    let rule = rules.as_array().unwrap().iter().find(|rule| rule["check"] == "no-greeting");
+    let trial = sue.posts("quality/trials", rule.unwrap());
+    assert_ne!(trial["tried"], 0);
+    for example in trial["examples"].as_array().unwrap() {
+        assert!(example["contact"].as_str().unwrap().ends_with(['0', '5']), "{example}");
+    }
 }
 
 fn the_shop_sells_and_gets_more_leads(sue: &Person) {

@@ -1,4 +1,4 @@
-//! Jobs on three nodes: an import outlives its job leader, can be cancelled, and holds up nobody.
+//! Jobs on three nodes: an import and an inspection outlive their job leader. An import can be cancelled, and holds up nobody.
 //!
 //! `TANDEM_CUSTOMERS=100000` with `--release` makes the last test a benchmark.
 
@@ -17,18 +17,31 @@ use crate::support::{program, request_within, wait_until};
 const LATENCY_MAX: Duration = Duration::from_millis(250);
 
 #[test]
-fn an_import_outlives_the_job_leader_and_another_is_cancelled() {
-    let mut cluster = Cluster::start("127.0.36.1", 15);
+fn an_import_and_an_inspection_outlive_the_job_leader_and_an_import_is_cancelled() {
+    let mut cluster = Cluster::start_with("127.0.36.1", 15, |_, text| {
+        text + "\n[[order_type]]\nid = 'repair'\ncounted_in = 'days'\n"
+    });
     let leader = cluster.leader();
     let job_leader = others(leader).into_iter().min().unwrap();
     let [sue, ana, admin] =
         ["sue", "ana", "admin"].map(|who| Person::at(cluster.http(leader), who));
+    let mut setup = sue.gets("quality/setup");
+    setup["rules"] = json!([{ "name": "Rude", "check": "agent-says", "kinds": ["order"], "phrases": ["go away"] }]);
+    assert_eq!(sue.tries("PUT", "quality/setup", &setup.to_string()).0, 200);
+    let order = json!({ "type": "repair", "text": "It leaks", "answer": "Go away" });
+    let answers_rudely = || ana.posts("orders", &order)["number"].to_string();
+    sue.sees("quality/findings", "/items/0/contact", answers_rudely());
     let (status, job) = imports(&sue, "background=true&command=first", 0..4_000);
     assert_eq!((status, &job["kind"]), (202, &json!("customer-import")), "{job}");
     let path = format!("jobs/{}", job["id"]);
     wait_until("the import has begun", A_MINUTE, || sue.gets(&path)["done"] != 0);
+    // Frozen first, so that it dies with an inspection still to do.
+    cluster.nodes[job_leader - 1].freeze();
+    let uninspected = answers_rudely();
     cluster.nodes[job_leader - 1].kill();
     assert_eq!(sue.gets(&path)["state"], "running");
+    sue.sees("quality/findings", "/items/0/contact", uninspected);
+    assert_eq!(sue.gets("quality/findings")["items"].as_array().unwrap().len(), 2);
 
     // Customers from both ends of the file appear together.
     wait_until("the import is published", A_MINUTE, || finds(&ana, 1));

@@ -35,7 +35,7 @@ const ANALYST: [(&str, &str); 5] = [
     ("orders", "agent"),
     (
         "agents calls commands totals articles attendance callers campaigns channels conversations customers follow-up history inbox \
-         knowledge learning libraries notices sales shifts",
+         faxes knowledge learning libraries notices sales shifts",
         "handler",
     ),
     ("", "agent"),
