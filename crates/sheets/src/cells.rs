@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use tandem_center::numbering::{Numbering, digits};
 use tandem_protocol::error::ErrorBody;
 use tandem_store::sheets::escape::plain;
+use tandem_store::words::narrow;
 
 use crate::errors;
 use crate::workbook::NOT_CALCULATED;
@@ -90,6 +91,12 @@ pub fn counted(cell: &str) -> Cow<'_, str> {
     }
     let complete = exponent(cell).filter(|(digits, length)| digits.len() == *length);
     complete.map_or(cell.into(), |(digits, _)| digits.into())
+}
+
+/// A row number in any form, such as `1.0`, `1.00E+00` and `１`.
+pub fn whole_number(cell: &str) -> Option<u32> {
+    let number: f64 = String::from_iter(cell.chars().map(narrow)).parse().ok()?;
+    Some(number as u32).filter(|whole| f64::from(*whole) == number)
 }
 
 /// The numbers or addresses of a cell, where they are clearly separated.

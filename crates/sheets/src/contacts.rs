@@ -2,8 +2,14 @@
 //!
 //! A heading counts only if every word of it belongs: `phone notes` and `电话状态` are not phone numbers.
 
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
 use crate::Meaning;
 use crate::cells::is_among;
+
+/// No known word is longer.
+const WORD_BYTES_MAX: usize = 16;
 
 const CHANNELS: [(Meaning, &str); 4] = [
     (Meaning::Fax, "fax telefax 传真"),
@@ -32,9 +38,8 @@ const ADDRESS_PARTS: &str = "street city state province region postal zip code c
 /// The kind of contact under a heading; `Nothing` for an address book's label.
 pub(crate) fn channel(heading: &str) -> Option<Meaning> {
     let words: Vec<String> = words(heading).iter().flat_map(|word| parts(word)).collect();
-    let (channel, _) =
-        CHANNELS.into_iter().find(|(_, names)| words.iter().any(|word| is_among(word, names)))?;
-    let mut others = words.iter().filter(|word| known().all(|known| known != *word)).peekable();
+    let (channel, _) = *CHANNELS.get(*words.iter().filter_map(|word| KNOWN.get(&**word)).min()?)?;
+    let mut others = words.iter().filter(|word| !KNOWN.contains_key(word.as_str())).peekable();
     if others.peek().is_none() {
         return Some(channel);
     }
@@ -52,13 +57,11 @@ pub fn address_of(heading: &str) -> Option<&'static str> {
     addresses.into_iter().find(|address| is_part && words.iter().any(|word| word == address))
 }
 
-fn known() -> impl Iterator<Item = &'static str> {
-    CHANNELS
-        .into_iter()
-        .map(|(_, names)| names)
-        .chain([QUALIFIERS])
-        .flat_map(|list| list.split(' '))
-}
+/// Each word with its place in [`CHANNELS`]. Qualifiers come after those.
+static KNOWN: LazyLock<BTreeMap<&str, usize>> = LazyLock::new(|| {
+    let lists = CHANNELS.into_iter().map(|(_, names)| names).chain([QUALIFIERS]).enumerate();
+    lists.flat_map(|(at, list)| list.split(' ').map(move |word| (word, at))).collect()
+});
 
 /// The small words of a heading, without numbers: `Phone 1 - Value`, `phone_1_value` and `PhoneValue`
 /// have the same.
@@ -83,8 +86,10 @@ fn words(heading: &str) -> Vec<String> {
 fn parts(word: &str) -> Vec<String> {
     let (mut parts, mut rest) = (Vec::new(), word);
     while !rest.is_empty() && !word.is_ascii() {
-        let next = known().filter(|known| !known.is_ascii() && rest.starts_with(*known));
-        let Some(next) = next.max_by_key(|known| known.len()) else { return vec![word.to_owned()] };
+        let prefixes = (1..=rest.len().min(WORD_BYTES_MAX)).filter_map(|end| rest.get(..end));
+        let Some(next) = prefixes.rev().find(|of| !of.is_ascii() && KNOWN.contains_key(of)) else {
+            return vec![word.to_owned()];
+        };
         parts.push(next.to_owned());
         rest = &rest[next.len()..];
     }

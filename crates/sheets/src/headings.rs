@@ -2,6 +2,9 @@
 //!
 //! An import names the meanings that it has use for, which decides words such as `id` and 账号.
 
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_store::words::squeezed;
@@ -13,9 +16,6 @@ use crate::contacts::channel;
 
 /// The column that says why a row was not imported. It is ignored when the file comes back.
 pub(crate) const PROBLEM: &str = "not imported because";
-
-/// A longer cell is no heading.
-const HEADING_BYTES_MAX: usize = 600;
 
 /// What a column is imported as. Later releases add values.
 #[derive(
@@ -49,6 +49,7 @@ pub enum Meaning {
     Text,
     State,
     Answer,
+    Reporter,
     ReporterDetail,
     QuestionId,
     QuestionType,
@@ -96,12 +97,12 @@ impl Meaning {
 
     /// Whether the vocabulary has this heading for it.
     pub fn is_called(self, heading: &str) -> bool {
-        self.rank(&squeezed(heading)).is_some() || channel(heading) == Some(self)
+        self.rank(&squeezed(heading)).is_some()
+            || self.is_contact() && channel(heading) == Some(self)
     }
 
     fn rank(self, key: &str) -> Option<usize> {
-        let (_, words) = WORDS.iter().find(|(meaning, _)| *meaning == self)?;
-        words.split(' ').position(|word| word == key)
+        RANKS.get(key)?.iter().find(|(meaning, _)| *meaning == self).map(|(_, rank)| *rank)
     }
 }
 
@@ -112,8 +113,9 @@ const WORDS: &[(Meaning, &str)] = &[
     (Meaning::Account, "account accountnumber customernumber 客户编号 账号 customerno vendorleadcode kundennummer \
         kundennr 客户号 客户账号 会员号 会员编号"),
     (Meaning::Name, "name 姓名 客户名称 客户姓名 fullname displayname customername contactname kundenname 名字 名称 \
-        联系人 联系人姓名 客户 caller callername reporter reportername complainant 来电人 来电人姓名 投诉人 投诉人姓名 \
-        举报人 举报人姓名 诉求人 诉求人姓名 反映人 市民姓名"),
+        联系人 联系人姓名 客户"),
+    (Meaning::Reporter, "name 姓名 caller 来电人 callername reporter reportername complainant 来电人姓名 投诉人 \
+        投诉人姓名 举报人 举报人姓名 诉求人 诉求人姓名 反映人 市民姓名"),
     (Meaning::GivenName, "firstname givenname fname vorname 名"),
     (Meaning::MiddleName, "middlename middleinitial additionalname weiterevornamen"),
     (Meaning::FamilyName, "lastname familyname surname lname nachname familienname 姓"),
@@ -155,6 +157,16 @@ const WORDS: &[(Meaning, &str)] = &[
     (Meaning::Hours, "shift hours time 班次 时间 时段"),
 ];
 
+static RANKS: LazyLock<BTreeMap<&str, Vec<(Meaning, usize)>>> = LazyLock::new(|| {
+    let mut ranks = BTreeMap::<_, Vec<_>>::new();
+    for (meaning, words) in WORDS {
+        for (rank, word) in words.split(' ').enumerate() {
+            ranks.entry(word).or_default().push((*meaning, rank));
+        }
+    }
+    ranks
+});
+
 /// The columns of VICIdial's standard format for leads, which has no headings.
 const VICIDIAL: &str = "vendor_lead_code source_id list_id phone_code phone_number title first_name middle_initial \
     last_name address1 address2 address3 city state province postal_code country_code gender date_of_birth \
@@ -193,7 +205,6 @@ pub(crate) fn other(wanted: &[Meaning]) -> Meaning {
 
 /// Forms say in brackets what to fill in. Where free fields exist, `Account (old)` is one of them.
 fn without_hint(heading: &str, other: Meaning) -> &str {
-    let heading = &heading[..heading.floor_char_boundary(HEADING_BYTES_MAX)];
     let is_hint = |hint: &str| {
         ["填", "required", "optional"].iter().any(|word| hint.to_lowercase().contains(word))
     };
@@ -207,12 +218,12 @@ fn composed(heading: &str, wanted: &[Meaning]) -> Option<Meaning> {
     if heading.is_empty() || heading == PROBLEM {
         return Some(Meaning::Nothing);
     }
-    let candidates = [
-        channel(heading),
-        address_of(heading).map(|_| Meaning::AddressPart),
-        option(heading).map(|_| Meaning::Option),
-    ];
-    candidates.into_iter().flatten().find(|of| *of == Meaning::Nothing || wanted.contains(of))
+    let wants = |meaning| wanted.contains(&meaning).then_some(meaning);
+    wants(Meaning::Phone)
+        .and_then(|_| channel(heading))
+        .filter(|of| *of == Meaning::Nothing || wanted.contains(of))
+        .or(wants(Meaning::AddressPart).filter(|_| address_of(heading).is_some()))
+        .or(wants(Meaning::Option).filter(|_| option(heading).is_some()))
 }
 
 /// Address books have names and addresses both whole and in parts, and numbers that are only called `Home`.
@@ -256,7 +267,7 @@ pub(crate) fn is_serial(heading: &str) -> bool {
 }
 
 pub(crate) fn is_known(heading: &str) -> bool {
-    WORDS.iter().any(|(_, words)| is_among(heading, words)) || channel(heading).is_some()
+    RANKS.contains_key(heading) || channel(heading).is_some()
 }
 
 /// The headings of a file whose first row is a lead in VICIdial's standard format.

@@ -15,6 +15,7 @@ const SAMPLE_CHARACTERS: usize = 60;
 
 /// What became of a file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "ImportReport")]
 pub struct FileReport {
     /// The encoding of a text file.
     pub encoding: Option<String>,
@@ -79,7 +80,7 @@ impl SheetReport {
     pub(crate) fn of(name: &str, table: &Table, is_hidden: impl Fn(usize) -> bool) -> Self {
         let column = |(at, heading): (usize, &String)| ColumnReport {
             column: column_name(at),
-            heading: format!("{heading:.SAMPLE_CHARACTERS$}"),
+            heading: heading.clone(),
             meaning: table.meanings[at],
             is_hidden: is_hidden(at),
             samples: Vec::new(),

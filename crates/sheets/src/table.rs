@@ -14,6 +14,9 @@ use crate::{COLUMNS_MAX, Fault, Meaning, errors, headings};
 const TITLES_MAX: usize = 20;
 pub(crate) const FIRST_ROWS: usize = 50;
 
+/// Any of the first rows is tried as the headings, so the rest of a long cell is ignored.
+const HEADING_CHARACTERS_MAX: usize = 1_000;
+
 /// The table that a feature imports.
 pub trait Layout {
     /// What its columns can mean. With `Field`, unknown columns become fields.
@@ -88,7 +91,12 @@ impl Table {
     }
 
     pub(crate) fn under<L: Layout>(layout: &L, head: &Row, rows: &[Row]) -> Self {
-        let headings = Vec::from_iter(head.cells.iter().take(COLUMNS_MAX).cloned());
+        let headings = Vec::from_iter(
+            head.cells
+                .iter()
+                .take(COLUMNS_MAX)
+                .map(|cell| format!("{cell:.HEADING_CHARACTERS_MAX$}")),
+        );
         let meanings = headings::meanings(&headings, L::MEANINGS);
         let mut table = Self {
             sheet: String::new(),
@@ -207,7 +215,7 @@ impl Table {
 
     /// Whether a column numbers the rows from 1.
     pub fn counts_rows(&self, column: usize) -> bool {
-        self.samples(column).next().is_some_and(|first| cells::counted(first).parse() == Ok(1_u8))
+        self.samples(column).next().is_some_and(|first| cells::whole_number(first) == Some(1))
     }
 
     /// A line, with its sheet if there are several.

@@ -1,4 +1,4 @@
-//! Decodes text files. An encoding is guessed only if two independent tests agree, and the result says that it was.
+//! Decodes text files. An encoding is guessed by its characters and by a detector, and the result says so.
 
 use encoding_rs::{Encoding, GB18030, GBK, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use tandem_protocol::error::ErrorBody;
@@ -7,6 +7,9 @@ use crate::{errors, headings};
 
 /// Bytes that the detector looks at.
 const SAMPLE_BYTES: usize = 32 << 10;
+
+/// Four Chinese characters.
+const NAME_BYTES_MAX: usize = 8;
 
 /// The text of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,7 +72,12 @@ fn guess(bytes: &[u8]) -> Option<&'static Encoding> {
                 .take(100)
                 .any(is_heading)
         };
-        return (detected == GBK || has_heading()).then_some(GB18030);
+        // A single name is too short to judge, and counts as Chinese unless it is inside a Latin word.
+        let is_short = sample.iter().filter(|byte| !byte.is_ascii()).count() <= NAME_BYTES_MAX
+            && !sample
+                .windows(2)
+                .any(|pair| !pair.is_ascii() && pair.iter().any(u8::is_ascii_alphabetic));
+        return (detected == GBK || is_short || has_heading()).then_some(GB18030);
     }
     let agrees =
         !detected.is_single_byte() || detected.decode(&sample).0 == WINDOWS_1252.decode(&sample).0;

@@ -73,7 +73,7 @@ pub fn rows(orders: Vec<WorkOrder>, for_unit: bool, zone: &TimeZone) -> Vec<Vec<
 pub(crate) fn column(heading: &str) -> Option<&'static str> {
     let written = squeezed(heading);
     let known = COLUMNS.iter().find(|(name, others)| {
-        squeezed(name) == written || others.split(' ').any(|of| of == written)
+        name.replace('_', "") == written || others.split(' ').any(|of| of == written)
     });
     known.map(|(name, _)| *name)
 }

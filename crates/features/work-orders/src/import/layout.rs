@@ -7,7 +7,6 @@ use tandem_protocol::error::ErrorBody;
 use tandem_sheets::{COLUMNS_MAX, Layout, Meaning, Row, Table};
 use tandem_store::sheets::escape::harmless;
 
-use crate::opening::named;
 use crate::setup::{Setup, squeezed};
 use crate::{errors, sheets};
 
@@ -17,13 +16,27 @@ const ROWS_MAX: usize = 10_000;
 /// A heading that begins with one of these is about the reporter. 被投诉人, the accused, does not.
 const REPORTER: &str = "reporter complainant caller 投诉人 举报人 来电人 诉求人 反映人 联系人";
 
-pub(super) struct OrderLayout<'a>(pub(super) &'a Setup);
+pub(super) struct OrderLayout {
+    /// The ids and names of all configured fields. They go before the vocabulary.
+    fields: BTreeSet<String>,
+}
 
-impl Layout for OrderLayout<'_> {
-    const MEANINGS: &'static [Meaning] = &[
+impl OrderLayout {
+    pub(super) fn of(setup: &Setup) -> Self {
+        let names = setup
+            .types
+            .iter()
+            .flat_map(|kind| &kind.field)
+            .flat_map(|of| [Some(of.id.as_str()), of.name.as_deref(), of.name_zh.as_deref()]);
+        Self { fields: names.flatten().map(squeezed).collect() }
+    }
+}
+
+impl Layout for OrderLayout {
+    const MEANINGS: &[Meaning] = &[
         Meaning::Text,
         Meaning::Type,
-        Meaning::Name,
+        Meaning::Reporter,
         Meaning::Phone,
         Meaning::Email,
         Meaning::ReporterDetail,
@@ -33,8 +46,8 @@ impl Layout for OrderLayout<'_> {
         Meaning::Field,
     ];
     const ROWS_MAX: usize = ROWS_MAX;
-    const PREFILLED: &'static [Meaning] = &[Meaning::Reference];
-    const NEEDS: &'static str = "text (内容)";
+    const PREFILLED: &[Meaning] = &[Meaning::Reference];
+    const NEEDS: &str = "text (内容)";
 
     fn is_complete(&self, table: &Table) -> bool {
         table.has(Meaning::Text)
@@ -42,11 +55,17 @@ impl Layout for OrderLayout<'_> {
 
     /// An unknown column joins the text, which units read. So whatever may identify the reporter is kept apart.
     fn refine(&self, table: &mut Table) {
-        let personal =
-            [Meaning::Name, Meaning::GivenName, Meaning::FamilyName, Meaning::Fax, Meaning::Wechat];
+        let personal = [
+            Meaning::Reporter,
+            Meaning::Name,
+            Meaning::GivenName,
+            Meaning::FamilyName,
+            Meaning::Fax,
+            Meaning::Wechat,
+        ];
         for at in 0..table.headings.len() {
             let heading = &table.headings[at];
-            let is_field = || self.0.types.iter().any(|kind| named(kind, heading).is_some());
+            let is_field = || self.fields.contains(&squeezed(heading));
             let is_personal = || {
                 let bare = heading.split(['(', '（']).next().unwrap_or_default();
                 personal.iter().any(|meaning| meaning.is_called(bare))
@@ -64,11 +83,12 @@ impl Layout for OrderLayout<'_> {
                 _ => table.meanings[at],
             };
         }
-        // An export's heading goes before the rest of the vocabulary: 来电人 is the reporter, also beside 名称.
-        if let Some(at) = table.headings.iter().position(|of| sheets::column(of) == Some("name")) {
-            let found = table.column(Meaning::Name).unwrap_or(at);
-            table.meanings[found] = Meaning::ReporterDetail;
-            table.meanings[at] = Meaning::Name;
+        // Any heading for a customer's name will do, too.
+        let name = table.headings.iter().zip(&table.meanings).position(|(heading, meaning)| {
+            *meaning == Meaning::ReporterDetail && Meaning::Name.is_called(heading)
+        });
+        if let Some(at) = name.filter(|_| !table.has(Meaning::Reporter)) {
+            table.meanings[at] = Meaning::Reporter;
         }
     }
 

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use rusqlite::Connection;
 use tandem_center::numbering::Numbering;
 use tandem_protocol::error::ErrorBody;
-use tandem_sheets::cells::is_placeholder;
+use tandem_sheets::cells::{is_digits, is_placeholder, whole_number};
 use tandem_sheets::{Import, Meaning, Outcome, Row, Table};
 use tandem_store::files::StoredFile;
 use tandem_store::{Failure, all, json};
@@ -53,7 +53,7 @@ pub(crate) fn lines(
             Err(fault) => Ok(Outcome::Refused(fault)),
         })?;
     } else {
-        file.read(&OrderLayout(&setup), |table, row, checked| {
+        file.read(&OrderLayout::of(&setup), |table, row, checked| {
             match checked.and_then(|()| row::order(table, row, &origin.numbering)) {
                 Ok(order) => outcome(plan.order(table, row, order)),
                 Err(fault) => Ok(Outcome::Refused(fault)),
@@ -82,14 +82,21 @@ impl Plan<'_> {
             Some(written) if self.known(&content)?.is_none() => written,
             _ => content.clone(),
         };
+        // Row numbers begin again in each file and sheet. A partner gets its references back, so they must not change.
+        let is_row_number = self.origin.partner.is_none()
+            && table.column(Meaning::Reference).is_some_and(|at| table.counts_rows(at));
+        if is_row_number
+            && !is_digits(&reference)
+            && let Some(number) = whole_number(&reference)
+            && self.known(&reference)?.is_none()
+        {
+            reference = number.to_string();
+        }
         let mut known = self.known(&reference)?;
         let mut differs = match &known {
             Some(order) => reference != content && !self.was_opened_as(order, &new)?,
             None => false,
         };
-        // Row numbers begin again in each file and sheet. A partner gets its references back, so they must not change.
-        let is_row_number = self.origin.partner.is_none()
-            && table.column(Meaning::Reference).is_some_and(|at| table.counts_rows(at));
         if is_row_number && (differs || self.seen.get(&reference).is_some_and(|of| of.1 != content))
         {
             let identity = json(&(&new.text, &new.reporter.name, &new.reporter.phone));

@@ -64,7 +64,7 @@ pub(super) fn order(table: &Table, row: &Row, numbering: &Numbering) -> Result<N
 
 /// A reporter has one number and one address. Further ones are kept among their details.
 fn reporter(table: &Table, row: &Row, numbering: &Numbering) -> Result<Reporter, Fault> {
-    let personal = [Meaning::Name, Meaning::Phone, Meaning::Email, Meaning::ReporterDetail];
+    let personal = [Meaning::Reporter, Meaning::Phone, Meaning::Email, Meaning::ReporterDetail];
     let mut cells = Vec::from_iter(
         table.cells(row).filter(|of| personal.contains(&of.1) && !is_placeholder(of.2)),
     );
@@ -73,7 +73,7 @@ fn reporter(table: &Table, row: &Row, numbering: &Numbering) -> Result<Reporter,
     let mut reporter = Reporter::default();
     for (at, meaning, cell) in cells {
         let mut has_more = true;
-        if meaning == Meaning::Name {
+        if meaning == Meaning::Reporter {
             (reporter.name, has_more) = (Some(cell.to_owned()), false);
         } else if meaning == Meaning::Email && reporter.email.is_none() {
             reporter.email = cells::entries(cell).next().map(str::to_owned);

@@ -106,6 +106,14 @@ fn a_known_row_is_named_and_not_opened_again() {
     own(&mut line, "内容,投诉人\n绕路,张三\n").unwrap();
     let released = StoredFile::of(r#"{"text":"绕路","投诉人":"张三"}"#.as_bytes()).hash;
     assert_eq!(line.order(1003).reference.unwrap(), released[..16]);
+    for number in ["1.0", "１", "1.00E+00"] {
+        assert_eq!(
+            own(&mut line, format!("id,text\n{number},Late\n")),
+            Ok((0, vec![errors::order_row_known(1001)]))
+        );
+    }
+    own(&mut line, "内容,客户姓名\n甩站,李四\n").unwrap();
+    assert_eq!(line.order(1004).reporter.name.unwrap(), "李四");
     assert_eq!(own(&mut line, "[]"), Ok((0, vec![])));
 }
 
