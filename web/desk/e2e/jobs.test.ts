@@ -95,6 +95,25 @@ test("the preview of an import names a repeated row whose details would be lost"
   expect(await page.getByRole("dialog").getByRole("alert").textContent()).toMatch(/^1 skipped: .* First lines: 3$/);
 });
 
+test("columns with unknown headings are mapped in the preview", async () => {
+  const page = await signsIn(await chromium.newContext(), SERVER, "admin");
+  await page.getByRole("link", { name: "Customers" }).click();
+  await page.getByRole("button", { name: "Import" }).first().click();
+  const buffer = Buffer.from("Who;Reach\nMia Moor;+4930222222\n");
+  await page.locator("input[type=file]").setInputFiles({ name: "list.csv", mimeType: "text/csv", buffer });
+  for (const [hint, column, meaning] of [
+    ["The file needs the headings name", "Column A", "Name"],
+    ["Column B (Reach) seems to hold phone numbers", "Column B", "Phone number"],
+  ] as const) {
+    await page.getByText(hint).waitFor();
+    await page.getByLabel(column).fill(meaning);
+    await page.getByLabel(column).press("Enter");
+  }
+  await page.getByRole("button", { name: "Import now (1)" }).click();
+  await page.getByRole("link", { name: "Mia Moor" }).waitFor();
+  await page.getByRole("row", { name: /Mia Moor.*222/ }).waitFor();
+});
+
 test("a page whose script cannot be fetched says so, and the phone bar stays", async () => {
   const page = await signsIn(await chromium.newContext(), SERVER, "admin");
   await page.route("**/assets/*.js", (route) => route.abort());

@@ -66,6 +66,7 @@ test("an exam is written, sat through a reload and a lost node, and marked, and 
   await isFit(sue, "question");
   await saves(sue);
   await sue.locator("input[type=file]").setInputFiles({ name: "题库.csv", mimeType: "text/csv", buffer: Buffer.from(TYPED) });
+  await sue.getByRole("button", { name: "Import now (3)" }).click();
   await reads(sue, "3 added, 0 updated");
   await reads(sue, "Questions: 4");
   await isFit(sue, "bank");

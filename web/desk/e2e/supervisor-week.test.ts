@@ -98,13 +98,16 @@ test("an administrator imports people, and a custom role sees only its pages", a
   const admin = await desk("admin");
   await open(admin, "configuration/agent");
   await upload(admin, "Login;Name;Password;Role;Team;Queues\nbo;Bo;bo;agent;Nowhere;Billing\n");
+  await admin.getByRole("button", { name: "Import now (1)" }).click();
   await admin.getByText("Line 2: there is no role or queue “Billing”").waitFor();
+  await admin.getByRole("dialog").getByRole("button", { name: "Close" }).click();
   await upload(
     admin,
     "Login;Name;Password;Role;Team;Queues;Desk\nquinn;Quinn;quinn;Reviewer;;;4\nbo;Bo;bo;agent;Night team;Support;5\n",
   );
+  await admin.getByText("are not imported: G (Desk)").waitFor();
+  await admin.getByRole("button", { name: "Import now (2)" }).click();
   await admin.getByText("2 new people, 0 existing ones, 1 new teams").waitFor();
-  await admin.getByText("Columns that were not read: Desk.").waitFor();
   await admin.getByRole("button", { name: /^Publish/ }).click();
   const published = admin.waitForResponse((answer) => answer.request().method() === "PUT");
   await admin
@@ -129,7 +132,9 @@ test("the lead plans her team, and sees who is late", async () => {
   await open(sue, `shifts?week=${day}`);
   await upload(sue, `Name,${day}\nBo,09:00-17:00\n`);
   await sue.getByText("line 2: Bo is nobody whom you supervise").waitFor();
+  await sue.getByRole("dialog").getByRole("button", { name: "Close" }).click();
   await upload(sue, `Name,${day}\nAna,${time(from)}-${time(to)}\n`);
+  await sue.getByRole("button", { name: "Import now (1)" }).click();
   await sue.getByRole("button", { name: `${time(from)}–${time(to)}, Ana` }).waitFor();
   expect(await sue.getByTestId("shift-plan").getByRole("rowheader").allTextContents()).toEqual(["Ana", "Sue"]);
   await looksWell(sue, "shifts");
@@ -159,6 +164,9 @@ test("the reviewer writes a score card, a rule and a sampling rule", async () =>
   await cards.getByLabel("Question 1.2", { exact: true }).fill("Let the customer end the call");
   await press(rules, "Add a rule");
   await rules.getByLabel("Name", { exact: true }).fill("Hung up");
+  await rules.getByLabel("Phrases", { exact: true }).fill("calm down,不归我管，");
+  for (const phrase of ["calm down", "不归我管"]) await rules.getByTitle(phrase, { exact: true }).waitFor();
+  await rules.getByLabel("Phrases", { exact: true }).blur();
   await choose(rules, "Finding when", "The agent hangs up");
   await rules.getByLabel("Within seconds of talk").fill("300");
   await rules.getByLabel("Alert supervisors at once").check();
@@ -206,6 +214,13 @@ test("the rule finds a call, which is scored, appealed and decided", async () =>
   await ana.getByText("Your work was reviewed").waitFor();
   await quinn.getByTestId("score").getByText("75 · Not passed").waitFor();
   await looksWell(quinn, "review");
+  // A custom role has no live floor, and still sees names.
+  await open(quinn, "calls");
+  await quinn
+    .getByRole("row")
+    .filter({ hasText: /Ana/ })
+    .filter({ hasText: /Support/ })
+    .waitFor();
 
   await open(ana, "quality/review/1");
   await ana
@@ -272,5 +287,6 @@ test("the appraisal, the overview and a mailed report show the score", async () 
   await press(sue, "Mail now");
   const sent = await mail.next(BOSS);
   expect(sent.raw).toContain("Inbound calls / Day team  Contacts: 1  Handled: 1  Quality score: 87.5");
+  expect(sent.raw).toMatch(/filename="?report-\d{4}-01-01\.xlsx/);
   await looksWell(sue, "dashboard");
 });

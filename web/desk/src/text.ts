@@ -14,7 +14,9 @@ import { cluster } from "./cluster/text";
 import { customers } from "./customers/text";
 import { demo } from "./demo/text";
 import { designer } from "./designer/text";
+import { fax } from "./fax/text";
 import { followUp } from "./follow-up/text";
+import { imports } from "./imports/text";
 import { inboxSettings } from "./inbox/settings/text";
 import { inbox } from "./inbox/text";
 import { jobs } from "./jobs/text";
@@ -39,7 +41,8 @@ export const texts = {
   ...quality, ...reportBuilder, ...workforce,
   ...inboxSettings,
   ...sales,
-  ...jobs, ...search,
+  ...imports, ...jobs, ...search,
+  ...fax,
   ...followUp,
   ...transcripts,
   ...campaignAgent,

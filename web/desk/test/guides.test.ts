@@ -16,6 +16,8 @@ const GUIDES = [
   "agent",
   "supervisor",
   "campaigns",
+  "fax",
+  "import",
   "inbox",
   "inbox-settings",
   "quality",

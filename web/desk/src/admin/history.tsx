@@ -4,6 +4,7 @@ import { Button, Drawer, Popconfirm, Table, Upload } from "antd";
 import { useEffect, useState } from "react";
 
 import { useText } from "../context";
+import { readUtf8 } from "../imports/utf8";
 import { Sheet, When } from "../parts";
 import { Difference, useDraft } from "./bar";
 import type { Draft, Revision, Texts } from "./drafts";
@@ -23,7 +24,7 @@ export function TextPage({ draft }: { draft: Draft }) {
     <Sheet title={t("text")} extra={<>
       <Button onClick={save}>{t("toFile")}</Button>
       <Upload accept=".toml" showUploadList={false} beforeUpload={(file) => {
-        void tries(file.text().then((text) => drafts.write(text)));
+        void tries(readUtf8(file).then((text) => drafts.write(text)));
         return false;
       }}>
         <Button>{t("fromFile")}</Button>

@@ -3,27 +3,19 @@
 import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
-import { useDesk, useText } from "../context";
-import { useWork } from "../orders/asking";
-import { Pick, UPLOAD_WITHIN_MS, Wrong } from "../orders/parts";
+import { useText } from "../context";
+import { ImportButton } from "../imports/button";
 import { useDraft } from "./bar";
 import type { Draft } from "./drafts";
 import { merge } from "./people";
 
 export function PeopleImport({ draft }: { draft: Draft }): ReactElement {
   const { t } = useText();
-  const { api } = useDesk();
   const { drafts } = useDraft();
-  const { isBusy, error, does } = useWork();
   const [result, setResult] = useState("");
 
-  async function take(body: File): Promise<void> {
+  async function take({ people }: Http.PeopleFile): Promise<void> {
     setResult("");
-    const { people, ignored } = await api.ask<Http.PeopleFile>("/api/v1/configuration/people", {
-      method: "POST",
-      body,
-      within: UPLOAD_WITHIN_MS,
-    });
     const merged = merge(draft.entries, people);
     if ("line" in merged) throw new Error(t("peopleUnknown", merged));
     const { edits, withoutPassword, ...counts } = merged;
@@ -31,19 +23,20 @@ export function PeopleImport({ draft }: { draft: Draft }): ReactElement {
     const notes = [
       t("peopleImported", counts),
       withoutPassword > 0 && t("peopleWithoutPassword", { count: withoutPassword }),
-      ignored.length > 0 && t("peopleIgnored", { columns: ignored.join(", ") }),
     ];
     setResult(notes.filter(Boolean).join(" "));
   }
   return (
-    <div className="stack">
-      <div className="row">
-        <Pick label={t("peopleImport")} isBusy={isBusy} take={(file) => does(() => take(file))} />
-        <span role="status" className={result ? "" : "soft small"}>
-          {result || t("peopleImportHint")}
-        </span>
-      </div>
-      <Wrong error={error} />
+    <div className="row">
+      <ImportButton<Http.PeopleFile>
+        label={t("peopleImport")}
+        route="/api/v1/configuration/people"
+        limitMib={8}
+        run={(_path, _file, preview) => take(preview)}
+      />
+      <span role="status" className={result ? "" : "soft small"}>
+        {result || t("peopleImportHint")}
+      </span>
     </div>
   );
 }

@@ -33,8 +33,10 @@ export function merge(entries: Entries, rows: Http.PersonRow[]): Merged | { line
   const [people, teams] = [listOf(entries, "agent"), [...listOf(entries, "team")]];
   const places = new Map(people.map((person, place) => [person["id"], place]));
   const merged: Merged = { edits: [], added: 0, changed: 0, teams: 0, withoutPassword: 0 };
-  // Spreadsheets capitalise the first letter of a cell.
-  const spellings = new Map([...places.keys()].map((id) => [String(id).toLowerCase(), String(id)]));
+  // Spreadsheets capitalise the first letter of a cell, and turn 007 into 7.
+  const spelling = (id: string): string => id.toLowerCase().replace(/^0+(?=\d+$)/, "");
+  const spellings = new Map([...places.keys()].map((id) => [spelling(String(id)), String(id)]));
+  for (const { id } of rows) if (/^0\d+$/.test(id)) spellings.delete(spelling(id));
   for (const { line, id: login, name, password, role, team, queues } of rows) {
     const id = places.has(login) ? login : (spellings.get(login.toLowerCase()) ?? login);
     const place = places.get(id);

@@ -2,56 +2,31 @@
 
 import { Alert, App, Button, Drawer, Flex, Table, Upload } from "antd";
 import { useState } from "react";
-import type { CustomerView } from "tandem-client";
+import type { Http } from "tandem-client";
 
 import { useText } from "../context";
 import { wrong } from "../desk";
+import { FilePreview } from "../imports/preview";
+import { IMPORT_WITHIN_MS, SPREADSHEETS, useSpreadsheet } from "../imports/spreadsheet";
 import { useJob } from "../jobs/follow";
 import { JobProgress } from "../jobs/progress";
 import { Figure, Hint, Sheet } from "../parts";
-import type { Key } from "../text";
 import { saveAs } from "./save";
-
-/** What a file did, or would do; docs/openapi.json has it. */
-interface Imported {
-  added: number;
-  changed: number;
-  unchanged: number;
-  by_number: number;
-  merged: number;
-  repeated: number;
-  repeated_lines?: number[];
-  refused: number;
-  columns: { heading: string; becomes: string }[];
-  problems?: string[];
-  to_mend?: string | null;
-  first?: { line: number; before?: string | null; customer: Partial<CustomerView> }[];
-}
-
-/** A hundred thousand customers are read for half a minute. */
-const WITHIN_MS = 150_000;
-
-/** What columns become, in words. Those that are left out are not shown. */
-const MEANINGS: Record<string, Key> = {
-  id: "asExported", account: "account", name: "name", address: "address", class: "customerKind", note: "note",
-  phone: "phoneNumber", fax: "fax", email: "email", wechat: "wechat", field: "asField",
-};
 
 export default function ImportFile({ close }: { close: (isDone: boolean) => void }) {
   const { job, run } = useJob();
   const { t } = useText();
   const { message } = App.useApp();
-  const [file, setFile] = useState<File>();
-  const [trial, setTrial] = useState<Imported>();
+  const sheet = useSpreadsheet<Http.Imported>("/api/v1/customers/import?skip_bad=true", 32);
+  const { file, report: trial } = sheet;
   const [fault, setFault] = useState<string>();
   const [isBusy, setBusy] = useState(false);
 
-  async function send(body: File, isTrial: boolean) {
+  async function send(body: File) {
     setBusy(true);
     setFault(undefined);
     try {
-      const done = await run<Imported>(`/api/v1/customers/import?dry_run=${isTrial}&skip_bad=true`, body, WITHIN_MS);
-      if (isTrial) return setTrial(done);
+      const done = await run<Http.Imported>(sheet.path, body, IMPORT_WITHIN_MS);
       void message.success(t("importedNow", { added: done.added, changed: done.changed }));
       close(true);
     } catch (error) {
@@ -62,9 +37,8 @@ export default function ImportFile({ close }: { close: (isDone: boolean) => void
   }
 
   function choose(chosen: File) {
-    setFile(chosen);
-    setTrial(undefined);
-    void send(chosen, true);
+    sheet.choose(chosen);
+    setFault(undefined);
     // It is sent by us, and not by the component.
     return false;
   }
@@ -73,22 +47,23 @@ export default function ImportFile({ close }: { close: (isDone: boolean) => void
   return (
     <Drawer
       open size={760} title={t("importCustomers")} onClose={() => close(false)}
-      extra={trial && <Button type="primary" loading={isBusy} disabled={count === 0} onClick={() => void send(file!, false)}>{count ? t("importNow", { count }) : t("importNothing")}</Button>}
+      extra={trial && <Button type="primary" loading={isBusy} disabled={count === 0} onClick={() => void send(file!)}>{count ? t("importNow", { count }) : t("importNothing")}</Button>}
     >
       <Flex vertical gap={16}>
-        <Upload.Dragger accept=".csv,.txt,.xlsx,.xls,.vcf" showUploadList={false} beforeUpload={choose} disabled={isBusy}>
+        <Upload.Dragger accept={`${SPREADSHEETS},.vcf`} showUploadList={false} beforeUpload={choose} disabled={isBusy}>
           <b>{file?.name ?? t("importFile")}</b>
           <div><Hint>{t("importHint")}</Hint></div>
         </Upload.Dragger>
         {job && <JobProgress job={job} />}
         {fault && <Alert type="error" showIcon title={<span style={{ whiteSpace: "pre-line" }}>{fault}</span>} />}
+        <FilePreview of={sheet} isLocked={isBusy} />
         {trial && <Trial trial={trial} />}
       </Flex>
     </Drawer>
   );
 }
 
-function Trial({ trial }: { trial: Imported }) {
+function Trial({ trial }: { trial: Http.Imported }) {
   const { t } = useText();
   return (
     <>
@@ -104,20 +79,11 @@ function Trial({ trial }: { trial: Imported }) {
       {trial.to_mend && (
         <Sheet title={t("importBad")} extra={<Button size="small" onClick={() => saveAs(new Blob([trial.to_mend!], { type: "text/csv" }), "to-mend.csv")}>{t("importSaveBad")}</Button>}>
           <Hint>{t("importBadHint")}</Hint>
-          <ul>{trial.problems?.map((problem) => <li key={problem}>{problem}</li>)}</ul>
         </Sheet>
       )}
-      <Sheet title={t("importColumns")}>
-        <Flex gap="8px 24px" wrap>
-          {trial.columns.map(({ heading, becomes }) => {
-            const meaning = MEANINGS[becomes];
-            return meaning && <span key={heading}><b>{heading}</b> → {t(meaning)}</span>;
-          })}
-        </Flex>
-      </Sheet>
       <Sheet title={t("importFirst")}>
         <Table
-          size="small" rowKey="line" dataSource={trial.first ?? []} pagination={false} scroll={{ x: "max-content" }}
+          size="small" dataSource={(trial.first ?? []).map((row, key) => ({ ...row, key }))} pagination={false} scroll={{ x: "max-content" }}
           columns={[
             { title: t("name"), render: (_, { before, customer }) => <>{customer.name}{before && before !== customer.name && <> <Hint>({t("importWas", { name: before })})</Hint></>}</> },
             { title: t("number"), render: (_, { customer }) => customer.contacts?.map(({ address }) => address).join(", ") },

@@ -6,10 +6,10 @@ import type { Http } from "tandem-client";
 
 import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
+import { ImportButton } from "../imports/button";
 import { useJob } from "../jobs/follow";
-import { JobProgress } from "../jobs/progress";
 import { useDraft, useWork } from "../orders/asking";
-import { Form, Pick, UPLOAD_WITHIN_MS, Wrong } from "../orders/parts";
+import { Form, UPLOAD_WITHIN_MS, Wrong } from "../orders/parts";
 import { Sheet, Vacant } from "../parts";
 import { save } from "../reports/workbook";
 import { FindArticle } from "./articles";
@@ -30,7 +30,7 @@ export function Bank({ bank }: { bank: number }) {
   const { api } = useDesk();
   const { t } = useText();
   const choices = useChoices();
-  const { isBusy, error, does } = useWork();
+  const { error, does } = useWork();
   const { answer, again, error: unread } = useLearning<Http.ExamQuestions>(`/banks/${bank}`);
   const [draft, setDraft] = useDraft<Draft>(`question.${bank}`);
   const { job, run } = useJob();
@@ -38,20 +38,19 @@ export function Bank({ bank }: { bank: number }) {
   const [taken, setTaken] = useState<Http.LearningResult>();
   const all = answer?.items ?? [];
   const found = all.filter(({ it }) => [it.text, ...(it.options ?? [])].join("\n").toLowerCase().includes(sought.trim().toLowerCase())).toReversed();
-  const take = (file: File) => does(async () => {
+  const take = async (path: string, file: File) => {
     setTaken(undefined);
-    setTaken(await run<Http.LearningResult>(`${LEARNING}/banks/${bank}/import`, file, UPLOAD_WITHIN_MS));
+    setTaken(await run<Http.LearningResult>(path, file, UPLOAD_WITHIN_MS));
     again();
-  });
+  };
   if (draft) return <Question bank={bank} draft={draft} change={setDraft} close={() => (setDraft(undefined), again())} />;
   return (
     <Sheet data-testid="questions" title={t("learnQuestions", { count: all.length })} extra={<>
       {["xlsx", "csv"].map((kind) => <Button key={kind} onClick={() => does(async () => save(await api.file(`${LEARNING}/banks/${bank}/export.${kind}`), `questions.${kind}`))}>{t("learnExport", { kind: kind.toUpperCase() })}</Button>)}
-      <Pick label={t("learnImport")} isBusy={isBusy} take={take} />
+      <ImportButton label={t("learnImport")} route={`${LEARNING}/banks/${bank}/import`} limitMib={16} run={take} job={job} />
       <Button autoFocus type="primary" onClick={() => setDraft({ it: { kind: all.at(-1)?.it.kind ?? "one", text: "", points: all.at(-1)?.it.points ?? 1 } })}>{t("learnQuestionNew")}</Button>
     </>}>
       <div className="stack">
-        {job && <JobProgress job={job} />}
         {taken && <div role="status">{t("learnImported", { added: taken.added, changed: taken.changed })}</div>}
         <Wrong error={error ?? unread} />
         {all.length === 0 ? answer && <Vacant title={t("learnNone")} hint={t("learnImportHint")} />

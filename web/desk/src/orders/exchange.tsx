@@ -5,28 +5,28 @@ import { useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk } from "../context";
+import { ImportButton } from "../imports/button";
 import { useJob } from "../jobs/follow";
-import { JobProgress } from "../jobs/progress";
 import { Sheet } from "../parts";
 import { save } from "../reports/workbook";
 import { ORDERS, useWork } from "./asking";
-import { Pick, UPLOAD_WITHIN_MS, Wrong } from "./parts";
+import { UPLOAD_WITHIN_MS, Wrong } from "./parts";
 import { useWords } from "./words";
 
 export function Exchange({ setup, query }: { setup: Http.OrderSetup; query: URLSearchParams }) {
   const { api } = useDesk();
   const { t, name } = useWords();
-  const { isBusy, error, does } = useWork();
+  const { error, does } = useWork();
   const { job, run } = useJob();
   const [partner, setPartner] = useState<string>();
   const [type, setType] = useState<string>();
   const [feedback, setFeedback] = useState(false);
   const [count, setCount] = useState<number>();
-  const take = (file: File) => does(async () => {
+  const how = new URLSearchParams({ ...(partner ? { partner, feedback: String(feedback) } : {}), ...(type ? { type } : {}) });
+  const take = async (path: string, file: File) => {
     setCount(undefined);
-    const how = new URLSearchParams({ ...(partner ? { partner, feedback: String(feedback) } : {}), ...(type ? { type } : {}) });
-    setCount((await run<Http.OrderResult>(`${ORDERS}/import?${how}`, file, UPLOAD_WITHIN_MS)).taken);
-  });
+    setCount((await run<Http.OrderResult>(path, file, UPLOAD_WITHIN_MS)).taken);
+  };
   const zone = encodeURIComponent(Intl.DateTimeFormat().resolvedOptions().timeZone);
   const lists = partner
     ? [...setup.units.filter((unit) => unit.partner === partner).map(({ id }) => [t("orderExportOut"), `tray=open&unit=${id}`]), [t("orderExportIn"), `source=partner:${partner}`]]
@@ -45,10 +45,9 @@ export function Exchange({ setup, query }: { setup: Http.OrderSetup; query: URLS
           {partner
             ? <Checkbox checked={feedback} onChange={(event) => setFeedback(event.target.checked)}>{t("orderFeedback")}</Checkbox>
             : <Select allowClear aria-label={t("orderType")} placeholder={t("orderType")} style={{ width: 200 }} onChange={setType} options={setup.types.map((type) => ({ value: type.id, label: name(type) }))} />}
-          <Pick label={t("orderImport")} isBusy={isBusy} take={take} />
+          <ImportButton label={t("orderImport")} route={`${ORDERS}/import?${how}`} limitMib={16} run={take} job={job} />
         </div>
         <div className="soft small">{t("orderImportHint")}</div>
-        {job && <JobProgress job={job} />}
         {count !== undefined && <div role="status">{t("orderImported", { count })}</div>}
         <Wrong error={error} />
       </div>

@@ -6,8 +6,9 @@ import type { Change, Http } from "tandem-client";
 
 import { useFilters } from "../address";
 import { useDesk, useText } from "../context";
+import { ImportButton } from "../imports/button";
 import { useWork } from "../orders/asking";
-import { Pick, UPLOAD_WITHIN_MS, Wrong } from "../orders/parts";
+import { UPLOAD_WITHIN_MS, Wrong } from "../orders/parts";
 import { Hint, Sheet } from "../parts";
 import { optionsOf } from "../quality/api";
 import { refresh, useGet } from "../query";
@@ -61,9 +62,8 @@ export function Plan({ plans }: { plans: boolean }): ReactElement {
       await send("POST", "", { add: add.slice(at, at + CHANGES_MAX) });
     void message.success(t("shiftsCopied", { count: add.length }));
   }
-  async function take(body: File): Promise<void> {
-    const path = `${SHIFTS}/import?${new URLSearchParams({ zone: zone() })}`;
-    const { added, replaced } = await api.ask<Http.ShiftsChanged>(path, {
+  async function take(path: string, body: File): Promise<void> {
+    const { added, replaced } = await api.ask<Http.ShiftsImported>(path, {
       method: "POST",
       body,
       within: UPLOAD_WITHIN_MS,
@@ -135,7 +135,12 @@ export function Plan({ plans }: { plans: boolean }): ReactElement {
             <Button disabled={work.isBusy} onClick={() => work.does(copyLastWeek)}>
               {t("shiftsCopy")}
             </Button>
-            <Pick label={t("shiftsImport")} isBusy={work.isBusy} take={(file) => work.does(() => take(file))} />
+            <ImportButton
+              label={t("shiftsImport")}
+              route={`${SHIFTS}/import?${new URLSearchParams({ zone: zone() })}`}
+              limitMib={8}
+              run={take}
+            />
           </>
         )}
       </div>

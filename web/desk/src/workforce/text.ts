@@ -67,7 +67,6 @@ export const workforce = {
     "Added to the draft: {added} new people, {changed} existing ones, {teams} new teams. Check them, and publish.",
     "已加入草稿：新增 {added} 人，更新 {changed} 人，新增班组 {teams} 个。请检查后发布。",
   ],
-  peopleIgnored: ["Columns that were not read: {columns}.", "未读取的列：{columns}。"],
   peopleWithoutPassword: [
     "New people who cannot sign in until they have a password: {count}.",
     "{count} 名新人员没有密码，暂时无法登录。",

@@ -7,6 +7,7 @@ import type { Http } from "tandem-client";
 import { useDesk, useText } from "../../context";
 import { useShown } from "../../desk";
 import { nameIn } from "../../house";
+import { FilePreview } from "../../imports/preview";
 import { codeOf, useWork } from "../../orders/asking";
 import { Wrong } from "../../orders/parts";
 import { Figure, Mark, Sheet, When } from "../../parts";
@@ -151,6 +152,7 @@ function ImportFile(): ReactElement {
           {unknown > 0 && <Alert type="warning" showIcon title={t("planDncUnknown", { count: unknown })} />}
         </div>
       </Sheet>
+      <FilePreview of={upload.sheet} isLocked={isBusy || isDone} />
       {report && <Skipped report={report} />}
     </div>
   );

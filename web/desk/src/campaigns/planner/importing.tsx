@@ -1,12 +1,20 @@
-// Imports a file of numbers: previews it whenever an option changes, runs the job, and hands back the skipped rows.
+// Imports a file of numbers: runs the job after the preview, and hands back the skipped rows.
 
-import { Alert, Button, Input, Spin, Upload } from "antd";
-import { type ReactElement, type ReactNode, useEffect, useId, useState } from "react";
-
+import { Alert, Button, Input, Upload } from "antd";
+import { type ReactElement, type ReactNode, useId, useState } from "react";
+import type { Http } from "tandem-client";
 import { Refused } from "../../api";
 import { useDesk, useText } from "../../context";
 import { saveAs } from "../../customers/save";
 import { wrong } from "../../desk";
+import { errorText } from "../../errors";
+import {
+  IMPORT_WITHIN_MS,
+  type Previewed,
+  SPREADSHEETS,
+  type Spreadsheet,
+  useSpreadsheet,
+} from "../../imports/spreadsheet";
 import { follow, JOBS, type Job } from "../../jobs/follow";
 import { JobProgress } from "../../jobs/progress";
 import { newId, useWork } from "../../orders/asking";
@@ -16,21 +24,14 @@ import { CAMPAIGNS } from "../api";
 
 const FILE_MIB_MAX = 64;
 
-/** The server may wait ten minutes for another file, and check this one for ten more. */
-const WITHIN_MS = 1_260_000;
-
-/** A preview waits for the typing to stop. */
-const PAUSE_MS = 400;
-
-interface Report {
+interface Report extends Previewed {
   job?: number | null;
-  problems: string[];
+  problem_details: Http.RowProblem[];
   skipped_csv?: string | null;
 }
 
 export interface Import<R> {
-  file: File | undefined;
-  choose: (file: File) => void;
+  sheet: Spreadsheet<R>;
   /** Of the preview, and then of the import. */
   report: R | undefined;
   isDone: boolean;
@@ -41,54 +42,43 @@ export interface Import<R> {
   run: (more: Record<string, string>, counted: (report: R, result: unknown) => R) => void;
 }
 
-/** `path` is the route with the options that change the preview. */
-export function useImport<R extends Report>(path: string): Import<R> {
+/** `route` is the route with the options that change the preview. */
+export function useImport<R extends Report>(route: string): Import<R> {
   const { api } = useDesk();
   const { t } = useText();
-  const [file, setFile] = useState<File>();
+  const sheet = useSpreadsheet<R>(route, FILE_MIB_MAX);
+  const { file, path } = sheet;
   const [answer, setAnswer] = useState<{ file: File; path: string; report?: R; error?: unknown; isDone?: boolean }>();
   const [job, setJob] = useState<Job>();
   const { isBusy, does } = useWork();
-  const isTooLarge = (file?.size ?? 0) > FILE_MIB_MAX * 2 ** 20;
-
-  useEffect(() => {
-    if (!file || isTooLarge) return;
-    let isWanted = true;
-    const timer = setTimeout(async () => {
-      const asked = api.ask<R>(`${path}&dry_run=true`, { method: "POST", body: file, within: WITHIN_MS });
-      const outcome = await asked.then(
-        (report) => ({ report }),
-        (error: unknown) => ({ error }),
-      );
-      if (isWanted) setAnswer({ file, path, ...outcome });
-    }, PAUSE_MS);
-    return () => {
-      isWanted = false;
-      clearTimeout(timer);
-    };
-  }, [api, file, isTooLarge, path]);
-
   const shown = answer && answer.file === file && answer.path === path ? answer : undefined;
 
   const run: Import<R>["run"] = (more, counted) =>
     does(async () => {
-      if (!shown) return;
+      if (!file) return;
       const query = new URLSearchParams({ ...more, background: "true", command: newId() });
       try {
-        const report = await api.ask<R>(`${path}&${query}`, { method: "POST", body: shown.file, within: WITHIN_MS });
+        const report = await api.ask<R>(`${path}&${query}`, { method: "POST", body: file, within: IMPORT_WITHIN_MS });
         const ended = await follow(api, await api.ask<Job>(`${JOBS}/${report.job}`), setJob);
         if (ended.state !== "done")
           throw ended.state === "failed" && ended.error ? new Refused(ended.error) : new Error(t("jobWasCancelled"));
-        setAnswer({ file: shown.file, path, report: counted(report, ended.result), isDone: true });
+        setAnswer({ file, path, report: counted(report, ended.result), isDone: true });
       } catch (error) {
-        setAnswer({ ...shown, error });
+        setAnswer({ file, path, error });
       }
       setJob(undefined);
       await refresh(CAMPAIGNS);
     });
 
-  const error = isTooLarge ? t("planFileTooLarge", { limit: FILE_MIB_MAX }) : shown?.error;
-  return { file, choose: setFile, report: shown?.report, isDone: shown?.isDone ?? false, isBusy, job, error, run };
+  return {
+    sheet,
+    report: shown?.report ?? sheet.report,
+    isDone: shown?.isDone ?? false,
+    isBusy,
+    job,
+    error: shown?.error,
+    run,
+  };
 }
 
 interface ChooserProps {
@@ -100,7 +90,13 @@ interface ChooserProps {
 
 export function Chooser({ of, hint, children }: ChooserProps): ReactElement {
   const { t } = useText();
-  const { file, choose, report, isDone, isBusy, job, error } = of;
+  const {
+    sheet: { file, choose },
+    isDone,
+    isBusy,
+    job,
+    error,
+  } = of;
   function take(chosen: File): boolean {
     choose(chosen);
     // The component must not send it.
@@ -108,7 +104,7 @@ export function Chooser({ of, hint, children }: ChooserProps): ReactElement {
   }
   return (
     <>
-      <Upload.Dragger accept=".csv,.tsv,.txt,.xlsx" showUploadList={false} beforeUpload={take} disabled={isBusy}>
+      <Upload.Dragger accept={SPREADSHEETS} showUploadList={false} beforeUpload={take} disabled={isBusy}>
         <b>{file && !isDone ? file.name : t(isDone ? "planAnotherFile" : "importFile")}</b>
         <div className="soft">{hint}</div>
       </Upload.Dragger>
@@ -116,11 +112,6 @@ export function Chooser({ of, hint, children }: ChooserProps): ReactElement {
         <fieldset className="plan-group plan-fields" disabled={isBusy}>
           {children}
         </fieldset>
-      )}
-      {file && !report && !error && (
-        <div className="row" role="status">
-          <Spin size="small" /> {t("planChecking")}
-        </div>
       )}
       {job && <JobProgress job={job} />}
       {error ? <Alert type="error" showIcon title={wrong(error)} /> : null}
@@ -146,9 +137,13 @@ export function TextOption({ label, help, value, change }: OptionProps): ReactEl
   );
 }
 
-export function Skipped({ report: { problems, skipped_csv } }: { report: Report }): ReactElement | null {
-  const { t } = useText();
-  if (problems.length === 0) return null;
+export function Skipped({ report: { problem_details, skipped_csv } }: { report: Report }): ReactElement | null {
+  const { t, language } = useText();
+  // The preview of the file names the rows that are left out.
+  const problems = problem_details
+    .filter(({ is_skipped }) => !is_skipped)
+    .map(({ line, error }) => t("planRowKept", { line, reason: errorText(language, error) }));
+  if (problems.length === 0 && !skipped_csv) return null;
   const download = skipped_csv && (
     <Button size="small" onClick={() => saveAs(new Blob([skipped_csv], { type: "text/csv" }), "skipped.csv")}>
       {t("planSaveSkipped")}

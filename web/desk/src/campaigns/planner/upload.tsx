@@ -5,37 +5,30 @@ import { type ReactElement, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useText } from "../../context";
+import { FilePreview } from "../../imports/preview";
 import { Figure, Mark, Sheet } from "../../parts";
-import type { Key } from "../../text";
 import { CAMPAIGNS, type Campaign } from "../api";
 import { Chooser, Skipped, TextOption, useImport } from "./importing";
 
 /** National numbers of these rule sets' countries begin with neither + nor 0, so a file needs the code. */
 const COUNTRY_CODES: Record<string, string> = { USA: "1", China: "86" };
 
-const COLUMNS: Record<string, Key> = {
-  phone: "planPhone",
-  "country-code": "planCountryCode",
-  name: "name",
-  "time-zone": "planZone",
-  consent: "planConsent",
-  reference: "planReference",
-  nothing: "planUnused",
-};
-
 export function ListUpload({ campaign: { number, settings } }: { campaign: Campaign }): ReactElement {
   const { t } = useText();
   const [code, setCode] = useState(COUNTRY_CODES[settings.rules.name] ?? "");
-  const [encoding, setEncoding] = useState("");
   const [allowsUnknown, setAllowsUnknown] = useState(false);
   const [named, setNamed] = useState<{ file: File | undefined; name: string }>();
   const options = {
     country_code: code.trim(),
     allow_unknown_numbers: String(allowsUnknown),
-    ...(encoding && { encoding }),
   };
   const upload = useImport<Http.ListReport>(`${CAMPAIGNS}/${number}/lists/import?${new URLSearchParams(options)}`);
-  const { file, report, isDone, isBusy } = upload;
+  const {
+    sheet: { file },
+    report,
+    isDone,
+    isBusy,
+  } = upload;
   const name = named && named.file === file ? named.name : (file?.name.replace(/\.\w+$/, "").slice(0, 100) ?? "");
   const { loaded = 0, added_to_do_not_call = 0, without_consent = 0 } = report?.counts ?? {};
   const load = (): void =>
@@ -50,7 +43,6 @@ export function ListUpload({ campaign: { number, settings } }: { campaign: Campa
       <Chooser of={upload} hint={t("planFileHelp")}>
         <TextOption label={t("planListName")} value={name} change={(typed) => setNamed({ file, name: typed })} />
         <TextOption label={t("planCountryCode")} help={t("planCountryCodeHelp")} value={code} change={setCode} />
-        <TextOption label={t("planEncoding")} help={t("planEncodingHelp")} value={encoding} change={setEncoding} />
         <Checkbox
           className="plan-long"
           checked={allowsUnknown}
@@ -72,9 +64,10 @@ export function ListUpload({ campaign: { number, settings } }: { campaign: Campa
             )}
           </Counts>
           <Skipped report={report} />
-          {!isDone && <Preview report={report} />}
         </>
       )}
+      <FilePreview of={upload.sheet} isLocked={isBusy || isDone} />
+      {report && !isDone && <Preview report={report} />}
     </div>
   );
 }
@@ -101,18 +94,17 @@ function Counts({ report, children }: { report: Http.ListReport; children: React
 
 function Preview({ report: { columns, first } }: { report: Http.ListReport }): ReactElement {
   const { t } = useText();
-  const meaning = ({ becomes, field }: Http.ListColumn): string => {
-    const key = COLUMNS[becomes];
-    return key ? t(key) : t("planAsField", { field: field ?? becomes });
-  };
   return (
     <Sheet title={t("planFirstLeads")}>
       <div className="row plan-columns">
-        {[...columns.entries()].map(([place, column]) => (
-          <span key={place}>
-            <b>{column.heading}</b> → {meaning(column)}
-          </span>
-        ))}
+        {[...columns.entries()].map(
+          ([place, column]) =>
+            column.field && (
+              <span key={place}>
+                <b>{column.heading}</b> → {t("planAsField", { field: column.field })}
+              </span>
+            ),
+        )}
       </div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a table that scrolls must be reachable by keyboard. */}
       <section className="wide" tabIndex={0} aria-label={t("planFirstLeads")}>

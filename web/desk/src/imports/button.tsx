@@ -1,0 +1,66 @@
+// A button that asks for a spreadsheet, shows its preview in a drawer, and imports it once that is confirmed.
+
+import { Button, Drawer } from "antd";
+import type { ReactElement } from "react";
+
+import { useText } from "../context";
+import type { Job } from "../jobs/follow";
+import { JobProgress } from "../jobs/progress";
+import { useWork } from "../orders/asking";
+import { Pick, Wrong } from "../orders/parts";
+import { FilePreview } from "./preview";
+import { type Previewed, type Spreadsheet, useSpreadsheet } from "./spreadsheet";
+
+interface Props<R> {
+  label: string;
+  route: string;
+  limitMib: number;
+  /** Imports the file. `path` is the route with the user's choices. */
+  run: (path: string, file: File, preview: R) => Promise<unknown>;
+  job?: Job | undefined;
+}
+
+export function ImportButton<R extends Previewed>(props: Props<R>): ReactElement {
+  const sheet = useSpreadsheet<R>(props.route, props.limitMib);
+  return (
+    <>
+      <Pick label={props.label} isBusy={false} take={sheet.choose} />
+      {sheet.file && <Confirmation {...props} sheet={sheet} file={sheet.file} />}
+    </>
+  );
+}
+
+function Confirmation<R extends Previewed>({
+  label,
+  run,
+  job,
+  sheet,
+  file,
+}: Props<R> & { sheet: Spreadsheet<R>; file: File }): ReactElement {
+  const { t } = useText();
+  const { isBusy, error, does } = useWork();
+  const { report, path } = sheet;
+  const close = (): void => sheet.choose(undefined);
+  const count = (report?.file?.sheets ?? []).reduce((sum, { accepted }) => sum + accepted, 0);
+  const confirm = report && (
+    <Button
+      type="primary"
+      loading={isBusy}
+      disabled={count === 0}
+      onClick={() => does(() => run(path, file, report).then(close))}
+    >
+      {count > 0 ? t("importNow", { count }) : t("importNothing")}
+    </Button>
+  );
+  return (
+    // It stays open during the import, so that a failure is seen.
+    <Drawer open size={760} title={label} extra={confirm} closable={!isBusy} onClose={() => isBusy || close()}>
+      <div className="stack">
+        <b>{file.name}</b>
+        {job && <JobProgress job={job} />}
+        <Wrong error={error} />
+        <FilePreview of={sheet} isLocked={isBusy} />
+      </div>
+    </Drawer>
+  );
+}

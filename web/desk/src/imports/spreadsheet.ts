@@ -1,0 +1,84 @@
+// A chosen spreadsheet with the user's mapping. The node previews it again whenever a choice changes.
+
+import { useEffect, useState } from "react";
+import type { Http } from "tandem-client";
+
+import { useDesk, useText } from "../context";
+
+/** The node may wait ten minutes for another file, and check this one for ten more. */
+export const IMPORT_WITHIN_MS = 1_260_000;
+
+/** A preview waits for the typing to stop. */
+const PAUSE_MS = 300;
+
+export const SPREADSHEETS = ".csv,.tsv,.txt,.xlsx,.xls,.ods";
+
+export interface Previewed {
+  file?: Http.ImportReport;
+}
+
+export interface Spreadsheet<R> {
+  file: File | undefined;
+  choose: (file: File | undefined) => void;
+  /** By sheet (`2`), by column (`2.C`), and `encoding`. */
+  choices: Record<string, string>;
+  change: (key: string, value: string) => void;
+  /** The route with all choices. */
+  path: string;
+  isChecking: boolean;
+  /** The preview for the present choices, unless the file would be refused. */
+  report: R | undefined;
+  /** The latest account of the file, which stays while the next is fetched. */
+  account: Http.ImportReport | undefined;
+  error: unknown;
+}
+
+export function useSpreadsheet<R extends Previewed>(route: string, limitMib: number): Spreadsheet<R> {
+  const { api } = useDesk();
+  const { t } = useText();
+  const [file, setFile] = useState<File>();
+  const [choices, setChoices] = useState<Record<string, string>>({});
+  const [answer, setAnswer] = useState<{ path: string; report?: R; error?: unknown }>();
+  const { encoding, ...places } = choices;
+  const mapping = Object.entries(places)
+    .map((pair) => pair.join(":"))
+    .join(",");
+  const path = `${route}${route.includes("?") ? "&" : "?"}${new URLSearchParams({ mapping, ...(encoding && { encoding }) })}`;
+  const isTooLarge = (file?.size ?? 0) > limitMib * 2 ** 20;
+
+  useEffect(() => {
+    if (!file || isTooLarge) return;
+    let isWanted = true;
+    const timer = setTimeout(async () => {
+      const asked = api.ask<R>(`${path}&preview=true`, { method: "POST", body: file, within: IMPORT_WITHIN_MS });
+      const outcome = await asked.then(
+        (report) => ({ report }),
+        (error: unknown) => ({ error }),
+      );
+      if (isWanted) setAnswer({ path, ...outcome });
+    }, PAUSE_MS);
+    return () => {
+      isWanted = false;
+      clearTimeout(timer);
+    };
+  }, [api, file, isTooLarge, path]);
+
+  function choose(chosen: File | undefined): void {
+    setFile(chosen);
+    setChoices({});
+    setAnswer(undefined);
+  }
+  const current = answer?.path === path ? answer : undefined;
+  const account = answer?.report?.file;
+  return {
+    file,
+    choose,
+    choices,
+    path,
+    account,
+    change: (key, value) => setChoices({ ...choices, [key]: value }),
+    isChecking: Boolean(file) && !isTooLarge && !current,
+    report: account?.error ? undefined : current?.report,
+    error: isTooLarge ? t("fileTooLarge", { limit: limitMib }) : current?.error,
+  };
+}
