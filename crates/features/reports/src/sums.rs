@@ -97,7 +97,13 @@ pub(crate) fn groups(
     let spans = spans(db, detail.map(|detail| detail as i64))?;
     let detail = detail.unwrap_or_default();
     let agents = if detail == 0 { json(&[""]) } else { json(&agents(db, asker, report, parts)?) };
-    let (sql, columns) = (Sql::of(report, asker), Columns::of(&report.measures));
+    let (mut sql, columns) = (Sql::of(report, asker), Columns::of(&report.measures));
+    if detail > 0 && asker.scope.0.is_some() {
+        // It rules out most contacts at the edges more cheaply than the scope does.
+        let list = sql.bind(agents.clone());
+        sql.condition
+            .insert_str(0, &format!("+agent IN (SELECT value FROM json_each({list})) AND "));
+    }
     let query = |factor: &str, rows: &str| {
         let sums = columns.names.iter().map(|name| format!("sum({factor}{})", sql.column(name)));
         let selected = Vec::from_iter(sql.keys.iter().cloned().chain(sums)).join(", ");
