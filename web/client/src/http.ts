@@ -257,7 +257,7 @@ export type Appraisal = {
    */
   team_names: Record<string, string>;
   /**
-   * Their teams, as they are today.
+   * The teams that they were in at the time.
    */
   teams: Array<AppraisalRow>;
 };
@@ -2973,7 +2973,7 @@ export type ChannelFiguresQuery = {
 /**
  * What a channel is to customers.
  */
-export type ChannelKind = "chat" | "mail" | "form" | "sms" | "wechat" | "hook";
+export type ChannelKind = "chat" | "mail" | "form" | "sms" | "wechat" | "hook" | "fax";
 
 /**
  * The parts of a channel, each of which can fail on its own.
@@ -3235,6 +3235,37 @@ export type ColumnCondition = {
 };
 
 /**
+ * What a column is imported as. Later releases add values.
+ */
+export type ColumnMeaning = "customer-id" | "account" | "name" | "given-name" | "middle-name" | "family-name" | "company" | "address" | "address-part" | "class" | "note" | "phone" | "fax" | "email" | "wechat" | "country-code" | "other-fields" | "time-zone" | "consent" | "reference" | "their-reference" | "type" | "text" | "state" | "answer" | "reporter" | "reporter-detail" | "question-id" | "question-type" | "question" | "options" | "option" | "solution" | "points" | "explanation" | "article" | "login" | "employee" | "password" | "role" | "team" | "queues" | "date" | "start" | "end" | "hours" | "day" | "field" | "nothing";
+
+/**
+ * What became of a column.
+ */
+export type ColumnReport = {
+  /**
+   * Its letters, as in a spreadsheet.
+   */
+  column: string;
+  /**
+   * Its heading.
+   */
+  heading: string;
+  /**
+   * Whether it is hidden.
+   */
+  is_hidden: boolean;
+  /**
+   * What it is imported as.
+   */
+  meaning: ColumnMeaning;
+  /**
+   * The beginnings of its first three filled cells.
+   */
+  samples: Array<string>;
+};
+
+/**
  * How a column of a file is used.
  */
 export type ColumnSaid = {
@@ -3430,7 +3461,7 @@ export type Conversation = {
    */
   rating?: number | null;
   /**
-   * Where answers by mail or SMS go, if not to `address`.
+   * Where answers by mail, SMS or fax go, if not to `address`.
    */
   recipient?: string | null;
   /**
@@ -3740,6 +3771,48 @@ export type ConversationsQuery = {
    * Only of this queue.
    */
   queue?: string | null;
+};
+
+/**
+ * A document as the content of an article.
+ */
+export type ConvertedDocument = {
+  /**
+   * Markdown with tables: 500,000 bytes at most. `![…](file:HASH)` shows one of its files.
+   */
+  body?: string;
+  /**
+   * Its pictures and attachments: 200 at most.
+   */
+  files?: Array<ArticleFile>;
+  /**
+   * Valid from, in Unix milliseconds.
+   */
+  from?: number | null;
+  /**
+   * Other words by which it is found: 50 at most.
+   */
+  keywords?: Array<string>;
+  /**
+   * Ways in which people ask for it: 100 at most.
+   */
+  phrasings?: Array<string>;
+  /**
+   * By which it is listed: 50 at most.
+   */
+  tags?: Array<string>;
+  /**
+   * Its title, or its question: 200 characters at most.
+   */
+  title?: string;
+  /**
+   * Valid until before.
+   */
+  until?: number | null;
+  /**
+   * What was left out, guessed or not read, if the request asked for it.
+   */
+  warnings?: Array<DocumentWarning> | null;
 };
 
 /**
@@ -4553,9 +4626,19 @@ export type DoNotCallImportQuery = {
    */
   dry_run?: boolean;
   /**
-   * The file's encoding, such as `windows-1250`, if that cannot be detected.
+   * The encoding of a text file, such as `windows-1250`, if it cannot be detected.
    */
   encoding?: string | null;
+  /**
+   * Choices for sheets and columns, separated by commas. `1.C:phone` imports column C of the first sheet as a phone
+   * number. `2:skip` leaves the second sheet out, `2:read` reads it even if it is hidden, and `2:visible` reads
+   * only its visible rows.
+   */
+  mapping?: string | null;
+  /**
+   * Changes nothing, and describes the file even if it would be refused: `file.error` then says why.
+   */
+  preview?: boolean;
 };
 
 /**
@@ -4566,6 +4649,10 @@ export type DoNotCallReport = {
    * The rows, counted by outcome.
    */
   counts: DoNotCallCounts;
+  /**
+   * What became of each sheet, column and row of a file.
+   */
+  file?: ImportReport;
   /**
    * The job that imports it. None in a preview.
    */
@@ -4597,6 +4684,29 @@ export type DoNotCallRequest = {
    */
   source?: string;
 };
+
+/**
+ * Something that the author should compare with the original.
+ */
+export type DocumentWarning = {
+  /**
+   * The message in English, with the pages, cells or names concerned.
+   */
+  en: string;
+  /**
+   * What it is about.
+   */
+  kind: DocumentWarningKind;
+  /**
+   * The message in Chinese.
+   */
+  zh: string;
+};
+
+/**
+ * What a warning is about. The most serious kinds come first.
+ */
+export type DocumentWarningKind = "unread-page" | "missing-package" | "damaged" | "recognised" | "characters" | "overlap" | "table" | "formulas" | "object" | "drawing" | "cell-error" | "merged" | "encoding" | "hidden-cells" | "hidden-text" | "changes" | "comments" | "slides" | "watermark" | "margins";
 
 /**
  * The texts that can be edited and published.
@@ -5040,6 +5150,77 @@ export type Fault = {
 };
 
 /**
+ * The pages of a fax, and how its transmission went.
+ */
+export type FaxDetails = {
+  /**
+   * Of ours: how often it was dialled.
+   */
+  attempts: number;
+  /**
+   * In bits per second.
+   */
+  bit_rate: number;
+  /**
+   * Of ours: how many of them the other side has confirmed.
+   */
+  confirmed: number;
+  /**
+   * Of ours: the subject on its cover page. None if it has no cover.
+   */
+  cover?: string | null;
+  /**
+   * Of a received one: the pages with damaged lines, from 1.
+   */
+  damaged_pages: Array<number>;
+  /**
+   * The hash of the PDF with its pages, among the conversation's files. None before it is converted, or if no page came.
+   */
+  document?: string | null;
+  /**
+   * Whether error correction was used.
+   */
+  ecm: boolean;
+  /**
+   * Why the last attempt failed, or why a received fax is incomplete. The message's `detail` says more.
+   */
+  failure?: FaxFailure | null;
+  /**
+   * Of ours: its own header.
+   */
+  header?: string | null;
+  /**
+   * How many pages that has.
+   */
+  pages: number;
+  /**
+   * The other machine's station ID.
+   */
+  remote_id: string;
+  /**
+   * Of ours: when it is tried again, in Unix milliseconds.
+   */
+  retry_at?: number | null;
+  /**
+   * Whether T.38 was used, as opposed to G.711.
+   */
+  t38: boolean;
+  /**
+   * Of a received one: the text that was recognised, for search. It may have errors.
+   */
+  text: string;
+  /**
+   * Why `text` is missing or incomplete.
+   */
+  text_failure?: string | null;
+};
+
+/**
+ * Why a fax did not get through.
+ */
+export type FaxFailure = "busy" | "no-answer" | "invalid-number" | "not-allowed" | "call-failed" | "transmission" | "interrupted" | "document" | "cancelled";
+
+/**
  * The events of one feature.
  */
 export type FeatureEvents = {
@@ -5115,6 +5296,26 @@ export type FiguresQuery = {
  * A kind of file.
  */
 export type FileFormat = "csv" | "xlsx";
+
+/**
+ * How a file is read.
+ */
+export type FileOptions = {
+  /**
+   * The encoding of a text file, such as `windows-1250`, if it cannot be detected.
+   */
+  encoding?: string | null;
+  /**
+   * Choices for sheets and columns, separated by commas. `1.C:phone` imports column C of the first sheet as a phone
+   * number. `2:skip` leaves the second sheet out, `2:read` reads it even if it is hidden, and `2:visible` reads
+   * only its visible rows.
+   */
+  mapping?: string | null;
+  /**
+   * Changes nothing, and describes the file even if it would be refused: `file.error` then says why.
+   */
+  preview?: boolean;
+};
 
 /**
  * The state of the cluster's files at the last check.
@@ -5512,14 +5713,46 @@ export type ImportQuery = {
    */
   dry_run?: boolean;
   /**
-   * The name of the encoding, such as `windows-1250`, if it cannot be detected.
+   * The encoding of a text file, such as `windows-1250`, if it cannot be detected.
    */
   encoding?: string | null;
+  /**
+   * Choices for sheets and columns, separated by commas. `1.C:phone` imports column C of the first sheet as a phone
+   * number. `2:skip` leaves the second sheet out, `2:read` reads it even if it is hidden, and `2:visible` reads
+   * only its visible rows.
+   */
+  mapping?: string | null;
+  /**
+   * Changes nothing, and describes the file even if it would be refused: `file.error` then says why.
+   */
+  preview?: boolean;
   /**
    * If some rows have errors, imports the others and returns the bad ones. Without it, nothing
    * is imported then.
    */
   skip_bad?: boolean;
+};
+
+/**
+ * What became of a file.
+ */
+export type ImportReport = {
+  /**
+   * The encoding of a text file.
+   */
+  encoding?: string | null;
+  /**
+   * In a preview: why the file would be refused.
+   */
+  error?: ErrorBody | null;
+  /**
+   * What a column can be mapped to in this import.
+   */
+  meanings: Array<ColumnMeaning>;
+  /**
+   * All sheets, in order. A text file has one without a name.
+   */
+  sheets: Array<SheetReport>;
 };
 
 /**
@@ -5542,6 +5775,10 @@ export type Imported = {
    * How each column was used.
    */
   columns?: Array<ColumnSaid>;
+  /**
+   * What became of each sheet, column and row.
+   */
+  file?: ImportReport;
   /**
    * In a dry run: the first customers of the file as they would be.
    */
@@ -6175,6 +6412,10 @@ export type KnowledgeDocumentQuery = {
    * Its name, which is the title if it has none.
    */
   name?: string;
+  /**
+   * Adds `warnings` to the answer. Without it, the answer can be sent back unchanged as an article's content.
+   */
+  warnings?: boolean;
 };
 
 /**
@@ -7184,6 +7425,10 @@ export type ListReport = {
    */
   counts: ListCounts;
   /**
+   * What became of each sheet, column and row of a file.
+   */
+  file?: ImportReport;
+  /**
    * The first ten leads as they are loaded. Their `time_zone` may have several names.
    */
   first: Array<LeadBody>;
@@ -7388,13 +7633,23 @@ export type LoadListQuery = {
    */
   dry_run?: boolean;
   /**
-   * For a file: its encoding, such as `windows-1250`, if that cannot be detected.
+   * The encoding of a text file, such as `windows-1250`, if it cannot be detected.
    */
   encoding?: string | null;
+  /**
+   * Choices for sheets and columns, separated by commas. `1.C:phone` imports column C of the first sheet as a phone
+   * number. `2:skip` leaves the second sheet out, `2:read` reads it even if it is hidden, and `2:visible` reads
+   * only its visible rows.
+   */
+  mapping?: string | null;
   /**
    * The list's name, up to 100 characters. Only a preview needs none.
    */
   name?: string;
+  /**
+   * Changes nothing, and describes the file even if it would be refused: `file.error` then says why.
+   */
+  preview?: boolean;
   /**
    * The list's share of the campaign's calls, from 1 to 1,000; 1 by default.
    */
@@ -7635,6 +7890,56 @@ export type NewConversation = {
   to: string;
   /**
    * Who the customer is.
+   */
+  who?: Writer;
+};
+
+/**
+ * A fax to send.
+ */
+export type NewFax = {
+  /**
+   * The id of a fax channel.
+   */
+  channel: string;
+  /**
+   * The conversation that this answers. Without it, a new one begins.
+   */
+  conversation?: number | null;
+  /**
+   * Whether to begin with a cover page.
+   */
+  cover?: boolean;
+  /**
+   * Uploaded documents and pictures, in the order of their pages.
+   */
+  files?: Array<SaidFile>;
+  /**
+   * With `conversation`: it goes to a third party, and the customer still waits for an answer.
+   */
+  forward?: boolean;
+  /**
+   * The text at the top of each page, in place of the channel's.
+   */
+  header?: string | null;
+  /**
+   * With `conversation`: the last message on the screen. `conflict` if a colleague has answered since.
+   */
+  seen?: number | null;
+  /**
+   * Shown in the inbox and on the cover page.
+   */
+  subject?: string;
+  /**
+   * A message, which is printed before the files.
+   */
+  text?: string;
+  /**
+   * The recipient's fax number.
+   */
+  to: string;
+  /**
+   * Of a new conversation: who the customer is.
    */
   who?: Writer;
 };
@@ -8606,17 +8911,53 @@ export type OrdersImportQuery = {
    */
   command?: string | null;
   /**
+   * The encoding of a text file, such as `windows-1250`, if it cannot be detected.
+   */
+  encoding?: string | null;
+  /**
    * Whether it has that partner's answers to orders that were handed out.
    */
   feedback?: boolean;
+  /**
+   * Choices for sheets and columns, separated by commas. `1.C:phone` imports column C of the first sheet as a phone
+   * number. `2:skip` leaves the second sheet out, `2:read` reads it even if it is hidden, and `2:visible` reads
+   * only its visible rows.
+   */
+  mapping?: string | null;
   /**
    * The partner that it comes from.
    */
   partner?: string | null;
   /**
+   * Changes nothing, and describes the file even if it would be refused: `file.error` then says why.
+   */
+  preview?: boolean;
+  /**
    * The type of rows that name none.
    */
   type?: string | null;
+};
+
+/**
+ * The result of an import of orders or feedback, or its preview.
+ */
+export type OrdersImported = {
+  /**
+   * What became of each sheet, column and row.
+   */
+  file: ImportReport;
+  /**
+   * The order that it reached; of a file, the last one.
+   */
+  number: number;
+  /**
+   * How many orders or answers were new: 0 for a repetition.
+   */
+  taken: number;
+  /**
+   * Its version now.
+   */
+  version: number;
 };
 
 /**
@@ -9505,9 +9846,9 @@ export type PastCall = {
  */
 export type PeopleFile = {
   /**
-   * The headings of the columns that were not read.
+   * What became of each sheet, column and row.
    */
-  ignored: Array<string>;
+  file: ImportReport;
   /**
    * One for each row.
    */
@@ -9943,6 +10284,58 @@ export type QualitySetup = {
    * The version that was read. Saving is refused if there is a newer one.
    */
   version: number;
+};
+
+/**
+ * How to import a file of questions.
+ */
+export type QuestionImportQuery = {
+  /**
+   * Answers 202 with the job as soon as it has started, instead of waiting for the result. It is
+   * ignored until all nodes are upgraded to a version with jobs.
+   */
+  background?: boolean;
+  /**
+   * Different for each import, 1 to 64 bytes. A request that is repeated with the same id starts no second job.
+   */
+  command?: string | null;
+  /**
+   * The encoding of a text file, such as `windows-1250`, if it cannot be detected.
+   */
+  encoding?: string | null;
+  /**
+   * Choices for sheets and columns, separated by commas. `1.C:phone` imports column C of the first sheet as a phone
+   * number. `2:skip` leaves the second sheet out, `2:read` reads it even if it is hidden, and `2:visible` reads
+   * only its visible rows.
+   */
+  mapping?: string | null;
+  /**
+   * Changes nothing, and describes the file even if it would be refused: `file.error` then says why.
+   */
+  preview?: boolean;
+};
+
+/**
+ * The result of an import of questions, or its preview.
+ */
+export type QuestionsImported = {
+  /**
+   * Questions of a file that are new.
+   */
+  added: number;
+  /**
+   * Questions of a file that replace others.
+   */
+  changed: number;
+  /**
+   * What became of each sheet, column and row.
+   */
+  file: ImportReport;
+  /**
+   * The number of the thing, question or sitting; of samples, the exam's; of an answer, the `order` of the one
+   * that stays.
+   */
+  number: number;
 };
 
 /**
@@ -10774,6 +11167,28 @@ export type RowProblem = {
 };
 
 /**
+ * A row that is not imported.
+ */
+export type RowReport = {
+  /**
+   * The column with the error, from 1.
+   */
+  column?: number | null;
+  /**
+   * Whether it has an error. Otherwise it is skipped.
+   */
+  is_refused: boolean;
+  /**
+   * Its line, from 1.
+   */
+  line: number;
+  /**
+   * Why.
+   */
+  reason: ErrorBody;
+};
+
+/**
  * Why a row did not become a lead.
  */
 export type RowSkipReason = "invalid" | "duplicate" | "already-in-campaign" | "do-not-call" | "finished";
@@ -10819,6 +11234,10 @@ export type Said = {
    */
   fate?: string | null;
   /**
+   * Of a fax: its pages and its transmission.
+   */
+  fax?: FaxDetails | null;
+  /**
    * Its files.
    */
   files: Array<SaidFile>;
@@ -10839,7 +11258,7 @@ export type Said = {
    */
   is_automatic: boolean;
   /**
-   * Of our mail: it went to a third party, and is no answer to the customer.
+   * Of our mail or fax: it went to a third party, and is no answer to the customer.
    */
   is_forward?: boolean;
   /**
@@ -11488,6 +11907,44 @@ export type SegmentView = {
 export type Severity = "ticket" | "page";
 
 /**
+ * What became of a sheet.
+ */
+export type SheetReport = {
+  /**
+   * Rows that are imported. Every row but the headings and empty ones is accepted, skipped or refused.
+   */
+  accepted: number;
+  /**
+   * Its columns.
+   */
+  columns: Array<ColumnReport>;
+  /**
+   * Whether it is imported. If not, all its rows count as skipped.
+   */
+  is_read: boolean;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * Rows with errors.
+   */
+  refused: number;
+  /**
+   * The first 100 skipped rows and the first 100 refused rows.
+   */
+  rows: Array<RowReport>;
+  /**
+   * Rows that need no import, such as titles and duplicates.
+   */
+  skipped: number;
+  /**
+   * What somebody should check.
+   */
+  warnings: Array<ErrorBody>;
+};
+
+/**
  * When somebody is to work.
  */
 export type Shift = {
@@ -11546,6 +12003,20 @@ export type ShiftCoverage = {
  */
 export type ShiftFileQuery = {
   /**
+   * The encoding of a text file, such as `windows-1250`, if it cannot be detected.
+   */
+  encoding?: string | null;
+  /**
+   * Choices for sheets and columns, separated by commas. `1.C:phone` imports column C of the first sheet as a phone
+   * number. `2:skip` leaves the second sheet out, `2:read` reads it even if it is hidden, and `2:visible` reads
+   * only its visible rows.
+   */
+  mapping?: string | null;
+  /**
+   * Changes nothing, and describes the file even if it would be refused: `file.error` then says why.
+   */
+  preview?: boolean;
+  /**
    * The time zone of its times; UTC by default.
    */
   zone?: string | null;
@@ -11589,6 +12060,24 @@ export type ShiftsChanged = {
   removed: number;
   /**
    * Shifts that they replaced.
+   */
+  replaced: number;
+};
+
+/**
+ * The result of an import of shifts, or its preview.
+ */
+export type ShiftsImported = {
+  /**
+   * The shifts of the file.
+   */
+  added: number;
+  /**
+   * What became of each sheet, column and row.
+   */
+  file: ImportReport;
+  /**
+   * Shifts that they replaced; 0 in a preview.
    */
   replaced: number;
 };

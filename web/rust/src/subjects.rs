@@ -80,6 +80,125 @@ pub enum Channel {
     Wechat,
 }
 
+/// What a column is imported as. Later releases add values.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ColumnMeaning {
+    /// See its fields.
+    CustomerId,
+    /// See its fields.
+    Account,
+    /// See its fields.
+    Name,
+    /// See its fields.
+    GivenName,
+    /// See its fields.
+    MiddleName,
+    /// See its fields.
+    FamilyName,
+    /// See its fields.
+    Company,
+    /// See its fields.
+    Address,
+    /// See its fields.
+    AddressPart,
+    /// See its fields.
+    Class,
+    /// See its fields.
+    Note,
+    /// See its fields.
+    Phone,
+    /// See its fields.
+    Fax,
+    /// See its fields.
+    Email,
+    /// See its fields.
+    Wechat,
+    /// See its fields.
+    CountryCode,
+    /// See its fields.
+    OtherFields,
+    /// See its fields.
+    TimeZone,
+    /// See its fields.
+    Consent,
+    /// See its fields.
+    Reference,
+    /// See its fields.
+    TheirReference,
+    /// See its fields.
+    Type,
+    /// See its fields.
+    Text,
+    /// See its fields.
+    State,
+    /// See its fields.
+    Answer,
+    /// See its fields.
+    Reporter,
+    /// See its fields.
+    ReporterDetail,
+    /// See its fields.
+    QuestionId,
+    /// See its fields.
+    QuestionType,
+    /// See its fields.
+    Question,
+    /// See its fields.
+    Options,
+    /// See its fields.
+    Option,
+    /// See its fields.
+    Solution,
+    /// See its fields.
+    Points,
+    /// See its fields.
+    Explanation,
+    /// See its fields.
+    Article,
+    /// See its fields.
+    Login,
+    /// See its fields.
+    Employee,
+    /// See its fields.
+    Password,
+    /// See its fields.
+    Role,
+    /// See its fields.
+    Team,
+    /// See its fields.
+    Queues,
+    /// See its fields.
+    Date,
+    /// See its fields.
+    Start,
+    /// See its fields.
+    End,
+    /// See its fields.
+    Hours,
+    /// See its fields.
+    Day,
+    /// See its fields.
+    Field,
+    /// See its fields.
+    Nothing,
+}
+
+/// What became of a column.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ColumnReport {
+    /// Its letters, as in a spreadsheet.
+    pub column: String,
+    /// Its heading.
+    pub heading: String,
+    /// Whether it is hidden.
+    pub is_hidden: bool,
+    /// What it is imported as.
+    pub meaning: ColumnMeaning,
+    /// The beginnings of its first three filled cells.
+    pub samples: Vec<String>,
+}
+
 /// How a column of a file is used.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ColumnSaid {
@@ -378,6 +497,21 @@ pub struct HotSpot {
     pub orders: u32,
 }
 
+/// What became of a file.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportReport {
+    /// The encoding of a text file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub encoding: Option<String>,
+    /// In a preview: why the file would be refused.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub error: Option<ErrorBody>,
+    /// What a column can be mapped to in this import.
+    pub meanings: Vec<ColumnMeaning>,
+    /// All sheets, in order. A text file has one without a name.
+    pub sheets: Vec<SheetReport>,
+}
+
 /// The result of an import, or of a dry run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Imported {
@@ -391,6 +525,9 @@ pub struct Imported {
     /// How each column was used.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub columns: Vec<ColumnSaid>,
+    /// What became of each sheet, column and row.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub file: Option<ImportReport>,
     /// In a dry run: the first customers of the file as they would be.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub first: Vec<FirstView>,
@@ -994,6 +1131,19 @@ pub struct OrderType {
     pub warn_before: Option<u64>,
 }
 
+/// The result of an import of orders or feedback, or its preview.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrdersImported {
+    /// What became of each sheet, column and row.
+    pub file: ImportReport,
+    /// The order that it reached; of a file, the last one.
+    pub number: i64,
+    /// How many orders or answers were new: 0 for a repetition.
+    pub taken: u32,
+    /// Its version now.
+    pub version: i64,
+}
+
 /// A page of a list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PageOfCustomerView {
@@ -1109,6 +1259,20 @@ pub struct ReturnedLine {
     pub product: String,
     /// How many come back.
     pub quantity: u32,
+}
+
+/// A row that is not imported.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RowReport {
+    /// The column with the error, from 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub column: Option<u64>,
+    /// Whether it has an error. Otherwise it is skipped.
+    pub is_refused: bool,
+    /// Its line, from 1.
+    pub line: u64,
+    /// Why.
+    pub reason: ErrorBody,
 }
 
 /// What is done with a sales order. Amounts are in hundredths.
@@ -1264,6 +1428,27 @@ pub struct SegmentName {
     pub id: String,
     /// Its name.
     pub name: String,
+}
+
+/// What became of a sheet.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SheetReport {
+    /// Rows that are imported. Every row but the headings and empty ones is accepted, skipped or refused.
+    pub accepted: u32,
+    /// Its columns.
+    pub columns: Vec<ColumnReport>,
+    /// Whether it is imported. If not, all its rows count as skipped.
+    pub is_read: bool,
+    /// Its name.
+    pub name: String,
+    /// Rows with errors.
+    pub refused: u32,
+    /// The first 100 skipped rows and the first 100 refused rows.
+    pub rows: Vec<RowReport>,
+    /// Rows that need no import, such as titles and duplicates.
+    pub skipped: u32,
+    /// What somebody should check.
+    pub warnings: Vec<ErrorBody>,
 }
 
 /// An uploaded file.
