@@ -116,11 +116,12 @@ export async function demonstration(...words: string[]): Promise<[ChildProcess, 
 
 /** A node on its own with this call centre, ready at this HTTP address. */
 export async function singleNode(server: string, centre: string, flows: Record<string, string> = {}): Promise<ChildProcess> {
-  const [config, log, sip] = [join(folder, "node.toml"), join(folder, "node.log"), server.replace(/\d+$/, "5060")];
-  mkdirSync(join(folder, "flows"));
-  for (const [name, text] of Object.entries(flows)) writeFileSync(join(folder, "flows", `${name}.toml`), text);
-  writeFileSync(config, `[node]\nid = 1\ndata = "data"\n[flows]\ndirectory = "${folder}/flows"\n[sip]\nudp = ["${sip}"]\n[http]\nlisten = "${server}"\n${centre}`);
-  const node = spawn(process.env["TANDEM"] ?? "tandem", ["run", "--config", config, "--data", join(folder, "data")], { stdio: ["ignore", "ignore", openSync(log, "w")] });
+  const home = mkdtempSync(join(folder, "node-"));
+  const [config, log, sip] = [join(home, "node.toml"), join(home, "node.log"), server.replace(/\d+$/, "5060")];
+  mkdirSync(join(home, "flows"));
+  for (const [name, text] of Object.entries(flows)) writeFileSync(join(home, "flows", `${name}.toml`), text);
+  writeFileSync(config, `[node]\nid = 1\ndata = "data"\n[flows]\ndirectory = "${home}/flows"\n[sip]\nudp = ["${sip}"]\ntcp = ["${sip}"]\n[http]\nlisten = "${server}"\n${centre}`);
+  const node = spawn(process.env["TANDEM"] ?? "tandem", ["run", "--config", config, "--data", join(home, "data")], { stdio: ["ignore", "ignore", openSync(log, "w")] });
   await until("the node is ready", async () => {
     if (node.exitCode !== null) throw new Error(`the node has ended: ${readFileSync(log, "utf8")}`);
     return fetch(`http://${server}/readyz`).then(({ ok }) => ok, () => false);

@@ -124,8 +124,8 @@ export class Api {
   }
 
   /** The bytes of a recording or a workbook, which may take its time to be made. */
-  async file(path: string): Promise<Blob> {
-    const answer = await this.fetch(this.servers[0] + path, { within: FILE_WITHIN_MS });
+  async file(path: string, init: Question = {}): Promise<Blob> {
+    const answer = await this.fetch(this.servers[0] + path, { within: FILE_WITHIN_MS, ...init });
     if (!answer.ok) throw new Refused((await answer.json()) as ErrorBody);
     return answer.blob();
   }

@@ -128,6 +128,15 @@ export const ADAPTERS: Record<string, { usual: Record<string, Said> } & Record<s
     usual: { corp_id: ["Company ID", "企业 ID", "见企业微信管理后台“我的企业”。"], open_kfid: ["Service account ID", "客服账号 ID", "以 wk 开头。"] },
     connection: { poll_seconds: ["Polling interval", "补拉间隔", "多久拉取一次推送丢失的消息；企业微信对此限制很严。"], base_url: BASE_URL },
   },
+  fax: {
+    usual: { number: ["Fax number", "传真号码", "打到此号码的来电按传真接收；发送时也显示此号码。"], header: ["Header", "页眉", "打印在每页顶部，最多 25 个汉字。"] },
+    connection: {
+      t38: ["Use T.38", "使用 T.38", "关闭后，传真通过 G.711 语音通道传输。"],
+      attempts: ["Attempts", "尝试次数", "连续这么多次呼叫都没有页面被确认，即为发送失败。"],
+      retry_seconds: ["Retry interval", "重试间隔", "两次尝试之间的等待时间。"],
+      calls_max: ["Simultaneous faxes", "同时发送数", "其余的传真排队等待。"],
+    },
+  },
   hook: {
     usual: {
       url: ["Integration URL", "对接地址", "我方消息发送到这里。"],

@@ -18,8 +18,9 @@ export const TOGETHER: Record<string, string[]> = { "+answer": ANSWERS, "+days":
 
 /** Keys that mean something only beside one of these tables. */
 export const ONLY_WITH: Record<string, string[]> = {
-  "channel.secret": Object.keys(ADAPTERS).filter((table) => table !== "form"), "channel.token": ["sms", "wechat", "wecom"],
+  "channel.secret": Object.keys(ADAPTERS).filter((table) => table !== "form" && table !== "fax"), "channel.token": ["sms", "wechat", "wecom"],
   "channel.aes_key": ["wechat", "wecom"], "channel.previous_aes_key": ["wechat", "wecom"],
+  ...Object.fromEntries(["flow", "acknowledgement", "signature", "stop_words"].map((key) => [`channel.${key}`, Object.keys(ADAPTERS).filter((table) => table !== "fax")])),
 };
 
 export const LAYOUTS: Record<string, Layout> = {

@@ -148,6 +148,7 @@ function Entrance({ entry }: Special) {
   const retries = String((entry["sms"] as Entry | undefined)?.["url"]).includes("/2010-04-01/Accounts/") ? "#rc=5&rp=5xx,ct,rt" : "";
   const [how, ...lines] = kind === "chat" ? ["chat", `<script src="${location.origin}/chat.js" data-channel="${id}" async></script>`, `${location.origin}/chat/${id}`]
     : kind === "form" ? ["form", `${at}/form`]
+    : kind === "fax" ? ["fax"]
     : ["mail", "smpp", "cmpp"].includes(kind) ? ["out"]
     : ["hook", `${at}/hook${kind === "sms" ? `?token=TOKEN${retries}` : ""}`];
   const copyable = (line: string) => <Typography.Text key={line} code copyable>{line}</Typography.Text>;

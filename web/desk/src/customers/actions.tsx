@@ -7,6 +7,7 @@ import type { CustomerView } from "tandem-client";
 import { useFilters } from "../address";
 import { useCommand, useDesk, useFloor, useText } from "../context";
 import { wrong } from "../desk";
+import { FaxButton } from "../fax/send";
 import { ownCall } from "../floor";
 import { useInboxSetup } from "../inbox/asking";
 import { useSetup } from "../orders/asking";
@@ -30,6 +31,7 @@ export function Actions({ customer }: { customer: CustomerView }): ReactElement 
   const contact = (wanted: string): string | undefined =>
     customer.contacts.find(({ channel }) => channel === wanted)?.address;
   const phone = contact("phone");
+  const fax = contact("fax");
   const mayWrite = useInboxSetup()?.channels.some(
     ({ kind }) => (kind === "mail" && contact("email")) || (kind === "sms" && phone),
   );
@@ -72,6 +74,7 @@ export function Actions({ customer }: { customer: CustomerView }): ReactElement 
         </Button>
       )}
       {mayWrite && <Button href={`#/inbox/new?customer=${customer.id}`}>{t("customerWrite")}</Button>}
+      {fax && <FaxButton draft={`customer-${customer.id}`} initial={{ to: fax, who: { customer: customer.id } }} />}
       {mayOpenOrder && <Button href={`#/orders/new?customer=${customer.id}`}>{t("customerNewOrder")}</Button>}
       {roleIn(person, "customers") !== "agent" && (
         <Dropdown trigger={["click"]} autoFocus menu={{ items, onClick: choose }}>

@@ -66,9 +66,9 @@ export function useNames() {
     queues,
     queue: (id: string) => queues[id] ?? id,
     person: (id: string) => (id === person.agent ? person.name : nameIn(house, id)),
-    text: (text: string) => (text === ERASED ? t("inboxErased") : text),
+    text: (text: string) => (text === ERASED ? t("inboxErased") : text === "[no pages]" ? t("faxNoPages") : text),
     /** The address of a visitor, or at WeChat, is a code that says nothing to people. */
-    customer: ({ who, kind, address, number }: Http.Conversation) => [who.name, address].includes(ERASED) ? t("inboxErasedTitle", { number }) : who.name || who.email || who.phone || (kind === "mail" || kind === "sms" ? address : t("inboxVisitor", { number })),
+    customer: ({ who, kind, address, number }: Http.Conversation) => [who.name, address].includes(ERASED) ? t("inboxErasedTitle", { number }) : who.name || who.email || who.phone || (kind === "fax" && address === "anonymous" ? t("faxHidden") : ["mail", "sms", "fax"].includes(kind) ? address : t("inboxVisitor", { number })),
   };
 }
 

@@ -8,6 +8,7 @@ import { useEffect, useRef, useState } from "react";
 import type { Http } from "tandem-client";
 
 import { useDesk, useNow } from "../context";
+import { FaxMessage } from "../fax/message";
 import { useWork } from "../orders/asking";
 import { Wrong } from "../orders/parts";
 import { useWords } from "../orders/words";
@@ -124,6 +125,7 @@ function Message({ said, isRecent, detail, mayAct, bySms, done }: Props & { said
       <Envelope said={said} />
       <div className="inbox-bubble">
         <MessageText said={said} conversation={it.number} isRecent={isRecent} isFirst={isFirst} />
+        {said.fax && <FaxMessage detail={detail} said={said} fax={said.fax} isRecent={isRecent} mayAct={mayAct && !it.merged_into} done={done} />}
         {said.is_sealed && <p className="soft">{t("inboxSealed")}</p>}
         {said.choices.length > 0 && <div className="row small">{said.choices.map(({ key, label }) => <span key={key} className="order-said">{key} {label}</span>)}</div>}
         {said.article && <a className="small" href={`#/knowledge/${said.article[0]}`}>{t("inboxArticle", { number: said.article[0] })}</a>}

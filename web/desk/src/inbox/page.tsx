@@ -9,6 +9,7 @@ import type { CustomerView, Http } from "tandem-client";
 
 import { useFilters, usePathParts } from "../address";
 import { useDesk, useText } from "../context";
+import { FaxButton } from "../fax/send";
 import { Head, Sheet, Vacant } from "../parts";
 import { useGet } from "../query";
 import { roleIn } from "../rights";
@@ -41,6 +42,7 @@ export default function InboxPage() {
     <div className="inbox-page fills-screen">
       <Head title={t("inbox")}>
         {outward.length > 0 && <Button href={inboxLink("new")}>{t("inboxNew")}</Button>}
+        <FaxButton draft="new" initial={{}} sent={show} />
         <Button onClick={() => setShowsResponses(true)}>{t("inboxOwnResponses")}</Button>
         {roleIn(person, "conversations") !== "agent" && <Button href="#/inbox/settings">{t("inboxSettings")}</Button>}
       </Head>

@@ -1,4 +1,4 @@
-// Shows where an answer by mail or SMS goes, and lets the agent send it elsewhere.
+// Shows where an answer by mail, SMS or fax goes, and lets the agent send it elsewhere.
 
 import { Button, Input } from "antd";
 import { type ReactElement, useState } from "react";
@@ -22,11 +22,11 @@ export function Recipient({ conversation, mayChange, changed }: Props): ReactEle
   const { isBusy, error, does } = useWork();
   const [typed, setTyped] = useState<string>();
   const { number, kind, address, who } = conversation;
-  if (kind !== "mail" && kind !== "form" && kind !== "sms") return null;
+  if (kind !== "mail" && kind !== "form" && kind !== "sms" && kind !== "fax") return null;
 
   const recipient = conversation.recipient ?? address;
-  const ofCustomer = kind === "sms" ? who.phone : who.email;
-  const isIdentified = Boolean(who.customer || who.phone || who.email);
+  const ofCustomer = kind === "sms" ? who.phone : kind === "fax" ? null : who.email;
+  const isIdentified = kind !== "fax" && Boolean(who.customer || who.phone || who.email);
   const others = [...new Set([ofCustomer, address])].filter(
     (other): other is string => Boolean(other) && other !== recipient,
   );
@@ -48,7 +48,7 @@ export function Recipient({ conversation, mayChange, changed }: Props): ReactEle
               autoFocus
               required
               size="small"
-              type={kind === "sms" ? "tel" : "email"}
+              type={kind === "sms" || kind === "fax" ? "tel" : "email"}
               aria-label={t("inboxRecipient")}
               value={typed}
               onChange={(event) => setTyped(event.target.value)}

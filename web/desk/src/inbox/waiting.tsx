@@ -35,7 +35,7 @@ export const WaitingConversation: NamedExoticComponent<Props> = memo(function Wa
         <a href={customerLink(conversation) ?? linkTo.conversation(number)}>{who}</a>
       </b>
       <div className="soft order-short">
-        {[queue && names.queue(queue), say(KINDS[kind]), subject || question || first_text || last_text]
+        {[queue && names.queue(queue), say(KINDS[kind]), subject || question || first_text || names.text(last_text)]
           .filter(Boolean)
           .join(" · ")}
       </div>

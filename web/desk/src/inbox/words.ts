@@ -11,7 +11,7 @@ export const STATES: Record<Http.ConversationState, Pair> = {
 
 export const KINDS: Record<Http.ChannelKind, Pair> = {
   chat: ["Web chat", "在线聊天"], mail: ["E-mail", "邮件"], form: ["Web form", "网页表单"], sms: ["SMS", "短信"], wechat: ["WeChat", "微信"],
-  hook: ["Other channel", "其他渠道"],
+  fax: ["Fax", "传真"], hook: ["Other channel", "其他渠道"],
 };
 
 export const LISTS: Record<Http.ConversationList, Pair> = {

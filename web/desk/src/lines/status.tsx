@@ -33,7 +33,7 @@ export interface Trunk {
 export interface Channel {
   id: string;
   name: string;
-  kind: "chat" | "mail" | "form" | "sms" | "wechat" | "hook";
+  kind: "chat" | "mail" | "form" | "sms" | "wechat" | "fax" | "hook";
   state: "working" | "failing" | "unverified";
   failing_since?: number | null;
   last_error?: { at: number; part: "connection" | "check" | "push" | "send"; reason: string } | null;

@@ -4,6 +4,7 @@ import { Button, Spin } from "antd";
 import type { ReactNode } from "react";
 import type { Http } from "tandem-client";
 
+import { OrderFax } from "../fax/order";
 import { Sheet, When } from "../parts";
 import { useGet } from "../query";
 import { Sale } from "../sales/sale";
@@ -88,6 +89,7 @@ export function Order({ number, setup, show, changed }: Props): ReactNode {
         <div className="stack">
           <div className="stack no-print">
             <Verbs detail={detail} setup={setup} show={show} done={done} />
+            <OrderFax key={number} detail={detail} files={files} />
           </div>
           {family.length > 0 && (
             <div>

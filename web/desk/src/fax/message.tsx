@@ -1,0 +1,128 @@
+// A fax in a conversation: its first page, and how its transmission went.
+
+import { Button, Popconfirm } from "antd";
+import { type ReactElement, useEffect, useState } from "react";
+import type { Http } from "tandem-client";
+
+import { useDesk } from "../context";
+import { CONVERSATIONS } from "../inbox/asking";
+import { newId, useWork } from "../orders/asking";
+import { Wrong } from "../orders/parts";
+import { useWords } from "../orders/words";
+import { Mark } from "../parts";
+import type { Key } from "../text";
+import { Paper } from "./paper";
+import { type FaxPage, readPdf } from "./pdf";
+import { FAXES } from "./send";
+import { Viewer } from "./viewer";
+
+const FAILURES: Record<Http.FaxFailure, Key> = {
+  busy: "faxBusy",
+  "no-answer": "faxNoAnswer",
+  "invalid-number": "faxInvalidNumber",
+  "not-allowed": "faxNotAllowed",
+  "call-failed": "faxCallFailed",
+  transmission: "faxTransmissionFailed",
+  interrupted: "faxInterrupted",
+  document: "faxDocumentFailed",
+  cancelled: "faxCancelled",
+};
+
+interface Props {
+  detail: Http.ConversationDetail;
+  said: Http.Said;
+  fax: Http.FaxDetails;
+  /** Its pages are fetched without a click. */
+  isRecent: boolean;
+  mayAct: boolean;
+  done: () => void;
+}
+
+export function FaxMessage({ detail, said, fax, isRecent, mayAct, done }: Props): ReactElement {
+  const { api } = useDesk();
+  const { t } = useWords();
+  const { error, does } = useWork();
+  const [{ pages, failure }, setLoaded] = useState<{ pages?: FaxPage[]; failure?: unknown }>({});
+  const [isOpen, setOpen] = useState(false);
+  const path = fax.document && `${CONVERSATIONS}/${detail.conversation.number}/files/${fax.document}`;
+  useEffect(() => {
+    if (!path || pages || !(isRecent || isOpen)) return;
+    api
+      .file(path)
+      .then(readPdf)
+      .then(
+        (read) => setLoaded({ pages: read }),
+        (why: unknown) => setLoaded({ failure: why }),
+      );
+  }, [api, path, pages, isRecent, isOpen]);
+
+  function cancel(): void {
+    does(() => api.ask(`${FAXES}/${said.number}/cancel?command=${newId()}`, { method: "POST" }).then(done));
+  }
+
+  function close(): void {
+    setOpen(false);
+    done();
+  }
+  return (
+    <>
+      {pages && (
+        <button type="button" className="fax-thumbnail" onClick={() => setOpen(true)}>
+          <Paper pages={pages} index={0} />
+        </button>
+      )}
+      <Status said={said} fax={fax} />
+      <div className="row">
+        {path && (
+          <Button size="small" onClick={() => setOpen(!isOpen)}>
+            {t("faxOpen")}
+          </Button>
+        )}
+        {(said.fate === "waiting" || said.fate === "sending") && (
+          <Popconfirm title={t("faxStopAsk")} okText={t("faxStop")} onConfirm={cancel}>
+            <Button size="small">{t("faxStop")}</Button>
+          </Popconfirm>
+        )}
+      </div>
+      {(fax.text || fax.text_failure) && (
+        <details className="inbox-quoted">
+          <summary>{t("faxRecognised")}</summary>
+          {fax.text_failure && <p className="soft">{t("faxNotRecognised", { why: fax.text_failure })}</p>}
+          <p>{fax.text}</p>
+        </details>
+      )}
+      <Wrong error={error ?? failure} />
+      {isOpen && pages && <Viewer detail={detail} said={said} pages={pages} mayAct={mayAct} close={close} />}
+    </>
+  );
+}
+
+function Status({ said, fax }: Pick<Props, "said" | "fax">): ReactElement {
+  const { t, time } = useWords();
+  const { pages, confirmed, attempts, failure, damaged_pages: damaged } = fax;
+  const isReceived = said.by === "customer";
+  const facts = [
+    pages > 0 && t(isReceived ? "faxPages" : "faxConfirmed", { pages, confirmed }),
+    attempts > 1 && t("faxAttempt", { attempts }),
+    failure && said.fate !== "sending" && t(FAILURES[failure]),
+    isReceived && said.detail,
+    fax.retry_at && t("faxRetryAt", { time: time(fax.retry_at) }),
+  ];
+  const line = [fax.remote_id, fax.t38 ? "T.38" : "G.711", `${fax.bit_rate} bit/s`, fax.ecm && "ECM"];
+  return (
+    <div className="small" data-testid="fax-status">
+      {isReceived && failure && (
+        <p>
+          <Mark tone="talks">{t(pages > 0 ? "faxIncomplete" : "faxNoPages")}</Mark>
+        </p>
+      )}
+      {damaged.length > 0 && (
+        <p>
+          <Mark tone="held">{t("faxDamaged", { pages: damaged.join(", ") })}</Mark>
+        </p>
+      )}
+      <p>{facts.filter(Boolean).join(" · ")}</p>
+      {fax.bit_rate > 0 && <p className="soft">{line.filter(Boolean).join(" · ")}</p>}
+    </div>
+  );
+}

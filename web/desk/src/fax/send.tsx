@@ -1,0 +1,159 @@
+// The dialog that sends a fax, with its preview, and the button that opens it.
+
+import { App, Button, Checkbox, Input, Modal, Radio } from "antd";
+import { type ReactElement, type ReactNode, useState } from "react";
+import type { Http } from "tandem-client";
+
+import { useDesk, useText } from "../context";
+import { useInboxSetup } from "../inbox/asking";
+import { codeOf, newId, useDraft, useWork } from "../orders/asking";
+import { Attach, Form, Wrong } from "../orders/parts";
+import { Pager, Paper } from "./paper";
+import { type FaxPage, readPdf } from "./pdf";
+
+export const FAXES = "/api/v1/faxes";
+
+/** The command is kept until the server has answered, so that a retry sends no second fax. */
+type Draft = Partial<Http.NewFax> & { command?: string | undefined };
+
+interface Props {
+  /** The name under which what is typed is kept. */
+  draft: string;
+  initial: Partial<Http.NewFax>;
+  sent?: (conversation: number) => void;
+}
+
+function useFaxChannels(): Http.InboxChannel[] {
+  return useInboxSetup()?.channels.filter(({ kind }) => kind === "fax") ?? [];
+}
+
+export function FaxButton(props: Props): ReactNode {
+  const { t } = useText();
+  const [isOpen, setOpen] = useState(false);
+  if (useFaxChannels().length === 0) return null;
+  return (
+    <>
+      <Button onClick={() => setOpen(true)}>{t("faxSend")}</Button>
+      {isOpen && <SendFax {...props} close={() => setOpen(false)} />}
+    </>
+  );
+}
+
+export function SendFax({ draft: name, initial, sent, close }: Props & { close: () => void }): ReactElement {
+  const { api } = useDesk();
+  const { t } = useText();
+  const { message } = App.useApp();
+  const channels = useFaxChannels();
+  const sending = useWork();
+  const previewing = useWork();
+  const [draft, keep] = useDraft<Draft>(`fax.${name}`);
+  const [preview, setPreview] = useState<{ of: string; pages: FaxPage[]; index: number }>();
+  const { command = newId(), ...fax } = {
+    channel: channels[0]?.id ?? "",
+    to: "",
+    text: "",
+    files: [],
+    ...initial,
+    ...draft,
+  };
+  const edit = (changes: Draft): void => keep({ ...draft, command: undefined, ...changes });
+  const isComplete = fax.to.trim() !== "" && (fax.text.trim() !== "" || fax.files.length > 0);
+
+  async function showPreview(): Promise<void> {
+    const pages = await readPdf(await api.file(`${FAXES}/preview`, { method: "POST", json: fax }));
+    setPreview({ of: JSON.stringify(fax), pages, index: 0 });
+  }
+
+  function discard(): void {
+    keep(undefined);
+    close();
+  }
+
+  async function send(): Promise<void> {
+    edit({ command });
+    const { number } = await api
+      .ask<Http.ConversationResult>(`${FAXES}?command=${command}`, { method: "POST", json: fax })
+      .catch((failure: unknown) => {
+        if (!["unavailable", "unknown"].includes(codeOf(failure) ?? "")) edit({});
+        throw failure;
+      });
+    message.success(<a href={`#/inbox/${number}`}>{t("faxQueued", { number })}</a>);
+    discard();
+    sent?.(number);
+  }
+
+  const labelled = (label: string): object => ({ "aria-label": label, prefix: <span className="soft">{label}</span> });
+  const title = t(fax.forward ? "faxForward" : fax.conversation ? "faxReply" : "faxSend");
+  return (
+    <Modal open centered title={title} width={720} footer={null} onCancel={close}>
+      <Form send={() => isComplete && sending.does(send)}>
+        {!fax.conversation && channels.length > 1 && (
+          <Radio.Group
+            aria-label={t("inboxChannel")}
+            value={fax.channel}
+            options={channels.map(({ id, name }) => ({ value: id, label: name }))}
+            onChange={(event) => edit({ channel: event.target.value as string })}
+          />
+        )}
+        <Input
+          autoFocus
+          required
+          type="tel"
+          {...labelled(t("faxNumber"))}
+          value={fax.to}
+          onChange={(event) => edit({ to: event.target.value })}
+        />
+        <Input
+          {...labelled(t("inboxSubject"))}
+          value={fax.subject ?? ""}
+          onChange={(event) => edit({ subject: event.target.value })}
+        />
+        <Input
+          {...labelled(t("faxHeader"))}
+          placeholder={t("faxHeaderHint")}
+          value={fax.header ?? ""}
+          onChange={(event) => edit({ header: event.target.value || null })}
+        />
+        <Input.TextArea
+          dir="auto"
+          aria-label={t("inboxText")}
+          placeholder={t("faxMessageHint")}
+          autoSize={{ minRows: 3, maxRows: 10 }}
+          value={fax.text}
+          onChange={(event) => edit({ text: event.target.value })}
+        />
+        <Attach
+          files={fax.files}
+          add={(file) => edit({ files: [...fax.files, file] })}
+          remove={(gone) => edit({ files: fax.files.filter(({ hash }) => hash !== gone) })}
+        />
+        <Checkbox checked={fax.cover ?? false} onChange={(event) => edit({ cover: event.target.checked })}>
+          {t("faxCover")}
+        </Checkbox>
+        <Wrong error={previewing.error} />
+        <Wrong error={sending.error} />
+        <div className="row">
+          <Button type="primary" htmlType="submit" title="Ctrl+Enter" disabled={!isComplete} loading={sending.isBusy}>
+            {t("inboxSend")}
+          </Button>
+          <Button disabled={!isComplete} loading={previewing.isBusy} onClick={() => previewing.does(showPreview)}>
+            {t("faxPreview")}
+          </Button>
+          <Button onClick={discard}>{t("throwAway")}</Button>
+        </div>
+        {preview?.of === JSON.stringify(fax) && (
+          <>
+            <Pager
+              index={preview.index}
+              count={preview.pages.length}
+              show={(index) => setPreview({ ...preview, index })}
+            />
+            <div className="fax-tray">
+              <Paper pages={preview.pages} index={preview.index} tabIndex={0} />
+            </div>
+          </>
+        )}
+      </Form>
+    </Modal>
+  );
+}
