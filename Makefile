@@ -12,7 +12,7 @@ RUN_PACKAGES   := cmake pkg-config espeak-ng sox libsox-fmt-mp3 poppler-utils po
 TEST_PACKAGES  := $(RUN_PACKAGES) sip-tester baresip-core opus-tools prometheus prometheus-alertmanager \
                   iproute2 iptables libfaketime chromium-headless-shell procps xz-utils mmdebstrap systemd openssl pebble \
                   kamailio kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql pgbouncer \
-                  dovecot-imapd dovecot-submissiond python3-venv fonts-wqy-zenhei fontconfig libtiff-tools \
+                  dovecot-imapd dovecot-submissiond python3-venv fonts-wqy-zenhei fontconfig img2pdf libtiff-tools \
                   libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui tesseract-ocr tesseract-ocr-chi-sim
 PACK_PACKAGES  := $(RUN_PACKAGES) binutils xz-utils
 BENCH_PACKAGES := $(TEST_PACKAGES) etcd-server
@@ -167,7 +167,7 @@ bench:
 	TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/release/tandem $(NPM) --prefix web/desk run bench
 	TANDEM_CUSTOMERS=100000 cargo test --release --locked --test nodes jobs::chats -- --nocapture
 	TANDEM=$${CARGO_TARGET_DIR:-target}/release/tandem $(MAKE) --no-print-directory speech-models
-	cargo test --release --locked --test nodes -- speech::latency speech::findings --ignored --nocapture
+	cargo test --release --locked --test nodes -- speech::latency speech::findings fax::load --ignored --nocapture
 	export TANDEM=$${CARGO_TARGET_DIR:-$(CURDIR)/target}/release/tandem TANDEM_SPEECH_MODELS=$(TANDEM_SPEECH_MODELS)-voices; \
 	  $$TANDEM speech install --models $$TANDEM_SPEECH_MODELS && \
 	  cargo test --release --locked -p tandem-quality planted -- --ignored --nocapture
@@ -203,7 +203,7 @@ drill-long: drilled
 	TANDEM_SEEDS=$${TANDEM_SEEDS:-5000} cargo test --release --locked -p chaos-tests
 
 fuzz:
-	TANDEM_MUTATIONS=$${TANDEM_MUTATIONS:-5000000} cargo test --release --locked -p tandem-sip -p tandem-cluster -p tandem-center
+	TANDEM_MUTATIONS=$${TANDEM_MUTATIONS:-5000000} cargo test --release --locked -p tandem-sip -p tandem-modem -p tandem-cluster -p tandem-center
 	TANDEM_MUTATIONS=$${TANDEM_MUTATIONS:-1000000} TANDEM_SEEDS=$${TANDEM_SEEDS:-200} cargo test --release --locked -p tandem-work-orders --lib
 	TANDEM_MESSAGES=$${TANDEM_MESSAGES:-100000} cargo test --release --locked -p tandem-conversations --lib tests::stress
 	TANDEM_SEEDS=$${TANDEM_SEEDS:-5000} cargo test --release --locked -p tandem-media --lib port::tests::changes
