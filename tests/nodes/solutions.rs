@@ -169,7 +169,7 @@ fn every_solution_is_installed_on_a_running_node_without_its_sample_passwords() 
         );
     }
     admin.sees("orders/setup", "/types/0/id", "dispute");
-    admin.sees("queues", "/items/1/name", "Ours");
+    admin.sees("queues", "/items/2/name", "Ours");
     admin.sees("search?q=windscreen", "/0/hits/0/kind", "article");
     assert_eq!(admin.tries("POST", "login", r#"{"user": "rui", "password": "rui"}"#).0, 401);
     let campaigns = admin.gets("campaigns")["items"].as_array().unwrap().clone();

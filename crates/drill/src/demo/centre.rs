@@ -28,6 +28,13 @@ pub(super) struct Place {
 }
 
 impl Place {
+    /// Another one at the same address, with any free ports.
+    pub(super) fn beside(self) -> io::Result<Self> {
+        let any = || TcpListener::bind((self.sip.ip(), 0));
+        let (sip, http) = (any()?, any()?);
+        Ok(Self { sip: sip.local_addr()?, http: http.local_addr()?, ..self })
+    }
+
     /// At this address, with the usual ports where nobody has them.
     fn at(ip: Ipv4Addr) -> io::Result<Self> {
         Ok(Self {
@@ -94,7 +101,7 @@ pub(super) fn data(folder: &Path, node: usize) -> PathBuf {
     folder.join(format!("data{}", node + 1))
 }
 
-fn own(folder: &Path, places: &[Place], node: usize) -> String {
+pub(super) fn own(folder: &Path, places: &[Place], node: usize) -> String {
     let Place { sip, http, cluster } = places[node];
     let mut text = format!(
         "[node]\nid = {}\ndata = {:?}\ndrain_seconds = 0\n\n[sip]\nudp = [\"{sip}\"]\n\

@@ -127,11 +127,12 @@ impl Past<'_> {
     fn customers(&mut self, now: &ZonedDateTime) -> anyhow::Result<()> {
         for (place, who) in (1_u32..).zip(self.cast.customers) {
             let contact = Contact { channel: Channel::Phone, address: who.number.to_owned() };
+            let fax = Contact { channel: Channel::Fax, address: super::fax::NUMBER.to_owned() };
             let customer = Customer {
                 id: customer_id(place as usize - 1),
                 account: Some(format!("K-{}", 4_700 + place)),
                 name: self.cast.marked(who.name),
-                contacts: vec![contact],
+                contacts: if place == 1 { vec![contact, fax] } else { vec![contact] },
                 ..Customer::default()
             };
             let edit = Edit::Put { customer, over: 0 };

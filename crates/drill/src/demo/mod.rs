@@ -4,7 +4,7 @@
 //! that is deleted at the end. Nothing inside the centre knows of the people who are played here: they
 //! call by SIP and work at desks as everybody does. Read [`play`] for the order of events, then
 //! `callers`, `colleagues` and `trunk`, which use `phone`, `talk` and `voices`; `centre` and `nodes` are what
-//! they call, and `history` is what they did before; `units` work on orders, and `chats` write.
+//! they call, and `history` is what they did before; `units` work on orders, and `chats` and `fax` write.
 //! `campaigns` keeps the outbound work going, and `behaviour` says what a customer does when called.
 //! [`staged`] is what a node of a demonstration does more than others.
 
@@ -15,6 +15,7 @@ mod centre;
 mod chats;
 mod colleagues;
 mod desks;
+mod fax;
 mod history;
 mod mailbox;
 mod nodes;

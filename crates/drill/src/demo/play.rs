@@ -15,12 +15,13 @@ use tandem_store::Reader;
 use tandem_work_orders::order::Reporter;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, watch};
-use tokio::task::spawn_blocking;
+use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::interval;
 
 use super::callers::Callers;
 use super::centre::{self, Place};
 use super::colleagues::AtWork;
+use super::fax::FaxMachine;
 use super::nodes::Nodes;
 use super::people::Cast;
 use super::trunk::Trunk;
@@ -101,6 +102,7 @@ async fn in_folder(
         order.solution,
         order.speech_models.as_deref(),
     )?;
+    let fax = FaxMachine::connect(folder, &configs, places[0])?;
     let mut ended = std::pin::pin!(told_to_end(order.beside));
     let data: Vec<_> = (0..places.len()).map(|node| centre::data(folder, node)).collect();
     let mut past =
@@ -119,6 +121,7 @@ async fn in_folder(
         told = &mut ended => return told.map_err(Into::into),
     }
     let mut stage = Stage::new(&places, colleagues, trunk, order.solution);
+    let mut fax = JoinSet::from_iter(fax.map(|fax| fax.play(stage.watched.subscribe())));
     begun(&stage.servers);
     let mut frames = interval(FRAME);
     let mut again: Option<Instant> = None;
@@ -145,6 +148,7 @@ async fn in_folder(
             nodes.start_again()?;
         }
     }
+    fax.shutdown().await;
     nodes.end().await;
     Ok(())
 }

@@ -59,7 +59,7 @@ fn is_wanted(section: &str, entry: &Table) -> bool {
     match section {
         "trunk" => false,
         "agent" => entry.get("role").and_then(Item::as_str) == Some("handler"),
-        "channel" => entry.contains_key("chat") || entry.contains_key("sms"),
+        "channel" => ["chat", "sms", "fax"].iter().any(|kind| entry.contains_key(kind)),
         _ => true,
     }
 }
@@ -73,6 +73,9 @@ fn id_of(entry: &Table) -> &str {
 
 fn without_sample_secrets(section: &str, mut entry: Table, notes: &mut Vec<String>) -> Table {
     entry.decor_mut().clear();
+    if entry.contains_key("fax") {
+        notes.push(format!("{section} {} has a sample fax number: enter yours", id_of(&entry)));
+    }
     for (key, task) in
         [("password", "set one"), ("token", "enter your gateway's address and token")]
     {
