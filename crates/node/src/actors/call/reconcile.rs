@@ -76,7 +76,10 @@ impl State {
     /// Rebuilds the legs of a call that another actor served before.
     pub(super) fn take_up(&mut self, now: Instant, call: &Call) {
         self.epoch = call.epoch;
-        self.performer.take_up();
+        // A call that we dial also starts from its committed value, but its first action is new.
+        if call.act().is_some() {
+            self.performer.take_up();
+        }
         for (&number, committed) in &call.legs {
             if !committed.wire.0.is_empty() {
                 self.take_up_leg(now, call, (number, committed));
