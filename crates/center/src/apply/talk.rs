@@ -575,6 +575,10 @@ impl Call {
         match &self.phase {
             Phase::Bridged { .. } => CallResult::Answered,
             Phase::Echo => CallResult::IvrCompleted,
+            // Fax machines hang up when they are done. The fax says whether it is complete.
+            Phase::Ivr(place) if matches!(place.act.action, crate::flow::Action::Fax { .. }) => {
+                CallResult::IvrCompleted
+            }
             // The usual end of a message.
             Phase::Ivr { .. } if self.messages > 0 || self.has_spoken() => CallResult::IvrCompleted,
             Phase::Arriving

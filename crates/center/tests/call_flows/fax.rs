@@ -48,6 +48,15 @@ fn the_tone_takes_a_fax_machine_out_of_the_queue_and_frees_the_agent() {
 }
 
 #[test]
+fn a_fax_machine_that_hangs_up_first_has_not_abandoned_its_call() {
+    let mut script = Script::with_fax(MENU);
+    let call = script.dials("menu");
+    script.gives(Seen::FaxTone.of(call));
+    script.caller_hangs_up(call);
+    assert_eq!(script.cdr().result, CallResult::IvrCompleted);
+}
+
+#[test]
 fn the_tone_is_ignored_unless_the_flow_asks_for_it() {
     let mut script = Script::with_fax(&MENU.replace("true", "false"));
     let call = script.dials("menu");
