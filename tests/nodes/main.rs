@@ -29,6 +29,7 @@ mod demo;
 mod drain;
 mod drill;
 mod exam;
+mod fax;
 mod file_store;
 mod files_differ;
 mod floor;

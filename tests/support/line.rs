@@ -384,6 +384,10 @@ impl Line {
     pub fn is_invited(&mut self) -> Message {
         let invite = self
             .waits_for("an INVITE", |message| message.is_request() && message.method() == "INVITE");
+        self.takes(invite)
+    }
+
+    fn takes(&mut self, invite: Message) -> Message {
         let tag = self.address().port();
         self.call_id = invite.header("Call-ID").to_owned();
         self.socket.serves(&self.call_id);
@@ -404,9 +408,10 @@ impl Line {
 
     /// Waits for a re-INVITE of the call.
     pub fn is_reinvited(&mut self) -> Message {
-        let last = self.invited.cseq();
+        let (last, call) = (self.invited.cseq(), self.call_id.clone());
         self.invited = self.waits_for("a re-INVITE", |message| {
-            message.is_request() && message.method() == "INVITE" && message.cseq() > last
+            let is_ours = message.is_request() && message.header("Call-ID") == call;
+            is_ours && message.method() == "INVITE" && message.cseq() > last
         });
         self.invited.clone()
     }

@@ -254,11 +254,16 @@ pub fn get(to: SocketAddr, path: &str, token: Option<&str>) -> std::io::Result<(
 
 /// The status and the bytes of a recording.
 pub fn download(http: SocketAddr, id: &str, token: &str) -> (u16, Vec<u8>) {
+    get_bytes(http, &format!("/api/v1/recordings/{id}"), token)
+}
+
+/// The status and the bytes of any file.
+pub fn get_bytes(http: SocketAddr, path: &str, token: &str) -> (u16, Vec<u8>) {
     let mut stream = TcpStream::connect(http).unwrap();
     stream.set_read_timeout(Some(Duration::from_secs(30))).unwrap();
     write!(
         stream,
-        "GET /api/v1/recordings/{id} HTTP/1.1\r\nHost: {http}\r\nConnection: close\r\n\
+        "GET {path} HTTP/1.1\r\nHost: {http}\r\nConnection: close\r\n\
          Authorization: Bearer {token}\r\n\r\n"
     )
     .unwrap();

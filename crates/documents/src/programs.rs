@@ -65,6 +65,7 @@ pub fn lacks() -> Vec<String> {
         (Application::Calc.program().err(), "spreadsheets cannot be faxed"),
         (Application::Impress.program().err(), "slides cannot be imported or faxed"),
         (Application::Math.program().err(), "documents with formulas cannot be faxed"),
+        (Program { name: "img2pdf", package: "img2pdf" }.find().err(), "pictures cannot be faxed"),
         (require_chinese_font().err(), "Chinese text cannot be printed on faxes"),
         (recognition::require().err(), "the text of scans is not recognised"),
     ];

@@ -22,7 +22,7 @@ const LIMITS: [(Resource, u64); 4] = [
     (Resource::Core, 0),
 ];
 
-/// Sends or receives one fax. With no input at all, it only checks that the library is there.
+/// Sends or receives one fax.
 pub fn serve() -> anyhow::Result<()> {
     // `Stdout` would split messages at line feeds.
     let mut output = File::from(io::stdout().as_fd().try_clone_to_owned()?);

@@ -33,6 +33,7 @@ fn t38_completes_every_fax_at_ten_percent_loss() {
 #[test]
 fn g711_completes_ten_of_twelve_faxes_at_two_per_mille_loss() {
     let complete = (0..12).filter(|seed| Call::new(Mode::G711, 0.002, *seed).completes()).count();
+    println!("{complete} of 12");
     assert!(complete >= 10, "{complete}");
 }
 

@@ -108,13 +108,14 @@ impl Node {
 
 impl FaxCall {
     /// Starts the modem on this call.
-    #[expect(clippy::unused_async, reason = "it needs the runtime")]
-    pub async fn start(&self, job: Job) -> anyhow::Result<Transmission> {
+    pub fn start(&self, job: Job) -> anyhow::Result<Transmission> {
         ensure!(job.pages.len() <= PAGES_MAX, "a fax has at most {PAGES_MAX} pages");
         let permit = MODEMS
             .try_acquire()
             .with_context(|| format!("all {MODEMS_MAX} fax modems are busy"))?;
-        let mut command = process::Command::from(modem_command());
+        // This path still names our program after an upgrade has replaced its file.
+        let mut command = process::Command::new("/proc/self/exe");
+        command.arg0("tandem").arg("fax-modem").env_clear();
         command
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -185,19 +186,6 @@ impl Transmission {
         }
         self.events.recv().await.unwrap_or_else(|| Event::Ended(Outcome::failed("the fax is over")))
     }
-}
-
-/// Whether this machine has the modem's library. It starts a process, and waits for it.
-#[must_use]
-pub fn has_modem() -> bool {
-    modem_command().output().is_ok_and(|output| output.status.success())
-}
-
-fn modem_command() -> std::process::Command {
-    // This path still names our program after an upgrade has replaced its file.
-    let mut command = std::process::Command::new("/proc/self/exe");
-    std::os::unix::process::CommandExt::arg0(&mut command, "tandem").arg("fax-modem").env_clear();
-    command
 }
 
 async fn write(

@@ -1,8 +1,23 @@
 //! Requests in a dialog by their method, for flows in which the test decides each response.
 
+use std::time::{Duration, Instant};
+
 use super::{Line, Message};
 
 impl Line {
+    /// Waits for a new call, and ignores what is left of the previous one.
+    pub fn is_called_within(&mut self, time: Duration) -> Message {
+        let (deadline, mut buffer) = (Instant::now() + time, [0; 65_536]);
+        while Instant::now() < deadline {
+            let Ok((length, _)) = self.socket.recv_from(&mut buffer) else { continue };
+            let message = Message::read(&buffer[..length]);
+            if message.0.starts_with("INVITE ") && message.header("Call-ID") != self.call_id {
+                return self.takes(message);
+            }
+        }
+        panic!("no call came within {time:?}");
+    }
+
     /// Sends an UPDATE with this offer, and waits for the response with this status.
     pub fn updates(&mut self, sdp: &str, status: u16) -> Message {
         self.request("UPDATE", sdp);

@@ -37,7 +37,7 @@ pub(super) async fn transmit(node: &Node, call: &FaxCall) -> anyhow::Result<()> 
 async fn receive_pages(node: &Node, call: &FaxCall) -> anyhow::Result<Outcome> {
     let settings = settings(node, &call.channel)?;
     let job = Job { mode: mode(&settings, 0), station_id: settings.number, pages: Vec::new() };
-    let (mut transmission, mut count, mut bytes) = (call.start(job).await?, 0, 0);
+    let (mut transmission, mut count, mut bytes) = (call.start(job)?, 0, 0);
     loop {
         let (page, is_damaged) = match transmission.next().await {
             Event::Received { page, bad_rows } => (page, bad_rows > 0),

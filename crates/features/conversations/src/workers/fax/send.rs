@@ -117,7 +117,7 @@ async fn send_pages(node: &Node, call: &FaxCall, pending: &Pending) -> anyhow::R
     });
     let pages = pages.await?.context("its pages are lost")?;
     let job = Job { mode: mode(&settings, pending.mode), station_id: settings.number, pages };
-    let mut transmission = call.start(job).await?;
+    let mut transmission = call.start(job)?;
     loop {
         match transmission.next().await {
             Event::Confirmed => confirmed += 1,
