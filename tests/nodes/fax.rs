@@ -12,6 +12,7 @@ use tandem_modem_api::Page;
 
 use self::office::{Fax, NUMBER, Office, configuration, node_at, number_of, page};
 use self::peers::{Gateway, Machine};
+use crate::support::Node;
 use crate::support::cluster::{Cluster, others};
 use crate::support::line::{Line, Message};
 use crate::support::person::{A_MINUTE, Person};
@@ -20,7 +21,7 @@ use crate::support::person::{A_MINUTE, Person};
 fn faxes_go_both_ways_by_t38_and_g711_and_survive_their_node() {
     let sip = "127.0.36.9:5060".parse().unwrap();
     let [first, second, third] = [(); 3].map(|()| Line::new("127.0.0.1", sip));
-    let (gateway, (_node, office)) =
+    let (gateway, (node, office)) =
         (Gateway::start("127.0.36.8"), node_at(sip, &[&first, &second, &third]));
     thread::scope(|scope| {
         scope.spawn(a_killed_node_loses_no_confirmed_page_and_repeats_only_the_one_in_progress);
@@ -34,6 +35,24 @@ fn faxes_go_both_ways_by_t38_and_g711_and_survive_their_node() {
         scope.spawn(|| the_sender_offers_t38_if_the_receiver_does_not(&office, second, &gateway));
         scope.spawn(|| a_failed_fax_is_retried_without_t38(&office, third, &gateway));
     });
+    a_fax_is_one_contact_although_a_call_carries_it(&office, &node);
+}
+
+fn a_fax_is_one_contact_although_a_call_carries_it(office: &Office, node: &Node) {
+    let (path, customer) = (
+        "customers/00000000000000f1",
+        json!({ "name": "Ann", "contacts": [{ "channel": "phone", "address": "5551001" }] }),
+    );
+    assert_eq!(office.0.tries("PUT", path, &customer.to_string()).0, 200);
+    let timeline = office.0.gets(&format!("{path}/timeline"));
+    let kinds: Vec<_> =
+        timeline["items"].as_array().unwrap().iter().map(|item| &item["kind"]).collect();
+    assert_eq!(kinds, ["conversation"]);
+    let records = rusqlite::Connection::open(node.data.join("replica/records.sqlite")).unwrap();
+    let calls =
+        records
+            .query_row("SELECT count(*) FROM contact WHERE source = 'call'", [], |row| row.get(0));
+    assert_eq!(calls, Ok(2), "only those that went through the menu");
 }
 
 fn the_fax_number_offers_t38(office: &Office, sip: SocketAddr, gateway: &Gateway) {

@@ -113,7 +113,7 @@ const WORDS: &[(Meaning, &str)] = &[
     (Meaning::Account, "account accountnumber customernumber 客户编号 账号 customerno vendorleadcode kundennummer \
         kundennr 客户号 客户账号 会员号 会员编号"),
     (Meaning::Name, "name 姓名 客户名称 客户姓名 fullname displayname customername contactname kundenname 名字 名称 \
-        联系人 联系人姓名 客户"),
+        联系人 联系人姓名 客户 customer"),
     (Meaning::Reporter, "name 姓名 caller 来电人 callername reporter reportername complainant 来电人姓名 投诉人 \
         投诉人姓名 举报人 举报人姓名 诉求人 诉求人姓名 反映人 市民姓名"),
     (Meaning::GivenName, "firstname givenname fname vorname 名"),
@@ -131,7 +131,7 @@ const WORDS: &[(Meaning, &str)] = &[
     (Meaning::TheirReference, "theirreference 对方编号"),
     (Meaning::Type, "type 类型 工单类型 诉求类型 ordertype"),
     (Meaning::Text, "text description content 内容 诉求内容 投诉内容 举报内容 反映内容 工单内容 来电内容 咨询内容 \
-        问题描述 描述"),
+        问题描述 描述 problem"),
     (Meaning::State, "state status 状态 办理状态 处理状态 工单状态"),
     (Meaning::Answer, "answer result 答复 办理结果 处理结果 答复内容 回复内容"),
     (Meaning::ReporterDetail, "idcard idnumber homeaddress 身份证 身份证号 身份证号码 证件号码 住址 家庭住址 \

@@ -16,6 +16,9 @@ pub(crate) const SIDES: [&str; 2] = [
     "cdr INDEXED BY cdr_by_called WHERE to_number = ?1 AND direction = 'outbound'",
 ];
 
+/// A fax is in the timeline as a conversation, so its calls are left out.
+const NOT_A_FAX: &str = "coalesce(flow, '') NOT GLOB 'fax:*'";
+
 /// Which call records somebody may open; `None` means all.
 pub(crate) fn readable(requester: &Requester) -> Option<Condition> {
     if requester.role < Role::Supervisor {
@@ -31,7 +34,7 @@ pub(crate) fn page(
     query: &TimelineQuery<'_>,
 ) -> rusqlite::Result<Vec<TimelineItem>> {
     let (mut items, readable) = (Vec::new(), readable(query.requester));
-    for call in latest(db, query.subject, query.before, query.limit as i64)? {
+    for call in latest(db, query.subject, query.before, query.limit as i64, NOT_A_FAX)? {
         let Some(row) = record(db, &call)? else { continue };
         let may_open =
             readable.as_ref().is_none_or(|of| of.holds(&row.cdr, Annotations::default()));
@@ -72,7 +75,7 @@ pub(crate) fn export(
         records.iter().for_each(|record| data.add(section, record));
         Ok::<_, rusqlite::Error>(())
     };
-    for call in latest(db, subject, (i64::MAX, ""), i64::MAX)? {
+    for call in latest(db, subject, (i64::MAX, ""), i64::MAX, "true")? {
         record(db, &call)?.iter().for_each(|row| data.add("calls", &CdrView::of(row)));
         add(data, "call-notes", notes, &call)?;
         add(data, "recordings", recordings, &call)?;
@@ -86,11 +89,12 @@ fn latest(
     subject: &DataSubject,
     (at, key): (i64, &str),
     limit: i64,
+    condition: &str,
 ) -> rusqlite::Result<Vec<String>> {
     let mut found: Vec<(i64, String)> = Vec::new();
     for side in SIDES {
         let text = format!(
-            "SELECT arrived_ms, call FROM {side} AND arrived_ms <= ?2 AND (arrived_ms < ?2 OR 'call.' || call < ?3)
+            "SELECT arrived_ms, call FROM {side} AND {condition} AND arrived_ms <= ?2 AND (arrived_ms < ?2 OR 'call.' || call < ?3)
              ORDER BY arrived_ms DESC, call DESC LIMIT ?4"
         );
         for number in &subject.numbers {

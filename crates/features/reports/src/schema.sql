@@ -178,7 +178,9 @@ WHEN new.source = 'call' AND EXISTS (SELECT 1 FROM contact_counting) BEGIN
             direction = 'inbound' AND queue NOT NULL AND campaign IS NULL AS is_queued,
             coalesce(result, (SELECT disposition FROM disposition WHERE call = cdr.call ORDER BY log_index DESC LIMIT 1)) AS result,
             (SELECT 10 * sum(score) / count(*) FROM score WHERE call = cdr.call) AS rating
-          FROM cdr LEFT JOIN campaign_attempt USING (call) WHERE cdr.call = new.id LIMIT 1);
+          FROM cdr LEFT JOIN campaign_attempt USING (call) WHERE cdr.call = new.id
+            AND coalesce(cdr.flow, '') NOT GLOB 'fax:*' -- A fax counts as a conversation.
+          LIMIT 1);
 END;
 CREATE TRIGGER IF NOT EXISTS contact_refresh_conversation INSTEAD OF INSERT ON contact_refresh
 WHEN new.source = 'conversation' AND EXISTS (SELECT 1 FROM contact_counting) BEGIN

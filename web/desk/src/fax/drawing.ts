@@ -67,13 +67,27 @@ function corner({ canvas }: CanvasRenderingContext2D, [x, y]: Point, width: numb
 
 function drawText(page: CanvasRenderingContext2D, at: Point, text: string, signature?: string): void {
   Object.assign(page, { font: `${signature ? "bold 56px" : "44px"} sans-serif`, textAlign: "center", lineWidth: 6 });
-  const width = Math.min(page.canvas.width, Math.max(page.measureText(text).width + 48, signature ? 420 : 0));
-  const [x, y] = corner(page, at, width, signature ? 140 : 104);
-  page.fillText(text, x + width / 2, y + 68, width - 48);
+  const measure = (line: string): number => page.measureText(line).width + 48;
+  const lines = wrap(text, (line) => measure(line) <= page.canvas.width);
+  const width = Math.min(page.canvas.width, Math.max(...lines.map(measure), signature ? 420 : 0));
+  const height = lines.length * 60 + (signature ? 80 : 44);
+  const [x, y] = corner(page, at, width, height);
+  for (const [index, line] of lines.entries()) page.fillText(line, x + width / 2, y + 68 + index * 60, width - 48);
   if (!signature) return;
   page.font = "32px sans-serif";
-  page.fillText(signature, x + width / 2, y + 116, width - 48);
-  page.strokeRect(x + 3, y + 3, width - 6, 134);
+  page.fillText(signature, x + width / 2, y + height - 24, width - 48);
+  page.strokeRect(x + 3, y + 3, width - 6, height - 6);
+}
+
+/** Breaks a text after spaces and Chinese characters, so that numbers stay whole. */
+export function wrap(text: string, fits: (line: string) => boolean): string[] {
+  const lines: string[] = [];
+  for (const word of text.split(/(?<=[\s\p{Script=Han}])/u)) {
+    const last = lines.at(-1);
+    if (last !== undefined && fits(last + word)) lines[lines.length - 1] = last + word;
+    else lines.push(word);
+  }
+  return lines;
 }
 
 export async function draw(original: FaxPage, annotations: Annotation[]): Promise<CanvasRenderingContext2D> {

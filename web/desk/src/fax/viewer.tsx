@@ -131,7 +131,6 @@ export function Viewer({ detail: { conversation, messages }, said, pages, mayAct
           {(tool === "text" || tool === "stamp") && (
             <Input
               className="fax-words"
-              maxLength={80}
               aria-label={t("faxWords")}
               placeholder={t("faxWords")}
               value={words[tool]}

@@ -127,6 +127,9 @@ impl Plan<'_> {
         if self.origin.partner.is_some() {
             return Ok(());
         }
+        if let ([only], "") = (&self.setup.types[..], &*new.kind) {
+            new.kind = only.id.to_string();
+        }
         let types =
             || Vec::from_iter(self.setup.types.iter().map(|kind| kind.id.as_str())).join(", ");
         let kind = self

@@ -46,6 +46,10 @@ pub(super) fn order(table: &Table, row: &Row, numbering: &Numbering) -> Result<N
         status(table, row)? == Status::Answered || table.cell(row, Meaning::State) == "refused";
     let filled = |meaning| Some(table.cell(row, meaning)).filter(|of| !is_placeholder(of));
     let answer = filled(Meaning::Answer);
+    // Other systems export closed orders without their answers. Those must not be worked on again.
+    let closed = filled(Meaning::State).filter(|state| {
+        is_among(&squeezed(state), ANSWERED) && table.cell(row, Meaning::Answer).is_empty()
+    });
     // An interim answer joins the text.
     let is_field =
         |of| of == Meaning::Field || of == Meaning::Answer && answer.is_some() && !has_ended;
@@ -57,7 +61,7 @@ pub(super) fn order(table: &Table, row: &Row, numbering: &Numbering) -> Result<N
         reference: filled(Meaning::Reference).map(str::to_owned),
         fields: fields.map(|(at, _, cell)| (table.headings[at].clone(), cell.to_owned())).collect(),
         reporter: reporter(table, row, numbering)?,
-        answer: answer.filter(|_| has_ended).map(str::to_owned),
+        answer: answer.filter(|_| has_ended).or(closed).map(str::to_owned),
         ..NewOrder::default()
     })
 }

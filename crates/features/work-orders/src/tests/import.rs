@@ -136,3 +136,18 @@ fn a_refusal_goes_back_to_the_dispatcher_and_progress_is_no_answer() {
     imports(&mut city, "编号,办理结果\nT1003-1,退回\n".as_bytes(), &origin).unwrap();
     assert_eq!(city.order(1003).state, OrderState::Unassigned);
 }
+
+#[test]
+fn a_closed_order_needs_no_answer_and_the_only_type_need_not_be_named() {
+    let mut line = Hotline::of(
+        "[[agent]]\nid = 'sue'\npassword = 'sue'\nrole = 'supervisor'\n[[order_type]]\nid = 'fault'\n",
+    );
+    let file = b"Customer,Problem,Status\nAnn,No water,Closed\nBo,No gas,Open\n";
+    imports(&mut line, file, &Origin::default()).unwrap();
+    let [closed, open] = [1001, 1002].map(|number| line.order(number));
+    assert_eq!(
+        (&*closed.kind, closed.state, closed.reporter.name.as_deref()),
+        ("fault", OrderState::Closed, Some("Ann"))
+    );
+    assert_eq!((&*open.text, open.answer), ("No gas", None));
+}
