@@ -95,7 +95,7 @@ impl Script {
             .flows
             .extend([("menu".into(), menu.into()), (flow_name("office"), flow_text("office"))]);
         directory.numbers.insert("menu".into(), Route::Flow("menu".into()));
-        Self::with(directory)
+        Self::of_version(5, directory)
     }
 
     fn dials_fax(&mut self, number: &str) -> Result<Reply, Rejected> {
