@@ -90,7 +90,8 @@ id = "sms"
 queue = "sales"
 token = "sixteenbytesormore"
 [channel.sms]
-url = "http://SILENT"
+# Nothing listens here, so the message stays in the outbox. A silent gateway would time out on a slow machine.
+url = "http://127.0.61.9:5071"
 form = ["to={to}", "text={text}"]
 "#;
 
