@@ -8,7 +8,7 @@
 //! it; [`wav`], [`tone`] and [`clip`], what is played; [`dtmf`], [`telephone_event`] and [`heard_keys`],
 //! what is pressed; [`rtp`], [`rtcp`], [`jitter`], [`session`] and [`port`], which move all that; then
 //! [`mix`], [`recording`] and [`voice`], and [`ogg_opus`], as which recordings are given away.
-//! [`answer_detection`] finds out who has answered a call.
+//! [`answer_detection`] finds out who has answered a call, and [`srtp`] encrypts.
 
 pub mod answer_detection;
 pub mod clip;
@@ -27,6 +27,7 @@ pub mod resample;
 pub mod rtcp;
 pub mod rtp;
 pub mod session;
+pub mod srtp;
 pub mod telephone_event;
 pub mod tone;
 pub mod voice;

@@ -85,6 +85,7 @@ fn advice_in(config: &Config, own: &[Own], is_contained: bool) -> Vec<Advice> {
     }
     found.extend(browsers(config, &station));
     found.extend(config.trunk.iter().filter_map(caller_id));
+    found.extend(crate::call_encryption::advice(config));
     found
 }
 

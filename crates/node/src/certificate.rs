@@ -14,10 +14,6 @@ use rustls::sign::CertifiedKey;
 
 use crate::certificate::identity::Identity;
 
-/// How long before its end a certificate is an alarm. One by ACME is replaced a month before, so that
-/// two weeks of failures have passed by then.
-const SOON_MS: u64 = 14 * 86_400_000;
-
 /// Answers that wait for an authority: one for each name of an order, and an order at a time.
 const ANSWERS_MAX: usize = 100;
 
@@ -54,14 +50,12 @@ impl Shown {
     /// What an operator is told when it is time to look.
     #[must_use]
     pub fn expires_soon(&self, now_ms: u64) -> Option<String> {
-        let identity = self.identity().filter(|it| it.expires_ms < now_ms + SOON_MS)?;
-        let names = identity.names.join(", ");
-        Some(match identity.expires_ms.checked_sub(now_ms) {
-            Some(left) => {
-                format!("the certificate for {names} expires in {} days", left / 86_400_000)
-            }
-            None => format!("the certificate for {names} has expired, and browsers refuse it"),
-        })
+        let identity = self.identity()?;
+        Some(format!(
+            "the certificate for {} {}",
+            identity.names.join(", "),
+            identity.expires_soon(now_ms)?
+        ))
     }
 
     /// The authority will ask for this.

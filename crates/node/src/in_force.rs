@@ -124,7 +124,18 @@ fn trunks(config: &Config) -> anyhow::Result<Vec<Trunk>> {
 
 fn trunk_of(config: &Config, trunk: &config::trunk::Trunk) -> anyhow::Result<Trunk> {
     let read = |uri: &SipUri| {
-        Uri::parse(uri.as_str().as_bytes())
+        // Providers mean TLS to their own server by `sips:`, and not all the way to the called phone.
+        let text = uri.as_str().strip_prefix("sips:").map_or_else(
+            || uri.as_str().to_owned(),
+            |rest| {
+                let parts: Vec<_> = rest
+                    .split(';')
+                    .filter(|part| !part.to_ascii_lowercase().starts_with("transport="))
+                    .collect();
+                format!("sip:{};transport=tls", parts.join(";"))
+            },
+        );
+        Uri::parse(text.as_bytes())
             .with_context(|| format!("the trunk's address {uri} is no SIP URI"))
     };
     let credentials =
@@ -148,6 +159,8 @@ fn trunk_of(config: &Config, trunk: &config::trunk::Trunk) -> anyhow::Result<Tru
         identity: trunk.identity,
         forwarded: trunk.forwarded,
         dtmf: trunk.dtmf,
+        srtp: trunk.srtp,
+        tls: crate::sip_tls::TrunkTls::new(config, trunk),
         user_phone: trunk.user_phone,
         codecs: trunk.codecs.iter().map(|codec| (*codec).into()).collect(),
         headers: trunk.headers.iter().map(|of| (of.name().into(), of.value().into())).collect(),
@@ -173,7 +186,7 @@ fn contact(secret: &[u8], trunk: &config::trunk::Trunk) -> String {
 
 /// The hosts that calls may need: those of trunks, and those that numbers and agents lead to.
 fn hosts(config: &Config, trunks: &[Trunk]) -> Vec<Wanted> {
-    let next = trunks.iter().map(|trunk| trunk.proxy.as_ref().unwrap_or(&trunk.address).clone());
+    let next = trunks.iter().map(|trunk| trunk.next_hop().clone());
     let numbers = config.number.iter().flat_map(|number| {
         number.target.iter().chain(number.when.iter().filter_map(|rule| rule.target.as_ref()))
     });

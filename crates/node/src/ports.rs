@@ -121,7 +121,10 @@ fn wanted(config: &Config) -> Vec<Wanted> {
     let (udp, tcp) = (Protocol::Udp, Protocol::Tcp);
     let sip_udp = config.sip.udp.iter().map(|at| ("[sip] udp", udp, *at));
     let sip_tcp = config.sip.tcp.iter().map(|at| ("[sip] tcp", tcp, *at));
-    let sip = sip_udp.chain(sip_tcp).filter(|_| calls);
+    let sip_tls = config.sip.listens().into_iter().filter_map(|at| {
+        Some(("[sip] tls_port", tcp, SocketAddr::new(at.ip(), config.sip.tls_port?.get())))
+    });
+    let sip = sip_udp.chain(sip_tcp).chain(sip_tls).filter(|_| calls);
     let listen = config.cluster.listen.filter(|_| !config.cluster.member.is_empty());
     let nodes =
         listen.into_iter().flat_map(|at| [udp, tcp].map(|how| ("[cluster] listen", how, at)));

@@ -68,6 +68,9 @@ pub enum RouteError {
     /// It asks for what this node does not speak.
     #[error("{0}")]
     Unspoken(String),
+    /// It would be called in clear.
+    #[error("{0:?} does not use TLS, which is required")]
+    NoTls(String),
     /// The host is being looked up: [`Names::when_known`].
     #[error("{0:?} is being looked up")]
     NotYet(Wanted),
@@ -82,6 +85,7 @@ impl RouteError {
             | Self::UnknownHost(_)
             | Self::Silence(_)
             | Self::Unspoken(_)
+            | Self::NoTls(_)
             | Self::NotYet(_) => 503,
             Self::NotSip(_) => 404,
             Self::NotRegistered(_) => 480,
@@ -139,7 +143,7 @@ impl Routes {
     /// # Errors
     /// There is none, or none yet.
     pub fn servers(&self, trunk: &Trunk, preferred: Option<Hop>) -> Result<Vec<Hop>, RouteError> {
-        let mut hops = self.hops(trunk.proxy.as_ref().unwrap_or(&trunk.address))?;
+        let mut hops = self.hops(trunk.next_hop())?;
         hops.sort_by_key(|hop| Some(*hop) != preferred);
         Ok(hops)
     }
@@ -171,6 +175,23 @@ impl Routes {
         };
         let found = self.trunks.values().filter_map(|trunk| Some((narrowest(trunk)?, trunk)));
         found.max_by_key(|(narrowness, _)| *narrowness).map(|(_, trunk)| trunk.name.clone())
+    }
+
+    /// The trunk with TLS that has a server at this address, or else on this host.
+    pub fn tls_trunk_at(&self, remote: SocketAddr) -> Option<&Arc<Trunk>> {
+        let distance = |trunk: &Trunk| {
+            let servers = self.servers(trunk, None).unwrap_or_default();
+            let is_server = servers.iter().any(|hop| hop.address == remote);
+            let is_host = servers.iter().any(|hop| hop.address.ip() == remote.ip());
+            [is_server, is_host, trunk.sources.iter().any(|source| source.has(remote.ip()))]
+                .iter()
+                .position(|is| *is)
+        };
+        let trunks = self.trunks.values().filter(|trunk| trunk.uses_tls());
+        trunks
+            .filter_map(|trunk| Some((distance(trunk)?, trunk)))
+            .min_by_key(|(distance, _)| *distance)
+            .map(|(_, trunk)| trunk)
     }
 
     /// The trunk at the far end of a leg, if it is one. `came_by` is the trunk that brought the call.
@@ -230,7 +251,7 @@ impl Routes {
 
     /// By the trunk's proxy if it has one, else to its address.
     fn leads(&self, trunk: &Arc<Trunk>, uri: &Uri, local: SocketAddr) -> Result<Way, RouteError> {
-        let next = trunk.proxy.as_ref().unwrap_or(&trunk.address);
+        let next = trunk.next_hop();
         Ok(Way {
             routes: proxy_route(trunk),
             credentials: trunk.credentials.clone(),
@@ -282,7 +303,6 @@ impl Routes {
 
     /// The addresses of a URI's host that this node can reach, in order: at least one.
     fn hops(&self, next: &Uri) -> Result<Vec<Hop>, RouteError> {
-        // Never in clear what asks for TLS.
         spoken::transport(next).map_err(|why| RouteError::Unspoken(why.to_string()))?;
         let wanted = Wanted::of(next);
         let said = || next.as_str().to_owned();

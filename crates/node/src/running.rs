@@ -222,7 +222,8 @@ fn place(config: &Config, id: NodeId) -> anyhow::Result<Place> {
     let machine = machine::addresses().context("the addresses of this machine are not known")?;
     advice::advice(config, &machine).iter().for_each(|advice| tracing::warn!("{advice}"));
     let mut address = ServiceAddress::of_config(config, &machine);
-    let sockets = SipSockets::new(shares_addresses(config));
+    let tls_port = config.sip.tls_port.map(u16::from);
+    let sockets = SipSockets::new(shares_addresses(config), tls_port);
     if backend.is_none() {
         // Port 0 is any that is free.
         address.sip = sockets
@@ -230,7 +231,8 @@ fn place(config: &Config, id: NodeId) -> anyhow::Result<Place> {
             .with_context(|| format!("SIP cannot listen on {:?}", address.sip))?;
     }
     let home = backend.is_some().then(|| HomeId::first_of(id));
-    let own = Station::new(home, &address).context("[sip] udp or tcp needs an address")?;
+    let mut own = Station::new(home, &address).context("[sip] udp or tcp needs an address")?;
+    own.tls_port = tls_port;
     Ok(Place { backend, sockets, home: home.map(|home| (home, address)), own })
 }
 
@@ -239,7 +241,7 @@ fn nowhere(config: &Config) -> anyhow::Result<Place> {
     let listen = config.cluster.listen.context("members need cluster.listen")?;
     let address = ServiceAddress { sip: vec![listen], media: None, names: Names::default() };
     let own = Station::new(None, &address).context("members need cluster.listen")?;
-    Ok(Place { backend: None, sockets: SipSockets::new(false), home: None, own })
+    Ok(Place { backend: None, sockets: SipSockets::new(false, None), home: None, own })
 }
 
 /// Nodes on one machine can bind each other's addresses, even those of a process that is stopped.
@@ -272,6 +274,7 @@ fn start_engine(
             | PortEvent::Played { key, .. }
             | PortEvent::Quiet { key, .. }
             | PortEvent::Died { key }
+            | PortEvent::Srtp { key, .. }
             | PortEvent::Voice { key }
             | PortEvent::Audio { key, .. }
             | PortEvent::Fax { key, .. }
@@ -398,7 +401,7 @@ fn nonce_key(config: &Config) -> [u8; 32] {
 
 fn capabilities(config: &Config) -> Capabilities {
     let codecs = config.media.codecs.iter().map(|codec| (*codec).into()).collect();
-    Capabilities { codecs, telephone_event: true, ptime_ms: PTIME_MS_USUAL }
+    Capabilities { codecs, telephone_event: true, ptime_ms: PTIME_MS_USUAL, srtp: None }
 }
 
 fn settings(config: &Config) -> Settings {

@@ -58,7 +58,7 @@ pub enum Kind {
     TrunkUnreached,
     /// The provider of a trunk does not take this node's registration.
     TrunkUnregistered,
-    /// The HTTPS certificate expires soon, or has expired.
+    /// The certificate of HTTPS or of a trunk expires soon, or cannot be used.
     CertificateExpires,
     /// The files of this node differ from the configuration in force.
     FilesDiffer,
@@ -318,7 +318,7 @@ impl Kind {
                 false,
                 0,
                 "Replace the certificate, or see in the log why the authority did not renew it. \
-                 When it has expired, browsers refuse the desk.",
+                 When it has expired, browsers, phones or the provider refuse it.",
             ),
             Self::FilesDiffer => (
                 "files-differ",

@@ -78,6 +78,8 @@ metrics! {
         "SIP responses, by direction and class of status", ["direction", "class"];
     sip_malformed_total: IntCounter, "tandem_sip_malformed_total",
         "Datagrams and streams that were no SIP";
+    call_encryption_failures_total: IntCounterVec, "tandem_call_encryption_failures_total",
+        "Failures of TLS and SRTP with phones and trunks, and requests that came in clear", ["kind"];
     sip_dropped_total: IntCounter, "tandem_sip_dropped_total",
         "SIP messages that the operating system did not accept for sending";
     sip_registrations: IntGauge, "tandem_sip_registrations",

@@ -14,7 +14,7 @@ use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
 
 use serde::{Deserialize, Serialize};
 use tandem_center::{HomeId, Wire};
-use tandem_sip::wire::Peer;
+use tandem_sip::wire::{Peer, Transport};
 
 use crate::address::machine;
 use crate::address::names::{Advertised, Inside, Names};
@@ -112,6 +112,8 @@ pub struct Station {
     pub media_name: IpAddr,
     /// All addresses where SIP is received.
     pub listens: Vec<SocketAddr>,
+    /// The port for TLS on all of them. A [`Peer`] over TLS still names the address of `listens`.
+    pub tls_port: Option<u16>,
     media: Option<IpAddr>,
     names: Names,
 }
@@ -124,7 +126,7 @@ impl Station {
         let media_ip = media.unwrap_or(sip.ip());
         let host = SocketAddr::new(names.outside(sip.ip()), sip.port()).to_string();
         let media_name = names.outside(media_ip);
-        Some(Self { home, sip, host, media_ip, media_name, listens, media, names })
+        Some(Self { home, sip, host, media_ip, media_name, listens, tls_port: None, media, names })
     }
 
     /// The same as this peer sees it: at the address of ours that it talks with, by the name that it
@@ -134,9 +136,10 @@ impl Station {
         let sip = if self.listens.contains(&peer.local) { peer.local } else { self.sip };
         let media_ip = self.media.unwrap_or(sip.ip());
         let name = |own| self.names.toward(own, peer.remote.ip());
+        let port = self.tls_port.filter(|_| peer.transport == Transport::Tls).unwrap_or(sip.port());
         Self {
             sip,
-            host: SocketAddr::new(name(sip.ip()), sip.port()).to_string(),
+            host: SocketAddr::new(name(sip.ip()), port).to_string(),
             media_ip,
             media_name: name(media_ip),
             ..self.clone()
@@ -224,6 +227,7 @@ impl Stations {
 
     /// From now on it is open, as whoever took it in this epoch.
     pub fn opened(&self, home: HomeId, epoch: u32, station: Station) {
+        let station = Station { tls_port: self.own().tls_port, ..station };
         let mut open = self.open.write().unwrap_or_else(PoisonError::into_inner);
         open.insert(home, (Arc::new(station), epoch));
     }
@@ -247,6 +251,7 @@ impl Stations {
 
     /// Calls that begin from now on say what this says of the same address.
     pub fn described(&self, station: Station) {
+        let station = Station { tls_port: self.own().tls_port, ..station };
         let Some(home) = station.home else {
             *self.own.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(station);
             return;

@@ -39,6 +39,8 @@ pub enum PortEvent {
         /// How long it has heard nothing.
         ms: u64,
     },
+    /// News of a port with SRTP.
+    Srtp { key: PortKey, event: super::SrtpEvent },
     /// The port's machine panicked. It has been rebuilt from its plan and goes on.
     Died {
         /// The port that died.

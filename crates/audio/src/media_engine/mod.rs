@@ -10,6 +10,7 @@
 //! `wheel`, `recorder`, `preparer`.
 
 mod counters;
+mod encryption;
 mod event;
 mod links;
 mod mailbox;
@@ -41,6 +42,7 @@ use tandem_replica::Lease;
 use tandem_replica::directory_lease::DirectoryLease;
 
 pub use self::counters::EngineStats;
+pub use self::encryption::SrtpEvent;
 pub use self::event::PortEvent;
 pub use self::ports::{DESCRIPTORS_LEFT, Reservation, ReserveError, StartError};
 

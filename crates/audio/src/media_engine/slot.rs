@@ -8,6 +8,7 @@ use rustix::net::{RecvFlags, SendFlags};
 use tandem_media::port::{Heard, Port, PortKey, PortPlan, PortState, RecordTap, What};
 use tandem_media::session::SenderState;
 
+use super::encryption::Encryption;
 use super::ports::Reservation;
 use super::recorder::{Batch, Recorder, Tap};
 
@@ -31,6 +32,7 @@ pub(super) struct Slot {
     pub(super) key: PortKey,
     pub(super) port: Port,
     pub(super) sockets: Reservation,
+    pub(super) encryption: Encryption,
     /// The slots whose source is this port; this one itself for an echo.
     pub(super) listeners: Vec<u32>,
     /// It is in the wheel of the 20 ms clock.
@@ -58,6 +60,7 @@ impl Slot {
             key,
             port,
             sockets,
+            encryption: Encryption::default(),
             listeners: Vec::new(),
             ticking: false,
             muted: false,
@@ -84,6 +87,7 @@ impl Slot {
 
     pub(super) fn apply(&mut self, plan: PortPlan, recorder: &Recorder, now: Instant) {
         self.deaths = 0;
+        self.encryption.follow(&plan, &mut self.port);
         let codec = plan.codec.kind;
         let unchanged = match (&self.tap, &plan.record) {
             (Some(old), Some(new)) => old.tap.is(new),
@@ -157,25 +161,29 @@ impl Slot {
 
     /// Sends RTP to the peer, unless the process was stopped since it was made: the peer may be
     /// another node's by then. False when the kernel does not take it.
-    pub(super) fn send(&self, packet: &[u8], made: Instant) -> bool {
+    pub(super) fn send(&mut self, packet: &[u8], made: Instant) -> bool {
         if self.muted || made.elapsed() > STOPPED {
             return true;
         }
         let Some(peer) = self.port.destination() else {
             return false;
         };
-        rustix::net::sendto(self.sockets.rtp(), packet, SendFlags::empty(), &peer).is_ok()
+        self.encryption.send(packet, |packet| {
+            rustix::net::sendto(self.sockets.rtp(), packet, SendFlags::empty(), &peer).is_ok()
+        })
     }
 
     /// Sends RTCP to the peer.
-    pub(super) fn send_rtcp(&self, packet: &[u8]) -> bool {
+    pub(super) fn send_rtcp(&mut self, packet: &[u8]) -> bool {
         if self.muted {
             return true;
         }
         let Some(peer) = self.port.rtcp_destination() else {
             return false;
         };
-        rustix::net::sendto(self.sockets.rtcp(), packet, SendFlags::empty(), &peer).is_ok()
+        self.encryption.send(packet, |packet| {
+            rustix::net::sendto(self.sockets.rtcp(), packet, SendFlags::empty(), &peer).is_ok()
+        })
     }
 
     /// Panics if a test asked for it.

@@ -70,6 +70,11 @@ impl Worker {
             return;
         };
         self.guard(index, |worker| {
+            let datagram = &mut buffers.datagram[..bytes];
+            let Some(bytes) = worker.slot(index).and_then(|slot| slot.encryption.receive(datagram))
+            else {
+                return worker.round.malformed += 1;
+            };
             if rtcp {
                 worker.handle_rtcp(index, &buffers.datagram[..bytes], source);
             } else {
@@ -394,6 +399,8 @@ impl Worker {
             return;
         }
         slot.port.handle_timeout(now);
+        let news =
+            slot.encryption.poll_event().map(|event| PortEvent::Srtp { key: slot.key, event });
         if let Some(bytes) = slot.port.poll_report(&mut buffers.report, ntp, false, now) {
             slot.send_rtcp(&buffers.report[..bytes]);
         }
@@ -401,6 +408,7 @@ impl Worker {
             let sent = slot.send(&buffers.packet[..bytes], now);
             self.count_sent(sent);
         }
+        news.into_iter().for_each(|event| self.tell(event));
     }
 
     fn count_sent(&mut self, sent: bool) {

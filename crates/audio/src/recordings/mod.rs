@@ -180,6 +180,7 @@ impl Recordings {
             | PortEvent::Played { .. }
             | PortEvent::Quiet { .. }
             | PortEvent::Died { .. }
+            | PortEvent::Srtp { .. }
             | PortEvent::Voice { .. }
             | PortEvent::Fax { .. }
             | PortEvent::Audio { .. }

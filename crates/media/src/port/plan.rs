@@ -70,6 +70,10 @@ pub struct PortPlan {
     pub digits: Option<SendDigits>,
     /// The port carries a fax: what arrives goes to the modem only.
     pub fax: Option<FaxTransport>,
+    /// The keys, if the audio is encrypted.
+    pub srtp: Option<crate::srtp::Keys>,
+    /// The peer's last known rollover counter of SRTP.
+    pub rollover: u32,
 }
 
 impl PortPlan {
@@ -94,6 +98,8 @@ impl PortPlan {
             record: None,
             digits: None,
             fax: None,
+            srtp: None,
+            rollover: 0,
         }
     }
 }

@@ -115,6 +115,10 @@ impl State {
         }
         let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |now| now.as_millis());
         let now_ms = u64::try_from(now).unwrap_or(u64::MAX);
+        if self.node.lacks_tls(&peer, None) {
+            self.refused(request, peer, now_ms, "TLS is required".to_owned());
+            return self.node.refuse_plain(request, &peer, None);
+        }
         let to_tag = tag_of(request);
         let in_force = self.node.in_force();
         let phones = &in_force.phones;

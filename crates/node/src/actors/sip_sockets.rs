@@ -1,4 +1,4 @@
-//! The sockets that SIP leaves and enters by: one UDP socket and one TCP listener an address.
+//! The sockets that SIP leaves and enters by: for each address a UDP socket, and listeners for TCP and TLS.
 //!
 //! Owns sockets and connections. Decides nothing: what arrives goes to an [`Inbound`]. A message
 //! that cannot be sent at once over UDP is dropped and counted, as the network would do;
@@ -8,6 +8,7 @@
 //! One socket for all addresses of a machine would not know by which of them a packet came, and would
 //! answer from another.
 
+mod opening;
 mod streams;
 mod stun;
 
@@ -24,7 +25,8 @@ use tokio::sync::mpsc::error::TrySendError;
 use tokio::task::JoinHandle;
 use tracing::{debug, warn};
 
-use streams::{bind_tcp, open_tcp, serve_stream};
+use crate::sip_tls::TlsClient;
+use streams::bind_tcp;
 use tandem_sip::wire::{Malformed, Message, Peer, Transport};
 
 /// The largest datagram there is.
@@ -41,8 +43,6 @@ const UNSENT_MAX: usize = 256;
 /// Requests whose senders are told when their connection ends. Of the older ones the answer has
 /// come long ago, or its own timer ends the wait.
 const ASKED_MAX: usize = 1_024;
-/// How long a TCP connection may take to open: below the 32 s of a transaction.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How a datagram begins that is for a node and not for a phone. No SIP and no STUN does.
 pub(super) const MARK: [u8; 4] = *b"\x07tdm";
@@ -54,6 +54,19 @@ pub trait Inbound: Send + Sync + 'static {
 
     /// A request with this Call-ID does not reach the peer, or its answer cannot come back.
     fn unreachable(&self, call_id: &str, peer: Peer);
+
+    /// Answers the TLS handshake of a phone or a provider.
+    fn tls_acceptor(&self) -> io::Result<tokio_rustls::TlsAcceptor> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
+    /// How to open TLS to this address.
+    fn tls_client(&self, _: SocketAddr) -> io::Result<TlsClient> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
+    /// Called before the connection's requests are reported as unreachable.
+    fn tls_failed(&self, _: SocketAddr, _: &io::Error) {}
 
     /// A message is to leave from an address that is not open here. Whether somebody else sends it.
     fn elsewhere(&self, _: &Peer, _: &[u8]) -> bool {
@@ -71,6 +84,7 @@ pub struct SipSockets {
     /// Addresses are opened although a process that is stopped may hold them: on one machine, the
     /// kernel gives datagrams to the socket that was bound last.
     shared: bool,
+    tls_port: Option<u16>,
     connections: Mutex<HashMap<u64, Connection>>,
     connection_next: AtomicU64,
     connections_max: usize,
@@ -82,12 +96,20 @@ pub struct SipSockets {
 struct Bound {
     address: SocketAddr,
     udp: Arc<UdpSocket>,
+    listeners: Vec<Listener>,
+}
+
+#[derive(Debug, Clone)]
+struct Listener {
+    transport: Transport,
+    address: SocketAddr,
     /// None while a process that is stopped holds it, which for TCP nothing can change.
-    listener: Option<Arc<TcpListener>>,
+    socket: Option<Arc<TcpListener>>,
 }
 
 #[derive(Debug)]
 struct Connection {
+    transport: Transport,
     local: SocketAddr,
     remote: SocketAddr,
     opened_by: OpenedBy,
@@ -110,7 +132,7 @@ enum OpenedBy {
 impl Connection {
     fn leads(&self, peer: &Peer) -> bool {
         let is_ours = self.opened_by == OpenedBy::Them || self.local == peer.local;
-        is_ours && self.remote == peer.remote
+        is_ours && self.remote == peer.remote && self.transport == peer.transport
     }
 
     fn keep(&mut self, call_id: &str) {
@@ -119,6 +141,13 @@ impl Connection {
         }
         self.asked.push_back(call_id.into());
     }
+}
+
+/// How a connection begins.
+enum Opening {
+    Accepted(TcpStream),
+    /// We open it for this message, which has a Call-ID if it is a request.
+    For(Vec<u8>, Option<Box<str>>),
 }
 
 /// Why a connection does not take a message.
@@ -131,10 +160,11 @@ enum NotTaken {
 
 impl SipSockets {
     /// No address is open yet. `shared`: an address may be opened that a stopped process holds.
-    pub fn new(shared: bool) -> Arc<Self> {
+    pub fn new(shared: bool, tls_port: Option<u16>) -> Arc<Self> {
         Arc::new(Self {
             bound: RwLock::default(),
             shared,
+            tls_port,
             connections: Mutex::default(),
             // A number is committed with its leg, and must name no other connection of whoever adopts it.
             connection_next: AtomicU64::new(rand::random()),
@@ -143,24 +173,33 @@ impl SipSockets {
         })
     }
 
-    /// Binds a UDP socket and a TCP listener on each address: on all, or on none. They are read
+    /// Binds the sockets of each address: on all, or on none. They are read
     /// from the next [`Self::read`] on. Those that are open stay as they are.
     ///
     /// # Errors
     /// What the system says when an address is in use or not ours.
     pub fn open(&self, addresses: &[SocketAddr]) -> io::Result<Vec<SocketAddr>> {
-        let mut new = Vec::new();
+        let mut new: Vec<Bound> = Vec::new();
         for &address in addresses {
             if self.bound().iter().any(|bound| bound.address == address) {
                 continue;
             }
             let udp = bind_udp(address, self.shared)?;
             let address = udp.local_addr()?;
-            let listener = match bind_tcp(address) {
-                Err(error) if self.shared && error.kind() == io::ErrorKind::AddrInUse => None,
-                bound => Some(Arc::new(bound?)),
-            };
-            new.push(Bound { address, udp: Arc::new(udp), listener });
+            let has_tls =
+                self.bound().iter().chain(&new).any(|bound| bound.address.ip() == address.ip());
+            let tls = self.tls_port.filter(|_| !has_tls).map(|port| (Transport::Tls, port));
+            let mut listeners = Vec::new();
+            for (transport, port) in [(Transport::Tcp, address.port())].into_iter().chain(tls) {
+                let mut address = address;
+                address.set_port(port);
+                let socket = match bind_tcp(address) {
+                    Err(error) if self.shared && error.kind() == io::ErrorKind::AddrInUse => None,
+                    bound => Some(Arc::new(bound?)),
+                };
+                listeners.push(Listener { transport, address, socket });
+            }
+            new.push(Bound { address, udp: Arc::new(udp), listeners });
         }
         let opened = new.iter().map(|bound| bound.address).collect();
         self.bound.write().unwrap_or_else(PoisonError::into_inner).append(&mut new);
@@ -172,10 +211,11 @@ impl SipSockets {
     pub fn open_listeners(&self) -> (bool, bool) {
         let mut all = self.bound.write().unwrap_or_else(PoisonError::into_inner);
         let (mut opened, mut missing) = (false, false);
-        for bound in all.iter_mut().filter(|bound| bound.listener.is_none()) {
-            bound.listener = bind_tcp(bound.address).ok().map(Arc::new);
-            opened |= bound.listener.is_some();
-            missing |= bound.listener.is_none();
+        let listeners = all.iter_mut().flat_map(|bound| &mut bound.listeners);
+        for listener in listeners.filter(|listener| listener.socket.is_none()) {
+            listener.socket = bind_tcp(listener.address).ok().map(Arc::new);
+            opened |= listener.socket.is_some();
+            missing |= listener.socket.is_none();
         }
         (opened, missing)
     }
@@ -214,9 +254,9 @@ impl SipSockets {
     /// Starts reading. Dropping the handles stops it; the sockets stay open.
     pub fn read(self: &Arc<Self>, inbound: &Arc<impl Inbound>) -> Reading {
         let mut tasks = Vec::new();
-        for Bound { address, udp, listener } in self.bound().iter().cloned() {
+        for Bound { address, udp, listeners } in self.bound().iter().cloned() {
             tasks.push(tokio::spawn(read_udp(udp, address, Arc::clone(inbound))));
-            if let Some(listener) = listener {
+            for listener in listeners {
                 let acceptor = Arc::clone(self).accept(listener, address, Arc::clone(inbound));
                 tasks.push(tokio::spawn(acceptor));
             }
@@ -230,7 +270,9 @@ impl SipSockets {
             return;
         }
         match peer.transport {
-            Transport::Udp => self.send_datagram(peer.local, peer.remote, &bytes),
+            Transport::Udp | Transport::Sealed => {
+                self.send_datagram(peer.local, peer.remote, &bytes);
+            }
             Transport::Tcp | Transport::Tls => self.send_tcp(peer, bytes, inbound),
         }
     }
@@ -254,26 +296,16 @@ impl SipSockets {
 
     fn send_tcp(self: &Arc<Self>, peer: &Peer, bytes: Vec<u8>, inbound: &Arc<impl Inbound>) {
         let call_id = asked_by(&bytes);
-        let bytes = match self.hand_over(peer, call_id.as_deref(), bytes) {
-            Ok(()) => return,
-            Err(NotTaken::NoConnection(bytes)) => bytes,
-            Err(NotTaken::Full) => return self.not_sent(peer, call_id.as_deref(), inbound),
-        };
-        let (sockets, inbound, peer) = (Arc::clone(self), Arc::clone(inbound), *peer);
-        tokio::spawn(async move {
-            let connect = tokio::time::timeout(CONNECT_TIMEOUT, open_tcp(peer.local, peer.remote));
-            let opened = match connect.await {
-                Ok(Ok(stream)) => sockets.connected(stream, peer.local, OpenedBy::Us, &inbound),
-                Ok(Err(_)) | Err(_) => None,
-            };
-            let taken = opened.map(|id| {
-                let peer = Peer { connection: Some(id), ..peer };
-                sockets.hand_over(&peer, call_id.as_deref(), bytes)
-            });
-            if !matches!(taken, Some(Ok(()))) {
-                sockets.not_sent(&peer, call_id.as_deref(), &inbound);
+        let is_taken = match self.hand_over(peer, call_id.as_deref(), bytes) {
+            Ok(()) => true,
+            Err(NotTaken::NoConnection(bytes)) => {
+                self.add_connection(*peer, Opening::For(bytes, call_id.clone()), inbound)
             }
-        });
+            Err(NotTaken::Full) => false,
+        };
+        if !is_taken {
+            self.not_sent(peer, call_id.as_deref(), inbound);
+        }
     }
 
     /// Gives a message to the connection that it belongs to.
@@ -306,14 +338,16 @@ impl SipSockets {
 
     async fn accept(
         self: Arc<Self>,
-        listener: Arc<TcpListener>,
+        Listener { transport, socket, .. }: Listener,
         local: SocketAddr,
         inbound: Arc<impl Inbound>,
     ) {
+        let Some(listener) = socket else { return };
         loop {
             match listener.accept().await {
-                Ok((stream, _)) => {
-                    let _ = self.connected(stream, local, OpenedBy::Them, &inbound);
+                Ok((stream, remote)) => {
+                    let peer = Peer { transport, remote, local, connection: None };
+                    self.add_connection(peer, Opening::Accepted(stream), &inbound);
                 }
                 Err(error) => {
                     // Out of file descriptors, most likely: give the others time to close.
@@ -324,32 +358,43 @@ impl SipSockets {
         }
     }
 
-    /// Takes a connection up, and says by which number.
-    fn connected(
+    /// Lists a connection before it is open, so that further messages wait for the same handshake. False if there
+    /// is no room for it.
+    fn add_connection(
         self: &Arc<Self>,
-        stream: TcpStream,
-        local: SocketAddr,
-        opened_by: OpenedBy,
+        peer: Peer,
+        opening: Opening,
         inbound: &Arc<impl Inbound>,
-    ) -> Option<u64> {
-        let remote = stream.peer_addr().ok()?;
-        let (unsent, to_send) = mpsc::channel(UNSENT_MAX);
+    ) -> bool {
+        let Peer { transport, remote, local, .. } = peer;
+        let (unsent, mut to_send) = mpsc::channel(UNSENT_MAX);
+        let (opened_by, accepted, asked) = match opening {
+            Opening::Accepted(stream) => (OpenedBy::Them, Some(stream), VecDeque::new()),
+            Opening::For(bytes, call_id) => {
+                unsent.try_send(bytes).expect("the channel is new");
+                (OpenedBy::Us, None, call_id.into_iter().collect())
+            }
+        };
         let id = self.connection_next.fetch_add(1, Ordering::Relaxed);
         let has_spoken = Arc::new(AtomicBool::new(opened_by == OpenedBy::Us));
         {
             let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
             if connections.len() >= self.connections_max && !turn_stranger_away(&mut connections) {
                 warn!(%remote, "too many SIP connections");
-                return None;
+                return false;
             }
-            let (asked, has_spoken) = (VecDeque::new(), Arc::clone(&has_spoken));
-            let connection = Connection { local, remote, opened_by, unsent, has_spoken, asked };
-            connections.insert(id, connection);
+            let has_spoken = Arc::clone(&has_spoken);
+            connections.insert(
+                id,
+                Connection { transport, local, remote, opened_by, unsent, has_spoken, asked },
+            );
         }
-        let peer = Peer { transport: Transport::Tcp, remote, local, connection: Some(id) };
+        let peer = Peer { connection: Some(id), ..peer };
         let (sockets, inbound) = (Arc::clone(self), Arc::clone(inbound));
         tokio::spawn(async move {
-            serve_stream(stream, peer, (to_send, &has_spoken), &inbound).await;
+            opening::serve(accepted, peer, (&mut to_send, &has_spoken), &inbound).await;
+            to_send.close();
+            sockets.dropped.fetch_add(to_send.len() as u64, Ordering::Relaxed);
             let ended = {
                 let mut all = sockets.connections.lock().unwrap_or_else(PoisonError::into_inner);
                 all.remove(&id)
@@ -358,7 +403,7 @@ impl SipSockets {
                 inbound.unreachable(&call_id, peer);
             }
         });
-        Some(id)
+        true
     }
 }
 
@@ -441,106 +486,4 @@ fn bind_udp(address: SocketAddr, shared: bool) -> io::Result<UdpSocket> {
 }
 
 #[cfg(test)]
-mod tests {
-    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-
-    use super::*;
-
-    struct Nobody;
-
-    impl Inbound for Nobody {
-        fn message(&self, _: Result<Message, Malformed>, _: Peer) {}
-
-        fn unreachable(&self, _: &str, _: Peer) {}
-    }
-
-    fn peer(local: SocketAddr, remote: SocketAddr) -> Peer {
-        Peer { transport: Transport::Tcp, remote, local, connection: None }
-    }
-
-    async fn in_time<T>(what: impl Future<Output = T>) -> T {
-        tokio::time::timeout(CONNECT_TIMEOUT, what).await.expect("it happens in time")
-    }
-
-    #[tokio::test]
-    async fn what_leaves_by_tcp_leaves_from_the_address_that_its_call_lives_on() {
-        let listener = TcpListener::bind("127.0.0.41:0").await.unwrap();
-        let remote = listener.local_addr().unwrap();
-        let (sockets, inbound) = (SipSockets::new(false), Arc::new(Nobody));
-        let mut streams = Vec::new();
-        for (local, open) in [("127.0.0.42:5060", 1), ("127.0.0.43:5060", 2)] {
-            let local: SocketAddr = local.parse().unwrap();
-            for word in ["one", "two"] {
-                sockets.send(&peer(local, remote), word.into(), &inbound);
-                // A second message before the connection is known would open another one.
-                in_time(async {
-                    while sockets.connections() < open {
-                        tokio::task::yield_now().await;
-                    }
-                })
-                .await;
-            }
-            let (mut stream, from) = in_time(listener.accept()).await.unwrap();
-            assert_eq!(from.ip(), local.ip());
-            let mut words = [0; 6];
-            in_time(stream.read_exact(&mut words)).await.unwrap();
-            assert_eq!(&words, b"onetwo", "both by the same connection");
-            assert_eq!(sockets.connections(), open);
-            // Open, so that the next address could use it.
-            streams.push(stream);
-        }
-    }
-
-    #[tokio::test]
-    async fn who_has_opened_a_connection_is_reached_by_it_from_each_address() {
-        let (sockets, inbound) = (SipSockets::new(false), Arc::new(Nobody));
-        let opened = sockets.open(&["127.0.0.44:0".parse().unwrap()]).unwrap();
-        let _reading = sockets.read(&inbound);
-        let mut phone = in_time(TcpStream::connect(opened[0])).await.unwrap();
-        in_time(async {
-            while sockets.connections() == 0 {
-                tokio::task::yield_now().await;
-            }
-        })
-        .await;
-        let elsewhere = "127.0.0.45:5060".parse().unwrap();
-        sockets.send(&peer(elsewhere, phone.local_addr().unwrap()), b"one".to_vec(), &inbound);
-        let mut word = [0; 3];
-        in_time(phone.read_exact(&mut word)).await.unwrap();
-        assert_eq!(&word, b"one");
-    }
-
-    /// Sockets with room for so many connections, and where a phone connects.
-    fn room_for(connections_max: usize, address: &str) -> (Arc<SipSockets>, SocketAddr, Reading) {
-        let sockets = SipSockets::new(false);
-        let mut sockets = Arc::into_inner(sockets).unwrap();
-        sockets.connections_max = connections_max;
-        let sockets = Arc::new(sockets);
-        let opened = sockets.open(&[address.parse().unwrap()]).unwrap();
-        let reading = sockets.read(&Arc::new(Nobody));
-        (sockets, opened[0], reading)
-    }
-
-    async fn is_closed(stream: &mut TcpStream) -> bool {
-        matches!(in_time(stream.read(&mut [0; 8])).await, Ok(0) | Err(_))
-    }
-
-    #[tokio::test]
-    async fn a_stranger_who_says_nothing_gives_way_to_the_next_and_a_phone_does_not() {
-        let (_sockets, node, _reading) = room_for(2, "127.0.82.1:0");
-        let mut phone = TcpStream::connect(node).await.unwrap();
-        phone.write_all(b"\r\n\r\n").await.unwrap();
-        let mut pong = [0; 2];
-        in_time(phone.read_exact(&mut pong)).await.unwrap();
-        let mut stranger = TcpStream::connect(node).await.unwrap();
-        // Accepted in their order.
-        let mut another = TcpStream::connect(node).await.unwrap();
-        assert!(is_closed(&mut stranger).await, "the stranger gives way");
-        another.write_all(b"\r\n\r\n").await.unwrap();
-        in_time(another.read_exact(&mut pong)).await.unwrap();
-        let mut late = TcpStream::connect(node).await.unwrap();
-        assert!(is_closed(&mut late).await, "all places are taken by phones");
-        phone.write_all(b"\r\n\r\n").await.unwrap();
-        in_time(phone.read_exact(&mut pong)).await.unwrap();
-    }
-}
+mod tests;

@@ -8,6 +8,7 @@
 mod mappings;
 mod relay;
 
+use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
@@ -22,7 +23,9 @@ use tandem_sip::wire::{
 
 use super::sip_sockets::{Inbound, Reading};
 use super::{call, registrar};
+use crate::call_encryption::Failure;
 use crate::node::{NoPlace, Node};
+use crate::sip_tls::{self, TlsClient};
 use relay::Carried;
 
 /// What we do with a request outside of calls: what a leg does, since a call begins there, and
@@ -353,6 +356,23 @@ impl Inbound for Dispatcher {
         }
     }
 
+    fn tls_acceptor(&self) -> io::Result<tokio_rustls::TlsAcceptor> {
+        self.node.tls_acceptor()
+    }
+
+    fn tls_client(&self, remote: SocketAddr) -> io::Result<TlsClient> {
+        self.node.tls_client(remote)
+    }
+
+    fn tls_failed(&self, remote: SocketAddr, error: &io::Error) {
+        let trunk = self.node.in_force().routes.tls_trunk_at(remote).cloned();
+        self.node.encryption_failed(
+            Failure::Tls,
+            (remote, trunk.as_deref()),
+            &sip_tls::explain(error),
+        );
+    }
+
     fn elsewhere(&self, peer: &Peer, bytes: &[u8]) -> bool {
         relay::send_out(&self.node, peer, bytes)
     }
@@ -402,7 +422,7 @@ fn no_place_for(request: &Request, why: NoPlace) -> ResponseBuilder {
 pub fn reply_to(request: &Request, peer: &Peer) -> Peer {
     let remote: SocketAddr = match peer.transport {
         Transport::Udp => request.via_top().reply_address(peer.remote),
-        Transport::Tcp | Transport::Tls => peer.remote,
+        Transport::Tcp | Transport::Tls | Transport::Sealed => peer.remote,
     };
     Peer { remote, ..*peer }
 }

@@ -8,7 +8,6 @@ use std::time::Duration;
 use tandem_center::{Center, Home, NodeId};
 use tandem_history::Copier;
 use tandem_protocol::alarm::Kind;
-use tandem_settings::clock::unix_ms;
 
 use super::board::Condition;
 use crate::node::{NoPlace, Node};
@@ -106,7 +105,7 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
     if let Some(detail) = node.history.as_ref().and_then(history_stopped) {
         found.push(own(Kind::HistoryStopped, detail));
     }
-    if let Some(detail) = node.https.expires_soon(unix_ms()) {
+    if let Some(detail) = node.certificate_problems() {
         found.push(own(Kind::CertificateExpires, detail));
     }
     match node.admit() {

@@ -14,10 +14,14 @@ use thiserror::Error;
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
+/// How long before its end a certificate is an alarm. One by ACME is replaced a month before, so that
+/// two weeks of failures have passed by then.
+const SOON_MS: u64 = 14 * 86_400_000;
+
 /// See the file.
 #[derive(Clone)]
 pub struct Identity {
-    pub(super) key: Arc<CertifiedKey>,
+    pub(crate) key: Arc<CertifiedKey>,
     /// When it is over, Unix milliseconds.
     pub expires_ms: u64,
     /// When it began.
@@ -76,6 +80,16 @@ impl Identity {
         let key = CertifiedKey::from_der(chain, key, &ring::default_provider())
             .map_err(|error| IdentityError::NotItsKey(error.to_string()))?;
         Ok(Self { key: Arc::new(key), expires_ms, since_ms, names, der })
+    }
+
+    /// When it expires, in words, if it is time to replace it.
+    pub(crate) fn expires_soon(&self, now_ms: u64) -> Option<String> {
+        match self.expires_ms.checked_sub(now_ms) {
+            Some(left) => {
+                (left < SOON_MS).then(|| format!("expires in {} days", left / 86_400_000))
+            }
+            None => Some("has expired".to_owned()),
+        }
     }
 
     /// Whether it is for all of these names.

@@ -50,7 +50,7 @@ impl Wanted {
     /// Of a SIP URI.
     pub fn of(uri: &Uri) -> Self {
         let host = uri.host().trim_end_matches('.').to_ascii_lowercase().into();
-        let transport = uri.param("transport").and_then(Transport::from_name);
+        let transport = uri.transport();
         Self { host, port: uri.port(), transport }
     }
 
@@ -278,7 +278,7 @@ async fn servers(resolver: &Arc<TokioResolver>, wanted: &Wanted) -> Answer<Serve
 
 fn service(transport: Transport, host: &str) -> String {
     match transport {
-        Transport::Udp => format!("_sip._udp.{host}."),
+        Transport::Udp | Transport::Sealed => format!("_sip._udp.{host}."),
         Transport::Tcp => format!("_sip._tcp.{host}."),
         Transport::Tls => format!("_sips._tcp.{host}."),
     }

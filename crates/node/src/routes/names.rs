@@ -112,6 +112,14 @@ impl Names {
         Arc::new(Self { dns, known: Mutex::default(), look_ups: Semaphore::new(LOOK_UPS_MAX) })
     }
 
+    /// The name that was last used to find this address.
+    pub fn host_of(&self, hop: Hop) -> Option<String> {
+        let known = self.locked();
+        let has = |found: &Found| found.servers.iter().any(|server| server.hops.contains(&hop));
+        let names = known.names.iter().filter(|(_, name)| name.found.as_ref().is_some_and(has));
+        names.max_by_key(|(_, name)| name.used).map(|(wanted, _)| wanted.host().to_owned())
+    }
+
     /// Where a URI leads, what is to be tried first in front. To be called on the runtime.
     pub fn hops(self: &Arc<Self>, wanted: &Wanted) -> Result<Vec<Hop>, NoAddress> {
         if let Some(hop) = wanted.literal() {

@@ -49,6 +49,8 @@ tandem_center::diagnostics! {
         "{server} answers OPTIONS with {status} {phrase}", "{server} 对 OPTIONS 的响应为 {status} {phrase}";
     trunk_options_unanswered(server): "{server} does not answer OPTIONS", "{server} 没有响应 OPTIONS";
     trunk_server_unreachable(server): "{server} cannot be reached", "无法连接 {server}";
+    /// `problem` is in English.
+    trunk_encryption_failed(problem): "{problem}", "加密连接失败：{problem}";
     trunk_register_answered(): "but REGISTER is answered", "但 REGISTER 有响应";
     trunk_password_unchecked():
         "this trunk does not register, so its password was not checked", "该中继无需注册，因此未检查密码";
@@ -273,7 +275,10 @@ async fn reach(node: &Node, trunk: &Trunk, servers: &[Hop]) -> Finding {
 
 /// The status and the reason phrase of the answer.
 async fn options(node: &Node, way: &Way, station: &Station) -> Result<(u16, String), Diagnostic> {
-    let unreachable = || trunk_server_unreachable(way.peer.remote);
+    let unreachable = || {
+        let cause = way.trunk.as_ref().and_then(|trunk| node.prober.reports.cause(&trunk.name));
+        cause.map_or_else(|| trunk_server_unreachable(way.peer.remote), trunk_encryption_failed)
+    };
     let call_id = format!("{:032x}", rand::random::<u128>());
     let (peer, bytes) = request(way, station, &call_id).ok_or_else(unreachable)?;
     let (sender, mut answer) = oneshot::channel();

@@ -56,6 +56,7 @@ pub struct Prober {
     accounts: Accounts,
     reports: Reports,
     tests: Tests,
+    certificate_problems: Mutex<Vec<String>>,
 }
 
 #[derive(Debug)]
@@ -84,6 +85,9 @@ const SIGN_OFF_LOOKS: u32 = 10;
 /// How often names of the configuration are looked at.
 const NAMES_EVERY: u32 = 10;
 
+/// How often the trunks' certificates are read.
+const CERTIFICATES_EVERY: u32 = 100;
+
 impl Prober {
     /// Of these trunks; none of them is known to be reached or not. To be called on the node's runtime.
     pub fn new(trunks: impl IntoIterator<Item = (Arc<str>, Pace)>) -> Self {
@@ -94,6 +98,7 @@ impl Prober {
             accounts: Accounts::default(),
             reports: Reports::default(),
             tests: Tests::new(),
+            certificate_problems: Mutex::default(),
         };
         prober.follow(trunks);
         prober
@@ -330,10 +335,18 @@ pub async fn watch(node: Weak<Node>) {
     loop {
         ticks.tick().await;
         let Some(node) = node.upgrade() else { return };
-        looks = (looks + 1) % NAMES_EVERY;
+        looks = (looks + 1) % CERTIFICATES_EVERY;
+        if looks == 1 {
+            let node = Arc::clone(&node);
+            tokio::task::spawn_blocking(move || {
+                let found = crate::sip_tls::certificate_problems(&node.in_force().config);
+                *node.prober.certificate_problems.lock().unwrap_or_else(PoisonError::into_inner) =
+                    found;
+            });
+        }
         // A task of its own: should it die, the next one looks again.
         let looked = tokio::spawn(async move {
-            if looks == 1 {
+            if looks % NAMES_EVERY == 1 {
                 node.in_force().routes.names().refresh();
             }
             node.prober.look(&node);

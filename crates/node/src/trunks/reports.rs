@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_center::names::tidied;
 use tandem_center::trunk::Registered;
@@ -16,6 +16,9 @@ use tandem_sip::wire::Method;
 
 use super::{REPORT_AGAIN, Trunk};
 use crate::node::Node;
+
+/// For so long after a failure of encryption, other errors of the trunk are its consequences.
+const CAUSE_HOLDS: Duration = Duration::from_millis(900);
 
 /// See the file.
 #[derive(Debug, Default)]
@@ -31,14 +34,24 @@ enum Kind {
 struct Slot {
     waiting: Option<TrunkReport>,
     proposed: Option<Instant>,
+    cause: Option<(Instant, String)>,
 }
 
 impl Reports {
     /// This becomes the trunk's last error.
     pub(super) fn error(&self, trunk: &Arc<str>, reason: &str) {
+        if self.cause(trunk).is_some() {
+            return;
+        }
         let mut slots = self.locked();
         slots.entry((trunk.clone(), Kind::Error)).or_default().waiting =
             Some(TrunkReport::error(reason));
+    }
+
+    /// Why encryption with this trunk has just failed.
+    pub(super) fn cause(&self, trunk: &Arc<str>) -> Option<String> {
+        let (at, cause) = self.locked().get(&(trunk.clone(), Kind::Error))?.cause.clone()?;
+        (at.elapsed() < CAUSE_HOLDS).then_some(cause)
     }
 
     /// The provider may have lost the registration. A registration that has failed keeps its own pauses.
@@ -88,6 +101,22 @@ impl Reports {
 }
 
 impl Node {
+    /// This becomes the trunk's last error, and the failed requests that follow from it do not.
+    pub(crate) fn note_cause(&self, trunk: &Trunk, cause: String) {
+        let mut slots = self.prober.reports.locked();
+        let slot = slots.entry((trunk.name.clone(), Kind::Error)).or_default();
+        slot.waiting = Some(TrunkReport::error(&cause));
+        slot.cause = Some((Instant::now(), cause));
+    }
+
+    /// What is wrong with this node's certificates for HTTPS, phones and trunks.
+    pub(crate) fn certificate_problems(&self) -> Option<String> {
+        let mut problems =
+            self.prober.certificate_problems.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        problems.extend(self.https.expires_soon(tandem_settings::clock::unix_ms()));
+        (!problems.is_empty()).then(|| problems.join("; "))
+    }
+
     /// The far end of a leg has rejected our credentials for a request inside the call.
     pub fn note_unauthorized(&self, trunk: Option<&Trunk>, method: &Method) {
         if let Some(trunk) = trunk {

@@ -8,11 +8,14 @@ use std::time::Duration;
 
 use tandem_center::Party;
 use tandem_settings::address::source::Source;
+use tandem_settings::config::sip::Srtp;
 use tandem_settings::config::trunk::{Dtmf, Forwarded, Identity};
 use tandem_sip::auth::Credentials;
 use tandem_sip::b2bua;
 use tandem_sip::sdp::CodecKind;
-use tandem_sip::wire::{NameAddr, Uri};
+use tandem_sip::wire::{NameAddr, Transport, Uri};
+
+use crate::sip_tls::TrunkTls;
 
 /// See the file.
 #[derive(Debug, Clone)]
@@ -23,6 +26,10 @@ pub struct Trunk {
     pub address: Uri,
     /// Where requests go instead.
     pub proxy: Option<Uri>,
+    /// Whether its audio is encrypted, if that does not follow from the transport.
+    pub srtp: Option<Srtp>,
+    /// Its certificates.
+    pub tls: TrunkTls,
     /// What it asks for.
     pub credentials: Option<Credentials>,
     /// By when it is to say something to an INVITE.
@@ -82,6 +89,8 @@ impl Trunk {
             name: name.into(),
             address,
             proxy: None,
+            srtp: None,
+            tls: TrunkTls::default(),
             credentials: None,
             answers_within,
             sources: Vec::new(),
@@ -98,6 +107,15 @@ impl Trunk {
             contact: String::new(),
             other_contact: None,
         }
+    }
+
+    /// Where its requests go.
+    pub fn next_hop(&self) -> &Uri {
+        self.proxy.as_ref().unwrap_or(&self.address)
+    }
+
+    pub fn uses_tls(&self) -> bool {
+        self.next_hop().transport() == Some(Transport::Tls)
     }
 
     /// Whether a provider calls this user because it is registered with.

@@ -354,7 +354,7 @@ impl<'a> Whole<'a> {
         if config.is_witness() {
             return self.check_witness();
         }
-        for (key, message) in config.sip.problems(config.media.address) {
+        for (key, message) in config.sip.problems(config.media.address, config.https.is_on()) {
             self.note(("sip", None, key), message);
         }
         for (key, message) in config.media.problems() {

@@ -6,6 +6,11 @@ use tandem_center::DirectoryError;
 use tandem_center::diagnostic::Diagnostic;
 
 tandem_center::diagnostics! {
+    pub(super) trunk_certificate_incomplete():
+        "a client certificate needs both tls_certificate and tls_key", "客户端证书需要同时设置 tls_certificate 和 tls_key";
+    pub(super) trunk_without_tls():
+        "this trunk is set up for TLS, but would send in clear: add ;transport=tls here",
+        "该中继设置了 TLS，但会以明文发送：请在此处加上 ;transport=tls";
     pub(super) config_key_unknown(key, place): "unknown key `{key}` in {place}", "{place} 中没有 {key}";
     pub(super) config_key_misspelled(key, place, nearest):
         "unknown key `{key}` in {place}; the nearest valid key is `{nearest}`", "{place} 中没有 {key}，是否指 {nearest}？";

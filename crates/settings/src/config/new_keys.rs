@@ -6,7 +6,7 @@
 use serde_json::Value;
 
 /// The section, the key within each of its entries, and the first format version whose builds know it.
-const NEW_KEYS: [(&str, &str, u8); 15] = [
+const NEW_KEYS: &[(&str, &str, u8)] = &[
     ("team", "id", 5),
     ("custom_role", "id", 5),
     ("agent", "team", 5),
@@ -15,6 +15,11 @@ const NEW_KEYS: [(&str, &str, u8); 15] = [
     ("trunk", "user_phone", 5),
     ("trunk", "codecs", 5),
     ("trunk", "headers", 5),
+    ("trunk", "srtp", 5),
+    ("trunk", "tls_authority", 5),
+    ("trunk", "tls_name", 5),
+    ("trunk", "tls_certificate", 5),
+    ("trunk", "tls_key", 5),
     ("template", "fields", 5),
     ("template", "lengths", 5),
     ("channel", "sms.media_field", 5),
@@ -49,7 +54,29 @@ pub fn unknown_to(version: u8, text: &str) -> Vec<String> {
     });
     let values =
         values.map(|(section, list, key, value, _)| format!("{section}.{list}.{key} = {value:?}"));
-    new.map(|(section, key, _)| format!("{section}.{key}")).chain(values).collect()
+    let mut tls = Vec::new();
+    if version < 5 {
+        sections
+            .as_object()
+            .into_iter()
+            .flatten()
+            .for_each(|(section, value)| find_tls(section, value, &mut tls));
+    }
+    new.map(|(section, key, _)| format!("{section}.{key}")).chain(values).chain(tls).collect()
+}
+
+/// Version 4 cannot call an address that asks for TLS.
+fn find_tls(path: &str, value: &Value, found: &mut Vec<String>) {
+    match value {
+        Value::String(uri) if uri.starts_with("sip") && super::spoken::asks_for_tls(uri) => {
+            found.push(format!("{path} with TLS"));
+        }
+        Value::Array(items) => items.iter().for_each(|item| find_tls(path, item, found)),
+        Value::Object(keys) => {
+            keys.iter().for_each(|(key, value)| find_tls(&format!("{path}.{key}"), value, found));
+        }
+        Value::String(_) | Value::Null | Value::Bool(_) | Value::Number(_) => (),
+    }
 }
 
 #[cfg(test)]

@@ -222,6 +222,7 @@ impl Config {
                     problems.push((index, "sources", message));
                 }
             }
+            problems.extend(trunk.tls_problem().map(|(key, message)| (index, key, message)));
         }
         problems
     }

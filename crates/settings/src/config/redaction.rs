@@ -66,7 +66,10 @@ mod tests {
         for (text, said) in [
             (format!("{trunk}address = 'sip:h'\npassword = 4711"), "must be text in quotes"),
             ("phone = [{ name = 'p', password = 47.11e0 }]".to_owned(), "must be text in quotes"),
-            (format!("{trunk}address = 'sips:me:4711@h'"), "sips:me:…@h asks for TLS"),
+            (
+                format!("{trunk}address = 'sip:me:4711@h;transport=ws'"),
+                "sip:me:…@h;transport=ws asks for",
+            ),
             (format!("{partner} 'htps://me:4711@h/x'"), "\"htps://me:…@h/x\" is no address"),
             (format!("{partner} 'me:4711@h/x'"), "\"me:…@h/x\" is no address"),
             (format!("{partner} 'h/x?key=4711'"), "\"h/x?…\" is no address"),

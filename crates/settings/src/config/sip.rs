@@ -1,6 +1,7 @@
 //! `[sip]`: where signalling is received, and how phones log in.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::num::NonZeroU16;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -22,6 +23,13 @@ pub struct Sip {
     pub udp: Vec<SocketAddr>,
     /// Addresses on which SIP is received over TCP.
     pub tcp: Vec<SocketAddr>,
+    /// The port for SIP over TLS on the same addresses, usually 5061. It must be the same on all nodes. Phones and
+    /// providers are shown the certificate of `[https]`.
+    pub tls_port: Option<NonZeroU16>,
+    /// Whether phones and other callers that are not trunks must use TLS. A trunk follows its `address`.
+    pub require_tls: bool,
+    /// Whether phones that use TLS encrypt their audio: `required`, `optional` or `off`.
+    pub srtp: Srtp,
     /// The address of the node for peers outside, if it is not the one listened on: the public
     /// address of a cloud server or of a router that passes the ports on. It is written into
     /// Contact, Via and SDP for peers outside; phones inside are told the address itself. With
@@ -58,6 +66,9 @@ impl Default for Sip {
         Self {
             udp: vec![SocketAddr::new(LOOPBACK, 5060)],
             tcp: vec![SocketAddr::new(LOOPBACK, 5060)],
+            tls_port: None,
+            require_tls: false,
+            srtp: Srtp::Required,
             advertised: None,
             inside: None,
             name_servers: Vec::new(),
@@ -67,6 +78,18 @@ impl Default for Sip {
             session_seconds: SessionSeconds::of::<1800>(),
         }
     }
+}
+
+/// Whether audio is encrypted with SRTP.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Srtp {
+    /// Calls without it are refused.
+    Required,
+    /// It is offered, and used if the other side agrees.
+    Optional,
+    /// Audio is sent in clear.
+    Off,
 }
 
 /// An algorithm of digest authentication.
@@ -108,10 +131,30 @@ impl Sip {
     }
 
     /// What is wrong with the section: the key, and why.
-    pub(super) fn problems(&self, media: Option<IpAddr>) -> Vec<(&'static str, String)> {
+    pub(super) fn problems(
+        &self,
+        media: Option<IpAddr>,
+        has_certificate: bool,
+    ) -> Vec<(&'static str, String)> {
         let mut problems = Vec::new();
         if self.udp.is_empty() && self.tcp.is_empty() {
             problems.push(("udp", "no address to receive SIP on: set udp or tcp".to_owned()));
+        }
+        if self.tls_port.is_some() && !has_certificate {
+            let message =
+                "TLS needs a certificate in [https]. `tandem certificate` makes one for trying";
+            problems.push(("tls_port", message.to_owned()));
+        }
+        if self.tls_port.is_some_and(|port| self.listens().iter().any(|at| at.port() == port.get()))
+        {
+            problems.push((
+                "tls_port",
+                "udp or tcp has this port already. TLS usually has 5061".to_owned(),
+            ));
+        }
+        if self.require_tls && self.tls_port.is_none() {
+            problems
+                .push(("require_tls", "no phone could connect: set tls_port = 5061".to_owned()));
         }
         if self.digest.is_empty() {
             let message = "no algorithm: no phone could log in. Set \"md5\"";

@@ -1,9 +1,4 @@
-//! What a SIP URI asks for that this node does not speak.
-//!
-//! Owns the answer to `sips:` and to transports other than UDP and TCP: they are refused where they are
-//! written, and where they are dialled. Sending in clear what was to be secret is worse than not calling.
-
-use std::fmt;
+//! The transport that a SIP URI asks for. One that is not supported is refused where it is written and where it is dialled.
 
 use tandem_sip::wire::{Transport, Uri};
 use thiserror::Error;
@@ -12,34 +7,16 @@ use toml::de::DeValue;
 
 use super::sip::Sip;
 
-/// A way that is not spoken.
+/// The transport of this URI is not supported.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-pub enum Unspoken {
-    /// TLS all the way, or to the next hop.
-    #[error(
-        "{0} asks for TLS, which is not spoken, and nothing goes in clear instead: write \
-         {instead} where a VPN or a network of your own protects the way, or send calls through a \
-         proxy beside the node that speaks TLS",
-        instead = Instead(.0)
-    )]
-    Tls(String),
-    /// Another transport.
-    #[error(
-        "{0} asks for a transport that is not spoken: udp and tcp are. For WebSocket put a proxy \
-         before the node; the desk's own phone needs no address"
-    )]
-    Other(String),
-}
+#[error(
+    "{0} asks for a transport other than udp, tcp and tls. For WebSocket, put a proxy in front of \
+     the node. The desk's own phone needs no address"
+)]
+pub struct Unspoken(String);
 
-/// The same URI in a way that is spoken.
-struct Instead<'a>(&'a str);
-
-impl fmt::Display for Instead<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let plain = self.0.strip_prefix("sips:").unwrap_or(self.0.trim_start_matches("sip:"));
-        let plain = plain.split(';').next().unwrap_or_default();
-        write!(f, "\"sip:{plain};transport=tcp\"")
-    }
+pub(super) fn asks_for_tls(uri: &str) -> bool {
+    asked(uri) == Ok(Transport::Tls)
 }
 
 /// The transport that a URI asks for: UDP where it says nothing.
@@ -56,18 +33,14 @@ fn asked(uri: &str) -> Result<Transport, Unspoken> {
         uri.get(..scheme.len()).is_some_and(|start| start.eq_ignore_ascii_case(scheme))
     };
     if begins("sips:") {
-        return Err(Unspoken::Tls(uri.to_owned()));
+        return Ok(Transport::Tls);
     }
     let behind_user = uri.rsplit_once('@').map_or(uri, |(_, host)| host);
     let parameters = behind_user.split('?').next().unwrap_or_default().split(';').skip(1);
     let mut named = parameters.filter_map(|parameter| parameter.split_once('='));
     match named.find(|(name, _)| name.eq_ignore_ascii_case("transport")) {
         None => Ok(Transport::Udp),
-        Some((_, name)) => match Transport::from_name(name) {
-            Some(transport @ (Transport::Udp | Transport::Tcp)) => Ok(transport),
-            Some(Transport::Tls) => Err(Unspoken::Tls(uri.to_owned())),
-            None => Err(Unspoken::Other(uri.to_owned())),
-        },
+        Some((_, name)) => Transport::from_name(name).ok_or_else(|| Unspoken(uri.to_owned())),
     }
 }
 
@@ -106,7 +79,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn udp_and_tcp_are_spoken_and_nothing_else_is() {
+    fn only_udp_tcp_and_tls_are_supported() {
         for (uri, transport) in [
             ("sip:127.0.0.1", Transport::Udp),
             ("sip:a;transport=tls@127.0.0.1:5070", Transport::Udp),
@@ -118,16 +91,10 @@ mod tests {
         for uri in
             ["sips:a@host", "SIPS:host", "sip:host;transport=tls", "sip:a@h;lr;transport=TLS"]
         {
-            assert!(matches!(asked(uri), Err(Unspoken::Tls(_))), "{uri}");
+            assert!(asks_for_tls(uri), "{uri}");
         }
         for uri in ["sip:host;transport=ws", "sip:host;transport=wss", "sip:host;transport=sctp"] {
-            assert!(matches!(asked(uri), Err(Unspoken::Other(_))), "{uri}");
+            assert!(asked(uri).is_err(), "{uri}");
         }
-    }
-
-    #[test]
-    fn the_message_says_what_to_write_instead() {
-        let error = asked("sips:carrier.example:5061").unwrap_err().to_string();
-        assert!(error.contains("\"sip:carrier.example:5061;transport=tcp\""), "{error}");
     }
 }

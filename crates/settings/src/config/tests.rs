@@ -425,17 +425,17 @@ fn the_schema_of_what_is_published_is_current() {
 
 #[test]
 fn what_cannot_be_called_is_refused_with_its_line_wherever_it_stands() {
-    let text = "[sip]\ndigest = []\n[[trunk]]\nname = \"out\"\naddress = \"sips:carrier.example\"\n\
+    let text = "[sip]\ndigest = []\n[[trunk]]\nname = \"out\"\naddress = \"sip:carrier.example;transport=sctp\"\n\
                 [[number]]\nnumber = \"1\"\ntarget = \"sip:a@[2001:db8::1]\"\n\
-                [[agent]]\nid = \"ana\"\ndevice = \"sip:ana@10.0.0.9;transport=tls\"\n\
+                [[agent]]\nid = \"ana\"\ndevice = \"sip:ana@10.0.0.9;transport=wss\"\n\
                 [[phone]]\nname = \"desk\"\ndevice = \"sip:desk@10.0.0.9;transport=ws\"\n";
     let said = problems(text);
     for (line, words) in [
         (2, "no algorithm"),
-        (5, "write \"sip:carrier.example;transport=tcp\""),
+        (5, "other than udp, tcp and tls"),
         (8, "add one to udp, as \"[::]:5060\""),
-        (11, "asks for TLS"),
-        (14, "asks for a transport that is not spoken"),
+        (11, "other than udp, tcp and tls"),
+        (14, "other than udp, tcp and tls"),
     ] {
         let place = format!("test.toml:{line}:");
         let is_said = |one: &String| one.starts_with(&place) && one.contains(words);
@@ -445,8 +445,24 @@ fn what_cannot_be_called_is_refused_with_its_line_wherever_it_stands() {
 }
 
 #[test]
+fn half_a_tls_setup_is_refused() {
+    let trunk = "[[trunk]]\nname = 'out'\naddress = ";
+    for (text, words) in [
+        ("[sip]\ntls_port = 5061".to_owned(), "needs a certificate"),
+        ("[sip]\nrequire_tls = true".to_owned(), "set tls_port"),
+        (format!("{trunk}'sips:a.example'\ntls_key = 'a.key'"), "needs both"),
+        (format!("{trunk}'sips:a.example'\nproxy = 'sip:b.example'"), "would send in clear"),
+        (format!("{trunk}'sip:a.example'\ntls_authority = 'a.pem'"), "would send in clear"),
+    ] {
+        assert!(matches!(&problems(&text)[..], [one] if one.contains(words)), "{text}");
+    }
+    let unknown = |version| new_keys::unknown_to(version, &format!("{trunk}'sips:a.example'"));
+    assert_eq!((unknown(4), unknown(5)), (vec!["trunk.address with TLS".to_owned()], vec![]));
+}
+
+#[test]
 fn what_version_3_has_published_goes_on_without_the_way_that_is_not_spoken() {
-    let text = "[[trunk]]\nname = \"out\"\naddress = \"sip:10.0.0.9;transport=tls\"\n\
+    let text = "[[trunk]]\nname = \"out\"\naddress = \"sip:10.0.0.9;transport=ws\"\n\
                 [[trunk]]\nname = \"other\"\naddress = \"sip:10.0.0.8\"\n";
     let node = Config::built_in();
     assert!(node.with_published(text).unwrap_err()[0].to_string().starts_with("3:11: "));

@@ -4,8 +4,11 @@ use std::path::PathBuf;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_center::diagnostic::Diagnostic;
 
 use super::media::Codec;
+use super::messages;
+use super::spoken::asks_for_tls;
 use super::trunk_headers::Header;
 use super::types::{
     AccountSeconds, CallsPerSecond, Dialled, Host, Name, ProbeMisses, ProbeSeconds, RefuseStatus,
@@ -92,13 +95,29 @@ const fn trunk_ring_seconds() -> RingSeconds {
 pub struct Trunk {
     /// Its name in records and metrics.
     pub name: Name,
-    /// The provider's domain, or where its requests are sent: `sip:host`, `sip:host:port` or
-    /// `sip:host;transport=tcp`. Of a name without a port the servers are looked up (RFC 3263), and one
-    /// that fails is followed by the next.
+    /// The provider's domain, or where its requests are sent: `sip:host` or `sip:host:port`, with `;transport=tcp` or
+    /// `;transport=tls` if it is not UDP. The servers of a name without a port are looked up (RFC 3263), and
+    /// tried in turn.
     pub address: SipUri,
     /// The outbound proxy, if requests go to another host than the domain says: `sip:host` or
     /// `sip:host:port`.
     pub proxy: Option<SipUri>,
+    /// Whether its audio is encrypted: `required`, `optional` or `off`. Without it, `required` with TLS and otherwise `off`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub srtp: Option<super::sip::Srtp>,
+    /// A PEM file on every node with the authorities to trust, or with the provider's own certificate. Without it,
+    /// the machine's authorities are trusted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls_authority: Option<PathBuf>,
+    /// The name in the provider's certificate, if it is not the host of `proxy` or `address`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls_name: Option<Host>,
+    /// A PEM file on every node with our client certificate and its intermediates, if the provider asks for one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls_certificate: Option<PathBuf>,
+    /// The PEM file of that certificate's key.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tls_key: Option<PathBuf>,
     /// What dialled numbers begin with to go this way. Empty: every number.
     #[serde(default)]
     pub prefix: String,
@@ -212,4 +231,32 @@ pub struct Trunk {
     pub password: Option<Secret>,
     /// A file that holds the password in its first line.
     pub password_file: Option<PathBuf>,
+}
+
+impl Trunk {
+    /// Whether its requests leave this node over TLS.
+    #[must_use]
+    pub fn uses_tls(&self) -> bool {
+        asks_for_tls(self.proxy.as_ref().unwrap_or(&self.address).as_str())
+    }
+
+    /// The key that is wrong about TLS, and why.
+    pub(super) fn tls_problem(&self) -> Option<(&'static str, Diagnostic)> {
+        let has_settings = self.tls_authority.is_some()
+            || self.tls_name.is_some()
+            || self.tls_certificate.is_some();
+        if self.tls_certificate.is_some() != self.tls_key.is_some() {
+            Some((
+                if self.tls_key.is_some() { "tls_key" } else { "tls_certificate" },
+                messages::trunk_certificate_incomplete(),
+            ))
+        } else if !self.uses_tls() && (has_settings || asks_for_tls(self.address.as_str())) {
+            Some((
+                if self.proxy.is_some() { "proxy" } else { "address" },
+                messages::trunk_without_tls(),
+            ))
+        } else {
+            None
+        }
+    }
 }

@@ -25,6 +25,15 @@ pub struct Identity {
 }
 
 impl Identity {
+    /// A dialog that begins with a `sips:` Request-URI needs a `sips:` Contact (RFC 3261 §8.1.1.8, §12.1.1).
+    #[must_use]
+    pub fn for_target(mut self, request_uri: &str) -> Self {
+        if request_uri.starts_with("sips:") {
+            self.contact = self.contact.replacen("sip:", "sips:", 1);
+        }
+        self
+    }
+
     /// Our Contact names the transport that the far end is to use (RFC 3261 §19.1.1): without it
     /// the far end takes UDP.
     pub(super) fn speak_over(&mut self, transport: Transport) {
@@ -45,7 +54,7 @@ pub(super) fn contact_over(contact: &str, transport: Transport) -> String {
     const PARAM: &str = ";transport=";
     let plain = contact.find(PARAM).map_or(contact, |at| &contact[..at]);
     match transport {
-        Transport::Udp => plain.to_owned(),
+        Transport::Udp | Transport::Sealed => plain.to_owned(),
         Transport::Tcp | Transport::Tls => format!("{plain}{PARAM}{}", transport.uri_name()),
     }
 }

@@ -58,11 +58,11 @@ impl Seen {
         }
         let uri = dialog.next_hop();
         let Some(ip) = uri.host_ip() else { return known };
-        let transport = match uri.param("transport").map(Transport::from_name) {
-            Some(Some(named)) => named,
-            // Over a stream the far end may leave `transport` out; it is reached as it reached us.
-            None | Some(None) => known.transport,
-        };
+        // Over a stream the far end may leave `transport` out; it is reached as it reached us.
+        let transport = uri.transport().unwrap_or(known.transport);
+        if known.transport.is_encrypted() && !transport.is_encrypted() {
+            return known;
+        }
         let port = uri.port().unwrap_or(transport.default_port());
         let remote = SocketAddr::new(ip, port);
         let same_host = transport == known.transport && ip == known.remote.ip();

@@ -14,7 +14,7 @@ pub fn answer(
     local: &Local,
 ) -> Result<(Vec<u8>, Negotiated), SdpError> {
     let offer = Description::parse(offer)?;
-    let (audio, stream) = offer.audio().ok_or(SdpError::NoAudio)?;
+    let (audio, stream) = offer.choose_audio(capabilities.srtp.as_ref())?;
     let formats = stream.formats();
     let (chosen, kind) = first_codec(&formats, |kind| capabilities.codecs.contains(&kind))
         .ok_or(SdpError::NoCommonCodec)?;
@@ -42,6 +42,10 @@ pub fn answer(
     negotiated.may_send.clone_from(&lines.0);
     add_meanings(&mut negotiated.may_send, &formats);
     let mut out = Writer::session(local, &times(&offer));
+    if let Some((srtp, theirs)) = capabilities.srtp.zip(stream.keys().next()) {
+        let ours = srtp.answer(theirs);
+        (out.keys, negotiated.srtp) = (vec![ours], ours.with(theirs));
+    }
     for (at, stream) in offer.streams().enumerate() {
         if at == audio {
             out.profile.clone_from(&stream.media().proto);
@@ -61,8 +65,13 @@ pub fn accept(offer: &[u8], answer: &[u8], local: &Local) -> Result<Negotiated, 
         return Err(SdpError::Mismatch("another number of streams"));
     }
     let stream = answer.stream(audio).ok_or(SdpError::NoAudio)?;
+    let srtp = stream.keys().find_map(|theirs| offered.keys().find_map(|ours| ours.with(theirs)));
+    if offered.is_secure() && srtp.is_none() {
+        return Err(SdpError::SrtpRequired);
+    }
+    // Some answer keys in the plain profile with the secure one.
     if stream.media().media != offered.media().media
-        || stream.media().proto != offered.media().proto
+        || stream.media().proto != offered.media().proto && srtp.is_none()
     {
         return Err(SdpError::Mismatch("another kind of stream"));
     }
@@ -90,6 +99,7 @@ pub fn accept(offer: &[u8], answer: &[u8], local: &Local) -> Result<Negotiated, 
         })
     });
     let mut negotiated = negotiated(&stream, codec, event, local)?;
+    negotiated.srtp = srtp;
     add_meanings(&mut negotiated.may_send, &ours);
     add_meanings(&mut negotiated.may_send, &theirs);
     Ok(negotiated)
@@ -110,6 +120,7 @@ fn negotiated(
         direction: local.direction.answering(stream.direction()),
         ptime_ms: stream.ptime_ms(),
         may_send: Vec::new(),
+        srtp: None,
     })
 }
 

@@ -4,6 +4,7 @@ use std::net::{IpAddr, SocketAddr};
 
 use sdp_types::{Attribute, Media, Session, Time};
 
+use super::sdes::Crypto;
 use super::{CodecKind, Direction, Meaning, PTIME_MS_USUAL, SDP_BYTES_MAX, STREAMS_MAX, SdpError};
 
 /// The profile that we offer.
@@ -11,6 +12,9 @@ pub(super) const PROFILE: &str = "RTP/AVP";
 
 /// The same with early feedback (RFC 4585), which some phones offer and none needs.
 const PROFILE_WITH_FEEDBACK: &str = "RTP/AVPF";
+
+/// The same two with SRTP.
+pub(super) const SECURE_PROFILES: [&str; 2] = ["RTP/SAVP", "RTP/SAVPF"];
 
 /// The shortest and the longest packet that we make, in milliseconds, whatever is asked.
 const PTIME_MS: std::ops::RangeInclusive<u16> = 10..=60;
@@ -68,6 +72,24 @@ impl Description {
     pub(super) fn audio(&self) -> Option<(usize, Stream<'_>)> {
         self.streams().enumerate().find(|(_, stream)| stream.is_usable())
     }
+
+    /// The stream of an offer that we answer: an encrypted one if possible.
+    pub(super) fn choose_audio(
+        &self,
+        srtp: Option<&super::Sdes>,
+    ) -> Result<(usize, Stream<'_>), SdpError> {
+        let usable = || self.streams().enumerate().filter(|(_, stream)| stream.is_usable());
+        let plain = usable().find(|(_, stream)| !stream.is_secure());
+        let Some(srtp) = srtp else {
+            return plain
+                .ok_or_else(|| self.audio().map_or(SdpError::NoAudio, |_| SdpError::SrtpOff));
+        };
+        let encrypted = usable().find(|(_, stream)| stream.keys().next().is_some());
+        let has_audio =
+            self.streams().any(|stream| stream.media.media == "audio" && stream.media.port != 0);
+        let error = if has_audio { SdpError::SrtpRequired } else { SdpError::NoAudio };
+        encrypted.or(plain.filter(|_| !srtp.is_required)).ok_or(error)
+    }
 }
 
 impl<'a> Stream<'a> {
@@ -78,8 +100,20 @@ impl<'a> Stream<'a> {
 
     /// Audio, not disabled (port 0, RFC 3264 §5.1), in a profile that we speak.
     fn is_usable(&self) -> bool {
-        let is_spoken = [PROFILE, PROFILE_WITH_FEEDBACK].contains(&&*self.media.proto);
+        let is_spoken = [PROFILE, PROFILE_WITH_FEEDBACK].contains(&&*self.media.proto)
+            || self.is_secure() && self.keys().next().is_some();
         self.media.media == "audio" && self.media.port != 0 && is_spoken
+    }
+
+    /// Whether its profile allows only SRTP.
+    pub(super) fn is_secure(&self) -> bool {
+        SECURE_PROFILES.contains(&&*self.media.proto)
+    }
+
+    /// The `a=crypto` lines that we support, the preferred one first.
+    pub(super) fn keys(&self) -> impl Iterator<Item = Crypto> {
+        let lines = self.media.attributes.iter().filter(|line| line.attribute == "crypto");
+        lines.filter_map(|line| Crypto::parse(line.value.as_deref()?))
     }
 
     /// The formats in the order of preference. What is no payload type is left out.

@@ -21,6 +21,14 @@ pub enum SdpError {
     /// No audio stream that could be used, because of its profile, or because it is disabled: 488.
     #[error("no usable audio stream")]
     NoAudio,
+    /// We insist on encryption, and the other side has no key that we can use: 488.
+    #[error(
+        "it has no SDES key for AES_CM_128_HMAC_SHA1_80 or _32: turn SRTP on there, or set srtp = \"optional\""
+    )]
+    SrtpRequired,
+    /// The other side insists on encryption, which is off for this leg: 488.
+    #[error("it offers only SRTP, which needs TLS and a setting of srtp other than \"off\"")]
+    SrtpOff,
     /// Nothing that both can: 488.
     #[error("no common codec")]
     NoCommonCodec,
@@ -39,6 +47,8 @@ impl SdpError {
             Self::Malformed(_) => 400,
             Self::TooLarge
             | Self::NoAudio
+            | Self::SrtpRequired
+            | Self::SrtpOff
             | Self::NoCommonCodec
             | Self::NoAddress
             | Self::Mismatch(_) => 488,

@@ -5,7 +5,7 @@
 //! ([`Negotiated`]) that any machine can go on from.
 //!
 //! One audio stream is taken; other streams of an offer are answered with port 0, as are those
-//! of a profile that we do not speak (SRTP). ICE, rtcp-mux (RFC 5761) and bundles are offers of
+//! of a profile that we do not speak (DTLS). ICE, rtcp-mux (RFC 5761) and bundles are offers of
 //! more that an answer without them declines.
 
 mod answer;
@@ -14,6 +14,7 @@ mod description;
 mod direction;
 mod error;
 mod offer;
+mod sdes;
 mod t38;
 mod terms;
 #[cfg(test)]
@@ -25,6 +26,7 @@ pub use codec::{Codec, CodecKind, TelephoneEvent};
 pub use direction::Direction;
 pub use error::{SDP_BYTES_MAX, STREAMS_MAX, SdpError};
 pub use offer::{offer, reoffer};
+pub use sdes::{MasterKey, Sdes, SrtpKeys, has_keys};
 pub use t38::T38;
 pub use terms::{Capabilities, Local, Meaning, Negotiated, PTIME_MS_USUAL};
 pub use versions::{Versions, compare_versions};

@@ -4,7 +4,8 @@ use std::net::IpAddr;
 
 use super::{
     Capabilities, CodecKind, Direction, Local, Meaning, SdpError,
-    description::{Description, PROFILE},
+    description::{Description, PROFILE, SECURE_PROFILES},
+    sdes::Crypto,
 };
 
 /// The first payload type for DTMF events that we offer; where it is taken, the next free one.
@@ -18,6 +19,12 @@ const DYNAMIC: [std::ops::RangeInclusive<u8>; 2] = [102..=127, 96..=101];
 pub fn offer(capabilities: &Capabilities, local: &Local) -> Vec<u8> {
     let formats = Formats::of(capabilities, &[]);
     let mut out = Writer::session(local, "t=0 0\r\n");
+    if let Some(srtp) = &capabilities.srtp {
+        out.keys = srtp.offer();
+        if srtp.is_required {
+            SECURE_PROFILES[0].clone_into(&mut out.profile);
+        }
+    }
     out.audio(local, &formats, capabilities.ptime_ms, local.direction);
     out.text.into_bytes()
 }
@@ -41,6 +48,7 @@ pub fn reoffer(
     for (at, stream) in last.streams().enumerate() {
         if at == audio {
             out.profile.clone_from(&stream.media().proto);
+            out.keys = stream.keys().collect();
             out.audio(local, &formats, capabilities.ptime_ms, local.direction);
         } else {
             out.disabled(&stream.media().media, &stream.media().proto, &stream.media().fmt);
@@ -91,6 +99,7 @@ pub(super) struct Writer {
     pub(super) text: String,
     /// Of the audio stream: an answer and a later offer keep it.
     pub(super) profile: String,
+    pub(super) keys: Vec<Crypto>,
 }
 
 impl Writer {
@@ -101,7 +110,7 @@ impl Writer {
         let text = format!(
             "v=0\r\no=- {session_id} {version} IN {family} {ip}\r\ns=-\r\nc=IN {family} {ip}\r\n{times}"
         );
-        Self { text, profile: PROFILE.to_owned() }
+        Self { text, profile: PROFILE.to_owned(), keys: Vec::new() }
     }
 
     /// Our audio stream.
@@ -129,6 +138,9 @@ impl Writer {
                     self.line(&format!("a=fmtp:{number} 0-15"));
                 }
             }
+        }
+        for key in std::mem::take(&mut self.keys) {
+            self.line(&key.line());
         }
         self.line(&format!("a=ptime:{ptime_ms}"));
         self.line(&format!("a={}", direction.as_str()));

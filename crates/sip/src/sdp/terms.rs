@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     codec::{Codec, CodecKind, TelephoneEvent},
     direction::Direction,
+    sdes::{Sdes, SrtpKeys},
 };
 
 /// How much audio a packet has where nobody says otherwise (RFC 3551 §4.2).
@@ -23,6 +24,8 @@ pub struct Capabilities {
     pub telephone_event: bool,
     /// How much audio we want in a packet.
     pub ptime_ms: u16,
+    /// Without it, audio is not encrypted.
+    pub srtp: Option<Sdes>,
 }
 
 impl Capabilities {
@@ -39,6 +42,7 @@ impl Default for Capabilities {
             codecs: vec![CodecKind::Opus, CodecKind::G722, CodecKind::Pcma, CodecKind::Pcmu],
             telephone_event: true,
             ptime_ms: PTIME_MS_USUAL,
+            srtp: None,
         }
     }
 }
@@ -78,6 +82,9 @@ pub struct Negotiated {
     /// Not kept with the rest: [`may_send`](super::may_send) finds it again.
     #[serde(skip)]
     pub may_send: Vec<(u8, Meaning)>,
+    /// The keys, if the audio is encrypted. Released formats have no place for them here, so they are stored separately.
+    #[serde(skip)]
+    pub srtp: Option<SrtpKeys>,
 }
 
 impl Negotiated {

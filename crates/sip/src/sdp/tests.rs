@@ -58,6 +58,7 @@ fn an_offer_is_answered_with_the_first_codec_that_both_have() {
     assert_eq!(
         negotiated,
         Negotiated {
+            srtp: None,
             remote_rtp: address("192.0.2.9:30000"),
             remote_rtcp: Some(address("192.0.2.9:30001")),
             codec: Codec {

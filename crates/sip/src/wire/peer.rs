@@ -13,21 +13,28 @@ pub enum Transport {
     Tcp,
     /// As TCP, secured.
     Tls,
+    /// UDP between a node and a browser phone of the same cluster, encrypted with its secret. Messages call it UDP.
+    Sealed,
 }
 
 impl Transport {
     /// Whether the transport itself retransmits, so that the transactions must not.
     pub fn is_reliable(self) -> bool {
         match self {
-            Self::Udp => false,
+            Self::Udp | Self::Sealed => false,
             Self::Tcp | Self::Tls => true,
         }
+    }
+
+    /// Whether nobody on the network can read it.
+    pub fn is_encrypted(self) -> bool {
+        matches!(self, Self::Tls | Self::Sealed)
     }
 
     /// The word in a Via: `SIP/2.0/UDP`.
     pub fn via_name(self) -> &'static str {
         match self {
-            Self::Udp => "UDP",
+            Self::Udp | Self::Sealed => "UDP",
             Self::Tcp => "TCP",
             Self::Tls => "TLS",
         }
@@ -36,7 +43,7 @@ impl Transport {
     /// The value of a URI's `transport` parameter (RFC 3261 §19.1.1).
     pub fn uri_name(self) -> &'static str {
         match self {
-            Self::Udp => "udp",
+            Self::Udp | Self::Sealed => "udp",
             Self::Tcp => "tcp",
             Self::Tls => "tls",
         }
@@ -52,7 +59,7 @@ impl Transport {
     /// The port where no port is given (RFC 3261 §19.1.2).
     pub fn default_port(self) -> u16 {
         match self {
-            Self::Udp | Self::Tcp => 5060,
+            Self::Udp | Self::Tcp | Self::Sealed => 5060,
             Self::Tls => 5061,
         }
     }

@@ -93,6 +93,14 @@ impl Uri {
         Self::parse(text.as_bytes())
     }
 
+    /// The transport that it asks for. `sips:` always means TLS (RFC 5630 §3.1.3).
+    pub fn transport(&self) -> Option<super::Transport> {
+        if self.scheme() == Scheme::Sips {
+            return Some(super::Transport::Tls);
+        }
+        self.param("transport").and_then(super::Transport::from_name)
+    }
+
     /// The same without headers (`?…`), which a Request-URI may not have (RFC 3261 §19.1.1).
     pub fn without_headers(&self) -> Self {
         if self.parts.headers.is_empty() {

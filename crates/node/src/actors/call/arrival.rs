@@ -5,6 +5,7 @@
 //! is another node's by now. Until then not even a 100 is sent: the caller repeats the INVITE, to
 //! us or to another node.
 
+use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
 use tandem_center::call::{TEXT_BYTES_MAX, WIRE_BYTES_MAX};
@@ -35,6 +36,11 @@ impl State {
     pub(super) fn arrive(&mut self, now: Instant, invite: &Request, peer: Peer) {
         let Brought { trunk, called, mut caller } =
             Brought::by(&self.node.in_force(), invite, peer.remote);
+        let settings = trunk.as_ref().and_then(|of| self.node.in_force().routes.trunk(of).cloned());
+        if self.node.lacks_tls(&peer, settings.as_deref()) {
+            self.node.refuse_plain(invite, &peer, settings.as_deref());
+            return self.turn_away(invite);
+        }
         if let Err(status) = can_be_a_call(invite, &called, &caller) {
             let refusal = Response::to_request(invite, status, Some(&tag_of(invite))).build();
             self.node.send_sip(&reply_to(invite, &peer), refusal.to_bytes());
@@ -52,31 +58,21 @@ impl State {
         let names = LegNames::derive(self.id, salt, LegNumber::FIRST);
         // What a caller is told of us follows the network that the call came by.
         let station = self.station.toward(&peer);
-        let dialog = match Leg::incoming(now, invite, peer, self.node.identity(&names, &station)) {
+        let mut identity = self.node.identity(&names, &station);
+        if peer.transport.is_encrypted() {
+            identity = identity.for_target(invite.uri().as_str());
+        }
+        let dialog = match Leg::incoming(now, invite, peer, identity) {
             Ok(dialog) => dialog,
             Err(refusal) => {
                 self.node.send_sip(&refusal.peer, refusal.bytes);
                 return self.turn_away(invite);
             }
         };
-        let key = port_key(self.id, LegNumber::FIRST);
-        let port = self.node.open_port(key, station.media_ip);
-        let mut leg =
-            LiveLeg::incoming(dialog, station.sip, port.as_ref().copied().unwrap_or_default());
+        let mut leg = LiveLeg::incoming(dialog, station.sip, 0);
         leg.onward = Onward::said_by(invite);
-        leg.set_trunk(trunk.as_ref().and_then(|of| self.node.in_force().routes.trunk(of).cloned()));
-        let prepared = match &port {
-            Err(error) => {
-                tracing::warn!(call = %self.id, %error, "no port for a call");
-                Err(503)
-            }
-            Ok(_) => {
-                if let Some(sdp) = invite.part("application/sdp") {
-                    leg.audio.remote = sdp.to_vec();
-                }
-                leg.prepare(self.here(), key, None).map_err(|error| error.status())
-            }
-        };
+        leg.set_trunk(settings);
+        let prepared = self.prepare_audio(&mut leg, invite, station.media_ip);
         let wire = leg.committed(now).encode(self.node.version());
         self.legs.insert(LegNumber::FIRST, leg);
         // RFC 3261 §21.5.7: what has to be kept of it is more than is kept of any dialog.
@@ -100,6 +96,19 @@ impl State {
             wire,
             answer_ready: true,
         })));
+    }
+
+    /// Opens the leg's port and answers its offer. The error is the status of the refusal.
+    fn prepare_audio(&self, leg: &mut LiveLeg, invite: &Request, ip: IpAddr) -> Result<(), u16> {
+        let key = port_key(self.id, LegNumber::FIRST);
+        leg.rtp_port = self.node.open_port(key, ip).map_err(|error| {
+            tracing::warn!(call = %self.id, %error, "no port for a call");
+            503_u16
+        })?;
+        if let Some(sdp) = invite.part("application/sdp") {
+            leg.audio.remote = sdp.to_vec();
+        }
+        leg.prepare(self.here(), key, None).map_err(|error| error.status())
     }
 
     /// The INVITE was refused without a leg, so nobody else takes its Call-ID out of the table.

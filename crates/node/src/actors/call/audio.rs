@@ -48,6 +48,8 @@ impl State {
                 remote: Some(agreed.remote_rtp),
                 remote_rtcp: agreed.remote_rtcp,
                 negotiation: leg.audio.rounds,
+                srtp: agreed.srtp.map(crate::call_encryption::engine_keys),
+                rollover: leg.rollover,
                 also: may_send(agreed, leg),
                 events: agreed.telephone_event.map(|event| EventSpec {
                     payload_type: event.send_payload_type,

@@ -28,6 +28,9 @@ impl State {
     pub(super) fn report_of_refusal(&self, number: LegNumber, refused: &Refused) -> Command {
         let (call, leg, status) = (self.id, number, refused.status);
         let relayed = relayed_status(status);
+        if let Some(leg) = self.legs.get(&number) {
+            leg.report_refusal(&self.node, status);
+        }
         if !self.role_of(number).is_some_and(Role::is_outside) {
             return Seen::LegFailed { leg, status: relayed }.of(call);
         }
@@ -77,7 +80,8 @@ impl State {
         let trunk = leg.and_then(|leg| in_force.routes.trunk(leg.trunk()?));
         let is_of_trunk = |uri: &Uri| {
             trunk.is_some_and(|trunk| {
-                let port = trunk.address.port().unwrap_or(Transport::Udp.default_port());
+                let transport = trunk.address.transport().unwrap_or(Transport::Udp);
+                let port = trunk.address.port().unwrap_or(transport.default_port());
                 uri.host().eq_ignore_ascii_case(trunk.address.host())
                     && uri.port().is_none_or(|its| its == port)
             })
@@ -86,11 +90,15 @@ impl State {
             let number = String::from_utf8(uri.user_unescaped()?).ok()?;
             Some(Elsewhere::Number(number.into()))
         };
+        let is_encrypted =
+            self.legs.get(&number).is_some_and(|leg| leg.dialog.peer().transport.is_encrypted());
         let target = |uri: &Uri| match uri.scheme() {
             Scheme::Sip if is_of_trunk(uri) => number_in(uri),
-            Scheme::Sip => Some(Elsewhere::Uri(uri.as_str().into())),
+            Scheme::Sips if is_encrypted && is_of_trunk(uri) => number_in(uri),
+            Scheme::Sip if is_encrypted && uri.transport() != Some(Transport::Tls) => None,
+            Scheme::Sip | Scheme::Sips => Some(Elsewhere::Uri(uri.as_str().into())),
             Scheme::Tel => trunk.and_then(|_| number_in(uri)),
-            Scheme::Sips | Scheme::Other => None,
+            Scheme::Other => None,
         };
         redirect_targets(&refused.contacts).iter().filter_map(target).collect()
     }

@@ -265,6 +265,9 @@ impl State {
     }
 
     fn modem_started(&mut self, now: Instant, modem: mpsc::Sender<ToModem>, mode: Mode) {
+        // T.38 has no encryption.
+        let is_encrypted = self.legs.get(&self.served()).is_some_and(|leg| leg.is_encrypted());
+        let mode = if is_encrypted { Mode::G711 } else { mode };
         let (modem, result) = (Some(modem), failed("the fax was stopped"));
         self.fax.line = Some(Box::new(Line { modem, mode, t38: None, offer: None, result }));
         if let Some(offer) = self.fax.early_offer.take() {

@@ -19,6 +19,7 @@ use super::leg::{Audio, Here, LiveLeg, capabilities, local, prefer};
 use super::wire::LegNames;
 use super::{Message, State};
 use crate::actors::agent::look_for_phone;
+use crate::call_encryption::Failure;
 use crate::node::Node;
 use crate::routes::{RouteError, Wanted, Way};
 use crate::trunks::{CallerIdentity, Forwarding};
@@ -96,9 +97,15 @@ pub(super) fn invite(
     let number = digits(invitation.target).filter(|_| is_spaced);
     let way =
         node.way(invitation.role, number.as_deref().unwrap_or(invitation.target), station.sip)?;
+    if node.lacks_tls(&way.peer, way.trunk.as_deref()) {
+        let reason = "it was not called, because TLS is required";
+        node.encryption_failed(Failure::Plain, (way.peer.remote, way.trunk.as_deref()), reason);
+        return Err(RouteError::NoTls(way.target).into());
+    }
     let station = &station.toward(&way.peer);
     let port = node.open_port(key, station.media_ip)?;
-    let capabilities = capabilities(node, way.trunk.as_deref());
+    let mut capabilities = capabilities(node, way.trunk.as_deref());
+    capabilities.srtp = node.sdes(way.trunk.as_deref(), way.peer.transport, &[]);
     let capabilities = prefer(&capabilities, other.and_then(LiveLeg::codec));
     let mut audio = Audio { versions: Versions::after(1), ..Audio::none() };
     audio.local = sdp::offer(&capabilities, &local(station, port, key, audio.versions.last()));
@@ -112,7 +119,7 @@ pub(super) fn invite(
             .push(("Alert-Info".into(), "<http://127.0.0.1>;info=alert-autoanswer;delay=0".into()));
     }
     let outgoing = Outgoing {
-        identity: node.identity(&names, station),
+        identity: node.identity(&names, station).for_target(&way.target),
         call_id: names.sip_call_id.clone(),
         from,
         to: format!("<{}>", way.target),

@@ -33,6 +33,8 @@ pub(super) struct LiveLeg {
     /// What it has said about its early media, if we called it.
     pub(super) progress: Progress,
     pub(super) audio: Audio,
+    /// The far end's rollover counter of SRTP.
+    pub(super) rollover: u32,
     /// The BYE that ended it, and what it gets if it comes again when the call is forgotten.
     pub(super) last_answer: Option<(Asked, Answer)>,
     /// A machine that is gone may have given the answer that is due.
@@ -177,6 +179,7 @@ impl LiveLeg {
             far: Far::Silent,
             progress: Progress::default(),
             audio,
+            rollover: 0,
             last_answer: None,
             answered_before: false,
             asked: StillThere::Never,
@@ -205,6 +208,7 @@ impl LiveLeg {
             sdp_remote,
             agreed,
             sdp_version,
+            rollover,
         } = committed;
         let mut dialog = Leg::restore(now, dialog, cseq_skip(epoch))?;
         dialog.hold_ack();
@@ -221,7 +225,7 @@ impl LiveLeg {
         let (local, remote, said) = (sdp_local, sdp_remote, dialog.has_said_sdp());
         let versions = Versions::adopted(sdp_version, epoch.saturating_add(1));
         let audio = Audio { local, remote, agreed, versions, rounds: 1, said };
-        Ok(Self { sip_call_id, far, ..Self::new(dialog, sip, rtp_port, audio) })
+        Ok(Self { sip_call_id, far, rollover, ..Self::new(dialog, sip, rtp_port, audio) })
     }
 
     /// A machine that is gone may have answered the INVITE or re-INVITE: the 200 goes again, and
@@ -405,15 +409,16 @@ impl LiveLeg {
         if self.audio.remote.is_empty() {
             return Ok((self.offer(node, &local, codec), None));
         }
-        let capabilities = capabilities(node, self.trunk.as_deref());
-        let (answer, agreed) = answer_preferring(&capabilities, &self.audio.remote, &local, codec)?;
+        let capabilities = self.capabilities(node);
+        let (answer, agreed) = answer_preferring(&capabilities, &self.audio.remote, &local, codec)
+            .inspect_err(|error| self.report_sdp_error(node, error))?;
         Ok((answer, Some(agreed)))
     }
 
     /// An offer with this codec first. After an earlier description it keeps that one's streams and
     /// payload types (RFC 3264 §8): carriers refuse it otherwise.
     fn offer(&self, node: &Node, local: &Local, codec: Option<sdp::CodecKind>) -> Vec<u8> {
-        let capabilities = prefer(&capabilities(node, self.trunk.as_deref()), codec);
+        let capabilities = prefer(&self.capabilities(node), codec);
         sdp::reoffer(&self.audio.local, &capabilities, local)
             .unwrap_or_else(|_none_yet| sdp::offer(&capabilities, local))
     }
@@ -434,7 +439,7 @@ impl LiveLeg {
     /// Offers only the codecs that carry a fax.
     pub(super) fn offer_g711(&mut self, now: Instant, here: Here<'_>, key: PortKey) {
         let codecs = vec![sdp::CodecKind::Pcma, sdp::CodecKind::Pcmu];
-        let g711 = prefer(&Capabilities { codecs, ..here.node.capabilities.clone() }, self.codec());
+        let g711 = prefer(&Capabilities { codecs, ..self.capabilities(here.node) }, self.codec());
         let version = self.audio.versions.raise();
         let local = local(&self.seen(here.station), self.rtp_port, key, version);
         self.audio.local = sdp::reoffer(&self.audio.local, &g711, &local)
@@ -465,12 +470,16 @@ impl LiveLeg {
     ) -> Result<(), SdpError> {
         let version = self.audio.versions.last();
         let local = local(&self.seen(here.station), self.rtp_port, key, version);
-        // Until our INVITE is answered, only the answer to an UPDATE raises our version.
-        let was_updated = matches!(self.far, Far::Silent | Far::Ringing) && version > 1;
-        let agreed = match self.dialog.local_sdp().filter(|_| was_updated) {
-            Some(first) => self.accept_after_update(first.to_vec(), &answer, &local)?,
-            None => sdp::accept(&self.audio.local, &answer, &local)?,
+        let is_early = matches!(self.far, Far::Silent | Far::Ringing);
+        let agreed = match self.dialog.local_sdp().filter(|_| is_early).map(<[u8]>::to_vec) {
+            // Until our INVITE is answered, only the answer to an UPDATE raises our version.
+            Some(first) if version > 1 => self.accept_after_update(first, &answer, &local),
+            // Phones that ring together have an offer each, with its own keys.
+            Some(own) => sdp::accept(&own, &answer, &local).inspect(|_| self.audio.local = own),
+            None => sdp::accept(&self.audio.local, &answer, &local),
         };
+        let agreed = agreed.and_then(|agreed| self.check_encryption(agreed));
+        let agreed = agreed.inspect_err(|error| self.report_sdp_error(here.node, error))?;
         self.audio.remote = answer;
         self.audio.agreed = Some(agreed);
         self.audio.rounds += 1;
@@ -535,6 +544,7 @@ fn committed(dialog: &Leg, leg: &LiveLeg, now: Instant) -> CommittedLeg {
         sdp_remote: leg.audio.remote.clone(),
         agreed: leg.audio.agreed.clone(),
         sdp_version: leg.audio.versions.last(),
+        rollover: leg.rollover,
     }
 }
 

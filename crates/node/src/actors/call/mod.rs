@@ -26,14 +26,16 @@ mod moved;
 mod performer;
 mod phones;
 mod progress;
+mod proposals;
 mod reconcile;
 mod refer;
+mod srtp;
 mod transcription;
 mod wire;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tandem_audio::media_engine::{Clip, PortEvent};
@@ -49,6 +51,7 @@ use crate::strangers::StrangersPlace;
 
 use leg::{Far, LiveLeg};
 use performer::Performer;
+use proposals::PROPOSE_AGAIN;
 
 pub use fax::FaxMessage;
 pub use phones::phone_registered;
@@ -462,7 +465,12 @@ impl State {
             self.refuse_if_late(now);
         }
         let Some(leg) = self.legs.get_mut(&number) else { return };
-        if !leg.is_called_anew(&request) {
+        // The answer would carry the leg's keys in clear. An ACK has none.
+        if leg.dialog.peer().transport.is_encrypted() && !peer.transport.is_encrypted() {
+            if *request.method() != Method::Ack {
+                self.node.refuse_plain(&request, &peer, leg.trunk.as_deref());
+            }
+        } else if !leg.is_called_anew(&request) {
             self.node.journal.received(self.id, number, &request);
             let before = leg.dialog.peer();
             leg.dialog.handle_request(now, &request, peer);
@@ -490,105 +498,4 @@ impl State {
         let mut legs = self.legs.iter();
         legs.find(|(_, leg)| leg.sip_call_id == sip_call_id).map(|(number, _)| *number)
     }
-
-    /// What is reported late, with when it was seen or what has become of it.
-    fn dated(&self, mut command: Command) -> Command {
-        let Command::Report { seen, .. } = &mut command else { return command };
-        if let Seen::IvrProgress { seq, offset_ms } = seen {
-            *offset_ms = self.performer.progress(*seq, Instant::now()).unwrap_or(*offset_ms);
-        }
-        if let Seen::LegEnded { leg, cause } | Seen::LegEndedBefore { leg, cause, .. } = *seen {
-            *seen = match self.ends.get(&leg).map(Instant::elapsed).filter(|ago| *ago >= LATE) {
-                Some(ago) => {
-                    let ago_ms = u32::try_from(ago.as_millis()).unwrap_or(u32::MAX);
-                    Seen::LegEndedBefore { leg, cause, ago_ms }
-                }
-                None => Seen::LegEnded { leg, cause },
-            };
-        }
-        command
-    }
-
-    /// Proposes a command; when it is committed the changed value comes back as
-    /// [`Message::Changed`], so only failures are reported to the actor.
-    fn propose(&self, command: Command) {
-        self.propose_and(command, None);
-    }
-
-    /// The same, and `then` comes when it is committed.
-    fn propose_then(&self, command: Command, then: Message) {
-        self.propose_and(command, Some(then));
-    }
-
-    fn propose_and(&self, command: Command, then: Option<Message>) {
-        let me = self.me.clone();
-        let command = self.dated(command);
-        let bytes = command.clone().of_epoch(self.epoch).encode(self.node.version());
-        let Ok(bytes) = bytes else {
-            let not_yet =
-                Message::NotCommitted(Box::new(command), ProposalError::NotYet, then.map(Box::new));
-            return drop(me.send_message(not_yet));
-        };
-        self.node.replica.propose_then(bytes, move |outcome| match outcome {
-            Ok(answer) => {
-                if let Err(why) = answer.reply {
-                    let _ = me.send_message(Message::Rejected(Box::new(command), why));
-                } else if let Some(then) = then {
-                    let _ = me.send_message(then);
-                }
-            }
-            Err(error) => {
-                let then = then.map(Box::new);
-                let _ = me.send_message(Message::NotCommitted(Box::new(command), error, then));
-            }
-        });
-    }
-
-    /// A command of a call is idempotent by the state it finds, so it is proposed again until it
-    /// is committed or the call is gone. What is due to a caller who waits is bounded elsewhere:
-    /// an arrival that is not committed is refused at once, and SIP timers end the rest.
-    fn not_committed(
-        &mut self,
-        now: Instant,
-        (command, then): (Box<Command>, Option<Box<Message>>),
-        error: ProposalError,
-    ) {
-        tracing::debug!(call = %self.id, %error, "not committed");
-        let passes = matches!(
-            error,
-            ProposalError::NoLeader | ProposalError::Unknown | ProposalError::NotYet
-        );
-        if matches!(*command, Command::Arrived { .. }) && !passes {
-            return self.give_arrival_up(now);
-        }
-        if error == ProposalError::Stopped {
-            return;
-        }
-        drop(self.me.send_after(PROPOSE_AGAIN, move || Message::Again(command, then)));
-    }
 }
-
-impl State {
-    /// What was proposed of a leg's dialog may be old by now: it is said as it is.
-    fn propose_again(&mut self, now: Instant, command: Command, then: Option<Message>) {
-        if matches!(command, Command::Arrived { .. }) {
-            return self.arrive_again(now, command);
-        }
-        if let Command::Report { call, seen: Seen::WireChanged { leg, .. }, .. } = command
-            && let Some(live) = self.legs.get(&leg)
-        {
-            let wire = live.committed(now).encode(self.node.version());
-            // Who waits for the answer to a re-INVITE waits for this commit.
-            let waits = live.dialog.awaits_reanswer();
-            let then = then.or_else(|| waits.then_some(Message::Reanswer(leg)));
-            return self.propose_and(Seen::WireChanged { leg, wire }.of(call), then);
-        }
-        self.propose_and(command, then);
-    }
-}
-
-/// An end that is reported so late says when it was: no election takes as long.
-const LATE: Duration = Duration::from_millis(750);
-
-/// Between two tries of a proposal: a part of the time that an election takes.
-const PROPOSE_AGAIN: Duration = Duration::from_millis(100);

@@ -352,6 +352,7 @@ impl State {
                 }
             }
             PortEvent::Quiet { key, ms } => self.is_quiet(LegNumber(key.leg), ms),
+            PortEvent::Srtp { key, event } => self.srtp_event(LegNumber(key.leg), event),
             PortEvent::Died { key } => {
                 self.node.metrics.actor_restarts_total.with_label_values(&["media_port"]).inc();
                 tracing::error!(call = %self.id, leg = key.leg, "a media port was rebuilt");

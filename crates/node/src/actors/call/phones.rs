@@ -50,19 +50,24 @@ impl State {
         let Some(registered) = self.phones_at(invitation.target) else { return };
         for phone in registrations::contacts(&registered, unix_ms()).skip(1) {
             let mut peer = phone.peer;
+            if self.node.lacks_tls(&peer, None) {
+                continue;
+            }
             if !phone.pinned {
                 peer.local = self.station.facing(peer.remote);
             }
             // Each is told of us what it reaches.
             let station = self.station.toward(&peer);
             let local = local(&station, live.rtp_port, port_key(self.id, number), live.version());
+            let mut capabilities = prefer(&self.node.capabilities, codec);
+            capabilities.srtp = self.node.sdes(None, peer.transport, &[]);
             let callee = Callee {
                 target: phone.uri,
                 routes: phone.path,
                 peer,
                 contact: contact(names, &station),
                 sent_by: station.host,
-                sdp: sdp::offer(&prefer(&self.node.capabilities, codec), &local),
+                sdp: sdp::offer(&capabilities, &local),
             };
             expected(live.dialog.ring_too(now, &callee));
         }
@@ -96,6 +101,7 @@ impl State {
                 && let Some(registered) = self.phones_of(number)
                 && let Some(peer) =
                     registrations::found(&registered, target, live.dialog.peer(), unix_ms())
+                && (peer.transport.is_encrypted() || !live.dialog.peer().transport.is_encrypted())
             {
                 found.push((number, peer));
             }

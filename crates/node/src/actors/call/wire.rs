@@ -31,6 +31,9 @@ pub struct CommittedLeg {
     pub agreed: Option<Negotiated>,
     /// The version in our `o=` line (RFC 3264 §8).
     pub sdp_version: u64,
+    /// The far end's rollover counter. It follows the leg's bytes together with the keys, if the leg has SRTP.
+    #[serde(skip)]
+    pub rollover: u32,
 }
 
 /// Why a committed leg cannot be read.
@@ -50,10 +53,17 @@ pub enum WireError {
 impl CommittedLeg {
     /// The bytes to be committed, in the version that the cluster has agreed on.
     pub fn encode(&self, version: u8) -> Wire {
+        match self.agreed.as_ref().and_then(|agreed| agreed.srtp) {
+            Some(keys) => Self::in_version(version, &(self, keys, self.rollover)),
+            None => Self::in_version(version, self),
+        }
+    }
+
+    fn in_version(version: u8, form: &impl Serialize) -> Wire {
         match version {
             #[cfg(feature = "next-version")]
-            6.. => encoded(version, &(REHEARSED, self)),
-            _ => encoded(version, self),
+            6.. => encoded(version, &(REHEARSED, form)),
+            _ => encoded(version, form),
         }
     }
 
@@ -64,11 +74,16 @@ impl CommittedLeg {
     pub fn decode(wire: &Wire) -> Result<Self, WireError> {
         let (&version, bytes) = wire.0.split_first().ok_or(WireError::Missing)?;
         version::check(version)?;
-        Ok(match version {
+        let (mut leg, rest): (Self, _) = match version {
             #[cfg(feature = "next-version")]
-            6.. => postcard::from_bytes::<(u32, Self)>(bytes)?.1,
-            _ => postcard::from_bytes(bytes)?,
-        })
+            6.. => postcard::take_from_bytes(postcard::take_from_bytes::<u32>(bytes)?.1)?,
+            _ => postcard::take_from_bytes(bytes)?,
+        };
+        if let Some(agreed) = leg.agreed.as_mut().filter(|_| !rest.is_empty()) {
+            let (keys, rollover) = postcard::from_bytes(rest)?;
+            (agreed.srtp, leg.rollover) = (Some(keys), rollover);
+        }
+        Ok(leg)
     }
 }
 

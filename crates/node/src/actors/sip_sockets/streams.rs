@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use socket2::{Domain, Socket, Type};
 use tandem_sip::wire::{Peer, StreamFramer};
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
@@ -27,11 +27,11 @@ const UNREAD: Duration = Duration::from_secs(30);
 
 /// Reads and writes until either end closes, or the far end says nothing for too long.
 pub(super) async fn serve_stream(
-    mut stream: TcpStream,
+    mut stream: impl AsyncRead + AsyncWrite + Unpin,
     peer: Peer,
-    (mut to_send, has_spoken): (mpsc::Receiver<Vec<u8>>, &AtomicBool),
+    (to_send, has_spoken): (&mut mpsc::Receiver<Vec<u8>>, &AtomicBool),
     inbound: &Arc<impl Inbound>,
-) {
+) -> io::Result<()> {
     let mut framer = StreamFramer::new();
     let mut buffer = vec![0; 16 << 10];
     let mut patience = Patience::begin(Instant::now(), has_spoken.load(Ordering::Relaxed));
@@ -47,25 +47,33 @@ pub(super) async fn serve_stream(
                         has_spoken.store(true, Ordering::Relaxed);
                     }
                     for _ in 0..pings {
-                        if stream.write_all(b"\r\n").await.is_err() { return }
+                        write(&mut stream, b"\r\n").await?;
                     }
                     if framed.is_broken {
                         // A stream that is out of frame cannot be read on; what is queued for it
                         // (the 400) still goes out.
                         while let Ok(bytes) = to_send.try_recv() {
-                            if stream.write_all(&bytes).await.is_err() { return }
+                            write(&mut stream, &bytes).await?;
                         }
-                        return;
+                        return Ok(());
                     }
                 }
-                Ok(_) | Err(_) => return,
+                Ok(Err(error)) => return Err(error),
+                Ok(Ok(_)) | Err(_) => return Ok(()),
             },
             bytes = to_send.recv() => {
-                let Some(bytes) = bytes else { return };
-                if stream.write_all(&bytes).await.is_err() { return }
+                let Some(bytes) = bytes else { return Ok(()) };
+                write(&mut stream, &bytes).await?;
             }
         }
     }
+}
+
+/// If the far end has closed the connection, the error is its TLS alert, where it sent one.
+async fn write(stream: &mut (impl AsyncRead + AsyncWrite + Unpin), bytes: &[u8]) -> io::Result<()> {
+    let Err(error) = stream.write_all(bytes).await.and(stream.flush().await) else { return Ok(()) };
+    let alert = tokio::time::timeout(Duration::from_millis(100), stream.read_u8()).await;
+    Err(alert.ok().and_then(Result::err).unwrap_or(error))
 }
 
 /// What was in the bytes that were read.
@@ -129,6 +137,7 @@ pub(super) async fn open_tcp(local: SocketAddr, remote: SocketAddr) -> io::Resul
     let socket = Socket::new(Domain::for_address(remote), Type::STREAM, None)?;
     socket.set_nonblocking(true)?;
     socket.set_tcp_user_timeout(Some(UNREAD))?;
+    socket.set_tcp_nodelay(true)?;
     if local.is_ipv4() == remote.is_ipv4() {
         let mut from = local;
         from.set_port(0);
@@ -141,7 +150,8 @@ pub(super) fn bind_tcp(address: SocketAddr) -> io::Result<TcpListener> {
     let socket = Socket::new(Domain::for_address(address), Type::STREAM, None)?;
     socket.set_reuse_address(true)?;
     socket.set_nonblocking(true)?;
-    // Accepted sockets inherit it.
+    // Accepted sockets inherit these.
+    socket.set_tcp_nodelay(true)?;
     socket.set_tcp_user_timeout(Some(UNREAD))?;
     socket.bind(&address.into())?;
     socket.listen(1024)?;
