@@ -1,4 +1,4 @@
-//! Who asks for a report, and which contacts they may count.
+//! The person who asks for a report, and the contacts that they may count.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Who was in which team when, and what people and teams were called. The configuration has only the present.
+//! The history of team memberships and of names. The configuration has only the present.
 //!
 //! Nothing is kept until there is a team. A person's first entry also holds for their earlier contacts, so a centre that introduces
 //! teams gets reports of their past.

@@ -53,7 +53,7 @@ pub struct DoNotCallReport {
     pub problem_details: Vec<RowProblem>,
     /// The invalid rows as a CSV file with the reason in the first column. It can be corrected and imported.
     pub skipped_csv: Option<String>,
-    /// What became of each sheet, column and row of a file.
+    /// The result for each sheet, column and row of a file.
     #[serde(default)]
     pub file: FileReport,
 }

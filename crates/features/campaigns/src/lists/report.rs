@@ -68,7 +68,7 @@ pub struct ListReport {
     pub skipped_csv: Option<String>,
     /// The first ten leads as they are loaded. Their `time_zone` may have several names.
     pub first: Vec<LeadBody>,
-    /// What became of each sheet, column and row of a file.
+    /// The result for each sheet, column and row of a file.
     #[serde(default)]
     pub file: FileReport,
 }

@@ -102,7 +102,7 @@ pub struct Imported {
     /// In a dry run: the first customers of the file as they would be.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub first: Vec<FirstView>,
-    /// What became of each sheet, column and row.
+    /// The result for each sheet, column and row.
     #[serde(default)]
     pub file: FileReport,
 }

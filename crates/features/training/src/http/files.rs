@@ -49,7 +49,7 @@ pub(super) struct QuestionImportQuery {
 pub(super) struct QuestionsImported {
     #[serde(flatten)]
     result: LearningResult,
-    /// What became of each sheet, column and row.
+    /// The result for each sheet, column and row.
     file: FileReport,
 }
 

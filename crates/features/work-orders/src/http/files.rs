@@ -89,7 +89,7 @@ struct OrdersImportQuery {
 struct OrdersImported {
     #[serde(flatten)]
     result: OrderResult,
-    /// What became of each sheet, column and row.
+    /// The result for each sheet, column and row.
     file: FileReport,
 }
 

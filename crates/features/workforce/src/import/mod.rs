@@ -75,7 +75,7 @@ struct ShiftsImported {
     added: usize,
     /// Shifts that they replaced; 0 in a preview.
     replaced: usize,
-    /// What became of each sheet, column and row.
+    /// The result for each sheet, column and row.
     file: FileReport,
 }
 

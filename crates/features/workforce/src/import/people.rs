@@ -37,7 +37,7 @@ impl Layout for PeopleLayout {
 pub(crate) struct PeopleFile {
     /// One for each row.
     pub(crate) people: Vec<PersonRow>,
-    /// What became of each sheet, column and row.
+    /// The result for each sheet, column and row.
     pub(crate) file: FileReport,
 }
 
