@@ -11,7 +11,7 @@ NODE_PACKAGES  := $(shell command -v npm >/dev/null || echo nodejs npm)
 RUN_PACKAGES   := cmake pkg-config espeak-ng sox libsox-fmt-mp3 poppler-utils poppler-data libspandsp2 $(NODE_PACKAGES)
 TEST_PACKAGES  := $(RUN_PACKAGES) sip-tester baresip-core opus-tools prometheus prometheus-alertmanager \
                   iproute2 iptables libfaketime chromium-headless-shell procps xz-utils mmdebstrap systemd openssl pebble \
-                  kamailio kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql pgbouncer \
+                  kamailio kamailio-tls-modules kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql pgbouncer \
                   dovecot-imapd dovecot-submissiond python3-venv fonts-wqy-zenhei fontconfig img2pdf libtiff-tools \
                   libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui tesseract-ocr tesseract-ocr-chi-sim
 PACK_PACKAGES  := $(RUN_PACKAGES) binutils xz-utils
@@ -59,7 +59,7 @@ help:
 	@echo "            table and the report are in target/drills"
 	@echo "make drill-long  the same for hours, a million messages, and more seeds; writes docs/operate/drills.md"
 	@echo "make screenshots  pictures of the desk for docs/screens"
-	@echo "make fuzz   longer mutation runs of every parser, random changes of audio streams, and a million events of each strategy"
+	@echo "make fuzz   coverage-guided and mutation runs of the parsers, random changes of audio streams, and a million events of each strategy"
 
 build:
 	$(call install,$(RUN_PACKAGES))
@@ -90,6 +90,7 @@ generated:
 	$(NPM) --prefix web/desk run generate
 
 lint: lint-web lint-rust
+	tests/licences
 
 lint-web: web/$(INSTALLED) web/client/$(INSTALLED) web/desk/$(INSTALLED)
 	$(NPM) --prefix web run lint
@@ -107,6 +108,7 @@ test:
 	$(call install,$(RUN_PACKAGES))
 	cargo fmt --all -- --check
 	tests/lanes --build & trap wait EXIT; make --no-print-directory test-tools; wait $$!
+	tests/licences
 	make --no-print-directory speech-models
 	$(NPM) --prefix web/desk test
 	TANDEM=$$(realpath $${CARGO_TARGET_DIR:-target}/debug/tandem) $(NPM) --prefix web/client test
@@ -160,6 +162,7 @@ bench:
 	cargo bench --locked --bench reports
 	cargo bench --locked -p tandem-center --bench mixed
 	cargo bench --locked --bench calls
+	cargo test --release --locked --test nodes -- fraud:: --ignored --nocapture
 	cargo bench --locked --bench campaigns
 	cargo bench --locked --bench supervision
 	TANDEM_DESKS=2000 cargo bench --locked --bench supervision
@@ -203,6 +206,7 @@ drill-long: drilled
 	TANDEM_SEEDS=$${TANDEM_SEEDS:-5000} cargo test --release --locked -p chaos-tests
 
 fuzz:
+	fuzz/run $${TANDEM_FUZZ_SECONDS:-60}
 	TANDEM_MUTATIONS=$${TANDEM_MUTATIONS:-5000000} cargo test --release --locked -p tandem-sip -p tandem-modem -p tandem-cluster -p tandem-center
 	TANDEM_MUTATIONS=$${TANDEM_MUTATIONS:-1000000} TANDEM_SEEDS=$${TANDEM_SEEDS:-200} cargo test --release --locked -p tandem-work-orders --lib
 	TANDEM_MESSAGES=$${TANDEM_MESSAGES:-100000} cargo test --release --locked -p tandem-conversations --lib tests::stress

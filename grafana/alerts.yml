@@ -155,7 +155,7 @@ groups:
     # What a node alarms stands long enough already. node-missed, no-leader and the queues' alarms have rules of their own, for all nodes.
     rules:
       - alert: TandemAlarmNow
-        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"lease-lost|address-missing|clock-jumped|disk-low|disk-failing|files-lost|records-damaged|records-differ|overload|calls-full|trunk-unreached|trunk-unregistered"}[2m])) > 0
+        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"lease-lost|address-missing|clock-jumped|disk-low|disk-failing|files-lost|encryption-failing|records-damaged|records-differ|call-limit-reached|overload|calls-full|trunk-unreached|trunk-unregistered"}[2m])) > 0
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }}: alarm {{ $labels.name }}"
@@ -164,7 +164,7 @@ groups:
           runbook_url: "docs/operate/runbook.md#{{ $labels.name }}"
 
       - alert: TandemAlarmSoon
-        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"node-stopped|node-lagging|taken-over|clock-off|copies-waiting|object-store-failing|certificate-expires|files-differ|history-stopped|holidays-unknown|orders-misdated|job-failing|erasure-pending|partner-unreached|channel-failing|campaign-stalled|campaign-abandons|list-source-failing|speech-engine-failed"}[2m])) > 0
+        expr: max by (cluster, instance, name) (max_over_time(tandem_alarm{name=~"node-stopped|node-lagging|taken-over|clock-off|copies-waiting|object-store-failing|backup-overdue|certificate-expires|files-differ|history-stopped|holidays-unknown|orders-misdated|job-failing|erasure-pending|call-limit-warning|partner-unreached|channel-failing|campaign-stalled|campaign-abandons|list-source-failing|speech-engine-failed"}[2m])) > 0
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }}: alarm {{ $labels.name }}"

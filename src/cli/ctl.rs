@@ -39,6 +39,7 @@ use super::phones;
 use super::recordings::{self, RecordingAction};
 use super::records;
 use super::screen;
+use super::sip_trace;
 use super::table::{Table, ago};
 
 /// Between two looks at a node that drains.
@@ -76,6 +77,11 @@ enum What {
         /// The id of the call, as `calls` shows it.
         call: String,
     },
+    /// Show the SIP messages of a live or recent call.
+    Trace {
+        /// The id of the call.
+        call: String,
+    },
     /// Agents and their states.
     Agents,
     /// The queues.
@@ -104,6 +110,8 @@ enum What {
     Registrations,
     /// What is wrong now, and what to do.
     Alarms,
+    #[command(flatten)]
+    Fraud(super::fraud::Fraud),
     /// Show the cluster's time and the nodes' clocks; confirm or correct that time.
     Clock {
         #[command(subcommand)]
@@ -194,6 +202,7 @@ impl Arguments {
             What::Files { action } => file_store::ask(&server, *action).await?,
             What::Calls => all_calls(&server).await?,
             What::End { call } => end_call::end(&server, call).await?,
+            What::Trace { call } => sip_trace::ask(&server, call).await?,
             What::Agents => server.get("/api/v1/agents").await?,
             What::Queues => server.get("/api/v1/queues").await?,
             What::Transfer { node } => {
@@ -203,6 +212,7 @@ impl Arguments {
             What::Trunks => server.get("/api/v1/trunks").await?,
             What::Registrations => server.get("/api/v1/registrations").await?,
             What::Alarms => server.get("/api/v1/alarms").await?,
+            What::Fraud(fraud) => fraud.ask(&server).await?,
             What::Clock { action } => clock::ask(&server, *action).await?,
             What::Campaigns => server.get(campaigns::PATH).await?,
             What::Jobs { action } => jobs::ask(&server, *action).await?,
@@ -238,6 +248,7 @@ impl Arguments {
             What::Files { .. } => file_store::show(&serde_json::from_value(answer)?),
             What::Calls => calls(&serde_json::from_value(answer)?, now),
             What::End { call } => vec![format!("call {call} has ended")],
+            What::Trace { .. } => sip_trace::show(&serde_json::from_value(answer)?),
             What::Agents => agents(&serde_json::from_value(answer)?, now),
             What::Queues => queues(&serde_json::from_value(answer)?, now),
             What::Transfer { node } => vec![format!("node {node} was asked to lead")],
@@ -245,6 +256,7 @@ impl Arguments {
             What::Trunks => trunks(&serde_json::from_value(answer)?, now),
             What::Registrations => phones::table(&serde_json::from_value(answer)?, now),
             What::Alarms => health::alarms(&serde_json::from_value(answer)?, now),
+            What::Fraud(fraud) => fraud.show(answer, now)?,
             What::Clock { action } => clock::show(*action, answer)?,
             What::Campaigns => campaigns::show(answer, now)?,
             What::Jobs { action } => jobs::show(*action, answer, now)?,
@@ -309,7 +321,8 @@ pub(super) async fn wait_drained(server: &Server, node: u64, within: u64) -> any
 }
 
 fn nodes(page: &Page<NodeView>) -> Vec<String> {
-    let mut table = Table::new(&["NODE", "UP", "CALLS", "ADDRESSES", "LEADS", "DRAINING", "READS"]);
+    let mut table =
+        Table::new(&["NODE", "UP", "CALLS", "ADDRESSES", "LEADS", "DRAINING", "READS", "SITE"]);
     let yes = |is: bool| if is { "yes" } else { "no" }.to_owned();
     for node in &page.items {
         let [oldest, newest] = node.reads;
@@ -321,6 +334,7 @@ fn nodes(page: &Page<NodeView>) -> Vec<String> {
             yes(node.leader),
             yes(node.draining),
             format!("{oldest} to {newest}"),
+            node.site.clone().unwrap_or_default(),
         ]);
     }
     table.lines()
@@ -365,7 +379,11 @@ fn trunks(page: &Page<TrunkView>, now: u64) -> Vec<String> {
             rests.map(|seconds| format!("{seconds} s")).unwrap_or_default(),
         ]);
     }
-    table.lines()
+    let errors = page.items.iter().filter_map(|trunk| {
+        let error = trunk.last_error.as_ref()?;
+        Some(format!("{}, {} ago: {}", trunk.name, ago(now, error.at), error.reason))
+    });
+    table.lines().into_iter().chain(errors).collect()
 }
 
 /// What was decided on the way, then where it ends.
@@ -492,12 +510,15 @@ pub(super) fn check(file: Option<&PathBuf>) -> anyhow::Result<()> {
     let here = here.chain(lacks::of(&config)).chain(ports::of_others(&config));
     let here = here.chain(super::optional::missing(&config));
     here.for_each(|advice| screen::say(&format!("on this machine: {advice}")));
+    tandem_node::sites::layout::check(&config).iter().for_each(|line| screen::say(line));
+    config.fraud_advice().iter().for_each(|advice| screen::say(&format!("advice: {advice}")));
     let folder = config.input(&config.flows.directory);
     let problems = if folder.is_dir() { check_flows(&config, &folder)? } else { Vec::new() };
     problems.iter().for_each(|problem| screen::say(problem));
     if !problems.is_empty() {
         bail!("{} problems in the flows", problems.len());
     }
+    tandem_node::files::keyring(&config)?;
     super::object_store::check(&config)?;
     screen::say("the configuration and its flows are valid");
     Ok(())

@@ -15,8 +15,10 @@ mod configuration;
 mod ctl;
 mod customers;
 mod drill;
+mod encryption;
 mod end_call;
 mod file_store;
+mod fraud;
 mod health;
 mod init;
 pub mod jobs;
@@ -32,6 +34,7 @@ mod recover;
 mod replay;
 mod run;
 mod screen;
+mod sip_trace;
 mod speech;
 
 mod table;
@@ -81,6 +84,8 @@ enum Command {
     Backup(backup::Arguments),
     /// Restore a backup into a new data folder.
     Restore(backup::RestoreArguments),
+    /// Make and change the key that encrypts recordings, attachments and backups.
+    Encryption(encryption::Arguments),
     /// Make the remaining node the cluster, when the others are lost for ever.
     Recover(recover::Arguments),
     /// Test with real processes that no call is lost when a node dies.
@@ -127,6 +132,7 @@ impl Cli {
             Command::Certificate(arguments) => arguments.run(),
             Command::Backup(arguments) => arguments.run(),
             Command::Restore(arguments) => arguments.run(),
+            Command::Encryption(arguments) => arguments.run(),
             Command::Recover(arguments) => arguments.run(),
             Command::Drill(arguments) => arguments.run(),
             Command::Campaign(arguments) => arguments.run(),

@@ -17,7 +17,7 @@ fn minutes_ahead(cluster: &Cluster, node: usize) -> i64 {
     (time - unix_ms().cast_signed()) / 60_000
 }
 
-fn ctl(cluster: &Cluster, node: usize, words: &[&str]) -> String {
+pub(crate) fn ctl(cluster: &Cluster, node: usize, words: &[&str]) -> String {
     let server = format!("http://{}", cluster.http(node));
     let mut command = Command::new(program());
     command.args(["ctl", "--server", &server]).args(words).env("TANDEM_PASSWORD", "admin");

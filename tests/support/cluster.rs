@@ -281,7 +281,7 @@ impl Drop for Desk {
 }
 
 /// The shipped configuration of this node, on addresses of this test, with SIPp for ana's phone
-/// and no wrap-up.
+/// and no wrap-up. Numbers of any country can be called.
 fn config(node: usize, prefix: &str, grace_seconds: u64) -> String {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let shipped = root.join(format!("config/cluster/node{node}.toml"));
@@ -294,6 +294,7 @@ fn config(node: usize, prefix: &str, grace_seconds: u64) -> String {
         .replace("\"../flows\"", &format!("{:?}", config.join("flows")))
         .replace("\"../prompts\"", &format!("{:?}", config.join("prompts")))
         .replacen("phone_password = \"ana\"", &format!("device = \"sip:ana@{PHONE}\""), 1)
+        .replace("international = \"closed\"", "international = \"allowed\"")
         .replace("wrap_up_seconds = ", "wrap_up_seconds = 0 # ");
     let grace = format!("[http]\nsession_grace_seconds = {grace_seconds}\n");
     let text = text.replacen("[http]\n", &grace, 1);

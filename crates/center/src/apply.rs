@@ -15,6 +15,7 @@
 //! them when it is their turn, `recordings` says what becomes of recordings, `entries` hands on
 //! what is for the records, `tasks` takes what these want distributed.
 //! `campaigns` guards the calls of campaigns, and `campaign_calls` follows them.
+//! `call_limits`, `metering` and `fraud` limit and count outgoing calls, and keep bans.
 //! `clock` notices and corrects a wrong time. `registrations`, `passwords` and `served` keep where phones are, what
 //! people log in with, and who talked with whom.
 
@@ -22,6 +23,7 @@ mod after;
 mod arrive;
 mod bridge;
 mod call_back;
+mod call_limits;
 mod campaign_calls;
 mod campaigns;
 mod clock;
@@ -37,9 +39,11 @@ mod end;
 mod entries;
 mod failover;
 mod fax;
+mod fraud;
 mod hours;
 mod ivr;
 mod legs;
+mod metering;
 mod nodes;
 mod offer;
 mod park;
@@ -53,6 +57,7 @@ mod registrations;
 mod served;
 mod service;
 mod session;
+mod sites;
 mod supervise;
 mod talk;
 mod tasks;
@@ -133,6 +138,7 @@ impl Center {
         self.give_tasks(&mut turn, true);
         self.distribute(&mut turn);
         self.give_tasks(&mut turn, false);
+        self.settle_charges(&mut turn);
         self.stamp_timelines(&mut turn);
         turn.report_attempts();
         self.announce_queues(&mut turn);
@@ -168,10 +174,9 @@ impl Center {
     /// What a screen shows of a call.
     pub(crate) fn screen(&self, turn: &Turn, call: &Call) -> Box<Screen> {
         let config = call.queue.as_ref().and_then(|queue| self.directory.queues.get(queue));
-        let note = call
-            .variables
-            .iter()
-            .filter(|(name, _)| [control::NOTE, control::NOTE_BY].contains(name));
+        let note = call.variables.iter().filter(|(name, _)| {
+            [control::NOTE, control::NOTE_BY, crate::flow::CALLER_VERSTAT].contains(name)
+        });
         let mut shown = call.data.clone();
         shown.extend(note.map(|(name, value)| (name.to_owned(), value.to_owned())));
         Box::new(Screen {

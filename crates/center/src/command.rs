@@ -136,6 +136,10 @@ pub enum Command {
     Dialer(crate::dialer::DialerCommand),
     /// Calls a number to send a fax.
     DialFax(Box<crate::fax::DialFax>),
+    /// Call limits and bans.
+    Fraud(crate::fraud::FraudCommand),
+    /// Where a node is, or where agents and trunks are.
+    Sites(Box<crate::sites::SitesCommand>),
 }
 
 /// Why bytes are not a command.

@@ -38,6 +38,10 @@ pub enum FailureReason {
     Congestion,
     /// Anything else, such as wrong credentials or no common codec.
     Error,
+    /// A daily limit of calls or minutes is reached.
+    CallLimit,
+    /// A call limit has closed the number.
+    NumberClosed,
 }
 
 /// A node's report of an INVITE that failed.
@@ -69,13 +73,15 @@ impl DialFailure {
 
 impl FailureReason {
     /// Every reason.
-    pub const ALL: [Self; 6] = [
+    pub const ALL: [Self; 8] = [
         Self::Busy,
         Self::NoAnswer,
         Self::InvalidNumber,
         Self::Rejected,
         Self::Congestion,
         Self::Error,
+        Self::CallLimit,
+        Self::NumberClosed,
     ];
 
     /// The word in records.
@@ -88,6 +94,8 @@ impl FailureReason {
             Self::Rejected => "rejected",
             Self::Congestion => "congestion",
             Self::Error => "error",
+            Self::CallLimit => "call-limit",
+            Self::NumberClosed => "number-closed",
         }
     }
 
@@ -96,7 +104,9 @@ impl FailureReason {
         match self {
             Self::Busy => CallResult::Busy,
             Self::NoAnswer => CallResult::NoAnswer,
-            Self::InvalidNumber | Self::Rejected => CallResult::Rejected,
+            Self::InvalidNumber | Self::Rejected | Self::CallLimit | Self::NumberClosed => {
+                CallResult::Rejected
+            }
             Self::Congestion | Self::Error => CallResult::Failed,
         }
     }
@@ -179,7 +189,11 @@ impl InviteFailure {
             FailureReason::Busy => Some(486),
             FailureReason::NoAnswer => Some(480),
             FailureReason::InvalidNumber => Some(404),
-            FailureReason::Rejected | FailureReason::Congestion | FailureReason::Error => None,
+            FailureReason::Rejected
+            | FailureReason::Congestion
+            | FailureReason::Error
+            | FailureReason::CallLimit
+            | FailureReason::NumberClosed => None,
         }
     }
 

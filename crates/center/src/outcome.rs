@@ -65,6 +65,8 @@ pub struct Touched {
     pub given: BTreeSet<AgentId>,
     /// Campaigns and their calls.
     pub dialer: BTreeSet<crate::dialer::Key>,
+    /// Call limits, their use, and bans.
+    pub fraud: BTreeSet<crate::fraud::Key>,
 }
 
 impl Touched {
@@ -86,6 +88,7 @@ impl Touched {
         self.messages.extend(more.messages.iter().cloned());
         self.holds.extend(more.holds.iter().cloned());
         self.tasks.extend(&more.tasks);
+        self.fraud.extend(more.fraud.iter().cloned());
         self.dialer.extend(&more.dialer);
         self.given.extend(more.given.iter().cloned());
         self.own_passwords.extend(more.own_passwords.iter().cloned());

@@ -156,6 +156,9 @@ pub enum Rejected {
     /// Every trunk that leads there carries what it may, or rests.
     #[error("no trunk to {number:?} takes a call now")]
     NoTrunkFree { number: Arc<str> },
+    /// A call limit forbids the call.
+    #[error("{0}")]
+    Limited(crate::fraud::Limited),
     /// Nobody of the queue is ready to be asked.
     #[error("no agent of queue {queue} is ready")]
     NobodyReady { queue: QueueId },

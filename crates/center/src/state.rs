@@ -42,6 +42,7 @@ pub struct Center {
     pub(crate) clock_jump: Option<crate::clock::Jump>,
     pub(crate) directory: Arc<Directory>,
     pub(crate) directory_hash: u64,
+    pub(crate) sites: Arc<crate::sites::Sites>,
     /// What the directory was made of, if that was published.
     pub(crate) published: Published,
     pub(crate) calls: BTreeMap<CallId, Arc<Call>>,
@@ -64,6 +65,7 @@ pub struct Center {
     pub(crate) own_passwords: BTreeMap<AgentId, OwnPassword>,
     pub(crate) tasks: Tasks,
     pub(crate) dialer: crate::dialer::Dialer,
+    pub(crate) fraud: crate::fraud::Fraud,
     /// Index: where tasks wait, and who has room for them.
     pub(crate) lanes: Lanes,
     /// What is written, see [`Center::version`]; 0 before the first command.
@@ -156,6 +158,10 @@ pub(crate) enum Due {
     Queue(QueueId),
     /// A task lies unopened, or has waited long.
     Task(TaskId),
+    /// Calls in progress may have used up its minutes.
+    Meter(crate::fraud::Account),
+    /// It ends.
+    Ban(std::net::IpAddr),
 }
 
 impl Center {
@@ -503,6 +509,7 @@ impl Center {
     /// Builds every index anew, after loading and after a new directory.
     pub(crate) fn rebuild_indexes(&mut self, turn: &mut Turn) {
         self.deadlines.clear();
+        self.rebuild_fraud_deadlines();
         self.dialer.rebuild_indexes();
         self.parked.clear();
         self.absent.clear();

@@ -101,6 +101,8 @@ mod tag {
     pub(super) const CLOCK_JUMP: u8 = b'J';
     pub(super) const TRUNK_STATUS: u8 = b'S';
     pub(super) const DIALER: u8 = b'D';
+    pub(super) const FRAUD: u8 = b'F';
+    pub(super) const SITES: u8 = b'Z';
     /// Of version 6.
     #[cfg(feature = "next-version")]
     pub(super) const REHEARSED: u8 = b'v';
@@ -146,7 +148,7 @@ impl Center {
         for number in &touched.served {
             pairs.push((key(tag::SERVED, number), self.served.get(number).map(encode)));
         }
-        self.push_trunks(&mut pairs, touched);
+        self.push_trunks_and_limits(&mut pairs, touched);
         self.push_tasks_and_campaigns(&mut pairs, touched);
         for (queue, id) in &touched.messages {
             let message = self.messages.get(queue).and_then(|messages| messages.get(id));
@@ -188,10 +190,14 @@ impl Center {
             let leftovers = pairs.len() - first..chunks_max;
             pairs.extend(leftovers.map(|number| (chunk_key(tag, number), None)));
         }
+        pairs.extend(self.stored_sites());
         pairs.extend(self.numbering());
     }
 
-    fn push_trunks(&self, pairs: &mut Vec<Change>, touched: &Touched) {
+    fn push_trunks_and_limits(&self, pairs: &mut Vec<Change>, touched: &Touched) {
+        for key in &touched.fraud {
+            pairs.push(([vec![tag::FRAUD], encode(key)].concat(), self.fraud.stored(key)));
+        }
         for name in &touched.trunks {
             pairs.push((key(tag::TRUNK, name), self.trunks.get(name).map(encode)));
             // Version 3 has none, and does not know the key.
@@ -265,6 +271,7 @@ impl Center {
             tasks: self.tasks.all.keys().copied().collect(),
             given: self.tasks.given.keys().cloned().collect(),
             dialer: self.dialer.keys().collect(),
+            fraud: self.fraud.keys().collect(),
             directory: true,
             version: false,
             results: self
@@ -281,8 +288,14 @@ impl Center {
         for (tag, bytes, _) in self.in_chunks() {
             push_chunks(&mut pairs, tag, &bytes);
         }
+        pairs.extend(self.stored_sites().filter(|(_, value)| value.is_some()));
         pairs.extend(self.numbering());
         pairs
+    }
+
+    fn stored_sites(&self) -> Option<Change> {
+        let value = (*self.sites != crate::sites::Sites::default()).then(|| encode(&*self.sites));
+        (self.version() >= 5).then(|| (vec![tag::SITES], value))
     }
 
     /// The rule for numbers, once there is one.

@@ -177,6 +177,8 @@ pub enum What {
     Redirected { leg: LegNumber, targets: Box<TargetSet> },
     /// The detector's verdict on a campaign's call. From version 5 on.
     AnsweredBy { answerer: crate::dialer::Answerer },
+    /// A call limit refused or ended an outgoing leg. From version 5 on.
+    Limited { limited: crate::fraud::Limited },
 }
 
 /// Why this agent was chosen.
@@ -205,6 +207,8 @@ pub enum Why {
     Best { by: Figure, penalty: u16, ready: u32, next: Vec<Rival> },
     /// The caller waits for this agent, who talked with them last.
     LastAgent,
+    /// The agent is at the call's site, and the strategy's choice is not. Since version 5.
+    SameSite { site: Arc<str>, instead_of: AgentId },
 }
 
 /// What a strategy compares of an agent.
@@ -415,6 +419,7 @@ impl fmt::Display for What {
             Self::ConsultationEnded { leg } => write!(f, "leg {leg}: the consultation has ended"),
             Self::Dropped { leg, by } => write!(f, "{by} removes leg {leg} from the conversation"),
             Self::EndedByHand { by } => write!(f, "{by} ends the call"),
+            Self::Limited { limited } => limited.fmt(f),
             Self::DialFailed { failure } => write!(f, "the outgoing call failed: {failure}"),
             Self::Redirected { leg, targets } => {
                 write!(f, "leg {leg} tries another address, {} more are left", targets.waiting())
@@ -510,6 +515,9 @@ impl fmt::Display for Why {
                     write!(f, "{before} {agent} with {by}{}", Penalty(*penalty))?;
                 }
                 Ok(())
+            }
+            Self::SameSite { site, instead_of } => {
+                write!(f, "preferred to {instead_of}, who is not at the call's site {site}")
             }
             Self::LastAgent => f.write_str("talked with this caller last"),
         }

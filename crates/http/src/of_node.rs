@@ -29,7 +29,6 @@ use tandem_records::audit::wire::Wire;
 use tandem_records::query::{CdrQuery, CdrRow};
 use tandem_replica::{ChangeFailed, Place, ProposalError};
 use tandem_settings::clock::unix_ms;
-use tandem_settings::config::sections::MemberRole;
 
 use crate::backend::{
     Answer, Applied, Backend, Cluster, Freshness, Member, Reader, Readiness, catch_up, read,
@@ -129,7 +128,8 @@ impl Backend for NodeBackend {
         let proposal = self.node.propose(&command);
         Box::pin(async move {
             let answer = proposal.await.map_err(unavailable)?;
-            Ok(Applied { index: answer.index, reply: answer.reply? })
+            let reply = answer.reply.inspect_err(|why| self.node.report_rejection(why))?;
+            Ok(Applied { index: answer.index, reply })
         })
     }
 
@@ -280,7 +280,7 @@ impl Backend for NodeBackend {
                 address: told.map(|told| told.cluster.to_string()).unwrap_or_default(),
                 http: http.map(|http| http.to_string()),
                 voter,
-                witness: known(id).is_some_and(|member| member.role == MemberRole::Witness),
+                witness: self.node.placed(id).is_witness,
                 // The leader knows it by their answers, the others by the beats that all exchange.
                 reachable: match peer {
                     _ if id == self.node.id.0 => true,
@@ -297,6 +297,13 @@ impl Backend for NodeBackend {
             applied: status.applied,
             members: members.chain(learners).map(member).collect(),
         }
+    }
+
+    fn public_address(&self, member: NodeId) -> Option<String> {
+        self.node.replica.read_local(|machine| {
+            let location = machine.center().sites().nodes.get(&member)?;
+            location.public_address.as_deref().map(str::to_owned)
+        })
     }
 
     fn measure(&self) {

@@ -47,10 +47,16 @@ use super::trunks::{self, TrunkView};
 /// Every route of the server.
 pub(super) fn all(features: FeatureList) -> impl Iterator<Item = &'static Endpoint> {
     let of_features = features.0.iter().flat_map(|feature| feature.routes()).copied();
-    [TABLE, super::overview::ROUTES, super::clock::ROUTES, super::jobs::ROUTES]
-        .into_iter()
-        .chain(of_features)
-        .flatten()
+    [
+        TABLE,
+        super::overview::ROUTES,
+        super::clock::ROUTES,
+        super::fraud::ROUTES,
+        super::jobs::ROUTES,
+    ]
+    .into_iter()
+    .chain(of_features)
+    .flatten()
 }
 
 const TABLE: &[Endpoint] = &[

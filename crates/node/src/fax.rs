@@ -74,6 +74,9 @@ pub enum DialError {
     /// The dialling rules do not allow the number.
     #[error("no trunk may call this number")]
     NoRoute,
+    /// A call limit forbids the call.
+    #[error("{0}")]
+    Limited(tandem_center::fraud::Limited),
     /// It may work later. The call may also have started, so look for it before dialling again.
     #[error("{0}")]
     Unavailable(String),
@@ -98,7 +101,9 @@ impl Node {
         let dial =
             DialFax { call, salt: rand::random(), owner: self.id, channel, caller_id, number };
         let answer = self.propose(&Command::DialFax(Box::new(dial))).await;
-        match answer.map_err(|error| DialError::Unavailable(error.to_string()))?.reply {
+        let reply = answer.map_err(|error| DialError::Unavailable(error.to_string()))?.reply;
+        match reply.inspect_err(|rejected| self.report_rejection(rejected)) {
+            Err(Rejected::Limited(limited)) => Err(DialError::Limited(limited)),
             Ok(_) | Err(Rejected::CallExists { .. }) => Ok(()),
             Err(Rejected::NoWayTo { .. }) => Err(DialError::NoRoute),
             Err(rejected) => Err(DialError::Unavailable(rejected.to_string())),

@@ -14,6 +14,7 @@ use anyhow::Context as _;
 use sha2::{Digest as _, Sha256};
 use tandem_audio::speech::PromptStore;
 use tandem_center::flow::{FlowName, Surroundings};
+use tandem_center::fraud::{Account, Scope};
 use tandem_center::{Directory, Index};
 use tandem_protocol::metrics::Metrics;
 use tandem_settings::address::source::Source;
@@ -76,6 +77,14 @@ impl InForce {
             anyhow::ensure!(
                 flows.contains_key(flow.as_str()),
                 "channel {channel} begins with flow {flow}, which is not there"
+            );
+        }
+        for Account { scope, name } in config.call_limits().into_keys() {
+            // Those with a colon are made for channels, services and campaigns.
+            let is_of_file = scope == Scope::Flow && !name.is_empty() && !name.contains(':');
+            anyhow::ensure!(
+                !is_of_file || flows.contains_key(&name),
+                "a call limit is for flow {name}, which does not exist"
             );
         }
         names.keep(hosts(&config, &trunks));
@@ -185,7 +194,7 @@ fn contact(secret: &[u8], trunk: &config::trunk::Trunk) -> String {
 }
 
 /// The hosts that calls may need: those of trunks, and those that numbers and agents lead to.
-fn hosts(config: &Config, trunks: &[Trunk]) -> Vec<Wanted> {
+pub(crate) fn hosts(config: &Config, trunks: &[Trunk]) -> Vec<Wanted> {
     let next = trunks.iter().map(|trunk| trunk.next_hop().clone());
     let numbers = config.number.iter().flat_map(|number| {
         number.target.iter().chain(number.when.iter().filter_map(|rule| rule.target.as_ref()))

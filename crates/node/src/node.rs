@@ -151,7 +151,10 @@ pub struct Node {
     pub(crate) settings: Arc<Settings>,
     pub(crate) dispatcher: std::sync::OnceLock<Arc<Dispatcher>>,
     pub(crate) arrivals_uncommitted: AtomicUsize,
+    pub(crate) diagnostics: crate::diagnostics::Diagnostics,
+    pub(crate) subscriptions: crate::subscriptions::Subscriptions,
     pub(crate) strangers: Arc<Strangers>,
+    pub(crate) scanners: crate::scanners::Scanners,
     pub(crate) call_counter: AtomicU64,
     /// The version that the cluster has agreed on, as far as this node knows: what it writes.
     pub(crate) writes: AtomicU8,
@@ -287,7 +290,12 @@ impl Node {
     /// Sends a SIP message.
     pub fn send_sip(&self, peer: &Peer, bytes: Vec<u8>) {
         self.metrics.count_sent(&bytes);
-        if let Some(dispatcher) = self.dispatcher.get() {
+        self.capture_sent(&bytes, peer);
+        if peer.transport == tandem_sip::wire::Transport::Sealed {
+            for datagram in self.seal_sip(bytes) {
+                self.sockets.send_datagram(peer.local, peer.remote, &datagram);
+            }
+        } else if let Some(dispatcher) = self.dispatcher.get() {
             self.sockets.send(peer, bytes, dispatcher);
         }
     }
@@ -452,6 +460,9 @@ impl Node {
         directory.zones = zones(directory.calendars.values().map(|calendar| &*calendar.zone));
         directory.keep_zones(&held, Millis(unix_ms()), HOLDS_MS_MIN);
         directory.numbering.clone_from(&held.numbering);
+        if self.version() >= 5 && !held.numbers.is_empty() {
+            directory.sites.clone_from(&held.sites); // Each node reports its own.
+        }
         if *held != directory {
             if held.numbers.is_empty() {
                 for flow in directory.do_without_missing_flows() {

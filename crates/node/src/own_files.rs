@@ -27,11 +27,16 @@ impl OwnFiles {
     /// Of this configuration, from which the directory follows.
     pub fn new(config: &Config, directory: Directory, features: &Features) -> Self {
         let of_features = features.services.iter().flat_map(|service| service.fingerprint(config));
+        let sites = Some(config.site_assignments()).filter(|sites| *sites != Default::default());
+        let of_sites = sites.iter().flat_map(|sites| hash::of_value(sites).to_le_bytes());
+        // Nothing without limits, so that the mark is the one that older builds have.
+        let limits =
+            config.call_limits().into_iter().flat_map(|of| hash::of_value(&of).to_be_bytes());
         let marks = Files {
-            directory: hash::of_value(&(without_zones(&directory).hash(), &directory.numbering)),
+            directory: hash::of_value(&(shared_part(&directory).hash(), &directory.numbering)),
             secrets: mark_of(secrets(config)),
             records: mark_of_retention(config),
-            orders: hash::of_bytes(&of_features.collect::<Vec<_>>()),
+            orders: hash::of_bytes(&of_features.chain(of_sites).chain(limits).collect::<Vec<_>>()),
         };
         Self { directory, marks, compared: None }
     }
@@ -74,7 +79,6 @@ fn differences(one: &Directory, other: &Directory) -> Vec<&'static str> {
         ("[[phone]]", one.phones == other.phones),
         ("[retention]", one.retention == other.retention),
         ("[reasons]", one.reasons == other.reasons),
-        ("[[cluster.member]] site", one.sites == other.sites),
         ("[http] session_grace_seconds", one.session_grace_seconds == other.session_grace_seconds),
         ("[numbering]", is_unsaid || one.numbering == other.numbering),
         ("flows", one.flows == other.flows),
@@ -82,9 +86,9 @@ fn differences(one: &Directory, other: &Directory) -> Vec<&'static str> {
     same.into_iter().filter(|(_, is_same)| !is_same).map(|(section, _)| section).collect()
 }
 
-/// Changes of clocks are each node's own knowledge, and pass.
-fn without_zones(directory: &Directory) -> Directory {
-    Directory { zones: Default::default(), ..directory.clone() }
+/// Changes of clocks are each node's own knowledge, and its file need not name all members' sites.
+fn shared_part(directory: &Directory) -> Directory {
+    Directory { zones: Default::default(), sites: Default::default(), ..directory.clone() }
 }
 
 /// A node without `[history]` would delete what is not copied yet.

@@ -44,6 +44,7 @@ use crate::certificate::Shown;
 use crate::drain;
 use crate::events::EventLog;
 use crate::features::Features;
+use crate::files;
 use crate::flows;
 use crate::flows::FlowFolder;
 use crate::in_force;
@@ -73,6 +74,7 @@ impl Running {
     ///
     /// # Errors
     /// What stands in the way, and what to do about it.
+    #[expect(clippy::too_many_lines, reason = "one line for each field of the node")]
     pub async fn start(
         config: Config,
         metrics: Arc<Metrics>,
@@ -83,11 +85,11 @@ impl Running {
         let (data, id) = (data_directory(&config)?, NodeId(config.node.id.get().into()));
         let (outlet, events) = (Arc::new(OnceLock::new()), Arc::new(EventLog::default()));
         let Place { backend, sockets, home, own } = place(&config, id)?;
+        let mut raft = replica_config(&config, &metrics, &directory_lease, &features)?;
         // Before anything is recorded: what lies there is what a former life left.
-        let (file_store, recordings, object_store) = crate::files::open(&config, &outlet)?;
+        let (file_store, recordings, object_store) = files::open(&config, &outlet, raft.keyring())?;
         let machine = CenterMachine::new(id, Arc::clone(&events), Arc::clone(&outlet));
-        let replica_config = replica_config(&config, &metrics, &directory_lease, &features)?;
-        let (handle, replica) = Replica::start(replica_config, machine)?;
+        let (handle, replica) = Replica::start(raft, machine)?;
         let leases = (handle.lease(), directory_lease.clone());
         let engine = start_engine(&config, leases, Arc::clone(&outlet), Arc::clone(&recordings))?;
         let (prompts, speech) = voices::prompt_store(&config, voice)?;
@@ -130,7 +132,10 @@ impl Running {
             settings: Arc::new(settings(&config)),
             dispatcher: OnceLock::new(),
             arrivals_uncommitted: AtomicUsize::new(0),
+            diagnostics: Default::default(),
+            subscriptions: Default::default(),
             strangers: Arc::default(),
+            scanners: Default::default(),
             call_counter: Default::default(),
             writes: AtomicU8::new(OLDEST),
             announced: AtomicBool::new(false),
@@ -175,6 +180,8 @@ impl Running {
         let _unanswered = tokio::time::timeout(ANSWERED_WITHIN, answered).await;
         // Desks saw their calls end; now they may go.
         desks_gone.await;
+        let _unstored =
+            tokio::time::timeout(ANSWERED_WITHIN, self.node.store_audio_quality()).await;
         self.node.replica.shutdown();
         let Self { node, replica } = self;
         let stop = move || {
@@ -269,6 +276,7 @@ fn start_engine(
         let Some(node) = outlet.get().and_then(Weak::upgrade) else { return };
         let key = match &event {
             PortEvent::RecordingBegan { .. } | PortEvent::RecordingEnded { .. } => return,
+            PortEvent::Closed { key, quality } => return node.leg_measured(*key, quality),
             PortEvent::Digit { key, .. }
             | PortEvent::Signal { key, .. }
             | PortEvent::Played { key, .. }

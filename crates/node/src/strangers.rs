@@ -50,7 +50,8 @@ impl Drop for StrangersPlace {
 }
 
 /// Who has one address of IPv6 has 2⁶⁴ of them.
-fn network(ip: IpAddr) -> IpAddr {
+#[must_use]
+pub fn network(ip: IpAddr) -> IpAddr {
     match ip.to_canonical() {
         IpAddr::V6(ip) => IpAddr::V6((u128::from(ip) & !u128::from(u64::MAX)).into()),
         ip => ip,

@@ -48,6 +48,10 @@ pub enum Kind {
     CopiesWaiting,
     /// No member has a good copy of some files.
     FilesLost,
+    /// This node lacks the key of some files, or cannot encrypt them.
+    EncryptionFailing,
+    /// This node's last good backup is too old.
+    BackupOverdue,
     /// This node cannot use the object store.
     ObjectStoreFailing,
     /// Calls are refused since tasks run late or commits wait.
@@ -72,6 +76,10 @@ pub enum Kind {
     JobFailing,
     /// Erased data cannot be removed from this node's disk.
     ErasurePending,
+    /// An agent, flow or trunk has used up its calls or minutes of the day.
+    CallLimitReached,
+    /// One is near such a limit, or a closed number was dialled.
+    CallLimitWarning,
     /// Letters to a partner fail again and again.
     PartnerUnreached,
     /// A written channel cannot receive or cannot send.
@@ -107,7 +115,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 35] = [
+    pub const ALL: [Self; 39] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodeLagging,
@@ -123,6 +131,8 @@ impl Kind {
         Self::RecordsDiffer,
         Self::CopiesWaiting,
         Self::FilesLost,
+        Self::EncryptionFailing,
+        Self::BackupOverdue,
         Self::ObjectStoreFailing,
         Self::Overload,
         Self::CallsFull,
@@ -135,6 +145,8 @@ impl Kind {
         Self::OrdersMisdated,
         Self::JobFailing,
         Self::ErasurePending,
+        Self::CallLimitReached,
+        Self::CallLimitWarning,
         Self::PartnerUnreached,
         Self::ChannelFailing,
         Self::QueueUnserved,
@@ -271,6 +283,21 @@ impl Kind {
                 10_000,
                 "Nothing is lost: new files go to two nodes. Older files cannot be read meanwhile. \
                  Run `tandem check` on this node, and repair the store or [object_store].",
+            ),
+            Self::EncryptionFailing => (
+                "encryption-failing",
+                page,
+                false,
+                0,
+                "No file is discarded. Run `tandem encryption status` on this node. Add a missing \
+                 key to [encryption] and restart the node, or make room on its disk.",
+            ),
+            Self::BackupOverdue => (
+                "backup-overdue",
+                ticket,
+                false,
+                0,
+                "Run this node's `tandem backup` by hand to see why it fails, and check its timer.",
             ),
             Self::FilesLost => (
                 "files-lost",
@@ -410,6 +437,21 @@ impl Kind {
                 false,
                 600_000,
                 "Remove the cause that the alarm names. The node tries again every 30 seconds.",
+            ),
+            Self::CallLimitReached => (
+                "call-limit-reached",
+                page,
+                true,
+                0,
+                "Check today's outgoing calls. If they are yours, raise the limit at the desk or with \
+                 `tandem ctl limits raise`. If not, change the passwords that were used.",
+            ),
+            Self::CallLimitWarning => (
+                "call-limit-warning",
+                ticket,
+                true,
+                0,
+                "Check today's outgoing calls. If they are yours, raise the limit or open the number.",
             ),
             Self::PartnerUnreached => (
                 "partner-unreached",

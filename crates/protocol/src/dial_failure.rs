@@ -35,6 +35,10 @@ pub enum FailureReason {
     Congestion,
     /// Anything else, such as wrong credentials or no common codec.
     Error,
+    /// A daily limit of calls or minutes is reached.
+    CallLimit,
+    /// A call limit has closed the number.
+    NumberClosed,
 }
 
 impl From<center::DialFailure> for DialFailure {
@@ -47,6 +51,8 @@ impl From<center::DialFailure> for DialFailure {
             center::FailureReason::Rejected => FailureReason::Rejected,
             center::FailureReason::Congestion => FailureReason::Congestion,
             center::FailureReason::Error => FailureReason::Error,
+            center::FailureReason::CallLimit => FailureReason::CallLimit,
+            center::FailureReason::NumberClosed => FailureReason::NumberClosed,
         };
         Self { reason, sip_status, q850_cause, rang }
     }

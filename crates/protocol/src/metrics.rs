@@ -80,12 +80,22 @@ metrics! {
         "Datagrams and streams that were no SIP";
     call_encryption_failures_total: IntCounterVec, "tandem_call_encryption_failures_total",
         "Failures of TLS and SRTP with phones and trunks, and requests that came in clear", ["kind"];
+    sip_ignored_total: IntCounter, "tandem_sip_ignored_total",
+        "Requests of suspected scanners that were not answered";
+    sip_banned_total: IntCounter, "tandem_sip_banned_total",
+        "Datagrams and connections of banned addresses that were dropped unread";
     sip_dropped_total: IntCounter, "tandem_sip_dropped_total",
         "SIP messages that the operating system did not accept for sending";
     sip_registrations: IntGauge, "tandem_sip_registrations",
         "Agents with a registered phone, on all nodes";
     sip_connections: IntGauge, "tandem_sip_connections",
         "TCP connections";
+    sip_subscriptions: IntGauge, "tandem_sip_subscriptions",
+        "Busy lamps and voicemail lamps that this node serves";
+    hep_messages_total: IntCounterVec, "tandem_hep_messages_total",
+        "SIP messages copied to the capture server, by result", ["result"];
+    audio_mos: HistogramVec, "tandem_audio_mos",
+        "Estimated mean opinion score of ended legs, by who was at the far end", ["party"];
     rtp_packets_total: IntCounterVec, "tandem_rtp_packets_total",
         "RTP packets, by direction", ["direction"];
     rtp_lost_total: IntCounter, "tandem_rtp_lost_total",
@@ -362,6 +372,7 @@ impl Metrics {
             ),
             (&self.proposals_total, &["applied", "refused", "unknown"]),
             (&self.snapshots_total, &["written", "failed", "sent", "installed"]),
+            (&self.hep_messages_total, &["sent", "failed"]),
             (&self.rtp_packets_total, &["in", "out"]),
             (&self.rtp_discarded_total, &["stray", "malformed", "unsent"]),
             (&self.prompts_spoken_total, &["disk", "engine"]),
@@ -374,6 +385,9 @@ impl Metrics {
             (&self.actor_restarts_total, &ACTORS),
             (&self.webhook_total, &["sent", "repeated", "failed", "dropped"]),
         ];
+        for party in ["agent", "trunk", "other"] {
+            drop(self.audio_mos.with_label_values(&[party]));
+        }
         for kind in Kind::ALL {
             self.alarm.with_label_values(&[kind.facts().name]).set(0);
         }
@@ -451,6 +465,7 @@ fn histogram(name: &str, help: &str) -> HistogramOpts {
     let of_people = ["tandem_queue_wait_seconds", "tandem_talk_seconds"].contains(&name);
     let buckets: &[f64] = match name {
         "tandem_beat_gap_seconds" => &BEAT_BUCKETS,
+        "tandem_audio_mos" => &[2.6, 3.1, 3.6, 4.0, 4.3],
         _ if of_people => &HUMAN_BUCKETS,
         _ => &LATENCY_BUCKETS,
     };

@@ -3,6 +3,7 @@
 //! The English texts here are what a desk shows. The `message` for programs is the error's own.
 
 use tandem_center::Rejected;
+use tandem_center::fraud::{Limited, Reason};
 use tandem_center::numbering::is_number;
 use tandem_center::service::InstructionError;
 
@@ -63,6 +64,21 @@ crate::errors! {
     dial_not_a_number(number): CannotDial,
         "cannot dial {number}: it is not a phone number, and no agent or number here has this name",
         "无法呼叫 {number}：它不是电话号码，也不是坐席或号码的名称";
+    dial_calls_used_up(name): CannotDial,
+        "{name} has reached today's limit of outgoing calls. An administrator can raise it.", "{name} 已达到今日呼出次数上限，管理员可以提高限额。";
+    dial_minutes_used_up(name): CannotDial,
+        "{name} has reached today's limit of minutes. An administrator can raise it.", "{name} 已达到今日呼出时长上限，管理员可以提高限额。";
+    dial_international_closed(name): CannotDial,
+        "International numbers are closed for {name}. An administrator can open them under Call limits.",
+        "{name} 未开通国际号码，管理员可在“呼出限额”中开通。";
+    dial_country_unknown(name): CannotDial,
+        "International numbers are closed for {name}. That includes all numbers with a country code until an administrator sets [numbering] country_code.",
+        "{name} 未开通国际号码。管理员设置 [numbering] country_code 之前，带国家代码的号码都视为国际号码。";
+    dial_premium_closed(name): CannotDial,
+        "Premium-rate numbers are closed for {name}. An administrator can open them under Call limits.",
+        "{name} 未开通高资费号码，管理员可在“呼出限额”中开通。";
+    dial_number_closed(name): CannotDial,
+        "This number is closed for {name}. An administrator can open it under Call limits.", "{name} 不能呼叫此号码，管理员可在“呼出限额”中开通。";
     dial_no_phone(agent): CannotDial, "agent {agent} has no phone", "坐席 {agent} 没有话机";
     consult_impossible(number): CannotDial, "{number} cannot be consulted", "无法咨询 {number}";
     trunks_busy(number): Unavailable, "no trunk to {number} takes a call now", "呼叫 {number} 的中继当前都不可用";
@@ -122,6 +138,17 @@ impl From<Rejected> for ErrorBody {
     }
 }
 
+fn of_limit(Limited { account, reason }: &Limited) -> ErrorBody {
+    match reason {
+        Reason::Calls => dial_calls_used_up(&account.name),
+        Reason::Minutes => dial_minutes_used_up(&account.name),
+        Reason::International => dial_international_closed(&account.name),
+        Reason::CountryUnknown => dial_country_unknown(&account.name),
+        Reason::Premium => dial_premium_closed(&account.name),
+        Reason::Listed => dial_number_closed(&account.name),
+    }
+}
+
 fn coded(rejected: &Rejected) -> ErrorBody {
     use InstructionError::{MayNot, MayNotTransfer};
     use Rejected as R;
@@ -178,6 +205,7 @@ fn coded(rejected: &Rejected) -> ErrorBody {
         R::NoDevice { agent } => dial_no_phone(agent),
         R::NotAPerson { number } => consult_impossible(number),
         R::NoTrunkFree { number } => trunks_busy(number),
+        R::Limited(limited) => of_limit(limited),
         R::NobodyReady { queue } => nobody_ready(queue),
         R::TooManyCalls { max } => calls_at_limit(max),
         R::NodeIsLost { node } => node_lost(node),

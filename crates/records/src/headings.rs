@@ -16,7 +16,7 @@ pub enum Language {
 }
 
 /// Columns of records, as CSV files name them, and the codes in them.
-const WORDS: [(&str, [&str; 2]); 51] = [
+const WORDS: [(&str, [&str; 2]); 53] = [
     ("call", ["Call", "通话编号"]),
     ("direction", ["Direction", "方向"]),
     ("from_number", ["Caller", "主叫"]),
@@ -67,6 +67,8 @@ const WORDS: [(&str, [&str; 2]); 51] = [
     ("fails invalid-number", ["Invalid number", "空号或号码错误"]),
     ("fails rejected", ["Rejected", "被拒绝"]),
     ("fails congestion", ["Congestion", "线路拥塞"]),
+    ("fails call-limit", ["Daily limit reached", "已达每日限额"]),
+    ("fails number-closed", ["Number closed", "号码未开通"]),
     ("fails error", ["Technical error", "技术故障"]),
 ];
 

@@ -12,6 +12,8 @@ use tandem_settings::config::types::Secret;
 use tandem_settings::passwords::hash as hash_password;
 use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, value};
 
+use super::place::Place;
+
 /// The file of the cluster's secret.
 pub(super) const SECRET: &str = "cluster.secret";
 
@@ -49,6 +51,7 @@ pub(super) fn secret() -> String {
 pub(super) fn first(
     ip: IpAddr,
     service: Option<IpAddr>,
+    place: &Place,
     data: &Path,
     passwords: &Passwords,
 ) -> anyhow::Result<String> {
@@ -83,6 +86,11 @@ secret_file = "{SECRET}"
 id = 1
 address = "{cluster}"
 http = "{own_http}"
+{site}
+# Your country. Until it is set, every number with a country code is closed as international.
+# [numbering]
+# country_code = "49"
+# national_prefix = "0"
 
 # How calls go on at another node when this one dies.
 [takeover]
@@ -104,6 +112,7 @@ password_hash = "{admin_hash}"
 role = "administrator"
 "#,
         http = at(everywhere(ip), HTTP),
+        site = place.site.as_ref().map(|site| format!("site = \"{site}\"\n")).unwrap_or_default(),
         own_http = at(ip, HTTP),
         cluster = at(ip, CLUSTER),
         ana = passwords.ana,
@@ -136,6 +145,7 @@ pub(super) fn further(
     welcome: &Welcome,
     ip: IpAddr,
     service: Option<IpAddr>,
+    place: &Place,
     data: &Path,
 ) -> anyhow::Result<(String, Member, Vec<&'static str>)> {
     let mut text: DocumentMut = welcome.text.parse().context("its configuration is no TOML")?;
@@ -161,8 +171,8 @@ pub(super) fn further(
         id: number.try_into().map_err(|_| anyhow::anyhow!("{number} is no number of a node"))?,
         address: SocketAddr::new(ip, listen.port()),
         http: Some(SocketAddr::new(ip, http)),
-        site: None,
-        role: MemberRole::Calls,
+        site: place.site.clone(),
+        role: place.role(),
     };
     let mut members = ArrayOfTables::new();
     welcome.members.iter().chain([&itself]).for_each(|known| members.push(member(known)));
@@ -201,6 +211,7 @@ pub(super) fn relocate(
         }
     }
     let own = [
+        ("node", "url", "[node] url"),
         ("sip", "advertised", "[sip] advertised"),
         ("media", "address", "[media] address"),
         ("browser_phone", "address", "[browser_phone] address"),
@@ -259,14 +270,22 @@ pub(super) mod tests {
 
     pub(in super::super) fn one() -> String {
         let passwords = Passwords::drawn();
-        first(ONE.parse().unwrap(), None, Path::new("/var/lib/tandem"), &passwords).unwrap()
+        let place = Place { site: "north".parse().ok(), witness: false };
+        first(ONE.parse().unwrap(), None, &place, Path::new("/var/lib/tandem"), &passwords).unwrap()
     }
 
     #[test]
     fn a_first_node_can_be_called_and_joined() {
         let config = parsed(&one());
         assert_eq!(config.cluster.member.len(), 1);
+        assert_eq!(config.location(&[]).site.as_deref(), Some("north"));
         assert!(config.number.iter().any(|entry| entry.number.as_str() == "1000"));
+        let of_trunks = &config.call_limits()[&tandem_center::fraud::Scope::Trunk.account("")];
+        assert!(
+            of_trunks.closes_international
+                && of_trunks.closes_premium
+                && of_trunks.minutes.is_some()
+        );
         assert!(config.trunk.is_empty() && config.agent.len() == 2);
         assert!(config.agent.iter().all(|agent| agent.password.is_none()));
         let (a, b) = (Passwords::drawn(), Passwords::drawn());
@@ -285,8 +304,14 @@ pub(super) mod tests {
             members,
             token: String::new(),
         };
-        let (text, itself, gone) =
-            further(&welcome, "10.0.0.4".parse().unwrap(), None, Path::new("/srv/tandem")).unwrap();
+        let (text, itself, gone) = further(
+            &welcome,
+            "10.0.0.4".parse().unwrap(),
+            None,
+            &Place::default(),
+            Path::new("/srv/tandem"),
+        )
+        .unwrap();
         let config = parsed(&text);
         assert_eq!(config.node.data, Path::new("/srv/tandem"));
         assert_eq!((config.node.id.get(), config.cluster.join), (4, true));

@@ -14,11 +14,13 @@ import { cluster } from "./cluster/text";
 import { customers } from "./customers/text";
 import { demo } from "./demo/text";
 import { designer } from "./designer/text";
+import { diagnostics } from "./diagnostics/text";
 import { fax } from "./fax/text";
 import { followUp } from "./follow-up/text";
 import { imports } from "./imports/text";
 import { inboxSettings } from "./inbox/settings/text";
 import { inbox } from "./inbox/text";
+import { fraud } from "./fraud/text";
 import { jobs } from "./jobs/text";
 import { knowledge } from "./knowledge/text";
 import { learning } from "./learning/text";
@@ -41,7 +43,8 @@ export const texts = {
   ...quality, ...reportBuilder, ...workforce,
   ...inboxSettings,
   ...sales,
-  ...imports, ...jobs, ...search,
+  ...imports, ...fraud, ...jobs, ...search,
+  ...diagnostics,
   ...fax,
   ...followUp,
   ...transcripts,

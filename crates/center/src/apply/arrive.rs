@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use super::call_limits::Bill;
 use super::end::End;
 use super::{check_text, check_wire, count};
 use crate::call::{CALLS_MAX, LegState, Meanwhile, Party};
@@ -43,6 +44,10 @@ impl Call {
 
     /// A call that just began, with one leg.
     pub(super) fn new(arrived: &Arrived, at: Millis, direction: Direction) -> Self {
+        let mut variables = Variables::default();
+        for (name, value) in &arrived.variables {
+            variables.set(name, value);
+        }
         Self {
             id: arrived.call,
             owner: arrived.owner,
@@ -65,7 +70,7 @@ impl Call {
             legs: BTreeMap::new(),
             next_leg: 0,
             next_act: 0,
-            variables: Variables::default(),
+            variables,
             data: BTreeMap::new(),
             priority: 0,
             class_priority: 0,
@@ -238,15 +243,15 @@ impl Center {
         match destination {
             Destination::Inside(route) => self.route(turn, id, &route),
             Destination::Outside(outside) => {
-                let number = outside.number.clone();
-                let attempt = Attempt::first(outside, self.shown_by_dialler(id));
-                let call = self.calls.get(&id);
-                match call.and_then(|call| self.way_out(turn.at, call, attempt)) {
+                let Some(call) = self.calls.get(&id) else { return };
+                let payers = self.payers(call);
+                let attempt = Attempt::first(outside.clone(), self.shown_by_dialler(id));
+                match self.way_out(turn.at, call, attempt, &payers) {
                     Some(invitation) => self.dial_leg(turn, id, invitation),
                     None => {
-                        self.no_trunk_free(turn, id, number);
-                        let cause = Cause::Refused { status: 503 };
-                        self.end_call(turn, id, End(Side::System, cause, CallResult::Failed));
+                        let limited = self.limit_on(turn.at, &payers, &outside, None);
+                        let end = self.no_way_out(turn, id, outside.number, limited);
+                        self.end_call(turn, id, end);
                     }
                 }
             }
@@ -500,7 +505,8 @@ impl Center {
         invitation: Invitation,
     ) -> LegNumber {
         let at = turn.at;
-        let Invitation { role, target, shows, auto_answer, ring_seconds, attempt } = invitation;
+        let Invitation { role, target, shows, auto_answer, ring_seconds, attempt, bill } =
+            invitation;
         let trunk = match &role {
             Role::Trunk(name) => Some(name.clone()),
             Role::Caller | Role::Agent(_) | Role::Target => None,
@@ -508,7 +514,7 @@ impl Center {
         if let Some(name) = &trunk {
             self.take_one_out(turn, name);
         }
-        self.edit_call(turn, id, |call| {
+        let leg = self.edit_call(turn, id, |call| {
             if let Role::Trunk(trunk) = &role {
                 call.trunk = Some(trunk.clone());
             }
@@ -533,7 +539,9 @@ impl Center {
                 call.timeline.note(at, What::GoesBy { leg, trunk });
             }
             leg
-        })
+        });
+        self.charge(turn, (id, leg), bill);
+        leg
     }
 }
 
@@ -547,12 +555,13 @@ pub(super) struct Invitation {
     pub(super) ring_seconds: u32,
     /// Of a trunk: see [`crate::Leg::attempt`].
     pub(super) attempt: Option<Box<Attempt>>,
+    pub(super) bill: Bill,
 }
 
 impl Invitation {
     pub(super) fn to(role: Role, target: Arc<str>) -> Self {
-        let ring_seconds = RING_SECONDS_DEFAULT;
-        Self { role, target, shows: None, auto_answer: false, ring_seconds, attempt: None }
+        let (ring_seconds, bill) = (RING_SECONDS_DEFAULT, Bill::default());
+        Self { role, target, shows: None, auto_answer: false, ring_seconds, attempt: None, bill }
     }
 }
 

@@ -46,7 +46,7 @@ impl Center {
     }
 
     /// Lets a waiting caller go who is to be called back. False if that cannot be: they wait in no
-    /// queue, hide their number, or no trunk leads there.
+    /// queue, hide their number, no trunk leads there, or a call limit forbids it.
     fn lets_go(&mut self, turn: &mut Turn, id: CallId, number: Option<String>) -> bool {
         let Some(call) = self.calls.get(&id) else { return false };
         let number = number.map(Into::into).or_else(|| call.number_of_served());
@@ -55,6 +55,11 @@ impl Center {
         };
         let is_agent = call.legs.get(&call.served).is_some_and(|leg| leg.role.agent().is_some());
         if is_agent || !self.leads_to_customer(&number) {
+            return false;
+        }
+        let limited = self.limit_on_number(turn.at, &self.payers_of_call_back(call), &number);
+        if let Some(limited) = limited {
+            self.note_limited(turn, id, limited);
             return false;
         }
         let until = turn.at.plus_seconds(self.call_backs_of(queue).wait_seconds_max);
@@ -111,7 +116,9 @@ impl Center {
         let agent = &offer.agent;
         self.withdraw_others(turn, id, agent);
         let Some(invitation) = self.way_to_customer(turn.at, &call, &back.number) else {
-            self.no_trunk_free(turn, id, Arc::clone(&back.number));
+            let limited =
+                self.limit_on_number(turn.at, &self.payers_of_call_back(&call), &back.number);
+            self.no_way_out(turn, id, Arc::clone(&back.number), limited);
             return self.return_offer(turn, id, agent, Returned::NotReached { status: 503 });
         };
         let (since, until) = (turn.at, turn.at.plus_seconds(invitation.ring_seconds));
@@ -127,7 +134,12 @@ impl Center {
 
     fn way_to_customer(&self, at: Millis, call: &Call, number: &str) -> Option<Invitation> {
         match self.destination(number)? {
-            Destination::Outside(outside) => self.way_out(at, call, Attempt::first(outside, None)),
+            Destination::Outside(outside) => self.way_out(
+                at,
+                call,
+                Attempt::first(outside, None),
+                &self.payers_of_call_back(call),
+            ),
             Destination::Inside(Route::Target(uri)) => {
                 let shows = Some(call.known_as());
                 Some(Invitation { shows, ..Invitation::to(Role::Target, uri) })

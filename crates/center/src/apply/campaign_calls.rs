@@ -263,8 +263,10 @@ fn outcome(call: &CampaignCall, cdr: &Cdr, failure: Option<DialFailure>) -> Atte
             Some(FailureReason::NoAnswer) | None => AttemptOutcome::NoAnswer,
             Some(FailureReason::Busy) => AttemptOutcome::Busy,
             Some(FailureReason::InvalidNumber) => AttemptOutcome::InvalidNumber,
-            Some(FailureReason::Rejected) => AttemptOutcome::Rejected,
-            Some(FailureReason::Congestion) => AttemptOutcome::Congestion,
+            Some(FailureReason::Rejected | FailureReason::NumberClosed) => AttemptOutcome::Rejected,
+            Some(FailureReason::Congestion | FailureReason::CallLimit) => {
+                AttemptOutcome::Congestion
+            }
             Some(FailureReason::Error) => AttemptOutcome::Failed,
         },
         Progress::Listening | Progress::Waiting | Progress::Machine(Answerer::Person) => {

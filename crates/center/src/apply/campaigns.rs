@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use super::call_limits::Bill;
 use super::{at_most, check_text};
 use crate::dialer::{
     AttemptEvent, Batch, CAMPAIGNS_MAX, CampaignCall, CampaignId, DialerCommand, Key, Progress,
@@ -119,7 +120,18 @@ impl Center {
         let ways = self.directory.ways(&outside.prefix);
         let ways: Vec<_> = ways.filter(|(rule, _)| terms.trunks.contains(&rule.trunk)).collect();
         require(!ways.is_empty(), Refusal::NoRoute)?;
-        let is_free = ways.iter().any(|(rule, trunk)| self.takes_one_out(at, &rule.trunk, trunk));
+        let payers = Bill::of_campaign(&ticket.taker);
+        if let Some(limited) = self.limit_on(at, &payers, &outside, Some(&terms.trunks)) {
+            return Err(if limited.reason.is_daily() {
+                Refusal::CallLimit
+            } else {
+                Refusal::NumberClosed
+            });
+        }
+        let is_free = ways.iter().any(|(rule, trunk)| {
+            self.takes_one_out(at, &rule.trunk, trunk)
+                && self.bill(at, &payers, rule, &outside.number).is_ok()
+        });
         require(is_free, Refusal::TrunksFull)?;
         Ok(Destination::Outside(outside))
     }
@@ -212,6 +224,7 @@ impl Center {
             called: Arc::clone(&ticket.number),
             wire: Wire::default(),
             answer_ready: false,
+            variables: Default::default(),
         }
     }
 }

@@ -55,6 +55,7 @@ impl Center {
         }
         self.trunk_standings.values_mut().for_each(|standing| adjust(&mut standing.since));
         self.dialer.follow_clock(turn, jump);
+        self.shift_meters_and_bans(jump);
         self.rebuild_indexes(turn);
         self.settle_closings(turn);
         turn.outcome.touched.merge(&self.everything());

@@ -147,6 +147,7 @@ impl Center {
         }
         let destination = self.destination(&to);
         let destination = destination.ok_or_else(|| Rejected::NoWayTo { number: to.clone() })?;
+        self.check_limits(turn.at, agent, &to)?;
         self.withdraw_others(turn, id, agent);
         let at = turn.at;
         self.edit_call(turn, id, |call| {

@@ -42,6 +42,10 @@ impl Center {
             return Err(Rejected::NoWayTo { number: to });
         };
         self.check_new_call(call, owner)?;
+        // The guards have checked a campaign's call.
+        if self.progress_of(call).is_none() {
+            self.check_limits(turn.at, &id, &to)?;
+        }
 
         let number = config.shows.clone().unwrap_or_else(|| id.as_str().into());
         let caller = Party { number, name: Some(config.name.clone()) };
@@ -49,8 +53,19 @@ impl Center {
         let home = self.home_of(owner).map(|home| (home, 0));
         let called = to.clone();
         let (trunk, phone, answer_ready) = (None, None, false);
-        let begun =
-            Arrived { call, salt, owner, home, trunk, phone, caller, called, wire, answer_ready };
+        let begun = Arrived {
+            call,
+            salt,
+            owner,
+            home,
+            trunk,
+            phone,
+            caller,
+            called,
+            wire,
+            answer_ready,
+            variables: Default::default(),
+        };
         let mut new = Call::new(&begun, turn.at, Direction::Outbound);
         new.agent = Some(id.clone());
         new.timeline.note(turn.at, What::Dialled { agent: id.clone() });
@@ -65,12 +80,10 @@ impl Center {
             turn,
             call,
             Invitation {
-                role: Role::Agent(id.clone()),
-                target: device,
                 shows: Some(to),
                 auto_answer: by_itself,
                 ring_seconds,
-                attempt: None,
+                ..Invitation::to(Role::Agent(id.clone()), device)
             },
         );
         self.enter(turn, call, SegmentKind::Ringing, |_| Phase::Dialing {

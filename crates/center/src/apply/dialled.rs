@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::call_limits::Bill;
 use crate::directory::Destination;
 use crate::numbering::dial_string;
 use crate::service::Instruction;
@@ -26,13 +27,17 @@ impl Center {
         as_written.or_else(with_prefix)
     }
 
-    /// The trunks by which a desk or a campaign reaches a number, each with the number that it is sent.
+    /// The trunks by which a desk or a campaign reaches a number, each with the number that it is sent. Those on which
+    /// the number is closed are left out.
     #[must_use]
     pub fn trunks_to(&self, number: &str) -> Vec<(Arc<str>, Arc<str>)> {
         let Some(Destination::Outside(outside)) = self.destination(number) else {
             return Vec::new();
         };
-        let ways = self.directory.ways(&outside.prefix);
+        let ways = self.directory.ways(&outside.prefix).filter(|(rule, _)| {
+            let limited = self.bill(self.at, &Bill::default(), rule, &outside.number).err();
+            limited.is_none_or(|limited| limited.reason.is_daily())
+        });
         ways.map(|(rule, _)| (Arc::clone(&rule.trunk), rule.rewrite(&outside.number))).collect()
     }
 

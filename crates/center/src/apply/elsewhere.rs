@@ -46,6 +46,7 @@ impl Center {
         self.settle_supervisions(&mut turn);
         self.note_deserted(&mut turn);
         self.distribute(&mut turn);
+        self.settle_charges(&mut turn);
         self.stamp_timelines(&mut turn);
         for id in calls {
             self.remove_call(&mut turn, id);

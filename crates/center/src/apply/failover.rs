@@ -7,13 +7,19 @@
 use std::sync::Arc;
 
 use super::arrive::Invitation;
+use super::call_limits::FORBIDDEN;
 use super::check_text;
+use super::end::End;
 use super::trunks::{awaits, called_at};
 use crate::dial_failure::{DialFailure, FailureReason, InviteFailure};
+use crate::fraud::Limited;
 use crate::target_set::{Target, TargetSet};
 use crate::timeline::What;
 use crate::turn::Turn;
-use crate::{Call, CallId, Cause, Center, Elsewhere, Leg, LegNumber, LegState, Millis, Role};
+use crate::{
+    Call, CallId, CallResult, Cause, Center, Elsewhere, Leg, LegNumber, LegState, Millis, Role,
+    Side,
+};
 
 impl Center {
     /// The INVITE of a leg to a trunk or a SIP address failed.
@@ -30,18 +36,24 @@ impl Center {
         let mut targets = call.timeline.targets_of(number).cloned().unwrap_or_default();
         targets.failed(Target { role: leg.role.clone(), address: leg.target.clone() }, report.rang);
         targets.add(report.alternatives.iter().filter_map(|to| target_of(leg, to)));
-        let failure = DialFailure { rang: targets.rang, ..report.classified() };
+        let mut failure = DialFailure { rang: targets.rang, ..report.classified() };
+        while let Some(to) =
+            targets.take(|to| self.bill_of_redirect(turn.at, (&call, number), to).is_err())
+            && let Err(limited) = self.bill_of_redirect(turn.at, (&call, number), &to)
+        {
+            failure.reason = self.note_limited(turn, id, limited).reason;
+        }
 
         let is_awaited = awaits(&call, number);
         if is_awaited
-            && let Some(next) = self.next_target(turn.at, (&call, leg), &report, &mut targets)
+            && let Some(next) = self.next_target(turn.at, (&call, number), &report, &mut targets)
         {
             self.note(turn, id, What::DialFailed { failure });
             let leg = self.calls_instead(turn, (id, number), next, report.status);
             self.note(turn, id, What::Redirected { leg, targets: Box::new(targets) });
         } else if is_awaited
             && !targets.rang
-            && let Some(next) = self.next_trunk(turn.at, (&call, leg), &report)
+            && let Some(next) = self.next_trunk(turn.at, (&call, number), &report)
         {
             self.note(turn, id, What::DialFailed { failure });
             self.calls_instead(turn, (id, number), next, report.status);
@@ -56,12 +68,14 @@ impl Center {
     fn next_target(
         &self,
         at: Millis,
-        (call, leg): (&Call, &Leg),
+        (call, number): (&Call, LegNumber),
         report: &InviteFailure,
         targets: &mut TargetSet,
     ) -> Option<Invitation> {
+        let leg = call.legs.get(&number)?;
         if report.alternatives.contains(&Elsewhere::Address) && !report.reached_callee() {
-            return called_at(call, leg, (leg.role.clone(), leg.target.clone()));
+            let next = called_at(call, leg, (leg.role.clone(), leg.target.clone()))?;
+            return Some(Invitation { bill: self.payers_of_leg((call.id, number)), ..next });
         }
         // RFC 3261 §21.6: a 6xx speaks for every place where the called party might be.
         if report.status >= 600 {
@@ -74,18 +88,20 @@ impl Center {
             }
             Role::Trunk(_) | Role::Target | Role::Caller | Role::Agent(_) => true,
         })?;
-        called_at(call, leg, (target.role, target.address))
+        let bill = self.bill_of_redirect(at, (call, number), &target).ok()?;
+        Some(Invitation { bill, ..called_at(call, leg, (target.role, target.address))? })
     }
 
     fn next_trunk(
         &self,
         at: Millis,
-        (call, leg): (&Call, &Leg),
+        (call, number): (&Call, LegNumber),
         report: &InviteFailure,
     ) -> Option<Invitation> {
+        let leg = call.legs.get(&number)?;
         let config = self.directory.trunks.get(leg.trunk()?)?;
         let attempt = leg.attempt.as_deref().filter(|_| report.fails_over(&config.failover))?;
-        self.way_out(at, call, attempt.clone())
+        self.way_out(at, call, attempt.clone(), &self.payers_of_leg((call.id, number)))
     }
 
     /// Nothing else will be tried: the timeline and this command's events say why.
@@ -110,11 +126,23 @@ impl Center {
         }
     }
 
-    /// Every trunk to a number is full or has asked for a pause.
-    pub(super) fn no_trunk_free(&mut self, turn: &mut Turn, id: CallId, number: Arc<str>) {
+    /// Every trunk to a number is full, has asked for a pause, or is forbidden by this limit. Returns how such a call ends.
+    pub(super) fn no_way_out(
+        &mut self,
+        turn: &mut Turn,
+        id: CallId,
+        number: Arc<str>,
+        limited: Option<Limited>,
+    ) -> End {
+        if let Some(limited) = limited {
+            let failure = self.note_limited(turn, id, limited);
+            self.give_up_dialling(turn, id, failure);
+            return End(Side::System, FORBIDDEN, CallResult::Rejected);
+        }
         self.note(turn, id, What::NoTrunkFree { number });
         let failure = DialFailure::without_response(FailureReason::Congestion, false);
         self.give_up_dialling(turn, id, failure);
+        End(Side::System, Cause::Refused { status: 503 }, CallResult::Failed)
     }
 }
 

@@ -1,5 +1,6 @@
 //! Calls that send a fax, and callers who turn out to be fax machines. The pages are the fax feature's business.
 
+use super::call_limits::Bill;
 use super::campaigns::CUSTOMER;
 use super::check_text;
 use crate::call::FlowKey;
@@ -34,6 +35,10 @@ impl Center {
             return Err(Rejected::NoWayTo { number });
         };
         self.check_new_call(call, owner)?;
+        let payers = Bill::of(None, Some(&flow_name(&channel)));
+        if let Some(limited) = self.limit_on_number(turn.at, &payers, &number) {
+            return Err(Rejected::Limited(limited));
+        }
         let begun = Arrived {
             call,
             salt,
@@ -45,6 +50,7 @@ impl Center {
             called: number,
             wire: Wire::default(),
             answer_ready: false,
+            variables: Default::default(),
         };
         let mut new = Call::new(&begun, turn.at, Direction::Outbound);
         (new.served, new.next_leg, new.flow) = (CUSTOMER, CUSTOMER.0, Some(flow_name(&channel)));

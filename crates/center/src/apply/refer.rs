@@ -137,6 +137,7 @@ impl Center {
         let Some(before) = self.calls.get(&id).cloned() else { return };
         let Some(leg) = self.moves_out(turn, id, (other, asked)) else { return };
         turn.tell(agent, transferred(id, agent, None));
+        self.move_charge(turn, (other, asked), (id, LegNumber(before.next_leg)));
         let (at, talker) = (turn.at, leg.role.agent().cloned());
         self.edit_call(turn, id, |call| {
             call.let_go(number, Cause::Transferred);
@@ -261,6 +262,7 @@ impl Center {
         if self.destination(&to).is_none() {
             return Err(Rejected::NoWayTo { number: to });
         }
+        self.check_limits(turn.at, agent, &to)?;
         // Before that, so that an agent who rings there is free to be asked again.
         self.gives_up(turn, id, other, CallResult::IvrCompleted);
         self.transfer_to(turn, (agent, id), talk, to)

@@ -10,6 +10,7 @@
 use std::sync::Arc;
 
 use super::arrive::Invitation;
+use super::call_limits::Bill;
 use super::check_text;
 use super::desk::GIVEN_UP;
 use super::end::End;
@@ -154,7 +155,9 @@ impl Center {
             }
             Some(Destination::Outside(outside)) => {
                 let own = self.config_of(asks).and_then(|config| config.shows.clone());
-                let way = self.way_out(at, call, Attempt::first(outside, own));
+                self.check_limits(at, asks, &outside.number)?;
+                let payers = Bill::of(Some(asks), None);
+                let way = self.way_out(at, call, Attempt::first(outside, own), &payers);
                 way.map(Person::Phone).ok_or_else(|| Rejected::NoTrunkFree { number: to.clone() })
             }
             Some(Destination::Inside(
@@ -358,6 +361,7 @@ impl Center {
         let Some(destination) = self.destination(&to) else {
             return Err(Rejected::NoWayTo { number: to });
         };
+        self.check_limits(turn.at, agent, &to)?;
         turn.tell(agent, transferred(id, agent, Some(to.clone())));
         self.depart(turn, id, talk.leg, (served, Some(to)));
         self.send_to(turn, id, destination);

@@ -31,6 +31,8 @@ impl Center {
                 Due::Agent(id) => self.agent_is_due(turn, &id),
                 Due::Queue(id) => self.leave_deserted(turn, &id),
                 Due::Task(id) => self.task_is_due(turn, id),
+                Due::Meter(account) => self.meter_is_due(turn, &account),
+                Due::Ban(source) => _ = self.lift_ban(turn, source),
                 Due::Session(id) => {
                     let why = SessionEnd::ConnectionLost;
                     self.log_out(turn, id, why, reasons::CONNECTION_LOST);

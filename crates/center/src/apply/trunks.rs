@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::arrive::Invitation;
+use super::call_limits::Bill;
 use super::check_text;
 use crate::call::{LEG_NUMBERS_MAX, Reach, Role};
 use crate::directory::{OutboundRule, Outside, TrunkConfig};
@@ -75,11 +76,17 @@ impl Center {
         }
     }
 
-    /// How a call leaves: by one of the trunks that were not tried, do not rest and have room, and
+    /// How a call leaves: by one of the trunks that were not tried, do not rest, have room and are within their limits, and
     /// if there are such, which the node that has the call reaches. Of these the lowest priority
     /// number counts, and among equals the weights, as RFC 2782 has it. What decides by weight is
     /// committed with the call, so that every replica takes the same.
-    pub(super) fn way_out(&self, at: Millis, call: &Call, attempt: Attempt) -> Option<Invitation> {
+    pub(super) fn way_out(
+        &self,
+        at: Millis,
+        call: &Call,
+        attempt: Attempt,
+        payers: &Bill,
+    ) -> Option<Invitation> {
         // A campaign's customer is called only by the trunks that allow its caller ID.
         let terms = self
             .terms_of(call.id)
@@ -87,7 +94,9 @@ impl Center {
         let is_allowed = |rule: &OutboundRule| {
             terms.as_ref().is_none_or(|terms| terms.trunks.contains(&rule.trunk))
         };
-        let ways = self.directory.ways(&attempt.outside.prefix);
+        let bill = |rule: &OutboundRule| self.bill(at, payers, rule, &attempt.outside.number).ok();
+        let ways =
+            self.directory.ways(&attempt.outside.prefix).filter(|(rule, _)| bill(rule).is_some());
         let ways =
             ways.filter(|(rule, _)| is_allowed(rule) && !attempt.tried.contains(&rule.trunk));
         let mut free: Vec<(&OutboundRule, &TrunkConfig)> =
@@ -100,6 +109,7 @@ impl Center {
         if free.iter().any(|(rule, _)| is_reached(rule)) {
             free.retain(|(rule, _)| is_reached(rule));
         }
+        self.prefer_local_trunks(call.owner, &mut free);
         let first = free.iter().map(|(_, config)| config.priority).min()?;
         let equals = || free.iter().filter(|(_, config)| config.priority == first);
         let total: u64 = equals().map(|(_, config)| u64::from(config.weight.max(1))).sum();
@@ -111,6 +121,7 @@ impl Center {
         })?;
         let number = rule.rewrite(&attempt.outside.number);
         let mut invitation = Invitation::to(Role::Trunk(rule.trunk.clone()), number);
+        invitation.bill = bill(rule)?;
         invitation.shows = attempt.own.clone().or_else(|| config.shows.clone());
         if call.call_back().is_some() {
             // Nobody is shown their own number.
@@ -240,7 +251,9 @@ impl Center {
         if config.is_none_or(|config| !config.failover.contains(&status)) {
             return false;
         }
-        let Some(next) = self.way_out(turn.at, &call, (**attempt).clone()) else { return false };
+        let Some(next) = self.way_out(turn.at, &call, (**attempt).clone(), &Bill::default()) else {
+            return false;
+        };
         self.calls_instead(turn, (id, number), next, status);
         true
     }

@@ -34,11 +34,12 @@ pub(super) fn has(command: &Command) -> bool {
         return false;
     }
     !matches!(command.seen(), Some(Seen::HandedOver | Seen::InviteFailed { .. }))
-        && !matches!(command, Command::SetClock | Command::TrunkReport { .. })
+        && !matches!(command, Command::SetClock | Command::Fraud(_) | Command::TrunkReport { .. })
         && !matches!(
             command,
             Command::ForgetCaller { .. } | Command::Dialer(_) | Command::DialFax(_)
         )
+        && !matches!(command, Command::Sites(_))
         && !matches!(command.seen(), Some(Seen::AnsweredBy { .. } | Seen::FaxTone))
 }
 

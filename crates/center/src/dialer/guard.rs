@@ -75,6 +75,10 @@ pub enum Refusal {
     NobodyToTalk,
     /// The node cannot take the call.
     NoNode,
+    /// The agent, or every trunk, has reached a daily limit.
+    CallLimit,
+    /// A call limit has closed the number.
+    NumberClosed,
 }
 
 impl Limits {

@@ -57,9 +57,7 @@ impl Loader {
                 let node = decode_node(center.version(), value)?;
                 center.nodes.insert(NodeId(number(id)?), node);
             }
-            tag::HOME => {
-                center.homes.insert(HomeId(number(id)?), decode("home", value)?);
-            }
+            tag::HOME => drop(center.homes.insert(HomeId(number(id)?), decode("home", value)?)),
             tag::REGISTRATION => {
                 center.registrations.insert(agent(id)?, decode("registration", value)?);
             }
@@ -96,6 +94,8 @@ impl Loader {
                 self.chunks.insert((tag, u32::from_be_bytes(id)), (count, bytes.to_vec()));
             }
             tag::DIALER => center.dialer.load(id, value)?,
+            tag::SITES => center.sites = Arc::new(decode("sites", value)?),
+            tag::FRAUD => center.fraud.load(id, value)?,
             tag::RESULT => self.take_result(id, value)?,
             tag::COUNTS => self.counts = Some(decode("counts", value)?),
             tag::CLOCK_JUMP => center.clock_jump = Some(decode("clock jump", value)?),

@@ -98,7 +98,7 @@ impl Script {
         Self::of_version(5, directory)
     }
 
-    fn dials_fax(&mut self, number: &str) -> Result<Reply, Rejected> {
+    pub(crate) fn dials_fax(&mut self, number: &str) -> Result<Reply, Rejected> {
         let tandem_center::Arrived { call, salt, owner, called: number, .. } = self.arrived(number);
         let (channel, caller_id) = ("office".into(), "555009".into());
         self.tries(Command::DialFax(Box::new(DialFax {

@@ -9,6 +9,7 @@ mod clock;
 mod dice;
 mod directory;
 mod ivr;
+mod limits;
 mod people;
 mod reached;
 
@@ -399,6 +400,7 @@ impl World {
             called: called.into(),
             wire: Wire::from(vec![0; 30]),
             answer_ready: !self.dice.one_in(4),
+            variables: Default::default(),
         }))
     }
 

@@ -80,6 +80,8 @@ pub(super) fn write(
     let played = solution.unwrap_or(SHOP);
     played.write(folder, &service)?;
     let shared = played.centre.replace(solutions::SERVICE, &service);
+    // The simulated customers live in several countries.
+    let shared = shared.replace("international = \"closed\"", "international = \"allowed\"");
     let shared = mailbox::serve(shared.replace(trunk::SHIPPED_ADDRESS, &trunk.to_string()))?;
     let colleagues = colleagues(solution, phones);
     // One core cannot transcribe all simulated calls, and the visitor's must not wait for them.

@@ -54,10 +54,10 @@ impl Solution {
     }
 }
 
-/// The call centre has its own trunks and staff, and accounts at WeChat and the like cannot be sampled.
+/// The call centre has its own trunks, limits and staff, and accounts at WeChat and the like cannot be sampled.
 fn is_wanted(section: &str, entry: &Table) -> bool {
     match section {
-        "trunk" => false,
+        "trunk" | "call_limit" => false,
         "agent" => entry.get("role").and_then(Item::as_str) == Some("handler"),
         "channel" => ["chat", "sms", "fax"].iter().any(|kind| entry.contains_key(kind)),
         _ => true,

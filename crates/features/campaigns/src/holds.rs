@@ -39,7 +39,7 @@ pub struct LeadHold {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum LeadHoldCause {
-    /// No trunk that allows the caller ID leads to its number.
+    /// No trunk that allows the caller ID leads to its number, or a call limit has closed it.
     NoRoute,
     /// A spoken text needs a value that it lacks, or that is too long.
     MissingValue,
@@ -66,6 +66,7 @@ pub fn fingerprint(center: &Center, campaign: &Campaign, egress: &Egress) -> i64
     let (directory, mut hasher) = (center.directory(), DefaultHasher::new());
     (campaign.revision, &egress.trunks, json(&directory.outbound), json(&directory.numbering))
         .hash(&mut hasher);
+    tandem_center::hash::of_value(center.call_limits()).hash(&mut hasher);
     hasher.finish() as i64
 }
 

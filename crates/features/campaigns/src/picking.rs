@@ -252,6 +252,8 @@ pub(crate) fn rule(refusal: Refusal) -> &'static str {
         Refusal::TrunksFull => "trunks-full",
         Refusal::NobodyToTalk => "agent-not-free",
         Refusal::NoNode => "no-node",
+        Refusal::CallLimit => "call-limit",
+        Refusal::NumberClosed => "number-closed",
     }
 }
 
@@ -277,6 +279,8 @@ pub(crate) fn refuse(tx: &Transaction<'_>, refused: &[RefusedLead]) -> rusqlite:
             | Refusal::LinesFull
             | Refusal::Rate
             | Refusal::TrunksFull
+            | Refusal::CallLimit
+            | Refusal::NumberClosed
             | Refusal::NobodyToTalk
             | Refusal::NoNode => continue,
         }

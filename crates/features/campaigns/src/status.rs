@@ -6,6 +6,7 @@ use rusqlite::Connection;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::Center;
+use tandem_center::fraud::Scope;
 use tandem_dialer::{Pacer, Wait};
 
 use crate::campaign::{self, Campaign, CampaignStage};
@@ -98,7 +99,8 @@ reasons! {
     NoQueue: "no-queue", "Its queue is no longer configured.", "活动的队列已不存在。";
     NoFlow: "no-flow", "Its flow is no longer configured.", "活动的流程已不存在。";
     NoNode: "no-node", "No node takes new calls.", "没有节点可以承接新呼叫。";
-    NoRoute: "no-route", "No trunk that allows its caller ID leads to the numbers that were due.", "允许其主叫号码的中继都无法到达待拨号码。";
+    NoRoute: "no-route", "No trunk that allows its caller ID leads to the numbers that were due, or a call limit has closed them.", "允许其主叫号码的中继都无法到达待拨号码，或呼出限额未开通这些号码。";
+    CallLimit: "call-limit", "Its trunks have reached their daily limit. It continues when that is raised, or at midnight UTC.", "活动的中继已达每日限额，提高限额后或 UTC 零点将自动继续。";
     MissingValues: "missing-values", "The leads that were due lack a value for its spoken texts.", "待拨号码缺少播报文本所需的值。";
     TrunksDown: "trunks-down", "Its trunks are down or take no calls. It continues when one works again.", "活动的中继已中断或不接受呼叫，恢复后将自动继续。";
     Error: "dialer-error", "The dialer has failed, and tries again every second.", "拨号器出错，每秒重试一次。";
@@ -117,11 +119,20 @@ reasons! {
 impl Reason {
     fn needs_attention(self) -> bool {
         use Reason::{
-            Error, MissingValues, NoCallerId, NoFlow, NoHours, NoQueue, NoRoute, TrunksDown,
+            CallLimit, Error, MissingValues, NoCallerId, NoFlow, NoHours, NoQueue, NoRoute,
+            TrunksDown,
         };
         matches!(
             self,
-            NoCallerId | NoQueue | NoFlow | NoRoute | NoHours | MissingValues | TrunksDown | Error
+            NoCallerId
+                | NoQueue
+                | NoFlow
+                | NoRoute
+                | NoHours
+                | MissingValues
+                | TrunksDown
+                | Error
+                | CallLimit
         )
     }
 }
@@ -288,11 +299,16 @@ impl RowFacts {
         let Some(egress) = caller_ids.egress(settings) else { return Some(Reason::NoCallerId) };
         let is_cut_off = outage::owners_reaching(center, &egress).is_empty()
             && !dialing::owners(center).is_empty();
+        let is_limited = egress
+            .trunks
+            .iter()
+            .all(|name| center.limit_reached(&Scope::Trunk.account(name), center.at()).is_some());
         let faults = [
             (settings.unknown_queue(directory).is_some(), Reason::NoQueue),
             (settings.unknown_flow(directory).is_some(), Reason::NoFlow),
             (self.error.is_some(), Reason::Error),
             (is_cut_off || self.has_outage, Reason::TrunksDown),
+            (is_limited, Reason::CallLimit),
         ];
         faults.into_iter().find_map(|(holds, reason)| holds.then_some(reason))
     }

@@ -73,8 +73,13 @@ pub trait Inbound: Send + Sync + 'static {
         false
     }
 
+    /// Whether what comes from there is to be dropped unread.
+    fn is_banned(&self, _: SocketAddr) -> bool {
+        false
+    }
+
     /// A datagram of another node.
-    fn carried(&self, _: &[u8]) {}
+    fn carried(&self, _: &[u8], _: Peer) {}
 }
 
 /// All SIP sockets of a node.
@@ -270,9 +275,8 @@ impl SipSockets {
             return;
         }
         match peer.transport {
-            Transport::Udp | Transport::Sealed => {
-                self.send_datagram(peer.local, peer.remote, &bytes);
-            }
+            Transport::Udp => self.send_datagram(peer.local, peer.remote, &bytes),
+            Transport::Sealed => unreachable!("`Node::send_sip` encrypts and sends these"),
             Transport::Tcp | Transport::Tls => self.send_tcp(peer, bytes, inbound),
         }
     }
@@ -345,6 +349,7 @@ impl SipSockets {
         let Some(listener) = socket else { return };
         loop {
             match listener.accept().await {
+                Ok((_, remote)) if inbound.is_banned(remote) => (),
                 Ok((stream, remote)) => {
                     let peer = Peer { transport, remote, local, connection: None };
                     self.add_connection(peer, Opening::Accepted(stream), &inbound);
@@ -449,9 +454,12 @@ async fn read_udp(socket: Arc<UdpSocket>, local: SocketAddr, inbound: Arc<impl I
             match socket.try_recv_from(&mut buffer) {
                 // An empty line keeps a router from forgetting the phone, and says nothing else.
                 Ok((length, _)) if is_keep_alive(&buffer[..length]) => (),
-                Ok((length, _)) if buffer[..length].starts_with(&MARK) => {
-                    inbound.carried(&buffer[..length]);
+                Ok((length, remote)) if buffer[..length].starts_with(&MARK) => {
+                    let peer =
+                        Peer { transport: Transport::Sealed, remote, local, connection: None };
+                    inbound.carried(&buffer[..length], peer);
                 }
+                Ok((_, remote)) if inbound.is_banned(remote) => (),
                 Ok((length, remote)) => {
                     if let Some(answer) = stun::answer(&buffer[..length], remote) {
                         // Lost, it is asked for again.

@@ -29,7 +29,7 @@ use crate::sip_tls::{self, TlsClient};
 use relay::Carried;
 
 /// What we do with a request outside of calls: what a leg does, since a call begins there, and
-/// REGISTER.
+/// REGISTER and SUBSCRIBE.
 pub const ABILITIES: Abilities = Abilities {
     methods: &[
         Method::Invite,
@@ -42,6 +42,7 @@ pub const ABILITIES: Abilities = Abilities {
         Method::Update,
         Method::Info,
         Method::Refer,
+        Method::Subscribe,
     ],
     extensions: leg::ABILITIES.extensions,
     content_types: leg::ABILITIES.content_types,
@@ -224,6 +225,7 @@ impl Dispatcher {
         match request.method() {
             Method::Invite if !in_dialog => self.arrival(request, peer),
             Method::Options if !in_dialog => self.options(&request, &peer),
+            Method::Subscribe => self.node.subscribe(&request, peer),
             Method::Register => {
                 let message = registrar::Message::Register(Box::new(request), peer);
                 self.node.actors.tell_registrar(message);
@@ -238,7 +240,6 @@ impl Dispatcher {
             | Method::Ack
             | Method::Cancel
             | Method::Prack
-            | Method::Subscribe
             | Method::Notify
             | Method::Publish
             | Method::Info
@@ -273,6 +274,7 @@ impl Dispatcher {
         self.node.metrics.calls_total.with_label_values(&["inbound"]).inc();
         let id = self.node.new_call_id();
         self.node.router.bind(invite.call_id().as_bytes(), id);
+        self.node.trace_received(&invite, &peer);
         let (node, invite) = (Arc::clone(&self.node), Box::new(invite));
         let arguments = call::Arguments::Arriving { node, call: id, invite, peer, place };
         self.node.actors.start_call(&self.node, id, arguments);
@@ -295,6 +297,7 @@ impl Dispatcher {
         };
         let response = response
             .header(HeaderName::Allow, allow())
+            .header(HeaderName::AllowEvents, crate::subscriptions::EVENTS)
             .header(HeaderName::Accept, "application/sdp")
             .header(HeaderName::Supported, ABILITIES.extensions.join(", "))
             .build();
@@ -321,15 +324,20 @@ impl Inbound for Dispatcher {
             Ok(SipMessage::Request(request)) => {
                 let method = known_method(request.method());
                 self.node.metrics.sip_requests_total.with_label_values(&["in", method]).inc();
-                self.request(request.with_source(peer.remote), peer);
+                self.node.capture_received(&request, &peer);
+                if !self.node.ignores(Some(&request), &peer) {
+                    self.request(request.with_source(peer.remote), peer);
+                }
             }
             Ok(SipMessage::Response(response)) => {
                 self.node.metrics.count_response("in", response.status());
+                self.node.capture_received(&response, &peer);
                 let call = self.node.router.by_sip_call_id(response.call_id().as_bytes());
                 match call {
                     Some(call) => {
                         drop(call.send_message(call::Message::Response(Box::new(response))));
                     }
+                    None if self.node.subscriptions.handle_response(&response) => (),
                     None if relay::send_back(
                         &self.node,
                         response.call_id(),
@@ -342,11 +350,17 @@ impl Inbound for Dispatcher {
             Err(malformed) => {
                 self.node.metrics.sip_malformed_total.inc();
                 tracing::debug!(remote = %peer.remote, fault = %malformed.fault(), "not SIP");
-                if let Some(reply) = malformed.reply(peer.remote) {
+                if !self.node.ignores(None, &peer)
+                    && let Some(reply) = malformed.reply(peer.remote)
+                {
                     self.node.send_sip(&peer, reply);
                 }
             }
         }
+    }
+
+    fn is_banned(&self, remote: SocketAddr) -> bool {
+        self.node.is_banned(remote.ip())
     }
 
     fn unreachable(&self, call_id: &str, peer: Peer) {
@@ -377,7 +391,7 @@ impl Inbound for Dispatcher {
         relay::send_out(&self.node, peer, bytes)
     }
 
-    fn carried(&self, datagram: &[u8]) {
+    fn carried(&self, datagram: &[u8], from: Peer) {
         match relay::open(&self.node, datagram) {
             // An address that has moved on is not ours to speak from.
             Some(Carried::Out(peer, bytes)) if self.node.sockets.is_open(peer.local) => {
@@ -393,6 +407,7 @@ impl Inbound for Dispatcher {
                     self.message(Ok(sip), peer);
                 }
             }
+            Some(Carried::Direct(bytes)) => self.message(SipMessage::parse(&bytes), from),
             Some(Carried::Out(..)) | None => (),
         }
     }
@@ -408,7 +423,7 @@ fn may_be_of_a_call(request: &Request) -> bool {
 
 /// What is allowed outside of calls.
 fn allow() -> String {
-    format!("{}, {}", leg::ALLOW, Method::Register.as_str())
+    format!("{}, REGISTER, SUBSCRIBE", leg::ALLOW)
 }
 
 /// Who asks for a call is told to come back later.

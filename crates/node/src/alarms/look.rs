@@ -34,6 +34,7 @@ pub(super) struct Before {
     disk: Disk,
     /// Files that were copied until the last look.
     copied: u64,
+    backup: crate::files::BackupAge,
 }
 
 /// Whether the disk fails, judged once in a window.
@@ -60,8 +61,8 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
     if node.replica.is_removed() {
         return Vec::new();
     }
-    let mut found = of_the_cluster(node);
-    found.extend(part_in_the_cluster(node).into_iter().chain(of_rows(node)));
+    let mut found = of_nodes(node);
+    found.extend(of_rows(node).chain(crate::call_limits::alarms(node)));
     found.extend(of_features(node).chain(of_clocks(node)).chain(node.alarms.of_queues()));
     let own = |kind, detail: String| Condition { kind, about: None, detail, mark: None };
     if node.has_no_room() {
@@ -75,6 +76,7 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
         node.purge_failure.lock().unwrap_or_else(std::sync::PoisonError::into_inner).clone();
     found.extend(purge.map(|why| own(Kind::ErasurePending, why)));
     found.extend(node.speech.failures().map(|why| own(Kind::SpeechEngineFailed, why)));
+    found.extend(before.backup.overdue(&node.config).map(|why| own(Kind::BackupOverdue, why)));
     let of_files = crate::files::problems(node, &mut before.copied);
     found.extend(of_files.into_iter().map(|(kind, detail)| own(kind, detail)));
     let verdicts = node.prober.verdicts().into_iter();
@@ -122,6 +124,15 @@ pub(super) fn look(node: &Node, before: &mut Before) -> Vec<Condition> {
         }
         // They have alarms of their own, or are wanted.
         Err(NoPlace::Draining | NoPlace::DiskFull | NoPlace::CutOff) | Ok(()) => (),
+    }
+    found
+}
+
+fn of_nodes(node: &Node) -> Vec<Condition> {
+    let mut found = of_the_cluster(node);
+    found.extend(part_in_the_cluster(node));
+    for condition in &mut found {
+        condition.detail += &crate::links::causes(node, condition.kind, condition.about);
     }
     found
 }

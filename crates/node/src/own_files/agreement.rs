@@ -101,7 +101,7 @@ impl Node {
         }
         if leader.is_some_and(|leader| ![0, own.marks.orders].contains(&leader.files.orders)) {
             differ.push(
-                "[[order_type]], [[unit]], [[partner]], [[channel]], [[template]], [[capacity]] or teams",
+                "[[order_type]], [[unit]], [[partner]], [[channel]], [[template]], [[capacity]], [[call_limit]], teams or sites",
             );
         }
         differ

@@ -73,6 +73,14 @@ const OWN: &[Worker] = &[
     Worker::new("drain", Place::Serving, |node| Box::pin(drain::move_calls(node))),
     Worker::new("address", Place::Serving, |node| Box::pin(own_address::follow::watch(node))),
     Worker::new("trunks", Place::Serving, |node| Box::pin(trunks::watch(node))),
+    Worker::new("lamps", Place::Serving, |node| Box::pin(crate::subscriptions::notify(node))),
+    Worker::new("subscriptions", Place::Outbound, |node| {
+        Box::pin(crate::subscriptions::synchronise(node))
+    }),
+    Worker::new("audio-quality", Place::Serving, |node| {
+        Box::pin(crate::diagnostics::audio_quality::run(node))
+    }),
+    Worker::new("scanners", Place::Serving, |node| Box::pin(crate::scanners::watch(node))),
     Worker::new("retention", Place::Serving, |node| Box::pin(retention::watch(node))),
     Worker::new("files", Place::Everywhere, |node| Box::pin(crate::files::maintain_store(node))),
     Worker::new("recordings", Place::Serving, |node| {

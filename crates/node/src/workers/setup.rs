@@ -71,6 +71,9 @@ async fn check(node: &Node) -> anyhow::Result<()> {
     let are_files =
         || node.agreed_files().is_some() && directory.calendars == in_force.directory.calendars;
     let holds = in_force.revision == revision && (revision > 0 || are_files());
+    if holds {
+        crate::call_limits::configure(node, &in_force.config).await?;
+    }
     for command in if holds { missing(node).await?.unwrap_or_default() } else { Vec::new() } {
         let answer = node.propose(&Command::Entry(Box::new(command))).await?;
         answer.reply?;

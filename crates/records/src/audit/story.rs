@@ -207,6 +207,7 @@ impl Fold {
             | What::Answered { .. }
             | What::LegFailed { .. }
             | What::DialFailed { .. }
+            | What::Limited { .. }
             | What::Redirected { .. }
             | What::LegEnded { .. }
             | What::Muted { .. }
@@ -236,8 +237,7 @@ impl Fold {
 
     fn lanes(&self, what: &What) -> (Lane, Lane) {
         let of_leg = |leg: &LegNumber| {
-            let is_caller = *leg == LegNumber::FIRST && !self.is_outbound;
-            if is_caller { Lane::Caller } else { Lane::Agent }
+            if *leg == LegNumber::FIRST && !self.is_outbound { Lane::Caller } else { Lane::Agent }
         };
         match what {
             What::Arrived { .. } => (Lane::Caller, Lane::Node),
@@ -260,6 +260,7 @@ impl Fold {
             | What::Planned { .. }
             | What::Instructed { .. }
             | What::DialFailed { .. }
+            | What::Limited { .. }
             | What::Redirected { .. }
             | What::TakenOver { .. } => (Lane::Node, Lane::Node),
             What::AnsweredBy { .. } | What::Rated { .. } | What::LeftMessage { .. } => {
@@ -348,6 +349,9 @@ fn reasons(why: &Why, at: u64) -> Vec<String> {
         Why::Consulted => vec!["another agent consulted this one".to_owned()],
         Why::Recalled => vec!["a transfer by this agent failed, so the call came back".to_owned()],
         Why::Called => vec!["the agent's own number was dialled".to_owned()],
+        Why::SameSite { site, instead_of } => {
+            vec![format!("preferred to {instead_of}, who is not at the call's site {site}")]
+        }
         Why::LastAgent => vec!["this agent talked with the caller last".to_owned()],
         Why::RoundRobin { after: Some(after), ready } => vec![format!(
             "{ready} agents were ready; {after} had the call before, and this one is next by rank \

@@ -26,7 +26,7 @@ use crate::address::settings::TakeoverMode;
 use crate::config::shared::SettingsError;
 
 /// The sections that a witness has a use for.
-const OF_A_WITNESS: [&str; 6] = ["node", "http", "https", "cluster", "limits", "log"];
+pub(super) const OF_A_WITNESS: [&str; 6] = ["node", "http", "https", "cluster", "limits", "log"];
 /// With one there is nobody to take its calls over, and the witness is of no use.
 const NODES_BESIDE_WITNESS_MIN: usize = 2;
 /// How far a key may be from a valid one to be taken for a slip (Jaro-Winkler, 1 is equal).
@@ -299,6 +299,7 @@ impl<'a> Whole<'a> {
         self.check_retention(config);
         self.check_people(config);
         self.check_staff(config);
+        self.check_call_limits(config);
         self.check_orders(config);
         self.check_channels(config);
         for (index, key, message) in config.trunk_problems() {

@@ -36,6 +36,9 @@ tandem_center::diagnostics! {
     pub(super) config_queue_unknown(name): "there is no queue {name}", "没有队列 {name}";
     pub(super) config_service_unknown(name): "there is no service {name}", "没有外部服务 {name}";
     pub(super) config_site_unknown(name): "no member of the cluster is at site {name}", "站点 {name} 没有节点";
+    pub(super) call_limit_trunk_unknown(name): "there is no trunk {name}", "没有中继 {name}";
+    pub(super) call_limits_too_large(max):
+        "the call limits take more than {max} bytes: use fewer entries or numbers", "呼出限额超过 {max} 字节，请减少条目或号码";
     pub(super) config_team_unknown(name): "there is no team {name}", "没有班组 {name}";
     pub(super) config_role_unknown(name): "there is no custom role {name}", "没有自定义角色 {name}";
 

@@ -17,7 +17,9 @@ mod directory;
 pub mod distribution;
 mod document;
 pub mod edits;
+pub mod encryption;
 pub mod entries;
+pub mod fraud;
 pub mod history;
 pub mod http;
 pub mod https;
@@ -39,6 +41,7 @@ pub mod sections;
 pub mod services;
 pub mod shared;
 pub mod sip;
+pub mod sites;
 pub mod speech;
 pub mod spoken;
 pub mod staff;
@@ -60,6 +63,7 @@ pub use check::Problem;
 use databases::Database;
 use distribution::Class;
 pub use document::markdown;
+use encryption::Encryption;
 use entries::{Agent, AgentRange, Number, Phone, Queue, Retention, Screen};
 use history::History;
 use http::Http;
@@ -110,6 +114,8 @@ pub struct Config {
     pub shared: Shared,
     /// When new calls are refused.
     pub limits: Limits,
+    /// Protection against SIP scanners.
+    pub scanners: fraud::Scanners,
     /// Where alarms are sent.
     pub alarms: Alarms,
     /// IVR flows.
@@ -130,6 +136,8 @@ pub struct Config {
     pub database: Vec<Database>,
     /// An S3-compatible store for files and backups.
     pub object_store: ObjectStore,
+    /// Encryption of stored files and backups.
+    pub encryption: Encryption,
     /// How telephone numbers are written here.
     pub numbering: Numbering,
     /// Logging.
@@ -150,6 +158,8 @@ pub struct Config {
     pub custom_role: Vec<CustomRole>,
     /// Providers and gateways.
     pub trunk: Vec<Trunk>,
+    /// Limits on outgoing calls.
+    pub call_limit: Vec<fraud::CallLimit>,
     /// Programs outside that control calls.
     pub service: Vec<Service>,
     /// Classes of callers.

@@ -8,8 +8,11 @@ use serde_json::Value;
 /// The section, the key within each of its entries, and the first format version whose builds know it.
 const NEW_KEYS: &[(&str, &str, u8)] = &[
     ("team", "id", 5),
+    ("call_limit", "per", 5),
     ("custom_role", "id", 5),
     ("agent", "team", 5),
+    ("agent", "site", 5),
+    ("trunk", "site", 5),
     ("agent", "custom_role", 5),
     ("trunk", "caller_ids", 5),
     ("trunk", "user_phone", 5),

@@ -12,7 +12,7 @@ use super::{Config, Problem, check, messages, redaction};
 use crate::passwords::HASH_BYTES;
 
 /// The sections of the call centre. All others are each node's own.
-pub const SECTIONS: [&str; 20] = [
+pub const SECTIONS: [&str; 21] = [
     "number",
     "screen",
     "queue",
@@ -21,6 +21,7 @@ pub const SECTIONS: [&str; 20] = [
     "team",
     "custom_role",
     "trunk",
+    "call_limit",
     "service",
     "class",
     "calendar",
@@ -108,7 +109,7 @@ impl Config {
         let Self { number, screen, queue, agent, agent_range, trunk, service, .. } = call_centre;
         let Self { class, calendar, phone, retention, reasons, order_type, unit, partner, .. } =
             call_centre;
-        let Self { channel, template, capacity, team, custom_role, .. } = call_centre;
+        let Self { channel, template, capacity, team, custom_role, call_limit, .. } = call_centre;
         Self {
             number,
             screen,
@@ -118,6 +119,7 @@ impl Config {
             team,
             custom_role,
             trunk,
+            call_limit,
             service,
             class,
             calendar,

@@ -38,6 +38,22 @@ fn an_empty_file_has_the_same_addresses_as_the_built_in_one() {
 }
 
 #[test]
+fn a_trunk_without_limits_gets_advice_and_an_exception_keeps_the_general_limits() {
+    let parse = |text: &str| Config::parse(text, Path::new("test.toml")).unwrap();
+    let trunk =
+        "[numbering]\ncountry_code = '49'\n[[trunk]]\nname = 'a'\naddress = 'sip:127.0.0.1'\n";
+    assert!(parse(trunk).call_limits().is_empty());
+    assert!(parse(trunk).fraud_advice()[0].contains("the bill of trunk a"));
+    let limits = "[[call_limit]]\nper = 'trunk'\nonly = 'a'\nminutes_per_day = 0\n\
+                  [[call_limit]]\nper = 'trunk'\nminutes_per_day = 9\ninternational = 'closed'\npremium = 'closed'\n";
+    let config = parse(&format!("{trunk}{limits}"));
+    let all = config.call_limits().into_values().map(|of| (of.minutes, of.closes_international));
+    assert_eq!(all.collect::<Vec<_>>(), [(Some(9), true), (None, true)]);
+    assert_eq!(config.fraud_advice(), [""; 0]);
+    assert!(problems(limits)[0].ends_with("there is no trunk a"));
+}
+
+#[test]
 fn the_bench_configuration_serves_the_numbers_of_the_scenarios() {
     let config = Config::load(Path::new("../../config/bench.toml")).unwrap();
     let number = |name: &str| config.number.iter().find(|n| n.number.as_str() == name).unwrap();

@@ -184,8 +184,17 @@ bounded!(
     /// RFC 4028 §4: a session interval is at least 90 s.
     SessionSeconds: u32, 90..=86_400, " seconds");
 bounded!(
+    /// Megabytes of memory for SIP traces.
+    TraceMegabytes: u32, 0..=1_024, " MB");
+bounded!(
     /// Seconds for which a registration holds.
     RegisterSeconds: u32, 30..=86_400, " seconds");
+bounded!(
+    /// How long a scanner is banned.
+    BanMinutes: u32, 1..=43_200, " minutes");
+bounded!(
+    /// Calls or minutes a day.
+    DailyAmount: u32, 0..=100_000_000, "");
 bounded!(
     /// Seconds for which a token of the API holds.
     TokenSeconds: u32, 60..=86_400, " seconds");

@@ -145,6 +145,7 @@ export const VIEWS: Record<string, View[]> = {
       "channels",
       "orders",
       "staffing",
+      "audio",
       "dashboard",
       "appraisal",
       "trends",
@@ -163,6 +164,7 @@ export const VIEWS: Record<string, View[]> = {
   flows: each("flows/", ["tour?step=record", "message?step=pick_up", "message?view=text"]),
   lines: [],
   cluster: [],
+  fraud: [],
   jobs: [],
   person: [],
 };

@@ -38,7 +38,7 @@ export const LAYOUTS: Record<string, Layout> = {
   agent: {
     usual: ["name", "id", "password", "queues", "role", "team"],
     more: {
-      phone: ["phone_password", "answers_on", "device", "shows", "always_ready"],
+      phone: ["phone_password", "answers_on", "device", "shows", "always_ready", "site"],
       skills: ["skills"],
       leads: ["custom_role", "supervises"],
     },
@@ -53,10 +53,11 @@ export const LAYOUTS: Record<string, Layout> = {
     more: {
       dialled: ["strip_prefix", "add_prefix"],
       account: ["proxy", "from_user", "from_domain", "identity", "forwarded", "dtmf"],
+      encryption: ["srtp", "tls_authority", "tls_name", "tls_certificate", "tls_key"],
       sip: ["codecs", "user_phone", "headers"],
       incoming: ["sources", "trusted", "calls_in_max", "calls_in_per_second"],
       outgoing: ["caller_ids", "calls_out_max", "calls_out_per_second", "ring_seconds", "record", "wrap_up_seconds"],
-      several: ["priority", "weight", "failover", "response_seconds", "probe_seconds", "probe_misses"],
+      several: ["priority", "weight", "site", "failover", "response_seconds", "probe_seconds", "probe_misses"],
     },
   },
   screen: { usual: ["pattern", "action"], more: { rest: ["status"] } },
@@ -85,6 +86,7 @@ export const LAYOUTS: Record<string, Layout> = {
     },
   },
   template: { usual: ["id", "text"], more: { notices: ["subject", "registered", "fields", "lengths"] } },
+  call_limit: { usual: ["name", "per", "only", "calls_per_day", "minutes_per_day", "international", "premium", "open_numbers"], more: { rest: ["closed_numbers", "exempt_numbers"] } },
   capacity: { usual: ["id", "people", "chats", "mails", "orders"], more: { points: ["call_points", "chat_points", "mail_points", "order_points"] } },
   ...Object.fromEntries(Object.entries(ADAPTERS).map(([table, { usual, ...more }]) => [
     table, { usual: Object.keys(usual), more: Object.fromEntries(Object.entries(more).map(([group, keys]) => [group, Object.keys(keys)])) },
@@ -112,12 +114,13 @@ export const COLUMNS: Record<string, string[]> = {
   trunk: ["address", "prefix", "shows"], screen: ["action"], class: ["callers", "priority"], phone: ["device"],
   agent_range: ["first", "count", "queues"], retention: ["disposition", "keep_days"], service: ["fallback", "webhook"],
   order_type: ["due", "counted_in", "checks"], unit: ["people", "duties", "offices"], partner: ["webhook", "hands_in"],
+  call_limit: ["per", "only", "calls_per_day", "minutes_per_day", "international"],
   channel: ["+kind", "queue", "flow"], template: ["text"], capacity: ["people", "chats", "mails", "orders"],
 };
 
 /** What one sets up first, in this order; then the rest. */
 export const FIRST = ["queue", "agent", "number", "calendar", "trunk"];
-export const REST = ["team", "custom_role", "channel", "template", "capacity", "order_type", "unit", "partner", "reasons", "screen", "class", "phone", "retention", "service", "agent_range"];
+export const REST = ["team", "custom_role", "channel", "template", "capacity", "order_type", "unit", "partner", "reasons", "call_limit", "screen", "class", "phone", "retention", "service", "agent_range"];
 
 /** Without them there is no entry. */
-export const NEEDED: Record<string, string[]> = { number: ["number", "+answer"], agent: ["id"], retention: [], channel: ["name", "queue", "+kind"] };
+export const NEEDED: Record<string, string[]> = { number: ["number", "+answer"], agent: ["id"], retention: [], call_limit: ["name", "per"], channel: ["name", "queue", "+kind"] };

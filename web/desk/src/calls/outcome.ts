@@ -14,6 +14,7 @@ const PROVIDER_REFUSALS = [401, 402, 403, 407];
 
 /** What to do about a failure whose cause may be the trunk. */
 export function failureHint({ reason, sip_status }: DialFailure): Key | undefined {
+  if (reason === "call-limit" || reason === "number-closed") return "fraudAsk";
   if (sip_status == null) return reason === "congestion" ? "trunkUnavailable" : undefined;
   return PROVIDER_REFUSALS.includes(sip_status) ? "providerRefused" : undefined;
 }

@@ -31,7 +31,7 @@ const STATES: Record<string, Words> = {
   "daily-limit": ["Daily limit of attempts", "已达每日呼叫上限"],
   "too-soon": ["Too soon after the last attempt", "距上次呼叫太近"],
   resting: ["Resting after an abandoned call", "呼损后的暂停期"],
-  "no-route": ["No trunk leads to the number", "没有中继可到达该号码"],
+  "no-route": ["No trunk leads to the number, or it is closed", "没有中继可到达该号码，或号码未开通"],
 };
 
 /** An attempt's outcome, or the rule that refused one. */

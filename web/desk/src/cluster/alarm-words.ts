@@ -103,6 +103,20 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
       "部分录音或附件只保存在一块磁盘上。请检查其他节点，告警解除前不要丢弃任何磁盘。",
     ],
   ],
+  "encryption-failing": [
+    ["Files cannot be decrypted or encrypted", "文件无法解密或加密"],
+    [
+      "The node lacks the key of some recordings or attachments, or cannot rewrite them. Check its keys and its disk.",
+      "该节点缺少部分录音或附件的密钥，或无法重写这些文件。请检查其密钥和磁盘。",
+    ],
+  ],
+  "backup-overdue": [
+    ["A backup is overdue", "备份已逾期"],
+    [
+      "The node has no recent good backup. Run its backup by hand to see why it fails, and check its timer.",
+      "该节点近期没有成功的备份。请手动运行备份以查明原因，并检查定时任务。",
+    ],
+  ],
   "files-lost": [
     ["Files are lost", "文件丢失"],
     [
@@ -182,6 +196,20 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
     [
       "An import, an erasure or a migration is not finished. An administrator can see the error under Jobs.",
       "有导入、数据清除或迁移任务未完成。管理员可在任务页面查看错误。",
+    ],
+  ],
+  "call-limit-reached": [
+    ["A daily call limit is reached", "已达每日呼出限额"],
+    [
+      "Outgoing calls are refused. An administrator can check them and raise the limit under Fraud protection.",
+      "呼出已被拦截。管理员可在“防盗打”中核查并提高限额。",
+    ],
+  ],
+  "call-limit-warning": [
+    ["Outgoing calls need a check", "呼出需要核查"],
+    [
+      "A daily limit is nearly used up, or somebody dialled a closed number. See Fraud protection.",
+      "每日限额即将用完，或有人拨打了未开通的号码。请查看“防盗打”。",
     ],
   ],
   "erasure-pending": [

@@ -20,6 +20,7 @@ const FAILURES: Record<Http.FaxFailure, Key> = {
   busy: "faxBusy",
   "no-answer": "faxNoAnswer",
   "invalid-number": "faxInvalidNumber",
+  "call-limit": "f_callLimit",
   "not-allowed": "faxNotAllowed",
   "call-failed": "faxCallFailed",
   transmission: "faxTransmissionFailed",

@@ -72,6 +72,7 @@ export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
     pages: [
       { path: "lines", title: "lines", least: "supervisor", area: "system", Shows: lazy(() => import("../lines/page")) },
       { path: "cluster", title: "nodes", least: "supervisor", area: "system", Shows: lazy(() => import("../cluster/page")) },
+      { path: "fraud", title: "fraud", least: "administrator", area: "system", Shows: lazy(() => import("../fraud/page")) },
       { path: "jobs", title: "jobs", least: "administrator", area: "system", Shows: lazy(() => import("../jobs/page")) },
     ],
   },

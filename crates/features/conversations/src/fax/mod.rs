@@ -109,6 +109,8 @@ pub enum FaxFailure {
     InvalidNumber,
     /// The dialling rules forbid the number, or the channel was removed. It is not tried again.
     NotAllowed,
+    /// A daily limit of calls or minutes is reached.
+    CallLimit,
     /// The call could not be set up.
     CallFailed,
     /// The call was answered, but the transmission failed.

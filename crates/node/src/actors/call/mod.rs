@@ -40,7 +40,7 @@ use std::time::Instant;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use tandem_audio::media_engine::{Clip, PortEvent};
 use tandem_center::flow::IvrResult;
-use tandem_center::{Call, CallId, Command, LegNumber, Rejected, Seen, Wire};
+use tandem_center::{Call, CallId, Command, LegNumber, Rejected, Wire};
 use tandem_replica::ProposalError;
 use tandem_settings::stations::Station;
 use tandem_sip::leg::Output;
@@ -217,6 +217,10 @@ impl Actor for CallActor {
                 let mut state = State::new(node, me, call.id, station);
                 state.take_up(now, &call);
                 state.changed(now, call);
+                if state.legs.values().any(|leg| leg.untold.is_some()) {
+                    // A phone may have left the lost node before its call did.
+                    state.find_phones(now);
+                }
                 state
             }
         };
@@ -298,33 +302,7 @@ impl State {
             Message::NotCommitted(command, error, then) => {
                 self.not_committed(now, (command, then), error);
             }
-            Message::Rejected(command, why) if self.is_anothers(&command, &why) => {
-                tracing::debug!(call = %self.id, %why, "the INVITE is for who has the address now");
-                self.forsake();
-            }
-            Message::Rejected(command, why) if matches!(*command, Command::Arrived(_)) => {
-                tracing::info!(call = %self.id, %why, "the call is not taken");
-                // One that is there already was committed by a proposal of which nobody heard again.
-                if self.call.is_none() && !matches!(why, Rejected::CallExists { .. }) {
-                    self.refuse_uncommitted(now, 503);
-                }
-            }
-            // The state that says so is on its way, and this actor makes place for it.
-            Message::Rejected(_, why @ Rejected::CallMoved { .. }) => {
-                tracing::debug!(call = %self.id, %why, "a report of another epoch");
-            }
-            Message::Rejected(command, why) => {
-                tracing::debug!(call = %self.id, %why, ?command, "the state has moved on");
-                if let Some(&(Seen::Referred { leg, .. } | Seen::ReferredWith { leg, .. })) =
-                    command.seen()
-                {
-                    self.refuse_refer(now, leg, refer::refusal_of_refer(&why));
-                }
-                // It may have been committed by a proposal of which nobody heard again.
-                if let Some(&Seen::LegAnswered { leg, .. }) = command.seen() {
-                    self.answer_kept(leg);
-                }
-            }
+            Message::Rejected(command, why) => self.rejected(now, &command, &why),
             Message::AnswerKept(number) => self.answer_kept(number),
             Message::InviteKept(number) => self.invite_kept(number),
             Message::Prompts { playing, clips } => self.prompts_ready(playing, clips),

@@ -104,7 +104,7 @@ fn called_number(uri: &str) -> Option<Arc<str>> {
 
 /// What a phone is told whose transfer the centre refuses.
 pub(super) fn refusal_of_refer(why: &Rejected) -> u16 {
-    if matches!(why, Rejected::MayNotRefer { .. }) {
+    if matches!(why, Rejected::MayNotRefer { .. } | Rejected::Limited(_)) {
         return 403;
     }
     if matches!(

@@ -38,7 +38,7 @@ pub(super) async fn serve_stream(
     loop {
         tokio::select! {
             read = tokio::time::timeout_at(patience.until, stream.read(&mut buffer)) => match read {
-                Ok(Ok(length)) if length > 0 => {
+                Ok(Ok(length)) if length > 0 && !inbound.is_banned(peer.remote) => {
                     let framed = take_frames(&mut framer, &buffer[..length], &peer, inbound);
                     // RFC 5626 §3.5.1: a double CR LF asks for one back.
                     let pings = framer.take_pings();

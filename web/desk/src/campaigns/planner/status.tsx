@@ -51,6 +51,7 @@ const FIXES: [codes: string[], label: Key, address: string][] = [
   [["no-flow"], "planFixSettings", "/questions?field=flow"],
   [["lines-full"], "planFixSettings", "/settings?field=lines"],
   [["no-caller-id", "no-route"], "planFixTrunks", "#/configuration/trunk"],
+  [["call-limit"], "fraudCheck", "#/fraud"],
   [["held-up", "trunks-down"], "planFixLines", "#/lines"],
   [["no-agents", "agents-busy", "inbound-first"], "planFixAgents", "#/floor"],
   [["no-node", "dialer-error"], "planFixCluster", "#/cluster"],

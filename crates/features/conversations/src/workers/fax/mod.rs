@@ -108,6 +108,8 @@ fn dial_failure(db: &Connection, call: CallId) -> rusqlite::Result<Option<Ending
     let found = all(db, &text, [call.to_string()], |row| dial_failures::read(row, 0))?.pop();
     Ok(found.flatten().map(|DialFailure { reason, sip_status, .. }| {
         let failure = match reason {
+            FailureReason::CallLimit => FaxFailure::CallLimit,
+            FailureReason::NumberClosed => FaxFailure::NotAllowed,
             FailureReason::Busy => FaxFailure::Busy,
             FailureReason::NoAnswer => FaxFailure::NoAnswer,
             FailureReason::InvalidNumber => FaxFailure::InvalidNumber,

@@ -63,6 +63,10 @@ pub(super) async fn dial(node: Arc<Node>) -> anyhow::Result<bool> {
         Ok(settings) => match node.dial_fax(call, &channel, &settings.number, &recipient).await {
             Ok(()) => return Ok(true),
             Err(DialError::NoRoute) => FaxFailure::NotAllowed.because(""),
+            Err(DialError::Limited(why)) if why.reason.is_daily() => {
+                FaxFailure::CallLimit.because(why)
+            }
+            Err(DialError::Limited(why)) => FaxFailure::NotAllowed.because(why),
             Err(DialError::Unavailable(why)) => FaxFailure::CallFailed.because(why),
         },
         Err(error) => FaxFailure::NotAllowed.because(error.message),

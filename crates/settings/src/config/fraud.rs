@@ -1,0 +1,194 @@
+//! `[[call_limit]]` and `[scanners]`: protection against toll fraud and scanners, and advice where it is missing.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use tandem_center::fraud::{
+    Account, LIMITS_BYTES_MAX, Limit, Limits, Scope, encoded_bytes, knows_premium_numbers,
+};
+
+use super::check::Whole;
+use super::distribution::pattern;
+use super::http::Network;
+use super::types::{BanMinutes, DailyAmount, Pattern};
+use super::{Config, messages};
+
+/// Limits on outgoing calls for each agent, flow or trunk, on all nodes together. A day ends at midnight UTC. Emergency
+/// numbers are never limited.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CallLimit {
+    /// What people call this entry.
+    pub name: Option<String>,
+    /// What it limits.
+    pub per: LimitScope,
+    /// One agent, flow or trunk; without it, each of them. Such an entry takes the keys that it leaves out from the
+    /// general one, and adds to its lists.
+    pub only: Option<String>,
+    /// Calls a day, answered or not. 0: no limit.
+    pub calls_per_day: Option<DailyAmount>,
+    /// Answered minutes a day. Calls in progress count, and end when the minutes are used up. 0: no limit.
+    pub minutes_per_day: Option<DailyAmount>,
+    /// Numbers outside the country of `[numbering]`. Without it they are open.
+    pub international: Option<NumberAccess>,
+    /// Premium-rate and satellite numbers. Without it they are open.
+    pub premium: Option<NumberAccess>,
+    /// Further numbers that are closed, such as `["+49180*"]`.
+    #[serde(default)]
+    pub closed_numbers: Vec<Pattern>,
+    /// Exceptions, such as `["+44*"]`. Opening a country does not open its premium-rate numbers.
+    #[serde(default)]
+    pub open_numbers: Vec<Pattern>,
+    /// Numbers that no limit refuses or counts, such as further emergency numbers.
+    #[serde(default)]
+    pub exempt_numbers: Vec<Pattern>,
+}
+
+/// What a call limit applies to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum LimitScope {
+    /// What a person dials, consults or transfers to.
+    Agent,
+    /// A flow's transfers and callbacks, and the faxes of a channel (`fax:ID`).
+    Flow,
+    /// Every call that leaves by a trunk.
+    Trunk,
+}
+
+/// Whether a kind of number can be called.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum NumberAccess {
+    /// It can.
+    Allowed,
+    /// Calls to it are refused.
+    Closed,
+}
+
+/// Who is never taken for a SIP scanner, and how long a ban lasts. Trunks, nodes and registered phones need no entry.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Scanners {
+    /// Addresses and networks that are never ignored or banned, such as a SIP proxy in front of the nodes.
+    pub trusted: Vec<Network>,
+    /// Whether loopback and private networks are trusted, too.
+    pub trust_private: bool,
+    /// How long a ban lasts.
+    pub ban_minutes: BanMinutes,
+}
+
+impl Default for Scanners {
+    fn default() -> Self {
+        Self { trusted: Vec::new(), trust_private: true, ban_minutes: BanMinutes::of::<60>() }
+    }
+}
+
+impl From<LimitScope> for Scope {
+    fn from(scope: LimitScope) -> Self {
+        match scope {
+            LimitScope::Agent => Self::Agent,
+            LimitScope::Flow => Self::Flow,
+            LimitScope::Trunk => Self::Trunk,
+        }
+    }
+}
+
+impl CallLimit {
+    fn account(&self) -> Account {
+        Scope::from(self.per).account(self.only.as_deref().unwrap_or_default())
+    }
+
+    fn laid_over(&self, mut limit: Limit) -> Limit {
+        let amount = |of: DailyAmount| Some(of.get()).filter(|amount| *amount > 0);
+        let is_closed = |access| access == NumberAccess::Closed;
+        limit.calls = self.calls_per_day.map_or(limit.calls, amount);
+        limit.minutes = self.minutes_per_day.map_or(limit.minutes, amount);
+        limit.closes_international =
+            self.international.map_or(limit.closes_international, is_closed);
+        limit.closes_premium = self.premium.map_or(limit.closes_premium, is_closed);
+        limit.closed.extend(self.closed_numbers.iter().map(pattern));
+        limit.open.extend(self.open_numbers.iter().map(pattern));
+        limit.exempt.extend(self.exempt_numbers.iter().map(pattern));
+        limit
+    }
+}
+
+impl Config {
+    /// The limits for the replicated state.
+    #[must_use]
+    pub fn call_limits(&self) -> Limits {
+        let mut entries: Vec<_> = self.call_limit.iter().collect();
+        entries.sort_by_key(|entry| &entry.only);
+        let mut limits = Limits::new();
+        for entry in entries {
+            let general = limits.get(&Scope::from(entry.per).account("")).cloned();
+            limits.insert(entry.account(), entry.laid_over(general.unwrap_or_default()));
+        }
+        limits
+    }
+
+    /// Where toll fraud would meet no limit, and what to write.
+    #[must_use]
+    pub fn fraud_advice(&self) -> Vec<String> {
+        let (limits, mut advice) = (self.call_limits(), Vec::new());
+        for name in self.trunk.iter().map(|trunk| trunk.name.as_str()) {
+            let is_its = |entry: &&CallLimit| {
+                entry.per == LimitScope::Trunk
+                    && entry.only.as_ref().is_none_or(|only| only == name)
+            };
+            let sets = |key: fn(&CallLimit) -> bool| self.call_limit.iter().filter(is_its).any(key);
+            let keys = [
+                (sets(|entry| entry.minutes_per_day.is_some()), "minutes_per_day = 20000"),
+                (sets(|entry| entry.international.is_some()), "international = \"closed\""),
+                (sets(|entry| entry.premium.is_some()), "premium = \"closed\""),
+            ];
+            let missing: Vec<_> =
+                keys.iter().filter(|(is_set, _)| !is_set).map(|key| key.1).collect();
+            if !missing.is_empty() {
+                advice.push(format!(
+                    "[[call_limit]]: a stolen password can run up the bill of trunk {name}. In an entry with per = \"trunk\", \
+                     set for example {} (docs/operate/fraud.md)",
+                    missing.join(", ")
+                ));
+            }
+        }
+        let country = self.numbering.rule().country;
+        if country.is_empty() && limits.values().any(|limit| limit.closes_international) {
+            advice.push("[numbering] country_code: until it is set, every number that begins with + is closed as international".to_owned());
+        } else if !knows_premium_numbers(&country)
+            && limits.values().any(|limit| limit.closes_premium && limit.closed.is_empty())
+        {
+            advice.push("[[call_limit]] closed_numbers: list your country's premium-rate ranges, because they are not built in".to_owned());
+        }
+        advice
+    }
+}
+
+impl Whole<'_> {
+    pub(super) fn check_call_limits(&mut self, config: &Config) {
+        let accounts = config.call_limit.iter().map(|entry| entry.account().to_string());
+        self.unique("call_limit", "per", accounts.map(|name| name.trim_end().to_owned()));
+        let people = config.people();
+        for (at, entry) in config.call_limit.iter().enumerate() {
+            let Some(name) = entry.only.as_deref() else { continue };
+            let problem = match entry.per {
+                LimitScope::Agent if people.iter().all(|person| person.id.as_str() != name) => {
+                    messages::config_agent_unknown(name)
+                }
+                LimitScope::Trunk
+                    if config.trunk.iter().all(|trunk| trunk.name.as_str() != name) =>
+                {
+                    messages::call_limit_trunk_unknown(name)
+                }
+                LimitScope::Agent | LimitScope::Flow | LimitScope::Trunk => continue,
+            };
+            self.note(("call_limit", Some(at), "only"), problem);
+        }
+        if encoded_bytes(&config.call_limits()) > LIMITS_BYTES_MAX {
+            self.note(
+                ("call_limit", Some(0), "per"),
+                messages::call_limits_too_large(LIMITS_BYTES_MAX),
+            );
+        }
+    }
+}
