@@ -8,6 +8,7 @@
 #![allow(clippy::print_stdout, reason = "a benchmark reports on standard output")]
 #![allow(clippy::unwrap_used, reason = "a benchmark that cannot run should end")]
 
+mod encrypted;
 mod memory;
 mod node;
 mod overload;
@@ -35,6 +36,9 @@ fn main() {
     }
     if wanted("multiple") {
         beside_a_proxy(&mut report);
+    }
+    if wanted("encrypted") {
+        encrypted::compare(&mut report);
     }
     if wanted("queue") {
         queued_calls(&mut report);

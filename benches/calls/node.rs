@@ -21,7 +21,11 @@ pub(crate) struct Node {
 
 impl Node {
     pub(crate) fn start() -> Self {
-        let node = Self::begin(Path::new("config/bench.toml"), "127.0.0.1:8080");
+        Self::start_with(Path::new("config/bench.toml"), "127.0.0.1:8080")
+    }
+
+    pub(crate) fn start_with(config: &Path, http: &str) -> Self {
+        let node = Self::begin(config, http);
         node.wait();
         node
     }

@@ -2,7 +2,7 @@
 
 mod load;
 mod office;
-mod peers;
+pub(crate) mod peers;
 
 use std::net::SocketAddr;
 use std::thread::{self, JoinHandle};

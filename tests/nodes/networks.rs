@@ -40,6 +40,10 @@ fn node_on(host: &Host) -> Node {
 
 /// Three nodes whose addresses move, in the network that was laid last.
 fn cluster_on_the_public_net() -> Cluster {
+    cluster_on_the_public_net_with(|text| text)
+}
+
+pub(crate) fn cluster_on_the_public_net_with(change: impl Fn(String) -> String) -> Cluster {
     for node in 1..=3 {
         let add = format!("address add 198.51.100.1{node}/24 dev public");
         assert!(Command::new("ip").args(add.split(' ')).status().unwrap().success());
@@ -47,7 +51,7 @@ fn cluster_on_the_public_net() -> Cluster {
     // All three are on one machine, which has their addresses.
     let takeover = "[takeover]\nmode = \"hook\"\nhook = \"/bin/true\"\n";
 
-    Cluster::start_with("198.51.100.1", 15, |_, text| text + "\n" + PHONES + takeover)
+    Cluster::start_with("198.51.100.1", 15, |_, text| change(text) + "\n" + PHONES + takeover)
 }
 
 #[test]

@@ -4,7 +4,7 @@
 
 use std::fs;
 use std::io::Write as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use super::fresh_directory;
@@ -19,18 +19,27 @@ pub struct Linphone {
 impl Linphone {
     /// The phone of this agent, whose password is the name, on a machine of its own, over `udp` or `tcp`.
     pub fn of_agent_on(host: &Host, name: &str, node: &str, transport: &str, hertz: f64) -> Self {
-        Self::start(host, (name, node), (transport, 5060), hertz)
+        Self::start(host, (name, node), (transport, "sip_port=5060"), hertz)
     }
 
     /// The same over TCP, with UDP switched off.
     pub fn tcp_only_on(host: &Host, name: &str, node: &str, hertz: f64) -> Self {
-        Self::start(host, (name, node), ("tcp", 0), hertz)
+        Self::start(host, (name, node), ("tcp", "sip_port=0"), hertz)
+    }
+
+    /// The same over TLS. It checks the node's certificate, and insists on SRTP.
+    pub fn encrypted_on(host: &Host, account: (&str, &str), authority: &Path, hertz: f64) -> Self {
+        let settings = format!(
+            "sip_port=0\nsip_tls_port=-1\nroot_ca={}\nverify_server_cn=0\nmedia_encryption=srtp\nmedia_encryption_mandatory=1",
+            authority.display()
+        );
+        Self::start(host, account, ("tls", &settings), hertz)
     }
 
     fn start(
         host: &Host,
         (name, node): (&str, &str),
-        (transport, udp_port): (&str, u16),
+        (transport, settings): (&str, &str),
         hertz: f64,
     ) -> Self {
         let home = fresh_directory(name);
@@ -38,7 +47,7 @@ impl Linphone {
         fs::create_dir_all(home.join(".local/share/linphone")).unwrap();
         let voice = voice(&home, hertz);
         let config = format!(
-            "[sip]\nsip_port={udp_port}\nsip_tcp_port=5060\ndefault_proxy=0\n\
+            "[sip]\n{settings}\nsip_tcp_port=5060\ndefault_proxy=0\n\
              [proxy_0]\nreg_proxy=<sip:{node};transport={transport}>\nreg_identity=<sip:{name}@{node}>\n\
              reg_expires=60\nreg_sendregister=1\n\
              [auth_info_0]\nusername={name}\npasswd={name}\ndomain={node}\n"

@@ -10,6 +10,7 @@
 )]
 #![allow(clippy::unwrap_used, clippy::print_stderr, reason = "a test that cannot go on should end")]
 
+pub mod capture;
 pub mod cluster;
 pub mod damage;
 pub mod desk;

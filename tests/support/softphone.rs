@@ -47,6 +47,19 @@ impl Softphone {
         Self::start_under(&host.within(), (name, &account), &host.address, &to, hertz)
     }
 
+    /// The same, but it rings until `/accept` is typed. Over `tls` it insists on SRTP.
+    pub fn manual_on(
+        host: &Host,
+        name: &str,
+        node: SocketAddr,
+        transport: &str,
+        hertz: f64,
+    ) -> Self {
+        let account = format!("auth_user={name};auth_pass={name};regint=60");
+        let to = format!("{node};transport={transport}");
+        Self::start_under(&host.within(), (name, &account), &host.address, &to, hertz)
+    }
+
     /// A phone on another machine that only calls.
     pub fn of_caller_on(
         host: &Host,
@@ -82,12 +95,13 @@ impl Softphone {
             "module_path /usr/lib/baresip/modules\nsip_listen {address}:5060\n\
              net_interface {address}\naudio_source aufile,{}\naudio_alert aufile,/dev/null\n\
              snd_path {}\nmodule stdio.so\nmodule g711.so\nmodule aufile.so\nmodule sndfile.so\n\
-             module account.so\nmodule menu.so\n",
+             module srtp.so\nmodule account.so\nmodule menu.so\n",
             voice.display(),
             home.display(),
         );
         fs::write(home.join("config"), config).unwrap();
-        let account = format!("<sip:{name}@{node}>;{account};audio_codecs=pcma,pcmu\n");
+        let srtp = if node.ends_with("=tls") { ";mediaenc=srtp-mand" } else { "" };
+        let account = format!("<sip:{name}@{node}>;{account}{srtp};audio_codecs=pcma,pcmu\n");
         fs::write(home.join("accounts"), account).unwrap();
         fs::write(home.join("contacts"), "").unwrap();
         let log = fs::File::create(home.join("log")).unwrap();
@@ -128,9 +142,19 @@ impl Softphone {
         });
     }
 
+    /// How often it has rung.
+    pub fn calls_offered(&self) -> usize {
+        fs::read_to_string(self.home.join("log")).unwrap().matches("Incoming call").count()
+    }
+
     /// Whether a call that it was in is over, whoever has ended it.
     pub fn has_ended_a_call(&self) -> bool {
-        fs::read_to_string(self.home.join("log")).unwrap().contains("session closed")
+        self.log().contains("session closed")
+    }
+
+    /// What it has printed.
+    pub fn log(&self) -> String {
+        fs::read_to_string(self.home.join("log")).unwrap()
     }
 
     /// What the present call brought, as baresip writes it; nothing before the first.

@@ -22,12 +22,15 @@ const SERVICE: u8 = 3;
 impl Addresses {
     /// Node 0, 1 or 2: its machine, for the cluster and the API.
     pub(crate) fn node(self, node: usize) -> Ipv4Addr {
-        self.at(node as u8)
+        self.at_site(node, self.at(node as u8))
     }
 
     /// Where its calls are.
     pub(crate) fn service(self, node: usize) -> Ipv4Addr {
-        self.at(node as u8 + if self.means.has_machines() { SERVICE } else { 0 })
+        self.at_site(
+            node,
+            self.at(node as u8 + if self.means.has_machines() { SERVICE } else { 0 }),
+        )
     }
 
     /// All that the parties stand on.
@@ -51,6 +54,16 @@ impl Addresses {
     /// What those at home are seen by.
     pub(crate) fn router(self) -> Ipv4Addr {
         self.at(13)
+    }
+
+    /// The same host in the subnet of a node, where each has its own.
+    pub(crate) fn at_site(self, node: usize, address: Ipv4Addr) -> Ipv4Addr {
+        let [a, b, c, d] = address.octets();
+        if self.means == Means::Sites {
+            Ipv4Addr::new(a, b + 1 + node as u8, c, d)
+        } else {
+            address
+        }
     }
 
     fn at(self, behind: u8) -> Ipv4Addr {

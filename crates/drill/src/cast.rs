@@ -150,6 +150,25 @@ impl Cast {
         Self { home, ..Self::default() }.with(addresses, calls.chain(others))
     }
 
+    /// Moves callers to TLS, if the drill is about that. A call that loses its connection before the answer is lost.
+    pub(crate) fn encrypt(
+        &mut self,
+        folder: &std::path::Path,
+        addresses: Addresses,
+    ) -> anyhow::Result<()> {
+        if addresses.means == super::means::Means::Encrypted {
+            let config = super::encryption::make_certificate(folder, addresses)?;
+            let is_answered =
+                |call: &&Call| matches!(call.plan.settled, Settled::Answered | Settled::Held);
+            // These callers do not register, so a new node cannot tell them that the agent has hung up.
+            let hangs_up = |call: &&Call| call.plan.callee != Some(Callee::AnswersBriefly);
+            for call in self.calls.iter().filter(is_answered).filter(hangs_up) {
+                self.parties[call.party].sip = Line::tls(addresses.callers(), config.clone())?;
+            }
+        }
+        Ok(())
+    }
+
     /// Calls in these phases.
     pub(crate) fn of(
         addresses: Addresses,

@@ -13,6 +13,8 @@ use tandem_settings::passwords::hash as hash_password;
 use super::addresses::{Addresses, NODES};
 use super::audio::rising_tone;
 use super::cast::Cast;
+use super::encryption::TLS_PORT;
+use super::means::Means;
 use super::phases::{AT_HOME, KEYS, PATIENT, SUPERVISED, URGENT};
 
 /// The password of everybody who logs in. The nodes are on loopback and end with the drill.
@@ -48,6 +50,9 @@ const QUEUES: [(&str, bool); 14] = [
 pub(crate) const SIP_PORT: u16 = 5060;
 pub(crate) const HTTP_PORT: u16 = 8080;
 pub(crate) const CLUSTER_PORT: u16 = 7000;
+
+/// The secret of the nodes.
+pub(crate) const SECRET: &str = "for this drill only";
 
 /// Writes everything into `folder`; the files of the nodes' configurations. Of all nodes the first
 /// `with_calls` have calls, and the others are witnesses.
@@ -127,17 +132,21 @@ fn own(folder: &Path, (addresses, with_calls): (Addresses, usize), node: usize) 
         data(folder, node),
     );
     if node < with_calls {
+        let tls = if addresses.means == Means::Encrypted {
+            format!("tls_port = {TLS_PORT}\n")
+        } else {
+            String::new()
+        };
         let _ = write!(
             text,
-            "[sip]\nudp = [\"{service}:{SIP_PORT}\"]\ntcp = [\"{service}:{SIP_PORT}\"]\n\n\
+            "[sip]\n{tls}udp = [\"{service}:{SIP_PORT}\"]\ntcp = [\"{service}:{SIP_PORT}\"]\n\n\
              [media]\ncodecs = [\"pcmu\"]\nmusic = \"music.wav\"\n\n"
         );
     }
-    let _ = write!(
-        text,
-        "[cluster]\nlisten = \"{ip}:{CLUSTER_PORT}\"\nsecret = \"for this drill only\"\n\n"
-    );
-    text.push_str(&addresses.means.section(folder));
+    let _ = write!(text, "[cluster]\nlisten = \"{ip}:{CLUSTER_PORT}\"\nsecret = \"{SECRET}\"\n\n");
+    if node < with_calls {
+        text.push_str(&addresses.means.section(folder));
+    }
     for member in 0..NODES {
         let ip = addresses.node(member);
         let role = if member < with_calls { "calls" } else { "witness" };
@@ -147,6 +156,9 @@ fn own(folder: &Path, (addresses, with_calls): (Addresses, usize), node: usize) 
              http = \"{ip}:{HTTP_PORT}\"\nrole = \"{role}\"\n\n",
             member + 1
         );
+        if addresses.means == Means::Sites {
+            let _ = writeln!(text, "site = \"site{}\"\n", member + 1);
+        }
     }
     text
 }
@@ -206,7 +218,6 @@ fn shared(cast: &Cast, hash: &str) -> String {
 mod tests {
     use tandem_settings::config::Config;
 
-    use super::super::means::Means;
     use super::*;
 
     #[test]

@@ -12,6 +12,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use super::cast::{Call, Cast, Party, Role, Session};
+use super::encryption::Srtp;
 use super::leg::{Event, Leg, Phase as Dialog};
 use super::message::{Message, user};
 use super::phases::{Begins, Callee, Caller, Hands, KEYS, Settled};
@@ -184,7 +185,12 @@ impl Exchange {
             }
             let party = &mut self.cast.parties[index];
             while let Ok((bytes, _)) = party.rtp.recv_from(&mut *self.buffer) {
-                party.ear.hear(&self.buffer[..bytes], Instant::now());
+                let srtp = srtp(party.role, &mut self.cast.calls);
+                if let Some(bytes) =
+                    srtp.map_or(Some(bytes), |srtp| srtp.unprotect(&mut self.buffer[..bytes]))
+                {
+                    party.ear.hear(&self.buffer[..bytes], Instant::now());
+                }
             }
         }
     }
@@ -353,11 +359,22 @@ impl Exchange {
                 }
             };
             let Some(to) = leg.and_then(|leg| leg.far_audio) else { continue };
-            if let Some(packet) = party.mouth.speak() {
+            let packet = party.mouth.speak().and_then(|packet| {
+                match srtp(party.role, &mut self.cast.calls) {
+                    Some(srtp) => srtp.protect(packet),
+                    None => Some(packet),
+                }
+            });
+            if let Some(packet) = packet {
                 let _full = party.rtp.send_to(&packet, to);
             }
         }
     }
+}
+
+fn srtp(role: Role, calls: &mut [Call]) -> Option<&mut Srtp> {
+    let Role::Caller { call } = role else { return None };
+    calls[call].leg.as_mut()?.srtp.as_mut()
 }
 
 fn addresses(party: &Party) -> Option<(SocketAddr, SocketAddr)> {

@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
+use super::encryption::Srtp;
 use super::message::{Message, host, parameter, uri, user};
 use super::repeat::{GIVE_UP, Repeat, T2};
 
@@ -27,6 +28,8 @@ pub(crate) struct Leg {
     pub(crate) phase: Phase,
     /// Where the far end wants its audio.
     pub(crate) far_audio: Option<SocketAddr>,
+    /// Of a call over TLS.
+    pub(crate) srtp: Option<Srtp>,
     /// What a strict far end would complain about, and when.
     pub(crate) odd: Vec<(Instant, String)>,
     /// Messages that came again.
@@ -133,6 +136,7 @@ impl Leg {
         let mut leg = Self::new((here, audio), node, call_id, us);
         leg.target = uri(&them).to_owned();
         (leg.them, leg.transport) = (them, transport);
+        leg.srtp = (transport == "TLS").then(Srtp::new);
         leg.request("INVITE", now);
         leg
     }
@@ -162,6 +166,7 @@ impl Leg {
         Self {
             phase: Phase::Early,
             far_audio: None,
+            srtp: None,
             odd: Vec::new(),
             repeats: 0,
             call_id,
@@ -231,6 +236,7 @@ impl Leg {
 
     /// A message of this dialog.
     pub(crate) fn handle(&mut self, message: &Message, source: SocketAddr, now: Instant) {
+        self.srtp.iter_mut().for_each(|srtp| srtp.learn(message.body()));
         match message.status() {
             Some(status) => self.handle_response(message, status, now),
             None => self.handle_request(message, source, now),
@@ -471,14 +477,18 @@ impl Leg {
     }
 
     fn contact(&self) -> String {
-        let over = if self.transport == "UDP" { "" } else { ";transport=tcp" };
+        let over = if self.transport == "UDP" {
+            String::new()
+        } else {
+            format!(";transport={}", self.transport.to_lowercase())
+        };
         format!("<sip:drill@{}{over}>", self.here)
     }
 
     /// Our description: G.711 µ-law and keys.
     fn description(&mut self, direction: &str) -> String {
         self.descriptions += 1;
-        format!(
+        let plain = format!(
             "v=0\r\no=drill {id} {version} IN IP4 {ip}\r\ns=-\r\nc=IN IP4 {ip}\r\nt=0 0\r\n\
              m=audio {port} RTP/AVP 0 101\r\na=rtpmap:0 PCMU/8000\r\n\
              a=rtpmap:101 telephone-event/8000\r\na=fmtp:101 0-15\r\na=ptime:20\r\n\
@@ -487,7 +497,8 @@ impl Leg {
             version = self.descriptions,
             ip = self.audio.ip(),
             port = self.audio.port()
-        )
+        );
+        self.srtp.as_ref().map(|srtp| srtp.describe(&plain)).unwrap_or(plain)
     }
 
     fn note(&mut self, now: Instant, what: String) {

@@ -18,6 +18,7 @@ mod config;
 mod damage;
 pub mod demo;
 mod desks;
+mod encryption;
 mod exchange;
 mod fault;
 mod hands;
@@ -27,6 +28,7 @@ mod line;
 mod machines;
 mod means;
 pub(crate) mod message;
+mod moving_desk;
 mod no_quorum;
 mod phases;
 mod queue;
@@ -40,6 +42,7 @@ mod summary;
 mod tries;
 mod under;
 mod upgrade;
+mod wan;
 mod watcher;
 mod web;
 
@@ -80,7 +83,7 @@ enum Drill {
 }
 
 /// All drills.
-const DRILLS: [Drill; 38] = [
+const DRILLS: [Drill; 42] = [
     calls("node-killed", Fault::Killed, Place::Carrier),
     calls("node-frozen", Fault::Frozen, Place::Carrier),
     calls("node-cut-off", Fault::CutOff, Place::Carrier),
@@ -114,10 +117,14 @@ const DRILLS: [Drill; 38] = [
     calls_by(Means::Interface, "interface-cut-off", Fault::CutOff, Place::Carrier),
     calls_by(Means::InterfaceFromHome, "home-killed", Fault::Killed, Place::Carrier),
     calls_by(Means::InterfaceFromHome, "home-frozen", Fault::Frozen, Place::Carrier),
+    calls_by(Means::Encrypted, "encrypted-killed", Fault::Killed, Place::Carrier),
+    calls_by(Means::Encrypted, "encrypted-leading-killed", Fault::Killed, Place::LeadingCarrier),
     calls_by(Means::Hook, "hook-killed", Fault::Killed, Place::Carrier),
     calls_by(Means::Hook, "hook-frozen", Fault::Frozen, Place::Carrier),
     calls_by(Means::Reinvite, "reinvite-killed", Fault::Killed, Place::Carrier),
     calls_by(Means::Reinvite, "reinvite-frozen", Fault::Frozen, Place::Carrier),
+    site_lost("site-lost", Place::LeadingCarrier),
+    site_lost("following-site-lost", Place::Carrier),
     Drill::Upgrade,
 ];
 
@@ -135,6 +142,12 @@ const fn witness(name: &'static str, fault: Fault, place: Place) -> Drill {
         witness: true,
         means: Means::Loopback,
     })
+}
+
+/// Two sites and a witness, and the site with the calls loses its network.
+const fn site_lost(name: &'static str, place: Place) -> Drill {
+    let (fault, under, means) = (Fault::CutOff, Under::Nothing, Means::Sites);
+    Drill::Calls(round::Drill { name, fault, place, under, witness: true, means })
 }
 
 /// The same by other means than the loopback's.
@@ -233,7 +246,7 @@ impl Drill {
         match self {
             Self::Calls(drill) => Bounds {
                 gap: drill.gap_max().map_or(Gap::NoneAdded, Gap::Within),
-                decision: Some(judge::DECISION),
+                decision: Some(drill.decision_max()),
             },
             Self::Queue(_) => Bounds { gap: Gap::NotJudged, decision: Some(queue::FREE) },
             Self::Commands(_) => Bounds { gap: Gap::NotJudged, decision: Some(judge::DECISION) },

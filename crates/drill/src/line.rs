@@ -3,12 +3,15 @@
 //! Owns the sockets and the frames of a stream (RFC 3261 §18.3). Never waits: a far end that is frozen
 //! holds up nobody.
 
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use rustls::{ClientConfig, ClientConnection, StreamOwned};
 use socket2::{Domain, Protocol, Socket, Type};
 
+use super::encryption::TLS_PORT;
 use super::machines::Home;
 
 /// How soon a phone notices that its connection is gone and opens another one, as one does that sends
@@ -28,16 +31,40 @@ pub(crate) enum Line {
 /// A phone's connection.
 #[derive(Debug)]
 pub(crate) struct Stream {
-    home: Home,
+    origin: Origin,
     /// What it calls itself.
     here: SocketAddr,
     /// Keeps the port that it names: nobody else is to be reached there.
     _named: UdpSocket,
-    link: Option<(Socket, SocketAddr)>,
+    link: Option<(Box<dyn Link>, SocketAddr)>,
     received: Vec<u8>,
     unsent: Vec<u8>,
     /// Where it was connected to, and when it tries again.
     again: Option<(SocketAddr, Instant)>,
+}
+
+/// Where and how its connections begin.
+#[derive(Debug)]
+enum Origin {
+    Home(Home),
+    Tls(Ipv4Addr, Arc<ClientConfig>),
+}
+
+trait Link: Read + Write + Send + std::fmt::Debug {}
+
+impl<T: Read + Write + Send + std::fmt::Debug> Link for T {}
+
+impl Origin {
+    fn connect(&self, to: SocketAddr) -> io::Result<Box<dyn Link>> {
+        Ok(match self {
+            Self::Home(home) => Box::new(home.inside(|ip| connect(ip, to))?),
+            Self::Tls(ip, config) => {
+                let tls = ClientConnection::new(Arc::clone(config), to.ip().into())
+                    .map_err(io::Error::other)?;
+                Box::new(StreamOwned::new(tls, connect(*ip, SocketAddr::new(to.ip(), TLS_PORT))?))
+            }
+        })
+    }
 }
 
 impl Line {
@@ -47,11 +74,18 @@ impl Line {
 
     /// Of a phone at home, where each of its connections begins.
     pub(crate) fn stream(home: Home) -> io::Result<Self> {
-        let named = home.inside(datagrams)?;
+        Self::connecting(home.inside(datagrams)?, Origin::Home(home))
+    }
+
+    pub(crate) fn tls(ip: Ipv4Addr, config: Arc<ClientConfig>) -> io::Result<Self> {
+        Self::connecting(datagrams(ip)?, Origin::Tls(ip, config))
+    }
+
+    fn connecting(named: UdpSocket, origin: Origin) -> io::Result<Self> {
         let here = named.local_addr()?;
         let (received, unsent) = (Vec::new(), Vec::new());
         let stream =
-            Stream { home, here, _named: named, link: None, received, unsent, again: None };
+            Stream { origin, here, _named: named, link: None, received, unsent, again: None };
         Ok(Self::Stream(Box::new(stream)))
     }
 
@@ -67,6 +101,7 @@ impl Line {
     pub(crate) fn transport(&self) -> &'static str {
         match self {
             Self::Datagrams(_) => "UDP",
+            Self::Stream(stream) if matches!(stream.origin, Origin::Tls(..)) => "TLS",
             Self::Stream(_) => "TCP",
         }
     }
@@ -109,7 +144,7 @@ impl Stream {
     fn open(&mut self, to: SocketAddr) {
         self.again = None;
         self.received.clear();
-        self.link = self.home.inside(|ip| connect(ip, to)).ok().map(|socket| (socket, to));
+        self.link = self.origin.connect(to).ok().map(|socket| (socket, to));
         if self.link.is_none() {
             self.lost(to);
         }

@@ -1,5 +1,6 @@
 //! Machines with a network of their own: each a network namespace with a cable to one switch, on
-//! which the parties are, too, or behind a router that stands there.
+//! which the parties are, too, or behind a router that stands there. At sites of their own, all cables
+//! lead to the router of [`super::wan`] instead.
 //!
 //! Owns the namespaces, which have no names: a process that waits holds each of them, so nothing
 //! is left when the drill is gone. A process that dies leaves its machine: the kernel of it goes on
@@ -16,6 +17,8 @@ use anyhow::{Context as _, bail};
 use rustix::thread::{LinkNameSpaceType, move_into_link_name_space};
 
 use super::addresses::{Addresses, NODES};
+use super::means::Means;
+use super::wan::Wan;
 
 /// The interface of each machine.
 pub(crate) const INTERFACE: &str = "eth0";
@@ -30,7 +33,8 @@ const AT_HOME: Ipv4Addr = Ipv4Addr::new(192, 168, 77, 2);
 #[derive(Debug)]
 pub(crate) struct Machines {
     /// What tells the switch and its ports from those of rounds beside it.
-    first: u8,
+    addresses: Addresses,
+    wan: Option<Wan>,
     /// The nodes', and behind them the router's, if there is one.
     holders: Vec<Child>,
 }
@@ -59,7 +63,11 @@ impl Home {
 impl Machines {
     /// Lays the network: the machines with their own addresses, and the parties' on the switch.
     pub(crate) fn lay(addresses: Addresses) -> anyhow::Result<Self> {
-        let mut machines = Self { first: addresses.first, holders: Vec::new() };
+        let mut machines = Self { addresses, wan: None, holders: Vec::new() };
+        if addresses.means == Means::Sites {
+            machines.lay_sites()?;
+            return Ok(machines);
+        }
         let switch = machines.switch();
         // Without one of its own a bridge has the lowest of its ports' addresses, and so another one
         // when a cable is pulled or put back: machines would go on speaking to the old one.
@@ -83,6 +91,43 @@ impl Machines {
         Ok(machines)
     }
 
+    /// A subnet for each node and one for the parties, with the router between them.
+    fn lay_sites(&mut self) -> anyhow::Result<()> {
+        for _ in 0..=NODES {
+            self.holders.push(hold_namespace()?);
+        }
+        let (addresses, router) = (self.addresses, self.place(NODES));
+        // On a machine, or where the parties are.
+        let ip_at = |machine: Option<usize>, line: &str| {
+            let words: Vec<&str> = line.split(' ').collect();
+            machine.map_or_else(|| ip(&words), |machine| self.ip(machine, &words))
+        };
+        // The router does not split the large segments that TCP leaves to a network card.
+        let connect = |machine: Option<usize>, near: &str, gateway: Ipv4Addr| {
+            let far = format!("site{}", machine.unwrap_or(NODES));
+            let peer = format!("peer name {far} mtu 65535 netns {router}");
+            ip_at(machine, &format!("link add name {near} up mtu 65535 type veth {peer}"))?;
+            ip_at(Some(NODES), &format!("link set {far} up"))?;
+            ip_at(Some(NODES), &format!("address add {gateway}/24 dev {far}"))
+        };
+        connect(None, &self.switch(), addresses.router())?;
+        for address in addresses.of_parties() {
+            ip_at(None, &format!("address add {address}/24 dev {}", self.switch()))?;
+        }
+        for node in 0..NODES {
+            let gateway = addresses.at_site(node, addresses.router());
+            let subnet = addresses.at_site(node, addresses.means.network(addresses.first));
+            connect(Some(node), INTERFACE, gateway)?;
+            ip_at(Some(node), "link set lo up")?;
+            ip_at(Some(node), &format!("address add {}/24 dev {INTERFACE}", addresses.node(node)))?;
+            ip_at(Some(node), &format!("route add default via {gateway}"))?;
+            ip_at(None, &format!("route add {subnet}/24 via {}", addresses.router()))?;
+        }
+        let wan = Home { namespace: router.into() }.inside(|_| Wan::start());
+        self.wan = Some(wan.context("the router between the sites cannot start")?);
+        Ok(())
+    }
+
     /// One more, with a cable to the switch.
     fn add(&mut self, address: Ipv4Addr) -> anyhow::Result<()> {
         let machine = self.holders.len();
@@ -98,8 +143,7 @@ impl Machines {
 
     /// Where the callers are, if they are behind a router.
     pub(crate) fn home(&self) -> Option<Home> {
-        let namespace = self.holders.get(NODES).map(|_| self.place(NODES).into())?;
-        Some(Home { namespace })
+        self.addresses.means.has_router().then(|| Home { namespace: self.place(NODES).into() })
     }
 
     /// A program on this machine.
@@ -111,21 +155,29 @@ impl Machines {
 
     /// Pulls the cable out of the switch. The machine itself sees nothing of it.
     pub(crate) fn pull(&self, node: usize) -> anyhow::Result<()> {
+        if let Some(wan) = &self.wan {
+            wan.lose(Some(self.addresses.node(node)));
+            return Ok(());
+        }
         ip(&["link", "set", &self.port(node), "nomaster"])
     }
 
     /// Puts it back.
     pub(crate) fn plug(&self, node: usize) -> anyhow::Result<()> {
+        if let Some(wan) = &self.wan {
+            wan.lose(None);
+            return Ok(());
+        }
         ip(&["link", "set", &self.port(node), "master", &self.switch()])
     }
 
     /// The switch, in the drill's own namespace.
     fn switch(&self) -> String {
-        format!("switch{}", self.first)
+        format!("switch{}", self.addresses.first)
     }
 
     fn port(&self, node: usize) -> String {
-        format!("port{}-{}", self.first, node + 1)
+        format!("port{}-{}", self.addresses.first, node + 1)
     }
 
     fn place(&self, node: usize) -> String {

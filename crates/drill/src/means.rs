@@ -18,6 +18,8 @@ const HOOK: &str = "move-address";
 pub(crate) enum Means {
     /// Nodes on one machine, by addresses of 127.0.0.0/8.
     Loopback,
+    /// The same, while the callers whose calls are answered use TLS and SRTP.
+    Encrypted,
     /// Each node on a machine of its own, by netlink and gratuitous ARP.
     Interface,
     /// The same, while the callers are at home, behind a router that translates their addresses.
@@ -26,14 +28,16 @@ pub(crate) enum Means {
     Hook,
     /// Nodes whose addresses stay: the adopter tells each far end its own by a re-INVITE.
     Reinvite,
+    /// Each node at a site and in a subnet of its own, where the others' service addresses cannot work.
+    Sites,
 }
 
 impl Means {
     /// Whether each node is on a machine of its own.
     pub(crate) fn has_machines(self) -> bool {
         match self {
-            Self::Interface | Self::InterfaceFromHome | Self::Hook => true,
-            Self::Loopback | Self::Reinvite => false,
+            Self::Interface | Self::InterfaceFromHome | Self::Hook | Self::Sites => true,
+            Self::Loopback | Self::Encrypted | Self::Reinvite => false,
         }
     }
 
@@ -54,7 +58,7 @@ impl Means {
                 | Phase::EarlyMedia
                 | Phase::Transferred
         );
-        self != Self::Reinvite || !is_unanswered
+        !matches!(self, Self::Reinvite | Self::Sites) || !is_unanswered
     }
 
     /// Why it cannot be drilled here, if it cannot.
@@ -82,7 +86,8 @@ impl Means {
     pub(crate) fn section(self, folder: &Path) -> String {
         match self {
             Self::Loopback => String::new(),
-            Self::Interface | Self::InterfaceFromHome => {
+            Self::Encrypted => super::encryption::SECTION.to_owned(),
+            Self::Interface | Self::InterfaceFromHome | Self::Sites => {
                 format!("[takeover]\nmode = \"interface\"\ninterface = \"{INTERFACE}\"\n\n")
             }
             Self::Hook => {
@@ -96,8 +101,8 @@ impl Means {
     /// have switches of their own, and a route for each.
     pub(crate) fn network(self, first: u8) -> Ipv4Addr {
         match self {
-            Self::Loopback | Self::Reinvite => Ipv4Addr::new(127, 0, 0, 0),
-            Self::Interface | Self::InterfaceFromHome | Self::Hook => {
+            Self::Loopback | Self::Encrypted | Self::Reinvite => Ipv4Addr::new(127, 0, 0, 0),
+            Self::Interface | Self::InterfaceFromHome | Self::Hook | Self::Sites => {
                 Ipv4Addr::new(10, 77, first, 0)
             }
         }

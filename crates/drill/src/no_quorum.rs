@@ -121,6 +121,7 @@ pub(crate) async fn play(
             times: Moments { begin, fault, change, undone, back, release },
             fault_at: others[0],
             tries: Vec::new(),
+            desk_moves: Vec::new(),
             stays_away: stays_away.map(|error| error.to_string()),
         },
         readyz,

@@ -87,6 +87,7 @@ pub(crate) async fn play(
         times: Moments { begin, fault: begun, change: last, undone: last, back: last, release },
         fault_at: leader,
         tries: Vec::new(),
+        desk_moves: Vec::new(),
         stays_away: None,
     };
     Ok(judge::queue(drill.name, round, &evidence))

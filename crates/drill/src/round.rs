@@ -24,8 +24,10 @@ use super::desks::{Desk, Log};
 use super::exchange::{Exchange, Order, Progress, Seen};
 use super::fault::{Fault, Place};
 use super::hands::Hander;
+use super::judge::{DECISION, RECOVERY};
 use super::machines::Machines;
 use super::means::Means;
+use super::moving_desk::MovingDesk;
 use super::phases::Phase;
 use super::tries::{Trier, Try};
 use super::under::{Set, Under};
@@ -93,10 +95,18 @@ impl Drill {
             Place::Carrier | Place::LeadingCarrier => self.fault.gap_max()?,
             Place::BareLeader | Place::Witness => return None,
         };
+        if self.means == Means::Sites {
+            return Some((RECOVERY, RECOVERY));
+        }
         match self.under {
             Under::Loss(_) => Some((each, each)),
             Under::Nothing | Under::Clocks | Under::SmallDisks => Some((p99, each)),
         }
+    }
+
+    /// How long a call that comes right after the fault may wait for an agent, p99 and each.
+    pub(crate) fn decision_max(self) -> (Duration, Duration) {
+        if self.means == Means::Sites { (RECOVERY, RECOVERY) } else { DECISION }
     }
 
     /// Somebody who tries who takes new calls, where not all do.
@@ -126,6 +136,8 @@ pub(crate) struct Evidence {
     /// The node with the fault, and calls that were tried at all nodes where that is of interest.
     pub(crate) fault_at: usize,
     pub(crate) tries: Vec<Try>,
+    /// When a desk of a lost site connected again, and whether it kept its session.
+    pub(crate) desk_moves: Vec<(Instant, bool)>,
     /// Why the node did not come back, if it did not.
     pub(crate) stays_away: Option<String>,
 }
@@ -181,6 +193,7 @@ struct Desks {
     holding: Vec<Desk>,
     serving: Vec<Desk>,
     handing: Vec<Hander>,
+    moving: Option<MovingDesk>,
 }
 
 /// Plays one round in `folder`.
@@ -194,8 +207,8 @@ pub(crate) async fn play(
     let mut set = drill.under.set(folder, addresses)?;
     let machines = drill.means.has_machines().then(|| Machines::lay(addresses)).transpose()?;
     let web = Web::start(addresses.web()).await?;
-    let home = machines.as_ref().and_then(Machines::home);
-    let mut cast = Cast::new(addresses, home, calls)?;
+    let mut cast = Cast::new(addresses, machines.as_ref().and_then(Machines::home), calls)?;
+    cast.encrypt(folder, addresses)?;
     let with_calls = drill.with_calls();
     let configs = config::write(folder, (addresses, with_calls), &cast, web.address)?;
     let groups = machines.is_none() && super::fault::cut_off::is_own_namespace();
@@ -252,6 +265,7 @@ pub(crate) async fn play(
         times: Moments { begin, fault, change, undone, back, release },
         fault_at,
         tries: trier.map(Trier::stop).transpose()?.unwrap_or_default(),
+        desk_moves: desks.moving.map(MovingDesk::moves).unwrap_or_default(),
         stays_away,
     })
 }
@@ -344,7 +358,11 @@ impl Desks {
                 serving.push(desk);
             }
         }
-        let desks = Self { observer, holding, serving, handing };
+        let moving = match cluster.addresses.means == Means::Sites {
+            true => Some(MovingDesk::open(&cluster.base(fault_at)).await?),
+            false => None,
+        };
+        let desks = Self { observer, holding, serving, handing, moving };
         let deadline = Instant::now() + SETTLE_WITHIN;
         while !desks.all().all(|desk| desk.read(|log| log.welcome)) {
             if Instant::now() > deadline {

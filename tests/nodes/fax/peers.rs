@@ -22,7 +22,7 @@ pub(super) struct Machine {
     pub(super) stops_after: usize,
 }
 
-pub(super) struct Gateway {
+pub(crate) struct Gateway {
     process: Child,
     control: String,
 }
@@ -101,7 +101,7 @@ pub(super) fn rtp(tick: u32, pcm: &[i16]) -> Vec<u8> {
 }
 
 impl Gateway {
-    pub(super) fn start(ip: &str) -> Self {
+    pub(crate) fn start(ip: &str) -> Self {
         let control = format!("{ip}:2223");
         let process = Command::new("rtpengine")
             .args([

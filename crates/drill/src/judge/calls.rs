@@ -59,18 +59,22 @@ pub(super) fn decisions(evidence: &Evidence) -> Vec<(String, Duration)> {
         .collect()
 }
 
-pub(super) fn decisions_are_made(evidence: &Evidence, decisions: &[(String, Duration)]) -> Claim {
+pub(super) fn decisions_are_made(
+    evidence: &Evidence,
+    decisions: &[(String, Duration)],
+    (p99, each): (Duration, Duration),
+) -> Claim {
     let figures = Figures::of(decisions.iter().map(|(_, length)| *length));
-    let is_late = figures.percentile(99).is_some_and(|found| found > DECISION.0);
+    let is_late = figures.percentile(99).is_some_and(|found| found > p99);
     // With few decisions the percentile is the largest; the bound of each is then the wider one.
     let many = decisions.len() >= 100;
-    let bound = if many && is_late { DECISION.0 } else { DECISION.1 };
+    let bound = if many && is_late { p99 } else { each };
     let late = decisions.iter().filter(|(_, length)| *length > bound);
     let pick_up = evidence.seen.cast.calls.iter().find(|call| call.phase == Phase::Probe);
     Claim::against(
         format!(
             "a call that comes after the fault is offered and answered within {} s",
-            DECISION.1.as_secs()
+            each.as_secs()
         ),
         late.map(|(call, length)| format!("{call} took {} ms", length.as_millis())).collect(),
     )

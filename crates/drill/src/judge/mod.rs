@@ -7,14 +7,17 @@ mod calls;
 pub(crate) mod no_quorum;
 mod order;
 mod records;
+mod sites;
 mod tries;
 
 pub(crate) use calls::DECISION;
+pub(crate) use sites::RECOVERY;
 
 use std::time::{Duration, Instant};
 
 use super::cast::Call;
 use super::fault::Fault;
+use super::means::Means;
 use super::round::{Drill, Evidence};
 
 /// Lines of evidence that a claim shows; the rest is counted.
@@ -202,7 +205,7 @@ pub(crate) fn judge(drill: Drill, round: usize, evidence: &Evidence) -> Judged {
     claims.extend([
         audio.nothing_is_heard_twice(),
         audio.prompts_go_on(),
-        calls::decisions_are_made(evidence, &decisions),
+        calls::decisions_are_made(evidence, &decisions, drill.decision_max()),
         calls::order_is_kept(evidence),
         calls::nobody_is_offered_twice(evidence),
         calls::nothing_is_stray(evidence),
@@ -211,6 +214,9 @@ pub(crate) fn judge(drill: Drill, round: usize, evidence: &Evidence) -> Judged {
     ]);
     claims
         .push(Claim::against("the node comes back", evidence.stays_away.iter().cloned().collect()));
+    if drill.means == Means::Sites {
+        claims.extend(sites::claims(evidence));
+    }
     if drill.fault == Fault::FullDisk {
         claims.extend(tries::claims(evidence));
     }

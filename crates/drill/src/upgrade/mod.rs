@@ -9,6 +9,7 @@ mod cases;
 mod client;
 pub(crate) mod load;
 mod mail_server;
+mod plain_links;
 mod rows;
 mod traffic;
 
@@ -99,6 +100,7 @@ pub(super) async fn play(
     settle(&traffic).await?;
     // Not at once: an older build is ready a moment before it has risen to its own version.
     let before = agreed(&cluster, 0).await?;
+    let plain_before = plain_links::accepted(addresses).await?;
     let leader = cluster.leader().await?;
     let mut took = Vec::new();
     // Until the last node has the new build, one that has worked with it can go back.
@@ -131,6 +133,9 @@ pub(super) async fn play(
     let mut judged = judge(round, &evidence);
     judged.claims.extend(of_traffic);
     judged.claims.extend([migrations, rows::claim(&cluster).await?]);
+    upgrade(&mut cluster, leader, new).await?;
+    let plain_after = plain_links::accepted(addresses).await?;
+    judged.claims.push(plain_links::claim(before, &plain_before, plain_after));
     Ok(judged)
 }
 

@@ -262,3 +262,24 @@ fn every_contact_in_a_call_over_tcp_names_tcp_also_after_a_move_19_1_1() {
         assert_eq!(contacts, wanted);
     });
 }
+
+#[test]
+fn a_dialog_over_tls_stays_on_tls_whatever_the_contact_says() {
+    let peer = crate::script::peer(Transport::Tls);
+    for (contact, remote) in [
+        ("<sip:bob@192.0.2.7;transport=udp>", peer.remote),
+        ("<sips:bob@192.0.2.7;transport=tcp>", "192.0.2.7:5061".parse().unwrap()),
+    ] {
+        let mut call = Way::Straight.caller_with(&Outgoing { peer, ..outgoing(settings()) });
+        call.far_contact(contact).far_says("INVITE", 200, "", ANSWER).hangs_up();
+        let (to, _) = call.sent.last().unwrap();
+        assert_eq!((to.transport, to.remote), (Transport::Tls, remote), "{contact}");
+    }
+}
+
+#[test]
+fn a_sips_request_gets_a_sips_contact() {
+    let contact = |target| identity(settings()).for_target(target).contact;
+    assert_eq!(contact("sips:bob@example.com"), "sips:leg@198.51.100.9:5060");
+    assert_eq!(contact("sip:bob@example.com;transport=tls"), "sip:leg@198.51.100.9:5060");
+}

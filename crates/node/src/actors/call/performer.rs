@@ -361,6 +361,7 @@ impl State {
             PortEvent::Voice { .. } => self.voice(),
             PortEvent::Audio { key, pcm } => self.audio(LegNumber(key.leg), &pcm),
             PortEvent::Answered { awaited, verdict, .. } => self.answered_by(awaited, verdict),
+            PortEvent::Closed { .. } => (),
             // They go to whoever keeps recordings.
             PortEvent::RecordingBegan { .. } | PortEvent::RecordingEnded { .. } => (),
             PortEvent::RecordingFailed { reason, .. } => {

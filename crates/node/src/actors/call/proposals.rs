@@ -2,10 +2,10 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_center::{Command, Seen};
+use tandem_center::{Command, Rejected, Seen};
 use tandem_replica::ProposalError;
 
-use super::{Message, State};
+use super::{Message, State, refer};
 
 impl State {
     /// What is reported late, with when it was seen or what has become of it.
@@ -59,6 +59,35 @@ impl State {
                 let _ = me.send_message(Message::NotCommitted(Box::new(command), error, then));
             }
         });
+    }
+
+    /// The state has changed since this command was proposed.
+    pub(super) fn rejected(&mut self, now: Instant, command: &Command, why: &Rejected) {
+        if self.is_anothers(command, why) {
+            tracing::debug!(call = %self.id, %why, "the INVITE is for the node that has the address now");
+            self.forsake();
+        } else if matches!(command, Command::Arrived(_)) {
+            tracing::info!(call = %self.id, %why, "the call is not taken");
+            // If it exists, an earlier proposal was committed whose result was lost.
+            if self.call.is_none() && !matches!(why, Rejected::CallExists { .. }) {
+                self.refuse_uncommitted(now, 503);
+            }
+        } else if matches!(why, Rejected::CallMoved { .. }) {
+            // The state that says so is on its way, and will end this actor.
+            tracing::debug!(call = %self.id, %why, "a report of another epoch");
+        } else {
+            self.node.report_rejection(why);
+            tracing::debug!(call = %self.id, %why, ?command, "the state has moved on");
+            if let Some(&(Seen::Referred { leg, .. } | Seen::ReferredWith { leg, .. })) =
+                command.seen()
+            {
+                self.refuse_refer(now, leg, refer::refusal_of_refer(why));
+            }
+            // An earlier proposal of it may have been committed.
+            if let Some(&Seen::LegAnswered { leg, .. }) = command.seen() {
+                self.answer_kept(leg);
+            }
+        }
     }
 
     /// A command of a call is idempotent by the state it finds, so it is proposed again until it

@@ -177,6 +177,7 @@ impl State {
         if self.uncommitted_refused && !call.has_ended() {
             self.propose(end_of_refused(self.id));
         }
+        self.node.note_legs(&call);
         let wants = call.wants();
         self.arriving = None;
         for (number, leg) in &self.legs {
