@@ -150,6 +150,7 @@ fn connections(
 + use<> {
     let (shared, front, closing) = (shared.clone(), front.clone(), closing.clone());
     let (door, features) = (front.door.clone(), shared.config.features);
+    let (phones, stopping) = (shared.backend.browser_phones(), closing.clone());
     let app = App::new()
         .app_data(shared)
         .configure(|config| front.configure(config))
@@ -162,7 +163,7 @@ fn connections(
             async move { closing.notified().await }
         })
         .on_connect_ext(|wire: &Wire, data| {
-            data.insert(wire.is_secured());
+            data.insert(wire.security());
             super::connections::watch(wire, data);
         })
         .h1(map_config(app, |()| AppConfig::default()));
@@ -177,7 +178,18 @@ fn connections(
             Ok((wire, peer))
         }
     };
-    fn_service(enters).and_then(requests)
+    let diverts = move |stream: TcpStream| {
+        let (phones, stopping) = (phones.clone(), stopping.clone());
+        async move {
+            let Some(phones) = phones else { return Ok(stream) };
+            tokio::select! {
+                biased;
+                stream = phones.divert(stream) => stream.map_err(DispatchError::Io),
+                () = stopping.notified() => Err(DispatchError::Io(io::ErrorKind::Interrupted.into())),
+            }
+        }
+    };
+    fn_service(diverts).and_then(fn_service(enters)).and_then(requests)
 }
 
 fn listen(address: SocketAddr) -> io::Result<TcpListener> {

@@ -10,11 +10,13 @@ use std::time::Instant;
 
 use rand::distr::{Alphanumeric, SampleString as _};
 use serde::{Deserialize, Serialize};
+use tandem_media::srtp;
+use tandem_node::call_encryption::engine_keys;
 use tandem_sip::leg::{
     Identity, Leg, LegEvent, LegExport, LegStatus, Outgoing, Output, Settings, answer_stray,
     cseq_skip,
 };
-use tandem_sip::sdp::{self, Capabilities, CodecKind, Direction, Local, Negotiated};
+use tandem_sip::sdp::{self, Capabilities, CodecKind, Direction, Local, Negotiated, Sdes};
 use tandem_sip::wire::{HeaderName, Message, Method, Peer, Request, Response, Transport};
 
 /// Versions of our descriptions that a node may have said after the page was told last.
@@ -56,6 +58,7 @@ pub(super) struct Line {
     session: u64,
     version: u64,
     agreed: Option<Negotiated>,
+    srtp: Option<srtp::Session>,
     moves: u32,
     /// Whom the phone shows.
     pub(super) from: String,
@@ -67,7 +70,7 @@ pub(super) struct Line {
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Effect {
     /// Send this.
-    Send(SocketAddr, Vec<u8>),
+    Send(Peer, Vec<u8>),
     /// What the page keeps is old.
     Keep,
     /// The call on it is over.
@@ -103,6 +106,7 @@ impl Line {
             session: rand::random::<u64>() >> 2,
             version: 1,
             agreed: None,
+            srtp: None,
             moves: 0,
             from,
             answers_itself,
@@ -114,10 +118,11 @@ impl Line {
         now: Instant,
         (user, place): (&str, Place),
         codec: CodecKind,
-        (number, centre): (&str, SocketAddr),
+        (number, peer): (&str, Peer),
     ) -> Self {
-        let (session, to) = (rand::random::<u64>() >> 2, format!("sip:{number}@{centre}"));
-        let said = sdp::offer(&capabilities(codec), &local(place, session, 1));
+        let (session, to) = (rand::random::<u64>() >> 2, format!("sip:{number}@{}", peer.remote));
+        let capabilities = capabilities(codec, peer.transport, &[]);
+        let said = sdp::offer(&capabilities, &local(place, session, 1));
         let outgoing = Outgoing {
             identity: identity(user, place),
             call_id: format!("{:032x}", rand::random::<u128>()),
@@ -125,7 +130,7 @@ impl Line {
             to: format!("<{to}>"),
             target: to,
             routes: Vec::new(),
-            peer: hop(centre, place.sip),
+            peer,
             sdp: said.clone(),
             credentials: None,
             headers: Vec::new(),
@@ -141,6 +146,7 @@ impl Line {
             session,
             version: 1,
             agreed: None,
+            srtp: None,
             moves: 0,
             from,
             answers_itself: false,
@@ -166,6 +172,7 @@ impl Line {
             session,
             version: version + VERSION_SKIP,
             agreed: None,
+            srtp: None,
             moves: moves.saturating_add(1),
             from,
             answers_itself: false,
@@ -229,10 +236,32 @@ impl Line {
         Some((agreed.remote_rtp, agreed.codec.send_payload_type))
     }
 
+    pub(super) fn transport(&self) -> Transport {
+        self.leg.peer().transport
+    }
+
+    /// The encryption of the audio, once keys are agreed.
+    pub(super) fn srtp(&mut self) -> Option<&mut srtp::Session> {
+        let keys = engine_keys(self.agreed.as_ref()?.srtp?);
+        // A call restarts its rollover counter when its phone moves.
+        let session = self.srtp.get_or_insert_with(|| srtp::Session::new(keys, 0));
+        session.set_keys(keys);
+        Some(session)
+    }
+
     /// A message of this dialog; false for any other.
     pub(super) fn receive(&mut self, now: Instant, message: &Message, peer: Peer) -> bool {
         match message.clone() {
             Message::Request(request) if self.leg.owns(&request) => {
+                let is_resuming = self.moves > 0 && self.agreed.is_none();
+                if is_resuming
+                    && *request.method() == Method::Invite
+                    && peer.remote != self.leg.peer().remote
+                {
+                    // The call has moved too, so our re-INVITE went to a dead address. This gives it up.
+                    let at = identity(request.uri().user().unwrap_or_default(), self.place);
+                    self.leg.move_to(now, at.contact, at.sent_by, self.place.sip);
+                }
                 self.leg.handle_request(now, &request, peer);
             }
             Message::Response(response) if response.call_id() == self.leg.call_id() => {
@@ -255,7 +284,7 @@ impl Line {
     pub(super) fn poll(&mut self, now: Instant) -> Option<Effect> {
         loop {
             match self.leg.poll_output()? {
-                Output::Send { peer, bytes } => return Some(Effect::Send(peer.remote, bytes)),
+                Output::Send { peer, bytes } => return Some(Effect::Send(peer, bytes)),
                 Output::Event(event) => {
                     if let Some(effect) = self.happened(now, event) {
                         return Some(effect);
@@ -313,7 +342,7 @@ impl Line {
     }
 
     fn capabilities(&self) -> Capabilities {
-        capabilities(self.codec)
+        capabilities(self.codec, self.transport(), &self.said)
     }
 
     fn local(&self) -> Local {
@@ -321,8 +350,10 @@ impl Line {
     }
 }
 
-fn capabilities(codec: CodecKind) -> Capabilities {
-    Capabilities { telephone_event: false, ..Capabilities::only(codec) }
+/// Audio is encrypted if the signalling is. `said` is our last description.
+fn capabilities(codec: CodecKind, transport: Transport, said: &[u8]) -> Capabilities {
+    let srtp = transport.is_encrypted().then(|| Sdes::new(true, rand::random(), said));
+    Capabilities { telephone_event: false, srtp, ..Capabilities::only(codec) }
 }
 
 fn local(place: Place, session_id: u64, version: u64) -> Local {
@@ -347,8 +378,8 @@ fn identity(user: &str, place: Place) -> Identity {
 }
 
 /// The hop that a datagram came through.
-pub(super) fn hop(remote: SocketAddr, local: SocketAddr) -> Peer {
-    Peer { transport: Transport::Udp, remote, local, connection: None }
+pub(super) fn hop(transport: Transport, remote: SocketAddr, local: SocketAddr) -> Peer {
+    Peer { transport, remote, local, connection: None }
 }
 
 /// The answer to a message that belongs to no call of the phone, if there is one; whether it is one

@@ -7,7 +7,7 @@
 //!
 //! Owns the socket to which all browsers send, and who is behind which of them. Read in this order:
 //! `frames` (what page and phone say), `session` (one phone), `peer` and `line` (its two sides),
-//! `kept`, `registering`, `seam`.
+//! `kept`, `registering`, `seam`, `tcp`.
 //!
 //! WebRTC in the media engine would be a second kind of leg, which every takeover would have to restore
 //! with keys that may not be used twice. SIP in the page (RFC 7118) would need a registration that
@@ -21,19 +21,22 @@ mod registering;
 mod saved;
 mod seam;
 mod session;
+mod tcp;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
+use str0m::net::Protocol;
 use tandem_center::AgentId;
 use tandem_node::node::Node;
 use tandem_protocol::token::kept_secret;
 use tandem_sip::sdp::CodecKind;
 use thiserror::Error;
 use tokio::net::UdpSocket;
-use tokio::sync::mpsc;
+use tokio::runtime::Handle;
+use tokio::sync::{Semaphore, mpsc};
 
 use self::frames::{PageSays, PhoneSays};
 pub use self::peer::PeerError;
@@ -57,8 +60,11 @@ const WAYS_MAX: usize = 8;
 /// Bytes of a datagram: no network that browsers are in takes longer ones.
 const DATAGRAM_BYTES_MAX: usize = 2_048;
 
+/// A browser's end of a path.
+type Remote = (Protocol, SocketAddr);
+
 /// A datagram from a browser.
-type Datagram = (SocketAddr, Bytes);
+type Datagram = (Remote, Bytes);
 
 /// See the file.
 #[derive(Debug)]
@@ -68,6 +74,8 @@ pub struct BrowserPhones {
     ways: Ways,
     seal: Seal,
     open: Mutex<Open>,
+    tcp_places: Semaphore,
+    runtime: Handle,
 }
 
 /// The phones that are there.
@@ -84,6 +92,8 @@ struct Entry {
     agent: AgentId,
     datagrams: mpsc::Sender<Datagram>,
     sources: Vec<SocketAddr>,
+    /// Its TCP connections, which end when they are dropped here.
+    connections: BTreeMap<SocketAddr, mpsc::Sender<Vec<u8>>>,
     /// The call on it, for a page that has lost what it kept.
     kept: Option<String>,
 }
@@ -145,6 +155,8 @@ impl BrowserPhones {
             seal: Seal::new(&secrets),
             socket: Arc::new(socket),
             open: Mutex::default(),
+            tcp_places: tcp::places(),
+            runtime: Handle::current(),
             node,
         });
         tokio::spawn(Arc::clone(&phones).receive());
@@ -167,7 +179,13 @@ impl BrowserPhones {
         let (phone_says, phone) = mpsc::channel(FRAMES_MAX);
         let (datagrams, browser) = mpsc::channel(DATAGRAMS_MAX);
         let name = peer.fragment.clone();
-        let entry = Entry { agent: agent.clone(), datagrams, sources: Vec::new(), kept: None };
+        let entry = Entry {
+            agent: agent.clone(),
+            datagrams,
+            sources: Vec::new(),
+            connections: BTreeMap::new(),
+            kept: None,
+        };
         let kept_here = self.enter(&name, entry);
         let kept = kept.map(str::to_owned).or(kept_here);
         let session =
@@ -218,7 +236,8 @@ impl BrowserPhones {
             let datagram = &buffer[..length];
             let to = self.locked().find(source, datagram);
             if let Some(to) = to {
-                let _full_or_gone = to.try_send((source, Bytes::copy_from_slice(datagram)));
+                let _full_or_gone =
+                    to.try_send(((Protocol::Udp, source), Bytes::copy_from_slice(datagram)));
             }
         }
     }
@@ -295,7 +314,13 @@ mod tests {
         let mut open = Open::default();
         let (datagrams, _receiver) = mpsc::channel(1);
         let agent = AgentId::parse("ana").unwrap();
-        let entry = Entry { agent, datagrams, sources: Vec::new(), kept: None };
+        let entry = Entry {
+            agent,
+            datagrams,
+            sources: Vec::new(),
+            connections: BTreeMap::new(),
+            kept: None,
+        };
         open.phones.insert("here".to_owned(), entry);
         let source = "127.0.0.9:4000".parse().unwrap();
         assert!(open.find(source, &[0x80, 0, 1]).is_none(), "nobody knows the address yet");

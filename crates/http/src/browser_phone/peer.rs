@@ -12,15 +12,15 @@ use rand::distr::{Alphanumeric, SampleString as _};
 use str0m::change::SdpOffer;
 use str0m::config::{CryptoProvider, DtlsCert};
 use str0m::media::{MediaKind, Mid, Pt};
-use str0m::net::{Protocol, Receive};
+use str0m::net::{Protocol, Receive, TcpType};
 use str0m::rtp::RtpWrite;
 use str0m::{Candidate, Event, IceCreds, Input, Output, Rtc};
 use tandem_media::rtp::{HEADER_BYTES, Header, Packet};
 use tandem_sip::sdp::CodecKind;
 use thiserror::Error;
 
-use super::crypto;
 use super::seam::Seam;
+use super::{Remote, crypto};
 
 /// Characters of the names by which a browser's first packet is told from others' (RFC 8839 §5.4).
 const FRAGMENT: usize = 16;
@@ -73,7 +73,7 @@ impl std::fmt::Debug for Peer {
 #[derive(Debug)]
 pub(super) enum Effect {
     /// Send this to the browser.
-    Send(SocketAddr, Vec<u8>),
+    Send(Remote, Vec<u8>),
     /// The person says something.
     Heard(Header, Arc<[u8]>),
     /// Nothing until then.
@@ -117,8 +117,11 @@ impl Peer {
             .build(now);
         let here = *told.first().ok_or(PeerError::Nowhere)?;
         for &at in told {
-            let candidate = Candidate::host(at, Protocol::Udp);
-            rtc.add_local_candidate(candidate.map_err(|_| PeerError::Address(at))?);
+            // TCP has the lower priority, so a browser uses it only where UDP fails.
+            let tcp = Candidate::builder().tcp().host(at).tcptype(TcpType::Passive).build();
+            for candidate in [Candidate::host(at, Protocol::Udp), tcp] {
+                rtc.add_local_candidate(candidate.map_err(|_| PeerError::Address(at))?);
+            }
         }
         let wrong = |error: &dyn std::fmt::Display| PeerError::Offer(error.to_string());
         let offer = SdpOffer::from_sdp_string(offer).map_err(|error| wrong(&error))?;
@@ -128,10 +131,10 @@ impl Peer {
     }
 
     /// A datagram from the browser, or from somebody who would like to be it.
-    pub(super) fn receive(&mut self, now: Instant, source: SocketAddr, datagram: &[u8]) {
+    pub(super) fn receive(&mut self, now: Instant, (proto, source): Remote, datagram: &[u8]) {
         let Ok(contents) = datagram.try_into() else { return };
         let destination = self.here;
-        let receive = Receive { proto: Protocol::Udp, source, destination, contents };
+        let receive = Receive { proto, source, destination, contents };
         self.take(Input::Receive(now, receive));
     }
 
@@ -165,7 +168,10 @@ impl Peer {
                 Ok(Output::Timeout(due)) if self.rtc.is_alive() => return Effect::Wait(due),
                 Ok(Output::Timeout(_)) | Err(_) => return Effect::Gone,
                 Ok(Output::Transmit(transmit)) => {
-                    return Effect::Send(transmit.destination, transmit.contents.into());
+                    return Effect::Send(
+                        (transmit.proto, transmit.destination),
+                        transmit.contents.into(),
+                    );
                 }
                 Ok(Output::Event(Event::MediaAdded(added))) if added.kind == MediaKind::Audio => {
                     let media = self.rtc.media(added.mid);
@@ -238,7 +244,7 @@ mod tests {
                     Output::Timeout(_) => break,
                     // Nobody outside reaches the other one.
                     Output::Transmit(sent) if sent.destination == outside => {
-                        peer.receive(now, home, &sent.contents);
+                        peer.receive(now, (Protocol::Udp, home), &sent.contents);
                     }
                     Output::Transmit(_) => (),
                 }

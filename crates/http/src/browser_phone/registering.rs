@@ -7,11 +7,12 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use tandem_center::{AgentId, Command, Millis};
+use tandem_node::links::ENCRYPTED_FROM;
 use tandem_node::node::Node;
 use tandem_node::registrations;
 use tandem_settings::clock::unix_ms;
 use tandem_sip::registrar::{Arrival, Registered, Registrar, Rules};
-use tandem_sip::wire::{Message, Request};
+use tandem_sip::wire::{Message, Request, Transport};
 
 use super::line::hop;
 
@@ -21,6 +22,12 @@ const EXPIRES_SECONDS: u32 = 180;
 
 /// What tells such a binding from a phone's.
 const MARK: &str = "browser";
+
+/// How a phone and its calls reach each other. In a cluster they may be on different nodes.
+pub(super) fn transport(node: &Node) -> Transport {
+    let is_sealed = node.config.cluster_secret().is_some() && node.version() >= ENCRYPTED_FROM;
+    if is_sealed { Transport::Sealed } else { Transport::Udp }
+}
 
 /// From now on calls for `agent` come to this address; without one, to no page.
 pub(super) async fn register(
@@ -50,7 +57,7 @@ pub(super) async fn register(
         let mut registrar = Registrar::restore(rules, [kept]);
         let arrival = Arrival {
             now_ms: unix_ms(),
-            peer: hop(at, at),
+            peer: hop(transport(node), at, at),
             user: Some(agent.as_str()),
             to_tag: MARK,
         };
@@ -93,7 +100,12 @@ mod tests {
         let at = "127.0.0.1:4000".parse().unwrap();
         let request = request(&ana, "ana@tandem", at).unwrap();
         let mut registrar = Registrar::restore(Rules::default(), []);
-        let arrival = Arrival { now_ms: 1_000, peer: hop(at, at), user: Some("ana"), to_tag: "x" };
+        let arrival = Arrival {
+            now_ms: 1_000,
+            peer: hop(Transport::Udp, at, at),
+            user: Some("ana"),
+            to_tag: "x",
+        };
         assert_eq!(registrar.handle_register(&request, arrival).status(), 200);
         let bindings: Vec<_> = registrar.export().flat_map(|all| all.bindings).collect();
         assert_eq!(bindings.len(), 1);

@@ -8,10 +8,12 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use str0m::net::Protocol;
 use tandem_center::AgentId;
 use tandem_media::rtp::Header;
+use tandem_media::srtp::PROTECTED_BYTES_MAX;
 use tandem_settings::clock::unix_ms;
-use tandem_sip::wire::Message;
+use tandem_sip::wire::{self, Message, Transport};
 use tokio::net::UdpSocket;
 use tokio::sync::mpsc;
 use tokio::time::sleep_until;
@@ -19,7 +21,7 @@ use tokio::time::sleep_until;
 use super::frames::{PageSays, PhoneSays};
 use super::line::{self, Line, Place, answer_to_stranger, hop, new_call};
 use super::peer::{self, Peer, datagram};
-use super::registering::register;
+use super::registering::{register, transport};
 use super::{BrowserPhones, DATAGRAM_BYTES_MAX, Datagram};
 
 /// How long a phone waits for its page: a person reloads it, or it goes to another node and the call
@@ -47,6 +49,8 @@ pub(super) struct Session {
     sip: UdpSocket,
     rtp: UdpSocket,
     place: Place,
+    /// That of its first registration. A phone from before an upgrade still takes plain calls.
+    transport: Transport,
     ssrc: u32,
     beat: Instant,
     ends: Option<Instant>,
@@ -75,6 +79,7 @@ impl Session {
         let (ssrc, beat) = (rand::random(), Instant::now());
         let (page, line, ends) = (Some(page), None, None);
         Ok(Self {
+            transport: transport(&phones.node),
             phones,
             agent,
             dials,
@@ -111,7 +116,7 @@ impl Session {
                 // The person has another phone now, which goes on with the call.
                 Input::Browser(None) => return self.tell(PhoneSays::TakenOver {}),
                 Input::Sip(length, from) => self.is_told(now, &sip[..length], from).await,
-                Input::Rtp(length) => self.peer.say(now, &rtp[..length]),
+                Input::Rtp(length) => self.hears(now, &mut rtp[..length]),
                 Input::Time => self.time_passes(now),
             }
         }
@@ -136,7 +141,7 @@ impl Session {
         let now = Instant::now();
         while let Some(effect) = self.line.as_mut().and_then(|line| line.poll(now)) {
             match effect {
-                line::Effect::Send(to, bytes) => self.send(to, &bytes).await,
+                line::Effect::Send(to, bytes) => self.send(to, bytes).await,
                 line::Effect::Keep => self.keep(now),
                 line::Effect::Over => {
                     self.phones.keep(&self.peer.fragment, None);
@@ -153,8 +158,11 @@ impl Session {
                     self.page_is_gone(now);
                     break now + FAREWELL;
                 }
-                peer::Effect::Send(to, bytes) => {
+                peer::Effect::Send((Protocol::Udp, to), bytes) => {
                     let _lost = self.phones.socket.try_send_to(&bytes, to);
+                }
+                peer::Effect::Send((_, to), bytes) => {
+                    self.phones.send_by_tcp(&self.peer.fragment, to, bytes);
                 }
                 peer::Effect::Heard(header, payload) => self.says(header, &payload),
             }
@@ -169,10 +177,31 @@ impl Session {
     }
 
     /// What the person says goes to the call.
-    fn says(&self, header: Header, payload: &[u8]) {
-        if let Some((to, payload_type)) = self.line.as_ref().and_then(Line::audio) {
-            let header = Header { payload_type, ssrc: self.ssrc, ..header };
-            let _lost = self.rtp.try_send_to(&datagram(&header, payload), to);
+    fn says(&mut self, header: Header, payload: &[u8]) {
+        let Some(line) = &mut self.line else { return };
+        let Some((to, payload_type)) = line.audio() else { return };
+        let plain = datagram(&Header { payload_type, ssrc: self.ssrc, ..header }, payload);
+        let mut buffer = [0; PROTECTED_BYTES_MAX];
+        let packet = if line.transport().is_encrypted() {
+            line.srtp().and_then(|srtp| srtp.protect(&plain, &mut buffer))
+        } else {
+            Some(&plain[..])
+        };
+        if let Some(packet) = packet {
+            let _lost = self.rtp.try_send_to(packet, to);
+        }
+    }
+
+    /// The call's audio goes to the person.
+    fn hears(&mut self, now: Instant, packet: &mut [u8]) {
+        let Some(line) = &mut self.line else { return };
+        let length = if line.transport().is_encrypted() {
+            line.srtp().and_then(|srtp| srtp.unprotect(packet).ok())
+        } else {
+            Some(packet.len())
+        };
+        if let Some(length) = length {
+            self.peer.say(now, &packet[..length]);
         }
     }
 
@@ -186,7 +215,10 @@ impl Session {
                 stations.of(stations.open_homes().pop()).unwrap_or_else(|| stations.own());
             let (from, to) = (
                 (self.agent.as_str(), self.place),
-                (number.as_str(), station.facing(self.place.sip)),
+                (
+                    number.as_str(),
+                    hop(self.transport, station.facing(self.place.sip), self.place.sip),
+                ),
             );
             self.line = Some(Line::calls(now, from, self.phones.ways.codec, to));
         }
@@ -202,8 +234,16 @@ impl Session {
 
     /// A message of the call, or of another one.
     async fn is_told(&mut self, now: Instant, bytes: &[u8], from: SocketAddr) {
+        let opened = self.phones.node.open_sip(bytes);
+        let (transport, bytes) = match &opened {
+            Some(opened) => (Transport::Sealed, &opened[..]),
+            None if self.line.as_ref().map_or(self.transport, Line::transport).is_encrypted() => {
+                return;
+            }
+            None => (Transport::Udp, bytes),
+        };
         let Ok(message) = Message::parse(bytes) else { return };
-        let peer = hop(from, self.place.sip);
+        let peer = hop(transport, from, self.place.sip);
         if self.line.as_mut().is_some_and(|line| line.receive(now, &message, peer)) {
             return;
         }
@@ -223,10 +263,10 @@ impl Session {
                     self.tell(PhoneSays::Rings { from: line.from.clone() });
                     self.line = Some(line);
                 }
-                Err(refusal) => self.send(from, &refusal).await,
+                Err(refusal) => self.send(peer, refusal).await,
             }
         } else if let Some(answer) = answer_to_stranger(message, peer) {
-            self.send(from, &answer).await;
+            self.send(peer, answer).await;
         }
     }
 
@@ -277,9 +317,12 @@ impl Session {
         self.ends = self.ends.or(Some(now + LINGERS));
     }
 
-    async fn send(&self, to: SocketAddr, bytes: &[u8]) {
-        // What is lost is repeated.
-        let _lost = self.sip.send_to(bytes, to).await;
+    async fn send(&self, to: wire::Peer, bytes: Vec<u8>) {
+        let is_sealed = to.transport == Transport::Sealed;
+        for datagram in if is_sealed { self.phones.node.seal_sip(bytes) } else { vec![bytes] } {
+            // What is lost is repeated.
+            let _lost = self.sip.send_to(&datagram, to.remote).await;
+        }
     }
 }
 

@@ -26,7 +26,7 @@ export const agent = {
   pickUpHint: ["Parked call in slot", "驻留位"],
   phoneFailed: ["No audio: {why}", "没有声音：{why}"],
   phoneNoAudio: ["No audio", "没有声音"],
-  phoneNoAudioHint: ["Your phone has no audio connection: you and the customer cannot hear each other. Tell your administrator; a firewall or VPN may be blocking UDP to the server.", "电话的音频未连接：您和客户互相听不到。请联系管理员，可能是防火墙或 VPN 拦截了到服务器的 UDP 通信。"],
+  phoneNoAudioHint: ["Your phone has no audio connection: you and the customer cannot hear each other. Tell your administrator; a firewall or VPN may be blocking audio to the server.", "电话的音频未连接：您和客户互相听不到。请联系管理员，可能是防火墙或 VPN 拦截了到服务器的音频连接。"],
   phoneOff: ["Headset disconnected", "耳机已断开"],
   phoneReady: ["Headset connected", "耳机已连接"],
   phoneTaken: ["Your headset is connected in another browser.", "您的耳机已在其他浏览器中连接。"],
