@@ -13,8 +13,9 @@ use anyhow::Context as _;
 use rusqlite::Connection;
 use tandem_audio::recordings::PartId;
 use tandem_bucket::{Bucket, BucketError};
-use tandem_files::Hash;
+use tandem_files::Content;
 use tandem_settings::clock::unix_ms;
+use tandem_store::Reader;
 
 use super::folder::Folder;
 use super::restore::write;
@@ -23,7 +24,7 @@ use super::{Backup, Blob, Filed};
 use crate::features::FEATURES;
 
 /// How the name of a stored file begins, in lists and in the object store. Its hash follows.
-const STORED: &str = "files/";
+pub(super) const STORED: &str = "files/";
 
 /// The label of the list of what a backup lacks.
 const MISSING: &str = "missing";
@@ -147,16 +148,12 @@ fn keep_stored(
     name: String,
     path: &Path,
 ) -> anyhow::Result<Option<(String, Filed)>> {
-    let content = match fs::read(path) {
+    let file = match File::open(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         read => read.with_context(|| path.display().to_string())?,
     };
-    if name != format!("{STORED}{}", Hash::of(&content)) {
-        tally.damaged.push(name);
-        return Ok(None);
-    }
-    let (kept, written_ns) = (tally.keep(&*content)?, unix_ms() * 1_000_000);
-    Ok(Some((name.clone(), Filed { name, written_ns, kept })))
+    let (kept, written_ns) = (tally.keep_file(&name, file)?, unix_ms() * 1_000_000);
+    Ok(kept.map(|kept| (name.clone(), Filed { name, written_ns, kept })))
 }
 
 /// Takes from the object store what is needed and not held. If that store fails, the backup goes on without it.
@@ -190,7 +187,7 @@ fn fetch(
                 held.extend(keep_stored(tally, name.to_owned(), copy.path())?);
             }
             Ok(true) => {
-                let kept = tally.keep_part(name, File::open(copy.path())?)?;
+                let kept = tally.keep_file(name, File::open(copy.path())?)?;
                 let filed = kept.map(|kept| Filed { name: name.to_owned(), written_ns: 0, kept });
                 held.extend(filed.map(|filed| (name.to_owned(), filed)));
             }
@@ -272,14 +269,34 @@ pub(super) fn restore(
 ) -> anyhow::Result<(Count, Count)> {
     let mut files = longest(backups, |list| folder.list(list))?;
     files.retain(|name, _| needed.contains(id_of(name)));
+    let checksums = checksums(&Reader::of_node(data).connect()?).context("the records")?;
     for (name, file) in &files {
         let path = match name.strip_prefix(STORED) {
             Some(hash) => tandem_files::path(data, hash.parse()?),
             None => data.join("recordings").join(name),
         };
         write(folder, &file.kept, &path)?;
+        // A part that was backed up during its call stays plain until the node has repaired and sealed it.
+        let is_finished = |hash: &String| {
+            let found = folder.keys.open(&path).and_then(|content| content.checksum());
+            found.is_ok_and(|found| found.to_string() == *hash)
+        };
+        if folder.key().is_some()
+            && (name.starts_with(STORED) || checksums.get(name).is_some_and(is_finished))
+        {
+            encrypt(folder, &path).with_context(|| path.display().to_string())?;
+        }
     }
     let found: BTreeSet<&str> = files.keys().map(|name| id_of(name)).collect();
     let missing = Count::of(needed.iter().map(String::as_str).filter(|id| !found.contains(id)));
     Ok((Count::of(found), missing))
+}
+
+/// Encrypts a restored file with the key of the backups, which the restored configuration names.
+fn encrypt(folder: &Folder, path: &Path) -> std::io::Result<()> {
+    let plain = Content::plain(File::open(path)?)?;
+    fs::remove_file(path)?;
+    let file = File::create(path)?;
+    folder.keys.write(path, plain.size(), plain, &file)?;
+    file.sync_all()
 }

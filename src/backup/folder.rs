@@ -8,6 +8,9 @@
 //!
 //! A piece and a backup get their names when they are whole and synced, so that an interrupted run
 //! leaves nothing that looks like a backup. Does not know what is backed up.
+//!
+//! An encrypted folder has one key for good, which its mark names. Everything else in it is encrypted, and pieces are
+//! named by a keyed hash.
 
 use std::collections::BTreeSet;
 use std::fs::{self, Permissions};
@@ -19,6 +22,7 @@ use std::time::Instant;
 
 use anyhow::{Context as _, bail};
 use ring::digest::{SHA256, digest};
+use tandem_files::{FileKeys, KeyId};
 
 use super::lock::Lock;
 use super::storage::Storage;
@@ -26,12 +30,17 @@ use super::{Backup, Blob, FORMAT, Filed, PIECE_BYTES, said};
 
 const MARK: &str = "tandem-backups";
 
+/// The format in the mark of an encrypted folder. Older programs refuse it, and so add nothing plain.
+const FORMAT_ENCRYPTED: u32 = 2;
+
 /// See the file.
 #[derive(Debug)]
 pub struct Folder {
     /// Comes first, because it uses the storage when it is dropped.
     lock: Lock,
     storage: Storage,
+    /// The key of the folder, or none.
+    pub(super) keys: FileKeys,
     /// The pieces of a bucket that is written to. One listing is much cheaper than a request for each.
     listed: Mutex<BTreeSet<String>>,
 }
@@ -48,23 +57,28 @@ pub enum Use {
 }
 
 impl Folder {
-    /// Opens one on a disk. See [`Self::open_in`].
+    /// Opens one on a disk that is not encrypted. See [`Self::open_in`].
     ///
     /// # Errors
     /// It is no folder of backups, or cannot be used.
     pub fn open(root: &Path, how: Use, waits: impl FnOnce()) -> anyhow::Result<Self> {
-        Self::open_in(Storage::Disk(root.to_owned()), how, waits)
+        Self::open_in(Storage::Disk(root.to_owned()), &FileKeys::default(), how, waits)
     }
 
     /// Opens it; waits while somebody else writes there, and says so by `waits`.
     ///
     /// # Errors
     /// It is no folder of backups, or cannot be used.
-    pub fn open_in(storage: Storage, how: Use, waits: impl FnOnce()) -> anyhow::Result<Self> {
+    pub fn open_in(
+        storage: Storage,
+        keys: &FileKeys,
+        how: Use,
+        waits: impl FnOnce(),
+    ) -> anyhow::Result<Self> {
         let root = storage.root();
         let text = match storage.read(MARK)? {
             Some(text) => String::from_utf8_lossy(&text).into_owned(),
-            None if how == Use::Begin => begin(&storage)?,
+            None if how == Use::Begin => begin(&storage, keys.current())?,
             None => bail!(
                 "{} has no backups. {} Use --create to start a new backup folder",
                 root.display(),
@@ -76,17 +90,50 @@ impl Folder {
         };
         let format =
             text.lines().find_map(|line| line.strip_prefix("format ")?.parse::<u32>().ok());
-        match format {
-            Some(FORMAT) => (),
+        let keys = match format {
+            Some(FORMAT) if how != Use::Read && keys.current().is_some() => bail!(
+                "{} is not encrypted, but [encryption] has a key. Start a new backup folder with --create",
+                root.display()
+            ),
+            Some(FORMAT) => FileKeys::default(),
+            Some(FORMAT_ENCRYPTED) => {
+                let id = text.lines().find_map(|line| KeyId::parse(line.strip_prefix("key ")?));
+                let id = id.with_context(|| {
+                    format!("{} is damaged: it names no key", root.join(MARK).display())
+                })?;
+                let Ok(keys) = keys.only(id) else {
+                    let or = if how == Use::Read { ", or with --key-file" } else { "" };
+                    bail!(
+                        "{} is encrypted with key {id}. Name that key's file in [encryption]{or}",
+                        root.display()
+                    );
+                };
+                keys
+            }
             Some(newer) => bail!("{} is of format {newer}: use a newer program", root.display()),
             None => bail!("{} is damaged: it names no format", root.join(MARK).display()),
-        }
+        };
         let lock = Lock::take(&storage, MARK, how != Use::Read, waits)?;
-        let folder = Self { lock, storage, listed: Mutex::default() };
+        let folder = Self { lock, storage, keys, listed: Mutex::default() };
         if how != Use::Read && matches!(folder.storage, Storage::Bucket(..)) {
             *folder.listed() = folder.storage.list("pieces")?.into_keys().collect();
         }
         Ok(folder)
+    }
+
+    /// The key that it is encrypted with.
+    pub fn key(&self) -> Option<KeyId> {
+        self.keys.current()
+    }
+
+    fn piece_hash(&self, piece: &[u8]) -> String {
+        self.keys.keyed_hash(piece).unwrap_or_else(|| hash(piece))
+    }
+
+    fn write(&self, name: &str, content: &[u8]) -> anyhow::Result<()> {
+        let mut stored = Vec::new();
+        self.keys.write(name.as_ref(), content.len() as u64, content, &mut stored)?;
+        self.storage.write(name, &stored)
     }
 
     fn listed(&self) -> MutexGuard<'_, BTreeSet<String>> {
@@ -116,16 +163,18 @@ impl Folder {
     }
 
     fn keep_piece(&self, piece: &[u8]) -> anyhow::Result<(String, bool)> {
-        let hash = hash(piece);
+        let hash = self.piece_hash(piece);
         let name = piece_name(&hash);
         let is_there = match &self.storage {
             // A piece that has rotted must not become part of a new backup.
-            Storage::Disk(root) => fs::read(root.join(&name)).is_ok_and(|found| found == piece),
+            Storage::Disk(root) => fs::read(root.join(&name))
+                .and_then(|found| self.keys.decrypt(name.as_ref(), found))
+                .is_ok_and(|found| found == piece),
             // Comparing would download all records at every run. `backup check` does that.
             Storage::Bucket(..) => self.listed().contains(&name),
         };
         if !is_there {
-            self.storage.write(&name, piece)?;
+            self.write(&name, piece)?;
             self.listed().insert(name);
         }
         Ok((hash, !is_there))
@@ -152,13 +201,14 @@ impl Folder {
             let path = self.storage.root().join(piece_name(name));
             let piece = self.storage.read(&piece_name(name))?;
             let piece = piece.with_context(|| format!("{} is missing", path.display()))?;
-            if hash(&piece) != *name {
+            let piece = self.keys.decrypt(&path, piece).ok();
+            let Some(piece) = piece.filter(|piece| self.piece_hash(piece) == *name) else {
                 bail!(
                     "{} is damaged. Remove it: the next backup writes it again if the node still has \
                      these bytes",
                     path.display()
                 );
-            }
+            };
             take(&piece)?;
         }
         Ok(())
@@ -193,7 +243,7 @@ impl Folder {
         let text = serde_json::to_string(backup)?;
         let text = format!("{}\n{text}\n", hash(text.as_bytes()));
         self.lock.ensure_held()?;
-        self.storage.write(&backup_name(backup), text.as_bytes())
+        self.write(&backup_name(backup), text.as_bytes())
     }
 
     /// Removes a backup, but not its pieces.
@@ -215,6 +265,10 @@ impl Folder {
         let mut backups = Vec::new();
         for name in self.storage.list("backups")?.keys().filter(|name| !name.ends_with(".tmp")) {
             let text = self.storage.read(name)?.context("it was removed just now");
+            let text = text.and_then(|text| {
+                let text = self.keys.decrypt(name.as_ref(), text);
+                text.context("it is damaged. Remove it; the other backups are not affected")
+            });
             let backup = text.and_then(|text| parse(&String::from_utf8_lossy(&text)));
             let path = self.storage.root().join(name);
             backups.push(backup.with_context(|| path.display().to_string())?);
@@ -262,7 +316,7 @@ fn backup_name(backup: &Backup) -> String {
 }
 
 /// Makes a folder of backups in an empty place. Returns the text of its mark.
-fn begin(storage: &Storage) -> anyhow::Result<String> {
+fn begin(storage: &Storage, key: Option<KeyId>) -> anyhow::Result<String> {
     match storage {
         Storage::Disk(root) => make_folders(root)?,
         Storage::Bucket(..) if storage.list("")?.is_empty() => (),
@@ -270,7 +324,10 @@ fn begin(storage: &Storage) -> anyhow::Result<String> {
             bail!("{} has other things in it: choose an empty prefix for backups", bucket.url())
         }
     }
-    let mark = format!("tandem backups\nformat {FORMAT}\n");
+    let mark = match key {
+        Some(id) => format!("tandem backups\nformat {FORMAT_ENCRYPTED}\nkey {id}\n"),
+        None => format!("tandem backups\nformat {FORMAT}\n"),
+    };
     storage.write(MARK, mark.as_bytes())?;
     Ok(mark)
 }

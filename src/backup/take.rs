@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
-use std::io::{Read, Seek as _};
+use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
@@ -17,6 +17,7 @@ use tandem_bucket::{Bucket, BucketError};
 use tandem_center::Index;
 use tandem_cluster::records::{self, Pages};
 use tandem_cluster::replay::Replay;
+use tandem_files::{Content, FileKeys, MissingKey, encrypted_bytes};
 use tandem_records::audit::offline::Places;
 use tandem_settings::clock::unix_ms;
 use tandem_store::integrity::{self, CheckError};
@@ -44,6 +45,8 @@ pub struct Source {
     pub recordings: PathBuf,
     /// The object store that holds the cluster's files, if one does.
     pub bucket: Option<Bucket>,
+    /// The keys of the recordings and stored files.
+    pub keys: FileKeys,
     /// Whose it is.
     pub node: u64,
     /// Files and folders of the configuration, with where they go below [`CONFIGURATION`].
@@ -103,7 +106,8 @@ impl Source {
             Err(_) if !records_checked => BTreeMap::new(),
             checksums => checksums.context("the records")?,
         };
-        let mut tally = Tally { to, bytes: 0, new: 0, checksums, damaged: Vec::new() };
+        let mut tally =
+            Tally { to, keys: &self.keys, bytes: 0, new: 0, checksums, damaged: Vec::new() };
         let log = tally.log(&log, records.applied(), newest)?;
         let sqlite = tally.keep(records)?;
         let files::Listed { lists, held, missing, outage } =
@@ -169,6 +173,7 @@ struct Logged {
 /// Keeps things, and counts.
 pub(super) struct Tally<'a> {
     pub(super) to: &'a Folder,
+    keys: &'a FileKeys,
     pub(super) bytes: u64,
     new: u64,
     /// The checksums of finished recordings, by the name of the file.
@@ -177,16 +182,21 @@ pub(super) struct Tally<'a> {
 }
 
 impl Tally<'_> {
-    /// Stores a part of a recording, unless it is damaged.
-    pub(super) fn keep_part(&mut self, name: &str, mut file: File) -> anyhow::Result<Option<Blob>> {
-        if let Some(expected) = self.checksums.get(name) {
-            if !tandem_files::checksum(&file).is_ok_and(|found| found.to_string() == *expected) {
-                self.damaged.push(name.to_owned());
-                return Ok(None);
-            }
-            file.rewind()?;
+    /// Stores the content of a recording's part or a stored file, unless it is damaged or its key is missing. The
+    /// keyring remembers a missing key.
+    pub(super) fn keep_file(&mut self, name: &str, file: File) -> anyhow::Result<Option<Blob>> {
+        let expected =
+            name.strip_prefix(files::STORED).or(self.checksums.get(name).map(String::as_str));
+        let is_good = |content: &Content| match expected {
+            Some(hash) => content.checksum().is_ok_and(|found| found.to_string() == hash),
+            None => content.key().is_none() || content.checksum().is_ok(),
+        };
+        match self.keys.open_as(name.as_ref(), file) {
+            Ok(content) if is_good(&content) => return self.keep(content).map(Some),
+            Err(error) if MissingKey::behind(&error).is_some() => (),
+            Ok(_) | Err(_) => self.damaged.push(name.to_owned()),
         }
-        self.keep(file).map(Some)
+        Ok(None)
     }
 
     pub(super) fn keep(&mut self, from: impl Read) -> anyhow::Result<Blob> {
@@ -261,7 +271,10 @@ impl Tally<'_> {
             let written_ns = u64::try_from(written.as_nanos()).unwrap_or(u64::MAX);
             let same = before
                 .get(&name)
-                .filter(|file| file.written_ns == written_ns && file.kept.bytes == found.len())
+                .filter(|file| file.written_ns == written_ns)
+                .filter(|file| {
+                    [file.kept.bytes, encrypted_bytes(file.kept.bytes)].contains(&found.len())
+                })
                 .filter(|file| self.to.has(&file.kept));
             let kept = match same {
                 Some(file) => {
@@ -270,7 +283,7 @@ impl Tally<'_> {
                 }
                 None => match File::open(entry.path()) {
                     Err(error) if error.kind() == std::io::ErrorKind::NotFound => continue,
-                    file => self.keep_part(
+                    file => self.keep_file(
                         &name,
                         file.with_context(|| entry.path().display().to_string())?,
                     )?,

@@ -11,7 +11,9 @@ use anyhow::{Context as _, bail};
 use clap::{Args, Subcommand};
 use tandem_bucket::Bucket;
 use tandem_cluster::shared::directory::SharedDirectory;
+use tandem_files::FileKeys;
 use tandem_node::apart::{is_apart, mark_of};
+use tandem_node::files::{keyring, note_backup};
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::Config;
 use tandem_settings::config::object_store::BucketUrl;
@@ -80,11 +82,27 @@ struct Backups {
     /// A configuration with the section `object_store`, for backups in a bucket.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
+    /// The key of encrypted backups, instead of the configuration's keys.
+    #[arg(long, value_name = "FILE")]
+    key_file: Option<PathBuf>,
 }
 
 impl Backups {
     fn read(&self) -> anyhow::Result<Folder> {
-        open(&self.folder, &super::load(self.config.as_ref())?, Use::Read)
+        let config = super::load(self.config.as_ref())?;
+        let keys = match &self.key_file {
+            Some(file) => FileKeys::read(Some(file), &[])?,
+            None => keyring(&config)?,
+        };
+        let folder = open(&self.folder, &config, &keys, Use::Read)?;
+        // Otherwise anybody who can write there could put backups of their own in its place.
+        if self.key_file.is_some() && folder.key().is_none() {
+            bail!(
+                "{} is not encrypted. If that is right, leave out --key-file",
+                self.folder.display()
+            );
+        }
+        Ok(folder)
     }
 }
 
@@ -108,7 +126,8 @@ impl Make {
         }
         config.node.data = held(config.node.data)?;
         let to = self.to.context("--to names the folder of the backups")?;
-        let folder = open(&to, &config, if self.create { Use::Begin } else { Use::Write })?;
+        let keys = keyring(&config)?;
+        let folder = open(&to, &config, &keys, if self.create { Use::Begin } else { Use::Write })?;
         let recordings = config.recordings();
         let mut configuration = Vec::new();
         if let Some(file) = self.config {
@@ -117,10 +136,10 @@ impl Make {
             configuration.push(("prompts", config.input(&config.prompts.directory)));
         }
         let node = config.node.id.get().into();
-        let url = config.object_store.files.as_ref().filter(|_| !is_apart(&config.node.data));
-        let bucket = url.map(|url| Bucket::new(&config, url)).transpose()?;
+        let bucket = files_bucket(&config)?;
         let (data, even_if_damaged) = (config.node.data, self.even_if_damaged);
-        let source = Source { data, recordings, bucket, node, configuration, even_if_damaged };
+        let source =
+            Source { data, recordings, bucket, keys, node, configuration, even_if_damaged };
         let taken = source.back_up(&folder)?;
         say(&format!(
             "Backed up node {} as of {}: {}, {} in all, of which {} are new in {}.",
@@ -144,6 +163,11 @@ impl Make {
                 taken.missing
             );
         }
+        if let Some(missing) = source.keys.missing().pop() {
+            bail!(
+                "the backup was made without the files that are {missing}. No old backup was removed"
+            );
+        }
         if !taken.missing.is_empty() {
             say(&format!("{} are not on this node. {ALL_NODES}", taken.missing));
         }
@@ -151,12 +175,24 @@ impl Make {
             let (gone, freed) = folder.thin(days, unix_ms())?;
             say(&format!("Removed {gone} old backups: {} are free again.", megabytes(freed)));
         }
+        if taken.backup.records_checked
+            && let Err(error) = note_backup(&source.data)
+        {
+            let data = source.data.display();
+            say(&format!("The alarm backup-overdue does not see this backup: {data}: {error}"));
+        }
         Ok(())
     }
 }
 
+/// The object store that has the node's files. A restored node that is being tried out has none.
+pub(super) fn files_bucket(config: &Config) -> anyhow::Result<Option<Bucket>> {
+    let url = config.object_store.files.as_ref().filter(|_| !is_apart(&config.node.data));
+    Ok(url.map(|url| Bucket::new(config, url)).transpose()?)
+}
+
 /// With shared storage the data is in the folder of whoever has it now, which is the newest one.
-fn held(data: PathBuf) -> anyhow::Result<PathBuf> {
+pub(super) fn held(data: PathBuf) -> anyhow::Result<PathBuf> {
     if !SharedDirectory::is_one(&data) {
         return Ok(data);
     }
@@ -165,12 +201,19 @@ fn held(data: PathBuf) -> anyhow::Result<PathBuf> {
     entries.filter(is_held).max().with_context(|| format!("{} holds no data yet", data.display()))
 }
 
-fn open(folder: &Path, config: &Config, how: Use) -> anyhow::Result<Folder> {
+fn open(folder: &Path, config: &Config, keys: &FileKeys, how: Use) -> anyhow::Result<Folder> {
     let storage = match folder.to_str().filter(|text| text.starts_with(BucketUrl::SCHEME)) {
         Some(url) => Storage::bucket(Bucket::new(config, &url.to_owned().try_into()?)?)?,
         None => Storage::Disk(folder.to_owned()),
     };
-    Folder::open_in(storage, how, || say("Another backup is using the folder: waiting."))
+    let waits = || say("Another backup is using the folder: waiting.");
+    let folder = Folder::open_in(storage, keys, how, waits)?;
+    match folder.key() {
+        key if key == keys.current() => (),
+        Some(id) => say(&format!("This folder has key {id}, which is not the current key.")),
+        None => say("This folder is not encrypted."),
+    }
+    Ok(folder)
 }
 
 fn check_all(folder: &Folder) -> anyhow::Result<()> {

@@ -1,6 +1,7 @@
 //! Attachments and prompts on real nodes: whose an upload is, before and after an upgrade, and where its bytes are.
 
 mod channels;
+mod encryption;
 mod object_store;
 
 use std::fs;

@@ -154,6 +154,14 @@ impl Bucket {
         Ok(self.download(key, &mut content).await?.then_some(content))
     }
 
+    /// The first `bytes` of an object that has so many. `None` if there is none.
+    ///
+    /// # Errors
+    /// As [`Self::put`].
+    pub async fn start_of(&self, key: &str, bytes: u64) -> Result<Option<Vec<u8>>, BucketError> {
+        Ok(self.found(self.store.get_range(&Key::from(key), 0..bytes).await)?.map(Vec::from))
+    }
+
     /// Copies an object of any size. False if there is none.
     ///
     /// # Errors

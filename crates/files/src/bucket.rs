@@ -10,6 +10,7 @@ use std::time::{Duration, SystemTime};
 
 use crate::Files;
 use crate::key::Key;
+use crate::keyring::MissingKey;
 use crate::owners::Pending;
 
 /// The folder of objects that are named by their hash.
@@ -85,9 +86,14 @@ impl Files {
     /// Uploads this node's copy after verifying it. False if there is no bucket or no good copy.
     pub(crate) async fn upload(self: &Arc<Self>, key: &Key) -> io::Result<bool> {
         let Some((bucket, _)) = self.bucket.get() else { return Ok(false) };
-        if !self.is_good_here(key).await? {
-            return Ok(false);
+        match self.is_good_here(key).await {
+            Ok(true) => (),
+            Err(error) if MissingKey::behind(&error).is_none() => return Err(error),
+            // A missing key is no failure of the bucket.
+            Ok(false) | Err(_) => return Ok(false),
         }
+        let own = key.clone();
+        self.blocking(move |files| files.rekey_file(&own)).await?;
         bucket.upload(&object(key), &self.disk.path(key)?).await.map(|()| true)
     }
 

@@ -15,8 +15,8 @@ use crate::key::{Hash, Key};
 use crate::owners::{Need, PAGE_MAX};
 use crate::requests::Request;
 
-/// An incomplete copy that nobody continues for so long is removed.
-const PARTIAL_FOR: Duration = Duration::from_secs(24 * 3_600);
+/// An incomplete copy that nobody continues for so long is removed. It is not encrypted.
+const PARTIAL_FOR: Duration = Duration::from_secs(3_600);
 
 impl Files {
     pub(crate) async fn clean_up(self: &Arc<Self>) -> io::Result<()> {

@@ -1,20 +1,20 @@
 //! The copies on this node's disk: where they are, and how they are written, verified and removed.
 //!
-//! A file gets its final name only after it is synced and verified, and never changes afterwards.
+//! A file gets its final name only after it is synced and verified, and its content never changes.
 //! There is no index: the folder is the truth. Every function here blocks on the disk.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, Metadata};
-use std::io::{self, Read as _, Write as _};
-use std::os::unix::fs::{FileExt as _, MetadataExt as _};
+use std::io::{self, Read};
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{Duration, Instant, SystemTime};
 
-use sha2::{Digest as _, Sha256};
-
+use crate::content::Content;
 use crate::key::{Hash, Key};
+use crate::keyring::{FileKeys, MissingKey};
 use crate::owners::Folder;
 use crate::{CHUNK_BYTES, lock};
 
@@ -39,6 +39,7 @@ pub(crate) enum State {
 pub(crate) struct Disk {
     data: PathBuf,
     pub(crate) folder: OnceLock<Arc<dyn Folder>>,
+    pub(crate) keys: OnceLock<FileKeys>,
     /// Held while a name is given or taken away, so that a deletion cannot undo a newer `put`.
     renaming: Mutex<()>,
     /// When each file was verified, and its change time then, which no program can set back.
@@ -74,43 +75,35 @@ pub fn list(data: &Path) -> io::Result<Vec<Hash>> {
     Ok(hashes)
 }
 
-/// The hash of a file's content.
-///
-/// # Errors
-/// It cannot be read.
-pub fn checksum(mut file: &File) -> io::Result<Hash> {
-    let mut hash = Sha256::new();
-    let mut buffer = vec![0; 256 << 10];
-    loop {
-        match file.read(&mut buffer) {
-            Ok(0) => return Ok(Hash(hash.finalize().into())),
-            Ok(bytes) => hash.update(&buffer[..bytes]),
-            Err(error) if error.kind() == io::ErrorKind::Interrupted => (),
-            Err(error) => return Err(error),
-        }
-    }
-}
-
-/// Reads `bytes` at an offset; fewer at the end of the file.
-///
-/// # Errors
-/// It cannot be read.
-pub fn read_at(file: &File, from: u64, bytes: u64) -> io::Result<Vec<u8>> {
-    let left = file.metadata()?.len().saturating_sub(from);
-    let mut read = vec![0; usize::try_from(bytes.min(left)).map_err(io::Error::other)?];
-    file.read_exact_at(&mut read, from)?;
-    Ok(read)
-}
-
 impl Disk {
     pub(crate) fn new(data: &Path) -> Self {
         Self {
             data: data.to_owned(),
             folder: OnceLock::new(),
+            keys: OnceLock::new(),
             renaming: Mutex::default(),
             verified: Mutex::default(),
             temporary_files: AtomicU64::new(0),
         }
+    }
+
+    pub(crate) fn keys(&self) -> &FileKeys {
+        self.keys.get_or_init(FileKeys::default)
+    }
+
+    pub(crate) fn open(&self, key: &Key) -> io::Result<Content> {
+        self.keys().open(&self.path(key)?)
+    }
+
+    /// All complete copies.
+    pub(crate) fn all(&self) -> io::Result<Vec<Key>> {
+        let mut all: Vec<Key> = list(&self.data)?.into_iter().map(Key::from).collect();
+        let Some(folder) = self.folder.get() else { return Ok(all) };
+        for path in entries(folder.path())? {
+            let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+            all.extend(folder.hash_of(&name)?.map(|hash| Key { name: Some(name), hash }));
+        }
+        Ok(all)
     }
 
     pub(crate) fn root(&self) -> PathBuf {
@@ -166,28 +159,78 @@ impl Disk {
     /// Stores content under its hash, replacing an existing copy.
     pub(crate) fn write(&self, content: &[u8]) -> io::Result<Hash> {
         let key = Key::from(Hash::of(content));
-        let number = self.temporary_files.fetch_add(1, Ordering::Relaxed);
-        let temporary = self.partial(&key)?.with_extension(format!("{number}.new"));
-        let written = File::create(&temporary).and_then(|mut file| {
-            file.write_all(content)?;
-            self.install(&key, &file, &temporary)
-        });
-        if written.is_err() {
-            drop(fs::remove_file(&temporary));
-        }
-        written.map(|()| key.hash)
+        self.write_then(&key, content.len() as u64, content, |file, new| {
+            self.install(&key, file, new)
+        })?;
+        Ok(key.hash)
     }
 
-    /// Accepts a complete copy from [`Self::partial`] if its hash is right, and discards it if not.
+    /// Writes content with the current key into a temporary file, which is removed unless `then` renames it.
+    fn write_then(
+        &self,
+        key: &Key,
+        bytes: u64,
+        content: impl Read,
+        then: impl FnOnce(&File, &Path) -> io::Result<()>,
+    ) -> io::Result<()> {
+        let (number, name) =
+            (self.temporary_files.fetch_add(1, Ordering::Relaxed), self.partial(key)?);
+        let temporary = name.with_extension(format!("{number}.new"));
+        let written = File::create(&temporary).and_then(|file| {
+            self.keys().write(&name, bytes, content, &file)?;
+            then(&file, &temporary)
+        });
+        written.and(remove_if_there(&temporary))
+    }
+
+    /// Accepts a complete copy from [`Self::partial`] if its hash is right, and discards it if not. A copy from another
+    /// node is plain, and one from the bucket may have any key.
     pub(crate) fn accept(&self, key: &Key, from: Option<u64>) -> io::Result<()> {
         let partial = self.partial(key)?;
-        let file = File::open(&partial)?;
-        if checksum(&file)? != key.hash {
-            fs::remove_file(&partial)?;
-            return Err(io::Error::new(io::ErrorKind::InvalidData, "the copy has the wrong hash"));
-        }
-        self.install(key, &file, &partial)?;
+        let accepted = self.keys().open(&partial).and_then(|content| {
+            if content.checksum()? != key.hash {
+                Err(io::Error::new(io::ErrorKind::InvalidData, "the copy has the wrong hash"))
+            } else if content.key() == self.keys().current() {
+                self.install(key, content.file(), &partial)
+            } else {
+                self.write_then(key, content.size(), content, |file, new| {
+                    self.install(key, file, new)
+                })
+            }
+        });
+        accepted.and(remove_if_there(&partial))?;
         self.named(key)?.map_or(Ok(()), |(folder, name)| folder.added(name, key.hash, from))
+    }
+
+    /// Whether the copy is stored as a new one would be, or is gone.
+    pub(crate) fn has_current_key(&self, key: &Key) -> io::Result<bool> {
+        match self.open(key) {
+            Ok(content) => Ok(content.key() == self.keys().current()),
+            Err(error) if MissingKey::behind(&error).is_some() => Err(error),
+            Err(error) => Ok(error.kind() == io::ErrorKind::NotFound),
+        }
+    }
+
+    /// Replaces a copy by one with the current key and the same age. One that is deleted meanwhile stays deleted.
+    pub(crate) fn rewrite(&self, key: &Key) -> io::Result<()> {
+        let path = self.path(key)?;
+        let rewritten = self.open(key).and_then(|content| {
+            self.write_then(key, content.size(), content, |file, new| {
+                file.sync_all()?;
+                let _renaming = lock(&self.renaming);
+                file.set_modified(path.metadata()?.modified()?)?;
+                fs::rename(new, &path)
+            })
+        });
+        match rewritten {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+            rewritten => rewritten?,
+        }
+        // The owner of a named file deletes it without that lock.
+        if self.is_deleted(key)? {
+            remove_if_there(&path)?;
+        }
+        File::open(path.parent().ok_or(io::ErrorKind::InvalidInput)?)?.sync_all()
     }
 
     fn install(&self, key: &Key, file: &File, from: &Path) -> io::Result<()> {
@@ -226,8 +269,12 @@ impl Disk {
         if remembered.is_some_and(|(at, then)| at.elapsed() < or_within && then == changed) {
             return Ok(good);
         }
-        // A sector that cannot be read is damage, too.
-        if checksum(&file).is_ok_and(|hash| hash == key.hash) {
+        // A sector that cannot be read is damage, too. A missing key is not.
+        let content = match self.keys().open_as(&path, file.try_clone()?) {
+            Err(error) if MissingKey::behind(&error).is_some() => return Err(error),
+            content => content,
+        };
+        if content.and_then(|content| content.checksum()).is_ok_and(|hash| hash == key.hash) {
             let mut verified = lock(&self.verified);
             if verified.len() >= VERIFIED_MAX {
                 verified.clear();

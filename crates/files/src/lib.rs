@@ -3,23 +3,28 @@
 //! The log holds a file's hash, never its bytes. This crate does not know what the files are for:
 //! `owners` is how it asks. Read `key` and `disk` first, then `requests` and `transfer` for one
 //! copy, then `pass`, `repair`, `scrub` and `cleanup`. `docs/internals/files.md` has the reasons.
+//! `keyring`, `content` and `rekey` are the encryption at rest.
 
 mod bucket;
 mod cleanup;
+mod content;
 mod disk;
 mod key;
+mod keyring;
 mod owners;
 mod pass;
+mod peer_client;
 mod peers;
+mod rekey;
 mod repair;
 mod report;
 mod requests;
 mod scrub;
 mod signature;
+mod sites;
 mod transfer;
 
 use std::collections::BTreeSet;
-use std::fs::File;
 use std::io;
 use std::net::SocketAddr;
 use std::path::Path;
@@ -32,9 +37,12 @@ use thiserror::Error;
 use tokio::sync::Notify;
 
 pub use bucket::Bucket;
-pub use disk::{checksum, list, path, read_at};
+pub use content::{Content, HEADER_BYTES, encrypted_bytes, key_of};
+pub use disk::{list, path};
 pub use key::{Hash, InvalidHash, Key};
+pub use keyring::{FileKeys, KeyId, MissingKey};
 pub use owners::{Folder, Need, Needs, PAGE_MAX, Pending};
+pub use peer_client::PeerClient;
 pub use peers::{Cluster, PeerError, Peers};
 pub use repair::CheckError;
 pub use report::{Figures, Report, last_report};
@@ -56,6 +64,7 @@ pub struct Files {
     node: u64,
     disk: Disk,
     peers: Peers,
+    sites: Mutex<sites::Sites>,
     needs: OnceLock<Arc<dyn Needs>>,
     /// The object store, and how long local copies of its files are kept.
     bucket: OnceLock<(Arc<dyn Bucket>, Duration)>,
@@ -68,6 +77,8 @@ pub struct Files {
     state: Mutex<repair::State>,
     queued: Notify,
     pass_wanted: Notify,
+    rekey_wanted: Notify,
+    rekey_failure: Mutex<Option<String>>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -97,6 +108,9 @@ pub enum FileError {
     /// These members may have it and do not answer.
     #[error("the file may be on nodes {0:?}, which do not answer")]
     Unavailable(Vec<u64>),
+    /// This node lacks its key, and no other member gives it.
+    #[error("the file is {0}")]
+    Key(MissingKey),
     /// This node's disk is nearly full.
     #[error("this node has no room for files")]
     Full,
@@ -108,6 +122,7 @@ pub enum FileError {
 impl From<FileError> for ErrorBody {
     fn from(error: FileError) -> Self {
         let code = match &error {
+            FileError::Key(missing) => return (*missing).into(),
             FileError::Lost => ErrorCode::NotFound,
             FileError::Unavailable(_) | FileError::Full => ErrorCode::Unavailable,
             FileError::Io(_) => ErrorCode::Internal,
@@ -118,15 +133,12 @@ impl From<FileError> for ErrorBody {
 
 impl Files {
     /// The store of a node in its data directory. Without `cluster` it has no other members.
-    ///
-    /// # Errors
-    /// There is no HTTP client.
-    pub fn open(node: u64, data: &Path, cluster: Option<Cluster>) -> io::Result<Arc<Self>> {
+    pub fn open(node: u64, data: &Path, cluster: Option<Cluster>) -> Arc<Self> {
         let peers = match cluster {
-            Some(cluster) => Peers::new(node, cluster).map_err(io::Error::other)?,
+            Some(cluster) => Peers::new(node, cluster),
             None => Peers::alone(node),
         };
-        Ok(Arc::new(Self::new(node, data, peers)))
+        Arc::new(Self::new(node, data, peers))
     }
 
     /// The store of node 1 without other members.
@@ -140,6 +152,7 @@ impl Files {
             node,
             disk: Disk::new(data),
             peers,
+            sites: Mutex::default(),
             needs: OnceLock::new(),
             bucket: OnceLock::new(),
             timing: Timing {
@@ -152,12 +165,27 @@ impl Files {
             state: Mutex::default(),
             queued: Notify::new(),
             pass_wanted: Notify::new(),
+            rekey_wanted: Notify::new(),
+            rekey_failure: Mutex::default(),
         }
     }
 
     /// Sets, once, where the store learns which files are needed. Until then it makes no passes.
     pub fn use_needs(&self, needs: Arc<dyn Needs>) {
         let _ = self.needs.set(needs);
+    }
+
+    /// Sets the keys.
+    ///
+    /// # Panics
+    /// A file was read or written before.
+    pub fn use_keys(&self, keys: FileKeys) {
+        self.disk.keys.set(keys).expect("keys are set before the store is used");
+    }
+
+    /// The keys that files are read and written with.
+    pub fn keys(&self) -> &FileKeys {
+        self.disk.keys()
     }
 
     /// Sets, once, the folder of named files.
@@ -235,7 +263,7 @@ impl Files {
     /// No good copy can be reached.
     pub async fn get(self: &Arc<Self>, hash: Hash) -> Result<Vec<u8>, FileError> {
         let key = Key::from(hash);
-        let mut silent = Vec::new();
+        let (mut silent, mut missing_key) = (Vec::new(), None);
         for node in [self.node].into_iter().chain(self.peers.others()) {
             match self.get_from(node, &key).await {
                 Ok(Some(content)) => return Ok(content),
@@ -243,10 +271,16 @@ impl Files {
                 Err(error) => {
                     tracing::info!(file = %key, node, %error, "a file is not read from a node");
                     silent.push(node);
+                    missing_key = missing_key.or(MissingKey::behind(&error));
                 }
             }
         }
-        if self.download(&key).await?
+        if let Some(missing) = missing_key {
+            return Err(FileError::Key(missing));
+        }
+        let failed =
+            |error| MissingKey::behind(&error).map_or(FileError::Io(error), FileError::Key);
+        if self.download(&key).await.map_err(failed)?
             && let Some(content) = self.get_from(self.node, &key).await?
         {
             return Ok(content);
@@ -293,8 +327,7 @@ impl Files {
         if !self.is_good_here(key).await? {
             return Ok(None);
         }
-        let read =
-            self.on_disk(key, move |disk, key| read_at(&File::open(disk.path(key)?)?, from, bytes));
+        let read = self.on_disk(key, move |disk, key| disk.open(key)?.read_at(from, bytes));
         read.await.map(Some)
     }
 

@@ -75,9 +75,9 @@ pub(crate) struct State {
 type Finished = (Instant, Result<Report, CheckError>);
 
 impl Files {
-    /// Runs the repair loop and the scrub. Never returns. It can be dropped and started again.
+    /// Runs the repair loop, the scrub and the change of keys. Never returns. It can be dropped and started again.
     pub async fn maintain(self: Arc<Self>) {
-        tokio::join!(self.serve_queue(), self.make_passes(), self.scrub());
+        tokio::join!(self.serve_queue(), self.make_passes(), self.scrub(), self.rekey());
     }
 
     /// Gives a new file of this node its second copy soon.
@@ -154,7 +154,7 @@ impl Files {
 
     /// Puts this node's copy into the bucket or onto a second node. True if it is safe then.
     pub(crate) async fn secure(self: &Arc<Self>, key: &Key) -> bool {
-        let others = self.peers.others();
+        let others = self.receivers();
         match self.upload(key).await {
             Ok(true) => return true,
             Ok(false) if others.is_empty() => return true,

@@ -11,7 +11,7 @@ use tokio::time::sleep;
 
 use crate::disk::State;
 use crate::key::Key;
-use crate::{Files, lock};
+use crate::{Files, MissingKey, lock};
 
 /// The average rate of reading: 690 GB a day.
 const BYTES_PER_SECOND: f64 = 8e6;
@@ -70,6 +70,8 @@ impl Files {
             }
             Ok(State::Damaged) => self.found_damage(key),
             Ok(State::Missing) => (),
+            // One alarm stands for all such files.
+            Err(error) if MissingKey::behind(&error).is_some() => (),
             Err(error) => tracing::error!(file = %key, %error, "a file cannot be verified"),
         }
     }

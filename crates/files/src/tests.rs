@@ -1,8 +1,10 @@
 //! Stores of several nodes: putting, getting, repairing, moving and deleting files.
 
+mod encryption;
 mod site;
+mod sites;
 
-use std::fs;
+use std::fs::{self, File};
 
 use self::site::{MemoryBucket, Site};
 use super::*;

@@ -32,7 +32,7 @@ pub async fn read(records: &Reader, store: &Arc<Files>, hash: &str) -> Result<Ve
         return Ok(content);
     }
     store.get(hash.parse().map_err(|_| files::file_gone())?).await.map_err(|error| {
-        if let FileError::Lost = error {
+        if let FileError::Lost | FileError::Key(_) = error {
             return error.into();
         }
         tracing::warn!(file = hash, %error, "a file cannot be read");

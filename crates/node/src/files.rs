@@ -1,20 +1,23 @@
 //! The file store on a node: opening it, its workers, and its alarms, metrics and audit.
 
+mod backup_age;
 mod needs;
 mod object_store;
 mod parts;
 
 use std::sync::{Arc, OnceLock, Weak};
 
-use anyhow::Context as _;
 use tandem_audio::recordings::Recordings;
-use tandem_files::{Cluster, Files, PeerKey, Report};
+use tandem_files::{Cluster, FileKeys, Files, PeerKey, Report};
 use tandem_protocol::alarm::Kind;
 use tandem_records::audit::report::{self, Finding};
+use tandem_replica::Keyring;
 use tandem_settings::config::Config;
 use tandem_settings::config::sections::MemberRole;
 use tandem_store::Reader;
 
+pub(crate) use self::backup_age::BackupAge;
+pub use self::backup_age::note_backup;
 use self::needs::NeededFiles;
 pub(crate) use self::object_store::{ObjectStore, watch as watch_object_store};
 pub use self::parts::PartRows;
@@ -26,9 +29,14 @@ type Outlet = Arc<OnceLock<Weak<Node>>>;
 type Opened = (Arc<Files>, Arc<Recordings>, Option<Arc<ObjectStore>>);
 
 /// Opens the store, the recordings in it and its object store. Call it before anything is recorded.
-pub(crate) fn open(config: &Config, outlet: &Outlet) -> anyhow::Result<Opened> {
+pub(crate) fn open(
+    config: &Config,
+    outlet: &Outlet,
+    keyring: Arc<Keyring>,
+) -> anyhow::Result<Opened> {
     let (id, data) = (config.node.id.get().into(), &config.node.data);
-    let files = Files::open(id, data, cluster(config)).context("no HTTP client for files")?;
+    let files = Files::open(id, data, cluster(config, keyring));
+    files.use_keys(self::keyring(config)?);
     files.use_needs(Arc::new(NeededFiles(Arc::clone(outlet))));
     let rows = Arc::new(PartRows::of_node(Reader::of_node(data), Arc::clone(outlet)));
     let recordings = Recordings::of_config(config, Arc::clone(&files), rows)?;
@@ -36,13 +44,23 @@ pub(crate) fn open(config: &Config, outlet: &Outlet) -> anyhow::Result<Opened> {
     Ok((files, recordings, object_store))
 }
 
+/// The keys that `[encryption]` names.
+///
+/// # Errors
+/// A file cannot be read, or holds no key.
+pub fn keyring(config: &Config) -> std::io::Result<FileKeys> {
+    let section = &config.encryption;
+    let others: Vec<_> = section.other_key_files.iter().map(|file| config.input(file)).collect();
+    FileKeys::read(section.key_file.as_ref().map(|file| config.input(file)).as_deref(), &others)
+}
+
 /// The members according to the configuration, until the log says who they are. A single node with a
 /// secret may be joined by others.
-fn cluster(config: &Config) -> Option<Cluster> {
+fn cluster(config: &Config, keyring: Arc<Keyring>) -> Option<Cluster> {
     let key = PeerKey::from_secrets(&config.cluster.recording_secrets());
     let members = config.cluster.member.iter().filter(|member| member.role == MemberRole::Calls);
     let members = members.map(|member| (member.id.get().into(), member.http)).collect();
-    Some(Cluster { members, key: key.filter(|_| !config.is_witness())? })
+    Some(Cluster { members, keyring, key: key.filter(|_| !config.is_witness())? })
 }
 
 /// The repair loop and the scrub.
@@ -72,9 +90,13 @@ pub(crate) fn problems(node: &Node, copied_before: &mut u64) -> Vec<(Kind, Strin
     let failure = node.object_store.as_ref().and_then(|store| store.failure());
     found
         .extend(failure.or(report.bucket_error.clone()).map(|why| (Kind::ObjectStoreFailing, why)));
+    found.extend(node.file_store.encryption_failure().map(|why| (Kind::EncryptionFailing, why)));
     let at_risk = waiting.max(report.under_replicated + report.unreachable);
     if at_risk > 0 {
-        found.push((Kind::CopiesWaiting, format!("{at_risk} files have no second copy")));
+        found.push((
+            Kind::CopiesWaiting,
+            format!("{at_risk} files have no second copy, or none at another site"),
+        ));
     }
     found
 }

@@ -45,7 +45,8 @@ impl NewPlace<'_> {
         let (https, music) = (&config.https, &config.media.music);
         let (history, store) = (&config.history.authority, &config.object_store.authority);
         let files = [&https.certificate, &https.key, &https.acme_root, history, store, music];
-        for path in files.into_iter().flatten().map(|path| config.input(path)) {
+        let keys = config.encryption.key_file.iter().chain(&config.encryption.other_key_files);
+        for path in files.into_iter().flatten().chain(keys).map(|path| config.input(path)) {
             ensure!(path.exists(), "{} is in no backup: copy it there", path.display());
         }
         Ok(())

@@ -5,6 +5,7 @@ use std::fs;
 use tandem::backup::folder::{Folder, Use};
 use tandem::backup::storage::Storage;
 use tandem_bucket::Bucket;
+use tandem_files::FileKeys;
 use tandem_settings::config::Config;
 
 use super::{CENTRE, Visitor, count, released, stored, succeeds, tandem};
@@ -110,7 +111,8 @@ fn backups_in_a_bucket_are_made_checked_thinned_and_restored() {
     let store = Config::load(&file).unwrap();
     let open = |waits: &dyn Fn()| {
         let bucket = Bucket::new(&store, &to.to_owned().try_into().unwrap()).unwrap();
-        Folder::open_in(Storage::bucket(bucket).unwrap(), Use::Write, waits).unwrap()
+        Folder::open_in(Storage::bucket(bucket).unwrap(), &FileKeys::default(), Use::Write, waits)
+            .unwrap()
     };
     let (first, pieces) = (open(&|| ()), s3.keys("a/b/pieces").len());
     std::thread::scope(|scope| {

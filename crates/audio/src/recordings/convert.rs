@@ -17,6 +17,7 @@ use std::time::{Duration, SystemTime};
 use rustix::process::{Pid, setpriority_process};
 use schemars::JsonSchema;
 use serde::Deserialize;
+use tandem_files::{Content, FileKeys, HEADER_BYTES, key_of};
 use tandem_media::codec::CodecError;
 use tandem_media::ogg_opus::OggOpus;
 use thiserror::Error;
@@ -183,10 +184,17 @@ pub(super) struct Converter {
 
 impl Converter {
     /// Its files are in `folder`, which is made when it is needed. What a former life left
-    /// unfinished is removed.
-    pub(super) fn new(folder: PathBuf, config: Converting) -> Self {
+    /// unfinished is removed, and so is what does not have the current key.
+    pub(super) fn new(folder: PathBuf, config: Converting, keys: &FileKeys) -> Self {
+        let is_current = |path: &Path| {
+            let start =
+                File::open(path).and_then(|file| Content::plain(file)?.read_at(0, HEADER_BYTES));
+            start.is_ok_and(|start| key_of(path, &start) == keys.current())
+        };
         let left = fs::read_dir(&folder).into_iter().flatten().filter_map(Result::ok);
-        for path in left.map(|entry| entry.path()).filter(|path| is_unfinished(path)) {
+        for path in
+            left.map(|entry| entry.path()).filter(|path| is_unfinished(path) || !is_current(path))
+        {
             drop(fs::remove_file(path));
         }
         Self { folder, config, turns: Semaphore::new(CONVERSIONS_MAX), aside: AtomicU64::new(0) }
@@ -237,7 +245,7 @@ impl Download {
         let converter = &self.recordings().converter;
         let name = format!("{}.{}.{}", self.id(), self.etag().trim_matches('"'), format.name());
         let path = converter.folder.join(name);
-        let file = match File::open(&path) {
+        let file = match self.recordings().files.keys().open(&path) {
             Ok(file) => file,
             Err(_) => {
                 // A task of its own: who asked may go, and ask again when it is done.
@@ -246,20 +254,19 @@ impl Download {
             }
         };
         // Its time says when it was last used.
-        drop(file.set_modified(SystemTime::now()));
-        let bytes = file.metadata()?.len();
-        Ok(self.in_form(format, Form::File { file: Arc::new(file), bytes }))
+        drop(file.file().set_modified(SystemTime::now()));
+        Ok(self.in_form(format, Form::File(Arc::new(file))))
     }
 }
 
 /// Makes the file, when it is its turn.
-async fn made(download: Download, format: Format, path: PathBuf) -> Result<File, ConvertError> {
+async fn made(download: Download, format: Format, path: PathBuf) -> Result<Content, ConvertError> {
     let recordings = Arc::clone(download.recordings());
     let converter = &recordings.converter;
     let turn = timeout(TURN_WITHIN, converter.turns.acquire()).await;
     let _turn = turn.map_err(|_| ConvertError::Busy)?;
     // Whoever had the turn before may have wanted the same.
-    if let Ok(file) = File::open(&path) {
+    if let Ok(file) = recordings.files.keys().open(&path) {
         return Ok(file);
     }
     fs::create_dir_all(&converter.folder)?;
@@ -287,11 +294,17 @@ async fn made(download: Download, format: Format, path: PathBuf) -> Result<File,
     kept.await.map_err(io::Error::other)?
 }
 
-/// The file is whole: it gets its name. Opened before others may remove it.
-fn keep(own: &Recordings, id: &str, (aside, path): (&Path, &Path)) -> io::Result<File> {
-    let file = File::open(aside)?;
+/// The file is whole: it is encrypted and gets its name. Opened before others may remove it.
+fn keep(own: &Recordings, id: &str, (aside, path): (&Path, &Path)) -> io::Result<Content> {
+    let keys = own.files.keys();
+    if keys.current().is_some() {
+        let plain = Content::plain(File::open(aside)?)?;
+        fs::remove_file(aside)?;
+        keys.write(path, plain.size(), plain, File::create(aside)?)?;
+    }
+    let file = keys.open_as(path, File::open(aside)?)?;
     // Without it, a power cut after the renaming could leave zeros under a good name.
-    file.sync_data()?;
+    file.file().sync_data()?;
     fs::rename(aside, path)?;
     // Whoever deleted the recording meanwhile may have looked here before.
     if own.is_deleted(id) {

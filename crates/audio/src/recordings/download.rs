@@ -3,12 +3,11 @@
 //! Any range can be asked for. A source that fails is replaced by another one that has the part;
 //! when none is left, the read fails, and whoever downloads asks for the rest later.
 
-use std::fs::File;
 use std::io;
 use std::sync::Arc;
 
 use tandem_center::RecordingId;
-use tandem_files::{CHUNK_BYTES, Folder as _, Hash, Key, read_at};
+use tandem_files::{CHUNK_BYTES, Content, Folder as _, Hash, Key};
 use tandem_media::codec::g711::alaw_encode;
 use tandem_media::wav::PART_HEADER_BYTES;
 
@@ -28,7 +27,7 @@ pub(super) enum Form {
     /// The parts, as G.711 A-law: 8 bits, at the rate of the recording.
     Alaw,
     /// A file that was made of them.
-    File { file: Arc<File>, bytes: u64 },
+    File(Arc<Content>),
 }
 
 /// See the file.
@@ -106,7 +105,7 @@ impl Download {
         match &self.form {
             Form::Pcm => self.layout.bytes,
             Form::Alaw => ALAW_HEADER_BYTES + self.samples(),
-            Form::File { bytes, .. } => *bytes,
+            Form::File(file) => file.size(),
         }
     }
 
@@ -151,9 +150,9 @@ impl Download {
         match &self.form {
             Form::Pcm => self.read_pcm(at, max).await,
             Form::Alaw => self.read_alaw(at, max).await,
-            Form::File { file, .. } => {
+            Form::File(file) => {
                 let (file, max) = (Arc::clone(file), max.min(CHUNK_BYTES));
-                let read = tokio::task::spawn_blocking(move || read_at(&file, at, max));
+                let read = tokio::task::spawn_blocking(move || file.read_at(at, max));
                 read.await.map_err(io::Error::other)?
             }
         }
@@ -260,8 +259,11 @@ impl Recordings {
         let (path, bytes) = (self.path(id), bytes.min(CHUNK_BYTES));
         let (folder, name) = (Arc::clone(&self.folder), id.to_string());
         let Some(hash) = tokio::task::spawn_blocking(move || folder.hash_of(&name)).await?? else {
-            return tokio::task::spawn_blocking(move || read_at(&File::open(path)?, from, bytes))
-                .await?;
+            let files = Arc::clone(&self.files);
+            return tokio::task::spawn_blocking(move || {
+                files.keys().open(&path)?.read_at(from, bytes)
+            })
+            .await?;
         };
         let key = Key { name: Some(id.to_string()), hash };
         let read = self.files.read_here(&key, from, bytes).await?;

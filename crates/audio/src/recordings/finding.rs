@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use tandem_center::RecordingId;
+use tandem_files::MissingKey;
 use tokio::task::spawn_blocking;
 
 use super::{Download, NoRecording, Part, PartId, Recordings};
@@ -45,10 +46,11 @@ impl Recordings {
         }
         let mut lost = Vec::new();
         for (at, part) in parts.iter().enumerate() {
+            self.require_key(part, &mut sources[at]).await?;
             if !sources[at].is_empty() {
                 continue;
             }
-            if self.restore(part).await.map_err(|error| NoRecording::Bucket(error.to_string()))? {
+            if self.restore(part).await? {
                 sources[at].push(self.files.node());
                 continue;
             }
@@ -66,10 +68,33 @@ impl Recordings {
         Ok(Download::new(Arc::clone(self), id, parts, sources, &lost))
     }
 
+    /// If this node lacks a key, leaves only a source that can read the part. Otherwise the download would break off
+    /// after its status was sent, and nobody would be told why.
+    async fn require_key(&self, part: &Part, sources: &mut Vec<u64>) -> Result<(), NoRecording> {
+        let (files, path) = (Arc::clone(&self.files), self.path(&part.id));
+        let missing = spawn_blocking(move || {
+            let error = files.keys().open(&path).err()?;
+            // Without a copy here, the other members probably lack what this one lacks.
+            MissingKey::behind(&error)
+                .or_else(|| files.keys().missing().pop().filter(|_| !path.exists()))
+        });
+        let Ok(Some(missing)) = missing.await else { return Ok(()) };
+        for node in sources.clone() {
+            if self.bytes_at(node, &part.id, 0, 1).await.is_ok() {
+                *sources = vec![node];
+                return Ok(());
+            }
+        }
+        if sources.is_empty() { Ok(()) } else { Err(NoRecording::Key(missing)) }
+    }
+
     /// Fetches a part from the object store, if there is one.
-    async fn restore(&self, part: &Part) -> io::Result<bool> {
+    async fn restore(&self, part: &Part) -> Result<bool, NoRecording> {
         let Some(key) = part.key() else { return Ok(false) };
-        self.files.download(&key).await
+        self.files.download(&key).await.map_err(|error| match MissingKey::behind(&error) {
+            Some(missing) => NoRecording::Key(missing),
+            None => NoRecording::Bucket(error.to_string()),
+        })
     }
 
     /// The answers of the other members, and those who do not answer.

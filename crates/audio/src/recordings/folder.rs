@@ -4,13 +4,12 @@
 //! blocks on the disk.
 
 use std::collections::BTreeMap;
-use std::fs::File;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
-use tandem_files::{Folder, Hash};
+use tandem_files::{FileKeys, Folder, Hash};
 use tandem_media::wav;
 
 use super::deletion::remove_if_there;
@@ -33,6 +32,7 @@ pub(super) enum Stage {
 pub(super) struct PartFolder {
     pub(super) node: u64,
     pub(super) path: PathBuf,
+    pub(super) keys: FileKeys,
     pub(super) index: Index,
     pub(super) catalog: Arc<dyn Catalog>,
     /// One entry for each file that is not sealed.
@@ -48,7 +48,7 @@ pub(super) struct PartFolder {
 impl PartFolder {
     /// What the header of a part's file says.
     pub(super) fn describe(&self, id: &PartId) -> io::Result<Part> {
-        let (head, bytes) = head(&File::open(self.path.join(id.to_string()))?)?;
+        let (head, bytes) = head(&self.keys.open(&self.path.join(id.to_string()))?)?;
         let header = wav::read_part(&head, bytes).ok_or(io::ErrorKind::InvalidData)?;
         Ok(Part {
             id: id.clone(),

@@ -11,7 +11,7 @@ use rusqlite::{Connection, Row, params};
 
 use super::part::{Part, PartId};
 
-/// The tables; documented in `docs/operate/operations.md`. Only version 4 copies by `settled`.
+/// The tables; documented in `docs/operate/recordings.md`. Only version 4 copies by `settled`.
 const SCHEMA: &str = "
 PRAGMA journal_mode = WAL;
 PRAGMA synchronous = NORMAL;

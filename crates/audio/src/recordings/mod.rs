@@ -28,7 +28,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use tandem_files::Files;
+use tandem_files::{Files, MissingKey};
 use thiserror::Error;
 use tokio::sync::Notify;
 
@@ -69,6 +69,9 @@ pub enum NoRecording {
         /// The nodes that have it.
         nodes: BTreeSet<u64>,
     },
+    /// This node lacks the key of a part, and no other member gives it.
+    #[error("the recording is {0}")]
+    Key(MissingKey),
     /// This node's own index cannot be read.
     #[error("the index of recordings cannot be read")]
     Index,
@@ -132,6 +135,7 @@ impl Recordings {
         let folder = Arc::new(PartFolder {
             node: files.node(),
             path: folder,
+            keys: files.keys().clone(),
             index,
             catalog,
             open: Mutex::new(left.into_iter().map(|id| (id, Stage::Ended)).collect()),
@@ -140,10 +144,11 @@ impl Recordings {
             is_compared: AtomicBool::new(false),
         });
         files.use_folder(folder.clone());
+        let converter = Converter::new(data.join("converted"), converting, files.keys());
         Ok(Arc::new(Self {
             files,
             folder,
-            converter: Converter::new(data.join("converted"), converting),
+            converter,
             recorded: Notify::new(),
             sealed: Notify::new(),
             copied: AtomicU64::new(0),
@@ -180,6 +185,7 @@ impl Recordings {
             | PortEvent::Played { .. }
             | PortEvent::Quiet { .. }
             | PortEvent::Died { .. }
+            | PortEvent::Closed { .. }
             | PortEvent::Srtp { .. }
             | PortEvent::Voice { .. }
             | PortEvent::Fax { .. }
@@ -233,7 +239,15 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 /// # Errors
 /// The index or the folder cannot be read.
 pub fn unfinished(data: &Path) -> Result<Vec<PathBuf>, OpenError> {
-    let (file, folder) = (data.join("recordings.sqlite"), data.join("recordings"));
+    unfinished_in(data, &data.join("recordings"))
+}
+
+/// [`unfinished`] for a folder of recordings that may be anywhere.
+///
+/// # Errors
+/// The index or the folder cannot be read.
+pub fn unfinished_in(data: &Path, folder: &Path) -> Result<Vec<PathBuf>, OpenError> {
+    let (file, folder) = (data.join("recordings.sqlite"), folder.to_owned());
     if !file.exists() || !folder.exists() {
         return Ok(Vec::new());
     }

@@ -14,6 +14,7 @@ impl From<NoRecording> for ErrorBody {
     fn from(error: NoRecording) -> Self {
         let code = match error {
             NoRecording::Lost => return recording_lost(),
+            NoRecording::Key(missing) => return missing.into(),
             NoRecording::Nobody => ErrorCode::NotFound,
             NoRecording::Unsure(_)
             | NoRecording::Down { .. }

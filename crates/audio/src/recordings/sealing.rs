@@ -1,7 +1,7 @@
 //! Follows the parts that the recorder writes, and seals each when it ends: repairs what a crash
-//! left, computes its hash, and hands it to the file store for its second copy.
+//! left, computes its hash, and hands it to the file store for encryption and its second copy.
 
-use std::fs::{self, File, OpenOptions};
+use std::fs::{self, OpenOptions};
 use std::io;
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use tandem_files::{checksum, read_at};
+use tandem_files::Content;
 use tandem_media::wav::{self, PART_HEADER_BYTES};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
@@ -87,16 +87,21 @@ impl Recordings {
 
     fn seal(&self, id: &PartId) -> io::Result<()> {
         let path = self.path(id);
-        if repair(&path)?.is_none() {
+        // An encrypted part was sealed before: the index is being rebuilt.
+        let keys = self.files.keys();
+        if keys.open(&path)?.key().is_none() && repair(&path)?.is_none() {
             return Ok(());
         }
-        let sha256 = Some(checksum(&File::open(&path)?)?.to_string());
+        let sha256 = Some(keys.open(&path)?.checksum()?.to_string());
         let Some(part) = self.folder.keep(Part { sha256, ..self.folder.describe(id)? })? else {
             return Ok(());
         };
         let is_new = part.node == self.files.node() && self.folder.catalog.lists_parts();
-        if let Some(key) = part.key().filter(|_| is_new) {
-            self.files.copy_soon(key);
+        if let Some(key) = part.key() {
+            self.files.encrypt_completed(&key);
+            if is_new {
+                self.files.copy_soon(key);
+            }
         }
         self.publish_soon(part);
         Ok(())
@@ -104,15 +109,15 @@ impl Recordings {
 }
 
 /// The first bytes of a file, and its length.
-pub(super) fn head(file: &File) -> io::Result<(Vec<u8>, u64)> {
-    Ok((read_at(file, 0, PART_HEADER_BYTES as u64)?, file.metadata()?.len()))
+pub(super) fn head(content: &Content) -> io::Result<(Vec<u8>, u64)> {
+    Ok((content.read_at(0, PART_HEADER_BYTES as u64)?, content.size()))
 }
 
 /// Makes a file valid that was left anywhere: its lengths become those of what it holds. A file
 /// that holds no audio is removed; one that is no part is set aside, and the answer is none.
 pub(super) fn repair(path: &Path) -> io::Result<Option<wav::PartHeader>> {
     let file = OpenOptions::new().read(true).write(true).open(path)?;
-    let (found, bytes) = head(&file)?;
+    let (found, bytes) = head(&Content::plain(file.try_clone()?)?)?;
     let Some(header) = wav::read_part(&found, bytes) else {
         if bytes <= PART_HEADER_BYTES as u64 {
             tracing::info!(file = %path.display(), "a recording that holds nothing is removed");

@@ -1,5 +1,6 @@
 //! Recordings of one node: parts joined, and cut by crashes.
 
+mod encryption;
 mod formats;
 
 use std::fs;

@@ -1,6 +1,7 @@
 //! Several stores in one process, each behind a minimal HTTP server, with rows in memory.
 
 use std::collections::BTreeMap;
+use std::fs::File;
 use std::path::PathBuf;
 use std::time::SystemTime;
 
@@ -47,8 +48,12 @@ impl Site {
     }
 
     pub(super) async fn add(&mut self, node: u64) {
-        let cluster = Cluster { members: Vec::new(), key: PeerKey::from_secret(b"secret") };
-        let files = Files::new(node, &self.data(node), Peers::new(node, cluster).unwrap());
+        let cluster = Cluster {
+            members: Vec::new(),
+            key: PeerKey::from_secret(b"secret"),
+            keyring: Arc::new(tandem_keyring::Keyring::of_version_4()),
+        };
+        let files = Files::new(node, &self.data(node), Peers::new(node, cluster));
         let files = Arc::new(Files { timing: self.timing, ..files });
         let rows = Arc::new(Rows::default());
         if let Some(other) = self.nodes.values().next() {

@@ -34,7 +34,7 @@ impl From<Codec> for CodecKind {
     }
 }
 
-/// Phones in browsers. Their audio comes to the address of `[http] listen`, by UDP.
+/// Phones in browsers. Their audio comes to the address of `[http] listen`, by UDP, or by TCP where UDP is blocked.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct BrowserPhone {

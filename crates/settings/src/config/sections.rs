@@ -29,6 +29,10 @@ pub struct Node {
     /// How long a node that is told to stop waits for its calls to end; new ones are refused
     /// meanwhile. 30 s lets short calls end. 0 ends calls at once; an hour delays an upgrade.
     pub drain_seconds: DrainSeconds,
+    /// The URL at which browsers and clients reach this node and no other, such as
+    /// `https://north.example.com`. Desks on HTTPS need it to move here when their node is lost. Only
+    /// the host and the port are used.
+    pub url: Option<HttpUrl>,
 }
 
 impl Default for Node {
@@ -37,6 +41,7 @@ impl Default for Node {
             id: NodeNumber::of::<1>(),
             data: PathBuf::from("data"),
             drain_seconds: DrainSeconds::of::<30>(),
+            url: None,
         }
     }
 }
@@ -45,8 +50,8 @@ impl Default for Node {
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Cluster {
-    /// Where this node receives the others; needed with members. These connections are not
-    /// encrypted: use a network of your own.
+    /// Where this node receives the others; needed with members. These links are
+    /// encrypted with keys from `secret`.
     pub listen: Option<SocketAddr>,
     /// The secret with which nodes identify themselves to each other; also used wherever no other
     /// secret is set. The same on every node, 16 bytes at least. Prefer `secret_file`.
@@ -116,7 +121,7 @@ pub struct Member {
     /// The other nodes copy recordings there; a node without it gets none and gives none.
     pub http: Option<SocketAddr>,
     /// The site of this node. The calls of a lost node go to a node of the same site as long as
-    /// there is one. The same on every node; all members without a site share one site.
+    /// there is one. Each node's own entry counts; all members without a site share one site.
     pub site: Option<Name>,
     /// What the node does. The same on every node.
     #[serde(default)]
@@ -156,7 +161,7 @@ impl Default for Limits {
     }
 }
 
-/// Where alarms are sent, besides the log, the metrics and supervisors. `docs/operate/operations.md` lists
+/// Where alarms are sent, besides the log, the metrics and supervisors. `docs/operate/runbook.md` lists
 /// all alarms.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
@@ -172,12 +177,16 @@ pub struct Alarms {
     pub secret_file: Option<PathBuf>,
     /// How long the web service may take to answer before the message is sent again.
     pub timeout_seconds: AnswerSeconds,
+    /// The alarm `backup-overdue` is raised when this node's last good backup is so many hours old, or there is
+    /// none. Without this key the limit is 26 hours, from the first backup on. 0: no alarm.
+    pub backup_hours_max: Option<u16>,
 }
 
 impl Default for Alarms {
     fn default() -> Self {
         Self {
             webhook: None,
+            backup_hours_max: None,
             secret: None,
             secret_file: None,
             timeout_seconds: AnswerSeconds::of::<5>(),
