@@ -1,4 +1,4 @@
-# Loads dashboard.json from where docs/operate/operations.md puts it.
+# Loads dashboard.json from where docs/operate/monitoring.md puts it.
 apiVersion: 1
 providers:
   - name: Tandem
