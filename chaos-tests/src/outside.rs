@@ -235,6 +235,7 @@ impl World {
             called,
             wire: wire_of(end),
             answer_ready: self.dice.of(Of::Service(end)).percent(70),
+            variables: Default::default(),
         };
         let Some(running) = &mut self.node(node).running else { return };
         running.arrivals.insert(end, call);

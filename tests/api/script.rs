@@ -213,6 +213,7 @@ impl Script {
             called: called.into(),
             wire: Wire::default(),
             answer_ready: true,
+            variables: Default::default(),
         })));
         call
     }

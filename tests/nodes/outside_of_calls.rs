@@ -177,10 +177,10 @@ fn options_claim_what_a_call_serves_11_2() {
         assert_eq!(outside.header_str(name), inside.header_str(name));
     }
     let allowed = inside.header_str(HeaderName::Allow).unwrap();
-    let allow = format!("{allowed}, REGISTER");
+    let allow = format!("{allowed}, REGISTER, SUBSCRIBE");
     assert_eq!(outside.header_str(HeaderName::Allow), Some(&*allow));
 
-    for method in ["NOTIFY", "SUBSCRIBE", "MESSAGE"] {
+    for method in ["NOTIFY", "PUBLISH", "MESSAGE"] {
         let refused = phone.asks(Ask::new(method, "outside", 2));
         assert_eq!(refused.status(), 405, "{method}");
         assert_eq!(refused.header_str(HeaderName::Allow), Some(&*allow));

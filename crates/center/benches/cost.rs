@@ -53,6 +53,7 @@ impl Bench {
             called: called.into(),
             wire: Wire::from(vec![7; 1_200]),
             answer_ready: true,
+            variables: Default::default(),
         })));
         call
     }

@@ -142,6 +142,7 @@ impl Bench {
             called,
             wire: Wire::from(vec![7; 1_200]),
             answer_ready: true,
+            variables: Default::default(),
         };
         (call, self.apply(Command::Arrived(Box::new(arrived))))
     }

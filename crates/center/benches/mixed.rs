@@ -104,6 +104,7 @@ fn contact(center: &Center, number: u64, comes: bool) -> Command {
             called,
             wire,
             answer_ready: true,
+            variables: Default::default(),
         }))
     } else {
         Seen::LegEnded { leg: LegNumber::FIRST, cause: Cause::HungUp }.of(call)

@@ -20,6 +20,7 @@ fn arrived() -> Command {
         called: "echo".into(),
         wire: Wire::from(vec![1; 20]),
         answer_ready: true,
+        variables: Default::default(),
     }))
 }
 

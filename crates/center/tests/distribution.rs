@@ -309,6 +309,7 @@ impl World {
             called,
             wire: Wire::default(),
             answer_ready: true,
+            variables: Default::default(),
         })));
     }
 

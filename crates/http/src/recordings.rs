@@ -208,6 +208,7 @@ pub(super) async fn parts(
 pub(super) fn configure(config: &mut web::ServiceConfig) {
     config
         .route("/node/v1/recordings/{id}", web::get().to(known))
+        .route("/node/v1/sip-traces/{id}", web::get().to(crate::diagnostics::trace_part))
         .route("/node/v1/parts/{file}", web::get().to(bytes))
         .route(tandem_files::ROUTE, web::post().to(file_store::answer))
         // Only clusters at version 4 use these two.

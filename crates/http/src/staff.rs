@@ -26,12 +26,14 @@ const POLLS_MAX: usize = 50;
 const POLL_EVERY: Duration = Duration::from_millis(10);
 
 /// The areas of routes that are not in that of their feature, by the beginning of their path after `/api/v1/`.
-const AREAS: [(&str, &str); 15] = [
+const AREAS: [(&str, &str); 17] = [
     ("configuration", SYSTEM),
     ("reports/knowledge", "knowledge"),
     ("reports/campaigns", "campaigns"),
     ("reports/", "reports"),
     ("calls/{id}/story", "calls"),
+    ("calls/{id}/audio-quality", "calls"),
+    ("calls/{id}/sip-trace", SYSTEM),
     ("cdrs", "calls"),
     ("recordings", "calls"),
     ("access", "calls"),

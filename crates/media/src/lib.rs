@@ -22,6 +22,7 @@ pub mod jitter;
 pub mod mix;
 pub mod ogg_opus;
 pub mod port;
+pub mod quality;
 pub mod recording;
 pub mod resample;
 pub mod rtcp;

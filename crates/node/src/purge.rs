@@ -54,6 +54,7 @@ async fn purge_if_due(node: &Arc<Node>) -> anyhow::Result<Duration> {
     if through == 0 || (through, received) == done {
         return Ok(Duration::ZERO);
     }
+    node.forget_sip_traces();
     sleep(LOOK_EVERY).await;
     let began = Instant::now();
     for (hash, at) in files {

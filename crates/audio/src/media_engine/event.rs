@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use tandem_media::answer_detection::{Awaited, Verdict};
 use tandem_media::port::{FaxInput, PortKey};
+use tandem_media::quality::Quality;
 
 /// What a port tells its call. Called on a packet thread: hand it on, do not work in it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -74,6 +75,13 @@ pub enum PortEvent {
         awaited: Awaited,
         /// Who or what it heard.
         verdict: Verdict,
+    },
+    /// A port that carried audio is closed.
+    Closed {
+        /// The port.
+        key: PortKey,
+        /// What it has measured.
+        quality: Box<Quality>,
     },
     /// A recording has a file of its own from now on.
     RecordingBegan {

@@ -130,6 +130,12 @@ impl Worker {
         true
     }
 
+    pub(super) fn tell_quality(&self, slot: &super::slot::Slot) {
+        if let Some(quality) = slot.port.quality().map(Box::new) {
+            self.tell(PortEvent::Closed { key: slot.key, quality });
+        }
+    }
+
     /// Tells the peer's RTCP that the stream ends.
     pub(super) fn say_goodbye(&mut self, index: u32) {
         let (ntp, now) = (self.ntp(), self.now);

@@ -507,6 +507,7 @@ impl Worker {
             return;
         };
         slot.end_recording(&self.recorder);
+        self.tell_quality(&slot);
         for socket in [slot.sockets.rtp(), slot.sockets.rtcp()] {
             // Its number may be given out again at once, so it must not stay watched.
             if let Err(error) = epoll::delete(&self.epoll, socket) {

@@ -514,6 +514,7 @@ mod tests {
             called: "q".into(),
             wire: Wire::default(),
             answer_ready: true,
+            variables: Default::default(),
         };
         center.apply(2, Millis(2), Command::Arrived(Box::new(arrived))).unwrap();
         // As if it had been offered that often already.

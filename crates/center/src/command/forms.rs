@@ -15,6 +15,9 @@ pub struct NotYet {
 
 /// Appends the command as `version` writes it; false if that version has no such command.
 pub(super) fn write(command: &Command, version: u8, bytes: &mut Vec<u8>) -> bool {
+    if version < 5 && matches!(command, Command::Arrived(new) if !new.variables.is_empty()) {
+        return false;
+    }
     match version {
         3 => return version_3::write(command).map(|form| bytes.extend(form)).is_some(),
         4 if !version_4::has(command) => return false,

@@ -3,6 +3,7 @@
 //! Says nothing of which call, and since when the node has it: that is on the envelope,
 //! [`super::Command::Report`].
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -38,6 +39,12 @@ pub struct Arrived {
     pub wire: Wire,
     /// The answer (SDP) in `wire` is ready, so the call may be answered by this commit alone.
     pub answer_ready: bool,
+    /// The variables that the call begins with. Since version 5.
+    #[serde(
+        skip_serializing_if = "BTreeMap::is_empty",
+        deserialize_with = "crate::appended::read"
+    )]
+    pub variables: BTreeMap<String, String>,
 }
 
 /// What happens to a call that is there.

@@ -25,6 +25,9 @@ pub const CALLER_NUMBER: &str = "caller_number";
 /// The variable that holds the caller's display name when a flow begins.
 pub const CALLER_NAME: &str = "caller_name";
 
+/// The variable that says whether the provider has verified the caller's number: `passed`, `failed` or `unverified`.
+pub const CALLER_VERSTAT: &str = "caller_verstat";
+
 /// The variable that holds the number that was called.
 pub const CALLED_NUMBER: &str = "called_number";
 

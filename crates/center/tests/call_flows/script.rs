@@ -201,6 +201,7 @@ impl Script {
             called: called.into(),
             wire: Wire::from(&b"invite"[..]),
             answer_ready: true,
+            variables: Default::default(),
         }
     }
 

@@ -197,6 +197,7 @@ impl World {
             called: setup::INBOUND.into(),
             wire: Wire::from(&b"invite"[..]),
             answer_ready: true,
+            variables: Default::default(),
         })));
     }
 

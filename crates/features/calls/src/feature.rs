@@ -4,7 +4,9 @@ use rusqlite::Connection;
 use tandem_center::Center;
 use tandem_http::endpoint::Endpoint;
 use tandem_http::feature::Feature;
+use tandem_node::diagnostics::audio_quality::AudioQuality;
 use tandem_node::features::Service;
+use tandem_node::subscriptions::StoredSubscriptions;
 use tandem_store::erasure::{Batch, Erasable, ErasureReport};
 use tandem_store::views::{
     EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
@@ -19,7 +21,7 @@ impl Data for Calls {
     }
 
     fn rules(&self) -> Vec<Handler> {
-        Vec::new()
+        vec![Handler::of::<AudioQuality>(), Handler::of::<StoredSubscriptions>()]
     }
 
     fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
@@ -96,6 +98,6 @@ impl Service for Calls {}
 
 impl Feature for Calls {
     fn routes(&self) -> &'static [&'static [Endpoint]] {
-        &[http::ROUTES]
+        &[http::ROUTES, tandem_http::diagnostics::ROUTES]
     }
 }

@@ -235,7 +235,9 @@ impl Port {
         for part in parts {
             match part {
                 Part::SenderReport { ssrc, ntp } => self.receiver.sender_report(ssrc, ntp, now),
-                // What the peer reports of our stream has no reader yet.
+                Part::Block(block) if block.ssrc == self.sender.state().ssrc => {
+                    self.peer_reports.add(&block, self.clock_hz(), now);
+                }
                 Part::Block(_) | Part::Goodbye { .. } => (),
             }
         }

@@ -37,6 +37,7 @@ use crate::answer_detection::{Awaited, Verdict};
 use crate::codec::{CodecKind, Encoder};
 use crate::frame::Rate;
 use crate::heard_keys::{Form, HeardKeys};
+use crate::quality::{PACKETS_MIN, PeerReports, Quality};
 use crate::session::{Latch, Receiver, Reception, Sender, SenderState};
 use crate::telephone_event::{Keypad, Listener};
 
@@ -76,6 +77,7 @@ pub struct Port {
     detection: Detection,
     /// Where RTCP of the peer comes from.
     rtcp_source: Option<SocketAddr>,
+    peer_reports: PeerReports,
     silence: Silence,
     outputs: VecDeque<Output>,
 }
@@ -146,6 +148,7 @@ impl Port {
             keypad: None,
             detection: Detection::Off,
             rtcp_source: None,
+            peer_reports: PeerReports::default(),
             silence: Silence { heard: now, alive: now, told: None, sent: None, reported: None },
             outputs: VecDeque::new(),
             plan,
@@ -216,6 +219,20 @@ impl Port {
     /// What has arrived.
     pub fn reception(&self) -> Reception {
         self.receiver.reception()
+    }
+
+    /// The quality so far, if there was enough audio to rate it.
+    pub fn quality(&self) -> Option<Quality> {
+        let packets_received = self.reception().packets;
+        let packets_sent = self.sender.counts().0.into();
+        (packets_received.max(packets_sent) >= PACKETS_MIN).then(|| Quality {
+            codec: self.speaks,
+            packets_received,
+            packets_sent,
+            received: self.receiver.impairment(),
+            sent: self.peer_reports.impairment(),
+            round_trip: self.peer_reports.round_trip(),
+        })
     }
 
     /// The next thing to tell.

@@ -221,6 +221,7 @@ impl Port {
         });
         let ssrc = self.sender.state().ssrc;
         let block = self.receiver.report(now);
+        self.peer_reports.note_own_report(ntp, now);
         let report = Report { ssrc, sender, block, goodbye: bye };
         // Short and without a name of the machine (RFC 7022 §4.2).
         Some(report.write(&format!("{ssrc:08x}"), out))

@@ -5,6 +5,7 @@
 
 use std::time::{Duration, Instant};
 
+use crate::quality::{Impairment, Mean};
 use crate::rtcp::ReportBlock;
 use crate::rtp::{Header, sequence_distance};
 
@@ -28,6 +29,8 @@ pub struct Receiver {
     former: Option<(u32, Instant)>,
     streams: u32,
     reception: Reception,
+    /// In clock units, times sixteen.
+    jitter_16: Mean,
 }
 
 /// What a packet is to its stream.
@@ -94,7 +97,14 @@ struct Reported {
 impl Receiver {
     /// Nothing has arrived. `clock_hz` is the clock of the timestamps.
     pub fn new(clock_hz: u32) -> Self {
-        Self { clock_hz, stream: None, former: None, streams: 0, reception: Reception::default() }
+        Self {
+            clock_hz,
+            stream: None,
+            former: None,
+            streams: 0,
+            reception: Reception::default(),
+            jitter_16: Mean::default(),
+        }
     }
 
     /// The codec changed to one with another clock: jitter is measured anew.
@@ -102,6 +112,7 @@ impl Receiver {
         if self.clock_hz != clock_hz {
             self.clock_hz = clock_hz;
             self.stream = None;
+            self.jitter_16 = Mean::default();
         }
     }
 
@@ -156,6 +167,13 @@ impl Receiver {
         Reception { jitter_us: jitter * 1_000_000 / u64::from(self.clock_hz), ..self.reception }
     }
 
+    /// Loss and mean jitter so far, if anything has arrived.
+    pub fn impairment(&self) -> Option<Impairment> {
+        let Reception { packets, lost, .. } = self.reception;
+        let jitter = Duration::from_secs(self.jitter_16.get().unwrap_or(0)) / (16 * self.clock_hz);
+        Some(Impairment { loss_ppm: (lost * 1_000_000).checked_div(packets + lost)?, jitter })
+    }
+
     /// The peer's sender report, whose time our next report gives back (RFC 3550 §6.4.1: LSR).
     pub fn sender_report(&mut self, ssrc: u32, ntp: u64, now: Instant) {
         if let Some(stream) = self.stream.as_mut().filter(|stream| stream.ssrc == ssrc) {
@@ -188,6 +206,7 @@ impl Receiver {
         if !first && moved < self.clock_hz {
             stream.jitter_16 += moved;
             stream.jitter_16 -= (stream.jitter_16 + 8) >> 4;
+            self.jitter_16.add(stream.jitter_16.into());
         }
     }
 }

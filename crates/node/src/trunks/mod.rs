@@ -13,6 +13,7 @@ mod registered_route;
 mod registration;
 mod reports;
 mod trunk;
+mod verstat;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

@@ -6,7 +6,7 @@ use std::num::NonZeroU16;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::types::{RegisterSeconds, SessionSeconds};
+use super::types::{RegisterSeconds, SessionSeconds, TraceMegabytes};
 use crate::address::names::Advertised;
 use crate::address::network::{Network, Reach};
 
@@ -52,13 +52,19 @@ pub struct Sip {
     /// instead of choosing what they know (RFC 8760 §2.4). Add `sha-256` when all phones know it;
     /// leave `md5` out then, because it lets anybody who intercepts a registration guess passwords.
     pub digest: Vec<Digest>,
-    /// The longest registration that is granted. 300 s finds a phone that vanished within
+    /// The longest registration or subscription that is granted. 300 s finds a phone that vanished within
     /// five minutes; 60 s costs every phone a message a minute.
     pub register_seconds_max: RegisterSeconds,
     /// The session interval that is asked for (RFC 4028). After it, a call whose far end died
     /// without a BYE ends. 1800 s is the RFC's recommendation; 90 s refreshes twenty times as
     /// often.
     pub session_seconds: SessionSeconds,
+    /// Megabytes of memory for the SIP messages of recent calls, which `tandem ctl trace` and the desk
+    /// show. When it is full, the oldest messages go. 0 keeps none.
+    pub trace_mb: TraceMegabytes,
+    /// The address of a capture server such as Homer, as `"10.0.0.9:9060"`. It gets a copy of every SIP
+    /// message as HEP 3 over UDP. Secrets are blanked, but the copies are not encrypted.
+    pub hep: Option<SocketAddr>,
 }
 
 impl Default for Sip {
@@ -76,6 +82,8 @@ impl Default for Sip {
             digest: vec![Digest::Md5],
             register_seconds_max: RegisterSeconds::of::<300>(),
             session_seconds: SessionSeconds::of::<1800>(),
+            trace_mb: TraceMegabytes::of::<16>(),
+            hep: None,
         }
     }
 }

@@ -3,6 +3,7 @@
 import type { ReactNode } from "react";
 
 import { useParty } from "../agent/who";
+import { Verstat } from "../diagnostics/verstat";
 import type { Call } from "../floor";
 
 export function Party({ call, children }: { call: Call; children: ReactNode }): ReactNode {
@@ -13,7 +14,10 @@ export function Party({ call, children }: { call: Call; children: ReactNode }): 
       <a href={href ?? "#/desk"} title={name ? `${name} ${number}` : number}>
         {name ?? number}
       </a>
-      <div className="bar-details">{children}</div>
+      <div className="bar-details">
+        <Verstat variables={call.variables} />
+        {children}
+      </div>
     </div>
   );
 }

@@ -8,6 +8,9 @@ import { useDesk, useText } from "../context";
 import { useNamedFloor } from "../named-floor";
 import { History } from "../customers/history";
 import { isTraceable } from "../customers/links";
+import { CallAudioQuality } from "../diagnostics/audio-quality";
+import { SipTrace } from "../diagnostics/sip-trace";
+import { Verstat } from "../diagnostics/verstat";
 import { colour, type Colour } from "../frame/theme";
 import { Mark, When } from "../parts";
 import { useGet } from "../query";
@@ -53,6 +56,7 @@ export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boole
       <div className="row">
         <Mark tone={toneOf(call.outcome)}>{t(outcomeKey(call))}</Mark>
         {call.failure && <span className="soft">{failureCodes(call.failure)}</span>}
+        <Verstat variables={call.variables} />
         <When at={call.arrived} /><span className="soft">{t(call.direction)}</span>{result && <b>{result}</b>}
       </div>
       {hint && <p>{t(hint)}</p>}
@@ -85,6 +89,8 @@ export function Details({ call, tellsAll, remote }: { call: Cdr; tellsAll: boole
             </ol>
           </details>
         )}
+        {!remote && <CallAudioQuality call={call} />}
+        <SipTrace key={call.call} call={call.call} />
       </section>
       {knowsCaller && !remote && <History of={{ phone: number }} besideCall={call.call} />}
     </div>

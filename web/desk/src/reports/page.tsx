@@ -6,6 +6,7 @@ import { useNavigate } from "react-router";
 
 import { useFilters, usePathParts } from "../address";
 import { useText } from "../context";
+import { AudioQualityReport } from "../diagnostics/audio-quality";
 import { ChannelFigures } from "../inbox/figures";
 import { OrderFigures } from "../orders/figures";
 import { Head } from "../parts";
@@ -31,12 +32,12 @@ export interface Span {
 
 const TABS = {
   all: Overview, dashboard: Dashboard, builder: Builder, appraisal: Appraisal, trends: Trends,
-  queues: Queues, agents: Agents, numbers: Numbers, channels: ChannelFigures, orders: OrderFigures, staffing: Staffing,
+  queues: Queues, agents: Agents, numbers: Numbers, channels: ChannelFigures, orders: OrderFigures, staffing: Staffing, audio: AudioQualityReport,
 };
 type Tab = keyof typeof TABS;
 const TITLES: Record<Tab, Key> = {
   all: "rbAllChannels", dashboard: "rbDashboard", builder: "rbBuilder", appraisal: "appraisal", trends: "trends",
-  queues: "queues", agents: "agents", numbers: "numbers", channels: "inboxChannels", orders: "orders", staffing: "staffing",
+  queues: "queues", agents: "agents", numbers: "numbers", channels: "inboxChannels", orders: "orders", staffing: "staffing", audio: "aqTitle",
 };
 /** These choose their periods themselves. */
 const WITHOUT_PERIOD: Tab[] = ["dashboard", "builder", "trends", "staffing"];
@@ -78,7 +79,7 @@ export default function ReportsPage() {
       {!WITHOUT_PERIOD.includes(tab) && (
         <div className="row controls">
           <PeriodFilter fallback="thisWeek" />
-          {tab !== "appraisal" && <Select
+          {tab !== "appraisal" && tab !== "audio" && <Select
             aria-label={t("compareWith")} value={compare ?? ("none" as const)} onChange={(how: "before" | "year" | "none") => setFilters({ compare: how })} style={{ width: 250 }}
             options={[{ value: "before" as const, label: t("compareBefore") }, { value: "year" as const, label: t("compareYear") }, { value: "none" as const, label: t("compareNone") }]}
           />}

@@ -1,0 +1,40 @@
+// The texts of audio quality, SIP traces and the verification of callers' numbers.
+
+export const diagnostics = {
+  aqTitle: ["Audio quality", "音质"],
+  aqParty: ["Phone or trunk", "话机或中继"],
+  aqOther: ["Other phone", "其他话机"],
+  aqTrunk: ["Trunk {name}", "中继 {name}"],
+  aqMos: ["MOS", "MOS"],
+  aqGood: ["Good", "良好"],
+  aqFair: ["Fair", "一般"],
+  aqPoor: ["Poor", "较差"],
+  aqSilent: ["No audio received", "未收到音频"],
+  aqLoss: ["Loss (%)", "丢包（%）"],
+  aqJitter: ["Jitter (ms)", "抖动（毫秒）"],
+  aqRoundTrip: ["Round trip (ms)", "往返时延（毫秒）"],
+  aqLegs: ["Call legs", "通话段数"],
+  aqNone: ["No audio was measured.", "没有音质数据。"],
+  aqScale: ["MOS estimates the quality of the connection, from 1 to 4.4.", "MOS 是对连接质量的估计，范围为 1 至 4.4。"],
+  aqDirections: [
+    "Loss and jitter: audio from the phone or trunk / audio to it.",
+    "丢包和抖动：来自话机或中继的音频 / 发往它的音频。",
+  ],
+  sipTrace: ["SIP trace", "SIP 跟踪"],
+  sipTraceSave: ["Save as text", "保存为文本"],
+  sipTraceFrom: ["{remote} → node {node}", "{remote} → 节点 {node}"],
+  sipTraceTo: ["Node {node} → {remote}", "节点 {node} → {remote}"],
+  sipTraceEmpty: ["No messages are kept for this call.", "此通话没有保留的消息。"],
+  sipTraceOmitted: ["Messages left out in the middle: {count}", "中间省略了 {count} 条消息"],
+  sipTraceUnreachable: [
+    "Node {node} does not answer, so messages may be missing.",
+    "节点 {node} 无响应，消息可能不全。",
+  ],
+  sipTraceExpired: [
+    "Node {node} has no traces from when the call began, so messages may be missing.",
+    "节点 {node} 没有通话开始时的跟踪记录，消息可能不全。",
+  ],
+  verstatPassed: ["Number verified", "号码已验证"],
+  verstatFailed: ["Number may be spoofed", "号码可能被伪造"],
+  verstatUnverified: ["Number not verified", "号码未验证"],
+} as const;
