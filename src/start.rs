@@ -56,7 +56,8 @@ pub async fn run(config: Config) -> anyhow::Result<()> {
     } else {
         Some(BrowserPhones::start(Arc::clone(&running.node)).await?)
     };
-    let office = Arc::new(Office::new(config, Arc::clone(&running.node.https)));
+    let keyring = Arc::clone(running.node.replica.keyring());
+    let office = Arc::new(Office::new(config, Arc::clone(&running.node.https), keyring));
     tokio::spawn(renewal::keep(Arc::downgrade(&running.node), Arc::clone(&office)));
     let mut front = Front::new(config, Arc::clone(&running.node.https), office);
     let key = token_key(config);

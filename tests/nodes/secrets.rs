@@ -83,13 +83,11 @@ fn the_secrets_are_changed_node_by_node_and_nobody_hangs_up() {
 
     // A node that was left out is a stranger now, and says so several times a second.
     cluster.nodes[2].end();
-    // A node that stops in the middle of a handshake causes the same warning, which is then not repeated for ten minutes.
-    cluster.nodes[0].end();
-    cluster.restart(1);
     cluster.changes(3, |text| step(text, [OLD, ""], [OLD, ""]));
     let told = |cluster: &Cluster| {
         let log = cluster.nodes[0].log_text();
-        log.lines().filter(|line| line.contains("a node with another secret")).count()
+        let refusals = log.lines().filter(|line| line.contains("a connection was refused"));
+        refusals.filter(|line| line.contains("a node with another secret")).count()
     };
     let before = told(&cluster);
     cluster.starts(3);
@@ -97,6 +95,9 @@ fn the_secrets_are_changed_node_by_node_and_nobody_hangs_up() {
     std::thread::sleep(Duration::from_secs(3));
     assert_eq!(told(&cluster), before + 1);
     assert!(cluster.nodes[0].log_text().contains("from=127.0.0.1:"), "and from where");
+    wait_until("its alarm names the cause", HALF_A_MINUTE, || {
+        cluster.nodes[2].log_text().contains("no link to node 1, because it is a node with another")
+    });
 }
 
 #[test]

@@ -11,6 +11,9 @@ use tandem_replica::{
     Applied, Machine, Replica, ReplicaConfig, ReplicaHandle, RestoreError, StartError,
 };
 
+/// The entry after which links must be encrypted.
+pub(crate) const UPGRADED: &str = "upgraded";
+
 /// `name` is counted up by each entry that says it; `at` is when it last was.
 #[derive(Debug, Default)]
 pub(crate) struct Counters {
@@ -40,6 +43,10 @@ impl Machine for Counters {
 
     fn role_changed(&mut self, role: Role) {
         self.role = Some(role);
+    }
+
+    fn requires_encryption(&self) -> bool {
+        self.counts.contains_key(UPGRADED)
     }
 
     fn next_deadline(&self) -> Option<Millis> {

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
 mod counter;
+mod encryption;
 mod failing;
 mod killed;
 mod large;

@@ -15,8 +15,8 @@ use std::time::Duration;
 /// How often a thread of the relay looks whether it is over.
 const LOOK: Duration = Duration::from_millis(20);
 
-/// The first datagram that contains this is lost.
-const LOST_ONCE: &str = "lost once";
+/// The first datagram that is longer than this is lost.
+const LOST_BYTES: usize = 4_000;
 
 /// What stands between a node and those that dial it. Datagrams pass even while connections stand still.
 struct Relay {
@@ -38,7 +38,7 @@ impl Relay {
             let (mut buffer, mut has_lost) = (vec![0; 65_536], false);
             while !over.load(Ordering::Relaxed) {
                 let Ok(length) = datagrams.recv(&mut buffer) else { continue };
-                if !has_lost && String::from_utf8_lossy(&buffer[..length]).contains(LOST_ONCE) {
+                if !has_lost && length > LOST_BYTES {
                     has_lost = true;
                 } else {
                     let _lost = datagrams.send_to(&buffer[..length], node);
@@ -121,11 +121,12 @@ fn a_proposal_that_is_lost_on_its_way_to_the_leader_is_sent_again_and_done_once(
     // A new election would leave the outcome unknown, so a busy machine must not cause one.
     let (nodes, relays) = stalled(data.path(), 120);
     let follower = &nodes[1 - leader(&[&nodes[0], &nodes[1]])];
-    let answer = follower.0.propose(LOST_ONCE.as_bytes().to_vec()).wait();
+    let lost_once = "x".repeat(LOST_BYTES);
+    let answer = follower.0.propose(lost_once.as_bytes().to_vec()).wait();
     assert_eq!(answer.map(|answer| answer.reply), Ok(1));
     relays.iter().for_each(|relay| relay.stands_still.store(false, Ordering::Relaxed));
     count(follower, &"too long for a datagram".repeat(COPY_BYTES_MAX / 20));
-    assert_eq!(counted(follower, LOST_ONCE), 1);
+    assert_eq!(counted(follower, &lost_once), 1);
     nodes.into_iter().for_each(stop);
 }
 

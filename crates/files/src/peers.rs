@@ -5,21 +5,17 @@
 use std::collections::BTreeMap;
 use std::io;
 use std::net::SocketAddr;
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use reqwest::header::{AUTHORIZATION, CONTENT_TYPE};
-use reqwest::{Client, Method, StatusCode};
+use reqwest::{Method, StatusCode};
+use tandem_keyring::Keyring;
 use thiserror::Error;
 
+use crate::peer_client::PeerClient;
 use crate::signature::{Asked, PeerKey};
 use crate::{CHUNK_BYTES, lock, unix_ms};
-
-/// A node that does not accept a connection in this time is down.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
-
-/// A node closes an idle connection after 5 s. A request on one of about that age could be lost.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The members of a cluster that store files.
 #[derive(Clone, Debug)]
@@ -28,6 +24,8 @@ pub struct Cluster {
     pub members: Vec<(u64, Option<SocketAddr>)>,
     /// The key that they sign requests with.
     pub key: PeerKey,
+    /// The certificates of their connections.
+    pub keyring: Arc<Keyring>,
 }
 
 /// Why a request to another node failed.
@@ -37,7 +35,7 @@ pub enum PeerError {
     #[error("node {0} has no HTTP address in [[cluster.member]]")]
     NoAddress(u64),
     /// It cannot be reached, or is too slow.
-    #[error(transparent)]
+    #[error("it cannot be reached: {}", root_cause(.0))]
     Unreachable(#[from] reqwest::Error),
     /// It answered with an error.
     #[error("it answered {0}: {1}")]
@@ -45,6 +43,11 @@ pub enum PeerError {
     /// Its answer is too long or cannot be parsed.
     #[error("its answer is not understood")]
     Garbled,
+}
+
+/// reqwest's own message hides the cause, such as a certificate of another cluster.
+fn root_cause(error: &dyn std::error::Error) -> String {
+    error.source().map_or_else(|| error.to_string(), root_cause)
 }
 
 impl From<PeerError> for io::Error {
@@ -57,7 +60,7 @@ impl From<PeerError> for io::Error {
 #[derive(Debug)]
 pub struct Peers {
     node: u64,
-    signer: Option<(PeerKey, Client)>,
+    signer: Option<(PeerKey, PeerClient)>,
     others: Mutex<BTreeMap<u64, Option<SocketAddr>>>,
     /// Members that did not answer the last request, and since when they do not.
     silent: Mutex<BTreeMap<u64, Instant>>,
@@ -68,20 +71,11 @@ impl Peers {
         Self { node, signer: None, others: Mutex::default(), silent: Mutex::default() }
     }
 
-    pub(crate) fn new(node: u64, cluster: Cluster) -> Result<Self, reqwest::Error> {
-        // Another part of the node may have installed it already.
-        let _ = rustls::crypto::ring::default_provider().install_default();
-        let client = Client::builder()
-            .no_proxy()
-            .tls_certs_only([])
-            .redirect(reqwest::redirect::Policy::none())
-            .connect_timeout(CONNECT_TIMEOUT)
-            .pool_idle_timeout(IDLE_TIMEOUT)
-            .tcp_nodelay(true)
-            .build()?;
+    pub(crate) fn new(node: u64, cluster: Cluster) -> Self {
+        let client = PeerClient::new(cluster.keyring);
         let peers = Self { signer: Some((cluster.key, client)), ..Self::alone(node) };
         peers.set(cluster.members);
-        Ok(peers)
+        peers
     }
 
     /// Replaces the members, and returns whether they have changed.
@@ -148,7 +142,7 @@ impl Peers {
         let body = body.unwrap_or_default();
         let asked = Asked { method: method.as_str(), target, body: &body };
         let signature = key.sign(self.node, unix_ms(), &asked);
-        let request = client.request(method, format!("http://{address}{target}")).timeout(timeout);
+        let request = client.request(method, (node, address), target)?.timeout(timeout);
         let request =
             request.header(AUTHORIZATION, signature).header(CONTENT_TYPE, "application/json");
         let mut answer = request.body(body).send().await?;
@@ -174,7 +168,14 @@ mod tests {
     #[tokio::test]
     async fn members_are_tried_in_a_ring_and_silent_ones_last() {
         let key = PeerKey::from_secret(b"secret");
-        let peers = Peers::new(2, Cluster { members: vec![(2, None)], key }).unwrap();
+        let peers = Peers::new(
+            2,
+            Cluster {
+                members: vec![(2, None)],
+                key,
+                keyring: Arc::new(Keyring::new(2, &[], None)),
+            },
+        );
         assert_eq!(peers.others(), [0_u64; 0]);
         let members = vec![(2, None), (1, None), (3, None), (4, None)];
         assert!(peers.set(members.clone()) && !peers.set(members));

@@ -2,7 +2,7 @@
 //!
 //! A signature covers method, target, sender, time and body, under a key derived from the cluster's
 //! secret. It is valid for five minutes, so the clocks must agree that far, and requests must be
-//! safe to repeat. Nothing is encrypted: the network between the nodes must be private.
+//! safe to repeat. Encryption is the job of [`crate::PeerClient`].
 
 use std::fmt;
 use std::time::Duration;

@@ -84,6 +84,7 @@ fn advice_in(config: &Config, own: &[Own], is_contained: bool) -> Vec<Advice> {
         });
     }
     found.extend(browsers(config, &station));
+    found.extend(crate::links::weak_secret(config));
     found.extend(config.trunk.iter().filter_map(caller_id));
     found.extend(crate::call_encryption::advice(config));
     found

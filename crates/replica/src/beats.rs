@@ -17,6 +17,7 @@ use prometheus::Histogram;
 use tandem_cluster::NodeId;
 use tandem_cluster::presence::{Beat, Moment};
 use tandem_cluster::wire::{COPY_BYTES_MAX, Says, open_beat, open_clock, seal_beat, seal_clock};
+use tandem_keyring::OVERHEAD_BYTES;
 
 use super::links::common::Common;
 use super::presence::{Present, moment};
@@ -55,7 +56,7 @@ impl Beats {
         if let Err(error) = rustix::process::setpriority_process(None, NICE) {
             tracing::info!(%error, "beats have the priority of everything else");
         }
-        let mut buffer = [0; COPY_BYTES_MAX + 1];
+        let mut buffer = [0; COPY_BYTES_MAX + OVERHEAD_BYTES + 1];
         let mut reported = None;
         // Only members can seal a beat: there are no more of them.
         let mut heard: BTreeMap<NodeId, Moment> = BTreeMap::new();
@@ -67,9 +68,10 @@ impl Beats {
             let _ = self.socket.set_read_timeout(Some(wait));
             match self.socket.recv_from(&mut buffer) {
                 Ok((length, from)) => {
+                    let Some(bytes) = self.common.keyring.open(&buffer[..length]) else { continue };
                     let me = self.present.machine().node();
                     let now = moment();
-                    match open_beat(&self.common.secret, me, &buffer[..length]) {
+                    match open_beat(&self.common.secret, me, &bytes) {
                         Some((Says::Beat, node, beat)) => {
                             self.common.senders.note(node, from, now);
                             self.handle_beat(now, (node, from), beat);
@@ -80,7 +82,7 @@ impl Beats {
                         Some((Says::NoMember, leader, answer)) => {
                             self.handle_dismissal(now, leader, &answer);
                         }
-                        None => self.handle_other(me, &buffer[..length]),
+                        None => self.handle_other(me, &bytes),
                     }
                 }
                 Err(error) if is_usual(&error) => (),
@@ -103,7 +105,7 @@ impl Beats {
         });
         if let Some((me, answer)) = answer {
             let bytes = seal_beat(&self.common.secret, Says::NoMember, (me, node), &answer);
-            let _ = self.socket.send_to(&bytes, from);
+            self.common.send_datagram(&self.socket, (node, from), &bytes);
         }
     }
 
@@ -135,11 +137,10 @@ impl Beats {
         for due in due {
             if let Some(address) = addresses.get(&due.to) {
                 let bytes = seal_beat(&self.common.secret, Says::Beat, (me, due.to), &due.beat);
-                // Lost, as the network would lose it: the next one comes soon.
-                let _ = self.socket.send_to(&bytes, address);
+                self.common.send_datagram(&self.socket, (due.to, *address), &bytes);
                 let (to, shows) = ((due.to, due.beat.echo_of), self.present.wall_time());
-                let _ =
-                    self.socket.send_to(&seal_clock(&self.common.secret, me, to, shows), address);
+                let bytes = seal_clock(&self.common.secret, me, to, shows);
+                self.common.send_datagram(&self.socket, (due.to, *address), &bytes);
             }
         }
     }

@@ -11,6 +11,7 @@ use tandem_cluster::store::StoreError;
 use tandem_cluster::wire::Secret;
 use tandem_cluster::{Millis, NodeId};
 
+use tandem_keyring::Keyring;
 use tandem_protocol::metrics::Metrics;
 
 use super::fatal::Fatal;
@@ -38,6 +39,8 @@ pub struct ReplicaConfig {
     pub secret: Vec<u8>,
     /// Another secret: who knows that is believed as well, while the secret is changed.
     pub other_secret: Option<Vec<u8>>,
+    /// The keys of the links. [`Self::keyring`] derives them from the secrets.
+    pub keyring: Option<Arc<Keyring>>,
     /// Log, snapshots, cache and records live here. One process at a time.
     pub data: PathBuf,
     /// One step of Raft's clock. 25 ms × 12 by default: see `docs/internals/cluster.md` for what other
@@ -84,6 +87,7 @@ impl ReplicaConfig {
             listen: None,
             secret: Vec::new(),
             other_secret: None,
+            keyring: None,
             data,
             tick: Duration::from_millis(25),
             election_ticks: 12,
@@ -99,6 +103,14 @@ impl ReplicaConfig {
             directory: DirectoryLease::alone(),
             fatal: Arc::new(abort),
         }
+    }
+
+    /// The keys of the links, which the other parts of the node share. Set the secrets first.
+    pub fn keyring(&mut self) -> Arc<Keyring> {
+        let secrets = [&self.secret].into_iter().chain(&self.other_secret).map(Vec::as_slice);
+        let secrets: Vec<_> = secrets.filter(|secret| !secret.is_empty()).collect();
+        let derive = || Arc::new(Keyring::new(self.node, &secrets, self.recovery.as_deref()));
+        Arc::clone(self.keyring.get_or_insert_with(derive))
     }
 
     /// What the members prove to each other that they know. It is not kept here.

@@ -32,11 +32,13 @@ pub use fatal::Fatal;
 pub use handle::{
     Answer, ChangeFailed, PROPOSALS_WAITING_MAX, Proposal, ProposalError, ReadError, ReplicaHandle,
 };
+pub use links::handshake::LinkFailure;
 pub use machine::{Applied, Machine, RestoreError};
 pub use place::Place;
 pub use presence::Lease;
 pub use records::{Compared, Fault, RecordsHandle};
 pub use recovery::{RecoverError, Recovery};
+pub use tandem_keyring::Keyring;
 
 use background_writer::BackgroundWriter;
 use fatal::run_or_fail;
@@ -109,10 +111,10 @@ impl Replica {
             recorded: written,
         });
         let inbox: Arc<dyn Inbox> = Arc::<Shared<M>>::clone(&shared);
-        let secret = config.take_secret();
+        let keys = (config.keyring(), config.take_secret());
         let gaps = config.metrics.beat_gap_seconds.clone();
         let own = Arc::clone(&present);
-        let common = Arc::new(Common::new(config.node, secret, files.clone(), inbox, own));
+        let common = Arc::new(Common::new(config.node, keys, files.clone(), inbox, own));
         let handle = RecordsHandle::new(&common, &checks, records.is_some());
         let handle = ReplicaHandle { shared: Arc::clone(&shared), records: handle };
         let beats =

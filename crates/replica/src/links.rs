@@ -1,4 +1,4 @@
-//! Links to the other members: a thread and a TCP connection for each direction.
+//! Links to the other members: a thread and a TLS connection for each direction.
 //!
 //! Owns the sockets. Loses messages rather than to wait: Raft repeats what matters. Each node
 //! dials every other and only sends on the connection that it dialled. Small batches go as
@@ -8,16 +8,19 @@ mod accept;
 pub(super) mod common;
 mod copies;
 pub(super) mod dial;
+pub(super) mod handshake;
 mod interrupted;
 mod senders;
 mod snapshots;
 mod strangers;
+pub(super) mod stream;
 
-use super::handle::{Input, Shared};
+use super::handle::{Input, ReplicaHandle, Shared};
 use super::machine::Machine;
 use super::presence::moment;
 use common::{Batch, Common, Inbox};
 use copies::Copies;
+use handshake::LinkFailure;
 use std::collections::BTreeMap;
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -28,6 +31,7 @@ use std::time::Duration;
 pub(super) use snapshots::SendSnapshot;
 use tandem_cluster::presence::Moment;
 use tandem_cluster::{Message, NodeId, ProposalId};
+use tandem_keyring::Keyring;
 
 /// Batches of messages that wait for one peer. Each is what one turn of the Raft thread
 /// produced; past it the peer is slower than its heartbeats, the batch is dropped and Raft told.
@@ -52,6 +56,18 @@ impl<M: Machine> Inbox for Shared<M> {
 
     fn snapshot_sent(&self, to: NodeId, arrived: bool) {
         drop(self.inputs.send(Input::SnapshotSent { to, arrived }));
+    }
+}
+
+impl<M: Machine> ReplicaHandle<M> {
+    /// The keys for everything that this node sends to other nodes.
+    pub fn keyring(&self) -> &Arc<Keyring> {
+        &self.records.common.keyring
+    }
+
+    /// The members that answer but fail the handshake, and why.
+    pub fn link_failures(&self) -> BTreeMap<NodeId, LinkFailure> {
+        self.records.common.failures().clone()
     }
 }
 
@@ -134,6 +150,12 @@ impl Links {
         self.common.present.machine().lease_until() == Moment::MAX
     }
 
+    /// Refuses plain links as soon as the state says that every member can encrypt.
+    pub(super) fn follow_version<M: Machine>(&self, shared: &Shared<M>) {
+        let machine = shared.machine.read().unwrap_or_else(PoisonError::into_inner);
+        self.common.keyring.set_required(machine.requires_encryption());
+    }
+
     /// Where a peer is.
     pub(super) fn address(&self, node: NodeId) -> Option<SocketAddr> {
         self.peers.get(&node).map(|peer| peer.address)
@@ -152,7 +174,7 @@ impl Links {
 
     /// Sends forwarded proposals again if they have had no outcome for a while.
     pub(super) fn repeat_proposals(&mut self, is_awaited: impl Fn(ProposalId) -> bool) {
-        self.copies.repeat_proposals(is_awaited);
+        self.copies.repeat_proposals(&self.common, is_awaited);
     }
 
     /// Sends a snapshot on a connection of its own; the inbox is told what came of it.

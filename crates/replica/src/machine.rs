@@ -21,6 +21,11 @@ pub trait Machine: Send + Sync + 'static {
     /// The leader changed, or this node's part in it.
     fn role_changed(&mut self, _role: Role) {}
 
+    /// False while a member may run a release that cannot encrypt its links.
+    fn requires_encryption(&self) -> bool {
+        true
+    }
+
     /// When the state next wants to know that time has passed; the leader then proposes
     /// [`Machine::tick_command`].
     fn next_deadline(&self) -> Option<Millis> {

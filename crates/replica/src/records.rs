@@ -57,7 +57,7 @@ pub struct Fault {
 /// The records of a node, from outside the replica's threads.
 #[derive(Clone)]
 pub struct RecordsHandle {
-    common: Arc<Common>,
+    pub(crate) common: Arc<Common>,
     checks: Arc<Checks>,
 }
 

@@ -212,6 +212,8 @@ impl<M: Machine> RaftThread<M> {
         if now >= self.state.tick_at {
             self.state.tick_at = (self.state.tick_at + self.config.tick).max(now);
             self.driver.handle_tick();
+            // The first tick comes after the log was replayed, so a restart allows no plain link.
+            self.links.follow_version(&self.shared);
             for waiter in self.pending.expire(now) {
                 self.shared.answered(1, Proposed::Unknown);
                 waiter(Err(ProposalError::Unknown));

@@ -1,4 +1,5 @@
-//! Connections of browsers and programs: secured or in clear, told by their first byte.
+//! Connections of browsers, programs and other nodes. The first byte tells TLS from plain HTTP, and the server name tells a
+//! node, which must show its certificate, from other clients.
 //!
 //! Owns the handshake and its bounds. Whoever connects and says nothing, or stops in the middle, is let
 //! go as a request is that does not come.
@@ -11,12 +12,14 @@ use std::time::Duration;
 
 use rustls::ServerConfig;
 use rustls::crypto::ring;
+use rustls::server::Acceptor;
+use tandem_keyring::{Keyring, is_node_name};
 use tandem_node::certificate::Shown;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
-use tokio_rustls::TlsAcceptor;
+use tokio_rustls::LazyConfigAcceptor;
 use tokio_rustls::server::TlsStream;
 
 /// What a TLS connection begins with: a record of the handshake (RFC 8446 §5.1). No method of HTTP does.
@@ -31,7 +34,8 @@ const HANDSHAKES_MAX: usize = 256;
 
 /// See the file.
 pub struct Door {
-    acceptor: TlsAcceptor,
+    for_clients: Arc<ServerConfig>,
+    for_nodes: Arc<ServerConfig>,
     places: Semaphore,
 }
 
@@ -52,12 +56,19 @@ pub enum Wire {
 
 /// What a request knows of its connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct IsSecured(pub bool);
+pub enum Security {
+    /// Plain HTTP.
+    Plain,
+    /// HTTPS.
+    Tls,
+    /// TLS with the certificate of a node.
+    Node,
+}
 
 impl Door {
     /// With whatever certificate is shown at the time.
     #[must_use]
-    pub fn new(shown: Arc<Shown>) -> Self {
+    pub fn new(shown: Arc<Shown>, keyring: &Keyring) -> Self {
         let builder = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()));
         let builder = builder
             .with_safe_default_protocol_versions()
@@ -65,8 +76,11 @@ impl Door {
         let mut config = builder.with_no_client_auth().with_cert_resolver(shown);
         // WebSockets need it, and each has a connection of its own.
         config.alpn_protocols = vec![b"http/1.1".to_vec()];
-        let acceptor = TlsAcceptor::from(Arc::new(config));
-        Self { acceptor, places: Semaphore::new(HANDSHAKES_MAX) }
+        Self {
+            for_clients: Arc::new(config),
+            for_nodes: keyring.server(),
+            places: Semaphore::new(HANDSHAKES_MAX),
+        }
     }
 
     /// Looks what a connection is, and secures it if it wants to be.
@@ -82,16 +96,31 @@ impl Door {
         }
         let busy = |_| io::Error::from(io::ErrorKind::ConnectionRefused);
         let _place = self.places.try_acquire().map_err(busy)?;
-        let secured = timeout(TIMEOUT, self.acceptor.accept(stream)).await.map_err(late)??;
+        let secured = timeout(TIMEOUT, self.secure(stream)).await.map_err(late)??;
         Ok(Wire::Secured(Box::new(secured)))
+    }
+
+    async fn secure(&self, stream: TcpStream) -> io::Result<TlsStream<TcpStream>> {
+        let begun = LazyConfigAcceptor::new(Acceptor::default(), stream).await?;
+        if !begun.client_hello().server_name().is_some_and(is_node_name) {
+            return begun.into_stream(Arc::clone(&self.for_clients)).await;
+        }
+        let secured = begun.into_stream(Arc::clone(&self.for_nodes)).await?;
+        secured.get_ref().0.set_nodelay(true)?;
+        Ok(secured)
     }
 }
 
 impl Wire {
     /// For the requests that come by it.
     #[must_use]
-    pub fn is_secured(&self) -> IsSecured {
-        IsSecured(matches!(self, Self::Secured(_)))
+    pub fn security(&self) -> Security {
+        match self {
+            Self::Plain(_) => Security::Plain,
+            // Only nodes are asked for a certificate.
+            Self::Secured(tls) if tls.get_ref().1.peer_certificates().is_some() => Security::Node,
+            Self::Secured(_) => Security::Tls,
+        }
     }
 
     /// The socket below.

@@ -7,6 +7,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use actix_web::web;
+use tandem_keyring::Keyring;
 use tandem_node::certificate::Shown;
 use tandem_settings::config::Config;
 
@@ -24,19 +25,23 @@ pub struct Front {
     pub redirect: Option<SocketAddr>,
     /// Answers machines that are to be further nodes.
     pub host: Option<Arc<Host>>,
+    keyring: Option<Arc<Keyring>>,
     rules: Option<Rules>,
     office: Option<Arc<Office>>,
 }
 
 impl Front {
-    /// Of a node with `[https]`; else the default.
+    /// Without `[https]`, only other nodes get TLS.
     #[must_use]
     pub fn new(config: &Config, shown: Arc<Shown>, office: Arc<Office>) -> Self {
+        let door = Some(Arc::new(Door::new(shown, office.keyring())));
+        let keyring = Some(Arc::clone(office.keyring()));
         if !config.https.is_on() {
-            return Self::default();
+            return Self { door: config.cluster.listen.and(door), keyring, ..Self::default() };
         }
         Self {
-            door: Some(Arc::new(Door::new(shown))),
+            door,
+            keyring,
             redirect: config.https.redirect,
             host: None,
             rules: Some(Rules::new(&config.https, &config.http)),
@@ -46,6 +51,9 @@ impl Front {
 
     /// Registers what is asked here.
     pub fn configure(&self, config: &mut web::ServiceConfig) {
+        if let Some(keyring) = &self.keyring {
+            config.app_data(Arc::clone(keyring));
+        }
         if let Some(host) = &self.host {
             Arc::clone(host).configure(config);
         }

@@ -4,6 +4,7 @@
 //! clear is refused and not led on: it has been read already, and whoever sent it is to notice.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::sync::Arc;
 
 use actix_web::body::{EitherBody, MessageBody};
 use actix_web::dev::{ServiceRequest, ServiceResponse};
@@ -13,11 +14,13 @@ use actix_web::http::header::{
 };
 use actix_web::middleware::Next;
 use actix_web::{HttpResponse, web};
+use tandem_keyring::Keyring;
 use tandem_settings::config::http::{Http, Network};
 use tandem_settings::config::https::Https;
 
-use super::door::IsSecured;
+use super::door::Security;
 use super::shared::ANSWERS;
+use crate::invitation;
 
 /// What needs no secret and is asked by machines.
 const FOR_MACHINES: [&str; 3] = ["/metrics", "/healthz", "/readyz"];
@@ -101,16 +104,32 @@ fn without_port(host: &str) -> Option<&str> {
     (!name.is_empty() && name.bytes().all(is_good)).then_some(name)
 }
 
+/// Whether a request claims to come from a node, and lacks the mutual TLS that the cluster requires. An invited machine has no
+/// certificate yet, and its answer is encrypted by other means.
+fn lacks_certificate(request: &ServiceRequest) -> bool {
+    request.headers().get(AUTHORIZATION).is_some_and(|it| it.as_bytes().starts_with(b"Node "))
+        && request.path() != invitation::TARGET
+        && request.conn_data() != Some(&Security::Node)
+        && request.app_data::<Arc<Keyring>>().is_some_and(|keyring| !keyring.accepts_plain())
+}
+
 /// Stands before all routes.
 pub async fn guard<B: MessageBody>(
     mut request: ServiceRequest,
     next: Next<B>,
 ) -> Result<ServiceResponse<EitherBody<B>>, actix_web::Error> {
+    if lacks_certificate(&request) {
+        let message = "requests between nodes require mutual TLS: upgrade the node that sent this";
+        let body = serde_json::json!({ "code": "forbidden", "message": message });
+        return Ok(request
+            .into_response(HttpResponse::Forbidden().json(body))
+            .map_into_right_body());
+    }
     let rules = request.app_data::<web::Data<Rules>>().cloned();
     let Some(rules) = rules.filter(|rules| rules.https.is_on()) else {
         return Ok(next.call(request).await?.map_into_left_body());
     };
-    if request.conn_data::<IsSecured>() == Some(&IsSecured(true)) {
+    if matches!(request.conn_data(), Some(Security::Tls | Security::Node)) {
         // Cookies are then for secured connections only.
         let scheme =
             (HeaderName::from_static("x-forwarded-proto"), HeaderValue::from_static("https"));

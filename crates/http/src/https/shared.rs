@@ -2,8 +2,8 @@
 //!
 //! One node orders it, and an authority may ask any of them for the proof, since browsers find them all
 //! under one name. Owns what the nodes tell each other for that: requests are signed as those for
-//! recordings are, and the key goes sealed under the cluster's secret, since their network may be in
-//! clear. Keeps it on this node's disk, for the next start.
+//! recordings are, and the key goes sealed under the cluster's secret, since the link to an older release
+//! has no TLS. Keeps it on this node's disk, for the next start.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -19,7 +19,8 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use sha2::Sha256;
-use tandem_files::{Asked, PeerKey};
+use tandem_files::{Asked, PeerClient, PeerKey};
+use tandem_keyring::Keyring;
 use tandem_node::certificate::Shown;
 use tandem_node::certificate::identity::{Identity, IdentityError};
 use tandem_replica::Place;
@@ -59,13 +60,13 @@ pub struct Office {
     file: PathBuf,
     me: u64,
     /// The HTTP addresses of the other nodes that the file lists.
-    listed: Vec<SocketAddr>,
+    listed: Vec<(u64, SocketAddr)>,
     /// Those of the members that it does not list, such as nodes that joined later.
-    unlisted: Mutex<Vec<SocketAddr>>,
+    unlisted: Mutex<Vec<(u64, SocketAddr)>>,
     signer: Option<PeerKey>,
     /// What a certificate's key is sealed with, then what it may be sealed with, too.
     seals: Vec<LessSafeKey>,
-    client: reqwest::Client,
+    client: PeerClient,
     passed_on: tokio::sync::Semaphore,
 }
 
@@ -77,7 +78,7 @@ impl std::fmt::Debug for Office {
 
 impl Office {
     /// Of this node, with what it kept in its folder.
-    pub fn new(config: &Config, shown: Arc<Shown>) -> Self {
+    pub fn new(config: &Config, shown: Arc<Shown>, keyring: Arc<Keyring>) -> Self {
         let me = config.node.id;
         let others = config.cluster.member.iter().filter(|member| member.id != me);
         let secrets = config.cluster.node_secrets();
@@ -93,21 +94,23 @@ impl Office {
             kept: Mutex::default(),
             file: config.node.data.join("certificates").join("acme.json"),
             me: me.get().into(),
-            listed: others.filter_map(|member| member.http).collect(),
+            listed: others
+                .filter_map(|member| Some((member.id.get().into(), member.http?)))
+                .collect(),
             unlisted: Mutex::default(),
             signer: PeerKey::from_secrets(&secrets),
             seals: secrets.iter().map(seal_of).collect(),
-            client: reqwest::Client::builder()
-                .timeout(TIMEOUT)
-                .tls_certs_only([])
-                .build()
-                .unwrap_or_default(),
+            client: PeerClient::new(keyring),
             passed_on: tokio::sync::Semaphore::new(PASSED_ON_MAX),
         };
         if !config.https.names.is_empty() {
             office.remember();
         }
         office
+    }
+
+    pub(super) fn keyring(&self) -> &Arc<Keyring> {
+        self.client.keyring()
     }
 
     /// What the last life of this node kept.
@@ -145,12 +148,13 @@ impl Office {
     /// Takes note of the members, by their addresses in the log.
     pub(super) fn follow_members(&self, addresses: &BTreeMap<u64, Vec<u8>>) {
         let others = addresses.iter().filter(|(node, _)| **node != self.me);
-        let http = others.filter_map(|(_, address)| Place::decode(address)?.http);
+        let http =
+            others.filter_map(|(node, address)| Some((*node, Place::decode(address)?.http?)));
         *self.unlisted.lock().unwrap_or_else(PoisonError::into_inner) =
             http.filter(|http| !self.listed.contains(http)).collect();
     }
 
-    fn others(&self) -> Vec<SocketAddr> {
+    fn others(&self) -> Vec<(u64, SocketAddr)> {
         let unlisted = self.unlisted.lock().unwrap_or_else(PoisonError::into_inner);
         self.listed.iter().chain(&*unlisted).copied().collect()
     }
@@ -193,7 +197,7 @@ impl Office {
         found
     }
 
-    async fn ask(&self, other: SocketAddr) -> Option<SavedCertificate> {
+    async fn ask(&self, other: (u64, SocketAddr)) -> Option<SavedCertificate> {
         let sealed = self.get(other, IDENTITY).await?;
         self.seals.iter().find_map(|key| {
             let mut sealed = sealed.clone();
@@ -202,10 +206,11 @@ impl Office {
     }
 
     /// A signed request to another node; none if it has nothing.
-    async fn get(&self, other: SocketAddr, target: &str) -> Option<Vec<u8>> {
+    async fn get(&self, other: (u64, SocketAddr), target: &str) -> Option<Vec<u8>> {
         let signer = self.signer.as_ref()?;
         let asked = Asked { method: "GET", target, body: &[] };
-        let request = self.client.get(format!("http://{other}{target}"));
+        let request =
+            self.client.request(reqwest::Method::GET, other, target).ok()?.timeout(TIMEOUT);
         let request =
             request.header(AUTHORIZATION.as_str(), signer.sign(self.me, unix_ms(), &asked));
         let mut response = request.send().await.ok().filter(|answer| answer.status() == 200)?;
@@ -329,7 +334,8 @@ mod tests {
         );
         let config = Config::parse(&text, Path::new("node.toml")).unwrap();
         let shown = Arc::new(Shown::default());
-        let office = Arc::new(Office::new(&config, Arc::clone(&shown)));
+        let keyring = Arc::new(Keyring::new(id.into(), &config.cluster.node_secrets(), None));
+        let office = Arc::new(Office::new(&config, Arc::clone(&shown), keyring));
         let front = Front::new(&config, shown, Arc::clone(&office));
         let backend = MemoryBackend::new(Directory::default()).unwrap();
         let (metrics, key) = (Metrics::new(), TokenKey::random());
@@ -366,8 +372,8 @@ mod tests {
         let address =
             |node: u64| format!("127.0.83.3{node}:7400 127.0.83.3{node}:8080").into_bytes();
         second.follow_members(&(1..=3).map(|node| (node, address(node))).collect());
-        let others = ["127.0.83.31:8080", "127.0.83.33:8080"];
-        assert_eq!(second.others(), others.map(|at| at.parse::<SocketAddr>().unwrap()));
+        let others = [(1, "127.0.83.31:8080"), (3, "127.0.83.33:8080")];
+        assert_eq!(second.others(), others.map(|(node, at)| (node, at.parse().unwrap())));
     }
 
     #[test]

@@ -105,10 +105,14 @@ impl Site {
 
     fn starts(&self, node: u64) -> Arc<Recordings> {
         let key = PeerKey::from_secret(b"secret of the cluster");
-        let cluster = Cluster { members: self.members.clone(), key };
+        let cluster = Cluster {
+            members: self.members.clone(),
+            key,
+            keyring: Arc::new(tandem_keyring::Keyring::of_version_4()),
+        };
         let data = self.folder.path().join(node.to_string());
         fs::create_dir_all(&data).unwrap();
-        let files = Files::open(node, &data, Some(cluster)).unwrap();
+        let files = Files::open(node, &data, Some(cluster));
         let rows = Arc::new(PartRows::read_only(Reader::of_node(&data)));
         let opened =
             Recordings::open(files.clone(), rows, self.place(node), &data, Default::default());

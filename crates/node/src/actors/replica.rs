@@ -178,6 +178,10 @@ impl Machine for CenterMachine {
         }
     }
 
+    fn requires_encryption(&self) -> bool {
+        self.center.version() >= crate::links::ENCRYPTED_FROM
+    }
+
     fn next_deadline(&self) -> Option<tandem_cluster::Millis> {
         self.center.next_deadline().map(|at| at.0)
     }
@@ -478,7 +482,7 @@ impl State {
             let missed: Vec<_> =
                 missed.into_iter().chain(gone).filter(|(node, _)| is_up(NodeId(*node))).collect();
             let draining = center.node(me).is_some_and(|node| node.draining);
-            let is_bare = center.homes().all(|(_, home)| home.holder != me);
+            let is_bare = crate::drain::Left::of(center, me).homes == 0;
             (is_up(me), missed, (draining, is_bare))
         });
         for (node, silent_ms) in missed {

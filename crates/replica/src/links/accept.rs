@@ -1,17 +1,15 @@
 //! The receiving side of all links: accept, check who it is, hand on what it says.
 
-use tandem_cluster::wire::{Accepting, Frame, HandshakeError, Purpose, WireError};
+use tandem_cluster::wire::{Frame, Purpose, WireError};
 use tandem_cluster::{Message, NodeId};
 
 use super::common::{Common, HANDSHAKE_TIMEOUT, Noted, WRITE_TIMEOUT, prompt};
+use super::handshake::{self, LinkFailure};
 use super::snapshots;
-use std::io::{BufReader, Read, Write};
+use super::stream::Stream;
 use std::net::{TcpListener, TcpStream};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
-
-/// Read at once from a connection.
-const READ_BYTES: usize = 256 * 1024;
 
 /// After accepting failed (no file descriptors are left, mostly), wait for better times.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(200);
@@ -46,15 +44,22 @@ fn serve(common: &Arc<Common>, stream: TcpStream) {
     drop(std::thread::Builder::new().name("from a node".to_owned()).spawn(serve));
 }
 
-fn serve_connection(common: &Arc<Common>, mut stream: TcpStream) -> Result<(), WireError> {
+fn serve_connection(common: &Arc<Common>, stream: TcpStream) -> Result<(), WireError> {
     prompt(&stream)?;
     stream.set_write_timeout(Some(WRITE_TIMEOUT))?;
     stream.set_read_timeout(Some(HANDSHAKE_TIMEOUT))?;
-    let (node, purpose) = shake(common, &mut stream)?;
+    let from = stream.peer_addr()?;
+    let (stream, node, purpose) = handshake::accept(common, stream).inspect_err(|error| {
+        if let Some(why) = LinkFailure::of(error)
+            && common.strangers.is_news(from.ip(), Instant::now())
+        {
+            tracing::warn!(%from, %why, "a connection was refused; logged every ten minutes");
+        }
+    })?;
     match purpose {
         Purpose::Messages => {
             // A member that says nothing is dead or cut off; its own link will dial again.
-            stream.set_read_timeout(None)?;
+            stream.socket().set_read_timeout(None)?;
             receive(common, node, stream)
         }
         Purpose::Snapshot => snapshots::receive(common, node, stream),
@@ -62,37 +67,14 @@ fn serve_connection(common: &Arc<Common>, mut stream: TcpStream) -> Result<(), W
     }
 }
 
-fn shake(common: &Common, stream: &mut TcpStream) -> Result<(NodeId, Purpose), WireError> {
-    let from = stream.peer_addr()?;
-    let refused = |error: HandshakeError| {
-        if common.strangers.is_news(from.ip(), Instant::now()) {
-            tracing::warn!(%from, %error, "a connection was refused; logged every ten minutes");
-        }
-        WireError::Connection(std::io::Error::other(error))
-    };
-    let mut hello = [0; Accepting::HELLO_BYTES];
-    stream.read_exact(&mut hello)?;
-    let accepting = Accepting::new(common.secret.clone(), common.node, hello).map_err(refused)?;
-    stream.write_all(&accepting.answer())?;
-    let mut proof = [0; Accepting::PROOF_BYTES];
-    stream.read_exact(&mut proof).inspect_err(|_| {
-        if common.strangers.is_news(from.ip(), Instant::now()) {
-            tracing::warn!(
-                %from,
-                node = accepting.from(),
-                "a node with another secret tries to connect, or one from before a recovery. If it \
-                 should be a member, give it the secret of this node, in [cluster]; if not, stop \
-                 it, or correct the addresses of its members. Logged every ten minutes"
-            );
-        }
-    })?;
-    accepting.check(&proof).map_err(refused)
-}
-
-fn receive(common: &Common, node: NodeId, stream: TcpStream) -> Result<(), WireError> {
-    let (mut stream, mut buffer) = (BufReader::with_capacity(READ_BYTES, stream), Vec::new());
+fn receive(common: &Common, node: NodeId, mut stream: Stream) -> Result<(), WireError> {
+    let mut buffer = Vec::new();
     loop {
-        match Frame::read(&mut stream, &mut buffer)? {
+        let frame = Frame::read(&mut stream, &mut buffer)?;
+        if stream.tls().is_none() && !common.keyring.accepts_plain() {
+            return Err(WireError::Malformed("an unencrypted frame after the upgrade"));
+        }
+        match frame {
             Frame::Messages(messages) => {
                 check(common, node, &messages)?;
                 common.inbox.messages(messages);

@@ -4,7 +4,7 @@
 //! Bounds the connections. Dials nobody and reads nothing.
 
 use std::collections::{BTreeMap, HashMap};
-use std::net::TcpStream;
+use std::net::{SocketAddr, TcpStream, UdpSocket};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
@@ -14,9 +14,11 @@ use tandem_cluster::presence::Moment;
 use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::wire::Secret;
 use tandem_cluster::{Message, NodeId};
+use tandem_keyring::Keyring;
 
 use super::super::presence::Present;
 use super::super::records::Checks;
+use super::handshake::LinkFailure;
 use super::interrupted::Interrupted;
 use super::senders::Senders;
 use super::strangers::Strangers;
@@ -55,6 +57,9 @@ pub(crate) trait Inbox: Send + Sync + 'static {
 pub(crate) struct Common {
     pub(crate) node: NodeId,
     pub(crate) secret: Secret,
+    pub(crate) keyring: Arc<Keyring>,
+    /// Why the last attempt to dial a member failed, unless the network was the cause.
+    failures: Mutex<BTreeMap<NodeId, LinkFailure>>,
     pub(crate) files: SnapshotFiles,
     pub(crate) inbox: Arc<dyn Inbox>,
     pub(crate) present: Arc<Present>,
@@ -103,7 +108,7 @@ pub(super) struct Batch {
 impl Common {
     pub(crate) fn new(
         node: NodeId,
-        secret: Secret,
+        (keyring, secret): (Arc<Keyring>, Secret),
         files: SnapshotFiles,
         inbox: Arc<dyn Inbox>,
         present: Arc<Present>,
@@ -111,6 +116,8 @@ impl Common {
         Self {
             node,
             secret,
+            keyring,
+            failures: Mutex::default(),
             files,
             inbox,
             received: Received::new(Arc::clone(&present)),
@@ -133,6 +140,17 @@ impl Common {
 
     pub(super) fn interrupted(&self) -> MutexGuard<'_, Interrupted> {
         self.interrupted.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn failures(&self) -> MutexGuard<'_, BTreeMap<NodeId, LinkFailure>> {
+        self.failures.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Encrypts and sends a datagram. If that fails, it is lost, as the network might lose it.
+    pub(crate) fn send_datagram(&self, socket: &UdpSocket, to: (NodeId, SocketAddr), bytes: &[u8]) {
+        if let Some(datagram) = self.keyring.seal(to.0, bytes) {
+            let _lost = socket.send_to(&datagram, to.1);
+        }
     }
 
     pub(crate) fn is_stopped(&self) -> bool {

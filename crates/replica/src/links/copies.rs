@@ -20,7 +20,7 @@ pub(super) struct Copies {
     socket: Option<UdpSocket>,
     /// For each node that was a member since the process began: numbers are used once.
     copied: BTreeMap<NodeId, Copied>,
-    unanswered: Unanswered<(Vec<u8>, SocketAddr)>,
+    unanswered: Unanswered<(Vec<u8>, (NodeId, SocketAddr))>,
 }
 
 impl Copies {
@@ -46,10 +46,14 @@ impl Copies {
         }
     }
 
-    pub(super) fn repeat_proposals(&mut self, is_awaited: impl Fn(ProposalId) -> bool) {
+    pub(super) fn repeat_proposals(
+        &mut self,
+        common: &Common,
+        is_awaited: impl Fn(ProposalId) -> bool,
+    ) {
         let Some(socket) = &self.socket else { return };
-        self.unanswered.repeat(moment(), is_awaited, |(bytes, address)| {
-            let _lost = socket.send_to(bytes, address);
+        self.unanswered.repeat(moment(), is_awaited, |(bytes, to)| {
+            common.send_datagram(socket, *to, bytes);
         });
     }
 
@@ -68,8 +72,8 @@ impl Copies {
         let sent = numbered.map(|(number, messages)| {
             let batch = BatchId { incarnation, number };
             let bytes = seal_copy(&common.secret, (common.node, to), of, batch, &messages);
-            let _lost = socket.send_to(&bytes, address);
-            self.unanswered.sent(moment(), &messages, (bytes, address));
+            common.send_datagram(socket, (to, address), &bytes);
+            self.unanswered.sent(moment(), &messages, (bytes, (to, address)));
             Batch { copied: Some(batch), messages }
         });
         Some(sent.collect())

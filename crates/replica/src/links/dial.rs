@@ -1,11 +1,13 @@
 //! The sending side of a link: dial, prove who we are, send what comes; and again.
 
 use tandem_cluster::NodeId;
-use tandem_cluster::wire::{Dialing, Frame, Purpose, SHORT_FRAME_BYTES};
+use tandem_cluster::wire::{Frame, Purpose, SHORT_FRAME_BYTES};
 
 use super::super::presence::moment;
 use super::common::{Batch, Common, HANDSHAKE_TIMEOUT, REDIAL, WRITE_TIMEOUT, prompt};
-use std::io::{Read, Write};
+use super::handshake::{LinkFailure, dial_plain, dial_tls};
+use super::stream::Stream;
+use std::io::{ErrorKind, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -25,6 +27,9 @@ const FIRST_TRY: Duration = Duration::from_millis(100);
 
 /// How long any may take. Over a slower network than that no node has a lease.
 const LONGEST_TRY: Duration = Duration::from_millis(500);
+
+/// A peer that hangs up on this many handshakes in a row does not know TLS. One that is stopping does it once or twice.
+const HANG_UPS_MAX: usize = 10;
 
 pub(super) fn start(
     common: Arc<Common>,
@@ -47,11 +52,15 @@ struct Link {
 impl Link {
     fn run(self) {
         let (mut pause, mut within, mut reported) = (REDIAL.0, FIRST_TRY, None);
+        let mut hang_ups = 0;
         while !self.gone.load(Ordering::Relaxed) {
             let began = moment();
-            match dial(&self.common, self.peer, Purpose::Messages, within) {
+            let dialed = dial(&self.common, self.peer, Purpose::Messages, within);
+            let failure = self.note_failure(dialed.as_ref().err(), &mut hang_ups);
+            match dialed {
                 Ok(stream) => {
-                    tracing::info!(node = self.peer.0, address = %self.peer.1, "connected");
+                    let tls = stream.tls().is_some();
+                    tracing::info!(node = self.peer.0, address = %self.peer.1, tls, "connected");
                     (pause, within, reported) = (REDIAL.0, FIRST_TRY, None);
                     let ended = self.send(stream);
                     if !self.gone.load(Ordering::Relaxed) {
@@ -59,13 +68,13 @@ impl Link {
                     }
                 }
                 Err(error) => {
-                    if error.kind() == std::io::ErrorKind::ConnectionRefused {
+                    if error.kind() == ErrorKind::ConnectionRefused {
                         self.common.inbox.refused(self.peer.0, began);
                     }
-                    if error.kind() == std::io::ErrorKind::TimedOut {
+                    if error.kind() == ErrorKind::TimedOut {
                         within = (within * 2).min(LONGEST_TRY);
                     }
-                    let error = error.to_string();
+                    let error = failure.map_or_else(|| error.to_string(), |why| why.to_string());
                     if reported.as_ref() != Some(&error) {
                         tracing::warn!(node = self.peer.0, address = %self.peer.1, error,
                             "cannot connect; trying again");
@@ -79,18 +88,39 @@ impl Link {
             // What waited is out of date; Raft sends anew.
             while self.batches.try_recv().is_ok() {}
         }
+        self.common.failures().remove(&self.peer.0);
     }
 
-    fn send(&self, mut stream: TcpStream) -> std::io::Result<()> {
+    /// Keeps the outcome of an attempt for the node's alarms.
+    fn note_failure(
+        &self,
+        error: Option<&std::io::Error>,
+        hang_ups: &mut usize,
+    ) -> Option<LinkFailure> {
+        *hang_ups = if error.is_some_and(is_hang_up) { *hang_ups + 1 } else { 0 };
+        let is_old = *hang_ups >= HANG_UPS_MAX && self.common.keyring.is_required();
+        let failure =
+            error.and_then(LinkFailure::of).or(is_old.then_some(LinkFailure::NotEncrypted));
+        let mut failures = self.common.failures();
+        failures.remove(&self.peer.0);
+        failures.extend(failure.clone().map(|why| (self.peer.0, why)));
+        failure
+    }
+
+    fn send(&self, mut stream: Stream) -> std::io::Result<()> {
         let mut bytes = Vec::new();
         loop {
-            let first = match self.batches.recv_timeout(IDLE) {
+            let first = self.batches.recv_timeout(IDLE);
+            if stream.tls().is_none() && !self.common.keyring.is_plain(self.peer.0) {
+                return Err(std::io::Error::other("the link moves to TLS"));
+            }
+            let first = match first {
                 Ok(first) => first,
                 Err(RecvTimeoutError::Timeout) => {
                     if self.gone.load(Ordering::Relaxed) || self.common.is_stopped() {
                         return Ok(());
                     }
-                    closed(&stream)?;
+                    closed(stream.socket())?;
                     continue;
                 }
                 Err(RecvTimeoutError::Disconnected) => return Ok(()),
@@ -132,8 +162,8 @@ fn closed(stream: &TcpStream) -> std::io::Result<()> {
     let peeked = stream.peek(&mut [0]);
     stream.set_nonblocking(false)?;
     match peeked {
-        Ok(_) => Err(std::io::ErrorKind::ConnectionReset.into()),
-        Err(error) if error.kind() == std::io::ErrorKind::WouldBlock => Ok(()),
+        Ok(_) => Err(ErrorKind::ConnectionReset.into()),
+        Err(error) if error.kind() == ErrorKind::WouldBlock => Ok(()),
         Err(error) => Err(error),
     }
 }
@@ -144,19 +174,26 @@ pub(crate) fn dial(
     (node, address): (NodeId, SocketAddr),
     purpose: Purpose,
     within: Duration,
-) -> std::io::Result<TcpStream> {
-    let mut stream = TcpStream::connect_timeout(&address, within)?;
-    prompt(&stream)?;
-    stream.set_write_timeout(Some(WRITE_TIMEOUT))?;
-    stream.set_read_timeout(Some(HANDSHAKE_TIMEOUT))?;
-    let refused = std::io::Error::other;
-    let dialing =
-        Dialing::new(common.secret.clone(), common.node, node, purpose).map_err(refused)?;
-    stream.write_all(dialing.hello())?;
-    let mut answer = [0; Dialing::ANSWER_BYTES];
-    stream.read_exact(&mut answer)?;
-    stream.write_all(&dialing.prove(&answer).map_err(refused)?)?;
-    Ok(stream)
+) -> std::io::Result<Stream> {
+    let connect = || {
+        let socket = TcpStream::connect_timeout(&address, within)?;
+        prompt(&socket)?;
+        socket.set_write_timeout(Some(WRITE_TIMEOUT))?;
+        socket.set_read_timeout(Some(HANDSHAKE_TIMEOUT)).map(|()| socket)
+    };
+    // TLS comes first even for an older peer, which may have been upgraded since.
+    if common.keyring.has_tls() {
+        match dial_tls(common, connect()?, node, purpose) {
+            Err(error) if is_hang_up(&error) && common.keyring.is_plain(node) => (),
+            result => return result,
+        }
+    }
+    dial_plain(common, connect()?, node, purpose)
+}
+
+/// This is how a release of version 4 answers TLS.
+fn is_hang_up(error: &std::io::Error) -> bool {
+    matches!(error.kind(), ErrorKind::UnexpectedEof | ErrorKind::ConnectionReset)
 }
 
 /// Between half and all of it.

@@ -18,9 +18,10 @@ use tandem_cluster::{Message, MessageType, NodeId};
 use super::common::{Common, HANDSHAKE_TIMEOUT, REDIAL, WRITE_TIMEOUT};
 use super::dial::dial;
 use super::interrupted::Partial;
+use super::stream::Stream;
 use std::fs::File;
-use std::io::{BufReader, Read, Seek, SeekFrom, Write};
-use std::net::{SocketAddr, TcpStream};
+use std::io::{Read, Seek, SeekFrom, Write};
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
@@ -134,8 +135,8 @@ fn send_once(
 ) -> Result<(), WireError> {
     let mut stream =
         dial(common, (send.message.to, send.address), Purpose::Snapshot, HANDSHAKE_TIMEOUT)?;
-    stream.set_read_timeout(Some(SILENCE))?;
-    stream.set_write_timeout(Some(SILENCE))?;
+    stream.socket().set_read_timeout(Some(SILENCE))?;
+    stream.socket().set_write_timeout(Some(SILENCE))?;
     let mut bytes = Vec::new();
     Frame::Offer(Box::new(offer.clone())).encode(&mut bytes);
     stream.write_all(&bytes)?;
@@ -164,7 +165,7 @@ fn send_once(
 }
 
 fn send_part(
-    stream: &mut TcpStream,
+    stream: &mut Stream,
     part: &mut impl Read,
     may_go_on: &dyn Fn() -> bool,
 ) -> Result<(), WireError> {
@@ -186,19 +187,18 @@ fn send_part(
 pub(super) fn receive(
     common: &Arc<Common>,
     node: NodeId,
-    stream: TcpStream,
+    mut stream: Stream,
 ) -> Result<(), WireError> {
-    stream.set_read_timeout(Some(SILENCE))?;
-    stream.set_write_timeout(Some(WRITE_TIMEOUT))?;
-    let mut answers = stream.try_clone()?;
-    let (mut stream, mut buffer) = (BufReader::new(stream), Vec::new());
+    stream.socket().set_read_timeout(Some(SILENCE))?;
+    stream.socket().set_write_timeout(Some(WRITE_TIMEOUT))?;
+    let mut buffer = Vec::new();
     let Frame::Offer(offer) = Frame::read(&mut stream, &mut buffer)? else {
         return Err(WireError::Malformed("a frame out of place"));
     };
     let mut partial = begin(common, node, *offer)?;
     let mut bytes = Vec::new();
     Frame::Resume { bytes: partial.incoming.bytes() }.encode(&mut bytes);
-    answers.write_all(&bytes)?;
+    stream.write_all(&bytes)?;
     match receive_chunks(&mut partial, &mut stream, &mut buffer) {
         Ok(()) => (),
         Err(error @ WireError::Connection(_)) => {
@@ -220,7 +220,7 @@ pub(super) fn receive(
     bytes.clear();
     Frame::Received.encode(&mut bytes);
     common.inbox.messages(vec![offer.message]);
-    answers.write_all(&bytes)?;
+    stream.write_all(&bytes)?;
     Ok(())
 }
 
@@ -251,7 +251,7 @@ fn begin(common: &Common, node: NodeId, offer: SnapshotOffer) -> Result<Partial,
 
 fn receive_chunks(
     partial: &mut Partial,
-    stream: &mut BufReader<TcpStream>,
+    stream: &mut Stream,
     buffer: &mut Vec<u8>,
 ) -> Result<(), WireError> {
     let all = partial.offer.state_bytes + partial.offer.records_bytes;

@@ -9,7 +9,6 @@
 
 use std::collections::BTreeSet;
 use std::io::{Error, Result, Write as _};
-use std::net::TcpStream;
 use std::time::Duration;
 
 use serde::de::DeserializeOwned;
@@ -21,6 +20,7 @@ use tandem_cluster::{Index, NodeId};
 
 use super::RecordsHandle;
 use crate::links::dial::dial;
+use crate::links::stream::Stream;
 
 /// A peer that is silent for this long has failed.
 const SILENCE: Duration = Duration::from_secs(15);
@@ -59,16 +59,16 @@ pub(super) enum Reply {
 
 /// A connection to another node.
 pub(super) struct Link {
-    stream: TcpStream,
+    stream: Stream,
     buffer: Vec<u8>,
 }
 
 impl Link {
-    pub(super) fn new(stream: TcpStream) -> Result<Self> {
-        stream.set_read_timeout(Some(SILENCE))?;
-        stream.set_write_timeout(Some(SILENCE))?;
+    pub(super) fn new(stream: Stream) -> Result<Self> {
+        stream.socket().set_read_timeout(Some(SILENCE))?;
+        stream.socket().set_write_timeout(Some(SILENCE))?;
         // The receiver of a copy reads nothing while it syncs its disk.
-        rustix::net::sockopt::set_tcp_user_timeout(&stream, SILENCE.as_millis() as u32)?;
+        rustix::net::sockopt::set_tcp_user_timeout(stream.socket(), SILENCE.as_millis() as u32)?;
         Ok(Self { stream, buffer: Vec::new() })
     }
 

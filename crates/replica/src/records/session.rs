@@ -4,7 +4,6 @@
 //! writer never waits for a session: at a marker it only opens the session's transaction.
 
 use std::io;
-use std::net::TcpStream;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::time::Duration;
@@ -18,6 +17,7 @@ use tandem_cluster::{Index, NodeId, ProposalId};
 use super::link::{Link, Reply, Request};
 use super::{Checks, fetch};
 use crate::links::common::Common;
+use crate::links::stream::Stream;
 
 /// How long a node waits for the marker. One that is further behind misses the round.
 const MARKER_TIMEOUT: Duration = Duration::from_secs(3);
@@ -44,7 +44,7 @@ struct Holds {
 }
 
 /// Answers another node until it closes the connection.
-pub(crate) fn serve(common: &Common, peer: NodeId, stream: TcpStream) -> io::Result<()> {
+pub(crate) fn serve(common: &Common, peer: NodeId, stream: Stream) -> io::Result<()> {
     let Some(checks) = common.checks.get() else { return Ok(()) };
     // Calls go first. It fails if the priority is lower already; "no process" means this thread.
     let _lower_already = rustix::process::setpriority_process(None, 10);

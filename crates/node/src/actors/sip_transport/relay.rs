@@ -5,7 +5,7 @@
 //! the sockets of SIP, and gets back what the phone answers. Nothing of it is kept: each datagram says
 //! where it goes, so this goes on when either address moves.
 //!
-//! Owns the seal of such datagrams: only a node of the cluster may have something sent.
+//! Owns the seal of such datagrams: only a node of the cluster may have something sent. The keyring encrypts them.
 
 use std::net::SocketAddr;
 
@@ -32,6 +32,29 @@ pub(super) enum Carried {
     Out(Peer, Vec<u8>),
     /// This came from the peer to the address that it names.
     In(Peer, Vec<u8>),
+    /// Between a call and a browser phone, which may be on different nodes.
+    Direct(Vec<u8>),
+}
+
+impl Node {
+    /// The datagrams that carry a message of `Transport::Sealed`: one for each member, all for the same address. Either end may
+    /// have just moved to another node, and that node opens its own.
+    pub fn seal_sip(&self, message: Vec<u8>) -> Vec<Vec<u8>> {
+        let Some(secret) = self.config.cluster_secret() else { return Vec::new() };
+        let signed = seal(secret.reveal().as_bytes(), &Carried::Direct(message));
+        let (keyring, members) = (self.replica.keyring(), self.replica.status().members);
+        let members = members.voters.iter().chain(&members.learners);
+        let sealed = members
+            .filter(|id| !keyring.is_plain(**id))
+            .filter_map(|id| keyring.seal(*id, &signed));
+        sealed.map(|sealed| [&MARK[..], &sealed].concat()).collect()
+    }
+
+    /// The message in the datagram that [`Self::seal_sip`] made for this node.
+    pub fn open_sip(&self, datagram: &[u8]) -> Option<Vec<u8>> {
+        let Carried::Direct(message) = open(self, datagram)? else { return None };
+        Some(message)
+    }
 }
 
 /// A call's message goes to a phone that another node reaches. Whether it was given to that node.
@@ -64,13 +87,20 @@ pub(super) fn send_back(node: &Node, sip_call_id: &str, peer: &Peer, bytes: &[u8
 /// Reads what another node has sent.
 pub(super) fn open(node: &Node, datagram: &[u8]) -> Option<Carried> {
     let secrets = node.config.cluster.node_secrets();
-    secrets.iter().find_map(|secret| unseal(secret, datagram))
+    let sealed = node.replica.keyring().open(datagram.strip_prefix(&MARK)?)?;
+    secrets.iter().find_map(|secret| unseal(secret, &sealed))
 }
 
 fn give(node: &Node, to: SocketAddr, carried: &Carried) -> bool {
     let secrets = node.config.cluster.node_secrets();
     let Some(secret) = secrets.first() else { return false };
-    let datagram = seal(secret, carried);
+    let holder = node.replica.read_local(|machine| home_at(machine.center(), to));
+    let Some((_, holder)) = holder else { return false };
+    // Without a link to that node it is lost, as the network might lose it.
+    let Some(sealed) = node.replica.keyring().seal(holder.0, &seal(secret, carried)) else {
+        return true;
+    };
+    let datagram = [&MARK[..], &sealed].concat();
     node.sockets.send_datagram(node.stations.own().sip, to, &datagram);
     true
 }
@@ -79,7 +109,10 @@ fn home_at(center: &Center, local: SocketAddr) -> Option<(HomeId, tandem_center:
     let is_it = |home: &tandem_center::Home| {
         ServiceAddress::decode(&home.address).is_some_and(|address| address.sip.contains(&local))
     };
-    center.homes().find(|(_, home)| is_it(home)).map(|(id, home)| (id, home.holder))
+    center
+        .homes()
+        .find(|(_, home)| center.is_up(home.holder) && is_it(home))
+        .map(|(id, home)| (id, home.holder))
 }
 
 /// The call whose leg has this Call-ID, if we made it up (see `LegNames`).
@@ -91,11 +124,11 @@ fn call_of(sip_call_id: &str) -> Option<CallId> {
 fn seal(secret: &[u8], carried: &Carried) -> Vec<u8> {
     let body = postcard::to_stdvec(carried).expect("every field has a postcard form");
     let seal = mac(secret, &body).finalize().into_bytes();
-    [&MARK[..], &seal, &body].concat()
+    [&seal[..], &body].concat()
 }
 
 fn unseal(secret: &[u8], datagram: &[u8]) -> Option<Carried> {
-    let (seal, body) = datagram.strip_prefix(&MARK)?.split_at_checked(SEAL)?;
+    let (seal, body) = datagram.split_at_checked(SEAL)?;
     mac(secret, body).verify_slice(seal).ok()?;
     postcard::from_bytes(body).ok()
 }

@@ -1,17 +1,18 @@
 //! Snapshots over sockets that are cut and bent: between sender and receiver is a wire that does
-//! what the test says to each connection in turn.
+//! what the test says to each connection in turn. Most tests use plain links, on which a changed byte reaches the checksum.
 
 use tandem_cluster::presence::{Moment, Presence, Timing};
 use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::wire::Secret;
 use tandem_cluster::{Index, Snapshot, SnapshotData};
+use tandem_keyring::Keyring;
 
 use super::super::super::presence::Present;
 use super::super::Links;
 use super::super::common::Inbox;
 use super::*;
 use std::io::ErrorKind;
-use std::net::{Shutdown, TcpListener};
+use std::net::{Shutdown, TcpListener, TcpStream};
 use std::sync::Mutex;
 use std::time::Instant;
 
@@ -38,6 +39,19 @@ fn a_cut_transfer_goes_on_where_it_stopped() {
     let most = whole + 2 * CHUNK_BYTES as u64 + 3 * OVERHEAD_BYTES;
     let sum: u64 = carried.iter().sum();
     assert!((whole..most).contains(&sum), "{carried:?} for {whole} bytes");
+}
+
+#[test]
+fn over_tls_a_transfer_resumes_after_a_cut_and_after_a_changed_byte() {
+    let keyring = |node| Keyring::new(node, &[b"secret"], None);
+    let receiver = Node::new(2, Some(TcpListener::bind("127.0.0.1:0").unwrap()), keyring(2));
+    let sender = Node::new(1, None, keyring(1)).with_snapshot(7);
+    let at = 7 * CHUNK_BYTES as u64 / 2;
+    let wire = Wire::to(receiver.address, vec![Fault::CutAfter(at), Fault::Bend(at)]);
+    sender.sends(7, 2, wire.address).unwrap();
+    receiver.got(&sender, 7);
+    let carried = wire.carried();
+    assert!(carried.len() == 3 && carried[2] < 6 * CHUNK_BYTES as u64, "{carried:?}");
 }
 
 #[test]
@@ -132,7 +146,7 @@ impl Inbox for Notes {
 }
 
 impl Node {
-    fn new(node: NodeId, listener: Option<TcpListener>) -> Self {
+    fn new(node: NodeId, listener: Option<TcpListener>, keyring: Keyring) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let files = SnapshotFiles::open(folder.path().to_owned()).unwrap();
         let notes = Arc::new(Notes::default());
@@ -140,7 +154,8 @@ impl Node {
         let secret = Secret::new(b"secret".to_vec());
         let presence = Presence::new(node, 100 + node, Timing::default());
         let present = Arc::new(Present::new(presence, Arc::new(|| 0)));
-        let common = Arc::new(Common::new(node, secret, files, inbox, present));
+        let common =
+            Arc::new(Common::new(node, (Arc::new(keyring), secret), files, inbox, present));
         let address = listener.as_ref().map(|listener| listener.local_addr().unwrap());
         let links = listener.map(|l| Links::start(Arc::clone(&common), Some(l)).unwrap());
         let address = address.unwrap_or(SocketAddr::from(([127, 0, 0, 1], 9)));
@@ -148,14 +163,17 @@ impl Node {
     }
 
     fn listening(node: NodeId) -> Self {
-        Self::new(node, Some(TcpListener::bind("127.0.0.1:0").unwrap()))
+        Self::new(node, Some(TcpListener::bind("127.0.0.1:0").unwrap()), Keyring::of_version_4())
     }
 
     fn holding(node: NodeId, index: Index) -> Self {
-        let held = Self::new(node, None);
+        Self::new(node, None, Keyring::of_version_4()).with_snapshot(index)
+    }
+
+    fn with_snapshot(self, index: Index) -> Self {
         let state = bytes(index, CHUNKS * CHUNK_BYTES);
-        held.common.files.write(&snapshot(index), &state).unwrap();
-        held
+        self.common.files.write(&snapshot(index), &state).unwrap();
+        self
     }
 
     /// Sends its snapshot with records, as the thread for it does.

@@ -1,0 +1,166 @@
+//! How a connection between nodes begins, and why it is refused.
+//!
+//! ```text
+//! dialer                         acceptor
+//!   ◀─  mutual TLS 1.3  ─▶
+//!   purpose, own node number  ─▶
+//!   ◀─  one byte
+//! ```
+//!
+//! Each side accepts the connection's datagram keys before it writes, and sends with them once it has read. So a new connection
+//! loses no beat. Releases of version 4 use the handshake of [`tandem_cluster::wire`] instead, in clear.
+
+use std::io::{self, Error, Read as _, Write as _};
+use std::net::TcpStream;
+use std::sync::Arc;
+
+use rustls::{AlertDescription, CertificateError, ClientConnection, ServerConnection};
+use tandem_cluster::NodeId;
+use tandem_cluster::wire::{Accepting, Dialing, HandshakeError, Purpose};
+use tandem_keyring::{Session, is_certificate_of, node_name};
+
+use super::common::Common;
+use super::stream::Stream;
+
+/// The first byte of a TLS connection (RFC 8446 §5.1).
+const TLS_HANDSHAKE: u8 = 22;
+
+/// A purpose is sent as its index.
+const PURPOSES: [Purpose; 3] = [Purpose::Messages, Purpose::Snapshot, Purpose::Records];
+
+/// A cause that an operator has to remove.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum LinkFailure {
+    /// The certificate authorities differ.
+    #[error(
+        "it is a node with another secret, or only one of the two was recovered: compare [cluster] \
+         secret and recovery on both"
+    )]
+    WrongSecret,
+    /// The certificate names another node.
+    #[error("the address belongs to another node: check the addresses in [[cluster.member]]")]
+    WrongNode,
+    /// An older release, after the upgrade has ended.
+    #[error("it does not use TLS, which this cluster requires: upgrade it, or stop it")]
+    NotEncrypted,
+    /// Something else answers.
+    #[error("the handshake failed: {0}")]
+    Protocol(String),
+}
+
+impl LinkFailure {
+    /// `None` for failures of the network.
+    pub(super) fn of(error: &Error) -> Option<Self> {
+        use rustls::Error::{AlertReceived, InvalidCertificate};
+        let cause = error.get_ref()?;
+        if let Some(plain) = cause.downcast_ref::<HandshakeError>() {
+            return Some(match plain {
+                HandshakeError::WrongSecret => Self::WrongSecret,
+                HandshakeError::WrongNode { .. } => Self::WrongNode,
+                HandshakeError::NotTandem | HandshakeError::NoRandom => {
+                    Self::Protocol(plain.to_string())
+                }
+            });
+        }
+        match cause.downcast_ref() {
+            Some(
+                InvalidCertificate(CertificateError::UnknownIssuer)
+                | AlertReceived(AlertDescription::UnknownCA),
+            ) => Some(Self::WrongSecret),
+            Some(
+                InvalidCertificate(CertificateError::NotValidForNameContext { .. })
+                | AlertReceived(AlertDescription::BadCertificate),
+            ) => Some(Self::WrongNode),
+            Some(other) => Some(Self::Protocol(other.to_string())),
+            None => cause.downcast_ref().cloned(),
+        }
+    }
+}
+
+pub(super) fn dial_tls(
+    common: &Common,
+    socket: TcpStream,
+    node: NodeId,
+    purpose: Purpose,
+) -> io::Result<Stream> {
+    let name = node_name(node).try_into().map_err(Error::other)?;
+    let tls = ClientConnection::new(common.keyring.client(), name).map_err(Error::other)?;
+    let mut stream = Stream::secure(socket, tls.into())?;
+    let session = datagram_session(common, &stream, node, purpose)?;
+    let index = PURPOSES.iter().position(|listed| *listed == purpose).expect("all are listed");
+    stream.write_all(&[&[index as u8][..], &common.node.to_le_bytes()].concat())?;
+    stream.read_exact(&mut [0])?;
+    if let Some(session) = session {
+        common.keyring.send_with(session);
+    }
+    Ok(stream)
+}
+
+pub(super) fn dial_plain(
+    common: &Common,
+    mut socket: TcpStream,
+    node: NodeId,
+    purpose: Purpose,
+) -> io::Result<Stream> {
+    let dialing =
+        Dialing::new(common.secret.clone(), common.node, node, purpose).map_err(Error::other)?;
+    socket.write_all(dialing.hello())?;
+    let mut answer = [0; Dialing::ANSWER_BYTES];
+    socket.read_exact(&mut answer)?;
+    socket.write_all(&dialing.prove(&answer).map_err(Error::other)?)?;
+    Ok(Stream::plain(socket))
+}
+
+/// Finds out which node has connected, and what it wants.
+pub(super) fn accept(common: &Common, socket: TcpStream) -> io::Result<(Stream, NodeId, Purpose)> {
+    let mut first = [0];
+    socket.peek(&mut first)?;
+    if first != [TLS_HANDSHAKE] || !common.keyring.has_tls() {
+        return accept_plain(common, socket);
+    }
+    let tls = ServerConnection::new(common.keyring.server()).map_err(Error::other)?;
+    let mut stream = Stream::secure(socket, tls.into())?;
+    let mut hello = [0; 9];
+    stream.read_exact(&mut hello)?;
+    let [purpose, node @ ..] = hello;
+    let node = NodeId::from_le_bytes(node);
+    let certificate = stream.tls().and_then(|tls| tls.peer_certificates()?.first());
+    let is_that_node = certificate.is_some_and(|certificate| is_certificate_of(certificate, node));
+    let purpose = PURPOSES.get(usize::from(purpose)).filter(|_| is_that_node);
+    let purpose = *purpose.ok_or_else(|| Error::other(HandshakeError::NotTandem))?;
+    if let Some(session) = datagram_session(common, &stream, node, purpose)? {
+        common.keyring.send_with(session);
+    }
+    stream.write_all(&[0])?;
+    Ok((stream, node, purpose))
+}
+
+fn accept_plain(common: &Common, mut socket: TcpStream) -> io::Result<(Stream, NodeId, Purpose)> {
+    let mut hello = [0; Accepting::HELLO_BYTES];
+    socket.read_exact(&mut hello)?;
+    let accepting =
+        Accepting::new(common.secret.clone(), common.node, hello).map_err(Error::other)?;
+    if common.keyring.is_required() {
+        return Err(Error::other(LinkFailure::NotEncrypted));
+    } else if !common.keyring.accepts_plain() {
+        return Err(Error::other("this node is still starting"));
+    }
+    socket.write_all(&accepting.answer())?;
+    let mut proof = [0; Accepting::PROOF_BYTES];
+    // A dialer with another secret hangs up here.
+    socket.read_exact(&mut proof).map_err(|_| Error::other(LinkFailure::WrongSecret))?;
+    let (node, purpose) = accepting.check(&proof).map_err(Error::other)?;
+    common.keyring.note_plain(node);
+    Ok((Stream::plain(socket), node, purpose))
+}
+
+/// Only the long-lived connections bring new keys.
+fn datagram_session(
+    common: &Common,
+    stream: &Stream,
+    node: NodeId,
+    purpose: Purpose,
+) -> io::Result<Option<Arc<Session>>> {
+    let tls = stream.tls().filter(|_| purpose == Purpose::Messages);
+    tls.map(|tls| common.keyring.receive_with(node, tls)).transpose().map_err(Error::other)
+}
