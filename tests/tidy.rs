@@ -13,8 +13,8 @@ use tandem_protocol::metrics::Metrics;
 const LINES_MAX: usize = 600;
 
 /// The folders that hold Rust.
-const FOLDERS: [&str; 7] =
-    ["src", "tests", "benches", "crates", "cluster", "chaos-tests", "web/rust"];
+const FOLDERS: [&str; 8] =
+    ["src", "tests", "benches", "crates", "cluster", "chaos-tests", "fuzz", "web/rust"];
 
 /// Made by a program from the schema, to be read by nobody.
 const MADE: [&str; 2] = ["web/rust/src/protocol.rs", "web/rust/src/subjects.rs"];
