@@ -31,6 +31,7 @@ fn faxes_go_both_ways_by_t38_and_g711_and_survive_their_node() {
             the_tone_in_a_flow_starts_the_fax_and_g711_replaces_refused_t38(&office, sip);
         });
         scope.spawn(|| a_wideband_call_changes_to_g711(&office, sip));
+        scope.spawn(|| an_encrypted_fax_stays_on_g711(&office, sip, &gateway));
         scope.spawn(|| the_sender_accepts_t38(&office, first, &gateway));
         scope.spawn(|| the_sender_offers_t38_if_the_receiver_does_not(&office, second, &gateway));
         scope.spawn(|| a_failed_fax_is_retried_without_t38(&office, third, &gateway));
@@ -96,6 +97,20 @@ fn a_wideband_call_changes_to_g711(office: &Office, sip: SocketAddr) {
     line.answers(200, "", &machine.sdp(2));
     machine.starts(offer.body()).join().unwrap();
     is_complete(&office.has_received("5551004"), &pages, false);
+}
+
+fn an_encrypted_fax_stays_on_g711(office: &Office, sip: SocketAddr, gateway: &Gateway) {
+    let (pages, mut line) = ([page(2)], Line::new("127.0.36.7", sip));
+    let machine = Machine::with(&pages);
+    line.calls("5551009", NUMBER, &gateway.encrypts("srtp", &machine.sdp(1)));
+    let answer = line.repeats_until(&[200], A_MINUTE);
+    line.goes_on(&answer);
+    line.acks("");
+    line.reinvites(&gateway.offer("in-clear", &machine.sdp(2)));
+    line.is_told(488);
+    line.acks_refusal();
+    machine.starts(&gateway.answer("srtp", answer.body())).join().unwrap();
+    is_complete(&office.has_received("5551009"), &pages, false);
 }
 
 fn the_sender_accepts_t38(office: &Office, mut trunk: Line, gateway: &Gateway) {

@@ -48,6 +48,7 @@ pub(super) fn node_at(sip: SocketAddr, trunks: &[&Line]) -> (Node, Office) {
     let text = format!(
         "[sip]\nudp = ['{sip}']\ntcp = []\n[http]\nlisten = '{http}'\n[[queue]]\nid = 'sales'\n\
          [[number]]\nnumber = 'menu'\nflow = 'menu'\n[[number]]\nnumber = 'echo'\necho = true\n\
+         [[trunk]]\nname = 'srtp'\nprefix = '6'\naddress = 'sip:127.0.36.7'\nsources = ['127.0.36.7']\nsrtp = 'required'\n\
          [[agent]]\nid = 'admin'\npassword = 'admin'\nrole = 'administrator'\n{}",
         configuration(trunks)
     );

@@ -126,6 +126,11 @@ impl Gateway {
         self.translates(&format!("7:command5:offer4:T.38l{flag}e"), call, sdp)
     }
 
+    /// Turns an offer of RTP into one of SRTP.
+    pub(super) fn encrypts(&self, call: &str, sdp: &str) -> String {
+        self.translates("7:command5:offer18:transport-protocol8:RTP/SAVP4:DTLS3:off", call, sdp)
+    }
+
     pub(super) fn answer(&self, call: &str, sdp: &str) -> String {
         self.translates("7:command6:answer6:to-tag1:b", call, sdp)
     }
