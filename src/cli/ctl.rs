@@ -557,6 +557,9 @@ fn check_flows(config: &Config, folder: &Path) -> anyhow::Result<Vec<String>> {
     let mut problems: Vec<String> = flows.errors().iter().map(ToString::to_string).collect();
     let names = flows.texts();
     problems.extend(silent_prompts(&config.input(&config.prompts.directory), &around, &names));
+    let limited = tandem_node::call_limits::limited_flows(config);
+    let unknown = limited.filter(|name| !names.contains_key(*name));
+    problems.extend(unknown.map(|name| format!("[[call_limit]]: there is no flow {name}")));
     let numbers = config.number.iter().flat_map(|entry| {
         let flows = entry.all_answers().filter_map(|answers| answers.flow);
         flows.map(|flow| (format!("number {}", entry.number), flow))

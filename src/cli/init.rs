@@ -4,6 +4,7 @@
 //! go to files that the folder's group may read at most.
 
 mod joins;
+mod place;
 pub(super) mod restored;
 mod text;
 
@@ -64,6 +65,8 @@ pub(super) struct Arguments {
     /// continue by re-INVITE.
     #[arg(long, value_name = "IP")]
     service_address: Option<IpAddr>,
+    #[command(flatten)]
+    place: place::Place,
     /// The folder of the configuration.
     #[arg(long, value_name = "DIR", default_value = FOLDER)]
     folder: PathBuf,
@@ -105,7 +108,7 @@ impl Arguments {
     /// The first node.
     fn begins(&self, ip: IpAddr) -> anyhow::Result<()> {
         let passwords = text::Passwords::drawn();
-        let text = text::first(ip, self.service_address, &self.data, &passwords)?;
+        let text = text::first(ip, self.service_address, &self.place, &self.data, &passwords)?;
         // What lies there is of a configuration that was moved away, or of an `init` that was interrupted: it is kept.
         let is_new = |name: &Path| !self.folder.join(name).exists();
         for (name, flow) in flows::BUILT_IN {
@@ -185,6 +188,7 @@ impl Arguments {
 impl Invite {
     pub(super) fn run(self) -> anyhow::Result<()> {
         let config = Config::load(&self.config)?;
+        anyhow::ensure!(!config.is_witness(), place::WITNESS_CANNOT_INVITE);
         let secret = config.cluster_secret().context("this node has no [cluster] secret_file")?;
         let at = config.cluster.listen.context("this node has no [cluster] listen")?;
         let invitation = Invitation::new(secret, unix_ms() / 1_000 + self.hours * 3_600);
@@ -192,7 +196,9 @@ impl Invite {
         let port = config.http.listen.port();
         let port = if port == text::HTTP { String::new() } else { format!(":{port}") };
         screen::say("On each machine to be added as a node, with the package installed:\n");
-        screen::say(&format!("  tandem init --join {scheme}{}{port}\n", at.ip()));
+        let has_sites = config.cluster.member.iter().any(|member| member.site.is_some());
+        let site = if has_sites { " --site NAME" } else { "" };
+        screen::say(&format!("  tandem init --join {scheme}{}{port}{site}\n", at.ip()));
         screen::say(&format!("and this invitation, when it asks (valid for {} h):\n", self.hours));
         screen::say(&format!("  {}\n", invitation.text()));
         screen::say(

@@ -57,7 +57,7 @@ impl<'a> Field<'a> {
     }
 
     /// Those who are as little penalised as the best one.
-    fn best_penalty(&self) -> impl Iterator<Item = (&'a (Rank, AgentId), u32)> {
+    pub(crate) fn best_penalty(&self) -> impl Iterator<Item = (&'a (Rank, AgentId), u32)> {
         let penalty = self.candidates().next().map(|((rank, _), _)| rank.penalty);
         self.candidates().take_while(move |((rank, _), _)| Some(rank.penalty) == penalty)
     }
@@ -228,6 +228,9 @@ impl Center {
             let (count, ready) = (count(agents.len()), count(field.pool.len()));
             return (count > 0)
                 .then_some(Choice { agents, why: Why::RingAll { agents: count, ready } });
+        }
+        if let Some((agent, why)) = self.local_agent(call.owner, config.strategy, &field) {
+            return Some(Choice { agents: vec![agent], why });
         }
         let lot = mix(call.id.0 ^ index.rotate_left(32) ^ call.salt);
         let (agent, why) = self.choose_one(queue, config, &field, lot)?;

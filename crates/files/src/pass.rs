@@ -30,6 +30,11 @@ const LOST_EXAMPLES_MAX: usize = 20;
 /// The pause after each page, which limits a pass to 25,000 files a second.
 const PAGE_PAUSE: Duration = Duration::from_millis(20);
 
+/// An order of the members that differs from file to file, and is the same on all nodes.
+fn rank(key: &Key, node: u64) -> Hash {
+    Hash::of(format!("{} {node}", key.hash).as_bytes())
+}
+
 pub(crate) struct Pass<'a> {
     files: &'a Arc<Files>,
     /// The member that is about to be removed.
@@ -155,7 +160,9 @@ impl<'a> Pass<'a> {
         if safe.len() < wanted && (is_on_leaver || !self.waits_for_silent_member()) {
             let mut receivers: Vec<u64> = self.members.iter().copied().filter(stays).collect();
             let first = safe.first().copied().unwrap_or(holders[0]);
-            receivers.sort_by_key(|node| (*node <= first, *node));
+            receivers.sort_by_cached_key(|node| {
+                (self.files.share_site(first, *node), *node <= first, *node)
+            });
             for node in receivers {
                 if safe.len() < wanted
                     && !safe.contains(&node)
@@ -168,10 +175,31 @@ impl<'a> Pass<'a> {
         if safe.len() < wanted {
             self.report.under_replicated += 1;
             self.report.not_moved += u64::from(is_on_leaver);
+        } else if !self.spread(key, &safe).await {
+            self.report.under_replicated += 1;
         } else if holders.len() > COPIES {
             self.drop_surplus(key, holders).await?;
         }
         Ok(())
+    }
+
+    /// Copies a file to another site if all its copies are at one. False if there is another site and it
+    /// gets none. A later pass drops the surplus copy.
+    async fn spread(&mut self, key: &Key, holders: &[u64]) -> bool {
+        let mut elsewhere = self.members.clone();
+        elsewhere.retain(|node| {
+            Some(*node) != self.leaving && !self.files.share_site(holders[0], *node)
+        });
+        if elsewhere.is_empty() || holders.iter().any(|node| elsewhere.contains(node)) {
+            return true;
+        }
+        elsewhere.sort_by_cached_key(|node| rank(key, *node));
+        for node in elsewhere {
+            if self.copy(key, holders, node).await {
+                return true;
+            }
+        }
+        false
     }
 
     /// Whether a silent member may just be restarting. Copying its files would be wasted work.
@@ -206,10 +234,12 @@ impl<'a> Pass<'a> {
     }
 
     /// Drops this node's copy if two members that rank higher for this file have verified theirs.
-    /// The two highest never drop theirs, whatever each node believes.
+    /// The highest never drops its copy, whatever each node believes. Members at other sites come next.
     async fn drop_surplus(&self, key: &Key, mut holders: Vec<u64>) -> io::Result<()> {
         let files = self.files;
-        holders.sort_by_cached_key(|node| Hash::of(format!("{} {node}", key.hash).as_bytes()));
+        holders.sort_by_cached_key(|node| rank(key, *node));
+        let highest = holders[0];
+        holders[1..].sort_by_cached_key(|node| files.share_site(highest, *node));
         let (keepers, surplus) = holders.split_at(COPIES);
         if !surplus.contains(&files.node) || files.keeps_surplus() {
             return Ok(());

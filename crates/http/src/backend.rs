@@ -124,6 +124,11 @@ pub trait Backend: fmt::Debug + Send + Sync + 'static {
     /// The cluster as this node sees it.
     fn cluster(&self) -> Cluster;
 
+    /// The host name and port of a member that has a `[node] url`.
+    fn public_address(&self, _member: NodeId) -> Option<String> {
+        None
+    }
+
     /// Brings those metrics up to date that are looked at rather than counted.
     fn measure(&self) {}
 

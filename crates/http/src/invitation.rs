@@ -242,7 +242,12 @@ impl Host {
                 Some(Member { id, address, http, site: None, role })
             })
         };
-        ids.filter_map(member).collect()
+        let placed = |member: Member| {
+            let placed = self.node.placed(member.id.get().into());
+            let role = if placed.is_witness { MemberRole::Witness } else { MemberRole::Calls };
+            Member { site: placed.site.and_then(|site| site.parse().ok()), role, ..member }
+        };
+        ids.filter_map(member).map(placed).collect()
     }
 
     /// One that nobody has, nor had: a service address stays when its node is removed.

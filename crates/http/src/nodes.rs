@@ -23,6 +23,9 @@ use crate::errors;
 pub struct NodeView {
     /// The node.
     pub node: u64,
+    /// Its site, if it has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub site: Option<String>,
     /// Whether it is up, as the cluster has decided; without a leader, whether the answering node
     /// is in contact with it.
     pub up: bool,
@@ -53,6 +56,7 @@ impl NodeView {
             let Left { homes, calls } = Left::of(center, id);
             Self {
                 node: id.0,
+                site: center.site_of(id).map(ToString::to_string),
                 up: node.up,
                 witness: node.witness,
                 draining: node.draining,

@@ -49,6 +49,10 @@ fn origin_of_ours(request: &ServiceRequest) -> Option<HeaderValue> {
         return Some(HeaderValue::from_static("*"));
     }
     let api = request.app_data::<web::Data<Api>>()?;
-    let host = origin.to_str().ok()?.split_once("://")?.1;
-    servers(api).iter().any(|server| server == host).then(|| origin.clone())
+    let (scheme, host) = origin.to_str().ok()?.split_once("://")?;
+    // An origin leaves out the scheme's default port (RFC 6454 §6.2).
+    let with_port = format!("{host}:{}", if scheme == "https" { 443 } else { 80 });
+    let direct = api.backend.cluster().members.into_iter().filter(|member| !member.witness);
+    let mut ours = direct.filter_map(|member| member.http).chain(servers(api));
+    ours.any(|server| server == host || server == with_port).then(|| origin.clone())
 }

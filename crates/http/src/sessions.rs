@@ -74,7 +74,7 @@ pub(super) async fn submit_patiently(api: &Api, command: Command) -> Result<Appl
 /// Where a desk can go on.
 pub fn servers(api: &Api) -> Vec<String> {
     let members = api.backend.cluster().members.into_iter().filter(|member| !member.witness);
-    members.filter_map(|member| member.http).collect()
+    members.filter_map(|member| api.backend.public_address(member.node).or(member.http)).collect()
 }
 
 /// Whether the grace of a session runs, as far as this node knows.

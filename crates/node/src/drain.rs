@@ -45,7 +45,7 @@ const CALLS_AT_ONCE_MAX: usize = 100;
 /// What is left on a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Left {
-    /// Service addresses that it holds.
+    /// Service addresses that it holds, without those that no other site can take from it.
     pub homes: usize,
     /// Calls that it owns.
     pub calls: u32,
@@ -55,7 +55,8 @@ impl Left {
     /// Of this node.
     #[must_use]
     pub fn of(center: &Center, node: NodeId) -> Self {
-        let homes = center.homes().filter(|(_, home)| home.holder == node).count();
+        let held = center.homes().filter(|(_, home)| home.holder == node && center.is_up(node));
+        let homes = held.filter(|(_, home)| !center.stays_behind(home)).count();
         let calls = center.node(node).map_or(0, |node| node.calls);
         Self { homes, calls }
     }
@@ -110,17 +111,23 @@ pub async fn hand_over(node: &Node) -> Result<(), NotHandedOver> {
     gone.map_err(|_| NotHandedOver::Left(left(node)))
 }
 
-/// Whether new callers are to try another node. A service address moves to that node instead, and the
+/// Whether new callers are to try another node. A service address moves to that node if it can, and the
 /// last node that is up takes calls even while it drains.
 pub(crate) fn refuses_calls(node: &Node) -> bool {
-    node.home.is_none() && has_successor(node)
+    if node.home.is_none() {
+        return has_successor(node);
+    }
+    node.replica.read_local(|machine| {
+        let center = machine.center();
+        center.homes().any(|(_, home)| home.holder == node.id && center.stays_behind(home))
+    })
 }
 
 fn has_successor(node: &Node) -> bool {
     node.replica.read_local(|machine| machine.center().successor(node.id).is_some())
 }
 
-/// Hands over the calls that live on no service address, whenever this node drains.
+/// Hands over the calls that do not move with a service address, whenever this node drains.
 pub(crate) async fn move_calls(node: Weak<Node>) {
     let mut before = BTreeSet::new();
     loop {

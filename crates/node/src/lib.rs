@@ -11,7 +11,7 @@ pub mod alarms;
 pub mod apart;
 pub mod attachments;
 pub mod call_encryption;
-mod call_limits;
+pub mod call_limits;
 pub mod certificate;
 pub mod clock;
 pub mod diagnostics;

@@ -112,7 +112,10 @@ pub fn found(registered: &Registered, target: &Uri, seen: Peer, now_ms: u64) -> 
     // One that has another address since, and says that it is the same user of the same phone.
     let is_same = |binding: &&&Binding| alive.len() == 1 && binding.uri().user() == target.user();
     let only = alive.first().filter(is_same);
-    let peer = newest.or(only)?.peer;
+    // Only a browser's phone is reached this way, and a person has one of those.
+    let is_browser = |peer: Peer| peer.transport == tandem_sip::wire::Transport::Sealed;
+    let browser = alive.iter().find(|binding| is_browser(seen) && is_browser(binding.peer));
+    let peer = newest.or(only).or(browser)?.peer;
     (peer != seen).then_some(peer)
 }
 

@@ -6,13 +6,18 @@
 use std::fs;
 use std::net::IpAddr;
 use std::path::Path;
+use std::time::Duration;
 
 use anyhow::{Context as _, bail};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use tandem_http::NodeView;
 use tandem_http::client::Server;
 use tandem_http::invitation::{Invitation, Welcome};
-use tandem_settings::config::sections::Member;
+use tandem_http::page::Page;
+use tandem_node::sites::layout::Layout;
+use tandem_settings::config::sections::{Member, MemberRole};
+use tokio::time::{sleep, timeout};
 
 use super::super::login::on_one_thread;
 use super::{Arguments, FILE, text};
@@ -24,6 +29,9 @@ const VARIABLE: &str = "TANDEM_INVITATION";
 
 /// How long the new node may take to start and to catch up before the command ends.
 const CAUGHT_UP_WITHIN_SECONDS: u64 = 600;
+
+/// How long it may then take to report its site and role.
+const REPORTED_WITHIN: Duration = Duration::from_secs(10);
 
 impl Arguments {
     pub(super) fn joins(&self, join: &str, ip: IpAddr) -> anyhow::Result<()> {
@@ -41,6 +49,7 @@ impl Arguments {
             invitation.context("this is not an invitation: `tandem invite` prints one")?;
         let mut welcome = on_one_thread(invitation.ask(&server, ip))?;
         welcome.node = self.replace.unwrap_or(welcome.node);
+        self.place.adapt(&mut welcome)?;
         let member = self.settles(&welcome, ip)?;
         self.starts()?;
         screen::say("Waiting for the node to run and catch up, to make it a full member…");
@@ -52,12 +61,18 @@ impl Arguments {
             )
         })?;
         screen::say(&format!("This machine is node {} of the cluster, and votes.", welcome.node));
+        welcome.members.push(member);
+        Layout::of(&welcome.members)
+            .verdicts()
+            .iter()
+            .for_each(|line| screen::say(&format!("  {line}")));
         Ok(())
     }
 
     /// Writes what it was given; the configuration last, since that is what a second `init` looks for.
     fn settles(&self, welcome: &Welcome, ip: IpAddr) -> anyhow::Result<Member> {
-        let (text, member, gone) = text::further(welcome, ip, self.service_address, &self.data)?;
+        let (text, member, gone) =
+            text::further(welcome, ip, self.service_address, &self.place, &self.data)?;
         let is_in_the_way =
             |known: &&Member| known.id == member.id || known.address == member.address;
         if let Some(known) = welcome.members.iter().find(is_in_the_way) {
@@ -117,7 +132,29 @@ async fn added(server: &str, welcome: &Welcome, member: &Member) -> anyhow::Resu
         within: CAUGHT_UP_WITHIN_SECONDS,
         yes: true,
     };
-    change.make(&server).await.map(drop)
+    change.make(&server).await?;
+    // The node reports its site and role itself, and the next one that joins is told them.
+    let is_witness = member.role == MemberRole::Witness;
+    let is_known = |view: &NodeView| {
+        view.node == u64::from(welcome.node)
+            && view.witness == is_witness
+            && view.site.is_some() == member.site.is_some()
+    };
+    let known = async {
+        while !server
+            .get::<Page<NodeView>>("/api/v1/nodes")
+            .await
+            .is_ok_and(|page| page.items.iter().any(is_known))
+        {
+            sleep(Duration::from_millis(100)).await;
+        }
+    };
+    if (is_witness || member.site.is_some()) && timeout(REPORTED_WITHIN, known).await.is_err() {
+        screen::say(
+            "The cluster does not know this node's site and role yet: see `tandem ctl nodes`.",
+        );
+    }
+    Ok(())
 }
 
 #[cfg(test)]

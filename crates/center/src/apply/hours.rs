@@ -27,7 +27,7 @@ impl Center {
     /// What the plan of a number says of a call now.
     fn planned(&self, at: Millis, call: &Call, number: &str) -> Option<Choice<'_>> {
         let directory = &self.directory;
-        let site = directory.sites.get(&call.owner).map(|site| &**site);
+        let site = self.site_of(call.owner).map(|site| &**site);
         let asked = Asked { caller: &call.caller.number, site, at };
         // Not the lot that decides on a trunk, or one site would use other trunks than the other.
         let lot = mix(call.id.0.rotate_left(32) ^ call.salt);

@@ -113,38 +113,50 @@ impl Center {
     /// Addresses and calls of nodes that are not up go to a live one: an address with all calls on
     /// it to the node that brought it if that takes calls, else as [`Self::taker_for`] says; a call
     /// without an address goes by itself. Without any node that takes calls everything stays as it
-    /// is until one does.
-    fn adopt_orphans(&mut self, turn: &mut Turn, silent_ms: u32) {
+    /// is until one does. An address that works on no live node stays, and its calls go without it.
+    pub(super) fn adopt_orphans(&mut self, turn: &mut Turn, silent_ms: u32) {
         let orphans = self.homes.iter().filter(|(_, home)| !self.is_up(home.holder));
-        let homes: Vec<(HomeId, NodeId)> = orphans.map(|(id, home)| (*id, home.natural)).collect();
-        for (id, natural) in homes {
+        let homes: Vec<(HomeId, Home)> = orphans.map(|(id, home)| (*id, home.clone())).collect();
+        for (id, home) in homes {
+            let natural = home.natural;
             let own = self.takes_calls(natural).then_some(natural);
-            let Some(to) = own.or_else(|| self.rescuer_for(natural)) else { return };
-            self.give_home(turn, id, to, silent_ms);
+            match own.or_else(|| self.rescuer_for(natural, Some(&home))) {
+                Some(to) => self.give_home(turn, id, to, silent_ms),
+                // A holder that was only cut off has to take the address anew.
+                None if self.rescuer_for(natural, None).is_some() => self.begin_epoch(turn, id),
+                None => return,
+            }
         }
         let orphans = self.calls.values().filter(|call| !self.is_up(call.owner));
         let calls: Vec<(CallId, NodeId)> = orphans.map(|call| (call.id, call.owner)).collect();
         for (id, owner) in calls {
-            let Some(to) = self.rescuer_for(owner) else { return };
-            self.give_call(turn, id, to, silent_ms);
+            let Some(to) = self.rescuer_for(owner, None) else { return };
+            self.give_call_alone(turn, id, to, silent_ms);
         }
     }
 
     /// Who takes over from a node: of those that take calls one of its own site, and of another site
     /// only when none is left there; of these the one with the fewest calls, then the lowest number.
-    fn taker_for(&self, of: NodeId) -> Option<NodeId> {
-        self.nearest(of, |node| node.up && !node.draining)
+    /// For a service address, only nodes on which it works count.
+    fn taker_for(&self, of: NodeId, home: Option<&Home>) -> Option<NodeId> {
+        self.nearest(of, home, |node| node.up && !node.draining)
     }
 
     /// Who gets what nobody has: where all that are left are to be stopped, one of those. They are
     /// there, and calls cannot wait until one is not to be stopped any more.
-    fn rescuer_for(&self, of: NodeId) -> Option<NodeId> {
-        self.taker_for(of).or_else(|| self.nearest(of, |node| node.up))
+    fn rescuer_for(&self, of: NodeId, home: Option<&Home>) -> Option<NodeId> {
+        self.taker_for(of, home).or_else(|| self.nearest(of, home, |node| node.up))
     }
 
-    fn nearest(&self, of: NodeId, may: impl Fn(&Node) -> bool) -> Option<NodeId> {
-        let site = |id: &NodeId| self.directory.sites.get(id);
-        let takers = self.nodes.iter().filter(|(_, node)| may(node));
+    fn nearest(
+        &self,
+        of: NodeId,
+        home: Option<&Home>,
+        may: impl Fn(&Node) -> bool,
+    ) -> Option<NodeId> {
+        let site = |id: &NodeId| self.site_of(*id);
+        let works = |id: NodeId| home.is_none_or(|home| self.can_hold(id, home));
+        let takers = self.nodes.iter().filter(|(id, node)| may(node) && works(**id));
         let best = takers.min_by_key(|(id, node)| (site(id) != site(&of), node.calls, **id));
         best.map(|(id, _)| *id)
     }
@@ -182,23 +194,24 @@ impl Center {
         if home.holder != home.natural && self.takes_calls(home.natural) {
             return Some(home.natural);
         }
-        self.is_draining(home.holder).then(|| self.taker_for(home.natural)).flatten()
+        self.is_draining(home.holder).then(|| self.taker_for(home.natural, Some(home))).flatten()
     }
 
     /// The node that takes over from this one, if this one drains and another takes calls.
     #[must_use]
     pub fn successor(&self, node: NodeId) -> Option<NodeId> {
-        self.is_draining(node).then(|| self.taker_for(node)).flatten()
+        self.is_draining(node).then(|| self.taker_for(node, None)).flatten()
     }
 
     /// The node to which a draining node can hand this call now. A call on a service address moves
-    /// with that address instead. Any other moves by re-INVITE, which would cancel a leg that still
+    /// with that address if it can. Any other moves by re-INVITE, which would cancel a leg that still
     /// rings, so it stays until all its legs are answered.
     #[must_use]
     pub fn next_owner(&self, call: &Call) -> Option<NodeId> {
         let is_settled =
             |state| matches!(state, LegState::Answered { .. } | LegState::Ended { .. });
-        let can_move = call.home.is_none()
+        let stays = |id| self.homes.get(&id).is_some_and(|home| self.stays_behind(home));
+        let can_move = call.home.is_none_or(stays)
             && !call.has_ended()
             && call.legs.values().all(|leg| is_settled(leg.state));
         can_move.then(|| self.successor(call.owner)).flatten()
@@ -208,7 +221,7 @@ impl Center {
         let Some(to) = self.calls.get(&id).and_then(|call| self.next_owner(call)) else {
             return Reply::Already;
         };
-        self.give_call(turn, id, to, 0);
+        self.give_call_alone(turn, id, to, 0);
         Reply::Done
     }
 
@@ -317,8 +330,23 @@ impl Center {
         self.nodes.get(&node).is_some_and(|node| node.draining)
     }
 
-    fn is_up(&self, node: NodeId) -> bool {
+    /// Whether a node may own calls.
+    #[must_use]
+    pub fn is_up(&self, node: NodeId) -> bool {
         self.nodes.get(&node).is_some_and(|node| node.up)
+    }
+
+    /// Moves a call without its service address. If it had one, it lives on that of `to` from now on, and so
+    /// belongs to the node that holds that.
+    fn give_call_alone(&mut self, turn: &mut Turn, id: CallId, mut to: NodeId, silent_ms: u32) {
+        let had = self.calls.get(&id).and_then(|call| call.home);
+        if had.is_some_and(|home| self.homes.contains_key(&home)) {
+            let own = self.homes().find(|(_, home)| home.natural == to && self.is_up(home.holder));
+            let home = own.map(|(id, _)| id);
+            to = own.map_or(to, |(_, home)| home.holder);
+            self.edit_call(turn, id, |call| call.home = home);
+        }
+        self.give_call(turn, id, to, silent_ms);
     }
 
     fn give_call(&mut self, turn: &mut Turn, id: CallId, to: NodeId, silent_ms: u32) {

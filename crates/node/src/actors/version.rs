@@ -12,6 +12,7 @@ use tandem_center::{Center, Command, NodeId};
 
 use super::call;
 use crate::node::Node;
+use crate::sites::Reporter;
 
 /// Between two proposals of the same thing.
 const PROPOSE_AGAIN: Duration = Duration::from_millis(250);
@@ -29,16 +30,18 @@ pub(super) struct Versions {
     proposed: Option<Instant>,
     /// When the version rose, until the snapshot is made.
     rose: Option<Instant>,
+    sites: Reporter,
 }
 
 impl Versions {
     pub(super) fn of(node: &Node) -> Self {
-        Self { written: node.version(), proposed: None, rose: None }
+        Self { written: node.version(), proposed: None, rose: None, sites: Reporter::new(node) }
     }
 
     /// Looks what is due. The node is up, or a witness.
     pub(super) fn look(&mut self, node: &Arc<Node>) {
         self.follow(node);
+        self.sites.look(node);
         if self.proposed.is_some_and(|at| at.elapsed() < PROPOSE_AGAIN) {
             return;
         }

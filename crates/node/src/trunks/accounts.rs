@@ -398,12 +398,15 @@ fn in_charge(node: &Node, trunk: &str) -> Option<Arc<Station>> {
     node.stations.of(home)
 }
 
-/// Which node registers with a trunk, and with which address. Several trunks are spread over the nodes.
+/// Which node registers with a trunk, and with which address. Several trunks are spread over the nodes of their sites.
 fn who_registers(center: &Center, trunk: &str) -> Option<(NodeId, Option<HomeId>)> {
     let lot = |of: u64| (crc32fast::hash(format!("{trunk}/{of}").as_bytes()), of);
-    if let Some((id, home)) = center.homes().min_by_key(|(id, _)| lot(id.0)) {
+    let is_remote = |node| !center.is_local_trunk(trunk, node);
+    let usable =
+        center.homes().filter(|(_, of)| center.is_up(of.holder) && !center.stays_behind(of));
+    if let Some((id, home)) = usable.min_by_key(|(id, home)| (is_remote(home.natural), lot(id.0))) {
         return Some((home.holder, Some(id)));
     }
     let able = center.nodes().filter(|(_, node)| node.up && !node.draining && !node.witness);
-    able.map(|(id, _)| id).min_by_key(|id| lot(id.0)).map(|id| (id, None))
+    able.map(|(id, _)| id).min_by_key(|id| (is_remote(*id), lot(id.0))).map(|id| (id, None))
 }

@@ -34,6 +34,10 @@ pub struct Takeover {
     /// loses its calls; above, a frozen node goes on answering for an address that another has
     /// taken.
     pub lifetime_ms: AddressLifetimeMs,
+    /// Whether a service address may move to a node at another site. By default it does in mode
+    /// `interface` if both nodes are in one subnet, and always in the other modes. Where it may not,
+    /// its calls move by re-INVITE. The same on every node.
+    pub across_sites: Option<bool>,
 }
 
 impl Default for Takeover {
@@ -42,6 +46,7 @@ impl Default for Takeover {
             mode: TakeoverMode::Loopback,
             interface: None,
             hook: None,
+            across_sites: None,
             lifetime_ms: AddressLifetimeMs::of::<2_000>(),
         }
     }

@@ -334,6 +334,8 @@ pub struct Agent {
     pub role: Role,
     /// A custom role, which replaces `role`.
     pub custom_role: Option<Name>,
+    /// The site at which the person works. Calls at other sites prefer their own agents.
+    pub site: Option<Name>,
     /// The person's team.
     pub team: Option<Name>,
     /// The queues served.
@@ -427,6 +429,7 @@ impl AgentRange {
                 role: Role::Agent,
                 custom_role: None,
                 team: None,
+                site: None,
                 queues: self.queues.clone(),
                 device: device.transpose().ok()?,
                 shows: None,

@@ -39,9 +39,8 @@ impl Config {
                         note(at(Some(key)), messages::config_calendar_unknown(name));
                     }
                 }
-                // A cluster that was restored or recovered has lost sites, and must start without them.
                 let stands = |site: &Name| {
-                    self.cluster.recovery.is_some()
+                    self.may_lack_sites()
                         || self
                             .cluster
                             .member

@@ -128,6 +128,9 @@ pub struct Trunk {
     /// Its share of the calls among trunks of the same prefix and priority.
     #[serde(default = "trunk_weight")]
     pub weight: Weight,
+    /// The site of this trunk. Among trunks of the same priority, a call prefers those at its own
+    /// site. A node at this site registers with the provider while one is up.
+    pub site: Option<Name>,
     /// After which SIP statuses the next trunk of the prefix is tried. 408 is also a trunk that
     /// does not answer, 503 also one that cannot be reached. With a status about the called party,
     /// such as 486, the same phone would ring by way of every provider.
