@@ -24,6 +24,14 @@ const PAUSE_MAX_MS = 5_000;
 /** The node says something every 4 s. Three times nothing: it is gone. */
 const SILENCE_MS = 13_000;
 
+/** A node that is quiet for this long is pinged. If no pong follows in time, all nodes are probed. */
+const QUIET_MS = 1_000;
+const PONG_MS = 400;
+
+/** How much later than another node the client's own may answer a probe, and the time between probes. */
+const GRACE_MS = 500;
+const PROBE_MS = 2_000;
+
 /** How long a server may take to answer a log-in, to open the connection and to say welcome. */
 const CONNECT_MS = 4_000;
 
@@ -47,8 +55,8 @@ export interface Options {
   token?: () => Promise<string | undefined>;
   /** The session of an earlier connection, as it said in `welcome`: a page takes it up after a reload. */
   session?: string;
-  /** Whether other nodes are learnt from the cluster. Not behind a proxy, which finds them itself. */
-  learns?: boolean;
+  /** Whether other nodes are learnt from the cluster, or which of their URLs. Not behind a proxy, which finds them itself. */
+  learns?: boolean | ((servers: string[]) => string[]);
   /** Whether the agent signs in at this desk. Without it agents do, and other roles watch. */
   signIn?: boolean;
   /** What to be told of; without it everything that the role sees. */
@@ -121,6 +129,8 @@ export class Client {
   private next = 0;
   private tries = 0;
   private silence: ReturnType<typeof setTimeout> | undefined;
+  /** The next step of `watch`. Any frame ends it. */
+  private watching: ReturnType<typeof setTimeout> | undefined;
   private refusal: ErrorBody | undefined;
 
   constructor(private readonly options: Options) {
@@ -199,6 +209,7 @@ export class Client {
       if (socket !== this.socket) return;
       this.hears(socket, SILENCE_MS);
       this.receive(server, JSON.parse(String(data)) as ServerFrame);
+      this.watch(server, socket);
     };
     socket.onerror = () => undefined; // A close follows.
     socket.onclose = () => this.lost(socket, "the connection is lost");
@@ -285,8 +296,10 @@ export class Client {
     this.session = welcome.session ?? undefined;
     this.tries = 0;
     this.isWelcome = true;
-    for (const known of welcome.servers.map(url)) {
-      if (this.options.learns !== false && !this.servers.includes(known)) this.servers.push(known);
+    const { learns } = this.options;
+    const named = urlsBeside(server, welcome.servers);
+    for (const known of typeof learns === "function" ? learns(named) : named) {
+      if (learns !== false && !this.servers.includes(known)) this.servers.push(known);
     }
     this.tell({ is: "connected", server, welcome });
     // In the order in which they were given, each as it was: what is done already is not done again.
@@ -367,6 +380,8 @@ export class Client {
 
   private disconnect(): void {
     clearTimeout(this.silence);
+    clearTimeout(this.watching);
+    this.watching = undefined;
     const socket = this.socket;
     this.socket = undefined;
     this.isWelcome = false;
@@ -376,6 +391,36 @@ export class Client {
   private hears(socket: Socket, within: number): void {
     clearTimeout(this.silence);
     this.silence = setTimeout(() => this.lost(socket, "nothing is heard"), within);
+  }
+
+  /** Each step is timed from the one before, so the late timers of a background tab only delay it. */
+  private watch(server: string, socket: Socket): void {
+    clearTimeout(this.watching);
+    if (socket !== this.socket || !this.isWelcome || this.servers.length < 2) return;
+    this.watching = setTimeout(() => {
+      this.send({ type: "ping" });
+      this.watching = setTimeout(() => void this.probe(server), PONG_MS);
+    }, QUIET_MS);
+  }
+
+  /**
+   * Moves only if another node answers and this one does not. Silence alone proves little: the node may be
+   * waiting for a commit, or this machine may be busy or offline.
+   */
+  private async probe(server: string): Promise<void> {
+    const round = setTimeout(() => void this.probe(server), PROBE_MS);
+    this.watching = round;
+    let isAlive = false;
+    answers(server).then(() => (isAlive = true), () => undefined);
+    const other = await Promise.any(this.servers.filter((at) => at !== server).map(answers)).catch(() => undefined);
+    if (other === undefined || this.watching !== round) return;
+    // In two halves, so that answers which arrived during a long task are read before the decision.
+    for (let half = 0; half < 2; half += 1) await new Promise<void>((then) => this.later(GRACE_MS / 2, then));
+    if (isAlive || this.watching !== round) return;
+    this.disconnect();
+    this.tell({ is: "disconnected", why: "nothing is heard" });
+    this.next = this.servers.indexOf(other);
+    this.start();
   }
 
   private send(frame: ClientFrame): void {
@@ -399,6 +444,19 @@ export class Client {
 function newId(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
+/** Resolves to the server if its process answers. */
+async function answers(server: string): Promise<string> {
+  const answer = await fetch(server + "/healthz", { signal: AbortSignal.timeout(PROBE_MS) });
+  if (!answer.ok) throw new Error(`${server} answers ${answer.status}`);
+  return server;
+}
+
+/** The URLs of the nodes that `server` names in its welcome. They have its scheme. */
+export function urlsBeside(server: string, named: string[]): string[] {
+  const [scheme, defaultPort] = server.startsWith("https:") ? ["https", /:443$/] : ["http", /:80$/];
+  return named.map((at) => `${scheme}://${at.replace(defaultPort, "")}`);
 }
 
 function url(server: string): string {

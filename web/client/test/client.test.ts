@@ -83,6 +83,27 @@ test("a second desk of an agent ends the first, which does not come back", async
   second.client.stop();
 });
 
+test("a desk stays at a node that is only slow, and leaves one that is silent", async (context) => {
+  const ben = new Desk("ben");
+  context.after(() => ben.client.stop());
+  const server = await ben.connects(1);
+  const fetched = context.mock.method(globalThis, "fetch");
+  ben.deafTo = '"pong"';
+  await until("it probes a second time", () => fetched.mock.callCount() > SERVERS.length);
+  ben.deafTo = undefined;
+  await ben.client.command({ do: "ready" });
+  assert.equal(ben.connections().length, 1);
+
+  const frozen = Date.now();
+  cluster.kill(server, "SIGSTOP");
+  const other = await ben.connects(2).finally(() => cluster.kill(server, "SIGCONT"));
+  context.diagnostic(`moved after ${Date.now() - frozen} ms`);
+  assert.ok(Date.now() - frozen < 12_000, "before the connection times out");
+  assert.notEqual(other, server);
+  assert.ok(ben.connections()[1]!.welcome.resumed);
+  await until("the node is back", async () => (await fetch(`${server}/readyz`)).ok);
+});
+
 test("desk and supervisor go on at another node, with each event once and each command done once", async () => {
   const ana = new Desk("ana");
   const sue = new Desk("sue");

@@ -26,6 +26,10 @@ export class Cluster {
         const folder = resolve(ROOT, "config/solutions", solution);
         config = join(this.folder, `node${node}.toml`);
         writeFileSync(config, `${own}[flows]\ndirectory = "${folder}/flows"\n${readFileSync(join(folder, "centre.toml"), "utf8")}${more}`);
+      } else if (more) {
+        const own = readFileSync(config, "utf8").replaceAll('directory = "', `directory = "${ROOT}config/cluster/`);
+        config = join(this.folder, `node${node}.toml`);
+        writeFileSync(config, own + more);
       }
       const data = join(this.folder, `node${node}`);
       const words = ["run", "--config", config, "--data", data];
@@ -37,10 +41,10 @@ export class Cluster {
     });
   }
 
-  /** Kills the node with this HTTP address. */
-  kill(server: string): void {
+  /** Kills the node with this HTTP address, or sends it another signal. */
+  kill(server: string, signal: NodeJS.Signals = "SIGKILL"): void {
     const node = SERVERS.findIndex((at) => server.endsWith(at));
-    this.nodes[node]!.kill("SIGKILL");
+    this.nodes[node]!.kill(signal);
   }
 
   /** Starts a node that was killed again, on its data. */

@@ -3,7 +3,7 @@
 // Of a person's tabs, only the holder signs in, has the audio and rings. The others watch over a connection of their
 // own, which signs nobody in, and reach the phone through the holder.
 
-import { Client, NotDone, type Change, type Do, type News, type ResultView } from "tandem-client";
+import { Client, urlsBeside, NotDone, type Change, type Do, type News, type ResultView } from "tandem-client";
 
 import { Refused, type Api, type Person } from "./api";
 import { errorText, pageLanguage } from "./errors";
@@ -11,6 +11,7 @@ import { after, emptyFloor, ownCall, type Floor, type Last } from "./floor";
 import { Directory } from "./house";
 import { Notes } from "./notes";
 import { BrowserPhone, KEPT, type PhoneState } from "./phone";
+import { usableServers } from "./servers";
 import { isAtLeast } from "./rights";
 import { Shown } from "./shown";
 import { rings } from "./sound";
@@ -194,8 +195,7 @@ export class Desk {
       servers: this.api.servers,
       user: this.person.agent,
       token: () => this.api.token(),
-      // Behind a proxy with HTTPS, the proxy finds the nodes.
-      learns: location.protocol === "http:",
+      learns: usableServers,
       // A supervisor's phone is called when they listen, so they sit at a desk, too.
       signIn: this.isHolder,
       changes: true,
@@ -296,8 +296,9 @@ export class Desk {
     if (news.is === "connected") {
       const { session, servers } = news.welcome;
       if (session) sessionStorage.setItem(SESSION, session);
-      const known = location.protocol === "http:" ? servers.map((at) => `http://${at}`) : [];
+      const known = usableServers(urlsBeside(news.server, servers));
       this.api.servers = [news.server, ...known.filter((at) => at !== news.server)];
+      this.phone.follow(news.server);
       this.light({ connection: "connected", server: news.server });
     } else if (news.is === "disconnected") {
       this.light({ connection: "lost" });

@@ -154,7 +154,9 @@ export class BrowserPhone {
     if (!this.isOn) return;
     if (this.state.is !== "talking") this.tell({ is: "connecting" });
     const servers = this.options.servers();
-    const server = servers[this.tries % servers.length]!;
+    // The first is the desk's node. If that is not the one that has just failed, it is the best guess.
+    const isFirstBetter = this.tries === 1 && servers[0] !== this.options.speaker.dataset["server"];
+    const server = servers[isFirstBetter ? 0 : this.tries % servers.length]!;
     const connection = new RTCPeerConnection({ bundlePolicy: "max-bundle" });
     this.connection = connection;
     const { sender } = connection.addTransceiver("audio", { direction: "sendrecv" });
@@ -189,6 +191,15 @@ export class BrowserPhone {
     };
     clearInterval(this.beat);
     this.beat = setInterval(() => this.looks(), PING_MS);
+  }
+
+  /** The desk has reached this node. A phone that still waits for another one goes there too. */
+  follow(server: string): void {
+    if (!this.socket || this.options.speaker.dataset["server"] === server) return;
+    if (this.socket.readyState === WebSocket.OPEN && Date.now() - this.heard < SILENCE_MS) return;
+    this.disconnect();
+    this.tries = 0;
+    void this.connect();
   }
 
   /** A node that says nothing is gone, long before the network says so. */

@@ -5,15 +5,17 @@
 
 use std::time::Duration;
 
+use futures_util::future::OptionFuture;
 use futures_util::{SinkExt as _, StreamExt as _};
 use rand::Rng as _;
 use tokio::sync::mpsc;
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::time::{Instant, sleep_until, timeout, timeout_at};
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::{WebSocketStream, client_async};
 
 use crate::client::{Answer, COMMANDS_MAX, Ended, Given, News, NotDone, Options, Request};
 use crate::login::{LoginError, log_in};
+use crate::probe::replacement;
 use crate::protocol::{
     ClientFrame, CloseReason, ErrorBody, ErrorCode, ErrorFrame, Events, ServerFrame, Subscription,
     Welcome,
@@ -27,6 +29,9 @@ const PAUSE_MAX: Duration = Duration::from_secs(5);
 
 /// The node says something every 4 s. Three times nothing: it is gone.
 const SILENCE: Duration = Duration::from_secs(13);
+
+/// After this much silence, a client that knows other nodes pings its own. See [`crate::probe`].
+const QUIET: Duration = Duration::from_secs(1);
 
 /// How long a server may take to answer a log-in and to open the connection.
 const CONNECT: Duration = Duration::from_secs(4);
@@ -68,6 +73,8 @@ struct UnderWay {
 enum End {
     /// Try again.
     Lost(String),
+    /// The node is silent, and the server with this index answers.
+    Replaced(usize),
     /// That is of no use, or not wanted.
     Over(Ended),
 }
@@ -117,6 +124,11 @@ impl Connection {
             let is_news = std::mem::take(&mut self.is_welcome) || self.tries == 0;
             match end {
                 End::Over(why) => break why,
+                End::Replaced(next) => {
+                    drop(self.news.try_send(News::Disconnected { why: "nothing is heard".into() }));
+                    self.next = next;
+                    continue;
+                }
                 End::Lost(why) if is_news => drop(self.news.try_send(News::Disconnected { why })),
                 End::Lost(_) => (),
             }
@@ -185,23 +197,23 @@ impl Connection {
     async fn converse(&mut self, server: &str, socket: &mut Socket) -> End {
         self.refusal = None;
         self.is_behind = false;
+        let (mut heard, mut probes) = (Instant::now(), None);
         loop {
+            let may_ping = self.is_welcome && self.servers.len() > 1 && probes.is_none();
             let (again_at, has_room) = (self.again_at, self.has_room());
             let step = tokio::select! {
-                message = timeout(SILENCE, socket.next()) => match message {
-                    Ok(Some(Ok(Message::Text(text)))) => {
-                        // A frame that is not understood is of a newer node.
-                        match serde_json::from_str(&text) {
-                            Ok(frame) => self.receive(server, socket, frame).await,
-                            Err(_) => Ok(()),
-                        }
+                message = timeout_at(heard + SILENCE, socket.next()) => {
+                    (heard, probes) = (Instant::now(), None);
+                    match message {
+                        Ok(message) => self.read(server, socket, message.and_then(Result::ok)).await,
+                        Err(_) => Err(End::Lost("nothing is heard".to_owned())),
                     }
-                    Ok(Some(Ok(Message::Close(_)) | Err(_)) | None) => {
-                        Err(End::Lost("the connection is lost".to_owned()))
-                    }
-                    Ok(Some(Ok(_))) => Ok(()), // Pings are answered by the library.
-                    Err(_) => Err(End::Lost("nothing is heard".to_owned())),
-                },
+                }
+                () = sleep_until(heard + QUIET), if may_ping => {
+                    probes = Some(Box::pin(replacement(server, self.servers.clone())));
+                    send(socket, &ClientFrame::Ping).await
+                }
+                Some(next) = OptionFuture::from(probes.as_mut()) => Err(End::Replaced(next)),
                 request = self.requests.recv(), if has_room => match request {
                     None => Err(End::Over(Ended::Stopped)),
                     Some(request) => match self.take(request) {
@@ -221,6 +233,23 @@ impl Connection {
                 self.tries = 0;
                 return End::Lost("news had to wait".to_owned());
             }
+        }
+    }
+
+    async fn read(
+        &mut self,
+        server: &str,
+        socket: &mut Socket,
+        message: Option<Message>,
+    ) -> Result<(), End> {
+        match message {
+            // A frame that is not understood is of a newer node.
+            Some(Message::Text(text)) => match serde_json::from_str(&text) {
+                Ok(frame) => self.receive(server, socket, frame).await,
+                Err(_) => Ok(()),
+            },
+            Some(Message::Close(_)) | None => Err(End::Lost("the connection is lost".to_owned())),
+            Some(_) => Ok(()), // Pings are answered by the library.
         }
     }
 

@@ -12,6 +12,7 @@ mod client;
 mod connection;
 mod instructions;
 mod login;
+mod probe;
 #[rustfmt::skip]
 pub mod protocol;
 mod stream;

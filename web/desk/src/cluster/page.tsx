@@ -14,6 +14,7 @@ import "./cluster.css";
 
 interface NodeView {
   node: number;
+  site?: string;
   up: boolean;
   witness: boolean;
   draining: boolean;
@@ -34,6 +35,9 @@ export default function ClusterPage() {
   const { message, modal } = App.useApp();
   const [ofNodes, ofAlarms] = [useGet<Page<NodeView>>("/api/v1/nodes", { everyMs: EVERY_MS }), useGet<Page<Alarm>>("/api/v1/alarms", { everyMs: EVERY_MS })];
   const [nodes, alarms] = [ofNodes.answer?.items ?? [], ofAlarms.answer?.items ?? []];
+  // A witness is never `up`, which means that a node takes calls.
+  const members = useGet<Page<{ node: number; reachable: boolean }>>("/api/v1/members", { everyMs: EVERY_MS }).answer?.items;
+  const isUp = (node: NodeView) => (node.witness ? members?.find((member) => member.node === node.node)?.reachable !== false : node.up);
   const failure = ofNodes.error ?? ofAlarms.error;
   const isAdministrator = roleIn(person, "system") === "administrator";
   const ask = () => refresh("/api/v1/nodes");
@@ -70,7 +74,7 @@ export default function ClusterPage() {
     modal.confirm({ title: t("drillAsk", { node: node.node }), okText: t("drill"), cancelText: t("cancel"), onOk: () => drill(node) });
 
   const isCluster = nodes.length > 1;
-  const standing = nodes.filter((node) => node.up).length;
+  const standing = nodes.filter(isUp).length;
   return (
     <>
       <Head title={t("nodes")}>{nodes.length > 0 && !ofNodes.error && <Mark tone={standing === nodes.length ? "free" : "talks"}>{t("nodesUp", { up: standing, count: nodes.length })}</Mark>}</Head>
@@ -86,10 +90,11 @@ export default function ClusterPage() {
         ))}
         <div className="nodes" data-testid="nodes">
           {nodes.map((node) => {
-            const state = !node.up ? "down" : node.draining ? "drains" : "up";
+            const state = !isUp(node) ? "down" : node.draining ? "drains" : "up";
             return (
               <Sheet key={node.node} title={`${t("node")} ${node.node}`} extra={<Mark tone={({ up: "free", drains: "held", down: "talks" } as const)[state]}>{t(state)}</Mark>}>
                 <div className="row soft">{t(node.witness ? "witness" : node.leader ? "leader" : "follower")}</div>
+                {node.site && <div className="row soft">{t("nodeSite", { site: node.site })}</div>}
                 {!node.witness && <Figure title={t("callsNow")} value={node.calls} />}
                 {isAdministrator && isCluster && !node.witness && node.up && (
                   <div className="row">

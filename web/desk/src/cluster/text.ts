@@ -13,6 +13,7 @@ export const cluster = {
   follower: ["Follower", "从节点"],
   leader: ["Leader", "主节点"],
   node: ["Node", "节点"],
+  nodeSite: ["Site: {site}", "站点：{site}"],
   nodesUp: ["{up} of {count} nodes are up", "{count} 个节点中 {up} 个在线"],
   oneNode: ["This is a single node. With three, calls continue when one of them fails.", "当前为单节点。三个节点时，任一节点故障，通话仍可继续。"],
   takesCalls: ["Resume", "恢复接入"],
