@@ -25,6 +25,11 @@ fn no_call_is_lost_with_its_node_that_leads() {
 }
 
 #[test]
+fn no_encrypted_call_is_lost_with_its_node() {
+    passes(&["encrypted-killed"]);
+}
+
+#[test]
 fn a_changed_row_and_a_damaged_page_heal_under_calls() {
     passes(&["row-changed", "page-damaged"]);
 }
@@ -62,6 +67,11 @@ fn no_call_of_people_behind_a_router_is_lost_with_its_node() {
 #[test]
 fn no_answered_call_is_lost_when_its_node_is_killed_and_its_address_stays_dead() {
     passes(&["reinvite-killed"]);
+}
+
+#[test]
+fn no_answered_call_is_lost_with_a_site_and_its_desks_move_to_the_other() {
+    passes(&["site-lost"]);
 }
 
 #[test]

@@ -273,6 +273,10 @@ impl Client {
 
     fn answered(&mut self, id: &str, refused: Option<String>) {
         self.unanswered.retain(|(command, _)| command.id != id);
+        // A node takes a desk's commands one by one, so the next one's time begins now.
+        if let Some((_, due)) = self.unanswered.front_mut() {
+            *due = Instant::now() + ANSWER_WITHIN;
+        }
         self.note(|log| {
             if let Some(asked) = log.asked.iter_mut().find(|asked| asked.id == id) {
                 asked.answered = Some(std::time::Instant::now());

@@ -318,9 +318,11 @@ async fn strike(
     drill.fault.strike(cluster, node).await.context(drill.name)?;
     set.at_fault(false)?;
     parties.tell(Order::Fault(fault));
-    for note in 0..NOTES {
+    // Between sites each note takes a round trip or two, and the change would wait behind them all.
+    let every = if drill.means == Means::Sites { 3 } else { 1 };
+    for note in (0..NOTES).step_by(every) {
         desks.write(note).await;
-        sleep(NOTE_PAUSE).await;
+        sleep(NOTE_PAUSE * every as u32).await;
     }
     sleep(CHANGE_AFTER.saturating_sub(fault.elapsed())).await;
     let change = Instant::now();
