@@ -31,7 +31,10 @@ const ROLES: [&str; 5] = ["service", "handler", "agent", "supervisor", "administ
 /// The preset that the custom role has at a path: that of the first line with a beginning of it.
 const ANALYST: [(&str, &str); 5] = [
     ("reports/knowledge reports/campaigns", "handler"),
-    ("quality reports calls/{id}/story cdrs recordings access messages callbacks", "supervisor"),
+    (
+        "quality reports calls/{id}/story calls/{id}/audio-quality cdrs recordings access messages callbacks",
+        "supervisor",
+    ),
     ("orders", "agent"),
     (
         "agents calls commands totals articles attendance callers campaigns channels conversations customers follow-up history inbox \
