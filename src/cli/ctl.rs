@@ -510,6 +510,7 @@ pub(super) fn check(file: Option<&PathBuf>) -> anyhow::Result<()> {
     let here = here.chain(lacks::of(&config)).chain(ports::of_others(&config));
     let here = here.chain(super::optional::missing(&config));
     here.for_each(|advice| screen::say(&format!("on this machine: {advice}")));
+    tandem_node::in_force::file_is_overridden(&config).into_iter().for_each(screen::say);
     tandem_node::sites::layout::check(&config).iter().for_each(|line| screen::say(line));
     config.fraud_advice().iter().for_each(|advice| screen::say(&format!("advice: {advice}")));
     let folder = config.input(&config.flows.directory);

@@ -67,6 +67,9 @@ enum Command {
     Check {
         /// The file; without one, that of the installed service, else the built-in one.
         file: Option<PathBuf>,
+        /// The same, as other commands take it.
+        #[arg(long, value_name = "FILE", conflicts_with = "file")]
+        config: Option<PathBuf>,
     },
     /// Ask a node, or check a configuration.
     Ctl(ctl::Arguments),
@@ -123,7 +126,9 @@ impl Cli {
             Command::Run(arguments) => arguments.run(),
             Command::Init(arguments) => arguments.run(),
             Command::Invite(arguments) => arguments.run(),
-            Command::Check { file } => ctl::check(file.or_else(init::installed).as_ref()),
+            Command::Check { file, config } => {
+                ctl::check(file.or(config).or_else(init::installed).as_ref())
+            }
             Command::Ctl(arguments) => arguments.run(),
             Command::Agent(arguments) => arguments.run(),
             Command::Address(arguments) => arguments.run(),

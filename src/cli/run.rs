@@ -165,7 +165,10 @@ fn welcome(config: &Config) -> Vec<String> {
     }
     if let Some(sip) = config.sip.listens().first().copied().and_then(here) {
         let example = config.number.first().map_or("NUMBER", |entry| entry.number.as_str());
-        lines.push(format!("  call it      any SIP phone to sip:{example}@{sip} (UDP or TCP)"));
+        let (port, transport) =
+            config.sip.tls_port.map_or((sip.port(), "UDP or TCP"), |port| (port.get(), "TLS"));
+        let sip = std::net::SocketAddr::new(sip.ip(), port);
+        lines.push(format!("  call it      any SIP phone to sip:{example}@{sip} ({transport})"));
     }
     if config.number.len() > 1 {
         let numbers: Vec<&str> = config.number.iter().map(|entry| entry.number.as_str()).collect();

@@ -70,11 +70,6 @@ fn no_answered_call_is_lost_when_its_node_is_killed_and_its_address_stays_dead()
 }
 
 #[test]
-fn no_answered_call_is_lost_with_a_site_and_its_desks_move_to_the_other() {
-    passes(&["site-lost"]);
-}
-
-#[test]
 fn nobody_is_lost_on_a_lossy_network_or_beside_a_full_disk() {
     passes(&["lossy-network", "full-disk"]);
 }

@@ -1,5 +1,6 @@
 //! SIP over TLS and SRTP with real phones, through a takeover, and what is refused because it would be in clear.
 
+mod moving;
 mod trunks;
 
 use std::net::{SocketAddr, UdpSocket};
@@ -148,6 +149,14 @@ impl Audio {
     }
 }
 
+fn offer(key: u8) -> String {
+    format!(
+        "v=0\r\no=- 1 {key} IN IP4 127.0.0.201\r\ns=-\r\nc=IN IP4 127.0.0.201\r\nt=0 0\r\nm=audio 4000 RTP/SAVP 0\r\n\
+             a=crypto:1 AES_CM_128_HMAC_SHA1_32 inline:{}\r\n",
+        STANDARD.encode([key; 30])
+    )
+}
+
 fn keys(ours: u8, answer: &Message) -> Keys {
     let theirs = &answer.body().split_once("inline:").unwrap().1[..40];
     Keys {
@@ -164,13 +173,6 @@ fn a_call_survives_its_node_after_many_rollovers_and_cannot_be_made_plain() {
     let leader = cluster.leader();
     let [carrier, other] = others(leader);
     let socket = UdpSocket::bind("127.0.0.201:4000").unwrap();
-    let offer = |key: u8| {
-        format!(
-            "v=0\r\no=- 1 {key} IN IP4 127.0.0.201\r\ns=-\r\nc=IN IP4 127.0.0.201\r\nt=0 0\r\nm=audio 4000 RTP/SAVP 0\r\n\
-             a=crypto:1 AES_CM_128_HMAC_SHA1_32 inline:{}\r\n",
-            STANDARD.encode([key; 30])
-        )
-    };
     let mut line = Line::new("127.0.0.201", cluster.sip(carrier));
     line.calls(NUMBER, "echo", &offer(1));
     let answer = line.is_told(200);

@@ -105,6 +105,11 @@ fn a_scanner_is_banned_everywhere_and_trunks_phones_and_callers_are_not() {
     for (ip, user) in [(office, "ben"), (office, "100"), (carrier, "100")] {
         at_first(ip).repeats_until(user, (&cluster, 1), IGNORED, 150.0);
     }
+    // A call must not buy the answer to which phones exist. The node answers in order.
+    let guesser = at_first(carrier);
+    guesser.sends("REGISTER", "ben", "");
+    assert_eq!(phone.registers_ben("ben"), 200);
+    assert_eq!(guesser.asks("OPTIONS", "100", "").cseq().method, Method::Options);
 
     // Connections come from this address, too.
     let scanner = "127.0.0.1";

@@ -5,10 +5,14 @@ use std::process::Command;
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use tandem_http::https::authority;
+use tandem_settings::address::machine::Own;
+use tandem_settings::address::network::Network;
+use tandem_settings::config::Config;
 
 use crate::support::cluster::Cluster;
 use crate::support::line::Line;
-use crate::support::{get, program, request, wait_until};
+use crate::support::{fresh_directory, get, program, request, wait_until};
 
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
 
@@ -67,6 +71,24 @@ fn sites_join_by_invitation_and_calls_move_between_them_without_their_address() 
     assert!(cluster.nodes[1..].iter().all(|node| !node.log_text().contains("files differ")));
 }
 
+#[test]
+fn a_node_reports_its_subnet_and_its_public_name() {
+    let text = "[node]\nurl = \"https://north.example.com/\"\n[sip]\nudp = [\"10.1.0.101:5060\"]\n\
+                tcp = []\n[takeover]\nmode = \"interface\"\ninterface = \"eth0\"\n";
+    let machine =
+        [([10, 1, 0, 101], 32), ([10, 9, 0, 1], 24), ([10, 1, 0, 1], 24)].map(|(ip, bits)| Own {
+            ip: ip.into(),
+            network: Network::around(ip.into(), bits),
+            interface: 2,
+        });
+    let with = |more| {
+        Config::parse(&format!("{text}{more}"), "node.toml".as_ref()).unwrap().location(&machine)
+    };
+    assert_eq!(with("").network.as_deref(), Some("10.1.0.0/24"));
+    assert_eq!(with("").public_address.as_deref(), Some("north.example.com:443"));
+    assert_eq!(with("across_sites = true").network, None);
+}
+
 /// The caller accepts a re-INVITE from this node, and has audio there.
 fn follows(line: &mut Line, cluster: &Cluster, node: usize) {
     let invite = line.is_told_another_address();
@@ -75,4 +97,23 @@ fn follows(line: &mut Line, cluster: &Cluster, node: usize) {
     line.answers(200, "", &answer);
     line.is_acked();
     line.hears_itself(invite.audio(), 0x2b);
+}
+
+#[test]
+fn joining_a_cluster_with_an_untrusted_certificate_changes_nothing_and_says_what_to_do() {
+    let _net = crate::support::network::Network::lay();
+    for host in [11, 12] {
+        let add = format!("address add 198.51.100.{host}/24 dev public");
+        assert!(Command::new("ip").args(add.split(' ')).status().unwrap().success());
+    }
+    let made =
+        authority::make(&fresh_directory("tls"), &["198.51.100.11".to_owned()].into()).unwrap();
+    let https = format!("[https]\ncertificate = {:?}\nkey = {:?}\n", made.certificate, made.key);
+    let mut cluster = Cluster::by_init("198.51.100.1", 1, |text| text + &https);
+    let said = cluster.join_by_init(2, 1, &[]).unwrap_err();
+    assert!(
+        said.contains("nothing was changed: https://") && said.contains("SSL_CERT_FILE"),
+        "{said}"
+    );
+    assert_eq!(cluster.nodes.len(), 1, "no configuration was written");
 }

@@ -95,6 +95,8 @@ pub struct Limited {
     pub account: Account,
     /// Which one.
     pub reason: Reason,
+    /// The agent or flow that dialled a number which is closed for the trunk.
+    pub dialled_by: Option<Account>,
 }
 
 /// What a scanner did last before it was banned.

@@ -253,7 +253,11 @@ fn unreachable(server: &str, error: &reqwest::Error) -> ClientError {
     while let Some(below) = cause.source() {
         cause = below;
     }
-    ClientError::Unreachable { server: server.to_owned(), reason: cause.to_string() }
+    let mut reason = cause.to_string();
+    if reason.contains("UnknownIssuer") {
+        reason += ". If the certificate is from your own authority, set SSL_CERT_FILE to its authority.pem";
+    }
+    ClientError::Unreachable { server: server.to_owned(), reason }
 }
 
 /// A connection to the agents' WebSocket.

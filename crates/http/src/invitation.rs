@@ -224,7 +224,7 @@ impl Host {
         }
         let members = self.members();
         let node = self.number(ip, &members).ok_or("every node number has been used")?;
-        let (files, left_out) = files(config);
+        let (files, left_out) = files(config, &self.node.in_force().config);
         let token = self.token().ok_or("there is no administrator")?;
         Ok(Welcome { node, text: config.text.0.to_string(), files, left_out, members, token })
     }
@@ -312,9 +312,10 @@ async fn answer(host: web::Data<Host>, request: HttpRequest, body: web::Bytes) -
 }
 
 /// What the configuration names in its own folder, and what there was no room for.
-fn files(config: &Config) -> (BTreeMap<PathBuf, String>, Vec<PathBuf>) {
+fn files(config: &Config, in_force: &Config) -> (BTreeMap<PathBuf, String>, Vec<PathBuf>) {
     let folder = config.folder();
     let mut named = vec![config.flows.directory.clone(), config.prompts.directory.clone()];
+    named.extend(in_force.trunk.iter().flat_map(|trunk| trunk.tls_files().cloned()));
     if let Ok(mut text) = config.text.0.parse::<toml::Table>() {
         // What a node writes is its own.
         for section in ["node", "recording", "shared"] {

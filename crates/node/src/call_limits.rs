@@ -1,6 +1,6 @@
 //! The node's part in call limits: it commits the configured ones, reports rejected commands, and raises the alarms.
 
-use tandem_center::fraud::{FraudCommand, Limited};
+use tandem_center::fraud::{FraudCommand, Limited, Scope};
 use tandem_center::{Command, Millis, Rejected};
 use tandem_protocol::alarm::Kind;
 use tandem_settings::config::Config;
@@ -27,6 +27,12 @@ impl Node {
     }
 }
 
+/// The flows that limits name, which must exist. Those with a colon are made for channels, services and campaigns.
+pub fn limited_flows(config: &Config) -> impl Iterator<Item = &str> {
+    let of_flows = config.call_limit.iter().filter(|entry| Scope::Flow == entry.per.into());
+    of_flows.filter_map(|entry| entry.only.as_deref()).filter(|name| !name.contains(':'))
+}
+
 /// Commits the limits of the configuration in force, if the cluster has others.
 pub(crate) async fn configure(node: &Node, config: &Config) -> anyhow::Result<()> {
     let limits = config.call_limits();
@@ -43,11 +49,11 @@ pub(crate) fn alarms(node: &Node) -> impl Iterator<Item = Condition> {
     let (mut reached, mut warnings) = (Vec::new(), Vec::new());
     node.replica.read_local(|machine| {
         for (account, meter) in machine.center().meters(now) {
-            let Some(limit) = machine.center().limit_of(account) else { continue };
-            let limited = |reason| Limited { account: account.clone(), reason };
-            if let Some(reason) = meter.has_used(100, limit) {
+            let has_used = |percent| meter.has_used(percent, machine.center().limit_of(account)?);
+            let limited = |reason| Limited { account: account.clone(), reason, dialled_by: None };
+            if let Some(reason) = has_used(100) {
                 reached.push(limited(reason).to_string());
-            } else if meter.has_used(WARNING_PERCENT, limit).is_some() {
+            } else if has_used(WARNING_PERCENT).is_some() {
                 warnings.push(format!("{account} has used {WARNING_PERCENT} % of a daily limit"));
             }
             let closed =

@@ -14,7 +14,6 @@ use anyhow::Context as _;
 use sha2::{Digest as _, Sha256};
 use tandem_audio::speech::PromptStore;
 use tandem_center::flow::{FlowName, Surroundings};
-use tandem_center::fraud::{Account, Scope};
 use tandem_center::{Directory, Index};
 use tandem_protocol::metrics::Metrics;
 use tandem_settings::address::source::Source;
@@ -24,6 +23,7 @@ use tandem_settings::config::types::{Secret, SipUri};
 use tandem_sip::auth::Credentials;
 use tandem_sip::wire::Uri;
 
+pub use self::following::file_is_overridden;
 use crate::apart;
 use crate::routes::{Dns, Names, Routes, Wanted};
 use crate::services::Services;
@@ -77,14 +77,6 @@ impl InForce {
             anyhow::ensure!(
                 flows.contains_key(flow.as_str()),
                 "channel {channel} begins with flow {flow}, which is not there"
-            );
-        }
-        for Account { scope, name } in config.call_limits().into_keys() {
-            // Those with a colon are made for channels, services and campaigns.
-            let is_of_file = scope == Scope::Flow && !name.is_empty() && !name.contains(':');
-            anyhow::ensure!(
-                !is_of_file || flows.contains_key(&name),
-                "a call limit is for flow {name}, which does not exist"
             );
         }
         names.keep(hosts(&config, &trunks));

@@ -51,6 +51,7 @@ tandem_center::diagnostics! {
     config_locks_out():
         "this would lock you out: at least one administrator needs a password",
         "至少需要一位有密码的管理员，否则以后无法修改配置";
+    call_limit_flow_unknown(name): "a call limit is for flow {name}, which does not exist", "呼出限额指定的流程 {name} 不存在";
     config_too_large(bytes, max): "the text has {bytes} bytes, at most {max} are published", "文本有 {bytes} 字节，最多 {max} 字节";
 }
 
@@ -248,6 +249,10 @@ fn together(config: &Config, draft: &Draft) -> Result<(), Vec<Fault>> {
     });
     if administrators.next().is_none() {
         return Err(vec![fault(config_locks_out())]);
+    }
+    let mut limited = crate::call_limits::limited_flows(config);
+    if let Some(name) = limited.find(|name| !draft.flows.contains_key(*name)) {
+        return Err(vec![fault(call_limit_flow_unknown(name))]);
     }
     let directory = config.with_hashes_to_come().directory(texts(draft));
     directory.check().map_err(|error| vec![fault(messages::of_directory(&error))])

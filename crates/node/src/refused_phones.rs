@@ -25,7 +25,11 @@ pub struct RefusedPhones(Mutex<BTreeMap<String, Refusal>>);
 impl RefusedPhones {
     /// This phone, which is configured, was refused.
     pub fn note(&self, phone: &str, refusal: Refusal) {
-        self.all().insert(phone.to_owned(), refusal);
+        let Refusal { from, why, .. } = refusal.clone();
+        // Once, however often it tries.
+        if self.all().insert(phone.to_owned(), refusal).is_none() {
+            tracing::warn!(phone, %from, why, "a phone's registration is refused");
+        }
     }
 
     /// This phone is registered.

@@ -109,6 +109,15 @@ pub fn found(registered: &Registered, target: &Uri, seen: Peer, now_ms: u64) -> 
     let address = |uri: &Uri| (uri.host().to_ascii_lowercase(), uri.port());
     let named = alive.iter().filter(|binding| address(&binding.uri()) == address(target));
     let newest = named.max_by_key(|binding| binding.updated_at_ms);
+    // With a new connection, its Contact may have another port.
+    let newest = newest.map(|known| {
+        let is_later = |binding: &&&Binding| {
+            binding.peer.transport.is_reliable()
+                && binding.is_of_same_phone(known)
+                && binding.updated_at_ms > known.updated_at_ms
+        };
+        alive.iter().filter(is_later).max_by_key(|binding| binding.updated_at_ms).unwrap_or(known)
+    });
     // One that has another address since, and says that it is the same user of the same phone.
     let is_same = |binding: &&&Binding| alive.len() == 1 && binding.uri().user() == target.user();
     let only = alive.first().filter(is_same);

@@ -9,7 +9,7 @@ mod strikes;
 
 use std::collections::HashMap;
 use std::net::IpAddr;
-use std::sync::{Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
 use tandem_center::fraud::{FraudCommand, NEW_BANS_MAX, Offence};
@@ -53,8 +53,10 @@ const SOURCES_ROUNDS: u64 = 40;
 enum Standing {
     /// Nothing: it is a trunk, a node, or configured.
     Trusted,
-    /// It has had a phone or a call. It is never banned, but guesses from it get silence.
+    /// It has had a phone. It is never banned, but guesses from it get silence.
     Known,
+    /// It has had a call, as anybody can. It may be a provider, so it is not banned, but it is silenced like a stranger.
+    Caller,
     /// Silence and a ban.
     Stranger,
 }
@@ -70,6 +72,7 @@ struct State {
     logins: Strikes<(IpAddr, AgentId)>,
     /// To be banned in the next round. When it is full, others follow with their next request.
     offenders: HashMap<IpAddr, Offence>,
+    offended: Arc<tokio::sync::Notify>,
     /// A sorted copy of the replicated bans, so that a flood does not wait for the state's lock.
     banned: Vec<IpAddr>,
 }
@@ -113,6 +116,7 @@ impl Node {
             && state.offenders.len() < NEW_BANS_MAX
         {
             state.offenders.insert(source_of(ip), offence);
+            state.offended.notify_one();
         }
         let is_ignored = strikes > ANSWERED_MAX
             || matches!(offence, Offence::ScanningTool | Offence::PasswordGuessing);
@@ -182,7 +186,7 @@ impl Node {
     ) -> Option<Offence> {
         let (mut state, now) = (self.scanners.state(), Instant::now());
         // Answering only for the phones that exist would give their names away.
-        let is_silenced = standing == Standing::Stranger
+        let is_silenced = standing != Standing::Known
             && state.strikes.count(&source, now, STRIKE_FADES) > ANSWERED_MAX;
         let Some(phone) = phone else { return Some(Offence::UnknownUsers) };
         let logins = state.logins.add((source, phone), now, LOGIN_FADES, ANSWERED_MAX);
@@ -198,36 +202,50 @@ impl Node {
     }
 }
 
-/// Proposes bans, and keeps this node's copy of all bans. Before version 5 there is only silence.
+/// Proposes bans, and keeps this node's copy of all bans.
 pub(crate) async fn watch(node: Weak<Node>) {
     let mut revision = 0;
     for round in 0..u64::MAX {
         let Some(node) = node.upgrade() else { return };
+        let had_offenders = ban_offenders(&node).await;
         let banned: Vec<_> =
             node.replica.read_local(|machine| machine.center().bans().map(|(ip, _)| ip).collect());
-        let offenders = std::mem::take(&mut node.scanners.state().offenders);
         let has_changed = std::mem::replace(&mut revision, node.in_force().revision) != revision
             || banned != node.scanners.state().banned;
-        if has_changed || !offenders.is_empty() || round % SOURCES_ROUNDS == 0 {
+        if has_changed || round % SOURCES_ROUNDS == 0 {
             sources::refresh(&node);
-        }
-        let is_listed = |ip: &IpAddr| banned.binary_search(ip).is_ok();
-        let sources: Vec<_> =
-            offenders.into_iter().filter(|(ip, _)| !is_listed(ip) && node.may_ban(*ip)).collect();
-        if !sources.is_empty() && node.version() >= 5 {
-            tracing::warn!(?sources, "scanners are banned");
-            let seconds = node.config.scanners.ban_minutes.get() * 60;
-            // If this fails, their next requests make them offenders again.
-            node.propose_then(&Command::Fraud(FraudCommand::Ban { sources, seconds }), drop);
-        }
-        if has_changed {
             // A source starts afresh when its ban ends.
+            let is_listed = |ip: &IpAddr| banned.binary_search(ip).is_ok();
             let mut state = node.scanners.state();
             state.strikes.forget(is_listed);
             state.logins.forget(|(ip, _)| is_listed(ip));
+            state.offenders.retain(|ip, _| !is_listed(ip));
             state.banned = banned;
         }
+        let offended = Arc::clone(&node.scanners.state().offended);
         drop(node);
-        tokio::time::sleep(ROUND).await;
+        // The first offender is banned at once, but many cannot fill the log.
+        tokio::select! {
+            () = offended.notified(), if !had_offenders => (),
+            () = tokio::time::sleep(ROUND) => (),
+        }
     }
+}
+
+/// Returns whether there were any. Before version 5 they only get silence.
+async fn ban_offenders(node: &Node) -> bool {
+    let offenders = std::mem::take(&mut node.scanners.state().offenders);
+    if offenders.is_empty() {
+        return false;
+    }
+    sources::refresh(node);
+    let sources: Vec<_> = offenders.into_iter().filter(|(ip, _)| node.may_ban(*ip)).collect();
+    if !sources.is_empty() && node.version() >= 5 {
+        tracing::warn!(?sources, "scanners are banned");
+        let seconds = node.config.scanners.ban_minutes.get() * 60;
+        let proposal = node.propose(&Command::Fraud(FraudCommand::Ban { sources, seconds }));
+        // If this fails, their next requests make them offenders again.
+        drop(tokio::time::timeout(ROUND, proposal).await);
+    }
+    true
 }

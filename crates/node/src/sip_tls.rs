@@ -24,7 +24,7 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, client};
 
 use crate::certificate::identity::Identity;
 use crate::node::Node;
-use crate::routes::Hop;
+use crate::routes::{Hop, Routes};
 use verifier::Verifier;
 
 /// A bundle of all public authorities has a quarter of this.
@@ -136,6 +136,19 @@ impl Node {
             settings: trunk.tls.clone(),
             fallback: nearest.filter(|server| *server != remote),
         })
+    }
+
+    /// Changed settings apply at once. Otherwise a mistake would show only when the connection is next opened.
+    pub(crate) fn follow_tls_settings(&self, before: &Routes) {
+        let of = |routes: &Routes, remote| {
+            routes
+                .tls_trunk_at(remote)
+                .map(|trunk| (trunk.tls.clone(), trunk.next_hop().host().to_owned()))
+        };
+        let now = &self.in_force().routes;
+        self.sockets.disconnect_tls(|remote| {
+            of(now, remote).is_some_and(|new| of(before, remote) != Some(new))
+        });
     }
 
     fn check_tls_version(&self) -> io::Result<()> {

@@ -344,7 +344,7 @@ impl Kind {
                 ticket,
                 false,
                 0,
-                "Replace the certificate, or see in the log why the authority did not renew it. \
+                "Provide or replace the certificate, or see in the log why the authority did not renew it. \
                  When it has expired, browsers, phones or the provider refuse it.",
             ),
             Self::FilesDiffer => (

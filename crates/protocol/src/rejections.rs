@@ -138,7 +138,7 @@ impl From<Rejected> for ErrorBody {
     }
 }
 
-fn of_limit(Limited { account, reason }: &Limited) -> ErrorBody {
+fn of_limit(Limited { account, reason, .. }: &Limited) -> ErrorBody {
     match reason {
         Reason::Calls => dial_calls_used_up(&account.name),
         Reason::Minutes => dial_minutes_used_up(&account.name),

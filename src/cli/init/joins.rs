@@ -12,7 +12,7 @@ use anyhow::{Context as _, bail};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use tandem_http::NodeView;
-use tandem_http::client::Server;
+use tandem_http::client::{ClientError, Server};
 use tandem_http::invitation::{Invitation, Welcome};
 use tandem_http::page::Page;
 use tandem_node::sites::layout::Layout;
@@ -49,15 +49,17 @@ impl Arguments {
             invitation.context("this is not an invitation: `tandem invite` prints one")?;
         let mut welcome = on_one_thread(invitation.ask(&server, ip))?;
         welcome.node = self.replace.unwrap_or(welcome.node);
+        let server = on_one_thread(api_of(&server, &welcome, ip)).context("nothing was changed")?;
         self.place.adapt(&mut welcome)?;
         let member = self.settles(&welcome, ip)?;
         self.starts()?;
         screen::say("Waiting for the node to run and catch up, to make it a full member…");
         on_one_thread(added(&server, &welcome, &member)).with_context(|| {
             let (node, address) = (member.id.get(), member.address);
+            let http = member.http.map(|http| format!(" --http {http}")).unwrap_or_default();
             format!(
-                "this node is not a full member yet; continue with `tandem ctl members add {node} \
-                 {address}`"
+                "this node is not a full member yet; continue with `tandem ctl --server {server} members add {node} \
+                 {address}{http}`"
             )
         })?;
         screen::say(&format!("This machine is node {} of the cluster, and votes.", welcome.node));
@@ -119,6 +121,24 @@ fn server_of(join: &str) -> String {
         (true, _) => format!("{scheme}://{host}"),
         (false, true) => format!("{scheme}://[{host}]:{}", text::HTTP),
         (false, false) => format!("{scheme}://{host}:{}", text::HTTP),
+    }
+}
+
+/// The address at which the cluster takes this machine's commands. The invitation also works where nothing else does.
+async fn api_of(server: &str, welcome: &Welcome, ip: IpAddr) -> anyhow::Result<String> {
+    let text: toml_edit::DocumentMut = welcome.text.parse()?;
+    let https = |key| text.get("https")?.get(key);
+    let has_https = https("certificate").or(https("acme")).is_some();
+    let takes_plain = !has_https
+        || ip.is_loopback()
+        || https("plain").and_then(toml_edit::Item::as_bool) == Some(true);
+    let address =
+        if takes_plain { server.to_owned() } else { server.replacen("http://", "https://", 1) };
+    let mut server = Server::new(&address)?;
+    server.set_token(welcome.token.clone());
+    match server.get::<Page<NodeView>>("/api/v1/nodes").await {
+        Ok(_) | Err(ClientError::Refused(_)) => Ok(address),
+        Err(error) => Err(error.into()),
     }
 }
 

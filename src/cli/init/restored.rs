@@ -46,9 +46,14 @@ impl NewPlace<'_> {
         let (history, store) = (&config.history.authority, &config.object_store.authority);
         let files = [&https.certificate, &https.key, &https.acme_root, history, store, music];
         let keys = config.encryption.key_file.iter().chain(&config.encryption.other_key_files);
-        for path in files.into_iter().flatten().chain(keys).map(|path| config.input(path)) {
-            ensure!(path.exists(), "{} is in no backup: copy it there", path.display());
-        }
+        let of_trunks = config.trunk.iter().flat_map(|trunk| trunk.tls_files());
+        let paths =
+            files.into_iter().flatten().chain(keys).chain(of_trunks).map(|path| config.input(path));
+        let missing: Vec<_> = paths
+            .filter(|path| !path.exists())
+            .map(|path| format!("{} is in no backup: copy it there", path.display()))
+            .collect();
+        ensure!(missing.is_empty(), "{}", missing.join("\n"));
         Ok(())
     }
 

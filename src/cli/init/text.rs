@@ -95,7 +95,7 @@ http = "{own_http}"
 # How calls go on at another node when this one dies.
 [takeover]
 {takeover}
-{FIRST_PART}{centre}# A phone registers as ana with the phone's password, and she logs in at the desk with the other.
+{FIRST_PART}{centre}# A phone registers as ana with phone_password. At first, her password for the desk is the same.
 
 [[agent]]
 id = "ana"

@@ -227,4 +227,26 @@ fn the_test_of_a_trunk_and_ctl_name_the_reason_for_a_failure_of_tls() {
     wait_until("the alarm names the certificate", A_MINUTE, || {
         admin.gets("alarms").to_string().contains("trunk t5066: its client certificate has expired")
     });
+    a_published_change_is_tested_on_a_new_connection(&admin);
+    check_says_that_the_file_is_overridden(&folder.join("node.toml"), &node);
+}
+
+fn check_says_that_the_file_is_overridden(file: &Path, node: &Node) {
+    fs::write(file, format!("[node]\ndata = {:?}\n", node.data)).unwrap();
+    wait_until("check says that the file is overridden", A_MINUTE, || {
+        let output =
+            Command::new(program()).args(["check", "--config"]).arg(file).output().unwrap();
+        String::from_utf8_lossy(&output.stdout).contains("a published configuration is in force")
+    });
+}
+
+fn a_published_change_is_tested_on_a_new_connection(admin: &Person) {
+    let present = admin.gets("configuration");
+    let text = present["text"].as_str().unwrap().replace("provider.pem", "stranger.pem");
+    let draft = json!({ "over": present["revision"], "note": "", "draft": { "text": text, "flows": present["flows"] } });
+    let (status, answer) = admin.tries("PUT", "configuration", &draft.to_string());
+    assert_eq!(status, 200, "{answer}");
+    wait_until("the trunk that worked fails", A_MINUTE, || {
+        admin.posts("trunks/t5061/test", &json!({})).to_string().contains("unknown authority")
+    });
 }

@@ -947,6 +947,80 @@ export type AttendanceReport = {
 export type AttendanceStatus = "planned" | "on-time" | "late" | "absent" | "unplanned";
 
 /**
+ * The period in which the legs ended.
+ */
+export type AudioQualityQuery = {
+  /**
+   * The beginning, in Unix milliseconds; without it, from the first record.
+   */
+  from?: number | null;
+  /**
+   * The end, in Unix milliseconds.
+   */
+  to?: number | null;
+};
+
+/**
+ * The audio of all legs of one trunk or agent. Legs of neither are in a row without both.
+ */
+export type AudioQualityReport = {
+  /**
+   * The agent.
+   */
+  agent?: string | null;
+  /**
+   * Its mean jitter.
+   */
+  jitter_ms?: number | null;
+  /**
+   * Measured legs.
+   */
+  legs: number;
+  /**
+   * The mean loss of audio from the far end, from 0 to 100.
+   */
+  loss_percent?: number | null;
+  /**
+   * The mean MOS.
+   */
+  mos?: number | null;
+  /**
+   * Those with a MOS below 3.6.
+   */
+  poor: number;
+  /**
+   * Those from which no audio came.
+   */
+  silent: number;
+  /**
+   * The trunk.
+   */
+  trunk?: string | null;
+};
+
+/**
+ * A banned scanner.
+ */
+export type BanView = {
+  /**
+   * An IPv4 address, or the first address of an IPv6 /64 network.
+   */
+  address: string;
+  /**
+   * False if the answering node lets it in all the same, for example because it has become a trunk.
+   */
+  enforced: boolean;
+  /**
+   * `scanning-tool`, `unknown-users`, `password-guessing`, `unknown-numbers` or `probing`.
+   */
+  reason: string;
+  /**
+   * When the ban ends, in Unix milliseconds.
+   */
+  until: number;
+};
+
+/**
  * How a column is used.
  */
 export type Becomes = "id" | "account" | "name" | "address" | "class" | "note" | "phone" | "fax" | "email" | "wechat" | "field" | "nothing";
@@ -1076,6 +1150,20 @@ export type BoughtItem = {
 };
 
 /**
+ * The audio quality of a call.
+ */
+export type CallAudioQuality = {
+  /**
+   * The legs that had at least a second of audio. They appear about five seconds after the call.
+   */
+  legs: Array<LegQuality>;
+  /**
+   * The lowest MOS of its legs.
+   */
+  mos?: number | null;
+};
+
+/**
  * A caller who waits to be called back.
  */
 export type CallBackView = {
@@ -1117,6 +1205,24 @@ export type CallDetail = {
 export type CallDirection = "inbound" | "outbound";
 
 /**
+ * Today's outgoing calls.
+ */
+export type CallLimitsView = {
+  /**
+   * Those that have reached a limit come first, then those with the most minutes.
+   */
+  items: Array<CallUsageView>;
+  /**
+   * When counting starts again, in Unix milliseconds.
+   */
+  resets_at: number;
+  /**
+   * The trunks that have no limit of minutes.
+   */
+  unlimited_trunks: Array<string>;
+};
+
+/**
  * A proposal for a call's note. Nothing of it is stored.
  */
 export type CallSummary = {
@@ -1146,6 +1252,56 @@ export type CallSummaryQuery = {
    * Whether the transcript is sent to the language model, which writes prose. That takes up to 30 seconds.
    */
   prose?: boolean;
+};
+
+/**
+ * What an agent, flow or trunk has used today.
+ */
+export type CallUsageView = {
+  /**
+   * Calls, answered or not.
+   */
+  calls: number;
+  /**
+   * Today's limit of calls.
+   */
+  calls_max?: number | null;
+  /**
+   * Answered calls in progress.
+   */
+  in_progress: number;
+  /**
+   * Whole minutes, including calls in progress.
+   */
+  minutes: number;
+  /**
+   * Today's limit of minutes.
+   */
+  minutes_max?: number | null;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * What it is.
+   */
+  per: LimitScope;
+  /**
+   * Who did that last.
+   */
+  raised_by?: string | null;
+  /**
+   * How often its limits were raised today.
+   */
+  raises: number;
+  /**
+   * Whether it has reached a daily limit.
+   */
+  reached: boolean;
+  /**
+   * Calls that its limits have refused or ended, also for closed numbers.
+   */
+  refused: number;
 };
 
 /**
@@ -4650,7 +4806,7 @@ export type DoNotCallReport = {
    */
   counts: DoNotCallCounts;
   /**
-   * What became of each sheet, column and row of a file.
+   * The result for each sheet, column and row of a file.
    */
   file?: ImportReport;
   /**
@@ -5117,7 +5273,7 @@ export type Extension = "asked" | "granted" | "denied";
 /**
  * The kind of failure of an outgoing call.
  */
-export type FailureReason = "busy" | "no-answer" | "invalid-number" | "rejected" | "congestion" | "error";
+export type FailureReason = "busy" | "no-answer" | "invalid-number" | "rejected" | "congestion" | "error" | "call-limit" | "number-closed";
 
 /**
  * An error in a draft.
@@ -5218,7 +5374,7 @@ export type FaxDetails = {
 /**
  * Why a fax did not get through.
  */
-export type FaxFailure = "busy" | "no-answer" | "invalid-number" | "not-allowed" | "call-failed" | "transmission" | "interrupted" | "document" | "cancelled";
+export type FaxFailure = "busy" | "no-answer" | "invalid-number" | "not-allowed" | "call-limit" | "call-failed" | "transmission" | "interrupted" | "document" | "cancelled";
 
 /**
  * The events of one feature.
@@ -5776,7 +5932,7 @@ export type Imported = {
    */
   columns?: Array<ColumnSaid>;
   /**
-   * What became of each sheet, column and row.
+   * The result for each sheet, column and row.
    */
   file?: ImportReport;
   /**
@@ -7134,6 +7290,68 @@ export type LearningWording = {
 export type LegPhase = "arriving" | "answering" | "dialing" | "ringing" | "answered" | "refusing" | "ending" | "ended";
 
 /**
+ * The audio of one leg, as one node measured it.
+ */
+export type LegQuality = {
+  /**
+   * The agent, if the leg is an agent's phone.
+   */
+  agent?: string | null;
+  /**
+   * The last codec.
+   */
+  codec: string;
+  /**
+   * When the measurement ended, in Unix milliseconds.
+   */
+  ended: number;
+  /**
+   * Its mean jitter.
+   */
+  jitter_ms?: number | null;
+  /**
+   * The leg's number in its call. The first is 0.
+   */
+  leg: number;
+  /**
+   * The loss of audio from the far end, from 0 to 100.
+   */
+  loss_percent?: number | null;
+  /**
+   * The estimated mean opinion score of the worse direction, from 1 to 4.4. Null if no audio came.
+   */
+  mos?: number | null;
+  /**
+   * The node.
+   */
+  node: number;
+  /**
+   * RTP packets from the far end.
+   */
+  packets_received: number;
+  /**
+   * RTP packets to the far end.
+   */
+  packets_sent: number;
+  /**
+   * The mean jitter that it reports.
+   */
+  remote_jitter_ms?: number | null;
+  /**
+   * The loss of audio to the far end, if it reports that by RTCP.
+   */
+  remote_loss_percent?: number | null;
+  /**
+   * The mean round trip, if the far end sends RTCP.
+   */
+  round_trip_ms?: number | null;
+  /**
+   * The trunk, if the leg used one.
+   */
+  trunk?: string | null;
+};
+
+/**
  * The kind of a party.
  */
 export type LegRole = "caller" | "agent" | "trunk" | "target";
@@ -7333,6 +7551,11 @@ export type LibraryView = {
 };
 
 /**
+ * What a call limit applies to.
+ */
+export type LimitScope = "agent" | "flow" | "trunk";
+
+/**
  * How a column of a list is used.
  */
 export type ListColumn = {
@@ -7425,7 +7648,7 @@ export type ListReport = {
    */
   counts: ListCounts;
   /**
-   * What became of each sheet, column and row of a file.
+   * The result for each sheet, column and row of a file.
    */
   file?: ImportReport;
   /**
@@ -8218,6 +8441,10 @@ export type NodeView = {
    */
   reads: Array<number>;
   /**
+   * Its site, if it has one.
+   */
+  site?: string | null;
+  /**
    * Whether it is up, as the cluster has decided; without a leader, whether the answering node
    * is in contact with it.
    */
@@ -8943,7 +9170,7 @@ export type OrdersImportQuery = {
  */
 export type OrdersImported = {
   /**
-   * What became of each sheet, column and row.
+   * The result for each sheet, column and row.
    */
   file: ImportReport;
   /**
@@ -9253,6 +9480,34 @@ export type PageOfArticleItem = {
    * The rows.
    */
   items: Array<ArticleItem>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfAudioQualityReport = {
+  /**
+   * The rows.
+   */
+  items: Array<AudioQualityReport>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfBanView = {
+  /**
+   * The rows.
+   */
+  items: Array<BanView>;
   /**
    * The `after` of the next page, if there is one.
    */
@@ -9846,7 +10101,7 @@ export type PastCall = {
  */
 export type PeopleFile = {
   /**
-   * What became of each sheet, column and row.
+   * The result for each sheet, column and row.
    */
   file: ImportReport;
   /**
@@ -10328,7 +10583,7 @@ export type QuestionsImported = {
    */
   changed: number;
   /**
-   * What became of each sheet, column and row.
+   * The result for each sheet, column and row.
    */
   file: ImportReport;
   /**
@@ -10489,6 +10744,24 @@ export type QueueView = {
    * Callers in it.
    */
   waiting: number;
+};
+
+/**
+ * Whose limits are raised.
+ */
+export type RaiseCallLimit = {
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * What it is.
+   */
+  per: LimitScope;
+  /**
+   * The `raises` that you have seen. If it has changed since, nothing happens, so the request can be repeated.
+   */
+  raises?: number | null;
 };
 
 /**
@@ -12073,7 +12346,7 @@ export type ShiftsImported = {
    */
   added: number;
   /**
-   * What became of each sheet, column and row.
+   * The result for each sheet, column and row.
    */
   file: ImportReport;
   /**
@@ -12102,6 +12375,33 @@ export type ShiftsQuery = {
    * The time zone of its days; UTC by default.
    */
   zone?: string | null;
+};
+
+/**
+ * Whether a message was received or sent.
+ */
+export type SipDirection = "in" | "out";
+
+/**
+ * The SIP messages of all legs of a call.
+ */
+export type SipTrace = {
+  /**
+   * Nodes whose memory does not reach back to the beginning of the call, or that keep no traces.
+   */
+  expired_nodes: Array<number>;
+  /**
+   * The messages, the oldest first.
+   */
+  messages: Array<TracedMessage>;
+  /**
+   * How many messages in the middle are left out, because the trace is too long.
+   */
+  omitted: number;
+  /**
+   * Nodes that did not answer. Their messages are missing.
+   */
+  unreachable_nodes: Array<number>;
 };
 
 /**
@@ -12867,6 +13167,40 @@ export type ToPublish = {
    * The revision on which it is based.
    */
   over: number;
+};
+
+/**
+ * One SIP message.
+ */
+export type TracedMessage = {
+  /**
+   * When, in Unix microseconds by the node's clock.
+   */
+  at_us: number;
+  /**
+   * Whether the node received or sent it.
+   */
+  direction: SipDirection;
+  /**
+   * The node's address.
+   */
+  local: string;
+  /**
+   * The node that had the call.
+   */
+  node: number;
+  /**
+   * The address of the phone or trunk.
+   */
+  remote: string;
+  /**
+   * The message, with its secrets blanked.
+   */
+  text: string;
+  /**
+   * `udp`, `tcp` or `tls`.
+   */
+  transport: string;
 };
 
 /**

@@ -1434,7 +1434,7 @@ export type Events = {
 /**
  * The kind of failure of an outgoing call.
  */
-export type FailureReason = "busy" | "no-answer" | "invalid-number" | "rejected" | "congestion" | "error";
+export type FailureReason = "busy" | "no-answer" | "invalid-number" | "rejected" | "congestion" | "error" | "call-limit" | "number-closed";
 
 /**
  * An instruction that took time has ended.

@@ -14,6 +14,9 @@ const CENTRE = `
 [scanners]
 trust_private = false
 
+[[queue]]
+id = "sales"
+
 [[agent]]
 id = "admin"
 name = "Admin"
@@ -45,22 +48,24 @@ afterAll(async () => {
 });
 
 test("a refusal names its cause, and one button each raises the limit and lifts a ban", async () => {
-  const scanner = createSocket("udp4").bind(0, "127.0.137.81").unref();
-  for (let sent = 0; sent < 150; sent++) scanner.send("not SIP", 5060, NODE);
   const page = await signsIn(await chromium.newContext(), SERVER, "admin");
   await takesHeadset(page);
   const dials = async (number: string, answer: string): Promise<void> => {
     await page.getByLabel("Name or number").fill(number);
-    await page.keyboard.press("Enter");
+    await page.getByRole("button", { name: "Call", exact: true }).press("Enter");
     await page.getByText(answer).first().waitFor();
   };
   await page.getByRole("button", { name: "Dial" }).click();
   await dials("09001234567", "Premium-rate numbers are closed for admin");
   await dials("0305551234", "Congestion");
   await page.getByRole("button", { name: "Dial" }).click();
-  await dials("0305551234", "admin has reached today's limit of outgoing calls");
+  await dials("0305559876", "admin has reached today's limit of outgoing calls");
 
-  await page.getByRole("link", { name: "Fraud protection" }).click();
+  const scanner = createSocket("udp4").bind(0, "127.0.137.81").unref();
+  for (let sent = 0; sent < 150; sent++) scanner.send("not SIP", 5060, NODE);
+  await page.getByRole("link", { name: "Fraud protection" }).last().click();
+  // Without the notices, whose contrast changes as they fade.
+  await page.reload();
   const row = page.getByRole("row", { name: "Admin" });
   await row.getByText("Limit reached").waitFor();
   await row.getByRole("cell", { name: "2", exact: true }).waitFor();
@@ -70,4 +75,8 @@ test("a refusal names its cause, and one button each raises the limit and lifts 
   await row.getByText("1 / 2").waitFor();
   await page.getByRole("button", { name: "Lift ban" }).click();
   await page.getByText("No address is banned.").waitFor();
+
+  await page.getByRole("link", { name: "Edit call limits" }).click();
+  await page.getByText("Each agent").first().click();
+  await page.getByRole("combobox", { name: "International numbers" }).waitFor();
 });

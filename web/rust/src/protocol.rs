@@ -1119,6 +1119,10 @@ pub enum FailureReason {
     Congestion,
     /// Anything else, such as wrong credentials or no common codec.
     Error,
+    /// A daily limit of calls or minutes is reached.
+    CallLimit,
+    /// A call limit has closed the number.
+    NumberClosed,
 }
 
 /// An instruction that took time has ended.

@@ -424,6 +424,10 @@ pub enum FailureReason {
     Congestion,
     /// Anything else, such as wrong credentials or no common codec.
     Error,
+    /// A daily limit of calls or minutes is reached.
+    CallLimit,
+    /// A call limit has closed the number.
+    NumberClosed,
 }
 
 /// A kind of file.
@@ -525,7 +529,7 @@ pub struct Imported {
     /// How each column was used.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub columns: Vec<ColumnSaid>,
-    /// What became of each sheet, column and row.
+    /// The result for each sheet, column and row.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file: Option<ImportReport>,
     /// In a dry run: the first customers of the file as they would be.
@@ -1134,7 +1138,7 @@ pub struct OrderType {
 /// The result of an import of orders or feedback, or its preview.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrdersImported {
-    /// What became of each sheet, column and row.
+    /// The result for each sheet, column and row.
     pub file: ImportReport,
     /// The order that it reached; of a file, the last one.
     pub number: i64,

@@ -143,7 +143,12 @@ impl Center {
             (reason == Reason::Minutes || bill.new.contains(account)).then_some((account, reason))
         });
         match closed.or(reached) {
-            Some((account, reason)) => Err(Limited { account: account.clone(), reason }),
+            Some((account, reason)) => {
+                let is_closed_for_trunk = account.scope == Scope::Trunk && !reason.is_daily();
+                let dialled_by =
+                    accounts().find(|of| is_closed_for_trunk && of.scope != Scope::Trunk).cloned();
+                Err(Limited { account: account.clone(), reason, dialled_by })
+            }
             None => Ok(bill.clone()),
         }
     }

@@ -41,10 +41,12 @@ impl Center {
 
     pub(super) fn count_refusal(&mut self, turn: &mut Turn, limited: &Limited) {
         let closed = (!limited.reason.is_daily()).then_some((turn.at, limited.reason));
-        self.edit_meter(turn, &limited.account, |meter| {
-            meter.refusals = meter.refusals.saturating_add(1);
-            meter.last_closed = closed.or(meter.last_closed);
-        });
+        for account in limited.dialled_by.iter().chain([&limited.account]) {
+            self.edit_meter(turn, account, |meter| {
+                meter.refusals = meter.refusals.saturating_add(1);
+                meter.last_closed = closed.or(meter.last_closed);
+            });
+        }
     }
 
     /// Charges a new leg.
@@ -119,7 +121,8 @@ impl Center {
         let charged = self.fraud.charges.iter().filter(|(_, of)| of.accounts.contains(account));
         for (id, number) in charged.map(|(leg, _)| *leg).collect::<Vec<_>>() {
             if self.state_of_leg((id, number)).is_some_and(LegState::is_answered) {
-                let limited = Limited { account: account.clone(), reason: Reason::Minutes };
+                let limited =
+                    Limited { account: account.clone(), reason: Reason::Minutes, dialled_by: None };
                 turn.dial_failure = Some((id, self.note_limited(turn, id, limited)));
                 turn.routes = 0;
                 self.edit_call(turn, id, |call| call.drop_leg(number, FORBIDDEN));

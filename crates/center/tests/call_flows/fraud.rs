@@ -36,7 +36,9 @@ fn closed() -> Limit {
 }
 
 fn limited<T>(scope: Scope, name: &str, reason: Reason) -> Result<T, Rejected> {
-    Err(Rejected::Limited(Limited { account: scope.account(name), reason }))
+    let dialled_by =
+        (scope == Scope::Trunk && !reason.is_daily()).then(|| Scope::Agent.account("ana"));
+    Err(Rejected::Limited(Limited { account: scope.account(name), reason, dialled_by }))
 }
 
 /// The trunk takes every number as it is, and adds this.

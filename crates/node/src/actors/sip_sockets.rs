@@ -234,6 +234,15 @@ impl SipSockets {
         connections.retain(|_, connection| !addresses.contains(&connection.local));
     }
 
+    /// Closes the TLS connections that we opened to these servers.
+    pub(crate) fn disconnect_tls(&self, is_outdated: impl Fn(SocketAddr) -> bool) {
+        let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
+        connections.retain(|_, it| {
+            (it.transport, it.opened_by) != (Transport::Tls, OpenedBy::Us)
+                || !is_outdated(it.remote)
+        });
+    }
+
     fn bound(&self) -> RwLockReadGuard<'_, Vec<Bound>> {
         self.bound.read().unwrap_or_else(PoisonError::into_inner)
     }

@@ -4,11 +4,35 @@
 
 use std::sync::{Arc, PoisonError};
 
-use tandem_center::Directory;
 use tandem_center::publication::Published;
+use tandem_center::{Directory, Index};
+use tandem_settings::config::Config;
 
 use super::{InForce, own_flows, paces};
 use crate::node::Node;
+
+/// Exists in the data directory while a published configuration is in force, so that `tandem check` can say so.
+const MARK: &str = "configuration-is-published";
+
+const PUBLISHED: &str = "a published configuration is in force, so the file's people, queues, numbers, trunks and \
+                         call limits have no effect. Change them at the desk";
+
+/// A warning for somebody who is editing this node's file.
+pub fn file_is_overridden(config: &Config) -> Option<&'static str> {
+    config.node.data.join(MARK).exists().then_some(PUBLISHED)
+}
+
+fn note_source(config: &Config, revision: Index) {
+    let mark = config.node.data.join(MARK);
+    let (noted, message) = match revision {
+        0 => (std::fs::remove_file(mark), "the configuration in the node's file is in force"),
+        _ => (std::fs::write(mark, ""), PUBLISHED),
+    };
+    tracing::info!(revision, "{message}");
+    if let Err(error) = noted {
+        tracing::warn!(%error, "`tandem check` will not know which configuration is in force");
+    }
+}
 
 impl Node {
     /// What holds now.
@@ -46,12 +70,10 @@ impl Node {
             match self.made_of(&held.0, &held.1) {
                 Ok(in_force) => {
                     self.prober.follow(paces(&in_force.config));
-                    let in_force = Arc::new(in_force);
+                    let (before, in_force) = (self.in_force(), Arc::new(in_force));
                     *self.in_force.write().unwrap_or_else(PoisonError::into_inner) = in_force;
-                    tracing::info!(
-                        revision,
-                        "another configuration is in force; 0 is the node's file"
-                    );
+                    self.follow_tls_settings(&before.routes);
+                    note_source(&self.config, revision);
                 }
                 Err(error) => {
                     let error = format!("{error:#}");

@@ -11,14 +11,16 @@ use crate::{in_force, registrations};
 /// How long a source stays known, so that an office cannot be banned while its phones are switched off.
 const KNOWN_FOR: Duration = Duration::from_secs(7 * 86_400);
 
-/// Known sources. When it is full, no further caller is added; at twice as many, only registered phones are kept.
+/// Sources of each kind. Past it, no further caller is added, and only phones that are still registered are kept.
 const KNOWN_MAX: usize = 65_536;
 
 #[derive(Debug, Default)]
 pub(super) struct Sources {
     configured: HashSet<IpAddr>,
-    /// When each last had a registered phone or an answered call.
+    /// When each last had a registered phone.
     known: HashMap<IpAddr, Instant>,
+    /// The same for an answered call.
+    callers: HashMap<IpAddr, Instant>,
 }
 
 impl Sources {
@@ -27,6 +29,8 @@ impl Sources {
             Standing::Trusted
         } else if self.known.contains_key(&source_of(ip)) {
             Standing::Known
+        } else if self.callers.contains_key(&source_of(ip)) {
+            Standing::Caller
         } else {
             Standing::Stranger
         }
@@ -34,8 +38,8 @@ impl Sources {
 
     /// It may be a server of a provider that no trunk's `sources` lists.
     pub(super) fn remember_caller(&mut self, ip: IpAddr) {
-        if self.known.len() < KNOWN_MAX || self.known.contains_key(&source_of(ip)) {
-            self.known.insert(source_of(ip), Instant::now());
+        if self.callers.len() < KNOWN_MAX || self.callers.contains_key(&source_of(ip)) {
+            self.callers.insert(source_of(ip), Instant::now());
         }
     }
 }
@@ -57,7 +61,8 @@ pub(super) fn refresh(node: &Node) {
     let phones: Vec<_> = bindings.map(|bound| (source_of(bound.peer.remote.ip()), now)).collect();
 
     let sources = &mut node.scanners.state().sources;
-    let has_room = sources.known.len() < 2 * KNOWN_MAX;
+    let has_room = sources.known.len() < KNOWN_MAX;
+    sources.callers.retain(|_, seen| now - *seen < KNOWN_FOR);
     sources.known.retain(|_, seen| has_room && now - *seen < KNOWN_FOR);
     sources.known.extend(phones);
     sources.configured = configured;

@@ -16,6 +16,7 @@ use tandem_center::names::tidied;
 use tandem_center::trunk::Registered;
 use tandem_center::trunk_status::TrunkReport;
 use tandem_protocol::error::ErrorReason;
+use tandem_settings::config::sip::Srtp;
 use tandem_settings::stations::Station;
 use tandem_sip::wire::{Peer, Response};
 use tokio::runtime::Handle;
@@ -51,6 +52,9 @@ tandem_center::diagnostics! {
     trunk_server_unreachable(server): "{server} cannot be reached", "无法连接 {server}";
     /// `problem` is in English.
     trunk_encryption_failed(problem): "{problem}", "加密连接失败：{problem}";
+    trunk_not_on_tls():
+        "signalling and keys are sent in clear: for TLS, add ;transport=tls to the address",
+        "信令和密钥以明文发送：如需 TLS，请在地址末尾加上 ;transport=tls";
     trunk_register_answered(): "but REGISTER is answered", "但 REGISTER 有响应";
     trunk_password_unchecked():
         "this trunk does not register, so its password was not checked", "该中继无需注册，因此未检查密码";
@@ -184,7 +188,11 @@ async fn run(node: &Node, trunk: &Trunk) -> TrunkTest {
         Err(why) => return result(vec![(TrunkStep::Dns, Err(vec![why]))]),
     };
     let listed: Vec<_> = servers.iter().map(describe).collect();
-    let mut steps = vec![(TrunkStep::Dns, Ok(vec![listed.join(", ").into()]))];
+    let seems_encrypted =
+        trunk.next_hop().port() == Some(5061) || trunk.srtp.is_some_and(|srtp| srtp != Srtp::Off);
+    let warning = (seems_encrypted && !trunk.uses_tls()).then(trunk_not_on_tls);
+    let mut steps =
+        vec![(TrunkStep::Dns, Ok([listed.join(", ").into()].into_iter().chain(warning).collect()))];
     if trunk.registers.is_none() {
         steps.push((TrunkStep::Reach, reach(node, trunk, &servers).await));
 

@@ -149,8 +149,7 @@ impl Sip {
             problems.push(("udp", "no address to receive SIP on: set udp or tcp".to_owned()));
         }
         if self.tls_port.is_some() && !has_certificate {
-            let message =
-                "TLS needs a certificate in [https]. `tandem certificate` makes one for trying";
+            let message = "TLS needs a certificate: set up [https] first, and then add this key";
             problems.push(("tls_port", message.to_owned()));
         }
         if self.tls_port.is_some_and(|port| self.listens().iter().any(|at| at.port() == port.get()))

@@ -243,6 +243,11 @@ impl Trunk {
         asks_for_tls(self.proxy.as_ref().unwrap_or(&self.address).as_str())
     }
 
+    /// The files that every node needs for it.
+    pub fn tls_files(&self) -> impl Iterator<Item = &PathBuf> {
+        [&self.tls_authority, &self.tls_certificate, &self.tls_key].into_iter().flatten()
+    }
+
     /// The key that is wrong about TLS, and why.
     pub(super) fn tls_problem(&self) -> Option<(&'static str, Diagnostic)> {
         let has_settings = self.tls_authority.is_some()

@@ -27,6 +27,12 @@ pub struct Binding {
 }
 
 impl Binding {
+    /// Whether both are of one phone, whatever their Contacts. A phone keeps its Call-ID (RFC 3261 §10.2.4).
+    pub fn is_of_same_phone(&self, other: &Self) -> bool {
+        self.call_id == other.call_id
+            || self.instance().is_some() && self.instance() == other.instance()
+    }
+
     /// The Request-URI of a request for it.
     pub fn uri(&self) -> Uri {
         self.contact.uri()

@@ -26,6 +26,8 @@ export interface Schema {
   patternProperties?: Record<string, Schema>;
   items?: Schema;
   oneOf?: { const: string }[];
+  /** An optional choice: the choice, and null. */
+  anyOf?: Schema[];
   enum?: string[];
   default?: unknown;
   minimum?: number;
@@ -155,9 +157,10 @@ export function Field({ of, name, schema, value, change }: Props) {
 
   if (schema.format === "prompts") return <Prompts name={name} value={value} change={change} />;
   if (schema.format === "json") return <Json label={label} value={value} change={change} />;
-  if (schema.oneOf ?? schema.enum) {
-    const known = schema.enum ?? schema.oneOf!.map((choice) => choice.const);
-    return <Select aria-label={label} allowClear={schema.default === null} style={full} value={(value ?? schema.default ?? null) as string} onChange={change} options={options(known)} />;
+  const oneOf = schema.oneOf ?? schema.anyOf?.[0]?.oneOf;
+  if (oneOf ?? schema.enum) {
+    const known = schema.enum ?? oneOf!.map((choice) => choice.const);
+    return <Select aria-label={label} allowClear={schema.default === null || !!schema.anyOf} style={full} value={(value ?? schema.default ?? null) as string} onChange={change} options={options(known)} />;
   }
   if (schema.format === "password") {
     const isOurs = ["agent", "phone"].includes(of);

@@ -228,7 +228,7 @@ const HELP: Record<string, [string, (string | undefined)?]> = {
   "trunk.codecs": ["这条中继可以使用的编解码，先选的优先。不选：使用节点的设置。", "The codecs allowed on this trunk, in order of preference. Leave empty to use the node's codecs."],
   "trunk.srtp": ["留空时，地址带 ;transport=tls 则必须加密，否则不加密。", "If empty, it is required when the address has ;transport=tls, and otherwise off."],
   "trunk.tls_authority": ["每个节点上的 PEM 文件路径，内含证书颁发机构或运营商自己的证书。留空则信任系统的颁发机构。", "The path of a PEM file on every node, with an authority or the provider's own certificate. If empty, the machine's authorities are trusted."],
-  "trunk.tls_name": ["仅当证书中的名称与地址中的主机名不同时填写。", "Only if it is not the host of the address."],
+  "trunk.tls_name": ["仅当证书中的名称与地址中的主机名不同时填写。通配符证书请填写它涵盖的任一名称。", "Only if it is not the host of the address. For a wildcard certificate, enter any name that it covers."],
   "trunk.tls_certificate": ["运营商要求客户端证书时，填写每个节点上的 PEM 文件路径。", "The path of a PEM file on every node, if the provider asks for a certificate."],
   "trunk.tls_key": ["每个节点上私钥 PEM 文件的路径。", "The path of its PEM file on every node."],
   "trunk.user_phone": ["在 SIP 地址中标明这是电话号码。IMS 线路通常需要。", "Marks telephone numbers as such in SIP addresses. IMS trunks usually need it."],

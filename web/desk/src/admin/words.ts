@@ -71,7 +71,7 @@ const WORDS: Record<string, [string, string]> = {
   "group:sip": ["Codecs and SIP headers", "编解码与 SIP 头域"], "trunk.codecs": ["Codecs", "编解码"], "trunk.headers": ["Extra headers", "附加头域"],
   "group:encryption": ["Encryption", "加密"],
   srtp: ["Encrypt audio (SRTP)", "加密语音（SRTP）"], "srtp.=required": ["Required", "必须"], "srtp.=optional": ["If possible", "尽量"], "srtp.=off": ["Off", "关闭"],
-  tls_authority: ["Trusted certificates", "信任的证书"], tls_name: ["Name in its certificate", "对方证书中的名称"], tls_certificate: ["Client certificate", "客户端证书"], tls_key: ["Key of the client certificate", "客户端证书的私钥"],
+  tls_authority: ["Trusted certificates (tls_authority)", "信任的证书（tls_authority）"], tls_name: ["Name in its certificate (tls_name)", "对方证书中的名称（tls_name）"], tls_certificate: ["Client certificate (tls_certificate)", "客户端证书（tls_certificate）"], tls_key: ["Its key (tls_key)", "私钥（tls_key）"],
   user_phone: ["Send user=phone", "发送 user=phone"], "=pcma": ["PCMA", "PCMA"], "=pcmu": ["PCMU", "PCMU"], "=g722": ["G.722", "G.722"], "=opus": ["Opus", "Opus"],
   trusted: ["Trust caller ID", "信任主叫信息"],
   strip_prefix: ["Strip prefix", "去掉前缀"], supervises: ["Supervised queues", "督导队列"], target: ["SIP address", "SIP 地址"], transfer_to: ["Allowed transfer numbers", "可转接号码"],

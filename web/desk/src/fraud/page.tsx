@@ -1,6 +1,6 @@
 // For administrators: today's outgoing calls against their limits, and the banned scanners.
 
-import { Alert, App, Button, Table, type TableProps } from "antd";
+import { App, Button, Table, type TableProps } from "antd";
 import type { ReactElement } from "react";
 import type { Http } from "tandem-client";
 
@@ -31,8 +31,10 @@ export default function FraudPage(): ReactElement {
       <Head title={t("fraud")}>
         <Button href="#/configuration/call_limit">{t("fraudEdit")}</Button>
       </Head>
-      <Usage />
-      <Bans />
+      <div className="stack">
+        <Usage />
+        <Bans />
+      </div>
     </>
   );
 }
@@ -63,7 +65,7 @@ function Usage(): ReactElement {
   return (
     <Sheet title={t("fraudUsage")} data-testid="call-usage">
       <Wrong error={error} />
-      {names && <Alert type="warning" title={t("fraudUnlimited", { names })} />}
+      {names && <p className="notice">{t("fraudUnlimited", { names })}</p>}
       {answer?.items.length === 0 && <Vacant title={t("fraudNoCalls")} />}
       <Rows<Http.CallUsageView>
         label={t("fraudUsage")}

@@ -29,6 +29,7 @@ export function Troubles({ live, isWall = false }: { live: Live; isWall?: boolea
   const kinds = alarms.filter((alarm) => alarms.find(({ name }) => name === alarm.name) === alarm);
   const [moreAlarms, moreQueues] = [kinds.length - ROWS_MAX, found.length - ROWS_MAX];
   function buttonFor(alarm: string) {
+    if (alarm.startsWith("call-limit")) return roleIn(person, "system") === "administrator" && <Button href="#/fraud">{t("fraud")}</Button>;
     if (alarm === "holidays-unknown") return roleIn(person, "system") === "administrator" && <Button href="#/configuration/calendar">{t("configuration")}</Button>;
     return /^(trunk|channel)-/.test(alarm) ? <Button href="#/lines">{t("lines")}</Button> : <Button href="#/cluster">{t("nodes")}</Button>;
   }

@@ -121,14 +121,15 @@ fn closed_numbers_and_a_daily_limit_use_up_no_lead() {
     use tandem_center::fraud::{FraudCommand, Limit, Scope};
     let limits = |limit| {
         let limits = [(Scope::Trunk.account(""), limit)].into();
-        tandem_center::Command::Fraud(FraudCommand::SetLimits(limits))
+        Command::Fraud(FraudCommand::SetLimits(limits))
     };
     let mut office = Office::running(&agentless(), vec![lead(1), lead(2)]);
     office.gives(limits(Limit { closes_international: true, ..Limit::default() }));
     assert_eq!((office.dials().len(), office.summary().leads_held), (0, 2));
     office.gives(limits(Limit { calls: Some(1), ..Limit::default() }));
     assert!(office.releases());
-    office.dials();
+    let batch = office.batch_for(&[const { tandem_center::dialer::Taker::Flow }; 2]);
+    office.proposes(batch);
     assert_eq!(office.needs_attention().unwrap(), "call-limit");
     assert_eq!((office.lead(2).state, office.lead(2).attempts), (LeadState::Waiting, 0));
 }

@@ -102,6 +102,8 @@ pub enum Message {
     StillQuiet(LegNumber),
     /// A phone has registered that may be in this call.
     PhoneRegistered,
+    /// It is time to look for such a phone again.
+    SeekPhones,
     /// A far end is to be told our address once more.
     TellAgain(LegNumber),
     /// The address that the call lives on goes to another node: let go of it without a word.
@@ -163,6 +165,8 @@ pub struct State {
     fax: fax::Fax,
     /// When [`Message::Timer`] will come; an earlier need sets another one.
     timer: Option<Instant>,
+    /// Until when it watches the registrations for a phone that has lost its connection.
+    seeks_phone_until: Option<Instant>,
     /// The INVITE was refused before the cluster knew of it.
     uncommitted_refused: bool,
     /// A request is being handled: what is said now answers it.
@@ -280,6 +284,7 @@ impl State {
             greeting: greeting::Greeting::Ignored,
             fax: fax::Fax::default(),
             timer: None,
+            seeks_phone_until: None,
             uncommitted_refused: false,
             is_asked: false,
             ends: BTreeMap::new(),
@@ -318,6 +323,7 @@ impl State {
             Message::StillQuiet(number) => self.still_quiet(number),
             Message::Reanswer(number) => self.reanswer(now, number),
             Message::PhoneRegistered => self.find_phones(now),
+            Message::SeekPhones => self.seek_again(now),
             Message::TellAgain(number) => self.tell_again(now, number),
             Message::Forsake => {
                 self.hand_over_keys();

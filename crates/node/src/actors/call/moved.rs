@@ -32,6 +32,9 @@ impl State {
     ) {
         let names = LegNames::derive(self.id, call.salt, number);
         let peer = live.dialog.peer();
+        if peer.transport.is_reliable() {
+            self.seek_phones(now);
+        }
         let local = self.station.facing(peer.remote);
         let station = &self.station.toward(&Peer { local, ..peer });
         let status = live.dialog.status();

@@ -5,13 +5,14 @@
 //! They are one leg with several INVITEs of one Call-ID, as a forking proxy sends them. With a leg for
 //! each phone, every strategy, state and record would have to know that several legs are one person.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_center::{AgentId, Center, LegNumber, Role};
 use tandem_settings::clock::unix_ms;
 use tandem_sip::leg::{Callee, LegStatus};
 use tandem_sip::registrar::Registered;
 use tandem_sip::sdp::{self, CodecKind};
+use tandem_sip::transaction::GIVE_UP_MS;
 use tandem_sip::wire::Peer;
 
 use super::invite::Invitation;
@@ -21,6 +22,9 @@ use super::wire::LegNames;
 use super::{Message, State};
 use crate::node::{Node, contact};
 use crate::registrations;
+
+/// How often a call looks whether a phone that it cannot reach has registered again.
+const SEEK_EVERY: Duration = Duration::from_millis(250);
 
 /// A phone has registered, perhaps from elsewhere than before: the call that it may be in looks for
 /// it, if that is served here.
@@ -93,6 +97,21 @@ impl State {
         self.phones_at(&device)
     }
 
+    /// Watches the registrations for as long as a request can wait. [`phone_registered`] is not enough, because it
+    /// knows only the call of an agent who is signed in.
+    pub(super) fn seek_phones(&mut self, now: Instant) {
+        if self.seeks_phone_until.replace(now + Duration::from_millis(GIVE_UP_MS)).is_none() {
+            drop(self.me.send_after(SEEK_EVERY, || Message::SeekPhones));
+        }
+    }
+
+    pub(super) fn seek_again(&mut self, now: Instant) {
+        self.find_phones(now);
+        if self.seeks_phone_until.take_if(|until| *until <= now).is_none() {
+            drop(self.me.send_after(SEEK_EVERY, || Message::SeekPhones));
+        }
+    }
+
     /// Goes on with phones where they are registered now.
     pub(super) fn find_phones(&mut self, now: Instant) {
         let mut found = Vec::new();
@@ -122,6 +141,9 @@ impl State {
         };
         let gone = self.legs.iter().filter(|(number, live)| !waits(number, live));
         let gone: Vec<LegNumber> = gone.map(|(number, _)| *number).collect();
+        if gone.len() < self.legs.len() {
+            self.seek_phones(now);
+        }
         for number in gone {
             if let Some(live) = self.legs.get_mut(&number) {
                 live.dialog.handle_unreachable(now, peer);

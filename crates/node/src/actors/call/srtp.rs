@@ -77,7 +77,10 @@ impl State {
             SrtpEvent::Undecryptable => {
                 leg.report_srtp(
                     &self.node,
-                    &format!("its audio in call {} cannot be decrypted", self.id),
+                    &format!(
+                        "its audio in call {} cannot be decrypted, or repeats sequence numbers",
+                        self.id
+                    ),
                 );
             }
         }

@@ -29,7 +29,12 @@ impl Line {
     pub(in crate::leg) fn finds(&mut self, peer: Peer) {
         let seen = self.seen();
         self.sees(Seen { peer, ..seen });
-        let moves = |was: Peer| (was.transport, was.remote) == (peer.transport, seen.peer.remote);
+        // A phone's connection does not come from the port in its Contact.
+        let is_same = |was: SocketAddr| {
+            was == seen.peer.remote
+                || peer.transport.is_reliable() && was.ip() == seen.peer.remote.ip()
+        };
+        let moves = |was: Peer| was.transport == peer.transport && is_same(was.remote);
         let mut again = Vec::new();
         for client in self.clients.iter_mut().filter(|client| moves(client.peer)) {
             client.peer = peer;

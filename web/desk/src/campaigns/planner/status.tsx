@@ -81,7 +81,7 @@ function Fix({ code, campaign }: { code: string; campaign: number }): ReactEleme
   const { role } = useDesk().person;
   const [, label, address] = FIXES.find(([codes]) => codes.includes(code)) ?? [];
   if (!label || !address) return null;
-  if (address.startsWith("#/configuration") && role !== "administrator") return <>{t("planAskAdministrator")}</>;
+  if (/^#\/(configuration|fraud)/.test(address) && role !== "administrator") return <>{t("planAskAdministrator")}</>;
   return <a href={address.startsWith("#") ? address : linkTo.campaign(campaign) + address}>{t(label)}</a>;
 }
 
