@@ -68,7 +68,7 @@ impl Center {
         self.meter(account, at).has_used(100, self.limit_of(account)?)
     }
 
-    /// Who is charged, besides the trunk, if this call is sent outside now.
+    /// The accounts that are charged, besides the trunk, if this call is sent outside now.
     pub(super) fn payers(&self, call: &Call) -> Bill {
         if let Some(agent) = &call.recall {
             return Bill::of(Some(agent), None);

@@ -10,16 +10,17 @@ use crate::numbering::{Number, Numbering, digits};
 
 const EMERGENCY: &str = "000 15 17 18 100 101 102 103 108 110 111 112 113 115 117 118 119 120 122 133 144 190 192 193 911 995 999";
 
-/// Country codes with their premium-rate, directory and carrier selection ranges.
+/// Country codes with their premium-rate, directory and carrier selection ranges. They cover what libphonenumber 9.0
+/// lists as premium-rate.
 const PREMIUM: [(&str, &str); 11] = [
     ("1", "900 976 700 010"),
     ("31", "900 906 909 18"),
-    ("33", "81 82 89 118"),
+    ("33", "81 82 83 85 86 88 89 118"),
     ("34", "803 806 807 905 907 118"),
-    ("39", "89 144 166 199"),
+    ("39", "0878 89 144 163 164 166 199"),
     ("41", "900 901 906 18"),
-    ("43", "900 901 930 931 939 118"),
-    ("44", "9 70 871 872 873 118"),
+    ("43", "86 89 900 901 930 931 939 118"),
+    ("44", "9 70 842 843 844 845 870 871 872 873 118"),
     ("49", "900 137 118 10"),
     ("61", "19"),
     ("86", "160 168"),

@@ -65,7 +65,7 @@ pub enum NumberAccess {
     Closed,
 }
 
-/// Who is never taken for a SIP scanner, and how long a ban lasts. Trunks, nodes and registered phones need no entry.
+/// The sources that never count as SIP scanners, and how long a ban lasts. Trunks, nodes and registered phones need no entry.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Scanners {

@@ -122,7 +122,7 @@ impl State {
             && let Some(live) = self.legs.get(&leg)
         {
             let wire = live.committed(now).encode(self.node.version());
-            // Who waits for the answer to a re-INVITE waits for this commit.
+            // The answer to a re-INVITE waits for this commit.
             let waits = live.dialog.awaits_reanswer();
             let then = then.or_else(|| waits.then_some(Message::Reanswer(leg)));
             return self.propose_and(Seen::WireChanged { leg, wire }.of(call), then);
