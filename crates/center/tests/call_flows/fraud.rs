@@ -36,8 +36,7 @@ fn closed() -> Limit {
 }
 
 fn limited<T>(scope: Scope, name: &str, reason: Reason) -> Result<T, Rejected> {
-    let dialled_by =
-        (scope == Scope::Trunk && !reason.is_daily()).then(|| Scope::Agent.account("ana"));
+    let dialled_by = (scope == Trunk && !reason.is_daily()).then(|| Agent.account("ana"));
     Err(Rejected::Limited(Limited { account: scope.account(name), reason, dialled_by }))
 }
 
