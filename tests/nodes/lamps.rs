@@ -272,8 +272,11 @@ fn baresip_shows_the_voicemail_of_its_agents_queues_until_it_is_handled() {
     let entries = format!("{ENTRIES}[http]\nlisten = \"127.0.113.51:8080\"\n");
     let node = Inside::start("127.0.113.51", &entries, &[("voicemail", VOICEMAIL)]);
     let _api = node.serves_http();
-    let mut phone = Softphone::of_agent("ana", "127.0.113.52", node.sip(), 440.0);
+    let mut phone = Softphone::of_caller("lamp", "127.0.113.52", node.sip(), 440.0);
+    // baresip loops for ever if it registers in the millisecond in which this module loads. So the account comes later.
     phone.types("/insmod mwi.so\n");
+    wait_until("the module is loaded", A_MINUTE, || phone.log().contains("loaded module"));
+    phone.types(&format!("/uanew <sip:ana@{}>;auth_pass=ana;regint=60\n", node.sip()));
     let shows = |text: &str| {
         wait_until(text, A_MINUTE, || {
             phone.log().rsplit("Voice-Message: ").next().unwrap().starts_with(text)

@@ -381,6 +381,7 @@ impl Metrics {
             (&self.cti_commands_total, &["done"]),
             (&self.logins_total, &["done"]),
             (&self.shared_fencings_total, &["done", "failed"]),
+            (&self.call_encryption_failures_total, &["tls", "srtp", "plain"]),
             (&self.cti_closed_total, &["gone"]),
             (&self.actor_restarts_total, &ACTORS),
             (&self.webhook_total, &["sent", "repeated", "failed", "dropped"]),

@@ -10,6 +10,7 @@ use serde_json::json;
 
 use crate::fax::peers::Gateway;
 use crate::support::line::Line;
+use crate::support::network::Network;
 use crate::support::person::{A_MINUTE, Person};
 use crate::support::{Node, fresh_directory, program, wait_until};
 
@@ -133,6 +134,8 @@ fn write_certificates(folder: &Path) {
 }
 
 fn start(folder: &Path, entries: &str) -> (Gateway, Kamailio, Node) {
+    // This thread gets a network of its own, because both tests use the same addresses.
+    let _network = Network::lay();
     write_certificates(folder);
     let config = format!(
         "[sip]\nudp = ['{NODE}:5060']\ntcp = []\ntls_port = 5061\n[http]\nlisten = '{NODE}:8080'\n\
