@@ -115,6 +115,8 @@ export const terms = {
   f_rejected: ["Rejected", "被拒绝"],
   f_congestion: ["Congestion", "线路拥塞"],
   f_error: ["Technical error", "技术故障"],
+  f_callLimit: ["Daily limit reached", "已达每日限额"],
+  f_numberClosed: ["Number closed", "号码未开通"],
   colon: [": ", "："],
   r_signedIn: ["Just signed in", "刚登录"],
   r_noAnswer: ["Did not answer", "未接听"],

@@ -22,8 +22,6 @@ export const fraud = {
   fraudRaisedBy: ["Raised by {name}", "{name} 已提额"],
   fraudAsk: ["An administrator can change this under Fraud protection.", "管理员可在“防盗打”中调整。"],
   fraudCheck: ["Check the call limits", "查看呼出限额"],
-  f_callLimit: ["Daily limit reached", "已达每日限额"],
-  f_numberClosed: ["Number closed", "号码未开通"],
   fraudBans: ["Banned scanners", "已封禁的扫描来源"],
   fraudNoBans: ["No address is banned.", "没有被封禁的地址。"],
   fraudBansHint: ["Trunks and registered phones are never banned.", "中继和已注册的话机不会被封禁。"],
