@@ -66,7 +66,7 @@ export function Wave({ recording, start, onTime }: Props) {
         </svg>
       )}
       <audio
-        ref={audio} controls autoPlay src={url} aria-label={t("callRecording")} style={{ width: "100%" }}
+        ref={audio} controls autoPlay={!start} src={url} aria-label={t("callRecording")} style={{ width: "100%" }}
         onTimeUpdate={({ currentTarget: { currentTime, duration } }) => (setAt(duration ? currentTime / duration : 0), onTime(currentTime * 1000))}
       />
     </div>
