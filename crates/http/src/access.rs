@@ -19,6 +19,7 @@ use tandem_protocol::words::{Role, word};
 use tandem_records::condition::{Annotations, Condition};
 use tandem_records::query::CdrQuery;
 use tandem_records::recordings::{AccessQuery, accesses, deleted_at};
+use tandem_store::audit::KEY_MARK;
 
 use super::backend::{Freshness, read};
 use super::commands::require;
@@ -53,7 +54,8 @@ impl<'a> Viewer<'a> {
     /// The sender of a request.
     pub fn new(api: &'a Api, who: &'a Who, request: &HttpRequest) -> Self {
         let from = api.client_of(request).map(|from| from.to_string());
-        Self { api, who: &who.0, from: from.unwrap_or_default().into() }
+        let key = who.0.grant.key.as_ref().map(|key| format!("{KEY_MARK}{key}"));
+        Self { api, who: &who.0, from: String::from_iter(from.into_iter().chain(key)).into() }
     }
 
     /// A command about recordings that this person gives.

@@ -13,6 +13,7 @@ use tandem_protocol::instructions;
 use tandem_protocol::token::Claims;
 use tandem_protocol::words::{Role, word};
 
+use super::audit;
 use super::backend::{Applied, Freshness, read};
 use super::shared::Api;
 use super::subscription::Wanted;
@@ -25,6 +26,7 @@ pub(super) async fn run(
 ) -> Result<ReplyFrame, ErrorBody> {
     let result = try_run(api, who, &frame).await;
     log_supervision(who, &frame.command, &frame.id, result.as_ref().copied());
+    record(api, who, &frame.command, &result).await;
     let label = match &result {
         Ok(_) => "done".to_owned(),
         Err(error) => word(&error.code),
@@ -32,6 +34,22 @@ pub(super) async fn run(
     api.metrics.cti_commands_total.with_label_values(&[&label]).inc();
     let (index, reply) = result?;
     Ok(ReplyFrame { id: frame.id, index, result: reply.into() })
+}
+
+/// Supervisors' commands and those of API keys are in the audit log, without the numbers and notes that they carry.
+async fn record(api: &Api, who: &Claims, command: &Do, result: &Result<(Index, Reply), ErrorBody>) {
+    let (target, refusal) = (supervised(who, command), result.as_ref().err());
+    let is_undecided = |error: &ErrorBody| error.code == ErrorCode::Unavailable;
+    if target.is_none() && who.grant.key.is_none() || refusal.is_some_and(is_undecided) {
+        return;
+    }
+    let command = serde_json::json!(command);
+    let about = match result {
+        Ok((_, Reply::Dialing { call })) if target.is_none() => call.to_string(),
+        _ => target.or(command["call"].as_str()).unwrap_or_default().to_owned(),
+    };
+    let action = command["do"].as_str().unwrap_or_default();
+    audit::record(api, audit::event(audit::origin_of(who), action, &about, refusal)).await;
 }
 
 async fn try_run(

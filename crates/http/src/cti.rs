@@ -9,7 +9,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use actix_web::http::header::AUTHORIZATION;
 use actix_web::{HttpRequest, HttpResponse, web};
 use actix_ws::{AggregatedMessageStream, CloseCode};
 use tandem_center::{Happened, Index};
@@ -31,11 +30,12 @@ use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 use super::alarm_feed::AlarmFeed;
 use super::backend::{Freshness, read};
 use super::commands;
+use super::credentials::Credentials;
 use super::desks::Seat;
 use super::following::Feed;
 use super::frames_in;
 use super::guests::Guest;
-use super::rights::{self, Lost, Standing, holder};
+use super::rights::{self, Lost, Standing};
 use super::sessions::{is_lost, report_back, report_lost, servers, sign_in};
 use super::shared::Api;
 use super::snapshot::snapshot;
@@ -65,12 +65,11 @@ pub(super) async fn upgrade(
         return Err(ErrorBody::from(Unavailable::Witness).into());
     }
     let guest = Guest::new(&api).await?;
-    let header = request.headers().get(AUTHORIZATION).and_then(|value| value.to_str().ok());
-    let token = header.and_then(|value| value.strip_prefix("Bearer ")).map(str::to_owned);
+    let credentials = Credentials::of_socket(&api, &request);
     let (response, session, frames, gauge) =
         frames_in::open(&request, body, FRAME_BYTES_MAX).await?;
     let socket = Socket { session, gauge, heard: Instant::now() };
-    actix_web::rt::spawn(serve(api, guest, socket, frames, token));
+    actix_web::rt::spawn(serve(api, guest, socket, frames, credentials));
     Ok(response)
 }
 
@@ -79,9 +78,9 @@ async fn serve(
     mut guest: Guest,
     mut socket: Socket,
     mut frames: AggregatedMessageStream,
-    token: Option<String>,
+    credentials: Credentials,
 ) {
-    let begun = begin(&api, &mut guest, (&mut socket, &mut frames), token).await;
+    let begun = begin(&api, &mut guest, (&mut socket, &mut frames), credentials).await;
     // Who has not come in leaves the place at once, and is told why afterwards.
     let (place, end) = match begun {
         Ok((mut conversation, welcome, resume_from)) => {
@@ -118,14 +117,14 @@ async fn begin(
     api: &Arc<Api>,
     guest: &mut Guest,
     (socket, frames): (&mut Socket, &mut AggregatedMessageStream),
-    token: Option<String>,
+    credentials: Credentials,
 ) -> Result<(Conversation, Welcome, Option<Index>), End> {
     let hello = tokio::select! {
         hello = timeout(api.config.patience.hello, wait_for_hello(api, socket, frames)) => hello,
         () = guest.gives_way() => Ok(Err(End::Close(CloseReason::Silent))),
     };
     let hello = hello.unwrap_or(Err(End::Close(CloseReason::Silent)))?;
-    match Conversation::open(api, guest, hello, token).await {
+    match Conversation::open(api, guest, hello, credentials).await {
         Ok(opened) => Ok(opened),
         Err(error) => {
             socket.send(api, &ServerFrame::Error(ErrorFrame { id: None, error })).await?;
@@ -169,6 +168,7 @@ struct Conversation {
     who: Claims,
     /// What the log-in rested on.
     standing: Standing,
+    credentials: Credentials,
     directories: watch::Receiver<u64>,
     /// Which of them the client's rights were looked at under.
     directory: u64,
@@ -194,17 +194,18 @@ impl Conversation {
         api: &Arc<Api>,
         guest: &mut Guest,
         hello: Hello,
-        token: Option<String>,
+        mut credentials: Credentials,
     ) -> Result<(Self, Welcome, Option<Index>), ErrorBody> {
         if hello.version != VERSION {
             let message = format!("version {} is asked for", hello.version);
             let error = ErrorBody::new(ErrorCode::WrongVersion, message);
             return Err(error.between(hello.version.to_string(), VERSION.to_string()));
         }
-        let (token, said_hello) = (hello.token.or(token).unwrap_or_default(), Instant::now());
+        credentials.token = hello.token.unwrap_or(credentials.token);
+        let said_hello = Instant::now();
         let directories = api.backend.events().directories();
         let directory = *directories.borrow();
-        let (who, standing) = holder(api, &token).await?;
+        let (who, standing) = credentials.authenticate(api).await?;
         let who = who.in_area(PHONE);
         guest.is(&who.agent)?;
         let wanted = resolve(api, &who, hello.subscribe.unwrap_or_default()).await?;
@@ -212,8 +213,9 @@ impl Conversation {
             Some(from) => Some(api.following.feed(from).await?),
             None => None,
         };
-        let signs_in =
-            hello.sign_in.unwrap_or(who.role == Role::Agent) && who.role != Role::Handler;
+        // A program with a key must not displace the agent's desk by accident.
+        let is_desk = who.role == Role::Agent && !credentials.is_key();
+        let signs_in = hello.sign_in.unwrap_or(is_desk) && who.role != Role::Handler;
         let (seat, resumed) = if signs_in {
             let (session, resumed) = sign_in(api, &who, hello.session.as_deref()).await?;
             (Some(api.desks.take(session, said_hello)), resumed)
@@ -243,6 +245,7 @@ impl Conversation {
             api: Arc::clone(api),
             who,
             standing,
+            credentials,
             directories,
             directory,
             sees_anew: false,
@@ -446,7 +449,11 @@ impl Conversation {
     }
 
     async fn check_rights(&mut self, socket: &mut Socket) -> Result<(), End> {
-        match rights::check(&self.api, &self.who, &self.standing).await {
+        let checked = match self.credentials.is_key() {
+            true => self.credentials.recheck_key(&self.api, &self.who).await.map_err(Lost::LogIn),
+            false => rights::check(&self.api, &self.who, &self.standing).await,
+        };
+        match checked {
             Ok(who) if who.grant == self.who.grant => Ok(()),
             Ok(who) => {
                 self.who = who;

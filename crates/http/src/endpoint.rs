@@ -34,6 +34,18 @@ pub enum Method {
     Put,
 }
 
+impl Method {
+    /// As OpenAPI writes it.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Get => "get",
+            Self::Post => "post",
+            Self::Delete => "delete",
+            Self::Put => "put",
+        }
+    }
+}
+
 /// What a request proves its sender with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Authorization {

@@ -15,7 +15,7 @@ use serde_json::{Map, Value, json};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::word;
 
-use super::endpoint::{Authorization, Body, Content, Endpoint, Method};
+use super::endpoint::{Authorization, Body, Content, Endpoint};
 use super::feature::FeatureList;
 use super::routes::described;
 use super::shared::Api;
@@ -43,14 +43,13 @@ fn description(features: FeatureList) -> Value {
     let mut generator = settings.into_generator();
     let mut paths: Map<String, Value> = Map::new();
     for endpoint in table::all(features) {
-        let method = match endpoint.method {
-            Method::Get => "get",
-            Method::Post => "post",
-            Method::Delete => "delete",
-            Method::Put => "put",
-        };
+        let method = endpoint.method.name();
         let path = paths.entry(endpoint.path).or_insert_with(|| json!({}));
         path[method] = operation(endpoint, &mut generator);
+        if matches!(endpoint.authorization, Authorization::Token(_)) {
+            let scopes = super::credentials::scopes_of(features, endpoint);
+            path[method]["x-scopes"] = Vec::from_iter(scopes.iter().map(word)).join(" ").into();
+        }
     }
     let mut definitions = generator.take_definitions(true);
     schemas::flatten_enums(&mut definitions);
@@ -76,7 +75,13 @@ fn description(features: FeatureList) -> Value {
 fn security_schemes() -> Value {
     let key = |place: &str, name: &str, description: &str| json!({ "type": "apiKey", "in": place, "name": name, "description": description });
     json!({
-        "token": { "type": "http", "scheme": "bearer", "bearerFormat": "JWT" },
+        "token": {
+            "type": "http",
+            "scheme": "bearer",
+            "bearerFormat": "JWT",
+            "description": "A token from `login`, or an API key with one of the operation's `x-scopes`. A key \
+                            acts for the person in the header `Tandem-Act-As`.",
+        },
         "cookie": key("cookie", browser_session::COOKIE, "Set by this route. It only renews a token."),
         "visitor": key(
             "header",

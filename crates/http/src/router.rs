@@ -32,7 +32,8 @@ pub(super) fn configure(config: &mut web::ServiceConfig, features: FeatureList) 
     config.app_data(web::QueryConfig::default().error_handler(|e, _| query_invalid(e).into()));
     config.app_data(web::PathConfig::default().error_handler(|e, _| path_invalid(e).into()));
     // The last one wraps all others.
-    let all = web::scope("").wrap(from_fn(in_time)).wrap(from_fn(origins::admit));
+    let all = web::scope("").wrap(from_fn(super::audit::observe));
+    let all = all.wrap(from_fn(in_time)).wrap(from_fn(origins::admit));
     let mut all = all.wrap(from_fn(count)).wrap(from_fn(attend));
     for entry in table::all(features) {
         all = all.route(entry.path, (entry.handler)());

@@ -18,6 +18,7 @@ use tandem_settings::config::staff::{PHONE, SYSTEM};
 use tandem_settings::config::{Config, entries};
 
 use crate::backend::{Freshness, read};
+use crate::feature::FeatureList;
 use crate::shared::Api;
 use crate::subscription::{Wanted, reach};
 
@@ -52,6 +53,7 @@ pub fn area_of(feature: &'static str) -> &'static str {
     match feature {
         "transcripts" => "calls",
         "sales" | "follow-up" => "campaigns",
+        "access" | "sign-in" | "webhooks" | "database" => SYSTEM,
         own => own,
     }
 }
@@ -61,12 +63,15 @@ pub(crate) fn at_route(api: &Api, request: &HttpRequest, who: Claims) -> Claims 
     if who.grant.presets.is_none() {
         return who;
     }
-    let path = request.match_pattern().unwrap_or_default();
+    who.in_area(area_of_route(api.config.features, &request.match_pattern().unwrap_or_default()))
+}
+
+pub(crate) fn area_of_route(features: FeatureList, path: &str) -> &'static str {
     let rest = path.trim_start_matches("/api/v1/");
     let listed = AREAS.iter().find(|(start, _)| rest.starts_with(start)).map(|(_, area)| *area);
-    let mut features = api.config.features.0.iter();
+    let mut features = features.0.iter();
     let owner = features.find(|of| of.routes().iter().copied().flatten().any(|it| it.path == path));
-    who.in_area(listed.or(owner.map(|feature| area_of(feature.name()))).unwrap_or(SYSTEM))
+    listed.or(owner.map(|feature| area_of(feature.name()))).unwrap_or(SYSTEM)
 }
 
 /// What the configuration in force gives this person.
@@ -89,13 +94,16 @@ fn role_in(center: &Center, id: &str) -> Option<Role> {
     Some(center.directory().agents.get(&AgentId::parse(id).ok()?)?.role.into())
 }
 
-fn granted_by(config: &Config, id: &str) -> Grant {
-    let preset = |role| match role {
+pub(crate) fn preset(role: entries::Role) -> Role {
+    match role {
         entries::Role::Handler => Role::Handler,
         entries::Role::Agent => Role::Agent,
         entries::Role::Supervisor => Role::Supervisor,
         entries::Role::Administrator => Role::Administrator,
-    };
+    }
+}
+
+fn granted_by(config: &Config, id: &str) -> Grant {
     let person = config.agent.iter().find(|person| person.id.as_str() == id);
     let custom = person.and_then(|person| config.custom_role_of(person));
     let presets =
@@ -110,7 +118,7 @@ fn granted_by(config: &Config, id: &str) -> Grant {
         let members = config.agent.iter().filter(is_member);
         members.filter_map(|person| AgentId::parse(person.id.as_str()).ok()).collect()
     });
-    Grant { presets: presets.map(Iterator::collect), members }
+    Grant { presets: presets.map(Iterator::collect), members, key: None }
 }
 
 /// Whose work somebody may see: everybody's, or that of some queues and people.

@@ -63,6 +63,9 @@ pub async fn submit<S: Rules>(
     if let Some(who) = who.filter(|who| who.grant.presets.is_some()) {
         entry = tandem_store::with_role_at_most(entry, who.role);
     }
+    if let Some(key) = who.and_then(|who| who.grant.key.as_ref()) {
+        entry = tandem_store::audit::with_key(entry, key);
+    }
     let reply = submit_patiently(api, Command::Entry(Box::new(entry))).await?.reply;
     if let Reply::Recorded { index } = reply { Ok(index) } else { Err(used()) }
 }

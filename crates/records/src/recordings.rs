@@ -205,7 +205,7 @@ pub fn accesses(connection: &Connection, ask: &AccessQuery) -> rusqlite::Result<
         Ok(AccessView {
             at: row.get::<_, i64>(0)? as u64,
             agent: row.get(1)?,
-            address: text(2)?,
+            address: text(2)?.map(|from| tandem_store::audit::split_key(&from).0.to_owned()),
             action: row.get(3)?,
             refused: row.get(4)?,
             recording: text(5)?,

@@ -93,6 +93,31 @@ pub enum Permission {
 }
 
 impl Permission {
+    /// All of them.
+    pub const ALL: [Self; 21] = [
+        Self::TakeCalls,
+        Self::SuperviseCalls,
+        Self::ReadCalls,
+        Self::DeleteRecordings,
+        Self::AnswerConversations,
+        Self::ManageConversations,
+        Self::EditCustomers,
+        Self::ManageCustomers,
+        Self::EraseData,
+        Self::OpenOrders,
+        Self::ManageOrders,
+        Self::WorkInCampaigns,
+        Self::ManageCampaigns,
+        Self::WriteKnowledge,
+        Self::PublishKnowledge,
+        Self::ManageTraining,
+        Self::ReviewQuality,
+        Self::PlanShifts,
+        Self::ReadReports,
+        Self::WatchSystem,
+        Self::Administer,
+    ];
+
     /// The areas in which it gives a preset role. Most are named after a feature.
     fn grants(self) -> (&'static [&'static str], Role) {
         use Role::{Administrator, Agent, Supervisor};
@@ -121,14 +146,12 @@ impl Permission {
             Self::Administer => (&[SYSTEM], Administrator),
         }
     }
-}
 
-impl CustomRole {
-    /// Its preset in each area. In the others it is a handler.
+    /// The preset that these permissions give in each of their areas.
     #[must_use]
-    pub fn presets(&self) -> BTreeMap<&'static str, Role> {
+    pub fn presets(permissions: &[Self]) -> BTreeMap<&'static str, Role> {
         let mut presets = BTreeMap::new();
-        for (areas, role) in self.permissions.iter().map(|permission| permission.grants()) {
+        for (areas, role) in permissions.iter().map(|permission| permission.grants()) {
             // Every page needs the names of queues and colleagues.
             for (area, role) in
                 areas.iter().map(|area| (*area, role)).chain([(SYSTEM, Role::Agent)])
@@ -138,6 +161,14 @@ impl CustomRole {
             }
         }
         presets
+    }
+}
+
+impl CustomRole {
+    /// Its preset in each area. In the others it is a handler.
+    #[must_use]
+    pub fn presets(&self) -> BTreeMap<&'static str, Role> {
+        Permission::presets(&self.permissions)
     }
 }
 
@@ -202,6 +233,12 @@ mod tests {
 
     const ROLE: &str =
         "[[custom_role]]\nid = 'qa'\npermissions = ['review-quality', 'open-orders']\n";
+
+    #[test]
+    fn the_list_of_permissions_is_complete() {
+        let schema = schemars::schema_for!(Permission);
+        assert_eq!(schema.as_value()["oneOf"].as_array().unwrap().len(), Permission::ALL.len());
+    }
 
     #[test]
     fn a_custom_role_has_a_preset_in_each_area_and_the_highest_for_the_call_core() {

@@ -102,7 +102,7 @@ export function FilterBar({ setup, tray, filters, change }: Props): ReactNode {
 }
 
 /** A year that is typed passes through 0002, 0020 and 0202, which are not put into the address. */
-function DateFilter({
+export function DateFilter({
   label,
   value,
   change,

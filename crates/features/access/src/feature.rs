@@ -1,0 +1,121 @@
+//! What the program needs of this feature. Keys hold nothing about customers, and the store erases audit entries.
+
+use futures_util::future::LocalBoxFuture;
+use rusqlite::Connection;
+use tandem_center::entry::Entry;
+use tandem_center::{AgentId, Center};
+use tandem_http::credentials::ApiKey;
+use tandem_http::endpoint::Endpoint;
+use tandem_http::feature::Feature;
+use tandem_http::shared::Api;
+use tandem_node::features::{Configured, Service};
+use tandem_protocol::alarm::Kind;
+use tandem_protocol::error::ErrorBody;
+use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::views::{
+    EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
+};
+use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
+
+use crate::{Access, KeyCommand, key_routes, keys, log_routes};
+
+impl Feature for Access {
+    fn routes(&self) -> &'static [&'static [Endpoint]] {
+        &[key_routes::ROUTES, log_routes::ROUTES]
+    }
+
+    fn api_key<'a>(
+        &self,
+        api: &'a Api,
+        secret: &'a str,
+    ) -> Option<LocalBoxFuture<'a, Result<Option<ApiKey>, ErrorBody>>> {
+        Some(Box::pin(key_routes::find(api, secret)))
+    }
+}
+
+impl Service for Access {
+    fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {
+        let exists = |login: &str| {
+            AgentId::parse(login).is_ok_and(|id| of.directory.agents.contains_key(&id))
+        };
+        let mut orphans = keys::list(db)?;
+        orphans.retain(|key| key.number <= of.seen && !key.owner_removed && !exists(&key.owner));
+        let command = KeyCommand::Disown(orphans.iter().map(|key| key.number).collect());
+        Ok((!orphans.is_empty()).then(|| tandem_store::entry::<Self>(None, &command)))
+    }
+
+    fn problems(&self, db: &Connection, now: i64) -> rusqlite::Result<Vec<(Kind, String)>> {
+        let ending = keys::list(db)?.into_iter().filter(|key| key.needs_replacing(now));
+        let names = Vec::from_iter(ending.map(|key| key.name)).join(", ");
+        let problem = (Kind::ApiKeyExpiring, format!("replace these API keys: {names}"));
+        Ok(Vec::from_iter((!names.is_empty()).then_some(problem)))
+    }
+}
+
+impl Data for Access {
+    fn name(&self) -> &'static str {
+        "access"
+    }
+
+    fn rules(&self) -> Vec<Handler> {
+        vec![Handler::of::<Self>()]
+    }
+
+    fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    fn caller_ids(&self, _: &Connection, _: &DataSubject) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    fn timeline(
+        &self,
+        _: &Connection,
+        _: &TimelineQuery<'_>,
+    ) -> rusqlite::Result<Vec<TimelineItem>> {
+        Ok(Vec::new())
+    }
+
+    fn export(
+        &self,
+        _: &Connection,
+        _: &DataSubject,
+        _: &Requester,
+        _: &mut PersonalData,
+    ) -> rusqlite::Result<()> {
+        Ok(())
+    }
+
+    fn erasable(&self, _: &Connection, _: &DataSubject, _: i64) -> rusqlite::Result<Erasable> {
+        Ok(Erasable { batch: Batch::default(), commands: Vec::new(), next: None })
+    }
+
+    fn erase(&self, _: &Transaction<'_>, _: &Batch, _: &mut ErasureReport) -> Result<(), Failure> {
+        Ok(())
+    }
+
+    fn merge(&self, _: &Transaction<'_>, _: &str, _: &str) -> Result<bool, Failure> {
+        Ok(true)
+    }
+
+    fn search(&self, _: &Connection, _: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
+        Ok(Vec::new())
+    }
+
+    fn events(&self) -> Vec<EventKind> {
+        Vec::new()
+    }
+
+    fn waiting(&self, _: &Center) -> Vec<WaitingItems> {
+        Vec::new()
+    }
+
+    fn totals(&self, _: &Connection, _: i64) -> rusqlite::Result<Totals> {
+        Ok(Totals::new())
+    }
+
+    fn audit(&self, _: &Connection) -> rusqlite::Result<Audit> {
+        Ok(Audit::default())
+    }
+}

@@ -1,0 +1,197 @@
+//! Authenticates a request by its bearer token or API key, and records refusals and the use of keys.
+//!
+//! A key always acts as a person: its owner, or somebody that it may act for. In each area it has the lower of that person's
+//! role and what its scopes give, so handlers treat it like a custom role. A feature stores the keys.
+
+use std::collections::BTreeMap;
+
+use actix_web::HttpRequest;
+use actix_web::http::header::AUTHORIZATION;
+use tandem_center::{AgentId, Millis};
+use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::{Role, word};
+use tandem_settings::config::staff::{PHONE, Permission};
+use tandem_store::audit::Origin;
+
+use crate::backend::{Freshness, read};
+use crate::endpoint::{Authorization, Endpoint};
+use crate::feature::FeatureList;
+use crate::rights::{Standing, holder};
+use crate::shared::Api;
+use crate::{audit, staff, table};
+
+/// Every API key begins with this, and no token does.
+pub const KEY_PREFIX: &str = "tdm_";
+
+/// In [`ApiKey::acts_for`]: every person.
+pub const ANYBODY: &str = "*";
+
+const ACT_AS: &str = "Tandem-Act-As";
+
+/// With these, a key could make credentials that outlive it.
+const PEOPLE_ONLY: [&str; 4] = ["api-keys", "password", "session", "second-factor"];
+
+/// What a stored key allows.
+#[derive(Clone, Debug)]
+pub struct ApiKey {
+    pub name: String,
+    /// None once the owner was removed.
+    pub owner: Option<String>,
+    pub scopes: Vec<Permission>,
+    pub acts_for: Vec<String>,
+    pub expires: Millis,
+}
+
+/// What a request or a WebSocket presents, and where.
+#[derive(Clone)]
+pub(crate) struct Credentials {
+    pub(crate) token: String,
+    act_as: Option<String>,
+    route: String,
+    /// A key needs one of these.
+    scopes: Vec<Permission>,
+    /// Who this has turned out to be.
+    pub(crate) origin: Origin,
+}
+
+impl Credentials {
+    pub(crate) fn of(api: &Api, request: &HttpRequest) -> Self {
+        let header = |name: &str| {
+            Some(String::from_utf8_lossy(request.headers().get(name)?.as_bytes()).into_owned())
+        };
+        let authorization = header(AUTHORIZATION.as_str()).unwrap_or_default();
+        let token = authorization.strip_prefix("Bearer ").unwrap_or_default().to_owned();
+        let features = api.config.features;
+        let endpoint = token.starts_with(KEY_PREFIX).then(|| table::find(features, request));
+        Self {
+            scopes: endpoint.flatten().map(|of| scopes_of(features, of)).unwrap_or_default(),
+            token,
+            act_as: header(ACT_AS),
+            route: audit::route_of(request),
+            origin: audit::origin(api, request, None),
+        }
+    }
+
+    /// Of the agents' WebSocket, whose token may come later.
+    pub(crate) fn of_socket(api: &Api, request: &HttpRequest) -> Self {
+        Self { scopes: scopes_in(PHONE, Role::Agent), ..Self::of(api, request) }
+    }
+
+    pub(crate) fn is_key(&self) -> bool {
+        self.token.starts_with(KEY_PREFIX)
+    }
+
+    /// Who this is now, and with which rights.
+    pub(crate) async fn authenticate(
+        &mut self,
+        api: &Api,
+    ) -> Result<(Claims, Standing), ErrorBody> {
+        if self.token.is_empty() {
+            return Err(ErrorBody::new(ErrorCode::NotLoggedIn, "there is no bearer token; log in"));
+        }
+        let result = if self.is_key() { self.by_key(api).await } else { self.by_token(api).await };
+        let refusal = result.as_ref().err();
+        let is_refused =
+            |error: &ErrorBody| matches!(error.code, ErrorCode::NotLoggedIn | ErrorCode::WrongRole);
+        if refusal.map_or(self.is_key(), is_refused) {
+            audit::record(api, audit::event(self.origin.clone(), "request", &self.route, refusal))
+                .await;
+        }
+        result
+    }
+
+    /// Whether a WebSocket that a key has opened may go on. It counts as a use.
+    pub(crate) async fn recheck_key(
+        &mut self,
+        api: &Api,
+        before: &Claims,
+    ) -> Result<Claims, ErrorBody> {
+        let who = self.authenticate(api).await?.0.in_area(PHONE);
+        let changed =
+            || ErrorBody::new(ErrorCode::NotLoggedIn, "the role has changed; connect again");
+        Some(who).filter(|who| who.role == before.role).ok_or_else(changed)
+    }
+
+    async fn by_token(&mut self, api: &Api) -> Result<(Claims, Standing), ErrorBody> {
+        let result = holder(api, &self.token).await;
+        self.origin.person = match &result {
+            Ok((who, _)) => Some(who.agent.clone()),
+            // An expired token still says whose it was.
+            Err(_) => api.key.verify(&self.token, Millis(0)).ok().map(|who| who.agent),
+        };
+        result.and_then(|who| if self.act_as.is_some() { Err(act_as_needs_key()) } else { Ok(who) })
+    }
+
+    async fn by_key(&mut self, api: &Api) -> Result<(Claims, Standing), ErrorBody> {
+        let stored = api.config.features.0.iter().find_map(|of| of.api_key(api, &self.token));
+        let key = stored.ok_or_else(api_key_unknown)?.await?.ok_or_else(api_key_unknown)?;
+        self.origin.key = Some(key.name.clone());
+        self.origin.person = self.act_as.clone().or(key.owner.clone());
+        if key.expires <= api.backend.now() {
+            return Err(api_key_expired(&key.name));
+        }
+        let orphaned = || api_key_owner_removed(&key.name);
+        let owner = key.owner.as_ref().ok_or_else(orphaned)?;
+        let mut standing = person_named(api, owner).await?.ok_or_else(orphaned)?;
+        if !self.scopes.iter().any(|scope| key.scopes.contains(scope)) {
+            return Err(match Vec::from_iter(self.scopes.iter().map(word)).join(", ") {
+                scopes if scopes.is_empty() => api_key_not_accepted(),
+                scopes => api_key_scope_missing(&key.name, scopes),
+            });
+        }
+        let person = self.act_as.as_ref().unwrap_or(owner);
+        if person != owner {
+            if !key.acts_for.iter().any(|allowed| allowed == person || allowed == ANYBODY) {
+                return Err(api_key_may_not_act_for(&key.name, person));
+            }
+            standing = person_named(api, person).await?.ok_or_else(|| act_as_unknown(person))?;
+        }
+        let mut who = Claims::new(person.clone(), standing.role, key.expires.0 / 1000);
+        who.grant = staff::grant(api, person).await;
+        let lower = |(area, role)| (area, who.in_area(area).role.min(staff::preset(role)));
+        let presets: BTreeMap<_, _> =
+            Permission::presets(&key.scopes).into_iter().map(lower).collect();
+        (who.grant.presets, who.grant.key) = (Some(presets), Some(key.name));
+        Ok((who, standing))
+    }
+}
+
+/// A node that is behind may not know a new person yet.
+async fn person_named(api: &Api, login: &str) -> Result<Option<Standing>, ErrorBody> {
+    for freshness in [Freshness::Local, Freshness::Linear] {
+        let Ok(id) = AgentId::parse(login) else { break };
+        let found = read(&*api.backend, freshness, move |center| Standing::of(center, &id)).await?;
+        if let Some(standing) = found {
+            return Ok(Some(standing).filter(|standing| standing.role != Role::Service));
+        }
+    }
+    Ok(None)
+}
+
+/// A key needs one of these scopes for a route.
+pub(crate) fn scopes_of(features: FeatureList, endpoint: &Endpoint) -> Vec<Permission> {
+    let Authorization::Token(role) = endpoint.authorization else { return Vec::new() };
+    if endpoint.path.split('/').any(|part| PEOPLE_ONLY.contains(&part)) {
+        return Vec::new();
+    }
+    scopes_in(staff::area_of_route(features, endpoint.path), role)
+}
+
+fn scopes_in(area: &str, least: Role) -> Vec<Permission> {
+    let suffices = |scope: &Permission| {
+        Permission::presets(&[*scope]).get(area).is_some_and(|role| staff::preset(*role) >= least)
+    };
+    Permission::ALL.into_iter().filter(suffices).collect()
+}
+
+tandem_protocol::errors! {
+    api_key_unknown(): NotLoggedIn, "this API key does not exist or was revoked", "该 API 密钥不存在或已被吊销";
+    api_key_expired(name): NotLoggedIn, "the API key \"{name}\" has expired", "API 密钥“{name}”已过期";
+    api_key_owner_removed(name): NotLoggedIn, "the owner of the API key \"{name}\" was removed; create a new key", "API 密钥“{name}”的所有者已被删除，请创建新密钥";
+    api_key_not_accepted(): WrongRole, "an API key cannot do this; sign in as a person", "API 密钥不能执行此操作，请以人员身份登录";
+    api_key_scope_missing(name, scopes): WrongRole, "the API key \"{name}\" needs one of these scopes: {scopes}", "API 密钥“{name}”需要以下权限之一：{scopes}";
+    api_key_may_not_act_for(name, person): WrongRole, "the API key \"{name}\" may not act for {person}", "API 密钥“{name}”无权代表 {person} 操作";
+    act_as_unknown(person): WrongRole, "Tandem-Act-As names {person}, but nobody has this login", "Tandem-Act-As 指定的登录名 {person} 不存在";
+    act_as_needs_key(): WrongRole, "Tandem-Act-As works only with an API key", "Tandem-Act-As 只能与 API 密钥一起使用";
+}

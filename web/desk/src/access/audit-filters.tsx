@@ -1,0 +1,70 @@
+// The filters of the audit log, which are kept in the page's address.
+
+import { Checkbox, Input, Select } from "antd";
+import type { ReactElement } from "react";
+import type { Http } from "tandem-client";
+
+import { type Filters, useFilters } from "../address";
+import { useText } from "../context";
+import { DateFilter } from "../orders/filters";
+import { useGet } from "../query";
+import type { Page } from "../records";
+import type { Key } from "../text";
+import { AREAS, nameOf } from "./names";
+import { KEYS } from "./new-key";
+import type { People } from "./people";
+
+/** Days are those of the browser's time zone, and both are included. */
+export function queryOf({ from, to, person, key, area, refused, q }: Filters): string {
+  const period = { from: from && Date.parse(`${from}T00:00`), to: to && Date.parse(`${to}T24:00`) };
+  const given = Object.entries({ ...period, person, key, area, refused, q }).filter(([, value]) => value);
+  return new URLSearchParams(given.map(([name, value]) => [name, String(value)])).toString();
+}
+
+export function AuditFilters({ people }: { people: People }): ReactElement {
+  const { t, language } = useText();
+  const [filters, change] = useFilters();
+  const { from = "", to = "", q = "", refused } = filters;
+  const keys = useGet<Page<Http.ApiKeyView>>(KEYS).answer?.items.map(({ name }) => ({ value: name, label: name }));
+  const areas = AREAS.map(([value]) => ({ value, label: nameOf(AREAS, value, language) }));
+  const choice = (name: string, label: Key, options: People["options"]): ReactElement => (
+    <Select<string | null>
+      allowClear
+      showSearch={{ optionFilterProp: "label" }}
+      style={{ width: 170 }}
+      aria-label={t(label)}
+      placeholder={t(label)}
+      options={options}
+      value={filters[name] ?? null}
+      onChange={(value) => change({ [name]: value ?? "" })}
+    />
+  );
+  return (
+    <div className="row">
+      <Input.Search
+        key={q}
+        allowClear
+        style={{ width: 250 }}
+        aria-label={t("auditSearch")}
+        placeholder={t("auditSearch")}
+        defaultValue={q}
+        onSearch={(text) => change({ q: text.trim() })}
+      />
+      {choice("person", "auditPerson", people.options)}
+      {choice("key", "apiKey", keys ?? [])}
+      {choice("area", "auditArea", areas)}
+      <div className="row">
+        <div>
+          <DateFilter label={t("auditFrom")} value={from} change={(from) => change({ from })} />
+        </div>
+        –
+        <div>
+          <DateFilter label={t("auditTo")} value={to} change={(to) => change({ to })} />
+        </div>
+      </div>
+      <Checkbox checked={!!refused} onChange={({ target }) => change({ refused: target.checked ? "true" : "" })}>
+        {t("auditOnlyRefused")}
+      </Checkbox>
+    </div>
+  );
+}
