@@ -11,9 +11,10 @@ NODE_PACKAGES  := $(shell command -v npm >/dev/null || echo nodejs npm)
 RUN_PACKAGES   := cmake pkg-config espeak-ng sox libsox-fmt-mp3 poppler-utils poppler-data libspandsp2 $(NODE_PACKAGES)
 TEST_PACKAGES  := $(RUN_PACKAGES) sip-tester baresip-core opus-tools prometheus prometheus-alertmanager \
                   iproute2 iptables libfaketime chromium-headless-shell procps xz-utils mmdebstrap systemd openssl pebble \
-                  kamailio kamailio-tls-modules kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql pgbouncer \
+                  kamailio kamailio-tls-modules kamailio-websocket-modules rtpengine-daemon linphone-cli postgresql pgbouncer mariadb-server-core \
                   dovecot-imapd dovecot-submissiond python3-venv fonts-wqy-zenhei fontconfig img2pdf libtiff-tools \
-                  libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui tesseract-ocr tesseract-ocr-chi-sim
+                  libreoffice-writer-nogui libreoffice-calc-nogui libreoffice-impress-nogui tesseract-ocr tesseract-ocr-chi-sim \
+                  default-jre-headless
 PACK_PACKAGES  := $(RUN_PACKAGES) binutils xz-utils
 BENCH_PACKAGES := $(TEST_PACKAGES) etcd-server
 DRILL_PACKAGES := $(RUN_PACKAGES) iproute2 iptables libfaketime
@@ -37,6 +38,7 @@ DESK_SOURCES := $(shell find web -type f -not -path '*/node_modules/*' -not -pat
 NEW_ENOUGH   := const [major, minor] = process.versions.node.split("."); process.exit(major * 100 + +minor < 2019 ? 1 : 0)
 WITH_NODE    = $$(node -e '$(NEW_ENOUGH)' || echo npm exec --yes --package=node@22 --)
 NPM          = $(WITH_NODE) npm
+OPENAPI      = tests/openapi/run $${CARGO_TARGET_DIR:-target}/debug/tandem $${CARGO_TARGET_DIR:-target}/openapi
 # npm writes this file at the end of an installation.
 INSTALLED    := node_modules/.package-lock.json
 
@@ -112,6 +114,7 @@ test:
 	make --no-print-directory speech-models
 	$(NPM) --prefix web/desk test
 	TANDEM=$$(realpath $${CARGO_TARGET_DIR:-target}/debug/tandem) $(NPM) --prefix web/client test
+	$(OPENAPI)
 	MEANWHILE='cargo build --workspace --all-targets --locked && cargo test --workspace --locked --doc' \
 	  $(WITH_NODE) tests/lanes
 
@@ -136,11 +139,10 @@ pipecat:
 	target/pipecat/bin/pip install --quiet --disable-pip-version-check --requirement tests/pipecat/requirements.txt
 	cargo test --locked --test nodes speech::outside_bot -- --include-ignored
 
-# Not part of `make test`, because the generator needs Java.
 openapi:
 	$(call install,$(RUN_PACKAGES) default-jre-headless python3-venv)
 	cargo build --locked
-	tests/openapi/run $${CARGO_TARGET_DIR:-target}/debug/tandem $${CARGO_TARGET_DIR:-target}/openapi
+	$(OPENAPI)
 
 # Chinese needs a font that a server does not have.
 screenshots:
@@ -163,6 +165,7 @@ bench:
 	cargo bench --locked -p tandem-center --bench mixed
 	cargo bench --locked --bench calls
 	cargo test --release --locked --test nodes -- fraud:: --ignored --nocapture
+	cargo test --release --locked --test nodes -- webhooks::load --ignored --nocapture
 	cargo bench --locked --bench campaigns
 	cargo bench --locked --bench supervision
 	TANDEM_DESKS=2000 cargo bench --locked --bench supervision

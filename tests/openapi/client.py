@@ -8,6 +8,7 @@ import os
 import re
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
@@ -27,7 +28,10 @@ def free_port():
 
 
 def setUpModule():
-    global HOST
+    global HOST, PHONE
+    PHONE = unittest.enterModuleContext(socket.socket(type=socket.SOCK_DGRAM))
+    PHONE.bind(("127.0.0.1", 0))
+    PHONE.settimeout(60)
     folder = tempfile.TemporaryDirectory()
     unittest.addModuleCleanup(folder.cleanup)
     config, port = Path(folder.name, "node.toml"), free_port()
@@ -35,7 +39,9 @@ def setUpModule():
     config.write_text(
         f"[sip]\nudp = ['127.0.0.1:{free_port()}']\ntcp = []\n[http]\nlisten = '127.0.0.1:{port}'\n"
         f"[flows]\ndirectory = '{HOTLINE}/flows'\n"
-        f"{(HOTLINE / 'centre.toml').read_text('utf-8')}secret = '{PARTNER_SECRET}'\n",
+        f"{(HOTLINE / 'centre.toml').read_text('utf-8')}secret = '{PARTNER_SECRET}'\n"
+        f"[[agent]]\nid = 'dora'\npassword = 'dora'\ndevice = 'sip:dora@127.0.0.1:{PHONE.getsockname()[1]}'\n"
+        "[[number]]\nnumber = '4711'\necho = true\n",
         "utf-8",
     )
     command = [os.environ["TANDEM"], "run", "--config", config, "--data", Path(folder.name, "data")]
@@ -83,6 +89,28 @@ class GeneratedClient(unittest.TestCase):
         self.assertIn(number, [item.number for item in orders.list_orders().items])
         self.assertEqual(orders.get_order_file(number, file.hash), PICTURE)
         self.assertEqual(orders.export_orders("xlsx")[:2], b"PK")
+
+    def test_the_example_dials_for_an_agent_with_an_api_key(self):
+        command = [os.environ["TANDEM"], "agent", "--server", HOST, "--user", "dora", "--script"]
+        env = {**os.environ, "TANDEM_PASSWORD": "dora"}
+        desk = self.enterContext(subprocess.Popen(command, env=env, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL))
+        self.addCleanup(desk.kill)
+        desk.stdin.write(b"sleep 300\n")
+        desk.stdin.close()
+        admin = logged_in("admin")
+        until(lambda: any(one.id == "dora" and one.state == "not-ready" for one in tandem.AgentsApi(admin).list_agents().items))
+        key = tandem.ApiKeysApi(admin).create_api_key(tandem.NewApiKey(name="CRM", scopes=["take-calls"], acts_for=["dora"]))
+
+        def dials(agent):
+            command = [sys.executable, "examples/python/dial.py", agent, "4711"]
+            env = {**os.environ, "TANDEM_URL": HOST, "TANDEM_API_KEY": key.secret}
+            return subprocess.run(command, env=env, capture_output=True, text=True, check=False)
+
+        done = dials("dora")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertTrue(PHONE.recv(4096).startswith(b"INVITE sip:dora@"))
+        self.assertEqual([call.id for call in tandem.CallsApi(admin).list_calls().items], [done.stdout.strip()])
+        self.assertIn("may not act for sue", dials("sue").stderr)
 
     def test_reads_every_answer_that_needs_no_parameter(self):
         admin, read = logged_in("admin"), 0
