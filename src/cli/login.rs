@@ -2,7 +2,9 @@
 
 use std::path::PathBuf;
 
-use tandem_http::client::Server;
+use serde_json::json;
+use tandem_http::LoginAnswer;
+use tandem_http::client::{ClientError, Server};
 
 use super::screen;
 
@@ -22,7 +24,7 @@ pub(crate) struct Login {
     )]
     server: String,
     /// The name to log in with, unless TANDEM_TOKEN holds a token. The password is asked for, or
-    /// taken from TANDEM_PASSWORD.
+    /// taken from TANDEM_PASSWORD, and the code of a second factor from TANDEM_CODE.
     #[arg(long, value_name = "NAME", default_value = "admin", global = true)]
     user: String,
     /// A file that holds the password in its first line.
@@ -43,7 +45,18 @@ impl Login {
         }
         let prompt = format!("Password of {}", self.user);
         let password = screen::read_password(&prompt, self.password_file.as_deref())?;
-        server.log_in(&self.user, &password).await?;
+        match server.log_in(&self.user, &password).await {
+            Err(ClientError::Refused(error))
+                if error.reason.as_ref().is_some_and(|of| of.code == "second-factor-needed") =>
+            {
+                let code = screen::read_code()?;
+                let body =
+                    json!({ "user": self.user, "password": password.reveal(), "code": code });
+                let answer: LoginAnswer = server.post("/api/v1/login", &body).await?;
+                server.set_token(answer.token);
+            }
+            result => drop(result?),
+        }
         Ok(server)
     }
 }

@@ -13,6 +13,9 @@ use crate::log_lines;
 /// The environment variable that holds a password for programs that log in.
 const PASSWORD_VARIABLE: &str = "TANDEM_PASSWORD";
 
+/// The same for the code of a second factor.
+const CODE_VARIABLE: &str = "TANDEM_CODE";
+
 /// A line on standard output.
 pub(super) fn say(text: &str) {
     let _closed = writeln!(io::stdout().lock(), "{}", log_lines::printable(text));
@@ -51,7 +54,21 @@ pub(super) fn read_password(prompt: &str, file: Option<&Path>) -> anyhow::Result
     secret(prompt, PASSWORD_VARIABLE, file)
 }
 
-/// The same of another secret, which another variable holds.
+/// The code of the second factor, if the environment has one.
+pub(super) fn given_code() -> Option<String> {
+    std::env::var(CODE_VARIABLE).ok()
+}
+
+/// The same, else asked for at a terminal.
+pub(super) fn read_code() -> anyhow::Result<String> {
+    match given_code() {
+        Some(code) => Ok(code),
+        None if io::stdin().is_terminal() => ask("Code of the second factor"),
+        None => bail!("this person has a second factor: give its code in {CODE_VARIABLE}"),
+    }
+}
+
+/// A secret from the file, else from this variable, else asked for without showing it.
 pub(super) fn secret(prompt: &str, variable: &str, file: Option<&Path>) -> anyhow::Result<Secret> {
     let line = match (file, std::env::var(variable)) {
         (Some(file), _) => fs::read_to_string(file)

@@ -140,6 +140,8 @@ pub enum Command {
     Fraud(crate::fraud::FraudCommand),
     /// Where a node is, or where agents and trunks are.
     Sites(Box<crate::sites::SitesCommand>),
+    /// A change of a person's second factor or sessions.
+    Account(Box<crate::account::AccountChange>),
 }
 
 /// Why bytes are not a command.

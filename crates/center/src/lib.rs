@@ -13,6 +13,7 @@
 //! calls of campaigns. `audit` judges what all of this did, from outside.
 
 mod acd;
+pub mod account;
 pub mod agent;
 mod appended;
 mod apply;

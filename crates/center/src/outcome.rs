@@ -59,6 +59,8 @@ pub struct Touched {
     pub holds: BTreeSet<RecordingId>,
     /// People who have chosen a password, or have been given another.
     pub own_passwords: BTreeSet<AgentId>,
+    /// Accounts.
+    pub accounts: BTreeSet<AgentId>,
     /// Tasks.
     pub tasks: BTreeSet<crate::task::TaskId>,
     /// People who were given a task, or have left.
@@ -91,6 +93,7 @@ impl Touched {
         self.fraud.extend(more.fraud.iter().cloned());
         self.dialer.extend(&more.dialer);
         self.given.extend(more.given.iter().cloned());
+        self.accounts.extend(more.accounts.iter().cloned());
         self.own_passwords.extend(more.own_passwords.iter().cloned());
     }
 

@@ -103,6 +103,7 @@ mod tag {
     pub(super) const DIALER: u8 = b'D';
     pub(super) const FRAUD: u8 = b'F';
     pub(super) const SITES: u8 = b'Z';
+    pub(super) const ACCOUNT: u8 = b'A';
     /// Of version 6.
     #[cfg(feature = "next-version")]
     pub(super) const REHEARSED: u8 = b'v';
@@ -157,9 +158,7 @@ impl Center {
         for recording in &touched.holds {
             pairs.push((key(tag::HOLD, &recording.0), self.holds.get(recording).map(encode)));
         }
-        pairs.extend(touched.own_passwords.iter().map(|id| {
-            (key(tag::OWN_PASSWORD, id.as_str()), self.own_passwords.get(id).map(encode))
-        }));
+        self.push_credentials(&mut pairs, touched);
         for id in &touched.flows {
             let text = self.flows.get(id).map(|entry| entry.text.as_bytes().to_vec());
             pairs.push((flow_key(id), text));
@@ -181,6 +180,15 @@ impl Center {
         let meta = Meta { version: self.version(), index: self.index, at: self.at };
         pairs.push((vec![tag::META], Some(encode(&meta))));
         pairs
+    }
+
+    fn push_credentials(&self, pairs: &mut Vec<Change>, touched: &Touched) {
+        pairs.extend(touched.own_passwords.iter().map(|id| {
+            (key(tag::OWN_PASSWORD, id.as_str()), self.own_passwords.get(id).map(encode))
+        }));
+        for id in &touched.accounts {
+            pairs.push((key(tag::ACCOUNT, id.as_str()), self.accounts.get(id).map(encode)));
+        }
     }
 
     fn push_directory(&self, pairs: &mut Vec<Change>) {
@@ -267,6 +275,7 @@ impl Center {
                 .flat_map(|(queue, of)| of.keys().map(|id| (queue.clone(), id.clone())))
                 .collect(),
             holds: self.holds.keys().cloned().collect(),
+            accounts: self.accounts.keys().cloned().collect(),
             own_passwords: self.own_passwords.keys().cloned().collect(),
             tasks: self.tasks.all.keys().copied().collect(),
             given: self.tasks.given.keys().cloned().collect(),

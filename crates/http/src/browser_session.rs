@@ -7,11 +7,12 @@
 use actix_web::cookie::time::Duration;
 use actix_web::cookie::{Cookie, SameSite};
 use actix_web::{HttpRequest, HttpResponse, web};
-use tandem_protocol::error::{ErrorBody, ErrorCode};
+use tandem_protocol::error::ErrorBody;
 use tandem_protocol::token::Claims;
 
 use super::rights::{Standing, holder, of_request};
 use super::shared::Api;
+use super::sign_in::require_renewable;
 
 /// Its name, and where browsers send it.
 pub(crate) const COOKIE: &str = "tandem";
@@ -27,13 +28,14 @@ pub(super) async fn renew(
         Ok(holder) => holder,
         Err(refusal) => by_cookie(&api, &request).await.ok_or(refusal)?,
     };
-    if standing.is_leaving {
-        return Err(ErrorBody::new(ErrorCode::NotLoggedIn, "this user no longer exists"));
-    }
-    let answer = standing.granted(&api, claims.agent).await;
-    let age = Duration::seconds(api.config.token_seconds.into());
-    let cookie = cookie(&request, &answer.token, age);
-    Ok(HttpResponse::Ok().cookie(cookie).json(answer))
+    require_renewable(&api, &claims, standing.role).await?;
+    let answer = standing.granted(&api, claims.agent, claims.session_ends).await;
+    Ok(HttpResponse::Ok().cookie(session_cookie(&api, &request, &answer.token)).json(answer))
+}
+
+/// The cookie with which a page gets a token when it loads.
+pub fn session_cookie(api: &Api, request: &HttpRequest, token: &str) -> Cookie<'static> {
+    cookie(request, token, Duration::seconds(api.config.token_seconds.into()))
 }
 
 /// `DELETE /api/v1/session`.

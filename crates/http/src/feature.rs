@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 
+use actix_web::HttpRequest;
 use actix_web::web::ServiceConfig;
 use futures_util::future::LocalBoxFuture;
 use tandem_center::AgentId;
@@ -11,8 +12,10 @@ use tandem_protocol::happened::EventView;
 use tandem_protocol::token::Claims;
 use tandem_store::Catalog;
 
+use crate::credentials::ApiKey;
 use crate::endpoint::Endpoint;
 use crate::shared::Api;
+use crate::sign_in::Identified;
 
 /// A whole feature: its rows ([`tandem_store::Data`]), its work on a node ([`Service`]) and its routes.
 pub trait Feature: Service {
@@ -51,6 +54,31 @@ pub trait Feature: Service {
         _hash: &'a str,
     ) -> LocalBoxFuture<'a, Result<bool, ErrorBody>> {
         Box::pin(async { Ok(false) })
+    }
+
+    /// Finds the API key with this secret, if it stores keys.
+    fn api_key<'a>(
+        &self,
+        _api: &'a Api,
+        _secret: &'a str,
+    ) -> Option<LocalBoxFuture<'a, Result<Option<ApiKey>, ErrorBody>>> {
+        None
+    }
+
+    /// May refuse somebody whose password is right. `code` is what they gave as their second factor.
+    fn check_sign_in<'a>(
+        &self,
+        _api: &'a Api,
+        _request: &'a HttpRequest,
+        _who: &'a Identified,
+        _code: Option<&'a str>,
+    ) -> LocalBoxFuture<'a, Result<(), ErrorBody>> {
+        Box::pin(async { Ok(()) })
+    }
+
+    /// May refuse a new token to somebody who has a valid one.
+    fn check_renewal(&self, _api: &Api, _who: &Claims) -> Result<(), ErrorBody> {
+        Ok(())
     }
 
     /// Lets a visitor of a web site open a phone, if it has visitors. Answers their name and the number that they may call.

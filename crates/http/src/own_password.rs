@@ -19,6 +19,7 @@ use super::rights::Standing;
 use super::routes::{Person, known_by};
 use super::sessions::submit_patiently;
 use super::shared::Api;
+use super::sign_in::require_renewable;
 
 /// Characters of a password that somebody chooses (NIST SP 800-63B §5.1.1.2).
 const PASSWORD_CHARS_MIN: usize = 8;
@@ -43,6 +44,7 @@ pub(super) async fn change(
     let NewPassword { old, new } = body.into_inner();
     check(&new, &who.agent)?;
     let known = known_by(&api, &request, &who.agent, old).await?;
+    require_renewable(&api, &who, known.role).await?;
     let hash = tokio::task::spawn_blocking(move || passwords::hash(&new)).await;
     let hash = hash.map_err(|error| ErrorBody::new(ErrorCode::Internal, error.to_string()))?;
     let from = PasswordHash(known.password.clone());
@@ -53,7 +55,7 @@ pub(super) async fn change(
     submit_patiently(&api, Order::ChangePassword { change }.by(agent, command)).await?;
     tracing::info!(agent = who.agent, "somebody has changed their password");
     let known = Standing { password: hash.into(), ..known };
-    Ok(HttpResponse::Ok().json(known.granted(&api, who.agent).await))
+    Ok(HttpResponse::Ok().json(known.granted(&api, who.agent, who.session_ends).await))
 }
 
 fn check(new: &Secret, name: &str) -> Result<(), ErrorBody> {

@@ -5,9 +5,8 @@
 
 use std::sync::Arc;
 
-use actix_web::http::header::AUTHORIZATION;
 use actix_web::{HttpMessage as _, HttpRequest, web};
-use tandem_center::{AgentId, Center, ServiceId};
+use tandem_center::{AgentId, AgentState, Center, ServiceId};
 use tandem_protocol::error::Unavailable;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::token::Claims;
@@ -15,8 +14,9 @@ use tandem_protocol::words::Role;
 use tandem_settings::config::staff::PHONE;
 
 use super::backend::{Freshness, read};
+use super::credentials::Credentials;
 use super::shared::Api;
-use crate::{errors, staff};
+use crate::{errors, sign_in, staff};
 
 /// What the directory says of somebody.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,38 +24,37 @@ pub(super) struct Standing {
     pub(super) role: Role,
     /// The hash of the password.
     pub(super) password: Arc<str>,
+    /// Of the account. It changes with the second factor, and when an administrator ends the sessions.
+    pub(super) epoch: u64,
     pub(super) name: Arc<str>,
-    /// Not there any more, but for the conversation that goes on.
-    pub(super) is_leaving: bool,
 }
 
 impl Standing {
     /// A person, or a program of this name: the directory lets no name be both.
     pub(super) fn of(center: &Center, id: &AgentId) -> Option<Self> {
-        let (directory, is_leaving) = (center.directory(), false);
+        let directory = center.directory();
         if let Some(config) = directory.agents.get(id) {
             let password = center.password_of(id).unwrap_or(&config.password).0.clone();
             let role = config.role.into();
-            return Some(Self { role, password, name: config.name.clone(), is_leaving });
+            let epoch = center.account(id).map_or(0, |account| account.epoch);
+            return Some(Self { role, password, epoch, name: config.name.clone() });
         }
         let config = directory.services.get(&ServiceId::parse(id.as_str()).ok()?)?;
         let (role, password, name) = (Role::Service, config.secret.0.clone(), id.as_str().into());
-        Some(Self { role, password, name, is_leaving })
+        Some(Self { role, password, epoch: 0, name })
     }
 
-    /// The same, or an agent who is configured no more and still talks to somebody.
-    fn of_guest(center: &Center, id: &AgentId) -> Option<Self> {
-        let leaves = || {
-            center.agent(id).filter(|agent| agent.session.is_some())?;
-            let (role, password, name) = (Role::Agent, "".into(), id.as_str().into());
-            Some(Self { role, password, name, is_leaving: true })
-        };
-        Self::of(center, id).or_else(leaves)
+    /// What a token is signed for: it ends when this changes. Version 4 has no epochs, and signs for the password alone.
+    pub(super) fn mark(&self) -> String {
+        match self.epoch {
+            0 => self.password.to_string(),
+            epoch => format!("{} {epoch}", self.password),
+        }
     }
 
     /// Whether whoever logged in when it was `before` may go on.
     fn follows(&self, before: &Self) -> bool {
-        self.role == before.role && (self.is_leaving || self.password == before.password)
+        self.role == before.role && self.mark() == before.mark()
     }
 }
 
@@ -74,29 +73,32 @@ pub(super) async fn viewer(request: &HttpRequest) -> Result<Claims, ErrorBody> {
 pub(super) async fn of_request(request: &HttpRequest) -> Result<(Claims, Standing), ErrorBody> {
     let api = request.app_data::<web::Data<Api>>();
     let api = api.ok_or_else(|| ErrorBody::new(ErrorCode::Internal, "no server"))?;
-    let header = request.headers().get(AUTHORIZATION).and_then(|value| value.to_str().ok());
-    let token = header.and_then(|value| value.strip_prefix("Bearer "));
-    holder(api, token.ok_or_else(|| not_logged_in("there is no bearer token; log in"))?).await
+    let mut credentials = Credentials::of(api, request);
+    let found = credentials.authenticate(api).await?;
+    request.extensions_mut().insert(credentials.origin);
+    Ok(found)
 }
 
 /// Who has a token, with the role that they have now, and what it rests on.
 pub(super) async fn holder(api: &Api, token: &str) -> Result<(Claims, Standing), ErrorBody> {
     let (claims, mark) = api.key.read(token, api.backend.now()).map_err(not_logged_in)?;
+    sign_in::require_running(api, &claims).await?;
     let mut judged = Err(not_logged_in("this user no longer exists"));
     // A node that is behind may not know yet who is new, or the new password.
     for freshness in [Freshness::Local, Freshness::Linear] {
         let id = claims.agent_id();
         let standing =
-            read(&*api.backend, freshness, move |center| Standing::of_guest(center, &id)).await?;
+            read(&*api.backend, freshness, move |center| Standing::of(center, &id)).await?;
         let Some(standing) = standing else { continue };
-        let is_same =
-            |mark: &String| standing.is_leaving || api.key.is_mark(mark, &standing.password);
+        let is_same = |mark: &String| api.key.is_mark(mark, &standing.mark());
         if mark.as_ref().is_none_or(is_same) {
             let grant = staff::grant(api, &claims.agent).await;
             judged = Ok((Claims { role: standing.role, grant, ..claims.clone() }, standing));
             break;
         }
-        judged = Err(not_logged_in("the password has changed since; log in again"));
+        judged = Err(not_logged_in(
+            "the password has changed since, or the session was ended; log in again",
+        ));
     }
     judged.map_err(|refused| unsure(api).unwrap_or(refused))
 }
@@ -127,9 +129,10 @@ impl From<Lost> for ErrorBody {
 
 /// Whether somebody who is connected may go on, and with which teams.
 pub(super) async fn check(api: &Api, who: &Claims, before: &Standing) -> Result<Claims, Lost> {
+    sign_in::require_running(api, who).await.map_err(Lost::LogIn)?;
     let (id, grant) = (who.agent_id(), staff::grant(api, &who.agent).await);
     let renewed = Claims { role: before.role, grant, ..who.clone() }.in_area(PHONE);
-    let now = read(&*api.backend, Freshness::Local, move |center| Standing::of_guest(center, &id));
+    let now = read(&*api.backend, Freshness::Local, move |center| Standing::of(center, &id));
     match now.await {
         Ok(Some(now)) if now.follows(before) && renewed.role == who.role => Ok(renewed),
         Ok(Some(_)) => {
@@ -140,6 +143,17 @@ pub(super) async fn check(api: &Api, who: &Claims, before: &Standing) -> Result<
         Err(Unavailable::Stopping) => Ok(who.clone()),
         Err(error) => Err(Lost::LogIn(error.into())),
     }
+}
+
+/// Whether somebody who was removed, or given another role, is talking. Their phone stays open for the caller's sake.
+pub(super) async fn may_finish_call(api: &Api, who: &Claims, before: &Standing) -> bool {
+    let (id, mark) = (who.agent_id(), before.mark());
+    let may = read(&*api.backend, Freshness::Local, move |center| {
+        let state = center.agent(&id).map(|agent| &agent.state);
+        matches!(state, Some(AgentState::Talking { .. } | AgentState::Held { .. }))
+            && Standing::of(center, &id).is_none_or(|now| now.mark() == mark)
+    });
+    may.await.unwrap_or_default() && sign_in::require_running(api, who).await.is_ok()
 }
 
 fn not_logged_in(why: impl ToString) -> ErrorBody {

@@ -34,6 +34,7 @@ use super::page::{CallsQuery, CdrsQuery, Page, ReadQuery};
 use super::rights::{Standing, unsure, viewer};
 use super::scrape;
 use super::shared::Api;
+use super::sign_in::{Identified, audited};
 use super::subscription::{Wanted, reach};
 
 /// How long `/metrics` waits for the state. After it, what was known before is answered.
@@ -97,6 +98,8 @@ pub(super) struct LoginRequest {
     user: String,
     /// The password.
     password: Secret,
+    /// For a person with a second factor: the code of their authenticator app, or a recovery code.
+    code: Option<Secret>,
 }
 
 /// The answer to a log-in.
@@ -122,9 +125,12 @@ pub(super) async fn login(
     request: HttpRequest,
     body: web::Json<LoginRequest>,
 ) -> Result<HttpResponse, ErrorBody> {
-    let LoginRequest { user, password } = body.into_inner();
-    Ok(HttpResponse::Ok()
-        .json(known_by(&api, &request, &user, password).await?.granted(&api, user).await))
+    let LoginRequest { user, password, code } = body.into_inner();
+    let result = match Identified::by_password(&api, &request, &user, password).await {
+        Ok(who) => who.with_code(&api, &request, code.as_ref().map(Secret::reveal)).await,
+        Err(error) => Err(error),
+    };
+    Ok(HttpResponse::Ok().json(audited(&api, &request, (&user, "sign-in"), result).await?))
 }
 
 /// Whose password this is. Wrong ones are counted.
@@ -168,11 +174,16 @@ pub(super) async fn known_by(
 
 impl Standing {
     /// A token, from now on.
-    pub(super) async fn granted(self, api: &Api, agent: String) -> LoginAnswer {
+    pub(super) async fn granted(
+        self,
+        api: &Api,
+        agent: String,
+        session_ends: Option<u64>,
+    ) -> LoginAnswer {
         let expires = api.backend.now().plus_seconds(api.config.token_seconds).0 / 1000;
         let grant = crate::staff::grant(api, &agent).await;
-        let claims = Claims { agent, role: self.role, expires, grant };
-        let token = api.key.sign_for(&claims, &self.password);
+        let claims = Claims { grant, session_ends, ..Claims::new(agent, self.role, expires) };
+        let token = api.key.sign_for(&claims, &self.mark());
         let (name, role) = (self.name.to_string(), claims.in_area(PHONE).role);
         let named = |(area, role): (&str, Role)| (area.to_owned(), role);
         let areas = claims.grant.presets.map(|presets| presets.into_iter().map(named).collect());

@@ -61,6 +61,9 @@ pub struct Claims {
     /// Until when, in seconds of Unix time.
     #[serde(rename = "exp")]
     pub expires: u64,
+    /// When the session ends, however often the token is renewed, in seconds of Unix time. Single sign-on sets it.
+    #[serde(rename = "end", default, skip_serializing_if = "Option::is_none")]
+    pub session_ends: Option<u64>,
     /// What the configuration adds to the role. It is looked up for each request, and is not in the token.
     #[serde(skip)]
     pub grant: Grant,
@@ -73,6 +76,8 @@ pub struct Grant {
     pub presets: Option<BTreeMap<&'static str, Role>>,
     /// Of somebody who leads teams: their members.
     pub members: Option<BTreeSet<AgentId>>,
+    /// The name of the API key that acts for the person. `presets` then has what its scopes leave.
+    pub key: Option<String>,
 }
 
 /// What a token says.
@@ -139,6 +144,22 @@ impl TokenKey {
         self.keys().any(|key| mark_by(key, hash) == mark)
     }
 
+    /// Signs a value that a browser keeps and may read. It opens only for the same purpose, and is never a token.
+    pub fn seal(&self, purpose: &str, value: &impl Serialize) -> String {
+        let text = URL_SAFE_NO_PAD.encode(serde_json::to_vec(value).expect("it has a JSON form"));
+        let signature = mac(&self.own, format!("seal {purpose} {text}").as_bytes()).finalize();
+        format!("{text}.{}", URL_SAFE_NO_PAD.encode(signature.into_bytes()))
+    }
+
+    /// The value, if a node of this cluster has sealed it for this purpose.
+    pub fn unseal<T: serde::de::DeserializeOwned>(&self, purpose: &str, sealed: &str) -> Option<T> {
+        let (text, signature) = sealed.split_once('.')?;
+        let signature = URL_SAFE_NO_PAD.decode(signature).ok()?;
+        let signed = format!("seal {purpose} {text}");
+        self.keys().find(|key| mac(*key, signed.as_bytes()).verify_slice(&signature).is_ok())?;
+        serde_json::from_slice(&URL_SAFE_NO_PAD.decode(text).ok()?).ok()
+    }
+
     fn keys(&self) -> impl Iterator<Item = &[u8; 32]> {
         std::iter::once(&self.own).chain(&self.other)
     }
@@ -182,7 +203,7 @@ impl Claims {
     /// With a preset role, and no teams.
     #[must_use]
     pub fn new(agent: String, role: Role, expires: u64) -> Self {
-        Self { agent, role, expires, grant: Grant::default() }
+        Self { agent, role, expires, session_ends: None, grant: Grant::default() }
     }
 
     /// The same person with the role that they have in an area of the product.

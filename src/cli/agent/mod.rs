@@ -41,6 +41,7 @@ pub(super) struct Arguments {
     )]
     server: Vec<String>,
     /// The name to log in with. The password is asked for, or taken from TANDEM_PASSWORD.
+    /// The code of a second factor is taken from TANDEM_CODE.
     #[arg(long, value_name = "NAME")]
     user: String,
     /// A file that holds the password in its first line.
@@ -59,7 +60,8 @@ impl Arguments {
         runtime.block_on(async {
             let servers: Vec<&str> = self.server.iter().map(String::as_str).collect();
             let options = Options::new(&servers, &self.user, password.reveal());
-            let (client, news) = Client::start(Options { sign_in: Some(true), ..options });
+            let options = Options { sign_in: Some(true), ..options };
+            let (client, news) = Client::start_with_code(options, screen::given_code());
             Terminal::new(self.user, self.script).run(client, news).await
         })
     }

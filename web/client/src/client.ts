@@ -51,6 +51,8 @@ export interface Options {
   user: string;
   /** The password; a page has a `token` in its place. */
   password?: string;
+  /** For a person with a second factor: gives a new code for each log-in with the password. */
+  code?: () => string | Promise<string>;
   /** Gives a token that holds, whenever one is needed; nothing when somebody has to log in. */
   token?: () => Promise<string | undefined>;
   /** The session of an earlier connection, as it said in `welcome`: a page takes it up after a reload. */
@@ -225,7 +227,7 @@ export class Client {
     const answer = await fetch(server + "/api/v1/login", {
       method: "POST",
       headers: { "Content-Type": "application/json" },
-      body: JSON.stringify({ user, password }),
+      body: JSON.stringify({ user, password, code: await this.options.code?.() }),
       signal: AbortSignal.timeout(CONNECT_MS),
     });
     const body = await answer.json();

@@ -12,7 +12,7 @@ const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 export const SERVERS = ["127.0.0.11:8080", "127.0.0.12:8080", "127.0.0.13:8080"];
 
 export class Cluster {
-  private readonly folder = mkdtempSync(join(tmpdir(), "tandem-client-"));
+  readonly folder = mkdtempSync(join(tmpdir(), "tandem-client-"));
   private readonly nodes: ChildProcess[] = [];
 
   /** With the call centre of a solution, or of a folder like one, in place of their own, if one is named, and more entries. */

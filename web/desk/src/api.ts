@@ -50,9 +50,9 @@ export class Api {
     return this.person;
   }
 
-  async logIn(user: string, password: string): Promise<Person> {
+  async logIn(user: string, password: string, code?: string): Promise<Person> {
     this.person = undefined;
-    this.person = await this.ask<Person>("/api/v1/login", { method: "POST", json: { user, password } });
+    this.person = await this.ask<Person>("/api/v1/login", { method: "POST", json: { user, password, code } });
     // Gives the cookie for the next reload.
     await this.renew();
     return this.person;
@@ -60,8 +60,18 @@ export class Api {
 
   /** Other tokens of this person end with the old password. */
   async changePassword(old: string, own: string): Promise<void> {
-    this.person = await this.ask<Person>("/api/v1/password", { method: "PUT", json: { old, new: own } });
+    await this.changeCredentials<Person>("/api/v1/password", { old, new: own }, (person) => person);
+  }
+
+  /** The old token ends before the answer with the new one arrives, so renewals wait for that answer. */
+  async changeCredentials<T>(path: string, json: unknown, session: (answer: T) => Person): Promise<T> {
+    if (this.person) await this.token();
+    await this.renewing;
+    const asked = this.askAll<T>(path, { method: "PUT", json });
+    const token = asked.then((answer) => (this.person = session(answer)).token, () => this.person?.token);
+    await (this.renewing = token.finally(() => (this.renewing = undefined)));
     await this.renew();
+    return asked;
   }
 
   async logOut(): Promise<void> {

@@ -171,10 +171,16 @@ impl Client {
     /// Connects, and stays connected. Has to be called within a Tokio runtime.
     #[must_use]
     pub fn start(options: Options) -> (Self, NewsOf) {
+        Self::start_with_code(options, None)
+    }
+
+    /// The same for a person with a second factor. A code works once, so the client ends when it has to log in again.
+    #[must_use]
+    pub fn start_with_code(options: Options, code: Option<String>) -> (Self, NewsOf) {
         let (requests, asked) = mpsc::channel(COMMANDS_MAX);
         let (news, told) = mpsc::channel(NEWS_MAX);
         let patience = options.patience;
-        tokio::spawn(Connection::new(options, asked, news).run());
+        tokio::spawn(Connection::new(options, code, asked, news).run());
         (Self { requests, patience }, NewsOf(told))
     }
 

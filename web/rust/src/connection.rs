@@ -48,6 +48,8 @@ pub(crate) struct Connection {
     next: usize,
     tries: u32,
     token: Option<String>,
+    /// The code of the second factor, until it is used.
+    code: Option<String>,
     session: Option<String>,
     /// Everything up to here has been told.
     index: Option<u64>,
@@ -82,6 +84,7 @@ enum End {
 impl Connection {
     pub(crate) fn new(
         options: Options,
+        code: Option<String>,
         requests: mpsc::Receiver<Request>,
         news: mpsc::Sender<News>,
     ) -> Self {
@@ -94,6 +97,7 @@ impl Connection {
             servers,
             tries: 0,
             token: None,
+            code,
             session: None,
             index: None,
             is_behind: false,
@@ -162,14 +166,15 @@ impl Connection {
         let connecting = async {
             if self.token.is_none() {
                 let Options { user, password, .. } = &self.options;
-                self.token =
-                    Some(log_in(server, user, password).await.map_err(|error| match error {
-                        LoginError::Refused(error) if error.code == ErrorCode::WrongPassword => {
-                            End::Over(Ended::Refused(error))
-                        }
-                        LoginError::Refused(error) => lost(error.message),
-                        LoginError::Lost(why) => lost(why),
-                    })?);
+                let token = log_in(server, (user, password), self.code.as_deref()).await;
+                self.token = Some(token.map_err(|error| match error {
+                    LoginError::Refused(error) if error.code == ErrorCode::WrongPassword => {
+                        End::Over(Ended::Refused(error))
+                    }
+                    LoginError::Refused(error) => lost(error.message),
+                    LoginError::Lost(why) => lost(why),
+                })?);
+                self.code = None;
             }
             let stream = connect(server).await.map_err(|error| lost(error.to_string()))?;
             // The stream is secured already, if it is to be.

@@ -32,8 +32,16 @@ struct Answer {
 }
 
 /// The token of `user`, from this node.
-pub(crate) async fn log_in(server: &str, user: &str, password: &str) -> Result<String, LoginError> {
-    let body = serde_json::json!({ "user": user, "password": password }).to_string();
+pub(crate) async fn log_in(
+    server: &str,
+    (user, password): (&str, &str),
+    code: Option<&str>,
+) -> Result<String, LoginError> {
+    let mut body = serde_json::json!({ "user": user, "password": password });
+    if let Some(code) = code {
+        body["code"] = code.into();
+    }
+    let body = body.to_string();
     let mut socket = connect(server).await?;
     let address = host(server);
     let request = format!(

@@ -45,12 +45,15 @@ impl Center {
         }
         self.forget_missing_phones(turn, &old);
         self.add_new(turn);
+        self.open_new_accounts(turn, &old);
         self.rebuild_indexes(turn);
         self.forget_unused_flows(turn);
         self.forget_unknown_registrations(turn);
         self.forget_reset_passwords(turn);
+        self.forget_removed_accounts(turn);
         self.forget_unknown_trunks(turn);
         self.drain_queues(turn, &old);
+        self.drain_supervisors(turn);
         self.drain_agents(turn);
         self.heal_agents(turn);
         self.settle_rings(turn);
@@ -106,6 +109,20 @@ impl Center {
                 self.agents.insert(id.clone(), Arc::new(agent));
                 turn.outcome.touched.agents.insert(id.clone());
             }
+        }
+    }
+
+    /// A supervisor who is removed stops listening at once.
+    fn drain_supervisors(&mut self, turn: &mut Turn) {
+        if self.version() < 5 {
+            return;
+        }
+        let people = &self.directory.agents;
+        let calls = self.calls.values().filter(|call| {
+            call.supervision.as_ref().is_some_and(|of| !people.contains_key(&of.by))
+        });
+        for call in calls.map(|call| call.id).collect::<Vec<_>>() {
+            self.supervision_ends(turn, call, Cause::Reconfigured);
         }
     }
 

@@ -60,6 +60,7 @@ impl Center {
             Command::ForgetCaller { numbers } => self.forget_caller(turn, &numbers),
             Command::Dialer(command) => self.run_dialer(turn, command),
             Command::DialFax(dial) => self.dial_fax(turn, *dial),
+            Command::Account(change) => self.change_account(turn, *change),
             Command::Sites(command) => self.change_sites(turn, *command),
             Command::Fraud(command) => self.run_fraud_command(turn, command),
             Command::SetClock => Ok(self.set_clock(turn)),

@@ -91,6 +91,27 @@ mod tests {
     }
 
     #[test]
+    fn an_account_takes_one_of_two_changes_and_ends_only_with_its_person() {
+        use crate::account::{Account, AccountChange};
+        let mut center = Center::new();
+        center.begin(5);
+        configured(&mut center, "given");
+        let mut writes = |index, revision| {
+            let to = Account { revision, ..Account::default() };
+            let command = Command::Account(Box::new(AccountChange { agent: ana(), over: 0, to }));
+            center.apply(index, Millis(index), command).map(|outcome| outcome.reply)
+        };
+        assert_eq!([writes(2, 7), writes(3, 7)], [Ok(Reply::Done), Ok(Reply::Already)]);
+        assert_eq!(writes(4, 8), Err(Rejected::PasswordChanged { agent: ana() }));
+
+        let mut stored = Center::load(&center.save()).unwrap();
+        configured(&mut stored, "reset");
+        assert_eq!(stored.account(&ana()).unwrap().revision, 7);
+        stored.apply(stored.index() + 1, Millis(6), Command::Configure(Box::default())).unwrap();
+        assert_eq!(stored.account(&ana()), None);
+    }
+
+    #[test]
     fn ones_own_password_holds_until_the_administrator_gives_another() {
         let mut center = Center::new();
         center.begin(4);

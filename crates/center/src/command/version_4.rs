@@ -5,7 +5,7 @@
 
 use super::{Command, Seen};
 use crate::Directory;
-use crate::flow::Flow;
+use crate::flow::{Flow, Operation};
 
 /// The rules that it has. The commands of any other feature wait until all nodes are upgraded.
 const RULES: [&str; 9] = [
@@ -25,6 +25,7 @@ pub(super) fn has(command: &Command) -> bool {
     let is_new = |flow: Flow| {
         flow.has_speech_keys()
             || flow.fax_steps().next().is_some()
+            || flow.feature_steps().any(|step| step.operation == Operation::Query)
             || flow.feature_steps().any(|step| step.on_unavailable.is_some())
     };
     if directory(command).is_some_and(|directory| flows(directory).any(is_new)) {
@@ -39,7 +40,7 @@ pub(super) fn has(command: &Command) -> bool {
             command,
             Command::ForgetCaller { .. } | Command::Dialer(_) | Command::DialFax(_)
         )
-        && !matches!(command, Command::Sites(_))
+        && !matches!(command, Command::Sites(_) | Command::Account(_))
         && !matches!(command.seen(), Some(Seen::AnsweredBy { .. } | Seen::FaxTone))
 }
 

@@ -82,6 +82,7 @@ pub struct Screen {
 /// How a queue chooses among ready agents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(rename = "QueueStrategy")]
 pub enum Strategy {
     /// The agent who has been ready longest; the lowest id among equals.
     #[default]
@@ -270,6 +271,7 @@ pub struct Queue {
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize, JsonSchema,
 )]
 #[serde(rename_all = "lowercase")]
+#[schemars(rename = "PersonRole")]
 pub enum Role {
     /// Works on the orders of their units, and sees no calls or customers.
     Handler,
@@ -329,6 +331,9 @@ pub struct Agent {
     pub phone_password: Option<Secret>,
     /// A file that holds the phone's password in its first line.
     pub phone_password_file: Option<PathBuf>,
+    /// Who this person is for single sign-on, as `ISSUER#SUBJECT`. Such a person has no password.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub identity: Option<String>,
     /// What this person may do.
     #[serde(default)]
     pub role: Role,
@@ -426,6 +431,7 @@ impl AgentRange {
                 password: None,
                 phone_password: None,
                 phone_password_file: None,
+                identity: None,
                 role: Role::Agent,
                 custom_role: None,
                 team: None,

@@ -85,9 +85,17 @@ impl Whole<'_> {
         let (model, place) = (&mut config.model, ("model", None, "secret_file"));
         self.secret(place, folder, model.secret_file.as_deref(), &mut model.secret);
         self.read_secrets_of_speech(&mut config.speech, folder);
+        self.read_client_secrets(config, folder);
         for (index, trunk) in config.trunk.iter_mut().enumerate() {
             let place = ("trunk", Some(index), "password_file");
             self.secret(place, folder, trunk.password_file.as_deref(), &mut trunk.password);
+        }
+    }
+
+    fn read_client_secrets(&mut self, config: &mut Config, folder: Option<&Path>) {
+        for (index, provider) in config.identity_provider.iter_mut().enumerate() {
+            let place = ("identity_provider", Some(index), "secret_file");
+            self.secret(place, folder, provider.secret_file.as_deref(), &mut provider.secret);
         }
     }
 

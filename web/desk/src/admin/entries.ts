@@ -20,7 +20,7 @@ const REFERENCES: Record<string, string> = {
 };
 
 /** By which key the entries of a section are named. */
-const NAMES: Record<string, string> = { queue: "id", agent: "id", team: "id", custom_role: "id", service: "id", order_type: "id", unit: "id", partner: "id", channel: "id", template: "id", capacity: "id", number: "number", screen: "pattern", agent_range: "prefix", retention: "queue" };
+const NAMES: Record<string, string> = { queue: "id", identity_provider: "id", agent: "id", team: "id", custom_role: "id", service: "id", order_type: "id", unit: "id", partner: "id", channel: "id", template: "id", capacity: "id", number: "number", screen: "pattern", agent_range: "prefix", retention: "queue" };
 export const nameKey = (section: string): string => NAMES[section] ?? "name";
 
 export const listOf = (entries: Entries, section: string): Entry[] => {

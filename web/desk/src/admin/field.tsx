@@ -87,6 +87,8 @@ export function Fields({ of = "", schema, value, change, faults = {}, missing = 
     const next = { ...value, ...changes };
     // A new password takes the place of the hash.
     if ("password" in changes) delete next["password_hash"];
+    // People with single sign-on have no password.
+    if (of === "agent" && changes["identity"]) for (const key of ["password", "password_hash"]) delete next[key];
     change(without(next, schema));
   }
   const within = (table: string, paths: string[]) => paths.flatMap((path) => (path.startsWith(`${table}.`) ? [path.slice(table.length + 1)] : []));
@@ -143,8 +145,8 @@ export function Row({ label, help, isNeeded, faults = [], children }: { label: s
 const ADDRESSES: Record<string, string[]> = { address: ["trunk"], proxy: ["trunk"], device: ["agent", "phone", "agent_range"] };
 
 /** Texts of several lines, and lists whose values have spaces and commas. */
-const LONG = ["template.text", "chat.greeting", "channel.signature", "channel.acknowledgement", "mail.ca_pem", "smpp.trusted_certificates", "sms.json", "sms.template_json", "do:ask.text", "do:bot.text", "do:notify.text", "customer.address", "customer.note"];
-const BY_LINE = ["sms.form", "sms.template_form", "sms.headers", "trunk.headers"];
+const LONG = ["template.text", "chat.greeting", "channel.signature", "channel.acknowledgement", "mail.ca_pem", "identity_provider.ca_pem", "smpp.trusted_certificates", "sms.json", "sms.template_json", "do:ask.text", "do:database.query", "do:bot.text", "do:notify.text", "customer.address", "customer.note"];
+const BY_LINE = ["sms.form", "sms.template_form", "sms.headers", "trunk.headers", "do:database.parameters"];
 
 export function Field({ of, name, schema, value, change }: Props) {
   const { language } = useText();

@@ -1,44 +1,73 @@
 import { Alert, Button, Input } from "antd";
-import { useState } from "react";
+import { lazy, useState } from "react";
 
 import { Refused, type Api, type Person } from "../api";
 import { useText } from "../context";
 import { People } from "../demo/people";
 import { wrong } from "../desk";
+import { Providers } from "../sign-in/providers";
+import { Guarded } from "./guarded";
+
+const ChangeFactor = lazy(() => import("../sign-in/change"));
 
 export function Login({ api, enter, choices }: { api: Api; enter: (person: Person) => void; choices: React.ReactNode }) {
   const { t } = useText();
   const [error, setError] = useState<string>();
   const [typed, setTyped] = useState({ user: "", password: "" });
+  const [code, setCode] = useState<string>();
+  const [needsFactor, setNeedsFactor] = useState(false);
   const [isBusy, setBusy] = useState(false);
 
   async function logIn({ user, password }: { user: string; password: string }) {
     setBusy(true);
+    setTyped({ user, password });
+    setError(undefined);
     try {
-      const person = await api.logIn(user.trim(), password);
+      const person = await api.logIn(user.trim(), password, code);
       if ("Notification" in window) void Notification.requestPermission();
       enter(person);
     } catch (error) {
-      const isWrong = error instanceof Refused && error.body.code === "wrong-password";
-      setError(isWrong ? t("loginWrong") : wrong(error));
+      const reason = error instanceof Refused && error.body.reason?.code;
+      if (reason === "second-factor-needed") setCode("");
+      else if (reason === "second-factor-not-set-up") setNeedsFactor(true);
+      else setError(reason === "login-wrong" ? t("loginWrong") : wrong(error));
       setBusy(false);
     }
   }
 
+  if (needsFactor) {
+    return (
+      <main className="login">
+        <div className="sheet stack">
+          <h1>{t("factorTitle")}</h1>
+          <span>{t("factorRequired")}</span>
+          <Guarded><ChangeFactor api={api} action="set" user={typed.user.trim()} password={typed.password} done={enter} cancel={() => setNeedsFactor(false)} /></Guarded>
+        </div>
+      </main>
+    );
+  }
   return (
     <main className="login">
       <div className="sheet stack">
         <h1>Tandem</h1>
         <People api={api} logIn={(who) => void logIn(who)} />
+        <Providers api={api} />
         <form className="stack" onSubmit={(event) => (event.preventDefault(), void logIn(typed))}>
           <div>
             <label htmlFor="user">{t("user")}</label>
-            <Input id="user" required autoFocus autoComplete="username" value={typed.user} onChange={(event) => setTyped({ ...typed, user: event.target.value })} />
+            <Input id="user" required autoFocus autoComplete="username" value={typed.user} onChange={(event) => (setCode(undefined), setTyped({ ...typed, user: event.target.value }))} />
           </div>
           <div>
             <label htmlFor="password">{t("password")}</label>
             <Input.Password id="password" required autoComplete="current-password" value={typed.password} onChange={(event) => setTyped({ ...typed, password: event.target.value })} />
           </div>
+          {code !== undefined && (
+            <div>
+              <label htmlFor="code">{t("factorCode")}</label>
+              <Input id="code" required autoFocus autoComplete="one-time-code" value={code} onChange={(event) => setCode(event.target.value)} />
+              <span className="soft small">{t("factorCodeHint")}</span>
+            </div>
+          )}
           {error && <Alert type="error" title={error} showIcon />}
           <Button type="primary" htmlType="submit" block loading={isBusy}>{t("login")}</Button>
         </form>

@@ -6,6 +6,7 @@ import { useState } from "react";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { Head, Sheet } from "../parts";
+import { OwnSignIn } from "../sign-in/own";
 import { ringing, ringsOnce, setRinging, type Tone } from "../sound";
 
 interface Typed {
@@ -21,7 +22,7 @@ export default function MePage() {
     <>
       <Head title={t("settings")}><span className="soft">{person.name} ({person.agent})</span></Head>
       <div className="columns">
-        <Password />
+        <OwnSignIn password={<Password />} />
         <div className="stack">
           <Ring />
           <Sheet title={t("appearance")}><div className="row">{choices}</div></Sheet>

@@ -1,0 +1,96 @@
+//! What this feature keeps in a person's account in the call core.
+
+use serde::{Deserialize, Serialize};
+use tandem_center::account::Account;
+use tandem_center::{AgentId, Center};
+use tandem_http::shared::Api;
+use tandem_http::sign_in::change_account;
+use tandem_protocol::error::ErrorBody;
+
+use crate::errors;
+use crate::factor::Factor;
+
+/// Single sign-ons that are remembered. One that started before all of them is refused.
+const SIGN_ONS_KEPT: usize = 8;
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Credentials {
+    /// See [`Account::epoch`].
+    #[serde(skip)]
+    pub(crate) epoch: u64,
+    pub(crate) factor: Option<Factor>,
+    /// When the latest single sign-ons started, in Unix milliseconds, in ascending order.
+    sign_ons: Vec<u64>,
+}
+
+impl Credentials {
+    pub(crate) fn of(center: &Center, agent: &AgentId) -> Result<Self, ErrorBody> {
+        center.account(agent).map_or_else(|| Ok(Self::default()), Self::read)
+    }
+
+    fn read(account: &Account) -> Result<Self, ErrorBody> {
+        let data = if account.data.is_empty() { "{}" } else { &account.data };
+        let read = serde_json::from_str(data).map_err(|_| errors::account_unreadable())?;
+        Ok(Self { epoch: account.epoch, ..read })
+    }
+
+    /// See [`change_account`].
+    pub(crate) async fn change<T>(
+        api: &Api,
+        agent: &AgentId,
+        change: impl Fn(&mut Self) -> Result<T, ErrorBody>,
+    ) -> Result<T, ErrorBody> {
+        let change = |account: &mut Account| {
+            let mut credentials = Self::read(account)?;
+            let result = change(&mut credentials)?;
+            (account.epoch, account.data) = (credentials.epoch, tandem_store::json(&credentials));
+            Ok(result)
+        };
+        change_account(api, agent, change).await
+    }
+
+    /// Removes the second factor and ends the sessions, even if the account cannot be read.
+    pub(crate) async fn reset(api: &Api, agent: &AgentId) -> Result<(), ErrorBody> {
+        let reset = |account: &mut Account| {
+            let rest = Self { factor: None, ..Self::read(account).unwrap_or_default() };
+            (account.epoch, account.data) = (rand::random(), tandem_store::json(&rest));
+            Ok(())
+        };
+        change_account(api, agent, reset).await
+    }
+
+    /// Uses up the single sign-on that started at this time. Returns the epoch of its session.
+    pub(crate) fn sign_on(&mut self, started_ms: u64) -> Result<u64, ErrorBody> {
+        let is_full = self.sign_ons.len() >= SIGN_ONS_KEPT;
+        let place = self.sign_ons.binary_search(&started_ms).err().filter(|at| *at > 0 || !is_full);
+        self.sign_ons.insert(place.ok_or_else(errors::sso_replayed)?, started_ms);
+        if is_full {
+            self.sign_ons.remove(0);
+        }
+        // Without a password, only the epoch tells this person's tokens from those of a removed one with the same login.
+        if self.epoch == 0 {
+            self.epoch = rand::random();
+        }
+        Ok(self.epoch)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_sign_on_works_once_even_after_it_is_forgotten() {
+        let mut credentials = Credentials::default();
+        assert!([2, 1].into_iter().chain(3..20).all(|at| credentials.sign_on(at).is_ok()));
+        assert!((1..20).all(|at| credentials.sign_on(at) == Err(errors::sso_replayed())));
+        assert_eq!(credentials.sign_ons.len(), SIGN_ONS_KEPT);
+    }
+
+    #[test]
+    fn an_unreadable_account_is_not_one_without_a_second_factor() {
+        let account = Account { data: r#"{"factor":7}"#.to_owned(), ..Account::default() };
+        assert_eq!(Credentials::read(&account).err(), Some(errors::account_unreadable()));
+    }
+}

@@ -1,0 +1,129 @@
+//! What this feature answers and adds: to the store, to the node and to the server.
+
+use actix_web::{HttpRequest, web};
+use futures_util::future::LocalBoxFuture;
+use rusqlite::Connection;
+use tandem_center::Center;
+use tandem_http::endpoint::Endpoint;
+use tandem_http::feature::Feature;
+use tandem_http::shared::Api;
+use tandem_http::sign_in::Identified;
+use tandem_node::features::Service;
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::token::Claims;
+use tandem_settings::config::Config;
+use tandem_store::erasure::{Batch, Erasable, ErasureReport};
+use tandem_store::views::{
+    EventKind, Requester, SearchHit, SearchQuery, TimelineItem, TimelineQuery, Totals, WaitingItems,
+};
+use tandem_store::{Audit, Data, DataSubject, Failure, Handler, PersonalData, Transaction};
+
+use crate::{SignIn, http, second_factor, sso};
+
+impl Data for SignIn {
+    fn name(&self) -> &'static str {
+        "sign-in"
+    }
+
+    fn rules(&self) -> Vec<Handler> {
+        Vec::new()
+    }
+
+    fn files(&self, _: &Connection, _: &str, _: usize) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    fn caller_ids(&self, _: &Connection, _: &DataSubject) -> rusqlite::Result<Vec<String>> {
+        Ok(Vec::new())
+    }
+
+    /// Accounts are about staff, and have nothing about customers.
+    fn timeline(
+        &self,
+        _: &Connection,
+        _: &TimelineQuery<'_>,
+    ) -> rusqlite::Result<Vec<TimelineItem>> {
+        Ok(Vec::new())
+    }
+
+    fn export(
+        &self,
+        _: &Connection,
+        _: &DataSubject,
+        _: &Requester,
+        _: &mut PersonalData,
+    ) -> rusqlite::Result<()> {
+        Ok(())
+    }
+
+    fn erasable(&self, _: &Connection, _: &DataSubject, _: i64) -> rusqlite::Result<Erasable> {
+        Ok(Erasable::default())
+    }
+
+    fn search(&self, _: &Connection, _: &SearchQuery<'_>) -> rusqlite::Result<Vec<SearchHit>> {
+        Ok(Vec::new())
+    }
+
+    fn totals(&self, _: &Connection, _: i64) -> rusqlite::Result<Totals> {
+        Ok(Totals::default())
+    }
+
+    fn audit(&self, _: &Connection) -> rusqlite::Result<Audit> {
+        Ok(Audit::default())
+    }
+
+    fn erase(&self, _: &Transaction<'_>, _: &Batch, _: &mut ErasureReport) -> Result<(), Failure> {
+        Ok(())
+    }
+
+    fn merge(&self, _: &Transaction<'_>, _: &str, _: &str) -> Result<bool, Failure> {
+        Ok(true)
+    }
+
+    fn events(&self) -> Vec<EventKind> {
+        Vec::new()
+    }
+
+    fn waiting(&self, _: &Center) -> Vec<WaitingItems> {
+        Vec::new()
+    }
+}
+
+impl Service for SignIn {
+    fn fingerprint(&self, config: &Config) -> Vec<u8> {
+        // Version 4 has neither section, and its nodes must get the same bytes.
+        let providers = config
+            .identity_provider
+            .iter()
+            .map(|of| tandem_store::json(&(&of.id, &of.issuer, &of.group)));
+        providers
+            .chain(config.second_factor.iter().map(tandem_store::json))
+            .collect::<String>()
+            .into_bytes()
+    }
+}
+
+impl Feature for SignIn {
+    fn routes(&self) -> &'static [&'static [Endpoint]] {
+        &[http::ROUTES]
+    }
+
+    fn pages(&self, config: &mut web::ServiceConfig) {
+        config.route("/sso/{provider}", web::get().to(sso::start));
+        config.route("/sso/{provider}/callback", web::get().to(sso::finish));
+    }
+
+    fn check_sign_in<'a>(
+        &self,
+        api: &'a Api,
+        request: &'a HttpRequest,
+        who: &'a Identified,
+        code: Option<&'a str>,
+    ) -> LocalBoxFuture<'a, Result<(), ErrorBody>> {
+        Box::pin(second_factor::check(api, request, who, code))
+    }
+
+    fn check_renewal(&self, api: &Api, who: &Claims) -> Result<(), ErrorBody> {
+        second_factor::check_renewal(api, who)
+    }
+}

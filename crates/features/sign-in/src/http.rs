@@ -1,0 +1,172 @@
+//! The routes, and what the sign-in page, a person's settings and administrators are shown.
+
+use actix_web::http::header::CACHE_CONTROL;
+use actix_web::web::Json;
+use actix_web::{HttpRequest, HttpResponse, web};
+use futures_util::future::join_all;
+use schemars::JsonSchema;
+use serde::Serialize;
+use tandem_center::AgentId;
+use tandem_http::audit;
+use tandem_http::commands::require;
+use tandem_http::endpoint::{Content, Endpoint, get, post, put};
+use tandem_http::routes::{Person, Who};
+use tandem_http::shared::Api;
+use tandem_protocol::error::ErrorBody;
+use tandem_protocol::words::Role;
+use tandem_settings::config::sign_in::IdentityProvider;
+
+use crate::account::Credentials;
+use crate::provider::Provider;
+use crate::second_factor::{self, SecondFactorChange, SecondFactorChanged};
+use crate::sso;
+
+pub(crate) const ROUTES: &[Endpoint] = &[
+    get(sso::OPTIONS_PATH, "What the sign-in page offers", || web::get().to(options))
+        .gives(Content::Json(|schemas| schemas.subschema_for::<SignInOptions>())),
+    get("/api/v1/sign-in/providers", "Tries each identity provider from this node", || {
+        web::get().to(providers)
+    })
+    .of_role(Role::Administrator)
+    .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<ProviderStatus>>())),
+    get("/api/v1/sign-in/accounts", "How each person signs in", || web::get().to(accounts))
+        .of_role(Role::Administrator)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<Vec<SignInAccount>>())),
+    post(
+        "/api/v1/sign-in/accounts/{id}/reset",
+        "Removes a person's second factor and ends their sessions",
+        || web::post().to(reset),
+    )
+    .named("resetSignIn")
+    .of_role(Role::Administrator)
+    .gives(Content::Nothing),
+    get("/api/v1/sign-in/me", "How you sign in", || web::get().to(own))
+        .of_role(Role::Handler)
+        .gives(Content::Json(|schemas| schemas.subschema_for::<SignInAccount>())),
+    put("/api/v1/second-factor", "Sets, replaces or removes your second factor", || {
+        web::put().to(second_factor::put)
+    })
+    .named("changeSecondFactor")
+    .tagged("sign-in")
+    .takes(|schemas| schemas.subschema_for::<SecondFactorChange>())
+    .gives(Content::Json(|schemas| schemas.subschema_for::<SecondFactorChanged>())),
+];
+
+/// What the sign-in page offers besides a password.
+#[derive(Serialize, JsonSchema)]
+struct SignInOptions {
+    /// The identity providers.
+    providers: Vec<ProviderName>,
+    /// Why this browser's last single sign-on failed.
+    refusal: Option<ErrorBody>,
+}
+
+/// An identity provider.
+#[derive(Serialize, JsonSchema)]
+struct ProviderName {
+    /// A browser signs in at `/sso/ID`.
+    id: String,
+    /// Its name for people.
+    name: String,
+}
+
+/// Whether an identity provider can be used.
+#[derive(Serialize, JsonSchema)]
+struct ProviderStatus {
+    #[serde(flatten)]
+    provider: ProviderName,
+    /// The redirect URI for the address of this request.
+    redirect_uri: String,
+    /// Why this node cannot read its discovery document or its keys.
+    problem: Option<ErrorBody>,
+}
+
+/// How a person signs in.
+#[derive(Serialize, JsonSchema)]
+struct SignInAccount {
+    /// Their login.
+    id: String,
+    /// Their name for people.
+    name: String,
+    /// `ISSUER#SUBJECT`, if they use single sign-on.
+    identity: Option<String>,
+    /// Their unused recovery codes, if they have a second factor.
+    recovery_codes_left: Option<usize>,
+}
+
+fn configured(api: &Api) -> Vec<IdentityProvider> {
+    api.backend
+        .running()
+        .map(|node| node.in_force().config.identity_provider.clone())
+        .unwrap_or_default()
+}
+
+fn named(provider: &IdentityProvider) -> ProviderName {
+    let id = provider.id.to_string();
+    ProviderName { name: provider.name.clone().unwrap_or_else(|| id.clone()), id }
+}
+
+async fn options(api: web::Data<Api>, request: HttpRequest) -> HttpResponse {
+    let mut response = HttpResponse::Ok();
+    let refusal = sso::take_refusal(&api, &request, &mut response);
+    let providers = configured(&api).iter().map(named).collect();
+    response.insert_header((CACHE_CONTROL, "no-store")).json(SignInOptions { providers, refusal })
+}
+
+async fn providers(
+    api: web::Data<Api>,
+    Who(who): Who,
+    request: HttpRequest,
+) -> Result<Json<Vec<ProviderStatus>>, ErrorBody> {
+    require(&who, Role::Administrator)?;
+    let status = async |provider: IdentityProvider| {
+        let problem = Provider::discover(&provider).await.err();
+        let redirect_uri = sso::redirect_uri(&request, provider.id.as_str());
+        ProviderStatus { provider: named(&provider), redirect_uri, problem }
+    };
+    Ok(Json(join_all(configured(&api).into_iter().map(status)).await))
+}
+
+/// Of everybody, or of one person.
+fn list(api: &Api, only: Option<&str>) -> Vec<SignInAccount> {
+    let in_force = api.backend.running().map(|node| node.in_force());
+    let people = in_force.iter().flat_map(|in_force| &in_force.config.agent);
+    let people = people.filter(|person| only.is_none_or(|only| only == person.id.as_str()));
+    let accounts = people.filter_map(|person| {
+        let factor = second_factor::of(api, &AgentId::parse(person.id.as_str()).ok()?);
+        Some(SignInAccount {
+            id: person.id.to_string(),
+            name: person.name.clone().unwrap_or_else(|| person.id.to_string()),
+            identity: person.identity.clone(),
+            // An unreadable account needs the same reset as a lost second factor.
+            recovery_codes_left: factor
+                .map_or(Some(0), |factor| Some(factor?.recovery_codes_left())),
+        })
+    });
+    accounts.collect()
+}
+
+async fn accounts(
+    api: web::Data<Api>,
+    Who(who): Who,
+) -> Result<Json<Vec<SignInAccount>>, ErrorBody> {
+    require(&who, Role::Administrator)?;
+    Ok(Json(list(&api, None)))
+}
+
+async fn own(api: web::Data<Api>, Person(who): Person) -> Result<Json<SignInAccount>, ErrorBody> {
+    let missing = || tandem_center::Rejected::NoSuchAgent { agent: who.agent_id() }.into();
+    list(&api, Some(&who.agent)).pop().map(Json).ok_or_else(missing)
+}
+
+async fn reset(
+    api: web::Data<Api>,
+    Who(who): Who,
+    request: HttpRequest,
+    id: web::Path<String>,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Administrator)?;
+    Credentials::reset(&api, &AgentId::parse(&id)?).await?;
+    audit::done(&api, &request, Some(&who.agent), "reset-sign-in", &id).await;
+    Ok(HttpResponse::NoContent().finish())
+}

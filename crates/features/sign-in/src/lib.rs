@@ -1,0 +1,18 @@
+//! Single sign-on, and the second factor of local accounts.
+//!
+//! `sso` leads a browser to a `provider` and back, and `mapping` turns the claims into a person. `factor` checks codes, and
+//! `second_factor` decides who needs one. Both keep their state in the person's `account`, so this feature has no tables.
+
+mod account;
+mod errors;
+mod factor;
+mod feature;
+mod http;
+mod mapping;
+mod provider;
+mod second_factor;
+mod sso;
+
+/// The feature.
+#[derive(Debug)]
+pub struct SignIn;

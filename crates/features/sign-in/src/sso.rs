@@ -1,0 +1,304 @@
+//! A browser's way to the identity provider and back.
+//!
+//! A started sign-in is only a signed cookie. That binds it to the browser, lets any node finish it, and stores nothing for
+//! strangers. A refusal also travels in a signed cookie, so that a link cannot put text on the sign-in page.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use actix_web::cookie::{Cookie, SameSite, time};
+use actix_web::http::header::{CACHE_CONTROL, LOCATION, REFERRER_POLICY};
+use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder, web};
+use openidconnect::RedirectUrl;
+use serde::{Deserialize, Serialize};
+use tandem_center::names::tidied;
+use tandem_center::{AgentId, Center};
+use tandem_http::backend::{Freshness, read};
+use tandem_http::directory::put_person;
+use tandem_http::jobs::require_version_5;
+use tandem_http::routes::bad_request;
+use tandem_http::shared::Api;
+use tandem_http::sign_in::{Identified, session_cookie};
+use tandem_http::{LoginAnswer, audit};
+use tandem_node::in_force::InForce;
+use tandem_protocol::error::{ErrorBody, ErrorCode, Unavailable};
+use tandem_settings::config::sign_in::IdentityProvider;
+
+use crate::account::Credentials;
+use crate::errors;
+use crate::mapping::Profile;
+use crate::provider::{Challenge, Provider};
+
+const ACTION: &str = "single-sign-on";
+
+/// How long a person may take at the provider. The cookie lasts longer, so that they learn why they are refused.
+const STATE_MINUTES: u64 = 10;
+const STATE_COOKIE_MINUTES: i64 = 30;
+const STATE_COOKIE: &str = "tandem-sso";
+
+const REFUSAL_COOKIE: &str = "tandem-refusal";
+pub(crate) const OPTIONS_PATH: &str = "/api/v1/sign-in/options";
+
+/// Bytes of the path to return to.
+const THEN_BYTES_MAX: usize = 1024;
+
+/// A node puts a publication in force a moment after it is committed. A sign-in waits so many polls for that.
+const POLLS_MAX: usize = 500;
+const POLL_EVERY: Duration = Duration::from_millis(10);
+
+/// A sign-in that has started.
+#[derive(Serialize, Deserialize)]
+struct Started {
+    provider: String,
+    at_ms: u64,
+    then: String,
+    challenge: Challenge,
+}
+
+#[derive(Deserialize)]
+pub(crate) struct StartQuery {
+    then: Option<String>,
+}
+
+/// RFC 6749 §4.1.2.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Callback {
+    state: String,
+    code: String,
+    error: Option<String>,
+    error_description: String,
+}
+
+/// `GET /sso/{provider}`.
+pub(crate) async fn start(
+    api: web::Data<Api>,
+    request: HttpRequest,
+    id: web::Path<String>,
+    query: web::Query<StartQuery>,
+) -> HttpResponse {
+    let then = query.then.as_deref().unwrap_or("/");
+    if !is_local_path(then) {
+        return refuse(&api, &request, "/", (None, ""), errors::sso_return_invalid(THEN_BYTES_MAX))
+            .await
+            .finish();
+    }
+    match authorize(&api, &request, &id).await {
+        Ok((url, challenge)) => {
+            let started = Started {
+                provider: id.into_inner(),
+                at_ms: api.backend.now().0,
+                then: then.to_owned(),
+                challenge,
+            };
+            let sealed = api.key.seal(STATE_COOKIE, &started);
+            redirect(&url).cookie(started.cookie(&request, sealed, STATE_COOKIE_MINUTES)).finish()
+        }
+        Err(error) => refuse(&api, &request, then, (None, &tidied(&id)), error).await.finish(),
+    }
+}
+
+async fn authorize(
+    api: &Api,
+    request: &HttpRequest,
+    id: &str,
+) -> Result<(String, Challenge), ErrorBody> {
+    let in_force = api.backend.running().ok_or_else(errors::sso_provider_unknown)?.in_force();
+    let provider = Provider::discover(configured(&in_force, id)?).await?;
+    let redirect =
+        RedirectUrl::new(redirect_uri(request, id)).map_err(|error| bad_request(&error))?;
+    Ok(provider.authorize(redirect))
+}
+
+/// The browser must return to the host that has its cookie. The provider accepts only registered addresses.
+pub(crate) fn redirect_uri(request: &HttpRequest, id: &str) -> String {
+    let info = request.connection_info();
+    format!("{}://{}/sso/{id}/callback", info.scheme(), info.host())
+}
+
+/// `GET /sso/{provider}/callback`. Each provider has its own, against mix-ups (RFC 9700 §4.4.2.2).
+pub(crate) async fn finish(
+    api: web::Data<Api>,
+    request: HttpRequest,
+    id: web::Path<String>,
+    query: web::Query<Callback>,
+) -> HttpResponse {
+    let started = request
+        .cookie(&format!("{STATE_COOKIE}-{}", query.state))
+        .and_then(|cookie| api.key.unseal::<Started>(STATE_COOKIE, cookie.value()))
+        .filter(|started| started.provider == *id && started.challenge.state == query.state);
+    let Some(started) = started else {
+        return refuse(&api, &request, "/", (None, &tidied(&id)), errors::sso_state_unknown())
+            .await
+            .finish();
+    };
+    let (about, person, result) = match verify(&api, &started, &query).await {
+        Ok((profile, in_force)) => (
+            format!("{} {}", profile.identity, tidied(profile.user_name())),
+            profile.person(&in_force.config).map(|person| person.id.to_string()),
+            admit(&api, &started, &profile, &in_force).await,
+        ),
+        Err(error) => (id.into_inner(), None, Err(error)),
+    };
+    let used = started.cookie(&request, String::new(), 0);
+    match result {
+        Ok(session) => {
+            audit::done(&api, &request, Some(&session.agent), ACTION, &about).await;
+            redirect(&started.then)
+                .cookie(used)
+                .cookie(session_cookie(&api, &request, &session.token))
+                .finish()
+        }
+        Err(error) => refuse(&api, &request, &started.then, (person.as_deref(), &about), error)
+            .await
+            .cookie(used)
+            .finish(),
+    }
+}
+
+/// Who has signed in, and the configuration after the provider has said so.
+async fn verify(
+    api: &Api,
+    started: &Started,
+    query: &Callback,
+) -> Result<(Profile, Arc<InForce>), ErrorBody> {
+    if api.backend.now().0.abs_diff(started.at_ms) > STATE_MINUTES * 60_000 {
+        return Err(errors::sso_state_expired(STATE_MINUTES));
+    }
+    if let Some(error) = &query.error {
+        return Err(errors::sso_provider_refused(tidied(&format!(
+            "{error} {}",
+            query.error_description
+        ))));
+    }
+    require_version_5(api).await?;
+    let in_force = newest(api).await?;
+    let provider = Provider::discover(configured(&in_force, &started.provider)?).await?;
+    Ok((provider.redeem(&query.code, &started.challenge).await?, newest(api).await?))
+}
+
+async fn admit(
+    api: &Api,
+    started: &Started,
+    profile: &Profile,
+    in_force: &InForce,
+) -> Result<LoginAnswer, ErrorBody> {
+    let (provider, config) = (configured(in_force, &started.provider)?, &in_force.config);
+    let agent = AgentId::parse(&profile.login(config)?)?;
+    let saved = async {
+        let keys = profile.keys(provider, config)?;
+        put_person(api, "tandem:sign-in", agent.as_str(), keys).await.map_err(|error| {
+            match error.code == ErrorCode::BadConfiguration {
+                true => errors::sso_person_not_saved(tidied(&error.message)),
+                false => error,
+            }
+        })
+    };
+    if let Err(error) = saved.await {
+        // Their other sessions have rights that the provider no longer gives.
+        if [ErrorCode::WrongRole, ErrorCode::BadConfiguration].contains(&error.code)
+            && profile.person(config).is_some()
+        {
+            Credentials::reset(api, &agent).await?;
+        }
+        return Err(error);
+    }
+    let epoch = Credentials::change(api, &agent, |account| account.sign_on(started.at_ms)).await?;
+    let ends = api.backend.now().plus_seconds(provider.session_minutes.get() * 60).0 / 1000;
+    Ok(Identified::by_provider(api, agent).await?.admit(api, epoch, Some(ends)).await)
+}
+
+/// The configuration with everything that is published by now, so that a person who was created elsewhere is found.
+async fn newest(api: &Api) -> Result<Arc<InForce>, ErrorBody> {
+    let node = api.backend.running().ok_or_else(errors::sso_provider_unknown)?;
+    let revision = |center: &Center| center.published().revision;
+    let wanted = read(&*api.backend, Freshness::Linear, revision).await?;
+    for _ in 0..POLLS_MAX {
+        let in_force = node.in_force();
+        if in_force.revision >= wanted {
+            return Ok(in_force);
+        }
+        tokio::time::sleep(POLL_EVERY).await;
+    }
+    Err(Unavailable::Busy.into())
+}
+
+fn configured<'a>(in_force: &'a InForce, id: &str) -> Result<&'a IdentityProvider, ErrorBody> {
+    let mut all = in_force.config.identity_provider.iter();
+    all.find(|provider| provider.id.as_str() == id).ok_or_else(errors::sso_provider_unknown)
+}
+
+/// Writes the audit entry, and returns the browser to the sign-in page.
+async fn refuse(
+    api: &Api,
+    request: &HttpRequest,
+    then: &str,
+    (person, about): (Option<&str>, &str),
+    error: ErrorBody,
+) -> HttpResponseBuilder {
+    let error = audit::refused(api, request, person, (ACTION, about), error).await;
+    let refusal = Cookie::new(REFUSAL_COOKIE, api.key.seal(REFUSAL_COOKIE, &error));
+    let mut response = redirect(then);
+    response.cookie(private(request, refusal, OPTIONS_PATH, 1));
+    response
+}
+
+/// Why this browser's last sign-in was refused. It is told once.
+pub(crate) fn take_refusal(
+    api: &Api,
+    request: &HttpRequest,
+    response: &mut HttpResponseBuilder,
+) -> Option<ErrorBody> {
+    let cookie = request.cookie(REFUSAL_COOKIE)?;
+    response.cookie(private(request, Cookie::named(REFUSAL_COOKIE), OPTIONS_PATH, 0));
+    api.key.unseal(REFUSAL_COOKIE, cookie.value())
+}
+
+impl Started {
+    /// Each sign-in has its own cookie, so that two tabs do not disturb each other.
+    fn cookie(&self, request: &HttpRequest, value: String, minutes: i64) -> Cookie<'static> {
+        let cookie = Cookie::new(format!("{STATE_COOKIE}-{}", self.challenge.state), value);
+        private(request, cookie, "/sso/", minutes)
+    }
+}
+
+fn private(
+    request: &HttpRequest,
+    mut cookie: Cookie<'static>,
+    path: &'static str,
+    minutes: i64,
+) -> Cookie<'static> {
+    cookie.set_path(path);
+    cookie.set_http_only(true);
+    // The browser comes back from the provider's site, and would not send a strict cookie.
+    cookie.set_same_site(SameSite::Lax);
+    cookie.set_secure(request.connection_info().scheme() == "https");
+    cookie.set_max_age(time::Duration::minutes(minutes));
+    cookie
+}
+
+fn redirect(to: &str) -> HttpResponseBuilder {
+    let mut response = HttpResponse::SeeOther();
+    response
+        .insert_header((LOCATION, to))
+        .insert_header((CACHE_CONTROL, "no-store"))
+        .insert_header((REFERRER_POLICY, "no-referrer"));
+    response
+}
+
+/// Browsers read `//host` and `/\host` as another site, and skip tabs and line breaks.
+fn is_local_path(path: &str) -> bool {
+    path.strip_prefix('/').is_some_and(|rest| !rest.starts_with(['/', '\\']))
+        && path.len() <= THEN_BYTES_MAX
+        && path.bytes().all(|byte| byte.is_ascii_graphic())
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_sign_in_returns_only_to_this_server() {
+        assert!(["/", "/#/orders/7?tab=a"].into_iter().all(super::is_local_path));
+        let foreign = ["", "//a.example", "/\\a.example", "/\t/a.example", "https://a.example"];
+        assert!(!foreign.into_iter().any(super::is_local_path));
+    }
+}

@@ -1,0 +1,159 @@
+//! The steps of signing in that a feature builds on: a checked password, a person's account, and when a session ends.
+//!
+//! None of it reads the records, because operators must be able to sign in to repair them.
+
+use actix_web::HttpRequest;
+use tandem_center::account::{Account, AccountChange};
+use tandem_center::{AgentId, Command, Rejected};
+use tandem_protocol::error::{ErrorBody, ErrorCode, SubmitError};
+use tandem_protocol::token::Claims;
+use tandem_protocol::words::Role;
+use tandem_settings::config::types::Secret;
+
+use crate::backend::{Freshness, read};
+pub use crate::browser_session::session_cookie;
+use crate::jobs::require_version_5;
+use crate::rights::Standing;
+use crate::routes::{LoginAnswer, known_by};
+use crate::sessions::submit_patiently;
+use crate::shared::Api;
+use crate::{audit, errors};
+
+/// How long a call can keep a session open after its end.
+const CALL_GRACE_SECONDS: u64 = 3600;
+
+/// Attempts to change an account that others change at the same time. After them, the sign-in is refused as busy.
+const ATTEMPTS_MAX: usize = 8;
+
+tandem_protocol::errors! {
+    session_has_ended(): NotLoggedIn, "the session has ended; sign in again", "会话已结束，请重新登录";
+}
+
+/// Somebody who has passed the first step of signing in, and has no token yet.
+#[derive(Debug)]
+pub struct Identified {
+    /// Their login.
+    pub agent: AgentId,
+    standing: Standing,
+}
+
+impl Identified {
+    /// By their password. Wrong ones are counted.
+    pub async fn by_password(
+        api: &Api,
+        request: &HttpRequest,
+        user: &str,
+        password: Secret,
+    ) -> Result<Self, ErrorBody> {
+        let standing = known_by(api, request, user, password).await?;
+        Ok(Self { agent: AgentId::parse(user)?, standing })
+    }
+
+    /// By an identity provider, whose answer the caller has verified.
+    pub async fn by_provider(api: &Api, agent: AgentId) -> Result<Self, ErrorBody> {
+        let id = agent.clone();
+        let standing =
+            read(&*api.backend, Freshness::Local, move |center| Standing::of(center, &id));
+        Ok(Self { agent, standing: standing.await?.ok_or_else(session_has_ended)? })
+    }
+
+    /// Their role; of a custom role, its highest preset.
+    #[must_use]
+    pub fn role(&self) -> Role {
+        self.standing.role
+    }
+
+    /// Starts a session, which lasts while their account has this epoch, and at most until `ends`, in Unix seconds.
+    pub async fn admit(self, api: &Api, epoch: u64, ends: Option<u64>) -> LoginAnswer {
+        Standing { epoch, ..self.standing }.granted(api, self.agent.to_string(), ends).await
+    }
+
+    /// Starts a session if every feature agrees.
+    pub(crate) async fn with_code(
+        self,
+        api: &Api,
+        request: &HttpRequest,
+        code: Option<&str>,
+    ) -> Result<LoginAnswer, ErrorBody> {
+        for feature in api.config.features.0 {
+            feature.check_sign_in(api, request, &self, code).await?;
+        }
+        Ok(self.standing.granted(api, self.agent.to_string(), None).await)
+    }
+}
+
+/// Writes the result of a request with a password to the audit log. An unknown name is left out: it may be a mistyped password.
+pub async fn audited<T>(
+    api: &Api,
+    request: &HttpRequest,
+    (user, action): (&str, &str),
+    result: Result<T, ErrorBody>,
+) -> Result<T, ErrorBody> {
+    match result {
+        Ok(done) => {
+            audit::done(api, request, Some(user), action, "").await;
+            Ok(done)
+        }
+        Err(error) if error.code == ErrorCode::Unavailable => Err(error),
+        Err(error) => {
+            let id = AgentId::parse(user).ok();
+            let known =
+                read(&*api.backend, Freshness::Local, move |center| Standing::of(center, &id?));
+            let person = known.await?.map(|_| user);
+            Err(audit::refused(api, request, person, (action, ""), error).await)
+        }
+    }
+}
+
+/// Changes the newest form of an account, and returns once that is committed. `change` runs again if another change came first.
+/// If it fails, nothing is written.
+pub async fn change_account<T>(
+    api: &Api,
+    agent: &AgentId,
+    change: impl Fn(&mut Account) -> Result<T, ErrorBody>,
+) -> Result<T, ErrorBody> {
+    require_version_5(api).await?;
+    for _ in 0..ATTEMPTS_MAX {
+        let id = agent.clone();
+        let account =
+            read(&*api.backend, Freshness::Linear, move |center| center.account(&id).cloned());
+        let mut to = account.await?.unwrap_or_default();
+        let over = std::mem::replace(&mut to.revision, rand::random());
+        let result = change(&mut to)?;
+        let change = AccountChange { agent: agent.clone(), over, to };
+        match submit_patiently(api, Command::Account(Box::new(change))).await {
+            Ok(_) => return Ok(result),
+            Err(SubmitError::Rejected(Rejected::PasswordChanged { .. })) => (),
+            Err(error) => return Err(error.into()),
+        }
+    }
+    Err(errors::login_busy())
+}
+
+/// Refuses a session that has reached its end. A call in progress may be finished first.
+pub(crate) async fn require_running(api: &Api, who: &Claims) -> Result<(), ErrorBody> {
+    match who.session_ends.and_then(|end| (api.backend.now().0 / 1000).checked_sub(end)) {
+        None => Ok(()),
+        Some(late) if late < CALL_GRACE_SECONDS && is_on_call(api, who).await? => Ok(()),
+        Some(_) => Err(session_has_ended()),
+    }
+}
+
+/// Refuses a new token for a session that could not be started now, except during a call.
+pub(crate) async fn require_renewable(
+    api: &Api,
+    who: &Claims,
+    role: Role,
+) -> Result<(), ErrorBody> {
+    let who = Claims { role, ..who.clone() };
+    match api.config.features.0.iter().try_for_each(|feature| feature.check_renewal(api, &who)) {
+        Err(_) if is_on_call(api, &who).await? => Ok(()),
+        result => result,
+    }
+}
+
+async fn is_on_call(api: &Api, who: &Claims) -> Result<bool, ErrorBody> {
+    let id = who.agent_id();
+    let call = read(&*api.backend, Freshness::Local, move |center| center.agent(&id)?.state.call());
+    Ok(call.await?.is_some())
+}

@@ -1,0 +1,163 @@
+//! `[[identity_provider]]` and `[[second_factor]]`: single sign-on, and who needs more than a password.
+
+use std::net::IpAddr;
+use std::path::PathBuf;
+
+use reqwest::Url;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::check::Whole;
+use super::entries::Role;
+use super::types::{HttpUrl, Name, Secret, WaitMinutes};
+use super::{Config, messages};
+
+tandem_center::diagnostics! {
+    sso_issuer_invalid(): "an issuer begins with https://, unless it is on this machine, and has no ? or #",
+        "颁发者地址须以 https:// 开头（本机除外），且不含 ? 或 #";
+    sso_gives_no_role(): "nobody could sign in: add a group with a role", "没有人能登录：请添加带角色的用户组";
+    sso_two_roles(): "give either a role or a custom role", "角色和自定义角色只能选一个";
+    sso_identity_invalid(): "write an identity as ISSUER#SUBJECT", "单点登录身份的格式为 颁发者#主体标识";
+    sso_identity_taken(name): "{name} already has this identity", "{name} 已使用此身份";
+    sso_identity_with_password(): "a person with a single sign-on identity cannot have a password", "使用单点登录的人员不能设置密码";
+}
+
+/// An OpenID Connect provider through which people sign in.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct IdentityProvider {
+    /// Its id. Register `https://HOST/sso/ID/callback` as the redirect URI at the provider.
+    pub id: Name,
+    /// The name on the sign-in page; without it, the id.
+    pub name: Option<String>,
+    /// The issuer, exactly as the provider's discovery document writes it.
+    pub issuer: HttpUrl,
+    /// Tandem's client ID at the provider.
+    pub client_id: String,
+    /// The client secret. A public client has none.
+    #[serde(skip_serializing)]
+    pub secret: Option<Secret>,
+    /// A file that holds the client secret in its first line.
+    pub secret_file: Option<PathBuf>,
+    /// The certificate authorities to trust, as PEM text. Without it, the machine's authorities are trusted.
+    pub ca_pem: Option<String>,
+    /// The scopes to ask for besides `openid`.
+    #[serde(default = "usual_scopes")]
+    pub scopes: Vec<String>,
+    /// The claim with the person's groups, in the ID token or in userinfo. Dots lead into objects: `realm_access.roles`.
+    #[serde(default = "usual_claim")]
+    pub groups_claim: String,
+    /// How long a session lasts. Somebody whom the provider has disabled can work for this long at most.
+    #[serde(default = "WaitMinutes::of::<720>")]
+    pub session_minutes: WaitMinutes,
+    /// What groups give. A person gets the first role, the first team and all queues of their groups.
+    #[serde(default)]
+    pub group: Vec<ProviderGroup>,
+}
+
+fn usual_scopes() -> Vec<String> {
+    vec!["profile".to_owned(), "email".to_owned()]
+}
+
+fn usual_claim() -> String {
+    "groups".to_owned()
+}
+
+/// What the members of one of the provider's groups get.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ProviderGroup {
+    /// The group, exactly as the provider sends it.
+    pub name: String,
+    /// Their role. People who get no role from any group cannot sign in.
+    pub role: Option<Role>,
+    /// A custom role, in place of `role`.
+    pub custom_role: Option<Name>,
+    /// Their team. If no group names a team, administrators assign teams.
+    pub team: Option<Name>,
+    /// The queues that they serve. If no group names a queue, administrators assign queues.
+    #[serde(default)]
+    pub queues: Vec<Name>,
+}
+
+impl ProviderGroup {
+    /// Whether it lets its members in.
+    #[must_use]
+    pub fn gives_role(&self) -> bool {
+        self.role.is_some() || self.custom_role.is_some()
+    }
+}
+
+/// A role whose people need a second factor to sign in with a password.
+#[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SecondFactorRule {
+    /// The role. A custom role counts as its highest preset.
+    pub role: Role,
+}
+
+/// Whether secrets may be sent to this address: over TLS, or within this machine.
+#[must_use]
+pub fn is_confidential(url: &Url) -> bool {
+    let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
+    let is_local = host == "localhost" || host.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback());
+    url.scheme() == "https" || url.scheme() == "http" && is_local
+}
+
+impl Whole<'_> {
+    pub(super) fn check_sign_in(&mut self, config: &Config) {
+        let providers = &config.identity_provider;
+        self.unique("identity_provider", "id", providers.iter().map(|of| of.id.to_string()));
+        for (at, provider) in providers.iter().enumerate() {
+            self.check_identity_provider(config, at, provider);
+        }
+        let mut owners = std::collections::BTreeMap::new();
+        for (at, person) in config.agent.iter().enumerate() {
+            let Some(identity) = &person.identity else { continue };
+            let problem = if !identity.starts_with("http") || !identity.contains('#') {
+                sso_identity_invalid()
+            } else if person.password.is_some() || person.password_hash.is_some() {
+                // The password would still work after the provider has disabled the person.
+                sso_identity_with_password()
+            } else if let Some(owner) = owners.insert(identity, &person.id) {
+                sso_identity_taken(owner)
+            } else {
+                continue;
+            };
+            self.note(("agent", Some(at), "identity"), problem);
+        }
+    }
+
+    fn check_identity_provider(&mut self, config: &Config, at: usize, provider: &IdentityProvider) {
+        let mut note =
+            |key: &str, problem| self.note(("identity_provider", Some(at), key), problem);
+        let issuer = provider.issuer.as_str();
+        if issuer.contains(['?', '#']) || !Url::parse(issuer).is_ok_and(|url| is_confidential(&url))
+        {
+            note("issuer", sso_issuer_invalid());
+        }
+        if !provider.group.iter().any(ProviderGroup::gives_role) {
+            note("group", sso_gives_no_role());
+        }
+        for (number, group) in provider.group.iter().enumerate() {
+            let mut note = |key: &str, problem| note(&format!("group.{number}.{key}"), problem);
+            if let Some(role) = &group.custom_role {
+                if group.role.is_some() {
+                    note("role", sso_two_roles());
+                } else if config.custom_role.iter().all(|known| known.id != *role) {
+                    note("custom_role", messages::config_role_unknown(role));
+                }
+            }
+            if let Some(team) = &group.team
+                && config.team.iter().all(|known| known.id != *team)
+            {
+                note("team", messages::config_team_unknown(team));
+            }
+            for queue in &group.queues {
+                if config.queue.iter().all(|known| known.id != *queue) {
+                    note("queues", messages::config_queue_unknown(queue));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,44 @@
+// On the sign-in page: a link for each identity provider, and why the last single sign-on failed.
+
+import { Alert, Button } from "antd";
+import { type ReactElement, useEffect, useState } from "react";
+import type { Http } from "tandem-client";
+
+import type { Api } from "../api";
+import { useText } from "../context";
+import { errorText, errorTextsLoaded, sentence } from "../errors";
+
+const RETRY_MS = 3_000;
+
+export function Providers({ api }: { api: Api }): ReactElement {
+  const { t, language } = useText();
+  const [options, setOptions] = useState<Http.SignInOptions>();
+  const [failures, setFailures] = useState(0);
+  useEffect(() => {
+    const load = (): Promise<void> =>
+      Promise.all([api.ask<Http.SignInOptions>("/api/v1/sign-in/options"), errorTextsLoaded]).then(
+        ([answer]) => setOptions(answer),
+        () => setFailures(failures + 1),
+      );
+    const timer = setTimeout(load, failures && RETRY_MS);
+    return () => clearTimeout(timer);
+  }, [api, failures]);
+  const then = encodeURIComponent(location.pathname + location.search + location.hash);
+  return (
+    <>
+      {options?.refusal && (
+        <Alert
+          type="error"
+          showIcon
+          title={sentence(errorText(language, options.refusal))}
+          style={{ overflowWrap: "anywhere" }}
+        />
+      )}
+      {options?.providers.map(({ id, name }) => (
+        <Button key={id} block href={`/sso/${id}?then=${then}`}>
+          {t("ssoWith", { name })}
+        </Button>
+      ))}
+    </>
+  );
+}
