@@ -43,6 +43,8 @@ const CONNECT_MS = 3_000;
 const AUDIO_MS = 10_000;
 
 export const KEPT = "tandem.phone";
+/** The node at which a call rings. After a reload, only that node can let it ring on. */
+export const RINGS_AT = "tandem.rings-at";
 const DEVICE = "tandem.microphone";
 
 export interface PhoneOptions {
@@ -156,7 +158,7 @@ export class BrowserPhone {
     const servers = this.options.servers();
     // The first is the desk's node. If that is not the one that has just failed, it is the best guess.
     const isFirstBetter = this.tries === 1 && servers[0] !== this.options.speaker.dataset["server"];
-    const server = servers[isFirstBetter ? 0 : this.tries % servers.length]!;
+    const server = sessionStorage.getItem(RINGS_AT) ?? servers[isFirstBetter ? 0 : this.tries % servers.length]!;
     const connection = new RTCPeerConnection({ bundlePolicy: "max-bundle" });
     this.connection = connection;
     const { sender } = connection.addTransceiver("audio", { direction: "sendrecv" });
@@ -195,7 +197,7 @@ export class BrowserPhone {
 
   /** The desk has reached this node. A phone that still waits for another one goes there too. */
   follow(server: string): void {
-    if (!this.socket || this.options.speaker.dataset["server"] === server) return;
+    if (!this.socket || sessionStorage.getItem(RINGS_AT) || this.options.speaker.dataset["server"] === server) return;
     if (this.socket.readyState === WebSocket.OPEN && Date.now() - this.heard < SILENCE_MS) return;
     this.disconnect();
     this.tries = 0;
@@ -216,14 +218,17 @@ export class BrowserPhone {
   }
 
   private async receive(said: Said): Promise<void> {
+    if (said.type !== "pong") sessionStorage.removeItem(RINGS_AT);
     switch (said.type) {
       case "ready":
         this.tries = 0;
         await this.connection?.setRemoteDescription({ type: "answer", sdp: said.answer });
         if (said.resumes) return this.speaks(true);
         sessionStorage.removeItem(KEPT);
-        return this.tell({ is: "ready" });
+        // A call may have begun to ring meanwhile.
+        return sessionStorage.getItem(RINGS_AT) ? undefined : this.tell({ is: "ready" });
       case "rings":
+        sessionStorage.setItem(RINGS_AT, this.options.speaker.dataset["server"]!);
         return this.tell({ is: "ringing", from: said.from });
       case "talks":
         sessionStorage.setItem(KEPT, said.kept);
@@ -250,6 +255,8 @@ export class BrowserPhone {
   }
 
   private again(): void {
+    // A page that is being left may see its socket close, so only a second failure gives the node up.
+    if (this.tries > 0) sessionStorage.removeItem(RINGS_AT);
     this.disconnect();
     if (!this.isOn) return;
     const pause = this.tries === 0 ? 0 : Math.min(4_000, 150 * 2 ** this.tries) * (0.5 + Math.random() / 2);

@@ -36,13 +36,13 @@ use tandem_sip::sdp::CodecKind;
 use thiserror::Error;
 use tokio::net::UdpSocket;
 use tokio::runtime::Handle;
-use tokio::sync::{Semaphore, mpsc};
+use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use self::frames::{PageSays, PhoneSays};
 pub use self::peer::PeerError;
 use self::peer::{Peer, Ways};
 use self::saved::Seal;
-use self::session::Session;
+use self::session::{Ringing, Session};
 
 /// Datagrams that wait for one phone: a second and more of audio. Full: the newest is lost, as on any
 /// network.
@@ -96,6 +96,8 @@ struct Entry {
     connections: BTreeMap<SocketAddr, mpsc::Sender<Vec<u8>>>,
     /// The call on it, for a page that has lost what it kept.
     kept: Option<String>,
+    /// The call that rings on it, handed over when another page takes the phone.
+    ringing: oneshot::Receiver<Ringing>,
 }
 
 /// A phone that was opened for a page.
@@ -179,20 +181,25 @@ impl BrowserPhones {
         let (phone_says, phone) = mpsc::channel(FRAMES_MAX);
         let (datagrams, browser) = mpsc::channel(DATAGRAMS_MAX);
         let name = peer.fragment.clone();
+        let (successor, ringing) = oneshot::channel();
         let entry = Entry {
             agent: agent.clone(),
             datagrams,
             sources: Vec::new(),
             connections: BTreeMap::new(),
             kept: None,
+            ringing,
         };
-        let kept_here = self.enter(&name, entry);
-        let kept = kept.map(str::to_owned).or(kept_here);
+        let (kept_here, ringing) = self.enter(&name, entry).map(|it| (it.kept, it.ringing)).unzip();
+        let kept = kept.map(str::to_owned).or(kept_here.flatten());
         let session =
             Session::new(Arc::clone(self), (agent, dials), peer, (page_says, phone_says), browser);
         match session.await {
-            Ok(session) => {
-                tokio::spawn(session.run(answer, kept));
+            Ok(mut session) => {
+                if let Some(ringing) = ringing {
+                    session.inherit(ringing).await;
+                }
+                tokio::spawn(session.run(answer, kept, successor));
                 Ok(Opened { page, phone })
             }
             Err(error) => {
@@ -202,15 +209,15 @@ impl BrowserPhones {
         }
     }
 
-    /// The latest page of an agent has the phone. What the last one kept here.
-    fn enter(&self, name: &str, entry: Entry) -> Option<String> {
+    /// The latest page of an agent has the phone. Returns the phone that it replaces.
+    fn enter(&self, name: &str, entry: Entry) -> Option<Entry> {
         let mut open = self.locked();
         let is_same = |(_, other): &(&String, &Entry)| other.agent == entry.agent;
         let before: Vec<String> =
             open.phones.iter().filter(is_same).map(|(name, _)| name.clone()).collect();
-        let kept = before.iter().find_map(|name| open.forget(name)?.kept);
+        let replaced = before.iter().find_map(|name| open.forget(name));
         open.phones.insert(name.to_owned(), entry);
-        kept
+        replaced
     }
 
     /// What the page of this phone keeps.
@@ -320,6 +327,7 @@ mod tests {
             sources: Vec::new(),
             connections: BTreeMap::new(),
             kept: None,
+            ringing: oneshot::channel().1,
         };
         open.phones.insert("here".to_owned(), entry);
         let source = "127.0.0.9:4000".parse().unwrap();

@@ -15,8 +15,8 @@ use tandem_media::srtp::PROTECTED_BYTES_MAX;
 use tandem_settings::clock::unix_ms;
 use tandem_sip::wire::{self, Message, Transport};
 use tokio::net::UdpSocket;
-use tokio::sync::mpsc;
-use tokio::time::sleep_until;
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::{sleep_until, timeout};
 
 use super::frames::{PageSays, PhoneSays};
 use super::line::{self, Line, Place, answer_to_stranger, hop, new_call};
@@ -54,6 +54,17 @@ pub(super) struct Session {
     ssrc: u32,
     beat: Instant,
     ends: Option<Instant>,
+}
+
+/// How long a new phone waits for the one that it replaces. After that, a ringing call is missed.
+const HANDOVER: Duration = Duration::from_millis(500);
+
+/// A call that rings, with its sockets. It has no dialog yet that a page could keep, and a CRM that loads the caller's
+/// page reloads the phone at just this moment.
+#[derive(Debug)]
+pub(super) struct Ringing {
+    line: Line,
+    sockets: (UdpSocket, UdpSocket, Place, Transport),
 }
 
 /// What comes next.
@@ -96,7 +107,28 @@ impl Session {
         })
     }
 
-    pub(super) async fn run(mut self, answer: String, kept: Option<String>) {
+    /// Takes over the call that rings on the agent's previous phone, if one does.
+    pub(super) async fn inherit(&mut self, ringing: oneshot::Receiver<Ringing>) {
+        if let Ok(Ok(Ringing { line, sockets })) = timeout(HANDOVER, ringing).await {
+            self.line = Some(line);
+            (self.sip, self.rtp, self.place, self.transport) = sockets;
+        }
+    }
+
+    fn hand_over(mut self, successor: oneshot::Sender<Ringing>) {
+        self.tell(PhoneSays::TakenOver {});
+        if let Some(line) = self.line.filter(Line::is_ringing) {
+            let sockets = (self.sip, self.rtp, self.place, self.transport);
+            let _too_late = successor.send(Ringing { line, sockets });
+        }
+    }
+
+    pub(super) async fn run(
+        mut self,
+        answer: String,
+        kept: Option<String>,
+        successor: oneshot::Sender<Ringing>,
+    ) {
         self.begin(answer, kept);
         let mut sip = vec![0; 65_536];
         let mut rtp = [0; DATAGRAM_BYTES_MAX];
@@ -114,7 +146,7 @@ impl Session {
                 Input::Page(None) => self.page_is_gone(now),
                 Input::Browser(Some((from, bytes))) => self.peer.receive(now, from, &bytes),
                 // The person has another phone now, which goes on with the call.
-                Input::Browser(None) => return self.tell(PhoneSays::TakenOver {}),
+                Input::Browser(None) => return self.hand_over(successor),
                 Input::Sip(length, from) => self.is_told(now, &sip[..length], from).await,
                 Input::Rtp(length) => self.hears(now, &mut rtp[..length]),
                 Input::Time => self.time_passes(now),
@@ -127,6 +159,11 @@ impl Session {
     }
 
     fn begin(&mut self, answer: String, kept: Option<String>) {
+        if let Some(from) = self.line.as_ref().map(|line| line.from.clone()) {
+            self.tell(PhoneSays::Ready { answer, resumes: false });
+            self.tell(PhoneSays::Rings { from });
+            return self.registers();
+        }
         let (now, now_ms) = (Instant::now(), unix_ms());
         let kept = kept.and_then(|kept| self.phones.seal.open(&self.agent, now_ms, &kept));
         self.line =

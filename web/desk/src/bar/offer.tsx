@@ -51,7 +51,7 @@ export function Ringing({ offer, call }: { offer: Offer | undefined; call: Call 
             <Until to={offer.until} />
           </span>
         )}
-        {offer?.atPhone && !ringsInBrowser ? (
+        {(offer?.atPhone || phone.is === "connecting") && !ringsInBrowser ? (
           <b>{t(phone.is === "connecting" ? "connecting" : "atPhone")}</b>
         ) : (
           <AnswerButtons answer={answer} decline={decline} />
