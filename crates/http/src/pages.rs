@@ -3,6 +3,8 @@
 //! They are built from `web/desk` and asked for nothing that the API does not give to everybody.
 //! A program that was built without them says how to build them.
 
+use std::collections::BTreeSet;
+
 use actix_web::http::header::{
     CACHE_CONTROL, CONTENT_ENCODING, CONTENT_SECURITY_POLICY, CONTENT_TYPE, REFERRER_POLICY,
     X_CONTENT_TYPE_OPTIONS,
@@ -10,7 +12,9 @@ use actix_web::http::header::{
 use actix_web::{HttpResponse, web};
 use rust_embed::RustEmbed;
 use tandem_protocol::error::ErrorBody;
+use tandem_settings::config::web::origin_of;
 
+use super::embedding;
 use super::sessions::servers;
 use super::shared::Api;
 
@@ -26,33 +30,48 @@ const MISSING: &str = "<!doctype html><title>Tandem</title><h1>The desk is not i
     or <code>npm --prefix web/desk ci</code> and <code>npm --prefix web/desk run build</code>, and then the \
     program again.<p>The API is here: <a href=\"/api/v1/openapi.json\">openapi.json</a>.";
 
+pub(super) const IMMUTABLE: &str = "public, max-age=31536000, immutable";
+const NOBODY: &str = "'none'";
+
 pub(super) fn configure(config: &mut web::ServiceConfig) {
+    let page = |file: &'static str| {
+        web::get().to(move |api: web::Data<Api>| async move { html(file, policy(&api, NOBODY)) })
+    };
     config
-        .route("/", web::get().to(index))
+        .route("/", page("index.html.gz"))
+        .route("/api/docs", page("reference.html.gz"))
+        .route("/embed", web::get().to(embedding::frame))
+        .route("/embed/status", web::get().to(embedding::status))
+        .route("/embed/sign-in", page(embedding::FRAME))
+        .route("/embed.js", web::get().to(async || script("embed.js.gz")))
         .route("/assets/{name}", web::get().to(asset))
-        .route("/chat.js", web::get().to(script))
+        .route("/chat.js", web::get().to(async || script("chat.js.gz")))
         .route("/chat/{id}", web::get().to(chat))
         .route("/favicon.ico", web::get().to(HttpResponse::NoContent));
 }
 
-async fn index(api: web::Data<Api>) -> HttpResponse {
+pub(super) fn digest(file: &str) -> Option<[u8; 32]> {
+    Files::get(file).map(|file| file.metadata.sha256_hash())
+}
+
+pub(super) fn html(file: &str, policy: String) -> HttpResponse {
     let mut response = HttpResponse::Ok();
     response
-        .insert_header((CONTENT_SECURITY_POLICY, policy(&api)))
+        .insert_header((CONTENT_SECURITY_POLICY, policy))
         .insert_header((X_CONTENT_TYPE_OPTIONS, "nosniff"))
         .insert_header((REFERRER_POLICY, "no-referrer"))
         .insert_header(("Permissions-Policy", "microphone=(self), camera=(), geolocation=()"))
         .insert_header((CACHE_CONTROL, "no-cache"))
         .insert_header((CONTENT_TYPE, "text/html; charset=utf-8"));
-    match Files::get("index.html.gz") {
+    match Files::get(file) {
         Some(file) => response.insert_header((CONTENT_ENCODING, "gzip")).body(file.data),
         None => response.body(MISSING),
     }
 }
 
-/// The web chat, for any site.
-async fn script() -> Result<HttpResponse, ErrorBody> {
-    let file = Files::get("chat.js.gz")
+/// A script for any site: the web chat, or the loader of the embedded phone.
+fn script(file: &str) -> Result<HttpResponse, ErrorBody> {
+    let file = Files::get(file)
         .ok_or_else(|| ErrorBody::not_found("this program was built without its pages"))?;
     Ok(HttpResponse::Ok()
         .insert_header((CONTENT_TYPE, "text/javascript; charset=utf-8"))
@@ -77,7 +96,7 @@ async fn chat(api: web::Data<Api>, id: web::Path<String>) -> Result<HttpResponse
          <title>Chat</title><body><script src=/chat.js data-channel='{id}' data-page></script>"
     );
     Ok(HttpResponse::Ok()
-        .insert_header((CONTENT_SECURITY_POLICY, policy(&api)))
+        .insert_header((CONTENT_SECURITY_POLICY, policy(&api, NOBODY)))
         .content_type("text/html; charset=utf-8")
         .body(page))
 }
@@ -91,13 +110,17 @@ async fn asset(name: web::Path<String>) -> Result<HttpResponse, ErrorBody> {
         .insert_header((CONTENT_TYPE, kind.to_string()))
         .insert_header((CONTENT_ENCODING, "gzip"))
         .insert_header((X_CONTENT_TYPE_OPTIONS, "nosniff"))
-        .insert_header((CACHE_CONTROL, "public, max-age=31536000, immutable"))
+        .insert_header((CACHE_CONTROL, IMMUTABLE))
         .body(file.data))
 }
 
 /// Scripts come from here only and stand in no page; talk goes to the cluster's nodes. Styles are
 /// written by the components at run time.
-fn policy(api: &Api) -> String {
+pub(super) fn policy(api: &Api, ancestors: &str) -> String {
+    let framed: BTreeSet<String> =
+        embedding::call_pages(api).iter().filter_map(|page| origin_of(&page.url)).collect();
+    let framed = framed.into_iter().reduce(|all, origin| format!("{all} {origin}"));
+    let framed = framed.as_deref().unwrap_or(NOBODY);
     let nodes: String = servers(api)
         .iter()
         .map(|at| format!(" http://{at} https://{at} ws://{at} wss://{at}"))
@@ -105,6 +128,6 @@ fn policy(api: &Api) -> String {
     format!(
         "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' blob: data:; \
          font-src 'self' data:; media-src 'self' blob: data:; worker-src 'self' blob:; \
-         connect-src 'self'{nodes}; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+         connect-src 'self'{nodes}; frame-src {framed}; base-uri 'none'; form-action 'none'; frame-ancestors {ancestors}"
     )
 }

@@ -3,7 +3,6 @@
 //! Owns the connection and nothing else: the phone is in [`crate::browser_phone`], and waits for its page
 //! when the connection is lost.
 
-use std::net::IpAddr;
 use std::sync::Arc;
 
 use actix_web::{HttpRequest, HttpResponse, web};
@@ -18,6 +17,7 @@ use super::commands::require;
 use super::feature::Visitor;
 use super::frames_in::{self, Gauge};
 use super::guests::Guest;
+use super::origins;
 use super::rights::{self, Standing, holder};
 use super::shared::Api;
 use super::socket::broken;
@@ -39,14 +39,13 @@ pub(super) async fn upgrade(
     let guest = Guest::new(&api).await?;
     let (response, session, frames, gauge) =
         frames_in::open(&request, body, FRAME_BYTES_MAX).await?;
-    let client = api.client_of(&request);
-    actix_web::rt::spawn(serve(api, (guest, client), phones, (session, gauge), frames));
+    actix_web::rt::spawn(serve(api, (guest, request), phones, (session, gauge), frames));
     Ok(response)
 }
 
 async fn serve(
     api: Arc<Api>,
-    (mut guest, client): (Guest, Option<IpAddr>),
+    (mut guest, request): (Guest, HttpRequest),
     phones: Arc<BrowserPhones>,
     (mut session, gauge): (Session, Arc<Gauge>),
     mut frames: AggregatedMessageStream,
@@ -57,10 +56,11 @@ async fn serve(
     };
     let Ok(hello) = hello else { return };
     let opened = match hello {
-        Ok(Ok(frame)) => Ok(open(&api, (&mut guest, client), &phones, frame).await),
+        Ok(Ok(frame)) => Ok(open(&api, (&mut guest, &request), &phones, frame).await),
         Ok(Err(error)) => Ok(Err(error)),
         Err(code) => Err(code),
     };
+    drop(request);
     let code = match opened {
         Err(code) => code,
         Ok(Ok((owner, phone))) => {
@@ -81,7 +81,7 @@ type Owner = Option<(Claims, Standing)>;
 
 async fn open(
     api: &Api,
-    (guest, client): (&mut Guest, Option<IpAddr>),
+    (guest, request): (&mut Guest, &HttpRequest),
     phones: &Arc<BrowserPhones>,
     frame: PageSays,
 ) -> Result<(Owner, Opened), ErrorBody> {
@@ -89,6 +89,7 @@ async fn open(
         return Err(ErrorBody::new(ErrorCode::BadRequest, "say hello first"));
     };
     let (owner, who) = if let Some((chat, authorization)) = token.split_once(' ') {
+        let client = api.client_of(request);
         let visitor = Visitor { channel: chat, authorization, client, resumes: kept.is_some() };
         let admits = api.config.features.0.iter().find_map(|of| of.admit_caller(api, visitor));
         let (name, number) =
@@ -97,6 +98,7 @@ async fn open(
         guest.is(&format!("visitors of {chat}"))?;
         (None, (name, Some(number)))
     } else {
+        origins::require_known(api, request).await?;
         let (claims, standing) = holder(api, &token).await?;
         let claims = claims.in_area(tandem_settings::config::staff::PHONE);
         require(&claims, Role::Agent)?;
@@ -155,7 +157,10 @@ async fn converse(
                 directories.mark_changed();
             }
             _ = directories.changed() => {
-                if let Some((who, standing)) = owner && let Err(lost) = rights::check(api, who, standing).await {
+                if let Some((who, standing)) = owner
+                    && let Err(lost) = rights::check(api, who, standing).await
+                    && !rights::may_finish_call(api, who, standing).await
+                {
                     let _gone = say(api, session, &PhoneSays::Refused { error: lost.into() }).await;
                     return CloseCode::Policy;
                 }

@@ -16,7 +16,7 @@ let browsers: Browser[];
 
 beforeAll(async () => {
   await cluster.start();
-  browsers = await Promise.all([ANA, BEN, SUE].map(browser));
+  browsers = await Promise.all([ANA, BEN, SUE].map((hertz) => browser(hertz)));
 });
 afterAll(async () => {
   await Promise.all((browsers ?? []).map((one) => one.close()));

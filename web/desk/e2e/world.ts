@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 
 import AxeBuilder from "@axe-core/playwright";
-import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
+import { type Browser, type BrowserContext, chromium, type Frame, type Page } from "playwright-core";
 
 import { until } from "../../client/dist/test/cluster.js";
 
@@ -23,13 +23,13 @@ function voice(hertz: number | string): string {
 }
 
 /** Headless Chromium whose microphone plays this tone. CHROMIUM names another program. */
-export async function browser(hertz: number | string): Promise<Browser> {
+export async function browser(hertz: number | string, ...flags: string[]): Promise<Browser> {
   return chromium.launch({
     executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium-headless-shell",
     args: [
       "--use-fake-ui-for-media-stream", "--use-fake-device-for-media-stream",
       `--use-file-for-fake-audio-capture=${voice(hertz)}`, "--autoplay-policy=no-user-gesture-required",
-      "--disable-background-networking", "--disable-component-update", "--disable-sync",
+      "--disable-background-networking", "--disable-component-update", "--disable-sync", ...flags,
     ],
   });
 }
@@ -62,7 +62,7 @@ export async function goesReady(page: Page): Promise<void> {
 }
 
 /** How loud this tone is in what the page plays, in decibels above what is beside it. */
-async function above(page: Page, hertz: number): Promise<number> {
+async function above(page: Page | Frame, hertz: number): Promise<number> {
   return page.evaluate(async (hertz) => {
     const speaker = (window as unknown as { tandemSpeaker?: HTMLAudioElement }).tandemSpeaker;
     const stream = speaker?.srcObject as MediaStream | null;
@@ -82,7 +82,7 @@ async function above(page: Page, hertz: number): Promise<number> {
   }, hertz);
 }
 
-export async function pageHears(page: Page, hertz: number, does = true): Promise<void> {
+export async function pageHears(page: Page | Frame, hertz: number, does = true): Promise<void> {
   await until(`the page hears ${hertz} Hz: ${does}`, async () => (await above(page, hertz)) > 15 === does);
 }
 

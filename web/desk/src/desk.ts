@@ -6,11 +6,12 @@
 import { Client, urlsBeside, NotDone, type Change, type Do, type News, type ResultView } from "tandem-client";
 
 import { Refused, type Api, type Person } from "./api";
+import { IS_EMBEDDED, SIGN_IN } from "./embed/place";
 import { errorText, pageLanguage } from "./errors";
 import { after, emptyFloor, ownCall, type Floor, type Last } from "./floor";
 import { Directory } from "./house";
 import { Notes } from "./notes";
-import { BrowserPhone, KEPT, type PhoneState } from "./phone";
+import { BrowserPhone, KEPT, RINGS_AT, type PhoneState } from "./phone";
 import { usableServers } from "./servers";
 import { isAtLeast } from "./rights";
 import { Shown } from "./shown";
@@ -35,7 +36,7 @@ export const HAS_PHONE = "tandem.phone-on";
 const LAST = "tandem.last";
 
 /** What a tab needs from the holder's session storage to continue its session and its call. */
-const INHERITED = [SESSION, HAS_PHONE, KEPT];
+const INHERITED = [SESSION, HAS_PHONE, KEPT, RINGS_AT];
 
 /** Time for the news that it was a tab of this browser that took the session over. */
 const TAKEOVER_MS = 250;
@@ -119,7 +120,8 @@ export class Desk {
     // For whoever looks after a page from outside: support, and tests.
     Object.assign(window, { tandemSpeaker: this.speaker });
     this.api.isOver = () => this.end("expired");
-    window.addEventListener("beforeunload", this.warnBeforeClosing);
+    // A CRM loads page after page during a call.
+    if (!IS_EMBEDDED) window.addEventListener("beforeunload", this.warnBeforeClosing);
     this.tabs.start();
     if (isAtLeast(this.person, "agent", "system")) this.directory.start();
     // Whoever closes the page and comes back within the grace finds everything as it was.
@@ -266,6 +268,7 @@ export class Desk {
   private end(why: string): void {
     if (this.lights.get().connection === "over") return;
     this.tabs.stop();
+    localStorage.removeItem(SIGN_IN);
     this.light({ connection: "over", why });
     this.client.stop();
     sessionStorage.removeItem(SESSION);

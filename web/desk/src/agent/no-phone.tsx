@@ -4,6 +4,7 @@ import { Button } from "antd";
 
 import { useDesk, useFloor, useText } from "../context";
 import { useShown } from "../desk";
+import { whyBlocked } from "../embed/place";
 
 export function NoPhone() {
   const desk = useDesk();
@@ -24,7 +25,7 @@ export function NoPhone() {
         </>
       ) : (
         <>
-          {phone.is === "blocked" && <p>{t("microphoneBlocked")}</p>}
+          {phone.is === "blocked" && <p>{whyBlocked(t)}</p>}
           {phone.is === "failed" && <p>{t("phoneFailed", { why: phone.why })}</p>}
           {phone.is === "taken" && <p>{t("phoneTaken")}</p>}
           <p><Button type="primary" onClick={() => void desk.takePhone()}>{t("connectHeadset")}</Button></p>

@@ -23,6 +23,7 @@ import { CallNotes, Leftovers } from "./wrap-up";
 const Knowledge = preloaded(() => import("../knowledge/look-up").then((module) => ({ default: module.BesideTheCall })));
 const CampaignSheets = preloaded(() => import("../campaigns/agent/sheets"));
 const CallTranscript = preloaded(() => import("../transcripts/live"));
+const CallPages = preloaded(() => import("../embed/call-pages"));
 const OrdersOfCall = preloaded(() => import("../orders/of-call"));
 
 export default function AgentPage() {
@@ -54,6 +55,7 @@ export default function AgentPage() {
             </section>
           )}
           <Guarded><CampaignSheets /></Guarded>
+          {written && <Guarded key={`pages ${written.id}`}><CallPages call={written} /></Guarded>}
           {heard && <Guarded key={`transcript ${heard.id}`}><CallTranscript call={heard} /></Guarded>}
           <Guarded><OrdersOfCall call={listens ? undefined : about} written={written} known={known} /></Guarded>
           <ParkedCustomers />

@@ -5,6 +5,7 @@ import { type ReactNode, useEffect, useRef, useState } from "react";
 
 import { useCommand, useDesk, useText } from "../context";
 import { isPhoneOn } from "../desk";
+import { whyBlocked } from "../embed/place";
 import type { Quality } from "../phone";
 import { useShown } from "../shown";
 
@@ -22,7 +23,7 @@ export default function HeadsetPanel(): ReactNode {
   );
   return (
     <>
-      {phone.is === "blocked" && <Alert type="error" title={t("microphoneBlocked")} />}
+      {phone.is === "blocked" && <Alert type="error" title={whyBlocked(t)} />}
       {phone.is === "insecure" && <Alert type="error" title={t("needsHttps")} description={certificate} />}
       {phone.is === "failed" && <Alert type="error" title={t("phoneFailed", { why: phone.why })} />}
       {phone.is === "taken" && <Alert type="warning" title={t("phoneTaken")} />}

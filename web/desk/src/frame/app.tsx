@@ -4,11 +4,11 @@ import { QueryClientProvider } from "@tanstack/react-query";
 import { App as Notices, ConfigProvider, Segmented, Spin } from "antd";
 import en from "antd/locale/en_US";
 import zh from "antd/locale/zh_CN";
-import { lazy, useEffect, useState } from "react";
+import { lazy, useEffect, useState, type ReactNode } from "react";
 import { HashRouter } from "react-router";
 
 import { Api, type Person } from "../api";
-import { DeskContext, TextContext } from "../context";
+import { DeskContext, TextContext, useText } from "../context";
 import { Desk } from "../desk";
 import { queries } from "../query";
 import { isAtLeast } from "../rights";
@@ -23,19 +23,13 @@ const Written = lazy(() => import("../inbox/told"));
 const api = new Api();
 
 export function App() {
-  const [language, setLanguage] = useState<Language>(firstLanguage);
-  const [isDark, setDark] = useState(() => localStorage.getItem("tandem.dark") === "true");
+  return <Appearance><Session /></Appearance>;
+}
+
+function Session() {
+  const { choices } = useText();
   const [desk, setDesk] = useState<Desk | undefined>();
   const [isAsked, setAsked] = useState(false);
-
-  useEffect(() => {
-    localStorage.setItem("tandem.language", language);
-    document.documentElement.lang = language === "zh" ? "zh-CN" : "en";
-  }, [language]);
-  useEffect(() => {
-    localStorage.setItem("tandem.dark", String(isDark));
-    paint(isDark);
-  }, [isDark]);
   useEffect(() => {
     void api.resume().then((person) => {
       if (person) enter(person);
@@ -48,6 +42,36 @@ export function App() {
     desk.start();
     setDesk(desk);
   }
+
+  if (desk) return <SignedIn desk={desk} leave={() => (desk.stop(), setDesk(undefined))} />;
+  return isAsked ? <Login api={api} enter={enter} choices={choices} /> : <Spin fullscreen />;
+}
+
+export function SignedIn({ desk, leave }: { desk: Desk; leave: () => void }) {
+  return (
+    <DeskContext value={desk}>
+      <QueryClientProvider client={queries}>
+        <HashRouter useTransitions={false}>
+          <Frame leave={leave} />
+          {isAtLeast(desk.person, "agent", "conversations") && <Guarded><Written /></Guarded>}
+        </HashRouter>
+      </QueryClientProvider>
+    </DeskContext>
+  );
+}
+
+export function Appearance({ children }: { children: ReactNode }) {
+  const [language, setLanguage] = useState<Language>(firstLanguage);
+  const [isDark, setDark] = useState(() => localStorage.getItem("tandem.dark") === "true");
+
+  useEffect(() => {
+    localStorage.setItem("tandem.language", language);
+    document.documentElement.lang = language === "zh" ? "zh-CN" : "en";
+  }, [language]);
+  useEffect(() => {
+    localStorage.setItem("tandem.dark", String(isDark));
+    paint(isDark);
+  }, [isDark]);
 
   const t = (key: Key, places?: Record<string, string | number>) => say(language, key, places);
   const choices = (
@@ -66,20 +90,7 @@ export function App() {
     <ConfigProvider locale={language === "zh" ? zh : en} button={{ autoInsertSpace: false }} theme={themeOf(isDark)}>
       <Notices>
         <TextContext value={{ language, t, choices }}>
-          {desk ? (
-            <DeskContext value={desk}>
-              <QueryClientProvider client={queries}>
-                <HashRouter useTransitions={false}>
-                  <Frame leave={() => (desk.stop(), setDesk(undefined))} />
-                  {isAtLeast(desk.person, "agent", "conversations") && <Guarded><Written /></Guarded>}
-                </HashRouter>
-              </QueryClientProvider>
-            </DeskContext>
-          ) : isAsked ? (
-            <Login api={api} enter={enter} choices={choices} />
-          ) : (
-            <Spin fullscreen />
-          )}
+          {children}
         </TextContext>
       </Notices>
     </ConfigProvider>

@@ -9,6 +9,7 @@ import { Bar, WallBar } from "../bar/bar";
 import { useDesk, useText } from "../context";
 import { DemoBar } from "../demo/bar";
 import { lacksAudio, useShown } from "../desk";
+import { IS_EMBEDDED } from "../embed/place";
 import { Vacant } from "../parts";
 import { isAtLeast } from "../rights";
 import type { Key } from "../text";
@@ -22,16 +23,20 @@ const CampaignWatcher = lazy(() => import("../campaigns/agent/watcher"));
 const Told = lazy(() => import("../orders/told"));
 const Alerts = lazy(() => import("../quality/alerts"));
 
-const ENDINGS: Record<string, Key> = { "signed-in-elsewhere": "signedInElsewhere", "forced-out": "signedOutForced", reconfigured: "signedOutChanged", "signed-out": "signedOut" };
+/** Another site could lay its own buttons over a frame, so it gets no pages of supervisors or administrators. */
+const EMBEDDED: Key[] = ["groupServe", "groupKnow"];
+
+export const ENDINGS: Record<string, Key> = { "signed-in-elsewhere": "signedInElsewhere", "forced-out": "signedOutForced", reconfigured: "signedOutChanged", "signed-out": "signedOut" };
 
 export function Frame({ leave }: { leave: () => void }) {
   const desk = useDesk();
   const { t } = useText();
   const lights = useShown(desk.lights);
-  const groups = pagesOf(desk.person);
+  const groups = pagesOf(desk.person).filter(({ title }) => !IS_EMBEDDED || EMBEDDED.includes(title));
   const pages = groups.flatMap((group) => group.pages);
   const whole = useLocation().pathname.slice(1);
   const path = whole.split("/")[0];
+  const isBarOnly = IS_EMBEDDED && !path;
   const first = desk.person.role === "agent" ? "desk" : "floor";
   const page = path === OWN.path ? OWN : pages.find((page) => page.path === path) ?? pages.find((page) => page.path === first) ?? pages[0];
 
@@ -53,10 +58,11 @@ export function Frame({ leave }: { leave: () => void }) {
   return (
     <div className="frame">
       <Bar leave={leave}>
-        <Guarded><Search /></Guarded>
-        <Guarded><Knowledge /></Guarded>
+        {!isBarOnly && <Guarded><Search /></Guarded>}
+        {!isBarOnly && <Guarded><Knowledge /></Guarded>}
+        {IS_EMBEDDED && <Button onClick={() => location.replace(isBarOnly ? "#/desk" : "#/")}>{t(isBarOnly ? "embedOpenDesk" : "embedCloseDesk")}</Button>}
       </Bar>
-      <div className="rail">
+      {!isBarOnly && <div className="rail">
         <nav aria-label={t("mainMenu")}>
           {groups.map((group) => [
             <div key={group.title} className="group">{t(group.title)}</div>,
@@ -67,9 +73,9 @@ export function Frame({ leave }: { leave: () => void }) {
             )),
           ])}
         </nav>
-      </div>
+      </div>}
       <div className="work">
-        <DemoBar />
+        {!isBarOnly && <DemoBar />}
         <CustomerDrafts />
         <Guarded><Told /></Guarded>
         <Guarded><Alerts /></Guarded>
@@ -82,9 +88,9 @@ export function Frame({ leave }: { leave: () => void }) {
           </div>
         )}
         {lacksAudio(lights) && <div role="alert" className="notice">{t("phoneNoAudioHint")}</div>}
-        <main className="page">
+        {!isBarOnly && <main className="page">
           <Guarded key={page?.path} fallback={<Spin />}>{page && <page.Shows />}</Guarded>
-        </main>
+        </main>}
       </div>
     </div>
   );

@@ -1,0 +1,82 @@
+// The API reference: Swagger UI over this node's OpenAPI document. Its bundle is copied as it is, which costs no build time.
+
+import style from "swagger-ui-dist/swagger-ui.css?url";
+import bundle from "swagger-ui-dist/swagger-ui-bundle.js?url";
+
+/** The part of Immutable.js that the search uses. */
+interface Collection {
+  size: number;
+  get(key: string): Collection;
+  getIn(path: string[]): unknown;
+  update(key: string, change: (value: Collection) => Collection): Collection;
+  map(change: (value: Collection) => Collection): Collection;
+  filter(keeps: (value: Collection) => boolean): Collection;
+}
+
+declare const SwaggerUIBundle: (options: object) => void;
+
+const SEARCHED = [["method"], ["path"], ["operation", "summary"], ["operation", "operationId"]];
+
+/** Swagger UI's own filter looks only at the names of tags. */
+function opsFilter(tags: Collection, phrase: string): Collection {
+  const words = phrase.toLowerCase().split(/\s+/);
+  function matches(operation: Collection): boolean {
+    const text = SEARCHED.map((path) => operation.getIn(path))
+      .join(" ")
+      .toLowerCase();
+    return words.every((word) => text.includes(word));
+  }
+  return tags
+    .map((tag) => tag.update("operations", (all) => all.filter(matches)))
+    .filter((tag) => tag.get("operations").size > 0);
+}
+
+async function show(page: HTMLElement): Promise<void> {
+  const loaded = new Promise((onload, onerror) => {
+    document.head.append(
+      Object.assign(document.createElement("link"), { rel: "stylesheet", href: style }),
+      Object.assign(document.createElement("script"), { src: bundle, onload, onerror }),
+    );
+  });
+  const [answer] = await Promise.all([fetch("/api/v1/openapi.json"), loaded]);
+  const spec: { paths: Record<string, Record<string, Record<string, string>>> } = await answer.json();
+  for (const operation of Object.values(spec.paths).flatMap(Object.values)) {
+    if (operation["x-role"]) operation.description ??= `Needs the role ${operation["x-role"]} or a higher one.`;
+  }
+  SwaggerUIBundle({
+    domNode: page,
+    spec: { ...spec, servers: [{ url: location.origin }] },
+    plugins: [searchPlugin],
+    filter: true,
+    deepLinking: true,
+    tagsSorter: "alpha",
+    defaultModelsExpandDepth: -1,
+    validatorUrl: null,
+  });
+}
+
+interface System {
+  React: { createElement(tag: string, props: object): unknown };
+  layoutActions: { updateFilter(phrase: string): void };
+}
+
+function searchPlugin(): object {
+  const label = "Search paths and summaries";
+  const field = ({ React, layoutActions }: System): unknown =>
+    React.createElement("input", {
+      type: "search",
+      placeholder: label,
+      "aria-label": label,
+      style: { display: "block", width: "min(1420px, 100% - 40px)", maxWidth: "none", margin: "auto" },
+      onChange: ({ target }: { target: HTMLInputElement }) => layoutActions.updateFilter(target.value),
+    });
+  return {
+    fn: { opsFilter },
+    wrapComponents: { FilterContainer: (_: unknown, system: System) => () => field(system) },
+  };
+}
+
+const page = document.getElementById("page") as HTMLElement;
+show(page).catch((error: unknown) => {
+  page.textContent = `The API reference could not be loaded: ${error}`;
+});
