@@ -4,7 +4,7 @@
 //! logs of later ones, also of other nodes, as long as no entry is missing in between.
 
 use anyhow::{Context as _, bail};
-use tandem_center::{Center, Command, Index, Millis, Outcome};
+use tandem_center::{Center, Command, Index, Millis};
 use tandem_records::Row;
 
 use super::folder::Folder;
@@ -132,10 +132,5 @@ fn apply(center: &mut Center, at: Point, command: &[u8]) -> anyhow::Result<Vec<V
     let decoded = Command::decode(command).with_context(|| format!("entry {}", at.index))?;
     center.begin(command.first().copied().unwrap_or_default());
     let outcome = center.apply_alike(at.index, Millis(at.at), decoded);
-    Ok(rows(&outcome.unwrap_or_default()))
-}
-
-/// The rows of a command, as the records take them.
-pub(super) fn rows(outcome: &Outcome) -> Vec<Vec<u8>> {
-    outcome.records.iter().map(Row::encode).collect()
+    Ok(Row::all(center, &outcome.unwrap_or_default()))
 }

@@ -26,7 +26,7 @@ use toml_edit::{DocumentMut, Item};
 
 use super::files::{self, Count};
 use super::folder::Folder;
-use super::points::{Way, rows};
+use super::points::Way;
 use super::take::CONFIGURATION;
 use super::{Backup, Blob, Point, said};
 use crate::features::FEATURES;
@@ -169,7 +169,8 @@ fn fill(
     let calls = center.calls().filter(|call| !call.has_ended()).count();
     let index = point.index.max(way.base.records.index) + 1;
     let had_others = center.nodes().len() > 1;
-    waiting.push((index, rows(&center.begin_elsewhere(index))));
+    let outcome = center.begin_elsewhere(index);
+    waiting.push((index, tandem_records::Row::all(&center, &outcome)));
     records.write(&waiting, index)?;
     records.sync()?;
     drop(records);

@@ -103,9 +103,8 @@ impl MemoryBackend {
         let mut outcome = state.center.apply(state.index, at, command);
         let mut events = Vec::new();
         if let Ok(outcome) = &mut outcome {
-            events = std::mem::take(&mut outcome.events);
             if let Some(file) = &mut state.file {
-                let rows = outcome.records.iter().map(Row::encode).collect();
+                let rows = Row::all(&state.center, outcome);
                 if let Err(error) = file.write(&[(state.index, rows)], state.index) {
                     tracing::error!(%error, "the records are not written");
                 }
@@ -117,6 +116,7 @@ impl MemoryBackend {
             {
                 self.events.entered();
             }
+            events = std::mem::take(&mut outcome.events);
             outcome.records.drain(..).for_each(|record| state.keep(record));
         }
         self.events.push(state.index, at, events);

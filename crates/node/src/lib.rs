@@ -52,5 +52,5 @@ pub mod subscriptions;
 pub mod trunks;
 pub mod uploaded_prompts;
 mod voices;
-mod webhook;
+pub mod webhook;
 pub mod workers;

@@ -5,10 +5,12 @@
 
 use std::time::Duration;
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use reqwest::header::CONTENT_TYPE;
-use reqwest::{Client, redirect};
+use reqwest::{Client, RequestBuilder, redirect};
 use sha2::Sha256;
+use tandem_settings::clock::unix_ms;
 use tandem_settings::config::types::{HttpUrl, Secret};
 use tandem_store::outbox::DeliveryStatus;
 
@@ -56,14 +58,15 @@ impl Receiver {
 
     /// The same, for those to whom it matters whether it may have arrived.
     pub(crate) async fn deliver(&self, body: &[u8], delivery: &str) -> DeliveryStatus {
-        let mut request = self.client.post(&self.url).header(CONTENT_TYPE, "application/json");
+        let key = self.secret.as_ref().map(|secret| secret.reveal().as_bytes());
+        let mut request = signed(self.client.post(&self.url), delivery, body, key.as_slice());
         request = request.header(DELIVERY, delivery);
         if let Some(secret) = &self.secret {
             request = request.header(SIGNATURE, signature(secret, body));
         }
         // The URL may hold a token of the operator's: it does not go into the log.
         let said = |error: reqwest::Error| error.without_url().to_string();
-        let status = match request.body(body.to_vec()).send().await {
+        let status = match request.send().await {
             Ok(answer) => answer.status(),
             Err(error) if error.is_connect() => return DeliveryStatus::Later(said(error)),
             Err(error) => return DeliveryStatus::Unknown(said(error)),
@@ -79,13 +82,37 @@ impl Receiver {
     }
 }
 
+/// Gives a request its body and the headers of Standard Webhooks, with one signature for each key.
+pub fn signed(
+    request: RequestBuilder,
+    id: &str,
+    body: &[u8],
+    keys: &[impl AsRef<[u8]>],
+) -> RequestBuilder {
+    let now = unix_ms() / 1_000;
+    let content = [format!("{id}.{now}.").as_bytes(), body].concat();
+    let sign = |key: &[u8]| format!("v1,{}", BASE64_STANDARD.encode(hmac(key, &content)));
+    let signatures: Vec<_> = keys.iter().map(|key| sign(key.as_ref())).collect();
+    let mut request = request.header("webhook-id", id).header("webhook-timestamp", now);
+    if !signatures.is_empty() {
+        request = request.header("webhook-signature", signatures.join(" "));
+    }
+    request.header(CONTENT_TYPE, "application/json").body(body.to_vec())
+}
+
+fn hmac(key: &[u8], content: &[u8]) -> Vec<u8> {
+    let mac = Hmac::<Sha256>::new_from_slice(key).expect("HMAC takes a key of any length");
+    mac.chain_update(content).finalize().into_bytes().to_vec()
+}
+
 /// Compares signatures of the two, so that the time which it takes tells nothing.
 pub(crate) fn is_signed(secret: &Secret, body: &[u8], said: &str) -> bool {
     let blind = |text: &str| signature(secret, text.as_bytes());
     blind(&signature(secret, body)) == blind(&said.to_ascii_lowercase())
 }
 
-fn client(timeout: Duration) -> Result<Client, reqwest::Error> {
+/// A client that follows no redirect and uses no proxy.
+pub fn client(timeout: Duration) -> Result<Client, reqwest::Error> {
     // Another part of the node may have chosen already; either choice is good.
     let _chosen = rustls::crypto::ring::default_provider().install_default();
     let builder = || {
@@ -101,11 +128,9 @@ fn client(timeout: Duration) -> Result<Client, reqwest::Error> {
 }
 
 fn signature(secret: &Secret, body: &[u8]) -> String {
-    let mut mac = Hmac::<Sha256>::new_from_slice(secret.reveal().as_bytes())
-        .expect("HMAC takes a key of any length");
-    mac.update(body);
+    let mac = hmac(secret.reveal().as_bytes(), body);
     let hex = |byte: &u8| format!("{byte:02x}");
-    format!("sha256={}", mac.finalize().into_bytes().iter().map(hex).collect::<String>())
+    format!("sha256={}", mac.iter().map(hex).collect::<String>())
 }
 
 #[cfg(test)]

@@ -12,7 +12,8 @@ use tandem_center::record::{
 };
 use tandem_center::recordings::{Access, Action};
 use tandem_center::{
-    AgentState, CallId, Cdr, Direction, Millis, QueueId, Record, RecordingId, WantedState,
+    AgentState, CallId, Cdr, Center, Direction, Happened, Millis, Outcome, QueueId, Record,
+    RecordingId, WantedState,
 };
 use tandem_cluster::records::RecordSink;
 use tandem_store::{Catalog, Handler};
@@ -63,15 +64,46 @@ const CONVERSION: &str = "
     INSERT OR IGNORE INTO recording SELECT recording, call, left_ms, NULL, NULL FROM message;
 ";
 
+/// The first byte of the row that ends a log entry. No [`Record`] begins with it.
+const END_OF_ENTRY: u8 = 127;
+
 /// A record on its way from the log to the tables.
 #[derive(Debug)]
 pub struct Row;
 
 impl Row {
+    /// All rows of the command that the centre has just applied. From version 5 on, the last is for [`Catalog::follow`].
+    pub fn all(center: &Center, outcome: &Outcome) -> Vec<Vec<u8>> {
+        let mut rows: Vec<_> = outcome.records.iter().map(Self::encode).collect();
+        let events = outcome.events.iter().map(|event| &event.what);
+        let events: Vec<_> = events.filter(|event| moves_call_on(event)).collect();
+        if center.version() >= 5 && !(rows.is_empty() && events.is_empty()) {
+            let end = postcard::to_stdvec(&(END_OF_ENTRY, center.at(), events));
+            rows.push(end.expect("events have a postcard form"));
+        }
+        rows
+    }
+
     /// The bytes that [`Sink`] reads.
     pub fn encode(record: &Record) -> Vec<u8> {
         postcard::to_stdvec(record).expect("a record has a postcard form")
     }
+}
+
+/// The events of a call that leave no record while it lasts.
+fn moves_call_on(event: &Happened) -> bool {
+    matches!(
+        event,
+        Happened::CallBegan { .. }
+            | Happened::CallQueued { .. }
+            | Happened::Offered { .. }
+            | Happened::OfferEnded { .. }
+            | Happened::Delivered { .. }
+            | Happened::Established { .. }
+            | Happened::Held { .. }
+            | Happened::Retrieved { .. }
+            | Happened::Transferred { .. }
+    )
 }
 
 /// Writes the rows of calls, and gives commands to the features' rules.
@@ -129,6 +161,11 @@ impl RecordSink for Sink {
     }
 
     fn write(&mut self, to: &Transaction<'_>, index: u64, row: &[u8]) -> rusqlite::Result<()> {
+        if let [END_OF_ENTRY, end @ ..] = row
+            && let Ok((at, events)) = postcard::from_bytes::<(Millis, Vec<Happened>)>(end)
+        {
+            return self.0.follow(to, (index as i64, at.0 as i64), &events);
+        }
         match postcard::from_bytes(row) {
             Ok(Record::Cdr(cdr)) => write_cdr(to, index, &cdr),
             Ok(Record::Disposition(disposition)) => write_disposition(to, index, &disposition),

@@ -6,8 +6,9 @@ use std::fmt::Debug;
 use std::sync::Arc;
 
 use rusqlite::Connection;
-use tandem_center::Center;
+use tandem_center::{Center, Happened};
 
+use crate::audit::AuditLog;
 use crate::deadlines::Deadlines;
 use crate::erasure::{Batch, Erasable, ErasureReport};
 use crate::files::{self, Files};
@@ -111,7 +112,7 @@ impl Catalog {
     #[must_use]
     pub fn of(features: &[&'static dyn Data]) -> Self {
         let own = [Handler::of::<Deadlines>(), Handler::of::<Outbox>(), Handler::of::<Files>()];
-        let own = own.into_iter().chain([Handler::of::<Jobs>()]);
+        let own = own.into_iter().chain([Handler::of::<Jobs>(), Handler::of::<AuditLog>()]);
         let handlers = own.chain(features.iter().flat_map(|feature| feature.rules()));
         Self { features: features.into(), handlers: handlers.collect() }
     }
@@ -140,6 +141,20 @@ impl Catalog {
     #[must_use]
     pub fn handler(&self, name: &str) -> Option<&Handler> {
         self.handlers.iter().find(|handler| handler.name == name)
+    }
+
+    /// Ends a log entry: runs every [`crate::Rules::FOLLOW`].
+    pub fn follow(
+        &self,
+        db: &Connection,
+        (index, at): (i64, i64),
+        events: &[Happened],
+    ) -> rusqlite::Result<()> {
+        for handler in self.handlers.iter() {
+            let tx = Transaction { db, index, at, by: None, catalog: self, subject: handler.name };
+            handler.follow.map_or(Ok(()), |follow| follow(&tx, events))?;
+        }
+        Ok(())
     }
 
     /// All kinds of jobs, each with the name of its rules.

@@ -5,6 +5,7 @@
 //! [`events`] for desks, requests routing as [`tasks`], attaches [`files`] and updates the [`search`] index. Long work is
 //! done by [`jobs`]. [`Data`] is what every feature must answer about its rows. A [`Reader`] runs queries, and [`sheets`] reads and writes spreadsheets.
 
+pub mod audit;
 pub mod clock;
 mod data;
 pub mod deadlines;
@@ -31,8 +32,9 @@ pub mod words;
 pub use self::data::{Audit, Catalog, Data};
 pub use self::reader::{QUERY_TIME_MAX, Reader};
 pub use self::rules::{
-    AccessLog, Document, Failure, Handler, Migration, Rules, Transaction, all, cluster_version,
-    entry, json, of_json, outcome, record, refusal, refuse, with_role_at_most, write,
+    AccessLog, Document, Failure, Follow, Handler, Migration, Rules, Transaction, all,
+    cluster_version, entry, json, of_json, outcome, record, refusal, refuse, with_role_at_most,
+    write,
 };
 pub use self::subject::{Alias, DataSubject, Mentions, PersonalData};
 

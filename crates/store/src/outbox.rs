@@ -27,7 +27,7 @@ pub const BEFORE_ALL: i64 = 0;
 const PAUSE_MS_MAX: i64 = 600_000;
 
 /// After so many tries, which take a day, a letter is given up.
-const TRIES_MAX: i64 = 150;
+pub const TRIES_MAX: i64 = 150;
 
 /// How long a receipt is kept that names no letter yet.
 const EARLY_MS: i64 = 600_000;
@@ -195,6 +195,12 @@ fn take(tx: &Transaction<'_>) -> rusqlite::Result<Vec<DeliveryAttempt>> {
     Ok(taken)
 }
 
+/// How long a delivery waits after this many failed attempts.
+#[must_use]
+pub fn pause_ms(attempts: i64) -> i64 {
+    PAUSE_MS_MAX.min(1_000 << attempts.min(20))
+}
+
 /// What is said of a try that is over changes nothing.
 fn settle(
     tx: &Transaction<'_>,
@@ -232,7 +238,7 @@ fn settle(
         FIRST_COPY | LAST_COPY => ONE_LEFT,
         unchanged => unchanged,
     };
-    let next = (state == "waiting").then(|| tx.at + PAUSE_MS_MAX.min(1_000 << of.number.min(20)));
+    let next = (state == "waiting").then(|| tx.at + pause_ms(of.number));
     tx.run(
         "UPDATE outbox SET state = ?2, next_ms = ?3, detail = ?4, repeats = ?5 WHERE number = ?1",
         (of.letter, state, next, why, repeats),
@@ -294,6 +300,21 @@ impl Transaction<'_> {
         self.run(
             "INSERT INTO outbox VALUES (NULL, ?1, ?2, ?3, ?4, ?5, ?6, ?7, 'waiting', 0, ?8, '')",
             params![self.at, self.subject, about, occasion, partner, body, repeats, time],
+        )?;
+        Ok(self.db.last_insert_rowid())
+    }
+
+    /// Writes a delivery that its feature schedules and sends. [`OutboxCommand::Take`] never reads it, so any number of them
+    /// delays no other. Answers its number.
+    pub fn enqueue_unscheduled(
+        &self,
+        (about, occasion): (i64, &str),
+        partner: &str,
+        body: &str,
+    ) -> rusqlite::Result<i64> {
+        self.run(
+            "INSERT INTO outbox VALUES (NULL, ?1, ?2, ?3, ?4, ?5, ?6, ?7, 'waiting', 0, NULL, '')",
+            params![self.at, self.subject, about, occasion, partner, body, FREELY],
         )?;
         Ok(self.db.last_insert_rowid())
     }

@@ -11,11 +11,12 @@ use serde::de::DeserializeOwned;
 use tandem_center::directory::Role;
 use tandem_center::entry::{Care, Entered, Entry};
 use tandem_center::task::Moved;
-use tandem_center::{AgentId, CommandId, Index, Millis, Record, Wire};
+use tandem_center::{AgentId, CommandId, Happened, Index, Millis, Record, Wire};
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words;
 
 use crate::Catalog;
+use crate::audit::{Origin, split_key, write_origin};
 use crate::jobs::JobKind;
 
 /// Characters of what the access log says that an entry is about.
@@ -36,6 +37,9 @@ pub trait Rules {
     const ACCESS_LOGS: &[AccessLog] = &[];
     /// Its kinds of jobs.
     const JOBS: &[JobKind] = &[];
+    /// Runs at the end of each log entry that wrote rows or moved a call on, with the events of calls. Since format version 5.
+    /// Only a failing disk may be an error, so it does its work in [`Transaction::atomically`].
+    const FOLLOW: Option<Follow> = None;
     /// Commands are JSON, to which later versions can add. Those that carry files, or were released so, are postcard.
     const IS_BINARY: bool = false;
 
@@ -154,6 +158,9 @@ pub struct Transaction<'a> {
 
 type Step = Result<(), Failure>;
 
+/// See [`Rules::FOLLOW`].
+pub type Follow = fn(&Transaction<'_>, &[Happened]) -> rusqlite::Result<()>;
+
 /// [`Rules`] without their types, for the catalog.
 #[derive(Clone, Copy, Debug)]
 pub struct Handler {
@@ -163,6 +170,7 @@ pub struct Handler {
     pub(crate) migrations: &'static [Migration],
     pub(crate) access_logs: &'static [AccessLog],
     pub(crate) jobs: &'static [JobKind],
+    pub(crate) follow: Option<Follow>,
     write: fn(&Transaction<'_>, &[u8]) -> rusqlite::Result<bool>,
     pub(super) fire: fn(&Transaction<'_>, i64, &str) -> Step,
     pub(super) settled: fn(&Transaction<'_>, i64, &str, Option<&str>) -> Step,
@@ -178,6 +186,7 @@ impl Handler {
             migrations: S::MIGRATIONS,
             access_logs: S::ACCESS_LOGS,
             jobs: S::JOBS,
+            follow: S::FOLLOW,
             write: write_of::<S>,
             fire: S::fire,
             settled: S::settled,
@@ -209,9 +218,9 @@ pub fn with_role_at_most(entry: Entry, role: words::Role) -> Entry {
 }
 
 /// The subject of an entry, and the highest role that its sender has there.
-fn subject_and_role(entry: &Entry) -> (&str, Role) {
-    match entry.subject.split_once(' ') {
-        None => (&entry.subject, Role::Administrator),
+fn subject_and_role(subject: &str) -> (&str, Role) {
+    match subject.split_once(' ') {
+        None => (subject, Role::Administrator),
         Some((subject, "administrator")) => (subject, Role::Administrator),
         Some((subject, "supervisor")) => (subject, Role::Supervisor),
         Some((subject, "agent")) => (subject, Role::Agent),
@@ -248,9 +257,13 @@ pub fn write(
     index: Index,
     Entered { at, role, entry }: &Entered,
 ) -> rusqlite::Result<bool> {
-    let (subject, most) = subject_and_role(entry);
+    let (subject, key) = split_key(&entry.subject);
+    let (subject, most) = subject_and_role(subject);
     let by = entry.by.as_ref().map(AgentId::as_str).zip(role.map(|role| role.min(most)));
     let tx = Transaction { db: to, index: index as i64, at: at.0 as i64, by, subject, catalog };
+    if let Some(key) = key {
+        write_origin(&tx, &Origin { key: Some(key.to_owned()), ..Origin::default() })?;
+    }
     let handler = catalog.handler(subject);
     handler.map_or(Ok(false), |handler| (handler.write)(&tx, &entry.bytes.0))
 }

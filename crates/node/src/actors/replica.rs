@@ -145,7 +145,9 @@ impl Machine for CenterMachine {
             own.replica.is_back(node.0);
         }
         match self.center.apply(entry.index, Millis(entry.at), command) {
-            Ok(Outcome { reply, touched, events, records }) => {
+            Ok(outcome) => {
+                let rows = Row::all(&self.center, &outcome);
+                let Outcome { reply, touched, events, records } = outcome;
                 self.uncached.merge(&touched);
                 self.fresh.merge(&touched);
                 if touched.version {
@@ -155,8 +157,7 @@ impl Machine for CenterMachine {
                 self.count_losses(&events);
                 self.note_losses(entry.index, &events);
                 self.events.push(entry.index, Millis(entry.at), events);
-                let records = records.iter().map(Row::encode).collect();
-                Applied { reply: Ok(reply), records }
+                Applied { reply: Ok(reply), records: rows }
             }
             Err(rejected) => {
                 self.events.push(entry.index, Millis(entry.at), Vec::new());

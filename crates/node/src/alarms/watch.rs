@@ -93,7 +93,12 @@ impl Watch {
     }
 
     fn send(&mut self, node: &Node, changes: &[Change]) {
-        let Some(webhook) = &self.webhook else { return };
+        let send = |alarm: &Alarm, status| {
+            for service in &node.features.services {
+                service.alarm_changed(node, alarm, status == Status::Raised);
+            }
+            self.webhook.as_ref().is_none_or(|webhook| webhook.send(alarm, status))
+        };
         let leads = node.replica.status().role.leading;
         let alone = self.board.raised().any(|(kind, _)| kind == Kind::NoLeader);
         let is_ours = |kind: Kind| !kind.facts().of_cluster || leads || alone;
@@ -101,15 +106,12 @@ impl Watch {
             if let Change::Cleared(kind, alarm) = change
                 && (self.told.remove(&alarm.id) || is_ours(*kind))
             {
-                webhook.send(alarm, Status::Cleared);
+                send(alarm, Status::Cleared);
             }
         }
         for (kind, alarm) in self.board.raised() {
             // What finds no place in the queue is offered again at the next look.
-            if is_ours(kind)
-                && !self.told.contains(&alarm.id)
-                && webhook.send(alarm, Status::Raised)
-            {
+            if is_ours(kind) && !self.told.contains(&alarm.id) && send(alarm, Status::Raised) {
                 self.told.insert(alarm.id.clone());
             }
         }

@@ -10,7 +10,7 @@ use rusqlite::Connection;
 use tandem_center::Directory;
 use tandem_center::entry::Entry;
 use tandem_center::task::Roster;
-use tandem_protocol::alarm::Kind;
+use tandem_protocol::alarm::{Alarm, Kind};
 use tandem_settings::config::Config;
 use tandem_store::jobs::JobRow;
 use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, OutboundDelivery};
@@ -93,6 +93,9 @@ pub trait Service: Data {
     fn problems(&self, _db: &Connection, _now: i64) -> rusqlite::Result<Vec<(Kind, String)>> {
         Ok(Vec::new())
     }
+
+    /// An alarm that this node reports was raised or cleared. This may be repeated, and must not block.
+    fn alarm_changed(&self, _node: &Node, _alarm: &Alarm, _is_raised: bool) {}
 
     /// Alarms about what this node has in memory. Every node asks often.
     fn alarms(&self, _node: &Node) -> Vec<Condition> {

@@ -110,8 +110,9 @@ fn rows_between(data: &Path, first: Index, last: Index) -> anyhow::Result<Vec<Ro
         center.begin(entry.data.first().copied().unwrap_or_default());
         let outcome =
             center.apply_alike(entry.index, Millis(entry.at), command).unwrap_or_default();
-        if entry.index > first && !outcome.records.is_empty() {
-            rows.push((entry.index, outcome.records.iter().map(Row::encode).collect()));
+        let written = Row::all(&center, &outcome);
+        if entry.index > first && !written.is_empty() {
+            rows.push((entry.index, written));
         }
     })?;
     unreadable.map_or(Ok(rows), |index| Err(anyhow::anyhow!("command {index} cannot be read")))
