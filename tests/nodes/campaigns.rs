@@ -123,6 +123,8 @@ fn a_predictive_campaign_dials_everybody_once_and_keeps_its_guards_when_the_lead
         "name": "Spring", "queue": "sales", "mode": "predictive", "wrap_up_seconds": 0,
         "retries": {},
     });
+    let admin = Person::at(sue.at, "admin");
+    crate::webhooks::log_events(&admin, &["campaign.*"]);
     let campaign = plans(&sue, settings, &csv);
     starts(&sue, &campaign);
     sue.posts("campaigns/do-not-call", &json!({ "phone": number(LEADS - 1) }));
@@ -146,6 +148,9 @@ fn a_predictive_campaign_dials_everybody_once_and_keeps_its_guards_when_the_lead
     });
 
     guards_have_held(&data, &trace);
+    let events = |name| count(&data, &format!("outbox WHERE occasion = 'campaign.{name}'"));
+    assert_eq!(events("attempt_ended"), count(&data, "campaign_attempt"));
+    assert_eq!(events("state_changed"), 2);
 }
 
 /// By what the trunk has seen, and by the records.

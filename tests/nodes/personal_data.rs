@@ -19,6 +19,7 @@ use crate::support::person::{A_MINUTE, Person};
 use crate::support::side::picks_up;
 use crate::support::visitor::Visitor;
 use crate::support::{fresh_directory, wait_until};
+use crate::webhooks::{log_events, logged};
 
 const ZELDA: &str = "customers/00000000000000a1";
 const DUPLICATE: &str = "00000000000000a2";
@@ -26,7 +27,7 @@ const BOB: &str = "customers/00000000000000b1";
 
 /// What must be gone: parts of her name, number, mail address and street, and of what she said and attached.
 const TRACES: [&str; 7] =
-    ["quillfeather", "5551601", "zq@example", "yarrow", "gout", "passport", "GIF89a"];
+    ["quillfeather", "5551601", "zq@example", "yarrow", "eczema", "passport", "GIF89a"];
 
 const CENTRE: &str = r#"
 [numbering]
@@ -131,6 +132,7 @@ fn a_person_is_seen_across_features_and_erased_from_every_table_while_a_node_die
     let (leader, at) = (cluster.leader(), cluster.http(cluster.leader()));
     let admin = Person::at(at, "admin");
     let held = fill(&cluster, leader, &admin);
+    has_webhook_events(&admin);
     merges(at, &admin);
     timeline_follows_rights(at, &admin);
     searches(at, &admin);
@@ -184,7 +186,7 @@ fn a_person_is_seen_across_features_and_erased_from_every_table_while_a_node_die
     for figure in ["conversations", "received", "sent", "answered"] {
         assert_eq!(column(&after[1], figure), column(&before[1], figure), "{figure}");
     }
-    admin.sees("search?q=gout", "", json!([]));
+    admin.sees("search?q=eczema", "", json!([]));
     assert_eq!(admin.gets("messages?waiting=true")["items"], json!([]));
     assert_eq!(admin.gets("recordings")["items"].as_array().unwrap().len(), 1);
     assert_eq!(admin.tries("GET", &format!("{ZELDA}/timeline"), "").0, 404);
@@ -222,11 +224,12 @@ fn fill(cluster: &Cluster, node: usize, admin: &Person) -> String {
     {
         assert_eq!(admin.tries("PUT", path, &body.to_string()).0, 200);
     }
+    log_events(admin, &["*"]);
     let held = calls(cluster, node, admin);
 
     let upload = |name: &str| json!([{ "hash": admin.tries("POST", "files", &format!("GIF89a {name}")).1["hash"], "name": name }]);
     let chat =
-        Visitor::new("chat", vec![admin.at]).writes("I am Zelda Quillfeather, and I have gout");
+        Visitor::new("chat", vec![admin.at]).writes("I am Zelda Quillfeather, and I have eczema");
     admin.posts(
         &format!("conversations/{chat}"),
         &json!({ "verb": "identify", "who": { "customer": DUPLICATE } }),
@@ -291,8 +294,7 @@ fn calls(cluster: &Cluster, node: usize, admin: &Person) -> String {
     phone.is_hung_up();
     admin.sees("cdrs", "/items/0/outcome", "answered");
     let call = admin.gets("cdrs")["items"][0].clone();
-    let dispose =
-        json!({ "do": "dispose", "call": call["call"], "disposition": "sold", "note": "has gout" });
+    let dispose = json!({ "do": "dispose", "call": call["call"], "disposition": "sold", "note": "has eczema" });
     Person::at(admin.at, "ana").posts("commands", &json!({ "id": "1", "command": dispose }));
     let held = call["recording"].as_str().unwrap().to_owned();
     assert!(
@@ -305,6 +307,19 @@ fn calls(cluster: &Cluster, node: usize, admin: &Person) -> String {
     zelda.hangs_up();
     admin.sees("cdrs", "/items/0/outcome", "left-message");
     held
+}
+
+fn has_webhook_events(admin: &Person) {
+    let of = |kind: &str, field| logged(admin, &format!("type={kind}"), field);
+    assert_eq!(of("call.answered", "/data/variables"), json!([{ "who": "0305551601" }]));
+    assert_eq!(of("call.wrapped_up", "/data/note"), json!(["has eczema"]));
+    assert_eq!(of("call.voicemail_left", "/data/from"), json!(["+49305551601"]));
+    assert_eq!(of("recording.ended", "/data/call"), of("call.ended", "/data/call"));
+    assert_eq!(of("conversation.*", "/type")[0], "conversation.opened");
+    assert_eq!(of("conversation.message", "/data/by"), json!(["customer", "agent"]));
+    assert_eq!(of("order.opened", "/data/order"), json!([1001, 1003]));
+    assert_eq!(of("order.updated", "/data/action")[0], "note");
+    assert_eq!(logged(admin, "item=order:1002", "/type"), json!([]), "it is confidential");
 }
 
 fn merges(at: SocketAddr, admin: &Person) {
@@ -342,7 +357,10 @@ fn timeline_follows_rights(at: SocketAddr, admin: &Person) {
     assert_eq!(all[5]["recordings"].as_array().unwrap().len(), 1);
     // Tao belongs to the unit that she complains about, and serves another queue.
     let of_tao = timeline("tao");
-    assert_eq!(column(&of_tao, "text"), json!(["No water in Yarrow Lane", "", "", "", "has gout"]));
+    assert_eq!(
+        column(&of_tao, "text"),
+        json!(["No water in Yarrow Lane", "", "", "", "has eczema"])
+    );
     assert_eq!(of_tao[4]["recordings"], json!([]));
     assert_eq!(Person::at(at, "bo").tries("GET", &format!("{ZELDA}/timeline"), "").0, 403);
     assert_eq!(admin.tries("GET", &format!("{ZELDA}/timeline?after=x"), "").0, 400);
@@ -400,7 +418,7 @@ fn exports(at: SocketAddr, admin: &Person) {
     );
     let text = export.to_string();
     assert!(
-        text.contains("I have gout") && text.contains("Ring at") && !text.contains("Bob"),
+        text.contains("I have eczema") && text.contains("Ring at") && !text.contains("Bob"),
         "{text}"
     );
 
@@ -437,6 +455,10 @@ fn shows_events_and_totals(cluster: &Cluster, node: usize, admin: &Person) {
         "quality",
         "workforce",
         "reports",
+        "webhooks",
+        "access",
+        "sign-in",
+        "database",
     ];
     assert_eq!(column(&totals, "feature"), json!(features));
     assert_eq!(column(&events, "feature"), json!([&features[..], &["jobs"]].concat()));

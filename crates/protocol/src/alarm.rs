@@ -52,6 +52,8 @@ pub enum Kind {
     EncryptionFailing,
     /// This node's last good backup is too old.
     BackupOverdue,
+    /// An API key that is in use ends soon, or has ended.
+    ApiKeyExpiring,
     /// This node cannot use the object store.
     ObjectStoreFailing,
     /// Calls are refused since tasks run late or commits wait.
@@ -74,6 +76,8 @@ pub enum Kind {
     OrdersMisdated,
     /// A job has failed, or makes no progress.
     JobFailing,
+    /// Events do not reach a webhook endpoint.
+    EndpointFailing,
     /// Erased data cannot be removed from this node's disk.
     ErasurePending,
     /// An agent, flow or trunk has used up its calls or minutes of the day.
@@ -94,6 +98,8 @@ pub enum Kind {
     CampaignAbandons,
     /// A campaign's list cannot be read from its source, or its results cannot be written back.
     ListSource,
+    /// A flow's query of a database fails.
+    DatabaseFailing,
     /// The speech process or an outside speech engine fails.
     SpeechEngineFailed,
 }
@@ -115,7 +121,7 @@ pub struct Facts {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 39] = [
+    pub const ALL: [Self; 42] = [
         Self::NodeMissed,
         Self::NodeStopped,
         Self::NodeLagging,
@@ -133,6 +139,7 @@ impl Kind {
         Self::FilesLost,
         Self::EncryptionFailing,
         Self::BackupOverdue,
+        Self::ApiKeyExpiring,
         Self::ObjectStoreFailing,
         Self::Overload,
         Self::CallsFull,
@@ -144,6 +151,7 @@ impl Kind {
         Self::HolidaysUnknown,
         Self::OrdersMisdated,
         Self::JobFailing,
+        Self::EndpointFailing,
         Self::ErasurePending,
         Self::CallLimitReached,
         Self::CallLimitWarning,
@@ -154,6 +162,7 @@ impl Kind {
         Self::CampaignStalled,
         Self::CampaignAbandons,
         Self::ListSource,
+        Self::DatabaseFailing,
         Self::SpeechEngineFailed,
     ];
 
@@ -299,6 +308,13 @@ impl Kind {
                 0,
                 "Run this node's `tandem backup` by hand to see why it fails, and check its timer.",
             ),
+            Self::ApiKeyExpiring => (
+                "api-key-expiring",
+                ticket,
+                false,
+                0,
+                "Create a new key under API keys, give it to the program, and revoke the old one.",
+            ),
             Self::FilesLost => (
                 "files-lost",
                 page,
@@ -400,6 +416,13 @@ impl Kind {
                 "Open the campaign's list to see the error, and check its [[database]]. Reading and \
                  writing back are retried.",
             ),
+            Self::DatabaseFailing => (
+                "database-failing",
+                ticket,
+                false,
+                0,
+                "Check the [[database]] and the query that the alarm names. Until it works, flows go on without its data.",
+            ),
             Self::SpeechEngineFailed => (
                 "speech-engine-failed",
                 ticket,
@@ -430,6 +453,13 @@ impl Kind {
                 0,
                 "Open Jobs at the desk, or run `tandem ctl jobs`, to see the error. Remove its cause; a job \
                  that is stuck then continues by itself, and one that has failed can be started again.",
+            ),
+            Self::EndpointFailing => (
+                "endpoint-failing",
+                ticket,
+                false,
+                0,
+                "Open Webhooks at the desk to see the error. Repair the receiver, then replay the failed deliveries.",
             ),
             Self::ErasurePending => (
                 "erasure-pending",

@@ -14,6 +14,7 @@ mod campaigns;
 mod centre;
 mod chats;
 mod colleagues;
+mod crm;
 mod desks;
 mod fax;
 mod history;

@@ -213,6 +213,7 @@ impl Stage {
         tokio::spawn(played.furnish_demo(places[0].http));
         tokio::spawn(campaigns::play(played, servers.clone(), watched.subscribe()));
         tokio::spawn(units::work(played, servers.clone(), told));
+        tokio::spawn(super::crm::play(servers[0].clone(), watched.subscribe()));
         tokio::spawn(chats::play(played, servers.clone(), watched.subscribe()));
         let (looks, looked) = (BTreeMap::new(), Instant::now());
         Self {

@@ -117,6 +117,13 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
       "该节点近期没有成功的备份。请手动运行备份以查明原因，并检查定时任务。",
     ],
   ],
+  "api-key-expiring": [
+    ["An API key must be replaced", "API 密钥需要更换"],
+    [
+      "A key that is in use ends soon or has ended. An administrator creates a new one under API keys, and revokes the old one.",
+      "使用中的密钥即将失效或已失效。请管理员在“API 密钥”中新建密钥，并吊销旧密钥。",
+    ],
+  ],
   "files-lost": [
     ["Files are lost", "文件丢失"],
     [
@@ -191,6 +198,13 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
       "该工单创建时系统时钟偏快，办理期限因此偏晚。请立即处理。",
     ],
   ],
+  "endpoint-failing": [
+    ["A webhook endpoint is failing", "Webhook 端点投递失败"],
+    [
+      "Another system is not getting its events. An administrator can see the error under Webhooks.",
+      "外部系统未收到事件。管理员可在 Webhook 页面查看错误。",
+    ],
+  ],
   "job-failing": [
     ["A background job has failed or is stuck", "后台任务失败或停滞"],
     [
@@ -259,6 +273,13 @@ export const ALARMS: Record<string, readonly [title: Pair, explanation: Pair]> =
     [
       "New leads cannot be read, or results cannot be written back. Open the campaign's list to see the error.",
       "无法读取新号码，或无法回写结果。请打开该活动的名单查看错误。",
+    ],
+  ],
+  "database-failing": [
+    ["A flow cannot read a database", "流程无法查询数据库"],
+    [
+      "Flows go on without its data. Check the database, and run the query in the flow's simulation.",
+      "流程将在没有这些数据的情况下继续。请检查数据库，并在模拟来电中执行该查询。",
     ],
   ],
   "speech-engine-failed": [

@@ -27,6 +27,7 @@ const KEPT: Record<string, { text: Key; link?: (id: string) => string; item?: Ke
   "opt-out": { text: "keptOptOut" },
   "other-customer": { text: "keptOtherCustomer", link: linkTo.conversation },
   partner: { text: "keptPartner" },
+  webhook: { text: "keptWebhook" },
   "same-name": { text: "keptSameName", link: linkTo.order },
   "same-visitor": { text: "keptSameVisitor", link: linkTo.conversation },
   "shared-contact": { text: "keptSharedContact", link: linkTo.customer, item: "customer" },

@@ -1,0 +1,117 @@
+//! The event types and their payloads. A payload's first field names the item whose events keep their order.
+//!
+//! Payloads are rows, so a change here needs a new format version. They never hold a flow's private variables, the text of a message,
+//! order or transcript, or an order's requester. A confidential order has no events: their times could identify its requester.
+
+use rusqlite::Connection;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use self::Payload::{Given, Query};
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Payload {
+    /// The code that emits the event gives values for these fields.
+    Given(&'static [&'static str]),
+    /// The columns of this query, which gets the key and the action from `triggers.sql`. Without a row there is no event.
+    Query(&'static str),
+}
+
+const SCREEN: Payload =
+    Given(&["call", "direction", "from", "from_name", "to", "queue", "agent", "variables"]);
+const AGENT: Payload = Given(&["call", "agent"]);
+const ALARM: Payload =
+    Given(&["alarm", "name", "severity", "node", "about", "since", "detail", "action"]);
+const CALL: Payload = Query("SELECT call, direction, from_number AS [from], from_name, to_number AS [to], queue, agent, outcome AS result,
+     ended_by, cause, arrived_ms AS arrived, answered_ms AS answered, ended_ms AS ended, wait_ms, talk_ms, hold_ms,
+     recording FROM cdr WHERE call = ?1");
+const WRAP_UP: Payload =
+    Query("SELECT call, agent, queue, disposition, note FROM disposition WHERE log_index = ?1");
+const VOICEMAIL: Payload = Query(
+    "SELECT call, recording, queue, number AS [from], name AS from_name, length_ms FROM message WHERE recording = ?1",
+);
+const RECORDING: Payload = Query("SELECT call, recording FROM recording WHERE recording = ?1");
+const TRANSCRIPT: Payload =
+    Query("SELECT call, recording, state FROM transcript WHERE number = ?1");
+const CONVERSATION: Payload = Query(
+    "SELECT number AS conversation, channel, state, queue, agent, customer FROM conversation WHERE number = ?1",
+);
+const MESSAGE: Payload =
+    Query("SELECT conversation, number AS message, who AS [by] FROM said WHERE number = ?1");
+const ORDER: Payload = Query("SELECT number AS [order], ?2 AS action, type, body ->> 'state' AS state, body ->> 'stage' AS stage, ending,
+     unit, due_ms AS due, rating FROM work_order WHERE number = ?1 AND body ->> 'concealed' IS NOT TRUE");
+const CAMPAIGN: Payload = Query("SELECT number AS campaign, state FROM campaign WHERE number = ?1");
+const ATTEMPT: Payload = Query("SELECT call, campaign, lead, (SELECT reference FROM campaign_lead WHERE number = lead) AS reference, phone AS
+     [to], agent, outcome, result, amount FROM campaign_attempt WHERE call = ?1");
+const REVIEW: Payload = Query("SELECT number AS review, kind, contact, agent, reviewer, state, score FROM quality_review WHERE number = ?1 AND
+     NOT is_calibration");
+
+/// Each type with its payload, and its description in English and Chinese.
+#[rustfmt::skip]
+pub(crate) const TYPES: &[(&str, Payload, &str, &str)] = &[
+    ("call.started", SCREEN, "A call has arrived, or is being dialled.", "有来电呼入，或开始外呼。"),
+    ("call.queued", Given(&["call", "queue", "ahead"]), "A call has entered a queue.", "通话进入队列。"),
+    ("call.offered", SCREEN, "A call is ringing for an agent.", "坐席振铃。"),
+    ("call.offer_ended", AGENT, "It has stopped ringing there without an answer.", "坐席未接听，振铃结束。"),
+    ("call.ringing", AGENT, "The number that an agent has dialled is being called.", "正在呼叫坐席拨打的号码。"),
+    ("call.answered", SCREEN, "An agent is connected. After a transfer, this comes again.", "坐席已接通。转接后会再次发送。"),
+    ("call.held", AGENT, "One side has put the call on hold.", "通话被保持。"),
+    ("call.resumed", AGENT, "The hold has ended.", "通话已恢复。"),
+    ("call.transferred", Given(&["call", "agent", "to"]), "An agent has transferred the call.", "坐席转接了通话。"),
+    ("call.voicemail_left", VOICEMAIL, "A caller has left a voicemail.", "来电者已留言。"),
+    ("call.ended", CALL, "A call has ended.", "通话结束。"),
+    ("call.wrapped_up", WRAP_UP, "An agent has saved a wrap-up code or a note.", "坐席保存了话后小结或备注。"),
+    ("recording.ended", RECORDING, "A recording has ended.", "录音结束。"),
+    ("recording.deleted", RECORDING, "A recording was deleted.", "录音已删除。"),
+    ("transcript.finished", TRANSCRIPT, "A transcript is final, partial or has failed.", "转写已完成、部分完成或失败。"),
+    ("conversation.opened", CONVERSATION, "A conversation was opened or reopened.", "会话开始或重新打开。"),
+    ("conversation.assigned", CONVERSATION, "A conversation has a new agent.", "会话已分配给坐席。"),
+    ("conversation.message", MESSAGE, "The customer, an agent or the bot has written.", "客户、坐席或机器人发送了消息。"),
+    ("conversation.closed", CONVERSATION, "A conversation was closed.", "会话已关闭。"),
+    ("order.opened", ORDER, "A work order or sales order was created.", "工单或订单已创建。"),
+    ("order.updated", ORDER, "An order has changed, or a deadline is near or has passed.", "工单有变更，或即将到期、已超期。"),
+    ("order.closed", ORDER, "An order was closed.", "工单已办结。"),
+    ("campaign.state_changed", CAMPAIGN, "A campaign has a new state.", "外呼活动状态已变更。"),
+    ("campaign.attempt_ended", ATTEMPT, "A call to a lead has ended.", "一次名单外呼已结束。"),
+    ("campaign.result_saved", ATTEMPT, "An agent has saved the result of such a call.", "坐席保存了外呼结果。"),
+    ("review.assigned", REVIEW, "A quality review has begun.", "质检评分已分配。"),
+    ("review.scored", REVIEW, "A review has its score.", "质检已评分。"),
+    ("review.appealed", REVIEW, "The agent has appealed.", "坐席提出申诉。"),
+    ("review.resolved", REVIEW, "An appeal was decided.", "申诉已处理。"),
+    ("alarm.raised", ALARM, "An alarm was raised.", "告警产生。"),
+    ("alarm.cleared", ALARM, "An alarm has ended.", "告警解除。"),
+    ("webhook.test", Given(&["endpoint"]), "Somebody has sent a test event. It passes every filter.", "测试事件，不受筛选条件限制。"),
+];
+
+/// A type of event.
+#[derive(Debug, Serialize, JsonSchema)]
+pub(crate) struct WebhookEventType {
+    /// The `type` in the payload.
+    name: &'static str,
+    /// When it is sent.
+    description: &'static str,
+    /// The same in Chinese.
+    description_zh: &'static str,
+    /// The fields of `data`. Those without a value are null.
+    fields: Vec<String>,
+}
+
+pub(crate) fn payload(name: &str) -> Payload {
+    TYPES.iter().find(|kind| kind.0 == name).expect("only listed types are emitted").1
+}
+
+pub(crate) fn all(db: &Connection) -> rusqlite::Result<Vec<WebhookEventType>> {
+    let describe = |&(name, payload, description, description_zh)| {
+        let fields = match payload {
+            Given(fields) => fields.iter().copied().map(str::to_owned).collect(),
+            Query(text) => db.prepare(text)?.column_names().map(str::to_owned).collect(),
+        };
+        Ok(WebhookEventType { name, description, description_zh, fields })
+    };
+    TYPES.iter().map(describe).collect()
+}
+
+/// Whether a type fits a filter: its name, `call.*` or `*`.
+pub(crate) fn matches(filter: &str, name: &str) -> bool {
+    filter.strip_suffix('*').map_or(filter == name, |start| name.starts_with(start))
+}
