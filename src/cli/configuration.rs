@@ -9,6 +9,7 @@ use clap::Subcommand;
 use serde_json::{Value, json};
 use tandem_drill::solutions::Solution;
 use tandem_http::client::Server;
+use tandem_http::directory::NOTE_PREFIX;
 use tandem_http::page::Page;
 use tandem_http::{Changes, Edition, PublishedAs, ToPublish};
 use tandem_node::publishing::{Draft, Fault, Judged};
@@ -18,6 +19,9 @@ use super::table::{Table, ago};
 
 /// The file with everything that is no flow, beside the folder `flows`.
 const TEXT: &str = "call-centre.toml";
+
+/// The file with the revision that the folder is based on.
+const BASE: &str = ".revision";
 
 const PATH: &str = "/api/v1/configuration";
 
@@ -38,6 +42,9 @@ pub(super) enum Publishing {
         /// Why, for the history.
         #[arg(long, default_value = "")]
         note: String,
+        /// Publish even if people, teams or queues were changed by API since the export.
+        #[arg(long)]
+        overwrite: bool,
     },
     /// Add a solution to the configuration in force, with its flows, articles, exam and draft campaigns. Nothing that is there is changed.
     Install {
@@ -60,9 +67,10 @@ impl Publishing {
             Self::Export { folder } => {
                 let edition: Edition = server.get(PATH).await?;
                 write(folder, &edition.judged.draft)?;
+                fs::write(folder.join(BASE), edition.revision.to_string())?;
                 Ok(json!({ "revision": edition.revision }))
             }
-            Self::Publish { folder, note } => {
+            Self::Publish { folder, note, overwrite } => {
                 let over = server.get::<Edition>(PATH).await?.revision;
                 let changes = Changes { draft: read(folder)?, edits: Vec::new() };
                 let judged: Judged = server.post(&format!("{PATH}/draft"), &changes).await?;
@@ -70,7 +78,13 @@ impl Publishing {
                     let faults = judged.faults.iter().map(|fault| place(folder, fault));
                     bail!("{}", faults.collect::<Vec<_>>().join("\n"));
                 }
-                publish(server, over, Some(judged.draft), note).await
+                if !overwrite && over != 0 {
+                    check_base(server, folder).await?;
+                }
+                let published = publish(server, over, Some(judged.draft), note).await?;
+                // If the folder is read-only, the next publication may only be refused needlessly.
+                let _may_fail = fs::write(folder.join(BASE), published["revision"].to_string());
+                Ok(published)
             }
             Self::Install { solution } => install(server, *solution).await,
             Self::Withdraw { note } => {
@@ -98,6 +112,22 @@ impl Publishing {
             Self::Withdraw { .. } => vec!["the files of the nodes are in force".to_owned()],
         })
     }
+}
+
+/// Refuses a folder that would undo changes of single entries.
+async fn check_base(server: &Server, folder: &Path) -> anyhow::Result<()> {
+    let base =
+        fs::read_to_string(folder.join(BASE)).unwrap_or_default().trim().parse().unwrap_or(0);
+    let history: Page<RevisionView> = server.get(&format!("{PATH}/revisions?limit=1000")).await?;
+    let mut later = history.items.iter().take_while(|of| of.revision > base && !of.is_of_files);
+    if let Some(RevisionView { revision, note, .. }) =
+        later.find(|of| of.note.starts_with(NOTE_PREFIX))
+    {
+        bail!(
+            "this folder may undo revision {revision} ({note}): export it again, or give --overwrite"
+        );
+    }
+    Ok(())
 }
 
 async fn install(server: &Server, solution: Solution) -> anyhow::Result<Value> {

@@ -61,7 +61,7 @@ impl Published {
 /// Somebody publishes a configuration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Publication {
-    /// An administrator.
+    /// An administrator or, from version 5, a program whose name has a colon.
     pub agent: AgentId,
     /// The client's id of the command.
     pub command: CommandId,

@@ -19,7 +19,7 @@ use tandem_records::revisions::RevisionView;
 use tandem_settings::config::edits::{Edit, EditError, edited};
 use tandem_settings::config::published;
 
-use super::backend::{Freshness, read};
+use super::backend::{Backend, Freshness, read};
 use super::body::json;
 use super::commands::{command_id, require};
 use super::errors::{draft_has_faults, draft_not_toml};
@@ -102,19 +102,19 @@ pub(super) struct RevisionsQuery {
 }
 
 /// Does something at this node's publisher that takes the processor for a while.
-async fn at_publisher<T: Send + 'static>(
-    api: &Api,
+pub(crate) async fn at_publisher<T: Send + 'static>(
+    backend: &dyn Backend,
     work: impl FnOnce(&Publisher) -> T + Send + 'static,
 ) -> Result<T, ErrorBody> {
     let missing = || ErrorBody::not_found("this node has no configuration of a call centre");
-    let publisher = api.backend.publisher().ok_or_else(missing)?;
+    let publisher = backend.publisher().ok_or_else(missing)?;
     let work = tokio::task::spawn_blocking(move || work(&publisher)).await;
     work.map_err(|_| ErrorBody::new(ErrorCode::Internal, "the configuration was not looked at"))
 }
 
 pub(super) async fn present(api: web::Data<Api>, who: Who) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Administrator)?;
-    let (revision, judged) = at_publisher(&api, Publisher::present).await?;
+    let (revision, judged) = at_publisher(&*api.backend, Publisher::present).await?;
     Ok(HttpResponse::Ok().json(Edition { revision, judged }))
 }
 
@@ -137,7 +137,7 @@ pub(super) async fn judge(
         };
         *text = edited(text, &[edit]).map_err(wrong)?;
     }
-    let judged = at_publisher(&api, move |publisher| publisher.judge(draft)).await?;
+    let judged = at_publisher(&*api.backend, move |publisher| publisher.judge(draft)).await?;
     Ok(HttpResponse::Ok().json(judged))
 }
 
@@ -152,7 +152,7 @@ pub(super) async fn publish(
     if note.len() > NOTE_BYTES_MAX {
         return Err(errors::publish_note_too_long(NOTE_BYTES_MAX));
     }
-    let prepared = at_publisher(&api, move |publisher| match draft {
+    let prepared = at_publisher(&*api.backend, move |publisher| match draft {
         Some(draft) => publisher.prepare(&draft),
         None => Ok(publisher.of_files()),
     });

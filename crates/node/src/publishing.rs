@@ -157,8 +157,15 @@ impl Publisher {
         around(&self.node.in_force().config, &self.node.prompts)
     }
 
-    /// The text that holds, with passwords, and the flows.
-    fn held(&self) -> (Index, String, BTreeMap<String, String>) {
+    /// Whether this node's files can be published as they are: they are what is in force.
+    pub fn has_files_in_force(&self) -> bool {
+        let has_people =
+            self.node.replica.read_local(|machine| !machine.center().directory().agents.is_empty());
+        (has_people || self.node.config.agent.is_empty()) && self.node.files_differ().is_empty()
+    }
+
+    /// The revision in force, its text with passwords, and its flows.
+    pub fn held(&self) -> (Index, String, BTreeMap<String, String>) {
         let (published, held) = self.node.replica.read_local(|machine| {
             let center = machine.center();
             (center.published().clone(), Arc::clone(center.directory()))

@@ -1,6 +1,6 @@
 // A browser is enough: agents and supervisors work in the pages of three real nodes.
 
-import type { Browser, Page } from "playwright-core";
+import type { Browser, Page, WebSocket } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
@@ -28,6 +28,8 @@ afterAll(async () => {
 test("an agent takes a call, holds it, loses the node, and says what it came to", async () => {
   const customer = new Caller("4711", "127.0.46.1", CUSTOMER);
   const ana = await signsIn(await anas.newContext(), TWO, "ana");
+  const sockets: WebSocket[] = [];
+  ana.on("websocket", (socket) => sockets.push(socket));
   // Who has no phone gets that of the page with the first click.
   await goesReady(ana);
   await is(ana, "ready");
@@ -77,8 +79,23 @@ test("an agent takes a call, holds it, loses the node, and says what it came to"
   await ana.getByLabel("Note").pressSequentially("on Friday");
   await ana.getByTestId("own-calls").getByText("Will call again on Friday").waitFor();
   expect(await ana.getByTestId("phone").textContent()).toBe("Headset connected");
-  customer.end();
   expect(await serious(ana)).toEqual([]);
+
+  // She is removed during a call. Her desk closes at once, and her phone only when the caller has hung up.
+  customer.calls("sales", ONE);
+  await ana.getByRole("button", { name: /^Answer/ }).click();
+  await ana.getByTestId("call").waitFor();
+  const login = { method: "POST", headers: { "Content-Type": "application/json" }, body: '{"user":"admin","password":"admin"}' };
+  const { token } = (await (await fetch(`http://${ONE}/api/v1/login`, login)).json()) as { token: string };
+  const removed = await fetch(`http://${ONE}/api/v1/configuration/people/ana`, { method: "DELETE", headers: { Authorization: `Bearer ${token}` } });
+  expect(await removed.json()).toMatchObject({ changed: true });
+  await ana.getByTestId("call").waitFor({ state: "detached" });
+  await Promise.all([pageHears(ana, CUSTOMER), customer.hears(ANA)]);
+  const phone = sockets.filter((socket) => socket.url().endsWith("/phone") && !socket.isClosed());
+  expect(phone).toHaveLength(1);
+  customer.hangsUp();
+  await phone[0]!.waitForEvent("close");
+  customer.end();
   await ana.close();
 });
 

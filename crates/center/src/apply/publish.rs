@@ -36,7 +36,10 @@ impl Center {
         publication: Publication,
     ) -> Result<Reply, Rejected> {
         let Publication { agent, over, text, note, directory, .. } = publication;
-        self.check_administrator(&agent)?;
+        // No person has a colon in their name. The node has authorised such a publisher, as at a first sign-in.
+        if self.version() < 5 || !agent.as_str().contains(':') {
+            self.check_administrator(&agent)?;
+        }
         let revision = self.published.revision;
         if over != revision {
             return Err(Rejected::PublishedMeanwhile { revision });

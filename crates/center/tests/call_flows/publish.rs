@@ -73,6 +73,28 @@ fn what_is_published_holds_against_the_files_until_it_is_withdrawn() {
 }
 
 #[test]
+fn from_version_5_a_node_publishes_and_a_new_login_has_its_own_epoch() {
+    for version in [4, 5] {
+        let mut script = Script::of_version(version, staffed(&[]));
+        let by_node = publishes(&mut script, ("tandem:sign-in", 0), "", staffed(&[]));
+        assert_eq!(by_node.is_ok(), version == 5);
+        script.gives(Command::Configure(Box::new(staffed(&["dan"]))));
+        let epoch = script.center.account(&agent("dan")).map(|account| account.epoch);
+        assert_eq!(epoch, (version == 5).then_some(script.index));
+    }
+}
+
+#[test]
+fn version_4_has_no_database_step() {
+    let flow = "start = 'ask'\nsteps.end = { do = 'hang_up' }\n\
+        steps.ask = { do = 'database', database = 'crm', query = 'SELECT 1', next = 'end', on_failure = 'end' }";
+    let mut directory = directory();
+    directory.flows.insert("query".into(), flow.into());
+    let command = Command::Configure(directory.into());
+    assert!(command.encode(4).is_err() && command.encode(5).is_ok());
+}
+
+#[test]
 fn of_two_who_edit_the_same_the_second_is_told() {
     let mut script = Script::with(staffed(&[]));
     publishes(&mut script, ("boss", 0), "first", staffed(&["dan"])).unwrap();

@@ -7,8 +7,8 @@ use tandem_center::event::SessionEnd;
 use tandem_center::record::SegmentKind;
 use tandem_center::supervision::{SupervisionMode, SupervisionMode::*};
 use tandem_center::{
-    CallId, CallResult, Cause, Happened, Hears, LegWant, Order, Rejected, Reply, Route, Seen, Side,
-    WantedState,
+    CallId, CallResult, Cause, Command, Directory, Happened, Hears, LegWant, Order, Rejected,
+    Reply, Route, Seen, Side, WantedState,
 };
 
 use crate::script::{Script, agent, directory, invited, leg, not_ready, person, queue};
@@ -99,6 +99,22 @@ fn one(number: u16) -> Option<Hears> {
 
 fn both(one: u16, other: u16) -> Option<Hears> {
     Some(Hears::Mix([leg(one), leg(other)].into()))
+}
+
+#[test]
+fn from_version_5_a_removed_supervisor_stops_listening() {
+    for version in [4, 5] {
+        let mut directory = Directory::clone(script().center.directory());
+        let mut script = Script::of_version(version, directory.clone());
+        script.signs_in("sue", 81);
+        let call = script.talks_with("ana");
+        script.supervises("sue", "ana", Listen).unwrap();
+        script.answers(call, 2);
+        directory.agents.remove(&agent("sue"));
+        script.gives(Command::Configure(directory.into()));
+        assert_eq!(script.center.call(call).unwrap().supervision.is_none(), version == 5);
+        assert_eq!(script.state("ana"), "talking");
+    }
 }
 
 #[test]

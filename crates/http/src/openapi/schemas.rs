@@ -106,6 +106,12 @@ pub(super) fn correct_scalars(value: &mut Value) {
             object.insert("x-format".to_owned(), exact);
             object.insert("format".to_owned(), "int64".into());
         }
+        // Generators know a map only by `additionalProperties`.
+        if let Some(Value::Object(patterns)) = object.remove("patternProperties") {
+            object.extend(
+                patterns.into_values().map(|values| ("additionalProperties".to_owned(), values)),
+            );
+        }
         // It says nothing, and a generated Python client would send the text "null".
         if object.get("default") == Some(&Value::Null) {
             object.remove("default");

@@ -44,6 +44,7 @@ pub struct Calendar {
 /// What happens to waiting callers when their queue closes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(rename = "QueueClosing")]
 pub enum Closing {
     /// They are served.
     #[default]

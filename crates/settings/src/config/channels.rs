@@ -238,6 +238,7 @@ pub struct Capacity {
 /// What is not a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(rename = "QueueMedium")]
 pub enum Medium {
     /// Web chat, SMS, WeChat, webhooks.
     Chat,

@@ -15,6 +15,7 @@ use super::types::{Level, Name, Pattern, Penalty, Priority, WaitSeconds, Weight}
 /// Special settings for an agent in a queue.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "QueueMember")]
 pub struct Member {
     /// The agent, whose `queues` name this queue.
     pub agent: Name,
@@ -37,6 +38,7 @@ pub struct Member {
 /// Which agents may take a caller after some time of waiting.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "QueueRing")]
 pub struct Ring {
     /// After how many seconds of waiting. 0 for the first ring; each later one has a higher number.
     pub after_seconds: WaitSeconds,
@@ -109,6 +111,7 @@ const NAME_LIKE_BELOW: usize = 5;
 /// The state that at least one agent of a queue must have.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(rename = "QueueStaffing")]
 pub enum Staffing {
     /// No agent is needed.
     #[default]

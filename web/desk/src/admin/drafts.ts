@@ -10,6 +10,7 @@ import { Refused } from "../api";
 import { Shown, wrong, type Desk } from "../desk";
 import type { Explained } from "../errors";
 import { renaming, type Change } from "./entries";
+import { rebase } from "./rebase";
 
 export interface Texts {
   /** Queues, agents, numbers and the like, as TOML. */
@@ -77,6 +78,7 @@ interface Kept {
   held: Texts;
   texts: Texts;
   typed: [string, Change][];
+  clashes?: string[];
 }
 
 export interface Revision {
@@ -118,19 +120,31 @@ export class Drafts {
     const next: Draft = { ...present, over: revision, held, heldEntries: present.entries, isBusy: false, era };
     const kept = this.kept();
     // Forms read an entry once: they see it only with what was typed.
-    this.draft.set(kept ? { ...next, ...(await this.resumed(kept, revision, held)) } : next);
+    this.draft.set(kept ? { ...next, ...(await this.resumed(kept, revision, present)) } : next);
     this.keep();
   }
 
-  private async resumed(kept: Kept, revision: number, held: Texts): Promise<Partial<Draft>> {
-    const { texts, clashes } = kept.over === revision ? { texts: kept.texts, clashes: [] } : moved(kept.texts, kept.held, held);
+  private async resumed(kept: Kept, revision: number, present: Judged): Promise<Partial<Draft>> {
+    // What was typed names entries by their places, which others may have moved since.
     const typed = new Map([...kept.typed, ...this.typed]);
-    const judged = await this.judged(texts, [...typed.values()]).catch(async (error: unknown) => {
+    const mine = await this.judged(kept.texts, [...typed.values()]).catch(async (error: unknown) => {
       if (!isRefusal(error)) throw error;
-      return { ...(await this.judged(texts, [])), refused: wrong(error) };
+      return { ...(await this.judged(kept.texts, [])), refused: wrong(error) };
     });
+    const draft = kept.over === revision ? { ...mine, clashes: kept.clashes ?? [] } : { ...mine, ...(await this.rebased(mine, kept, present)) };
     this.typed.clear();
-    return clashes.length > 0 ? { ...judged, clashes } : judged;
+    return draft;
+  }
+
+  /** The draft with what others have published since it began. */
+  private async rebased(mine: Judged, kept: Kept, present: Judged): Promise<Partial<Draft>> {
+    const { texts, clashes } = moved(mine, kept.held, present);
+    const all = (names: string[]) => [...new Set([...(kept.clashes ?? []), ...names])];
+    const draft = await this.judged(texts, []);
+    if ([mine, draft].some(({ entries }) => Object.keys(entries).length === 0)) return { ...draft, clashes: all(clashes) };
+    const before = await this.judged(kept.held, []);
+    const { edits, overwrites } = rebase(draft.entries, { before: before.entries, mine: mine.entries, now: present.entries });
+    return { ...(await this.judged(texts, edits.map((edit) => ({ edit })))), clashes: all([...clashes.filter(Boolean), ...(overwrites ? [""] : [])]) };
   }
 
   /** Looks whether somebody has published since, if nothing is being edited that would stand over it. */
@@ -294,8 +308,8 @@ export class Drafts {
   private keep(): void {
     const draft = this.draft.get();
     if (!draft) return;
-    const { over, held } = draft;
-    const kept: Kept = { over, held, texts: textsOf(draft), typed: [...this.sent, ...this.typed] };
+    const { over, held, clashes = [] } = draft;
+    const kept: Kept = { over, held, clashes, texts: textsOf(draft), typed: [...this.sent, ...this.typed] };
     sessionStorage.removeItem(this.place);
     if (kept.typed.length === 0 && changed(draft, held).length === 0) return;
     try {
