@@ -551,6 +551,7 @@ fn check_flows(config: &Config, folder: &Path) -> anyhow::Result<Vec<String>> {
         calendars: Some(config.calendar.iter().map(|calendar| calendar.name.to_string()).collect()),
         called: Some(config.called_flows()),
         fax_channels: Some(config.fax_channels()),
+        databases: Some(config.database.iter().map(|of| of.id.to_string()).collect()),
         services: Some(config.service.iter().map(|service| service.id.to_string()).collect()),
     };
     let mut flows = FlowFolder::new(folder.to_owned());

@@ -10,8 +10,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tandem_center::flow::VERSION_4_URL;
 use tandem_center::flow::{
-    self, Action, CALLED_NUMBER, CALLER_NUMBER, Context, Flow, IvrResult, Next, Position, Prompt,
-    Variables,
+    self, Action, CALLED_NUMBER, CALLER_NUMBER, Context, FeatureRequest, Flow, IvrResult, Next,
+    Operation, Position, Prompt, Variables,
 };
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::words::Role;
@@ -95,6 +95,40 @@ pub(super) struct TrialPlace {
     pub(super) url: Option<String>,
     /// How the flow listens, if it does here: the parameters of `POST /api/v1/flows/try/speech`.
     pub(super) listens: Option<TrialListening>,
+    /// What the flow asks a database, if it does here: the body of `POST /api/v1/flows/try/query`.
+    pub(super) query: Option<DatabaseQuery>,
+}
+
+/// The step `database` with the values of its parameters.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct DatabaseQuery {
+    /// The id of a `[[database]]`.
+    pub database: String,
+    /// The SQL.
+    pub query: String,
+    /// The values of its placeholders, in order.
+    #[serde(default)]
+    pub parameters: Vec<String>,
+    /// The column for each variable.
+    #[serde(default)]
+    pub save: BTreeMap<String, String>,
+    /// How long it may take: 100 to 4,500.
+    pub timeout_ms: u32,
+}
+
+impl DatabaseQuery {
+    /// None if the request is of another step.
+    #[must_use]
+    pub fn of(request: &FeatureRequest) -> Option<Self> {
+        (request.operation == Operation::Query).then(|| Self {
+            database: request.argument("database").to_owned(),
+            query: request.argument("query").to_owned(),
+            parameters: request.parameters(),
+            save: request.fields.clone().unwrap_or_default(),
+            timeout_ms: request.argument("timeout_ms").parse().unwrap_or_default(),
+        })
+    }
 }
 
 /// What a flow waits for.
@@ -195,7 +229,7 @@ fn play(flow: &Flow, trial: FlowTrial) -> FlowTrialView {
 }
 
 fn place(position: &Position, action: Action) -> TrialPlace {
-    let mut listens = None;
+    let (mut listens, mut query) = (None, None);
     let (waits, prompts, url) = match action {
         Action::Listen(turn) => {
             listens = Some(TrialListening::from(&*turn));
@@ -206,7 +240,10 @@ fn place(position: &Position, action: Action) -> TrialPlace {
         Action::Play { prompts, .. } => (Waits::Prompts, prompts, None),
         Action::Collect { prompts, .. } => (Waits::Keys, prompts, None),
         Action::Http(request) => (Waits::Web, Vec::new(), Some(request.url)),
-        Action::Feature(_) => (Waits::Web, Vec::new(), Some(VERSION_4_URL.to_owned())),
+        Action::Feature(request) => {
+            query = DatabaseQuery::of(&request);
+            (Waits::Web, Vec::new(), Some(VERSION_4_URL.to_owned()))
+        }
         Action::Record { .. } => (Waits::Message, Vec::new(), None),
         Action::Music { .. } => (Waits::Prompts, vec![Prompt::File("♪".to_owned())], None),
         Action::Fax { .. } => (Waits::Prompts, vec![Prompt::File("📠".to_owned())], None),
@@ -216,7 +253,14 @@ fn place(position: &Position, action: Action) -> TrialPlace {
         Prompt::File(text) => TrialPrompt { text, language: None },
         Prompt::Text { language, text } => TrialPrompt { text, language: Some(language) },
     });
-    TrialPlace { step: position.step.to_string(), waits, hears: hears.collect(), url, listens }
+    TrialPlace {
+        step: position.step.to_string(),
+        waits,
+        hears: hears.collect(),
+        url,
+        listens,
+        query,
+    }
 }
 
 fn result(deed: TrialInput, action: &Action, waits: Option<Waits>) -> IvrResult {

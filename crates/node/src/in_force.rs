@@ -107,6 +107,7 @@ pub fn around(config: &Config, prompts: &PromptStore) -> Surroundings {
         calendars: Some(config.calendar.iter().map(|calendar| calendar.name.to_string()).collect()),
         called: Some(config.called_flows()),
         fax_channels: Some(config.fax_channels()),
+        databases: Some(config.database.iter().map(|of| of.id.to_string()).collect()),
         services: Some(config.service.iter().map(|of| of.id.as_str().to_owned()).collect()),
     }
 }

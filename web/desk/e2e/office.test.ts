@@ -19,7 +19,8 @@ const cluster = new Cluster();
 let admins: Browser;
 
 beforeAll(async () => {
-  await cluster.start();
+  // Nothing listens at this address: the tests of the nodes have the real databases.
+  await cluster.start(undefined, '\n[[database]]\nid = "crm"\naddress = "mysql://ivr@127.0.0.11:1/crm"\n');
   admins = await browser(600);
 });
 afterAll(async () => {
@@ -155,6 +156,62 @@ test("a menu is given phrases, and is tried by typing and with the microphone", 
 
   await page.getByRole("button", { name: "Publish" }).click();
   for (const line of [/\+ announce = false/, /\+ .*1"? = \["sales", "buy something"\]/, /\+ confirm = \["1"\]/]) await page.getByRole("dialog").getByText(line).waitFor();
+  await page.context().close();
+});
+
+test("a database step is filled in and tried", async () => {
+  const page = await signsIn(await admins.newContext({ viewport: { width: 1600, height: 1000 } }), ONE, "admin");
+  await page.getByRole("link", { name: "Flows" }).click();
+  await page.getByRole("textbox", { name: "New flow" }).fill("Balance");
+  await page.getByRole("button", { name: "Add", exact: true }).click();
+  await isChanged(page, 1);
+  // It is the last kind, which the list draws only when it is scrolled there.
+  await page.getByRole("combobox", { name: "Add step" }).click();
+  await page.getByTitle("Play audio").waitFor();
+  await page.keyboard.press("ArrowUp");
+  await page.getByTitle("Database query").click();
+  await chooses(page, "Database", "crm");
+  const query = page.getByRole("textbox", { name: "SQL query" });
+  await query.fill("SELECT name FROM accounts WHERE phone = '{caller_number}'");
+  await page.getByText("is in the text of the query").first().waitFor();
+  await query.fill("SELECT name FROM accounts WHERE phone = ?");
+  await page.getByRole("textbox", { name: "Parameters" }).fill("{caller_number}");
+  for (const way of ["Next", "If there is no row"]) {
+    await page.locator(".ant-select-dropdown:visible").waitFor({ state: "detached" });
+    await chooses(page, way, "end");
+  }
+  await page.getByTestId("graph").getByText("hello", { exact: true }).click();
+  await query.waitFor({ state: "detached" });
+  await chooses(page, "Next", "database");
+  const trial = page.getByTestId("trial");
+  await trial.getByText("4711").waitFor();
+  await trial.getByRole("button", { name: "Run the query" }).click();
+  await trial.getByText("Connection refused").waitFor();
+  expect(await serious(page)).toEqual([]);
+  await trial.getByRole("button", { name: "Simulate no row" }).click();
+  await trial.getByText("Hang up").waitFor();
+  await page.context().close();
+});
+
+test("an open draft keeps the people that a program adds and removes meanwhile", async () => {
+  const page = await signsIn(await admins.newContext({ viewport: { width: 1440, height: 900 } }), ONE, "admin");
+  const { token } = await (await page.request.post(`http://${TWO}/api/v1/login`, { data: { user: "admin", password: "admin" } })).json();
+  const asks = async (method: string, id: string) =>
+    (await fetch(`http://${TWO}/api/v1/configuration/people/${id}`, { method, headers: { Authorization: `Bearer ${token}` }, body: method === "PUT" ? "{}" : null })).status;
+  await asks("PUT", "leaver");
+  await page.getByRole("link", { name: "Configuration", exact: true }).click();
+  await page.getByRole("link", { name: "Add person", exact: true }).click();
+  await writes(page, "Drafted");
+  await page.getByRole("button", { name: "Done", exact: true }).click();
+  await isChanged(page, 1);
+  expect([await asks("PUT", "joiner"), await asks("DELETE", "leaver")]).toEqual([200, 200]);
+  await page.getByRole("button", { name: "Publish" }).click();
+  const publish = page.getByRole("dialog").getByRole("button", { name: "Publish" });
+  await publish.click();
+  await page.locator(".ant-message-notice").waitFor();
+  await publish.click();
+  await isChanged(page, 0);
+  expect(await Promise.all(["drafted", "joiner", "leaver"].map((id) => asks("GET", id)))).toEqual([200, 200, 404]);
   await page.context().close();
 });
 

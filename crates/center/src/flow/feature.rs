@@ -34,6 +34,8 @@ pub enum Operation {
     Ask,
     /// Let the bot answer in writing.
     Bot,
+    /// Read a row of a database. Since version 5.
+    Query,
 }
 
 /// The step before the variables are put in.
@@ -42,7 +44,7 @@ pub struct FeatureStep {
     pub operation: Operation,
     /// The keys of the step, and `caller`.
     pub arguments: BTreeMap<String, Template>,
-    /// The fields of a new order, or the values of a template.
+    /// The fields of a new order, the values of a template, or the columns of a query.
     pub fields: Option<BTreeMap<String, Template>>,
     /// Variable → JSON pointer (RFC 6901) into the result.
     pub save: BTreeMap<String, String>,
@@ -75,6 +77,7 @@ impl Operation {
             Self::Notify => "notify",
             Self::Ask => "ask",
             Self::Bot => "bot",
+            Self::Query => "query",
         }
     }
 }

@@ -18,6 +18,7 @@ mod interpret;
 mod model;
 mod names;
 mod parse;
+mod query;
 mod render;
 mod speech;
 mod stream;
@@ -42,6 +43,7 @@ pub use model::{
 };
 pub use names::{FlowName, FlowVersion, StepName};
 pub use parse::{FLOW_BYTES_MAX, FlowError, STEPS_MAX, Surroundings};
+pub use query::{QUERY_MS, query_problem};
 pub use render::matches_pattern;
 pub use speech::{DIALOGUE, Expect, Speech, Spoken, SpokenTurn, Stage, Utterance};
 pub use stream::{StreamRequest, StreamStep};

@@ -419,6 +419,7 @@ impl<'a, 'b> FlowRun<'a, 'b> {
             | Operation::Urge
             | Operation::Rate
             | Operation::Open
+            | Operation::Query
             | Operation::Notify => {
                 self.sends_for(true, |number, step| match is_version_4 {
                     true => OutboxTask::Ask { number, step, request: request.for_version_4() },

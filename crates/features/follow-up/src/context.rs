@@ -10,7 +10,6 @@ use tandem_node::features::Later;
 use tandem_node::node::Node;
 use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_settings::clock::unix_ms;
-use tandem_settings::config::databases::Database;
 use tandem_store::Reader;
 
 use crate::command::{FollowUp, FollowUpCommand};
@@ -77,18 +76,11 @@ pub struct Context {
 impl Context {
     pub(crate) fn of(node: &Node) -> Self {
         let config = &node.in_force().config;
-        let target = |of: &Database| {
-            let target = Target {
-                address: of.address.as_ref()?.reveal().to_owned(),
-                password: of.password.as_ref().map(|password| password.reveal().to_owned()),
-                authority: of.authority.as_ref().map(|path| config.input(path)),
-            };
-            Some((of.id.to_string(), target))
-        };
+        let databases = config.database.iter().filter(|of| !of.is_mysql() && !of.flows_only);
         Self {
             now: unix_ms() as i64,
             numbering: config.numbering.rule(),
-            databases: config.database.iter().filter_map(target).collect(),
+            databases: databases.map(|of| (of.id.to_string(), of.target(config))).collect(),
             callers: BTreeSet::new(),
         }
     }

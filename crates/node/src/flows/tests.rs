@@ -140,6 +140,7 @@ fn the_shipped_flows_are_right_for_the_shipped_configuration() {
         called: Some(["demo".into(), "ivr".into()].into()),
         services: None,
         fax_channels: None,
+        databases: None,
     };
     for folder in ["config/flows", "config/flows/bench"] {
         let mut folder = FlowFolder::new(shipped(folder));
@@ -216,7 +217,7 @@ fn the_manual_names_every_step_every_key_and_every_cause() {
         assert!(top.contains(&format!("| `{key}` |")), "{key}");
     }
     let kinds = unknown("start = \"a\"\nsteps.a = { do = \"qqqqqqqqqqqq\" }");
-    assert_eq!(kinds.len(), 22);
+    assert_eq!(kinds.len(), 23);
     for kind in kinds {
         let section = manual.split(&format!("\n### `{kind}`\n")).nth(1);
         let section = section.unwrap_or_else(|| panic!("no section of `{kind}`"));

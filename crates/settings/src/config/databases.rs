@@ -1,4 +1,4 @@
-//! `[[database]]`: other systems' PostgreSQL databases, from which campaigns take their lists.
+//! `[[database]]`: other systems' databases, which flows read and from which campaigns take their lists.
 //!
 //! Connects to nothing.
 
@@ -6,18 +6,21 @@ use std::path::PathBuf;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use tandem_history::Target;
 
+use super::Config;
 use super::history::History;
+use super::mysql::{MysqlAddress, MysqlTls};
 use super::types::{Name, Secret};
 
-/// A PostgreSQL database from which campaigns take lists, and to which they write results:
-/// docs/administer/follow-up.md. Planners can read and write whatever its user may. The same on every node.
+/// A PostgreSQL, MySQL or MariaDB database that flows read: docs/integrate/databases.md. Campaigns can also take lists
+/// from PostgreSQL and write results to it: docs/administer/follow-up.md. The same on every node.
 #[derive(Clone, Debug, Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Database {
-    /// The name by which planners choose it.
+    /// The name by which flows and planners choose it.
     pub id: Name,
-    /// A libpq URL, as in `[history]`: `postgres://user@host/database`. Required.
+    /// `postgres://user@host/database`, a libpq URL as in `[history]`, or `mysql://user@host/database`. Required.
     #[serde(skip_serializing)]
     pub address: Option<Secret>,
     /// The user's password, if it is not in the address. Prefer `password_file`.
@@ -27,16 +30,49 @@ pub struct Database {
     pub password_file: Option<PathBuf>,
     /// A PEM file with the authority that signed the server's certificate, if the system does not know it.
     pub authority: Option<PathBuf>,
+    /// Hides it from campaigns. Otherwise their planners can read and write whatever its user may.
+    #[serde(default)]
+    pub flows_only: bool,
 }
 
 impl Database {
+    /// Whether it is MySQL or MariaDB.
+    #[must_use]
+    pub fn is_mysql(&self) -> bool {
+        self.address.as_ref().is_some_and(|address| address.reveal().starts_with("mysql://"))
+    }
+
+    /// What a connection needs.
+    #[must_use]
+    pub fn target(&self, config: &Config) -> Target {
+        Target {
+            address: self.address.as_ref().map_or("", Secret::reveal).to_owned(),
+            password: self.password.as_ref().map(|password| password.reveal().to_owned()),
+            authority: self.authority.as_ref().map(|path| config.input(path)),
+        }
+    }
+
     /// The keys that are wrong, and why. Never repeats the address, which may have a password.
     pub(super) fn problems(&self) -> Vec<(&'static str, String)> {
         let Self { address, password, password_file, authority, .. } = self.clone();
-        if address.is_none() {
+        let Some(url) = &self.address else {
             return vec![("id", "the database needs an address".into())];
+        };
+        if url.reveal().starts_with("postgres") {
+            return History { address, password, password_file, authority }.problems();
         }
-        History { address, password, password_file, authority }.problems()
+        let problem = match url.reveal().parse::<MysqlAddress>() {
+            _ if !self.is_mysql() => "the address must begin with postgres:// or mysql://".into(),
+            Err(problem) => problem,
+            Ok(url) if url.has_password && password.is_some() => {
+                "the address has a password, too".into()
+            }
+            Ok(url) if url.tls == MysqlTls::Disable && authority.is_some() => {
+                "sslmode=disable contradicts authority".into()
+            }
+            Ok(_) => return Vec::new(),
+        };
+        vec![("address", problem)]
     }
 }
 
@@ -54,7 +90,12 @@ mod tests {
         assert!(!format!("{:?} {}", config.database, config.to_publish()).contains("hidden"));
         for (text, said) in [
             (entry.to_owned(), "needs an address"),
-            (format!("{entry}address = 'mysql://u:hidden@db/x'"), "is not PostgreSQL"),
+            (format!("{entry}address = 'oracle://u:hidden@db/x'"), "postgres:// or mysql://"),
+            (format!("{entry}address = 'mysql://u:hidden@db'"), "the database is missing"),
+            (
+                format!("{entry}address = 'mysql://u:hidden@db/x?ssl=1'"),
+                "only parameter is sslmode",
+            ),
             (format!("{whole}password_file = 'none'"), "cannot be read"),
             (whole.repeat(2), "billing"),
         ] {

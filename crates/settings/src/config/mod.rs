@@ -26,6 +26,7 @@ pub mod https;
 mod load;
 pub mod media;
 pub mod messages;
+pub mod mysql;
 pub mod new_keys;
 pub mod numbering;
 pub mod object_store;
@@ -40,6 +41,7 @@ pub mod secrets;
 pub mod sections;
 pub mod services;
 pub mod shared;
+pub mod sign_in;
 pub mod sip;
 pub mod sites;
 pub mod speech;
@@ -49,6 +51,7 @@ mod templates;
 pub mod trunk;
 pub mod trunk_headers;
 pub mod types;
+pub mod web;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -132,7 +135,7 @@ pub struct Config {
     pub records: Records,
     /// A copy of the records in a database.
     pub history: History,
-    /// Databases from which campaigns take their lists.
+    /// Databases that flows read, and from which campaigns take their lists.
     pub database: Vec<Database>,
     /// An S3-compatible store for files and backups.
     pub object_store: ObjectStore,
@@ -156,12 +159,20 @@ pub struct Config {
     pub team: Vec<Team>,
     /// Roles besides the four presets.
     pub custom_role: Vec<CustomRole>,
+    /// Providers of single sign-on.
+    pub identity_provider: Vec<sign_in::IdentityProvider>,
+    /// Roles that need a second factor.
+    pub second_factor: Vec<sign_in::SecondFactorRule>,
     /// Providers and gateways.
     pub trunk: Vec<Trunk>,
     /// Limits on outgoing calls.
     pub call_limit: Vec<fraud::CallLimit>,
     /// Programs outside that control calls.
     pub service: Vec<Service>,
+    /// Sites that may embed the phone and call the API.
+    pub web_origin: Vec<web::WebOrigin>,
+    /// Pages that the desk shows beside a call.
+    pub call_page: Vec<web::CallPage>,
     /// Classes of callers.
     pub class: Vec<Class>,
     /// When something is open.

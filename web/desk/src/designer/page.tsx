@@ -17,9 +17,10 @@ import { Editor } from "../admin/editor";
 import { flowChoices, idFrom, type Choice } from "../admin/entries";
 import { Choices, Fields, Row } from "../admin/field";
 import { choicesOf } from "../admin/page";
-import { word } from "../admin/words";
+import { word, wordOf } from "../admin/words";
 import { useText } from "../context";
 import { Head, Sheet, Vacant } from "../parts";
+import { useGet } from "../query";
 import { connected, free, links, places, renamed, revealing } from "./graph";
 import { FlowSpeech } from "./speech";
 import { listens, SPOKEN_TARGETS, STEPS, TARGETS } from "./steps";
@@ -63,6 +64,7 @@ export default function DesignerPage() {
   const [restored, setRestored] = useState(0);
   const [now, setNow] = useState<string>();
   const [name, setName] = useState("");
+  const databases = useGet<string[]>("/api/v1/flows/databases").answer;
   if (!draft) return <Spin />;
   const flows = Object.keys(draft.flows);
   const flow = chosen && draft.flows[chosen] !== undefined ? chosen : flows[0];
@@ -83,7 +85,7 @@ export default function DesignerPage() {
   }
 
   return (
-    <Choices value={designed(draft, file)}>
+    <Choices value={designed(draft, file, databases)}>
       <Head title={t("flows")}><Publish draft={draft} unfilled={unfilled} /></Head>
       <div className="row flow-flows">
         <Select aria-label={t("flow")} style={{ width: 220 }} value={flow ?? null} onChange={(flow: string) => (location.hash = `#/flows/${encodeURIComponent(flow)}`)} options={flowChoices(draft)} />
@@ -125,11 +127,12 @@ export default function DesignerPage() {
 }
 
 /** Steps lead to steps; all else is chosen among what is configured. */
-function designed(draft: Draft, file: FlowFile): (key: string) => Choice[] | undefined {
+function designed(draft: Draft, file: FlowFile, databases: string[] | undefined): (key: string) => Choice[] | undefined {
   const configured = choicesOf(draft);
   const steps = Object.keys(file.steps ?? {}).map((value) => ({ value, label: value }));
   return (key) => {
     if ([...TARGETS, ...SPOKEN_TARGETS, "choices:"].includes(key)) return steps;
+    if (key === "database") return databases?.map((value) => ({ value, label: value }));
     // A number may be in a variable.
     return key === "number" ? undefined : configured(key);
   };
@@ -269,7 +272,7 @@ function StepBox({ data, selected }: NodeProps<Node<Box>>) {
 function about(step: Entry): string {
   const first = [step["prompts"]].flat()[0] as string | Record<string, string> | undefined;
   const said = typeof first === "string" ? first : (first?.["text"] ?? first?.["file"] ?? first?.["spell"]);
-  return String(said ?? step["queue"] ?? step["number"] ?? step["url"] ?? step["service"] ?? step["template"] ?? step["text"] ?? step["variable"] ?? step["cause"] ?? "");
+  return String(said ?? step["queue"] ?? step["number"] ?? step["url"] ?? step["query"] ?? step["service"] ?? step["template"] ?? step["text"] ?? step["variable"] ?? step["cause"] ?? "");
 }
 
 function label(step: Entry, handle: string, language: "en" | "zh"): string {
@@ -278,7 +281,7 @@ function label(step: Entry, handle: string, language: "en" | "zh"): string {
     const phrase = [(step["phrases"] as Entry | undefined)?.[which!]].flat()[0];
     return phrase ? `“${String(phrase)}” · ${which}` : which!;
   }
-  if (key !== "cases") return word(language, key);
+  if (key !== "cases") return wordOf(language, `do:${String(step["do"])}`, key);
   const { next: _next, variable, calendar, ...test } = (step["cases"] as Record<string, unknown>[])[Number(which)]!;
   return `${String(variable ?? calendar ?? "")} ${Object.entries(test).map(([key, value]) => `${word(language, key)} ${String(value)}`).join(" ")}`;
 }

@@ -77,6 +77,10 @@ const KINDS: Record<string, Record<string, Schema>> = {
   service: { service: TEXT, next: TEXT, on_error: TEXT },
   fax: { channel: TEXT, prompts: PROMPTS, detect: { ...FLAG, default: false } },
   stream: { url: TEXT, parameters: PAIRS, save: PAIRS, seconds_max: number(1, 840, 600, "seconds"), next: TEXT, on_error: TEXT },
+  database: {
+    database: TEXT, query: TEXT, parameters: LIST, save: PAIRS, next: TEXT, on_failure: TEXT, on_unavailable: TEXT,
+    timeout_ms: number(100, 4_500, 3_000, "ms"),
+  },
 };
 
 const SETS: Record<string, string[]> = {

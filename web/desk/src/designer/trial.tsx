@@ -2,12 +2,14 @@
 
 import { Button, Checkbox, Input } from "antd";
 import { useEffect, useState } from "react";
+import type { Http } from "tandem-client";
 
 import type { FlowFile } from "../admin/drafts";
 import { word } from "../admin/words";
 import { useDesk, useText } from "../context";
 import { wrong } from "../desk";
 import { Sheet } from "../parts";
+import { RunQuery } from "./query";
 import { type Listening, Say } from "./speech";
 import { listens, saved, takesSpeech } from "./steps";
 
@@ -26,6 +28,7 @@ interface Place {
   hears: { text: string; language?: string | null }[];
   url?: string | null;
   listens?: Listening | null;
+  query?: Http.DatabaseQuery | null;
 }
 
 interface View {
@@ -70,6 +73,7 @@ export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled
   };
   const waits = view?.end ? undefined : view?.places.at(-1)?.waits;
   const listening = waits && view?.places.at(-1)?.listens;
+  const query = waits && view?.places.at(-1)?.query;
   const end = view?.end;
   const ends = end && {
     queue: `${word(language, "do:enqueue")}: ${end.end === "queue" ? end.queue : ""}`,
@@ -87,11 +91,13 @@ export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled
           <div key={number}>
             <span className="soft small">{place.step}</span>
             {place.hears.map(({ text, language }, place) => <div key={place} lang={language ?? ""}>{text}</div>)}
-            {place.url && <div>{place.url === RECORDS ? t("asksRecords") : <code>{place.url}</code>}</div>}
-            {deeds[number] && <div style={{ textAlign: "end" }}>{said(deeds[number]!, t)}</div>}
+            {place.query && <div><code>{place.query.query}</code>{!!place.query.parameters?.length && <div className="soft">{word(language, "parameters")}{t("colon")}{place.query.parameters.join(", ")}</div>}</div>}
+            {place.url && !place.query && <div>{place.url === RECORDS ? t("asksRecords") : <code>{place.url}</code>}</div>}
+            {deeds[number] && <div style={{ textAlign: "end" }}>{said(deeds[number]!, t, !!place.query)}</div>}
           </div>
         ))}
         {ends && <strong>{ends}</strong>}
+        {query && <RunQuery key={deeds.length} query={query} found={(fields) => does(fields ? { deed: "answered", fields } : { deed: "failed" })} />}
         {waits === "web" && saved(file?.steps?.[view!.places.at(-1)!.step] ?? {}).map((name) => (
           <Input key={name} aria-label={name} placeholder={name} value={fields[name] ?? ""} onChange={(event) => setFields({ ...fields, [name]: event.target.value })} />
         ))}
@@ -107,7 +113,7 @@ export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled
             {waits !== "keys" && waits !== "web" && <Button onClick={() => does({ deed: "listened" })}>{t(waits === "message" ? "speaks" : "goesOn")}</Button>}
             {waits === "keys" && <Button onClick={() => does({ deed: "waited" })}>{t("pressesNothing")}</Button>}
             {waits === "web" && <Button onClick={() => does({ deed: "answered", fields })}>{t("succeeds")}</Button>}
-            {(waits === "web" || waits === "service") && <Button onClick={() => does({ deed: "failed" })}>{t("fails")}</Button>}
+            {(waits === "web" || waits === "service") && <Button onClick={() => does({ deed: "failed" })}>{t(query ? "simulateNoRow" : "fails")}</Button>}
             {waits === "web" && view!.places.at(-1)!.url === RECORDS && <Button onClick={() => does({ deed: "unavailable" })}>{t("isUnavailable")}</Button>}
           </div>
         )}
@@ -116,7 +122,9 @@ export function Trial({ text, file, at, isUnfilled }: { text: string; isUnfilled
   );
 }
 
-function said(deed: Deed, t: ReturnType<typeof useText>["t"]): string {
+function said(deed: Deed, t: ReturnType<typeof useText>["t"], isQuery: boolean): string {
+  if (isQuery && deed.deed === "failed") return t("queryNoRow");
+  if (isQuery && deed.deed === "answered") return Object.entries(deed.fields).map((pair) => pair.join(" = ")).join(", ") || t("queryRow");
   if (deed.deed === "pressed") return deed.keys;
   if (deed.deed === "said") return `“${deed.text}”`;
   return t(({ listened: "goesOn", waited: "pressesNothing", failed: "fails", unavailable: "isUnavailable", answered: "succeeds" } as const)[deed.deed]);

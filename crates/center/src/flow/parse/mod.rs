@@ -9,6 +9,7 @@ mod check;
 mod feature;
 mod messages;
 mod nearest;
+mod query;
 mod reader;
 mod speech;
 mod steps;

@@ -58,6 +58,8 @@ pub struct Surroundings {
     pub services: Option<BTreeSet<String>>,
     /// Ids of the fax channels.
     pub fax_channels: Option<BTreeSet<String>>,
+    /// Ids of the databases.
+    pub databases: Option<BTreeSet<String>>,
 }
 
 /// What is noted while a file is read.

@@ -6,7 +6,7 @@ use toml::de::{DeTable, DeValue};
 
 use super::messages;
 use super::reader::{Fields, Notes, Value};
-use super::{feature, speech};
+use super::{feature, query, speech};
 use crate::flow::{
     Case, Collect, Comparison, DIGITS_MAX, Digits, FaxStep, HangUpCause, HttpMethod, HttpStep,
     Listen, Menu, MessageStep, Rate, Say, Spoken, Step, StepName, Template, Test, When,
@@ -60,7 +60,7 @@ const SILENCE_SECONDS_DEFAULT: u32 = 5;
 /// Bytes of a step's name.
 const STEP_NAME_BYTES_MAX: usize = 64;
 
-const KINDS: [(&str, Kind); 22] = [
+const KINDS: [(&str, Kind); 23] = [
     ("answer", Kind::Answer),
     ("play", Kind::Play),
     ("menu", Kind::Menu),
@@ -83,6 +83,7 @@ const KINDS: [(&str, Kind); 22] = [
     ("notify", Kind::Notify),
     ("stream", Kind::Stream),
     ("fax", Kind::Fax),
+    ("database", Kind::Database),
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -109,6 +110,7 @@ pub(super) enum Kind {
     Notify,
     Stream,
     Fax,
+    Database,
 }
 
 /// A step as far as it could be read.
@@ -211,13 +213,23 @@ impl<'a> Reading<'a> {
             Kind::Stream => {
                 speech::stream(&self.fields, [self.target("next"), self.target("on_error")])
             }
-            Kind::Customer | Kind::Order | Kind::Ask | Kind::Bot | Kind::Notify => {
+            Kind::Customer
+            | Kind::Order
+            | Kind::Ask
+            | Kind::Bot
+            | Kind::Notify
+            | Kind::Database => {
                 let targets = self.target("next").zip(self.target("on_failure"));
                 let may_be_unavailable = !matches!(kind, Kind::Ask | Kind::Bot);
                 let unavailable =
                     may_be_unavailable.then(|| self.fields.optional("on_unavailable")).flatten();
                 let unavailable =
                     unavailable.map_or(Some(None), |value| self.target_of(&value).map(Some));
+                if kind == Kind::Database {
+                    let known = self.known("database", self.fields.notes.around.databases.as_ref());
+                    let database = known.and_then(|value| value.text());
+                    return query::step(&self.fields, database, targets.zip(unavailable));
+                }
                 feature::step(&self.fields, kind, targets.zip(unavailable))
             }
         }

@@ -306,6 +306,7 @@ fn around() -> Surroundings {
         called: names(&["test"]),
         services: names(&["booking"]),
         fax_channels: names(&["fax"]),
+        databases: names(&["crm"]),
     }
 }
 
