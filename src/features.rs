@@ -18,6 +18,10 @@ pub const FEATURES: FeatureList = FeatureList(&[
     &tandem_quality::Quality,
     &tandem_workforce::Workforce,
     &tandem_reports::Reports,
+    &tandem_webhooks::Webhooks,
+    &tandem_access::Access,
+    &tandem_sign_in::SignIn,
+    &tandem_database::Databases,
 ]);
 
 #[cfg(test)]

@@ -71,6 +71,7 @@ fn each_refusal_names_its_cause_and_is_logged(admin: &Person, crm: &Value) {
         (&wide, Some("ana"), "agents", "403 role-too-low"),
         (&wide, None, "api-keys", "403 api-key-not-accepted"),
         (&wide, None, "session", "403 api-key-not-accepted"),
+        (&wide, None, "sign-in/accounts", "403 api-key-not-accepted"),
         (&token, Some("ana"), "queues", "403 act-as-needs-key"),
         (&json!({ "secret": "tdm_wrong" }), None, "queues", "401 api-key-unknown"),
     ] {

@@ -12,8 +12,8 @@
 //! kept in the records alone, and a `task` what of that waits for an agent, in `lanes`. `dialer` guards the
 //! calls of campaigns. `audit` judges what all of this did, from outside.
 
-mod acd;
 pub mod account;
+mod acd;
 pub mod agent;
 mod appended;
 mod apply;

@@ -30,7 +30,7 @@ pub const ANYBODY: &str = "*";
 const ACT_AS: &str = "Tandem-Act-As";
 
 /// With these, a key could make credentials that outlive it.
-const PEOPLE_ONLY: [&str; 4] = ["api-keys", "password", "session", "second-factor"];
+const PEOPLE_ONLY: [&str; 5] = ["api-keys", "password", "session", "second-factor", "sign-in"];
 
 /// What a stored key allows.
 #[derive(Clone, Debug)]

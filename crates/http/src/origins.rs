@@ -82,7 +82,8 @@ pub(super) async fn require_known(api: &Api, request: &HttpRequest) -> Result<()
 /// Writes the audit entry, and returns the error.
 pub(super) async fn refuse(api: &Api, request: &HttpRequest, origin: &str) -> ErrorBody {
     let origin: String = origin.chars().take(SHOWN_CHARACTERS_MAX).collect();
-    audit::refused(api, request, None, ("foreign-origin", &origin), origin_not_listed(&origin)).await
+    audit::refused(api, request, None, ("foreign-origin", &origin), origin_not_listed(&origin))
+        .await
 }
 
 /// The value of `Access-Control-Allow-Origin`.

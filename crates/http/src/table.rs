@@ -51,12 +51,23 @@ pub(super) fn all(features: FeatureList) -> impl Iterator<Item = &'static Endpoi
         TABLE,
         super::overview::ROUTES,
         super::clock::ROUTES,
+        super::embedding::ROUTES,
+        super::directory::ROUTES,
         super::fraud::ROUTES,
         super::jobs::ROUTES,
     ]
     .into_iter()
     .chain(of_features)
     .flatten()
+}
+
+/// The route that a request has matched.
+pub(super) fn find(
+    features: FeatureList,
+    request: &actix_web::HttpRequest,
+) -> Option<&'static Endpoint> {
+    let (path, method) = (request.match_pattern()?, request.method().as_str());
+    all(features).find(|of| of.path == path && of.method.name().eq_ignore_ascii_case(method))
 }
 
 const TABLE: &[Endpoint] = &[

@@ -32,6 +32,9 @@ impl OwnFiles {
         // Nothing without limits, so that the mark is the one that older builds have.
         let limits =
             config.call_limits().into_iter().flat_map(|of| hash::of_value(&of).to_be_bytes());
+        let web = config.web_origin.iter().map(hash::of_value);
+        let web = web.chain(config.call_page.iter().map(hash::of_value));
+        let of_features = of_features.chain(web.flat_map(u64::to_be_bytes));
         let marks = Files {
             directory: hash::of_value(&(shared_part(&directory).hash(), &directory.numbering)),
             secrets: mark_of(secrets(config)),

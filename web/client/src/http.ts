@@ -237,6 +237,57 @@ export type Alarm = {
 };
 
 /**
+ * What takes an offered call.
+ */
+export type AnswersOn = "phone" | "desk" | "auto";
+
+/**
+ * An API key, without its secret.
+ */
+export type ApiKeyView = {
+  /**
+   * The logins that it may name in `Tandem-Act-As`; `*` is everybody.
+   */
+  acts_for: Array<string>;
+  /**
+   * When it was created, in Unix milliseconds.
+   */
+  created: number;
+  /**
+   * When it expires, in Unix milliseconds.
+   */
+  expires: number;
+  /**
+   * When a request last came with it, even a refused one, to the minute.
+   */
+  last_used?: number | null;
+  /**
+   * Its name in the audit log.
+   */
+  name: string;
+  /**
+   * Its id.
+   */
+  number: number;
+  /**
+   * The person that it acts as without `Tandem-Act-As`.
+   */
+  owner: string;
+  /**
+   * Whether that person was removed, which has ended the key.
+   */
+  owner_removed: boolean;
+  /**
+   * The first characters of its secret.
+   */
+  prefix: string;
+  /**
+   * What it may do, as far as the person may.
+   */
+  scopes: Array<Permission>;
+};
+
+/**
  * The appraisal of a period.
  */
 export type Appraisal = {
@@ -999,6 +1050,98 @@ export type AudioQualityReport = {
 };
 
 /**
+ * Who did what, or was refused.
+ */
+export type AuditEntry = {
+  /**
+   * The item, the route or the search text.
+   */
+  about: string;
+  /**
+   * What was done, such as `sign-in`, `listen` or `searched`.
+   */
+  action: string;
+  /**
+   * The sender's IP address, for requests, sign-ins and recordings.
+   */
+  address?: string | null;
+  /**
+   * The part of the product, such as `system`, `recordings`, `customers` or `orders`.
+   */
+  area: string;
+  /**
+   * When, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * Why, if that is known.
+   */
+  error?: ErrorBody | null;
+  /**
+   * The same on every node.
+   */
+  id: string;
+  /**
+   * The name of the API key that acted for that person.
+   */
+  key?: string | null;
+  /**
+   * The login. None if the sender is unknown, or if retention deleted a recording.
+   */
+  person?: string | null;
+  /**
+   * Whether it was refused.
+   */
+  refused: boolean;
+};
+
+/**
+ * Which entries. They match all given conditions, and the newest come first.
+ */
+export type AuditLogQuery = {
+  /**
+   * With this action.
+   */
+  action?: string | null;
+  /**
+   * The `next` of the previous page.
+   */
+  after?: string | null;
+  /**
+   * In one of these areas, separated by commas.
+   */
+  area?: string | null;
+  /**
+   * At or after, in Unix milliseconds.
+   */
+  from?: number | null;
+  /**
+   * With the API key of this name.
+   */
+  key?: string | null;
+  /**
+   * Of the list: the number of rows, 1,000 at most; 100 by default. A page may have fewer although more follow.
+   */
+  limit?: number | null;
+  /**
+   * By or for this login.
+   */
+  person?: string | null;
+  /**
+   * Text in `about`, the action, the person, the key or the address.
+   */
+  q?: string | null;
+  /**
+   * Only refused entries, or only the others.
+   */
+  refused?: boolean | null;
+  /**
+   * Before, in Unix milliseconds.
+   */
+  to?: number | null;
+};
+
+/**
  * A banned scanner.
  */
 export type BanView = {
@@ -1220,6 +1363,25 @@ export type CallLimitsView = {
    * The trunks that have no limit of minutes.
    */
   unlimited_trunks: Array<string>;
+};
+
+/**
+ * A page of your own that the agent desk shows beside a call. At most 32.
+ */
+export type CallPage = {
+  /**
+   * The heading above the page.
+   */
+  name: string;
+  /**
+   * Only for calls of these queues. Empty: for all calls.
+   */
+  queues?: Array<string>;
+  /**
+   * Its address. After the host, `{id}`, `{number}`, `{name}`, `{called}`, `{queue}`, `{direction}`, `{agent}` and
+   * `{variables.NAME}` are replaced by the call's values, percent-encoded.
+   */
+  url: string;
 };
 
 /**
@@ -3459,6 +3621,20 @@ export type CommandFrame = {
 };
 
 /**
+ * Which entries.
+ */
+export type ConfiguredQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: string | null;
+  /**
+   * The number of rows, 1,000 at most; 100 by default.
+   */
+  limit?: number | null;
+};
+
+/**
  * A consultation during a conversation.
  */
 export type ConsultationView = {
@@ -4005,6 +4181,20 @@ export type CourseStep = {
 };
 
 /**
+ * A new API key.
+ */
+export type CreatedApiKey = {
+  /**
+   * What is stored.
+   */
+  key: ApiKeyView;
+  /**
+   * Send it as `Authorization: Bearer …`. It cannot be shown again.
+   */
+  secret: string;
+};
+
+/**
  * The new data of a customer. Fields that are left out are deleted.
  */
 export type CustomerBody = {
@@ -4271,6 +4461,16 @@ export type CustomersQuery = {
 };
 
 /**
+ * What a query has found.
+ */
+export type DatabaseAnswer = {
+  /**
+   * The values of the variables in `save`; null if there is no row.
+   */
+  row?: Record<string, string> | null;
+};
+
+/**
  * A column that the database's user may read.
  */
 export type DatabaseColumn = {
@@ -4283,6 +4483,32 @@ export type DatabaseColumn = {
    * As SQL writes it.
    */
   type: string;
+};
+
+/**
+ * The step `database` with the values of its parameters.
+ */
+export type DatabaseQuery = {
+  /**
+   * The id of a `[[database]]`.
+   */
+  database: string;
+  /**
+   * The values of its placeholders, in order.
+   */
+  parameters?: Array<string>;
+  /**
+   * The SQL.
+   */
+  query: string;
+  /**
+   * The column for each variable.
+   */
+  save?: Record<string, string>;
+  /**
+   * How long it may take: 100 to 4,500.
+   */
+  timeout_ms: number;
 };
 
 /**
@@ -4988,6 +5214,24 @@ export type Ending = "answered" | "refused" | "merged" | "finished";
  * An entry of a list or table.
  */
 export type Entry = number | string;
+
+/**
+ * The result of a change.
+ */
+export type EntryChanged = {
+  /**
+   * False if the entry already was as requested.
+   */
+  changed: boolean;
+  /**
+   * Whether the nodes' files were in force until now. Their people, queues, numbers and flows have no effect any more.
+   */
+  replaced_files: boolean;
+  /**
+   * A revision of the configuration that has the change; 0: the nodes' files have it.
+   */
+  revision: number;
+};
 
 /**
  * The result of an erasure.
@@ -7914,6 +8158,10 @@ export type LoginAnswer = {
  */
 export type LoginRequest = {
   /**
+   * For a person with a second factor: the code of their authenticator app, or a recovery code.
+   */
+  code?: string | null;
+  /**
    * The password.
    */
   password: string;
@@ -8073,6 +8321,32 @@ export type MessagesQuery = {
    * `true`: only unhandled ones; `false`: only handled ones; both by default.
    */
   waiting?: boolean | null;
+};
+
+/**
+ * An API key to create.
+ */
+export type NewApiKey = {
+  /**
+   * The logins that it may name in `Tandem-Act-As`; `*` is everybody.
+   */
+  acts_for?: Array<string>;
+  /**
+   * When it expires, in Unix milliseconds: in a year by default, and in ten at most.
+   */
+  expires?: number | null;
+  /**
+   * Its name in the audit log: 1 to 64 characters.
+   */
+  name: string;
+  /**
+   * The person that it acts as without `Tandem-Act-As`; by default, you. It ends when they are removed.
+   */
+  owner?: string | null;
+  /**
+   * What it may do.
+   */
+  scopes: Array<Permission>;
 };
 
 /**
@@ -8385,6 +8659,20 @@ export type NewSalesOrder = {
    * What the sender calls it. An order that comes again with the same reference is not placed again.
    */
   reference?: string | null;
+};
+
+/**
+ * A key for an authenticator app: TOTP with SHA-1, six digits and 30 seconds.
+ */
+export type NewSecondFactor = {
+  /**
+   * The code that the app shows for it now.
+   */
+  code: string;
+  /**
+   * 20 random bytes in Base32.
+   */
+  secret: string;
 };
 
 /**
@@ -9475,6 +9763,20 @@ export type PageOfAlarm = {
 /**
  * A page of a list.
  */
+export type PageOfApiKeyView = {
+  /**
+   * The rows.
+   */
+  items: Array<ApiKeyView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
 export type PageOfArticleItem = {
   /**
    * The rows.
@@ -9503,11 +9805,39 @@ export type PageOfAudioQualityReport = {
 /**
  * A page of a list.
  */
+export type PageOfAuditEntry = {
+  /**
+   * The rows.
+   */
+  items: Array<AuditEntry>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
 export type PageOfBanView = {
   /**
    * The rows.
    */
   items: Array<BanView>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfCallPage = {
+  /**
+   * The rows.
+   */
+  items: Array<CallPage>;
   /**
    * The `after` of the next page, if there is one.
    */
@@ -9769,6 +10099,20 @@ export type PageOfNumberView = {
 /**
  * A page of a list.
  */
+export type PageOfPersonEntry = {
+  /**
+   * The rows.
+   */
+  items: Array<PersonEntry>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
 export type PageOfPhoneView = {
   /**
    * The rows.
@@ -9816,6 +10160,20 @@ export type PageOfQualityReview = {
    * The rows.
    */
   items: Array<QualityReview>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfQueueEntry = {
+  /**
+   * The rows.
+   */
+  items: Array<QueueEntry>;
   /**
    * The `after` of the next page, if there is one.
    */
@@ -9928,6 +10286,20 @@ export type PageOfSlot = {
    * The rows.
    */
   items: Array<Slot>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: string | null;
+};
+
+/**
+ * A page of a list.
+ */
+export type PageOfTeamEntry = {
+  /**
+   * The rows.
+   */
+  items: Array<TeamEntry>;
   /**
    * The `after` of the next page, if there is one.
    */
@@ -10109,6 +10481,164 @@ export type PeopleFile = {
    */
   people: Array<PersonRow>;
 };
+
+/**
+ * Something that a custom role allows.
+ */
+export type Permission = "take-calls" | "supervise-calls" | "read-calls" | "delete-recordings" | "answer-conversations" | "manage-conversations" | "edit-customers" | "manage-customers" | "erase-data" | "open-orders" | "manage-orders" | "work-in-campaigns" | "manage-campaigns" | "write-knowledge" | "publish-knowledge" | "manage-training" | "review-quality" | "plan-shifts" | "read-reports" | "watch-system" | "administer";
+
+/**
+ * An entry of `[[agent]]` in the configuration, with its defaults.
+ */
+export type PersonEntry = {
+  /**
+   * Whether calls are offered without a log-in, for automatic agents.
+   */
+  always_ready?: boolean;
+  /**
+   * What takes an offered call.
+   */
+  answers_on?: AnswersOn;
+  /**
+   * A custom role, which replaces `role`.
+   */
+  custom_role?: string | null;
+  /**
+   * The phone's address; without it, the place from which `id` registered.
+   */
+  device?: string | null;
+  /**
+   * The name to log in with; also the user under which the phone registers.
+   */
+  id: string;
+  /**
+   * Who this person is for single sign-on, as `ISSUER#SUBJECT`. Such a person has no password.
+   */
+  identity?: string | null;
+  /**
+   * The name for people, at most 200 characters; without it, the id.
+   */
+  name?: string | null;
+  /**
+   * The queues served.
+   */
+  queues?: Array<string>;
+  /**
+   * What this person may do.
+   */
+  role?: PersonRole;
+  /**
+   * The number shown to people whom this person calls; without it, the trunk's.
+   */
+  shows?: string | null;
+  /**
+   * The site at which the person works. Calls at other sites prefer their own agents.
+   */
+  site?: string | null;
+  /**
+   * The person's skills: names with levels from 1 to 100.
+   */
+  skills?: Record<string, number>;
+  /**
+   * The queues whose agents and callers a supervisor supervises; empty: all.
+   */
+  supervises?: Array<string>;
+  /**
+   * The person's team.
+   */
+  team?: string | null;
+};
+
+/**
+ * The keys to set. Keys that are left out keep their values, and `null` removes one.
+ */
+export type PersonEntryChange = {
+  /**
+   * Whether calls are offered without a log-in, for automatic agents.
+   */
+  always_ready?: boolean;
+  /**
+   * What takes an offered call.
+   */
+  answers_on?: AnswersOn;
+  /**
+   * A custom role, which replaces `role`.
+   */
+  custom_role?: string | null;
+  /**
+   * The phone's address; without it, the place from which `id` registered.
+   */
+  device?: string | null;
+  /**
+   * If given, it must be the id in the path.
+   */
+  id?: string;
+  /**
+   * Who this person is for single sign-on, as `ISSUER#SUBJECT`. Such a person has no password.
+   */
+  identity?: string | null;
+  /**
+   * The name for people, at most 200 characters; without it, the id.
+   */
+  name?: string | null;
+  /**
+   * The password itself, hashed when it is read. For trying things out.
+   */
+  password?: string | null;
+  /**
+   * The Argon2 hash of the password, as `tandem hash-password` prints it. Without a
+   * password this person cannot log in.
+   */
+  password_hash?: string | null;
+  /**
+   * The password with which the phone registers (digest authentication needs it in
+   * clear). Without it and its file, no phone can register under this name.
+   */
+  phone_password?: string | null;
+  /**
+   * The queues served.
+   */
+  queues?: Array<string>;
+  /**
+   * What this person may do.
+   */
+  role?: PersonRole;
+  /**
+   * The number shown to people whom this person calls; without it, the trunk's.
+   */
+  shows?: string | null;
+  /**
+   * The site at which the person works. Calls at other sites prefer their own agents.
+   */
+  site?: string | null;
+  /**
+   * The person's skills: names with levels from 1 to 100.
+   */
+  skills?: Record<string, number>;
+  /**
+   * The queues whose agents and callers a supervisor supervises; empty: all.
+   */
+  supervises?: Array<string>;
+  /**
+   * The person's team.
+   */
+  team?: string | null;
+};
+
+/**
+ * What goes with a person.
+ */
+export type PersonRemoval = {
+  /**
+   * Also removes the numbers that lead to them, their `member` settings in queues, and their lead of teams.
+   */
+  detach?: boolean;
+};
+
+/**
+ * What a person may do.
+ */
+export type PersonRole = "handler" | "agent" | "supervisor" | "administrator";
 
 /**
  * A person as a file has them. What it does not say is empty.
@@ -10338,6 +10868,42 @@ export type PromptView = {
    * Its name in flows.
    */
   name: string;
+};
+
+/**
+ * An identity provider.
+ */
+export type ProviderName = {
+  /**
+   * A browser signs in at `/sso/ID`.
+   */
+  id: string;
+  /**
+   * Its name for people.
+   */
+  name: string;
+};
+
+/**
+ * Whether an identity provider can be used.
+ */
+export type ProviderStatus = {
+  /**
+   * A browser signs in at `/sso/ID`.
+   */
+  id: string;
+  /**
+   * Its name for people.
+   */
+  name: string;
+  /**
+   * Why this node cannot read its discovery document or its keys.
+   */
+  problem?: ErrorBody | null;
+  /**
+   * The redirect URI for the address of this request.
+   */
+  redirect_uri: string;
 };
 
 /**
@@ -10594,6 +11160,364 @@ export type QuestionsImported = {
 };
 
 /**
+ * What happens to waiting callers when their queue closes.
+ */
+export type QueueClosing = "serve" | "send_on";
+
+/**
+ * An entry of `[[queue]]` in the configuration, with its defaults.
+ */
+export type QueueEntry = {
+  /**
+   * The flow that a customer hears when the agent has left the conversation, such as a survey.
+   * Without it the call ends.
+   */
+  after_flow?: string | null;
+  /**
+   * How many seconds of waiting raise the priority by one, so that callers of low priority are
+   * served in the end. 0: a higher priority always comes first.
+   */
+  age_seconds?: number;
+  /**
+   * Whether waiting callers are answered and hear music; otherwise they hear ringing, and
+   * are answered when an agent is.
+   */
+  answer?: boolean;
+  /**
+   * When it takes callers. Without it: always.
+   */
+  calendar?: string | null;
+  /**
+   * How long a customer waits to be called back before the call ends. The default is a working
+   * day: a call at night about a question from the morning is not welcome.
+   */
+  call_back_minutes_max?: number;
+  /**
+   * How long to wait before calling back again a customer who did not answer. Below 5 minutes
+   * the line is often still busy with the same call; above 60 the customer may have called
+   * another company.
+   */
+  call_back_retry_minutes?: number;
+  /**
+   * How many times a customer is called back without an answer before the call ends.
+   */
+  call_back_tries?: number;
+  /**
+   * What happens to waiting callers when the queue closes.
+   */
+  closing?: QueueClosing;
+  /**
+   * Whether the agent must give a disposition before the wrap-up can end.
+   */
+  disposition_required?: boolean;
+  /**
+   * How long the agent may still give it after the wrap-up. Then the agent is set not ready, so
+   * that a supervisor sees it. Less than a minute interrupts agents who are still writing; a
+   * long time hides an agent who has left the desk.
+   */
+  disposition_seconds?: number;
+  /**
+   * The dispositions that an agent can give a call: codes with their names for people. Empty:
+   * anything.
+   */
+  dispositions?: Record<string, string>;
+  /**
+   * What its agents are also given while they are in a call, as far as their points go.
+   */
+  during_calls?: Array<QueueMedium>;
+  /**
+   * Its name in commands, flows and records.
+   */
+  id: string;
+  /**
+   * Callers can enter only if at least one agent is in this state; otherwise they go to
+   * `overflow_empty`.
+   */
+  join_needs?: QueueStaffing;
+  /**
+   * How long a returning caller waits for their last agent, if that agent is signed in. 0: not
+   * at all.
+   */
+  last_agent_seconds?: number;
+  /**
+   * Callers who wait at a time; one more is refused.
+   */
+  length_max?: number;
+  /**
+   * Special settings for some of its agents.
+   */
+  member?: Array<QueueMember>;
+  /**
+   * Its name for people, at most 200 characters; without it, the id.
+   */
+  name?: string | null;
+  /**
+   * What is added to the penalty of an agent who does not answer, until they take a call or
+   * sign in anew. Without it such an agent is set not ready.
+   */
+  no_answer_penalty?: number | null;
+  /**
+   * Overflow: the number to which callers are sent when the queue is full or closed, when it has
+   * no agents, or when they have waited too long. Without it the call ends.
+   */
+  overflow?: string | null;
+  /**
+   * Overflow when the queue is closed, in place of `overflow`.
+   */
+  overflow_closed?: string | null;
+  /**
+   * Overflow when no agent is there, in place of `overflow`.
+   */
+  overflow_empty?: string | null;
+  /**
+   * Overflow when the queue is full, in place of `overflow`.
+   */
+  overflow_full?: string | null;
+  /**
+   * Overflow when the wait is too long, in place of `overflow`.
+   */
+  overflow_wait?: string | null;
+  /**
+   * Priority of this queue among other queues with the same agents; the higher number is served
+   * first.
+   */
+  priority?: number;
+  /**
+   * Whether conversations are recorded, one side on each channel.
+   */
+  record?: boolean;
+  /**
+   * Which agents may take a caller, by time of waiting. Without any: all agents of the queue.
+   */
+  ring?: Array<QueueRing>;
+  /**
+   * How long an offer rings before the call goes to the next agent and the agent is set
+   * not ready. 15 s is five rings. Below 5 s agents miss calls that they would have taken;
+   * above 30 s callers hang up first.
+   */
+  ring_seconds?: number;
+  /**
+   * Callers can enter and stay only while at least one agent is in this state; when the last one
+   * leaves it, they go to `overflow_empty`.
+   */
+  stay_needs?: QueueStaffing;
+  /**
+   * How it chooses an agent.
+   */
+  strategy?: QueueStrategy;
+  /**
+   * How long a caller waits before the call is ended. 0 is without limit.
+   */
+  wait_seconds_max?: number;
+  /**
+   * The flow that callers hear while they wait: announcements, keys, music. Without it they hear
+   * music.
+   */
+  waiting_flow?: string | null;
+  /**
+   * By how much an agent may extend a wrap-up. 0: not at all.
+   */
+  wrap_up_extension_seconds?: number;
+  /**
+   * How long an agent may write after a call before the next one. 0 is none.
+   */
+  wrap_up_seconds?: number;
+};
+
+/**
+ * The keys to set. Keys that are left out keep their values, and `null` removes one.
+ */
+export type QueueEntryChange = {
+  /**
+   * The flow that a customer hears when the agent has left the conversation, such as a survey.
+   * Without it the call ends.
+   */
+  after_flow?: string | null;
+  /**
+   * How many seconds of waiting raise the priority by one, so that callers of low priority are
+   * served in the end. 0: a higher priority always comes first.
+   */
+  age_seconds?: number;
+  /**
+   * Whether waiting callers are answered and hear music; otherwise they hear ringing, and
+   * are answered when an agent is.
+   */
+  answer?: boolean;
+  /**
+   * When it takes callers. Without it: always.
+   */
+  calendar?: string | null;
+  /**
+   * How long a customer waits to be called back before the call ends. The default is a working
+   * day: a call at night about a question from the morning is not welcome.
+   */
+  call_back_minutes_max?: number;
+  /**
+   * How long to wait before calling back again a customer who did not answer. Below 5 minutes
+   * the line is often still busy with the same call; above 60 the customer may have called
+   * another company.
+   */
+  call_back_retry_minutes?: number;
+  /**
+   * How many times a customer is called back without an answer before the call ends.
+   */
+  call_back_tries?: number;
+  /**
+   * What happens to waiting callers when the queue closes.
+   */
+  closing?: QueueClosing;
+  /**
+   * Whether the agent must give a disposition before the wrap-up can end.
+   */
+  disposition_required?: boolean;
+  /**
+   * How long the agent may still give it after the wrap-up. Then the agent is set not ready, so
+   * that a supervisor sees it. Less than a minute interrupts agents who are still writing; a
+   * long time hides an agent who has left the desk.
+   */
+  disposition_seconds?: number;
+  /**
+   * The dispositions that an agent can give a call: codes with their names for people. Empty:
+   * anything.
+   */
+  dispositions?: Record<string, string>;
+  /**
+   * What its agents are also given while they are in a call, as far as their points go.
+   */
+  during_calls?: Array<QueueMedium>;
+  /**
+   * If given, it must be the id in the path.
+   */
+  id?: string;
+  /**
+   * Callers can enter only if at least one agent is in this state; otherwise they go to
+   * `overflow_empty`.
+   */
+  join_needs?: QueueStaffing;
+  /**
+   * How long a returning caller waits for their last agent, if that agent is signed in. 0: not
+   * at all.
+   */
+  last_agent_seconds?: number;
+  /**
+   * Callers who wait at a time; one more is refused.
+   */
+  length_max?: number;
+  /**
+   * Special settings for some of its agents.
+   */
+  member?: Array<QueueMember>;
+  /**
+   * Its name for people, at most 200 characters; without it, the id.
+   */
+  name?: string | null;
+  /**
+   * What is added to the penalty of an agent who does not answer, until they take a call or
+   * sign in anew. Without it such an agent is set not ready.
+   */
+  no_answer_penalty?: number | null;
+  /**
+   * Overflow: the number to which callers are sent when the queue is full or closed, when it has
+   * no agents, or when they have waited too long. Without it the call ends.
+   */
+  overflow?: string | null;
+  /**
+   * Overflow when the queue is closed, in place of `overflow`.
+   */
+  overflow_closed?: string | null;
+  /**
+   * Overflow when no agent is there, in place of `overflow`.
+   */
+  overflow_empty?: string | null;
+  /**
+   * Overflow when the queue is full, in place of `overflow`.
+   */
+  overflow_full?: string | null;
+  /**
+   * Overflow when the wait is too long, in place of `overflow`.
+   */
+  overflow_wait?: string | null;
+  /**
+   * Priority of this queue among other queues with the same agents; the higher number is served
+   * first.
+   */
+  priority?: number;
+  /**
+   * Whether conversations are recorded, one side on each channel.
+   */
+  record?: boolean;
+  /**
+   * Which agents may take a caller, by time of waiting. Without any: all agents of the queue.
+   */
+  ring?: Array<QueueRing>;
+  /**
+   * How long an offer rings before the call goes to the next agent and the agent is set
+   * not ready. 15 s is five rings. Below 5 s agents miss calls that they would have taken;
+   * above 30 s callers hang up first.
+   */
+  ring_seconds?: number;
+  /**
+   * Callers can enter and stay only while at least one agent is in this state; when the last one
+   * leaves it, they go to `overflow_empty`.
+   */
+  stay_needs?: QueueStaffing;
+  /**
+   * How it chooses an agent.
+   */
+  strategy?: QueueStrategy;
+  /**
+   * How long a caller waits before the call is ended. 0 is without limit.
+   */
+  wait_seconds_max?: number;
+  /**
+   * The flow that callers hear while they wait: announcements, keys, music. Without it they hear
+   * music.
+   */
+  waiting_flow?: string | null;
+  /**
+   * By how much an agent may extend a wrap-up. 0: not at all.
+   */
+  wrap_up_extension_seconds?: number;
+  /**
+   * How long an agent may write after a call before the next one. 0 is none.
+   */
+  wrap_up_seconds?: number;
+};
+
+/**
+ * What is not a call.
+ */
+export type QueueMedium = "chat" | "mail" | "order";
+
+/**
+ * Special settings for an agent in a queue.
+ */
+export type QueueMember = {
+  /**
+   * The agent, whose `queues` name this queue.
+   */
+  agent: string;
+  /**
+   * Agents with a higher penalty get no call while an agent with a lower one is ready.
+   */
+  penalty?: number;
+  /**
+   * Which queue's callers the agent takes first: those of the queue with the highest number
+   * here, whatever the callers' priority.
+   */
+  preference?: number;
+  /**
+   * The place in the order of the strategies `linear` and `round_robin`; the lower number
+   * first.
+   */
+  rank?: number;
+  /**
+   * The share of calls with the strategy `weighted_random`.
+   */
+  weight?: number;
+};
+
+/**
  * The figures of the calls that entered a queue in an interval.
  */
 export type QueueReport = {
@@ -10675,6 +11599,38 @@ export type QueueReport = {
    */
   service_level_percent?: number | null;
 };
+
+/**
+ * Which agents may take a caller after some time of waiting.
+ */
+export type QueueRing = {
+  /**
+   * After how many seconds of waiting. 0 for the first ring; each later one has a higher number.
+   */
+  after_seconds: number;
+  /**
+   * Queues whose agents may take the caller as well.
+   */
+  queues?: Array<string>;
+  /**
+   * The skills that an agent must have, with the lowest level.
+   */
+  skills?: Record<string, number>;
+  /**
+   * Whether the skills that the caller's class or flow asks for no longer count.
+   */
+  waives_caller?: boolean;
+};
+
+/**
+ * The state that at least one agent of a queue must have.
+ */
+export type QueueStaffing = "nothing" | "signed_in" | "available";
+
+/**
+ * How a queue chooses among ready agents.
+ */
+export type QueueStrategy = "longest_idle" | "round_robin" | "ring_all" | "fewest_calls" | "least_talk_time" | "linear" | "weighted_random" | "highest_level";
 
 /**
  * One queue.
@@ -12025,6 +12981,42 @@ export type SearchHit = {
 };
 
 /**
+ * A change of one's own second factor. It needs no token, because some roles get none without a second factor.
+ */
+export type SecondFactorChange = {
+  /**
+   * A code or recovery code of the present second factor, if there is one.
+   */
+  code?: string | null;
+  /**
+   * The new second factor. Without it, the second factor is turned off.
+   */
+  new?: NewSecondFactor | null;
+  /**
+   * The password.
+   */
+  password: string;
+  /**
+   * The login.
+   */
+  user: string;
+};
+
+/**
+ * The result of a change. The person's other sessions have ended.
+ */
+export type SecondFactorChanged = {
+  /**
+   * Each works once in place of a code. They are not shown again.
+   */
+  recovery_codes: Array<string>;
+  /**
+   * The new session.
+   */
+  session: LoginAnswer;
+};
+
+/**
  * A customer of a segment.
  */
 export type SegmentMember = {
@@ -12375,6 +13367,42 @@ export type ShiftsQuery = {
    * The time zone of its days; UTC by default.
    */
   zone?: string | null;
+};
+
+/**
+ * How a person signs in.
+ */
+export type SignInAccount = {
+  /**
+   * Their login.
+   */
+  id: string;
+  /**
+   * `ISSUER#SUBJECT`, if they use single sign-on.
+   */
+  identity?: string | null;
+  /**
+   * Their name for people.
+   */
+  name: string;
+  /**
+   * Their unused recovery codes, if they have a second factor.
+   */
+  recovery_codes_left?: number | null;
+};
+
+/**
+ * What the sign-in page offers besides a password.
+ */
+export type SignInOptions = {
+  /**
+   * The identity providers.
+   */
+  providers: Array<ProviderName>;
+  /**
+   * Why this browser's last single sign-on failed.
+   */
+  refusal?: ErrorBody | null;
 };
 
 /**
@@ -13083,6 +14111,42 @@ export type SupervisionView = {
 };
 
 /**
+ * An entry of `[[team]]` in the configuration, with its defaults.
+ */
+export type TeamEntry = {
+  /**
+   * Its id.
+   */
+  id: string;
+  /**
+   * The supervisor who leads it. They see the members of their teams and the queues in their `supervises`, and no others.
+   */
+  lead?: string | null;
+  /**
+   * The name for people; without it, the id.
+   */
+  name?: string | null;
+};
+
+/**
+ * The keys to set. Keys that are left out keep their values, and `null` removes one.
+ */
+export type TeamEntryChange = {
+  /**
+   * If given, it must be the id in the path.
+   */
+  id?: string;
+  /**
+   * The supervisor who leads it. They see the members of their teams and the queues in their `supervises`, and no others.
+   */
+  lead?: string | null;
+  /**
+   * The name for people; without it, the id.
+   */
+  name?: string | null;
+};
+
+/**
  * A call, a conversation or a work order of a customer.
  */
 export type TimelineItem = {
@@ -13640,6 +14704,10 @@ export type TrialPlace = {
    */
   listens?: TrialListening | null;
   /**
+   * What the flow asks a database, if it does here: the body of `POST /api/v1/flows/try/query`.
+   */
+  query?: DatabaseQuery | null;
+  /**
    * The step.
    */
   step: string;
@@ -14006,6 +15074,229 @@ export type WayView = {
    */
   why: Array<string>;
 };
+
+/**
+ * One event for one endpoint.
+ */
+export type WebhookDelivery = {
+  /**
+   * When it was queued, in Unix milliseconds.
+   */
+  at: number;
+  /**
+   * Attempts since it was queued or replayed.
+   */
+  attempts: number;
+  /**
+   * The earliest time of the next attempt, in Unix milliseconds.
+   */
+  due?: number | null;
+  /**
+   * Why the last attempt failed.
+   */
+  error?: string | null;
+  /**
+   * The item whose events keep their order.
+   */
+  item: string;
+  /**
+   * Its number.
+   */
+  number: number;
+  /**
+   * The body of the request.
+   */
+  payload: unknown;
+  /**
+   * Its state.
+   */
+  state: WebhookState;
+  /**
+   * The event type.
+   */
+  type: string;
+};
+
+/**
+ * An endpoint and its state.
+ */
+export type WebhookEndpoint = {
+  /**
+   * Successful deliveries in the log.
+   */
+  delivered: number;
+  /**
+   * Events that are lost, because the queue was full or they expired in it.
+   */
+  dropped: number;
+  /**
+   * Why the last of those failed.
+   */
+  error?: string | null;
+  /**
+   * The event types that it wants.
+   */
+  events: Array<string>;
+  /**
+   * Deliveries that were given up, and can be replayed.
+   */
+  failed: number;
+  /**
+   * When the first of those was, in Unix milliseconds.
+   */
+  failing_since?: number | null;
+  /**
+   * Failed attempts since the last success.
+   */
+  failures: number;
+  /**
+   * Its number.
+   */
+  id: number;
+  /**
+   * Its name.
+   */
+  name: string;
+  /**
+   * Whether events are only queued.
+   */
+  paused: boolean;
+  /**
+   * When the secret was last rotated, in Unix milliseconds.
+   */
+  rotated?: number | null;
+  /**
+   * Where events are posted.
+   */
+  url: string;
+  /**
+   * Deliveries that are still to be made.
+   */
+  waiting: number;
+};
+
+/**
+ * The endpoints.
+ */
+export type WebhookEndpoints = {
+  /**
+   * All of them.
+   */
+  items: Array<WebhookEndpoint>;
+};
+
+/**
+ * A type of event.
+ */
+export type WebhookEventType = {
+  /**
+   * When it is sent.
+   */
+  description: string;
+  /**
+   * The same in Chinese.
+   */
+  description_zh: string;
+  /**
+   * The fields of `data`. Those without a value are null.
+   */
+  fields: Array<string>;
+  /**
+   * The `type` in the payload.
+   */
+  name: string;
+};
+
+/**
+ * The catalogue of events.
+ */
+export type WebhookEventTypes = {
+  /**
+   * All types.
+   */
+  items: Array<WebhookEventType>;
+};
+
+/**
+ * A page of the delivery log.
+ */
+export type WebhookLog = {
+  /**
+   * At most 50 deliveries.
+   */
+  items: Array<WebhookDelivery>;
+  /**
+   * The `after` of the next page, if there is one.
+   */
+  next?: number | null;
+};
+
+/**
+ * Filters for the delivery log.
+ */
+export type WebhookLogQuery = {
+  /**
+   * The `next` of the previous page.
+   */
+  after?: number | null;
+  /**
+   * An item, such as `order:7`, or only its id.
+   */
+  item?: string | null;
+  /**
+   * Only deliveries in this state.
+   */
+  state?: WebhookState | null;
+  /**
+   * An event type, or a pattern such as `call.*`.
+   */
+  type?: string | null;
+};
+
+/**
+ * The result of a change.
+ */
+export type WebhookResult = {
+  /**
+   * The endpoint.
+   */
+  id: number;
+  /**
+   * The signing secret. Only creating an endpoint and rotating its secret show it.
+   */
+  secret?: string | null;
+};
+
+/**
+ * The settings of an endpoint.
+ */
+export type WebhookSettings = {
+  /**
+   * Event types, such as `call.ended`, `order.*` or `*`.
+   */
+  events: Array<string>;
+  /**
+   * What the desk and alarms call it.
+   */
+  name: string;
+  /**
+   * While it is paused, events are queued but not sent.
+   */
+  paused?: boolean;
+  /**
+   * `whsec_` and 24 to 64 bytes in Base64. Without it, a new endpoint gets a random secret and an existing one keeps its own.
+   */
+  secret?: string | null;
+  /**
+   * Where events are posted.
+   */
+  url: string;
+};
+
+/**
+ * The state of a delivery.
+ */
+export type WebhookState = "waiting" | "delivered" | "failed";
 
 /**
  * Why something is done with a recording.

@@ -18,6 +18,10 @@ role = "administrator"
 [[agent]]
 id = "ana"
 name = "Ana"
+password = "ana"
+
+[[queue]]
+id = "sales"
 `;
 
 let node: ChildProcess;

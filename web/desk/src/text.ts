@@ -15,13 +15,16 @@ import { customers } from "./customers/text";
 import { demo } from "./demo/text";
 import { designer } from "./designer/text";
 import { diagnostics } from "./diagnostics/text";
+import { embed } from "./embed/text";
 import { fax } from "./fax/text";
 import { followUp } from "./follow-up/text";
 import { imports } from "./imports/text";
 import { inboxSettings } from "./inbox/settings/text";
 import { inbox } from "./inbox/text";
+import { access } from "./access/text";
 import { fraud } from "./fraud/text";
 import { jobs } from "./jobs/text";
+import { webhooks } from "./webhooks/text";
 import { knowledge } from "./knowledge/text";
 import { learning } from "./learning/text";
 import { lines } from "./lines/text";
@@ -33,6 +36,7 @@ import { reportBuilder } from "./reports/builder/text";
 import { reports } from "./reports/text";
 import { sales } from "./sales/text";
 import { search } from "./search/text";
+import { signIn } from "./sign-in/text";
 import { supervisor } from "./supervisor/text";
 import { terms } from "./terms";
 import { transcripts } from "./transcripts/text";
@@ -43,8 +47,10 @@ export const texts = {
   ...quality, ...reportBuilder, ...workforce,
   ...inboxSettings,
   ...sales,
-  ...imports, ...fraud, ...jobs, ...search,
+  ...signIn,
+  ...imports, ...fraud, ...access, ...jobs, ...webhooks, ...search,
   ...diagnostics,
+  ...embed,
   ...fax,
   ...followUp,
   ...transcripts,

@@ -299,7 +299,9 @@ impl<'a> Whole<'a> {
         self.check_retention(config);
         self.check_people(config);
         self.check_staff(config);
+        self.check_sign_in(config);
         self.check_call_limits(config);
+        self.check_web(config);
         self.check_orders(config);
         self.check_channels(config);
         for (index, key, message) in config.trunk_problems() {

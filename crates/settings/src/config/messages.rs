@@ -36,6 +36,14 @@ tandem_center::diagnostics! {
     pub(super) config_queue_unknown(name): "there is no queue {name}", "没有队列 {name}";
     pub(super) config_service_unknown(name): "there is no service {name}", "没有外部服务 {name}";
     pub(super) config_site_unknown(name): "no member of the cluster is at site {name}", "站点 {name} 没有节点";
+    pub(super) web_entries_too_many(max): "this section can have at most {max} entries", "此部分最多 {max} 项";
+    pub(super) web_origin_invalid():
+        "write only the scheme and host, with the port if there is one, such as https://crm.example.com; no path or wildcard",
+        "只填写协议、主机名和端口（如有），如 https://crm.example.com，不含路径和通配符";
+    pub(super) call_page_url_invalid(max):
+        "the address needs https:// or http:// and a host, no user name, at most {max} bytes, and placeholders only after the host",
+        "地址须以 https:// 或 http:// 加主机名开头，不含用户名，最多 {max} 字节，占位符只能出现在主机名之后";
+    pub(super) call_page_placeholder_unknown(name, known): "unknown placeholder {name}: use {known}", "未知的占位符 {name}，可用：{known}";
     pub(super) call_limit_trunk_unknown(name): "there is no trunk {name}", "没有中继 {name}";
     pub(super) call_limits_too_large(max):
         "the call limits take more than {max} bytes: use fewer entries or numbers", "呼出限额超过 {max} 字节，请减少条目或号码";

@@ -8,8 +8,13 @@ use serde_json::Value;
 /// The section, the key within each of its entries, and the first format version whose builds know it.
 const NEW_KEYS: &[(&str, &str, u8)] = &[
     ("team", "id", 5),
+    ("web_origin", "url", 5),
+    ("call_page", "url", 5),
     ("call_limit", "per", 5),
     ("custom_role", "id", 5),
+    ("identity_provider", "id", 5),
+    ("second_factor", "role", 5),
+    ("agent", "identity", 5),
     ("agent", "team", 5),
     ("agent", "site", 5),
     ("trunk", "site", 5),

@@ -12,7 +12,7 @@ use super::{Config, Problem, check, messages, redaction};
 use crate::passwords::HASH_BYTES;
 
 /// The sections of the call centre. All others are each node's own.
-pub const SECTIONS: [&str; 21] = [
+pub const SECTIONS: [&str; 25] = [
     "number",
     "screen",
     "queue",
@@ -20,6 +20,8 @@ pub const SECTIONS: [&str; 21] = [
     "agent_range",
     "team",
     "custom_role",
+    "identity_provider",
+    "second_factor",
     "trunk",
     "call_limit",
     "service",
@@ -34,17 +36,20 @@ pub const SECTIONS: [&str; 21] = [
     "channel",
     "template",
     "capacity",
+    "web_origin",
+    "call_page",
 ];
 
 /// Stands for a password that is kept as it is.
 pub const UNCHANGED: &str = "(unchanged)";
 
 /// Sections whose entries have secrets: by what they are known, and the keys of their secrets.
-const SECRETS: [(&str, &str, &[&str]); 6] = [
+const SECRETS: [(&str, &str, &[&str]); 7] = [
     ("agent", "id", &["password", "password_hash", "phone_password"]),
     ("phone", "name", &["password"]),
     ("trunk", "name", &["password"]),
     ("service", "id", &["secret"]),
+    ("identity_provider", "id", &["secret"]),
     ("partner", "id", &["secret"]),
     ("channel", "id", &["secret", "token", "aes_key", "previous_aes_key"]),
 ];
@@ -63,11 +68,13 @@ impl Config {
         let phones: Vec<_> = self.phone.iter().map(|of| secrets(&of.password)).collect();
         let trunks: Vec<_> = self.trunk.iter().map(|of| secrets(&of.password)).collect();
         let services: Vec<_> = self.service.iter().map(|of| secrets(&of.secret)).collect();
+        let clients = self.identity_provider.iter().map(|of| secrets(&of.secret)).collect();
         for (section, key, known) in [
             ("agent", "phone_password", agents),
             ("phone", "password", phones),
             ("trunk", "password", trunks),
             ("service", "secret", services),
+            ("identity_provider", "secret", clients),
             ("partner", "secret", self.partner.iter().map(|of| secrets(&of.secret)).collect()),
             ("channel", "secret", self.channel.iter().map(|of| secrets(&of.secret)).collect()),
         ] {
@@ -118,6 +125,8 @@ impl Config {
             agent_range,
             team,
             custom_role,
+            identity_provider: call_centre.identity_provider,
+            second_factor: call_centre.second_factor,
             trunk,
             call_limit,
             service,
@@ -132,6 +141,8 @@ impl Config {
             channel,
             template,
             capacity,
+            web_origin: call_centre.web_origin,
+            call_page: call_centre.call_page,
             ..self.clone()
         }
     }

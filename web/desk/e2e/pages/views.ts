@@ -62,6 +62,7 @@ export const CALL_VIEWS: View[] = [
   { at: "desk", name: "headset", steps: [click("[data-testid=phone]")] },
   clicking("desk", "orderNewKeys"),
   clicking("person", "callNotes"),
+  clicking("person", "factorSetUp"),
 ];
 
 /** By the page's path in src/frame/pages.ts. The page itself is visited without a line. */
@@ -165,6 +166,10 @@ export const VIEWS: Record<string, View[]> = {
   lines: [],
   cluster: [],
   fraud: [],
+  accounts: [],
+  "api-keys": [],
+  "audit-log": [],
+  webhooks: [],
   jobs: [],
   person: [],
 };

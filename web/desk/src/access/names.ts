@@ -29,6 +29,7 @@ export const ACTIONS: Names = [
   ["request", "API request", "API 请求"],
   ["sign-in", "Sign in", "登录"],
   ["single-sign-on", "Single sign-on", "单点登录"],
+  ["database-query", "Try a database query", "试运行数据库查询"],
   ["foreign-origin", "Request from another website", "来自其他网站的请求"],
   ["change,change-list,configure,edit,update", "Change", "修改"],
   ["create,add,open,place", "Create", "创建"],

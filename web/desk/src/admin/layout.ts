@@ -41,10 +41,14 @@ export const LAYOUTS: Record<string, Layout> = {
       phone: ["phone_password", "answers_on", "device", "shows", "always_ready", "site"],
       skills: ["skills"],
       leads: ["custom_role", "supervises"],
+      sso: ["identity"],
     },
   },
   team: { usual: ["name", "lead"], more: { names: ["id"] } },
   custom_role: { usual: ["name", "permissions"], more: { names: ["id"] } },
+  identity_provider: { usual: ["name", "id", "issuer", "client_id", "secret", "group"], more: { rest: ["groups_claim", "scopes", "session_minutes", "ca_pem"] } },
+  group: { usual: ["name", "role", "custom_role", "team", "queues"], more: {} },
+  second_factor: { usual: ["role"], more: {} },
   number: { usual: ["number", "+answer"], more: { sometimes: ["when"], rest: ["prefix"] } },
   when: { usual: ["open", "closed", "callers", "+answer"], more: { rest: ["share", "site"] } },
   calendar: { usual: ["name", "hours", "+days", "+keepers", "zone"], more: {} },
@@ -87,6 +91,8 @@ export const LAYOUTS: Record<string, Layout> = {
   },
   template: { usual: ["id", "text"], more: { notices: ["subject", "registered", "fields", "lengths"] } },
   call_limit: { usual: ["name", "per", "only", "calls_per_day", "minutes_per_day", "international", "premium", "open_numbers"], more: { rest: ["closed_numbers", "exempt_numbers"] } },
+  web_origin: { usual: ["name", "url"], more: {} },
+  call_page: { usual: ["name", "url", "queues"], more: {} },
   capacity: { usual: ["id", "people", "chats", "mails", "orders"], more: { points: ["call_points", "chat_points", "mail_points", "order_points"] } },
   ...Object.fromEntries(Object.entries(ADAPTERS).map(([table, { usual, ...more }]) => [
     table, { usual: Object.keys(usual), more: Object.fromEntries(Object.entries(more).map(([group, keys]) => [group, Object.keys(keys)])) },
@@ -114,13 +120,15 @@ export const COLUMNS: Record<string, string[]> = {
   trunk: ["address", "prefix", "shows"], screen: ["action"], class: ["callers", "priority"], phone: ["device"],
   agent_range: ["first", "count", "queues"], retention: ["disposition", "keep_days"], service: ["fallback", "webhook"],
   order_type: ["due", "counted_in", "checks"], unit: ["people", "duties", "offices"], partner: ["webhook", "hands_in"],
+  web_origin: ["url"], call_page: ["url", "queues"],
+  identity_provider: ["issuer"], second_factor: ["role"],
   call_limit: ["per", "only", "calls_per_day", "minutes_per_day", "international"],
   channel: ["+kind", "queue", "flow"], template: ["text"], capacity: ["people", "chats", "mails", "orders"],
 };
 
 /** What one sets up first, in this order; then the rest. */
 export const FIRST = ["queue", "agent", "number", "calendar", "trunk"];
-export const REST = ["team", "custom_role", "channel", "template", "capacity", "order_type", "unit", "partner", "reasons", "call_limit", "screen", "class", "phone", "retention", "service", "agent_range"];
+export const REST = ["team", "custom_role", "identity_provider", "second_factor", "channel", "template", "capacity", "order_type", "unit", "partner", "reasons", "call_limit", "screen", "class", "phone", "retention", "service", "web_origin", "call_page", "agent_range"];
 
 /** Without them there is no entry. */
-export const NEEDED: Record<string, string[]> = { number: ["number", "+answer"], agent: ["id"], retention: [], call_limit: ["name", "per"], channel: ["name", "queue", "+kind"] };
+export const NEEDED: Record<string, string[]> = { number: ["number", "+answer"], agent: ["id"], retention: [], identity_provider: ["id", "issuer", "client_id"], second_factor: ["role"], web_origin: ["name", "url"], call_page: ["name", "url"], call_limit: ["name", "per"], channel: ["name", "queue", "+kind"] };

@@ -65,6 +65,7 @@ export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
     pages: [
       { path: "configuration", title: "configuration", least: "administrator", area: "system", Shows: lazy(() => import("../admin/page")) },
       { path: "flows", title: "flows", least: "administrator", area: "system", Shows: lazy(() => import("../designer/page")) },
+      { path: "accounts", title: "signInTitle", least: "administrator", area: "system", Shows: lazy(() => import("../sign-in/page")) },
     ],
   },
   {
@@ -73,6 +74,9 @@ export const GROUPS: { title: Key; pages: PageEntry[] }[] = [
       { path: "lines", title: "lines", least: "supervisor", area: "system", Shows: lazy(() => import("../lines/page")) },
       { path: "cluster", title: "nodes", least: "supervisor", area: "system", Shows: lazy(() => import("../cluster/page")) },
       { path: "fraud", title: "fraud", least: "administrator", area: "system", Shows: lazy(() => import("../fraud/page")) },
+      { path: "webhooks", title: "webhooks", least: "administrator", area: "system", Shows: lazy(() => import("../webhooks/page")) },
+      { path: "api-keys", title: "apiKeys", least: "administrator", area: "system", Shows: lazy(() => import("../access/keys")) },
+      { path: "audit-log", title: "auditLog", least: "administrator", area: "system", Shows: lazy(() => import("../access/audit-log")) },
       { path: "jobs", title: "jobs", least: "administrator", area: "system", Shows: lazy(() => import("../jobs/page")) },
     ],
   },
