@@ -9,14 +9,16 @@ use tokio::sync::watch;
 use crate::solutions::logged_in;
 
 /// Starts when somebody first looks.
-pub(super) async fn play(server: String, watched: watch::Receiver<bool>) {
-    if let Err(error) = receive(&server, watched).await {
+pub(super) async fn play(server: String, mut watched: watch::Receiver<bool>) {
+    if watched.wait_for(|is_watched| *is_watched).await.is_err() {
+        return;
+    }
+    if let Err(error) = receive(&server).await {
         tracing::warn!(%error, "the simulated CRM receives no webhooks");
     }
 }
 
-async fn receive(server: &str, mut watched: watch::Receiver<bool>) -> anyhow::Result<()> {
-    watched.wait_for(|is_watched| *is_watched).await?;
+async fn receive(server: &str) -> anyhow::Result<()> {
     let listener = TcpListener::bind("127.0.0.1:0")?;
     let url = format!("http://{}/tandem", listener.local_addr()?);
     let events = ["call.answered", "call.ended", "call.wrapped_up", "order.*", "alarm.*"];
