@@ -43,7 +43,7 @@ const CONNECT_MS = 3_000;
 const AUDIO_MS = 10_000;
 
 export const KEPT = "tandem.phone";
-/** The node at which a call rings. After a reload, only that node can let it ring on. */
+/** The node at which a call rings. After a reload, that node hands the call over without ringing anew. */
 export const RINGS_AT = "tandem.rings-at";
 const DEVICE = "tandem.microphone";
 

@@ -53,6 +53,8 @@ pub(super) struct Onward {
     pub(super) hop: Option<(Peer, Wanted)>,
     /// Whether ours was answered with 180 or early media.
     pub(super) rang: bool,
+    /// The browser phones that ours went to.
+    pub(super) browsers: std::collections::BTreeSet<std::net::SocketAddr>,
 }
 
 impl Onward {

@@ -322,7 +322,10 @@ impl State {
             }
             Message::StillQuiet(number) => self.still_quiet(number),
             Message::Reanswer(number) => self.reanswer(now, number),
-            Message::PhoneRegistered => self.find_phones(now),
+            Message::PhoneRegistered => {
+                self.ring_moved_browsers(now);
+                self.find_phones(now);
+            }
             Message::SeekPhones => self.seek_again(now),
             Message::TellAgain(number) => self.tell_again(now, number),
             Message::Forsake => {

@@ -22,9 +22,13 @@ use super::wire::LegNames;
 use super::{Message, State};
 use crate::node::{Node, contact};
 use crate::registrations;
+use crate::routes::Contact;
 
 /// How often a call looks whether a phone that it cannot reach has registered again.
 const SEEK_EVERY: Duration = Duration::from_millis(250);
+
+/// Browser phones that one leg calls. After more page loads than that, the call is missed.
+const BROWSERS_MAX: usize = 4;
 
 /// A phone has registered, perhaps from elsewhere than before: the call that it may be in looks for
 /// it, if that is served here.
@@ -52,29 +56,71 @@ impl State {
             return;
         }
         let Some(registered) = self.phones_at(invitation.target) else { return };
+        live.onward.browsers.extend(browser(&registered).map(|phone| phone.peer.remote));
         for phone in registrations::contacts(&registered, unix_ms()).skip(1) {
-            let mut peer = phone.peer;
-            if self.node.lacks_tls(&peer, None) {
-                continue;
-            }
-            if !phone.pinned {
-                peer.local = self.station.facing(peer.remote);
-            }
-            // Each is told of us what it reaches.
-            let station = self.station.toward(&peer);
-            let local = local(&station, live.rtp_port, port_key(self.id, number), live.version());
-            let mut capabilities = prefer(&self.node.capabilities, codec);
-            capabilities.srtp = self.node.sdes(None, peer.transport, &[]);
-            let callee = Callee {
-                target: phone.uri,
-                routes: phone.path,
-                peer,
-                contact: contact(names, &station),
-                sent_by: station.host,
-                sdp: sdp::offer(&capabilities, &local),
-            };
-            expected(live.dialog.ring_too(now, &callee));
+            self.ring(now, live, (number, names, codec), phone);
         }
+    }
+
+    /// A page that loads while its phone rings may open its new phone at another node. That one rings too.
+    pub(super) fn ring_moved_browsers(&mut self, now: Instant) {
+        let Some(salt) = self.call.as_ref().map(|call| call.salt) else { return };
+        let rings = |live: &LiveLeg| {
+            live.dialog.status() == LegStatus::Calling
+                && !live.unsaid
+                && (1..BROWSERS_MAX).contains(&live.onward.browsers.len())
+        };
+        for number in Vec::from_iter(
+            self.legs.iter().filter(|(_, live)| rings(live)).map(|(number, _)| *number),
+        ) {
+            let phone = self.phones_of(number).as_ref().and_then(browser);
+            let Some(mut live) = self.legs.remove(&number) else { continue };
+            let moved = phone.filter(|phone| live.onward.browsers.insert(phone.peer.remote));
+            let has_moved = moved.is_some();
+            if let Some(phone) = moved {
+                let codec = self.legs.values().next().and_then(LiveLeg::codec);
+                self.ring(
+                    now,
+                    &mut live,
+                    (number, &LegNames::derive(self.id, salt, number), codec),
+                    phone,
+                );
+            }
+            self.legs.insert(number, live);
+            if has_moved {
+                self.commit_wires(now, &[number]);
+            }
+        }
+    }
+
+    fn ring(
+        &self,
+        now: Instant,
+        live: &mut LiveLeg,
+        (number, names, codec): (LegNumber, &LegNames, Option<CodecKind>),
+        phone: Contact,
+    ) {
+        let mut peer = phone.peer;
+        if self.node.lacks_tls(&peer, None) {
+            return;
+        }
+        if !phone.pinned {
+            peer.local = self.station.facing(peer.remote);
+        }
+        // Each is told of us what it reaches.
+        let station = self.station.toward(&peer);
+        let local = local(&station, live.rtp_port, port_key(self.id, number), live.version());
+        let mut capabilities = prefer(&self.node.capabilities, codec);
+        capabilities.srtp = self.node.sdes(None, peer.transport, &[]);
+        let callee = Callee {
+            target: phone.uri,
+            routes: phone.path,
+            peer,
+            contact: contact(names, &station),
+            sent_by: station.host,
+            sdp: sdp::offer(&capabilities, &local),
+        };
+        expected(live.dialog.ring_too(now, &callee));
     }
 
     /// What has registered as the user that this URI names.
@@ -151,6 +197,10 @@ impl State {
         }
         self.find_phones(now);
     }
+}
+
+fn browser(registered: &Registered) -> Option<Contact> {
+    registrations::contacts(registered, unix_ms()).find(|phone| phone.uri.ends_with(";browser"))
 }
 
 fn is_in_a_dialog(live: &LiveLeg) -> bool {
