@@ -77,6 +77,19 @@ use crate::timeline::What;
 use crate::turn::Turn;
 use crate::{Call, CallId, Center, Command, Index, Millis, Outcome, Record, Rejected};
 
+impl Call {
+    /// What an agent's screen shows of its variables. The others may hold a PIN.
+    #[must_use]
+    pub fn screen_variables(&self) -> std::collections::BTreeMap<String, String> {
+        let note = self.variables.iter().filter(|(name, _)| {
+            [control::NOTE, control::NOTE_BY, crate::flow::CALLER_VERSTAT].contains(name)
+        });
+        let mut shown = self.data.clone();
+        shown.extend(note.map(|(name, value)| (name.to_owned(), value.to_owned())));
+        shown
+    }
+}
+
 impl Center {
     /// Applies one committed command, then lets the ACD match what became free.
     ///
@@ -174,11 +187,6 @@ impl Center {
     /// What a screen shows of a call.
     pub(crate) fn screen(&self, turn: &Turn, call: &Call) -> Box<Screen> {
         let config = call.queue.as_ref().and_then(|queue| self.directory.queues.get(queue));
-        let note = call.variables.iter().filter(|(name, _)| {
-            [control::NOTE, control::NOTE_BY, crate::flow::CALLER_VERSTAT].contains(name)
-        });
-        let mut shown = call.data.clone();
-        shown.extend(note.map(|(name, value)| (name.to_owned(), value.to_owned())));
         Box::new(Screen {
             call: call.id,
             direction: call.direction,
@@ -188,7 +196,7 @@ impl Center {
             queue_label: config.map(|config| config.label.clone()),
             arrived: call.arrived,
             wait_ms: call.wait_ms(turn.at),
-            variables: shown.into_iter().collect(),
+            variables: call.screen_variables().into_iter().collect(),
             priority: call.priority,
             call_back: call.call_back().map(|back| Arc::clone(&back.number)),
         })

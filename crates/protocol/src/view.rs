@@ -174,6 +174,9 @@ pub struct CallView {
     pub priority: u8,
     /// What the IVR collected and looked up.
     pub variables: BTreeMap<String, String>,
+    /// What the flow has attached for the agent's screen: the `variables` of an offer.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub screen_variables: BTreeMap<String, String>,
     /// The recording.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recording: Option<String>,
@@ -324,6 +327,7 @@ impl CallView {
             owner: call.owner.0,
             priority: call.priority,
             variables: pairs(call.variables.iter()),
+            screen_variables: call.screen_variables(),
             recording: call.recording.as_ref().map(ToString::to_string),
             slot: call.slot(),
             recording_paused: call.recording_paused,
