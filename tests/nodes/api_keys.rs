@@ -38,6 +38,8 @@ fn logged(admin: &Person, filter: &str, (place, value): (&str, &str)) -> Value {
 
 fn a_key_dials_for_an_agent_and_the_log_shows_both(cluster: &Cluster, admin: &Person, key: &Value) {
     let (_desk, for_ana) = (cluster.desk_at(2), program(cluster.http(2), key, Some("ana")));
+    let hook = json!({ "name": "CRM", "url": format!("http://{}/", admin.at), "events": ["call.started"], "paused": true });
+    let deliveries = format!("webhooks/{}/deliveries", admin.posts("webhooks", &hook)["id"]);
     let mut phone = Line::at(PHONE.parse().unwrap(), cluster.sip(2));
     let reply =
         for_ana.posts("commands", &json!({ "id": "1", "command": { "do": "dial", "to": "echo" } }));
@@ -46,6 +48,7 @@ fn a_key_dials_for_an_agent_and_the_log_shows_both(cluster: &Cluster, admin: &Pe
     for_ana.gets("customers?q=%3Dsum");
     for_ana.gets("recordings");
 
+    admin.sees(&deliveries, "/items/0/payload/data/agent", "ana");
     let both = "person=ana&key=Our%20CRM";
     assert_eq!(logged(admin, both, ("/action", "dial"))["about"], reply["result"]["call"]);
     assert_eq!(logged(admin, both, ("/area", "customers"))["about"], "=sum");
@@ -104,6 +107,35 @@ fn each_refusal_names_its_cause_and_is_logged(admin: &Person, crm: &Value) {
     }
 }
 
+fn changes_say_what_changed_and_refused_ones_say_so(admin: &Person) {
+    let key = json!({ "name": "hr", "scopes": ["administer", "read-calls", "take-calls"], "acts_for": ["*"] });
+    let key = admin.posts("api-keys", &key);
+    let hr = program(admin.at, &key, None);
+    let puts = |body| hr.tries("PUT", "configuration/people/eva", body).1["revision"].clone();
+    let revision = puts(r#"{"name": "Eva", "role": "supervisor", "password": "top secret"}"#);
+    puts(r#"{"name": "Eva"}"#);
+    assert_eq!(hr.tries("DELETE", "configuration/people/admin", "").0, 409);
+    hr.gets("cdrs?queue=sales&number=4711");
+    logged(admin, "key=hr&action=read", ("/about", "GET /api/v1/cdrs queue=sales number=…"));
+    let changes = admin.gets("audit-log?key=hr&action=change,save");
+    let changes =
+        changes["items"].as_array().unwrap().iter().map(|it| json!([it["about"], it["refused"]]));
+    let put = format!(
+        "PUT /api/v1/configuration/people/eva revision={revision} password=… role=\"supervisor\" name=\"Eva\""
+    );
+    assert_eq!(
+        Value::from_iter(changes),
+        json!([["DELETE /api/v1/configuration/people/admin", true], [put, false]])
+    );
+    assert_eq!(admin.gets("audit-log?key=hr&q=DELETE&refused=false")["items"], json!([]));
+
+    let dial = json!({ "id": "3", "command": { "do": "dial", "to": "echo" } }).to_string();
+    assert_eq!(
+        outcome(&program(admin.at, &key, Some("ben")), "POST", "commands", &dial),
+        "422 agent-phone-off"
+    );
+}
+
 fn a_key_ends_with_its_owner_for_good(admin: &Person) {
     let key =
         admin.posts("api-keys", &json!({ "name": "A", "owner": "ben", "scopes": ["take-calls"] }));
@@ -131,6 +163,7 @@ fn keys_work_on_every_node_within_their_scopes_until_they_end() {
     );
     a_key_dials_for_an_agent_and_the_log_shows_both(&cluster, &admin, &crm);
     each_refusal_names_its_cause_and_is_logged(&admin, &crm);
+    changes_say_what_changed_and_refused_ones_say_so(&admin);
     a_key_ends_with_its_owner_for_good(&admin);
 
     cluster.nodes[0].kill();

@@ -157,7 +157,13 @@ impl Centre {
                 value
             );
         }
-        assert_eq!(self.reads("SELECT note AS v FROM accounts -- NULL", &[]), "");
+        assert_eq!(self.reads("-- Empty\nSELECT note AS v FROM accounts -- NULL", &[]), "");
+        if self.is_mysql {
+            let in_gbk = "SELECT id AS v FROM accounts WHERE CONVERT(name USING gbk) = ?";
+            assert_eq!(self.reads(in_gbk, &["李😀"]), "no row");
+        } else {
+            assert!(self.reads("SELECT ? AS v", &["1"]).contains("written $1"));
+        }
         assert_eq!(
             ["", "DESC"]
                 .map(|way| self
@@ -180,7 +186,8 @@ impl Centre {
         self.refuses("shop", "DELETE FROM accounts", "begin with select");
         self.refuses("shop", "SELECT 1 AS v; DELETE FROM accounts", "syntax");
         self.refuses("shop", "SELECT wipe() AS v", "only transaction");
-        self.refuses("shop", "SELECT id FROM accounts WHERE id = 9", "v does not exist");
+        self.refuses("shop", "SELECT id FROM accounts WHERE id = 9", "column v does not exist");
+        self.admin.sees("audit-log?action=database-query&q=wipe", "/items/0/refused", true);
         self.refuses("shop", "SELECT id AS v FROM accounts WHERE id = $1", "parameters");
         self.refuses("denied", "SELECT 1 AS v", "password");
         self.refuses("strict", "SELECT 1 AS v", if self.is_mysql { "ssl" } else { "tls" });

@@ -6,6 +6,8 @@
 #[path = "../../crates/history/tests/support/server.rs"]
 pub(crate) mod postgres;
 
+mod events;
+
 use std::collections::BTreeSet;
 use std::net::{SocketAddr, TcpListener};
 
@@ -19,7 +21,7 @@ use crate::support::person::{A_MINUTE, Person};
 use crate::support::side::picks_up;
 use crate::support::visitor::Visitor;
 use crate::support::{fresh_directory, wait_until};
-use crate::webhooks::{log_events, logged};
+use crate::webhooks::log_events;
 
 const ZELDA: &str = "customers/00000000000000a1";
 const DUPLICATE: &str = "00000000000000a2";
@@ -132,7 +134,7 @@ fn a_person_is_seen_across_features_and_erased_from_every_table_while_a_node_die
     let (leader, at) = (cluster.leader(), cluster.http(cluster.leader()));
     let admin = Person::at(at, "admin");
     let held = fill(&cluster, leader, &admin);
-    has_webhook_events(&admin);
+    events::has_webhook_events(&admin);
     merges(at, &admin);
     timeline_follows_rights(at, &admin);
     searches(at, &admin);
@@ -307,19 +309,6 @@ fn calls(cluster: &Cluster, node: usize, admin: &Person) -> String {
     zelda.hangs_up();
     admin.sees("cdrs", "/items/0/outcome", "left-message");
     held
-}
-
-fn has_webhook_events(admin: &Person) {
-    let of = |kind: &str, field| logged(admin, &format!("type={kind}"), field);
-    assert_eq!(of("call.answered", "/data/variables"), json!([{ "who": "0305551601" }]));
-    assert_eq!(of("call.wrapped_up", "/data/note"), json!(["has eczema"]));
-    assert_eq!(of("call.voicemail_left", "/data/from"), json!(["+49305551601"]));
-    assert_eq!(of("recording.ended", "/data/call"), of("call.ended", "/data/call"));
-    assert_eq!(of("conversation.*", "/type")[0], "conversation.opened");
-    assert_eq!(of("conversation.message", "/data/by"), json!(["customer", "agent"]));
-    assert_eq!(of("order.opened", "/data/order"), json!([1001, 1003]));
-    assert_eq!(of("order.updated", "/data/action")[0], "note");
-    assert_eq!(logged(admin, "item=order:1002", "/type"), json!([]), "it is confidential");
 }
 
 fn merges(at: SocketAddr, admin: &Person) {

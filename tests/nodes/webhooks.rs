@@ -35,7 +35,7 @@ pub(crate) fn logged(admin: &Person, filter: &str, field: &str) -> Value {
 
 #[test]
 fn bad_receivers_delay_nobody_and_failed_deliveries_are_replayed() {
-    let cluster = Cluster::alone("127.0.73.1");
+    let mut cluster = Cluster::alone("127.0.73.1");
     let admin = Person::at(cluster.http(1), "admin");
     admin.sees("status", "/agreed", tandem_center::version::NEWEST);
     let (receiver, hangs) = (Receiver::start(), TcpListener::bind("127.0.0.1:0").unwrap());
@@ -61,6 +61,13 @@ fn bad_receivers_delay_nobody_and_failed_deliveries_are_replayed() {
         std::thread::sleep(std::time::Duration::from_millis(200));
         admin.gets("webhooks/2/deliveries?type=alarm.*").to_string().contains("CRM: HTTP 422")
     });
+    let raised = admin.gets("webhooks/2/deliveries?type=alarm.raised");
+    let mut alarms = raised["items"].as_array().unwrap().iter().map(|it| &it["payload"]["data"]);
+    let alarm =
+        alarms.find(|it| it["name"] == "endpoint-failing").unwrap()["alarm"].as_str().unwrap();
+    cluster.nodes[0].kill();
+    cluster.restart(1);
+    admin.sees(&format!("webhooks/2/deliveries?item={alarm}"), "/items/0/type", "alarm.cleared");
 
     receiver.status.store(200, Relaxed);
     post("1/replay");

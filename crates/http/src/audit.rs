@@ -21,6 +21,7 @@ use tokio::time::{sleep, timeout};
 use crate::commands::is_passing;
 use crate::endpoint::Authorization;
 use crate::feature::FeatureList;
+use crate::routes::bad_request;
 use crate::shared::Api;
 use crate::table;
 
@@ -28,7 +29,7 @@ use crate::table;
 const REFUSALS_MAX: usize = 300;
 /// The same for one address, so that one sender cannot hide the others.
 const REFUSALS_OF_ADDRESS_MAX: usize = 30;
-/// Uses of keys that are remembered in a minute. Beyond it, repetitions are recorded too.
+/// Reads and uses of keys that are remembered in a minute. Beyond it, repetitions are recorded too.
 const USES_MAX: usize = 50_000;
 /// Of each text that the sender chooses.
 const CHARACTERS_MAX: usize = 200;
@@ -40,8 +41,19 @@ const RETRY_EVERY: Duration = Duration::from_secs(1);
 
 /// Administrators' routes that change nothing, or write an entry of their own.
 const UNRECORDED: [&str; 5] = ["configuration/draft", "flows/try", "prompts", "recordings", "demo"];
-/// Reads that are recorded although no command does it.
-const EXPORTS: [&str; 3] = ["cdrs/export", "calls/{id}/sip-trace", "audit-log/export"];
+/// Reads of personal data that no command records. They count from a supervisor up, since agents see only their own.
+const BULK_READS: [&str; 8] = [
+    "cdrs",
+    "calls/{id}/story",
+    "calls/{id}/sip-trace",
+    "sales/orders",
+    "sales/orders/{order}",
+    "campaigns/do-not-call",
+    "campaigns/{campaign}/open-leads",
+    "campaigns/{campaign}/lists/{list}/leads",
+];
+const PLAIN_FILTERS: [&str; 10] =
+    ["from", "to", "queue", "agent", "call", "campaign", "sheet", "format", "limit", "detach"];
 
 /// Records that something was done.
 pub async fn done(
@@ -126,39 +138,72 @@ pub(crate) fn route_of(request: &HttpRequest) -> String {
     format!("{} {}", request.method(), request.match_pattern().unwrap_or_default())
 }
 
-/// Records administrators' changes, exports, and requests above their sender's role.
+/// What a handler adds to its request's entry; none if the request has changed nothing.
+struct Detail(Option<String>);
+
+/// Says what an administrator's request changes, or with `None` that everything was so already.
+pub(crate) fn describe(request: &HttpRequest, detail: Option<String>) {
+    request.extensions_mut().insert(Detail(detail));
+}
+
+/// Records administrators' changes, exports and bulk reads, the requests of keys, and those above their sender's role.
 pub(crate) async fn observe(
     request: ServiceRequest,
     next: Next<impl MessageBody>,
 ) -> Result<ServiceResponse<impl MessageBody>, actix_web::Error> {
     let response = next.call(request).await?;
     let request = response.request();
-    let is_authenticated = request.extensions().contains::<Origin>();
-    let Some(api) = request.app_data::<web::Data<Api>>().filter(|_| is_authenticated) else {
-        return Ok(response);
-    };
-    if let Some(error) = response.response().error().and_then(|error| error.as_error::<ErrorBody>())
+    let error = response
+        .response()
+        .error()
+        .map(|error| error.as_error::<ErrorBody>().cloned().unwrap_or_else(|| bad_request(error)));
+    if let Some(api) = request.app_data::<web::Data<Api>>()
+        && let Some((action, about)) = entry_of(request, error.as_ref())
     {
-        // Only `commands::require` names the role that was needed. Other refusals have their own entries.
-        if error.code == ErrorCode::WrongRole && error.needed.is_some() {
-            refused(api, request, None, ("request", &route_of(request)), error.clone()).await;
-        }
-    } else if let Some(action) = action_of(request).filter(|_| response.status().is_success()) {
-        done(api, request, None, action, &format!("{} {}", request.method(), request.path())).await;
+        record(api, event(origin(api, request, None), action, &about, error.as_ref())).await;
     }
     Ok(response)
+}
+
+/// The action and the details of an authenticated request, if it is recorded.
+fn entry_of(request: &HttpRequest, error: Option<&ErrorBody>) -> Option<(&'static str, String)> {
+    let is_key = request.extensions().get::<Origin>()?.key.is_some();
+    let detail = request.extensions_mut().remove::<Detail>();
+    let detail = detail.map_or_else(|| Some(filters_of(request)), |detail| detail.0);
+    if error.is_some_and(|error| error.code == ErrorCode::Unavailable) {
+        return None;
+    }
+    if let Some((action, detail)) = action_of(request).zip(detail) {
+        let about = format!("{} {} {detail}", request.method(), request.path());
+        return Some((action, about.trim_end().to_owned()));
+    }
+    // Only `commands::require` names the role that was needed. Other refusals have their own entries.
+    let is_above_role =
+        |error: &ErrorBody| error.code == ErrorCode::WrongRole && error.needed.is_some();
+    (is_key || error.is_some_and(is_above_role)).then(|| ("request", route_of(request)))
 }
 
 fn action_of(request: &HttpRequest) -> Option<&'static str> {
     let path = request.match_pattern()?;
     let rest = path.strip_prefix("/api/v1/")?;
     if request.method().is_safe() {
-        return EXPORTS.contains(&rest).then_some("export");
+        let is_of_others = request.extensions().get::<Role>() >= Some(&Role::Supervisor);
+        let read = (is_of_others && BULK_READS.contains(&rest)).then_some("read");
+        return read.or(rest.contains("/export").then_some("export"));
     }
     let endpoint = table::find(FeatureList::default(), request)?;
     let is_change = endpoint.authorization == Authorization::Token(Role::Administrator)
         && !UNRECORDED.iter().any(|start| rest.starts_with(start));
     (is_change || rest == "password").then_some("change")
+}
+
+/// The query, without the values that may name a customer: an erasure would not find them in this form.
+fn filters_of(request: &HttpRequest) -> String {
+    let pairs = request.query_string().split('&').filter_map(|pair| pair.split_once('='));
+    let shown = pairs.map(|(name, value)| {
+        format!("{name}={}", if PLAIN_FILTERS.contains(&name) { value } else { "…" })
+    });
+    Vec::from_iter(shown).join(" ")
 }
 
 /// What this node has recorded in the current minute.
@@ -183,11 +228,13 @@ impl Audited {
         }
         let AuditEvent { origin, action, about, refusal } = event.clone();
         let Some(error) = refusal else {
-            let is_new = action != "request"
+            let is_new = !matches!(&*action, "request" | "read")
                 || minute.uses.len() >= USES_MAX
                 || minute.uses.insert((origin, about));
             return is_new.then_some(event);
         };
+        // A desk whose session has ended asks for many things at once.
+        let about = if error.code == ErrorCode::NotLoggedIn { String::new() } else { about };
         let of_address = minute.refusals.iter().filter(|(of, _)| of.address == origin.address);
         let address = if minute.refusals.len() >= REFUSALS_MAX {
             None

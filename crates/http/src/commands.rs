@@ -11,6 +11,7 @@ use tandem_protocol::error::{ErrorBody, ErrorCode};
 use tandem_protocol::frame::{CommandFrame, Do, NotReady, ReplyFrame, Whom};
 use tandem_protocol::instructions;
 use tandem_protocol::token::Claims;
+use tandem_protocol::view::StateChange;
 use tandem_protocol::words::{Role, word};
 
 use super::audit;
@@ -48,6 +49,15 @@ async fn record(api: &Api, who: &Claims, command: &Do, result: &Result<(Index, R
         Ok((_, Reply::Dialing { call })) if target.is_none() => call.to_string(),
         _ => target.or(command["call"].as_str()).unwrap_or_default().to_owned(),
     };
+    let agent = command["agent"].as_str().and_then(|login| AgentId::parse(login).ok());
+    let call = read(&*api.backend, Freshness::Local, move |center| {
+        StateChange::of(&center.agent(&agent?)?.state).call
+    });
+    let call = call.await.unwrap_or_default();
+    let about = Vec::from_iter(
+        [Some(&*about), command["mode"].as_str(), call.as_deref()].into_iter().flatten(),
+    )
+    .join(" ");
     let action = command["do"].as_str().unwrap_or_default();
     audit::record(api, audit::event(audit::origin_of(who), action, &about, refusal)).await;
 }
@@ -98,6 +108,7 @@ async fn order(api: &Api, who: &Claims, effect: &Do) -> Result<Order, ErrorBody>
         Do::Retrieve(of) => Order::Retrieve { call: id(&of.call)? },
         Do::HangUp(of) => Order::HangUp { call: id(&of.call)? },
         Do::Dial(number) => {
+            require_phone(api, who)?;
             let (call, salt) = api.backend.new_call();
             Order::Dial { call, salt, to: text(&number.to), owner: api.backend.node() }
         }
@@ -148,6 +159,14 @@ async fn order(api: &Api, who: &Claims, effect: &Do) -> Result<Order, ErrorBody>
     })
 }
 
+/// A desk turns its phone on before it dials. A program cannot, and would get the id of a call that fails at once.
+fn require_phone(api: &Api, who: &Claims) -> Result<(), ErrorBody> {
+    let node = api.backend.running().filter(|_| who.grant.key.is_some());
+    let is_off =
+        node.is_some_and(|node| tandem_node::registrations::is_missing(&node, &who.agent_id()));
+    if is_off { Err(agent_phone_off(&who.agent)) } else { Ok(()) }
+}
+
 /// The centre knows no teams, so a lead's reach is checked here. `target` is an agent or a call.
 async fn require_in_team(api: &Api, who: &Claims, target: &str) -> Result<(), ErrorBody> {
     if who.grant.members.is_none() {
@@ -163,6 +182,7 @@ async fn require_in_team(api: &Api, who: &Claims, target: &str) -> Result<(), Er
 }
 
 tandem_protocol::errors! {
+    agent_phone_off(agent): CannotDial, "{agent} has no phone: they must sign in and turn on their headset or desk phone", "{agent} 没有可用的话机：请先登录，并开启耳麦或桌面话机";
     outside_team(target): WrongRole, "{target} does not belong to a team that you lead", "{target} 不属于您负责的班组";
 }
 

@@ -142,6 +142,7 @@ pub(super) async fn judge(
 }
 
 pub(super) async fn publish(
+    request: actix_web::HttpRequest,
     api: web::Data<Api>,
     who: Who,
     payload: web::Payload,
@@ -162,8 +163,9 @@ pub(super) async fn publish(
     };
     let command = command.unwrap_or_else(|| format!("{:032x}", rand::random::<u128>()));
     let command = command_id(&api, &command, None).await?;
-    let (agent, note) = (who.0.agent_id(), note.as_str().into());
-    let publication = Publication { agent, command, over, text, note, directory };
+    let agent = who.0.agent_id();
+    let publication =
+        Publication { agent, command, over, text, note: note.as_str().into(), directory };
     let command = Command::Publish(Box::new(publication));
     let Reply::Recorded { index } = submit_patiently(&api, command).await?.reply else {
         return Err(ErrorBody::new(
@@ -171,6 +173,7 @@ pub(super) async fn publish(
             "this id was already used for another command",
         ));
     };
+    crate::audit::describe(&request, Some(format!("revision={index} {note}")));
     tracing::info!(by = %who.0.agent, revision = index, over, "a configuration was published");
     Ok(HttpResponse::Ok().json(PublishedAs { revision: index }))
 }

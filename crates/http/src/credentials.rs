@@ -24,6 +24,9 @@ use crate::{audit, staff, table};
 /// Every API key begins with this, and no token does.
 pub const KEY_PREFIX: &str = "tdm_";
 
+/// So much of a key is shown, to tell it from others.
+pub const SHOWN_CHARACTERS: usize = 8;
+
 /// In [`ApiKey::acts_for`]: every person.
 pub const ANYBODY: &str = "*";
 
@@ -49,6 +52,8 @@ pub(crate) struct Credentials {
     pub(crate) token: String,
     act_as: Option<String>,
     route: String,
+    /// A request of a key is recorded with its result, but a WebSocket has none.
+    is_socket: bool,
     /// A key needs one of these.
     scopes: Vec<Permission>,
     /// Who this has turned out to be.
@@ -67,6 +72,7 @@ impl Credentials {
         Self {
             scopes: endpoint.flatten().map(|of| scopes_of(features, of)).unwrap_or_default(),
             token,
+            is_socket: false,
             act_as: header(ACT_AS),
             route: audit::route_of(request),
             origin: audit::origin(api, request, None),
@@ -75,7 +81,7 @@ impl Credentials {
 
     /// Of the agents' WebSocket, whose token may come later.
     pub(crate) fn of_socket(api: &Api, request: &HttpRequest) -> Self {
-        Self { scopes: scopes_in(PHONE, Role::Agent), ..Self::of(api, request) }
+        Self { is_socket: true, scopes: scopes_in(PHONE, Role::Agent), ..Self::of(api, request) }
     }
 
     pub(crate) fn is_key(&self) -> bool {
@@ -94,7 +100,7 @@ impl Credentials {
         let refusal = result.as_ref().err();
         let is_refused =
             |error: &ErrorBody| matches!(error.code, ErrorCode::NotLoggedIn | ErrorCode::WrongRole);
-        if refusal.map_or(self.is_key(), is_refused) {
+        if refusal.map_or(self.is_key() && self.is_socket, is_refused) {
             audit::record(api, audit::event(self.origin.clone(), "request", &self.route, refusal))
                 .await;
         }
@@ -124,6 +130,7 @@ impl Credentials {
     }
 
     async fn by_key(&mut self, api: &Api) -> Result<(Claims, Standing), ErrorBody> {
+        self.origin.key = Some(format!("{:.SHOWN_CHARACTERS$}…", self.token));
         let stored = api.config.features.0.iter().find_map(|of| of.api_key(api, &self.token));
         let key = stored.ok_or_else(api_key_unknown)?.await?.ok_or_else(api_key_unknown)?;
         self.origin.key = Some(key.name.clone());

@@ -65,6 +65,7 @@ pub(super) async fn viewer(request: &HttpRequest) -> Result<Claims, ErrorBody> {
         claims = staff::at_route(api, request, claims);
         let turn = api.guests().turn(&claims.agent).await?;
         request.extensions_mut().insert(turn);
+        request.extensions_mut().insert(claims.role);
     }
     Ok(claims)
 }

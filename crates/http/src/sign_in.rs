@@ -95,6 +95,11 @@ pub async fn audited<T>(
             Ok(done)
         }
         Err(error) if error.code == ErrorCode::Unavailable => Err(error),
+        // The usual first step, but also all that somebody with a stolen password gets.
+        Err(error) if error.reason.as_ref().is_some_and(|of| of.code == "second-factor-needed") => {
+            audit::done(api, request, Some(user), "enter-password", "").await;
+            Err(error)
+        }
         Err(error) => {
             let id = AgentId::parse(user).ok();
             let known =

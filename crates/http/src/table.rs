@@ -144,7 +144,7 @@ const TABLE: &[Endpoint] = &[
     .named("loseDemoNode")
     .of_role(Role::Agent)
     .gives(Content::Json(|schemas| schemas.subschema_for::<LostNode>())),
-    post("/api/v1/commands", "Does any command of the WebSocket", || {
+    post("/api/v1/commands", "Sends a command, such as dial, hang-up or transfer", || {
         web::post().to(routes::command)
     })
     .named("sendCommand")

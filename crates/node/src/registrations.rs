@@ -49,6 +49,19 @@ pub fn name_in(address: &str, realm: &str) -> Option<AgentId> {
     AgentId::parse(uri.user().filter(|_| is_ours)?).ok()
 }
 
+/// Whether an agent is called where their phone registers, and it has not done so.
+pub fn is_missing(node: &crate::node::Node, agent: &AgentId) -> bool {
+    node.replica.read_local(|machine| {
+        let center = machine.center();
+        let phone =
+            center.device_of(agent).and_then(|device| name_in(device, &node.config.sip.realm));
+        phone.is_some_and(|phone| {
+            let registered = center.registration(&phone).and_then(|known| decode(&known.contacts));
+            registered.and_then(|of| contact(&of, tandem_settings::clock::unix_ms())).is_none()
+        })
+    })
+}
+
 /// Reads what [`encode`] wrote; none if another build wrote it differently: the phone registers
 /// again within minutes.
 pub fn decode(wire: &Wire) -> Option<Registered> {

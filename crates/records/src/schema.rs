@@ -95,6 +95,7 @@ fn moves_call_on(event: &Happened) -> bool {
     matches!(
         event,
         Happened::CallBegan { .. }
+            | Happened::Dialing { .. }
             | Happened::CallQueued { .. }
             | Happened::Offered { .. }
             | Happened::OfferEnded { .. }

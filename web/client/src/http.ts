@@ -1100,7 +1100,7 @@ export type AuditEntry = {
  */
 export type AuditLogQuery = {
   /**
-   * With this action.
+   * With one of these actions, separated by commas.
    */
   action?: string | null;
   /**
@@ -1551,6 +1551,10 @@ export type CallView = {
    * Whether an agent has interrupted the recording.
    */
   recording_paused?: boolean;
+  /**
+   * What the flow has attached for the agent's screen: the `variables` of an offer.
+   */
+  screen_variables?: Record<string, string>;
   /**
    * The slot in which it is parked.
    */
@@ -13373,6 +13377,10 @@ export type ShiftsQuery = {
  * How a person signs in.
  */
 export type SignInAccount = {
+  /**
+   * Whether they have a password.
+   */
+  has_password: boolean;
   /**
    * Their login.
    */

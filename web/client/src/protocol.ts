@@ -215,6 +215,10 @@ export type CallView = {
    */
   recording_paused?: boolean;
   /**
+   * What the flow has attached for the agent's screen: the `variables` of an offer.
+   */
+  screen_variables?: Record<string, string>;
+  /**
    * The slot in which it is parked.
    */
   slot?: number | null;

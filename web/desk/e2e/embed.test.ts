@@ -6,13 +6,14 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 
 import type { Browser, FrameLocator, Page } from "playwright-core";
+import type { Http } from "tandem-client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { Cluster, SERVERS, until } from "../../client/dist/test/cluster.js";
 import { startProvider } from "./provider";
 import { browser, Caller, cleanUp, pageHears, serious } from "./world";
 
-const [ONE, TWO] = SERVERS as [string, string, string];
+const [ONE, TWO, THREE] = SERVERS as [string, string, string];
 const [CRM, FOREIGN] = ["http://127.0.0.1:8090", "http://localhost:8090"];
 const EXAMPLES = join(import.meta.dirname, "../../../examples");
 const [AGENT, CUSTOMER] = [600, 1_000];
@@ -38,6 +39,12 @@ url = "${CRM}/account"
 queues = ["sales"]
 `;
 
+const FLOW = `
+start = "queue"
+variables = { pin = "7391" }
+steps.queue = { do = "enqueue", queue = "support", data = { contract = "C-{caller_number}" } }
+`;
+
 const cluster = new Cluster();
 const requested: string[] = [];
 let node = ONE;
@@ -53,10 +60,10 @@ let chromium: Browser;
 let receiver: ChildProcess | undefined;
 let token = "";
 
-async function ask<T>(path: string, json?: object): Promise<T> {
+async function ask<T>(path: string, json?: object, method = "POST"): Promise<T> {
   const answer = await fetch(`http://${ONE}/api/v1/${path}`, {
     headers: { "Content-Type": "application/json", Authorization: `Bearer ${token}` },
-    ...(json && { method: "POST", body: JSON.stringify(json) }),
+    ...(json && { method, body: JSON.stringify(json) }),
   });
   expect(answer.status, await answer.clone().text()).toBe(200);
   return answer.json();
@@ -82,6 +89,9 @@ beforeAll(async () => {
   });
   await cluster.start(undefined, provider.toml + CENTRE);
   ({ token } = await ask<{ token: string }>("login", { user: "admin", password: "admin" }));
+  const { revision: over, ...draft } = await ask<Http.Edition>("configuration");
+  const text = `${draft.text}\n[[number]]\nnumber = "2000"\nflow = "pin"\n`;
+  await ask("configuration", { over, draft: { text, flows: { ...draft.flows, pin: FLOW } } }, "PUT");
   // Playwright turns off storage partitioning, which real browsers have.
   chromium = await browser(AGENT, "--disable-features=", "--test-third-party-cookie-phaseout");
 });
@@ -190,7 +200,7 @@ test("an agent signs in through the provider and takes a call, whose webhook arr
   const own = await frame.evaluate<string>(`JSON.parse(localStorage.getItem("tandem.embed.sign-in")).token`);
 
   const customer = new Caller("4711", "127.0.46.1", CUSTOMER);
-  customer.calls("support", ONE);
+  customer.calls("2000", ONE);
   await page.getByRole("heading", { name: "Maria Lopez" }).waitFor();
   await click(page, "Answer");
   await page.getByText("Talking to 4711").waitFor();
@@ -200,6 +210,10 @@ test("an agent signs in through the provider and takes a call, whose webhook arr
 
   await click(page, "Open desk");
   await bar(page).frameLocator("iframe").getByText("Gold account").waitFor();
+  await click(page, "Close desk");
+  await bar(page).getByRole("button", { name: "Call notes" }).waitFor();
+  await click(page, "Open desk");
+  await bar(page).getByTitle("Account", { exact: true }).waitFor();
   expect(requested.filter((url) => url.startsWith("/account"))).toEqual(["/account?phone=4711&queue=support"]);
   await click(page, "Close desk");
 
@@ -212,6 +226,7 @@ test("an agent signs in through the provider and takes a call, whose webhook arr
   await page.reload();
   await bothHear(page, customer);
   const call = await page.evaluate<string>("TandemPhone.state.call.id");
+  expect(await page.evaluate("TandemPhone.state.call.variables")).toEqual({ contract: "C-4711" });
   await click(page, "Hang up");
   await page.getByText(`Call ${call} has ended`).waitFor();
   await until("the webhook arrives", () => received.includes(call));
@@ -222,4 +237,25 @@ test("an agent signs in through the provider and takes a call, whose webhook arr
     messages.join() + (await page.evaluate("JSON.stringify([localStorage, sessionStorage]) + document.body.innerHTML"));
   // Every token of this person begins like this.
   expect(seen).not.toContain(own.slice(0, 16));
+
+  // Behind a load balancer, the screen pop can open the phone at another node than the one where it rings.
+  await click(page, "Done");
+  const next = new Caller("4713", "127.0.46.3", CUSTOMER);
+  next.calls("support", ONE);
+  await page.waitForURL(/4713/);
+  await bar(page).locator("[data-testid=phone][data-state=ringing]").waitFor();
+  const at = (): Promise<string> => page.frames()[1]!.evaluate("tandemSpeaker.dataset.server");
+  const other = `http://${(await at()).endsWith(ONE) ? THREE : ONE}`;
+  await page.frames()[1]!.evaluate(`sessionStorage.setItem("tandem.rings-at", "${other}")`);
+  await page.reload();
+  await bar(page).locator("[data-testid=phone][data-state=ringing]").waitFor();
+  await click(page, "Answer");
+  await bothHear(page, next);
+  expect(await at()).toBe(other);
+
+  const headers = { Authorization: `Bearer ${token}` };
+  await fetch(`http://${ONE}/api/v1/configuration/people/${provider.loginOf("eva")}`, { method: "DELETE", headers });
+  await bar(page).getByText("You are still connected to the caller.").waitFor();
+  await click(page, "Hang up");
+  await bar(page).getByRole("button", { name: "Sign in" }).waitFor();
 });

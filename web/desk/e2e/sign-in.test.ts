@@ -188,7 +188,19 @@ test("groups decide at every sign-in, and a name takes over nobody's account", a
   accounts.eva.groups = ["alumni"];
   expect(outcome(await signOn("eva"))).toBe("sso-no-group");
   await expect.poll(() => renews(eva.token), SOON).toBe("not-logged-in");
-  await isAudited(`person=${eva.agent}`, ["single-sign-on", "sso-no-group"]);
+  await isAudited(`person=${eva.agent}`, ["single-sign-on", "apply-groups", "sso-no-group"]);
+});
+
+test("somebody who was refused can use another account", async () => {
+  const page = await opens("person");
+  await provider.signsIn(page, "guest");
+  await page.getByText("canteen").waitFor();
+  await page.getByRole("link", { name: "Use another account" }).last().click();
+  await page.waitForURL(({ port, pathname }) => port === "9000" && pathname.startsWith("/interaction"));
+  await page.close();
+  await ask("PUT configuration/people/robot", admin, {});
+  const all = await ask<Http.SignInAccount[]>("GET sign-in/accounts", admin);
+  expect(["admin", "robot"].map((login) => all.find(({ id }) => id === login)?.has_password)).toEqual([true, false]);
 });
 
 test("replayed, expired and mismatched sign-ins are refused and audited", async () => {
@@ -280,6 +292,8 @@ test("a code works once in the cluster, guesses add up, and a new person inherit
   }
   await isAudited("person=kim", ["sign-in", "set-second-factor", "second-factor-replayed", "use-recovery-code"]);
 
+  await ask("POST sign-in/accounts/kim/end-sessions", admin);
+  await isAudited("q=kim", ["end-sessions", "enter-password"]);
   await create("another password");
   await create("kim");
   expect(outcome(await logIn("kim"))).toBe("second-factor-needed");

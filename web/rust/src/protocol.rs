@@ -151,6 +151,9 @@ pub struct CallView {
     /// Whether an agent has interrupted the recording.
     #[serde(default)]
     pub recording_paused: bool,
+    /// What the flow has attached for the agent's screen: the `variables` of an offer.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub screen_variables: BTreeMap<String, String>,
     /// The slot in which it is parked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slot: Option<u16>,

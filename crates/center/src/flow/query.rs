@@ -36,7 +36,9 @@ pub fn query_problem(query: &str, parameters: usize) -> Option<Diagnostic> {
     if let Some(name) = in_braces.find(|name| is_variable_name(name)) {
         return Some(query_has_variable(name));
     }
-    let start = query.trim_start_matches(|c: char| c.is_whitespace() || c == '(');
+    let lines = query.lines().map(str::trim).filter(|line| !line.starts_with("--"));
+    let code = Vec::from_iter(lines).join(" ");
+    let start = code.trim_start_matches(|c: char| c.is_whitespace() || c == '(');
     let verb = start.split(|c: char| !c.is_ascii_alphabetic()).next().unwrap_or_default();
     (!["SELECT", "WITH"].contains(&&*verb.to_ascii_uppercase())).then(query_not_select)
 }

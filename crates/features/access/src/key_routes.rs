@@ -8,7 +8,7 @@ use tandem_center::{AgentId, Millis};
 use tandem_http::backend::{Freshness, read};
 use tandem_http::body;
 use tandem_http::commands::require;
-use tandem_http::credentials::{ANYBODY, ApiKey, KEY_PREFIX};
+use tandem_http::credentials::{ANYBODY, ApiKey, KEY_PREFIX, SHOWN_CHARACTERS};
 use tandem_http::endpoint::{Content, Endpoint, delete, get, post};
 use tandem_http::jobs::require_version_5;
 use tandem_http::page::Page;
@@ -28,7 +28,6 @@ const NAME_CHARACTERS_MAX: usize = 64;
 const YEARS_MAX: i64 = 10;
 /// Letters and digits, which make 238 bits.
 const SECRET_CHARACTERS: usize = 40;
-const SHOWN_CHARACTERS: usize = 8;
 
 pub(crate) const ROUTES: &[Endpoint] = &[
     get("/api/v1/api-keys", "The API keys, without their secrets", || web::get().to(list))

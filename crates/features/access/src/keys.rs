@@ -73,7 +73,14 @@ impl Rules for Access {
 
     fn describe(command: &KeyCommand) -> (String, String) {
         match command {
-            KeyCommand::Create { key, .. } => ("create".into(), key.name.clone()),
+            KeyCommand::Create { key, .. } => {
+                let ApiKeyView { name, prefix, owner, scopes, acts_for, .. } = key;
+                let (scopes, acts_for) = (json(scopes), json(acts_for));
+                (
+                    "create".into(),
+                    format!("{name} {prefix}… owner={owner} scopes={scopes} acts_for={acts_for}"),
+                )
+            }
             KeyCommand::Revoke { name, .. } => ("revoke".into(), name.clone()),
             KeyCommand::Disown(numbers) => ("disown".into(), json(numbers)),
         }

@@ -18,7 +18,8 @@ const WINDOW: i64 = 20_000;
 const QUERY: &str = "
     SELECT * FROM (
         SELECT log_index, '' AS part, entry.at_ms, coalesce(agent, person) AS person, api_key, address, subject AS area,
-               verb AS action, about, refused, iif(refused, came_to, NULL)
+               verb AS action, trim(concat_ws(' ', iif(verb IN ('open', 'place'), '#' || (came_to ->> 'number'), NULL), about)) AS about,
+               refused, iif(refused, came_to, NULL)
         FROM entry LEFT JOIN entry_origin AS origin USING (log_index)
         WHERE log_index BETWEEN :low AND :index AND (agent IS NOT NULL OR origin.at_ms IS NOT NULL)
         UNION ALL
@@ -29,7 +30,8 @@ const QUERY: &str = "
     )
     WHERE (log_index, part) < (:index, :part) AND +at_ms >= :from AND +at_ms < :to
       AND (:person IS NULL OR person = :person) AND (:key IS NULL OR api_key = :key)
-      AND (:area IS NULL OR instr(',' || :area || ',', ',' || area || ',')) AND (:action IS NULL OR action = :action)
+      AND (:area IS NULL OR instr(',' || :area || ',', ',' || area || ','))
+      AND (:action IS NULL OR instr(',' || :action || ',', ',' || action || ','))
       AND (:refused IS NULL OR refused = :refused)
       AND (:text IS NULL OR instr(lower(concat_ws(' ', about, action, person, api_key, address)), lower(:text)))
     ORDER BY log_index DESC, part DESC LIMIT :limit";
@@ -48,7 +50,7 @@ pub(crate) struct AuditLogQuery {
     key: Option<String>,
     /// In one of these areas, separated by commas.
     area: Option<String>,
-    /// With this action.
+    /// With one of these actions, separated by commas.
     action: Option<String>,
     /// Only refused entries, or only the others.
     refused: Option<bool>,

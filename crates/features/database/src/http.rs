@@ -69,9 +69,15 @@ async fn tried(
     }
     let node =
         api.backend.running().ok_or_else(|| ErrorBody::not_found("this node has no databases"))?;
-    let about = format!("{}: {}", query.database, query.query);
-    audit::done(&api, &request, Some(&who.agent), "database-query", &about).await;
+    let about = format!("{} {:?}: {}", query.database, query.parameters, query.query);
     let read = node.features.state::<State>().pools.read(&node.config, &query).await;
-    let row = read.map_err(|why| query_failed(&query.database, why))?;
-    Ok(HttpResponse::Ok().json(DatabaseAnswer { row }))
+    match read.map_err(|why| query_failed(&query.database, why)) {
+        Ok(row) => {
+            audit::done(&api, &request, None, "database-query", &about).await;
+            Ok(HttpResponse::Ok().json(DatabaseAnswer { row }))
+        }
+        Err(error) => {
+            Err(audit::refused(&api, &request, None, ("database-query", &about), error).await)
+        }
+    }
 }

@@ -1,8 +1,10 @@
 //! One row of MySQL or MariaDB, with its columns as text.
 
-use mysql_async::consts::ColumnType;
+use mysql_async::consts::{ColumnFlags, ColumnType};
 use mysql_async::prelude::Queryable as _;
-use mysql_async::{Column, Conn, DriverError, Error, Opts, OptsBuilder, SslOpts, Value};
+use mysql_async::{
+    Column, Conn, DriverError, Error, Opts, OptsBuilder, ServerError, SslOpts, Value,
+};
 use tandem_center::flow::VALUE_BYTES_MAX;
 use tandem_history::Target;
 use tandem_http::DatabaseQuery;
@@ -74,10 +76,7 @@ impl Connection {
             true => format!("SET max_statement_time = {limit_ms} / 1000"),
             false => format!("SET max_execution_time = {limit_ms}"),
         };
-        self.conn
-            .query_drop(limit)
-            .await
-            .map_err(|error| Failure::Connection(error.to_string()))?;
+        self.conn.query_drop(limit).await.map_err(|error| Failure::Connection(cause(&error)))?;
         let statement = self.conn.prep(query.query.as_str()).await?;
         // `SELECT … INTO OUTFILE` is allowed in a read-only transaction.
         if statement.num_columns() == 0 {
@@ -91,7 +90,7 @@ impl Connection {
         }
         let row: Option<mysql_async::Row> =
             match self.conn.exec_first(&statement, query.parameters.clone()).await {
-                Err(Error::Server(error)) if error.code == WRONG_VALUE => None,
+                Err(Error::Server(error)) if is_unfit(&error, &query.parameters) => None,
                 row => row?,
             };
         let columns = row.as_ref().map_or(statement.columns(), mysql_async::Row::columns_ref);
@@ -128,6 +127,16 @@ impl Connection {
     }
 }
 
+/// Whether a parameter is no value of its column, such as an emoji for a column in GBK.
+fn is_unfit(error: &ServerError, parameters: &[String]) -> bool {
+    const MIX_OF_COLLATIONS: u16 = 1267;
+    const IMPOSSIBLE_CONVERSION: u16 = 3988;
+    // Two columns of different collations give the first error too, but neither of them is coercible.
+    let is_foreign = error.code == IMPOSSIBLE_CONVERSION
+        || error.code == MIX_OF_COLLATIONS && error.message.contains("COERCIBLE");
+    error.code == WRONG_VALUE || is_foreign && parameters.iter().any(|value| !value.is_ascii())
+}
+
 fn text(value: &Value, column: &Column) -> String {
     const BINARY: u16 = 63;
     let clock = |hours: u32, minutes: u8, seconds: u8, micros: u32| {
@@ -135,10 +144,12 @@ fn text(value: &Value, column: &Column) -> String {
         format!("{hours:02}:{minutes:02}:{seconds:02}{}", fraction.trim_end_matches(['0', '.']))
     };
     let kind = column.column_type();
+    let is_padded = column.flags().contains(ColumnFlags::ZEROFILL_FLAG);
+    let width = if is_padded { column.column_length().min(255) as usize } else { 0 };
     match *value {
         Value::NULL => String::new(),
-        Value::Int(number) => number.to_string(),
-        Value::UInt(number) => number.to_string(),
+        Value::Int(number) => format!("{number:0width$}"),
+        Value::UInt(number) => format!("{number:0width$}"),
         Value::Float(number) => number.to_string(),
         Value::Double(number) => number.to_string(),
         Value::Date(year, month, day, ..) if kind == ColumnType::MYSQL_TYPE_DATE => {
@@ -171,11 +182,15 @@ fn text(value: &Value, column: &Column) -> String {
     }
 }
 
+/// The driver repeats these words for each layer.
+fn cause(error: &Error) -> String {
+    error.to_string().replace("Input/output error: ", "")
+}
+
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
         let Error::Server(refusal) = error else {
-            // The driver repeats these words for each layer.
-            return Self::Connection(error.to_string().replace("Input/output error: ", ""));
+            return Self::Connection(cause(&error));
         };
         match refusal.state.starts_with(DATA_EXCEPTION) {
             true => Self::of_value(&refusal.state),

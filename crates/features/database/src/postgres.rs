@@ -23,6 +23,11 @@ pub(crate) async fn read(
     query: &DatabaseQuery,
     limit_ms: u128,
 ) -> Result<Option<Row>, Failure> {
+    if !query.parameters.is_empty() && !query.query.contains("$1") {
+        return Err(Failure::Query(
+            "in PostgreSQL, the parameters are written $1, $2 and so on".to_owned(),
+        ));
+    }
     let column = |name: &String| {
         format!("left(found.\"{}\"::text, {VALUE_BYTES_MAX})", name.replace('"', "\"\""))
     };
@@ -67,7 +72,7 @@ impl From<tokio_postgres::Error> for Failure {
             Some(of) if of.code().code().starts_with(DATA_EXCEPTION) => {
                 Self::of_value(of.code().code())
             }
-            Some(of) => Self::Query(of.message().to_owned()),
+            Some(of) => Self::Query(of.message().replace("column found.", "column ")),
             None => Self::Connection(database::Error::from(error).to_string()),
         }
     }

@@ -40,6 +40,12 @@ pub(crate) const ROUTES: &[Endpoint] = &[
     .named("resetSignIn")
     .of_role(Role::Administrator)
     .gives(Content::Nothing),
+    post("/api/v1/sign-in/accounts/{id}/end-sessions", "Signs a person out everywhere", || {
+        web::post().to(end_sessions)
+    })
+    .named("endSessions")
+    .of_role(Role::Administrator)
+    .gives(Content::Nothing),
     get("/api/v1/sign-in/me", "How you sign in", || web::get().to(own))
         .of_role(Role::Handler)
         .gives(Content::Json(|schemas| schemas.subschema_for::<SignInAccount>())),
@@ -90,6 +96,8 @@ struct SignInAccount {
     name: String,
     /// `ISSUER#SUBJECT`, if they use single sign-on.
     identity: Option<String>,
+    /// Whether they have a password.
+    has_password: bool,
     /// Their unused recovery codes, if they have a second factor.
     recovery_codes_left: Option<usize>,
 }
@@ -138,6 +146,7 @@ fn list(api: &Api, only: Option<&str>) -> Vec<SignInAccount> {
             id: person.id.to_string(),
             name: person.name.clone().unwrap_or_else(|| person.id.to_string()),
             identity: person.identity.clone(),
+            has_password: person.password.is_some() || person.password_hash.is_some(),
             // An unreadable account needs the same reset as a lost second factor.
             recovery_codes_left: factor
                 .map_or(Some(0), |factor| Some(factor?.recovery_codes_left())),
@@ -157,6 +166,22 @@ async fn accounts(
 async fn own(api: web::Data<Api>, Person(who): Person) -> Result<Json<SignInAccount>, ErrorBody> {
     let missing = || tandem_center::Rejected::NoSuchAgent { agent: who.agent_id() }.into();
     list(&api, Some(&who.agent)).pop().map(Json).ok_or_else(missing)
+}
+
+async fn end_sessions(
+    api: web::Data<Api>,
+    Who(who): Who,
+    request: HttpRequest,
+    id: web::Path<String>,
+) -> Result<HttpResponse, ErrorBody> {
+    require(&who, Role::Administrator)?;
+    let end = |credentials: &mut Credentials| {
+        credentials.epoch = rand::random();
+        Ok(())
+    };
+    Credentials::change(&api, &AgentId::parse(&id)?, end).await?;
+    audit::done(&api, &request, Some(&who.agent), "end-sessions", &id).await;
+    Ok(HttpResponse::NoContent().finish())
 }
 
 async fn reset(

@@ -58,6 +58,9 @@ struct Started {
 #[derive(Deserialize)]
 pub(crate) struct StartQuery {
     then: Option<String>,
+    /// Has the provider ask who is there, although it has a session.
+    #[serde(default)]
+    other_account: bool,
 }
 
 /// RFC 6749 §4.1.2.
@@ -92,6 +95,8 @@ pub(crate) async fn start(
                 challenge,
             };
             let sealed = api.key.seal(STATE_COOKIE, &started);
+            // OpenID Connect Core §3.1.2.1.
+            let url = if query.other_account { url + "&prompt=login" } else { url };
             redirect(&url).cookie(started.cookie(&request, sealed, STATE_COOKIE_MINUTES)).finish()
         }
         Err(error) => refuse(&api, &request, then, (None, &tidied(&id)), error).await.finish(),
@@ -136,7 +141,7 @@ pub(crate) async fn finish(
         Ok((profile, in_force)) => (
             format!("{} {}", profile.identity, tidied(profile.user_name())),
             profile.person(&in_force.config).map(|person| person.id.to_string()),
-            admit(&api, &started, &profile, &in_force).await,
+            admit(&api, &request, &started, &profile, &in_force).await,
         ),
         Err(error) => (id.into_inner(), None, Err(error)),
     };
@@ -179,6 +184,7 @@ async fn verify(
 
 async fn admit(
     api: &Api,
+    request: &HttpRequest,
     started: &Started,
     profile: &Profile,
     in_force: &InForce,
@@ -187,11 +193,17 @@ async fn admit(
     let agent = AgentId::parse(&profile.login(config)?)?;
     let saved = async {
         let keys = profile.keys(provider, config)?;
-        put_person(api, "tandem:sign-in", agent.as_str(), keys).await.map_err(|error| {
-            match error.code == ErrorCode::BadConfiguration {
-                true => errors::sso_person_not_saved(tidied(&error.message)),
-                false => error,
-            }
+        let given = ["role", "custom_role", "team", "queues"]
+            .map(|key| Some(format!("{key}={}", keys.get(key).filter(|value| !value.is_null())?)));
+        let given = Vec::from_iter(given.into_iter().flatten()).join(" ");
+        let saved = put_person(api, "tandem:sign-in", agent.as_str(), keys).await;
+        if let Some(saved) = saved.as_ref().ok().filter(|saved| saved.changed) {
+            let about = format!("revision={} {given}", saved.revision);
+            audit::done(api, request, Some(agent.as_str()), "apply-groups", &about).await;
+        }
+        saved.map_err(|error| match error.code == ErrorCode::BadConfiguration {
+            true => errors::sso_person_not_saved(tidied(&error.message)),
+            false => error,
         })
     };
     if let Err(error) = saved.await {

@@ -7,12 +7,13 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::Duration;
 
-use serde_json::json;
+use serde_json::{Value, json};
 use tandem_node::apart::is_apart;
 use tandem_node::node::Node;
 use tandem_node::workers::POLL_EVERY;
 use tandem_protocol::alarm::Alarm;
 use tandem_settings::clock::unix_ms;
+use tandem_store::{all, of_json};
 use tokio::task::JoinHandle;
 use tokio::time::{sleep, timeout};
 
@@ -78,11 +79,30 @@ pub(crate) fn note(node: &Node, alarm: &Alarm, is_raised: bool) {
     }
 }
 
+/// A node's own alarms end with its process, which could not say so. Those that still hold are raised under new ids.
+async fn clear_earlier(node: &Node) -> Option<()> {
+    let text = "SELECT DISTINCT min(body) -> 'data' FROM outbox INDEXED BY webhook_by_item
+        WHERE subject = 'webhooks' AND about IN (SELECT id FROM webhook_endpoint) AND partner BETWEEN 'alarm:' AND 'alarm;'
+          AND instr(partner, ?1) GROUP BY partner HAVING min(occasion) = 'alarm.raised'";
+    let own = format!("-by-{}-", node.id.0);
+    let raised = node.ask_promptly(move |db| all(db, text, [own], |row| of_json::<Value>(row, 0)));
+    for mut data in raised.await.ok()? {
+        data["id"] = data["alarm"].take();
+        let has_ended = |alarm: &Alarm| node.alarms.standing().iter().all(|of| of.id != alarm.id);
+        if let Some(alarm) = serde_json::from_value(data).ok().filter(has_ended) {
+            note(node, &alarm, false);
+        }
+    }
+    Some(())
+}
+
 pub(crate) async fn run(node: Weak<Node>) {
     let mut posting = BTreeMap::<i64, JoinHandle<()>>::new();
+    let mut has_cleared = false;
     loop {
         sleep(POLL_EVERY).await;
         let Some(node) = node.upgrade() else { return };
+        has_cleared = has_cleared || clear_earlier(&node).await.is_some();
         let uncommitted = node.features.state::<Uncommitted>();
         let events: Vec<_> = uncommitted.lock().iter().map(|(event, _)| event.clone()).collect();
         if events.is_empty() {

@@ -53,9 +53,9 @@ impl Rules for Webhooks {
 
     fn describe(command: &Command) -> (String, String) {
         let (action, about) = match command {
-            Command::Create(settings) => ("create", settings.name.clone()),
+            Command::Create(settings) => ("create", settings.described()),
             Command::Change(id, Change::Save(settings)) => {
-                ("save", format!("{id} {}", settings.name))
+                ("save", format!("{id} {}", settings.described()))
             }
             Command::Change(id, Change::Delete) => ("delete", id.to_string()),
             Command::Change(id, Change::Rotate(_)) => ("rotate-secret", id.to_string()),

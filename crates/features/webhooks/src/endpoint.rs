@@ -38,6 +38,13 @@ pub struct WebhookSettings {
 }
 
 impl WebhookSettings {
+    /// For the audit log. The rest of the URL may hold a token.
+    pub(crate) fn described(&self) -> String {
+        let authority = self.url.split(['/', '?', '#']).nth(2).unwrap_or_default();
+        let host = authority.rsplit('@').next().unwrap_or_default();
+        format!("{} host={host} paused={} events={}", self.name, self.paused, json(&self.events))
+    }
+
     pub(crate) fn check(&self) -> Result<(), ErrorBody> {
         if self.name.trim().is_empty() || self.name.chars().count() > NAME_CHARACTERS_MAX {
             return Err(errors::webhook_name_invalid(NAME_CHARACTERS_MAX));

@@ -78,8 +78,10 @@ fn emit(
     let text =
         "SELECT type, key, action FROM webhook_pending ORDER BY type NOT LIKE '%.opened', number";
     let pending: Vec<(String, Sql, Sql)> = all(tx.db, text, [], |row| row.try_into())?;
-    let of_calls =
-        happened.iter().filter_map(of_call).filter(|(name, _)| !wanting(name).is_empty());
+    let of_calls = happened
+        .iter()
+        .filter_map(|event| of_call(event, happened))
+        .filter(|(name, _)| !wanting(name).is_empty());
     let mut events: Vec<_> = of_calls.map(|(name, values)| (name, given(name, values))).collect();
     for (name, key, action) in pending.iter().filter(|(name, ..)| !wanting(name).is_empty()) {
         let Payload::Query(text) = catalogue::payload(name) else {
@@ -111,9 +113,17 @@ fn columns(row: &Row<'_>) -> rusqlite::Result<Fields> {
 }
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "the records pass on only these")]
-fn of_call(event: &Happened) -> Option<(&'static str, Value)> {
+fn of_call(event: &Happened, of_entry: &[Happened]) -> Option<(&'static str, Value)> {
     Some(match event {
-        Happened::CallBegan { call } => ("call.started", screen(call, None)),
+        Happened::CallBegan { call } => {
+            let agent = of_entry.iter().find_map(|other| match other {
+                Happened::Dialing { agent, call: dialled } if dialled.call == call.call => {
+                    Some(agent)
+                }
+                _ => None,
+            });
+            ("call.started", screen(call, agent))
+        }
         Happened::CallQueued { call, queue, ahead } => {
             ("call.queued", json!([call.to_string(), queue, ahead]))
         }

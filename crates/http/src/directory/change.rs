@@ -73,7 +73,9 @@ pub(super) struct Change {
 
 impl Change {
     pub(super) fn new<T: Section>(id: &str, action: Action) -> Result<Self, ErrorBody> {
-        id.parse::<Name>().map_err(entry_invalid)?;
+        let rule =
+            "an id has 1 to 64 Latin letters, digits, '.', '_' or '-'; `name` takes any text";
+        id.parse::<Name>().map_err(|_| entry_invalid(rule))?;
         if let Action::Set(keys) = &action {
             if keys.get("id").is_some_and(|given| given != id) {
                 return Err(entry_invalid("the id in the body differs from that in the path"));

@@ -28,7 +28,8 @@ tandem_protocol::errors! {
     /// `problems` is in English.
     entry_invalid(problems): BadConfiguration, "nothing was changed: {problems}", "未作任何修改：{problems}";
     /// `problems` is in English.
-    entry_needed(id, problems): Conflict, "{id} cannot be removed: {problems}", "无法删除 {id}：{problems}";
+    entry_needed(id, problems): Conflict, "{id} cannot be removed, because that would cause these errors: {problems}", "无法删除 {id}，否则会导致以下错误：{problems}";
+    login_differs_in_case(login): Conflict, "{login} exists already, and differs only in case", "已存在仅大小写不同的登录名 {login}";
     entry_files_differ(): Unavailable, "nothing is published, and this node's files are not in force: ask another node, or publish at the desk first", "尚未发布配置，且本节点的配置文件未生效：请换一个节点，或先在工作台发布配置";
     entry_unconfirmed(): Unknown, "the change was not confirmed in time: repeat the request", "修改未能及时确认，请重试";
 }

@@ -1,19 +1,20 @@
 //! The routes that list, read, set and remove people, teams and queues.
 
-use actix_web::{HttpResponse, web};
+use actix_web::{HttpRequest, HttpResponse, web};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Map, Value};
 use tandem_protocol::error::ErrorBody;
 use tandem_protocol::words::Role;
 use tandem_settings::config::entries::{Agent, Queue};
 use tandem_settings::config::published::entries;
 use tandem_settings::config::staff::Team;
 
-use super::change::{Action, Change, Section, listed, view};
+use super::change::{Action, Change, SECRETS, Section, listed, view};
 use super::publishing::submit;
 use super::schemas::{Keys, Shown};
-use super::{EntryChanged, entry_not_found};
+use super::{EntryChanged, entry_not_found, login_differs_in_case};
+use crate::audit;
 use crate::backend::{Freshness, read};
 use crate::body::json;
 use crate::commands::require;
@@ -132,15 +133,45 @@ async fn one<T: Section>(
     Ok(HttpResponse::Ok().json(found.ok_or_else(|| entry_not_found(T::KEY, &id))?))
 }
 
+/// The keys for the audit log, which cuts a long entry. So rights and passwords come first.
+fn described(keys: &Map<String, Value>) -> String {
+    let mut keys = Vec::from_iter(keys);
+    keys.sort_by_key(|(key, _)| {
+        !["role", "password", "identity"].iter().any(|word| key.contains(word))
+    });
+    let shown = keys.into_iter().map(|(key, value)| match SECRETS.contains(&key.as_str()) {
+        true => format!("{key}=…"),
+        false => format!("{key}={value}"),
+    });
+    Vec::from_iter(shown).join(" ")
+}
+
+/// Other systems often ignore case, and would otherwise create the same person twice.
+async fn require_no_namesake(api: &Api, login: String) -> Result<(), ErrorBody> {
+    let found = read(&*api.backend, Freshness::Local, move |center| {
+        let logins = center.directory().agents.keys().map(|id| id.as_str());
+        let alike = Vec::from_iter(logins.filter(|id| id.eq_ignore_ascii_case(&login)));
+        alike.first().filter(|_| !alike.contains(&&*login)).map(login_differs_in_case)
+    });
+    found.await?.map_or(Ok(()), Err)
+}
+
 async fn set<T: Section>(
+    request: HttpRequest,
     api: web::Data<Api>,
     who: Who,
     id: web::Path<String>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ErrorBody> {
     require(&who.0, Role::Administrator)?;
-    let change = Change::new::<T>(&id, Action::Set(json(&who.0, payload, BODY).await?))?;
-    Ok(HttpResponse::Ok().json(submit(&api, &who.0.agent, change).await?))
+    let keys: Map<String, Value> = json(&who.0, payload, BODY).await?;
+    let (detail, change) = (described(&keys), Change::new::<T>(&id, Action::Set(keys))?);
+    if T::KEY == Agent::KEY {
+        require_no_namesake(&api, id.into_inner()).await?;
+    }
+    let done = submit(&api, &who.0.agent, change).await?;
+    audit::describe(&request, done.changed.then(|| format!("revision={} {detail}", done.revision)));
+    Ok(HttpResponse::Ok().json(done))
 }
 
 async fn remove<T: Section>(

@@ -10,14 +10,14 @@ import { DateFilter } from "../orders/filters";
 import { useGet } from "../query";
 import type { Page } from "../records";
 import type { Key } from "../text";
-import { AREAS, nameOf } from "./names";
+import { ACTIONS, AREAS, nameOf } from "./names";
 import { KEYS } from "./new-key";
 import type { People } from "./people";
 
 /** Days are those of the browser's time zone, and both are included. */
-export function queryOf({ from, to, person, key, area, refused, q }: Filters): string {
+export function queryOf({ from, to, person, key, area, action, refused, q }: Filters): string {
   const period = { from: from && Date.parse(`${from}T00:00`), to: to && Date.parse(`${to}T24:00`) };
-  const given = Object.entries({ ...period, person, key, area, refused, q }).filter(([, value]) => value);
+  const given = Object.entries({ ...period, person, key, area, action, refused, q }).filter(([, value]) => value);
   return new URLSearchParams(given.map(([name, value]) => [name, String(value)])).toString();
 }
 
@@ -26,7 +26,8 @@ export function AuditFilters({ people }: { people: People }): ReactElement {
   const [filters, change] = useFilters();
   const { from = "", to = "", q = "", refused } = filters;
   const keys = useGet<Page<Http.ApiKeyView>>(KEYS).answer?.items.map(({ name }) => ({ value: name, label: name }));
-  const areas = AREAS.map(([value]) => ({ value, label: nameOf(AREAS, value, language) }));
+  const options = (names: typeof AREAS): People["options"] =>
+    names.map(([value]) => ({ value, label: nameOf(names, value, language) }));
   const choice = (name: string, label: Key, options: People["options"]): ReactElement => (
     <Select<string | null>
       allowClear
@@ -52,7 +53,8 @@ export function AuditFilters({ people }: { people: People }): ReactElement {
       />
       {choice("person", "auditPerson", people.options)}
       {choice("key", "apiKey", keys ?? [])}
-      {choice("area", "auditArea", areas)}
+      {choice("area", "auditArea", options(AREAS))}
+      {choice("action", "auditAction", options(ACTIONS))}
       <div className="row">
         <div>
           <DateFilter label={t("auditFrom")} value={from} change={(from) => change({ from })} />

@@ -27,6 +27,9 @@ export const AREAS: Names = [
 
 export const ACTIONS: Names = [
   ["request", "API request", "API 请求"],
+  ["enter-password", "Password accepted, code needed", "密码正确，待输入验证码"],
+  ["end-sessions", "End sessions", "结束会话"],
+  ["apply-groups", "Rights set from groups", "按用户组设置权限"],
   ["sign-in", "Sign in", "登录"],
   ["single-sign-on", "Single sign-on", "单点登录"],
   ["database-query", "Try a database query", "试运行数据库查询"],
@@ -35,7 +38,7 @@ export const ACTIONS: Names = [
   ["create,add,open,place", "Create", "创建"],
   ["put,save,write,put-product,put-segment,save-question,save-view,save-result", "Save", "保存"],
   ["delete,remove,removed,delete-segment,remove-question", "Delete", "删除"],
-  ["looked,read,preview", "View", "查看"],
+  ["looked,read,preview,history", "View", "查看"],
   ["list,listed", "List", "查看列表"],
   ["searched", "Search", "搜索"],
   ["export,exported", "Export", "导出"],
@@ -59,7 +62,7 @@ export const ACTIONS: Names = [
   ["accept,claim", "Accept", "接受"],
   ["assign,dispatch", "Assign", "分派"],
   ["answer,reply,say", "Reply", "回复"],
-  ["note", "Add note", "添加备注"],
+  ["note,comment", "Add note", "添加备注"],
   ["close,finish", "Close", "结束"],
   ["review,decide,approve", "Review", "审核"],
   ["publish", "Publish", "发布"],

@@ -7,6 +7,7 @@ import { useLocation } from "react-router";
 import { useIsCampaignCall } from "../campaigns/agent/work";
 import { useCommand, useDesk, useText } from "../context";
 import { wrong } from "../desk";
+import { IS_EMBEDDED } from "../embed/place";
 import type { Call } from "../floor";
 import { preloaded } from "../frame/guarded";
 import { nameIn } from "../house";
@@ -81,7 +82,7 @@ export function NotesPanel({ call }: { call: Call }): ReactNode {
   const { role } = useDesk().person;
   const page = useLocation().pathname.split("/")[1];
   const isCampaignCall = useIsCampaignCall(call.id);
-  if (page === "desk" || (!page && role === "agent")) return null;
+  if (page === "desk" || (!page && role === "agent" && !IS_EMBEDDED)) return null;
   if (isCampaignCall) return <IconButton icon="note" label={t("leadShowScript")} href="#/desk" />;
   return (
     <Panel icon="note" label={t("callNotes")}>

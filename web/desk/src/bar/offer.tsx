@@ -5,8 +5,8 @@ import { type ReactNode, useEffect } from "react";
 
 import { HandedOver } from "../agent/handed-over";
 import { useParty } from "../agent/who";
-import { useCommand, useDesk, useText } from "../context";
-import type { Call, Offer } from "../floor";
+import { useCommand, useDesk, useFloor, useText } from "../context";
+import { type Call, type Offer, ownCall } from "../floor";
 import { nameIn } from "../house";
 import { Since, Until } from "../parts";
 import { useShown } from "../shown";
@@ -84,10 +84,13 @@ function QueueCaller({ offer, call }: { offer: Offer; call: Call }): ReactNode {
 }
 
 function DirectCaller({ from }: { from: string }): ReactNode {
+  const { t } = useText();
+  const isOwn = ownCall(useFloor())?.phase === "dialing";
   useRingingTitle(from);
   return (
     <div className="bar-party">
       <b>{from}</b>
+      {isOwn && <span>{t("answerToDial")}</span>}
     </div>
   );
 }

@@ -9,6 +9,7 @@ import { Sheet } from "../parts";
 import { useGet } from "../query";
 import type { Page } from "../records";
 import { fillUrl, valuesOf } from "./calls";
+import { KeptFrame } from "./kept-frame";
 
 /** A page can neither navigate the desk nor block it with a dialog. */
 const SANDBOX = "allow-scripts allow-forms allow-popups allow-downloads";
@@ -21,10 +22,10 @@ export default function CallPages({ call }: { call: Call }): ReactNode {
   if (!answer) return error && <div className="soft">{error}</div>;
   return answer.items
     .filter(({ queues }) => !queues?.length || queues.includes(values.queue))
-    .map(({ name, url }) => <CallPage key={name} name={name} url={fillUrl(url, values)} />);
+    .map(({ name, url }) => <CallPage key={name} call={call.id} name={name} url={fillUrl(url, values)} />);
 }
 
-function CallPage({ name, url }: { name: string; url: string }): ReactNode {
+function CallPage({ call, name, url }: { call: string; name: string; url: string }): ReactNode {
   const { t } = useText();
   const [isBlocked, setBlocked] = useState(false);
   useEffect(() => {
@@ -46,7 +47,7 @@ function CallPage({ name, url }: { name: string; url: string }): ReactNode {
       }
     >
       {isBlocked && <p role="alert">{t("callPageBlocked")}</p>}
-      <iframe title={name} src={url} sandbox={sandbox} style={{ width: "100%", height: "50vh", border: 0 }} />
+      <KeptFrame call={call} title={name} src={url} sandbox={sandbox} />
     </Sheet>
   );
 }

@@ -35,6 +35,7 @@ export const embed = {
   embedNotDialed: ["The call was cancelled.", "呼叫已取消。"],
   embedOpenDesk: ["Open desk", "打开工作台"],
   embedCloseDesk: ["Close desk", "收起工作台"],
+  answerToDial: ["Outgoing call: it is dialled when you pick up", "外呼：摘机后开始拨号"],
   callPageOpen: ["Open in a new tab", "在新标签页中打开"],
   callPageBlocked: [
     "This page was added just now, or leads to another site. Open it in a new tab, or reload the desk.",

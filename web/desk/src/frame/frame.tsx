@@ -48,7 +48,9 @@ export function Frame({ leave }: { leave: () => void }) {
     return (
       <main className="page">
         <Vacant title={t(ENDINGS[lights.why ?? ""] ?? "sessionEnded")}>
-          <Button type="primary" onClick={leave}>{t("login")}</Button>
+          {lights.phone.is === "talking"
+            ? <><p role="alert">{t("callGoesOn")}</p><Button danger type="primary" onClick={() => desk.operate("hangUp")}>{t("end")}</Button></>
+            : <Button type="primary" onClick={leave}>{t("login")}</Button>}
         </Vacant>
       </main>
     );

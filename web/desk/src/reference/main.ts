@@ -15,6 +15,20 @@ interface Collection {
 
 declare const SwaggerUIBundle: (options: object) => void;
 
+interface Operation {
+  "x-role"?: string;
+  "x-scopes"?: string;
+  description?: string;
+  parameters?: object[];
+}
+
+const ACT_AS = {
+  name: "Tandem-Act-As",
+  in: "header",
+  description: "The login that an API key acts for.",
+  schema: { type: "string" },
+};
+
 const SEARCHED = [["method"], ["path"], ["operation", "summary"], ["operation", "operationId"]];
 
 /** Swagger UI's own filter looks only at the names of tags. */
@@ -39,9 +53,15 @@ async function show(page: HTMLElement): Promise<void> {
     );
   });
   const [answer] = await Promise.all([fetch("/api/v1/openapi.json"), loaded]);
-  const spec: { paths: Record<string, Record<string, Record<string, string>>> } = await answer.json();
+  const spec: { paths: Record<string, Record<string, Operation>> } = await answer.json();
   for (const operation of Object.values(spec.paths).flatMap(Object.values)) {
-    if (operation["x-role"]) operation.description ??= `Needs the role ${operation["x-role"]} or a higher one.`;
+    const { "x-role": role, "x-scopes": scopes, parameters = [] } = operation;
+    const person = role === "service" ? "Anybody who is signed in may ask." : `Needs the role ${role} or a higher one.`;
+    const key = scopes
+      ? `An API key needs one of these scopes: ${scopes.replaceAll(" ", ", ")}.`
+      : "API keys are refused.";
+    if (role) operation.description ??= `${person} ${key}`;
+    if (scopes) operation.parameters = [...parameters, ACT_AS];
   }
   SwaggerUIBundle({
     domNode: page,

@@ -62,6 +62,7 @@ function Accounts(): ReactElement {
   const [wanted, setWanted] = useState("");
   const method = (account: Http.SignInAccount): string => {
     if (account.identity) return t("ssoTitle");
+    if (!account.has_password) return t("signInNever");
     return t(hasFactor(account) ? "signInBoth" : "password");
   };
   const search = (
@@ -86,7 +87,15 @@ function Accounts(): ReactElement {
             { title: t("name"), dataIndex: "name" },
             { title: t("user"), dataIndex: "id" },
             { title: t("signInMethod"), render: (_, account) => method(account) },
-            { title: t("signInAction"), render: (_, account) => <Reset account={account} /> },
+            {
+              title: t("signInAction"),
+              render: (_, account) => (
+                <div className="row">
+                  <Reset account={account} />
+                  {hasFactor(account) && <Reset account={account} withFactor />}
+                </div>
+              ),
+            },
           ]}
         />
       </div>
@@ -94,21 +103,21 @@ function Accounts(): ReactElement {
   );
 }
 
-function Reset({ account }: { account: Http.SignInAccount }): ReactElement {
+function Reset({ account, withFactor }: { account: Http.SignInAccount; withFactor?: boolean }): ReactElement {
   const { t } = useText();
   const { api } = useDesk();
   const { message } = App.useApp();
   const { id, name } = account;
   async function reset(): Promise<void> {
-    await api.ask(`${ACCOUNTS}/${id}/reset`, { method: "POST" }).then(
+    await api.ask(`${ACCOUNTS}/${id}/${withFactor ? "reset" : "end-sessions"}`, { method: "POST" }).then(
       () => void message.success(t("signInEnded", { name })),
       (error: unknown) => void message.error(wrong(error)),
     );
     await refresh(ACCOUNTS);
   }
   return (
-    <Popconfirm title={t("signInConfirm", { name })} onConfirm={reset}>
-      <Button size="small">{t(hasFactor(account) ? "factorReset" : "signInEnd")}</Button>
+    <Popconfirm title={t(withFactor ? "factorResetConfirm" : "signInConfirm", { name })} onConfirm={reset}>
+      <Button size="small">{t(withFactor ? "factorReset" : "signInEnd")}</Button>
     </Popconfirm>
   );
 }

@@ -35,9 +35,14 @@ export function Providers({ api }: { api: Api }): ReactElement {
         />
       )}
       {options?.providers.map(({ id, name }) => (
-        <Button key={id} block href={`/sso/${id}?then=${then}`}>
-          {t("ssoWith", { name })}
-        </Button>
+        <div key={id}>
+          <Button block href={`/sso/${id}?then=${then}`}>
+            {t("ssoWith", { name })}
+          </Button>
+          <Button block type="text" size="small" href={`/sso/${id}?other_account=true&then=${then}`}>
+            {t("ssoOtherAccount")}
+          </Button>
+        </div>
       ))}
     </>
   );

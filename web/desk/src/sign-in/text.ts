@@ -16,6 +16,13 @@ export const signIn = {
   signInFind: ["Find a person", "查找人员"],
   signInMethod: ["Signs in with", "登录方式"],
   signInBoth: ["Password and second factor", "密码和两步验证"],
+  signInNever: ["Cannot sign in", "无法登录"],
+  ssoOtherAccount: ["Use another account", "使用其他账号"],
+  factorResetConfirm: [
+    "This removes the second factor of {name}, and signs them out.",
+    "这将移除 {name} 的两步验证，并使其退出登录。",
+  ],
+  callGoesOn: ["You are still connected to the caller.", "您与客户的通话仍在继续。"],
   signInAction: ["Action", "操作"],
   signInEnd: ["End sessions", "结束会话"],
   signInConfirm: ["{name} will be signed out everywhere.", "{name} 将在所有设备上退出登录。"],
