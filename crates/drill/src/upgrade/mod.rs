@@ -255,10 +255,14 @@ async fn migrations_claim(cluster: &Cluster) -> anyhow::Result<Claim> {
 /// What each node finds of itself, all at the same command if they come to rest.
 async fn audits(cluster: &Cluster) -> anyhow::Result<Vec<Report>> {
     let deadline = Instant::now() + QUIET_WITHIN;
+    // Each sign-in is a command, so they all come first.
+    let mut servers = Vec::new();
+    for node in 0..NODES {
+        servers.push(operator(cluster, node).await?);
+    }
     loop {
         let mut all = Vec::new();
-        for node in 0..NODES {
-            let server = operator(cluster, node).await?;
+        for server in &servers {
             all.push(server.get_patiently::<Report>("/api/v1/audit").await?);
         }
         let is_one = all.windows(2).all(|pair| pair[0].index == pair[1].index);
