@@ -41,7 +41,11 @@ pub(super) async fn run(
 async fn record(api: &Api, who: &Claims, command: &Do, result: &Result<(Index, Reply), ErrorBody>) {
     let (target, refusal) = (supervised(who, command), result.as_ref().err());
     let is_undecided = |error: &ErrorBody| error.code == ErrorCode::Unavailable;
-    if target.is_none() && who.grant.key.is_none() || refusal.is_some_and(is_undecided) {
+    // The centre writes a row for a forced state, which the audit log reads.
+    let has_row =
+        result.is_ok() && matches!(command, Do::Ready(_) | Do::NotReady(_) | Do::SignOut(_));
+    if (target.is_none() || has_row) && who.grant.key.is_none() || refusal.is_some_and(is_undecided)
+    {
         return;
     }
     let command = serde_json::json!(command);

@@ -260,7 +260,7 @@ mod tests {
         let schemas = [tandem_store::SCHEMA, jobs].into_iter();
         let tables = schemas.flat_map(|schema| schema.split("CREATE TABLE IF NOT EXISTS ").skip(1));
         let of_subjects: Vec<_> = tables.filter_map(|rest| rest.split(' ').next()).collect();
-        let ageing = AGEING.map(|rows| rows.table);
+        let ageing = Vec::from_iter(ageing(&Catalog::default()).map(|rows| rows.table));
         let known = [&ageing[..], &OF_CALLS, &with_calls, &maintained, &evidence, &of_subjects]
             .concat()
             .join("', '");

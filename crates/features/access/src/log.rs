@@ -1,4 +1,4 @@
-//! Reads the audit log: people's commands and requests, and every access to recordings, as one list.
+//! Reads the audit log: people's commands and requests, forced agent states, and every access to recordings, as one list.
 //!
 //! `customer_access` is not read, because each of its rows has one in `entry`. Most rows of `entry` are the nodes' own work, and an
 //! index for each filter would slow every command. So a page scans the log backwards for a limited time, and may come back short.
@@ -27,6 +27,10 @@ const QUERY: &str = "
                nullif(substr(address, 1, instr(address || :mark, :mark) - 1), ''), 'recordings', action,
                trim(recording || ' ' || detail), refused, NULL
         FROM access WHERE log_index BETWEEN :low AND :index
+        UNION ALL
+        SELECT log_index, '', at_ms, by_agent, NULL, NULL, 'system', replace(state, 'logged-out', 'sign-out'),
+               concat_ws(' ', agent, reason), 0, NULL
+        FROM forced WHERE log_index BETWEEN :low AND :index
     )
     WHERE (log_index, part) < (:index, :part) AND +at_ms >= :from AND +at_ms < :to
       AND (:person IS NULL OR person = :person) AND (:key IS NULL OR api_key = :key)
@@ -133,7 +137,7 @@ pub(crate) fn read(
 fn edges(db: &Connection, clause: &str, time: i64) -> rusqlite::Result<Vec<i64>> {
     let of =
         |table| format!("SELECT * FROM (SELECT log_index FROM {table} WHERE {clause} LIMIT 1)");
-    all(db, &["entry", "access"].map(of).join(" UNION ALL "), [time], |row| row.get(0))
+    all(db, &["entry", "access", "forced"].map(of).join(" UNION ALL "), [time], |row| row.get(0))
 }
 
 fn entry(row: &Row<'_>) -> rusqlite::Result<AuditEntry> {
@@ -157,6 +161,8 @@ mod tests {
         tandem_store::Catalog::default().create_tables(&db).unwrap();
         db.execute_batch(
             "CREATE TABLE access (log_index, recording, at_ms, agent, address, action, refused, detail);
+             CREATE TABLE forced (log_index, at_ms, agent, by_agent, state, reason);
+             INSERT INTO forced VALUES (90001, 50, 'ana', 'sue', 'logged-out', NULL);
              INSERT INTO access VALUES (30001, 'a', 20, NULL, '', 'delete', 0, ''), (30001, 'b', 20, NULL, '', 'delete', 0, ''),
                                        (30002, 'c', 30, 'ana', '::1 key=Our CRM', 'listen', 0, 'wav');
              INSERT INTO entry VALUES (1, 10, 'ana', 'customers', 'searched', '100% Li', 0, 'null'),
@@ -175,12 +181,13 @@ mod tests {
             }
         };
         for limit in 1..=6 {
-            assert_eq!(ids(json!({}), limit), "90000- 30002-c 30001-b 30001-a 1-");
+            assert_eq!(ids(json!({}), limit), "90001- 90000- 30002-c 30001-b 30001-a 1-");
         }
         assert_eq!(ids(json!({ "person": "ana" }), 9), "30002-c 1-");
         assert_eq!(ids(json!({ "key": "Our CRM", "q": "::1" }), 9), "30002-c");
         assert_eq!(ids(json!({ "from": 20, "to": 30 }), 9), "30001-b 30001-a");
-        assert_eq!(ids(json!({ "area": "system,customers", "refused": false }), 9), "1-");
+        assert_eq!(ids(json!({ "area": "system,customers", "refused": false }), 9), "90001- 1-");
+        assert_eq!(ids(json!({ "person": "sue", "action": "sign-out", "q": "ana" }), 9), "90001-");
         assert_eq!(ids(json!({ "q": "% li" }), 9), "1-");
     }
 }
