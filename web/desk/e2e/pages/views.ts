@@ -40,6 +40,7 @@ const SECTIONS = [...FIRST, ...REST].filter((section) => section !== "reasons");
 
 /** The help of some fields lists them. */
 const TEMPLATE_VARIABLES = ["{name}", "{agent}", "{number}", "{answer}", "{due}", "{id}"];
+const CALL_VALUES = ["{number}", "{id}", "{name}", "{called}", "{queue}", "{direction}", "{agent}", "{variables.NAME}"];
 
 export const FRAME_VIEWS: View[] = [
   { at: "person", name: "status", steps: [click("[data-testid=state]")], within: "[data-testid=phone-bar]" },
@@ -158,7 +159,7 @@ export const VIEWS: Record<string, View[]> = {
     ...SECTIONS.map((section) => ({
       at: `configuration/${section}/new`,
       steps: [unfold],
-      allowed: TEMPLATE_VARIABLES,
+      allowed: section === "call_page" ? CALL_VALUES : TEMPLATE_VARIABLES,
     })),
     clicking("configuration/history", "compareVersions"),
   ],
