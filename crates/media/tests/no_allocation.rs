@@ -1,10 +1,7 @@
-//! The 20 ms path allocates nothing: every machine is driven for a second and the allocator
-//! is asked afterwards.
+//! The 20 ms path allocates nothing: each part handles a hundred frames while allocations are counted.
 //!
-//! One test only, since the counter is the process's.
+//! The count is this thread's own, because the test harness allocates on its thread at any time.
 
-use stats_alloc::{INSTRUMENTED_SYSTEM, Region, StatsAlloc};
-use std::alloc::System;
 use std::time::{Duration, Instant};
 use tandem_media::answer_detection::{AnswerDetector, Awaited};
 use tandem_media::clip::Clip;
@@ -16,17 +13,19 @@ use tandem_media::mix::Mixer;
 use tandem_media::recording::{Recording, Side, Timestamp};
 use tandem_media::tone::Ringback;
 
-#[global_allocator]
-static GLOBAL: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
-
 const RATES: [Rate; 3] = [Rate::Khz8, Rate::Khz16, Rate::Khz48];
 
 fn allocates_nothing(what: &str, mut frame: impl FnMut(u32)) {
     frame(0); // What is made once, on first use, is made here.
-    let region = Region::new(GLOBAL);
-    (1..100).for_each(&mut frame);
-    let change = region.change();
-    assert_eq!((change.allocations, change.reallocations), (0, 0), "{what}: {change:?}");
+    let counted = allocation_counter::measure(|| (1..100).for_each(&mut frame));
+    assert_eq!(counted.count_total, 0, "{what}: {counted:?}");
+}
+
+#[test]
+#[should_panic(expected = "a growing buffer")]
+fn a_reallocation_is_counted() {
+    let mut buffer = Vec::new();
+    allocates_nothing("a growing buffer", |frame| std::hint::black_box(&mut buffer).push(frame));
 }
 
 #[test]
