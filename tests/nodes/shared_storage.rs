@@ -101,7 +101,7 @@ fn a_machine_that_wakes_up_after_a_takeover_writes_not_one_byte() {
     wait_until("some commands are acknowledged", SOON, || clerk.acknowledged() >= 50);
 
     let inner = only_child(alpha.pid());
-    signal(inner, rustix::process::Signal::STOP);
+    freeze_between_writes(inner);
     wait_until("the standby is active", TAKEN_OVER_WITHIN, || readiness(&beta).0 == 200);
     assert_eq!(missing(&beta, &clerk.stops()), Vec::<String>::new());
     // It is still there, with everything open that it had.
@@ -324,6 +324,42 @@ fn metric(node: &Node, name: &str) -> Option<f64> {
 fn signal(pid: u32, signal: rustix::process::Signal) {
     let pid = rustix::process::Pid::from_raw(pid.cast_signed()).unwrap();
     rustix::process::kill_process(pid, signal).unwrap();
+}
+
+/// No program can take back a write that it was frozen in the middle of. That the new holder copies every file is the guard against those.
+fn freeze_between_writes(pid: u32) {
+    use nix::libc::{
+        FUTEX_CMD_MASK, FUTEX_WAIT_BITSET, SYS_clock_nanosleep, SYS_fdatasync, SYS_futex,
+        SYS_restart_syscall,
+    };
+    let threads = || fs::read_dir(format!("/proc/{pid}/task")).unwrap().flatten();
+    let read = |thread: &fs::DirEntry, file| {
+        fs::read_to_string(thread.path().join(file)).unwrap_or_default()
+    };
+    let is_between_writes = |thread: fs::DirEntry| {
+        let (name, call) = (read(&thread, "comm"), read(&thread, "syscall"));
+        if !["raft", "writer", "lease-beat", "journal"].contains(&name.trim()) {
+            return true;
+        }
+        let words = Vec::from_iter(call.split(' '));
+        let is = |number| words[0].parse() == Ok(number);
+        let operation = || i32::from_str_radix(&words[2][2..], 16).unwrap() & FUTEX_CMD_MASK;
+        is(SYS_restart_syscall)
+            || is(SYS_clock_nanosleep)
+            || (is(SYS_futex) && operation() == FUTEX_WAIT_BITSET)
+            || (is(SYS_fdatasync) && name.trim() == "raft")
+    };
+    wait_until("it is frozen between two writes", SOON, || {
+        signal(pid, rustix::process::Signal::STOP);
+        wait_until("its threads have stopped", SOON, || {
+            threads().all(|thread| read(&thread, "status").contains("T (stopped)"))
+        });
+        let is_frozen = threads().all(is_between_writes);
+        if !is_frozen {
+            signal(pid, rustix::process::Signal::CONT);
+        }
+        is_frozen
+    });
 }
 
 fn is_zombie(pid: u32) -> bool {
