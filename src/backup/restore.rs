@@ -13,14 +13,17 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
 use tandem_bucket::BucketError;
-use tandem_center::{Center, Index};
+use tandem_center::entry::Entered;
+use tandem_center::{Center, Index, Millis, Record};
 use tandem_cluster::records::{Records, Rows};
 use tandem_cluster::snapshot::SnapshotFiles;
 use tandem_cluster::store::Store;
 use tandem_cluster::{ConfState, EngineLog, HardState, Log as _, Snapshot, SnapshotData, Write};
 use tandem_node::apart::APART;
 use tandem_records::Sink;
+use tandem_settings::clock::unix_ms;
 use tandem_store::Reader;
+use tandem_store::audit::{AuditEvent, AuditLog, Origin};
 use tandem_store::integrity::CheckError;
 use toml_edit::{DocumentMut, Item};
 
@@ -169,7 +172,8 @@ fn fill(
     let calls = center.calls().filter(|call| !call.has_ended()).count();
     let index = point.index.max(way.base.records.index) + 1;
     let had_others = center.nodes().len() > 1;
-    let outcome = center.begin_elsewhere(index);
+    let mut outcome = center.begin_elsewhere(index);
+    outcome.records.extend((center.version() >= 5).then(|| audit_entry(point)));
     waiting.push((index, tandem_records::Row::all(&center, &outcome)));
     records.write(&waiting, index)?;
     records.sync()?;
@@ -193,6 +197,14 @@ fn fill(
     let skipped = skipped.into_iter().map(|backup| folder.path_of(backup)).collect();
     let newest = backups.iter().map(|backup| backup.last).max().unwrap_or_default();
     Ok(Restored { point, calls, files, missing, code, skipped, newest })
+}
+
+/// A restore also takes the audit log back, so this entry explains the gap before it.
+fn audit_entry(point: Point) -> Record {
+    let (action, about) = ("restore-backup".to_owned(), said(point.at));
+    let event = AuditEvent { origin: Origin::default(), action, about, refusal: None };
+    let entry = tandem_store::entry::<AuditLog>(None, &event);
+    Record::Entry(Box::new(Entered { at: Millis(unix_ms().max(point.at)), role: None, entry }))
 }
 
 /// The backup whose configuration is restored: this node's own from about that time, or else the one

@@ -74,6 +74,17 @@ fn tables(data: &Path) -> Tables {
     names.iter().map(|table| (table.clone(), rows(table))).collect()
 }
 
+/// A restore adds one entry to the audit log, and changes no other row.
+fn assert_restored(new: &Path, old: &Tables) {
+    let mut new = tables(new);
+    for table in ["entry", "entry_origin"] {
+        let added = Vec::from_iter(&new[table] - &old[table]);
+        assert_eq!(added.len(), 1, "{added:?}");
+        new.get_mut(table).unwrap().remove(&added[0]);
+    }
+    assert_eq!(&new, old);
+}
+
 /// Gives all nodes a recorded prompt.
 fn uploads(http: SocketAddr, token: &str) {
     let file = fresh_directory("prompt").join("jingle.wav");
@@ -214,7 +225,7 @@ fn a_cluster_is_backed_up_with_calls_under_way_and_restored_as_one_node_elsewher
     let said = does(&words);
     assert!(said.contains("0 calls were under way"), "{said}");
     assert!(!said.contains("no backup of this folder"), "{said}");
-    assert_eq!(tables(&new), tables(&data[0]));
+    assert_restored(&new, &tables(&data[0]));
     center.begin_elsewhere(point.index + 1);
     assert_eq!(
         format!("{:016x}", center.state_hash()),
@@ -226,6 +237,8 @@ fn a_cluster_is_backed_up_with_calls_under_way_and_restored_as_one_node_elsewher
     let mut node = Node::start_in(&config, &http.to_string(), &new);
     node.wait_ready();
     goes_on(&node, &cluster);
+    let restores = Person::at(http, "admin").gets("audit-log?action=restore-backup");
+    assert_eq!(restores["items"][0]["about"], tandem::backup::said(point.at));
 }
 
 #[test]

@@ -50,7 +50,7 @@ fn a_zeroed_page_is_noticed_everywhere_and_the_last_good_backup_leads_past_it() 
     let said = does(&["restore", to, "--data", restored, "--skip-damaged"]);
     assert!(said.contains("were skipped") && !said.contains("are lost"), "{said}");
     assert!(format!("{whole:?}").contains("Alice"));
-    assert_eq!(tables(&new), whole);
+    super::assert_restored(&new, &whole);
 }
 
 #[test]

@@ -33,6 +33,7 @@ export const ACTIONS: Names = [
   ["sign-in", "Sign in", "登录"],
   ["single-sign-on", "Single sign-on", "单点登录"],
   ["database-query", "Try a database query", "试运行数据库查询"],
+  ["restore-backup", "Restore a backup", "从备份恢复"],
   ["foreign-origin", "Request from another website", "来自其他网站的请求"],
   ["change,change-list,configure,edit,update", "Change", "修改"],
   ["create,add,open,place", "Create", "创建"],
