@@ -90,5 +90,6 @@ test("ana asks ben and leaves the customer to him, a supervisor listens, and a r
   expect(await serious(ben)).toEqual([]);
   await ben.getByRole("button", { name: "挂断", exact: true }).click();
   await ben.getByTestId("wrap-up").waitFor();
+  for (const agent of [ben, ana]) await agent.getByTestId("own-calls").getByRole("listitem").filter({ hasText: "4712" }).waitFor();
   customer.end();
 });

@@ -20,6 +20,16 @@ const SHOWN = 8;
 /** The record of a call is there a moment after its end. */
 const RECORDED_MS = 1_000;
 
+/** An agent who has transferred a call is not told when it ends. */
+const TRANSFERRED_EVERY_MS = 5_000;
+
+/** Of a transferred call, only this agent's part. */
+function ownTalkMs(call: Cdr, agent: string): number {
+  const own = call.segments.filter((segment) => segment.kind === "talk" && segment.with === agent);
+  if (own.length === 0) return call.talk_ms;
+  return own.reduce((sum, segment) => sum + (segment.ended ?? call.ended) - segment.began - segment.held_ms, 0);
+}
+
 export function Recent() {
   const { directory, notes, person } = useDesk();
   const { t } = useText();
@@ -28,13 +38,19 @@ export function Recent() {
   const said = Object.values(useShown(notes.all)).map(({ kept }) => kept.result + kept.text).join();
   const house = useShown(directory.house);
   // Supervisors may see everybody's: these are their own.
-  const { answer, error, again } = useGet<Page<Cdr>>(`/api/v1/cdrs?limit=1000&from=${new Date().setHours(0, 0, 0, 0)}&agent=${encodeURIComponent(person.agent)}`);
-  const calls = answer?.items ?? [];
+  const { answer, error, again } = useGet<Page<Cdr>>(`/api/v1/cdrs?limit=1000&from=${new Date().setHours(0, 0, 0, 0)}&where=${encodeURIComponent(JSON.stringify({ agent: person.agent }))}`);
+  const calls = (answer?.items ?? []).map((call) => ({ ...call, talk_ms: ownTalkMs(call, person.agent) }));
 
   useEffect(() => {
     const timer = setTimeout(again, RECORDED_MS);
     return () => clearTimeout(timer);
   }, [last?.call.id, said]);
+
+  const isAwaited = last !== undefined && !calls.some(({ call }) => call === last.call.id);
+  useEffect(() => {
+    const timer = isAwaited ? setInterval(again, TRANSFERRED_EVERY_MS) : undefined;
+    return () => clearInterval(timer);
+  }, [isAwaited]);
 
   const talked = calls.filter((call) => call.talk_ms > 0);
   return (
