@@ -78,6 +78,8 @@ test("an agent takes a call, holds it, loses the node, and says what it came to"
   await is(ana, "ready");
   await ana.getByLabel("Note").pressSequentially("on Friday");
   await ana.getByTestId("own-calls").getByText("Will call again on Friday").waitFor();
+  const stored = await ana.evaluate(() => localStorage.getItem("tandem.notes.ana"));
+  expect(Object.values(JSON.parse(stored!))).toMatchObject([{ text: "Will call again on Friday" }]);
   expect(await ana.getByTestId("phone").textContent()).toBe("Headset connected");
   expect(await serious(ana)).toEqual([]);
 

@@ -321,6 +321,7 @@ export class Desk {
     const news = this.waiting;
     this.waiting = [];
     const before = this.state;
+    const { last } = this.floor.get();
     this.showFloor(news.reduce((floor, news) => after(floor, news), this.floor.get()));
     const floor = this.floor.get();
     this.ring();
@@ -328,6 +329,8 @@ export class Desk {
     // Soon the cluster takes no more words about the call before.
     if (floor.offer || (before === "wrap-up" && this.state !== before)) void this.notes.save();
     if (news.some(({ is }) => is === "snapshot")) this.notes.tidy(floor.agents[this.person.agent]?.last_call ?? undefined);
+    // An erasure cannot reach this browser, so it keeps no saved notes of earlier calls.
+    else if (floor.last && floor.last !== last) this.notes.tidy(floor.last.call.id);
   }
 
   private showFloor(floor: Floor): void {
