@@ -12,7 +12,9 @@ use tandem_media::wav::{self, PART_HEADER_BYTES};
 
 use crate::support;
 use crate::support::line::Line;
+use crate::support::person::Person;
 use crate::support::{Node, Sipp, download, fresh_directory, get, request, wait_until};
+use crate::webhooks;
 
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
 
@@ -116,6 +118,9 @@ fn a_deletion_reaches_every_node_and_each_access_is_written_down() {
     let listed = json(http(3), "/api/v1/recordings?queue=sales", &ana);
     assert_eq!(listed["items"][0]["recording"], id.as_str(), "{listed}");
 
+    let subscriber = Person::at(http(3), "admin");
+    webhooks::log_events(&subscriber, &["recording.deleted"]);
+
     // Node 2, which has the copy, is down when the recording is deleted.
     let data = nodes[1].data.clone();
     nodes[1].kill();
@@ -131,6 +136,7 @@ fn a_deletion_reaches_every_node_and_each_access_is_written_down() {
     nodes[1] = Node::start_in(&configs[1], &http(2).to_string(), &data);
     wait_until("node 2 deletes it, too", HALF_A_MINUTE, || !has_it(&data));
 
+    assert_eq!(webhooks::logged(&subscriber, "", "/data/recording"), serde_json::json!([id]));
     let accesses = json(http(1), &format!("/api/v1/access?recording={id}"), &admin);
     let accesses = accesses["items"].as_array().unwrap().iter().rev();
     let told: Vec<_> = accesses
@@ -182,7 +188,7 @@ fn what_is_due_is_deleted_by_the_clock_and_what_is_held_stays() {
     node.wait_ready();
     // A single node cannot tell that from a wrong clock.
     assert_eq!(recordings(&node.data), both);
-    support::person::Person::at(http, "admin").posts("clock", &serde_json::json!({}));
+    Person::at(http, "admin").posts("clock", &serde_json::json!({}));
     wait_until("one is deleted", HALF_A_MINUTE, || recordings(&node.data).len() == 1);
     assert_eq!(recordings(&node.data), both[..1]);
     let accesses = json(http, "/api/v1/access", &token_of("admin", http));

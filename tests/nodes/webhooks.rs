@@ -1,6 +1,7 @@
 //! Webhooks on real nodes. The browser test checks signatures with an independent library, and `personal_data` and `campaigns`
 //! check the events of their features.
 
+mod call_control;
 mod load;
 mod receiver;
 
