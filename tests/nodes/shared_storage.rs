@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::Read as _;
 use std::net::SocketAddr;
+use std::os::fd::AsRawFd as _;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -411,5 +412,10 @@ fn hash(file: &File) -> (u64, u32) {
     let mut file = file;
     file.rewind().unwrap();
     file.read_to_end(&mut bytes).unwrap();
+    // SQLite's readers note their position in these bytes of its shared memory, which the new holder never copies or reads.
+    let name = fs::read_link(format!("/proc/self/fd/{}", file.as_raw_fd())).unwrap();
+    if name.to_string_lossy().contains(".sqlite-shm") {
+        bytes[100..120].fill(0);
+    }
     (bytes.len() as u64, crc32fast::hash(&bytes))
 }
