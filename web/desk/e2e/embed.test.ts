@@ -246,6 +246,8 @@ test("an agent signs in through the provider and takes a call, whose webhook arr
   await bar(page).locator("[data-testid=phone][data-state=ringing]").waitFor();
   const at = (): Promise<string> => page.frames()[1]!.evaluate("tandemSpeaker.dataset.server");
   const other = `http://${(await at()).endsWith(ONE) ? THREE : ONE}`;
+  const sent: string[] = [];
+  page.on("websocket", (socket) => socket.on("framesent", ({ payload }) => sent.push(String(payload))));
   await page.frames()[1]!.evaluate(`sessionStorage.setItem("tandem.rings-at", "${other}")`);
   await page.reload();
   await bar(page).locator("[data-testid=phone][data-state=ringing]").waitFor();
@@ -253,9 +255,15 @@ test("an agent signs in through the provider and takes a call, whose webhook arr
   await bothHear(page, next);
   expect(await at()).toBe(other);
 
+  const second = await page.context().newPage();
+  await second.goto(CRM);
+  await bar(second).locator("[data-testid=phone][data-state=talking]").waitFor();
   const headers = { Authorization: `Bearer ${token}` };
   await fetch(`http://${ONE}/api/v1/configuration/people/${provider.loginOf("eva")}`, { method: "DELETE", headers });
   await bar(page).getByText("You are still connected to the caller.").waitFor();
+  await bar(second).getByRole("button", { name: "Sign in" }).waitFor();
+  await page.bringToFront();
   await click(page, "Hang up");
+  await until("the phone is told to hang up", () => sent.includes('{"type":"hang-up"}'));
   await bar(page).getByRole("button", { name: "Sign in" }).waitFor();
 });

@@ -154,7 +154,8 @@ export class Desk {
 
   /** Operates the browser's phone, in whichever tab it is. */
   operate(action: PhoneAction): void {
-    if (!this.isHolder) return this.tabs.post({ is: "phone", action });
+    // A tab whose session has ended is no longer the holder, but it still has the call.
+    if (this.lights.get().isElsewhere) return this.tabs.post({ is: "phone", action });
     if (action === "expectCall") this.lifts = Date.now() + LIFTS_WITHIN_MS;
     else if (action !== "turnOff") this.phone[action]();
     else {
@@ -269,7 +270,8 @@ export class Desk {
     if (this.lights.get().connection === "over") return;
     this.tabs.stop();
     localStorage.removeItem(SIGN_IN);
-    this.light({ connection: "over", why });
+    // The tabs no longer talk to each other, so this one could neither end another's call nor learn of its end.
+    this.light({ connection: "over", why, ...(this.lights.get().isElsewhere && { phone: { is: "off" } }) });
     this.client.stop();
     sessionStorage.removeItem(SESSION);
     if (why !== "signed-out") return;
