@@ -40,17 +40,13 @@ export function Recent() {
   // Supervisors may see everybody's: these are their own.
   const { answer, error, again } = useGet<Page<Cdr>>(`/api/v1/cdrs?limit=1000&from=${new Date().setHours(0, 0, 0, 0)}&where=${encodeURIComponent(JSON.stringify({ agent: person.agent }))}`);
   const calls = (answer?.items ?? []).map((call) => ({ ...call, talk_ms: ownTalkMs(call, person.agent) }));
+  const isAwaited = last && !calls.some(({ call }) => call === last.call.id);
+  const awaited = useGet<Page<Cdr>>(isAwaited ? `/api/v1/cdrs?call=${last.call.id}` : undefined, { everyMs: TRANSFERRED_EVERY_MS });
 
   useEffect(() => {
     const timer = setTimeout(again, RECORDED_MS);
     return () => clearTimeout(timer);
-  }, [last?.call.id, said]);
-
-  const isAwaited = last !== undefined && !calls.some(({ call }) => call === last.call.id);
-  useEffect(() => {
-    const timer = isAwaited ? setInterval(again, TRANSFERRED_EVERY_MS) : undefined;
-    return () => clearInterval(timer);
-  }, [isAwaited]);
+  }, [last?.call.id, said, awaited.answer?.items[0]?.call]);
 
   const talked = calls.filter((call) => call.talk_ms > 0);
   return (
