@@ -9,7 +9,6 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::Read as _;
 use std::net::SocketAddr;
-use std::os::fd::AsRawFd as _;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -330,8 +329,8 @@ fn signal(pid: u32, signal: rustix::process::Signal) {
 /// No program can take back a write that it was frozen in the middle of. That the new holder copies every file is the guard against those.
 fn freeze_between_writes(pid: u32) {
     use nix::libc::{
-        FUTEX_CMD_MASK, FUTEX_WAIT_BITSET, SYS_clock_nanosleep, SYS_fdatasync, SYS_futex,
-        SYS_restart_syscall,
+        FUTEX_CMD_MASK, FUTEX_WAIT_BITSET, SYS_accept4, SYS_clock_nanosleep, SYS_fdatasync,
+        SYS_futex, SYS_ppoll, SYS_recvfrom, SYS_restart_syscall,
     };
     let threads = || fs::read_dir(format!("/proc/{pid}/task")).unwrap().flatten();
     let read = |thread: &fs::DirEntry, file| {
@@ -339,13 +338,19 @@ fn freeze_between_writes(pid: u32) {
     };
     let is_between_writes = |thread: fs::DirEntry| {
         let (name, call) = (read(&thread, "comm"), read(&thread, "syscall"));
-        if !["raft", "writer", "lease-beat", "journal"].contains(&name.trim()) {
-            return true;
-        }
         let words = Vec::from_iter(call.split(' '));
         let is = |number| words[0].parse() == Ok(number);
         let operation = || i32::from_str_radix(&words[2][2..], 16).unwrap() & FUTEX_CMD_MASK;
+        let is_on_epoll = || {
+            let descriptor = u32::from_str_radix(words.get(1)?.get(2..)?, 16).ok()?;
+            let file = fs::read_link(format!("/proc/{pid}/fd/{descriptor}")).ok()?;
+            Some(file.to_str()?.contains("eventpoll"))
+        };
+        // Any thread may be in a query, and SQLite's readers write their position into its shared memory.
+        let writes = ["raft", "writer", "lease-beat", "journal"].contains(&name.trim());
+        let waits = is(SYS_accept4) || is(SYS_recvfrom) || is(SYS_ppoll) || is(SYS_futex);
         is(SYS_restart_syscall)
+            || (!writes && (waits || is_on_epoll() == Some(true)))
             || is(SYS_clock_nanosleep)
             || (is(SYS_futex) && operation() == FUTEX_WAIT_BITSET)
             || (is(SYS_fdatasync) && name.trim() == "raft")
@@ -412,10 +417,5 @@ fn hash(file: &File) -> (u64, u32) {
     let mut file = file;
     file.rewind().unwrap();
     file.read_to_end(&mut bytes).unwrap();
-    // SQLite's readers note their position in these bytes of its shared memory, which the new holder never copies or reads.
-    let name = fs::read_link(format!("/proc/self/fd/{}", file.as_raw_fd())).unwrap();
-    if name.to_string_lossy().contains(".sqlite-shm") {
-        bytes[100..120].fill(0);
-    }
     (bytes.len() as u64, crc32fast::hash(&bytes))
 }

@@ -7,6 +7,7 @@ mod encryption;
 mod failing;
 mod killed;
 mod large;
+mod lease;
 mod recovery;
 mod repair;
 mod stalled;

@@ -85,9 +85,19 @@ impl BackgroundWriter {
         waiting: &AtomicUsize,
         done: &Done,
     ) -> Result<(), String> {
+        let result = self.serve(jobs, waiting, done);
+        self.directory.clone().close(self);
+        result
+    }
+
+    fn serve(
+        &mut self,
+        jobs: &Receiver<Job>,
+        waiting: &AtomicUsize,
+        done: &Done,
+    ) -> Result<(), String> {
         while let Ok(job) = jobs.recv() {
             if !self.directory.holds() {
-                self.leave_cache();
                 return Err(LEASE_OVER.to_owned());
             }
             match job {
@@ -110,21 +120,13 @@ impl BackgroundWriter {
             }
             waiting.fetch_sub(1, Ordering::Release);
         }
-        if !self.directory.holds() {
-            self.leave_cache();
-        }
         if let Some(cache) = &self.cache
+            && self.directory.holds()
             && let Err(error) = cache.flush()
         {
             tracing::warn!(%error, "the cache was not flushed; the next start takes longer");
         }
         Ok(())
-    }
-
-    /// What sled has not written yet it would write when it is dropped, into a directory that is
-    /// another machine's by now. The process ends next.
-    fn leave_cache(&mut self) {
-        std::mem::forget(self.cache.take());
     }
 
     fn keep(&mut self, changes: &[Change], mark: Mark) {

@@ -31,6 +31,14 @@ impl DirectoryLease {
     pub fn holds(&self) -> bool {
         self.0.as_ref().is_none_or(|active| lock(active).holds(moment()))
     }
+
+    /// Drops something with open files, or leaks it if the lease has ended, because closing writes: the log is truncated,
+    /// SQLite makes a checkpoint, and sled flushes.
+    pub(super) fn close<T>(&self, files: T) {
+        if !self.holds() {
+            std::mem::forget(files);
+        }
+    }
 }
 
 /// What is known of the lease.

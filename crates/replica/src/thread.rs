@@ -78,6 +78,15 @@ pub(super) struct RaftThread<M: Machine> {
 impl<M: Machine> RaftThread<M> {
     /// Runs until told to stop, or until it must not go on; then says why.
     pub(super) fn run(mut self) -> Result<(), String> {
+        let result = self.serve().and_then(|()| self.may_write());
+        match result {
+            Ok(()) => self.stop(),
+            Err(_) => self.config.directory.clone().close(self),
+        }
+        result
+    }
+
+    fn serve(&mut self) -> Result<(), String> {
         self.set_peers(&self.driver.status().members);
         self.driver.read(CAUGHT_UP);
         self.perform()?;
@@ -91,7 +100,6 @@ impl<M: Machine> RaftThread<M> {
             self.keep(false);
             self.snapshot_if_due();
         }
-        self.stop();
         Ok(())
     }
 

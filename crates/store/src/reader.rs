@@ -98,7 +98,8 @@ impl Reader {
         });
         let work = tokio::task::spawn_blocking(move || {
             let idle = || reader.idle.lock().unwrap_or_else(PoisonError::into_inner);
-            let left = idle().pop();
+            // A machine that takes over a shared disk renames the folder. Open connections then have abandoned rows.
+            let left = if reader.file.exists() { idle().pop() } else { None };
             let connection = left.map_or_else(|| reader.connect(), Ok)?;
             drop(sender.send(connection.get_interrupt_handle()));
             let answer = question(&connection);
@@ -118,5 +119,21 @@ impl Reader {
             self.note_failure(error);
             Unavailable::Store
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_file_that_was_taken_away_is_not_read_through_an_idle_connection() {
+        let file = std::env::temp_dir().join(format!("tandem-reader-{}", std::process::id()));
+        Connection::open(&file).unwrap().execute_batch("CREATE TABLE t AS SELECT 7").unwrap();
+        let reader = Reader::new(&file);
+        let read = |db: &Connection| db.query_row("SELECT * FROM t", [], |row| row.get::<_, u8>(0));
+        assert_eq!(reader.ask(read).await.ok(), Some(7));
+        std::fs::remove_file(&file).unwrap();
+        assert!(matches!(reader.ask(read).await, Err(Unavailable::Store)));
     }
 }

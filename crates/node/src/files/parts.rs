@@ -41,11 +41,11 @@ impl PartRows {
 
     /// `None` while there are no rows, or they cannot be read or trusted.
     fn ask<T>(&self, query: impl FnOnce(&Connection) -> rusqlite::Result<T>) -> Option<T> {
-        if self.reader.is_quarantined() {
+        if self.reader.is_quarantined() || !self.reader.file().exists() {
             return None;
         }
         let mut connection = self.connection.lock().unwrap_or_else(PoisonError::into_inner);
-        if connection.is_none() && self.reader.file().exists() {
+        if connection.is_none() {
             *connection = self.reader.connect().ok();
         }
         let answer = query(connection.as_ref()?);
