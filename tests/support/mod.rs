@@ -25,6 +25,7 @@ pub mod socket;
 pub mod softphone;
 pub mod visitor;
 
+use std::cell::Cell;
 use std::fs;
 use std::io::{Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
@@ -212,6 +213,7 @@ impl Drop for Sipp {
 /// The program under test: the one that was built with the tests, or the one that `TANDEM_BIN`
 /// names.
 pub fn program() -> PathBuf {
+    HAS_ASKED.set(true);
     std::env::var_os("TANDEM_BIN").unwrap_or_else(|| env!("CARGO_BIN_EXE_tandem").into()).into()
 }
 
@@ -239,12 +241,22 @@ pub fn fresh_directory(name: &str) -> PathBuf {
     directory
 }
 
+thread_local! {
+    /// Whether this thread has sent a request or started the program since [`wait_until`] last looked.
+    static HAS_ASKED: Cell<bool> = const { Cell::new(false) };
+}
+
 /// Polls a condition until it holds; panics with its name when it does not in time.
+///
+/// Requests and processes take the CPU from the nodes, so a condition that needs them is polled less often as time passes.
+/// The others keep their pace, because some of them read one packet at a time.
 pub fn wait_until(what: &str, within: Duration, mut holds: impl FnMut() -> bool) {
-    let deadline = Instant::now() + within;
+    let start = Instant::now();
     while !holds() {
-        assert!(Instant::now() < deadline, "not within {within:?}: {what}");
-        std::thread::sleep(Duration::from_millis(10));
+        assert!(start.elapsed() < within, "not within {within:?}: {what}");
+        let pause = if HAS_ASKED.take() { start.elapsed() / 10 } else { Duration::ZERO };
+        let pause = pause.min(within.saturating_sub(start.elapsed()));
+        std::thread::sleep(pause.clamp(Duration::from_millis(10), Duration::from_millis(250)));
     }
 }
 
@@ -294,6 +306,7 @@ pub fn request_within(
     token: Option<&str>,
     body: &str,
 ) -> std::io::Result<(u16, String)> {
+    HAS_ASKED.set(true);
     let mut stream = TcpStream::connect_timeout(&to, Duration::from_secs(2))?;
     stream.set_read_timeout(Some(patience))?;
     let authorization =

@@ -62,9 +62,11 @@ export class Cluster {
 
 /** Waits until it is so, a minute at most. */
 export async function until(what: string, is: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + 60_000;
+  const start = Date.now();
   while (!(await is())) {
-    if (Date.now() > deadline) throw new Error(`not within a minute: ${what}`);
-    await new Promise((then) => setTimeout(then, 20));
+    const waited = Date.now() - start;
+    if (waited > 60_000) throw new Error(`not within a minute: ${what}`);
+    // Polling takes the CPU from the nodes, so it slows down.
+    await new Promise((then) => setTimeout(then, Math.min(20 + waited / 20, 200)));
   }
 }

@@ -4,7 +4,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 import { Checks, PHONE } from "./pages/checks";
-import { browser, cleanUp } from "./world";
+import { browser, cleanUp, serious } from "./world";
 
 const LONG = "A sentence that is much too long for its box";
 const ONE_LINE = "width: 100px; white-space: nowrap; overflow: hidden";
@@ -94,6 +94,11 @@ test("a button must be on the screen and uncovered, however far the page is scro
   expect(await reach("position: fixed")).toEqual([]);
   expect(await reach("")).toEqual([`"Answer" is off the screen at the bottom of the page`]);
   expect(await reach("position: fixed", `<div style="position: fixed; inset: 0"></div>`)).toHaveLength(2);
+});
+
+test("the check of a whole page finds a nameless button", async () => {
+  await show("<button></button>");
+  expect(await serious(page)).toEqual(["button-name: <button></button>"]);
 });
 
 test("axe finds a nameless button and pale text, also after a similar page has passed", async () => {

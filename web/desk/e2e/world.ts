@@ -7,9 +7,11 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 
 import AxeBuilder from "@axe-core/playwright";
+import type { AxeResults } from "axe-core";
 import { type Browser, type BrowserContext, chromium, type Frame, type Page } from "playwright-core";
 
 import { until } from "../../client/dist/test/cluster.js";
+import { loadAxe } from "./pages/checks";
 
 const folder = mkdtempSync(join(tmpdir(), "tandem-desk-"));
 
@@ -96,10 +98,17 @@ async function stands(page: Page): Promise<void> {
   });
 }
 
+/** The builder reaches into frames, but it loads axe twice and opens another page for each check. */
+async function analyze(page: Page): Promise<Pick<AxeResults, "violations">> {
+  if (page.frames().length > 1) return new AxeBuilder({ page }).options({ resultTypes: ["violations"] }).analyze();
+  await loadAxe(page);
+  return page.evaluate(`axe.run({ resultTypes: ["violations"], selectors: false }).then(({ violations }) => ({ violations }))`);
+}
+
 /** What keeps people out who do not see or point as others do. */
 export async function serious(page: Page): Promise<string[]> {
   await stands(page);
-  const { violations } = await new AxeBuilder({ page }).analyze();
+  const { violations } = await analyze(page);
   const heavy = violations.filter(({ impact }) => impact === "serious" || impact === "critical");
   return heavy.map(({ id, nodes }) => `${id}: ${nodes.map((node) => node.html).slice(0, 3).join(" ")}`);
 }

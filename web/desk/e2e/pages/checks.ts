@@ -27,6 +27,10 @@ function line({ kind, element, detail }: Finding): string {
   return `${kind}: ${element} ${detail}`;
 }
 
+export async function loadAxe(page: Page): Promise<void> {
+  if (await page.evaluate(() => !window.axe)) await page.evaluate(`${axe.source};undefined`);
+}
+
 /** Checks one page. It sees the requests and exceptions from its creation on. */
 export class Checks {
   private readonly requests = new Set<Request>();
@@ -64,7 +68,7 @@ export class Checks {
 
   /** Serious and critical findings of axe, in whatever has not passed it yet. */
   async accessibility(scope: Scope = {}): Promise<string[]> {
-    if (await this.page.evaluate(() => !window.axe)) await this.page.evaluate(`${axe.source};undefined`);
+    await loadAxe(this.page);
     return this.lasting(() => this.page.evaluate(runAxe, scope));
   }
 
