@@ -19,7 +19,7 @@ use super::addresses::{Addresses, NODES};
 use super::cast::Cast;
 use super::cluster::Cluster;
 use super::judge::{Claim, Figures, Judged};
-use super::upgrade::load::Load;
+use super::load::Load;
 use super::upgrade::{longest_gap, loss, operator, records_of};
 
 /// Long calls at each node.

@@ -1,17 +1,11 @@
 //! A rolling upgrade under load: node after node is drained, stopped and started with another
-//! build, while calls come in at an even rate, others go on throughout, and [`traffic`] plays chats,
+//! build, while calls come in at an even rate, others go on throughout, and [`Traffic`] plays chats,
 //! mails and work orders.
 //!
 //! Owns the order of events and the claims. Believes no node about calls: what counts is what the
-//! phones of [`load`] saw, and the records.
+//! phones of [`Load`] saw, and the records.
 
-mod cases;
-mod client;
-pub(crate) mod load;
-mod mail_server;
 mod plain_links;
-mod rows;
-mod traffic;
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -30,14 +24,15 @@ use tandem_settings::config::types::Secret;
 use tandem_settings::passwords;
 use tokio::time::sleep;
 
-use self::load::{Call, Load, Played};
-use self::mail_server::MailServer;
-use self::traffic::Traffic;
 use super::addresses::{Addresses, NODES};
 use super::cast::Cast;
 use super::cluster::Cluster;
 use super::config::{self, ADMINISTRATOR, PASSWORD};
 use super::judge::{Claim, Figures, Judged};
+use super::load::{Call, Load, Played};
+use super::rows;
+use super::traffic::mail_server::MailServer;
+use super::traffic::{Traffic, cases};
 
 /// The name of the drill.
 pub(super) const NAME: &str = "rolling-upgrade";

@@ -1,5 +1,9 @@
 //! Plays chats, mails and work orders one after the other throughout an upgrade, and judges them.
 
+pub(crate) mod cases;
+pub(crate) mod client;
+pub(crate) mod mail_server;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -8,9 +12,9 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use super::cases::{AGENTS, Kind, Observed, People, RULES_CHANGED_IN};
-use super::client::{Client, until};
-use super::mail_server::MailServer;
+use self::cases::{AGENTS, Kind, Observed, People, RULES_CHANGED_IN};
+use self::client::{Client, until};
+use self::mail_server::MailServer;
 use crate::addresses::NODES;
 use crate::config::SUPERVISOR;
 use crate::judge::Claim;
@@ -44,14 +48,14 @@ impl Progress {
 
 /// The running traffic.
 #[derive(Debug)]
-pub(super) struct Traffic {
+pub(crate) struct Traffic {
     people: People,
     progress: watch::Sender<Progress>,
     players: JoinSet<()>,
 }
 
 impl Traffic {
-    pub(super) async fn start(
+    pub(crate) async fn start(
         nodes: Vec<String>,
         server: &Arc<MailServer>,
     ) -> anyhow::Result<Self> {
@@ -75,7 +79,7 @@ impl Traffic {
     }
 
     /// Waits until a case of each kind has begun and ended, so that all rules meet the builds that run now.
-    pub(super) async fn full_round(&self) -> anyhow::Result<()> {
+    pub(crate) async fn full_round(&self) -> anyhow::Result<()> {
         let before = Kind::ALL.map(|kind| (kind, self.progress.borrow().count(kind)));
         let is_done = |now: &Progress| {
             before.iter().all(|(kind, count)| {
@@ -87,7 +91,7 @@ impl Traffic {
     }
 
     /// Lets the running cases end, and downloads every attachment from every node.
-    pub(super) async fn stop(mut self) -> anyhow::Result<Vec<Claim>> {
+    pub(crate) async fn stop(mut self) -> anyhow::Result<Vec<Claim>> {
         self.progress.send_modify(|progress| progress.is_stopping = true);
         while let Some(ended) = self.players.join_next().await {
             ended?;

@@ -22,7 +22,7 @@ const RETRY_PAUSE: Duration = Duration::from_millis(100);
 
 /// One person or visitor.
 #[derive(Clone, Debug)]
-pub(super) struct Client {
+pub(crate) struct Client {
     http: reqwest::Client,
     /// The base address of each node.
     nodes: Vec<String>,
@@ -32,55 +32,55 @@ pub(super) struct Client {
 }
 
 impl Client {
-    pub(super) fn new(nodes: Vec<String>) -> anyhow::Result<Self> {
+    pub(crate) fn new(nodes: Vec<String>) -> anyhow::Result<Self> {
         let http = reqwest::Client::builder().timeout(REQUEST_TIMEOUT).no_proxy();
         let http = http.tls_certs_only([]).build()?;
         Ok(Self { http, nodes, first: 0, authorization: String::new() })
     }
 
-    pub(super) async fn logged_in(&self, user: &str) -> anyhow::Result<Self> {
+    pub(crate) async fn logged_in(&self, user: &str) -> anyhow::Result<Self> {
         let answer = self.post("login", &json!({ "user": user, "password": PASSWORD })).await?;
         let token = answer["token"].as_str().context("the login gave no token")?;
         Ok(Self { authorization: format!("Bearer {token}"), ..self.clone() })
     }
 
-    pub(super) fn visitor(&self, number: usize) -> Self {
+    pub(crate) fn visitor(&self, number: usize) -> Self {
         Self { authorization: format!("Visitor {number:032}"), ..self.clone() }
     }
 
     /// The same person, who asks this node first.
-    pub(super) fn at(&self, node: usize) -> Self {
+    pub(crate) fn at(&self, node: usize) -> Self {
         Self { first: node % self.nodes.len(), ..self.clone() }
     }
 
     /// The same person, who asks no other node.
-    pub(super) fn only_at(&self, node: usize) -> Self {
+    pub(crate) fn only_at(&self, node: usize) -> Self {
         Self { nodes: vec![self.nodes[node].clone()], first: 0, ..self.clone() }
     }
 
-    pub(super) async fn get(&self, path: &str) -> anyhow::Result<Value> {
+    pub(crate) async fn get(&self, path: &str) -> anyhow::Result<Value> {
         Ok(serde_json::from_slice(&self.download(path).await?)?)
     }
 
-    pub(super) async fn download(&self, path: &str) -> anyhow::Result<Vec<u8>> {
+    pub(crate) async fn download(&self, path: &str) -> anyhow::Result<Vec<u8>> {
         accepted(path, self.send(Method::GET, path, Vec::new()).await?)
     }
 
-    pub(super) async fn post(&self, path: &str, body: &Value) -> anyhow::Result<Value> {
+    pub(crate) async fn post(&self, path: &str, body: &Value) -> anyhow::Result<Value> {
         self.upload(path, body.to_string().into_bytes()).await
     }
 
-    pub(super) async fn upload(&self, path: &str, body: Vec<u8>) -> anyhow::Result<Value> {
+    pub(crate) async fn upload(&self, path: &str, body: Vec<u8>) -> anyhow::Result<Value> {
         Ok(serde_json::from_slice(&accepted(path, self.send(Method::POST, path, body).await?)?)?)
     }
 
     /// Gives a command, which has to be accepted.
-    pub(super) async fn command(&self, path: &str, body: &Value) -> anyhow::Result<Value> {
+    pub(crate) async fn command(&self, path: &str, body: &Value) -> anyhow::Result<Value> {
         self.post(&with_id(path), body).await.with_context(|| body["verb"].to_string())
     }
 
     /// Gives a command, and says whether it was accepted.
-    pub(super) async fn try_command(&self, path: &str, body: &Value) -> anyhow::Result<bool> {
+    pub(crate) async fn try_command(&self, path: &str, body: &Value) -> anyhow::Result<bool> {
         let body = body.to_string().into_bytes();
         Ok(self.send(Method::POST, &with_id(path), body).await?.0.is_success())
     }
@@ -124,7 +124,7 @@ fn accepted(path: &str, (status, body): (StatusCode, Vec<u8>)) -> anyhow::Result
 }
 
 /// Asks until there is an answer.
-pub(super) async fn until<T, F: Future<Output = anyhow::Result<Option<T>>>>(
+pub(crate) async fn until<T, F: Future<Output = anyhow::Result<Option<T>>>>(
     what: &str,
     ask: impl Fn() -> F,
 ) -> anyhow::Result<T> {

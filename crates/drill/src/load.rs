@@ -10,9 +10,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
-use super::super::audio::{Ear, Mouth, Sound};
-use super::super::leg::{Event, Leg, Phase};
-use super::super::message::Message;
+use super::audio::{Ear, Mouth, Sound};
+use super::leg::{Event, Leg, Phase};
+use super::message::Message;
 
 /// Short calls begin so long after one another: 20 a second.
 const PAUSE: Duration = Duration::from_millis(50);

@@ -9,10 +9,10 @@ use super::client::{Client, until};
 use super::mail_server::MailServer;
 
 /// The version that changed the rules which the cases observe.
-pub(super) const RULES_CHANGED_IN: u64 = 5;
+pub(crate) const RULES_CHANGED_IN: u64 = 5;
 
 /// What the cases need of the configuration. The keys of the mail server follow it.
-pub(super) const CONFIGURATION: &str = "
+pub(crate) const CONFIGURATION: &str = "
 [[queue]]
 id = 'written'
 
@@ -41,40 +41,40 @@ secret = 'for this drill only'
 ";
 
 /// An agent who answers, and an agent who belongs to the unit.
-pub(super) const AGENTS: [&str; 2] = ["writer", "member"];
+pub(crate) const AGENTS: [&str; 2] = ["writer", "member"];
 
 const CHAT: &str = "channels/chat/chat";
 const NAME: &str = "Firstcustomer";
 
 /// The people of a case.
 #[derive(Clone, Debug)]
-pub(super) struct People {
-    pub(super) agent: Client,
-    pub(super) member: Client,
-    pub(super) supervisor: Client,
+pub(crate) struct People {
+    pub(crate) agent: Client,
+    pub(crate) member: Client,
+    pub(crate) supervisor: Client,
 }
 
 /// What a case leaves to be checked.
 #[derive(Debug, Default)]
-pub(super) struct Observed {
+pub(crate) struct Observed {
     /// Each rule, and whether it behaved in the new way.
-    pub(super) rules: Vec<(&'static str, bool)>,
+    pub(crate) rules: Vec<(&'static str, bool)>,
     /// The path of each attachment, and its content.
-    pub(super) files: Vec<(String, String)>,
+    pub(crate) files: Vec<(String, String)>,
 }
 
 /// A kind of case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(crate) enum Kind {
     Chat,
     Mail,
     Order,
 }
 
 impl Kind {
-    pub(super) const ALL: [Self; 3] = [Self::Chat, Self::Mail, Self::Order];
+    pub(crate) const ALL: [Self; 3] = [Self::Chat, Self::Mail, Self::Order];
 
-    pub(super) async fn play(
+    pub(crate) async fn play(
         self,
         number: usize,
         people: &People,

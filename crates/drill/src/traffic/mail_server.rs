@@ -20,9 +20,9 @@ const CONNECTION_BYTES_MAX: u64 = 16 << 20;
 
 /// A mail that a node sent.
 #[derive(Clone, Debug)]
-pub(super) struct Sent {
-    pub(super) to: String,
-    pub(super) text: String,
+pub(crate) struct Sent {
+    pub(crate) to: String,
+    pub(crate) text: String,
 }
 
 #[derive(Debug, Default)]
@@ -43,15 +43,15 @@ impl Shared {
 
 /// The running server. It stops when it is dropped.
 #[derive(Debug)]
-pub(super) struct MailServer {
+pub(crate) struct MailServer {
     /// The keys of `[channel.mail]` that lead here.
-    pub(super) settings: String,
+    pub(crate) settings: String,
     mails: Shared,
     _listeners: JoinSet<()>,
 }
 
 impl MailServer {
-    pub(super) async fn start(ip: Ipv4Addr) -> io::Result<Self> {
+    pub(crate) async fn start(ip: Ipv4Addr) -> io::Result<Self> {
         let (imap, smtp) = (TcpListener::bind((ip, 0)).await?, TcpListener::bind((ip, 0)).await?);
         let settings = format!(
             "address = 'help@example.org'\nfirst_days = 1\npoll_seconds = 1\nsmtp_login = false\n\
@@ -67,12 +67,12 @@ impl MailServer {
     }
 
     /// Puts a mail into the folder.
-    pub(super) fn deliver(&self, mail: String) {
+    pub(crate) fn deliver(&self, mail: String) {
         self.mails.lock().inbox.push(mail);
     }
 
     /// The mails from the nodes that contain this text.
-    pub(super) fn sent_with(&self, text: &str) -> Vec<Sent> {
+    pub(crate) fn sent_with(&self, text: &str) -> Vec<Sent> {
         self.mails.lock().sent.iter().filter(|mail| mail.text.contains(text)).cloned().collect()
     }
 }

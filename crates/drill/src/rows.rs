@@ -10,7 +10,7 @@ use crate::judge::Claim;
 const REPAIRS: &str = "tandem_records_repairs_total";
 
 /// Runs `tandem audit` on the data directories of the running nodes.
-pub(super) async fn claim(cluster: &Cluster) -> anyhow::Result<Claim> {
+pub(crate) async fn claim(cluster: &Cluster) -> anyhow::Result<Claim> {
     let mut audit = tokio::process::Command::new(std::env::current_exe()?);
     audit.arg("audit").stdin(Stdio::null());
     for node in 0..NODES {
