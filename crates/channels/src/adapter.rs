@@ -43,21 +43,32 @@ pub trait Adapter: fmt::Debug + Send + Sync {
         SEND_TIMEOUT
     }
 
-    /// Tries once, and ends within `limit`.
+    /// Tries once, and gives the service `limit`.
     ///
-    /// An adapter whose messages are repeated although the recipient may see every copy awaits `permit` just before
-    /// the step after which the service may have the message. If `permit` fails, it does not take that step.
+    /// Awaits `permit` before the step after which the service may have the message, and as late as it can. If `permit`
+    /// fails, it does not take that step.
     fn send_within<'a>(
         &'a self,
         message: Outgoing,
         limit: Duration,
-        _permit: Later<'a, anyhow::Result<()>>,
+        permit: Later<'a, anyhow::Result<()>>,
     ) -> Later<'a, Sent> {
         Box::pin(async move {
+            if let Err(not_sent) = permitted(permit).await {
+                return not_sent;
+            }
             let sent = tokio::time::timeout(limit, self.send(message)).await;
             sent.unwrap_or_else(|_| Sent::Unknown("its service did not answer in time".to_owned()))
         })
     }
+}
+
+/// Waits for the permit of [`Adapter::send_within`].
+pub(crate) async fn permitted(permit: Later<'_, anyhow::Result<()>>) -> Result<(), Sent> {
+    let given = tokio::time::timeout(SEND_TIMEOUT, permit).await;
+    let given =
+        given.unwrap_or_else(|_| Err(anyhow::anyhow!("the cluster did not answer in time")));
+    given.map_err(|error| Sent::Later(format!("it was not sent: {error}")))
 }
 
 /// Where an adapter leaves what it hears.

@@ -2,6 +2,7 @@
 //!
 //! A node takes letters for a while, sends them and says what came of each. Of one that it said nothing
 //! about nobody knows: it is sent again if its partner recognises repetitions, and is `unknown` otherwise.
+//! So that this is rare, a node commits a hand-over just before it sends such a letter. Without one, the letter was not sent.
 //! A mail's recipient may see every copy, so a mail that was handed over with an unknown outcome is repeated once at most.
 //! Letters about one thing reach a partner in their order, but none waits behind one that waits for the morning.
 //! Receipts make of `accepted` what they say of all its parts: `delivered`, `read` or `failed`.
@@ -32,7 +33,7 @@ pub const TRIES_MAX: i64 = 150;
 /// How long a receipt is kept that names no letter yet.
 const EARLY_MS: i64 = 600_000;
 
-/// Values of the column `repeats`. A letter is written with one of the first two; only [`OutboxCommand::HandOver`] leads to the others.
+/// Values of the column `repeats`. A letter is written with one of the first two; the others exist since format version 5.
 const NEVER: i64 = 0;
 const FREELY: i64 = 1;
 /// The partner may have it from the try that is under way.
@@ -41,6 +42,8 @@ const FIRST_COPY: i64 = 2;
 const ONE_LEFT: i64 = 3;
 /// Both.
 const LAST_COPY: i64 = 4;
+/// As [`NEVER`], while it is taken and not handed over yet.
+const UNSENT: i64 = 5;
 
 /// What the detail of a letter begins with whose values were shortened. Receipts leave such a detail alone.
 const SHORTENED: &str = "shortened to fit the provider's template: ";
@@ -115,6 +118,8 @@ pub struct OutboundDelivery {
     pub partner: String,
     /// JSON.
     pub body: String,
+    /// It must not arrive twice, so [`OutboxCommand::HandOver`] has to be committed before it is sent.
+    pub needs_hand_over: bool,
 }
 
 /// A message to a partner, and what became of it.
@@ -156,10 +161,13 @@ impl Rules for Outbox {
             OutboxCommand::Renew(of) => renew(tx, of)?,
             OutboxCommand::HandOver(of) => {
                 let held = renew(tx, of)?;
-                let text = "UPDATE outbox SET repeats = CASE repeats WHEN ?2 THEN ?3 WHEN ?4 THEN ?5 ELSE repeats END
+                let text = "UPDATE outbox SET repeats = CASE repeats WHEN ?2 THEN ?3 WHEN ?4 THEN ?5 WHEN ?6 THEN ?7 ELSE repeats END
                             WHERE number = ?1";
                 for of in &held {
-                    tx.run(text, [of.letter, FREELY, FIRST_COPY, ONE_LEFT, LAST_COPY])?;
+                    tx.run(
+                        text,
+                        [of.letter, FREELY, FIRST_COPY, ONE_LEFT, LAST_COPY, UNSENT, NEVER],
+                    )?;
                 }
                 held
             }
@@ -174,20 +182,25 @@ fn renew(tx: &Transaction<'_>, of: DeliveryAttempt) -> rusqlite::Result<Vec<Deli
 
 fn take(tx: &Transaction<'_>) -> rusqlite::Result<Vec<DeliveryAttempt>> {
     let text = format!(
-        "SELECT number, tries, state = 'sending' {FIRST} AND next_ms <= ?1 ORDER BY next_ms, number LIMIT ?2"
+        "SELECT number, tries, state = 'sending', repeats {FIRST} AND next_ms <= ?1 ORDER BY next_ms, number LIMIT ?2"
     );
-    let due: Vec<(i64, i64, bool)> = all(tx.db, &text, [tx.at, AT_ONCE], |row| row.try_into())?;
+    let due: Vec<(i64, i64, bool, i64)> =
+        all(tx.db, &text, [tx.at, AT_ONCE], |row| row.try_into())?;
     let mut taken = Vec::new();
-    for (letter, number, was_taken) in due {
-        if was_taken {
+    let hands_over = tx.version()? >= 5;
+    for (letter, number, was_taken, repeats) in due {
+        if was_taken && repeats == UNSENT {
+            let status = DeliveryStatus::Later("its node stopped before sending it".to_owned());
+            settle(tx, DeliveryAttempt { letter, number }, &status)?;
+        } else if was_taken {
             let fate = DeliveryStatus::Unknown(
                 "the node that sent it did not say what came of it".to_owned(),
             );
             settle(tx, DeliveryAttempt { letter, number }, &fate)?;
         } else {
             tx.run(
-                "UPDATE outbox SET state = 'sending', tries = tries + 1, next_ms = ?2 WHERE number = ?1",
-                [letter, tx.at + LEASE_MS],
+                "UPDATE outbox SET state = 'sending', tries = tries + 1, next_ms = ?2, repeats = ?3 WHERE number = ?1",
+                [letter, tx.at + LEASE_MS, if hands_over && repeats == NEVER { UNSENT } else { repeats }],
             )?;
             taken.push(DeliveryAttempt { letter, number: number + 1 });
         }
@@ -212,6 +225,7 @@ fn settle(
     let mut found: Vec<(String, i64, String, i64)> =
         all(tx.db, text, [of.letter, of.number], |row| row.try_into())?;
     let Some((subject, about, occasion, repeats)) = found.pop() else { return Ok(()) };
+    let repeats = if repeats == UNSENT { NEVER } else { repeats };
     let goes_on = of.number < TRIES_MAX;
     let shortened;
     let (state, why) = match fate {
@@ -370,15 +384,13 @@ pub fn letters(
     from: &Connection,
     taken: &[DeliveryAttempt],
 ) -> rusqlite::Result<Vec<(DeliveryAttempt, OutboundDelivery)>> {
-    let text = "SELECT at_ms || '-' || number, partner, body FROM outbox
+    let text = "SELECT at_ms || '-' || number, partner, body, repeats = ?3 FROM outbox
                 WHERE number = ?1 AND tries = ?2 AND state = 'sending'";
     let mut letters = Vec::new();
     for of in taken {
-        letters.extend(all(from, text, [of.letter, of.number], |row| {
-            Ok((
-                *of,
-                OutboundDelivery { delivery: row.get(0)?, partner: row.get(1)?, body: row.get(2)? },
-            ))
+        letters.extend(all(from, text, [of.letter, of.number, UNSENT], |row| {
+            let (delivery, partner, body, needs_hand_over) = row.try_into()?;
+            Ok((*of, OutboundDelivery { delivery, partner, body, needs_hand_over }))
         })?);
     }
     Ok(letters)

@@ -15,7 +15,8 @@ use tokio::time::{Instant, sleep, sleep_until, timeout, timeout_at};
 use super::joining::Joining;
 use super::wire::{Brought, Dialect, Event, News, Part, Peer, Reply, Stream};
 use super::wire::{CHECK_WITHIN, next_frame};
-use crate::{Adapter, Inbox, Later, Outgoing, Sent};
+use crate::adapter::permitted;
+use crate::{Adapter, Inbox, Later, Outgoing, SEND_TIMEOUT, Sent};
 
 const LOGIN_WITHIN: Duration = Duration::from_secs(15);
 /// The node that serves an account tries to log in again within this. After that, another node may have the session.
@@ -24,6 +25,8 @@ const SERVED_WITHIN: Duration = Duration::from_secs(90);
 const BEGIN_WITHIN: Duration = Duration::from_secs(3);
 /// Before the 20 s after which a try is dropped, so that it can say why.
 const END_WITHIN: Duration = Duration::from_secs(18);
+/// The permit is asked for this long before a message is due, so that its commit does not disturb the pace.
+const PERMIT_AHEAD: Duration = Duration::from_millis(100);
 /// An unanswered part has its place in the window for so long (CMPP 3.0 §7.1).
 const ANSWER_WITHIN: Duration = Duration::from_secs(60);
 /// After "too fast" nothing is sent for a pause, which doubles.
@@ -147,6 +150,15 @@ impl<D: Dialect> Adapter for Session<D> {
     }
 
     fn send(&self, message: Outgoing) -> Later<'_, Sent> {
+        self.send_within(message, SEND_TIMEOUT, Box::pin(async { Ok(()) }))
+    }
+
+    fn send_within<'a>(
+        &'a self,
+        message: Outgoing,
+        limit: Duration,
+        permit: Later<'a, anyhow::Result<()>>,
+    ) -> Later<'a, Sent> {
         Box::pin(async move {
             let (coding, pieces) = self.dialect.cut(&message.text);
             if let Some(why) = super::unfit(&message, pieces.len()) {
@@ -157,7 +169,8 @@ impl<D: Dialect> Adapter for Session<D> {
                 let header = if total > 1 { &[5, 0, 3, reference, total, number][..] } else { &[] };
                 Part { to: &message.to, coding, total, number, bytes: [header, &piece].concat() }
             };
-            self.send_parts((1..).zip(pieces).map(part).collect()).await
+            self.send_parts((1..).zip(pieces).map(part).collect(), limit.min(END_WITHIN), permit)
+                .await
         })
     }
 }
@@ -193,8 +206,13 @@ impl<D> Session<D> {
 
 impl<D: Dialect> Session<D> {
     /// One after the other, in one place of the window: a message that has begun never queues behind others.
-    async fn send_parts(&self, parts: Vec<Part<'_>>) -> Sent {
-        let (begin_by, end_by) = (Instant::now() + BEGIN_WITHIN, Instant::now() + END_WITHIN);
+    async fn send_parts(
+        &self,
+        parts: Vec<Part<'_>>,
+        limit: Duration,
+        permit: Later<'_, anyhow::Result<()>>,
+    ) -> Sent {
+        let (begin_by, end_by) = (Instant::now() + BEGIN_WITHIN, Instant::now() + limit);
         let Ok(Ok(place)) = timeout_at(begin_by, self.window.clone().acquire_owned()).await else {
             return Sent::Later("the window is full: the service answers slowly".into());
         };
@@ -203,6 +221,14 @@ impl<D: Dialect> Session<D> {
         let Some(mut due) = self.shared().reserve(gap * total as u32, begin_by) else {
             return Sent::Later("more is to be sent than parts_per_second allows".into());
         };
+        if due > Instant::now() + PERMIT_AHEAD {
+            sleep_until(due - PERMIT_AHEAD).await;
+        }
+        let asked = Instant::now();
+        if let Err(not_sent) = permitted(permit).await {
+            return not_sent;
+        }
+        let (begin_by, end_by) = (begin_by + asked.elapsed(), end_by + asked.elapsed());
         let mut ids = Vec::new();
         for (done, part) in parts.iter().enumerate() {
             if due > Instant::now() {

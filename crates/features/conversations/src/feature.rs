@@ -153,12 +153,7 @@ impl Service for Conversations {
         of: &OutboundDelivery,
     ) -> Option<Later<'static, DeliveryStatus>> {
         let task = delivery::task_of(&of.partner, &of.body)?;
-        Some(Box::pin(workers::deliveries::run(
-            Arc::clone(node),
-            task,
-            attempt,
-            of.delivery.clone(),
-        )))
+        Some(Box::pin(workers::deliveries::run(Arc::clone(node), task, attempt, of.clone())))
     }
 
     fn setup(&self, db: &Connection, of: &Configured<'_>) -> rusqlite::Result<Option<Entry>> {

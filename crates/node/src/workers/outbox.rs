@@ -79,13 +79,16 @@ fn deliver(
             sending.spawn(async move { (of, own.await) });
             continue;
         }
-        let OutboundDelivery { delivery, partner, body } = outbound;
+        let OutboundDelivery { delivery, partner, body, needs_hand_over } = outbound;
         let receiver = receivers.entry(partner).or_insert_with_key(|id| {
             let partner = node.partner(id)?;
             Receiver::new(&partner.webhook?, partner.secret, TIMEOUT).ok()
         });
-        let receiver = receiver.clone();
+        let (receiver, node) = (receiver.clone(), Arc::clone(node));
         sending.spawn(async move {
+            if needs_hand_over && let Err(error) = node.hand_over_delivery(of).await {
+                return (of, DeliveryStatus::Later(error.to_string()));
+            }
             match receiver {
                 Some(receiver) => (of, receiver.deliver(body.as_bytes(), &delivery).await),
                 None => (of, DeliveryStatus::Later("no webhook is configured for it".to_owned())),
@@ -96,6 +99,13 @@ fn deliver(
 }
 
 impl Node {
+    /// Commits that a delivery may reach its partner from now on. After an error it must not be sent.
+    pub async fn hand_over_delivery(&self, of: DeliveryAttempt) -> anyhow::Result<()> {
+        let held = self.execute::<Outbox>(&OutboxCommand::HandOver(of)).await?;
+        anyhow::ensure!(!held.is_empty(), "its lease has ended");
+        Ok(())
+    }
+
     fn partner(&self, id: &str) -> Option<Partner> {
         self.in_force().config.partner.iter().find(|partner| partner.id.as_str() == id).cloned()
     }

@@ -117,6 +117,7 @@ fn what_a_dead_node_may_have_sent_goes_again_only_where_that_is_recognised() {
     let unsure = shop.says("ana", sms, "!").unwrap().message;
     shop.says("ana", hook, "!").unwrap();
     let first = shop.takes(None);
+    shop.enters::<Outbox>("", &OutboxCommand::HandOver(first[0].0)).unwrap();
     for _ in 0..2 {
         shop.after(MINUTE);
         shop.sends(&DeliveryStatus::Accepted)
@@ -126,6 +127,21 @@ fn what_a_dead_node_may_have_sent_goes_again_only_where_that_is_recognised() {
     assert_eq!([shop.fates(sms), shop.fates(hook)], [["unknown"], ["accepted"]]);
     shop.acts("ana", sms, json!({ "verb": "resend", "message": unsure })).unwrap();
     assert_eq!(shop.sends(&DeliveryStatus::Accepted)[0].text, "【店】!");
+}
+
+#[test]
+fn what_a_dead_node_took_and_never_began_is_sent_by_another_node() {
+    let mut shop = Shop::new();
+    let sms = shop.writes(SMS, "?");
+    shop.says("ana", sms, "!").unwrap();
+    let (attempt, message) = shop.takes(None).remove(0);
+    shop.after(MINUTE);
+    assert_eq!(shop.takes(None), []);
+    assert_eq!(shop.fates(sms), ["waiting"]);
+    assert_eq!(shop.enters::<Outbox>("", &OutboxCommand::HandOver(attempt)).unwrap(), []);
+    shop.after(MINUTE);
+    assert_eq!(shop.sends(&DeliveryStatus::Unknown("it hung up".into())), [message]);
+    assert_eq!(shop.fates(sms), ["unknown"]);
 }
 
 /// Tries an answer to a mail until it is settled. Each try hands it over or not, and ends with a fate or with its node.

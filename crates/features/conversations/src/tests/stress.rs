@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::json;
 use tandem_store::all;
-use tandem_store::outbox::DeliveryStatus;
+use tandem_store::outbox::{DeliveryStatus, Outbox, OutboxCommand};
 
 use super::shop::{HOUR, Shop};
 use crate::Conversations;
@@ -70,6 +70,9 @@ impl StressTest {
         for (of, message) in self.shop.takes(Some("1")) {
             let (way, id) = (self.dice(10), message.delivery.clone());
             if way >= 3 {
+                if !["mail", "hook"].contains(&&*self.shop.it(message.conversation).channel) {
+                    self.shop.only_enters::<Outbox>("", &OutboxCommand::HandOver(of)).unwrap();
+                }
                 self.got
                     .entry(id.clone())
                     .or_insert((self.shop.it(message.conversation).channel, 0))

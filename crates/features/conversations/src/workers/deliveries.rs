@@ -4,7 +4,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::ensure;
 use tandem_center::flow::IvrResult;
 use tandem_channels::{Adapter, Attachment, Outgoing, SEND_TIMEOUT, Sent};
 use tandem_knowledge::bot::{Candidate, candidates};
@@ -14,7 +13,9 @@ use tandem_node::node::Node;
 use tandem_protocol::error::ErrorCode;
 use tandem_settings::clock::unix_ms;
 use tandem_settings::config::channels::ChannelKind;
-use tandem_store::outbox::{DeliveryAttempt, DeliveryStatus, LEASE_MS, Outbox, OutboxCommand};
+use tandem_store::outbox::{
+    DeliveryAttempt, DeliveryStatus, LEASE_MS, OutboundDelivery, Outbox, OutboxCommand,
+};
 use tokio::time::{sleep, timeout};
 
 use super::model;
@@ -39,8 +40,15 @@ pub(crate) async fn run(
     node: Arc<Node>,
     task: OutboxTask,
     of: DeliveryAttempt,
-    delivery: String,
+    delivery: OutboundDelivery,
 ) -> DeliveryStatus {
+    // A message is handed over by its adapter, which may make it wait first.
+    if delivery.needs_hand_over
+        && !matches!(task, OutboxTask::Send(_))
+        && let Err(error) = node.hand_over_delivery(of).await
+    {
+        return DeliveryStatus::Later(error.to_string());
+    }
     let (number, step, found) = match task {
         OutboxTask::Send(message) => return send(&node, message, of, delivery).await,
         OutboxTask::Ask { number, step, request } => {
@@ -78,7 +86,13 @@ pub(crate) async fn run(
     }
 }
 
-async fn send(node: &Node, message: i64, of: DeliveryAttempt, delivery: String) -> DeliveryStatus {
+async fn send(
+    node: &Node,
+    message: i64,
+    of: DeliveryAttempt,
+    outbound: OutboundDelivery,
+) -> DeliveryStatus {
+    let OutboundDelivery { delivery, needs_hand_over, .. } = outbound;
     let in_force = node.in_force();
     let name_of = move |id: &str| {
         in_force.config.agent.iter().find(|agent| agent.id.as_str() == id)?.name.clone()
@@ -119,7 +133,7 @@ async fn send(node: &Node, message: i64, of: DeliveryAttempt, delivery: String) 
     let is_mail =
         in_force.config.channel(&channel).is_some_and(|it| it.kind() == ChannelKind::Mail);
     let sent = match is_upgraded {
-        true => send_leased(node, &*adapter, message, of).await,
+        true => send_leased(node, &*adapter, message, of, needs_hand_over || is_mail).await,
         false => adapter.send_within(message, SEND_TIMEOUT, Box::pin(async { Ok(()) })).await,
     };
     let (result, fate) = match sent {
@@ -147,12 +161,12 @@ async fn send_leased(
     adapter: &dyn Adapter,
     message: Outgoing,
     of: DeliveryAttempt,
+    hands_over: bool,
 ) -> Sent {
-    let permit = Box::pin(async move {
-        let held = node.execute::<Outbox>(&OutboxCommand::HandOver(of)).await?;
-        ensure!(!held.is_empty(), "its lease has ended");
-        Ok(())
-    });
+    let permit =
+        Box::pin(
+            async move { if hands_over { node.hand_over_delivery(of).await } else { Ok(()) } },
+        );
     let limit = adapter.send_timeout();
     tokio::select! {
         sent = adapter.send_within(message, limit, permit) => sent,

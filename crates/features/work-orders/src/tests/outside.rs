@@ -83,10 +83,9 @@ fn what_is_taken_back_is_withdrawn_after_it_was_handed_over_and_late_feedback_mo
 fn of_a_node_that_dies_while_sending_only_what_is_recognised_is_sent_again() {
     let mut city = Hotline::new();
     let order = handed_out(&mut city);
-    assert_eq!(
-        [(); 2].map(|()| city.enters::<Outbox>("", &OutboxCommand::Take).unwrap().len()),
-        [2, 0]
-    );
+    let taken = [(); 2].map(|()| city.enters::<Outbox>("", &OutboxCommand::Take).unwrap());
+    assert_eq!(taken.each_ref().map(Vec::len), [2, 0]);
+    city.enters::<Outbox>("", &OutboxCommand::HandOver(taken[0][0])).unwrap();
     city.now += LEASE_MS;
     assert_eq!(city.sends(&DeliveryStatus::Accepted).len(), 0);
     city.now += 2_000;

@@ -200,7 +200,10 @@ impl StressTest {
     /// A node takes letters and sends them. Sometimes it dies before it says so.
     fn send(&mut self) {
         let taken = self.line.enters::<Outbox>("", &OutboxCommand::Take).unwrap();
-        for (_, delivery) in outbox::letters(&self.line.from, &taken).unwrap() {
+        for (of, delivery) in outbox::letters(&self.line.from, &taken).unwrap() {
+            if delivery.needs_hand_over {
+                self.line.enters::<Outbox>("", &OutboxCommand::HandOver(of)).unwrap();
+            }
             assert!(
                 self.sent.insert(delivery.delivery) || delivery.partner != "sms",
                 "{} is sent twice",
