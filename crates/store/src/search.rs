@@ -4,6 +4,8 @@
 //! numbers: the things themselves are read from the records. SQLite's own full text ranks every row that
 //! matches, and takes ten times as long.
 
+mod at_least;
+
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError, RwLock};
@@ -18,6 +20,7 @@ use tantivy::schema::{
 };
 use tantivy::{Index, IndexReader, IndexWriter, ReloadPolicy, Searcher, Term, doc};
 
+use self::at_least::AtLeast;
 use super::rules::{Transaction, all};
 use super::words;
 use crate::Catalog;
@@ -251,7 +254,7 @@ impl Search {
             let words = words::asked(text).into_iter().take(WORDS_MAX);
             BooleanQuery::union(words.map(|word| any(&[(Key::Word(word), 1.0)])).collect())
         };
-        let found = self.view().best(query, (subject, marks), limit)?;
+        let found = self.view().best(Box::new(query), (subject, marks), limit)?;
         Ok(found.into_iter().map(|(number, _)| number).collect())
     }
 
@@ -266,22 +269,22 @@ impl View {
     /// The numbers of what is found with their scores, the best first.
     pub fn rank(&self, question: &WeightedQuery<'_>) -> tantivy::Result<Vec<(i64, f32)>> {
         let wishes: Vec<_> = question.wishes.iter().map(|keys| any(keys)).collect();
-        let wishes = match question.needed {
-            needed if needed >= wishes.len() => BooleanQuery::intersection(wishes),
-            0 | 1 => BooleanQuery::union(wishes),
-            needed => BooleanQuery::union_with_minimum_required_clauses(wishes, needed),
+        let wishes: Box<dyn Query> = match question.needed {
+            needed if needed >= wishes.len() => Box::new(BooleanQuery::intersection(wishes)),
+            0 | 1 => Box::new(BooleanQuery::union(wishes)),
+            needed => Box::new(AtLeast { clauses: wishes, needed }),
         };
         self.best(wishes, (question.subject, question.marks), question.limit)
     }
 
     fn best(
         &self,
-        query: BooleanQuery,
+        query: Box<dyn Query>,
         (subject, marks): (&str, &[Vec<String>]),
         limit: usize,
     ) -> tantivy::Result<Vec<(i64, f32)>> {
         let Some(searcher) = &self.searcher else { return Ok(Vec::new()) };
-        let mut needed: Vec<Box<dyn Query>> = vec![Box::new(query)];
+        let mut needed: Vec<Box<dyn Query>> = vec![query];
         for marks in marks.iter().chain([&vec![subject.to_owned()]]) {
             let keys: Vec<_> = marks.iter().map(|mark| (Key::Mark(mark.clone()), 1.0)).collect();
             needed.push(Box::new(ConstScoreQuery::new(any(&keys), 0.0)));
