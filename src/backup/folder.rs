@@ -18,7 +18,7 @@ use std::io::Read;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
 use ring::digest::{SHA256, digest};
@@ -36,6 +36,8 @@ const FORMAT_ENCRYPTED: u32 = 2;
 /// See the file.
 #[derive(Debug)]
 pub struct Folder {
+    /// The most that is written to it in a second. 0 is no limit.
+    pub mb_per_second: u32,
     /// Comes first, because it uses the storage when it is dropped.
     lock: Lock,
     storage: Storage,
@@ -114,7 +116,7 @@ impl Folder {
             None => bail!("{} is damaged: it names no format", root.join(MARK).display()),
         };
         let lock = Lock::take(&storage, MARK, how != Use::Read, waits)?;
-        let folder = Self { lock, storage, keys, listed: Mutex::default() };
+        let folder = Self { mb_per_second: 0, lock, storage, keys, listed: Mutex::default() };
         if how != Use::Read && matches!(folder.storage, Storage::Bucket(..)) {
             *folder.listed() = folder.storage.list("pieces")?.into_keys().collect();
         }
@@ -158,7 +160,10 @@ impl Folder {
             kept.bytes += piece.len() as u64;
             new += if is_new { piece.len() as u64 } else { 0 };
             kept.pieces.push(name);
-            std::thread::sleep(begun.elapsed());
+            let written = if is_new { piece.len() as u32 } else { 0 };
+            let allowed =
+                Duration::from_micros(written.checked_div(self.mb_per_second).unwrap_or(0).into());
+            std::thread::sleep(begun.elapsed().max(allowed.saturating_sub(begun.elapsed())));
         }
     }
 

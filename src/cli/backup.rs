@@ -64,6 +64,10 @@ struct Make {
     /// log and its recordings.
     #[arg(long, conflicts_with = "keep_days")]
     even_if_damaged: bool,
+    /// Write at most this many megabytes a second, or 0 for no limit. Keep it below half of what the disk or
+    /// network allows if the node shares it: a throttled disk delays calls.
+    #[arg(long, value_name = "N", default_value_t = 40)]
+    mb_per_second: u32,
 }
 
 #[derive(Debug, Subcommand)]
@@ -127,7 +131,9 @@ impl Make {
         config.node.data = held(config.node.data)?;
         let to = self.to.context("--to names the folder of the backups")?;
         let keys = keyring(&config)?;
-        let folder = open(&to, &config, &keys, if self.create { Use::Begin } else { Use::Write })?;
+        let mut folder =
+            open(&to, &config, &keys, if self.create { Use::Begin } else { Use::Write })?;
+        folder.mb_per_second = self.mb_per_second;
         let recordings = config.recordings();
         let mut configuration = Vec::new();
         if let Some(file) = self.config {
